@@ -1,7 +1,7 @@
-//! The engine beside a binary heap with tombstones, bare and dressed, in one run: the hold model,
-//! and the workloads W1 to W3 as `hadr run` runs them.
+//! Compares the engine with binary-heap baselines on the hold model and workloads W1 to W3.
 //!
-//! Rates on a shared machine move by a third; read the ratios. Medians of five.
+//! Results are medians of five. Absolute rates vary by a third on a shared machine, so compare the
+//! ratios.
 #![expect(
     clippy::print_stdout,
     clippy::disallowed_types,
@@ -16,20 +16,20 @@ mod cases;
 #[path = "parts/heap.rs"]
 mod heap;
 
-use hadr::engine::dice::{Noise, below};
 use hadr::engine::event_list::EventList;
 use hadr::engine::id::EventId;
+use hadr::engine::rng::{CounterRng, below};
 use hadr::engine::time::{SimDuration, SimTime};
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 use std::hint::black_box;
 use std::time::Instant;
 
-use heap::{Bare, Dressed};
+use heap::{Bare, Instrumented};
 
 const REPEATS: usize = 5;
 
-/// Nanoseconds an event of one call.
+/// Nanoseconds per event for one call of `work`.
 fn timed(events: u64, work: impl FnOnce() -> u64) -> f64 {
     let start = Instant::now();
     black_box(work());
@@ -41,7 +41,8 @@ fn median(mut all: Vec<f64>) -> f64 {
     all[all.len() / 2]
 }
 
-/// The first against all others. Interleaved, so that a drift of the machine hits all.
+/// Compares the first side with the others. Runs are interleaved so that changes in machine load
+/// affect all equally.
 fn compare(name: &str, sides: &[&dyn Fn() -> f64]) {
     let mut spans = vec![Vec::new(); sides.len()];
     for _ in 0..REPEATS {
@@ -57,7 +58,7 @@ fn compare(name: &str, sides: &[&dyn Fn() -> f64]) {
     println!();
 }
 
-/// A committed scenario, past connecting, to its end.
+/// Nanoseconds per event for a scenario, excluding connection set-up.
 fn hadr(name: &str) -> f64 {
     let mut session = cases::open(name, &[]);
     session.advance(SimTime::START + SimDuration::from_secs(2));
@@ -66,9 +67,10 @@ fn hadr(name: &str) -> f64 {
     start.elapsed().as_nanos() as f64 / (session.events() - before) as f64
 }
 
-/// Pop and push again at random increments, so many pending.
+/// The hold model: pops an event and reschedules it after a random delay, with `pending` events
+/// queued.
 fn hold(pending: u64, events: u64) -> (impl Fn() -> f64, impl Fn() -> f64) {
-    let increment = |n: u64| below(Noise::keyed(1, 2).at(n).first(), 2_000_000_000);
+    let increment = |n: u64| below(CounterRng::keyed(1, 2).at(n).first(), 2_000_000_000);
     let ours = move || {
         let mut list = EventList::new();
         for n in 0..pending {
@@ -83,7 +85,7 @@ fn hold(pending: u64, events: u64) -> (impl Fn() -> f64, impl Fn() -> f64) {
             list.peak() as u64
         })
     };
-    let theirs = move || {
+    let baseline = move || {
         let mut heap = BinaryHeap::new();
         for n in 0..pending {
             heap.push(Reverse((increment(n), n, (n, n))));
@@ -96,32 +98,32 @@ fn hold(pending: u64, events: u64) -> (impl Fn() -> f64, impl Fn() -> f64) {
             heap.len() as u64
         })
     };
-    (ours, theirs)
+    (ours, baseline)
 }
 
-/// `cargo bench --bench engine -- W1 100000`: one row, so many events.
+/// `cargo bench --bench engine -- W1 100000` selects a row and an event count.
 fn main() {
-    let words: Vec<String> = std::env::args().filter(|word| !word.starts_with("--")).collect();
-    let wanted = words.get(1).map_or("", String::as_str);
-    let events = words.get(2).and_then(|word| word.parse().ok()).unwrap_or(2_000_000);
+    let args: Vec<String> = std::env::args().filter(|arg| !arg.starts_with("--")).collect();
+    let filter = args.get(1).map_or("", String::as_str);
+    let events = args.get(2).and_then(|arg| arg.parse().ok()).unwrap_or(2_000_000);
     println!("{:<32} {:>21}   {:>17}   {:>17}", "", "hadr", "bare heap", "dressed heap");
     for pending in [1_000, 16_384, 1_000_000] {
         let name = format!("hold model, {pending} pending");
-        if name.contains(wanted) {
-            let (ours, theirs) = hold(pending, events);
-            compare(&name, &[&ours, &theirs]);
+        if name.contains(filter) {
+            let (ours, baseline) = hold(pending, events);
+            compare(&name, &[&ours, &baseline]);
         }
     }
     type Row = (&'static str, [fn(u64) -> u64; 2]);
     let rows: [Row; 3] = [
-        ("W1 workloads/phold", [heap::w1::<Bare>, heap::w1::<Dressed>]),
-        ("W2 workloads/heartbeats", [heap::w2::<Bare>, heap::w2::<Dressed>]),
-        ("W3 workloads/quorum-writes", [heap::w3::<Bare>, heap::w3::<Dressed>]),
+        ("W1 workloads/phold", [heap::w1::<Bare>, heap::w1::<Instrumented>]),
+        ("W2 workloads/heartbeats", [heap::w2::<Bare>, heap::w2::<Instrumented>]),
+        ("W3 workloads/quorum-writes", [heap::w3::<Bare>, heap::w3::<Instrumented>]),
     ];
-    for (name, [bare, dressed]) in rows.into_iter().filter(|row| row.0.contains(wanted)) {
+    for (name, [bare, instrumented]) in rows.into_iter().filter(|row| row.0.contains(filter)) {
         let heap = |run: fn(u64) -> u64| move || timed(events, || run(events));
         let file = &name["W1 ".len()..];
-        compare(name, &[&|| hadr(file), &heap(bare), &heap(dressed)]);
+        compare(name, &[&|| hadr(file), &heap(bare), &heap(instrumented)]);
         // What `hadr run` prints for the same file.
         println!("{:<32} digest {:016x}", "", cases::open(file, &[]).finish().digest);
     }

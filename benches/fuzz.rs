@@ -1,5 +1,4 @@
-//! Fuzz: drawn runs of one core in a second, over three designs of `scenarios/fuzz`; and how
-//! long a finding of four faults takes to be made small.
+//! Measures fuzzing runs per second on one core, and the time to minimise a four-fault finding.
 #![expect(
     clippy::print_stdout,
     clippy::disallowed_types,
@@ -12,7 +11,7 @@ use std::num::NonZeroUsize;
 use std::sync::Arc;
 use std::time::Instant;
 
-use hadr::campaign::finding::Workbench;
+use hadr::campaign::finding::CaseRunner;
 use hadr::campaign::fuzz::Search;
 use hadr::campaign::pool::Pool;
 use hadr::runner::Session;
@@ -25,49 +24,49 @@ mod cases;
 
 const RUNS: u64 = 2_048;
 
-/// The first finding of four faults that a search for this bug makes under any root.
-fn shrinks(name: &str, plant: &str, registry: &Arc<Registry>) {
-    let warm = |plants: &str, more: &[String], seed| {
-        let sets = [&["run.jitter=0s".to_string(), format!("plants=[{plants}]")], more].concat();
+/// Times the minimisation of the first four-fault finding for this bug, trying base seeds in order.
+fn bench_shrinking(name: &str, bug: &str, registry: &Arc<Registry>) {
+    let warm = |bugs: &str, more: &[String], seed| {
+        let sets = [&["run.jitter=0s".to_string(), format!("plants=[{bugs}]")], more].concat();
         let scenario = cases::loaded(&format!("../fuzz/{name}"), &sets, registry).ok()?;
         Session::warm(scenario, registry.clone(), seed).ok()
     };
-    let plants = format!("'{plant}'");
-    let planted = |seed| warm(&plants, &[], seed).expect("a committed scenario");
-    let palette = planted(0).scenario().palette(&Vocabulary::of(registry));
+    let bugs = format!("'{bug}'");
+    let buggy = |seed| warm(&bugs, &[], seed).expect("a committed scenario");
+    let fault_space = buggy(0).scenario().fault_space(&Vocabulary::of(registry));
     let pool = Pool::of(NonZeroUsize::new(1));
-    let (palette, runs, guided, first) = (&palette, RUNS, true, true);
+    let (fault_space, runs, guided, first) = (&fault_space, RUNS, true, true);
     let search = |root| Search {
-        warm: &planted,
+        warm: &buggy,
         honest: None,
         known: Vec::new(),
-        palette,
+        palette: fault_space,
         root,
         runs,
         guided,
         first,
     };
-    let mut finds = (0..).flat_map(|root| search(root).run(&pool).expect("no run panics").found);
-    let found = finds.find(|found| found.plan.len() == 4).expect("roots have no end");
-    let planted = |sets: &[String]| warm(&plants, sets, found.seed);
-    let honest = |sets: &[String]| warm("", sets, found.seed);
-    let (bench, honest) = (Workbench::new(&planted), Workbench::new(&honest));
+    let mut findings = (0..).flat_map(|root| search(root).run(&pool).expect("no run panics").found);
+    let found = findings.find(|found| found.plan.len() == 4).expect("roots have no end");
+    let buggy = |sets: &[String]| warm(&bugs, sets, found.seed);
+    let correct = |sets: &[String]| warm("", sets, found.seed);
+    let (bench, correct) = (CaseRunner::new(&buggy), CaseRunner::new(&correct));
     let start = Instant::now();
-    let shrunk = bench.shrink(found.plan.clone(), found.violation.property, Some(&honest), &pool);
+    let shrunk = bench.shrink(found.plan.clone(), found.violation.property, Some(&correct), &pool);
     let (wall, shrunk) = (start.elapsed().as_secs_f64(), shrunk.expect("no trial panics"));
     let (left, trials) = (shrunk.case.plan.len(), shrunk.trials);
-    println!("{plant:<14} four faults to {left} in {wall:.1} s of one core, {trials} trials");
+    println!("{bug:<14} four faults to {left} in {wall:.1} s of one core, {trials} trials");
 }
 
 fn main() {
     let registry = Arc::new(Registry::builtin());
-    shrinks("hdfs-ha-busy", "HDFS-3891", &registry);
-    shrinks("zookeeper", "ZOOKEEPER-1154", &registry);
-    let words = Vocabulary::of(&registry);
+    bench_shrinking("hdfs-ha-busy", "HDFS-3891", &registry);
+    bench_shrinking("zookeeper", "ZOOKEEPER-1154", &registry);
+    let vocabulary = Vocabulary::of(&registry);
     for name in ["hdfs-ha", "hdfs-ha-quiet", "zookeeper"] {
         let scenario =
             cases::scenario(&format!("../fuzz/{name}"), &["run.jitter=0s".to_string()], &registry);
-        let palette = scenario.palette(&words);
+        let fault_space = scenario.fault_space(&vocabulary);
         let warm = |seed| {
             let session = Session::warm(scenario.clone(), registry.clone(), seed);
             session.expect("a committed scenario")
@@ -77,7 +76,7 @@ fn main() {
             warm: &warm,
             honest: None,
             known: Vec::new(),
-            palette: &palette,
+            palette: &fault_space,
             root,
             runs,
             guided,

@@ -1,6 +1,7 @@
-//! How cost grows: events per second against processes (heartbeats) and against pending events
-//! (PHOLD); what a run of a design takes against its DataNodes, and a year of it against its data.
-//! As tables, and as pictures in `reports/out`.
+//! Scaling benchmarks, printed as tables and plotted in `reports/out`.
+//!
+//! They cover event rate by process count (heartbeats) and pending events (PHOLD), run time by
+//! DataNode count, and annual cost by data volume.
 #![expect(
     clippy::print_stdout,
     clippy::disallowed_types,
@@ -15,7 +16,7 @@ mod cases;
 use std::error::Error;
 use std::time::Instant;
 
-use hadr::campaign::bill::bill;
+use hadr::campaign::cost::annual_cost;
 use hadr::engine::time::{SimDuration, SimTime};
 use hadr::scenario::prices::{PRICES, Prices};
 use hadr::systems::Registry;
@@ -24,46 +25,46 @@ use plotters::prelude::*;
 const EVENTS: u64 = 500_000;
 const REPEATS: usize = 7;
 const SITES: &str = "../architectures/sites";
-/// Okabe and Ito's.
+/// The Okabe-Ito palette.
 const COLOURS: [(u8, u8, u8); 4] = [(0, 114, 178), (213, 94, 0), (0, 158, 115), (204, 121, 167)];
 
-/// The best of seven, since others use the machine too: millions of events per second of a case
-/// that has so many in a second.
-fn rate(name: &str, set: &str, events_a_second: u64) -> f64 {
-    let one = |_| {
+/// Millions of events per wall-clock second, best of seven to reduce noise. `events_per_sim_s`
+/// determines the run length.
+fn rate(name: &str, set: &str, events_per_sim_s: u64) -> f64 {
+    let trial = |_| {
         let mut session = cases::open(name, &[set.to_string()]);
         let connected = SimTime::START + SimDuration::from_secs(2);
         session.advance(connected);
         let (before, start) = (session.events(), Instant::now());
-        session.advance(connected + SimDuration::from_secs(1).scaled(EVENTS, events_a_second));
+        session.advance(connected + SimDuration::from_secs(1).scaled(EVENTS, events_per_sim_s));
         (session.events() - before) as f64 / start.elapsed().as_nanos() as f64 * 1e3
     };
-    (0..REPEATS).map(one).fold(0.0, f64::max)
+    (0..REPEATS).map(trial).fold(0.0, f64::max)
 }
 
-/// The best of three: seconds of a whole run in which a rack is lost for half an hour.
+/// Wall-clock seconds for a run with a 30-minute rack outage, best of three.
 fn rack_loss(design: &str, datanodes: &str) -> f64 {
     let fault = "fault=[{kind='power-loss',target='rack:a',at='0s',for='30m'}]";
     let sets = [fault, datanodes].map(str::to_string);
-    let one = |_| {
+    let trial = |_| {
         let start = Instant::now();
         std::hint::black_box(cases::open(&format!("{SITES}/{design}"), &sets).finish());
         start.elapsed().as_nanos() as f64 / 1e9
     };
-    (0..3).map(one).fold(f64::MAX, f64::min)
+    (0..3).map(trial).fold(f64::MAX, f64::min)
 }
 
-/// Millions a year, at the stock prices.
+/// Annual cost in millions, at the default prices.
 fn price(design: &str, stored_tb: u32) -> f64 {
     let design = cases::scenario(&format!("{SITES}/{design}"), &[], &Registry::builtin());
     let mut prices = Prices::read(PRICES).expect("ours");
     let data = &mut prices.data;
     data.written_tb_a_day = (data.written_tb_a_day * stored_tb).div_ceil(data.stored_tb);
     data.stored_tb = stored_tb;
-    bill(&design, &prices).a_year as f64 / 1e6
+    annual_cost(&design, &prices).a_year as f64 / 1e6
 }
 
-/// Its name and points.
+/// A name and its points.
 type Curve = (&'static str, Vec<(f64, f64)>);
 
 fn measure(name: &'static str, sizes: &[u32], value: impl Fn(u32) -> f64) -> Curve {
@@ -75,7 +76,7 @@ fn measure(name: &'static str, sizes: &[u32], value: impl Fn(u32) -> f64) -> Cur
     (name, sizes.iter().map(point).collect())
 }
 
-fn draw(name: &str, [across, up]: [&str; 2], curves: &[Curve]) -> Result<(), Box<dyn Error>> {
+fn draw(name: &str, [x_label, y_label]: [&str; 2], curves: &[Curve]) -> Result<(), Box<dyn Error>> {
     let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/reports/out");
     std::fs::create_dir_all(folder)?;
     let path = format!("{folder}/{name}.svg");
@@ -92,7 +93,7 @@ fn draw(name: &str, [across, up]: [&str; 2], curves: &[Curve]) -> Result<(), Box
     let font = ("sans-serif", 15);
     let mut mesh = chart.configure_mesh();
     mesh.light_line_style(TRANSPARENT).x_label_formatter(&|size| size.to_string());
-    mesh.label_style(font).x_desc(across).y_desc(up).draw()?;
+    mesh.label_style(font).x_desc(x_label).y_desc(y_label).draw()?;
     for ((name, points), (red, green, blue)) in curves.iter().zip(COLOURS) {
         let stroke = RGBColor(red, green, blue).stroke_width(2);
         let line = chart.draw_series(LineSeries::new(points.iter().copied(), stroke))?;
@@ -105,7 +106,7 @@ fn draw(name: &str, [across, up]: [&str; 2], curves: &[Curve]) -> Result<(), Box
         .label_font(font)
         .draw()?;
     area.present()?;
-    println!("{up} against {across}: {path}\n");
+    println!("{y_label} against {x_label}: {path}\n");
     Ok(())
 }
 
@@ -115,7 +116,7 @@ fn main() -> Result<(), Box<dyn Error>> {
         rate("workloads/heartbeats", &set, 4 * u64::from(size))
     });
     let pending = measure("PHOLD", &[10, 100, 1_000, 10_000, 100_000, 1_000_000], |size| {
-        // An event waits for 1.1 s in the mean.
+        // The mean event delay is 1.1 s.
         let set = format!("sizes.phold-events={size}");
         rate("workloads/phold", &set, (u64::from(size) * 10 / 11).max(1))
     });
@@ -140,6 +141,6 @@ fn main() -> Result<(), Box<dyn Error>> {
         "metro-active-active-remote-warm",
     ];
     let sizes = [100, 200, 500, 1_000, 2_000, 3_000, 5_000, 7_000, 10_000];
-    let bills = designs.map(|design| measure(design, &sizes, |size| price(design, size)));
-    draw("growth-bill", ["terabytes before replication", "million EUR a year"], &bills)
+    let costs = designs.map(|design| measure(design, &sizes, |size| price(design, size)));
+    draw("growth-bill", ["terabytes before replication", "million EUR a year"], &costs)
 }

@@ -1,7 +1,9 @@
-//! The protocols: `nn-process-kill` for ten simulated minutes, as simulated seconds and events per
-//! second of one core, with all measures and checkers on; the cost of watching; an hour of a
-//! cluster that nobody uses, with rest and without; the full stack, 5,000 DataNodes and what a
-//! statement needs; what a whole run, a fork and memory cost.
+//! Measures the single-core speed of the protocol models, with all measurements and checkers
+//! enabled.
+//!
+//! Covers a NameNode failover with and without instrumentation, idle clusters with and without
+//! fast-forwarding, 5,000 DataNodes, the Metastore and Impala. Also reports run time, fork time and
+//! peak memory.
 #![expect(
     clippy::print_stdout,
     clippy::disallowed_types,
@@ -22,16 +24,16 @@ use hadr::systems::Registry;
 #[path = "parts/cases.rs"]
 mod cases;
 
-/// Wall seconds and events of the first `seconds`.
-fn one(mut session: Session, seconds: u64) -> (f64, u64) {
+/// Wall-clock seconds and event count for the first `seconds` of simulated time.
+fn time_run(mut session: Session, seconds: u64) -> (f64, u64) {
     let start = Instant::now();
     session.advance(SimTime::START + SimDuration::from_secs(seconds));
     (start.elapsed().as_nanos() as f64 / 1e9, session.events())
 }
 
-/// The median of five.
+/// Prints the median of five runs.
 fn measure(name: &str, seconds: u64, open: impl Fn() -> Session) {
-    let mut runs: Vec<_> = (0..5).map(|_| one(open(), seconds)).collect();
+    let mut runs: Vec<_> = (0..5).map(|_| time_run(open(), seconds)).collect();
     runs.sort_by(|one, other| one.0.total_cmp(&other.0));
     let (wall, events) = runs[2];
     let (ratio, rate) = (seconds as f64 / wall, events as f64 / wall / 1e6);
@@ -41,8 +43,8 @@ fn measure(name: &str, seconds: u64, open: impl Fn() -> Session) {
     );
 }
 
-/// Milliseconds of one whole run, as campaigns do them: to stability, with audit and record.
-fn whole(scenario: &Arc<Scenario>, registry: &Arc<Registry>) -> f64 {
+/// Mean milliseconds for a complete run, including the stability window, audit and record.
+fn full_run_ms(scenario: &Arc<Scenario>, registry: &Arc<Registry>) -> f64 {
     const RUNS: u64 = 60;
     let start = Instant::now();
     for seed in 0..RUNS {
@@ -52,7 +54,7 @@ fn whole(scenario: &Arc<Scenario>, registry: &Arc<Registry>) -> f64 {
     start.elapsed().as_nanos() as f64 / 1e6 / RUNS as f64
 }
 
-/// Microseconds to clone the world of the calm cluster: the median.
+/// Median microseconds to clone the world of a healthy cluster.
 fn fork(scenario: &Arc<Scenario>, registry: &Arc<Registry>) -> f64 {
     let session = Session::open(scenario.clone(), registry.clone(), 0, Watch::default());
     let mut session = session.expect("it can be built");
@@ -69,7 +71,7 @@ fn fork(scenario: &Arc<Scenario>, registry: &Arc<Registry>) -> f64 {
     spans[100]
 }
 
-/// The most memory that this process has held so far, where the system tells.
+/// Peak resident memory, if the operating system reports it.
 fn memory() -> Option<String> {
     let status = std::fs::read_to_string("/proc/self/status").ok()?;
     let line = status.lines().find_map(|line| line.strip_prefix("VmHWM:"))?;
@@ -84,7 +86,7 @@ fn main() {
         session.expect("it can be built")
     };
     let killed = cases::scenario("nn-process-kill", &[], &registry);
-    println!("a whole run {:.1} ms", whole(&killed, &registry));
+    println!("a whole run {:.1} ms", full_run_ms(&killed, &registry));
     println!("a clone of the world {:.1} us", fork(&killed, &registry));
     if let Some(memory) = memory() {
         println!("memory of the process, one run at a time: {memory}");
@@ -109,11 +111,11 @@ fn main() {
     measure("at-rest", 3_600, || open("at-rest", Watch::default()));
     measure("at-rest, everything carried out", 3_600, || {
         let mut session = open("at-rest", Watch::default());
-        session.never_rest();
+        session.disable_fast_forward();
         session
     });
-    let nobody = r#"workload=[{service="sql-query",clients=1,rate="1/3650d"}]"#.to_string();
-    let stack = cases::scenario("../architectures/full-stack", &[nobody], &registry);
+    let idle_workload = r#"workload=[{service="sql-query",clients=1,rate="1/3650d"}]"#.to_string();
+    let stack = cases::scenario("../architectures/full-stack", &[idle_workload], &registry);
     measure("the full stack at rest", 3_600, || {
         let session = Session::open(stack.clone(), registry.clone(), 0, Watch::default());
         session.expect("it can be built")

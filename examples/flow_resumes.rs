@@ -8,9 +8,9 @@
 //! Demonstrates flows, and how to create and heal a partition through `World`.
 #![expect(clippy::wildcard_enum_match_arm, reason = "the example handles only relevant inputs")]
 
+use hadr::engine::encoded_event::EncodedEvent;
 use hadr::engine::id::ProcessId;
 use hadr::engine::net::LinkClasses;
-use hadr::engine::note::Note;
 use hadr::engine::{
     Ctx, FlowProgress, HostOptions, Input, Process, ProcessOptions, SimDuration, SimTime, World,
 };
@@ -33,7 +33,7 @@ impl Process for Sender {
                     FlowProgress::Resumed => 2,
                     FlowProgress::Failed => 3,
                 };
-                ctx.note(Note { kind: 99, fields: [code, 0, 0, 0, 0] });
+                ctx.record(EncodedEvent { kind: 99, fields: [code, 0, 0, 0, 0] });
             }
             _ => {}
         }
@@ -51,13 +51,13 @@ pub(crate) fn run() -> Vec<(SimTime, &'static str)> {
     world.add_process("sender", here, options, Box::new(Sender(Some(receiver))));
     let at = |s| SimTime::START + SimDuration::from_secs(s);
     world.advance(at(5));
-    let cut = world.cut(&[here], &[there], true);
+    let cut = world.partition(&[here], &[there], true);
     world.advance(at(12));
     world.heal(cut);
     world.advance(at(60));
     let words = ["done", "stalled", "resumed", "failed"];
     let told = |code| usize::try_from(code).ok().and_then(|code| words.get(code)).copied();
-    let notes: Vec<_> = world.drain_notes().collect();
+    let notes: Vec<_> = world.drain_history().collect();
     let notes = notes.iter();
     notes.map(|stamped| (stamped.at, told(stamped.note.fields[0]).unwrap_or("?"))).collect()
 }

@@ -8,16 +8,16 @@
 //! Demonstrates indexed random samples, triggers on tracepoints (`Mark`), `fork` and digests.
 
 use hadr::engine::digest::Digest;
+use hadr::engine::encoded_event::EncodedEvent;
 use hadr::engine::net::LinkClasses;
-use hadr::engine::note::Note;
-use hadr::engine::trigger::MarkTrigger;
+use hadr::engine::trigger::TracepointTrigger;
 use hadr::engine::{
-    Ctx, HostOptions, Input, Mark, Process, ProcessOptions, Purpose, SimDuration, SimTime, Tag,
-    World, below,
+    Ctx, HostOptions, Input, Process, ProcessOptions, Purpose, SimDuration, SimTime, Tag,
+    Tracepoint, World, below,
 };
 
 const STEP: Purpose = Purpose::named("walker/step");
-const TENTH: Mark = Mark::named("walker/tenth-step");
+const TENTH: Tracepoint = Tracepoint::named("walker/tenth-step");
 
 #[derive(Clone, Default)]
 struct Walker {
@@ -29,11 +29,11 @@ impl Process for Walker {
     fn step(&mut self, input: Input, ctx: &mut Ctx<'_>) {
         if matches!(input, Input::Timer(_)) {
             // The sample is indexed by step number, so other random samples cannot affect it.
-            self.place += below(ctx.dice(STEP, self.steps).first(), 6);
+            self.place += below(ctx.random(STEP, self.steps).first(), 6);
             self.steps += 1;
-            ctx.note(Note { kind: 99, fields: [self.place, 0, 0, 0, 0] });
+            ctx.record(EncodedEvent { kind: 99, fields: [self.place, 0, 0, 0, 0] });
             if self.steps == 10 {
-                ctx.mark(TENTH);
+                ctx.tracepoint(TENTH);
             }
         }
         ctx.arm(SimDuration::from_secs(1), Tag::new(0));
@@ -47,7 +47,8 @@ fn at_the_mark() -> World {
     let host = world.add_host("h1", rack, HostOptions::default());
     let options = ProcessOptions::default();
     world.add_process("walker", host, options, Box::new(Walker::default()));
-    let trigger = world.arm_mark(MarkTrigger { mark: TENTH, nth: Some(1), by: None, crash: None });
+    let trigger =
+        world.arm_trigger(TracepointTrigger { mark: TENTH, nth: Some(1), by: None, crash: None });
     while !world.take_hits().iter().any(|hit| hit.trigger == trigger) {
         world.step();
     }

@@ -10,13 +10,13 @@
 //! and the remaining time to the client.
 #![expect(clippy::wildcard_enum_match_arm, reason = "the example handles only relevant inputs")]
 
-use hadr::engine::cause::What;
+use hadr::engine::cause::EventKind;
+use hadr::engine::encoded_event::EncodedEvent;
 use hadr::engine::id::{EventId, ProcessId};
 use hadr::engine::net::LinkClasses;
-use hadr::engine::note::Note;
 use hadr::engine::{
-    Conn, ConnEvent, Ctx, Gate, HostOptions, Input, Interface, Mark, Port, Process, ProcessOptions,
-    SimDuration, SimTime, Tag, World,
+    Conn, ConnEvent, Ctx, Gate, HostOptions, Input, Interface, Port, Process, ProcessOptions,
+    SimDuration, SimTime, Tag, Tracepoint, World,
 };
 
 pub(crate) struct MayI;
@@ -38,7 +38,7 @@ impl Interface for MayI {
 
 const PORT: Port = Port(7_000);
 const READY: Gate = Gate::named("server/ready");
-const STARTED_UP: Mark = Mark::named("server/started-up");
+const STARTED_UP: Tracepoint = Tracepoint::named("server/started-up");
 
 #[derive(Clone, Default)]
 struct Server {
@@ -55,7 +55,7 @@ impl Process for Server {
             Input::Timer(_) => {
                 self.ready = true;
                 ctx.open_gate(READY);
-                ctx.mark(STARTED_UP);
+                ctx.tracepoint(STARTED_UP);
             }
             Input::Connection(conn, ConnEvent::Message(slot)) => {
                 ctx.discard(slot);
@@ -84,7 +84,7 @@ impl Process for Client {
             }
             Input::Connection(_, ConnEvent::Message(slot)) => {
                 if ctx.take::<MayI>(slot) == Some(true) {
-                    ctx.note(Note { kind: 99, fields: [0; 5] });
+                    ctx.record(EncodedEvent { kind: 99, fields: [0; 5] });
                 } else {
                     // 1, 2, 4 s
                     ctx.arm(SimDuration::from_secs(1 << self.tries), Tag::new(0));
@@ -113,12 +113,12 @@ pub(crate) fn run() -> (Vec<(&'static str, SimDuration)>, &'static str) {
     world.add_process("client", here, options, Box::new(client));
     world.record_causes();
     world.advance(SimTime::START + SimDuration::from_secs(20));
-    let end = world.drain_notes().next().map_or(EventId(0), |note| note.event);
+    let end = world.drain_history().next().map_or(EventId(0), |note| note.event);
     let path = world.critical_path(end, SimTime::START);
     let ends = |mark| (mark == STARTED_UP).then_some("start-up");
     let blind = path.stretches.iter().find(|part| part.after_gate);
     let name = blind.map_or("", |part| match part.what {
-        What::Timer(tag) => world.tag_name(part.process, tag),
+        EventKind::Timer(tag) => world.tag_name(part.process, tag),
         _ => "",
     });
     let phases = path.phases(ends, "client retry");

@@ -10,10 +10,10 @@
 //! tracing.
 #![expect(clippy::wildcard_enum_match_arm, reason = "the example handles only relevant inputs")]
 
-use hadr::engine::cause::What;
+use hadr::engine::cause::EventKind;
+use hadr::engine::encoded_event::EncodedEvent;
 use hadr::engine::id::{EventId, ProcessId};
 use hadr::engine::net::LinkClasses;
-use hadr::engine::note::Note;
 use hadr::engine::{
     Conn, ConnEvent, Ctx, HostOptions, Input, Interface, Port, Process, ProcessOptions, Resource,
     SimDuration, SimTime, Tag, World,
@@ -103,7 +103,7 @@ impl Process for Caller {
             }
             Input::Connection(_, ConnEvent::Message(slot)) => {
                 ctx.discard(slot);
-                ctx.note(Note { kind: ANSWERED, fields: [0; 5] });
+                ctx.record(EncodedEvent { kind: ANSWERED, fields: [0; 5] });
             }
             _ => {}
         }
@@ -127,15 +127,17 @@ pub(crate) fn run() -> Vec<(String, SimDuration)> {
     let reader = world.add_process("reader", host, options, caller(100, 1));
     world.record_causes();
     world.advance(SimTime::START + SimDuration::from_secs(10));
-    let answered: Vec<_> = world.drain_notes().filter(|note| note.by == reader).collect();
+    let answered: Vec<_> = world.drain_history().filter(|note| note.by == reader).collect();
     let end = answered.first().map_or(EventId(0), |note| note.event);
     let path = world.critical_path(end, SimTime::START);
-    let label = |process, what: What| match what {
-        What::Granted { resource, waited, .. } if !waited.is_zero() => {
+    let label = |process, what: EventKind| match what {
+        EventKind::Granted { resource, waited, .. } if !waited.is_zero() => {
             format!("waited {waited} s for the {}", world.resource_name(process, resource))
         }
-        What::Worked => format!("{} worked", world.process_name(process)),
-        What::Message { kind, .. } => format!("{} received {kind}", world.process_name(process)),
+        EventKind::Worked => format!("{} worked", world.process_name(process)),
+        EventKind::Message { kind, .. } => {
+            format!("{} received {kind}", world.process_name(process))
+        }
         _ => format!("{} continued", world.process_name(process)),
     };
     let stretches = path.stretches.iter();

@@ -24,7 +24,9 @@ use hadr::systems::hdfs::api::ha_service::{
 };
 use hadr::systems::hdfs::api::namenode_protocol::HA_PORT;
 use hadr::systems::zookeeper::api::CLIENT_PORT;
-use hadr::systems::{Build, Difficulty, MarkSpec, Placed, PlantSpec, Registry, RoleSpec, System};
+use hadr::systems::{
+    BugSpec, Build, Difficulty, Placed, Registry, RoleSpec, System, TracepointSpec,
+};
 
 const NOT_MY_LOCK: &str = "not-my-lock";
 const LOOK: u32 = 0;
@@ -33,7 +35,7 @@ const CALLS: u32 = 0x200;
 const PAUSE: SimDuration = SimDuration::from_secs(1);
 const PATIENCE: SimDuration = SimDuration::from_secs(5);
 
-const TAKES_OVER: MarkSpec = MarkSpec {
+const TAKES_OVER: TracepointSpec = TracepointSpec {
     name: "my-zkfc/takes-over",
     ends_phase: Some("detection"),
     meaning: "the controller holds the lock, but its NameNode is not yet active",
@@ -106,7 +108,7 @@ impl MyZkfc {
                 self.change(ZkRequest::Delete { path: path(), version: None }, ctx)
             }
             (Lock::Mine, Some(ServiceState::Standby)) => {
-                ctx.mark(TAKES_OVER.mark());
+                ctx.tracepoint(TAKES_OVER.tracepoint());
                 self.fence(0, ctx);
             }
             (Lock::Free, Some(ServiceState::Standby)) => {
@@ -234,7 +236,7 @@ fn build(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, Str
         namenodes: IpcClient::new(CALLS),
         lock: Lock::Taken,
         waits: None,
-        knows_its_lock: !build.planted(NOT_MY_LOCK),
+        knows_its_lock: !build.is_injected(NOT_MY_LOCK),
     }))
 }
 
@@ -263,7 +265,7 @@ pub(crate) const MINE: System = System {
     waits: &[],
     selectors: &[],
     commands: &[],
-    plants: &[&[PlantSpec {
+    plants: &[&[BugSpec {
         name: NOT_MY_LOCK,
         entry: "",
         difficulty: Difficulty::F1,

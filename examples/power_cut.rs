@@ -9,13 +9,13 @@
 //! recovery from disk.
 #![expect(clippy::wildcard_enum_match_arm, reason = "the example handles only relevant inputs")]
 
+use hadr::engine::encoded_event::EncodedEvent;
 use hadr::engine::id::ProcessId;
 use hadr::engine::net::LinkClasses;
-use hadr::engine::note::Note;
-use hadr::engine::trigger::{Crash, MarkTrigger};
+use hadr::engine::trigger::{Crash, TracepointTrigger};
 use hadr::engine::{
-    Conn, ConnEvent, Ctx, DiskOutcome, FileName, HostOptions, Input, Interface, Log, Mark, Port,
-    Process, ProcessOptions, Record, SimDuration, SimTime, Tag, World,
+    Conn, ConnEvent, Ctx, DiskOutcome, FileName, HostOptions, Input, Interface, Log, Port, Process,
+    ProcessOptions, Record, SimDuration, SimTime, Tag, Tracepoint, World,
 };
 
 pub(crate) struct Put;
@@ -42,8 +42,8 @@ impl Record for Line {
 
 const PORT: Port = Port(7_000);
 const LOG: FileName = FileName("log", 0);
-pub(crate) const WRITTEN: Mark = Mark::named("store/written");
-pub(crate) const SYNCED: Mark = Mark::named("store/synced");
+pub(crate) const WRITTEN: Tracepoint = Tracepoint::named("store/written");
+pub(crate) const SYNCED: Tracepoint = Tracepoint::named("store/synced");
 const FOUND: u16 = 98;
 const ACKED: u16 = 99;
 
@@ -57,18 +57,18 @@ impl Process for Store {
         match input {
             Input::Started => {
                 let found = ctx.records::<Line>(LOG).map_or(0, Log::len) as u64;
-                ctx.note(Note { kind: FOUND, fields: [found, 0, 0, 0, 0] });
+                ctx.record(EncodedEvent { kind: FOUND, fields: [found, 0, 0, 0, 0] });
                 ctx.listen::<Put>(PORT);
             }
             Input::Connection(conn, ConnEvent::Message(slot)) => {
                 ctx.discard(slot);
                 self.caller = Some(conn);
                 ctx.append(LOG, Line);
-                ctx.mark(WRITTEN);
+                ctx.tracepoint(WRITTEN);
                 ctx.sync(LOG, Tag::new(0));
             }
             Input::Disk(_, DiskOutcome::Done) => {
-                ctx.mark(SYNCED);
+                ctx.tracepoint(SYNCED);
                 if let Some(conn) = self.caller {
                     ctx.send::<Put>(conn, ());
                 }
@@ -90,7 +90,7 @@ impl Process for Client {
             Input::Connection(conn, ConnEvent::Connected) => ctx.send::<Put>(conn, ()),
             Input::Connection(_, ConnEvent::Message(slot)) => {
                 ctx.discard(slot);
-                ctx.note(Note { kind: ACKED, fields: [0; 5] });
+                ctx.record(EncodedEvent { kind: ACKED, fields: [0; 5] });
             }
             _ => {}
         }
@@ -106,7 +106,7 @@ pub(crate) struct Outcome {
 
 /// Cuts the power just after the tracepoint, reboots the host and reads the log. With `None`, the
 /// power fails after the response.
-pub(crate) fn run(seed: u64, cut_after: Option<Mark>) -> Outcome {
+pub(crate) fn run(seed: u64, cut_after: Option<Tracepoint>) -> Outcome {
     let mut world = World::new(seed, LinkClasses::default());
     let site = world.add_site("lab");
     let rack = world.add_rack("r1", site);
@@ -118,7 +118,7 @@ pub(crate) fn run(seed: u64, cut_after: Option<Mark>) -> Outcome {
     if let Some(mark) = cut_after {
         // The host loses power before the step's next effect.
         let crash = Crash { effects: 0, power: true };
-        world.arm_mark(MarkTrigger { mark, nth: Some(1), by: None, crash: Some(crash) });
+        world.arm_trigger(TracepointTrigger { mark, nth: Some(1), by: None, crash: Some(crash) });
         while world.take_hits().is_empty() {
             world.step();
         }
@@ -131,7 +131,7 @@ pub(crate) fn run(seed: u64, cut_after: Option<Mark>) -> Outcome {
     world.advance(soon + SimDuration::from_secs(45));
     world.start(store);
     world.advance(soon + SimDuration::from_secs(60));
-    let notes: Vec<Note> = world.drain_notes().map(|stamped| stamped.note).collect();
+    let notes: Vec<EncodedEvent> = world.drain_history().map(|stamped| stamped.note).collect();
     let found = notes.iter().rev().find(|note| note.kind == FOUND);
     Outcome {
         acked: notes.iter().any(|note| note.kind == ACKED),

@@ -1,8 +1,7 @@
-//! hadr: a deterministic simulator of the Hadoop stack's high availability and disaster recovery.
+//! A deterministic simulator of high availability and disaster recovery in the Hadoop stack.
 //!
-//! Here: the layers of docs/architecture.md, one folder each.
-//! Never here: anything that reads a clock, the environment or a terminal below `cli`.
-//! Modelled on: the upstream systems named in docs/systems/README.md.
+//! See docs/architecture.md for the layers and docs/systems/README.md for the modelled systems.
+//! Only `cli` reads the clock, the environment or the terminal.
 
 pub mod campaign;
 pub mod check;

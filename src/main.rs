@@ -1,12 +1,9 @@
-//! Main: the `hadr` command, with the systems that come with it.
-//!
-//! Here: one call, and the allocator.
-//! Never here: anything that a library's user could not call.
-//! Modelled on: DESIGN, Registry.
+//! The `hadr` binary, with the built-in systems.
 
 use std::process::ExitCode;
 
-/// A search forks and drops small worlds all the time: with glibc's it takes a twelfth longer.
+/// Fuzzing constantly forks and drops small worlds, and takes about 8 % longer with glibc's
+/// allocator.
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 

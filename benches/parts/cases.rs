@@ -1,4 +1,4 @@
-//! Cases: committed scenarios, opened as `hadr run` opens them.
+//! Loads the repository's scenarios for benchmarks, as `hadr run` does.
 
 use std::sync::Arc;
 
@@ -6,7 +6,7 @@ use hadr::runner::{Session, Watch};
 use hadr::scenario::{Document, FileReader, Scenario, Vocabulary, load};
 use hadr::systems::Registry;
 
-/// That of the program.
+/// The same allocator as the `hadr` binary.
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
@@ -18,7 +18,7 @@ impl FileReader for Disk {
     }
 }
 
-/// A file below `scenarios/cases`, with values set as after `--set`.
+/// Loads a file below `scenarios/cases`, with overrides in `--set` syntax.
 pub(crate) fn loaded(
     name: &str,
     sets: &[String],
@@ -26,17 +26,17 @@ pub(crate) fn loaded(
 ) -> Result<Arc<Scenario>, String> {
     let path = format!("{}/scenarios/cases/{name}.toml", env!("CARGO_MANIFEST_DIR"));
     let loaded =
-        load(&path, sets, &Disk, &Vocabulary::of(registry)).map_err(|why| why.to_string())?;
+        load(&path, sets, &Disk, &Vocabulary::of(registry)).map_err(|error| error.to_string())?;
     let Document::Scenario(scenario) = loaded.document else { panic!("a scenario") };
     Ok(Arc::new(*scenario))
 }
 
-/// The same, of which it is known that it loads.
+/// Loads a scenario and panics on error.
 pub(crate) fn scenario(name: &str, sets: &[String], registry: &Registry) -> Arc<Scenario> {
     loaded(name, sets, registry).expect("it loads")
 }
 
-/// A run of it with the seed that `hadr run` takes if none is given.
+/// Opens a session with the default seed of `hadr run`.
 pub(crate) fn open(name: &str, sets: &[String]) -> Session {
     let registry = Arc::new(Registry::builtin());
     let scenario = scenario(name, sets, &registry);

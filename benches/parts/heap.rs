@@ -1,19 +1,19 @@
-//! The references: std's binary heap with tombstones, the model written into its loop.
+//! Baseline simulators: std's binary heap with tombstones, and the model inlined in the event loop.
 //!
-//! Bare, with a cheap generator, it is what a simulator that adds nothing can do with the list that
-//! everybody has. Dressed, it draws, digests and dispatches as hadr does: what the list is worth.
+//! `Bare` has minimal overhead. `Instrumented` ("dressed" in the output) adds hadr's RNG, digest
+//! and dynamic dispatch, which isolates the effect of the event list.
 
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
 use hadr::engine::digest::Digest;
-use hadr::engine::{Noise, SimDuration, below, distributions};
+use hadr::engine::{CounterRng, SimDuration, below, distributions};
 
-/// What a simulator does at each event beside its list and its model.
-pub(crate) trait Rest: Default {
-    /// Two words of one draw.
+/// Per-event work other than the event list and the model.
+pub(crate) trait Overhead: Default {
+    /// Returns 128 random bits.
     fn draw(&mut self) -> [u64; 2];
-    /// An event is dispatched.
+    /// Called for each dispatched event.
     fn event(&mut self, entry: &Entry);
 
     fn latency(&mut self) -> u64 {
@@ -21,7 +21,7 @@ pub(crate) trait Rest: Default {
     }
 }
 
-/// SplitMix64, cheaper than anything addressed; and nothing else.
+/// Only SplitMix64, which is cheaper than a counter-addressed RNG.
 #[derive(Default)]
 pub(crate) struct Bare(u64);
 
@@ -35,7 +35,7 @@ impl Bare {
     }
 }
 
-impl Rest for Bare {
+impl Overhead for Bare {
     fn draw(&mut self) -> [u64; 2] {
         [self.next(), self.next()]
     }
@@ -43,37 +43,37 @@ impl Rest for Bare {
     fn event(&mut self, _entry: &Entry) {}
 }
 
-/// Addressed draws, the digest of every event, and a call through a table of objects.
-pub(crate) struct Dressed {
+/// A counter-addressed RNG, a digest of every event, and dynamic dispatch.
+pub(crate) struct Instrumented {
     draws: u64,
     digest: Digest,
     processes: Vec<Box<dyn FnMut(u64) -> u64>>,
 }
 
-impl Default for Dressed {
-    fn default() -> Dressed {
+impl Default for Instrumented {
+    fn default() -> Instrumented {
         let process = |n: u64| -> Box<dyn FnMut(u64) -> u64> {
-            let mut heard = n;
+            let mut state = n;
             Box::new(move |word| {
-                heard ^= word;
-                heard
+                state ^= word;
+                state
             })
         };
-        Dressed { draws: 0, digest: Digest(42), processes: (0..1_024).map(process).collect() }
+        Instrumented { draws: 0, digest: Digest(42), processes: (0..1_024).map(process).collect() }
     }
 }
 
-impl Rest for Dressed {
+impl Overhead for Instrumented {
     fn draw(&mut self) -> [u64; 2] {
         self.draws += 1;
-        Noise::keyed(42, 7).at(self.draws).0
+        CounterRng::keyed(42, 7).at(self.draws).0
     }
 
     fn event(&mut self, entry: &Entry) {
-        let what = u64::from(entry.what) << 32 | u64::from(entry.who);
-        self.digest = self.digest.with_words([entry.time, what, entry.sequence]);
-        let process = &mut self.processes[entry.who as usize % 1_024];
-        std::hint::black_box(process(what));
+        let kind = u64::from(entry.kind) << 32 | u64::from(entry.target);
+        self.digest = self.digest.with_words([entry.time, kind, entry.sequence]);
+        let process = &mut self.processes[entry.target as usize % 1_024];
+        std::hint::black_box(process(kind));
     }
 }
 
@@ -81,8 +81,8 @@ impl Rest for Dressed {
 pub(crate) struct Entry {
     time: u64,
     sequence: u64,
-    what: u32,
-    who: u32,
+    kind: u32,
+    target: u32,
     slot: u32,
     generation: u32,
 }
@@ -95,20 +95,20 @@ struct Heap {
     free: Vec<u32>,
 }
 
-const PLAIN: u32 = u32::MAX;
+const NO_SLOT: u32 = u32::MAX;
 
-/// Of W1.
+/// The node count of W1.
 const NODES: u64 = 1_024;
 
 impl Heap {
-    fn push(&mut self, time: u64, what: u32, who: u32) {
+    fn push(&mut self, time: u64, kind: u32, target: u32) {
         self.sequence += 1;
-        let (sequence, slot, generation) = (self.sequence, PLAIN, 0);
-        self.heap.push(Reverse(Entry { time, sequence, what, who, slot, generation }));
+        let (sequence, slot, generation) = (self.sequence, NO_SLOT, 0);
+        self.heap.push(Reverse(Entry { time, sequence, kind, target, slot, generation }));
     }
 
-    /// A timer that can be cancelled: its slot and generation.
-    fn arm(&mut self, time: u64, what: u32, who: u32) -> (u32, u32) {
+    /// Schedules a cancellable timer and returns its slot and generation.
+    fn arm(&mut self, time: u64, kind: u32, target: u32) -> (u32, u32) {
         self.sequence += 1;
         let slot = self.free.pop().unwrap_or_else(|| {
             self.generations.push(0);
@@ -116,7 +116,7 @@ impl Heap {
         });
         let generation = self.generations[slot as usize];
         let sequence = self.sequence;
-        self.heap.push(Reverse(Entry { time, sequence, what, who, slot, generation }));
+        self.heap.push(Reverse(Entry { time, sequence, kind, target, slot, generation }));
         (slot, generation)
     }
 
@@ -131,62 +131,62 @@ impl Heap {
     fn pop(&mut self) -> Option<Entry> {
         loop {
             let Reverse(entry) = self.heap.pop()?;
-            if entry.slot == PLAIN || self.generations[entry.slot as usize] == entry.generation {
+            if entry.slot == NO_SLOT || self.generations[entry.slot as usize] == entry.generation {
                 return Some(entry);
             }
         }
     }
 }
 
-/// W1: events done.
-pub(crate) fn w1<R: Rest>(events: u64) -> u64 {
-    let (mut heap, mut rest) = (Heap::default(), R::default());
-    let hop = |heap: &mut Heap, rest: &mut R, now: u64| {
-        let [to, span] = rest.draw();
-        // The workload's distribution is one function on all sides: the rest is compared.
+/// Runs W1 (PHOLD) for `events` events.
+pub(crate) fn w1<R: Overhead>(events: u64) -> u64 {
+    let (mut heap, mut overhead) = (Heap::default(), R::default());
+    let hop = |heap: &mut Heap, overhead: &mut R, now: u64| {
+        let [to, span] = overhead.draw();
+        // All sides share this distribution function, so it does not affect the comparison.
         let span = distributions::exponential(SimDuration::from_millis(1_000), span);
         let to = below(to, NODES) as u32;
         heap.push(now + 100_000_000 + span.as_nanos(), 0, to);
     };
     for _ in 0..16 * NODES {
-        hop(&mut heap, &mut rest, 0);
+        hop(&mut heap, &mut overhead, 0);
     }
     let mut last = 0;
     for _ in 0..events {
         let entry = heap.pop().expect("always pending");
         last = entry.time;
-        rest.event(&entry);
-        hop(&mut heap, &mut rest, entry.time);
+        overhead.event(&entry);
+        hop(&mut heap, &mut overhead, entry.time);
     }
     last
 }
 
-/// W2: events done; none of the deadlines may fire.
-pub(crate) fn w2<R: Rest>(events: u64) -> u64 {
-    const BEAT: u32 = 0;
+/// Runs W2 (heartbeats) for `events` events. No deadline may fire.
+pub(crate) fn w2<R: Overhead>(events: u64) -> u64 {
+    const HEARTBEAT: u32 = 0;
     const DELIVERY: u32 = 1;
     const DEADLINE: u32 = 2;
-    let (mut heap, mut rest) = (Heap::default(), R::default());
+    let (mut heap, mut overhead) = (Heap::default(), R::default());
     let mut deadlines = vec![(0, u32::MAX); 3_000];
     heap.generations.push(0);
     for node in 0..1_000 {
-        heap.push(below(rest.draw()[0], 1_000_000_000), BEAT, node);
+        heap.push(below(overhead.draw()[0], 1_000_000_000), HEARTBEAT, node);
     }
     for _ in 0..events {
         let entry = heap.pop().expect("always pending");
-        rest.event(&entry);
-        match entry.what {
-            BEAT => {
-                heap.push(entry.time + 1_000_000_000, BEAT, entry.who);
+        overhead.event(&entry);
+        match entry.kind {
+            HEARTBEAT => {
+                heap.push(entry.time + 1_000_000_000, HEARTBEAT, entry.target);
                 for monitor in 0..3 {
-                    let at = entry.time + rest.latency();
-                    heap.push(at, DELIVERY, monitor * 1_000 + entry.who);
+                    let at = entry.time + overhead.latency();
+                    heap.push(at, DELIVERY, monitor * 1_000 + entry.target);
                 }
             }
             DELIVERY => {
-                let who = entry.who as usize;
-                heap.cancel(deadlines[who]);
-                deadlines[who] = heap.arm(entry.time + 10_000_000_000, DEADLINE, entry.who);
+                let target = entry.target as usize;
+                heap.cancel(deadlines[target]);
+                deadlines[target] = heap.arm(entry.time + 10_000_000_000, DEADLINE, entry.target);
             }
             _ => panic!("a deadline fired"),
         }
@@ -194,44 +194,44 @@ pub(crate) fn w2<R: Rest>(events: u64) -> u64 {
     heap.sequence
 }
 
-/// W3: events done.
-pub(crate) fn w3<R: Rest>(events: u64) -> u64 {
+/// Runs W3 (quorum writes) for `events` events.
+pub(crate) fn w3<R: Overhead>(events: u64) -> u64 {
     const TO_LEADER: u32 = 0;
     const TO_FOLLOWER: u32 = 1;
     const ACK: u32 = 2;
     const TO_WRITER: u32 = 3;
     const DEADLINE: u32 = 4;
-    let (mut heap, mut rest) = (Heap::default(), R::default());
+    let (mut heap, mut overhead) = (Heap::default(), R::default());
     let (mut round, mut acks) = (0_u32, 0);
     let mut deadlines = [[(0, u32::MAX); 64]; 5];
     heap.generations.push(0);
     let mut own = heap.arm(20_000_000_000, DEADLINE, 0);
-    heap.push(rest.latency(), TO_LEADER, 0);
+    heap.push(overhead.latency(), TO_LEADER, 0);
     for _ in 0..events {
         let entry = heap.pop().expect("always pending");
         let now = entry.time;
-        rest.event(&entry);
-        match entry.what {
+        overhead.event(&entry);
+        match entry.kind {
             TO_LEADER => {
                 acks = 0;
                 for follower in 0..5_u32 {
                     let deadline = heap.arm(now + 20_000_000_000, DEADLINE, 0);
                     deadlines[follower as usize][round as usize % 64] = deadline;
                     heap.push(
-                        now + rest.latency(),
+                        now + overhead.latency(),
                         TO_FOLLOWER,
                         (follower << 16) | (round % 65_536),
                     );
                 }
             }
-            TO_FOLLOWER => heap.push(now + rest.latency(), ACK, entry.who),
+            TO_FOLLOWER => heap.push(now + overhead.latency(), ACK, entry.target),
             ACK => {
-                let (follower, of) = ((entry.who >> 16) as usize, entry.who % 65_536);
+                let (follower, of) = ((entry.target >> 16) as usize, entry.target % 65_536);
                 heap.cancel(deadlines[follower][of as usize % 64]);
                 if of == round % 65_536 {
                     acks += 1;
                     if acks == 3 {
-                        heap.push(now + rest.latency(), TO_WRITER, 0);
+                        heap.push(now + overhead.latency(), TO_WRITER, 0);
                     }
                 }
             }
@@ -239,7 +239,7 @@ pub(crate) fn w3<R: Rest>(events: u64) -> u64 {
                 heap.cancel(own);
                 round += 1;
                 own = heap.arm(now + 20_000_000_000, DEADLINE, 0);
-                heap.push(now + rest.latency(), TO_LEADER, 0);
+                heap.push(now + overhead.latency(), TO_LEADER, 0);
             }
             _ => panic!("a deadline fired"),
         }

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use hadr::engine::distributions::exponential;
 use hadr::engine::id::ProcessId;
 use hadr::engine::{Conn, ConnEvent, Ctx, Input, Process, Purpose, SimDuration, Tag};
-use hadr::history::{Fact, OpId, Outcome, ServiceName};
+use hadr::history::{HistoryEvent, OpId, Outcome, ServiceName};
 use hadr::systems::{Arrival, Build, Placed};
 
 use super::AUDIT_ENDED;
@@ -40,12 +40,12 @@ impl Client {
         if self.stopped {
             return;
         }
-        let gap = exponential(self.mean_gap, ctx.dice(ARRIVAL, self.count).first());
+        let gap = exponential(self.mean_gap, ctx.random(ARRIVAL, self.count).first());
         ctx.arm(gap, Tag::new(NEXT));
         self.count += 1;
         let (service, op) = (self.service, OpId((u64::from(ctx.me().0) << 32) | self.count));
         let (write, bytes) = (true, 64);
-        ctx.note(Fact::Invoked { service, op, write, bytes, content: content(op) });
+        ctx.record(HistoryEvent::Invoked { service, op, write, bytes, content: content(op) });
         self.under_way.insert(op, (0, self.at));
         self.call(op, ctx);
     }
@@ -76,7 +76,7 @@ impl Client {
 
     fn ended(&mut self, op: OpId, outcome: Outcome, ctx: &mut Ctx<'_>) {
         self.under_way.remove(&op);
-        ctx.note(Fact::Ended { service: self.service, op, outcome });
+        ctx.record(HistoryEvent::Ended { service: self.service, op, outcome });
         if outcome == Outcome::Served {
             self.acknowledged.push(op);
         }
@@ -87,7 +87,7 @@ impl Client {
             Word::Done { op, .. } if !self.under_way.contains_key(&op) => {} // duplicate response
             Word::Done { op, found } if self.auditing => {
                 self.under_way.remove(&op);
-                ctx.note(Fact::Audited { service: self.service, op, present: found });
+                ctx.record(HistoryEvent::Audited { service: self.service, op, present: found });
                 self.end_audit(ctx);
             }
             Word::Done { op, .. } => self.ended(op, Outcome::Served, ctx),
@@ -107,7 +107,7 @@ impl Client {
 
     fn end_audit(&self, ctx: &mut Ctx<'_>) {
         if self.under_way.is_empty() {
-            ctx.note(Fact::Noted { name: AUDIT_ENDED, fields: [self.count, 0, 0, 0] });
+            ctx.record(HistoryEvent::Noted { name: AUDIT_ENDED, fields: [self.count, 0, 0, 0] });
         }
     }
 }

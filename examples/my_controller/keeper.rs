@@ -7,7 +7,7 @@ use hadr::engine::{
     Conn, ConnEvent, Ctx, DiskOutcome, FileName, Input, Monotonic, Process, Record, SimDuration,
     Tag,
 };
-use hadr::history::{Fact, OpId, Position, ResourceName, Term};
+use hadr::history::{HistoryEvent, OpId, Position, ResourceName, Term};
 use hadr::systems::{Build, Placed};
 
 use super::words::{FREE, PORT, Word, Words, content};
@@ -114,7 +114,7 @@ impl Keeper {
     fn synced(&mut self, op: OpId, ctx: &mut Ctx<'_>) {
         let Some((conn, token, at)) = self.syncing.remove(&op) else { return };
         let (resource, term, position) = (self.log, Term(token), Position(at));
-        ctx.note(Fact::Durable { resource, term, position, content: content(op) });
+        ctx.record(HistoryEvent::Durable { resource, term, position, content: content(op) });
         ctx.send::<Words>(conn, Word::Stored { op, at });
     }
 }
@@ -157,7 +157,7 @@ pub(crate) fn build(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Pr
     Ok(Box::new(Keeper {
         log: build.resource("lease"),
         span: placed.config.get(LEASE_SPAN),
-        admits: if build.planted(NO_FENCING) {
+        admits: if build.is_injected(NO_FENCING) {
             |_, _| true
         } else {
             |token, newest| newest <= token

@@ -28,14 +28,14 @@ use std::process::ExitCode;
 
 use hadr::engine::config::{KeySpec, Profile, ReadAs, Suffix, Unit, Zero};
 use hadr::engine::{SimDuration, World};
-use hadr::history::{NoteName, Role};
+use hadr::history::{EventName, Role};
 use hadr::systems::{
-    Builder, ClientSpec, Difficulty, InterfaceSpec, KeySection, MarkSpec, NoteSpec, PlantSpec,
-    Registry, RoleSpec, SelectorSpec, ServiceSpec, System, Who,
+    BugSpec, Builder, ClientSpec, Difficulty, EventSpec, InterfaceSpec, KeySection, Registry,
+    RoleSpec, SelectionRule, SelectorSpec, ServiceSpec, System, TracepointSpec,
 };
 use words::{Word, Words};
 
-const AUDIT_ENDED: NoteName = NoteName::named("lease-client/audit-ended");
+const AUDIT_ENDED: EventName = EventName::named("lease-client/audit-ended");
 const NO_FENCING: &str = "no-fencing";
 const RELEASE_1: Profile = Profile("lease-1");
 
@@ -52,7 +52,7 @@ const LEASE_SPAN: &KeySpec<SimDuration> = &KeySpec {
     mechanism: "lease/expiry",
 };
 
-const GRANTED: MarkSpec = MarkSpec {
+const GRANTED: TracepointSpec = TracepointSpec {
     name: "lease/granted",
     ends_phase: Some("lease expiry"),
     meaning: "a server has acquired the lease",
@@ -114,7 +114,7 @@ pub(crate) const MINE: System = System {
     rests_on: &[],
     sizes: &[],
     marks: &[&[GRANTED]],
-    notes: &[&[NoteSpec {
+    notes: &[&[EventSpec {
         name: "lease-client/audit-ended",
         phrase: "audit ended after {0} writes",
         headline: false,
@@ -124,11 +124,11 @@ pub(crate) const MINE: System = System {
     selectors: &[&[SelectorSpec {
         name: "lease-holder",
         of: "lease-server",
-        who: Who::Holds(Role::Active),
+        who: SelectionRule::Holds(Role::Active),
         meaning: "the server that holds the lease",
     }]],
     commands: &[],
-    plants: &[&[PlantSpec {
+    plants: &[&[BugSpec {
         name: NO_FENCING,
         entry: "",
         difficulty: Difficulty::F1,

@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 
 use hadr::engine::id::ProcessId;
 use hadr::engine::{Conn, ConnEvent, Ctx, Input, Monotonic, Process, SimDuration, Tag, Timer};
-use hadr::history::{Fact, OpId, Position, ResourceName, Role, Term};
-use hadr::systems::piped::{Piped, Surroundings};
+use hadr::history::{HistoryEvent, OpId, Position, ResourceName, Role, Term};
+use hadr::systems::piped::{Piped, PipedOptions};
 use hadr::systems::{Build, Placed};
 use serde_json::json;
 
@@ -55,21 +55,21 @@ impl Server {
         }
         self.token = Some(token);
         let (resource, term) = (self.log, Term(token));
-        ctx.mark(GRANTED.mark());
+        ctx.tracepoint(GRANTED.tracepoint());
         ctx.open_gate(ACTIVE);
         if let Some(last) = entries.checked_sub(1) {
             // The keeper has the only log, so knowing its last position is enough to catch up.
-            ctx.note(Fact::Restored { resource, position: Position(last) });
+            ctx.record(HistoryEvent::Restored { resource, position: Position(last) });
         }
-        ctx.note(Fact::RoleLost { resource, role: Role::Standby, term: Term(0) });
-        ctx.note(Fact::RoleClaimed { resource, role: Role::Active, term });
-        ctx.note(Fact::TermBegun { resource, term });
+        ctx.record(HistoryEvent::RoleLost { resource, role: Role::Standby, term: Term(0) });
+        ctx.record(HistoryEvent::RoleClaimed { resource, role: Role::Active, term });
+        ctx.record(HistoryEvent::TermBegun { resource, term });
     }
 
     fn step_down(&mut self, ctx: &mut Ctx<'_>) {
         if let Some(token) = self.token.take() {
             let (resource, term) = (self.log, Term(token));
-            ctx.note(Fact::RoleLost { resource, role: Role::Active, term });
+            ctx.record(HistoryEvent::RoleLost { resource, role: Role::Active, term });
             self.stand_by(ctx);
         }
     }
@@ -77,7 +77,11 @@ impl Server {
     /// Claims the standby role. The `process/rejoins` property treats a process as stuck if it
     /// loses one role and does not claim another.
     fn stand_by(&self, ctx: &mut Ctx<'_>) {
-        ctx.note(Fact::RoleClaimed { resource: self.log, role: Role::Standby, term: Term(0) });
+        ctx.record(HistoryEvent::RoleClaimed {
+            resource: self.log,
+            role: Role::Standby,
+            term: Term(0),
+        });
     }
 
     fn answer(&mut self, op: OpId, word: Word, ctx: &mut Ctx<'_>) {
@@ -110,7 +114,7 @@ impl Server {
                 };
                 let (resource, position) = (self.log, Position(at));
                 let (term, content) = (Term(token), content(op));
-                ctx.note(Fact::Acknowledged { resource, term, position, content });
+                ctx.record(HistoryEvent::Acknowledged { resource, term, position, content });
                 self.answer(op, Word::Done { op, found: true }, ctx);
             }
             Word::Done { op, .. } => self.answer(op, word, ctx),
@@ -171,7 +175,7 @@ pub(crate) fn build_python(
     let keeper = build.population.of_role("lease-keeper").next().ok_or("add a lease-keeper")?;
     let span_ms = placed.config.get(LEASE_SPAN).as_millis();
     let program = concat!(env!("CARGO_MANIFEST_DIR"), "/examples/my_controller/server.py");
-    Ok(Box::new(Piped::<Words>::new(Surroundings {
+    Ok(Box::new(Piped::<Words>::new(PipedOptions {
         command: vec!["python3".to_string(), program.to_string()],
         about: json!({ "keeper": keeper.name, "span_ms": span_ms }),
         peers: build.population.all().iter().map(|one| (one.name.clone(), one.process)).collect(),

@@ -1,50 +1,49 @@
-//! Control: whether what was found under a plant is that plant's doing.
+//! A control experiment that checks whether an injected bug caused a finding.
 //!
-//! A plant can move every later event. That a plan spares the honest design under the seed of its
-//! finding may then be luck: the search has picked that seed among thousands.
-//!
-//! Here: one case under other seeds, without the plants and with them.
-//! Never here: searching, shrinking. A race too narrow to show in these seeds goes unnoticed.
-//! Modelled on: the control group of an experiment; Fisher's exact test.
+//! An injected bug can shift every later event, and the fuzzer picked the failing seed from
+//! thousands, so passing without the bug on that seed may be luck. The case is rerun on other seeds
+//! with and without the bug, and compared by Fisher's exact test. A race too narrow for these seeds
+//! is missed.
 
 use super::pool::{Panicked, Pool};
 use crate::measure::agreement::{Count, fisher};
 
-/// A fault of the design that shows under a tenth of all seeds is missed in 3 % of controls.
+/// A failure that occurs on 10% of seeds is missed in 3% of controls.
 const SEEDS: usize = 32;
-/// A design may fail now and then by itself, and far more often with a plant.
+/// Allows for a design that fails occasionally by itself but far more often with the bug.
 const SIGNIFICANCE: f64 = 0.01;
 
-/// Under how many other seeds a case breaks its property, where the plants add no more than chance.
+/// Failure counts of a case that the injected bugs do not make significantly worse.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Coincidence {
-    /// Without the plants.
+    /// Without the injected bugs.
     pub honest: Count,
-    /// With them.
+    /// With the injected bugs.
     pub planted: Count,
 }
 
-/// Asks under the seeds after `seed` whether the case breaks the `honest` design, and the `planted`
-/// one. `None`: the finding is the plants'.
+/// Runs the case on the seeds after `seed`, without and with the injected bugs. Returns `None` if
+/// the bugs caused the finding.
 ///
 /// # Errors
-/// A run that panicked.
+/// Fails if a run panics.
 pub fn coincidence(
     seed: u64,
-    [honest, planted]: [&(dyn Fn(u64) -> bool + Sync); 2],
+    [without_bugs, with_bugs]: [&(dyn Fn(u64) -> bool + Sync); 2],
     pool: &Pool<'_>,
 ) -> Result<Option<Coincidence>, Panicked> {
-    let count = |breaks: &(dyn Fn(u64) -> bool + Sync)| {
-        let runs = pool.run(SEEDS, |nth| u64::from(breaks(seed.wrapping_add(1 + nth as u64))))?;
+    let count = |fails: &(dyn Fn(u64) -> bool + Sync)| {
+        let runs = pool.run(SEEDS, |nth| u64::from(fails(seed.wrapping_add(1 + nth as u64))))?;
         Ok(Count { seen: runs.iter().sum(), of: runs.len() as u64 })
     };
-    let honest = count(honest)?;
-    if honest.seen == 0 {
+    let without_bugs = count(without_bugs)?;
+    if without_bugs.seen == 0 {
         return Ok(None);
     }
-    let planted = count(planted)?;
-    let adds = honest.seen < planted.seen && fisher(honest, planted) < SIGNIFICANCE;
-    Ok((!adds).then_some(Coincidence { honest, planted }))
+    let with_bugs = count(with_bugs)?;
+    let is_worse =
+        without_bugs.seen < with_bugs.seen && fisher(without_bugs, with_bugs) < SIGNIFICANCE;
+    Ok((!is_worse).then_some(Coincidence { honest: without_bugs, planted: with_bugs }))
 }
 
 #[cfg(test)]
@@ -53,10 +52,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_plant_that_only_moves_the_bad_seeds_has_found_nothing() {
+    fn bug_that_only_shifts_failing_seeds_is_coincidence() {
         let pool = Pool::of(None);
-        let seen = |honest: fn(u64) -> bool, planted: fn(u64) -> bool| {
-            let both = coincidence(0, [&honest, &planted], &pool).unwrap();
+        let seen = |without_bugs: fn(u64) -> bool, with_bugs: fn(u64) -> bool| {
+            let both = coincidence(0, [&without_bugs, &with_bugs], &pool).unwrap();
             both.map(|both| (both.honest.seen, both.planted.seen))
         };
         assert_eq!(seen(|seed| seed % 10 == 3, |seed| seed.is_multiple_of(8)), Some((3, 4)));

@@ -1,8 +1,6 @@
-//! Finding: a run that broke a property, made small.
+//! Replays a failing case under its seed and proposes simplifications to the shrinker.
 //!
-//! Here: trying cases of one design under one seed; what could be smaller in them.
-//! Never here: the order in which things are tried (`shrink`); the file of a finding.
-//! Modelled on: DEMi; proptest's regressions.
+//! The approach follows DEMi and proptest.
 
 use std::collections::BTreeMap;
 use std::sync::{Mutex, PoisonError};
@@ -10,24 +8,23 @@ use std::sync::{Mutex, PoisonError};
 use super::pool::{Panicked, Pool};
 use super::shrink::{Case, Shrunk, Trials};
 use crate::engine::time::SimDuration;
-use crate::faults::draw::{looked_after, takes_from_all};
-use crate::faults::{Fate, Fault, Kind, Trigger, When};
-use crate::runner::{Judged, Session};
+use crate::faults::draw::{does_permanent_damage, final_supervision};
+use crate::faults::{Fault, InjectionOutcome, Kind, Trigger, When};
+use crate::runner::{CheckedRun, Session};
 
-/// A warm run of the design with more set over it; `None`: that makes no scenario.
+/// Builds a warmed-up session with additional overrides. Returns `None` if they are invalid.
 pub type Design<'a> = &'a (dyn Fn(&[String]) -> Option<Session> + Sync);
 
-/// Where cases of one design are tried under one seed.
-pub struct Workbench<'a> {
+/// Runs cases of one design under one seed.
+pub struct CaseRunner<'a> {
     design: Design<'a>,
-    /// Warm runs by what is set.
+    /// Warmed-up sessions, cached by overrides.
     warm: Mutex<BTreeMap<Vec<String>, Option<Session>>>,
 }
 
-impl<'a> Workbench<'a> {
-    /// An empty one.
-    pub fn new(design: Design<'a>) -> Workbench<'a> {
-        Workbench { design, warm: Mutex::default() }
+impl<'a> CaseRunner<'a> {
+    pub fn new(design: Design<'a>) -> CaseRunner<'a> {
+        CaseRunner { design, warm: Mutex::default() }
     }
 
     fn warm(&self, sets: &[String]) -> Option<Session> {
@@ -35,82 +32,86 @@ impl<'a> Workbench<'a> {
         warm.entry(sets.to_vec()).or_insert_with(|| (self.design)(sets)).clone()
     }
 
-    /// Runs a case; `None`: it cannot be built, or a fault names somebody who is not in it.
-    pub fn judge(&self, case: &Case) -> Option<Judged> {
+    /// Runs a case. Returns `None` if it cannot be built or a fault's target does not exist.
+    pub fn judge(&self, case: &Case) -> Option<CheckedRun> {
         let run = self.warm(&case.sets);
-        let fits = |run: &Session, fault: &Fault| run.knows_all_of(fault) && run.takes(&fault.kind);
+        let fits = |run: &Session, fault: &Fault| {
+            run.has_all_targets(fault) && run.accepts_fault(&fault.kind)
+        };
         let mut run = run.filter(|run| case.plan.iter().all(|fault| fits(run, fault)))?;
-        run.add_faults(&[looked_after()]);
+        run.add_faults(&[final_supervision()]);
         run.add_faults(&case.plan);
-        Some(run.judge())
+        Some(run.finish_checked())
     }
 
-    /// The smallest case in which the same property breaks, and none in the `honest` design: the
-    /// same without its plants.
+    /// Minimises the plan while it still violates `property` and passes on `control`, the design
+    /// without injected bugs.
     ///
     /// # Errors
-    /// A trial that panicked.
+    /// Fails if a trial panics.
     pub fn shrink(
         &self,
         plan: Vec<Fault>,
         property: &str,
-        honest: Option<&Workbench<'_>>,
+        control: Option<&CaseRunner<'_>>,
         pool: &Pool<'_>,
     ) -> Result<Shrunk, Panicked> {
-        let breaks = |case: &Case| {
+        let violates = |case: &Case| {
             let judged = self.judge(case);
             let violations = judged.map(|judged| judged.violations).unwrap_or_default();
             violations.first().is_some_and(|found| found.property == property)
         };
-        let spares = |case: &Case| {
-            honest
-                .is_none_or(|bench| bench.judge(case).is_some_and(|run| run.violations.is_empty()))
+        let control_passes = |case: &Case| {
+            control.is_none_or(|runner| {
+                runner.judge(case).is_some_and(|run| run.violations.is_empty())
+            })
         };
         let fails_alone = Mutex::new(BTreeMap::new());
         let smaller = |case: &Case| {
             let Some((run, judged)) = self.warm(&case.sets).zip(self.judge(case)) else {
                 return Vec::new();
             };
-            // A command injures nobody, wherever it is aimed.
-            let blows = judged.fates_of(&case.plan);
-            let blows = blows.filter(|(_, fault)| !matches!(fault.kind, Kind::Admin { .. }));
-            let struck = blows.flat_map(|(injury, _)| run.roles_struck(injury));
-            // Who is on the far side of a cut is struck as well.
-            let beyond = case.plan.iter().flat_map(|fault| fault.kind.groups());
-            let struck = struck.chain(beyond.filter_map(|group| run.role_named(group)));
-            let mut sets = run.scenario().smaller(&struck.collect());
-            if case.plan.iter().any(takes_from_all) {
-                // A minority must not become a majority, which excuses any loss.
+            // An operator command does not count as a fault on its target.
+            let faults = judged.outcomes_of(&case.plan);
+            let faults = faults.filter(|(_, fault)| !matches!(fault.kind, Kind::Admin { .. }));
+            let faulted = faults.flat_map(|(injection, _)| run.affected_roles(injection));
+            // The far side of a partition is affected too.
+            let far_side = case.plan.iter().flat_map(|fault| fault.kind.groups());
+            let faulted = faulted.chain(far_side.filter_map(|group| run.role_named(group)));
+            let mut sets = run.scenario().shrink_candidates(&faulted.collect());
+            if case.plan.iter().any(does_permanent_damage) {
+                // A minority must not become a majority, which would make data loss legitimate.
                 sets.retain(|set| !set.starts_with("topology.roles."));
             }
-            // Daemons that were moved together would fail together.
+            // Keep the placement, since newly co-located daemons would fail together.
             sets.retain(|set| {
                 let less = self.warm(&case.with(set.clone()).sets);
                 less.is_some_and(|less| less.scenario().is_placed_as(run.scenario()))
             });
-            // Nor may the design become one that fails by itself.
+            // Reject designs that fail without any fault.
             let mut known = fails_alone.lock().unwrap_or_else(PoisonError::into_inner);
             let mut fails = |set: &String| {
-                let calm = Case { plan: Vec::new(), ..case.with(set.clone()) };
-                *known.entry(calm.sets.clone()).or_insert_with(|| breaks(&calm))
+                let fault_free = Case { plan: Vec::new(), ..case.with(set.clone()) };
+                *known.entry(fault_free.sets.clone()).or_insert_with(|| violates(&fault_free))
             };
             sets.retain(|set| case.plan.is_empty() || !fails(set));
             sets
         };
-        let moved = |case: &Case| self.moved(case);
-        let shows = |case: &Case| breaks(case) && spares(case);
-        let trials = Trials { breaks: &shows, smaller: &smaller, moved: &moved, pool };
+        let moved = |case: &Case| self.tracepoint_variants(case);
+        let reproduces = |case: &Case| violates(case) && control_passes(case);
+        let trials = Trials { breaks: &reproduces, smaller: &smaller, moved: &moved, pool };
         trials.shrink(Case { sets: Vec::new(), plan })
     }
 
-    /// Each fault that strikes at a time, moved to the rare protocol step before it.
-    fn moved(&self, case: &Case) -> Vec<Vec<Fault>> {
+    /// Variants of the plan, each with one timed fault triggered instead by the rare tracepoint
+    /// before it.
+    fn tracepoint_variants(&self, case: &Case) -> Vec<Vec<Fault>> {
         let Some(judged) = self.judge(case) else { return Vec::new() };
         let mut plans = Vec::new();
-        for (nth, (injury, fault)) in judged.fates_of(&case.plan).enumerate() {
-            let Fate::Struck { at, .. } = injury.fate else { continue };
-            let strike = judged.behaviour.strikes().iter().find(|strike| strike.at == at);
-            let step = strike.and_then(|strike| strike.step);
+        for (nth, (injection, fault)) in judged.outcomes_of(&case.plan).enumerate() {
+            let InjectionOutcome::Struck { at, .. } = injection.fate else { continue };
+            let hit = judged.behaviour.injected_faults().iter().find(|hit| hit.at == at);
+            let step = hit.and_then(|hit| hit.step);
             let (Trigger::Clock, Some(step)) = (&fault.when.trigger, step) else { continue };
             let mark = step.mark.to_string();
             let trigger = Trigger::Mark { mark, nth: step.nth, by: None };

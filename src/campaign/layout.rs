@@ -1,47 +1,41 @@
-//! Layout: where a design stands: its sites, who runs there, how far apart they are.
-//!
-//! Here: counts of roles by site.
-//! Never here: hosts by name; drawing.
-//! Modelled on: the site plan of a disaster recovery handbook.
+//! Summarises a design's sites, roles and inter-site latencies for a site diagram.
 
 use std::collections::BTreeMap;
 
 use crate::engine::time::SimDuration;
 use crate::scenario::Scenario;
 
-/// A design, as a map shows it.
+/// The sites of a design.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Layout {
     /// The design's name.
     pub name: String,
-    /// What it is, in its author's words.
+    /// The design's description.
     pub about: String,
     /// In the design's order.
-    pub sites: Vec<Place>,
-    /// Between two sites, by index: the shortest way of a packet.
+    pub sites: Vec<SiteSummary>,
+    /// The minimum one-way latency between each pair of sites, by index.
     pub apart: Vec<(usize, usize, SimDuration)>,
 }
 
 /// A data centre.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Place {
-    /// Its name.
+pub struct SiteSummary {
     pub name: String,
-    /// Its city.
+    /// The city or metro area.
     pub region: String,
-    /// Machines in it that run a daemon.
+    /// The number of hosts that run a daemon.
     pub hosts: usize,
-    /// Daemons by role, in the order in which they are started; clients are left out.
+    /// Daemon counts by role, in start order. Excludes clients.
     pub roles: Vec<(String, usize)>,
 }
 
 impl Layout {
-    /// That of a scenario.
     pub fn of(scenario: &Scenario) -> Layout {
         let topology = &scenario.topology;
         let site_of = |host: usize| topology.racks[topology.hosts[host].rack].site;
         let daemons = || topology.processes.iter().filter(|process| process.load.is_none());
-        let place = |(nth, site): (usize, &crate::scenario::model::Site)| {
+        let summarize = |(nth, site): (usize, &crate::scenario::model::Site)| {
             let here = || daemons().filter(move |process| site_of(process.host) == nth);
             let mut roles: Vec<(String, usize)> = Vec::new();
             let mut hosts = BTreeMap::new();
@@ -53,9 +47,9 @@ impl Layout {
                 }
             }
             let (name, region) = (site.name.clone(), site.region.clone());
-            Place { name, region, hosts: hosts.len(), roles }
+            SiteSummary { name, region, hosts: hosts.len(), roles }
         };
-        let sites: Vec<Place> = topology.sites.iter().enumerate().map(place).collect();
+        let sites: Vec<SiteSummary> = topology.sites.iter().enumerate().map(summarize).collect();
         let pairs =
             (0..sites.len()).flat_map(|one| (one + 1..sites.len()).map(move |two| (one, two)));
         let apart =

@@ -1,64 +1,60 @@
-//! Lead: how far one design's year is ahead of another's, and whether that may be chance.
+//! The 95% confidence interval of the difference between two designs' annual downtime and data
+//! loss.
 //!
-//! All cells of a comparison have the same seeds, so what is independent is a seed with all its
-//! runs: each seed makes one difference between the two years.
-//!
-//! Here: that difference's 95 % interval, as far as the runs go (not the rates).
-//! Never here: which designs are held against each other (`choice`).
-//! Modelled on: paired replications under common random numbers (Law, Simulation Modeling and
-//! Analysis).
+//! All cells share their seeds, so each seed yields one independent paired difference (common
+//! random numbers; Law, Simulation Modeling and Analysis). The interval covers sampling error, not
+//! errors in the assumed rates.
 #![expect(clippy::float_arithmetic, reason = "measure: means of spans")]
 
-use super::compare::{Comparison, telling};
-use super::year::{a_year, doubt_of_sum, float};
+use super::compare::{Comparison, counted_runs};
+use super::year::{annual_rate, float, half_width_of_sum};
 use crate::engine::time::SimDuration;
 use crate::measure::{Loss, ServiceMeasure};
 use crate::runner::record::Record;
 
-/// By how much less users miss in a year.
+/// How much less annual downtime and data loss one design has than another.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Lead {
     /// The other design.
     pub over: String,
-    /// Time without service and writes lost, together.
+    /// The difference in downtime plus data loss.
     pub by: SimDuration,
-    /// Half of the interval; none: of a single run nobody can say.
+    /// The confidence interval's half-width. `None` with a single run.
     pub give_or_take: Option<SimDuration>,
 }
 
 impl Lead {
-    /// Whether the runs do not tell the two apart.
+    /// Whether the difference is within sampling error.
     pub fn may_be_chance(&self) -> bool {
-        self.give_or_take.is_none_or(|doubt| self.by <= doubt)
+        self.give_or_take.is_none_or(|margin| self.by <= margin)
     }
 }
 
-/// What users miss of one service in one run.
-pub(super) type Missed = fn(&ServiceMeasure) -> SimDuration;
-/// Time without service.
-pub(super) const AWAY: Missed = |measure| measure.unavailable;
-/// Time whose writes are gone.
-pub(super) const LOST: Missed = |measure| measure.loss.map(Loss::span).unwrap_or_default();
-/// The two together.
-pub(super) const BOTH: Missed = |measure| AWAY(measure) + LOST(measure);
+/// Extracts one service's impact from a run.
+pub(super) type Impact = fn(&ServiceMeasure) -> SimDuration;
+pub(super) const DOWNTIME: Impact = |measure| measure.unavailable;
+/// The time window of lost writes.
+pub(super) const DATA_LOSS: Impact = |measure| measure.loss.map(Loss::span).unwrap_or_default();
+pub(super) const TOTAL_IMPACT: Impact = |measure| DOWNTIME(measure) + DATA_LOSS(measure);
 
-/// Of the difference between the years of two designs, in what is missed of these services.
-pub(super) fn give_or_take(
+/// The interval half-width of the annual difference between two designs, over `services`.
+pub(super) fn half_width(
     comparison: &Comparison,
     designs: [&str; 2],
-    (services, of): (&[&str], Missed),
+    (services, metric): (&[&str], Impact),
 ) -> Option<SimDuration> {
-    let missed = |record: &Record| {
-        let weighed = record.services.iter().filter(|one| services.contains(&one.name.as_str()));
-        weighed.map(|one| float(of(&one.measure).as_nanos())).sum::<f64>()
+    let impact = |record: &Record| {
+        let included =
+            record.services.iter().filter(|service| services.contains(&service.name.as_str()));
+        included.map(|service| float(metric(&service.measure).as_nanos())).sum::<f64>()
     };
     let cells = comparison.plan.cells.iter().zip(&comparison.records);
     let terms = cells.filter_map(|(cell, records)| {
         let side = designs.iter().position(|design| *design == cell.architecture)?;
-        let each = telling(records).map(|record| (record.seed, missed(record))).collect();
-        Some(([1.0, -1.0][side] * a_year(cell.every?), each))
+        let each = counted_runs(records).map(|record| (record.seed, impact(record))).collect();
+        Some(([1.0, -1.0][side] * annual_rate(cell.every?), each))
     });
-    doubt_of_sum(terms)
+    half_width_of_sum(terms)
 }
 
 #[cfg(test)]
@@ -67,27 +63,33 @@ mod tests {
     use crate::campaign::sample;
     use crate::campaign::year::YEAR;
 
-    /// Of two designs under two disasters, each twice a year; seconds away by seed.
-    fn doubt_ms(first: &[u64], second: &[u64]) -> Option<u64> {
+    /// Two designs under two disasters, each twice a year. The arguments are seconds of downtime
+    /// per seed.
+    fn half_width_ms(first: &[u64], second: &[u64]) -> Option<u64> {
         let mut comparison = sample::comparison(first.len() as u64);
         for (cell, records) in comparison.plan.cells.iter_mut().zip(&mut comparison.records) {
             cell.every = Some(YEAR.scaled(1, 2));
-            let away = if cell.architecture == "qjm-stock" { first } else { second };
-            for (record, s) in records.iter_mut().zip(away) {
+            let downtime = if cell.architecture == "qjm-stock" { first } else { second };
+            for (record, s) in records.iter_mut().zip(downtime) {
                 record.services[0].measure.unavailable = SimDuration::from_secs(*s);
             }
         }
         let service = comparison.records[0][0].services[0].name.as_str();
-        let doubt =
-            give_or_take(&comparison, ["qjm-stock", "tutorial-sshfence"], (&[service], BOTH));
-        doubt.map(|doubt| (doubt.as_nanos() + 500_000) / 1_000_000)
+        let margin =
+            half_width(&comparison, ["qjm-stock", "tutorial-sshfence"], (&[service], TOTAL_IMPACT));
+        margin.map(|margin| (margin.as_nanos() + 500_000) / 1_000_000)
     }
 
     #[test]
-    fn the_interval_is_students_of_the_differences_of_each_seed() {
-        // Four strikes a year: years differ by 0, 0, 0 and 16 s; 3.182 times 8 s by the root of 4.
-        assert_eq!(doubt_ms(&[5, 5, 5, 5], &[5, 5, 5, 9]), Some(12_728));
-        assert_eq!(doubt_ms(&[1, 900, 7], &[4, 903, 10]), Some(0), "both have the same weather");
-        assert_eq!(doubt_ms(&[1], &[900]), None);
+    fn lead_uses_paired_t_interval() {
+        // With four disasters a year, the differences are 0, 0, 0 and 16 s, giving 3.182 * 8 s /
+        // sqrt(4).
+        assert_eq!(half_width_ms(&[5, 5, 5, 5], &[5, 5, 5, 9]), Some(12_728));
+        assert_eq!(
+            half_width_ms(&[1, 900, 7], &[4, 903, 10]),
+            Some(0),
+            "both have the same weather"
+        );
+        assert_eq!(half_width_ms(&[1], &[900]), None);
     }
 }

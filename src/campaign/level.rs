@@ -1,11 +1,7 @@
-//! Level: which level of GB/T 20988-2007 the figures of a design reach under a disaster.
+//! Maps a design's worst RTO and RPO to a disaster recovery level of GB/T 20988-2007, annex A.
 //!
-//! The standard asks for equipment, staff and drills, too; here are only its times. Those of levels
-//! 3 to 6 are from general knowledge (docs/systems/site-failover.md).
-//!
-//! Here: the worst run of the worst service against the table.
-//! Never here: what is equipped.
-//! Modelled on: GB/T 20988-2007, annex A: RTO and RPO by level.
+//! Only times are checked, not the standard's requirements for equipment, staff and drills. The
+//! times for levels 3 to 6 come from general knowledge (docs/systems/site-failover.md).
 
 use super::summary::{CellSummary, Rpo, Rto};
 use crate::engine::time::SimDuration;
@@ -22,8 +18,8 @@ const LEVELS: [(u8, u64, u64); 5] = [
     (1, 30 * DAY, 7 * DAY),
 ];
 
-/// The level; `None`: nothing was run, some run was not struck or did not come back, or its losses
-/// are not known, so that nobody can say.
+/// The highest level met. `None` if there are no runs, or if in some run the fault was not
+/// injected, a service did not recover or the loss is unknown.
 pub fn level(cell: &CellSummary) -> Option<u8> {
     if !cell.is_audited() || 0 < cell.unharmed {
         return None;
@@ -32,13 +28,14 @@ pub fn level(cell: &CellSummary) -> Option<u8> {
     for service in &cell.services {
         let Some(Rto::Lasted(rto)) = service.rto.max else { return None };
         let rpo = match service.rpo.max {
-            // With a longer history the loss would be older.
+            // A longer history would give a larger RPO.
             Some(Rpo::Lost(_)) if service.rpo_at_least => return None,
             Some(Rpo::Lost(rpo)) => rpo,
             Some(Rpo::NotAudited) => return None,
             None => SimDuration::ZERO,
         };
-        // What a deposed server acknowledged after the onset has no age, and is lost all the same.
+        // Writes that a deposed server acknowledged after the onset have no age but still count as
+        // lost.
         let rpo = rpo.max(service.span_most).max(SimDuration::from_nanos(service.lost_most.min(1)));
         worst = (worst.0.max(rto), worst.1.max(rpo));
     }
@@ -55,7 +52,7 @@ mod tests {
     use crate::campaign::summary::{Spread, summarize};
 
     #[test]
-    fn a_loss_costs_the_highest_level_and_a_run_without_end_costs_all() {
+    fn loss_lowers_level_and_censoring_removes_it() {
         let mut cell = summarize(&sample::comparison(5)).cells.remove(0);
         cell.services.truncate(1);
         (cell.services[0].lost_most, cell.services[0].span_most) = (0, SimDuration::ZERO);

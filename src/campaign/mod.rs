@@ -1,14 +1,12 @@
-//! Campaign: many runs of one question.
+//! Experiments that consist of many runs: comparisons, sweeps, fuzzing and their statistics.
 //!
-//! Here: the thread pool, comparison of designs, and what is said of a sample of runs.
-//! Never here: building a world by hand; a second thread inside a run; files.
-//! Modelled on: hyperfine; ranking and selection (each campaign names its own).
+//! Runs execute in parallel, but each run is single-threaded.
 
 mod bad_year;
-pub mod bill;
-pub mod choice;
 pub mod compare;
 pub mod control;
+pub mod cost;
+pub mod decision;
 pub mod drill;
 pub mod expect;
 pub mod finding;
@@ -17,16 +15,16 @@ pub mod layout;
 pub mod lead;
 pub mod level;
 pub mod long_horizon;
-pub mod part;
 pub mod pool;
 pub mod precision;
+pub mod regression;
 #[cfg(test)]
 pub(crate) mod sample;
 pub mod screen;
 pub mod severity;
+pub mod shard;
 pub mod shrink;
 pub mod summary;
 pub mod sweep;
 pub mod validate;
-pub mod worse;
 pub mod year;

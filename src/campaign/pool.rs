@@ -1,8 +1,7 @@
-//! Pool: whole runs on many threads, their records in the order of their numbers.
+//! A thread pool that executes whole runs and returns the results in index order, like madsim's
+//! test runner.
 //!
-//! Here: threads, a stop flag, and what becomes of a run that panics.
-//! Never here: two threads in a run; a result that depends on who was first.
-//! Modelled on: madsim's test runner.
+//! Results never depend on scheduling.
 
 use std::any::Any;
 use std::iter;
@@ -13,48 +12,48 @@ use std::thread::{self, available_parallelism};
 
 use crate::runner::ProgramFailed;
 
-/// No machine has more cores; operating systems refuse many more.
+/// Operating systems may refuse to start many more.
 const THREADS_MAX: usize = 1_024;
 
-/// How a campaign is carried out; none of it may move a result.
+/// Execution options for a campaign. None of them affects results.
 pub struct Pool<'a> {
-    /// Threads; none: one for each core.
+    /// The number of threads. Defaults to one per core.
     pub jobs: Option<NonZeroUsize>,
-    /// Told the number of runs done, from any thread.
+    /// Called from any thread with the number of completed runs.
     pub progress: &'a (dyn Fn(usize) + Sync),
-    /// Set by Ctrl-C: no further run is begun.
+    /// Once set, for example by Ctrl-C, no further run starts.
     pub stop: &'a AtomicBool,
 }
 
-/// A run ended in our own assertion, or a user's program failed in it.
+/// A run that hit an internal assertion, or in which a user's program failed.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("run {index} panicked: {message}")]
 pub struct Panicked {
-    /// Its number.
+    /// The run's index.
     pub index: usize,
-    /// What it said.
     pub message: String,
-    /// Whether a user's program is to blame, and not we.
+    /// Whether the failure is in a user's program rather than in hadr.
     pub is_foreign: bool,
 }
 
 impl Panicked {
-    /// Of the run with this number, from what was caught.
+    /// Converts a caught panic payload.
     pub fn of(index: usize, cause: &(dyn Any + Send)) -> Panicked {
         let foreign = cause.downcast_ref::<ProgramFailed>().map(|failed| failed.0.clone());
         let is_foreign = foreign.is_some();
-        Panicked { index, message: foreign.unwrap_or_else(|| said(cause)), is_foreign }
+        Panicked { index, message: foreign.unwrap_or_else(|| panic_message(cause)), is_foreign }
     }
 }
 
 impl Pool<'_> {
-    /// Of so many threads, which nobody watches or stops.
+    /// A pool without progress reporting or cancellation.
     pub fn of(jobs: Option<NonZeroUsize>) -> Pool<'static> {
         static NEVER: AtomicBool = AtomicBool::new(false);
         Pool { jobs, progress: &|_| {}, stop: &NEVER }
     }
 
-    /// For what each of so many tasks runs itself: its share of the threads, at least one.
+    /// A pool for each of `tasks` concurrent tasks, with an equal share of the threads and at least
+    /// one.
     pub fn shared_by(&self, tasks: usize) -> Pool<'static> {
         Pool::of(NonZeroUsize::new((self.threads() / tasks.max(1)).max(1)))
     }
@@ -64,13 +63,13 @@ impl Pool<'_> {
         threads.map_or(1, NonZeroUsize::get).min(THREADS_MAX)
     }
 
-    /// Runs `0..count`, or what was begun before a stop.
+    /// Runs `0..count`. After a stop, returns the runs that had started.
     ///
     /// # Errors
-    /// The first run, by number, that panicked.
+    /// Returns the panic with the lowest index.
     ///
     /// # Panics
-    /// If the operating system starts no threads.
+    /// Panics if a thread cannot be spawned.
     pub fn run<T: Send>(
         &self,
         count: usize,
@@ -79,14 +78,14 @@ impl Pool<'_> {
         self.run_until(count, run, |_| false)
     }
 
-    /// The same, up to the first run that `is_last`; what threads had begun behind it does not
-    /// count.
+    /// Like `run`, but ends with the first result for which `is_last` is true. Later results are
+    /// discarded.
     ///
     /// # Errors
-    /// The first run, by number, that panicked.
+    /// Returns the panic with the lowest index.
     ///
     /// # Panics
-    /// If the operating system starts no threads.
+    /// Panics if a thread cannot be spawned.
     pub fn run_until<T: Send>(
         &self,
         count: usize,
@@ -95,25 +94,25 @@ impl Pool<'_> {
     ) -> Result<Vec<T>, Panicked> {
         let is_last = |outcome: &Result<T, Panicked>| outcome.as_ref().map_or(true, &is_last);
         let (done, is_over) = (AtomicUsize::new(0), AtomicBool::new(false));
-        // In order: neighbours share a warm-up, and a stop leaves no gaps.
+        // Start runs in order, so that neighbours share a warm-up and a stop leaves no gaps.
         let next = AtomicUsize::new(0);
         let begin = || {
             let ends = self.stop.load(Ordering::Relaxed) || is_over.load(Ordering::Relaxed);
             (!ends).then(|| next.fetch_add(1, Ordering::Relaxed)).filter(|index| *index < count)
         };
-        let one = |index: usize| {
+        let run_one = |index: usize| {
             let outcome = catch_unwind(AssertUnwindSafe(|| run(index)));
             (self.progress)(done.fetch_add(1, Ordering::Relaxed) + 1);
             let outcome = outcome.map_err(|cause| Panicked::of(index, cause.as_ref()));
             is_over.fetch_or(is_last(&outcome), Ordering::Relaxed);
             (index, outcome)
         };
-        let work = || iter::from_fn(begin).map(one).collect::<Vec<_>>();
+        let work = || iter::from_fn(begin).map(run_one).collect::<Vec<_>>();
         let mut all = thread::scope(|scope| {
             let threads = (0..self.threads().min(count)).map(|_| scope.spawn(work));
             let threads: Vec<_> = threads.collect();
-            let told = threads.into_iter().map(|thread| thread.join());
-            told.flat_map(|told| told.expect("panics are caught")).collect::<Vec<_>>()
+            let results = threads.into_iter().map(|thread| thread.join());
+            results.flat_map(|results| results.expect("panics are caught")).collect::<Vec<_>>()
         });
         all.sort_unstable_by_key(|(index, _)| *index);
         let last = all.iter().position(|(_, outcome)| is_last(outcome));
@@ -122,7 +121,7 @@ impl Pool<'_> {
     }
 }
 
-fn said(cause: &(dyn Any + Send)) -> String {
+fn panic_message(cause: &(dyn Any + Send)) -> String {
     let text = cause.downcast_ref::<&str>().map(|text| (*text).to_owned());
     text.or_else(|| cause.downcast_ref::<String>().cloned())
         .unwrap_or_else(|| "no panic message".into())
@@ -137,16 +136,16 @@ mod tests {
     }
 
     #[test]
-    fn records_lie_by_number_on_any_number_of_threads() {
-        let go = AtomicBool::new(false);
+    fn results_are_ordered_for_any_thread_count() {
+        let stop = AtomicBool::new(false);
         let slow_first = |n: usize| (0..(100 - n) * 1_000).fold(n, |a, b| a.max(b % 2));
-        let one = pool(1, &go).run(100, slow_first);
-        assert_eq!(one, pool(5, &go).run(100, slow_first));
-        assert_eq!(one, Ok((0..100).map(|n| n.max(1)).collect()));
+        let serial = pool(1, &stop).run(100, slow_first);
+        assert_eq!(serial, pool(5, &stop).run(100, slow_first));
+        assert_eq!(serial, Ok((0..100).map(|n| n.max(1)).collect()));
     }
 
     #[test]
-    fn a_stop_keeps_a_prefix() {
+    fn stop_keeps_prefix_of_runs() {
         let stop = AtomicBool::new(false);
         let run = |n: usize| {
             stop.fetch_or(10 <= n, Ordering::Relaxed);
@@ -157,24 +156,24 @@ mod tests {
     }
 
     #[test]
-    fn nothing_counts_behind_the_last_run_not_even_a_panic() {
-        let (go, behind) = (AtomicBool::new(false), AtomicBool::new(false));
+    fn ignores_panics_after_last_run() {
+        let (stop, later_started) = (AtomicBool::new(false), AtomicBool::new(false));
         let run = |n: usize| {
-            while n == 2 && !behind.load(Ordering::Relaxed) {
+            while n == 2 && !later_started.load(Ordering::Relaxed) {
                 thread::yield_now();
             }
-            behind.fetch_or(2 < n, Ordering::Relaxed);
+            later_started.fetch_or(2 < n, Ordering::Relaxed);
             assert!(n <= 2, "nobody asked");
             n
         };
-        assert_eq!(pool(2, &go).run_until(9, run, |n| *n == 2), Ok(vec![0, 1, 2]));
+        assert_eq!(pool(2, &stop).run_until(9, run, |n| *n == 2), Ok(vec![0, 1, 2]));
     }
 
     #[test]
-    fn a_panic_names_its_run() {
-        let go = AtomicBool::new(false);
+    fn panic_reports_run_index() {
+        let stop = AtomicBool::new(false);
         let run = |n: usize| assert!(n != 3, "time ran backwards");
-        let panicked = pool(1, &go).run(4, run).expect_err("it panics");
+        let panicked = pool(1, &stop).run(4, run).expect_err("it panics");
         assert_eq!(panicked.to_string(), "run 3 panicked: time ran backwards");
     }
 }

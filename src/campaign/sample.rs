@@ -1,12 +1,10 @@
-//! Sample: a comparison, written by hand, for golden files.
+//! A synthetic comparison for tests and golden files.
 //!
-//! Here: three designs under two disasters; one design lacks a role, one run never ends.
-//! Never here: a simulation.
-//! Modelled on: the built-in designs.
+//! It has three designs under two disasters, including an inapplicable cell and censored runs.
 
 use super::compare::{Cell, Comparison, Plan};
 use crate::engine::time::SimDuration;
-use crate::runner::objectives::Asked;
+use crate::runner::objectives::Objectives;
 use crate::runner::record::{Outage, Record, Rto};
 use crate::runner::sample;
 use crate::scenario::model::{Bound, Measure, Objective, Statistic};
@@ -14,7 +12,7 @@ use crate::scenario::model::{Bound, Measure, Objective, Statistic};
 const DESIGNS: [&str; 3] = ["tutorial-sshfence", "qjm-stock", "nfs-unfenced"];
 const DISASTERS: [&str; 2] = ["nn-host-power-loss", "jn-majority-loss"];
 
-/// As many replications of each.
+/// A comparison with `runs` replications.
 pub(crate) fn comparison(runs: u64) -> Comparison {
     let mut cells = Vec::new();
     let mut records = Vec::new();
@@ -32,7 +30,7 @@ pub(crate) fn comparison(runs: u64) -> Comparison {
             let (measure, statistic) = (Measure::Rto, Statistic::Quantile(950));
             let objective = Objective { text, service: None, measure, statistic, bound };
             let service = "hdfs-meta-write".to_owned();
-            let asked = Asked { objectives: vec![objective], service };
+            let asked = Objectives { objectives: vec![objective], service };
             cells.push(Cell { architecture, disaster, scenario, asked, every: None });
         }
     }
@@ -40,23 +38,23 @@ pub(crate) fn comparison(runs: u64) -> Comparison {
 }
 
 fn record(design: usize, disaster: usize, seed: u64) -> Record {
-    let mut record = sample::record().without_story();
+    let mut record = sample::record().without_timeline();
     record.seed = seed;
     record.history_digest = seed * 7 + design as u64;
     record.services.remove(0);
     record.violations.retain(|_| design == 2);
     record.gaps.clear();
-    let weather = seed * 7_919 % 997; // the same for every design
+    let noise = seed * 7_919 % 997; // the same for every design
     let ms = match (design, disaster) {
         (0, 0) => 400_000,
-        (1, 0) => 50_000 + weather * 15 + seed % 5 * 900,
-        (_, 0) => 12_000 + weather * 8,
-        (_, _) => 2_000 + weather,
+        (1, 0) => 50_000 + noise * 15 + seed % 5 * 900,
+        (_, 0) => 12_000 + noise * 8,
+        (_, _) => 2_000 + noise,
     };
     let span = SimDuration::from_millis(ms);
     let service = &mut record.services[0];
     let measure = &mut service.measure;
-    let never = (design, disaster) == (0, 0) && !seed.is_multiple_of(9) || weather == 500;
+    let never = (design, disaster) == (0, 0) && !seed.is_multiple_of(9) || noise == 500;
     measure.rto =
         if never { Rto::LongerThan(SimDuration::from_secs(600)) } else { Rto::Lasted(span) };
     measure.outages = vec![Outage { rto: measure.rto, ..measure.outages[0] }];
@@ -85,10 +83,10 @@ fn record(design: usize, disaster: usize, seed: u64) -> Record {
     record
 }
 
-/// Makes it a run in which nothing struck, and nothing was noticed.
-pub(crate) fn spare(record: &mut Record) {
+/// Turns a record into one with no injected fault and no impact.
+pub(crate) fn clear_faults(record: &mut Record) {
     record.faults.iter_mut().for_each(|fault| fault.at = None);
-    for measure in record.services.iter_mut().map(|one| &mut one.measure) {
+    for measure in record.services.iter_mut().map(|service| &mut service.measure) {
         (measure.unavailable, measure.loss) = (SimDuration::ZERO, None);
         (measure.rto, measure.worst) = (Rto::Lasted(SimDuration::ZERO), None);
     }

@@ -1,24 +1,21 @@
-//! Shrink: the smallest plan, on the smallest design, that still breaks a property.
+//! Minimises a failing case by removing faults, shrinking the design, and retiming and weakening
+//! faults until nothing changes.
 //!
-//! Here: the order in which things are left out, weakened, moved and made smaller, until nothing
-//! more can go.
-//! Never here: what is simpler than a fault (`faults::weaken`); how a case is run.
-//! Modelled on: delta debugging (Zeller 2002); DEMi (NSDI'16); proptest.
+//! Based on delta debugging (Zeller 2002), DEMi (NSDI'16) and proptest.
 
 use super::pool::{Panicked, Pool};
 use crate::faults::Fault;
 
-/// What is run: a design with something set over it, and a plan.
+/// A test case: design overrides and a fault plan.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Case {
-    /// `path=value`, as after `--set`.
+    /// `--set` overrides, as `path=value`.
     pub sets: Vec<String>,
-    /// Its faults.
     pub plan: Vec<Fault>,
 }
 
 impl Case {
-    /// The same with one more value set, or set anew.
+    /// A copy with one override added or replaced.
     pub(super) fn with(&self, set: String) -> Case {
         let path = set.split('=').next().unwrap_or_default().to_string() + "=";
         let kept = self.sets.iter().filter(|old| !old.starts_with(&path)).cloned();
@@ -26,51 +23,53 @@ impl Case {
     }
 }
 
-/// How a case is tried and what could be smaller in it.
+/// The callbacks that test a case and propose smaller ones.
 pub struct Trials<'a> {
-    /// Whether the property still breaks. A case that cannot be built breaks nothing.
+    /// Whether the property is still violated. False if the case cannot be built.
     pub breaks: &'a (dyn Fn(&Case) -> bool + Sync),
-    /// Sets that make the design smaller, the boldest first.
+    /// Overrides that shrink the design, most aggressive first.
     pub smaller: &'a (dyn Fn(&Case) -> Vec<String> + Sync),
-    /// The plan with its faults moved from times to the protocol's own steps, one fault each.
+    /// Variants of the plan, each with one timed fault triggered by a tracepoint instead.
     pub moved: &'a (dyn Fn(&Case) -> Vec<Vec<Fault>> + Sync),
-    /// Threads.
     pub pool: &'a Pool<'a>,
 }
 
-/// A case that nothing can be taken from.
+/// A minimised case.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Shrunk {
-    /// It.
     pub case: Case,
-    /// How many cases were tried on the way.
+    /// The number of cases tried.
     pub trials: u64,
 }
 
-/// Smaller cases than a given one.
+/// Proposes smaller variants of a case.
 type Pass<'a> = &'a dyn Fn(&Case) -> Vec<Case>;
 
-/// A search that goes on longer gives nothing to those who wait for it.
+/// Bounds the time spent shrinking.
 const TRIALS_MAX: usize = 4_000;
 
 impl Trials<'_> {
-    /// The first of these that still breaks it. None that has been `tried` is tried again.
-    fn first(&self, offered: Vec<Case>, tried: &mut Vec<Case>) -> Result<Option<Case>, Panicked> {
+    /// The first candidate that still fails, skipping those in `tried`.
+    fn first_failing(
+        &self,
+        candidates: Vec<Case>,
+        tried: &mut Vec<Case>,
+    ) -> Result<Option<Case>, Panicked> {
         let mut cases = Vec::new();
-        for case in offered {
+        for case in candidates {
             cases.extend((!tried.contains(&case) && !cases.contains(&case)).then_some(case));
         }
         cases.truncate(TRIALS_MAX - tried.len());
-        let broken =
-            self.pool.run_until(cases.len(), |nth| (self.breaks)(&cases[nth]), |is| *is)?;
-        tried.extend(cases.drain(..broken.len()));
-        Ok(tried.last().filter(|_| broken.last() == Some(&true)).cloned())
+        let results =
+            self.pool.run_until(cases.len(), |nth| (self.breaks)(&cases[nth]), |fails| *fails)?;
+        tried.extend(cases.drain(..results.len()));
+        Ok(tried.last().filter(|_| results.last() == Some(&true)).cloned())
     }
 
-    /// Goes on until nothing more can go.
+    /// Applies all passes until none makes progress.
     ///
     /// # Errors
-    /// A trial that panicked.
+    /// Fails if a trial panics.
     pub fn shrink(&self, case: Case) -> Result<Shrunk, Panicked> {
         let mut tried = Vec::new();
         let mut case = case;
@@ -80,11 +79,11 @@ impl Trials<'_> {
             let with = |plan| Case { plan, ..case.clone() };
             (self.moved)(case).into_iter().map(with).collect()
         };
-        let passes: [Pass<'_>; 4] = [&fewer, &smaller_design, &moved, &weaker];
+        let passes: [Pass<'_>; 4] = [&remove_faults, &smaller_design, &moved, &weaker];
         loop {
             let before = case.clone();
             for pass in passes {
-                while let Some(smaller) = self.first(pass(&case), &mut tried)? {
+                while let Some(smaller) = self.first_failing(pass(&case), &mut tried)? {
                     case = smaller;
                 }
             }
@@ -95,8 +94,8 @@ impl Trials<'_> {
     }
 }
 
-/// Without half of the faults, a quarter, one.
-fn fewer(case: &Case) -> Vec<Case> {
+/// Removes chunks of faults: halves, then quarters, down to single faults.
+fn remove_faults(case: &Case) -> Vec<Case> {
     let count = case.plan.len();
     let mut cases = Vec::new();
     let mut size = count.div_ceil(2);
@@ -112,7 +111,7 @@ fn fewer(case: &Case) -> Vec<Case> {
     cases
 }
 
-/// With one fault weaker.
+/// Weakens one fault at a time.
 fn weaker(case: &Case) -> Vec<Case> {
     let mut cases = Vec::new();
     for (nth, fault) in case.plan.iter().enumerate() {
@@ -143,7 +142,7 @@ mod tests {
         }
     }
 
-    /// Broken by a kill at 3 s or later together with anything stopped for 2 s or more.
+    /// Fails if there is a kill at 3 s or later and a stop of at least 2 s.
     fn breaks(case: &Case) -> bool {
         let after = |ms| SimDuration::from_millis(ms);
         let killed = |fault: &Fault| fault.kind == Kind::Kill && after(3_000) <= fault.when.after;
@@ -155,7 +154,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_left_is_needed_on_any_number_of_threads() {
+    fn shrinks_to_same_minimum_for_any_thread_count() {
         let kinds = [Kind::Stop, Kind::PowerLoss, Kind::Silence, Kind::Freeze, Kind::DiskFull];
         let plan = (0..).zip(kinds).map(|(nth, kind)| {
             let name = format!("f{nth}");
@@ -183,12 +182,12 @@ mod tests {
         assert_eq!(shrunk[0], shrunk[1]);
         let Case { sets, plan } = &shrunk[0].case;
         assert_eq!(sets, &["journals=3"]);
-        let said = |fault: &Fault| (fault.kind.name(), fault.when.after.as_millis());
-        assert_eq!(plan.iter().map(said).collect::<Vec<_>>(), [("stop", 0), ("kill", 4_000)]);
+        let describe = |fault: &Fault| (fault.kind.name(), fault.when.after.as_millis());
+        assert_eq!(plan.iter().map(describe).collect::<Vec<_>>(), [("stop", 0), ("kill", 4_000)]);
         assert_eq!(plan[0].until, End::After(SimDuration::from_millis(2_000)));
     }
 
-    /// A power loss kills too.
+    /// Treats each power loss as a kill.
     fn killing(case: &Case) -> Case {
         let mut case = case.clone();
         for fault in &mut case.plan {

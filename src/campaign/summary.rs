@@ -1,13 +1,11 @@
-//! Summary: what a comparison says, in numbers.
+//! Statistics of a comparison: quantiles, proportions, mean phase durations and paired differences.
 //!
-//! Here: quantiles, shares, mean phases and paired differences of a comparison's records.
-//! Never here: formatting; the definition of a measure.
-//! Modelled on: DESIGN sections 7 and 8, `hadr.compare/1`.
+//! These are the data behind the `hadr.compare/1` output.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::choice::Decision;
-use super::compare::{Comparison, telling};
+use super::compare::{Comparison, counted_runs};
+use super::decision::Decision;
 use super::year::{Year, years};
 use crate::engine::time::SimDuration;
 use crate::measure::Loss;
@@ -22,33 +20,32 @@ pub use crate::measure::quantile::Quantile;
 pub use crate::measure::survival::Step;
 pub use crate::runner::record::Rto;
 
-/// Age of a loss in one run; what could not be audited sorts last.
+/// The RPO of one run. Unaudited runs sort last.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Rpo {
-    /// The audit saw everything.
+    /// The audit was complete.
     Lost(SimDuration),
-    /// It did not.
+    /// The audit was incomplete.
     NotAudited,
 }
 
-/// Where the values of a sample lie.
+/// The distribution of a sample.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Spread<T> {
     /// Median, if there are enough runs.
     pub p50: Option<Quantile<T>>,
-    /// 95 % of runs are no longer, if there are enough.
+    /// The 95th percentile, if there are enough runs.
     pub p95: Option<Quantile<T>>,
-    /// 99 %.
+    /// The 99th percentile, if there are enough runs.
     pub p99: Option<Quantile<T>>,
-    /// The greatest seen.
     pub max: Option<T>,
-    /// The share of runs that may exceed it, at most, with 95 % confidence.
+    /// The 95% upper confidence bound on the fraction of runs that exceed `max`.
     pub beyond_max: f64,
     /// The sample, sorted.
     pub sorted: Vec<T>,
 }
 
-/// Everything that is said of a comparison.
+/// The statistics of a comparison.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Summary {
     /// Seed of the first replication.
@@ -57,9 +54,9 @@ pub struct Summary {
     pub runs: u64,
     /// In the plan's order.
     pub cells: Vec<CellSummary>,
-    /// How long each design is away in a year; empty if no disaster says how often it strikes.
+    /// Annual figures per design. Empty if no disaster has a rate.
     pub years: Vec<Year>,
-    /// Designs as choices; none: there are no years, or nobody has priced them.
+    /// Recommendations. `None` without annual figures or prices.
     pub decision: Option<Decision>,
     /// Every architecture against the first one, disaster by disaster.
     pub paired: Vec<PairSummary>,
@@ -78,17 +75,17 @@ pub struct CellSummary {
     pub services: Vec<ServiceSummary>,
     /// In order of name.
     pub split_brain: Vec<ResourceSummary>,
-    /// Failovers in a run: the fewest, the median, the most. `None`: there is no run.
+    /// Failovers per run, as [minimum, median, maximum]. `None` without runs.
     pub failovers: Option<[usize; 3]>,
     /// Runs that passed.
     pub passed: u64,
     /// Runs in which a property or an objective was violated.
     pub violated: u64,
-    /// By property: runs that break it, and the seed of the first.
+    /// For each violated property, the number of runs and the first seed.
     pub broken: BTreeMap<&'static str, (u64, u64)>,
-    /// Runs in which too little was seen.
+    /// Runs with an inconclusive verdict.
     pub inconclusive: u64,
-    /// Runs in which no fault struck, though one was to, or too early or late to tell.
+    /// Runs whose faults were not injected, or were injected too early or late to measure.
     pub unharmed: u64,
     /// Objectives that are missed.
     pub missed: Vec<Violation>,
@@ -99,104 +96,103 @@ pub struct CellSummary {
 /// One service in one cell.
 #[derive(Clone, Debug, PartialEq)]
 pub struct ServiceSummary {
-    /// `hdfs-meta-write` say.
+    /// For example `hdfs-meta-write`.
     pub name: String,
-    /// Runs.
     pub runs: u64,
     /// Runs that ended within an outage.
     pub censored: u64,
-    /// Runs whose RTO, of a minute or more, is mostly time in which the service was well: a late
-    /// outage is dated from the fault, too.
+    /// Intermittent outages: runs with an RTO of at least a minute during most of which the service
+    /// was up. A late outage is still dated from the fault.
     pub fitful: u64,
-    /// Other runs with such an RTO, in which it is that of some clients: no gap between anybody's
-    /// acknowledgements was a tenth of it.
+    /// Partial outages: other runs with such an RTO, in which every gap between acknowledgements
+    /// was below a tenth of it.
     pub partial: u64,
-    /// Runs in which anyone noticed anything.
+    /// Runs with an outage.
     pub noticed: Share,
-    /// Of all runs; where nobody noticed anything it is zero.
+    /// Over all runs, counting zero if there was no outage.
     pub rto: Spread<Rto>,
-    /// Of the runs in which writes were acknowledged.
+    /// Over the runs with acknowledged writes.
     pub rpo: Spread<Rpo>,
-    /// The same with the writes from after the fault: [`Loss::span`].
+    /// Like `rpo`, but including writes lost after the fault.
     pub lost_span: Spread<Rpo>,
-    /// In some run all that was ever written is gone.
+    /// Some run lost all its writes, so the RPO is a lower bound.
     pub rpo_at_least: bool,
     /// Runs whose audit was not complete.
     pub rpo_censored: u64,
-    /// Runs that lost anything acknowledged, of those in which that is known.
+    /// Runs that lost acknowledged writes, among those with a known result.
     pub lost: Share,
     /// Most acknowledged operations lost in one run.
     pub lost_most: u64,
-    /// The longest time whose writes one run lost, those from after the fault too.
+    /// The longest window of lost writes in any run, including writes after the fault.
     pub span_most: SimDuration,
-    /// Runs that left an operation of which one store has its part and another has not.
+    /// Runs with a partially present write, such as metadata without data.
     pub halved: u64,
-    /// Most such operations in one run.
+    /// The most partially present writes in one run.
     pub halves_most: u64,
-    /// Mean time per phase, over the runs that have phases, in the order of the path.
+    /// Mean duration of each phase in critical-path order, over the runs that have phases.
     pub phases: Vec<(String, SimDuration)>,
-    /// Share of runs that are not back after so long.
+    /// The fraction of runs not yet recovered, over time.
     pub survival: Vec<Step>,
-    /// Runs to look at.
-    pub shown_by: ShownBy,
+    /// Seeds of representative runs.
+    pub shown_by: ExampleSeeds,
 }
 
-/// The run behind a number: the seed of the first that has it.
+/// The first seed that exhibits each statistic.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct ShownBy {
-    /// Its RTO is the median.
+pub struct ExampleSeeds {
+    /// The median RTO.
     pub p50: Option<u64>,
-    /// What 95 % stay below.
+    /// The p95 RTO.
     pub p95: Option<u64>,
-    /// The longest.
+    /// The longest RTO.
     pub max: Option<u64>,
-    /// It lost the most; none: no run lost anything.
+    /// The largest loss, if any.
     pub lost: Option<u64>,
 }
 
 /// One resource in one cell.
 #[derive(Clone, Debug, PartialEq)]
 pub struct ResourceSummary {
-    /// `hdfs:ns1` say.
+    /// For example `hdfs:ns1`.
     pub resource: String,
-    /// Whose users two holders can reach.
+    /// The services that a split brain on it affects.
     pub services: Vec<String>,
     /// Share of the runs that ended in grade 0, 1, 2, 3.
     pub grades: [Share; 4],
     /// The grade of each of those runs.
     pub by_run: Vec<u8>,
-    /// The longest time of any run in which two held it.
+    /// The longest dual-active period in any run.
     pub dual_belief_most: SimDuration,
-    /// In some run two still held it at the end.
+    /// Some run ended while still dual active.
     pub dual_is_open: bool,
-    /// Seed of the first run that reached the worst grade seen; none: there was no split brain.
+    /// The first seed with the worst grade. `None` without a split brain.
     pub shown_by: Option<u64>,
 }
 
 /// Two architectures on the same replications.
 #[derive(Clone, Debug, PartialEq)]
 pub struct PairSummary {
-    /// The disaster's name.
     pub disaster: String,
-    /// The service's.
     pub service: String,
-    /// The first architecture's.
+    /// The baseline design.
     pub first: String,
-    /// The other's.
+    /// The design compared with it.
     pub second: String,
     /// RTO of the second minus that of the first.
     pub rto: Paired,
 }
 
 impl Summary {
-    /// Recoveries that were not seen to end before their run did, and all: one for each run and
-    /// service.
-    pub fn not_seen_to_end(&self) -> (u64, u64) {
+    /// Returns (censored, total) recoveries, counting one per run and service.
+    pub fn censored_recoveries(&self) -> (u64, u64) {
         let services = || self.cells.iter().flat_map(|cell| &cell.services);
-        (services().map(|one| one.censored).sum(), services().map(|one| one.runs).sum())
+        (
+            services().map(|service| service.censored).sum(),
+            services().map(|service| service.runs).sum(),
+        )
     }
 
-    /// Every objective that is missed or not decided, by cell.
+    /// The verdict over the objectives of all cells.
     pub fn verdict(&self) -> Verdict {
         let missed = self.cells.iter().flat_map(|cell| cell.missed.iter().cloned());
         let undecided = self.cells.iter().flat_map(|cell| cell.undecided.iter().cloned());
@@ -220,18 +216,20 @@ impl<T: Ord + Copy> Spread<T> {
 }
 
 impl CellSummary {
-    /// Whether some service has writes that are read back: else nothing is known of losses.
+    /// Whether any service's writes are read back. Otherwise losses are unknown.
     pub fn is_audited(&self) -> bool {
         self.services.iter().any(|service| service.rpo.max.is_some())
     }
 
-    /// Whether no run had a fault that came in time: its numbers say nothing of its disaster.
-    pub const fn is_unstruck(&self) -> bool {
+    /// Whether no run had a fault injected in time, so that the results do not reflect the
+    /// disaster.
+    pub const fn has_no_injection(&self) -> bool {
         self.unharmed == self.passed + self.violated + self.inconclusive
     }
 }
 
-/// Runs in which any of these resources has ended in that grade; `None`: there is no resource.
+/// The proportion of runs in which any of `resources` has this split-brain grade. `None` if there
+/// are no resources.
 pub fn graded<'a>(
     resources: impl Iterator<Item = &'a ResourceSummary> + Clone,
     grade: usize,
@@ -251,12 +249,12 @@ impl Rpo {
     }
 }
 
-/// Says it.
+/// Computes the statistics of a comparison.
 pub fn summarize(comparison: &Comparison) -> Summary {
     let cells = comparison.plan.cells.iter().zip(&comparison.records);
     let cells = cells.map(|(cell, records)| {
-        let count = |is: fn(&Verdict) -> bool| {
-            records.iter().filter(|record| is(&record.verdict())).count() as u64
+        let count = |predicate: fn(&Verdict) -> bool| {
+            records.iter().filter(|record| predicate(&record.verdict())).count() as u64
         };
         let (missed, undecided) = match records.is_empty() {
             true => (Vec::new(), Vec::new()),
@@ -271,8 +269,9 @@ pub fn summarize(comparison: &Comparison) -> Summary {
             services: services(records).map(|name| service(records, name)).collect(),
             split_brain: resources(records),
             failovers: failovers(records),
-            broken: broken(records),
-            unharmed: records.iter().filter(|record| record.went_unharmed()).count() as u64,
+            broken: violated_properties(records),
+            unharmed: records.iter().filter(|record| record.faults_were_ineffective()).count()
+                as u64,
             passed: count(|verdict| matches!(verdict, Verdict::Passed)),
             violated: count(|verdict| matches!(verdict, Verdict::Violated(_))),
             inconclusive: count(|verdict| matches!(verdict, Verdict::Inconclusive(_))),
@@ -289,78 +288,85 @@ pub fn summarize(comparison: &Comparison) -> Summary {
 }
 
 fn failovers(records: &[Record]) -> Option<[usize; 3]> {
-    let mut counts: Vec<usize> = telling(records).map(|record| record.failovers.len()).collect();
+    let mut counts: Vec<usize> =
+        counted_runs(records).map(|record| record.failovers.len()).collect();
     counts.sort_unstable();
     let last = counts.len().checked_sub(1)?;
     Some([0, last / 2, last].map(|at| counts[at]))
 }
 
 impl Summary {
-    /// Whether its cells differ in how often roles change hands.
+    /// Whether the cells differ in their failover counts.
     pub fn failovers_differ(&self) -> bool {
         let counts = self.cells.iter().filter_map(|cell| cell.failovers);
         1 < BTreeSet::from_iter(counts).len()
     }
 }
 
-fn broken(records: &[Record]) -> BTreeMap<&'static str, (u64, u64)> {
-    let mut broken = BTreeMap::new();
+fn violated_properties(records: &[Record]) -> BTreeMap<&'static str, (u64, u64)> {
+    let mut violated_properties = BTreeMap::new();
     for record in records {
-        let properties: BTreeSet<_> = record.violations.iter().map(|one| one.property).collect();
+        let properties: BTreeSet<_> =
+            record.violations.iter().map(|violation| violation.property).collect();
         for property in properties {
-            broken.entry(property).or_insert((0, record.seed)).0 += 1;
+            violated_properties.entry(property).or_insert((0, record.seed)).0 += 1;
         }
     }
-    broken
+    violated_properties
 }
 
-/// Of all runs, in order of name: a run lacks a service that nobody has asked for in it.
+/// The sorted service names of all runs. A single run omits services that had no requests.
 fn services(records: &[Record]) -> impl Iterator<Item = &str> {
     let all = records.iter().flat_map(|record| &record.services);
-    BTreeSet::from_iter(all.map(|one| one.name.as_str())).into_iter()
+    BTreeSet::from_iter(all.map(|service| service.name.as_str())).into_iter()
 }
 
 /// In order of replication.
 fn of_service<'a>(records: &'a [Record], name: &'a str) -> impl Iterator<Item = &'a ServiceRecord> {
-    telling(records).flat_map(|record| &record.services).filter(move |one| one.name == name)
+    counted_runs(records)
+        .flat_map(|record| &record.services)
+        .filter(move |service| service.name == name)
 }
 
 fn service(records: &[Record], name: &str) -> ServiceSummary {
     let all: Vec<_> = of_service(records, name).collect();
-    let count =
-        |is: &dyn Fn(&ServiceRecord) -> bool| all.iter().filter(|one| is(one)).count() as u64;
+    let count = |predicate: &dyn Fn(&ServiceRecord) -> bool| {
+        all.iter().filter(|service| predicate(service)).count() as u64
+    };
     let runs = all.len() as u64;
-    let losses = || all.iter().filter_map(|one| one.measure.loss.as_ref());
+    let losses = || all.iter().filter_map(|service| service.measure.loss.as_ref());
     let lost = losses().filter(|loss| 0 < loss.lost_ops).count() as u64;
     let is_known = |loss: &&Loss| 0 < loss.lost_ops || loss.rpo.is_some();
     let lost_most = losses().map(|loss| loss.lost_ops).max().unwrap_or(0);
-    let rtos: Vec<Rto> = all.iter().map(|one| one.measure.rto).collect();
+    let rtos: Vec<Rto> = all.iter().map(|service| service.measure.rto).collect();
     let mut rto = Spread::of(rtos.iter().copied());
-    // What is still open may be shorter so far than one that is over.
+    // A censored RTO sorts last but may be shorter than a completed one.
     if let Some(Rto::LongerThan(span)) = &mut rto.max {
         *span = rtos.iter().map(|rto| rto.span()).fold(*span, SimDuration::max);
     }
-    let first = |is: &dyn Fn(&ServiceRecord) -> bool| {
-        let here = |record: &&Record| record.services.iter().any(|one| one.name == name && is(one));
-        telling(records).find(here).map(|record| record.seed)
+    let first = |predicate: &dyn Fn(&ServiceRecord) -> bool| {
+        let here = |record: &&Record| {
+            record.services.iter().any(|service| service.name == name && predicate(service))
+        };
+        counted_runs(records).find(here).map(|record| record.seed)
     };
-    let lasted = |rto: Option<Rto>| first(&|one| Some(one.measure.rto) == rto);
-    let lost_so_much = |one: &ServiceRecord| {
-        one.measure.loss.as_ref().is_some_and(|loss| loss.lost_ops == lost_most)
+    let lasted = |rto: Option<Rto>| first(&|service| Some(service.measure.rto) == rto);
+    let has_max_loss = |service: &ServiceRecord| {
+        service.measure.loss.as_ref().is_some_and(|loss| loss.lost_ops == lost_most)
     };
     ServiceSummary {
         name: name.to_owned(),
         runs,
-        censored: count(&|one| one.measure.rto.censored()),
-        fitful: count(&is_fitful),
+        censored: count(&|service| service.measure.rto.censored()),
+        fitful: count(&is_intermittent),
         partial: count(&is_partial),
-        noticed: interval::rare(count(&|one| one.measure.worst.is_some()), runs),
+        noticed: interval::rare(count(&|service| service.measure.worst.is_some()), runs),
         survival: survival::curve(&rtos),
-        shown_by: ShownBy {
+        shown_by: ExampleSeeds {
             p50: lasted(rto.sorted.get((rto.sorted.len().max(1) - 1) / 2).copied()),
             p95: lasted(rto.p95.as_ref().map(|p95| p95.at)),
             max: lasted(rto.sorted.last().copied()),
-            lost: first(&lost_so_much).filter(|_| 0 < lost_most),
+            lost: first(&has_max_loss).filter(|_| 0 < lost_most),
         },
         rto,
         rpo: Spread::of(losses().map(Rpo::of)),
@@ -376,10 +382,10 @@ fn service(records: &[Record], name: &str) -> ServiceSummary {
     }
 }
 
-/// Shorter RTOs are not told apart further: the load's resolution is much of them.
+/// Shorter RTOs are not classified, since the request interval is a large part of them.
 const FLAGGED_MIN: SimDuration = SimDuration::from_secs(60);
 
-fn is_fitful(ServiceRecord { measure, .. }: &ServiceRecord) -> bool {
+fn is_intermittent(ServiceRecord { measure, .. }: &ServiceRecord) -> bool {
     let unnoticed = measure.noticeable.times(measure.outages.len() as u64);
     let rto = measure.rto.span();
     !measure.damaged && FLAGGED_MIN <= rto && (measure.unavailable + unnoticed).times(2) < rto
@@ -387,27 +393,27 @@ fn is_fitful(ServiceRecord { measure, .. }: &ServiceRecord) -> bool {
 
 fn is_partial(service: &ServiceRecord) -> bool {
     let (measure, rto) = (&service.measure, service.measure.rto.span());
-    let is_heard = measure.ack_gap.is_some_and(|gap| gap.times(10) < rto);
-    !measure.damaged && FLAGGED_MIN <= rto && is_heard && !is_fitful(service)
+    let has_steady_acks = measure.ack_gap.is_some_and(|gap| gap.times(10) < rto);
+    !measure.damaged && FLAGGED_MIN <= rto && has_steady_acks && !is_intermittent(service)
 }
 
 fn phases(all: &[&ServiceRecord]) -> Vec<(String, SimDuration)> {
-    let with: Vec<_> = all.iter().filter(|one| !one.phases.is_empty()).collect();
+    let with: Vec<_> = all.iter().filter(|service| !service.phases.is_empty()).collect();
     let mut order: Vec<&str> = Vec::new();
-    for one in &with {
-        weave(&mut order, one.phases.iter().map(|phase| phase.name.as_str()));
+    for service in &with {
+        merge_phase_order(&mut order, service.phases.iter().map(|phase| phase.name.as_str()));
     }
     let mut sums: BTreeMap<&str, SimDuration> = BTreeMap::new();
-    for phase in with.iter().flat_map(|one| &one.phases) {
+    for phase in with.iter().flat_map(|service| &service.phases) {
         *sums.entry(&phase.name).or_default() += phase.span;
     }
     let mean = |name: &str| sums[name].scaled(1, with.len() as u64);
     order.into_iter().map(|name| (name.to_owned(), mean(name))).collect()
 }
 
-/// Adds the phases of one path to those of others: a new one stands before those that follow its
-/// first appearance.
-pub(crate) fn weave<'a>(order: &mut Vec<&'a str>, path: impl Iterator<Item = &'a str>) {
+/// Merges one critical path into the phase order. A new phase is inserted before those that follow
+/// its first occurrence.
+pub(crate) fn merge_phase_order<'a>(order: &mut Vec<&'a str>, path: impl Iterator<Item = &'a str>) {
     let mut seen = BTreeSet::new();
     let mut at = order.len();
     for name in Vec::from_iter(path.filter(|name| seen.insert(*name))).into_iter().rev() {
@@ -420,29 +426,32 @@ pub(crate) fn weave<'a>(order: &mut Vec<&'a str>, path: impl Iterator<Item = &'a
 
 fn resources(records: &[Record]) -> Vec<ResourceSummary> {
     let mut counts: BTreeMap<&str, [u64; 4]> = BTreeMap::new();
-    for resource in telling(records).flat_map(|record| &record.split_brain) {
+    for resource in counted_runs(records).flat_map(|record| &record.split_brain) {
         let grades = counts.entry(&resource.resource).or_default();
         grades[usize::from(resource.found.grade())] += 1;
     }
-    let runs = telling(records).count() as u64;
+    let runs = counted_runs(records).count() as u64;
     let share = |count| interval::rare(count, runs);
     let summary = |(resource, grades): (&str, [u64; 4])| {
         let worst = grades.iter().rposition(|count| 0 < *count).filter(|grade| 0 < *grade);
         let grade = |record: &Record| {
             let here = record.split_brain.iter().find(|one| one.resource == resource);
-            here.map_or(0, |one| one.found.grade())
+            here.map_or(0, |resource| resource.found.grade())
         };
         let reached = |record: &&Record| Some(usize::from(grade(record))) == worst;
         let all = records.iter().flat_map(|record| &record.split_brain);
         let own = all.filter(|one| one.resource == resource);
-        let services = own.clone().next().map(|one| one.services.clone());
+        let services = own.clone().next().map(|resource| resource.services.clone());
         ResourceSummary {
             resource: resource.to_owned(),
             services: services.unwrap_or_default(),
             grades: grades.map(share),
-            by_run: telling(records).map(grade).collect(),
-            dual_is_open: own.clone().any(|one| one.found.dual_is_open),
-            dual_belief_most: own.map(|one| one.found.dual_belief).max().unwrap_or_default(),
+            by_run: counted_runs(records).map(grade).collect(),
+            dual_is_open: own.clone().any(|resource| resource.found.dual_is_open),
+            dual_belief_most: own
+                .map(|resource| resource.found.dual_belief)
+                .max()
+                .unwrap_or_default(),
             shown_by: records.iter().find(reached).map(|record| record.seed),
         }
     };
@@ -452,20 +461,28 @@ fn resources(records: &[Record]) -> Vec<ResourceSummary> {
 fn paired(comparison: &Comparison) -> Vec<PairSummary> {
     let cells: Vec<_> = comparison.plan.cells.iter().zip(&comparison.records).collect();
     let Some(baseline) = cells.first().map(|(cell, _)| &cell.architecture) else { return vec![] };
-    // Who was spared would win every pair.
-    let hit = |records: &[Record]| !records.iter().all(Record::is_blank);
+    // A design without injected faults would win every pair.
+    let was_injected = |records: &[Record]| !records.iter().all(Record::is_blank);
     let mut found = Vec::new();
     for (other, records) in cells.iter().filter(|(cell, _)| cell.architecture != *baseline) {
         let first = cells
             .iter()
             .find(|(cell, _)| cell.architecture == *baseline && cell.disaster == other.disaster);
-        let Some((_, base)) = first.filter(|(_, base)| hit(base) && hit(records)) else { continue };
+        let Some((_, base)) = first.filter(|(_, base)| was_injected(base) && was_injected(records))
+        else {
+            continue;
+        };
         for name in services(records) {
             let rto = |record: &Record| {
-                record.services.iter().find(|one| one.name == name).map(|one| one.measure.rto)
+                record
+                    .services
+                    .iter()
+                    .find(|service| service.name == name)
+                    .map(|service| service.measure.rto)
             };
-            let others: BTreeMap<u64, _> = telling(records).map(|run| (run.seed, run)).collect();
-            let runs = telling(base).filter_map(|run| Some((run, *others.get(&run.seed)?)));
+            let others: BTreeMap<u64, _> =
+                counted_runs(records).map(|run| (run.seed, run)).collect();
+            let runs = counted_runs(base).filter_map(|run| Some((run, *others.get(&run.seed)?)));
             let (first, second): (Vec<Rto>, Vec<Rto>) =
                 runs.filter_map(|(one, two)| rto(one).zip(rto(two))).unzip();
             if first.is_empty() {
@@ -488,7 +505,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_greatest_rto_is_not_below_one_that_was_seen() {
+    fn censored_max_covers_completed_rtos() {
         let s = SimDuration::from_secs;
         let records = [Rto::Lasted(s(100)), Rto::LongerThan(s(5))].map(|rto| {
             let mut record = crate::runner::sample::record();
@@ -499,10 +516,10 @@ mod tests {
     }
 
     #[test]
-    fn a_phase_that_the_first_run_lacks_stands_where_it_happens() {
+    fn merges_new_phases_in_path_order() {
         let mut order = Vec::new();
         for path in ["lock fencing retry", "repair lock failed lock fencing retry"] {
-            weave(&mut order, path.split(' '));
+            merge_phase_order(&mut order, path.split(' '));
         }
         assert_eq!(order, ["repair", "lock", "failed", "fencing", "retry"]);
     }

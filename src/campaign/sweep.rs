@@ -1,28 +1,25 @@
-//! Sweep: the values that a knob is turned through, and the points that several knobs make.
+//! Parses parameter sweeps and enumerates their combinations.
 //!
-//! Here: `PATH=VALUES` as a person writes it, round numbers between two ends.
-//! Never here: what a point is run with.
-//! Modelled on: hyperfine's `--parameter-list` and `--parameter-scan`.
+//! Lists and ranges correspond to hyperfine's `--parameter-list` and `--parameter-scan`.
 
 use crate::scenario::aliases::ALIASES;
 
-/// Points of one sweep; more is a mistake or a week.
+/// Guards against accidentally huge sweeps.
 const POINTS_MAX: usize = 400;
 
-/// One knob.
+/// A parameter and the values to try.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Axis {
-    /// What is set: `config.hdfs.hadr.distcp.interval`.
+    /// A `--set` path, such as `config.hdfs.hadr.distcp.interval`.
     pub path: String,
-    /// To what, in order.
     pub values: Vec<String>,
 }
 
 impl Axis {
-    /// Reads `PATH=1,2,3` or `PATH=5s..300s`; of a range the round numbers are taken.
+    /// Parses `PATH=1,2,3` or `PATH=5s..300s`. A range expands to round numbers.
     ///
     /// # Errors
-    /// What was expected.
+    /// Returns the expected syntax.
     pub fn parse(text: &str) -> Result<Axis, String> {
         let expected = "expected PATH=1,2,3 or PATH=5s..300s";
         let (path, values) = text.split_once('=').ok_or(expected)?;
@@ -36,7 +33,7 @@ impl Axis {
         Ok(Axis { path: path.to_string(), values })
     }
 
-    /// Several knobs as one, whose values are their [`points`]: `5s · 3`.
+    /// Combines several axes into one whose values are their [`points`], such as `5s · 3`.
     pub fn joint(axes: &[Axis]) -> Axis {
         let value = |point: Vec<usize>| {
             let chosen = axes.iter().zip(point).map(|(axis, at)| axis.values[at].as_str());
@@ -58,24 +55,24 @@ impl Axis {
         standard(&self.path) == standard(path)
     }
 
-    /// The last word of its path.
+    /// The path without any `config.SECTION.` prefix.
     pub fn name(&self) -> &str {
-        let words = self.path.strip_prefix("config.").and_then(|rest| rest.split_once('.'));
-        words.map_or(self.path.as_str(), |(_, key)| key)
+        let parts = self.path.strip_prefix("config.").and_then(|rest| rest.split_once('.'));
+        parts.map_or(self.path.as_str(), |(_, key)| key)
     }
 }
 
-/// Both ends, and the numbers between them whose digits are a one, a two or a five and noughts.
+/// Both ends, and the values of the 1-2-5 series between them.
 ///
 /// # Errors
-/// Something is no whole number, or the units differ.
+/// Fails if an end is not an integer, the units differ or the range is reversed.
 pub fn between(from: &str, to: &str) -> Result<Vec<String>, String> {
     let split = |text: &str| {
         let end = text.find(|letter: char| !letter.is_ascii_digit()).unwrap_or(text.len());
         let (number, unit) = text.split_at(end);
         let number: Option<u64> = number.parse().ok().filter(|_| !unit.starts_with('.'));
-        let wrong = format!("{text} is not an integer; use a comma-separated list for such values");
-        number.map(|number| (number, unit.to_string())).ok_or(wrong)
+        let error = format!("{text} is not an integer; use a comma-separated list for such values");
+        number.map(|number| (number, unit.to_string())).ok_or(error)
     };
     let ((low, unit), (high, other)) = (split(from)?, split(to)?);
     if unit != other || high < low {
@@ -92,10 +89,10 @@ pub fn between(from: &str, to: &str) -> Result<Vec<String>, String> {
     Ok(numbers.into_iter().map(|number| format!("{number}{unit}")).collect())
 }
 
-/// Every combination, the last axis fastest: the index of each axis' value.
+/// All combinations as value indices, with the last axis varying fastest.
 ///
 /// # Errors
-/// There are too many, or one knob is on two axes.
+/// Fails if there are too many or a parameter appears twice.
 pub fn points(axes: &[Axis]) -> Result<Vec<Vec<usize>>, String> {
     let mut points = vec![Vec::new()];
     for (nth, axis) in axes.iter().enumerate() {
@@ -126,7 +123,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_range_has_round_numbers_between_its_ends() {
+    fn range_expands_to_round_numbers() {
         let values = |text: &str| Axis::parse(text).map(|axis| axis.values.join(" "));
         let wanted = "300s 500s 1000s 2000s 5000s 7200s";
         assert_eq!(values("config.hdfs.x=300s..7200s"), Ok(wanted.to_string()));

@@ -1,77 +1,70 @@
-//! Validate: drills of a real cluster beside the same drills simulated.
+//! Compares drills on a real cluster with simulations of the same drills.
 //!
-//! Every quantity that a drill recorded becomes a row; the rule of `measure::agreement` looks at
-//! the whole table. The clients' outage is the longest silence of the scenario's first service; a
-//! moment is that of the first note of its name after the first fault, or of the n-th. Clients of a
-//! run share its fate and are no sample: the quickest of each run are one, and the next, and so on.
-//!
-//! Here: what a simulated run would have been recorded as; the table.
-//! Never here: statistics (`measure::agreement`), the loop over seeds (`compare`).
-//! Modelled on: the calibration's records.
+//! Each measured quantity becomes a row, and `measure::agreement` evaluates the whole table. The
+//! outage is the longest acknowledgement gap of the scenario's first service. Events are timed from
+//! the first fault. Clients within a run are correlated, so they are compared across runs by rank.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::compare::Comparison;
 use super::drill::{Drill, EXITED, Measured, nth, recorded};
 use crate::engine::time::{SimDuration, SimTime};
-use crate::measure::agreement::{judge_outcome, judge_spans};
+use crate::measure::agreement::{compare_durations, compare_outcome};
 use crate::runner::record::{Record, ServiceMeasure, ServiceRecord};
 use crate::scenario::Scenario;
 use crate::scenario::model::{Arrival, Load};
 
-pub use crate::measure::agreement::{Count, Match, Seen, Spans};
+pub use crate::measure::agreement::{Count, DurationSamples, Match, Observation};
 
-/// One kind of drill.
+/// The comparison for one kind of drill.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Experiment {
     /// The scenario's name.
     pub name: String,
-    /// What is done, in its author's words.
+    /// The scenario's description.
     pub about: String,
     /// Measured runs.
     pub measured: usize,
     /// Simulated runs.
     pub simulated: usize,
-    /// Those of them in which no fault struck, or too early or late: they confirm nothing.
+    /// Simulated runs whose faults were not injected in time, and which therefore confirm nothing.
     pub unharmed: usize,
-    /// The outage, each client's, then the moments in the order in which they are simulated.
+    /// The overall outage, each client's outage, then the events in simulated order.
     pub spans: Vec<SpanRow>,
     /// In order of name.
     pub outcomes: Vec<OutcomeRow>,
 }
 
-/// A span of both.
+/// A duration, measured and simulated.
 #[derive(Clone, Debug, PartialEq)]
 pub struct SpanRow {
-    /// `outage`, a client of a service, or the name of a note.
+    /// `outage`, a client of a service, or an event name.
     pub name: String,
     /// Both samples.
-    pub spans: Spans,
-    /// In both, what is longer stands as "never".
+    pub spans: DurationSamples,
+    /// The time at which both samples are censored, if any.
     pub watched: Option<SimDuration>,
-    /// What they say.
     pub verdict: Match,
 }
 
-/// An outcome of both.
+/// A boolean outcome, measured and simulated.
 #[derive(Clone, Debug, PartialEq)]
 pub struct OutcomeRow {
-    /// `recovered` say.
+    /// For example `recovered`.
     pub name: String,
     /// Real runs with it.
     pub measured: Count,
     /// Simulated runs with it.
     pub simulated: Count,
-    /// Fisher's probability.
+    /// The p-value of Fisher's exact test.
     pub p: f64,
-    /// What it says.
     pub verdict: Match,
 }
 
-/// The row of the clients' outage.
+/// The name of the overall outage row.
 pub const OUTAGE: &str = "outage";
 
-/// The table for drills and the scenarios that stand for them, cell by cell of the comparison.
+/// Compares each drill with the corresponding cell of `simulated`.
 pub fn validate(cases: &[(Drill, &Scenario)], simulated: &Comparison) -> Vec<Experiment> {
     let cells = cases.iter().zip(&simulated.records);
     let mut table: Vec<Experiment> = cells
@@ -80,44 +73,44 @@ pub fn validate(cases: &[(Drill, &Scenario)], simulated: &Comparison) -> Vec<Exp
             about: scenario.about.clone(),
             measured: drill.runs.len(),
             simulated: records.len(),
-            unharmed: records.iter().filter(|record| record.went_unharmed()).count(),
+            unharmed: records.iter().filter(|record| record.faults_were_ineffective()).count(),
             spans: spans(drill, scenario, records),
             outcomes: outcomes(drill, scenario, records),
         })
         .collect();
     let rows = table.iter().flat_map(|experiment| &experiment.spans);
-    let verdicts = judge_spans(&rows.map(|row| &row.spans).collect::<Vec<_>>());
+    let verdicts = compare_durations(&rows.map(|row| &row.spans).collect::<Vec<_>>());
     let rows = table.iter_mut().flat_map(|experiment| &mut experiment.spans);
     rows.zip(verdicts).for_each(|(row, verdict)| row.verdict = verdict);
     table
 }
 
-/// Whether a drill's clients are those of the scenario.
+/// Checks that a drill and its scenario have the same number of clients.
 ///
 /// # Errors
-/// Of which service there are more or fewer.
+/// Names the service whose counts differ.
 pub fn same_clients(drill: &Drill, scenario: &Scenario) -> Result<(), String> {
-    for (service, silences) in drill.runs.iter().flat_map(|run| &run.clients) {
+    for (service, gaps) in drill.runs.iter().flat_map(|run| &run.clients) {
         let loads = scenario.loads.iter().filter(|load| load.service == *service);
         let callers = |load: &Load| match load.arrival {
             Arrival::Closed { .. } => load.clients as usize * load.threads as usize,
             Arrival::Open { .. } => load.clients as usize,
         };
-        let here: usize = loads.map(callers).sum();
-        let there = silences.len();
-        if there != here {
+        let simulated: usize = loads.map(callers).sum();
+        let measured = gaps.len();
+        if measured != simulated {
             return Err(format!(
-                "clients_s lists {there} clients of {service}, but the scenario has {here}"
+                "clients_s lists {measured} clients of {service}, but the scenario has {simulated}"
             ));
         }
     }
     Ok(())
 }
 
-/// Whether a scenario has those of whom a drill speaks, and is watched for as long.
+/// Checks that a scenario has the clients, roles and horizon needed to reproduce a drill.
 ///
 /// # Errors
-/// What it lacks.
+/// Describes what is missing.
 pub fn can_show(drill: &Drill, scenario: &Scenario) -> Result<(), String> {
     let outcomes = || drill.runs.iter().flat_map(|run| run.outcomes.keys());
     let has_outage = drill.runs.iter().any(|run| run.outage.is_some());
@@ -127,11 +120,11 @@ pub fn can_show(drill: &Drill, scenario: &Scenario) -> Result<(), String> {
             "the measurements need clients, but the scenario has no [[workload]]".to_string()
         );
     }
-    let waited_in_vain = |run: &&Measured| {
+    let is_censored = |run: &&Measured| {
         let spans = run.outage.iter().chain(run.clients.values().flatten());
-        spans.chain(run.moments.values()).any(|span| *span == Seen::Never)
+        spans.chain(run.moments.values()).any(|span| *span == Observation::Never)
     };
-    let watched = drill.runs.iter().filter(waited_in_vain).filter_map(|run| run.watched).min();
+    let watched = drill.runs.iter().filter(is_censored).filter_map(|run| run.watched).min();
     let horizon = scenario.run.horizon;
     if let Some(watched) = watched.filter(|watched| horizon < *watched) {
         return Err(format!(
@@ -139,27 +132,27 @@ pub fn can_show(drill: &Drill, scenario: &Scenario) -> Result<(), String> {
              s; increase run.horizon"
         ));
     }
-    let runs = |role: &str| scenario.topology.processes.iter().any(|one| one.role == role);
+    let runs = |role: &str| scenario.topology.processes.iter().any(|placed| placed.role == role);
     let absent = outcomes().filter_map(|name| name.strip_prefix(EXITED)).find(|role| !runs(role));
     absent.map_or(Ok(()), |role| Err(format!("{EXITED}{role}: the scenario has no {role}")))
 }
 
-/// The worst that any row says.
+/// The worst verdict of any row.
 pub fn verdict(table: &[Experiment]) -> Match {
-    let spans = table.iter().flat_map(|one| one.spans.iter().map(|row| row.verdict));
-    let outcomes = table.iter().flat_map(|one| one.outcomes.iter().map(|row| row.verdict));
+    let spans = table.iter().flat_map(|experiment| experiment.spans.iter().map(|row| row.verdict));
+    let outcomes =
+        table.iter().flat_map(|experiment| experiment.outcomes.iter().map(|row| row.verdict));
     let all: Vec<Match> = spans.chain(outcomes).collect();
     match () {
         () if all.contains(&Match::Disagrees) => Match::Disagrees,
         () if all.is_empty() || all.contains(&Match::Open) => Match::Open,
-        () if table.iter().any(|one| 0 < one.unharmed) => Match::Open,
+        () if table.iter().any(|experiment| 0 < experiment.unharmed) => Match::Open,
         () => Match::Agrees,
     }
 }
 
 fn spans(drill: &Drill, scenario: &Scenario, records: &[Record]) -> Vec<SpanRow> {
-    let silences =
-        records.iter().map(|record| recorded(silence(scenario, record), drill.resolution));
+    let gaps = records.iter().map(|record| recorded(ack_gap(scenario, record), drill.resolution));
     let names: BTreeSet<&String> = drill.runs.iter().flat_map(|run| run.moments.keys()).collect();
     let mut moments: Vec<SpanRow> = names
         .into_iter()
@@ -170,47 +163,53 @@ fn spans(drill: &Drill, scenario: &Scenario, records: &[Record]) -> Vec<SpanRow>
         })
         .collect();
     moments.sort_by_key(|row| row.spans.simulated_at()[2]);
-    let outage = row(OUTAGE, drill, &|run| run.outage, silences.collect());
+    let outage = row(OUTAGE, drill, &|run| run.outage, gaps.collect());
     outage.into_iter().chain(clients(drill, records)).chain(moments).collect()
 }
 
-/// Where a measured span outlasted its watch, both samples are censored there.
+/// If a measurement was cut off by its observation time, both samples are censored there.
 fn row(
     name: &str,
     drill: &Drill,
-    of: &dyn Fn(&Measured) -> Option<Seen>,
-    mut simulated: Vec<Seen>,
+    of: &dyn Fn(&Measured) -> Option<Observation>,
+    mut simulated: Vec<Observation>,
 ) -> Option<SpanRow> {
-    let mut measured: Vec<Seen> = drill.runs.iter().filter_map(of).collect();
-    let open = drill.runs.iter().filter(|run| of(run) == Some(Seen::Never));
+    let mut measured: Vec<Observation> = drill.runs.iter().filter_map(of).collect();
+    let open = drill.runs.iter().filter(|run| of(run) == Some(Observation::Never));
     let name = name.to_string();
-    // A short watch of one run does not wipe out what was seen in another.
-    let seen = measured.iter().copied().filter(|span| *span != Seen::Never).max();
+    // A short observation in one run must not censor a value measured in another.
+    let seen = measured.iter().copied().filter(|span| *span != Observation::Never).max();
     let watched = open.filter_map(|run| run.watched).min().map(|watched| match seen {
-        Some(Seen::After(seen)) => seen.max(watched),
-        Some(Seen::Never) | None => watched,
+        Some(Observation::After(seen)) => seen.max(watched),
+        Some(Observation::Never) | None => watched,
     });
     if let Some(watched) = watched {
         let all = measured.iter_mut().chain(&mut simulated);
-        all.filter(|span| Seen::After(watched) < **span).for_each(|span| *span = Seen::Never);
+        all.filter(|span| Observation::After(watched) < **span)
+            .for_each(|span| *span = Observation::Never);
     }
-    Some(SpanRow { name, spans: Spans::new(measured, simulated)?, watched, verdict: Match::Open })
+    Some(SpanRow {
+        name,
+        spans: DurationSamples::new(measured, simulated)?,
+        watched,
+        verdict: Match::Open,
+    })
 }
 
-/// The quickest client of every run, measured and simulated, then the next ones.
+/// One row per client rank, fastest first.
 fn clients<'a>(drill: &'a Drill, records: &'a [Record]) -> impl Iterator<Item = SpanRow> {
     let all = drill.runs.iter().flat_map(|run| &run.clients);
-    let counts = BTreeMap::from_iter(all.map(|(service, silences)| (service, silences.len())));
-    let places =
-        counts.into_iter().flat_map(|(service, of)| (0..of).map(move |place| (service, place, of)));
-    places.filter_map(move |(service, place, of)| {
-        let real = |run: &Measured| run.clients.get(service)?.get(place).copied();
-        let here = records.iter().filter_map(|record| {
+    let counts = BTreeMap::from_iter(all.map(|(service, gaps)| (service, gaps.len())));
+    let ranks =
+        counts.into_iter().flat_map(|(service, of)| (0..of).map(move |rank| (service, rank, of)));
+    ranks.filter_map(move |(service, rank, of)| {
+        let real = |run: &Measured| run.clients.get(service)?.get(rank).copied();
+        let simulated = records.iter().filter_map(|record| {
             let service = record.services.iter().find(|found| found.name == *service)?;
-            let silence = service.measure.silences.get(place)?;
-            Some(recorded(of_client(&service.measure, *silence), drill.resolution))
+            let ack_gap = service.measure.silences.get(rank)?;
+            Some(recorded(client_outage(&service.measure, *ack_gap), drill.resolution))
         });
-        row(&format!("{service}, client {} of {of}", place + 1), drill, &real, here.collect())
+        row(&format!("{service}, client {} of {of}", rank + 1), drill, &real, simulated.collect())
     })
 }
 
@@ -221,7 +220,7 @@ fn outcomes(drill: &Drill, scenario: &Scenario, records: &[Record]) -> Vec<Outco
             drill.runs.iter().filter_map(|run| run.outcomes.get(name).copied()).collect();
         let measured = count(real.into_iter());
         let simulated = count(records.iter().filter_map(|record| outcome(scenario, record, name)));
-        let (p, verdict) = judge_outcome(measured, simulated);
+        let (p, verdict) = compare_outcome(measured, simulated);
         OutcomeRow { name: name.clone(), measured, simulated, p, verdict }
     };
     names.into_iter().map(row).collect()
@@ -244,32 +243,34 @@ fn recovered(scenario: &Scenario, record: &Record) -> bool {
     measure.is_some_and(|measure| measure.outages.iter().all(|outage| !outage.rto.censored()))
 }
 
-/// Of all clients together: it has an end though one of them is never served again.
-fn silence(scenario: &Scenario, record: &Record) -> Seen {
+/// The longest gap over all clients together. It can be finite even if one client never recovers.
+fn ack_gap(scenario: &Scenario, record: &Record) -> Observation {
     let measure = service(scenario, record).map(|service| &service.measure);
     let ended = measure.filter(|measure| measure.served_at_end || recovered(scenario, record));
-    ended.and_then(|measure| measure.ack_gap).map_or(Seen::Never, Seen::After)
+    ended.and_then(|measure| measure.ack_gap).map_or(Observation::Never, Observation::After)
 }
 
-/// A client that was silent for all of an outage without an end has never been served again.
-fn of_client(measure: &ServiceMeasure, silence: SimDuration) -> Seen {
-    let is_open = measure.rto.censored() && measure.rto.span() <= silence + measure.noticeable;
-    if is_open { Seen::Never } else { Seen::After(silence) }
+/// A client whose gap covers the whole of a censored outage never recovered.
+fn client_outage(measure: &ServiceMeasure, ack_gap: SimDuration) -> Observation {
+    let is_open = measure.rto.censored() && measure.rto.span() <= ack_gap + measure.noticeable;
+    if is_open { Observation::Never } else { Observation::After(ack_gap) }
 }
 
-/// When the first fault struck; what brought the design up in its warm-up is none.
+/// When the first fault was injected, ignoring start-up commands during warm-up.
 pub(super) fn onset(scenario: &Scenario, record: &Record) -> Option<SimTime> {
     let zero = SimTime::START + scenario.run.warm_up;
     record.faults.iter().filter_map(|fault| fault.at).filter(|at| zero <= *at).min()
 }
 
-fn moment(record: &Record, onset: Option<SimTime>, name: &str) -> Seen {
+fn moment(record: &Record, onset: Option<SimTime>, name: &str) -> Observation {
     let (name, number) = nth(name).expect("the loader has read it");
     let moment = record.moments.iter().filter(|moment| moment.name == name).nth(number - 1);
-    onset.zip(moment).map_or(Seen::Never, |(onset, moment)| Seen::After(moment.at.since(onset)))
+    onset
+        .zip(moment)
+        .map_or(Observation::Never, |(onset, moment)| Observation::After(moment.at.since(onset)))
 }
 
-/// `None`: the run does not say; writes that nobody made or read back are neither lost nor there.
+/// `None` if the run cannot decide it, for example when no writes were made or read back.
 fn outcome(scenario: &Scenario, record: &Record, name: &str) -> Option<bool> {
     match name {
         "recovered" => Some(recovered(scenario, record)),
@@ -290,12 +291,13 @@ fn outcome(scenario: &Scenario, record: &Record, name: &str) -> Option<bool> {
     }
 }
 
-/// Someone was active when the first fault struck, and at the end it is another or nobody. (Who is
-/// stopped may believe in itself for ever.) Where nobody can be active: another leads.
+/// Whether a new process, or none, is active at the end. A stopped process may still claim the
+/// role. Without an active role, checks whether the leader changed.
 fn moved(record: &Record, onset: Option<SimTime>) -> bool {
     let Record { active_at_onset: before, active_at_end: after, failovers, .. } = record;
     if before.is_empty() {
-        let since: Vec<_> = failovers.iter().filter(|one| onset <= Some(one.at)).collect();
+        let since: Vec<_> =
+            failovers.iter().filter(|failover| onset <= Some(failover.at)).collect();
         return since.first().zip(since.last()).is_some_and(|(old, new)| old.from != new.to);
     }
     after.is_empty() || after.iter().any(|active| !before.contains(active))
@@ -307,29 +309,32 @@ mod tests {
     use crate::runner::sample;
 
     #[test]
-    fn who_stopped_watching_refutes_only_what_ends_sooner() {
+    fn censors_samples_at_observation_time() {
         let s = SimDuration::from_secs;
         let verdict = |watched: Option<u64>| {
             let run =
                 |outage, watched| Measured { outage: Some(outage), watched, ..Measured::default() };
-            // The watch of a run that was seen to its end cuts nothing.
-            let two = [run(Seen::After(s(2)), Some(s(3))), run(Seen::Never, watched.map(s))];
+            // The observation time of a completed run censors nothing.
+            let two = [
+                run(Observation::After(s(2)), Some(s(3))),
+                run(Observation::Never, watched.map(s)),
+            ];
             let drill = Drill { runs: vec![two; 5].concat(), ..Drill::default() };
-            let simulated = [2, 100].map(|span| Seen::After(s(span))).repeat(500);
+            let simulated = [2, 100].map(|span| Observation::After(s(span))).repeat(500);
             let row = row(OUTAGE, &drill, &|run| run.outage, simulated).expect("both have runs");
-            judge_spans(&[&row.spans])[0]
+            compare_durations(&[&row.spans])[0]
         };
         assert_eq!(verdict(Some(60)), Match::Agrees);
         assert_eq!([Some(120), None].map(verdict), [Match::Disagrees; 2]);
     }
 
     #[test]
-    fn a_moment_counts_from_the_first_fault() {
+    fn event_times_are_relative_to_first_fault() {
         let record = sample::record();
         let onset = record.faults.iter().filter_map(|fault| fault.at).min();
         let of = |name| moment(&record, onset, name);
-        assert_eq!(of("zkfc/fenced"), Seen::After(SimDuration::from_millis(1_006)));
-        assert_eq!(of("zkfc/fenced#2"), Seen::Never);
-        assert_eq!(of("qjm/recovered"), Seen::Never);
+        assert_eq!(of("zkfc/fenced"), Observation::After(SimDuration::from_millis(1_006)));
+        assert_eq!(of("zkfc/fenced#2"), Observation::Never);
+        assert_eq!(of("qjm/recovered"), Observation::Never);
     }
 }

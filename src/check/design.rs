@@ -1,74 +1,72 @@
-//! Design: a scenario as the rules look at it.
+//! The view of a scenario that rules query: nameservices, effective values and source locations.
 //!
-//! Here: nameservices with those who serve them, what they read, where it was written.
-//! Never here: an opinion.
-//! Modelled on: Hadoop `HAUtil`, `DFSUtil`.
+//! Nameservices are resolved as in Hadoop's `HAUtil` and `DFSUtil`.
 
-use crate::scenario::model::Placed;
-use crate::scenario::said::Reads;
-use crate::scenario::{Said, Scenario, Vocabulary};
+use crate::scenario::model::ProcessSpec;
+use crate::scenario::raw_settings::EffectiveValue;
+use crate::scenario::{RawSetting, Scenario, Vocabulary};
 
-/// The processes that a controller calls for ZooKeeper; empty: the servers.
-pub(super) const LIST: &str = "hadr.zkfc.servers";
+/// The ZooKeeper servers that a ZKFC connects to. Empty means all.
+pub(super) const ZKFC_SERVERS: &str = "hadr.zkfc.servers";
 
-/// What is checked.
+/// The cluster being checked.
 #[derive(Clone, Copy)]
 pub struct Design<'a> {
-    /// Who runs where, and what they read.
     pub scenario: &'a Scenario,
-    /// What the operator wrote, with its places.
-    pub said: &'a [Said],
-    /// Names and keys.
+    /// The settings as written, with source locations.
+    pub said: &'a [RawSetting],
+    /// The registered names and keys.
     pub words: &'a Vocabulary,
-    /// What was written.
     pub origin: Origin,
 }
 
 /// Where a design comes from.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Origin {
-    /// A scenario: what it does not say is the simulator's business.
+    /// A scenario file. The simulator supplies anything omitted.
     Scenario,
-    /// Upstream's own files: what they do not say is upstream's stock value.
+    /// Upstream configuration files. Omitted keys have upstream's defaults.
     Upstream,
-    /// The same of a client's host: nothing is known of the servers.
+    /// A client's configuration files. Server settings are unknown.
     Client,
 }
 
-/// NameNodes that stand for one namespace, and those who serve them.
+/// The NameNodes of one namespace and the processes that they depend on.
 #[derive(Clone, Debug)]
 pub struct Nameservice<'a> {
     /// Its id; `None` where there is only one.
     pub name: Option<&'a str>,
-    /// In the order in which they start; without observers, which replace nobody.
-    pub namenodes: Vec<&'a Placed>,
+    /// In start order, excluding observers, which never take over.
+    pub namenodes: Vec<&'a ProcessSpec>,
     /// NameNodes that start as observers.
-    pub observers: Vec<&'a Placed>,
-    /// Who keeps its edits, if there is a quorum.
-    pub journals: Vec<&'a Placed>,
+    pub observers: Vec<&'a ProcessSpec>,
+    /// Its JournalNodes, if it uses a quorum journal.
+    pub journals: Vec<&'a ProcessSpec>,
     /// The ZooKeeper servers of its failover controllers.
-    pub servers: Vec<&'a Placed>,
-    /// Whether its edits lie on a filer.
-    pub filer: Option<&'a Placed>,
-    /// Whether ZooKeeper decides who is active.
+    pub servers: Vec<&'a ProcessSpec>,
+    /// The NFS server that holds its shared edits, if any.
+    pub filer: Option<&'a ProcessSpec>,
+    /// Whether automatic failover is enabled.
     pub automatic: bool,
 }
 
 impl<'a> Design<'a> {
-    /// The processes of a role; without ZooKeeper servers that are still to join, and have no vote.
-    pub fn of_role(&self, role: &'static str) -> impl Iterator<Item = &'a Placed> {
-        let Design { scenario, words, .. } = *self;
-        let joins = move |server: &Placed| {
-            let joiners = scenario.reads(server, "hadr.ensemble.joiners", words).text;
+    /// The processes with `role`, excluding ZooKeeper servers that have not joined the ensemble
+    /// yet.
+    pub fn of_role(&self, role: &'static str) -> impl Iterator<Item = &'a ProcessSpec> {
+        let Design { scenario, words: vocabulary, .. } = *self;
+        let joins = move |server: &ProcessSpec| {
+            let joiners =
+                scenario.effective_value(server, "hadr.ensemble.joiners", vocabulary).text;
             joiners.split(',').any(|name| name.trim() == server.name)
         };
         let all = scenario.topology.processes.iter().filter(move |process| process.role == role);
         all.filter(move |process| role != "zookeeper" || !joins(process))
     }
 
-    /// The processes of a role, group by group: nameservices, ensembles.
-    pub fn groups(&self, role: &'static str) -> Vec<(Option<&'a str>, Vec<&'a Placed>)> {
-        let mut groups: Vec<(Option<&str>, Vec<&Placed>)> = Vec::new();
+    /// The processes with `role`, grouped by nameservice or ensemble.
+    pub fn groups(&self, role: &'static str) -> Vec<(Option<&'a str>, Vec<&'a ProcessSpec>)> {
+        let mut groups: Vec<(Option<&str>, Vec<&ProcessSpec>)> = Vec::new();
         for process in self.of_role(role) {
             let name = process.group.as_deref();
             match groups.iter_mut().find(|(known, _)| *known == name) {
@@ -80,11 +78,11 @@ impl<'a> Design<'a> {
     }
 
     /// The name of the host of a process.
-    pub fn host(&self, process: &Placed) -> &'a str {
+    pub fn host(&self, process: &ProcessSpec) -> &'a str {
         &self.scenario.topology.hosts[process.host].name
     }
 
-    /// What it is, in a line.
+    /// A one-line summary of process counts.
     pub fn summary(&self) -> String {
         if self.origin == Origin::Client {
             return "client configuration only: server settings were not checked".to_string();
@@ -103,43 +101,44 @@ impl<'a> Design<'a> {
         ];
         let counted = roles.iter().map(|(role, name)| (self.of_role(role).count(), name));
         let some = counted.filter(|(count, _)| 0 < *count);
-        let words = some
+        let parts = some
             .map(|(count, name)| format!("{count} {name}{}", if count == 1 { "" } else { "s" }));
-        words.collect::<Vec<_>>().join(", ")
+        parts.collect::<Vec<_>>().join(", ")
     }
 
-    /// Nameservices of several NameNodes whose servers are known.
+    /// The HA nameservices. Empty for a client configuration.
     pub fn nameservices(&self) -> Vec<Nameservice<'a>> {
-        if self.origin == Origin::Client { Vec::new() } else { self.called() }
+        if self.origin == Origin::Client { Vec::new() } else { self.client_nameservices() }
     }
 
-    /// Nameservices of several NameNodes, as clients see them.
-    pub fn called(&self) -> Vec<Nameservice<'a>> {
+    /// The HA nameservices, including those in a client configuration.
+    pub fn client_nameservices(&self) -> Vec<Nameservice<'a>> {
         let mut services = self.namespaces();
         services.retain(|service| 1 < service.namenodes.len() + service.observers.len());
         services
     }
 
-    /// The same, and those of one NameNode.
+    /// All nameservices, including those with a single NameNode.
     pub fn namespaces(&self) -> Vec<Nameservice<'a>> {
         let services = self.groups("namenode").into_iter().map(|(name, mut namenodes)| {
             let has_others = namenodes.iter().any(|namenode| !self.is_observer(namenode));
-            let observers =
-                namenodes.extract_if(.., |one| has_others && self.is_observer(one)).collect();
-            let of = |role, group: Option<&str>| -> Vec<&'a Placed> {
+            let observers = namenodes
+                .extract_if(.., |process| has_others && self.is_observer(process))
+                .collect();
+            let members = |role, group: Option<&str>| -> Vec<&'a ProcessSpec> {
                 let own = self.of_role(role).filter(|process| process.group.as_deref() == group);
                 own.collect()
             };
             let serving = |role| {
-                let own = of(role, name);
-                if own.is_empty() { of(role, None) } else { own }
+                let own = members(role, name);
+                if own.is_empty() { members(role, None) } else { own }
             };
-            let automatic = self.reads(namenodes[0], "dfs.ha.automatic-failover.enabled");
+            let automatic = self.effective_value(namenodes[0], "dfs.ha.automatic-failover.enabled");
             Nameservice {
                 name,
                 journals: serving("journalnode"),
                 servers: serving("zookeeper"),
-                filer: of("filer", name).first().copied(),
+                filer: members("filer", name).first().copied(),
                 automatic: automatic.text == "true",
                 namenodes,
                 observers,
@@ -148,81 +147,91 @@ impl<'a> Design<'a> {
         services.collect()
     }
 
-    /// Whether a NameNode starts as one; 3.3 has no key for that.
-    pub(super) fn is_observer(&self, namenode: &Placed) -> bool {
-        self.reads(namenode, "dfs.namenode.observer.enabled").text == "true"
+    /// Whether a NameNode starts as an observer. Hadoop 3.3 lacks this key.
+    pub(super) fn is_observer(&self, namenode: &ProcessSpec) -> bool {
+        self.effective_value(namenode, "dfs.namenode.observer.enabled").text == "true"
             && self.scenario.settings.config_of(namenode).profile().0 != "hadoop-3.3"
     }
 
-    /// What a process reads under a key.
-    pub fn reads(&self, process: &Placed, key: &str) -> Reads {
-        self.scenario.reads(process, key, self.words)
+    /// The effective value of `key` for `process`.
+    pub fn effective_value(&self, process: &ProcessSpec, key: &str) -> EffectiveValue {
+        self.scenario.effective_value(process, key, self.words)
     }
 
-    /// What the failover controller of a NameNode reads under a key; without one, the NameNode.
-    pub fn controller_reads(&self, namenode: &Placed, key: &str) -> Reads {
-        let is_its = |zkfc: &&Placed| (zkfc.host, &zkfc.group) == (namenode.host, &namenode.group);
-        let reader = self.of_role("zkfc").find(is_its).unwrap_or(namenode);
-        self.scenario.reads_for((reader, namenode), key, self.words)
+    /// The effective value for a NameNode's ZKFC, or for the NameNode itself if it has none.
+    pub fn zkfc_value(&self, namenode: &ProcessSpec, key: &str) -> EffectiveValue {
+        let is_colocated =
+            |zkfc: &&ProcessSpec| (zkfc.host, &zkfc.group) == (namenode.host, &namenode.group);
+        let reader = self.of_role("zkfc").find(is_colocated).unwrap_or(namenode);
+        self.scenario.effective_value_for((reader, namenode), key, self.words)
     }
 
-    /// The servers that the controllers of a nameservice are told of, if some are left out.
-    pub(super) fn short_list(&self, service: &Nameservice<'a>) -> Option<Vec<&'a Placed>> {
-        let list = self.controller_reads(service.namenodes[0], LIST).text;
-        let is_named = |server: &&Placed| list.split(',').any(|name| name.trim() == server.name);
+    /// The servers in the ZKFCs' connect string, if it omits part of the ensemble.
+    pub(super) fn partial_connect_string(
+        &self,
+        service: &Nameservice<'a>,
+    ) -> Option<Vec<&'a ProcessSpec>> {
+        let list = self.zkfc_value(service.namenodes[0], ZKFC_SERVERS).text;
+        let is_named =
+            |server: &&ProcessSpec| list.split(',').any(|name| name.trim() == server.name);
         let named = Vec::from_iter(service.servers.iter().copied().filter(is_named));
         (1..service.servers.len()).contains(&named.len()).then_some(named)
     }
 
-    /// What is set for all, and for each role or process that has words of its own for that key.
-    pub(super) fn for_everybody(&self, set: &str) -> Vec<String> {
+    /// Returns `set` and a copy for each role or process that overrides the same key.
+    pub(super) fn with_overrides(&self, set: &str) -> Vec<String> {
         let value = set.split_once('=').map_or("", |(_, value)| value);
         let own = self.scenario.settings.overruling(set).map(|path| format!("{path}={value}"));
         [set.to_string()].into_iter().chain(own).collect()
     }
 
-    /// Where what a process reads was written.
-    pub fn written(&self, reads: &Reads) -> Option<&'a Said> {
-        let said = self.said.iter().filter(|said| said.counts && !reads.stock);
-        // An override has the same key as what it overrules.
-        said.filter(|said| said.key == reads.name).min_by_key(|said| said.value != reads.text)
+    /// The setting that supplied a value, or `None` for a default.
+    pub fn source_of(&self, effective: &EffectiveValue) -> Option<&'a RawSetting> {
+        let setting = self.said.iter().filter(|setting| setting.counts && !effective.stock);
+        // An override has the same key as the base setting, so prefer a matching value.
+        setting
+            .filter(|setting| setting.key == effective.name)
+            .min_by_key(|setting| setting.value != effective.text)
     }
 
-    /// The name under which an operator writes what a process reads.
-    pub fn name_of(&self, reads: &Reads) -> String {
-        self.written(reads).map_or(&reads.name, |said| &said.name).clone()
+    /// The key name as the user wrote it.
+    pub fn name_of(&self, effective: &EffectiveValue) -> String {
+        self.source_of(effective).map_or(&effective.name, |setting| &setting.name).clone()
     }
 
-    /// The first of these that was written, with any suffix: where something belongs.
-    pub fn first_of(&self, keys: &[&str]) -> Option<&'a Said> {
+    /// The first of `keys` that is set, with any suffix. Used to give a finding a location.
+    pub fn first_of(&self, keys: &[&str]) -> Option<&'a RawSetting> {
         keys.iter().find_map(|key| self.all_of(key).next())
     }
 
-    /// Where the ZooKeeper servers of a nameservice are named, or else any.
-    pub(super) fn servers_named(&self, service: Option<&Nameservice<'_>>) -> Option<&'a Said> {
+    /// The setting that names a nameservice's ZooKeeper servers, or else any ZooKeeper servers.
+    pub(super) fn quorum_setting(
+        &self,
+        service: Option<&Nameservice<'_>>,
+    ) -> Option<&'a RawSetting> {
         const QUORUM: &str = "ha.zookeeper.quorum";
         let own = service.and_then(|service| self.first_of(&[&service.suffixed(QUORUM)]));
-        let of_all = || self.all_of(QUORUM).find(|said| said.key == QUORUM);
+        let unsuffixed = || self.all_of(QUORUM).find(|setting| setting.key == QUORUM);
         let placed = || {
             let host = self.host(service?.servers.first()?);
-            self.all_of("zookeeper").find(|said| said.value == host)
+            self.all_of("zookeeper").find(|setting| setting.value == host)
         };
         let any = || self.first_of(&[QUORUM, "server", "zookeeper"]);
-        own.or_else(of_all).or_else(placed).or_else(any)
+        own.or_else(unsuffixed).or_else(placed).or_else(any)
     }
 
-    /// Everything that counts under a key, with any suffix.
-    pub fn all_of(&self, key: &str) -> impl Iterator<Item = &'a Said> {
-        let counted = self.said.iter().filter(|said| said.counts);
-        counted.filter(move |said| {
-            let rest = said.key.strip_prefix(key);
+    /// All effective settings of `key`, with any suffix.
+    pub fn all_of(&self, key: &str) -> impl Iterator<Item = &'a RawSetting> {
+        let counted = self.said.iter().filter(|setting| setting.counts);
+        counted.filter(move |setting| {
+            let rest = setting.key.strip_prefix(key);
             rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
         })
     }
 }
 
 impl Nameservice<'_> {
-    /// A key of this nameservice, as it is written.
+    /// Appends the nameservice suffix to `key`.
     pub fn suffixed(&self, key: &str) -> String {
         self.name.map_or_else(|| key.to_string(), |name| format!("{key}.{name}"))
     }

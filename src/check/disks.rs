@@ -1,20 +1,18 @@
-//! Disks: whether what was acknowledged is still there after a power loss or a reboot.
+//! Rules for the durability of acknowledged writes after a power failure or reboot.
 //!
-//! Here: syncs that are off, directories that a reboot empties, edits that are not kept.
-//! Never here: how large a disk should be.
-//! Modelled on: ZooKeeper `FileTxnLog.commit`, `FileTxnSnapLog`; Hadoop `JournalNode`,
+//! Based on ZooKeeper's `FileTxnLog.commit` and `FileTxnSnapLog`, and Hadoop's `JournalNode` and
 //! `NNStorageRetentionManager`.
 
 use std::collections::BTreeSet;
 
 use super::Family;
 use super::design::{Design, Nameservice, Origin};
-use super::drill::{Drill, Load, Shows, fault, hadoop, zookeeper};
-use super::failover::works;
+use super::failover::can_fail_over;
 use super::finding::{Finding, Rule, Severity};
+use super::reproduction::{Reproduction, Symptom, Workload, fault, hadoop, zookeeper};
 use super::voters;
 use crate::engine::time::SimDuration;
-use crate::scenario::{Said, directories};
+use crate::scenario::{RawSetting, directories};
 
 const NO_SYNC: Rule = Rule {
     id: "disks/zookeeper-without-sync",
@@ -88,12 +86,12 @@ pub(super) const FAMILY: Family = Family {
     find,
 };
 
-const JOURNALS: &str = "dfs.journalnode.edits.dir";
-const IMAGES: &str = "dfs.namenode.name.dir";
+const JOURNAL_DIR: &str = "dfs.journalnode.edits.dir";
+const NAME_DIR: &str = "dfs.namenode.name.dir";
 const RETAINED: &str = "dfs.namenode.num.extra.edits.retained";
 const TRUST: &str = "snapshot.trust.empty";
-/// Stock is a million.
-const RETAINED_LEAST: u64 = 10_000;
+/// Hadoop's default is 1,000,000.
+const RETAINED_MIN: u64 = 10_000;
 
 fn find(design: &Design<'_>) -> Vec<Finding> {
     let mut found = Vec::new();
@@ -112,40 +110,45 @@ fn find(design: &Design<'_>) -> Vec<Finding> {
 
 fn no_sync(design: &Design<'_>) -> Option<Finding> {
     let server = design.of_role("zookeeper").next()?;
-    let reads = design.reads(server, "forceSync");
-    if reads.text != "no" {
+    let effective = design.effective_value(server, "forceSync");
+    if effective.text != "no" {
         return None;
     }
     let lost = [fault("power-loss", "zookeeper", "10s", "20s")];
-    let injury = "all ZooKeeper servers lose power";
-    let drill = Drill::new(injury, Load::Ensemble, &lost, Shows::Forgotten);
-    let finding = Finding::about(&NO_SYNC, design.written(&reads)).says(
+    let description = "all ZooKeeper servers lose power";
+    let repro = Reproduction::new(description, Workload::Ensemble, &lost, Symptom::Forgotten);
+    let finding = Finding::about(&NO_SYNC, design.source_of(&effective)).explain(
         "If a majority of servers lose power at once, the latest acknowledged writes are lost, \
          including locks, failover breadcrumbs and application data.",
         "forceSync = yes\n(Also put dataLogDir on a dedicated disk. Move the existing transaction \
          logs there first.)",
     );
-    Some(finding.shown_by(drill.advice(vec![zookeeper("forceSync", "yes")])))
+    Some(finding.with_reproduction(repro.with_fix(vec![zookeeper("forceSync", "yes")])))
 }
 
 fn trust_empty(design: &Design<'_>) -> Option<Finding> {
-    let is_on = |said: &&Said| said.counts && said.value.eq_ignore_ascii_case("true");
-    let mut said = design.said.iter().filter(is_on);
-    let said = said.find(|said| said.name == TRUST)?;
-    let finding = Finding::about(&TRUST_EMPTY, Some(said)).says(
+    let is_on =
+        |setting: &&RawSetting| setting.counts && setting.value.eq_ignore_ascii_case("true");
+    let mut setting = design.said.iter().filter(is_on);
+    let setting = setting.find(|setting| setting.name == TRUST)?;
+    let finding = Finding::about(&TRUST_EMPTY, Some(setting)).explain(
         "A server that loses its snapshots restarts with incomplete data and still votes. If a \
          second server is lost, the incomplete data becomes the ensemble's state.",
-        format!("{} = false\n(Change this after every server has written a snapshot.)", said.name),
+        format!(
+            "{} = false\n(Change this after every server has written a snapshot.)",
+            setting.name
+        ),
     );
     Some(Finding { drill: snapshots_lost(design), ..finding })
 }
 
-/// Nothing is purged here: a log lacks its beginning because its server was once sent a state.
-fn snapshots_lost(design: &Design<'_>) -> Option<Drill> {
+/// Logs are not purged in this run, so the server first syncs from a snapshot to get a log without
+/// its beginning.
+fn snapshots_lost(design: &Design<'_>) -> Option<Reproduction> {
     let [(None, servers)] = &design.groups("zookeeper")[..] else { return None };
-    // The others must go on without it.
+    // The other servers must keep a quorum without it.
     let server = servers.get(2).filter(|_| voters::groups(design).is_empty())?;
-    if design.reads(server, TRUST).text != "true" {
+    if design.effective_value(server, TRUST).text != "true" {
         return None;
     }
     let name = &server.name;
@@ -153,58 +156,65 @@ fn snapshots_lost(design: &Design<'_>) -> Option<Drill> {
         "{{kind=\"disk-wipe\",target=\"{name}\",files=\"snapshot\",at=\"60s\",for=\"10s\"}}"
     );
     let faults = [fault("disk-wipe", name, "10s", "10s"), snapshots];
-    let injury = format!("{name} gets a new disk, catches up, and later loses its snapshots");
-    let drill = Drill::new(&injury, Load::Ensemble, &faults, Shows::Diverged);
-    Some(drill.advice(vec![zookeeper(TRUST, "false")]))
+    let description = format!("{name} gets a new disk, catches up, and later loses its snapshots");
+    let repro = Reproduction::new(&description, Workload::Ensemble, &faults, Symptom::Diverged);
+    Some(repro.with_fix(vec![zookeeper(TRUST, "false")]))
 }
 
 fn no_queue(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding> {
-    let reads = design.reads(service.namenodes[0], "dfs.qjournal.queued-edits.limit.mb");
-    let bytes = reads.text.parse::<i32>().ok()?.wrapping_mul(1 << 20);
+    let effective =
+        design.effective_value(service.namenodes[0], "dfs.qjournal.queued-edits.limit.mb");
+    let bytes = effective.text.parse::<i32>().ok()?.wrapping_mul(1 << 20);
     if 0 < bytes || service.filer.is_some() {
         return None;
     }
-    let finding = Finding::about(&NO_QUEUE, design.written(&reads)).says(
+    let finding = Finding::about(&NO_QUEUE, design.source_of(&effective)).explain(
         "A JournalNode that falls briefly behind the quorum receives no edits until the next log \
          roll. The quorum soon has no redundancy, and writes depend on every remaining \
          JournalNode.",
-        format!("{} = 10", design.name_of(&reads)),
+        format!("{} = 10", design.name_of(&effective)),
     );
-    // Any of them may have been dropped before.
+    // Pause each in turn, since any of them may already be out of sync.
     let turns = service.journals.iter().zip((10..).step_by(10));
-    let faults =
-        Vec::from_iter(turns.map(|(one, at)| fault("pause", &one.name, &format!("{at}s"), "3s")));
-    let injury = "each JournalNode in turn pauses for 3 s";
-    let shows = Shows::Silence(SimDuration::from_secs(2));
-    let drill = Drill::new(injury, Load::Writers(service.name), &faults, shows);
-    let drill = drill.advice(vec![hadoop(&reads.name, "10")]);
-    let is_shown = 2 < service.journals.len() && works(design, service);
-    Some(Finding { drill: is_shown.then_some(drill), ..finding })
+    let faults = Vec::from_iter(
+        turns.map(|(placed, at)| fault("pause", &placed.name, &format!("{at}s"), "3s")),
+    );
+    let description = "each JournalNode in turn pauses for 3 s";
+    let symptom = Symptom::Silence(SimDuration::from_secs(2));
+    let repro = Reproduction::new(description, Workload::Writers(service.name), &faults, symptom);
+    let repro = repro.with_fix(vec![hadoop(&effective.name, "10")]);
+    let is_reproducible = 2 < service.journals.len() && can_fail_over(design, service);
+    Some(Finding { drill: is_reproducible.then_some(repro), ..finding })
 }
 
 fn few_directories(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding> {
-    let reads = |key: &str| design.reads(service.namenodes[0], key);
-    let [edits, required, least] =
-        ["", ".required", ".minimum"].map(|rest| reads(&format!("dfs.namenode.edits.dir{rest}")));
-    let edits = edits.text.replacen(&format!("${{{IMAGES}}}"), &reads(IMAGES).text, 1);
+    let effective = |key: &str| design.effective_value(service.namenodes[0], key);
+    let [edits, required, minimum] = ["", ".required", ".minimum"]
+        .map(|rest| effective(&format!("dfs.namenode.edits.dir{rest}")));
+    let edits = edits.text.replacen(&format!("${{{NAME_DIR}}}"), &effective(NAME_DIR).text, 1);
     let required = BTreeSet::from_iter(directories(&required.text));
-    // The shared journal is required, wherever else it stands.
+    // The shared journal is always required, even if it is also listed as an edits directory.
     let is_optional = |one: &&str| !required.contains(one) && !one.starts_with("qjournal://");
     let optional = directories(&edits).into_iter().filter(is_optional).count();
     let is_unknown = edits.split(',').any(|one| one.contains("${") && !one.contains('/'));
-    if is_unknown || !(1..least.text.parse().ok()?).contains(&optional) {
+    if is_unknown || !(1..minimum.text.parse().ok()?).contains(&optional) {
         return None;
     }
-    let finding = Finding::about(&FEW_DIRECTORIES, design.written(&least)).says(
+    let finding = Finding::about(&FEW_DIRECTORIES, design.source_of(&minimum)).explain(
         format!(
             "The number of directories that count towards the minimum is only {optional}, so any \
              NameNode that becomes active exits."
         ),
-        format!("{} = 1", design.name_of(&least)),
+        format!("{} = 1", design.name_of(&minimum)),
     );
-    let drill = Drill::new("all daemons start", Load::Writers(service.name), &[], Shows::Outage);
-    let drill = drill.advice(vec![hadoop(&least.name, "1")]);
-    Some(Finding { drill: works(design, service).then_some(drill), ..finding })
+    let repro = Reproduction::new(
+        "all daemons start",
+        Workload::Writers(service.name),
+        &[],
+        Symptom::Outage,
+    );
+    let repro = repro.with_fix(vec![hadoop(&minimum.name, "1")]);
+    Some(Finding { drill: can_fail_over(design, service).then_some(repro), ..finding })
 }
 
 fn is_temporary(path: &str) -> bool {
@@ -214,120 +224,149 @@ fn is_temporary(path: &str) -> bool {
         && below.into_iter().flatten().any(|rest| rest.is_empty() || rest.starts_with('/'))
 }
 
-/// Directories of voters and images that a reboot may empty.
+/// Reports JournalNode, NameNode and ZooKeeper directories that a reboot may empty.
 fn temporary(design: &Design<'_>) -> Vec<Finding> {
     let mut found = Vec::new();
     let services = design.namespaces();
-    // Nobody set what is still a variable.
+    // A variable that is still unexpanded was not set, so use its default.
     let tmp =
         design.first_of(&["hadoop.tmp.dir"]).map_or("/tmp/hadoop-${user.name}", |tmp| &tmp.value);
     let resolved = |path: &str| path.replace("${hadoop.tmp.dir}", tmp);
     let lost = |text: &str| text.split(',').all(|path| is_temporary(&resolved(path)));
-    let written = |key: &str| design.all_of(key).find(|said| lost(&said.value));
-    let empty = |who: &str| {
+    let written = |key: &str| design.all_of(key).find(|setting| lost(&setting.value));
+    let consequence = |subject: &str| {
         format!(
-            "{who} that reboots may lose its data, and a power failure affects all of them at \
+            "{subject} that reboots may lose its data, and a power failure affects all of them at \
              once. Stop them one at a time and move the data to a persistent directory."
         )
     };
-    let about = |said: &Said, who: &str, other: &str| {
-        let instead = format!("{} = {other}", said.name);
-        Finding::about(&TEMPORARY, Some(said)).says(empty(who), instead)
+    let about = |setting: &RawSetting, subject: &str, suggested_path: &str| {
+        let fix = format!("{} = {suggested_path}", setting.name);
+        Finding::about(&TEMPORARY, Some(setting)).explain(consequence(subject), fix)
     };
-    let directory = |key: &str, stock: &str, (who, other): (&str, &str)| {
-        if let Some(said) = written(key) {
-            return Some(about(said, who, other));
+    let directory = |key: &str, default: &str, (subject, suggested_path): (&str, &str)| {
+        if let Some(setting) = written(key) {
+            return Some(about(setting, subject, suggested_path));
         }
-        // These two are keys of their own, and say nothing of where it lies.
-        let is_it = |said: &Said| !matches!(&said.key[key.len()..], ".restore" | ".perm");
-        if design.all_of(key).any(is_it) || !lost(stock) {
+        // These are separate keys, not suffixed forms of the directory key.
+        let sets_directory =
+            |setting: &RawSetting| !matches!(&setting.key[key.len()..], ".restore" | ".perm");
+        if design.all_of(key).any(sets_directory) || !lost(default) {
             return None;
         }
-        let places = ["dfs.namenode.shared.edits.dir", "hadoop.tmp.dir", "fs.defaultFS"];
-        let why = format!("{key} is not set and defaults to {}. {}", resolved(stock), empty(who));
+        let anchors = ["dfs.namenode.shared.edits.dir", "hadoop.tmp.dir", "fs.defaultFS"];
+        let reason = format!(
+            "{key} is not set and defaults to {}. {}",
+            resolved(default),
+            consequence(subject)
+        );
         Some(
-            Finding::missing(&TEMPORARY, design.first_of(&places))
-                .says(why, format!("{key} = {other}")),
+            Finding::missing(&TEMPORARY, design.first_of(&anchors))
+                .explain(reason, format!("{key} = {suggested_path}")),
         )
     };
-    let on_journals = |one: &&Nameservice<'_>| one.filer.is_none() && !one.journals.is_empty();
+    let on_journals = |nameservice: &&Nameservice<'_>| {
+        nameservice.filer.is_none() && !nameservice.journals.is_empty()
+    };
     if let Some(service) = services.iter().find(on_journals) {
-        let stock = "/tmp/hadoop/dfs/journalnode";
-        let finding = directory(JOURNALS, stock, ("A JournalNode", "/data/journal"));
+        let default = "/tmp/hadoop/dfs/journalnode";
+        let finding = directory(JOURNAL_DIR, default, ("A JournalNode", "/data/journal"));
         let wiped = [fault("disk-wipe", "journalnode", "10s", "30s")];
-        let injury = "all JournalNodes reboot with empty data directories";
-        let drill = Drill::new(injury, Load::Writers(service.name), &wiped, Shows::Outage);
-        found.extend(finding.map(|finding| finding.shown_by(drill)));
+        let description = "all JournalNodes reboot with empty data directories";
+        let repro = Reproduction::new(
+            description,
+            Workload::Writers(service.name),
+            &wiped,
+            Symptom::Outage,
+        );
+        found.extend(finding.map(|finding| finding.with_reproduction(repro)));
     }
     if let Some(service) = services.first() {
-        let stock = "${hadoop.tmp.dir}/dfs/name";
-        let finding = directory(IMAGES, stock, ("A NameNode", "/data/1/nn,/data/2/nn"));
+        let default = "${hadoop.tmp.dir}/dfs/name";
+        let finding = directory(NAME_DIR, default, ("A NameNode", "/data/1/nn,/data/2/nn"));
         let wiped = [fault("disk-wipe", "namenode", "10s", "30s")];
-        let injury = "all NameNodes reboot with empty data directories";
-        let drill = Drill::new(injury, Load::Writers(service.name), &wiped, Shows::Outage);
-        // In a scenario a single one finds its image elsewhere.
+        let description = "all NameNodes reboot with empty data directories";
+        let repro = Reproduction::new(
+            description,
+            Workload::Writers(service.name),
+            &wiped,
+            Symptom::Outage,
+        );
+        // No reproduction for a single NameNode, which finds its image elsewhere in the model.
         let alone = service.namenodes.len() == 1;
-        found.extend(finding.map(|one| if alone { one } else { one.shown_by(drill) }));
+        found.extend(
+            finding.map(|finding| if alone { finding } else { finding.with_reproduction(repro) }),
+        );
     }
-    if let Some(said) = written("dataDir").or_else(|| written("dataLogDir")) {
+    if let Some(setting) = written("dataDir").or_else(|| written("dataLogDir")) {
         let lost = [fault("disk-wipe", "zookeeper", "10s", "20s")];
-        let injury = "all ZooKeeper servers reboot with empty data directories";
-        let drill = Drill::new(injury, Load::Ensemble, &lost, Shows::Forgotten);
-        let finding = about(said, "A ZooKeeper server", "/var/lib/zookeeper");
-        found.push(finding.shown_by(drill));
+        let description = "all ZooKeeper servers reboot with empty data directories";
+        let repro = Reproduction::new(description, Workload::Ensemble, &lost, Symptom::Forgotten);
+        let finding = about(setting, "A ZooKeeper server", "/var/lib/zookeeper");
+        found.push(finding.with_reproduction(repro));
     }
     found
 }
 
-/// `file:///…` may be a mount, or a directory on each host's own disk.
+/// A `file:` path may be a shared mount or a separate local directory on each host.
 fn shared_directory(design: &Design<'_>) -> Option<Finding> {
-    let mut said = design.all_of("dfs.namenode.shared.edits.dir");
-    let said = said.find(|said| !said.value.contains("://") || said.value.starts_with("file:"))?;
-    let finding = Finding::about(&DIRECTORY, Some(said)).says(
+    let mut setting = design.all_of("dfs.namenode.shared.edits.dir");
+    let setting = setting
+        .find(|setting| !setting.value.contains("://") || setting.value.starts_with("file:"))?;
+    let finding = Finding::about(&DIRECTORY, Some(setting)).explain(
         "hadr assumes that this is a shared mount. If it is a local directory on each host, the \
          standby never receives edits, and a failover loses all changes since its last bootstrap. \
          When moving to JournalNodes, run `hdfs namenode -initializeSharedEdits` before starting \
          the NameNodes.",
-        format!("{} = qjournal://jn1:8485;jn2:8485;jn3:8485/ns", said.name),
+        format!("{} = qjournal://jn1:8485;jn2:8485;jn3:8485/ns", setting.name),
     );
     let services = design.namespaces();
-    let Some((service, filer)) = services.iter().find_map(|one| Some((one.name, one.filer?)))
+    let Some((service, filer)) =
+        services.iter().find_map(|nameservice| Some((nameservice.name, nameservice.filer?)))
     else {
         return Some(finding);
     };
     let lost = [fault("power-loss", &filer.name, "10s", "never")];
-    let injury = "the NFS server loses power";
-    // Not `Outage`: a repeated call that finds its own unsynced edit is answered.
-    let shows = Shows::Trouble(SimDuration::from_secs(280));
-    Some(finding.shown_by(Drill::new(injury, Load::Writers(service), &lost, shows)))
+    let description = "the NFS server loses power";
+    // Not `Outage`, because a retried call that finds its own unsynced edit succeeds.
+    let symptom = Symptom::Trouble(SimDuration::from_secs(280));
+    Some(finding.with_reproduction(Reproduction::new(
+        description,
+        Workload::Writers(service),
+        &lost,
+        symptom,
+    )))
 }
 
 fn one_replica(design: &Design<'_>) -> Option<Finding> {
     const KEY: &str = "dfs.replication";
-    let said = design.all_of(KEY).find(|said| said.key == KEY && said.value == "1")?;
-    let finding = Finding::about(&ONE_REPLICA, Some(said)).says(
+    let setting = design.all_of(KEY).find(|setting| setting.key == KEY && setting.value == "1")?;
+    let finding = Finding::about(&ONE_REPLICA, Some(setting)).explain(
         "Any DataNode disk failure loses files. NameNode HA does not protect against this.",
         "dfs.replication = 3",
     );
-    let Some(files) = design.namespaces().first().map(|one| Load::Files(one.name)) else {
+    let Some(files) =
+        design.namespaces().first().map(|nameservice| Workload::Files(nameservice.name))
+    else {
         return Some(finding);
     };
     let wiped = [fault("disk-wipe", "busiest-datanode", "10s", "10s")];
-    let mut drill = Drill::new("a DataNode loses its disk", files, &wiped, Shows::Lost);
+    let mut repro = Reproduction::new("a DataNode loses its disk", files, &wiped, Symptom::Lost);
     if design.of_role("datanode").next().is_none() {
-        drill = drill.set("topology.roles.datanode=4".to_string()); // these files name none
+        // The imported files do not list DataNodes.
+        repro = repro.set("topology.roles.datanode=4".to_string());
     }
-    Some(finding.shown_by(drill.advice(vec![hadoop("dfs.replication", "3")])))
+    Some(finding.with_reproduction(repro.with_fix(vec![hadoop("dfs.replication", "3")])))
 }
 
 fn few_edits(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding> {
-    let reads = design.reads(service.namenodes[0], RETAINED);
-    let retained: u64 = reads.text.parse().ok()?;
+    let effective = design.effective_value(service.namenodes[0], RETAINED);
+    let retained: u64 = effective.text.parse().ok()?;
     let all = [&service.namenodes[..], &service.observers].concat();
-    if RETAINED_LEAST <= retained || all.len() < 3 || service.filer.is_some() {
+    if RETAINED_MIN <= retained || all.len() < 3 || service.filer.is_some() {
         return None;
     }
-    let finding = Finding::about(&FEW_EDITS, design.written(&reads)).says(
+    let finding = Finding::about(&FEW_EDITS, design.source_of(&effective)).explain(
         format!(
             "A NameNode that misses more than {retained} edits while it is down cannot restart \
              until an operator runs `hdfs namenode -bootstrapStandby`."
@@ -336,11 +375,12 @@ fn few_edits(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding> 
     );
     let last = &all.last()?.name;
     let down = [fault("kill", last, "10s", "600s")];
-    let injury = format!("{last} is down for 10 minutes while checkpoints run frequently");
-    let drill = Drill::new(&injury, Load::Writers(service.name), &down, Shows::Exit);
-    let drill = drill
+    let description = format!("{last} is down for 10 minutes while checkpoints run frequently");
+    let repro =
+        Reproduction::new(&description, Workload::Writers(service.name), &down, Symptom::Exit);
+    let repro = repro
         .set("run.horizon=\"20m\"".to_string())
         .set(hadoop("dfs.namenode.checkpoint.period", "60"))
         .set(hadoop("dfs.namenode.checkpoint.check.period", "10"));
-    Some(finding.shown_by(drill.advice(vec![hadoop(&reads.name, "1000000")])))
+    Some(finding.with_reproduction(repro.with_fix(vec![hadoop(&effective.name, "1000000")])))
 }

@@ -1,19 +1,17 @@
-//! Fencing: whether the old active can be made harmless, and whether it is.
+//! Rules for `dfs.ha.fencing.methods`.
 //!
-//! Here: rules over `dfs.ha.fencing.methods`.
-//! Never here: how fencing is carried out.
-//! Modelled on: Hadoop `NodeFencer`, `SshFenceByTcpPort`, `ZKFailoverController.doFence`.
+//! Based on Hadoop's `NodeFencer`, `SshFenceByTcpPort` and `ZKFailoverController.doFence`.
 
 use super::design::{Design, Nameservice};
-use super::drill::{ACTIVE, Drill, Load, Shows, fault, hadoop};
 use super::finding::{Finding, Rule, Severity};
+use super::reproduction::{ACTIVE, Reproduction, Symptom, Workload, fault, hadoop};
 use super::timeouts::waits::replaces_within;
 use super::{Family, clients};
 use crate::engine::time::SimDuration;
-use crate::scenario::Said;
+use crate::scenario::RawSetting;
 use crate::scenario::fencing::{Line, always_fails, lines};
-use crate::scenario::model::Placed;
-use crate::scenario::said::Reads;
+use crate::scenario::model::ProcessSpec;
+use crate::scenario::raw_settings::EffectiveValue;
 
 const METHODS: &str = "dfs.ha.fencing.methods";
 const KEY_FILES: &str = "dfs.ha.fencing.ssh.private-key-files";
@@ -60,7 +58,7 @@ const UNFENCED_DIRECTORY: Rule = Rule {
     because: "a shared directory has no epoch numbers, so only fencing stops two NameNodes from \
               writing to the same edit log",
 };
-const NOBODY_FENCED: Rule = Rule {
+const NO_OP_FENCING: Rule = Rule {
     id: "fencing/nobody-fenced",
     severity: Severity::Note,
     title: "fencing never stops the old active NameNode",
@@ -85,124 +83,126 @@ pub(super) const FAMILY: Family = Family {
         &SSH_ALONE,
         &SSH_WITHOUT_KEY,
         &UNFENCED_DIRECTORY,
-        &NOBODY_FENCED,
+        &NO_OP_FENCING,
         &SCRIPT,
     ],
     find,
 };
 
-/// A method, as far as it matters here.
+/// A fencing method, classified by its effect.
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum Method {
     Ssh,
-    /// `/bin/true` and its like.
-    Nothing,
-    /// `/bin/false` and its like; `powershell`, since hosts are taken for Linux.
+    /// `/bin/true` or equivalent.
+    NoOp,
+    /// `/bin/false` or equivalent, or `powershell`, since hosts are assumed to run Linux.
     Fails,
     Script(String),
-    /// A Java class of somebody's own.
+    /// A custom Java class.
     Class,
-    Unreadable(String),
+    Invalid(String),
 }
 
-const NOTHING: &[&str] = &["true", "/bin/true", "/usr/bin/true", "exit 0"];
+const NO_OP_COMMANDS: &[&str] = &["true", "/bin/true", "/usr/bin/true", "exit 0"];
 
 fn methods(text: &str) -> Vec<Method> {
     let methods = lines(text).map(|line| match line {
         Ok(Line::Ssh { .. }) => Method::Ssh,
-        Ok(Line::Shell(command)) if NOTHING.contains(&command.trim()) => Method::Nothing,
+        Ok(Line::Shell(command)) if NO_OP_COMMANDS.contains(&command.trim()) => Method::NoOp,
         Ok(Line::Shell(command)) if always_fails(command) => Method::Fails,
         Ok(Line::Shell(command)) => Method::Script(command.trim().to_string()),
         Ok(Line::Powershell) => Method::Fails,
         Ok(Line::Class(_)) => Method::Class,
-        Err(line) => Method::Unreadable(line.to_string()),
+        Err(line) => Method::Invalid(line.to_string()),
     });
     methods.collect()
 }
 
-/// Whether a failover succeeds only if the old active's host answers.
-pub(super) fn needs_the_old_host(design: &Design<'_>, service: &Nameservice<'_>) -> bool {
-    each(design, service).iter().any(|fencing| fencing.all(&Method::Ssh))
+/// Whether failover requires the old active's host to be reachable.
+pub(super) fn needs_old_host(design: &Design<'_>, service: &Nameservice<'_>) -> bool {
+    configurations(design, service).iter().any(|fencing| fencing.only(&Method::Ssh))
 }
 
 /// Whether ssh is tried at all.
 pub(super) fn tries_ssh(design: &Design<'_>, service: &Nameservice<'_>) -> bool {
-    each(design, service).iter().any(|fencing| fencing.methods.contains(&Method::Ssh))
+    configurations(design, service).iter().any(|fencing| fencing.methods.contains(&Method::Ssh))
 }
 
-/// Whether every fencing begins with an ssh that has a key.
+/// Whether fencing always starts with `sshfence` and has a private key.
 pub(super) fn tries_ssh_first(design: &Design<'_>, service: &Nameservice<'_>) -> bool {
-    let ways = each(design, service);
-    ways.iter().all(|way| way.methods.first() == Some(&Method::Ssh) && !lacks_key(&way.keys))
+    let configs = configurations(design, service);
+    configs
+        .iter()
+        .all(|config| config.methods.first() == Some(&Method::Ssh) && !lacks_key(&config.keys))
 }
 
 /// Whether a NameNode has no method at all.
 pub(super) fn lacks_method(design: &Design<'_>, service: &Nameservice<'_>) -> bool {
-    each(design, service).iter().any(|fencing| fencing.methods.is_empty())
+    configurations(design, service).iter().any(|fencing| fencing.methods.is_empty())
 }
 
-/// Whether the controllers find methods that they can read, and so start.
-pub(super) fn is_read(design: &Design<'_>, service: &Nameservice<'_>) -> bool {
-    each(design, service).iter().all(|fencing| are_read(&fencing.methods))
+/// Whether the methods parse, which a ZKFC requires to start.
+pub(super) fn is_valid(design: &Design<'_>, service: &Nameservice<'_>) -> bool {
+    configurations(design, service).iter().all(|fencing| are_valid(&fencing.methods))
 }
 
-fn are_read(methods: &[Method]) -> bool {
-    !methods.is_empty() && !methods.iter().any(|method| matches!(method, Method::Unreadable(_)))
+fn are_valid(methods: &[Method]) -> bool {
+    !methods.is_empty() && !methods.iter().any(|method| matches!(method, Method::Invalid(_)))
 }
 
-/// Whether a dead active on a host that answers can be fenced.
+/// Whether a dead active on a reachable host can be fenced.
 pub(super) fn succeeds(design: &Design<'_>, service: &Nameservice<'_>) -> bool {
-    is_read(design, service)
-        && each(design, service).iter().all(|fencing| {
+    is_valid(design, service)
+        && configurations(design, service).iter().all(|fencing| {
             let kills = |method: &Method| *method != Method::Ssh || !lacks_key(&fencing.keys);
             fencing.methods.iter().filter(|method| **method != Method::Fails).any(kills)
         })
 }
 
-/// No private key, or the public half of one.
-fn lacks_key(files: &Reads) -> bool {
+/// Whether the key is missing or is a public key.
+fn lacks_key(files: &EffectiveValue) -> bool {
     files.text.trim().is_empty() || names_public_key(files)
 }
 
-fn names_public_key(files: &Reads) -> bool {
+fn names_public_key(files: &EffectiveValue) -> bool {
     files.text.split(',').any(|file| file.trim().ends_with(".pub"))
 }
 
-/// How some NameNodes of a service are fenced.
+/// The fencing configuration shared by some NameNodes of a nameservice.
 struct Fencing<'a> {
     design: &'a Design<'a>,
     service: &'a Nameservice<'a>,
-    /// `None`: all of them.
-    whom: Option<String>,
-    text: Reads,
+    /// The NameNodes that it applies to. `None` means all.
+    namenodes: Option<String>,
+    text: EffectiveValue,
     methods: Vec<Method>,
-    keys: Reads,
+    keys: EffectiveValue,
 }
 
-/// Each way in which NameNodes of a service are fenced: mostly there is one.
-fn each<'a>(design: &'a Design<'a>, service: &'a Nameservice<'a>) -> Vec<Fencing<'a>> {
-    let mut ways: Vec<(Reads, Vec<&str>)> = Vec::new();
+/// The distinct fencing configurations of a nameservice. Usually there is one.
+fn configurations<'a>(design: &'a Design<'a>, service: &'a Nameservice<'a>) -> Vec<Fencing<'a>> {
+    let mut configs: Vec<(EffectiveValue, Vec<&str>)> = Vec::new();
     for namenode in &service.namenodes {
-        // A controller has copied its own NameNode's value over the bare key.
-        let reads = |namenode: &&Placed| design.controller_reads(namenode, METHODS);
-        let mut suffixed = [namenode].into_iter().chain(&service.namenodes).map(reads);
-        // But one that finds nothing to read for its own does not start (`checkFencingConfigured`).
-        let own = reads(namenode);
-        let starts = are_read(&methods(&own.text));
+        // A ZKFC copies its own NameNode's suffixed value over the unsuffixed key.
+        let effective = |namenode: &&ProcessSpec| design.zkfc_value(namenode, METHODS);
+        let mut suffixed = [namenode].into_iter().chain(&service.namenodes).map(effective);
+        // It does not start without valid methods for its own NameNode (`checkFencingConfigured`).
+        let own = effective(namenode);
+        let starts = are_valid(&methods(&own.text));
         let text = suffixed.find(|text| starts && text.name != METHODS).unwrap_or(own);
-        match ways.iter_mut().find(|(known, _)| *known == text) {
+        match configs.iter_mut().find(|(known, _)| *known == text) {
             Some((_, names)) => names.push(&namenode.name),
-            None => ways.push((text, vec![namenode.name.as_str()])),
+            None => configs.push((text, vec![namenode.name.as_str()])),
         }
     }
-    let alone = ways.len() == 1;
-    let fencing = ways.into_iter().map(|(text, names)| Fencing {
+    let is_uniform = configs.len() == 1;
+    let fencing = configs.into_iter().map(|(text, names)| Fencing {
         design,
         service,
-        whom: (!alone).then(|| names.join(" or ")),
+        namenodes: (!is_uniform).then(|| names.join(" or ")),
         methods: methods(&text.text),
         text,
-        keys: design.controller_reads(service.namenodes[0], KEY_FILES),
+        keys: design.zkfc_value(service.namenodes[0], KEY_FILES),
     });
     fencing.collect()
 }
@@ -215,27 +215,27 @@ fn find(design: &Design<'_>) -> Vec<Finding> {
         Fencing::ssh_without_key,
         Fencing::ssh_alone,
         Fencing::unfenced_directory,
-        Fencing::nobody_fenced,
+        Fencing::no_op_fencing,
         Fencing::script,
     ];
     let mut found = Vec::new();
-    // Without controllers it is a person who fences.
+    // With manual failover, fencing is left to the operator.
     for service in design.nameservices().iter().filter(|service| service.automatic) {
-        for fencing in each(design, service) {
+        for fencing in configurations(design, service) {
             found.extend(rules.iter().filter_map(|rule| rule(&fencing)));
         }
     }
     found
 }
 
-/// The private key that advice names.
+/// The private key path used in suggested fixes.
 const KEY_FILE: &str = "/home/hdfs/.ssh/id_rsa";
 const SSH_THEN_TRUE: &str = "sshfence\nshell(/bin/true)";
 const POWER_SWITCH: &str = "sshfence\nshell(/path/to/power-off $target_host)";
 const POWER_LOSS: &str = "the active NameNode's host loses power";
 
-/// The least that does for who has no method yet.
-pub(super) const fn first_method(service: &Nameservice<'_>) -> &'static str {
+/// The simplest safe method to suggest when none is configured.
+pub(super) const fn minimal_method(service: &Nameservice<'_>) -> &'static str {
     match service.filer {
         Some(_) => "shell(/path/to/power-off $target_host)",
         None => "shell(/bin/true)",
@@ -243,39 +243,40 @@ pub(super) const fn first_method(service: &Nameservice<'_>) -> &'static str {
 }
 
 impl Fencing<'_> {
-    /// Whether there is such a method, and no other that could succeed.
-    fn all(&self, method: &Method) -> bool {
+    /// Whether `method` is present and no other method can succeed.
+    fn only(&self, method: &Method) -> bool {
         let is_alike = |one| one == method || one == &Method::Fails;
         self.methods.contains(method) && self.methods.iter().all(is_alike)
     }
 
-    /// Whether journals refuse an old writer; a shared directory does not.
+    /// Whether the journal rejects a stale writer. A shared directory does not.
     fn has_epochs(&self) -> bool {
         self.service.filer.is_none()
     }
 
-    fn said(&self) -> Option<&Said> {
-        self.design.written(&self.text)
+    fn said(&self) -> Option<&RawSetting> {
+        self.design.source_of(&self.text)
     }
 
-    fn writers(&self) -> Load<'_> {
-        Load::Writers(self.service.name)
+    fn writers(&self) -> Workload<'_> {
+        Workload::Writers(self.service.name)
     }
 
-    /// Whose loss it is about.
+    /// Names the affected NameNode, for messages.
     fn active(&self) -> String {
-        self.whom
+        self.namenodes
             .as_ref()
             .map_or("the active NameNode".to_string(), |of| format!("active NameNode {of}"))
     }
 
-    /// Only epochs make up for a method that does nothing.
-    fn sound(&self) -> &'static str {
+    /// A no-op fallback is safe only if the journal has epochs.
+    fn safe_methods(&self) -> &'static str {
         if self.has_epochs() { SSH_THEN_TRUE } else { POWER_SWITCH }
     }
 
-    /// Other methods, and a key for an ssh that has none: as lines, and as what sets them.
-    fn with(&self, methods: &str) -> (String, Vec<String>) {
+    /// The fix that sets `methods` and any missing SSH key, as configuration lines and as
+    /// overrides.
+    fn fix_for(&self, methods: &str) -> (String, Vec<String>) {
         let mut lines = Vec::new();
         let mut sets = Vec::new();
         if methods != self.text.text.trim() {
@@ -289,70 +290,73 @@ impl Fencing<'_> {
         (lines.join("\n"), sets)
     }
 
-    /// A drill strikes whoever is active: where methods differ, it may show nothing.
-    fn shown(&self, finding: Finding, drill: Drill) -> Option<Finding> {
-        Some(if self.whom.is_none() { finding.shown_by(drill) } else { finding })
+    /// Attaches the reproduction only if all NameNodes share these methods, since it targets
+    /// whichever is active.
+    fn attach_reproduction(&self, finding: Finding, repro: Reproduction) -> Option<Finding> {
+        Some(if self.namenodes.is_none() { finding.with_reproduction(repro) } else { finding })
     }
 
-    /// A controller that does not start.
-    fn nobody_starts(&self, finding: Finding, why: &str, methods: &str) -> Option<Finding> {
-        let (beside, there) = match &self.whom {
+    /// Completes a finding for a configuration that stops the ZKFC from starting.
+    fn startup_failure(&self, finding: Finding, reason: &str, methods: &str) -> Option<Finding> {
+        let (scope, there) = match &self.namenodes {
             Some(names) => (format!(" for {names}"), " there"),
             None => (String::new(), ""),
         };
-        let (instead, advice) = self.with(methods);
-        let finding = finding.says(
+        let (fix, overrides) = self.fix_for(methods);
+        let finding = finding.explain(
             format!(
-                "{why}No failover controller can start{beside}, so no NameNode becomes \
+                "{reason}No failover controller can start{scope}, so no NameNode becomes \
                  active{there}."
             ),
-            instead,
+            fix,
         );
-        let drill = Drill::new("all daemons start", self.writers(), &[], Shows::Outage);
-        self.shown(finding, drill.advice(advice))
+        let repro = Reproduction::new("all daemons start", self.writers(), &[], Symptom::Outage);
+        self.attach_reproduction(finding, repro.with_fix(overrides))
     }
 
     fn missing(&self) -> Option<Finding> {
         if !self.methods.is_empty() {
             return None;
         }
-        let beside = self.design.first_of(&["dfs.ha.automatic-failover.enabled", "zkfc"]);
-        self.nobody_starts(Finding::missing(&MISSING, beside), "", first_method(self.service))
+        let anchor = self.design.first_of(&["dfs.ha.automatic-failover.enabled", "zkfc"]);
+        self.startup_failure(Finding::missing(&MISSING, anchor), "", minimal_method(self.service))
     }
 
     fn unreadable(&self) -> Option<Finding> {
         let line = self.methods.iter().find_map(|method| match method {
-            Method::Unreadable(line) => Some(line),
-            Method::Ssh | Method::Nothing | Method::Fails | Method::Script(_) | Method::Class => {
-                None
-            }
+            Method::Invalid(line) => Some(line),
+            Method::Ssh | Method::NoOp | Method::Fails | Method::Script(_) | Method::Class => None,
         })?;
-        let why = format!("\"{line}\" is not a valid fencing method. ");
-        self.nobody_starts(Finding::about(&UNREADABLE, self.said()), &why, self.sound())
+        let reason = format!("\"{line}\" is not a valid fencing method. ");
+        self.startup_failure(Finding::about(&UNREADABLE, self.said()), &reason, self.safe_methods())
     }
 
     fn always_fails(&self) -> Option<Finding> {
-        if !self.all(&Method::Fails) {
+        if !self.only(&Method::Fails) {
             return None;
         }
-        let (instead, advice) = self.with(self.sound());
-        let mut says =
+        let (fix, overrides) = self.fix_for(self.safe_methods());
+        let mut consequence =
             format!("If {} dies, fencing fails and the standby is not promoted.", self.active());
         if lines(&self.text.text).any(|line| matches!(line, Ok(Line::Powershell))) {
-            says += " This assumes Linux hosts: powershell(…) works only on Windows.";
+            consequence += " This assumes Linux hosts: powershell(…) works only on Windows.";
         }
-        let finding = Finding::about(&ALWAYS_FAILS, self.said()).says(says, instead);
+        let finding = Finding::about(&ALWAYS_FAILS, self.said()).explain(consequence, fix);
         let killed = [fault("kill", "active-namenode", "10s", "never")];
-        let drill =
-            Drill::new("the active NameNode is killed", self.writers(), &killed, Shows::Outage);
-        self.shown(finding, drill.advice(advice))
+        let repro = Reproduction::new(
+            "the active NameNode is killed",
+            self.writers(),
+            &killed,
+            Symptom::Outage,
+        );
+        self.attach_reproduction(finding, repro.with_fix(overrides))
     }
 
     fn ssh_without_key(&self) -> Option<Finding> {
-        if !self.all(&Method::Ssh) || !lacks_key(&self.keys) {
+        if !self.only(&Method::Ssh) || !lacks_key(&self.keys) {
             return None;
         }
-        let (finding, why) = match self.design.written(&self.keys) {
+        let (finding, reason) = match self.design.source_of(&self.keys) {
             said @ Some(_) if names_public_key(&self.keys) => {
                 (Finding::about(&SSH_WITHOUT_KEY, said), "This is a public key, not a private key")
             }
@@ -360,131 +364,137 @@ impl Fencing<'_> {
                 (Finding::missing(&SSH_WITHOUT_KEY, self.said()), "No private key is configured")
             }
         };
-        let finding = finding.says(
+        let finding = finding.explain(
             format!(
-                "{why}, so SSH login always fails. If {} dies, the standby is not promoted, even \
+                "{reason}, so SSH login always fails. If {} dies, the standby is not promoted, even \
                  if the host is still reachable.",
                 self.active()
             ),
             format!("{KEY_FILES} = {KEY_FILE}"),
         );
         let killed = [fault("kill", "active-namenode", "10s", "never")];
-        let injury = "the active NameNode is killed";
-        let drill = Drill::new(injury, self.writers(), &killed, Shows::Outage);
-        let drill = drill.set(hadoop(KEY_FILES, ""));
-        self.shown(finding, drill.advice(vec![hadoop(KEY_FILES, KEY_FILE)]))
+        let description = "the active NameNode is killed";
+        let repro = Reproduction::new(description, self.writers(), &killed, Symptom::Outage);
+        let repro = repro.set(hadoop(KEY_FILES, ""));
+        self.attach_reproduction(finding, repro.with_fix(vec![hadoop(KEY_FILES, KEY_FILE)]))
     }
 
     fn ssh_alone(&self) -> Option<Finding> {
-        if !self.all(&Method::Ssh) {
+        if !self.only(&Method::Ssh) {
             return None;
         }
-        let dark = format!(
+        let consequence = format!(
             "If the host of {} loses power or network, sshfence fails and the standby is not \
              promoted until the host recovers.",
             self.active()
         );
         let lost = [fault("power-loss", "active-namenode", "10s", "never")];
-        let drill = Drill::new(POWER_LOSS, self.writers(), &lost, Shows::Outage);
+        let repro = Reproduction::new(POWER_LOSS, self.writers(), &lost, Symptom::Outage);
         let finding = Finding::about(&SSH_ALONE, self.said());
         if self.has_epochs() {
-            let why = "A fallback that always succeeds cannot corrupt the edit log, because the \
+            let reason = "A fallback that always succeeds cannot corrupt the edit log, because the \
                        JournalNodes reject writes from the old active NameNode.";
-            let (instead, advice) =
-                self.with(&format!("{}\nshell(/bin/true)", self.text.text.trim()));
-            return self
-                .shown(finding.says(format!("{dark} {why}"), instead), drill.advice(advice));
+            let (fix, overrides) =
+                self.fix_for(&format!("{}\nshell(/bin/true)", self.text.text.trim()));
+            return self.attach_reproduction(
+                finding.explain(format!("{consequence} {reason}"), fix),
+                repro.with_fix(overrides),
+            );
         }
-        let why = "With a shared edits directory, the fallback must really stop the old writer: \
+        let reason = "With a shared edits directory, the fallback must really stop the old writer: \
                    power off its host or revoke its access on the NFS server.";
-        self.shown(finding.says(format!("{dark} {why}"), self.with(POWER_SWITCH).0), drill)
+        self.attach_reproduction(
+            finding.explain(format!("{consequence} {reason}"), self.fix_for(POWER_SWITCH).0),
+            repro,
+        )
     }
 
     fn unfenced_directory(&self) -> Option<Finding> {
-        if self.has_epochs() || !self.methods.contains(&Method::Nothing) {
+        if self.has_epochs() || !self.methods.contains(&Method::NoOp) {
             return None;
         }
-        let finding = Finding::about(&UNFENCED_DIRECTORY, self.said()).says(
+        let finding = Finding::about(&UNFENCED_DIRECTORY, self.said()).explain(
             format!(
                 "If {} is partitioned from ZooKeeper and the standby but can still reach the \
                  directory, both NameNodes become active (split brain). Both write to the same \
                  edit log, and acknowledged writes are lost.",
                 self.active()
             ),
-            self.with(POWER_SWITCH).0,
+            self.fix_for(POWER_SWITCH).0,
         );
         let cut = format!(
             "{{kind=\"cut\",{ACTIVE},from=[\"zookeeper\",\"standby-namenode\"],at=\"10s\",\
              for=\"4m\"}}"
         );
-        let injury = "the active NameNode is partitioned from ZooKeeper and the standby for 4 \
+        let description = "the active NameNode is partitioned from ZooKeeper and the standby for 4 \
                       minutes";
-        let drill = Drill::new(injury, self.writers(), &[cut], Shows::TwoWriters);
-        self.shown(finding, drill.advice(self.with("sshfence").1))
+        let repro = Reproduction::new(description, self.writers(), &[cut], Symptom::TwoWriters);
+        self.attach_reproduction(finding, repro.with_fix(self.fix_for("sshfence").1))
     }
 
-    fn nobody_fenced(&self) -> Option<Finding> {
+    fn no_op_fencing(&self) -> Option<Finding> {
         let no_key = lacks_key(&self.keys);
-        let idle = |method: &Method| match method {
-            Method::Nothing | Method::Fails => true,
+        let is_ineffective = |method: &Method| match method {
+            Method::NoOp | Method::Fails => true,
             Method::Ssh => no_key,
-            Method::Script(_) | Method::Class | Method::Unreadable(_) => false,
+            Method::Script(_) | Method::Class | Method::Invalid(_) => false,
         };
-        let succeeds = self.methods.contains(&Method::Nothing);
-        if !self.has_epochs() || !succeeds || !self.methods.iter().all(idle) {
+        let succeeds = self.methods.contains(&Method::NoOp);
+        if !self.has_epochs() || !succeeds || !self.methods.iter().all(is_ineffective) {
             return None;
         }
-        let why = match self.methods.contains(&Method::Ssh) {
+        let reason = match self.methods.contains(&Method::Ssh) {
             true => "sshfence has no private key to log in with. ",
             false => "",
         };
-        let (instead, advice) = self.with(SSH_THEN_TRUE);
-        let finding = Finding::about(&NOBODY_FENCED, self.said()).says(
+        let (fix, overrides) = self.fix_for(SSH_THEN_TRUE);
+        let finding = Finding::about(&NO_OP_FENCING, self.said()).explain(
             format!(
-                "{why}After a failover caused by a pause or network partition, the old active \
+                "{reason}After a failover caused by a pause or network partition, the old active \
                  NameNode serves stale reads until the JournalNodes reject its next write."
             ),
-            instead,
+            fix,
         );
-        // Else nobody takes over from one that is paused.
+        // The reproduction requires a standby to take over during the pause.
         let [one, other, ..] = self.service.namenodes[..] else { return Some(finding) };
         let is_late = !replaces_within(self.design, self.service, SimDuration::from_secs(95));
-        if is_late || !is_read(self.design, self.service) || one.host == other.host {
+        if is_late || !is_valid(self.design, self.service) || one.host == other.host {
             return Some(finding);
         }
         let paused = [fault("pause", "active-namenode", "10s", "100s")];
-        let readers = Load::Readers(self.service.name);
-        let injury = "the active NameNode pauses for 100 s while its clients wait";
-        let drill = Drill::new(injury, readers, &paused, Shows::StaleReads);
-        let mut drill = drill.set("override.hdfs-client.ipc.client.rpc-timeout.ms=120000".into());
-        // The readers of an observer do not ask it.
+        let readers = Workload::Readers(self.service.name);
+        let description = "the active NameNode pauses for 100 s while its clients wait";
+        let repro = Reproduction::new(description, readers, &paused, Symptom::StaleReads);
+        let mut repro = repro.set("override.hdfs-client.ipc.client.rpc-timeout.ms=120000".into());
+        // Observer reads would bypass the old active.
         if !self.service.observers.is_empty() {
-            drill = drill.set(clients::provider(self.service, clients::CONFIGURED));
+            repro = repro.set(clients::provider(self.service, clients::CONFIGURED));
         }
-        self.shown(finding, drill.advice(advice))
+        self.attach_reproduction(finding, repro.with_fix(overrides))
     }
 
     fn script(&self) -> Option<Finding> {
-        // What stands behind a method that always succeeds is never run.
+        // Methods after one that always succeeds are never run.
         let mut tried = self.methods.iter().skip_while(|method| {
-            matches!(method, Method::Ssh | Method::Fails | Method::Class | Method::Unreadable(_))
+            matches!(method, Method::Ssh | Method::Fails | Method::Class | Method::Invalid(_))
         });
         let Some(Method::Script(command)) = tried.next() else { return None };
         let has_fallback = tried.any(|method| !matches!(method, Method::Ssh | Method::Fails));
-        let (does, outcome) = if has_fallback { ("hangs", "hang") } else { ("fails", "failure") };
+        let (verb, outcome) = if has_fallback { ("hangs", "hang") } else { ("fails", "failure") };
         let or = if has_fallback { "" } else { " or hangs" };
-        let finding = Finding::about(&SCRIPT, self.said()).says(
+        let finding = Finding::about(&SCRIPT, self.said()).explain(
             format!(
-                "If `{command}` {does}{or} while the old active NameNode's host is down, the \
+                "If `{command}` {verb}{or} while the old active NameNode's host is down, the \
                  standby is not promoted. hadr does not run the script and assumes that it \
                  succeeds."
             ),
             "Run the command against a powered-off host and check its exit status.",
         );
         let lost = [fault("power-loss", "active-namenode", "10s", "never")];
-        let injury = format!("{POWER_LOSS}, and the script {does}");
-        let drill = Drill::new(&injury, self.writers(), &lost, Shows::Outage);
-        let ends = hadoop("hadr.fencing.shell.outcomes", &format!("{command} => {outcome}"));
-        self.shown(finding, drill.set(ends))
+        let description = format!("{POWER_LOSS}, and the script {verb}");
+        let repro = Reproduction::new(&description, self.writers(), &lost, Symptom::Outage);
+        let outcome_override =
+            hadoop("hadr.fencing.shell.outcomes", &format!("{command} => {outcome}"));
+        self.attach_reproduction(finding, repro.set(outcome_override))
     }
 }

@@ -1,71 +1,65 @@
-//! Finding: one thing that is wrong, in an operator's words.
-//!
-//! Here: rules, their severities, and what a rule leaves behind when it applies.
-//! Never here: how it is printed; a rule's condition.
-//! Modelled on: SARIF's rules and results.
+//! Check rules and their findings, which correspond to SARIF rules and results.
 
-use super::drill::{Drill, Proof};
-use crate::scenario::{Said, Spot};
+use super::reproduction::{Proof, Reproduction};
+use crate::scenario::{RawSetting, SourceSpan};
 
-/// How bad it is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Severity {
-    /// As upstream ships it, and not what most people think.
+    /// Upstream's default behaviour, which often surprises users.
     Note,
-    /// A failure costs more than it must, or the next one finds no spare.
+    /// A failure has more impact than necessary or leaves no redundancy.
     Warning,
-    /// It cannot work as written, or one ordinary failure ends the service until a person acts, or
-    /// loses what was acknowledged.
+    /// Critical: the configuration cannot work, or one ordinary failure loses acknowledged data or
+    /// causes an outage that needs an operator.
     Lethal,
 }
 
-/// A rule.
+/// The metadata of a check rule.
 #[derive(Debug, PartialEq, Eq)]
 pub struct Rule {
-    /// `fencing/ssh-alone` say.
+    /// For example `fencing/ssh-alone`.
     pub id: &'static str,
-    /// How bad what it finds is.
     pub severity: Severity,
-    /// What is wrong, in a line.
+    /// A one-line description of the problem.
     pub title: &'static str,
-    /// Why that is so: upstream's mechanism.
+    /// The upstream mechanism that causes it.
     pub because: &'static str,
 }
 
-/// A rule that applies.
+/// A problem that a rule found in a design.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Finding {
-    /// Which.
     pub rule: &'static Rule,
-    /// Where it was written, or where what is missing belongs.
-    pub at: Option<Spot>,
-    /// What was written there: `key = value`; `None` if something is missing.
+    /// The location of the setting, or of a related one if it is missing.
+    pub at: Option<SourceSpan>,
+    /// The setting as `key = value`, or `None` if it is missing.
     pub wrote: Option<String>,
     /// What will happen, and when.
     pub consequence: String,
-    /// The smallest change that removes it, ready to be written.
+    /// The smallest fix, ready to paste.
     pub instead: String,
-    /// The scenario that shows it.
-    pub drill: Option<Drill>,
-    /// What that scenario showed, if somebody asked.
+    /// A scenario that reproduces the problem.
+    pub drill: Option<Reproduction>,
+    /// The reproduction's results, if it was run.
     pub proof: Option<Proof>,
 }
 
 impl Finding {
-    /// About something that was written.
-    pub(super) fn about(rule: &'static Rule, said: Option<&Said>) -> Finding {
-        let wrote = said.map(|said| match (said.family, said.value.as_str()) {
-            (None, "") => said.name.clone(), // a role that is a list
-            (_, value) => format!("{} = {value}", said.name),
+    /// A finding about an existing setting.
+    pub(super) fn about(rule: &'static Rule, setting: Option<&RawSetting>) -> Finding {
+        let wrote = setting.map(|setting| match (setting.family, setting.value.as_str()) {
+            // A role written as a list has no scalar value.
+            (None, "") => setting.name.clone(),
+            (_, value) => format!("{} = {value}", setting.name),
         });
-        Finding { wrote, ..Finding::missing(rule, said) }
+        Finding { wrote, ..Finding::missing(rule, setting) }
     }
 
-    /// About something that is missing, beside what was written.
-    pub(super) fn missing(rule: &'static Rule, beside: Option<&Said>) -> Finding {
+    /// A finding about a missing setting, located at `anchor`.
+    pub(super) fn missing(rule: &'static Rule, anchor: Option<&RawSetting>) -> Finding {
         Finding {
             rule,
-            at: beside.map(|said| said.at.clone()),
+            at: anchor.map(|setting| setting.at.clone()),
             wrote: None,
             consequence: String::new(),
             instead: String::new(),
@@ -74,17 +68,12 @@ impl Finding {
         }
     }
 
-    /// What will happen, and what to write instead.
-    pub(super) fn says(
-        self,
-        consequence: impl Into<String>,
-        instead: impl Into<String>,
-    ) -> Finding {
-        Finding { consequence: consequence.into(), instead: instead.into(), ..self }
+    /// Sets the consequence and the suggested fix.
+    pub(super) fn explain(self, consequence: impl Into<String>, fix: impl Into<String>) -> Finding {
+        Finding { consequence: consequence.into(), instead: fix.into(), ..self }
     }
 
-    /// With the scenario that shows it.
-    pub(super) fn shown_by(self, drill: Drill) -> Finding {
-        Finding { drill: Some(drill), ..self }
+    pub(super) fn with_reproduction(self, repro: Reproduction) -> Finding {
+        Finding { drill: Some(repro), ..self }
     }
 }

@@ -1,59 +1,54 @@
-//! Check: what a configuration will do one day, said before it does.
+//! Checks a cluster configuration for HA risks and suggests fixes.
 //!
-//! Data flows one way: a design is read, families of rules look at it and leave findings, a
-//! finding's drill is run if somebody asks for proof.
-//!
-//! Here: the list of families; what a check returns.
-//! Never here: files, output, a rule.
-//! Modelled on: clippy's lints with their explanations; fault trees' minimal cut sets.
+//! Families of rules inspect a design and produce findings. Most findings have a reproduction
+//! scenario, which is run on request.
 
 mod clients;
-pub mod cuts;
+pub mod cut_sets;
 mod data;
+mod defaults;
 pub mod design;
 mod disks;
-pub mod drill;
-mod extents;
 mod failover;
+mod failure_domains;
 mod fencing;
 pub mod finding;
 mod keys;
 mod names;
-mod need;
-mod places;
+mod observed;
+mod placement;
+mod quorum;
+pub mod reproduction;
 mod statements;
-mod stock;
 mod timeouts;
-mod tried;
 mod voters;
 
-pub use cuts::Goal;
+pub use cut_sets::Goal;
 pub use design::{Design, Origin};
-pub use drill::{Drill, Proof, Run, Told};
 pub use finding::{Finding, Rule, Severity};
+pub use reproduction::{Observation, Proof, Reproduction, Run};
 
 use std::collections::BTreeSet;
 
 use crate::scenario::Scenario;
-pub use crate::scenario::Spot;
+pub use crate::scenario::SourceSpan;
 
-/// Rules that look at one thing.
+/// A group of related rules.
 pub struct Family {
-    /// Its rules' ids begin with it.
+    /// The prefix of its rule IDs.
     pub name: &'static str,
-    /// What they look at.
+    /// A description of what the rules cover.
     pub about: &'static str,
-    /// The rules.
     pub rules: &'static [&'static Rule],
     find: fn(&Design<'_>) -> Vec<Finding>,
 }
 
-/// All of them, in the order in which they are documented.
+/// All rule families, in documentation order.
 pub const FAMILIES: &[Family] = &[
     fencing::FAMILY,
     failover::FAMILY,
     voters::FAMILY,
-    places::FAMILY,
+    placement::FAMILY,
     timeouts::FAMILY,
     clients::FAMILY,
     disks::FAMILY,
@@ -61,92 +56,104 @@ pub const FAMILIES: &[Family] = &[
     data::FAMILY,
     statements::FAMILY,
     keys::FAMILY,
-    stock::FAMILY,
+    defaults::FAMILY,
 ];
 
-/// What was found.
+/// The result of checking a design.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Checked {
-    /// What the design is, in a line.
+pub struct CheckReport {
+    /// A one-line summary of the design.
     pub design: String,
-    /// The gravest first, then in the order of the files.
+    /// Sorted by descending severity, then by location.
     pub findings: Vec<Finding>,
-    /// What may not be lost together.
+    /// The minimal cut sets of each goal.
     pub goals: Vec<Goal>,
 }
 
-/// Looks at a design.
-pub fn check(design: &Design<'_>) -> Checked {
+/// Runs all rules on a design.
+pub fn check(design: &Design<'_>) -> CheckReport {
     let mut findings: Vec<Finding> =
         FAMILIES.iter().flat_map(|family| (family.find)(design)).collect();
-    // Of a value that nobody can read nothing else is true.
-    let is_unread = |one: &Finding| one.rule == &keys::NO_NUMBER;
-    let unread = findings.iter().filter(|one| is_unread(one)).map(|one| one.wrote.clone());
-    let unread: Vec<Option<String>> = unread.collect();
-    findings.retain(|one| is_unread(one) || !unread.contains(&one.wrote));
+    // An unparsable value invalidates all other findings about that setting.
+    let is_unparsable = |finding: &Finding| finding.rule == &keys::NOT_A_NUMBER;
+    let unparsable = findings
+        .iter()
+        .filter(|finding| is_unparsable(finding))
+        .map(|finding| finding.wrote.clone());
+    let unparsable: Vec<Option<String>> = unparsable.collect();
+    findings.retain(|finding| is_unparsable(finding) || !unparsable.contains(&finding.wrote));
     findings.sort_by(|one, other| {
-        let rank = |one: &Finding| {
-            (std::cmp::Reverse(one.rule.severity), one.at.is_none(), one.at.clone())
+        let rank = |finding: &Finding| {
+            (std::cmp::Reverse(finding.rule.severity), finding.at.is_none(), finding.at.clone())
         };
         rank(one).cmp(&rank(other))
     });
-    // A drill brings its own clients, and what is said of one of the design's would name nobody.
+    // A reproduction replaces the clients, which would break references to them by name.
     let Scenario { topology, settings, .. } = design.scenario;
     let mut clients = topology.processes.iter().filter(|process| process.load.is_some());
     let is_named = |name: &String| {
         settings.overrides.contains_key(name)
             || topology.domains.iter().any(|domain| domain.named.contains(name))
     };
-    // Most drills count on a successor, and an observer is none.
-    let lacks_successor = design.called().iter().any(|service| service.namenodes.len() < 2);
+    // Most reproductions need a standby, and an observer does not count.
+    let lacks_successor =
+        design.client_nameservices().iter().any(|service| service.namenodes.len() < 2);
     if lacks_successor || clients.any(|client| is_named(&client.name)) {
         findings.iter_mut().for_each(|finding| finding.drill = None);
     }
-    // Or on one active NameNode, with all its journals.
-    let ends_all = |one: &Finding| {
-        [&disks::FEW_DIRECTORIES, &disks::NO_QUEUE, &failover::TWO_LOCKS, &failover::ALL_OBSERVE]
-            .contains(&one.rule)
+    // They also need exactly one active NameNode, with all its JournalNodes in sync.
+    let masks_others = |finding: &Finding| {
+        [&disks::FEW_DIRECTORIES, &disks::NO_QUEUE, &failover::TWO_LOCKS, &failover::OBSERVERS_ONLY]
+            .contains(&finding.rule)
     };
-    if findings.iter().any(ends_all) {
-        findings.iter_mut().filter(|one| !ends_all(one)).for_each(|one| one.drill = None);
+    if findings.iter().any(masks_others) {
+        findings
+            .iter_mut()
+            .filter(|finding| !masks_others(finding))
+            .for_each(|finding| finding.drill = None);
     }
-    statements::drop_drills_without_successor(design, &mut findings);
-    for drill in findings.iter_mut().filter_map(|finding| finding.drill.as_mut()) {
-        fit(drill, design);
+    statements::drop_unpromotable_reproductions(design, &mut findings);
+    for repro in findings.iter_mut().filter_map(|finding| finding.drill.as_mut()) {
+        adapt_reproduction(repro, design);
     }
-    // Two nameservices that read the same words need to hear of them once.
-    let mut told = BTreeSet::new();
-    findings.retain(|one| {
-        told.insert((one.rule.id, one.at.clone(), one.consequence.clone(), one.instead.clone()))
+    // Nameservices that share a setting produce duplicate findings.
+    let mut seen = BTreeSet::new();
+    findings.retain(|finding| {
+        seen.insert((
+            finding.rule.id,
+            finding.at.clone(),
+            finding.consequence.clone(),
+            finding.instead.clone(),
+        ))
     });
-    Checked { design: design.summary(), findings, goals: cuts::goals(design) }
+    CheckReport { design: design.summary(), findings, goals: cut_sets::goals(design) }
 }
 
-/// What every drill needs in this design, whichever rule made it.
-fn fit(drill: &mut Drill, design: &Design<'_>) {
-    failover::promotions(design).iter().for_each(|command| drill.begin_with(command));
-    let Some(advice) = &mut drill.advice else { return };
-    *advice = advice.iter().flat_map(|set| design.for_everybody(set)).collect();
-    if drill.shows == drill::Shows::Outage && stock::clients_wait_for_tcp(design) {
-        advice.push("run.horizon=30m".to_string());
+/// Adapts a reproduction to the design's manual promotions, overrides and client timeouts.
+fn adapt_reproduction(repro: &mut Reproduction, design: &Design<'_>) {
+    failover::promotions(design).iter().for_each(|command| repro.prepend_fault(command));
+    let Some(overrides) = &mut repro.advice else { return };
+    *overrides = overrides.iter().flat_map(|set| design.with_overrides(set)).collect();
+    if repro.shows == reproduction::Symptom::Outage && defaults::clients_wait_for_tcp(design) {
+        overrides.push("run.horizon=30m".to_string());
     }
 }
 
-impl Checked {
-    /// How many findings are so grave.
+impl CheckReport {
+    /// The number of findings with this severity.
     pub fn count(&self, severity: Severity) -> usize {
         self.findings.iter().filter(|finding| finding.rule.severity == severity).count()
     }
 
-    /// Runs the drill of one finding, if it has one that no other finding masks.
+    /// Runs a finding's reproduction. Returns `None` if it has none or another finding masks it.
     ///
     /// # Errors
-    /// What the runs refuse.
+    /// Returns any error from `run`.
     pub fn prove(&self, finding: usize, run: Run<'_>) -> Result<Option<Proof>, String> {
-        let Some(drill) = &self.findings[finding].drill else { return Ok(None) };
+        let Some(repro) = &self.findings[finding].drill else { return Ok(None) };
         let others = self.findings.iter().enumerate().filter(|(at, _)| *at != finding);
         let others = others.filter_map(|(_, other)| other.drill.as_ref());
-        let changes: Vec<String> = others.flat_map(Drill::changes).cloned().collect();
-        drill.prove(&changes, run)
+        let changes: Vec<String> = others.flat_map(Reproduction::design_changes).cloned().collect();
+        repro.prove(&changes, run)
     }
 }

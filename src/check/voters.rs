@@ -1,21 +1,19 @@
-//! Voters: how many there are, and how many may be lost.
+//! Rules for the size and fault tolerance of the JournalNode and ZooKeeper quorums.
 //!
-//! Here: JournalNodes and ZooKeeper servers that are too few, even, or no voters at all.
-//! Never here: where they stand (`places`).
-//! Modelled on: Hadoop `AsyncLoggerSet.getMajoritySize`, ZooKeeper `QuorumMaj`,
+//! Based on Hadoop's `AsyncLoggerSet.getMajoritySize`, and ZooKeeper's `QuorumMaj` and
 //! `QuorumHierarchical`.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::Family;
 use super::design::{Design, Nameservice, Origin};
-use super::drill::{Drill, Load, Shows, fault, zookeeper};
 use super::fencing;
 use super::finding::{Finding, Rule, Severity};
-use super::need::Need;
-use crate::scenario::Said;
+use super::quorum::Quorum;
+use super::reproduction::{Reproduction, Symptom, Workload, fault, zookeeper};
+use crate::scenario::RawSetting;
 use crate::scenario::import::host_and_port;
-use crate::scenario::model::Placed;
+use crate::scenario::model::ProcessSpec;
 
 const JOURNALS_FEW: Rule = Rule {
     id: "voters/journals-without-spare",
@@ -86,43 +84,52 @@ const JOURNALNODE: &str = "journalnode";
 const ZOOKEEPER: &str = "zookeeper";
 const ORACLE_PATH: &str = "oraclePath";
 const ORACLE_SAYS_YES: &str = "hadr.server.oracle-says-yes";
-/// What a list of servers that is not read comes to in a scenario.
-const STANDS_ALONE: &str = "hadr.server.stands-alone";
+/// The scenario equivalent of an ignored server list.
+const STANDALONE: &str = "hadr.server.stands-alone";
 
 fn find(design: &Design<'_>) -> Vec<Finding> {
     let services = design.nameservices();
     let mut found: Vec<Finding> =
         services.iter().filter_map(|service| journals(design, service)).collect();
-    let of_list = ignored(design).or_else(|| weights(design));
-    let counts_heads = of_list.is_none() && groups(design).is_empty();
-    found.extend(of_list);
+    let list_finding = ignored(design).or_else(|| weights(design));
+    let is_simple_majority = list_finding.is_none() && groups(design).is_empty();
+    found.extend(list_finding);
     let ensembles = design.groups(ZOOKEEPER).into_iter();
-    let counted = ensembles.filter(|(_, all)| counts_heads || is_apart(all[0]));
+    let counted =
+        ensembles.filter(|(_, all)| is_simple_majority || is_in_separate_ensemble(all[0]));
     found.extend(counted.filter_map(|(_, all)| servers(design, &services, &all)));
     found
 }
 
-/// Whether it is of an ensemble that zoo.cfg does not list: one nameservice's own, after which an
-/// import names it.
-fn is_apart(server: &Placed) -> bool {
+/// Whether the server is in a nameservice's separate ensemble, which `zoo.cfg` does not describe.
+/// The importer names such servers after the nameservice.
+fn is_in_separate_ensemble(server: &ProcessSpec) -> bool {
     server.group.as_ref().is_some_and(|group| server.name.starts_with(&format!("{group}-zk")))
 }
 
-/// Whether these servers ask a file where they have no majority: only two do.
-fn have_oracle(design: &Design<'_>, servers: &[&Placed]) -> bool {
-    servers.len() == 2 && servers.iter().all(|one| !design.reads(one, ORACLE_PATH).text.is_empty())
+/// Whether the servers consult an oracle file when they lack a majority. Only two-server ensembles
+/// do.
+fn have_oracle(design: &Design<'_>, servers: &[&ProcessSpec]) -> bool {
+    servers.len() == 2
+        && servers
+            .iter()
+            .all(|process| !design.effective_value(process, ORACLE_PATH).text.is_empty())
 }
 
-/// The servers whose oracle lets them go on alone.
-pub(super) fn go_on_alone<'a>(design: &Design<'_>, servers: &[&'a Placed]) -> Vec<&'a Placed> {
-    let may = |one: &&Placed| {
-        have_oracle(design, servers) && design.reads(one, ORACLE_SAYS_YES).text == "true"
+/// The servers whose oracle lets them continue alone.
+pub(super) fn allowed_by_oracle<'a>(
+    design: &Design<'_>,
+    servers: &[&'a ProcessSpec],
+) -> Vec<&'a ProcessSpec> {
+    let may = |process: &&ProcessSpec| {
+        have_oracle(design, servers)
+            && design.effective_value(process, ORACLE_SAYS_YES).text == "true"
     };
     servers.iter().copied().filter(may).collect()
 }
 
-fn oracle(design: &Design<'_>, servers: &[&Placed]) -> Finding {
-    let finding = Finding::about(&ORACLE, design.first_of(&[ORACLE_PATH])).says(
+fn oracle(design: &Design<'_>, servers: &[&ProcessSpec]) -> Finding {
+    let finding = Finding::about(&ORACLE, design.first_of(&[ORACLE_PATH])).explain(
         "If the two servers are partitioned and both oracle files contain 1, both become leader, \
          and two failover controllers may hold the lock. A server whose file contains 0 cannot \
          serve without its peer.",
@@ -134,23 +141,30 @@ fn oracle(design: &Design<'_>, servers: &[&Placed]) -> Finding {
     }
     let ends = format!("target=\"{}\",from=[\"{}\"]", one.name, other.name);
     let cut = [format!("{{kind=\"cut\",{ends},at=\"10s\",until=\"never\"}}")];
-    let injury = "both oracle files contain 1, and the two servers are partitioned";
-    let drill = Drill::new(injury, Load::Ensemble, &cut, Shows::TwoLeaders);
-    let drill = design
-        .for_everybody(&zookeeper(ORACLE_SAYS_YES, "true"))
+    let description = "both oracle files contain 1, and the two servers are partitioned";
+    let repro = Reproduction::new(description, Workload::Ensemble, &cut, Symptom::TwoLeaders);
+    let repro = design
+        .with_overrides(&zookeeper(ORACLE_SAYS_YES, "true"))
         .into_iter()
-        .fold(drill, Drill::set);
+        .fold(repro, Reproduction::set);
     let without = |third| [third, vec![zookeeper(ORACLE_PATH, "")]].concat();
-    finding.shown_by(Drill { advice: more(design, ZOOKEEPER, 1).map(without), ..drill })
+    finding.with_reproduction(Reproduction {
+        advice: add_processes(design, ZOOKEEPER, 1).map(without),
+        ..repro
+    })
 }
 
-/// So many more processes of a role, each on a host of its own. `None`: the role is a list, of
-/// clusters say, which one number would replace as a whole; or its hosts have groups, of which the
-/// new ones would be in none.
-pub(super) fn more(design: &Design<'_>, role: &'static str, count: usize) -> Option<Vec<String>> {
-    let counted = design.all_of(role).find_map(|said| said.value.parse::<usize>().ok());
-    let is_list = design.all_of(role).any(|said| said.value.is_empty());
-    let has_groups = counted.is_none() && design.of_role(role).any(|one| one.group.is_some());
+/// Overrides that add `count` processes on new hosts. `None` if the role is a list, which a count
+/// would replace, or if its processes have groups, which the new ones would lack.
+pub(super) fn add_processes(
+    design: &Design<'_>,
+    role: &'static str,
+    count: usize,
+) -> Option<Vec<String>> {
+    let counted = design.all_of(role).find_map(|setting| setting.value.parse::<usize>().ok());
+    let is_list = design.all_of(role).any(|setting| setting.value.is_empty());
+    let has_groups =
+        counted.is_none() && design.of_role(role).any(|process| process.group.is_some());
     (!is_list && !has_groups)
         .then(|| vec![format!("topology.roles.{role}={}", counted.unwrap_or(0) + count)])
 }
@@ -160,17 +174,17 @@ fn journals(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding> {
     if service.filer.is_some() || count == 0 || (count % 2 == 1 && 1 < count) {
         return None;
     }
-    let said = design.first_of(&[&service.suffixed(SHARED), SHARED, JOURNALNODE]);
+    let setting = design.first_of(&[&service.suffixed(SHARED), SHARED, JOURNALNODE]);
     let rule = if count < 3 { &JOURNALS_FEW } else { &JOURNALS_EVEN };
-    let lost = count - count / 2; // the fewest that break the majority
+    let lost = count - count / 2; // The fewest failures that break the majority.
     let faults = service.journals.iter().take(lost);
     let faults: Vec<String> =
         faults.map(|journal| fault("kill", &journal.name, "10s", "never")).collect();
-    let injury = match lost {
+    let description = match lost {
         1 => "one JournalNode is killed".to_string(),
         _ => format!("{lost} JournalNodes are killed"),
     };
-    let (consequence, advice) = match count {
+    let (consequence, extra) = match count {
         1 => ("If the only JournalNode fails, both NameNodes exit.".to_string(), 2),
         2 => (
             "If either JournalNode fails, both NameNodes exit. Two JournalNodes are less \
@@ -188,16 +202,17 @@ fn journals(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding> {
             1,
         ),
     };
-    let instead = format!("Run {} JournalNodes on separate hosts.", count + advice);
-    let drill = Drill::new(&injury, Load::Writers(service.name), &faults, Shows::Outage);
-    let drill = Drill { advice: more(design, JOURNALNODE, advice), ..drill };
-    Some(Finding::about(rule, said).says(consequence, instead).shown_by(drill))
+    let fix = format!("Run {} JournalNodes on separate hosts.", count + extra);
+    let repro =
+        Reproduction::new(&description, Workload::Writers(service.name), &faults, Symptom::Outage);
+    let repro = Reproduction { advice: add_processes(design, JOURNALNODE, extra), ..repro };
+    Some(Finding::about(rule, setting).explain(consequence, fix).with_reproduction(repro))
 }
 
 fn servers(
     design: &Design<'_>,
     services: &[Nameservice<'_>],
-    servers: &[&Placed],
+    servers: &[&ProcessSpec],
 ) -> Option<Finding> {
     if have_oracle(design, servers) {
         return Some(oracle(design, servers));
@@ -205,34 +220,35 @@ fn servers(
     let count = servers.len();
     let uses = |service: &&Nameservice<'_>| service.automatic && service.servers == servers;
     let service = services.iter().find(uses);
-    let alone = design.of_role("namenode").next().is_none();
-    if count == 0 || (count % 2 == 1 && 1 < count) || !(alone || service.is_some()) {
+    let zookeeper_only = design.of_role("namenode").next().is_none();
+    if count == 0 || (count % 2 == 1 && 1 < count) || !(zookeeper_only || service.is_some()) {
         return None;
     }
-    let listed = || design.all_of("server").filter(|_| !is_apart(servers[0]));
-    let observer = listed().find(|said| said.value.to_ascii_lowercase().contains(":observer"));
-    let said = observer.or_else(|| design.servers_named(service));
+    let listed = || design.all_of("server").filter(|_| !is_in_separate_ensemble(servers[0]));
+    let observer =
+        listed().find(|setting| setting.value.to_ascii_lowercase().contains(":observer"));
+    let setting = observer.or_else(|| design.quorum_setting(service));
     let rule = if count < 3 { &SERVERS_FEW } else { &SERVERS_EVEN };
     let lost = count - count / 2;
     let mut faults: Vec<String> = Vec::new();
     for server in servers.iter().take(lost) {
         faults.push(fault("kill", &server.name, "10s", "never"));
     }
-    let who = match lost {
+    let subject = match lost {
         1 => "one ZooKeeper server is killed".to_string(),
         _ => format!("{lost} ZooKeeper servers are killed"),
     };
-    let drill = if alone {
-        Drill::new(&who, Load::Ensemble, &faults, Shows::Outage)
+    let repro = if zookeeper_only {
+        Reproduction::new(&subject, Workload::Ensemble, &faults, Symptom::Outage)
     } else {
         faults.push(fault("kill", "active-namenode", "60s", "never"));
-        let injury = format!("{who}, and the active NameNode is killed 50 s later");
-        let load = Load::Writers(service.and_then(|service| service.name));
-        Drill::new(&injury, load, &faults, Shows::Outage)
+        let description = format!("{subject}, and the active NameNode is killed 50 s later");
+        let load = Workload::Writers(service.and_then(|service| service.name));
+        Reproduction::new(&description, load, &faults, Symptom::Outage)
     };
-    // One name may stand for a whole ensemble; only zoo.cfg tells.
+    // One name may resolve to a whole ensemble. Only `zoo.cfg` shows that.
     let one_name = design.origin == Origin::Upstream && listed().next().is_none();
-    let seats = match observer {
+    let size = match observer {
         Some(_) => format!("The number of voting servers is {count} (observers do not vote)"),
         None if count == 1 && one_name => {
             "Only one address is listed, so hadr assumes a single server".to_string()
@@ -240,51 +256,55 @@ fn servers(
         None if count == 1 => "The ensemble has one server".to_string(),
         None => format!("The ensemble has {count} servers"),
     };
-    let then = match alone {
+    let effect = match zookeeper_only {
         true => "ZooKeeper is unavailable",
         false => "automatic NameNode failover cannot happen",
     };
     let consequence = match count {
-        1 => format!("{seats}. While that server is down, {then}."),
-        2 => format!("{seats}. While either one is down, {then}."),
+        1 => format!("{size}. While that server is down, {effect}."),
+        2 => format!("{size}. While either one is down, {effect}."),
         _ => format!(
-            "{seats}. While {lost} are down, {then}. This is no better than {} servers.",
+            "{size}. While {lost} are down, {effect}. This is no better than {} servers.",
             count - 1
         ),
     };
-    let advice = if count == 1 { 2 } else { 1 };
-    let instead = format!("Run {} voting ZooKeeper servers on separate hosts.", count + advice);
-    let drill = Drill { advice: more(design, ZOOKEEPER, advice), ..drill };
-    Some(Finding::about(rule, said).says(consequence, instead).shown_by(drill))
+    let extra = if count == 1 { 2 } else { 1 };
+    let fix = format!("Run {} voting ZooKeeper servers on separate hosts.", count + extra);
+    let repro = Reproduction { advice: add_processes(design, ZOOKEEPER, extra), ..repro };
+    Some(Finding::about(rule, setting).explain(consequence, fix).with_reproduction(repro))
 }
 
-/// `Server.1=…`: read by nobody. Where two other lines are, these servers are an ensemble.
-fn unread<'a>(design: &Design<'a>) -> impl Iterator<Item = &'a Said> {
+/// Keys such as `Server.1`, which ZooKeeper ignores. Empty if two valid lines still form an
+/// ensemble.
+fn miscased_servers<'a>(design: &Design<'a>) -> impl Iterator<Item = &'a RawSetting> {
     let is_ensemble = design.all_of("server").nth(1).is_some();
-    design.said.iter().filter(move |said| {
-        let start = said.name.get(..7).unwrap_or_default();
+    design.said.iter().filter(move |setting| {
+        let start = setting.name.get(..7).unwrap_or_default();
         !is_ensemble && start != "server." && start.eq_ignore_ascii_case("server.")
     })
 }
 
-/// A zoo.cfg without a list of servers, and the list of several that clients have.
-fn unlisted<'a>(design: &Design<'a>) -> Option<(&'a Said, &'a str)> {
+/// If `zoo.cfg` lists no servers but clients list several, returns a setting from that file and the
+/// connect string.
+fn unlisted<'a>(design: &Design<'a>) -> Option<(&'a RawSetting, &'a str)> {
     let listed = design.first_of(&["server", "dynamicConfigFile"]).is_some();
     let services = design.namespaces();
-    let served = services.iter().find(|service| !service.servers.iter().any(|one| is_apart(one)));
-    let quorum = design.servers_named(served)?.value.as_str();
+    let served = services
+        .iter()
+        .find(|service| !service.servers.iter().any(|process| is_in_separate_ensemble(process)));
+    let quorum = design.quorum_setting(served)?.value.as_str();
     let file = design.first_of(&["dataDir"])?;
     (!listed && quorum.contains(',')).then_some((file, quorum))
 }
 
-/// Whether each ZooKeeper server knows nothing of the others.
-pub(super) fn stand_alone(design: &Design<'_>) -> bool {
-    unread(design).next().is_some() || unlisted(design).is_some()
+/// Whether the ZooKeeper servers run standalone rather than as an ensemble.
+pub(super) fn are_standalone(design: &Design<'_>) -> bool {
+    miscased_servers(design).next().is_some() || unlisted(design).is_some()
 }
 
 fn ignored(design: &Design<'_>) -> Option<Finding> {
-    let mut lines = unread(design);
-    let (finding, who, instead) = match lines.next() {
+    let mut lines = miscased_servers(design);
+    let (finding, subject, fix) = match lines.next() {
         Some(first) => (
             Finding::about(&SERVERS_IGNORED, Some(first)),
             format!("Server keys must be lower case, so each of the {} servers", lines.count() + 1),
@@ -303,62 +323,74 @@ fn ignored(design: &Design<'_>) -> Option<Finding> {
         }
     };
     let finding = Finding { drill: two_actives(design), ..finding };
-    Some(finding.says(
+    Some(finding.explain(
         format!(
-            "{who} runs standalone. Two failover controllers can each acquire the lock on a \
+            "{subject} runs standalone. Two failover controllers can each acquire the lock on a \
              different server, making two NameNodes active (split brain)."
         ),
-        instead,
+        fix,
     ))
 }
 
-/// An import places one server; two more join it. Which one a controller calls is chance, so cuts
-/// choose; they leave a majority to servers that are an ensemble.
-fn two_actives(design: &Design<'_>) -> Option<Drill> {
+/// Adds two servers to the imported one. ZKFCs pick a server at random, so partitions force the
+/// choice while leaving a majority to a real ensemble.
+fn two_actives(design: &Design<'_>) -> Option<Reproduction> {
     let [service] = &design.nameservices()[..] else { return None };
     let [first] = service.servers[..] else { return None };
-    let mut controllers: Vec<&Placed> = design.of_role("zkfc").collect();
+    let mut controllers: Vec<&ProcessSpec> = design.of_role("zkfc").collect();
     controllers.sort_by_key(|controller| controller.host != first.host);
     let [near, far, ..] = controllers[..] else { return None };
-    // Hosts are cut, and the far NameNode must still write.
-    let beside = service.journals.iter().filter(|journal| journal.host == first.host).count();
-    let writes = beside * 2 < service.journals.len();
-    if first.name != "zk1" || !writes || !fencing::is_read(design, service) {
+    // Partitions affect whole hosts, and the far NameNode must still reach a JournalNode majority.
+    let colocated = service.journals.iter().filter(|journal| journal.host == first.host).count();
+    let writes = colocated * 2 < service.journals.len();
+    if first.name != "zk1" || !writes || !fencing::is_valid(design, service) {
         return None;
     }
-    let cut = |controller: &Placed, from: &str| {
+    let cut = |controller: &ProcessSpec, from: &str| {
         let (name, when) = (&controller.name, "at=\"0s\",until=\"never\"");
         format!("{{kind=\"cut\",target=\"{name}\",from=[{from}],{when}}}")
     };
     let faults = [cut(near, "\"zk3\""), cut(far, "\"zk1\",\"zk2\"")];
-    let injury = "two failover controllers each run -formatZK and connect to different servers";
-    let drill = Drill::new(injury, Load::Writers(service.name), &faults, Shows::TwoActives);
-    let sets = ["run.warm_up=\"0s\"".to_string(), zookeeper(STANDS_ALONE, "true")];
-    let drill = more(design, ZOOKEEPER, 2)?.into_iter().chain(sets).fold(drill, Drill::set);
-    Some(drill.advice(vec![zookeeper(STANDS_ALONE, "false")]))
+    let description =
+        "two failover controllers each run -formatZK and connect to different servers";
+    let repro = Reproduction::new(
+        description,
+        Workload::Writers(service.name),
+        &faults,
+        Symptom::TwoActives,
+    );
+    let sets = ["run.warm_up=\"0s\"".to_string(), zookeeper(STANDALONE, "true")];
+    let repro =
+        add_processes(design, ZOOKEEPER, 2)?.into_iter().chain(sets).fold(repro, Reproduction::set);
+    Some(repro.with_fix(vec![zookeeper(STANDALONE, "false")]))
 }
 
-/// The votes of each server, group by group; empty without groups, when each server has one.
+/// The (server ID, weight) pairs of each group. Empty without groups, when every server has one
+/// vote.
 pub(super) fn groups(design: &Design<'_>) -> Vec<Vec<(usize, u64)>> {
-    if design.all_of(ORACLE_PATH).any(|said| !said.value.is_empty()) {
-        return Vec::new(); // `createQuorumVerifier` passes them over
+    if design.all_of(ORACLE_PATH).any(|setting| !setting.value.is_empty()) {
+        // `createQuorumVerifier` ignores groups when there is an oracle.
+        return Vec::new();
     }
     let weights: BTreeMap<usize, u64> = numbered(design, "weight")
-        .filter_map(|(of, said)| Some((of, said.value.parse().ok()?)))
+        .filter_map(|(id, setting)| Some((id, setting.value.parse().ok()?)))
         .collect();
     let votes = |server: usize| (server, weights.get(&server).copied().unwrap_or(1));
-    let listed = |said: &Said| {
-        said.value.split(':').filter_map(|one| one.trim().parse().ok()).map(votes).collect()
+    let listed = |setting: &RawSetting| {
+        setting.value.split(':').filter_map(|one| one.trim().parse().ok()).map(votes).collect()
     };
-    let groups = numbered(design, "group").filter(|(_, said)| !said.value.is_empty());
-    groups.map(|(_, said)| listed(said)).collect()
+    let groups = numbered(design, "group").filter(|(_, setting)| !setting.value.is_empty());
+    groups.map(|(_, setting)| listed(setting)).collect()
 }
 
-/// `weight.1=…` as 1 and what was written.
-fn numbered<'a>(design: &Design<'a>, of: &'static str) -> impl Iterator<Item = (usize, &'a Said)> {
-    design.all_of(of).filter_map(move |said| {
-        let number: usize = said.key.strip_prefix(of)?.strip_prefix('.')?.parse().ok()?;
-        Some((number, said))
+/// Settings such as `weight.1`, each with its number.
+fn numbered<'a>(
+    design: &Design<'a>,
+    prefix: &'static str,
+) -> impl Iterator<Item = (usize, &'a RawSetting)> {
+    design.all_of(prefix).filter_map(move |setting| {
+        let number: usize = setting.key.strip_prefix(prefix)?.strip_prefix('.')?.parse().ok()?;
+        Some((number, setting))
     })
 }
 
@@ -367,13 +399,15 @@ fn weights(design: &Design<'_>) -> Option<Finding> {
     let groups = groups(design);
     let all: BTreeMap<usize, u64> = groups.iter().flatten().copied().collect();
     if all.len() < 3 {
-        return None; // as without weights
+        return None; // No worse than without weights.
     }
-    let need = Need::hierarchy(groups);
-    let (needed, own) = all.iter().find(|(server, _)| !need.met(&BTreeSet::from([**server])))?;
-    let said = numbered(design, "weight").find(|(of, _)| of == needed).map(|(_, said)| said);
+    let quorum = Quorum::hierarchy(groups);
+    let (needed, own) =
+        all.iter().find(|(server, _)| !quorum.is_met(&BTreeSet::from([**server])))?;
+    let setting =
+        numbered(design, "weight").find(|(id, _)| id == needed).map(|(_, setting)| setting);
     let sum = all.values().fold(0_u64, |sum, own| sum.saturating_add(*own));
-    let finding = Finding::about(&WEIGHTS, said.or_else(|| design.first_of(&["group"]))).says(
+    let finding = Finding::about(&WEIGHTS, setting.or_else(|| design.first_of(&["group"]))).explain(
         format!(
             "Server {needed} has {own} of {sum} votes, and no quorum can form while it is down. \
              The {} servers are no more available than one.",
@@ -382,12 +416,20 @@ fn weights(design: &Design<'_>) -> Option<Finding> {
         "Remove the `group.` and `weight.` settings, so that each server has one vote.",
     );
     let name = format!("zk{needed}");
-    let servers = Vec::from_iter(design.of_role(ZOOKEEPER).filter(|one| !is_apart(one)));
+    let servers = Vec::from_iter(
+        design.of_role(ZOOKEEPER).filter(|process| !is_in_separate_ensemble(process)),
+    );
     if servers.len() != all.len() || servers.iter().all(|server| server.name != name) {
         return Some(finding);
     }
     let killed = [fault("kill", &name, "10s", "never")];
-    let drill = Drill::new(&format!("{name} is killed"), Load::Ensemble, &killed, Shows::Outage);
-    let advice = numbered(design, "group").map(|(_, said)| zookeeper(&said.key, "")).collect();
-    Some(finding.shown_by(drill.advice(advice)))
+    let repro = Reproduction::new(
+        &format!("{name} is killed"),
+        Workload::Ensemble,
+        &killed,
+        Symptom::Outage,
+    );
+    let overrides =
+        numbered(design, "group").map(|(_, setting)| zookeeper(&setting.key, "")).collect();
+    Some(finding.with_reproduction(repro.with_fix(overrides)))
 }

@@ -310,7 +310,7 @@ pub(super) fn all() -> Vec<String> {
 }
 
 /// Expands the family names among the arguments of `hadr compare` into paths.
-pub(super) fn compared(arguments: &[String]) -> Vec<String> {
+pub(super) fn expand_families(arguments: &[String]) -> Vec<String> {
     let default = [DEFAULT_FAMILY.to_string()];
     let arguments = if arguments.is_empty() { &default } else { arguments };
     without_repeats(arguments.iter().flat_map(|argument| {

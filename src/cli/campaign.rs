@@ -1,8 +1,4 @@
-//! Campaign: many runs for a command that asked for them.
-//!
-//! Here: the progress bar, Ctrl-C, how a run that ended in our own assertion is told.
-//! Never here: what is run, what is made of it.
-//! Modelled on: hyperfine.
+//! Runs campaigns for CLI commands, with a progress bar, Ctrl-C handling and panic reporting.
 
 use std::io::IsTerminal;
 use std::num::NonZeroUsize;
@@ -11,116 +7,128 @@ use std::sync::{Arc, OnceLock};
 
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 
-use super::common::complain;
+use super::checkpoint::Checkpoint;
+use super::common::print_stderr;
 use super::deadline::Deadline;
-use super::kept::Kept;
 use super::{Failure, Outcome};
 use crate::campaign::compare::{Cell, Comparison, Plan, compare};
-use crate::campaign::part::Part;
 use crate::campaign::pool::Pool;
+use crate::campaign::shard::ShardIndex;
 use crate::engine::time::SimDuration;
 use crate::runner::warm::WarmUps;
 use crate::runner::{Record, Session, Watch, check_commands};
 use crate::scenario::Scenario;
 use crate::systems::Registry;
 
-/// How a campaign is carried out and told.
-pub(super) struct Manner<'a> {
-    /// Which part of it.
-    pub(super) part: Part,
-    /// Threads; all cores if nothing is said.
+pub(super) struct CampaignOptions<'a> {
+    /// The shard to run.
+    pub(super) part: ShardIndex,
+    /// The thread count. Defaults to all cores.
     pub(super) jobs: Option<NonZeroUsize>,
-    /// No progress bar.
+    /// Hides the progress bar.
     pub(super) quiet: bool,
-    /// Runs come with their stories, which take room.
-    pub(super) stories: bool,
-    /// Where finished runs are kept until all are.
-    pub(super) kept: Option<&'a Kept<Record>>,
-    /// The command that repeats it.
+    /// Keeps each run's timeline, at a cost in memory.
+    pub(super) timelines: bool,
+    /// Saves finished runs so that the campaign can resume.
+    pub(super) checkpoint: Option<&'a Checkpoint<Record>>,
+    /// The command that reproduces the campaign.
     pub(super) reproduce: &'a str,
 }
 
-/// Runs a plan; `scenarios` are those of its cells, none where a disaster is not applicable.
+/// Runs a plan. `scenarios` has one entry per cell, which is `None` if the disaster is not
+/// applicable.
 pub(super) fn replicate(
     plan: Plan,
     scenarios: &[Option<Arc<Scenario>>],
     registry: Registry,
-    manner: &Manner<'_>,
+    options: &CampaignOptions<'_>,
 ) -> Result<Comparison, Failure> {
     let registry = Arc::new(registry);
-    // What cannot be built is bad input, found before the campaign starts.
+    // Report scenarios that cannot be built as bad input before the campaign starts.
     for scenario in scenarios.iter().flatten() {
         let opened = Session::open(scenario.clone(), registry.clone(), plan.root, Watch::default());
         let checked = opened.and_then(|_| check_commands(scenario, &registry));
-        checked.map_err(|why| Failure::BadInput(format!("{}: {why}", scenario.name)))?;
+        checked.map_err(|error| Failure::BadInput(format!("{}: {error}", scenario.name)))?;
     }
-    manner.kept.map(Kept::begin).transpose()?;
-    let stop = stopped_by_user();
+    options.checkpoint.map(Checkpoint::begin).transpose()?;
+    let stop = interrupt_flag();
     let applicable = scenarios.iter().flatten().count() as u64;
-    let asked = manner.part.size(plan.runs);
-    let bar = progress_bar(applicable * asked, manner.quiet);
+    let requested = options.part.size(plan.runs);
+    let bar = progress_bar(applicable * requested, options.quiet);
     let progress = |done: usize| bar.set_position(done as u64);
-    let pool = Pool { jobs: manner.jobs, progress: &progress, stop: &stop };
+    let pool = Pool { jobs: options.jobs, progress: &progress, stop: &stop };
     let names = plan.cells.clone();
-    let watch = Watch { story: manner.stories, ..Watch::default() };
+    let watch = Watch { story: options.timelines, ..Watch::default() };
     let warm_ups = WarmUps::new(scenarios, registry, watch);
     let run = |cell, seed| {
         let record = warm_ups.run(cell, seed);
-        let record = if manner.stories { record } else { record.without_story() };
-        if let Some(kept) = manner.kept {
-            kept.keep((cell, seed), &record.clone().without_story());
+        let record = if options.timelines { record } else { record.without_timeline() };
+        if let Some(checkpoint) = options.checkpoint {
+            checkpoint.save((cell, seed), &record.clone().without_timeline());
         }
         record
     };
-    let comparison = compare(plan, manner.part, &pool, |cell, seed| {
-        manner.kept.and_then(|kept| kept.known((cell, seed))).unwrap_or_else(|| run(cell, seed))
+    let comparison = compare(plan, options.part, &pool, |cell, seed| {
+        options
+            .checkpoint
+            .and_then(|checkpoint| checkpoint.finished((cell, seed)))
+            .unwrap_or_else(|| run(cell, seed))
     });
     bar.finish_and_clear();
     let comparison = comparison.map_err(|(panicked, cell, seed)| {
         let Cell { architecture, disaster, .. } = &names[cell];
         let which = format!("{architecture} under {disaster}, seed {seed}");
-        Failure::of_run(&panicked, format!("{}  # {which}", manner.reproduce))
+        Failure::from_panic(&panicked, format!("{}  # {which}", options.reproduce))
     })?;
     if stop.load(Ordering::Relaxed) {
         let done = comparison.plan.runs;
-        complain(&format!("interrupted: {done} of {asked} seeds completed"));
+        print_stderr(&format!("interrupted: {done} of {requested} seeds completed"));
     }
     Ok(comparison)
 }
 
-/// More replications nobody lives to see; times the cells they can still be counted.
+/// Far above any practical run count, but small enough to multiply by the cell count without
+/// overflow.
 pub(super) const RUNS_MAX: u64 = 1 << 40;
 
-/// Refuses a design of a file that lacks a service even if nothing fails; `look` shows why.
-pub(super) fn serves_when_calm(
+/// Rejects a design in which a service is unavailable even without faults. The error suggests
+/// `inspect_command`.
+pub(super) fn check_fault_free_availability(
     (design, file): (&Scenario, &str),
-    look: &str,
+    inspect_command: &str,
     registry: &Registry,
     (seed, reproduce): (u64, String),
 ) -> Outcome {
-    let bad = |why: String| Failure::BadInput(format!("{file}: {why}"));
+    let bad = |error: String| Failure::BadInput(format!("{file}: {error}"));
     let (design, registry) = (Arc::new(design.clone()), Arc::new(registry.clone()));
-    let calm = Session::open(design, registry, seed, Watch::default()).map_err(bad)?;
-    let calm = super::caught(reproduce, || Ok(calm.finish()))?;
-    calm.services.iter().find(|one| one.measure.rto.censored()).map_or(Ok(()), |away| {
-        Err(bad(format!("{} is unavailable even without faults; see `{look}`", away.name)))
-    })
+    let fault_free = Session::open(design, registry, seed, Watch::default()).map_err(bad)?;
+    let fault_free = super::catch_panic(reproduce, || Ok(fault_free.finish()))?;
+    fault_free.services.iter().find(|service| service.measure.rto.censored()).map_or(
+        Ok(()),
+        |unavailable| {
+            Err(bad(format!(
+                "{} is unavailable even without faults; see `{inspect_command}`",
+                unavailable.name
+            )))
+        },
+    )
 }
 
-/// Set by Ctrl-C. Another one ends the program, but not at once: `timeout` sends its signal twice.
-pub(super) fn stopped_by_user() -> Arc<AtomicBool> {
+/// The flag that Ctrl-C sets. A second Ctrl-C exits the program, except within one second, because
+/// `timeout` sends its signal twice.
+pub(super) fn interrupt_flag() -> Arc<AtomicBool> {
     static STOP: OnceLock<Arc<AtomicBool>> = OnceLock::new();
     let stop = STOP.get_or_init(|| {
         let stop = Arc::new(AtomicBool::new(false));
-        let (flag, mut echo) = (stop.clone(), None::<Deadline>);
-        // Where another handler is set, Ctrl-C does what that one does.
-        let _ours = ctrlc::set_handler(move || match &echo {
-            Some(echo) if echo.is_over() => std::process::exit(130),
+        let (flag, mut debounce) = (stop.clone(), None::<Deadline>);
+        // If a handler is already installed, leave it in place.
+        let _ignored = ctrlc::set_handler(move || match &debounce {
+            Some(debounce) if debounce.is_expired() => std::process::exit(130),
             Some(_) => {}
             None => {
-                echo = Some(Deadline::after(Some(SimDuration::from_secs(1))));
+                debounce = Some(Deadline::after(Some(SimDuration::from_secs(1))));
                 flag.store(true, Ordering::Relaxed);
-                complain("finishing the runs in progress; press Ctrl-C again to quit now");
+                print_stderr("finishing the runs in progress; press Ctrl-C again to quit now");
             }
         });
         stop
@@ -128,9 +136,8 @@ pub(super) fn stopped_by_user() -> Arc<AtomicBool> {
     stop.clone()
 }
 
-/// Whether the user has ended a campaign before its time.
-pub(super) fn was_stopped() -> bool {
-    stopped_by_user().load(Ordering::Relaxed)
+pub(super) fn was_interrupted() -> bool {
+    interrupt_flag().load(Ordering::Relaxed)
 }
 
 pub(super) fn progress_bar(runs: u64, quiet: bool) -> ProgressBar {

@@ -1,30 +1,27 @@
-//! Check: the flags of `hadr check`, and the forms in which it prints.
-//!
-//! Here: a scenario or the operator's own files, made a design; runs for `--prove`.
-//! Never here: a rule.
-//! Modelled on: DESIGN 6; clippy's command line.
+//! `hadr check`: checks a scenario or upstream configuration files, and simulates findings for
+//! `--prove`.
 
 use std::sync::Arc;
 
 use clap::{Args, ValueEnum};
 
-use super::common::{OutputStyle, SetArgs, complain, print, program, quoted};
+use super::common::{OutputStyle, SetArgs, print, print_stderr, program, quoted};
 use super::files::Disk;
 use super::import::UpstreamArgs;
-use super::{Failure, Outcome, lines};
+use super::{Failure, Outcome, locations};
 use crate::campaign::pool::Pool;
-use crate::check::{Checked, Design, Finding, Origin, Severity, check};
-use crate::report::told::{self, Told};
+use crate::check::{CheckReport, Design, Finding, Origin, Severity, check};
+use crate::report::ci::{self, TestResult};
 use crate::report::{self, check_json, check_text};
 use crate::runner::{Record, Session, Watch};
-use crate::scenario::complaint::Complaint;
+use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::import::{Files, Imported, fingerprint, import};
-use crate::scenario::{Document, FileReader, Loaded, Said, Scenario, Vocabulary, load};
+use crate::scenario::{Document, FileReader, Loaded, RawSetting, Scenario, Vocabulary, load};
 use crate::systems::Registry;
 
 /// In which form findings are printed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-enum Form {
+enum CheckFormat {
     /// Human-readable text
     Text,
     /// Versioned JSON, byte-identical for the same input
@@ -35,7 +32,7 @@ enum Form {
     Github,
 }
 
-/// What stands for a scenario.
+/// The arguments that can be given instead of a scenario.
 const FILES: [&str; 11] = [
     "env_file",
     "hdfs_site",
@@ -81,23 +78,23 @@ pub(super) struct CheckArgs {
     prove: bool,
 
     /// Output format
-    #[arg(long, value_enum, default_value_t = Form::Text, help_heading = "Output")]
-    format: Form,
+    #[arg(long, value_enum, default_value_t = CheckFormat::Text, help_heading = "Output")]
+    format: CheckFormat,
 
     #[command(flatten)]
     style: OutputStyle,
 }
 
-/// What is checked: a scenario, and how it is read again with something set over it.
+/// The scenario being checked, with the inputs needed to reload it with overrides.
 struct Subject {
     path: String,
     title: String,
     imported: Option<(Files, Imported)>,
     sets: Vec<String>,
-    words: Vocabulary,
+    vocabulary: Vocabulary,
 }
 
-/// An imported scenario has no file; everything else has.
+/// Serves the imported scenario from memory and all other files from disk.
 struct WithImported<'a>(Option<&'a str>);
 
 const IMPORTED: &str = "imported.toml";
@@ -113,28 +110,31 @@ impl FileReader for WithImported<'_> {
 
 impl Subject {
     fn of(args: &CheckArgs, registry: &Registry) -> Result<Subject, Failure> {
-        let words = Vocabulary::of(registry);
+        let vocabulary = Vocabulary::of(registry);
         let sets = args.set.sets.clone();
         if let Some(path) = &args.scenario {
             let (path, title) = (path.clone(), path.clone());
-            return Ok(Subject { path, title, imported: None, sets, words });
+            return Ok(Subject { path, title, imported: None, sets, vocabulary });
         }
         let files = args.upstream.files().unwrap_or_default();
-        let imported =
-            import(&files, &Disk, &words).map_err(|why| refused(&why, &files, args.format))?;
+        let imported = import(&files, &Disk, &vocabulary)
+            .map_err(|error| import_failure(&error, &files, args.format))?;
         let all = files.flags().into_iter().filter(|(flag, _)| *flag != "--hosts");
         let title = all.map(|(_, path)| path).collect::<Vec<_>>().join(", ");
         let path = IMPORTED.to_string();
-        Ok(Subject { path, title, imported: Some((files, imported)), sets, words })
+        Ok(Subject { path, title, imported: Some((files, imported)), sets, vocabulary })
     }
 
-    /// The scenario with more set over it, and what was written in it.
-    fn read(&self, more: &[String]) -> Result<(Scenario, Vec<Said>), String> {
+    /// Loads the scenario with additional overrides, and returns it with its raw settings.
+    fn read(&self, more: &[String]) -> Result<(Scenario, Vec<RawSetting>), String> {
         let sets = [&self.sets[..], more].concat();
-        let reader = WithImported(self.imported.as_ref().map(|(_, one)| one.toml.as_str()));
-        let loaded = load(&self.path, &sets, &reader, &self.words);
-        match loaded.map_err(|complaint| complaint.to_string())? {
-            Loaded { document: Document::Scenario(scenario), said, .. } => Ok((*scenario, said)),
+        let reader =
+            WithImported(self.imported.as_ref().map(|(_, imported)| imported.toml.as_str()));
+        let loaded = load(&self.path, &sets, &reader, &self.vocabulary);
+        match loaded.map_err(|diagnostic| diagnostic.to_string())? {
+            Loaded { document: Document::Scenario(scenario), said: settings, .. } => {
+                Ok((*scenario, settings))
+            }
             Loaded { document: Document::Disaster(_), .. } => Err(format!(
                 "{}: a disaster has no topology to check; pass a design instead",
                 self.path
@@ -142,28 +142,29 @@ impl Subject {
         }
     }
 
-    fn check(&self) -> Result<Checked, Failure> {
-        let (scenario, said) = self.read(&[]).map_err(Failure::BadInput)?;
-        let (said, origin) = match &self.imported {
-            None => (said, Origin::Scenario),
+    fn check(&self) -> Result<CheckReport, Failure> {
+        let (scenario, settings) = self.read(&[]).map_err(Failure::BadInput)?;
+        let (settings, origin) = match &self.imported {
+            None => (settings, Origin::Scenario),
             Some((_, imported)) => {
-                // What is set for all takes the place of what the files say under its key.
-                let mut set: Vec<Said> = said.into_iter().filter(Said::is_set).collect();
-                let mut said = imported.said.clone();
+                // A cluster-wide `--set` replaces the imported value of the same key.
+                let mut set: Vec<RawSetting> =
+                    settings.into_iter().filter(RawSetting::is_from_cli).collect();
+                let mut settings = imported.said.clone();
                 let overrides = || scenario.settings.overrides.values();
                 let is_for_all =
-                    |set: &&Said| overrides().all(|own| !own.keys.contains_key(&set.key));
-                said.retain(|written| {
+                    |set: &&RawSetting| overrides().all(|own| !own.keys.contains_key(&set.key));
+                settings.retain(|written| {
                     set.iter().filter(is_for_all).all(|set| set.key != written.key)
                 });
-                said.append(&mut set);
-                (said, if imported.client_only { Origin::Client } else { Origin::Upstream })
+                settings.append(&mut set);
+                (settings, if imported.client_only { Origin::Client } else { Origin::Upstream })
             }
         };
-        Ok(check(&Design { scenario: &scenario, said: &said, words: &self.words, origin }))
+        Ok(check(&Design { scenario: &scenario, said: &settings, words: &self.vocabulary, origin }))
     }
 
-    /// The line that repeats a run.
+    /// The command that reproduces a run.
     fn reproduce(&self, sets: &[String]) -> String {
         let word = |word: &str| word.to_string();
         let mut run = vec![word(program()), word("run"), self.path.clone()];
@@ -176,14 +177,14 @@ impl Subject {
         format!("{} && {}", quoted(&import), quoted(&run))
     }
 
-    /// A finding that its own scenario does not show.
+    /// The internal error for a finding that its reproduction scenario does not reproduce.
     fn bug(&self, finding: &Finding) -> Failure {
         let sets = finding.drill.as_ref().map_or(&[][..], |drill| &drill.sets);
         Failure::Bug(self.reproduce(sets))
     }
 
-    /// Runs the drills of all findings, on all cores.
-    fn prove(&self, checked: &mut Checked, registry: &Arc<Registry>) -> Outcome {
+    /// Runs the reproduction scenarios of all findings on all cores.
+    fn prove(&self, checked: &mut CheckReport, registry: &Arc<Registry>) -> Outcome {
         let run = |sets: &[String]| -> Result<Record, String> {
             let (scenario, _) = self.read(sets)?;
             let watch = Watch { story: true, ..Watch::default() };
@@ -200,69 +201,76 @@ impl Subject {
     }
 }
 
-/// The words of a command that reads these.
+/// Builds the arguments that run `command` on `files`.
 fn with_files(command: &str, files: &Files) -> Vec<String> {
     let profile = files.profile.iter().map(|profile| ("--profile", profile.as_str()));
     let flags = files.flags().into_iter().chain(profile).flat_map(|(flag, path)| [flag, path]);
     Vec::from_iter([program(), command].into_iter().chain(flags).map(str::to_string))
 }
 
-/// Files that cannot be imported are marked at their line too: most start no daemon.
-fn refused(why: &Complaint, files: &Files, format: Form) -> Failure {
-    let claim = Vec::from_iter([&*why.claim].into_iter().chain(why.hint.as_deref())).join("; ");
-    let told = [Told {
-        name: why.file.clone(),
-        file: why.file.clone(),
-        line: why.line.max(1),
+/// Also reports an import error to CI with its line, since most such files would prevent a daemon
+/// from starting.
+fn import_failure(error: &Diagnostic, files: &Files, format: CheckFormat) -> Failure {
+    let claim = Vec::from_iter([&*error.claim].into_iter().chain(error.hint.as_deref())).join("; ");
+    let results = [TestResult {
+        name: error.file.clone(),
+        file: error.file.clone(),
+        line: error.line.max(1),
         property: Some("import/refused".to_string()),
-        fingerprint: fingerprint(&why.claim),
+        fingerprint: fingerprint(&error.claim),
         claim,
         reproduce: quoted(&with_files("check", files)),
     }];
     match format {
-        Form::Sarif => print(&report::pretty(&told::sarif(&told))),
-        Form::Github => print(&told::annotations(&told)),
-        Form::Text | Form::Json => {}
+        CheckFormat::Sarif => print(&report::pretty(&ci::sarif(&results))),
+        CheckFormat::Github => print(&ci::annotations(&results)),
+        CheckFormat::Text | CheckFormat::Json => {}
     }
-    Failure::BadInput(why.to_string())
+    Failure::BadInput(error.to_string())
 }
 
-/// What is lethal in some files and not in their scenario, which runs as if it were mended.
+/// Returns critical findings that apply to the original files but not to the imported scenario,
+/// which therefore behaves as if they were fixed.
 pub(super) fn lost_by_import(
     imported: (Files, Imported),
-    words: Vocabulary,
+    vocabulary: Vocabulary,
 ) -> Result<Vec<Finding>, Failure> {
     let (path, title, sets) = (IMPORTED.to_string(), String::new(), Vec::new());
-    let subject = Subject { path, title, imported: Some(imported), sets, words };
-    let (scenario, said) = &subject.read(&[]).map_err(Failure::BadInput)?;
-    let kept = check(&Design { scenario, said, words: &subject.words, origin: Origin::Scenario });
+    let subject = Subject { path, title, imported: Some(imported), sets, vocabulary };
+    let (scenario, settings) = &subject.read(&[]).map_err(Failure::BadInput)?;
+    let kept = check(&Design {
+        scenario,
+        said: settings,
+        words: &subject.vocabulary,
+        origin: Origin::Scenario,
+    });
     let mut lost = subject.check()?.findings;
-    lost.retain(|one| one.rule.severity == Severity::Lethal);
-    lost.retain(|one| kept.findings.iter().all(|kept| kept.rule.id != one.rule.id));
+    lost.retain(|finding| finding.rule.severity == Severity::Lethal);
+    lost.retain(|finding| kept.findings.iter().all(|kept| kept.rule.id != finding.rule.id));
     Ok(lost)
 }
 
 pub(super) fn run(args: &CheckArgs, registry: Registry) -> Outcome {
     let registry = Arc::new(registry);
     let subject = Subject::of(args, &registry)?;
-    // Findings rest on what was assumed of the files.
+    // Findings depend on the importer's assumptions, so print them.
     let notes = subject.imported.iter().flat_map(|(_, imported)| &imported.notes);
-    notes.filter(|_| !args.style.quiet).for_each(|note| complain(&format!("note: {note}")));
+    notes.filter(|_| !args.style.quiet).for_each(|note| print_stderr(&format!("note: {note}")));
     let mut checked = subject.check()?;
     if args.prove {
         subject.prove(&mut checked, &registry)?;
     }
     let paint = args.style.paint();
-    if matches!(args.format, Form::Sarif | Form::Github) {
+    if matches!(args.format, CheckFormat::Sarif | CheckFormat::Github) {
         for finding in &mut checked.findings {
-            finding.at = finding.at.take().and_then(|at| lines::on_disk(at, &subject.path));
+            finding.at = finding.at.take().and_then(|at| locations::on_disk(at, &subject.path));
         }
     }
     match args.format {
-        Form::Text => args.style.print(&check_text::check(&checked, &subject.title, paint)),
-        Form::Json => print(&report::pretty(&check_json::json(&checked, &subject.title))),
-        Form::Sarif => print(&report::pretty(&check_json::sarif(&checked))),
-        Form::Github => print(&check_json::github(&checked)),
+        CheckFormat::Text => args.style.print(&check_text::check(&checked, &subject.title, paint)),
+        CheckFormat::Json => print(&report::pretty(&check_json::json(&checked, &subject.title))),
+        CheckFormat::Sarif => print(&report::pretty(&check_json::sarif(&checked))),
+        CheckFormat::Github => print(&check_json::github(&checked)),
     }
     let unproved = checked
         .findings
@@ -274,10 +282,11 @@ pub(super) fn run(args: &CheckArgs, registry: Registry) -> Outcome {
     if 0 < checked.count(Severity::Lethal) {
         return Err(Failure::Status(1));
     }
-    // What a model refuses mostly starts no daemon either, and no rule knows of it.
+    // A configuration that a model rejects usually fails on real daemons too, even if no rule
+    // covers it.
     let (scenario, _) = subject.read(&[]).map_err(Failure::BadInput)?;
-    if let Err(why) = Session::open(Arc::new(scenario), registry, 0, Watch::default()) {
-        complain(&format!("inconclusive: {why}"));
+    if let Err(error) = Session::open(Arc::new(scenario), registry, 0, Watch::default()) {
+        print_stderr(&format!("inconclusive: {error}"));
         return Err(Failure::Status(3));
     }
     Ok(())

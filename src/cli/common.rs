@@ -1,8 +1,6 @@
-//! Common: flags that several commands share, and what goes to which stream.
+//! Flags and helpers shared by commands: scenario loading, colour, printing and file output.
 //!
-//! Here: reading scenarios, colour, output folders.
-//! Never here: a command.
-//! Modelled on: ripgrep's grouped flags; <https://no-color.org>.
+//! Colour follows <https://no-color.org>.
 
 use std::collections::BTreeSet;
 use std::io::{IsTerminal, Write};
@@ -13,11 +11,11 @@ use clap::{Args, ValueEnum};
 
 use super::files::Disk;
 use super::{Failure, Outcome};
-use crate::engine::config::{Unit, parse_span};
+use crate::engine::config::{Unit, parse_duration};
 use crate::engine::time::SimDuration;
 use crate::oracle::Verdict;
 use crate::report::paint::Paint;
-use crate::scenario::source::{of_file, read_text};
+use crate::scenario::source::{parse_file_override, read_text};
 use crate::scenario::{Document, Scenario, Vocabulary, load};
 
 /// When to colour.
@@ -56,7 +54,7 @@ impl OutputArgs {
         self.style.paint()
     }
 
-    /// Prints a result, unless it is quiet.
+    /// Prints a result unless `--quiet` is set.
     pub(super) fn print(&self, text: &str) {
         self.style.print(text);
     }
@@ -87,18 +85,18 @@ impl OutputStyle {
         Paint { colour }
     }
 
-    /// Prints a result, unless it is quiet.
+    /// Prints a result unless `--quiet` is set.
     pub(super) fn print(&self, text: &str) {
         if !self.quiet {
             print(text);
         }
     }
 
-    /// The status of a verdict; whoever was told nothing else hears what went wrong.
+    /// Converts a verdict to an exit status. With `--quiet`, a failure is summarised on stderr.
     pub(super) fn end_with(&self, verdict: &Verdict, reproduce: &str) -> Outcome {
         let status @ 1.. = verdict.exit_status() else { return Ok(()) };
         if self.quiet {
-            complain(&format!("{}\nreproduce: {reproduce}", verdict.brief()));
+            print_stderr(&format!("{}\nreproduce: {reproduce}", verdict.brief()));
         }
         Err(Failure::Status(status))
     }
@@ -115,41 +113,48 @@ pub(super) struct SetArgs {
     pub(super) sets: Vec<String>,
 }
 
-/// A span of the user's own time.
+/// Parses a duration argument. The default unit is seconds.
 pub(super) fn span(text: &str) -> Result<SimDuration, String> {
-    parse_span(text, Some(Unit::Secs))
+    parse_duration(text, Some(Unit::Secs))
 }
 
-/// To stdout. A closed pipe is nobody's mistake; what a full disk has cut short must not pass.
+/// Prints to stdout. A broken pipe is ignored. Other errors, such as a full disk, exit with status
+/// 2.
 pub(super) fn print(text: &str) {
     let end = if text.ends_with('\n') { "" } else { "\n" };
     let written = write!(std::io::stdout().lock(), "{text}{end}");
-    if let Some(error) = written.err().filter(|one| one.kind() != std::io::ErrorKind::BrokenPipe) {
-        complain(&format!("error: cannot write to standard output: {error}"));
+    if let Some(error) =
+        written.err().filter(|error| error.kind() != std::io::ErrorKind::BrokenPipe)
+    {
+        print_stderr(&format!("error: cannot write to standard output: {error}"));
         std::process::exit(2);
     }
 }
 
-/// To stderr.
-pub(super) fn complain(text: &str) {
+pub(super) fn print_stderr(text: &str) {
     let mut out = std::io::stderr().lock();
     let _closed = writeln!(out, "{text}");
 }
 
 /// Reads one scenario or disaster.
-pub(super) fn read(path: &str, sets: &SetArgs, words: &Vocabulary) -> Result<Document, Failure> {
-    let loaded = load(path, &sets.sets, &Disk, words);
-    Ok(loaded.map_err(|complaint| Failure::BadInput(complaint.to_string()))?.document)
+pub(super) fn read(
+    path: &str,
+    sets: &SetArgs,
+    vocabulary: &Vocabulary,
+) -> Result<Document, Failure> {
+    let loaded = load(path, &sets.sets, &Disk, vocabulary);
+    Ok(loaded.map_err(|diagnostic| Failure::BadInput(diagnostic.to_string()))?.document)
 }
 
-/// Lists once each key of some designs that does not count as its user may think: no model reads
-/// it, an override wins, or it is the design's own beside their configuration. What is wrong with
-/// the designs, their reader says.
-pub(super) fn tell_of_keys(designs: &[(&str, &SetArgs)], words: &Vocabulary) {
-    let mut told = BTreeSet::new();
+/// Warns once about each key that may not act as the user expects: it is unused, an override takes
+/// precedence, or the design supplies it because the user's file does not. Load errors are reported
+/// elsewhere.
+pub(super) fn warn_about_keys(designs: &[(&str, &SetArgs)], vocabulary: &Vocabulary) {
+    let mut reported = BTreeSet::new();
     for (path, set) in designs {
-        let sets = Vec::from_iter(set.sets.iter().filter(|set| !is_of_disaster(set)).cloned());
-        let Ok(loaded) = load(path, &sets, &Disk, words) else { continue };
+        let sets =
+            Vec::from_iter(set.sets.iter().filter(|set| !is_disaster_override(set)).cloned());
+        let Ok(loaded) = load(path, &sets, &Disk, vocabulary) else { continue };
         let mut lines = Vec::from_iter(loaded.unused.iter().map(|key| format!("unused: {key}")));
         if let Document::Scenario(scenario) = &loaded.document {
             let paths = sets.iter().flat_map(|set| scenario.settings.overruling(set));
@@ -158,14 +163,17 @@ pub(super) fn tell_of_keys(designs: &[(&str, &SetArgs)], words: &Vocabulary) {
                 paths.map(|path| format!("note: {path} takes precedence; set it too to change it")),
             );
         }
-        let is_laid_over = sets.iter().any(|set| of_file(set).is_some());
-        if let Some(Ok(design)) = is_laid_over.then(|| load(path, &[], &Disk, words)) {
+        let has_file_override = sets.iter().any(|set| parse_file_override(set).is_some());
+        if let Some(Ok(design)) = has_file_override.then(|| load(path, &[], &Disk, vocabulary)) {
             let kept = loaded.kept_from(&design).into_iter();
             lines.extend(kept.map(|(key, value)| {
                 format!("note: kept from the design (not in your file): {key} = {value}")
             }));
         }
-        lines.iter().filter(|line| told.insert((*line).clone())).for_each(|line| complain(line));
+        lines
+            .iter()
+            .filter(|line| reported.insert((*line).clone()))
+            .for_each(|line| print_stderr(line));
     }
 }
 
@@ -173,9 +181,9 @@ pub(super) fn tell_of_keys(designs: &[(&str, &SetArgs)], words: &Vocabulary) {
 pub(super) fn read_scenario(
     path: &str,
     sets: &SetArgs,
-    words: &Vocabulary,
+    vocabulary: &Vocabulary,
 ) -> Result<Arc<Scenario>, Failure> {
-    match read(path, sets, words)? {
+    match read(path, sets, vocabulary)? {
         Document::Scenario(scenario) => Ok(Arc::new(*scenario)),
         Document::Disaster(_) => Err(Failure::BadInput(format!(
             "{path}: a disaster has no topology and cannot run by itself; apply it to a design \
@@ -184,12 +192,12 @@ pub(super) fn read_scenario(
     }
 }
 
-/// Whether what is set is the plan of faults, a part of it, or how often it strikes.
-pub(super) fn is_of_disaster(set: &str) -> bool {
+/// Whether a `--set` argument changes the faults or their frequency.
+pub(super) fn is_disaster_override(set: &str) -> bool {
     set.split(['.', '=']).next().is_some_and(|first| ["fault", "every"].contains(&first.trim()))
 }
 
-/// Whether faults strike in it, beside those that bring a design up.
+/// Whether the document has faults other than the design's set-up steps.
 pub(super) fn has_faults(document: &Document) -> bool {
     match document {
         Document::Scenario(scenario) => !scenario.is_architecture(),
@@ -197,88 +205,90 @@ pub(super) fn has_faults(document: &Document) -> bool {
     }
 }
 
-/// Reads a design or a disaster of a pair: what is set below `fault` is set in whatever has faults,
-/// everything else in designs.
-pub(super) fn read_half(
+/// Reads a design or disaster with the `--set` arguments that apply to it: fault overrides if it
+/// has faults, and all others if it is a design.
+pub(super) fn read_design_or_disaster(
     path: &str,
     set: &SetArgs,
-    words: &Vocabulary,
+    vocabulary: &Vocabulary,
 ) -> Result<Document, Failure> {
-    let as_written = read(path, &SetArgs::default(), words)?;
+    let as_written = read(path, &SetArgs::default(), vocabulary)?;
     let (design, faults) = (matches!(as_written, Document::Scenario(_)), has_faults(&as_written));
-    let applies = |set: &&String| if is_of_disaster(set) { faults } else { design };
+    let applies = |set: &&String| if is_disaster_override(set) { faults } else { design };
     let sets: Vec<String> = set.sets.iter().filter(applies).cloned().collect();
-    if sets.is_empty() { Ok(as_written) } else { read(path, &SetArgs { sets }, words) }
+    if sets.is_empty() { Ok(as_written) } else { read(path, &SetArgs { sets }, vocabulary) }
 }
 
-/// The file name of a user's build: only that one knows their systems.
-pub(super) static OWN_BUILD: OnceLock<String> = OnceLock::new();
+/// The name of a custom binary. Printed commands must use it, because only it has the user's
+/// systems.
+pub(super) static CUSTOM_PROGRAM: OnceLock<String> = OnceLock::new();
 
-/// The first word of commands that are printed.
+/// The program name for printed commands.
 pub(super) fn program() -> &'static str {
-    OWN_BUILD.get().map_or("hadr", String::as_str)
+    CUSTOM_PROGRAM.get().map_or("hadr", String::as_str)
 }
 
-/// The command that judges a finding, or a folder of them.
-pub(super) fn replay_of(path: &Path) -> String {
+/// The command that replays a finding or a directory of findings.
+pub(super) fn replay_command(path: &Path) -> String {
     quoted(&[program().into(), "replay".into(), path.display().to_string()])
 }
 
-/// Reads a file of assumptions, or else those that come with hadr.
-pub(super) fn read_assumed<T>(
+/// Parses a file of assumptions, or the built-in defaults if `path` is `None`.
+pub(super) fn read_assumptions<T>(
     path: Option<&str>,
-    stock: &str,
+    defaults: &str,
     read: fn(&str) -> Result<T, String>,
 ) -> Result<T, Failure> {
-    /// A longer file is a mistake.
     const BYTES_MAX: usize = 65_536;
-    let text = path.map_or_else(|| Ok(stock.to_string()), |path| read_text(path, &Disk, BYTES_MAX));
-    let text = text.map_err(|complaint| Failure::BadInput(complaint.to_string()))?;
-    read(&text)
-        .map_err(|why| Failure::BadInput(format!("{}: {why}", path.unwrap_or("built-in defaults"))))
+    let text =
+        path.map_or_else(|| Ok(defaults.to_string()), |path| read_text(path, &Disk, BYTES_MAX));
+    let text = text.map_err(|diagnostic| Failure::BadInput(diagnostic.to_string()))?;
+    read(&text).map_err(|message| {
+        Failure::BadInput(format!("{}: {message}", path.unwrap_or("built-in defaults")))
+    })
 }
 
 fn unwritable(path: &Path, error: &std::io::Error) -> Failure {
     Failure::BadInput(format!("{}: cannot be written: {error}", path.display()))
 }
 
-/// Makes a folder, unless it is there.
 pub(super) fn make_folder(path: &Path) -> Outcome {
     std::fs::create_dir_all(path).map_err(|error| unwritable(path, &error))
 }
 
-/// Writes a file, whole or not at all.
+/// Writes a file atomically.
 pub(super) fn write_file(path: &Path, content: impl AsRef<[u8]>) -> Outcome {
     write_together(&[(path.to_path_buf(), content)])
 }
 
-/// Writes all or, as far as a file system lets it, none: they get their names when all are whole.
+/// Writes all files or none, as far as the file system allows, by renaming them only once all are
+/// complete.
 pub(super) fn write_together(files: &[(PathBuf, impl AsRef<[u8]>)]) -> Outcome {
-    // A link, a device or a pipe is written through, and not replaced.
+    // Symbolic links, devices and pipes are written to rather than replaced.
     let (special, plain): (Vec<_>, Vec<_>) = files
         .iter()
-        .partition(|(path, _)| path.symlink_metadata().is_ok_and(|there| !there.is_file()));
-    let half = |path: &Path| path.with_added_extension(format!("{}.part", std::process::id()));
+        .partition(|(path, _)| path.symlink_metadata().is_ok_and(|metadata| !metadata.is_file()));
+    let temp_path = |path: &Path| path.with_added_extension(format!("{}.part", std::process::id()));
     let write = || {
         let mut seen = BTreeSet::new();
         for (path, content) in &plain {
             path.parent().map_or(Ok(()), make_folder)?;
-            std::fs::write(half(path), content).map_err(|error| unwritable(path, &error))?;
-            if !seen.insert(half(path).canonicalize().unwrap_or_else(|_| path.clone())) {
-                let why = "two outputs use this path; choose a different file for each";
-                return Err(Failure::BadInput(format!("{}: {why}", path.display())));
+            std::fs::write(temp_path(path), content).map_err(|error| unwritable(path, &error))?;
+            if !seen.insert(temp_path(path).canonicalize().unwrap_or_else(|_| path.clone())) {
+                let message = "two outputs use this path; choose a different file for each";
+                return Err(Failure::BadInput(format!("{}: {message}", path.display())));
             }
         }
         for (path, content) in &special {
             std::fs::write(path, content).map_err(|error| unwritable(path, &error))?;
         }
         plain.iter().try_for_each(|(path, _)| {
-            std::fs::rename(half(path), path).map_err(|error| unwritable(path, &error))
+            std::fs::rename(temp_path(path), path).map_err(|error| unwritable(path, &error))
         })
     };
     write().inspect_err(|_| {
         for (path, _) in &plain {
-            let _never_made = std::fs::remove_file(half(path));
+            let _ignored = std::fs::remove_file(temp_path(path));
         }
     })
 }
@@ -288,7 +298,7 @@ pub(super) fn write_files(folder: &Path, files: &[(String, Vec<u8>)]) -> Outcome
     files.iter().try_for_each(|(name, content)| write_file(&folder.join(name), content))
 }
 
-/// A command line as a shell would read it.
+/// Joins arguments into a shell-quoted command line.
 pub(super) fn quoted(words: &[String]) -> String {
     let words = words.iter().map(|word| match shlex::try_quote(word) {
         Ok(quoted) => quoted.into_owned(),
@@ -297,7 +307,7 @@ pub(super) fn quoted(words: &[String]) -> String {
     words.collect::<Vec<_>>().join(" ")
 }
 
-/// The words of a command line, as a shell would read it.
+/// Splits a command line using shell rules.
 pub(super) fn unquoted(line: &str) -> Option<Vec<String>> {
     shlex::split(line)
 }

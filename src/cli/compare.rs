@@ -1,8 +1,5 @@
-//! Compare: architectures under disasters, over the same replications.
-//!
-//! Here: the flags of `hadr compare`, the folder it fills.
-//! Never here: statistics.
-//! Modelled on: DESIGN 6, 7 and 8; hyperfine.
+//! `hadr compare`: runs designs under disasters with the same seeds and writes the report
+//! directory.
 
 use std::collections::BTreeMap;
 use std::num::NonZeroUsize;
@@ -12,26 +9,26 @@ use std::sync::Arc;
 use clap::{Args, value_parser};
 
 use super::builtin;
-use super::campaign::{Manner, RUNS_MAX, replicate, serves_when_calm};
+use super::campaign::{CampaignOptions, RUNS_MAX, check_fault_free_availability, replicate};
+use super::checkpoint::Checkpoint;
 use super::ci::CiArgs;
 use super::common::{
-    Format, OutputArgs, SetArgs, complain, has_faults, program, quoted, read, read_assumed,
-    read_half, read_scenario, tell_of_keys, write_files,
+    Format, OutputArgs, SetArgs, has_faults, print_stderr, program, quoted, read, read_assumptions,
+    read_design_or_disaster, read_scenario, warn_about_keys, write_files,
 };
-use super::kept::Kept;
-use super::parts::{Campaign, PartArgs, input};
+use super::sharding::{Campaign, ShardArgs, input_hash};
 use super::{Failure, Outcome, compare_gate, compare_page};
-use crate::campaign::bill::bill;
-use crate::campaign::choice::{Offer, decide};
 use crate::campaign::compare::{Cell, Comparison, Plan};
+use crate::campaign::cost::annual_cost;
+use crate::campaign::decision::{PricedDesign, decide};
 use crate::campaign::precision;
+use crate::campaign::regression::Criterion;
 use crate::campaign::summary::{Summary, summarize};
-use crate::campaign::worse::Criterion;
 use crate::engine::time::SimDuration;
 use crate::report;
 use crate::report::compare_page::Language;
-use crate::report::run_text::Shown;
-use crate::runner::objectives::Asked;
+use crate::report::run_text::TextOptions;
+use crate::runner::objectives::Objectives;
 use crate::runner::{Record, check_commands};
 use crate::scenario::model::Disaster;
 use crate::scenario::prices::{PRICES, Prices};
@@ -82,7 +79,7 @@ pub(super) struct CompareArgs {
     pub(super) precision: Option<u64>,
 
     #[command(flatten)]
-    pub(super) parts: PartArgs,
+    pub(super) parts: ShardArgs,
 
     /// Reference design to compare the others with, such as your current configuration
     #[arg(long, value_name = "FILE", help_heading = "Evaluation")]
@@ -148,7 +145,7 @@ pub(super) struct FolderArgs {
 
 impl FolderArgs {
     fn prices(&self) -> Result<Prices, Failure> {
-        read_assumed(self.prices.as_deref(), PRICES, Prices::read)
+        read_assumptions(self.prices.as_deref(), PRICES, Prices::read)
     }
 }
 
@@ -163,28 +160,29 @@ pub(super) fn language(text: &str) -> Result<Language, String> {
     found.ok_or_else(|| format!("expected {}", Language::ALL.map(Language::code).join(" or ")))
 }
 
-/// With more replications, the few runs whose stories are shown are run once more.
-const STORIES_OF_RUNS_MAX: u64 = 20;
+/// Above this run count, timelines are discarded and the few runs that the report shows are
+/// repeated.
+const TIMELINE_RUNS_MAX: u64 = 20;
 
-/// What a design is called that the others are measured against.
+/// The name given to the `--baseline` design.
 pub(super) const BASELINE: &str = "baseline";
 
-/// The disaster of a design that brings faults of its own.
-const AS_IT_IS: &str = "as it is";
+/// The disaster name used for a design that defines its own faults.
+const NO_DISASTER: &str = "as it is";
 
-const A_DISASTER: &str = "builtin/disasters/process-kill.toml";
+const EXAMPLE_DISASTER: &str = "builtin/disasters/process-kill.toml";
 
-/// The grid: its cells, and the scenario of each that is applicable.
+/// All design and disaster combinations, with a scenario for each applicable one.
 pub(super) struct Grid {
     pub(super) cells: Vec<Cell>,
     pub(super) scenarios: Vec<Option<Arc<Scenario>>>,
-    /// Of each cell: what repeats one of its runs, but for the seed.
+    /// For each cell, the command that reproduces a run, without the seed.
     pub(super) commands: Vec<String>,
     pub(super) designs: Vec<Design>,
     pub(super) disasters: Vec<Disaster>,
 }
 
-/// A design and where it was read.
+/// A design with its source file and overrides.
 pub(super) struct Design {
     pub(super) scenario: Scenario,
     pub(super) file: String,
@@ -192,52 +190,58 @@ pub(super) struct Design {
 }
 
 impl Design {
-    /// What repeats a run of it, but for the seed.
+    /// The command that reproduces a run, without the seed.
     fn command(&self, under: Option<&str>) -> String {
-        let mut words = vec![program(), "run", &self.file];
-        words.extend(under.iter().flat_map(|file| ["--under", file]));
-        words.extend(self.set.sets.iter().flat_map(|set| ["--set", set]));
-        quoted(&words.into_iter().map(str::to_string).collect::<Vec<_>>())
+        let mut argv = vec![program(), "run", &self.file];
+        argv.extend(under.iter().flat_map(|file| ["--under", file]));
+        argv.extend(self.set.sets.iter().flat_map(|set| ["--set", set]));
+        quoted(&argv.into_iter().map(str::to_string).collect::<Vec<_>>())
     }
 }
 
 impl CompareArgs {
     pub(super) fn reproduce(&self) -> String {
-        let mut words = vec![program().to_string(), "compare".to_string()];
-        words.extend(self.files.iter().cloned());
+        let mut argv = vec![program().to_string(), "compare".to_string()];
+        argv.extend(self.files.iter().cloned());
         if let Some(baseline) = &self.baseline {
-            words.extend(["--baseline".to_string(), baseline.clone()]);
+            argv.extend(["--baseline".to_string(), baseline.clone()]);
         }
         if !self.fail_if_worse.is_empty() {
-            let names: Vec<&str> = self.fail_if_worse.iter().map(|one| one.name()).collect();
-            words.extend(["--fail-if-worse".to_string(), names.join(",")]);
+            let names: Vec<&str> =
+                self.fail_if_worse.iter().map(|criterion| criterion.name()).collect();
+            argv.extend(["--fail-if-worse".to_string(), names.join(",")]);
         }
-        words.extend(["--runs".to_string(), self.runs.to_string()]);
-        words.extend(["--seed".to_string(), self.seed.to_string()]);
+        argv.extend(["--runs".to_string(), self.runs.to_string()]);
+        argv.extend(["--seed".to_string(), self.seed.to_string()]);
         if let Some(percent) = self.precision {
-            words.extend(["--precision".to_string(), percent.to_string()]);
+            argv.extend(["--precision".to_string(), percent.to_string()]);
         }
         if let Some(trajectories) = self.screen {
-            words.extend(["--screen".to_string(), trajectories.to_string()]);
+            argv.extend(["--screen".to_string(), trajectories.to_string()]);
         }
         for set in &self.set.sets {
-            words.extend(["--set".to_string(), set.clone()]);
+            argv.extend(["--set".to_string(), set.clone()]);
         }
         if let Some(prices) = &self.folder.prices {
-            words.extend(["--prices".to_string(), prices.clone()]);
+            argv.extend(["--prices".to_string(), prices.clone()]);
         }
-        quoted(&words)
+        quoted(&argv)
     }
 
-    /// What the files say, each under a name that no other has: cells are known by their names.
-    fn documents(&self, files: &[String], words: &Vocabulary) -> Result<Vec<Document>, Failure> {
+    /// Loads the files. Cells are identified by name, so duplicate names are replaced by file
+    /// paths.
+    fn documents(
+        &self,
+        files: &[String],
+        vocabulary: &Vocabulary,
+    ) -> Result<Vec<Document>, Failure> {
         let each = |read: &dyn Fn(&str) -> Result<Document, Failure>| {
             files.iter().map(|file| read(file)).collect::<Result<Vec<_>, _>>()
         };
-        let mut documents = each(&|file| read_half(file, &self.set, words))?;
+        let mut documents = each(&|file| read_design_or_disaster(file, &self.set, vocabulary))?;
         if !documents.iter().any(has_faults) {
-            // Without a disaster, faults that are set are the designs'.
-            documents = each(&|file| read(file, &self.set, words))?;
+            // Without a disaster, fault overrides apply to the designs.
+            documents = each(&|file| read(file, &self.set, vocabulary))?;
         }
         let mut names = Vec::from_iter(documents.iter_mut().map(|document| match document {
             Document::Scenario(scenario) => &mut scenario.name,
@@ -254,19 +258,19 @@ impl CompareArgs {
     }
 
     pub(super) fn grid(&self, registry: &Registry) -> Result<Grid, Failure> {
-        let words = Vocabulary::of(registry);
-        let files = builtin::compared(&self.files);
+        let vocabulary = Vocabulary::of(registry);
+        let files = builtin::expand_families(&self.files);
         let (mut designs, mut disasters) = (Vec::new(), Vec::new());
         if let Some(file) = &self.baseline {
-            // It may have the same name as its successor.
+            // The baseline is renamed because the new design may have the same name.
             let set = SetArgs::default();
-            let baseline = (*read_scenario(file, &set, &words)?).clone();
-            // What it misses must not fail the change that mends it.
+            let baseline = (*read_scenario(file, &set, &vocabulary)?).clone();
+            // An objective that the baseline misses must not fail the change that fixes it.
             let scenario =
                 Scenario { name: BASELINE.to_string(), objectives: Vec::new(), ..baseline };
             designs.push(Design { scenario, file: file.clone(), set });
         }
-        for (document, file) in self.documents(&files, &words)?.into_iter().zip(&files) {
+        for (document, file) in self.documents(&files, &vocabulary)?.into_iter().zip(&files) {
             match document {
                 Document::Scenario(scenario) => {
                     let (file, set) = (file.clone(), self.set.clone());
@@ -279,73 +283,80 @@ impl CompareArgs {
             let message = "no design to compare: at least one file needs a [topology]";
             return Err(Failure::BadInput(message.to_string()));
         }
-        super::compare_gate::measured_alike(&self.fail_if_worse, &designs)?;
+        super::compare_gate::check_outage_thresholds(&self.fail_if_worse, &designs)?;
         let (mut cells, mut scenarios, mut commands) = (Vec::new(), Vec::new(), Vec::new());
-        let mut add = |design: &Design, struck: (&str, Option<SimDuration>), scenario| {
+        let mut add = |design: &Design, applied: (&str, Option<SimDuration>), scenario| {
             let scenario: Result<Scenario, String> = scenario;
-            let (disaster, every) = struck;
+            let (disaster, every) = applied;
             let hash = scenario.as_ref().map(|scenario| scenario.hash);
             cells.push(Cell {
                 architecture: design.scenario.name.clone(),
                 disaster: disaster.to_string(),
                 scenario: hash.map_err(Clone::clone),
-                asked: scenario.as_ref().map(Asked::by).unwrap_or_default(),
+                asked: scenario.as_ref().map(Objectives::by).unwrap_or_default(),
                 every,
             });
             scenarios.push(scenario.ok().map(Arc::new));
         };
         let is_architecture = |design: &&Design| design.scenario.is_architecture();
-        let is_judged =
-            |one: &&Design| !self.fail_if_worse.is_empty() || !one.scenario.objectives.is_empty();
+        let is_gated = |design: &&Design| {
+            !self.fail_if_worse.is_empty() || !design.scenario.objectives.is_empty()
+        };
         if let Some((_, disaster)) = disasters.first()
             && let Some(Design { file, .. }) =
-                designs.iter().filter(is_judged).find(|one| !is_architecture(one))
+                designs.iter().filter(is_gated).find(|design| !is_architecture(design))
         {
             let hint = "remove its [[fault]] entries or omit the disaster";
             return Err(Failure::BadInput(format!(
                 "cannot apply {disaster} to {file}, which already defines faults; {hint}"
             )));
         }
-        if let Some(Design { file, .. }) = designs.iter().filter(is_judged).rfind(is_architecture)
+        if let Some(Design { file, .. }) = designs.iter().filter(is_gated).rfind(is_architecture)
             && disasters.is_empty()
         {
-            let calm =
-                format!("{file}: no fault is injected; add a disaster, such as {A_DISASTER}");
+            let message =
+                format!("{file}: no fault is injected; add a disaster, such as {EXAMPLE_DISASTER}");
             if !self.fail_if_worse.is_empty() {
-                return Err(Failure::BadInput(calm));
+                return Err(Failure::BadInput(message));
             }
-            complain(&calm); // objectives may be meant for a calm day
+            // Only a warning: objectives may target fault-free operation.
+            print_stderr(&message);
         }
         for (disaster, file) in &disasters {
-            let (mut refusal, mut is_taken) = (None, false);
+            let (mut refusal, mut is_accepted) = (None, false);
             for design in designs.iter().filter(is_architecture) {
-                let under = design.scenario.under(disaster, &words).and_then(|one| {
-                    check_commands(&one, registry)
-                        .inspect_err(|why| refusal = Some(why.clone()))?;
-                    is_taken = true;
-                    Ok(one)
-                });
+                let under =
+                    design.scenario.with_disaster(disaster, &vocabulary).and_then(|scenario| {
+                        check_commands(&scenario, registry)
+                            .inspect_err(|reason| refusal = Some(reason.clone()))?;
+                        is_accepted = true;
+                        Ok(scenario)
+                    });
                 add(design, (disaster.name.as_str(), disaster.every), under);
                 commands.push(design.command(Some(file)));
             }
-            // A command that no design takes is a mistake, and must not pass for "not applicable".
-            if let Some(why) = refusal.filter(|_| !is_taken) {
-                return Err(Failure::BadInput(format!("{file}: {why}")));
+            // A command that no design accepts is an input error, not a "not applicable" result.
+            if let Some(reason) = refusal.filter(|_| !is_accepted) {
+                return Err(Failure::BadInput(format!("{file}: {reason}")));
             }
         }
-        for design in designs.iter().filter(|one| !is_architecture(one) || disasters.is_empty()) {
-            add(design, (AS_IT_IS, None), Ok(design.scenario.clone()));
+        for design in
+            designs.iter().filter(|design| !is_architecture(design) || disasters.is_empty())
+        {
+            add(design, (NO_DISASTER, None), Ok(design.scenario.clone()));
             commands.push(design.command(None));
         }
         let disasters = disasters.into_iter().map(|(disaster, _)| disaster).collect();
         Ok(Grid { cells, scenarios, commands, designs, disasters })
     }
 
-    /// Runs the whole grid, but for what an interrupted campaign has left in its folder.
+    /// Runs the grid, reusing runs that an interrupted campaign saved in the output directory.
     fn resume(&self, grid: &Grid, registry: Registry) -> Result<Comparison, Failure> {
-        let inputs = Vec::from_iter(grid.scenarios.iter().map(|one| one.as_deref().map(input)));
-        let kept = Kept::open(&self.folder.out, self.parts.part(), &format!("{inputs:?}"));
-        self.simulate(grid, registry, Some(&kept))
+        let inputs =
+            Vec::from_iter(grid.scenarios.iter().map(|one| one.as_deref().map(input_hash)));
+        let checkpoint =
+            Checkpoint::open(&self.folder.out, self.parts.part(), &format!("{inputs:?}"));
+        self.simulate(grid, registry, Some(&checkpoint))
     }
 
     /// Runs the whole grid.
@@ -353,34 +364,37 @@ impl CompareArgs {
         &self,
         grid: &Grid,
         registry: Registry,
-        kept: Option<&Kept<Record>>,
+        checkpoint: Option<&Checkpoint<Record>>,
     ) -> Result<Comparison, Failure> {
         let reproduce = self.reproduce();
         let (jobs, quiet) = (self.jobs, self.output.style.quiet);
         let part = self.parts.part();
-        let stories = self.parts.shard.is_none() && self.runs <= STORIES_OF_RUNS_MAX;
-        let manner = Manner { part, jobs, quiet, stories, kept, reproduce: &reproduce };
+        let timelines = self.parts.shard.is_none() && self.runs <= TIMELINE_RUNS_MAX;
+        let options =
+            CampaignOptions { part, jobs, quiet, timelines, checkpoint, reproduce: &reproduce };
         let run = |root, runs| {
             let plan = Plan { cells: grid.cells.clone(), root, runs };
-            replicate(plan, &grid.scenarios, registry.clone(), &manner)
+            replicate(plan, &grid.scenarios, registry.clone(), &options)
         };
         let step = self.precision.map_or(self.runs, |_| precision::STEP.min(self.runs));
         let mut found = run(self.seed, step)?;
-        let mut asked = step;
-        while let Some(percent) = self.precision.filter(|_| found.plan.runs == asked) {
+        let mut requested = step;
+        while let Some(percent) = self.precision.filter(|_| found.plan.runs == requested) {
             let summary = summarize(&found);
             let is_reached = precision::is_reached(&summary, percent);
             let is_decided = || precision::is_decided(&found, &summary, &self.fail_if_worse);
-            if asked == self.runs || is_reached && is_decided() {
+            if requested == self.runs || is_reached && is_decided() {
                 let is = if is_reached { "was" } else { "was not" };
                 if !(is_reached && quiet) {
-                    complain(&format!("--precision {percent} {is} reached after {asked} runs"));
+                    print_stderr(&format!(
+                        "--precision {percent} {is} reached after {requested} runs"
+                    ));
                 }
                 break;
             }
-            let step = precision::STEP.min(self.runs - asked);
-            found = found.followed_by(run(self.seed + asked, step)?);
-            asked += step;
+            let step = precision::STEP.min(self.runs - requested);
+            found = found.followed_by(run(self.seed + requested, step)?);
+            requested += step;
         }
         Ok(found)
     }
@@ -393,58 +407,66 @@ pub(super) fn models(registry: &Registry) -> BTreeMap<String, String> {
 }
 
 pub(super) fn run(args: &CompareArgs, registry: Registry) -> Outcome {
-    let prices = args.folder.prices()?; // a mistake there is told before hours are spent
+    // Validate before the campaign, which may take hours.
+    let prices = args.folder.prices()?;
     if let Some(role) = prices.roles().find(|role| registry.role(role).is_none()) {
         let file = args.folder.prices.as_deref().unwrap_or("built in");
-        let why = format!("{file}: unknown role \"{role}\"; see `hadr list roles`");
-        return Err(Failure::BadInput(why));
+        let reason = format!("{file}: unknown role \"{role}\"; see `hadr list roles`");
+        return Err(Failure::BadInput(reason));
     }
     let grid = args.grid(&registry)?;
-    let words = Vocabulary::of(&registry);
+    let vocabulary = Vocabulary::of(&registry);
     if !args.output.style.quiet {
         if args.files.is_empty() && args.parts.merged.is_empty() {
             announce_full_comparison(args, &grid);
         }
-        tell_of_keys(
-            &Vec::from_iter(grid.designs.iter().map(|one| (&*one.file, &one.set))),
-            &words,
+        warn_about_keys(
+            &Vec::from_iter(grid.designs.iter().map(|design| (&*design.file, &design.set))),
+            &vocabulary,
         );
     }
     if grid.scenarios.iter().all(Option::is_none) {
-        let why = grid.cells.iter().find_map(|cell| cell.scenario.clone().err());
-        let why = why.unwrap_or_default();
-        return Err(Failure::BadInput(format!("no disaster applies to any design: {why}")));
+        let reason = grid.cells.iter().find_map(|cell| cell.scenario.clone().err());
+        let reason = reason.unwrap_or_default();
+        return Err(Failure::BadInput(format!("no disaster applies to any design: {reason}")));
     }
     let campaign = Campaign {
         command: args.reproduce(),
-        inputs: grid.scenarios.iter().flatten().map(|scenario| input(scenario)).collect(),
+        inputs: grid.scenarios.iter().flatten().map(|scenario| input_hash(scenario)).collect(),
         pieces: args.runs,
         registry: &registry,
         out: (&args.folder.out, &args.output.style),
     };
     let run = || Ok(args.resume(&grid, registry.clone())?.into_replications());
     let gathered = args.parts.gather(&campaign, run);
-    let gathered = args.ci.or_tell(gathered, &grid.designs[0].file, args.reproduce())?;
+    let gathered = args.ci.report_on_error(gathered, &grid.designs[0].file, args.reproduce())?;
     let Some(replications) = gathered else { return Ok(()) };
     let plan = Plan { cells: grid.cells.clone(), root: args.seed, runs: args.runs };
-    plan.has(&replications).map_err(Failure::BadInput)?;
+    plan.check_prefix(&replications).map_err(Failure::BadInput)?;
     let comparison = Comparison::of(plan, replications);
     for design @ Design { scenario, file, .. } in &grid.designs {
-        // Else each disaster is blamed for it. Only who acknowledged nothing is run once more.
+        // A service that never works would be blamed on every disaster. Rerun without faults only
+        // if one acknowledged nothing.
         if scenario.is_architecture() && has_idle_service(&comparison, &scenario.name) {
-            let (look, again) = (design.command(None), (args.seed, args.reproduce()));
-            let serves = serves_when_calm((scenario, file), &look, &registry, again);
-            args.ci.or_tell(serves, file, look)?;
+            let (inspect_command, reproduction) =
+                (design.command(None), (args.seed, args.reproduce()));
+            let serves = check_fault_free_availability(
+                (scenario, file),
+                &inspect_command,
+                &registry,
+                reproduction,
+            );
+            args.ci.report_on_error(serves, file, inspect_command)?;
         }
     }
-    tell(args, &grid, &comparison, registry)
+    report_results(args, &grid, &comparison, registry)
 }
 
 /// Warns that `hadr compare` without arguments takes long, before the first run starts.
 fn announce_full_comparison(args: &CompareArgs, grid: &Grid) {
     let runs = grid.scenarios.iter().flatten().count() as u64 * args.parts.part().size(args.runs);
     let limit = if args.precision.is_some() { "up to " } else { "" };
-    complain(&format!(
+    print_stderr(&format!(
         "Comparing {} designs under {} disasters: {limit}{runs} runs.\n\
          For a result in about a minute, use `{} compare overview`.",
         grid.designs.len(),
@@ -453,32 +475,39 @@ fn announce_full_comparison(args: &CompareArgs, grid: &Grid) {
     ));
 }
 
-/// Whether a service of a design was away for good in some run, and never there.
+/// Whether, in some run of the design, a service acknowledged nothing and never recovered.
 fn has_idle_service(comparison: &Comparison, design: &str) -> bool {
     let cells = comparison.plan.cells.iter().zip(&comparison.records);
     let records = cells.filter(|(cell, _)| cell.architecture == design).flat_map(|(_, runs)| runs);
     let mut services = records.flat_map(|record| &record.services);
-    services.any(|one| one.measure.acked == 0 && one.measure.rto.censored())
+    services.any(|service| service.measure.acked == 0 && service.measure.rto.censored())
 }
 
-/// Fills the folder, prints, and judges.
-fn tell(args: &CompareArgs, grid: &Grid, comparison: &Comparison, registry: Registry) -> Outcome {
+/// Writes the report directory, prints the results and evaluates the gates.
+fn report_results(
+    args: &CompareArgs,
+    grid: &Grid,
+    comparison: &Comparison,
+    registry: Registry,
+) -> Outcome {
     let prices = args.folder.prices()?;
-    let offers = grid.designs.iter().map(|Design { scenario, .. }| Offer {
+    let offers = grid.designs.iter().map(|Design { scenario, .. }| PricedDesign {
         architecture: &scenario.name,
-        bill: bill(scenario, &prices),
+        bill: annual_cost(scenario, &prices),
     });
     let offers = (&*offers.collect::<Vec<_>>(), args.baseline.as_ref().map(|_| BASELINE));
     let decision = decide(comparison, &grid.commands, offers, &prices.currency);
     let summary = Summary { decision, ..summarize(comparison) };
     if summary.decision.is_none() && !summary.years.is_empty() && !args.output.style.quiet {
-        complain(
+        print_stderr(
             "note: costs and recommendations are omitted, because the designs have no service in \
              common or no fault was injected",
         );
     }
     if summary.decision.is_some() && !summary.cells.iter().any(|cell| cell.is_audited()) {
-        complain("note: no workload verifies its writes, so the recommendation ignores data loss");
+        print_stderr(
+            "note: no workload verifies its writes, so the recommendation ignores data loss",
+        );
     }
     let (digest, reproduce) = (comparison.digest_of_digests(), args.reproduce());
     let plots = report::plots::plots(&summary);
@@ -487,7 +516,7 @@ fn tell(args: &CompareArgs, grid: &Grid, comparison: &Comparison, registry: Regi
     let json = report::pretty(&report::compare_json::summary(&summary));
     let manifest = report::compare_json::manifest(comparison, &models(&registry), &reproduce);
     let found = (&summary, &manifest, comparison);
-    let words = Vocabulary::of(&registry);
+    let vocabulary = Vocabulary::of(&registry);
     let designs = compare_page::designs(grid, &registry)?;
     let page = compare_page::page(args, grid, found, (&designs, registry))?;
     let manifest = report::pretty(&manifest);
@@ -501,15 +530,15 @@ fn tell(args: &CompareArgs, grid: &Grid, comparison: &Comparison, registry: Regi
         files.push((format!("plots/{}.svg", plot.name), plot.svg.clone().into_bytes()));
     }
     write_files(&args.folder.out, &files)?;
-    args.parts.written(&args.folder.out);
+    args.parts.clear_checkpoint(&args.folder.out);
     match args.output.format {
         Format::Text => {
-            let shown = Shown { paint: args.output.paint(), details: args.details };
+            let options = TextOptions { paint: args.output.paint(), details: args.details };
             let is_overview = args.files.iter().any(|file| file == builtin::OVERVIEW_FAMILY);
             args.output.print(&if is_overview && !args.details {
-                report::compare_brief::render(&summary, shown.paint, &reproduce)
+                report::compare_brief::render(&summary, options.paint, &reproduce)
             } else {
-                report::compare_text::compare((&summary, &designs), shown, digest, &reproduce)
+                report::compare_text::compare((&summary, &designs), options, digest, &reproduce)
             });
             let folder = args.folder.out.display();
             args.output
@@ -517,7 +546,7 @@ fn tell(args: &CompareArgs, grid: &Grid, comparison: &Comparison, registry: Regi
         }
         Format::Json => args.output.print(&json),
     }
-    compare_gate::judge(args, &summary, &grid.designs, &words)?;
+    compare_gate::evaluate(args, &summary, &grid.designs, &vocabulary)?;
     match summary.verdict().exit_status() {
         0 => Ok(()),
         status => Err(Failure::Status(status)),

@@ -1,9 +1,7 @@
-//! Compare page: what the page of a comparison shows beyond the summary.
+//! Collects the comparison page's other inputs: layouts, static check findings and sample
+//! timelines.
 //!
-//! Here: the designs' layouts and weak points; the stories of a few runs of each cell, run once
-//! more where nobody kept them.
-//! Never here: markup; which run is which (the summary says so).
-//! Modelled on: -
+//! Runs whose timelines were discarded are simulated again.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -16,88 +14,95 @@ use super::{Failure, screening};
 use crate::campaign::compare::Comparison;
 use crate::campaign::layout::Layout;
 use crate::campaign::pool::Pool;
-use crate::campaign::summary::{CellSummary, ShownBy, Summary};
-use crate::check::{self, Checked, Origin, check};
+use crate::campaign::summary::{CellSummary, ExampleSeeds, Summary};
+use crate::check::{self, CheckReport, Origin, check};
 use crate::report::compare_page::{self, Source};
 use crate::runner::warm::WarmUps;
 use crate::runner::{Record, Watch};
 use crate::scenario::{Document, Loaded, Vocabulary, load};
 use crate::systems::Registry;
 
-/// The page of a comparison and its manifest.
+/// Renders the HTML report of a comparison.
 pub(super) fn page(
     args: &CompareArgs,
     grid: &Grid,
     (summary, manifest, comparison): (&Summary, &Value, &Comparison),
-    (designs, registry): (&[(Layout, Checked)], Registry),
+    (designs, registry): (&[(Layout, CheckReport)], Registry),
 ) -> Result<String, Failure> {
-    let abouts = grid.disasters.iter().map(|one| (one.name.clone(), one.about.clone()));
+    let descriptions =
+        grid.disasters.iter().map(|disaster| (disaster.name.clone(), disaster.about.clone()));
     let source = Source {
         manifest,
         commands: &grid.commands,
-        screened: &screening::of_designs(args, (grid, summary), &registry)?,
-        stories: &stories(args, grid, (summary, comparison), registry)?,
+        screened: &screening::screen_designs(args, (grid, summary), &registry)?,
+        stories: &timelines(args, grid, (summary, comparison), registry)?,
         designs,
-        disasters: &abouts.collect::<Vec<_>>(),
+        disasters: &descriptions.collect::<Vec<_>>(),
     };
     Ok(compare_page::page(summary, &source, args.folder.lang))
 }
 
-/// Where each design stands, and its weak points.
-pub(super) fn designs(grid: &Grid, registry: &Registry) -> Result<Vec<(Layout, Checked)>, Failure> {
-    let words = Vocabulary::of(registry);
-    let of = |design: &Design| Ok((Layout::of(&design.scenario), weak_points(design, &words)?));
+/// The site layout and static check findings of each design.
+pub(super) fn designs(
+    grid: &Grid,
+    registry: &Registry,
+) -> Result<Vec<(Layout, CheckReport)>, Failure> {
+    let vocabulary = Vocabulary::of(registry);
+    let of =
+        |design: &Design| Ok((Layout::of(&design.scenario), check_design(design, &vocabulary)?));
     grid.designs.iter().map(of).collect()
 }
 
-fn weak_points(design: &Design, words: &Vocabulary) -> Result<Checked, Failure> {
-    // What is set in a disaster is no part of the design.
+fn check_design(design: &Design, vocabulary: &Vocabulary) -> Result<CheckReport, Failure> {
+    // Fault overrides belong to the disaster, not to the design.
     let sets: Vec<String> =
         design.set.sets.iter().filter(|set| !set.starts_with("fault.")).cloned().collect();
-    let loaded = load(&design.file, &sets, &Disk, words);
-    let loaded = loaded.map_err(|complaint| Failure::BadInput(complaint.to_string()))?;
-    let Loaded { document: Document::Scenario(scenario), said, .. } = loaded else {
+    let loaded = load(&design.file, &sets, &Disk, vocabulary);
+    let loaded = loaded.map_err(|diagnostic| Failure::BadInput(diagnostic.to_string()))?;
+    let Loaded { document: Document::Scenario(scenario), said: settings, .. } = loaded else {
         return Err(Failure::BadInput(format!(
             "{}: the file changed during the comparison; rerun the command",
             design.file
         )));
     };
     let origin = Origin::Scenario;
-    Ok(check(&check::Design { scenario: &scenario, said: &said, words, origin }))
+    Ok(check(&check::Design { scenario: &scenario, said: &settings, words: vocabulary, origin }))
 }
 
-/// Of the service that suffers most the median run and the longest, and those that did harm.
-fn told(cell: &CellSummary) -> BTreeSet<u64> {
+/// The seeds to show: the median, longest and data-loss runs of the worst service, and runs with
+/// split brain.
+fn representative_seeds(cell: &CellSummary) -> BTreeSet<u64> {
     let Some(service) = cell.worst_service() else { return BTreeSet::new() };
-    let ShownBy { p50, p95: _, max, lost } = service.shown_by;
-    let harmed = cell.split_brain.iter().filter(|one| one.severity().is_some());
-    let split = harmed.map(|one| one.shown_by);
+    let ExampleSeeds { p50, p95: _, max, lost } = service.shown_by;
+    let affected = cell.split_brain.iter().filter(|resource| resource.severity().is_some());
+    let split = affected.map(|resource| resource.shown_by);
     [p50, max, lost].into_iter().chain(split).flatten().collect()
 }
 
-fn stories(
+fn timelines(
     args: &CompareArgs,
     grid: &Grid,
     (summary, comparison): (&Summary, &Comparison),
     registry: Registry,
 ) -> Result<Vec<Vec<Record>>, Failure> {
     let cells = summary.cells.iter().enumerate();
-    let mut runs: Vec<(u64, usize)> =
-        cells.flat_map(|(at, cell)| told(cell).into_iter().map(move |seed| (seed, at))).collect();
-    runs.sort_unstable(); // those of one seed share their warm-ups
+    let mut runs: Vec<(u64, usize)> = cells
+        .flat_map(|(at, cell)| representative_seeds(cell).into_iter().map(move |seed| (seed, at)))
+        .collect();
+    runs.sort_unstable(); // Runs with the same seed share their warm-ups.
     let watch = Watch { story: true, ..Watch::default() };
     let warm_ups = WarmUps::new(&grid.scenarios, Arc::new(registry), watch);
     let pool = Pool::of(args.jobs);
-    let again = pool.run(runs.len(), |index| {
+    let records = pool.run(runs.len(), |index| {
         let (seed, cell) = runs[index];
         let mut known = comparison.records[cell].iter().filter(|run| !run.timeline.is_empty());
         let known = known.find(|run| run.seed == seed).cloned();
         known.unwrap_or_else(|| warm_ups.run(cell, seed))
     });
-    let again = again.map_err(|panicked| Failure::of_run(&panicked, args.reproduce()))?;
-    let mut stories = vec![Vec::new(); summary.cells.len()];
-    for ((_, cell), record) in runs.into_iter().zip(again) {
-        stories[cell].push(record);
+    let records = records.map_err(|panicked| Failure::from_panic(&panicked, args.reproduce()))?;
+    let mut timelines = vec![Vec::new(); summary.cells.len()];
+    for ((_, cell), record) in runs.into_iter().zip(records) {
+        timelines[cell].push(record);
     }
-    Ok(stories)
+    Ok(timelines)
 }

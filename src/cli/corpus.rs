@@ -1,43 +1,41 @@
-//! Corpus: findings that `hadr fuzz` stored, and scenarios that expect something, judged again.
+//! Replays saved findings and scenarios with an `[expect]` table as regression tests.
 //!
-//! Here: files and folders of them; what has changed since.
-//! Never here: a second way to run anything: a finding is a scenario.
-//! Modelled on: TigerBeetle's CFO; etcd's table of reproductions, which nobody could re-run.
+//! A finding is an ordinary scenario and runs through the same code as any other.
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, OnceLock};
 
-use super::ci::{CiArgs, RUNS_TO_ITS_END, aborted};
-use super::common::{SetArgs, complain, print, read_scenario, replay_of};
+use super::ci::{COMPLETION_PROPERTY, CiArgs, aborted};
+use super::common::{SetArgs, print, print_stderr, read_scenario, replay_command};
 use super::files::{Disk, read_json};
-use super::fuzz::Moved;
-use super::which::WhichRun;
-use super::{Failure, Outcome, caught, compare, fuzz};
-use crate::campaign::expect::disappointments;
+use super::fuzz::RetimingResult;
+use super::run_spec::RunSpec;
+use super::{Failure, Outcome, catch_panic, compare, fuzz};
+use crate::campaign::expect::unmet_expectations;
 use crate::campaign::pool::Pool;
 use crate::faults::{Fault, Kind, Trigger};
 use crate::oracle::PROPERTIES;
+use crate::report::ci::TestResult;
 use crate::report::run_json::hex;
-use crate::report::told::Told;
 use crate::runner::{Record, Watch};
-use crate::scenario::complaint::Sources;
+use crate::scenario::diagnostic::Sources;
 use crate::scenario::model::{Expect, ExpectedVerdict, Finding, Scenario};
 use crate::scenario::source::read_tree;
 use crate::scenario::tree::Value;
-use crate::scenario::{Vocabulary, written};
+use crate::scenario::{Vocabulary, serialize};
 use crate::systems::Registry;
 
-/// How often a run is repeated that no longer breaks its property.
+/// Repeat count for checking that a finding that now passes does so deterministically.
 const REPEATS: usize = 4;
 
-/// Whether a file is a finding or a folder of them.
+/// Whether a path is a directory or a file that may contain expectations.
 pub(super) fn is_corpus(path: &str) -> Result<bool, Failure> {
     Ok(Path::new(path).is_dir() || may_expect(Path::new(path))?)
 }
 
-/// Of JSON there are other kinds, which hadr writes beside findings. What cannot be read may have
-/// been a finding, and is not passed over.
+/// Distinguishes scenarios from the other JSON files that hadr writes. An unreadable file is an
+/// error, since it may have been a finding.
 fn may_expect(file: &Path) -> Result<bool, Failure> {
     Ok(match file.extension().and_then(|ending| ending.to_str()) {
         Some("toml") => true,
@@ -49,9 +47,9 @@ fn may_expect(file: &Path) -> Result<bool, Failure> {
     })
 }
 
-/// Judges findings, and all of folders; the status says whether each is as its file expects. So
-/// many `runs` are tried about each that no longer shows.
-pub(super) fn judge(
+/// Replays files and directories, and fails unless each gives its expected result. A finding that
+/// no longer reproduces is retried with `runs` other fault timings.
+pub(super) fn replay_all(
     paths: &[String],
     (runs, pool): (u64, &Pool<'_>),
     ci: &CiArgs,
@@ -61,71 +59,74 @@ pub(super) fn judge(
     for path in paths.iter().map(PathBuf::from) {
         files.extend(if path.is_dir() { findings(&path)? } else { vec![path] });
     }
-    let words = Vocabulary::of(registry);
-    let parts = parts_among(&files);
-    let wholes =
+    let vocabulary = Vocabulary::of(registry);
+    let parts = include_only_files(&files);
+    let standalone =
         files.iter().filter(|file| !file.canonicalize().is_ok_and(|it| parts.contains(&it)));
-    let read = wholes.map(|file| Ok((file, read(&file.to_string_lossy(), &words)?)));
-    let mut read: Vec<_> = read.collect::<Result<_, _>>()?; // a wrong one is told before any is run
-    // The others are there to be included.
-    let is_other = |one: &Scenario| one.finding.is_none() && one.expect == Expect::default();
+    let read = standalone.map(|file| Ok((file, read(&file.to_string_lossy(), &vocabulary)?)));
+    // Report invalid files before running any.
+    let mut read: Vec<_> = read.collect::<Result<_, _>>()?;
+    // Files without expectations exist only to be included.
+    let is_other =
+        |scenario: &Scenario| scenario.finding.is_none() && scenario.expect == Expect::default();
     let others = Vec::from_iter(read.extract_if(.., |(_, one)| is_other(one)));
     if read.is_empty() {
-        let why = "no [finding] or [expect] table to check; use `hadr run` for other scenarios";
-        return Err(Failure::BadInput(format!("{}: {why}", paths.join(", "))));
+        let error = "no [finding] or [expect] table to check; use `hadr run` for other scenarios";
+        return Err(Failure::BadInput(format!("{}: {error}", paths.join(", "))));
     }
     for (file, _) in others.iter().filter(|(_, one)| !one.is_architecture()) {
-        complain(&format!("{}: skipped: it has faults but no [expect] table", file.display()));
+        print_stderr(&format!("{}: skipped: it has faults but no [expect] table", file.display()));
     }
-    let (all, outcome) = each(&read, (runs, pool), registry);
-    ci.tell(&all)?;
+    let (all, outcome) = replay_files(&read, (runs, pool), registry);
+    ci.report(&all)?;
     outcome?;
-    let unexpected: Vec<&str> = all.iter().filter_map(|told| told.property.as_deref()).collect();
+    let unexpected: Vec<&str> =
+        all.iter().filter_map(|result| result.property.as_deref()).collect();
     if unexpected.is_empty() {
         return Ok(());
     }
-    complain(&format!(
+    print_stderr(&format!(
         "{} of {} files did not give the expected result",
         unexpected.len(),
         read.len()
     ));
-    let only_doubts = unexpected.iter().all(|property| *property == Told::INCONCLUSIVE);
-    Err(Failure::Status(if only_doubts { 3 } else { 1 }))
+    let all_inconclusive = unexpected.iter().all(|property| *property == TestResult::INCONCLUSIVE);
+    Err(Failure::Status(if all_inconclusive { 3 } else { 1 }))
 }
 
-/// Judges several files at a time, and prints each once those before it are printed. With what was
-/// told comes the failure of the first whose run did not come to its end.
-fn each(
+/// Replays files in parallel and prints their results in order. Also returns the failure of the
+/// first run that aborted.
+fn replay_files(
     files: &[(&PathBuf, Arc<Scenario>)],
     (runs, pool): (u64, &Pool<'_>),
     registry: &Registry,
-) -> (Vec<Told>, Outcome) {
-    let all = vec![OnceLock::<Told>::new(); files.len()];
+) -> (Vec<TestResult>, Outcome) {
+    let all = vec![OnceLock::<TestResult>::new(); files.len()];
     let printed = Mutex::new(0);
     let progress = |_| {
         let mut printed = printed.lock().expect("printing does not panic");
-        for told in all[*printed..].iter().map_while(OnceLock::get) {
-            let word = if told.property.is_none() { "ok  " } else { "FAIL" };
-            print(&format!("{word} {}: {}", told.file, told.claim));
+        for result in all[*printed..].iter().map_while(OnceLock::get) {
+            let word = if result.property.is_none() { "ok  " } else { "FAIL" };
+            print(&format!("{word} {}: {}", result.file, result.claim));
             *printed += 1;
         }
     };
     let share = pool.shared_by(files.len());
-    let judge = |nth: usize| {
+    let replay_file = |nth: usize| {
         let (path, scenario) = &files[nth];
         let file = &*path.to_string_lossy();
-        let told = caught(replay_of(path), || match &scenario.finding {
-            Some(finding) => one(file, (finding, scenario), (runs, &share), registry),
-            None => case(file, scenario, &share, registry),
+        let result = catch_panic(replay_command(path), || match &scenario.finding {
+            Some(finding) => replay_finding(file, (finding, scenario), (runs, &share), registry),
+            None => replay_case(file, scenario, &share, registry),
         });
-        let (told, outcome) = match told {
-            Ok(told) => (told, Ok(())),
-            Err(why) => (aborted(&why, file, replay_of(path)), Err(why)),
+        let (result, outcome) = match result {
+            Ok(result) => (result, Ok(())),
+            Err(error) => (aborted(&error, file, replay_command(path)), Err(error)),
         };
-        all[nth].get_or_init(|| told);
+        all[nth].get_or_init(|| result);
         outcome
     };
-    let outcomes = Pool { progress: &progress, ..*pool }.run(files.len(), judge);
+    let outcomes = Pool { progress: &progress, ..*pool }.run(files.len(), replay_file);
     let outcome = outcomes.expect("each catches its panics").into_iter().collect();
     (all.into_iter().filter_map(OnceLock::into_inner).collect(), outcome)
 }
@@ -145,12 +146,12 @@ fn findings(folder: &Path) -> Result<Vec<PathBuf>, Failure> {
     Ok(found)
 }
 
-/// Files that expect nothing and that another one includes: they need be no scenario by themselves.
-fn parts_among(files: &[PathBuf]) -> BTreeSet<PathBuf> {
-    let (mut included, mut silent) = (BTreeSet::new(), BTreeSet::new());
+/// Included files that have no expectations. They need not be valid scenarios by themselves.
+fn include_only_files(files: &[PathBuf]) -> BTreeSet<PathBuf> {
+    let (mut included, mut without_expectations) = (BTreeSet::new(), BTreeSet::new());
     for file in files {
         let mut sources = Sources::default();
-        // What is wrong with it, its reader says.
+        // The error is reported when the file is loaded.
         let Ok(root) = read_tree(&file.to_string_lossy(), &[], &Disk, &mut sources) else {
             continue;
         };
@@ -159,18 +160,18 @@ fn parts_among(files: &[PathBuf]) -> BTreeSet<PathBuf> {
         if let Value::Table(table) = &root.value
             && !["expect", "finding"].iter().any(|field| table.contains_key(*field))
         {
-            silent.extend(file.canonicalize());
+            without_expectations.extend(file.canonicalize());
         }
     }
-    &included & &silent
+    &included & &without_expectations
 }
 
-/// A scenario; if it is a finding, then of a property that there is.
-fn read(file: &str, words: &Vocabulary) -> Result<Arc<Scenario>, Failure> {
-    let scenario = read_scenario(file, &SetArgs::default(), words)?;
+/// Loads a scenario, rejecting a finding that names an unknown property.
+fn read(file: &str, vocabulary: &Vocabulary) -> Result<Arc<Scenario>, Failure> {
+    let scenario = read_scenario(file, &SetArgs::default(), vocabulary)?;
     let Some(Finding { property, .. }) = &scenario.finding else { return Ok(scenario) };
     if !property.starts_with("model/") && PROPERTIES.iter().all(|known| known.name != property) {
-        let line = super::lines::of_finding(file);
+        let line = super::locations::of_finding(file);
         return Err(Failure::BadInput(format!(
             "{file}:{line}: unknown property \"{property}\"; see `hadr list properties`"
         )));
@@ -178,91 +179,91 @@ fn read(file: &str, words: &Vocabulary) -> Result<Arc<Scenario>, Failure> {
     Ok(scenario)
 }
 
-/// Whether a scenario does under each of its seeds what its `[expect]` says.
-fn case(
+/// Checks a scenario against its `[expect]` table for each of its seeds.
+fn replay_case(
     file: &str,
     scenario: &Scenario,
     pool: &Pool<'_>,
     registry: &Registry,
-) -> Result<Told, Failure> {
+) -> Result<TestResult, Failure> {
     let is_one_of_many = scenario.expect.verdict == Some(ExpectedVerdict::Passed);
     let run = |seed: usize| {
         let (scenario, seed) = (file.to_string(), Some(seed as u64));
-        let which = WhichRun { scenario, seed, is_one_of_many, ..WhichRun::default() };
+        let which = RunSpec { scenario, seed, is_one_of_many, ..RunSpec::default() };
         Ok(which.simulate(registry.clone(), Watch::default())?.record)
     };
     let records = pool.run_until(scenario.expect.seeds as usize, run, Result::is_err);
-    let records =
-        records.map_err(|panicked| Failure::of_run(&panicked, replay_of(Path::new(file))))?;
+    let records = records
+        .map_err(|panicked| Failure::from_panic(&panicked, replay_command(Path::new(file))))?;
     let records: Vec<Record> = records.into_iter().collect::<Result<_, _>>()?;
-    let wrong = disappointments(scenario, &records);
-    let claim = match &wrong[..] {
+    let mismatches = unmet_expectations(scenario, &records);
+    let claim = match &mismatches[..] {
         [] => format!("as expected with {} seeds", records.len()),
         [only] => only.clone(),
         [first, more @ ..] => format!("{first}; and {} more", more.len()),
     };
-    Ok(Told {
+    Ok(TestResult {
         name: scenario.name.clone(),
         file: file.to_string(),
         line: 1,
-        property: (!wrong.is_empty()).then(|| "expect".to_string()),
+        property: (!mismatches.is_empty()).then(|| "expect".to_string()),
         claim,
-        reproduce: replay_of(Path::new(file)),
-        ..Told::default()
+        reproduce: replay_command(Path::new(file)),
+        ..TestResult::default()
     })
 }
 
-/// What became of a finding; a property if its file does not expect that.
-fn one(
+/// Replays a finding. The result names a property if the outcome is unexpected.
+fn replay_finding(
     file: &str,
     (finding, scenario): (&Finding, &Scenario),
     (runs, pool): (u64, &Pool<'_>),
     registry: &Registry,
-) -> Result<Told, Failure> {
+) -> Result<TestResult, Failure> {
     let scenario_file = file.to_string();
-    let which = WhichRun { scenario: scenario_file, ..WhichRun::default() };
+    let which = RunSpec { scenario: scenario_file, ..RunSpec::default() };
     let run = || which.simulate(registry.clone(), Watch::default()).map(|done| done.record);
     let record = run()?;
-    let is_given_up =
-        finding.property == RUNS_TO_ITS_END && fuzz::gives_up(file, finding, registry)?;
-    let (judged, unhindered);
-    let (mut unexpected, mut outcome) = match without_idle_faults(scenario, &record) {
+    let is_aborted = finding.property == COMPLETION_PROPERTY
+        && fuzz::reaches_event_limit(file, finding, registry)?;
+    let (reduced, rerun);
+    let (mut unexpected, mut outcome) = match without_untriggered_faults(scenario, &record) {
         None => outcome(finding, &record, scenario),
         Some(rest) => {
-            let list = written::standard_list(&rest.faults, &Vocabulary::of(registry));
+            let list = serialize::standard_list(&rest.faults, &Vocabulary::of(registry));
             let which =
-                WhichRun { set: SetArgs { sets: vec![format!("fault={list}")] }, ..which.clone() };
-            (judged, unhindered) = (rest, which.simulate(registry.clone(), Watch::default())?);
-            let (unexpected, outcome) = outcome(finding, &unhindered.record, &judged);
+                RunSpec { set: SetArgs { sets: vec![format!("fault={list}")] }, ..which.clone() };
+            (reduced, rerun) = (rest, which.simulate(registry.clone(), Watch::default())?);
+            let (unexpected, outcome) = outcome(finding, &rerun.record, &reduced);
             (unexpected, format!("{outcome} after removing the faults that were never triggered"))
         }
     };
-    // A user's process that looks at a clock or throws dice is not mended by being lucky.
-    let is_another = finding.digests[1] != hex(record.history_digest);
+    // A custom process that uses real time or randomness could pass by chance.
+    let history_changed = finding.digests[1] != hex(record.history_digest);
     for _ in 0..REPEATS {
-        if unexpected.is_none() && is_another && run()?.digest != record.digest {
+        if unexpected.is_none() && history_changed && run()?.digest != record.digest {
             (unexpected, outcome) =
-                (Some(Told::INCONCLUSIVE), "the run is not deterministic".into());
+                (Some(TestResult::INCONCLUSIVE), "the run is not deterministic".into());
         }
     }
-    let is_to_hold = scenario.expect.verdict != Some(ExpectedVerdict::Violated);
+    let expects_pass = scenario.expect.verdict != Some(ExpectedVerdict::Violated);
     let mut changes = changes(finding, &record, registry);
     if !(scenario.expect.measures.is_empty() && scenario.expect.phases.is_empty()) {
         changes += "; bounds in [expect] are ignored in a finding";
     }
-    let may_be_luck = unexpected.is_none() && is_to_hold && is_another && 0 < runs;
-    if may_be_luck && is_given_up {
+    let may_be_luck = unexpected.is_none() && expects_pass && history_changed && 0 < runs;
+    if may_be_luck && is_aborted {
         outcome += " in this run, which is too long to retry with other fault timings";
     } else if may_be_luck {
-        match fuzz::at_other_moments(file, finding, runs, registry, pool)? {
-            Moved::Held { held, unseen } => {
+        match fuzz::vary_timings(file, finding, runs, registry, pool)? {
+            RetimingResult::Passed { held, unseen } => {
                 outcome += &format!(", also with {held} of {runs} other fault timings");
                 if 0 < unseen {
                     outcome += &format!(" ({unseen} inconclusive)");
                 }
-                unexpected = (held <= unseen).then_some(Told::INCONCLUSIVE);
+                unexpected = (held <= unseen).then_some(TestResult::INCONCLUSIVE);
             }
-            Moved::Breaks { property, reproduce } => {
+            RetimingResult::Violated { property, reproduce } => {
                 unexpected = Some(property);
                 outcome += &match property == finding.property {
                     true => {
@@ -274,77 +275,86 @@ fn one(
             }
         }
     }
-    Ok(Told {
+    Ok(TestResult {
         name: scenario.name.clone(),
         file: file.to_string(),
-        line: super::lines::of_finding(file),
+        line: super::locations::of_finding(file),
         property: unexpected.map(str::to_string),
         claim: format!("{outcome}; {changes}"),
-        reproduce: replay_of(Path::new(file)),
+        reproduce: replay_command(Path::new(file)),
         fingerprint: hex(record.history_digest),
     })
 }
 
-/// A fault that waits in vain holds back those that come when all others are over, and with them
-/// the demand that services return. `None`: none was held back, or the run has told enough.
-fn without_idle_faults(scenario: &Scenario, record: &Record) -> Option<Scenario> {
+/// Removes faults that never triggered, because they block the faults that wait for all others to
+/// end, and hence the liveness check. Returns `None` if nothing was blocked or the run already has
+/// a violation.
+fn without_untriggered_faults(scenario: &Scenario, record: &Record) -> Option<Scenario> {
     let is_last = |fault: &Fault| fault.when.trigger == Trigger::OthersOver;
     let plan = scenario.faults.iter().zip(&record.faults);
-    let (struck, idle): (Vec<_>, Vec<_>) = plan.partition(|(_, fate)| fate.at.is_some());
-    let (held, idle): (Vec<_>, Vec<_>) = idle.into_iter().partition(|(fault, _)| is_last(fault));
-    let any_left = struck.iter().chain(&held).any(|(fault, _)| injures(fault));
-    if held.is_empty() || idle.is_empty() || !any_left || !record.violations.is_empty() {
+    let (injected, untriggered): (Vec<_>, Vec<_>) =
+        plan.partition(|(_, injection)| injection.at.is_some());
+    let (held, untriggered): (Vec<_>, Vec<_>) =
+        untriggered.into_iter().partition(|(fault, _)| is_last(fault));
+    let any_left = injected.iter().chain(&held).any(|(fault, _)| is_disruptive(fault));
+    if held.is_empty() || untriggered.is_empty() || !any_left || !record.violations.is_empty() {
         return None;
     }
     let mut rest = scenario.clone();
-    rest.faults.retain(|fault| idle.iter().all(|(idle, _)| *idle != fault));
+    rest.faults.retain(|fault| untriggered.iter().all(|(untriggered, _)| *untriggered != fault));
     Some(rest)
 }
 
-fn injures(fault: &Fault) -> bool {
-    !fault.brings_up() && fault.kind != Kind::Supervise
+fn is_disruptive(fault: &Fault) -> bool {
+    !fault.is_setup() && fault.kind != Kind::Supervise
 }
 
-/// What is not as expected, and what happened. A mended design may leave some faults without the
-/// step that they waited for; where none strikes, nothing was tried.
+/// Returns the property with an unexpected result, if any, and a description. A fix may remove the
+/// triggers of some faults, but the replay is inconclusive if none is injected.
 fn outcome<'a>(
     finding: &'a Finding,
     record: &'a Record,
     scenario: &Scenario,
 ) -> (Option<&'a str>, String) {
     let own = finding.property.as_str();
-    let broken = || record.violations.iter().map(|found| found.property);
+    let violated = || record.violations.iter().map(|found| found.property);
     let plan = scenario.faults.iter().zip(&record.faults);
-    let injuries = plan.filter(|(fault, _)| injures(fault));
-    let struck: Vec<bool> = injuries.map(|(_, fate)| fate.at.is_some()).collect();
-    let is_to_break = scenario.expect.verdict == Some(ExpectedVerdict::Violated);
+    let faults = plan.filter(|(fault, _)| is_disruptive(fault));
+    let injected: Vec<bool> = faults.map(|(_, injection)| injection.at.is_some()).collect();
+    let expects_violation = scenario.expect.verdict == Some(ExpectedVerdict::Violated);
     let needs_clients = own.starts_with("service/") || own.starts_with("audit/");
-    let idle = struck.iter().filter(|has_struck| !**has_struck).count();
-    match broken().next() {
-        _ if broken().any(|property| property == own) => {
-            ((!is_to_break).then_some(own), format!("{own} is violated"))
+    let untriggered = injected.iter().filter(|was_injected| !**was_injected).count();
+    match violated().next() {
+        _ if violated().any(|property| property == own) => {
+            ((!expects_violation).then_some(own), format!("{own} is violated"))
         }
-        _ if is_to_break => (Some(own), format!("{own} holds")),
+        _ if expects_violation => (Some(own), format!("{own} holds")),
         Some(other) => (Some(other), format!("{other} is violated instead of {own}")),
-        None if struck.contains(&false) && !struck.contains(&true) => {
-            (Some(Told::INCONCLUSIVE), "none of the finding's faults were injected".to_string())
-        }
+        None if injected.contains(&false) && !injected.contains(&true) => (
+            Some(TestResult::INCONCLUSIVE),
+            "none of the finding's faults were injected".to_string(),
+        ),
         None if needs_clients && scenario.loads.is_empty() => {
-            (Some(Told::INCONCLUSIVE), "the design no longer has a workload".to_string())
+            (Some(TestResult::INCONCLUSIVE), "the design no longer has a workload".to_string())
         }
         None => match record.gaps.iter().find(|gap| gap.hides(own)) {
-            Some(gap) => (Some(Told::INCONCLUSIVE), format!("{own} could not be checked: {gap}")),
-            None if 0 < idle => (None, format!("{own} holds (faults not injected: {idle})")),
+            Some(gap) => {
+                (Some(TestResult::INCONCLUSIVE), format!("{own} could not be checked: {gap}"))
+            }
+            None if 0 < untriggered => {
+                (None, format!("{own} holds (faults not injected: {untriggered})"))
+            }
             None => (None, format!("{own} holds")),
         },
     }
 }
 
-/// Whether it is the run that was stored; if not, which model moved.
+/// Describes whether the run matches the saved one and, if not, which model versions changed.
 fn changes(finding: &Finding, record: &Record, registry: &Registry) -> String {
     let [digest, history] = [record.digest, record.history_digest].map(hex);
     if finding.digests[1].is_empty() {
-        return "no digest was stored".to_string(); // no run of this file was seen to break it
+        // This file never reproduced the violation.
+        return "no digest was stored".to_string();
     }
     if finding.digests == [digest, history.clone()] {
         return "same run".to_string();
@@ -353,13 +363,13 @@ fn changes(finding: &Finding, record: &Record, registry: &Registry) -> String {
         return "same history".to_string();
     }
     let now = compare::models(registry);
-    let moved = finding.models.iter().filter_map(|(name, then)| {
+    let changed = finding.models.iter().filter_map(|(name, then)| {
         let now = now.get(name).map_or("removed", String::as_str);
         (now != then).then(|| format!("{name} {then} -> {now}"))
     });
-    let moved: Vec<String> = moved.collect();
-    match moved.is_empty() {
+    let changed: Vec<String> = changed.collect();
+    match changed.is_empty() {
         true => "the run differs from the saved one; model versions are unchanged".to_string(),
-        false => format!("model versions changed: {}", moved.join(", ")),
+        false => format!("model versions changed: {}", changed.join(", ")),
     }
 }

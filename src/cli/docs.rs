@@ -1,8 +1,4 @@
-//! Docs: schema, completions and manual page.
-//!
-//! Here: three generators.
-//! Never here: text of their own.
-//! Modelled on: clap_complete, clap_mangen.
+//! Generates the scenario schema, shell completions and manual page.
 
 use clap::Args;
 use clap_complete::Shell;

@@ -1,18 +1,14 @@
-//! Files: the disk, and the scenarios that come with the program.
-//!
-//! Here: the only reader of files.
-//! Never here: what is in them.
-//! Modelled on: -
+//! Reads input files from disk or from the built-in scenarios.
 
 use serde_json::Value;
 
 use super::{Failure, builtin};
 use crate::scenario::FileReader;
 
-/// Larger files are a mistake, or an attack.
+/// The size limit for input files (256 MiB).
 const FILE_BYTES_MAX: u64 = 256 << 20;
 
-/// Reads the disk; `builtin/…` is read from the program itself.
+/// Reads from disk, except that `builtin/` paths are embedded in the binary.
 pub(super) struct Disk;
 
 impl FileReader for Disk {
@@ -38,9 +34,8 @@ impl FileReader for Disk {
     }
 }
 
-/// A file of JSON, whatever it holds.
 pub(super) fn read_json(file: &str) -> Result<Value, Failure> {
-    let bad = |why: &str| Failure::BadInput(format!("{file}: {why}"));
-    let bytes = Disk.read(file).map_err(|why| bad(&why))?;
+    let bad = |reason: &str| Failure::BadInput(format!("{file}: {reason}"));
+    let bytes = Disk.read(file).map_err(|reason| bad(&reason))?;
     serde_json::from_slice(&bytes).map_err(|error| bad(&error.to_string()))
 }

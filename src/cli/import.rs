@@ -1,15 +1,11 @@
-//! Import: upstream configuration becomes a scenario.
-//!
-//! Here: the flags of `hadr import`.
-//! Never here: Hadoop's reading rules (that is `scenario::import`).
-//! Modelled on: DESIGN 6.
+//! `hadr import`: converts upstream configuration files into a scenario.
 
 use std::path::PathBuf;
 
 use clap::Args;
 
 use super::check::lost_by_import;
-use super::common::{complain, print, write_files};
+use super::common::{print, print_stderr, write_files};
 use super::files::Disk;
 use super::{Failure, Outcome};
 use crate::scenario::Vocabulary;
@@ -74,7 +70,7 @@ pub(super) struct UpstreamArgs {
 }
 
 impl UpstreamArgs {
-    /// The files, if there is one that says something.
+    /// Returns `None` unless a configuration file other than `--hosts` was given.
     pub(super) fn files(&self) -> Option<Files> {
         let files = Files {
             core_site: self.core_site.clone(),
@@ -123,17 +119,17 @@ pub(super) fn run(args: &ImportArgs, registry: &Registry) -> Outcome {
         Failure::BadInput(message.to_string())
     })?;
     let imported = import(&files, &Disk, &Vocabulary::of(registry))
-        .map_err(|complaint| Failure::BadInput(complaint.to_string()))?;
+        .map_err(|diagnostic| Failure::BadInput(diagnostic.to_string()))?;
     if !args.quiet {
         for note in &imported.notes {
-            complain(&format!("note: {note}"));
+            print_stderr(&format!("note: {note}"));
         }
         for unused in &imported.unused {
-            complain(&format!("unused: {unused}"));
+            print_stderr(&format!("unused: {unused}"));
         }
         for lost in lost_by_import((files, imported.clone()), Vocabulary::of(registry))? {
             let (id, title) = (lost.rule.id, lost.rule.title);
-            complain(&format!(
+            print_stderr(&format!(
                 "critical: {title} ({id}); the scenario behaves as if this were fixed; run `hadr \
                  check` on the original files for details"
             ));

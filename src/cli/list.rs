@@ -205,16 +205,16 @@ impl Topic {
             Topic::Selectors => described!(registry.selectors()),
             Topic::Commands => described!(registry.commands()),
             Topic::Properties => described!(PROPERTIES.iter()),
-            Topic::Bugs => described!(registry.plants()),
+            Topic::Bugs => described!(registry.bugs()),
             Topic::Faults => Table::new(DESCRIBED, FAULTS.iter().map(|&(name, text)| [name, text])),
             Topic::Tracepoints => {
-                steps(registry.marks().map(|spec| (spec.name, spec.ends_phase, spec.meaning)))
+                steps(registry.tracepoints().map(|spec| (spec.name, spec.ends_phase, spec.meaning)))
             }
-            Topic::Events => steps(
-                registry
-                    .notes()
-                    .map(|spec| (spec.name, registry.phase_ended_by(spec.note()), spec.phrase)),
-            ),
+            Topic::Events => {
+                steps(registry.events().map(|spec| {
+                    (spec.name, registry.phase_ended_by(spec.event_name()), spec.phrase)
+                }))
+            }
             Topic::Messages => {
                 Table::new(DESCRIBED, registry.messages().map(|(name, text)| [name, text.into()]))
             }

@@ -1,8 +1,5 @@
-//! Merge: the parts of a campaign, which ran anywhere, made one again.
-//!
-//! Here: that they are all there and of one campaign, whose command then goes on with them.
-//! Never here: what is in a part (`parts`).
-//! Modelled on: `coverage combine`; DESIGN 8.
+//! `hadr merge`: checks that shard files form one complete campaign, then finishes its command with
+//! their results.
 
 use std::path::PathBuf;
 
@@ -18,8 +15,8 @@ use crate::report::shard::{Shard, read};
 use crate::scenario::FileReader;
 use crate::systems::Registry;
 
-/// So many missing parts are named at most.
-const MISSING_TOLD: usize = 20;
+/// The maximum number of missing shards listed in an error.
+const MISSING_LISTED_MAX: usize = 20;
 
 /// Merge the shards written by `compare`, `sweep`, `years` or `fuzz` with --shard
 ///
@@ -61,12 +58,12 @@ fn normalized(header: &Value) -> Value {
     header
 }
 
-/// All parts of one campaign with their paths, in order.
+/// Reads and validates all shards of one campaign. Returns them in order, with their paths.
 fn gather(paths: &[PathBuf]) -> Result<Vec<(String, Shard)>, Failure> {
     let mut shards = Vec::new();
     for path in paths {
         let path = path.display();
-        let bad = |why: String| Failure::BadInput(format!("{path}: {why}"));
+        let bad = |reason: String| Failure::BadInput(format!("{path}: {reason}"));
         let text = Disk.read(&path.to_string()).map_err(bad)?;
         shards.push((
             path.to_string(),
@@ -74,10 +71,10 @@ fn gather(paths: &[PathBuf]) -> Result<Vec<(String, Shard)>, Failure> {
         ));
     }
     shards.sort_by_key(|(_, shard)| shard.part);
-    let (first, Shard { asked, part, .. }) = &shards[0];
-    let expected = normalized(asked);
+    let (first, Shard { asked: header, part, .. }) = &shards[0];
+    let expected = normalized(header);
     for (path, shard) in &shards {
-        let is_same_campaign = shard.asked == *asked || normalized(&shard.asked) == expected;
+        let is_same_campaign = shard.asked == *header || normalized(&shard.asked) == expected;
         if !is_same_campaign || shard.part.of != part.of {
             return Err(Failure::BadInput(format!(
                 "{path} and {first} belong to different campaigns; all shards need the same \
@@ -89,10 +86,10 @@ fn gather(paths: &[PathBuf]) -> Result<Vec<(String, Shard)>, Failure> {
     let missing = (1..=of).filter(|nth| !shards.iter().any(|(_, shard)| shard.part.nth == nth - 1));
     let mut missing = missing
         .map(|nth| format!("shard {nth} of {of} is missing; run it with --shard {nth}/{of}"));
-    let mut told: Vec<String> = missing.by_ref().take(MISSING_TOLD).collect();
-    told.extend(missing.next().map(|_| "further shards are missing".to_string()));
-    if !told.is_empty() {
-        return Err(Failure::BadInput(told.join("\n       ")));
+    let mut errors: Vec<String> = missing.by_ref().take(MISSING_LISTED_MAX).collect();
+    errors.extend(missing.next().map(|_| "further shards are missing".to_string()));
+    if !errors.is_empty() {
+        return Err(Failure::BadInput(errors.join("\n       ")));
     }
     if shards.len() as u64 != of {
         return Err(Failure::BadInput(format!(
@@ -105,43 +102,43 @@ fn gather(paths: &[PathBuf]) -> Result<Vec<(String, Shard)>, Failure> {
 
 pub(super) fn run(args: MergeArgs, registry: Registry) -> Outcome {
     let file = args.shards[0].to_string_lossy();
-    let shards = args.ci.or_tell(
+    let shards = args.ci.report_on_error(
         gather(&args.shards),
         &file,
         quoted(&[program().into(), "merge".into()]),
     )?;
-    let (first, Shard { asked, .. }) = &shards[0];
+    let (first, Shard { asked: stored, .. }) = &shards[0];
     let unknown = Failure::BadInput(format!(
         "{first}: line 1: this version of hadr cannot merge the stored command"
     ));
-    let Some(mut command) = stored_command(asked) else { return Err(unknown) };
+    let Some(mut command) = stored_command(stored) else { return Err(unknown) };
     let MergeArgs { folder, ci, output, .. } = args;
     let is_compare = matches!(command, Command::Compare(_));
-    let unheard = [
+    let unsupported = [
         (
             "--junit or --sarif",
-            ci.is_asked() && !is_compare && !matches!(command, Command::Fuzz(_)),
+            ci.is_requested() && !is_compare && !matches!(command, Command::Fuzz(_)),
         ),
         ("--prices", folder.prices.is_some() && !is_compare),
         ("--format json", output.format == Format::Json && matches!(command, Command::Sweep(_))),
     ];
-    if let Some((flag, _)) = unheard.iter().find(|(_, is_unheard)| *is_unheard) {
+    if let Some((flag, _)) = unsupported.iter().find(|(_, is_unsupported)| *is_unsupported) {
         return Err(Failure::BadInput(format!(
             "{first}: the command that wrote this shard does not support {flag}"
         )));
     }
-    if let Command::Compare(asked) = &mut command {
-        let prices = folder.prices.clone().or(asked.folder.prices.take());
-        (asked.parts.merged, asked.folder, asked.output) =
+    if let Command::Compare(stored) = &mut command {
+        let prices = folder.prices.clone().or(stored.folder.prices.take());
+        (stored.parts.merged, stored.folder, stored.output) =
             (shards, FolderArgs { prices, ..folder }, output);
-        asked.ci = ci;
-    } else if let Command::Sweep(asked) = &mut command {
-        (asked.parts.merged, asked.out, asked.style) = (shards, folder.out, output.style);
-    } else if let Command::Years(asked) = &mut command {
-        (asked.parts.merged, asked.out, asked.output) = (shards, folder.out, output);
-    } else if let Command::Fuzz(asked) = &mut command {
-        asked.ci = ci;
-        (asked.parts.merged, asked.out, asked.output) = (shards, folder.out, output);
+        stored.ci = ci;
+    } else if let Command::Sweep(stored) = &mut command {
+        (stored.parts.merged, stored.out, stored.style) = (shards, folder.out, output.style);
+    } else if let Command::Years(stored) = &mut command {
+        (stored.parts.merged, stored.out, stored.output) = (shards, folder.out, output);
+    } else if let Command::Fuzz(stored) = &mut command {
+        stored.ci = ci;
+        (stored.parts.merged, stored.out, stored.output) = (shards, folder.out, output);
     } else {
         return Err(unknown);
     }

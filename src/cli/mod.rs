@@ -1,12 +1,9 @@
-//! Cli: the command line, one subcommand per file.
-//!
-//! Here: files, terminal, exit status.
-//! Never here: logic worth a unit test.
-//! Modelled on: ripgrep.
+//! The command-line interface, which handles all file access, terminal output and exit statuses.
 
 mod builtin;
 mod campaign;
 mod check;
+mod checkpoint;
 mod ci;
 mod common;
 mod compare;
@@ -20,18 +17,17 @@ mod files;
 pub(crate) mod fuzz;
 mod help;
 mod import;
-mod kept;
-mod lines;
 mod list;
+mod locations;
 mod merge;
-mod parts;
 mod replay;
 mod run;
+mod run_spec;
 mod screening;
+mod sharding;
 mod sweep;
 mod trace;
 mod validate;
-mod which;
 mod years;
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -66,7 +62,7 @@ Exit status:
   3    inconclusive: a fault was not injected, a checker reached its limit, or too few runs
   101  internal error (a bug in hadr)";
 
-/// Of commands that measure what disasters do.
+/// Exit statuses of commands that measure the impact of disasters.
 const EXIT_STATUS_OF_DISASTERS: &str = "\
 Exit status:
   0    completed; property violations are reported but do not fail the command
@@ -94,19 +90,19 @@ enum Command {
     Man(docs::ManArgs),
 }
 
-/// How a command ended, if it did not succeed.
+/// The reason a command did not succeed.
 enum Failure {
-    /// The user's input; one clear message.
+    /// Invalid input, with the message to print.
     BadInput(String),
-    /// Violated, inconclusive: the status says which, everything has been printed.
+    /// A violated or inconclusive result that has already been printed.
     Status(u8),
-    /// A run ended in our own assertion; how to repeat it.
+    /// An internal panic, with the command that reproduces it.
     Bug(String),
 }
 
 impl Failure {
-    /// Of a run that did not come to its end; what we said of our own bug has been printed.
-    fn of_run(panicked: &Panicked, reproduce: String) -> Failure {
+    /// Classifies an aborted run. The message of an internal panic has already been printed.
+    fn from_panic(panicked: &Panicked, reproduce: String) -> Failure {
         match panicked.is_foreign {
             true => Failure::BadInput(format!("{}\n  reproduce: {reproduce}", panicked.message)),
             false => Failure::Bug(reproduce),
@@ -114,39 +110,43 @@ impl Failure {
     }
 }
 
-/// Does something that makes runs; one that does not come to its end is a failure like others.
-fn caught<T>(reproduce: String, act: impl FnOnce() -> Result<T, Failure>) -> Result<T, Failure> {
-    let ended = catch_unwind(AssertUnwindSafe(act));
-    ended.map_err(|cause| Failure::of_run(&Panicked::of(0, cause.as_ref()), reproduce))?
+/// Runs `action` and converts a panic into a [`Failure`].
+fn catch_panic<T>(
+    reproduce: String,
+    action: impl FnOnce() -> Result<T, Failure>,
+) -> Result<T, Failure> {
+    let ended = catch_unwind(AssertUnwindSafe(action));
+    ended.map_err(|cause| Failure::from_panic(&Panicked::of(0, cause.as_ref()), reproduce))?
 }
 
 type Outcome = Result<(), Failure>;
 
-/// Runs the command line with these systems; a user's crate adds its own to the registry.
+/// Runs the CLI with the systems in `registry`, which may include custom ones.
 pub fn run(registry: Registry) -> ExitCode {
     let matches = help::command().get_matches();
     let cli = Cli::from_arg_matches(&matches).unwrap_or_else(|error| error.exit());
-    let words = std::env::args_os().map(|word| word.to_string_lossy().into_owned());
-    let words = Vec::from_iter(words);
-    let line = common::quoted(&words);
-    let is_own_build = crate::systems::ALL.len() < registry.systems().len();
-    if is_own_build && let Some(name) = words.first().and_then(|path| Path::new(path).file_name()) {
-        common::OWN_BUILD.get_or_init(|| name.to_string_lossy().into_owned());
+    let argv = std::env::args_os().map(|word| word.to_string_lossy().into_owned());
+    let argv = Vec::from_iter(argv);
+    let line = common::quoted(&argv);
+    let is_custom_build = crate::systems::ALL.len() < registry.systems().len();
+    if is_custom_build && let Some(name) = argv.first().and_then(|path| Path::new(path).file_name())
+    {
+        common::CUSTOM_PROGRAM.get_or_init(|| name.to_string_lossy().into_owned());
     }
-    let whose = match is_own_build {
+    let location = match is_custom_build {
         true => "in hadr or in a system added to it; see the panic location above",
         false => "in hadr, not in the scenario; please report it",
     };
-    match caught(line, || dispatch(cli.command, registry)) {
+    match catch_panic(line, || dispatch(cli.command, registry)) {
         Ok(()) => ExitCode::SUCCESS,
         Err(Failure::Status(status)) => ExitCode::from(status),
         Err(Failure::BadInput(message)) => {
-            common::complain(&format!("error: {message}"));
+            common::print_stderr(&format!("error: {message}"));
             ExitCode::from(2)
         }
         Err(Failure::Bug(reproduce)) => {
-            common::complain(&format!("error: this is a bug {whose}"));
-            common::complain(&format!("reproduce: {reproduce}"));
+            common::print_stderr(&format!("error: this is a bug {location}"));
+            common::print_stderr(&format!("reproduce: {reproduce}"));
             ExitCode::from(101)
         }
     }
@@ -158,7 +158,7 @@ fn dispatch(command: Command, registry: Registry) -> Outcome {
     | Command::Fuzz(fuzz::FuzzArgs { ci, .. })
     | Command::Replay(replay::ReplayArgs { ci, .. }) = &command
     {
-        ci.remove_older();
+        ci.remove_stale_reports();
     }
     match command {
         Command::Run(args) => run::run(&args, registry),
@@ -184,7 +184,7 @@ mod tests {
     use super::Cli;
 
     #[test]
-    fn the_command_line_is_well_formed() {
+    fn clap_definition_is_valid() {
         use clap::CommandFactory;
         Cli::command().debug_assert();
     }

@@ -1,8 +1,6 @@
-//! Replay: runs what a stored run or manifest says, and compares the digests.
+//! `hadr replay`: repeats a saved run or campaign and compares the digests.
 //!
-//! Here: reading the stored file, finding the first event that differs.
-//! Never here: a second way to run anything: the stored command line is parsed again.
-//! Modelled on: DESIGN 3.7; madsim's determinism check.
+//! The saved command line is parsed again, so a replay takes the same code path as the original.
 
 use std::num::NonZeroUsize;
 use std::path::Path;
@@ -12,10 +10,10 @@ use clap::{Args, Parser};
 use serde_json::Value;
 
 use super::ci::CiArgs;
-use super::common::{complain, print, unquoted};
+use super::common::{print, print_stderr, unquoted};
 use super::files::{Disk, read_json};
 use super::run::history_lines;
-use super::which::WhichRun;
+use super::run_spec::RunSpec;
 use super::{Cli, Command, Failure, Outcome, compare, corpus};
 use crate::campaign::pool::Pool;
 use crate::report::run_json::hex;
@@ -53,14 +51,14 @@ pub(super) struct ReplayArgs {
 
 /// A run that `hadr run --out` stored.
 pub(super) struct Stored {
-    pub(super) which: WhichRun,
+    pub(super) which: RunSpec,
     digest: String,
     pub(super) history_digest: String,
 }
 
-/// The command that a stored file says repeats it.
+/// Parses the `reproduce` command of a saved file.
 fn command(file: &str, stored: &Value) -> Result<Command, Failure> {
-    let bad = |why: &str| Failure::BadInput(format!("{file}: {why}"));
+    let bad = |reason: &str| Failure::BadInput(format!("{file}: {reason}"));
     let line = stored["reproduce"]
         .as_str()
         .ok_or_else(|| bad("missing field \"reproduce\"; expected a run.json or manifest.json"))?;
@@ -68,17 +66,17 @@ fn command(file: &str, stored: &Value) -> Result<Command, Failure> {
     Cli::try_parse_from(words).map(|cli| cli.command).map_err(|error| bad(&error.to_string()))
 }
 
-fn stored_as(stored: &Value, which: WhichRun) -> Stored {
+fn stored_as(stored: &Value, which: RunSpec) -> Stored {
     let [digest, history_digest] =
         ["digest", "history_digest"].map(|field| stored[field].as_str().unwrap_or("").to_string());
     Stored { which, digest, history_digest }
 }
 
-/// The run of a file that `hadr run --out` wrote; `None`: it is another file, a scenario perhaps.
+/// Reads a run saved by `hadr run --out`. Returns `None` for other JSON, such as a scenario.
 pub(super) fn stored_run(file: &str) -> Result<Option<Stored>, Failure> {
     let stored = read_json(file)?;
     match (stored["schema"].as_str() == Some("hadr.run/1")).then(|| command(file, &stored)) {
-        Some(Ok(Command::Run(again))) => Ok(Some(stored_as(&stored, again.which))),
+        Some(Ok(Command::Run(saved))) => Ok(Some(stored_as(&stored, saved.which))),
         Some(Err(failure)) => Err(failure),
         Some(Ok(_)) | None => Ok(None),
     }
@@ -90,29 +88,29 @@ pub(super) fn run(args: &ReplayArgs, registry: Registry) -> Outcome {
             return repeat(file, args, registry);
         }
     }
-    corpus::judge(&args.files, (args.runs, &Pool::of(args.jobs)), &args.ci, &registry)
+    corpus::replay_all(&args.files, (args.runs, &Pool::of(args.jobs)), &args.ci, &registry)
 }
 
-/// A stored run or campaign.
+/// Replays a saved run or campaign.
 fn repeat(file: &str, args: &ReplayArgs, registry: Registry) -> Outcome {
     if 1 < args.files.len() {
-        let why = "expected a finding, scenario or directory; replay a run.json or manifest.json \
+        let reason = "expected a finding, scenario or directory; replay a run.json or manifest.json \
                    on its own";
-        return Err(Failure::BadInput(format!("{file}: {why}")));
+        return Err(Failure::BadInput(format!("{file}: {reason}")));
     }
-    if args.ci.is_asked() {
-        let why = "--junit and --sarif apply only to findings and scenarios; use the exit status \
+    if args.ci.is_requested() {
+        let reason = "--junit and --sarif apply only to findings and scenarios; use the exit status \
                    for a run.json or manifest.json";
-        return Err(Failure::BadInput(format!("{file}: {why}")));
+        return Err(Failure::BadInput(format!("{file}: {reason}")));
     }
     let stored = read_json(file)?;
     match (stored["schema"].as_str(), command(file, &stored)?) {
-        (Some("hadr.run/1"), Command::Run(again)) => {
-            one(file, &stored_as(&stored, again.which), registry)
+        (Some("hadr.run/1"), Command::Run(saved)) => {
+            replay_run(file, &stored_as(&stored, saved.which), registry)
         }
-        (Some("hadr.manifest/1"), Command::Compare(mut again)) => {
-            again.jobs = args.jobs;
-            many(&stored, again, registry)
+        (Some("hadr.manifest/1"), Command::Compare(mut saved)) => {
+            saved.jobs = args.jobs;
+            replay_campaign(&stored, saved, registry)
         }
         (schema, _) => {
             let found = schema.unwrap_or("none");
@@ -122,10 +120,10 @@ fn repeat(file: &str, args: &ReplayArgs, registry: Registry) -> Outcome {
     }
 }
 
-fn one(file: &str, stored: &Stored, registry: Registry) -> Outcome {
-    let Stored { which: again, digest, history_digest } = stored;
+fn replay_run(file: &str, stored: &Stored, registry: Registry) -> Outcome {
+    let Stored { which: saved, digest, history_digest } = stored;
     let watch = Watch { history: true, ..Watch::default() };
-    let Watched { record, history, .. } = again.simulate(registry.clone(), watch)?;
+    let Watched { record, history, .. } = saved.simulate(registry.clone(), watch)?;
     let found = [record.digest, record.history_digest].map(hex);
     let wanted = [digest, history_digest];
     if found[0] == *wanted[0] && found[1] == *wanted[1] {
@@ -133,21 +131,21 @@ fn one(file: &str, stored: &Stored, registry: Registry) -> Outcome {
         return Ok(());
     }
     if found[1] == *wanted[1] {
-        let why = "because the hadr version changed or one run was traced";
-        print(&format!("same history ({}); internal events differ {why}", found[1]));
+        let reason = "because the hadr version changed or one run was traced";
+        print(&format!("same history ({}); internal events differ {reason}", found[1]));
         return Ok(());
     }
-    complain(&format!("history digest: stored {}, now {}", wanted[1], found[1]));
-    if let Some(difference) = parted(file, &history_lines(&history)) {
-        complain(&difference);
+    print_stderr(&format!("history digest: stored {}, now {}", wanted[1], found[1]));
+    if let Some(difference) = history_difference(file, &history_lines(&history)) {
+        print_stderr(&difference);
     }
-    first_difference(again, registry)?;
+    check_determinism(saved, registry)?;
     Err(Failure::Status(1))
 }
 
-/// The first entry in which the history stored beside a run, if there is one, differs from today's.
-/// Numbers of events belong to a version.
-fn parted(file: &str, now: &str) -> Option<String> {
+/// Describes the first difference from the saved history, if there is one. Event numbers are
+/// ignored because they vary between versions.
+fn history_difference(file: &str, now: &str) -> Option<String> {
     let stored = Path::new(file).with_file_name("history.jsonl");
     let stored = String::from_utf8(Disk.read(&stored.to_string_lossy()).ok()?).ok()?;
     let entry = |line: Option<&str>| {
@@ -157,53 +155,56 @@ fn parted(file: &str, now: &str) -> Option<String> {
     };
     let (mut stored, mut now) = (stored.lines(), now.lines());
     loop {
-        let (then, today) = (stored.next(), now.next());
-        then.or(today)?; // both ended
-        if entry(then) != entry(today) {
-            let [then, today] = [then, today].map(|line| line.unwrap_or("(end of history)"));
-            return Some(format!("first event that differs\n  stored {then}\n  now    {today}"));
+        let (previous, current) = (stored.next(), now.next());
+        previous.or(current)?; // both ended
+        if entry(previous) != entry(current) {
+            let [previous, current] =
+                [previous, current].map(|line| line.unwrap_or("(end of history)"));
+            return Some(format!(
+                "first event that differs\n  stored {previous}\n  now    {current}"
+            ));
         }
     }
 }
 
-/// Two fresh runs side by side: if they part, the program is not deterministic and the first event
-/// that differs is named; if they agree, the models have changed since the file was stored.
-fn first_difference(again: &WhichRun, registry: Registry) -> Outcome {
-    let words = Vocabulary::of(&registry);
-    let scenario = again.read(&words)?;
+/// Runs the scenario twice in lockstep. Reports the first divergent event if it is not
+/// deterministic, and otherwise that the scenario or a model has changed.
+fn check_determinism(saved: &RunSpec, registry: Registry) -> Outcome {
+    let vocabulary = Vocabulary::of(&registry);
+    let scenario = saved.read(&vocabulary)?;
     let registry = Arc::new(registry);
-    let seed = again.seed_of(&scenario);
+    let seed = saved.seed_of(&scenario);
     let open = || {
-        let lineage = again.lineage.clone().unwrap_or_default();
-        let how = (Watch::default(), &lineage);
-        Session::open_lineage(scenario.clone(), registry.clone(), seed, how)
+        let lineage = saved.lineage.clone().unwrap_or_default();
+        let options = (Watch::default(), &lineage);
+        Session::open_lineage(scenario.clone(), registry.clone(), seed, options)
     };
-    let (one, other) = (open(), open());
-    let (Ok(mut one), Ok(mut other)) = (one, other) else { return Ok(()) };
-    while one.now() < one.horizon() {
-        let next = one.events() + 1;
-        one.advance_to_event(next);
-        other.advance_to_event(next);
-        if one.digest() != other.digest() {
-            complain(&format!("not deterministic: event {next} at {} s differs", one.now()));
+    let (first, second) = (open(), open());
+    let (Ok(mut first), Ok(mut second)) = (first, second) else { return Ok(()) };
+    while first.now() < first.horizon() {
+        let next = first.events() + 1;
+        first.advance_to_event(next);
+        second.advance_to_event(next);
+        if first.digest() != second.digest() {
+            print_stderr(&format!("not deterministic: event {next} at {} s differs", first.now()));
             return Ok(());
         }
-        if one.events() < next {
+        if first.events() < next {
             break;
         }
     }
-    complain(
+    print_stderr(
         "this version is deterministic, so the scenario or a model has changed since the run was \
          saved",
     );
     Ok(())
 }
 
-fn many(stored: &Value, mut again: compare::CompareArgs, registry: Registry) -> Outcome {
-    // An interrupted campaign has fewer than its command asks for.
-    again.runs = again.runs.min(stored["runs"].as_u64().unwrap_or(u64::MAX));
+fn replay_campaign(stored: &Value, mut saved: compare::CompareArgs, registry: Registry) -> Outcome {
+    // An interrupted campaign has fewer runs than its command requests.
+    saved.runs = saved.runs.min(stored["runs"].as_u64().unwrap_or(u64::MAX));
     let models = compare::models(&registry);
-    let comparison = again.simulate(&again.grid(&registry)?, registry, None)?;
+    let comparison = saved.simulate(&saved.grid(&registry)?, registry, None)?;
     let found = hex(comparison.digest_of_digests());
     let wanted = stored["digest_of_digests"].as_str().unwrap_or("");
     if found == wanted {
@@ -215,11 +216,11 @@ fn many(stored: &Value, mut again: compare::CompareArgs, registry: Registry) -> 
         ));
         return Ok(());
     }
-    complain(&format!("combined digest: stored {wanted}, now {found}"));
+    print_stderr(&format!("combined digest: stored {wanted}, now {found}"));
     for (name, version) in &models {
         let before = stored["models"][name].as_str().unwrap_or("none");
         if before != version {
-            complain(&format!("model {name}: stored version {before}, now {version}"));
+            print_stderr(&format!("model {name}: stored version {before}, now {version}"));
         }
     }
     let cells = stored["cells"].as_array().map(Vec::as_slice).unwrap_or_default();
@@ -230,8 +231,8 @@ fn many(stored: &Value, mut again: compare::CompareArgs, registry: Registry) -> 
             Some(hex(record.history_digest).as_str()) != before["history_digest"].as_str()
         });
         if let Some((record, _)) = differs {
-            let (one, other, seed) = (&cell.architecture, &cell.disaster, record.seed);
-            complain(&format!("first difference: {one} under {other}, seed {seed}"));
+            let (design, disaster, seed) = (&cell.architecture, &cell.disaster, record.seed);
+            print_stderr(&format!("first difference: {design} under {disaster}, seed {seed}"));
             break;
         }
     }

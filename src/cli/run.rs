@@ -1,8 +1,4 @@
-//! Run: one scenario, one seed, one verdict.
-//!
-//! Here: the flags of `hadr run`, and what it prints and writes.
-//! Never here: what happens in the run.
-//! Modelled on: DESIGN 6 and 7.
+//! `hadr run`: simulates one scenario with one seed and reports its verdict.
 
 use std::fmt::Write;
 use std::path::PathBuf;
@@ -10,10 +6,10 @@ use std::path::PathBuf;
 use clap::Args;
 
 use super::Outcome;
-use super::common::{Format, OutputArgs, tell_of_keys, write_together};
-use super::which::WhichRun;
-use crate::engine::note::Stamped;
-use crate::history::Fact;
+use super::common::{Format, OutputArgs, warn_about_keys, write_together};
+use super::run_spec::RunSpec;
+use crate::engine::encoded_event::Stamped;
+use crate::history::HistoryEvent;
 use crate::report;
 use crate::runner::{Watch, Watched};
 use crate::scenario::Vocabulary;
@@ -24,7 +20,7 @@ use crate::systems::Registry;
 #[command(after_long_help = super::EXIT_STATUS)]
 pub(super) struct RunArgs {
     #[command(flatten)]
-    pub(super) which: WhichRun,
+    pub(super) which: RunSpec,
 
     /// Count messages by type, sender and receiver
     #[arg(long = "message-counts", alias = "census", help_heading = "Output")]
@@ -48,7 +44,7 @@ pub(super) struct RunArgs {
 
 pub(super) fn run(args: &RunArgs, registry: Registry) -> Outcome {
     if !args.output.style.quiet {
-        tell_of_keys(&[(&args.which.scenario, &args.which.set)], &Vocabulary::of(&registry));
+        warn_about_keys(&[(&args.which.scenario, &args.which.set)], &Vocabulary::of(&registry));
     }
     let watch = Watch {
         story: true,
@@ -61,9 +57,9 @@ pub(super) fn run(args: &RunArgs, registry: Registry) -> Outcome {
     let json = report::pretty(&report::run_json::run(&record));
     match args.output.format {
         Format::Text => {
-            let shown =
-                report::run_text::Shown { paint: args.output.paint(), details: args.details };
-            args.output.print(&report::run_text::run(&record, shown));
+            let options =
+                report::run_text::TextOptions { paint: args.output.paint(), details: args.details };
+            args.output.print(&report::run_text::run(&record, options));
         }
         Format::Json => args.output.print(&json),
     }
@@ -79,19 +75,19 @@ pub(super) fn run(args: &RunArgs, registry: Registry) -> Outcome {
     args.output.style.end_with(&record.verdict(), &record.reproduce)
 }
 
-/// `hadr.history/1`: one line an entry.
+/// Renders `hadr.history/1`, with one JSON line per event.
 pub(super) fn history_lines(history: &[Stamped]) -> String {
     let mut lines = String::from("{\"schema\":\"hadr.history/1\"}\n");
     for entry in history {
-        let fact = Fact::read(&entry.note);
-        let said = fact.map_or_else(String::new, |fact| format!("{fact:?}"));
+        let event = HistoryEvent::read(&entry.note);
+        let text = event.map_or_else(String::new, |event| format!("{event:?}"));
         let line = serde_json::json!({
             "at_s": report::decimal::moment(entry.at),
             "by": entry.by.0,
             "event": entry.event.0,
             "kind": entry.note.kind,
             "fields": entry.note.fields,
-            "fact": said,
+            "fact": text,
         });
         let _infallible = writeln!(lines, "{line}");
     }

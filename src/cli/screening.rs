@@ -1,14 +1,10 @@
-//! Screening: which knobs a design has, and what they do in a comparison.
-//!
-//! Here: the numbers that files set, with their ranges; a screening of each design of a grid.
-//! Never here: trajectories and effects (`campaign::screen`).
-//! Modelled on: Morris 1991.
+//! Selects a design's numeric settings and ranks them by sensitivity (Morris 1991).
 
 use std::sync::Arc;
 
 use super::Failure;
-use super::campaign::{stopped_by_user, was_stopped};
-use super::common::{complain, is_of_disaster, read_scenario};
+use super::campaign::{interrupt_flag, was_interrupted};
+use super::common::{is_disaster_override, print_stderr, read_scenario};
 use super::compare::{CompareArgs, Design, Grid};
 use super::files::Disk;
 use crate::campaign::pool::Pool;
@@ -18,56 +14,59 @@ use crate::campaign::sweep::{Axis, between};
 use crate::report::compare_page::Screened;
 use crate::runner::{Session, Watch};
 use crate::scenario::aliases::standard_name;
-use crate::scenario::model::{Disaster, Settings, Written};
+use crate::scenario::model::{ConfigLayer, Disaster, Settings};
 use crate::scenario::{Document, Scenario, Vocabulary, load};
 use crate::systems::Registry;
 
-/// Every number that a design's file or `sets` set, at the levels of that part of its range in
-/// which the design can be built: not with more replicas than servers, say. `turned` is the design
-/// with more set.
-pub(super) fn knobs(
+/// Returns an axis for each numeric setting in the file or `sets`. Values that make the design
+/// invalid, such as more replicas than servers, are excluded. `with_overrides` loads the design
+/// with further overrides.
+pub(super) fn parameters(
     (file, sets): (&str, &[String]),
-    turned: &dyn Fn(&[String]) -> Result<Scenario, Failure>,
-    (registry, words): (&Registry, &Vocabulary),
+    with_overrides: &dyn Fn(&[String]) -> Result<Scenario, Failure>,
+    (registry, vocabulary): (&Registry, &Vocabulary),
 ) -> Result<Vec<Axis>, Failure> {
     let shared = Arc::new(registry.clone());
-    let can_be = |set: String| {
+    let is_valid = |set: String| {
         let open = |design| Session::open(Arc::new(design), shared.clone(), 0, Watch::default());
-        turned(&[set]).is_ok_and(|design| open(design).is_ok())
+        with_overrides(&[set]).is_ok_and(|design| open(design).is_ok())
     };
-    let mut knobs: Vec<Axis> = Vec::new();
-    let sets = Vec::from_iter(sets.iter().filter(|set| !is_of_disaster(set)).cloned());
-    let loaded = load(file, &sets, &Disk, words);
-    let loaded = loaded.map_err(|wrong| Failure::BadInput(wrong.to_string()))?;
-    // What is set for a role or process overrules a value of all, so that it is turned there.
+    let mut parameters: Vec<Axis> = Vec::new();
+    let sets = Vec::from_iter(sets.iter().filter(|set| !is_disaster_override(set)).cloned());
+    let loaded = load(file, &sets, &Disk, vocabulary);
+    let loaded = loaded.map_err(|error| Failure::BadInput(error.to_string()))?;
+    // A role or process override takes precedence over the cluster-wide value, so vary the
+    // override.
     let Settings { families, overrides, .. } = match loaded.document {
         Document::Scenario(design) => design.settings,
         Document::Disaster(_) => Settings::default(),
     };
-    for said in loaded.said {
-        let keys = registry.sections().flat_map(|one| one.keys.iter().map(move |k| (one, k)));
-        let mut known = keys.filter(|(_, key)| key.name() == said.key);
+    for setting in loaded.said {
+        let keys =
+            registry.sections().flat_map(|section| section.keys.iter().map(move |k| (section, k)));
+        let mut known = keys.filter(|(_, key)| key.name() == setting.key);
         let Some((section, key)) = known.next() else { continue };
         let (low, high) = key.sweep_text();
         let Ok(values) = between(&low, &high) else { continue };
-        // The last section of a family overrules the others, wherever the value was written.
+        // A family's last section takes precedence, wherever the value was originally set.
         let last = registry.sections().filter(|one| one.family == section.family).last();
-        let is_here = |written: &Written| written.keys.get(&said.key) == Some(&said.value);
+        let is_here =
+            |written: &ConfigLayer| written.keys.get(&setting.key) == Some(&setting.value);
         let own = overrides.iter().filter(|(_, written)| is_here(written));
-        let mut places: Vec<String> = own.map(|(who, _)| format!("override.{who}")).collect();
-        if places.is_empty() || families.values().any(is_here) {
-            places.push(format!("config.{}", last.unwrap_or(section).name));
+        let mut scopes: Vec<String> = own.map(|(target, _)| format!("override.{target}")).collect();
+        if scopes.is_empty() || families.values().any(is_here) {
+            scopes.push(format!("config.{}", last.unwrap_or(section).name));
         }
         for path in
-            places.iter().map(|place| format!("{place}.{}", standard_name("keys", key.name())))
+            scopes.iter().map(|scope| format!("{scope}.{}", standard_name("keys", key.name())))
         {
-            if knobs.iter().all(|other| other.path != path) {
-                let can = values.iter().filter(|value| can_be(format!("{path}={value}")));
-                knobs.extend(at_levels(path.clone(), &can.collect::<Vec<_>>()));
+            if parameters.iter().all(|other| other.path != path) {
+                let valid = values.iter().filter(|value| is_valid(format!("{path}={value}")));
+                parameters.extend(at_levels(path.clone(), &valid.collect::<Vec<_>>()));
             }
         }
     }
-    Ok(knobs)
+    Ok(parameters)
 }
 
 fn at_levels(path: String, values: &[&String]) -> Option<Axis> {
@@ -76,8 +75,9 @@ fn at_levels(path: String, values: &[&String]) -> Option<Axis> {
     Some(Axis { path, values })
 }
 
-/// Each design under the disaster that costs it most in a year, or else under its first.
-pub(super) fn of_designs(
+/// Screens each design under the disaster that causes most of its annual downtime, or else the
+/// first applicable one.
+pub(super) fn screen_designs(
     args: &CompareArgs,
     (grid, summary): (&Grid, &Summary),
     registry: &Registry,
@@ -86,63 +86,67 @@ pub(super) fn of_designs(
     for design in grid.designs.iter().filter(|_| args.screen.is_some()) {
         let name = &design.scenario.name;
         let years = summary.years.iter().filter(|year| year.architecture == *name);
-        let mostly = years.max_by_key(|year| year.away).map(|year| &year.mostly);
-        let mostly = mostly.filter(|mostly| !mostly.is_empty());
+        let dominant = years.max_by_key(|year| year.away).map(|year| &year.mostly);
+        let dominant = dominant.filter(|dominant| !dominant.is_empty());
         let own = summary.cells.iter().filter(|cell| cell.architecture == *name);
         let mut run = own.filter(|cell| cell.not_applicable.is_none());
-        let Some(cell) = run.find(|cell| mostly.is_none_or(|mostly| cell.disaster == *mostly))
+        let Some(cell) =
+            run.find(|cell| dominant.is_none_or(|dominant| cell.disaster == *dominant))
         else {
             continue;
         };
-        let disaster = grid.disasters.iter().find(|one| one.name == cell.disaster);
-        let Some(one) = of_design(args, (design, disaster), &cell.disaster, registry)? else {
-            complain(&format!("interrupted: {name} and the remaining designs were not screened"));
+        let disaster = grid.disasters.iter().find(|item| item.name == cell.disaster);
+        let Some(item) = screen_design(args, (design, disaster), &cell.disaster, registry)? else {
+            print_stderr(&format!(
+                "interrupted: {name} and the remaining designs were not screened"
+            ));
             break;
         };
-        screened.push(one);
+        screened.push(item);
     }
     Ok(screened)
 }
 
-/// `None`: the user has stopped it.
-fn of_design(
+/// Returns `None` if interrupted.
+fn screen_design(
     args: &CompareArgs,
     (design, disaster): (&Design, Option<&Disaster>),
     under: &str,
     registry: &Registry,
 ) -> Result<Option<Screened>, Failure> {
-    let (words, shared) = (Vocabulary::of(registry), Arc::new(registry.clone()));
-    let turned = |sets: &[String]| {
+    let (vocabulary, shared) = (Vocabulary::of(registry), Arc::new(registry.clone()));
+    let with_overrides = |sets: &[String]| {
         let mut set = design.set.clone();
         set.sets.retain(|set| disaster.is_none() || !set.starts_with("fault."));
         set.sets.extend_from_slice(sets);
-        let design = Arc::unwrap_or_clone(read_scenario(&design.file, &set, &words)?);
-        let struck = disaster.map(|disaster| design.under(disaster, &words));
-        struck.unwrap_or(Ok(design)).map_err(Failure::BadInput)
+        let design = Arc::unwrap_or_clone(read_scenario(&design.file, &set, &vocabulary)?);
+        let combined = disaster.map(|disaster| design.with_disaster(disaster, &vocabulary));
+        combined.unwrap_or(Ok(design)).map_err(Failure::BadInput)
     };
-    let knobs = knobs((&design.file, &design.set.sets), &turned, (registry, &words))?;
+    let parameters =
+        parameters((&design.file, &design.set.sets), &with_overrides, (registry, &vocabulary))?;
     let mut runs = Vec::new();
-    for nth in 0..args.screen.filter(|_| !knobs.is_empty()).unwrap_or_default() {
-        for step in trajectory(knobs.len(), args.seed + nth) {
-            runs.push((Arc::new(turned(&step.sets(&knobs))?), args.seed + nth));
+    for nth in 0..args.screen.filter(|_| !parameters.is_empty()).unwrap_or_default() {
+        for step in trajectory(parameters.len(), args.seed + nth) {
+            runs.push((Arc::new(with_overrides(&step.sets(&parameters))?), args.seed + nth));
         }
     }
-    let pool = Pool { jobs: args.jobs, progress: &|_| {}, stop: &stopped_by_user() };
+    let pool = Pool { jobs: args.jobs, progress: &|_| {}, stop: &interrupt_flag() };
     let records = pool.run(runs.len(), |at| {
         let (scenario, seed) = runs[at].clone();
         Session::open(scenario, shared.clone(), seed, Watch::default()).map(Session::finish)
     });
-    let records = records.map_err(|panicked| Failure::of_run(&panicked, args.reproduce()))?;
-    if was_stopped() {
+    let records = records.map_err(|panicked| Failure::from_panic(&panicked, args.reproduce()))?;
+    if was_interrupted() {
         return Ok(None);
     }
     let records: Vec<_> =
         records.into_iter().collect::<Result<_, _>>().map_err(Failure::BadInput)?;
-    let walked: Vec<_> = records.chunks(knobs.len() + 1).map(<[_]>::to_vec).collect();
+    let trajectories: Vec<_> = records.chunks(parameters.len() + 1).map(<[_]>::to_vec).collect();
     Ok(Some(Screened {
         architecture: design.scenario.name.clone(),
         disaster: under.to_string(),
-        trajectories: walked.len(),
-        rankings: rankings(&knobs, &walked),
+        trajectories: trajectories.len(),
+        rankings: rankings(&parameters, &trajectories),
     }))
 }

@@ -1,8 +1,4 @@
-//! Sweep: one design with its knobs turned.
-//!
-//! Here: the flags of `hadr sweep`, the folder it fills.
-//! Never here: which points there are (`campaign::sweep`, `campaign::screen`), statistics.
-//! Modelled on: hyperfine's parameter scans.
+//! `hadr sweep`: varies a design's parameters and reports their effect.
 
 use std::num::NonZeroUsize;
 use std::path::{Path, PathBuf};
@@ -10,22 +6,22 @@ use std::sync::Arc;
 
 use clap::Args;
 
-use super::campaign::{Manner, RUNS_MAX, replicate, was_stopped};
+use super::campaign::{CampaignOptions, RUNS_MAX, replicate, was_interrupted};
+use super::checkpoint::Checkpoint;
 use super::common::{
-    OutputStyle, SetArgs, complain, is_of_disaster, program, quoted, read, tell_of_keys,
-    write_files,
+    OutputStyle, SetArgs, is_disaster_override, print_stderr, program, quoted, read,
+    warn_about_keys, write_files,
 };
-use super::kept::Kept;
-use super::parts::{Campaign, PartArgs, input};
+use super::sharding::{Campaign, ShardArgs, input_hash};
 use super::{Failure, Outcome, screening};
 use crate::campaign::compare::{Cell, Comparison, Plan};
-use crate::campaign::part::Part;
 use crate::campaign::screen::{rankings, trajectory};
+use crate::campaign::shard::ShardIndex;
 use crate::campaign::summary::summarize;
 use crate::campaign::sweep::{Axis, points};
 use crate::oracle::Gap;
 use crate::report;
-use crate::runner::objectives::Asked;
+use crate::runner::objectives::Objectives;
 use crate::runner::record::Record;
 use crate::scenario::{Document, Scenario, Vocabulary};
 use crate::systems::Registry;
@@ -68,7 +64,7 @@ pub(super) struct SweepArgs {
     seed: u64,
 
     #[command(flatten)]
-    pub(super) parts: PartArgs,
+    pub(super) parts: ShardArgs,
 
     /// Number of threads [default: all cores]
     #[arg(long, value_name = "N", help_heading = "Output")]
@@ -84,39 +80,39 @@ pub(super) struct SweepArgs {
 
 impl SweepArgs {
     fn reproduce(&self) -> String {
-        let mut words = vec![program().to_string(), "sweep".to_string()];
-        words.extend(self.files.iter().cloned());
+        let mut argv = vec![program().to_string(), "sweep".to_string()];
+        argv.extend(self.files.iter().cloned());
         for axis in &self.over {
-            words.push("--over".to_string());
-            words.push(format!("{}={}", axis.path, axis.values.join(",")));
+            argv.push("--over".to_string());
+            argv.push(format!("{}={}", axis.path, axis.values.join(",")));
         }
-        words.extend(self.screen.then(|| "--screen".to_string()));
-        words.extend(["--runs".to_string(), self.runs.to_string()]);
-        words.extend(["--seed".to_string(), self.seed.to_string()]);
+        argv.extend(self.screen.then(|| "--screen".to_string()));
+        argv.extend(["--runs".to_string(), self.runs.to_string()]);
+        argv.extend(["--seed".to_string(), self.seed.to_string()]);
         for set in &self.set.sets {
-            words.extend(["--set".to_string(), set.clone()]);
+            argv.extend(["--set".to_string(), set.clone()]);
         }
-        quoted(&words)
+        quoted(&argv)
     }
 
-    /// The design with these values, under its disaster.
-    fn scenario(&self, sets: &[String], words: &Vocabulary) -> Result<Scenario, Failure> {
+    /// Loads the design with these overrides and applies the disaster.
+    fn scenario(&self, sets: &[String], vocabulary: &Vocabulary) -> Result<Scenario, Failure> {
         let sets = [&self.set.sets[..], sets].concat();
         let (faults, others): (Vec<String>, Vec<String>) =
-            sets.into_iter().partition(|set| is_of_disaster(set));
+            sets.into_iter().partition(|set| is_disaster_override(set));
         let bad = |message: &str| Failure::BadInput(message.to_string());
         let (mut design, mut disaster) = (None, None);
         for file in &self.files {
             let is_alone = self.files.len() == 1;
             let sets = if is_alone { [&others[..], &faults].concat() } else { others.clone() };
-            match read(file, &SetArgs::default(), words)? {
-                Document::Scenario(_) => match read(file, &SetArgs { sets }, words)? {
+            match read(file, &SetArgs::default(), vocabulary)? {
+                Document::Scenario(_) => match read(file, &SetArgs { sets }, vocabulary)? {
                     Document::Scenario(scenario) => design = Some(*scenario),
                     Document::Disaster(_) => {}
                 },
                 Document::Disaster(_) => {
                     if let Document::Disaster(read) =
-                        read(file, &SetArgs { sets: faults.clone() }, words)?
+                        read(file, &SetArgs { sets: faults.clone() }, vocabulary)?
                     {
                         disaster = Some(read);
                     }
@@ -126,7 +122,9 @@ impl SweepArgs {
         let design =
             design.ok_or_else(|| bad("no design given; one file must have a [topology]"))?;
         match disaster {
-            Some(disaster) => design.under(&disaster, words).map_err(|why| bad(&why)),
+            Some(disaster) => {
+                design.with_disaster(&disaster, vocabulary).map_err(|reason| bad(&reason))
+            }
             None if self.files.len() == 2 => {
                 Err(bad("both files are designs; use `hadr compare` to compare designs"))
             }
@@ -142,10 +140,10 @@ impl SweepArgs {
     fn plan(
         &self,
         scenarios: &[(String, Scenario)],
-        (root, runs): (u64, u64),
-        words: &Vocabulary,
+        (base_seed, runs): (u64, u64),
+        vocabulary: &Vocabulary,
     ) -> Plan {
-        let disaster = self.files.iter().find(|file| is_disaster(file, words));
+        let disaster = self.files.iter().find(|file| is_disaster(file, vocabulary));
         let disaster = disaster.map_or("as it is", |file| {
             let stem = file.rsplit('/').next().unwrap_or(file);
             stem.strip_suffix(".toml").unwrap_or(stem)
@@ -154,51 +152,62 @@ impl SweepArgs {
             architecture: name.clone(),
             disaster: disaster.to_string(),
             scenario: Ok(scenario.hash),
-            asked: Asked::by(scenario),
+            asked: Objectives::by(scenario),
             every: None,
         };
-        Plan { cells: scenarios.iter().map(cell).collect(), root, runs }
+        Plan { cells: scenarios.iter().map(cell).collect(), root: base_seed, runs }
     }
 
     fn simulate(
         &self,
         scenarios: Vec<(String, Scenario)>,
-        (plan, part): (Plan, Part),
-        kept: &Kept<Record>,
+        (plan, part): (Plan, ShardIndex),
+        checkpoint: &Checkpoint<Record>,
         registry: &Registry,
     ) -> Result<Vec<Vec<Record>>, Failure> {
-        let all: Vec<_> = scenarios.into_iter().map(|(_, one)| Some(Arc::new(one))).collect();
+        let all: Vec<_> =
+            scenarios.into_iter().map(|(_, scenario)| Some(Arc::new(scenario))).collect();
         let reproduce = self.reproduce();
         let (jobs, quiet) = (self.jobs, self.style.quiet);
         let reproduce = &reproduce;
-        let manner = Manner { part, jobs, quiet, stories: false, kept: Some(kept), reproduce };
-        replicate(plan, &all, registry.clone(), &manner).map(Comparison::into_replications)
+        let options = CampaignOptions {
+            part,
+            jobs,
+            quiet,
+            timelines: false,
+            checkpoint: Some(checkpoint),
+            reproduce,
+        };
+        replicate(plan, &all, registry.clone(), &options).map(Comparison::into_replications)
     }
 
-    fn turn(&self, registry: &Registry, words: &Vocabulary) -> Outcome {
+    fn run_grid(&self, registry: &Registry, vocabulary: &Vocabulary) -> Outcome {
         let points = points(&self.over).map_err(Failure::BadInput)?;
         let is_set = |axis: &&Axis| {
             let mut paths = self.set.sets.iter().filter_map(|set| set.split('=').next());
             paths.any(|path| axis.varies(path.trim()))
         };
         if let Some(Axis { path, .. }) = self.over.iter().find(is_set) {
-            let why = format!("{path} is given to both --set and --over; remove one of them");
-            return Err(Failure::BadInput(why));
+            let reason = format!("{path} is given to both --set and --over; remove one of them");
+            return Err(Failure::BadInput(reason));
         }
         let mut scenarios = Vec::new();
         for (point, name) in points.iter().zip(Axis::joint(&self.over).values) {
             let chosen = self.over.iter().zip(point);
             let sets: Vec<String> =
                 chosen.map(|(axis, at)| format!("{}={}", axis.path, axis.values[*at])).collect();
-            scenarios.push((name, self.scenario(&sets, words)?));
+            scenarios.push((name, self.scenario(&sets, vocabulary)?));
         }
-        let campaign =
-            self.campaign(scenarios.iter().map(|(_, one)| input(one)).collect(), registry);
-        let plan = self.plan(&scenarios, (self.seed, self.runs), words);
-        let run =
-            |kept: &_| self.simulate(scenarios, (plan.clone(), self.parts.part()), kept, registry);
+        let campaign = self.campaign(
+            scenarios.iter().map(|(_, scenario)| input_hash(scenario)).collect(),
+            registry,
+        );
+        let plan = self.plan(&scenarios, (self.seed, self.runs), vocabulary);
+        let run = |checkpoint: &_| {
+            self.simulate(scenarios, (plan.clone(), self.parts.part()), checkpoint, registry)
+        };
         let Some(replications) = self.parts.resume(&campaign, run)? else { return Ok(()) };
-        plan.has(&replications).map_err(Failure::BadInput)?;
+        plan.check_prefix(&replications).map_err(Failure::BadInput)?;
         let comparison = Comparison::of(plan, replications);
         let summary = summarize(&comparison);
         let csv = report::runs_csv::runs(&comparison);
@@ -208,10 +217,10 @@ impl SweepArgs {
             files.push((format!("{name}.svg"), svg.into_bytes()));
         }
         write_files(&self.out, &files)?;
-        self.parts.written(&self.out);
-        tell_older_plots(&self.out, &files);
+        self.parts.clear_checkpoint(&self.out);
+        warn_about_stale_plots(&self.out, &files);
         if files.len() == 1 && !self.style.quiet {
-            complain(
+            print_stderr(
                 "no plots written: all durations are 0, or there are too few runs for a \
                  confidence interval",
             );
@@ -219,113 +228,133 @@ impl SweepArgs {
         let names: Vec<&str> = self.over.iter().map(Axis::name).collect();
         self.style.print(&report::sweep_text::table(&summary, &names, self.style.paint()));
         for (cell, runs) in comparison.plan.cells.iter().zip(&comparison.records) {
-            self.tell_broken(&cell.architecture, runs.iter());
+            self.print_violations(&cell.architecture, runs.iter());
         }
         self.style.print(&format!("reproduce: {}", self.reproduce()));
         let written: Vec<&str> = files.iter().map(|(name, _)| name.as_str()).collect();
         self.style.print(&format!("written to {}: {}", self.out.display(), written.join(", ")));
         self.style.end_with(&summary.verdict(), &self.reproduce())?;
-        doubt(comparison.records.iter().flatten())
+        check_conclusive(comparison.records.iter().flatten())
     }
 
-    fn tell_broken<'a>(&self, point: &str, runs: impl Iterator<Item = &'a Record>) {
-        if let Some(line) = report::sweep_text::broken(point, runs, self.style.paint()) {
+    fn print_violations<'a>(&self, point: &str, runs: impl Iterator<Item = &'a Record>) {
+        if let Some(line) = report::sweep_text::violations(point, runs, self.style.paint()) {
             self.style.print(&line);
         }
     }
 
-    /// A record of each step of each trajectory of this part.
-    fn walk(
+    /// Runs every step of this shard's screening trajectories.
+    fn run_trajectories(
         &self,
-        knobs: &[Axis],
-        kept: &Kept<Record>,
+        parameters: &[Axis],
+        checkpoint: &Checkpoint<Record>,
         registry: &Registry,
-        words: &Vocabulary,
+        vocabulary: &Vocabulary,
     ) -> Result<Vec<Vec<Record>>, Failure> {
-        let mut walked = Vec::new();
-        for nth in self.parts.part().numbers(self.runs).take_while(|_| !was_stopped()) {
+        let mut trajectories = Vec::new();
+        for nth in self.parts.part().numbers(self.runs).take_while(|_| !was_interrupted()) {
             let mut scenarios = Vec::new();
-            for step in trajectory(knobs.len(), self.seed + nth) {
-                scenarios.push((String::new(), self.scenario(&step.sets(knobs), words)?));
+            for step in trajectory(parameters.len(), self.seed + nth) {
+                scenarios.push((String::new(), self.scenario(&step.sets(parameters), vocabulary)?));
             }
-            let plan = self.plan(&scenarios, (self.seed + nth, 1), words);
-            walked.extend(self.simulate(scenarios, (plan, Part::WHOLE), kept, registry)?);
+            let plan = self.plan(&scenarios, (self.seed + nth, 1), vocabulary);
+            trajectories.extend(self.simulate(
+                scenarios,
+                (plan, ShardIndex::WHOLE),
+                checkpoint,
+                registry,
+            )?);
         }
-        Ok(walked)
+        Ok(trajectories)
     }
 
-    fn rank(&self, registry: &Registry, words: &Vocabulary) -> Outcome {
-        let turned = |sets: &[String]| self.scenario(sets, words);
-        let design = turned(&[])?;
-        let file = self.files.iter().find(|file| !is_disaster(file, words));
+    fn rank(&self, registry: &Registry, vocabulary: &Vocabulary) -> Outcome {
+        let varied = |sets: &[String]| self.scenario(sets, vocabulary);
+        let design = varied(&[])?;
+        let file = self.files.iter().find(|file| !is_disaster(file, vocabulary));
         let file = file.expect("a design was read");
-        let knobs = screening::knobs((file, &self.set.sets), &turned, (registry, words))?;
-        if knobs.is_empty() {
+        let parameters =
+            screening::parameters((file, &self.set.sets), &varied, (registry, vocabulary))?;
+        if parameters.is_empty() {
             let message = "nothing to screen: the design has no numeric setting under `config` \
                            that can be varied; add one with --set, or use --over";
             return Err(Failure::BadInput(message.to_string()));
         }
-        let campaign = self.campaign(vec![input(&design)], registry);
-        let walked =
-            self.parts.resume(&campaign, |kept: &_| self.walk(&knobs, kept, registry, words))?;
-        let Some(walked) = walked else { return Ok(()) };
-        let steps = vec![(String::new(), design); knobs.len() + 1];
-        self.plan(&steps, (self.seed, self.runs), words).has(&walked).map_err(Failure::BadInput)?;
-        for ranking in rankings(&knobs, &walked) {
+        let campaign = self.campaign(vec![input_hash(&design)], registry);
+        let trajectories = self.parts.resume(&campaign, |checkpoint: &_| {
+            self.run_trajectories(&parameters, checkpoint, registry, vocabulary)
+        })?;
+        let Some(trajectories) = trajectories else { return Ok(()) };
+        let steps = vec![(String::new(), design); parameters.len() + 1];
+        self.plan(&steps, (self.seed, self.runs), vocabulary)
+            .check_prefix(&trajectories)
+            .map_err(Failure::BadInput)?;
+        for ranking in rankings(&parameters, &trajectories) {
             self.style.print(&report::sweep_text::ranking(&ranking, self.style.paint()));
         }
-        self.tell_broken("all combinations", walked.iter().flatten());
+        self.print_violations("all combinations", trajectories.iter().flatten());
         self.style.print(&format!("reproduce: {}", self.reproduce()));
-        self.parts.written(&self.out);
-        doubt(walked.iter().flatten())
+        self.parts.clear_checkpoint(&self.out);
+        check_conclusive(trajectories.iter().flatten())
     }
 }
 
-/// Whether all runs were made, and each says something of its disaster.
-fn doubt<'a>(runs: impl Iterator<Item = &'a Record> + Clone) -> Outcome {
-    if was_stopped() {
+/// Fails as inconclusive if the sweep was interrupted, a fault was not injected or a checker
+/// reached its limit.
+fn check_conclusive<'a>(runs: impl Iterator<Item = &'a Record> + Clone) -> Outcome {
+    if was_interrupted() {
         return Err(Failure::Status(3));
     }
-    if runs.clone().any(Record::went_unharmed) {
-        complain(&format!("inconclusive: in some runs {}", Record::UNHARMED));
+    if runs.clone().any(Record::faults_were_ineffective) {
+        print_stderr(&format!("inconclusive: in some runs {}", Record::INEFFECTIVE_FAULTS));
         return Err(Failure::Status(3));
     }
-    // The others stand in the tables.
-    let is_untold =
+    // The tables already show the other reasons.
+    let is_unreported =
         |gap: &&Gap| matches!(gap, Gap::FaultNeverStruck { .. } | Gap::CheckerGaveUp { .. });
-    if let Some(gap) = runs.flat_map(|run| &run.gaps).find(is_untold) {
-        complain(&format!("inconclusive: in some runs {gap}"));
+    if let Some(gap) = runs.flat_map(|run| &run.gaps).find(is_unreported) {
+        print_stderr(&format!("inconclusive: in some runs {gap}"));
         return Err(Failure::Status(3));
     }
     Ok(())
 }
 
-fn is_disaster(file: &str, words: &Vocabulary) -> bool {
-    matches!(read(file, &SetArgs::default(), words), Ok(Document::Disaster(_)))
+fn is_disaster(file: &str, vocabulary: &Vocabulary) -> bool {
+    matches!(read(file, &SetArgs::default(), vocabulary), Ok(Document::Disaster(_)))
 }
 
 pub(super) fn run(args: &SweepArgs, registry: &Registry) -> Outcome {
-    let words = Vocabulary::of(registry);
+    let vocabulary = Vocabulary::of(registry);
     if !args.style.quiet {
         let first = |axis: &Axis| Some(format!("{}={}", axis.path, axis.values.first()?));
-        let turned = args.over.iter().filter_map(first);
-        let set = SetArgs { sets: args.set.sets.iter().cloned().chain(turned).collect() };
-        tell_of_keys(&Vec::from_iter(args.files.iter().map(|file| (&**file, &set))), &words);
-        if args.scenario(&[], &words).is_ok_and(|design| design.is_architecture()) {
-            complain("warning: these runs inject no faults; add a disaster file after the design");
+        let varied = args.over.iter().filter_map(first);
+        let set = SetArgs { sets: args.set.sets.iter().cloned().chain(varied).collect() };
+        warn_about_keys(
+            &Vec::from_iter(args.files.iter().map(|file| (&**file, &set))),
+            &vocabulary,
+        );
+        if args.scenario(&[], &vocabulary).is_ok_and(|design| design.is_architecture()) {
+            print_stderr(
+                "warning: these runs inject no faults; add a disaster file after the design",
+            );
         }
     }
-    if args.screen { args.rank(registry, &words) } else { args.turn(registry, &words) }
+    if args.screen {
+        args.rank(registry, &vocabulary)
+    } else {
+        args.run_grid(registry, &vocabulary)
+    }
 }
 
-/// Sweeps share a folder, and the plot of a loss that is mended would pass for this one's.
-fn tell_older_plots(folder: &Path, written: &[(String, Vec<u8>)]) {
+/// Warns about plots left by earlier sweeps, which could be mistaken for current results.
+fn warn_about_stale_plots(folder: &Path, written: &[(String, Vec<u8>)]) {
     let entries = std::fs::read_dir(folder).into_iter().flatten().flatten();
-    let mut older = Vec::from_iter(entries.filter_map(|one| one.file_name().into_string().ok()));
+    let mut older =
+        Vec::from_iter(entries.filter_map(|entry| entry.file_name().into_string().ok()));
     older.retain(|name| name.ends_with(".svg") && written.iter().all(|(new, _)| new != name));
     older.sort();
     if !older.is_empty() {
-        complain(&format!(
+        print_stderr(&format!(
             "warning: {} also contains plots that are not from this sweep: {}",
             folder.display(),
             older.join(", ")

@@ -1,28 +1,26 @@
-//! Trace: a run event by event: a part of it, as text, as a drawing, or for another viewer.
+//! `hadr trace`: shows or exports a run event by event.
 //!
-//! Here: the flags of `hadr trace`; a stored run is run again, since nothing of it was kept.
-//! Never here: what a filter means (that is `runner::trace`), any format.
-//! Modelled on: DESIGN 3.6, "whole-run causality is a second run of the same seed".
+//! Traces are not saved. They are rebuilt by running the same seed again.
 
 use std::path::{Path, PathBuf};
 
 use clap::{Args, ValueEnum};
 
-use super::common::{complain, print, write_file};
+use super::common::{print, print_stderr, write_file};
 use super::replay::{self, Stored};
-use super::which::WhichRun;
+use super::run_spec::RunSpec;
 use super::{Failure, Outcome, diff};
-use crate::engine::config::{Unit, parse_span};
+use crate::engine::config::{Unit, parse_duration};
 use crate::engine::id::EventId;
 use crate::engine::time::{SimDuration, SimTime};
 use crate::report;
-use crate::runner::trace::{Step, Trace, Wanted};
+use crate::runner::trace::{Step, Trace, TraceFilter};
 use crate::runner::{Record, Watch};
 use crate::systems::Registry;
 
 /// What a trace becomes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-enum Form {
+enum TraceFormat {
     /// One line per event
     Text,
     /// Space-time diagram; includes messages if there are at most 400
@@ -43,7 +41,7 @@ enum Form {
 #[derive(Args)]
 pub(super) struct TraceArgs {
     #[command(flatten)]
-    which: WhichRun,
+    which: RunSpec,
 
     /// Show only this process, or all processes with this role (repeatable)
     #[arg(long = "process", value_name = "NAME", help_heading = "Filter")]
@@ -54,11 +52,11 @@ pub(super) struct TraceArgs {
     kind: String,
 
     /// Start at this simulated time (seconds, unless a unit is given)
-    #[arg(long, value_name = "TIME", value_parser = moment, help_heading = "Filter")]
+    #[arg(long, value_name = "TIME", value_parser = parse_time, help_heading = "Filter")]
     from: Option<SimTime>,
 
     /// End at this simulated time (seconds, unless a unit is given)
-    #[arg(long, value_name = "TIME", value_parser = moment, help_heading = "Filter")]
+    #[arg(long, value_name = "TIME", value_parser = parse_time, help_heading = "Filter")]
     to: Option<SimTime>,
 
     /// Show only the events that caused this event, and earlier faults; EVENT is an event number
@@ -84,20 +82,20 @@ pub(super) struct TraceArgs {
     diff: Option<String>,
 
     /// Output format
-    #[arg(long, value_enum, default_value_t = Form::Text, help_heading = "Output")]
-    format: Form,
+    #[arg(long, value_enum, default_value_t = TraceFormat::Text, help_heading = "Output")]
+    format: TraceFormat,
 
     /// Write to a file instead of standard output
     #[arg(short, value_name = "FILE", help_heading = "Output")]
     output: Option<PathBuf>,
 }
 
-fn moment(text: &str) -> Result<SimTime, String> {
-    parse_span(text, Some(Unit::Secs)).map(|span| SimTime::START + span)
+fn parse_time(text: &str) -> Result<SimTime, String> {
+    parse_duration(text, Some(Unit::Secs)).map(|span| SimTime::START + span)
 }
 
-/// From a second before the first fault of the worst outages to a second after their end, and so
-/// that the first violation is within; the whole run if nobody noticed anything.
+/// The default window: the worst outages and the first violation, with a one-second margin. Covers
+/// the whole run if there was no outage.
 fn outage(record: &Record) -> (SimTime, SimTime) {
     let margin = SimDuration::from_secs(1);
     let worst = record.services.iter().filter_map(|service| {
@@ -105,12 +103,16 @@ fn outage(record: &Record) -> (SimTime, SimTime) {
     });
     let spans = worst.map(|outage| (outage.onset, outage.onset + outage.rto.span()));
     let (from, to): (Vec<_>, Vec<_>) = spans.unzip();
-    // What the audit or an objective finds is dated at the end.
-    let broken =
-        record.violations.iter().map(|one| one.at).filter(|at| *at < record.ended_at).min();
+    // Skip audit and objective violations, which carry the end time of the run.
+    let violated_at = record
+        .violations
+        .iter()
+        .map(|violation| violation.at)
+        .filter(|at| *at < record.ended_at)
+        .min();
     match (from.into_iter().min(), to.into_iter().max()) {
         (Some(from), Some(to)) => {
-            let (from, to) = broken.map_or((from, to), |at| (from.min(at), to.max(at)));
+            let (from, to) = violated_at.map_or((from, to), |at| (from.min(at), to.max(at)));
             let before = from.since_start().saturating_sub(margin);
             (SimTime::START + before, to + margin)
         }
@@ -118,7 +120,7 @@ fn outage(record: &Record) -> (SimTime, SimTime) {
     }
 }
 
-/// The part of the run that is shown.
+/// The time range to show.
 fn window(args: &TraceArgs, record: &Record, trace: &Trace) -> (SimTime, SimTime) {
     let end = record.ended_at;
     let through = |step: Option<&Step>| step.map_or(end, |step| end.max(step.at));
@@ -132,13 +134,13 @@ fn window(args: &TraceArgs, record: &Record, trace: &Trace) -> (SimTime, SimTime
     (args.from.unwrap_or(from), args.to.unwrap_or(to).min(last))
 }
 
-/// The place in the record of a service whose outage has a path.
-fn explained(name: &str, record: &Record) -> Result<usize, Failure> {
+/// The index of the named service, which must have a critical path.
+fn with_critical_path(name: &str, record: &Record) -> Result<usize, Failure> {
     let services = record.services.iter().enumerate();
-    let explained = services.filter(|(_, service)| !service.phases.is_empty());
-    let found = explained.clone().find(|(_, service)| service.name == name);
-    found.map(|(place, _)| place).ok_or_else(|| {
-        let names: Vec<_> = explained.map(|(_, service)| service.name.as_str()).collect();
+    let with_critical_path = services.filter(|(_, service)| !service.phases.is_empty());
+    let found = with_critical_path.clone().find(|(_, service)| service.name == name);
+    found.map(|(index, _)| index).ok_or_else(|| {
+        let names: Vec<_> = with_critical_path.map(|(_, service)| service.name.as_str()).collect();
         let names = if names.is_empty() { "none".to_string() } else { names.join(", ") };
         Failure::BadInput(format!(
             "--path {name}: expected a service that recovered from an outage; in this run: \
@@ -151,9 +153,9 @@ pub(super) fn run(args: &TraceArgs, registry: Registry) -> Outcome {
     let file = &args.which.scenario;
     let stored = if file.ends_with(".json") { replay::stored_run(file)? } else { None };
     if stored.is_some() && args.which.has_flags() {
-        let why = "a saved run cannot be modified; pass its scenario file to change the seed or \
+        let message = "a saved run cannot be modified; pass its scenario file to change the seed or \
                    settings";
-        return Err(Failure::BadInput(format!("{file}: {why}")));
+        return Err(Failure::BadInput(format!("{file}: {message}")));
     }
     let real = |path: &Path| path.canonicalize().ok();
     if args.output.as_deref().and_then(real).is_some_and(|to| real(Path::new(file)) == Some(to)) {
@@ -161,21 +163,22 @@ pub(super) fn run(args: &TraceArgs, registry: Registry) -> Outcome {
             "{file}: -o would overwrite the input; choose another path"
         )));
     }
-    let is_edn = matches!(args.format, Form::Edn);
+    let is_edn = matches!(args.format, TraceFormat::Edn);
     if is_edn && args.audit {
         return Err(Failure::BadInput(
             "--format edn exports only workload requests; remove --audit".to_string(),
         ));
     }
     if is_edn && (args.past.is_some() || args.path.is_some() || !args.kind.is_empty()) {
-        let why = "--format edn exports requests, not events; remove --kind, --causes and --path";
-        return Err(Failure::BadInput(why.to_string()));
+        let message =
+            "--format edn exports requests, not events; remove --kind, --causes and --path";
+        return Err(Failure::BadInput(message.to_string()));
     }
     if let Some(other) = &args.diff {
         return diff::first_difference(&args.which, other, registry);
     }
     let which = stored.as_ref().map_or(&args.which, |stored| &stored.which);
-    // The event that a verdict names for a lost write is one of the audit.
+    // The evidence for a lost write is an audit event, so `--causes` needs the audit traced.
     let audit = args.audit || args.past.is_some();
     let watch = Watch { story: true, trace: true, audit, ..Watch::default() };
     let watched = which.simulate(registry, watch)?;
@@ -183,28 +186,31 @@ pub(super) fn run(args: &TraceArgs, registry: Registry) -> Outcome {
     if let Some(Stored { history_digest, .. }) = &stored
         && *history_digest != report::run_json::hex(record.history_digest)
     {
-        complain(&format!(
+        print_stderr(&format!(
             "{file}: this trace differs from the saved run because the scenario or a model has \
              changed"
         ));
     }
     let (from, to) = window(args, &record, &trace);
-    let (who, kind) = (args.who.clone(), args.kind.clone());
-    let path_of = args.path.as_deref().map(|name| explained(name, &record)).transpose()?;
-    let wanted = Wanted { who, kind, from, to, past_of: args.past.map(EventId), path_of };
-    let part = trace.only(&wanted).map_err(Failure::BadInput)?;
+    let (processes, kind) = (args.who.clone(), args.kind.clone());
+    let path_of = args.path.as_deref().map(|name| with_critical_path(name, &record)).transpose()?;
+    let filter =
+        TraceFilter { who: processes, kind, from, to, past_of: args.past.map(EventId), path_of };
+    let part = trace.only(&filter).map_err(Failure::BadInput)?;
     if part.steps.is_empty() && part.messages.is_empty() || is_edn && part.requests.is_empty() {
         let to = args.to.unwrap_or(to);
-        let why = format!("no events match between {from} s and {to} s; relax the filters");
-        return Err(Failure::BadInput(why));
+        let message = format!("no events match between {from} s and {to} s; relax the filters");
+        return Err(Failure::BadInput(message));
     }
     let content = match args.format {
-        Form::Text => report::trace_text::trace(&record, &part),
-        Form::Svg => report::plots::space_time::draw(&record, &part, (from, to))
+        TraceFormat::Text => report::trace_text::trace(&record, &part),
+        TraceFormat::Svg => report::plots::space_time::draw(&record, &part, (from, to))
             .ok_or_else(|| Failure::BadInput("--to must be later than --from".to_string()))?,
-        Form::Perfetto => format!("{}\n", report::perfetto::trace(&record, &part, (from, to))),
-        Form::Shiviz => report::shiviz::log(&trace, &part),
-        Form::Edn => report::edn::history(&record, &part),
+        TraceFormat::Perfetto => {
+            format!("{}\n", report::perfetto::trace(&record, &part, (from, to)))
+        }
+        TraceFormat::Shiviz => report::shiviz::log(&trace, &part),
+        TraceFormat::Edn => report::edn::history(&record, &part),
     };
     match &args.output {
         Some(path) => write_file(path, content),
@@ -221,18 +227,18 @@ mod tests {
     use crate::runner::record::Violation;
 
     #[test]
-    fn the_window_reaches_the_first_violation_but_not_one_of_the_audit() {
+    fn window_includes_first_non_audit_violation() {
         let mut record = crate::runner::sample::record();
         record.services.retain(|service| !service.measure.rto.censored());
         record.violations.clear();
         let ((from, to), end, s) = (outage(&record), record.ended_at, SimDuration::from_secs);
-        let mut broken = |at| {
+        let mut violated_at = |at| {
             let (claim, evidence) = (String::new(), Vec::new());
             record.violations.push(Violation { property: "a/b", at, claim, evidence });
             outage(&record)
         };
-        assert_eq!(broken(end), (from, to));
-        assert_eq!(broken(to + s(2)), (from, to + s(3)));
-        assert_eq!(broken(SimTime::START), (SimTime::START, to));
+        assert_eq!(violated_at(end), (from, to));
+        assert_eq!(violated_at(to + s(2)), (from, to + s(3)));
+        assert_eq!(violated_at(SimTime::START), (SimTime::START, to));
     }
 }

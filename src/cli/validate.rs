@@ -1,8 +1,4 @@
-//! Validate: measured outages of a real cluster against a scenario.
-//!
-//! Here: the flags of `hadr validate`, which scenario stands for which file, the folder it fills.
-//! Never here: statistics; the format of measurements.
-//! Modelled on: DESIGN 6.
+//! `hadr validate`: compares outages measured on a real cluster with a simulated scenario.
 
 use std::num::NonZeroUsize;
 use std::path::{Path, PathBuf};
@@ -10,7 +6,7 @@ use std::sync::Arc;
 
 use clap::Args;
 
-use super::campaign::{Manner, RUNS_MAX, replicate};
+use super::campaign::{CampaignOptions, RUNS_MAX, replicate};
 use super::common::{
     Format, OutputArgs, SetArgs, make_folder, program, quoted, read_scenario, write_files,
 };
@@ -18,10 +14,10 @@ use super::files::Disk;
 use super::{Failure, Outcome};
 use crate::campaign::compare::{Cell, Plan};
 use crate::campaign::drill::load_drill;
-use crate::campaign::part::Part;
+use crate::campaign::shard::ShardIndex;
 use crate::campaign::validate::{Match, can_show, same_clients, validate, verdict};
 use crate::report;
-use crate::runner::objectives::Asked;
+use crate::runner::objectives::Objectives;
 use crate::scenario::{Scenario, Vocabulary};
 use crate::systems::Registry;
 
@@ -109,7 +105,7 @@ impl ValidateArgs {
         quoted(&words)
     }
 
-    /// The scenario of a file of measurements.
+    /// The scenario that corresponds to a measurement file.
     fn scenario_of(&self, measurements: &str) -> Result<String, Failure> {
         let path = Path::new(&self.scenario);
         if path.is_dir() {
@@ -125,15 +121,15 @@ impl ValidateArgs {
 }
 
 pub(super) fn run(args: &ValidateArgs, registry: Registry) -> Outcome {
-    let words = Vocabulary::of(&registry);
+    let vocabulary = Vocabulary::of(&registry);
     let (mut drills, mut scenarios): (Vec<_>, Vec<Arc<Scenario>>) = (Vec::new(), Vec::new());
     for file in &args.measurements {
-        let drill = load_drill(file, &Disk, &words);
-        let drill = drill.map_err(|complaint| Failure::BadInput(complaint.to_string()))?;
-        let scenario = read_scenario(&args.scenario_of(file)?, &args.set, &words)?;
+        let drill = load_drill(file, &Disk, &vocabulary);
+        let drill = drill.map_err(|diagnostic| Failure::BadInput(diagnostic.to_string()))?;
+        let scenario = read_scenario(&args.scenario_of(file)?, &args.set, &vocabulary)?;
         same_clients(&drill, &scenario)
             .and_then(|()| can_show(&drill, &scenario))
-            .map_err(|wrong| Failure::BadInput(format!("{file}: {wrong}")))?;
+            .map_err(|error| Failure::BadInput(format!("{file}: {error}")))?;
         drills.push(drill);
         scenarios.push(scenario);
     }
@@ -141,18 +137,25 @@ pub(super) fn run(args: &ValidateArgs, registry: Registry) -> Outcome {
         architecture: scenario.name.clone(),
         disaster: "as it is".to_string(),
         scenario: Ok(scenario.hash),
-        asked: Asked::by(scenario),
+        asked: Objectives::by(scenario),
         every: None,
     };
     let plan =
         Plan { cells: scenarios.iter().map(cell).collect(), root: args.seed, runs: args.runs };
     let reproduce = args.reproduce();
     let (jobs, quiet) = (args.jobs, args.output.style.quiet);
-    let part = Part::WHOLE;
-    let manner = Manner { part, jobs, quiet, stories: false, kept: None, reproduce: &reproduce };
+    let part = ShardIndex::WHOLE;
+    let options = CampaignOptions {
+        part,
+        jobs,
+        quiet,
+        timelines: false,
+        checkpoint: None,
+        reproduce: &reproduce,
+    };
     let all: Vec<_> = scenarios.iter().cloned().map(Some).collect();
-    make_folder(&args.out)?; // rather than after all runs
-    let simulated = replicate(plan, &all, registry, &manner)?;
+    make_folder(&args.out)?; // Fail before the runs if the directory is not writable.
+    let simulated = replicate(plan, &all, registry, &options)?;
     let cases: Vec<_> =
         drills.into_iter().zip(&scenarios).map(|(drill, scenario)| (drill, &**scenario)).collect();
     let table = validate(&cases, &simulated);

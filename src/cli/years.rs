@@ -1,8 +1,4 @@
-//! Years: a design whose hosts, racks and sites fail at any time.
-//!
-//! Here: the flags of `hadr years`, the folder it fills.
-//! Never here: draws, statistics (`campaign::long_horizon`).
-//! Modelled on: DESIGN 8.
+//! `hadr years`: estimates annual availability under random host, rack and site failures.
 
 use std::num::NonZeroUsize;
 use std::path::PathBuf;
@@ -10,23 +6,23 @@ use std::sync::Arc;
 
 use clap::{Args, value_parser};
 
-use super::campaign::{progress_bar, serves_when_calm, stopped_by_user};
+use super::campaign::{check_fault_free_availability, interrupt_flag, progress_bar};
+use super::checkpoint::Checkpoint;
 use super::common::{
-    Format, OutputArgs, SetArgs, complain, program, quoted, read_assumed, read_scenario,
+    Format, OutputArgs, SetArgs, print_stderr, program, quoted, read_assumptions, read_scenario,
     write_files,
 };
-use super::kept::Kept;
-use super::parts::{Campaign, PartArgs};
+use super::sharding::{Campaign, ShardArgs};
 use super::{Failure, Outcome};
 use crate::campaign::long_horizon::episode::Exposure;
 use crate::campaign::long_horizon::estimate::estimate;
-use crate::campaign::long_horizon::{Lived, Replication, harm, horizon, replicate};
+use crate::campaign::long_horizon::{EpisodeRun, Replication, horizon, replicate, run_episode};
 use crate::campaign::pool::Pool;
 use crate::engine::digest::hash;
 use crate::report;
 use crate::runner::{Session, Watch};
 use crate::scenario::hazards::{HAZARDS, Hazard};
-use crate::scenario::{Scenario, Vocabulary, written};
+use crate::scenario::{Scenario, Vocabulary, serialize};
 use crate::systems::Registry;
 
 /// Estimate the annual availability of a design under random host, rack and site failures
@@ -59,7 +55,7 @@ pub(super) struct YearsArgs {
     seed: u64,
 
     #[command(flatten)]
-    pub(super) parts: PartArgs,
+    pub(super) parts: ShardArgs,
 
     /// Number of threads [default: all cores]
     #[arg(long, value_name = "N", help_heading = "Output")]
@@ -75,11 +71,10 @@ pub(super) struct YearsArgs {
 
 impl YearsArgs {
     fn command(&self, name: &str, flags: &[(&str, String)]) -> String {
-        let mut words = [program(), name, &self.design].map(str::to_string).to_vec();
+        let mut argv = [program(), name, &self.design].map(str::to_string).to_vec();
         let sets = self.set.sets.iter().map(|set| ("--set", set.clone()));
-        words
-            .extend(sets.chain(flags.to_vec()).flat_map(|(flag, value)| [flag.to_string(), value]));
-        quoted(&words)
+        argv.extend(sets.chain(flags.to_vec()).flat_map(|(flag, value)| [flag.to_string(), value]));
+        quoted(&argv)
     }
 
     fn reproduce(&self) -> String {
@@ -90,55 +85,56 @@ impl YearsArgs {
 
     fn simulate(
         &self,
-        (design, all): (&Arc<Scenario>, &[Exposure]),
-        kept: &Kept<Replication>,
+        (design, exposures): (&Arc<Scenario>, &[Exposure]),
+        checkpoint: &Checkpoint<Replication>,
         registry: &Arc<Registry>,
     ) -> Result<Vec<Replication>, Failure> {
-        kept.begin()?;
+        checkpoint.begin()?;
         let numbers: Vec<u64> = self.parts.part().numbers(self.runs).collect();
         let bar = progress_bar(numbers.len() as u64, self.output.style.quiet);
         let progress = |done: usize| bar.set_position(done as u64);
-        let pool = Pool { jobs: self.jobs, progress: &progress, stop: &stopped_by_user() };
+        let pool = Pool { jobs: self.jobs, progress: &progress, stop: &interrupt_flag() };
         let done = pool.run(numbers.len(), |nth| {
             let seed = self.seed.wrapping_add(numbers[nth]);
-            if let Some(known) = kept.known((0, seed)) {
+            if let Some(known) = checkpoint.finished((0, seed)) {
                 return known;
             }
             let warm = Session::warm_up(design.clone(), registry.clone(), (seed, Watch::default()));
             let mut warm = warm.expect("it was built before");
-            warm.leave_unexplained();
-            let lived = replicate(all, seed, |episode| harm(&warm, all, episode));
-            kept.keep((0, seed), &lived);
-            lived
+            warm.disable_diagnostics();
+            let replication =
+                replicate(exposures, seed, |episode| run_episode(&warm, exposures, episode));
+            checkpoint.save((0, seed), &replication);
+            replication
         });
         bar.finish_and_clear();
-        done.map_err(|panicked| Failure::of_run(&panicked, self.reproduce()))
+        done.map_err(|panicked| Failure::from_panic(&panicked, self.reproduce()))
     }
 
-    fn tell(
+    fn report_results(
         &self,
-        (design, all): (&Scenario, &[Exposure]),
+        (design, exposures): (&Scenario, &[Exposure]),
         done: &[Replication],
-        words: &Vocabulary,
+        vocabulary: &Vocabulary,
     ) -> Outcome {
-        let estimate = estimate(all, done);
-        let disaster = |run: &Lived| {
-            let text = written::tables(&run.episode.faults(all), words).into_bytes();
+        let estimate = estimate(exposures, done);
+        let disaster = |run: &EpisodeRun| {
+            let text = serialize::tables(&run.episode.faults(exposures), vocabulary).into_bytes();
             (format!("episodes/{:08x}.toml", hash(&text) >> 32), text)
         };
-        let repeat = |run: &Lived| {
+        let repeat = |run: &EpisodeRun| {
             let under = ("--under", self.out.join(disaster(run).0).display().to_string());
             let horizon = ("--set", format!("run.horizon={}s", horizon(design, &run.episode)));
             self.command("run", &[under, horizon, ("--seed", run.seed.to_string())])
         };
         let tallies = estimate.strata.iter().map(|(.., tally)| tally).chain([&estimate.whole]);
-        let worst = tallies.flat_map(|tally| &tally.services).filter_map(|one| one.worst);
-        let simplest = estimate.whole.broken.iter().map(|one| one.simplest);
+        let worst = tallies.flat_map(|tally| &tally.services).filter_map(|service| service.worst);
+        let simplest = estimate.whole.broken.iter().map(|broken| broken.simplest);
         let mut files: Vec<_> = worst.chain(simplest).map(disaster).collect();
         let json = report::pretty(&report::years::json(&design.name, &estimate, &repeat));
         files.push(("summary.json".to_string(), json.clone().into_bytes()));
         write_files(&self.out, &files)?;
-        self.parts.written(&self.out);
+        self.parts.clear_checkpoint(&self.out);
         match self.output.format {
             Format::Text => {
                 let page =
@@ -154,9 +150,9 @@ impl YearsArgs {
 }
 
 pub(super) fn run(args: &YearsArgs, registry: Registry) -> Outcome {
-    let (words, registry) = (Vocabulary::of(&registry), Arc::new(registry));
-    let bad = |why: &str| Failure::BadInput(format!("{}: {why}", args.design));
-    let design = read_scenario(&args.design, &args.set, &words)?;
+    let (vocabulary, registry) = (Vocabulary::of(&registry), Arc::new(registry));
+    let bad = |reason: &str| Failure::BadInput(format!("{}: {reason}", args.design));
+    let design = read_scenario(&args.design, &args.set, &vocabulary)?;
     if !design.is_architecture() {
         return Err(bad("expected a design without faults; remove them with --set 'fault=[]'"));
     }
@@ -169,20 +165,20 @@ pub(super) fn run(args: &YearsArgs, registry: Registry) -> Outcome {
              run.stability",
         ));
     }
-    // The time between episodes counts as served.
-    serves_when_calm(
+    // Time between episodes counts as available, so the design must work without faults.
+    check_fault_free_availability(
         (&design, &args.design),
         &args.command("run", &[]),
         &registry,
         (args.seed, args.reproduce()),
     )?;
     if !design.objectives.is_empty() && !args.output.style.quiet {
-        complain("note: `years` ignores objectives; use `hadr compare` to check them");
+        print_stderr("note: `years` ignores objectives; use `hadr compare` to check them");
     }
-    let hazards = read_assumed(args.hazards.as_deref(), HAZARDS, Hazard::read)?;
-    let all = Exposure::of(&design, &hazards).map_err(|why| bad(&why))?;
+    let hazards = read_assumptions(args.hazards.as_deref(), HAZARDS, Hazard::read)?;
+    let exposures = Exposure::of(&design, &hazards).map_err(|reason| bad(&reason))?;
     for hazard in hazards.iter().filter(|hazard| hazard.places(&design).is_empty()) {
-        complain(&format!(
+        print_stderr(&format!(
             "note: hazard {} is skipped: it matches no failure domain that has servers but no \
              clients",
             hazard.name
@@ -195,21 +191,22 @@ pub(super) fn run(args: &YearsArgs, registry: Registry) -> Outcome {
         registry: &registry,
         out: (&args.out, &args.output.style),
     };
-    let done =
-        args.parts.resume(&campaign, |kept| args.simulate((&design, &all), kept, &registry))?;
+    let done = args.parts.resume(&campaign, |checkpoint| {
+        args.simulate((&design, &exposures), checkpoint, &registry)
+    })?;
     let Some(done) = done else { return Ok(()) };
     for (nth, strata) in (0..).zip(&done) {
         let seed = args.seed.wrapping_add(nth);
         if strata.iter().flat_map(|of| &of.sample).any(|run| run.seed != seed) {
-            let why = "a shard was modified after it was written; rerun it";
-            return Err(bad(&format!("expected episodes of seed {seed}, found others: {why}")));
+            let reason = "a shard was modified after it was written; rerun it";
+            return Err(bad(&format!("expected episodes of seed {seed}, found others: {reason}")));
         }
     }
     if (done.len() as u64) < args.runs {
-        complain(&format!("interrupted: {} of {} seeds completed", done.len(), args.runs));
+        print_stderr(&format!("interrupted: {} of {} seeds completed", done.len(), args.runs));
     }
     if 2 <= done.len() {
-        args.tell((&design, &all), &done, &words)?;
+        args.report_results((&design, &exposures), &done, &vocabulary)?;
     }
     if (done.len() as u64) < args.runs.max(2) { Err(Failure::Status(3)) } else { Ok(()) }
 }

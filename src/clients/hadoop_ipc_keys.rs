@@ -1,18 +1,15 @@
-//! Hadoop IPC keys: what an operator may say about connecting, waiting and pinging.
-//!
-//! Here: one row per `ipc.*` key that the client library reads.
-//! Never here: keys of one system; the retries themselves.
-//! Modelled on: Hadoop `CommonConfigurationKeysPublic`, `ipc/Client.java`.
+//! The `ipc.*` configuration keys, from Hadoop's `CommonConfigurationKeysPublic` and
+//! `ipc/Client.java`.
 
 use crate::engine::config::{Profile, key_table};
 use crate::engine::time::SimDuration;
 
-/// Stock values of Hadoop 3.3.6.
+/// The defaults of Hadoop 3.3.6.
 pub const HADOOP_3_3: Profile = Profile("hadoop-3.3");
-/// Stock values of Hadoop 3.4.1.
+/// The defaults of Hadoop 3.4.1.
 pub const HADOOP_3_4: Profile = Profile("hadoop-3.4");
-/// The same without what it is known to do wrong, for searches (docs/upstream-bugs/README.md).
-pub const HADOOP_3_4_MENDED: Profile = Profile("hadoop-3.4-mended");
+/// Hadoop 3.4.1 with its known bugs fixed, for fuzzing (docs/upstream-bugs/README.md).
+pub const HADOOP_3_4_PATCHED: Profile = Profile("hadoop-3.4-mended");
 
 const fn ms(ms: u64) -> SimDuration {
     SimDuration::from_millis(ms)

@@ -1,11 +1,8 @@
-//! Kudu RPC: calls over one connection a server, each with a limit of its own.
+//! Kudu RPC: one lazily negotiated connection per server, with a timeout per call.
 //!
-//! Here: connections that are made and negotiated when they are needed, calls, how they end.
-//! Never here: what is called; whether anybody tries again.
-//! Modelled on: Kudu `src/kudu/rpc`: `proxy.cc`, `connection.cc`, `negotiation.cc`.
-//! Left out: what is negotiated, calls that a busy server refuses. The server closes a connection
-//! that is idle; here its client drops it at the next call, whether the server lived to do so or
-//! not.
+//! Follows `proxy.cc`, `connection.cc` and `negotiation.cc` in Kudu's `src/kudu/rpc`. Negotiation
+//! contents and rejection by a busy server are not modelled. Upstream's server closes idle
+//! connections; here the client drops them at its next call, even if the server has died.
 
 use std::collections::VecDeque;
 use std::marker::PhantomData;
@@ -13,29 +10,27 @@ use std::marker::PhantomData;
 use crate::collections::OrdMap;
 use crate::engine::ctx::Ctx;
 use crate::engine::id::ProcessId;
-use crate::engine::process::{Conn, ConnEvent, Interface, Port, Slot, Tag, Timer, Turn};
+use crate::engine::process::{Conn, ConnEvent, Interface, Port, RpcRole, Slot, Tag, Timer};
 use crate::engine::time::{Monotonic, SimDuration};
 use crate::mutation;
 
-/// `kRpcNegotiationTimeoutMs`: until then a connection is there, or it failed.
+/// `kRpcNegotiationTimeoutMs`: the time allowed to connect and negotiate.
 const NEGOTIATION_MAX: SimDuration = SimDuration::from_secs(3);
-/// `ClientNegotiation::Negotiate`: NEGOTIATE, TLS, authentication. The server's process answers
-/// them, not its kernel.
+/// `ClientNegotiation::Negotiate`: NEGOTIATE, TLS and authentication. Each needs the server process
+/// to be running.
 const NEGOTIATION_ROUNDS: u8 = 3;
 
-/// `rpc_default_keepalive_time_ms`: for so long a connection may be idle.
+/// `rpc_default_keepalive_time_ms`: the idle timeout.
 const IDLE_MAX: SimDuration = SimDuration::from_secs(65);
 
 const NEGOTIATION: u32 = 0;
 const CALL: u32 = 1;
 
-/// What a server can be asked for.
+/// A Kudu RPC service.
 pub trait Service: Clone + 'static {
-    /// As upstream calls it.
+    /// The upstream name.
     const NAME: &'static str;
-    /// What is asked.
     type Request: Clone + Send + 'static;
-    /// What is answered.
     type Response: Clone + Send + 'static;
     /// Name of the method.
     fn method(request: &Self::Request) -> &'static str;
@@ -45,18 +40,18 @@ pub trait Service: Clone + 'static {
     fn response_bytes(response: &Self::Response) -> u32;
 }
 
-/// A service on a connection.
+/// The `Interface` of a service.
 #[derive(Clone, Copy, Debug)]
 pub struct Krpc<S>(PhantomData<S>);
 
-/// What travels.
+/// A Kudu RPC message.
 #[derive(Clone)]
 pub enum Packet<S: Service> {
-    /// A round of a new connection's negotiation, there and back.
+    /// A negotiation step, echoed by the server.
     Negotiate(u8),
-    /// A call by its number.
+    /// A call id and request.
     Call(u32, S::Request),
-    /// Its answer.
+    /// A call id and response.
     Reply(u32, S::Response),
 }
 
@@ -81,17 +76,17 @@ impl<S: Service> Interface for Krpc<S> {
         }
     }
 
-    fn turn(packet: &Packet<S>) -> Option<Turn> {
+    fn turn(packet: &Packet<S>) -> Option<RpcRole> {
         match packet {
             Packet::Negotiate(_) => None,
-            Packet::Call(number, _) => Some(Turn::Asks(*number)),
-            Packet::Reply(number, _) => Some(Turn::Answers(*number)),
+            Packet::Call(number, _) => Some(RpcRole::Asks(*number)),
+            Packet::Reply(number, _) => Some(RpcRole::Answers(*number)),
         }
     }
 }
 
-/// A server takes what has arrived: a call with its number, or a step of a negotiation, which is
-/// answered here.
+/// Takes a message on the server side. Returns a call with its id, or answers a negotiation step
+/// and returns `None`.
 pub fn take_call<S: Service>(
     conn: Conn,
     slot: Slot,
@@ -108,138 +103,139 @@ pub fn take_call<S: Service>(
 /// How a call ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Ended<R> {
-    /// It was answered.
     Answered(R),
-    /// `NetworkError`: there is no connection, or no longer; whether the call had been sent.
+    /// `NetworkError`: the connection failed. The flag says whether the call had been sent.
     Broken(bool),
-    /// `TimedOut`: the server may still carry it out.
+    /// `TimedOut`: the server may still execute the call.
     TimedOut,
 }
 
 #[derive(Clone)]
-struct Link<S: Service> {
+struct Connection<S: Service> {
     conn: Conn,
-    /// Until when it has to be there; none: it is.
-    limit: Option<Timer>,
+    /// The negotiation timeout, or `None` once established.
+    timer: Option<Timer>,
     waiting: Vec<Packet<S>>,
-    /// Calls that have not been answered, in time or late; and when one last was.
+    /// Calls without a response, including those that timed out.
     unanswered: u32,
-    heard: Monotonic,
+    last_response: Monotonic,
 }
 
-impl<S: Service> Link<S> {
-    /// So many rounds are over; behind the last one the calls leave that have waited.
+impl<S: Service> Connection<S> {
+    /// Continues after `rounds` negotiation steps, and sends the queued calls after the last.
     fn negotiate(&mut self, rounds: u8, ctx: &mut Ctx<'_>) {
         if mutation!("kudu/no-negotiation", rounds < NEGOTIATION_ROUNDS, false) {
             return ctx.send::<Krpc<S>>(self.conn, Packet::Negotiate(rounds + 1));
         }
-        ctx.cancel(self.limit.take().unwrap_or(Timer::NONE));
+        ctx.cancel(self.timer.take().unwrap_or(Timer::NONE));
         for packet in std::mem::take(&mut self.waiting) {
             ctx.send::<Krpc<S>>(self.conn, packet);
         }
     }
 }
 
-/// The calls of one process to servers of a kind.
+/// A process's client for one service.
 #[derive(Clone)]
 pub struct Calls<S: Service> {
-    /// The first of [`Calls::TIMER_KINDS`] tag kinds that belong to it.
+    /// The first of the `TIMER_KINDS` tag kinds reserved for this client.
     base_kind: u32,
-    links: OrdMap<ProcessId, Link<S>>,
+    connections: OrdMap<ProcessId, Connection<S>>,
     open: OrdMap<u32, (ProcessId, Timer)>,
     last: u32,
     ended: VecDeque<(u32, Ended<S::Response>)>,
 }
 
 impl<S: Service> Calls<S> {
-    /// Tag kinds that belong to one of them.
+    /// The number of tag kinds that a client uses.
     pub const TIMER_KINDS: u32 = 2;
 
-    /// None yet.
     pub fn new(base_kind: u32) -> Calls<S> {
-        let (links, open, ended) = (OrdMap::new(), OrdMap::new(), VecDeque::new());
-        Calls { base_kind, links, open, last: 0, ended }
+        let (connections, open, ended) = (OrdMap::new(), OrdMap::new(), VecDeque::new());
+        Calls { base_kind, connections, open, last: 0, ended }
     }
 
-    /// Begins a call. Gives its number, under which [`Calls::ended`] tells the end.
+    /// Starts a call and returns the id under which `ended` reports its outcome.
     pub fn call(
         &mut self,
         (server, port): (ProcessId, Port),
         request: S::Request,
-        patience: SimDuration,
+        timeout: SimDuration,
         ctx: &mut Ctx<'_>,
     ) -> u32 {
         self.last += 1;
         let (number, base_kind) = (self.last, self.base_kind);
-        let limit = ctx.arm(patience, Tag::with(base_kind + CALL, number.into()));
-        self.open.insert(number, (server, limit));
-        let heard = ctx.now().monotonic;
-        let was_idle =
-            |link: &&Link<S>| link.unanswered == 0 && IDLE_MAX <= heard.since(link.heard);
-        if let Some(idle) = self.links.get(&server).filter(was_idle) {
+        let timer = ctx.arm(timeout, Tag::with(base_kind + CALL, number.into()));
+        self.open.insert(number, (server, timer));
+        let now = ctx.now().monotonic;
+        let was_idle = |connection: &&Connection<S>| {
+            connection.unanswered == 0 && IDLE_MAX <= now.since(connection.last_response)
+        };
+        if let Some(idle) = self.connections.get(&server).filter(was_idle) {
             ctx.close(idle.conn);
-            self.links.remove(&server);
+            self.connections.remove(&server);
         }
-        let link = self.links.entry(server).or_insert_with(|| {
+        let connection = self.connections.entry(server).or_insert_with(|| {
             let conn = ctx.connect::<Krpc<S>>(server, port);
             let negotiation = Tag::with(base_kind + NEGOTIATION, server.0.into());
-            let limit = Some(ctx.arm(NEGOTIATION_MAX, negotiation));
-            Link { conn, limit, waiting: Vec::new(), unanswered: 0, heard }
+            let timer = Some(ctx.arm(NEGOTIATION_MAX, negotiation));
+            Connection { conn, timer, waiting: Vec::new(), unanswered: 0, last_response: now }
         });
-        link.unanswered += 1;
+        connection.unanswered += 1;
         let packet = Packet::Call(number, request);
-        match link.limit {
-            None => ctx.send::<Krpc<S>>(link.conn, packet),
-            Some(_) => link.waiting.push(packet),
+        match connection.timer {
+            None => ctx.send::<Krpc<S>>(connection.conn, packet),
+            Some(_) => connection.waiting.push(packet),
         }
         number
     }
 
-    /// Closes the connections on which nothing is awaited any more: their names are looked up anew.
-    pub fn leave_idle(&mut self, ctx: &mut Ctx<'_>) {
+    /// Closes connections without pending calls, so that their names are resolved again.
+    pub fn close_idle(&mut self, ctx: &mut Ctx<'_>) {
         let is_idle = |server: &ProcessId| self.open.iter().all(|(_, (to, _))| to != server);
-        for (_, link) in self.links.extract(|server, _| is_idle(server)) {
-            ctx.cancel(link.limit.unwrap_or(Timer::NONE));
-            ctx.abort(link.conn);
+        for (_, connection) in self.connections.extract(|server, _| is_idle(server)) {
+            ctx.cancel(connection.timer.unwrap_or(Timer::NONE));
+            ctx.abort(connection.conn);
         }
     }
 
-    /// A call that has ended.
+    /// Pops the next completed call.
     pub fn ended(&mut self) -> Option<(u32, Ended<S::Response>)> {
         self.ended.pop_front()
     }
 
-    fn end(&mut self, number: u32, how: Ended<S::Response>, ctx: &mut Ctx<'_>) {
-        if let Some((_, limit)) = self.open.remove(&number) {
-            ctx.cancel(limit);
-            self.ended.push_back((number, how));
+    fn end(&mut self, number: u32, outcome: Ended<S::Response>, ctx: &mut Ctx<'_>) {
+        if let Some((_, timer)) = self.open.remove(&number) {
+            ctx.cancel(timer);
+            self.ended.push_back((number, outcome));
         }
     }
 
-    fn breaks(&mut self, server: ProcessId, ctx: &mut Ctx<'_>) {
-        let Some(link) = self.links.remove(&server) else { return };
-        let was_there = link.limit.is_none();
-        if let Some(limit) = link.limit {
-            ctx.cancel(limit);
+    fn on_broken(&mut self, server: ProcessId, ctx: &mut Ctx<'_>) {
+        let Some(connection) = self.connections.remove(&server) else { return };
+        let was_established = connection.timer.is_none();
+        if let Some(timer) = connection.timer {
+            ctx.cancel(timer);
         }
         let calls = self.open.iter().filter(|(_, (to, _))| *to == server);
         for number in calls.map(|(number, _)| *number).collect::<Vec<_>>() {
-            self.end(number, Ended::Broken(was_there), ctx);
+            self.end(number, Ended::Broken(was_established), ctx);
         }
     }
 
-    /// What happened to a connection. `false`: it is not one of these.
+    /// Handles a connection event. Returns `false` if the connection is not this client's.
     pub fn on_connection(&mut self, conn: Conn, event: ConnEvent, ctx: &mut Ctx<'_>) -> bool {
-        let Some((server, link)) = self.links.iter_mut().find(|(_, link)| link.conn == conn) else {
+        let Some((server, connection)) =
+            self.connections.iter_mut().find(|(_, connection)| connection.conn == conn)
+        else {
             return false;
         };
         match event {
-            ConnEvent::Connected => link.negotiate(0, ctx),
+            ConnEvent::Connected => connection.negotiate(0, ctx),
             ConnEvent::Message(slot) => match ctx.take::<Krpc<S>>(slot) {
-                Packet::Negotiate(round) => link.negotiate(round, ctx),
+                Packet::Negotiate(round) => connection.negotiate(round, ctx),
                 Packet::Reply(number, response) => {
-                    link.unanswered = link.unanswered.saturating_sub(1);
-                    link.heard = ctx.now().monotonic;
+                    connection.unanswered = connection.unanswered.saturating_sub(1);
+                    connection.last_response = ctx.now().monotonic;
                     self.end(number, Ended::Answered(response), ctx);
                 }
                 Packet::Call(..) => {}
@@ -250,23 +246,23 @@ impl<S: Service> Calls<S> {
             | ConnEvent::Reset
             | ConnEvent::Closed => {
                 let server = *server;
-                self.breaks(server, ctx);
+                self.on_broken(server, ctx);
             }
             ConnEvent::Accepted { .. } | ConnEvent::Drained => {}
         }
         true
     }
 
-    /// One of its timers went off. `false`: it is not one of these.
+    /// Handles a timer. Returns `false` if it is not this client's.
     pub fn on_timer(&mut self, tag: Tag, ctx: &mut Ctx<'_>) -> bool {
         let number = u32::try_from(tag.arg).unwrap_or(u32::MAX);
         match tag.kind.checked_sub(self.base_kind) {
             Some(NEGOTIATION) => {
                 let server = ProcessId(number);
-                if let Some(link) = self.links.get(&server) {
-                    ctx.abort(link.conn);
+                if let Some(connection) = self.connections.get(&server) {
+                    ctx.abort(connection.conn);
                 }
-                self.breaks(server, ctx);
+                self.on_broken(server, ctx);
             }
             Some(CALL) => self.end(number, Ended::TimedOut, ctx),
             Some(_) | None => return false,
@@ -274,7 +270,7 @@ impl<S: Service> Calls<S> {
         true
     }
 
-    /// What its timers are called.
+    /// The display name of one of this client's timers.
     pub const fn tag_name(&self, tag: Tag) -> Option<&'static str> {
         match tag.kind.checked_sub(self.base_kind) {
             Some(NEGOTIATION) => Some("connection negotiation time-out"),

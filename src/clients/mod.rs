@@ -1,9 +1,7 @@
-//! Clients: the time-outs and retries of client libraries.
+//! Models of client libraries, embedded in the processes that use them.
 //!
-//! Here: what a library adds to the operating system's outcomes; embedded in the process that uses
-//! it.
-//! Never here: a system's word; a retry that upstream does not make.
-//! Modelled on: ipc.Client, ZooKeeper ClientCnxn, HikariCP, RetryingMetaStoreClient, Kudu's client.
+//! Each adds exactly upstream's timeouts and retries on top of the simulated sockets: Hadoop
+//! `ipc.Client`, ZooKeeper `ClientCnxn`, HikariCP, `RetryingMetaStoreClient` and Kudu's client.
 
 pub mod hadoop_ipc;
 pub mod hadoop_ipc_keys;

@@ -1,20 +1,19 @@
-//! Selector: how long a thread really waits for a socket that stays silent.
+//! The timer slack that Linux adds to `epoll_wait` and `poll` timeouts.
 //!
-//! Here: the slack that the kernel adds to a time-out of `epoll_wait` and `poll`.
-//! Never here: `Thread.sleep` and `Object.wait`, which end within a tenth of a millisecond.
-//! Modelled on: Linux `fs/select.c`, `select_estimate_accuracy`: a thousandth of the wait, at most
-//! 100 ms. Measured: two connects of 20 s end after 40.04 s, two reads of 60 s after 120.13 s.
+//! It is 0.1% of the wait, up to 100 ms (`select_estimate_accuracy` in `fs/select.c`). Measured:
+//! two 20 s connects end after 40.04 s, and two 60 s reads after 120.13 s. It does not apply to
+//! `Thread.sleep` and `Object.wait`, which are accurate to 0.1 ms.
 
 use crate::engine::time::SimDuration;
 use crate::mutation;
 
 const SLACK_MAX: SimDuration = SimDuration::from_millis(100);
 
-/// When a wait of `span` for a silent socket is over.
-pub fn given_up_after(span: SimDuration) -> SimDuration {
-    span.saturating_add(mutation!(
+/// Returns how long a socket wait with this timeout actually takes.
+pub fn with_timer_slack(timeout: SimDuration) -> SimDuration {
+    timeout.saturating_add(mutation!(
         "ipc/no-timer-slack",
-        span.scaled(1, 1_000).min(SLACK_MAX),
+        timeout.scaled(1, 1_000).min(SLACK_MAX),
         SimDuration::ZERO
     ))
 }
@@ -24,9 +23,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_slack_is_a_thousandth_and_has_a_limit() {
+    fn timer_slack_is_proportional_and_capped() {
         let ms = SimDuration::from_millis;
-        assert_eq!(given_up_after(ms(20_000)), ms(20_020));
-        assert_eq!(given_up_after(ms(600_000)), ms(600_100));
+        assert_eq!(with_timer_slack(ms(20_000)), ms(20_020));
+        assert_eq!(with_timer_slack(ms(600_000)), ms(600_100));
     }
 }

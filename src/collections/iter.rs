@@ -1,16 +1,12 @@
-//! Iter: the walk over a map's chunks, from either end.
+//! Double-ended iterators over the chunks of an `OrdMap`.
 //!
-//! Here: one iterator for entries that are lent, lent to be changed, or given away.
-//! Never here: a comparison of keys.
-//! Modelled on: `std::iter::Flatten`, which cannot begin and end in the middle of a chunk.
+//! Similar to `std::iter::Flatten`, but able to start and end in the middle of a chunk.
 
-/// An entry as it lies in a chunk.
+/// An owned, borrowed or mutably borrowed map entry.
 pub trait Pair {
-    /// Its key, never to be changed.
     type Key;
-    /// Its value.
     type Value;
-    /// Both.
+    /// Splits the entry into its key and value.
     fn apart(self) -> (Self::Key, Self::Value);
 }
 
@@ -41,7 +37,7 @@ impl<'a, K, V> Pair for &'a mut (K, V) {
     }
 }
 
-/// Entries in order of keys: what is left of one chunk, whole chunks, what is left of another.
+/// Iterates in key order over a partial chunk, whole chunks and another partial chunk.
 #[derive(Clone, Debug)]
 pub struct Entries<E, C> {
     pub(super) front: E,
@@ -124,11 +120,11 @@ macro_rules! half {
 }
 
 half! {
-    /// The keys of entries.
+    /// An iterator over the keys of a map.
     Keys, K, 0
 }
 
 half! {
-    /// The values of entries.
+    /// An iterator over the values of a map.
     Values, V, 1
 }

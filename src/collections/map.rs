@@ -1,8 +1,8 @@
-//! Map: entries in one sorted vector, and in several once they are many.
+//! An ordered map stored in a sorted vector, which is split into chunks as it grows.
 //!
-//! Here: the search, which looks at the end first, since most keys count up; splitting a chunk.
-//! Never here: merging chunks: one goes when it is empty.
-//! Modelled on: `std::collections::BTreeMap`; Boost's `flat_map`; Python's `sortedcontainers`.
+//! Lookups try the last entry first, because most keys are increasing counters. Chunks are dropped
+//! when empty and never merged. The API follows `std::collections::BTreeMap`; the layout follows
+//! Boost's `flat_map` and Python's `sortedcontainers`.
 
 use std::borrow::Borrow;
 use std::cmp::Ordering;
@@ -12,26 +12,27 @@ use std::{fmt, mem, slice, vec};
 
 use super::iter::{Entries, Keys, Values};
 
-/// No more is moved aside for one entry, unless eight entries are larger.
+/// Chunk size limit, which bounds the bytes moved per insertion. A chunk always has room for at
+/// least eight entries.
 const CHUNK_BYTES: usize = 2_048;
-/// So many entries are looked at one by one.
+/// Maximum number of entries to search linearly.
 const SCAN_MAX: usize = 12;
 
 type Chunk<K, V> = Vec<(K, V)>;
-/// The number of a chunk, and of an entry in it.
-type Place = (usize, usize);
+/// Chunk index and entry index within the chunk.
+type Position = (usize, usize);
 
-/// Entries that are lent.
+/// An iterator over borrowed entries.
 pub type Iter<'a, K, V> = Entries<slice::Iter<'a, (K, V)>, slice::Iter<'a, Chunk<K, V>>>;
-/// Entries whose values may be changed.
+/// An iterator over entries with mutable values.
 pub type IterMut<'a, K, V> = Entries<slice::IterMut<'a, (K, V)>, slice::IterMut<'a, Chunk<K, V>>>;
-/// Entries that are given away.
+/// An owning iterator over entries.
 pub type IntoIter<K, V> = Entries<vec::IntoIter<(K, V)>, vec::IntoIter<Chunk<K, V>>>;
 
-/// An ordered map that is quickest with few entries.
+/// An ordered map optimised for few entries.
 #[derive(Clone)]
 pub struct OrdMap<K, V> {
-    /// None is empty; all keys of one lie below those of the next.
+    /// Non-empty chunks in ascending key order.
     lower: Vec<Chunk<K, V>>,
     /// The chunk of the highest keys; empty only if the map is.
     top: Chunk<K, V>,
@@ -45,89 +46,76 @@ impl<K, V> OrdMap<K, V> {
         Some(_) | None => 128,
     };
 
-    /// An empty one.
     #[inline]
     pub const fn new() -> Self {
         OrdMap { lower: Vec::new(), top: Vec::new(), len: 0 }
     }
 
-    /// How many entries there are.
     #[inline]
     pub const fn len(&self) -> usize {
         self.len
     }
 
-    /// Whether there is none.
     #[inline]
     pub const fn is_empty(&self) -> bool {
         self.len == 0
     }
 
-    /// Takes all out.
     pub fn clear(&mut self) {
         self.lower.clear();
         self.top.clear();
         self.len = 0;
     }
 
-    /// All entries, in order of keys.
+    /// Iterates over the entries in key order.
     #[inline]
     pub fn iter(&self) -> Iter<'_, K, V> {
         Entries { front: [].iter(), middle: self.lower.iter(), back: self.top.iter() }
     }
 
-    /// The same, with values to be changed.
     #[inline]
     pub fn iter_mut(&mut self) -> IterMut<'_, K, V> {
         Entries { front: [].iter_mut(), middle: self.lower.iter_mut(), back: self.top.iter_mut() }
     }
 
-    /// All keys, in order.
     #[inline]
     pub fn keys(&self) -> Keys<Iter<'_, K, V>> {
         Keys(self.iter())
     }
 
-    /// The same, given away.
     pub fn into_keys(self) -> Keys<IntoIter<K, V>> {
         Keys(self.into_iter())
     }
 
-    /// All values, in order of keys.
     #[inline]
     pub fn values(&self) -> Values<Iter<'_, K, V>> {
         Values(self.iter())
     }
 
-    /// The same, to be changed.
     #[inline]
     pub fn values_mut(&mut self) -> Values<IterMut<'_, K, V>> {
         Values(self.iter_mut())
     }
 
-    /// The same, given away.
     pub fn into_values(self) -> Values<IntoIter<K, V>> {
         Values(self.into_iter())
     }
 
-    /// The entry of the lowest key.
     #[inline]
     pub fn first_key_value(&self) -> Option<(&K, &V)> {
         self.iter().next()
     }
 
-    /// The entry of the highest key.
     #[inline]
     pub fn last_key_value(&self) -> Option<(&K, &V)> {
         self.iter().next_back()
     }
 
-    /// Takes the lowest key out.
     pub fn pop_first(&mut self) -> Option<(K, V)> {
-        if self.is_empty() { None } else { Some(self.take((0, 0))) }
+        if self.is_empty() { None } else { Some(self.remove_at((0, 0))) }
     }
 
-    /// Takes out all that `keep` refuses; it is asked in order of keys.
+    /// Keeps only the entries for which `keep` returns true, visiting them in key order.
     pub fn retain(&mut self, mut keep: impl FnMut(&K, &mut V) -> bool) {
         for chunk in 0..self.lower.len() + 1 {
             self.chunk_mut(chunk).retain_mut(|(key, value)| keep(key, value));
@@ -135,14 +123,15 @@ impl<K, V> OrdMap<K, V> {
         self.recount();
     }
 
-    /// Takes out all that `goes` accepts, and gives them back in order of keys.
-    pub fn extract(&mut self, mut goes: impl FnMut(&K, &mut V) -> bool) -> Vec<(K, V)> {
-        let mut gone = Vec::new();
+    /// Removes the entries that match `predicate` and returns them in key order.
+    pub fn extract(&mut self, mut predicate: impl FnMut(&K, &mut V) -> bool) -> Vec<(K, V)> {
+        let mut removed = Vec::new();
         for chunk in 0..self.lower.len() + 1 {
-            gone.extend(self.chunk_mut(chunk).extract_if(.., |(key, value)| goes(key, value)));
+            removed
+                .extend(self.chunk_mut(chunk).extract_if(.., |(key, value)| predicate(key, value)));
         }
         self.recount();
-        gone
+        removed
     }
 
     fn recount(&mut self) {
@@ -153,7 +142,7 @@ impl<K, V> OrdMap<K, V> {
                 !chunk.is_empty()
             });
             if self.top.is_empty() {
-                self.close(self.lower.len());
+                self.remove_empty_chunk(self.lower.len());
             }
         }
     }
@@ -169,25 +158,25 @@ impl<K, V> OrdMap<K, V> {
     }
 
     #[inline]
-    fn at(&mut self, (chunk, nth): Place) -> &mut V {
+    fn at(&mut self, (chunk, nth): Position) -> &mut V {
         &mut self.chunk_mut(chunk)[nth].1
     }
 
-    fn put(&mut self, mut place: Place, entry: (K, V)) -> &mut V {
-        if self.chunk(place.0).len() == Self::CHUNK_LEN_MAX {
-            place = self.split(place);
+    fn insert_at(&mut self, mut position: Position, entry: (K, V)) -> &mut V {
+        if self.chunk(position.0).len() == Self::CHUNK_LEN_MAX {
+            position = self.split(position);
         }
         self.len += 1;
-        let chunk = self.chunk_mut(place.0);
-        chunk.insert(place.1, entry);
-        &mut chunk[place.1].1
+        let chunk = self.chunk_mut(position.0);
+        chunk.insert(position.1, entry);
+        &mut chunk[position.1].1
     }
 
-    /// Makes room at a place of a full chunk, and tells where that is now.
+    /// Splits a full chunk and returns the new insertion position.
     #[cold]
-    fn split(&mut self, (chunk, nth): Place) -> Place {
+    fn split(&mut self, (chunk, nth): Position) -> Position {
         let full = self.chunk_mut(chunk);
-        // Keys that count up leave full chunks behind.
+        // Split at the end when appending, so that ascending keys produce full chunks.
         let cut = if nth == full.len() { nth } else { full.len() / 2 };
         let upper = full.split_off(cut);
         let lower = mem::replace(full, upper);
@@ -195,23 +184,22 @@ impl<K, V> OrdMap<K, V> {
         if nth < cut { (chunk, nth) } else { (chunk + 1, nth - cut) }
     }
 
-    fn take(&mut self, (chunk, nth): Place) -> (K, V) {
+    fn remove_at(&mut self, (chunk, nth): Position) -> (K, V) {
         self.len -= 1;
         let entries = self.chunk_mut(chunk);
-        // `remove` calls `memmove` even for nothing.
+        // `remove` calls `memmove` even when there is nothing to move.
         let entry = match nth + 1 == entries.len() {
             true => entries.pop().expect("it has this one"),
             false => entries.remove(nth),
         };
         if entries.is_empty() && !self.is_empty() {
-            self.close(chunk);
+            self.remove_empty_chunk(chunk);
         }
         entry
     }
 
-    /// Gives up a chunk that has become empty.
     #[cold]
-    fn close(&mut self, chunk: usize) {
+    fn remove_empty_chunk(&mut self, chunk: usize) {
         if chunk < self.lower.len() {
             self.lower.remove(chunk);
         } else if let Some(next) = self.lower.pop() {
@@ -221,18 +209,18 @@ impl<K, V> OrdMap<K, V> {
 }
 
 impl<K: Ord, V> OrdMap<K, V> {
-    /// How a key lies to the highest one. Most are that one or above it, and need no search.
+    /// Compares `key` with the highest key. Most keys are equal or greater and need no search.
     #[inline(always)]
-    fn beside_last<Q: Ord + ?Sized>(&self, key: &Q) -> Ordering
+    fn cmp_to_last<Q: Ord + ?Sized>(&self, key: &Q) -> Ordering
     where
         K: Borrow<Q>,
     {
         self.top.last().map_or(Ordering::Greater, |last| key.cmp(last.0.borrow()))
     }
 
-    /// Where the key lies, or would.
+    /// Returns the key's position, or its insertion position as `Err`.
     #[inline(never)]
-    fn place<Q: Ord + ?Sized>(&self, key: &Q) -> Result<Place, Place>
+    fn position<Q: Ord + ?Sized>(&self, key: &Q) -> Result<Position, Position>
     where
         K: Borrow<Q>,
     {
@@ -250,7 +238,7 @@ impl<K: Ord, V> OrdMap<K, V> {
     }
 
     #[inline(never)]
-    fn bisect<Q: Ord + ?Sized>(&self, key: &Q) -> Result<Place, Place>
+    fn bisect<Q: Ord + ?Sized>(&self, key: &Q) -> Result<Position, Position>
     where
         K: Borrow<Q>,
     {
@@ -265,7 +253,6 @@ impl<K: Ord, V> OrdMap<K, V> {
         }
     }
 
-    /// Whether it has a key.
     #[inline]
     pub fn contains_key<Q: Ord + ?Sized>(&self, key: &Q) -> bool
     where
@@ -274,7 +261,7 @@ impl<K: Ord, V> OrdMap<K, V> {
         self.get(key).is_some()
     }
 
-    /// Where a key lies in a map so small that all entries are tried.
+    /// Searches linearly. The outer option is `None` if the map is too large for that.
     #[inline(always)]
     fn scan<Q: Ord + ?Sized>(&self, key: &Q) -> Option<Option<usize>>
     where
@@ -284,7 +271,7 @@ impl<K: Ord, V> OrdMap<K, V> {
         is_small.then(|| self.top.iter().position(|entry| entry.0.borrow() == key))
     }
 
-    /// Whether a key is the highest one, as most are that are asked for.
+    /// Fast path: most lookups are for the highest key.
     #[inline(always)]
     fn is_last<Q: Ord + ?Sized>(&self, key: &Q) -> bool
     where
@@ -293,7 +280,6 @@ impl<K: Ord, V> OrdMap<K, V> {
         self.top.last().is_some_and(|last| last.0.borrow() == key)
     }
 
-    /// The value under a key.
     #[inline]
     pub fn get<Q: Ord + ?Sized>(&self, key: &Q) -> Option<&V>
     where
@@ -309,11 +295,10 @@ impl<K: Ord, V> OrdMap<K, V> {
     {
         match self.scan(key) {
             Some(nth) => Some(&self.top[nth?].1),
-            None => self.place(key).ok().map(|(chunk, nth)| &self.chunk(chunk)[nth].1),
+            None => self.position(key).ok().map(|(chunk, nth)| &self.chunk(chunk)[nth].1),
         }
     }
 
-    /// The same, to be changed.
     #[inline]
     pub fn get_mut<Q: Ord + ?Sized>(&mut self, key: &Q) -> Option<&mut V>
     where
@@ -333,17 +318,16 @@ impl<K: Ord, V> OrdMap<K, V> {
     {
         match self.scan(key) {
             Some(nth) => Some(&mut self.top[nth?].1),
-            None => Some(self.at(self.place(key).ok()?)),
+            None => Some(self.at(self.position(key).ok()?)),
         }
     }
 
-    /// Takes a key out.
     #[inline]
     pub fn remove<Q: Ord + ?Sized>(&mut self, key: &Q) -> Option<V>
     where
         K: Borrow<Q>,
     {
-        match self.beside_last(key) {
+        match self.cmp_to_last(key) {
             Ordering::Greater => None,
             Ordering::Equal if self.lower.is_empty() => {
                 self.len -= 1;
@@ -358,14 +342,14 @@ impl<K: Ord, V> OrdMap<K, V> {
     where
         K: Borrow<Q>,
     {
-        Some(self.take(self.place(key).ok()?).1)
+        Some(self.remove_at(self.position(key).ok()?).1)
     }
 
-    /// Puts a value under a key; gives back what was there.
+    /// Inserts a value and returns the previous one, if any.
     #[inline]
     pub fn insert(&mut self, key: K, value: V) -> Option<V> {
         let has_room = self.top.len() < self.top.capacity().min(Self::CHUNK_LEN_MAX);
-        if !(has_room && self.beside_last(&key).is_gt()) {
+        if !(has_room && self.cmp_to_last(&key).is_gt()) {
             return self.insert_anywhere(key, value);
         }
         self.top.push((key, value));
@@ -378,32 +362,31 @@ impl<K: Ord, V> OrdMap<K, V> {
         if let Some(Some(nth)) = self.scan(&key) {
             return Some(mem::replace(&mut self.top[nth].1, value));
         }
-        match self.place(&key) {
-            Ok(place) => return Some(mem::replace(self.at(place), value)),
-            Err(place) => self.put(place, (key, value)),
+        match self.position(&key) {
+            Ok(position) => return Some(mem::replace(self.at(position), value)),
+            Err(position) => self.insert_at(position, (key, value)),
         };
         None
     }
 
-    /// The place of a key, whether it has a value or not.
     #[inline]
     pub fn entry(&mut self, key: K) -> Entry<'_, K, V> {
         Entry { map: self, key }
     }
 
     #[inline(never)]
-    fn find_or_put(&mut self, key: K, make: impl FnOnce() -> V) -> &mut V {
-        match self.place(&key) {
-            Ok(place) => self.at(place),
-            Err(place) => self.put(place, (key, make())),
+    fn find_or_insert(&mut self, key: K, make: impl FnOnce() -> V) -> &mut V {
+        match self.position(&key) {
+            Ok(position) => self.at(position),
+            Err(position) => self.insert_at(position, (key, make())),
         }
     }
 
-    /// The entries whose keys lie in a range, in order; none if it ends before it begins.
+    /// Iterates over a key range in order. An inverted range is empty.
     pub fn range(&self, keys: impl RangeBounds<K>) -> Iter<'_, K, V> {
-        let cut = |key, is_behind| match self.place(key) {
-            Ok((chunk, nth)) if is_behind => (chunk, nth + 1),
-            Ok(place) | Err(place) => place,
+        let cut = |key, is_after| match self.position(key) {
+            Ok((chunk, nth)) if is_after => (chunk, nth + 1),
+            Ok(position) | Err(position) => position,
         };
         let start = match keys.start_bound() {
             Bound::Included(key) => cut(key, false),
@@ -424,9 +407,9 @@ impl<K: Ord, V> OrdMap<K, V> {
         }
     }
 
-    /// Takes out a key and all above it.
+    /// Removes and returns the entries with keys greater than or equal to `key`.
     pub fn split_off(&mut self, key: &K) -> Self {
-        let (Ok((chunk, nth)) | Err((chunk, nth))) = self.place(key);
+        let (Ok((chunk, nth)) | Err((chunk, nth))) = self.position(key);
         let mut above = OrdMap { lower: self.lower.split_off(chunk), ..OrdMap::new() };
         mem::swap(&mut self.top, &mut above.top);
         self.top.extend(above.chunk_mut(0).drain(..nth));
@@ -436,7 +419,7 @@ impl<K: Ord, V> OrdMap<K, V> {
     }
 }
 
-/// A key of a map, which may have a value.
+/// A vacant or occupied map entry.
 #[derive(Debug)]
 pub struct Entry<'a, K, V> {
     map: &'a mut OrdMap<K, V>,
@@ -444,24 +427,21 @@ pub struct Entry<'a, K, V> {
 }
 
 impl<'a, K: Ord, V> Entry<'a, K, V> {
-    /// Its value, which is made if there is none.
     #[inline(always)]
     pub fn or_insert_with(self, make: impl FnOnce() -> V) -> &'a mut V {
         let Entry { map, key } = self;
         match map.scan(&key) {
             Some(Some(nth)) => &mut map.top[nth].1,
             None if map.is_last(&key) => &mut map.top.last_mut().expect("it is the last").1,
-            Some(None) | None => map.find_or_put(key, make),
+            Some(None) | None => map.find_or_insert(key, make),
         }
     }
 
-    /// Its value; this one if there is none.
     #[inline]
     pub fn or_insert(self, value: V) -> &'a mut V {
         self.or_insert_with(|| value)
     }
 
-    /// Its value; the default if there is none.
     #[inline]
     pub fn or_default(self) -> &'a mut V
     where
@@ -470,7 +450,6 @@ impl<'a, K: Ord, V> Entry<'a, K, V> {
         self.or_insert_with(V::default)
     }
 
-    /// Changes its value, if there is one.
     pub fn and_modify(self, change: impl FnOnce(&mut V)) -> Self {
         if let Some(value) = self.map.get_mut(&self.key) {
             change(value);
@@ -492,7 +471,7 @@ impl<K: fmt::Debug, V: fmt::Debug> fmt::Debug for OrdMap<K, V> {
     }
 }
 
-// Equal maps may be cut into other chunks: these are not derived.
+// Not derived, because equal maps may be chunked differently.
 impl<K: PartialEq, V: PartialEq> PartialEq for OrdMap<K, V> {
     fn eq(&self, other: &Self) -> bool {
         self.len == other.len && self.iter().eq(other)

@@ -1,11 +1,8 @@
-//! Collections: the ordered maps and sets of a run.
+//! Ordered maps and sets for simulation state, with the API of `std::collections`.
 //!
-//! A world has hundreds of maps, most with a handful of entries, and touches a few of them in each
-//! event. A B-tree brings kilobytes of code for each of their types (docs/performance.md).
-//!
-//! Here: containers, with the order and the names of `std`'s.
-//! Never here: what keys and values mean; what reads files or writes reports has `std`'s own.
-//! Modelled on: `std::collections`.
+//! A world has hundreds of maps, most with a handful of entries, and each event touches a few. A
+//! B-tree would add kilobytes of code per map type (docs/performance.md). Input and reporting code
+//! uses the standard collections.
 
 pub mod iter;
 pub mod map;

@@ -1,8 +1,4 @@
-//! Set: a map without values.
-//!
-//! Here: the names that a set has for what a map does.
-//! Never here: a search.
-//! Modelled on: `std::collections::BTreeSet`.
+//! An ordered set backed by `OrdMap`, with the API of `std::collections::BTreeSet`.
 
 use std::borrow::Borrow;
 use std::fmt;
@@ -11,58 +7,50 @@ use std::ops::RangeBounds;
 use super::iter::Keys;
 use super::map::{IntoIter, Iter, OrdMap};
 
-/// An ordered set that is quickest with few members.
+/// An ordered set optimised for few members.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct OrdSet<T>(OrdMap<T, ()>);
 
 impl<T> OrdSet<T> {
-    /// An empty one.
     #[inline]
     pub const fn new() -> Self {
         OrdSet(OrdMap::new())
     }
 
-    /// How many members there are.
     #[inline]
     pub const fn len(&self) -> usize {
         self.0.len()
     }
 
-    /// Whether there is none.
     #[inline]
     pub const fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 
-    /// Takes all out.
     pub fn clear(&mut self) {
         self.0.clear();
     }
 
-    /// All, in order.
     #[inline]
     pub fn iter(&self) -> Keys<Iter<'_, T, ()>> {
         self.0.keys()
     }
 
-    /// The lowest.
     pub fn first(&self) -> Option<&T> {
         self.iter().next()
     }
 
-    /// Takes the lowest out.
     pub fn pop_first(&mut self) -> Option<T> {
         Some(self.0.pop_first()?.0)
     }
 
-    /// Takes out all that `keep` refuses; it is asked in order.
+    /// Keeps only the members for which `keep` returns true, visiting them in order.
     pub fn retain(&mut self, mut keep: impl FnMut(&T) -> bool) {
         self.0.retain(|member, ()| keep(member));
     }
 }
 
 impl<T: Ord> OrdSet<T> {
-    /// Whether it has this one.
     #[inline]
     pub fn contains<Q: Ord + ?Sized>(&self, member: &Q) -> bool
     where
@@ -71,13 +59,13 @@ impl<T: Ord> OrdSet<T> {
         self.0.contains_key(member)
     }
 
-    /// Puts one in; whether it is new.
+    /// Inserts a member and returns whether it was new.
     #[inline]
     pub fn insert(&mut self, member: T) -> bool {
         self.0.insert(member, ()).is_none()
     }
 
-    /// Takes one out; whether it was there.
+    /// Removes a member and returns whether it was present.
     #[inline]
     pub fn remove<Q: Ord + ?Sized>(&mut self, member: &Q) -> bool
     where
@@ -86,17 +74,15 @@ impl<T: Ord> OrdSet<T> {
         self.0.remove(member).is_some()
     }
 
-    /// Those in a range, in order.
     pub fn range(&self, members: impl RangeBounds<T>) -> Keys<Iter<'_, T, ()>> {
         Keys(self.0.range(members))
     }
 
-    /// Those that the other lacks, in order.
+    /// Iterates in order over the members that are not in `other`.
     pub fn difference(&self, other: &Self) -> impl Iterator<Item = &T> {
         self.iter().filter(|member| !other.contains(*member))
     }
 
-    /// Whether the other has all of them.
     pub fn is_subset(&self, other: &Self) -> bool {
         self.difference(other).next().is_none()
     }

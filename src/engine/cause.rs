@@ -1,235 +1,228 @@
-//! Cause: which event let which through, and the path that decided how long an outage lasted.
+//! Records causal links between events and finds the critical path of an outage.
 //!
-//! Here: binding causes kept from onset on, and the walk back through it.
-//! Never here: what a phase of a protocol is called (marks say so, systems register them).
-//! Modelled on: critical-path analysis of program activity graphs (Yang and Miller 1988).
+//! Based on critical-path analysis of program activity graphs (Yang and Miller 1988). Phase names
+//! come from the tracepoints that systems register.
 
 use std::ops::{Range, RangeInclusive};
 
 use super::id::{EventId, HostId, InterfaceId, ProcessId, ResourceId};
 use super::log::Log;
 use super::net::Between;
-use super::process::{Mark, Tag, Turn};
+use super::process::{RpcRole, Tag, Tracepoint};
 use super::time::{SimDuration, SimTime};
 use crate::collections::OrdMap;
 
-/// What an event was.
+/// The kind of a recorded event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum What {
+pub enum EventKind {
     /// A process started.
     Started,
-    /// A timer went off.
+    /// A timer fired.
     Timer(Tag),
     /// A message arrived.
     Message {
-        /// Which interface.
         interface: InterfaceId,
-        /// Which kind, as the interface calls it.
+        /// The message kind, as named by the interface.
         kind: &'static str,
-        /// Who sent it.
         from: ProcessId,
-        /// Its place at rest, the same from sending to arrival.
+        /// The slab slot that holds the message from sending to delivery.
         place: u32,
         /// Its connection's number, the same at both ends.
         conn: u32,
-        /// Whether it asked or answered.
-        turn: Option<Turn>,
+        /// Whether the message is a request or a response.
+        turn: Option<RpcRole>,
     },
-    /// A connection to this one was made. Its gate is what last opened the way there, or the port.
+    /// A connection to this process was established. Its gate is the event that last healed the
+    /// path or opened the port.
     Connected(ProcessId),
-    /// Another outcome of a connection.
+    /// Any other connection event.
     Connection(&'static str),
     /// A disk operation ended.
     Disk(Tag),
     /// A resource was granted.
     Granted {
-        /// Which one of the process.
         resource: ResourceId,
-        /// What the process calls it.
         tag: Tag,
-        /// How long it had waited.
+        /// Time spent queueing.
         waited: SimDuration,
     },
-    /// The memory of a killed process was freed, and its sockets ended.
+    /// A killed process's memory was freed and its sockets were closed.
     Freed,
-    /// Work was done, and the effects behind it happened.
+    /// CPU work completed and its deferred effects were applied.
     Worked,
-    /// A flow got somewhere.
+    /// A bulk transfer made progress.
     Flow,
     /// An operator's command.
     Admin,
-    /// A fault struck or was healed.
+    /// A fault was injected or healed.
     Fault,
 }
 
-/// One event with what bound it.
+/// An event and its causal dependencies.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Cause {
-    /// When.
     pub at: SimTime,
-    /// Where.
     pub process: ProcessId,
-    /// What.
-    pub what: What,
-    /// The event that let it through.
+    pub what: EventKind,
+    /// The event that enabled this one.
     pub cause: EventId,
     /// The event that last opened the gate which the message names; 0 if it names none.
     pub gate: EventId,
 }
 
 impl Cause {
-    /// Who reached whom, if it is a connection that was made or a question that came over one.
+    /// Returns (client, server) for an established connection or a delivered request.
     const fn reached(&self) -> Option<(ProcessId, ProcessId)> {
-        if let What::Connected(peer) = self.what {
+        if let EventKind::Connected(peer) = self.what {
             return Some((self.process, peer));
         }
-        let What::Message { from, turn: Some(Turn::Asks(_)), .. } = self.what else { return None };
+        let EventKind::Message { from, turn: Some(RpcRole::Asks(_)), .. } = self.what else {
+            return None;
+        };
         Some((from, self.process))
     }
 }
 
-/// With whom each process deals in the end, as far as a walk has come back.
+/// Each process's final peers, collected during the backward walk.
 #[derive(Default)]
-struct Partners {
-    /// Whom, and in which event.
-    heard_last: OrdMap<ProcessId, (ProcessId, EventId)>,
-    /// The events while its last question was open.
-    asked_last: OrdMap<ProcessId, RangeInclusive<u64>>,
-    /// What let it reach one of those that it asked then.
+struct FinalPeers {
+    /// The sender and event of the last message that each process received.
+    last_received: OrdMap<ProcessId, (ProcessId, EventId)>,
+    /// The range of events during which each process's last request was pending.
+    last_request: OrdMap<ProcessId, RangeInclusive<u64>>,
+    /// The gate that let each process reach a recipient of its last request.
     awaited: OrdMap<ProcessId, EventId>,
 }
 
-impl Partners {
-    /// The gate that counts at the end of a stretch. That somebody was reached again explains
-    /// nothing if another one answered in the end, unless it was asked then too, and the path was
-    /// with the asker when the way opened: a controller polls its server, a writer its quorum.
+impl FinalPeers {
+    /// Returns the gate that applies at the end of a segment.
+    ///
+    /// Reconnecting to a peer is irrelevant if a different peer gave the final response. The
+    /// exception is a peer that also received the final request, when the path was at the requester
+    /// as the gate opened: a controller polling its server, or a writer its quorum.
     fn gate_of(&mut self, cause: &Cause, during: Range<EventId>, causes: &Causes) -> EventId {
-        if let What::Message { from, turn, .. } = cause.what {
-            self.heard_last.entry(cause.process).or_insert((from, during.end));
-            if let Some(Turn::Asks(_)) = turn {
-                let heard = self.heard_last.get(&from).map_or(during.end, |(_, event)| *event);
-                self.asked_last.entry(from).or_insert(cause.cause.0..=heard.0);
+        if let EventKind::Message { from, turn, .. } = cause.what {
+            self.last_received.entry(cause.process).or_insert((from, during.end));
+            if let Some(RpcRole::Asks(_)) = turn {
+                let received =
+                    self.last_received.get(&from).map_or(during.end, |(_, event)| *event);
+                self.last_request.entry(from).or_insert(cause.cause.0..=received.0);
             }
         }
         let reached = cause.reached().filter(|_| cause.gate <= cause.cause);
-        let detour =
-            reached.filter(|(by, whom)| self.heard_last.get(by).is_none_or(|last| last.0 != *whom));
-        if let Some((by, _)) = detour
-            && self.awaited.get(&by).copied().unwrap_or_default() < cause.gate
-            && let Some(mut open) = self.asked_last.get(&by).cloned()
+        let detour = reached.filter(|(client, server)| {
+            self.last_received.get(client).is_none_or(|last| last.0 != *server)
+        });
+        if let Some((client, _)) = detour
+            && self.awaited.get(&client).copied().unwrap_or_default() < cause.gate
+            && let Some(mut open) = self.last_request.get(&client).cloned()
             && open.any(|event| causes.get(EventId(event)).and_then(Cause::reached) == detour)
         {
-            self.awaited.insert(by, cause.gate);
+            self.awaited.insert(client, cause.gate);
         }
         let awaited = self.awaited.get(&cause.process).filter(|gate| during.contains(gate));
         detour.is_none().then_some(cause.gate).max(awaited.copied()).unwrap_or_default()
     }
 }
 
-/// Causes from the moment of recording on.
+/// The causal links recorded since recording started.
 #[derive(Clone, Default)]
 pub(super) struct Causes {
     recording: bool,
     since: SimTime,
     first: u64,
-    most: usize,
-    /// In the order of their events.
-    kept: Log<Cause>,
-    marks: Vec<(EventId, Mark)>,
-    /// Marks that a reader of the history has laid afterwards.
-    milestones: Vec<(EventId, Mark)>,
-    /// Timers that were armed for the rest of a wait, and where that began.
+    capacity: usize,
+    /// In event order.
+    records: Log<Cause>,
+    tracepoints: Vec<(EventId, Tracepoint)>,
+    /// Tracepoints added afterwards by history analysis.
+    milestones: Vec<(EventId, Tracepoint)>,
+    /// Maps a timer armed for the remainder of a wait to the event that began the wait.
     deadlines: OrdMap<EventId, EventId>,
     overflowed: bool,
-    /// Whom each heal let meet again.
+    /// The hosts that each heal reconnected.
     heals: Vec<(EventId, Healed)>,
 }
 
-/// Who can meet again.
+/// The connectivity that a heal restored.
 #[derive(Clone)]
 pub(super) enum Healed {
-    /// Those whom a cut had parted.
+    /// Between the two sides of a partition.
     Cut(Between<HostId>),
-    /// This one and everybody.
+    /// Between this host and all others.
     Host(HostId),
 }
 
-/// A stretch of the critical path: from one event to the event that it let through.
+/// A segment of the critical path, from one event to the event that it enabled.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Stretch {
-    /// When it began.
     pub from: SimTime,
-    /// When it ended.
     pub to: SimTime,
-    /// The event at its end.
+    /// The event that ends the segment.
     pub event: EventId,
-    /// Where that happened.
+    /// The process that handled the event.
     pub process: ProcessId,
-    /// What happened.
-    pub what: What,
-    /// The event only found a gate that had opened after the onset; this is the time since.
+    pub what: EventKind,
+    /// The segment starts at a gate that opened after the onset, and covers the delay until the
+    /// event found it open.
     pub after_gate: bool,
 }
 
 impl Stretch {
-    /// How long it took.
     pub fn span(&self) -> SimDuration {
         self.to.since(self.from)
     }
 }
 
-/// A mark that was passed while the path led by.
+/// A tracepoint hit on or alongside the critical path.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Passed {
-    /// When.
+pub struct TracepointHit {
     pub at: SimTime,
-    /// Which.
-    pub mark: Mark,
-    /// By a process that the path had left and came back to, not by an event on it: a slower
-    /// answer decided.
+    pub mark: Tracepoint,
+    /// The hit was off the path, in a process that the path left and returned to. This happens when
+    /// a slower response determined the path.
     pub beside: bool,
 }
 
-/// A part of the path that ends at a mark.
+/// A part of the critical path that ends at a tracepoint.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Phase {
-    /// What the mark ends.
     pub name: &'static str,
-    /// How long it took.
     pub span: SimDuration,
-    /// What it was spent on, in order of time.
+    /// The phase's segments in time order.
     pub stretches: Vec<Stretch>,
 }
 
 /// The path from the onset to the event that ended an outage.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct CriticalPath {
-    /// In order of time; each begins where the one before ended.
+    /// Contiguous segments in time order.
     pub stretches: Vec<Stretch>,
-    /// In order of time.
-    pub marks: Vec<Passed>,
-    /// What of it lies outside what was kept.
-    pub gap: Option<Unkept>,
+    /// Tracepoint hits in time order.
+    pub marks: Vec<TracepointHit>,
+    /// The part of the path that was not recorded, if any.
+    pub gap: Option<RecordingGap>,
 }
 
-/// The part of a path whose causes were not kept.
+/// The part of a path for which no causes were recorded.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Unkept {
-    /// It began before they were.
+pub enum RecordingGap {
+    /// The path began before recording started.
     Onset,
-    /// They had overflowed.
+    /// Recording reached its limit before the path ended.
     End,
 }
 
 impl Causes {
-    /// Keeps causes from the event `next` on, `most` at most, unless it does or has had too many.
-    pub(super) fn start(&mut self, next: EventId, since: SimTime, most: usize) {
+    /// Records up to `capacity` causes, starting at event `next`. Does nothing while recording or
+    /// after an overflow.
+    pub(super) fn start(&mut self, next: EventId, since: SimTime, capacity: usize) {
         if !self.recording && !self.overflowed {
-            *self = Causes { recording: true, since, first: next.0, most, ..Causes::default() };
+            *self = Causes { recording: true, since, first: next.0, capacity, ..Causes::default() };
         }
     }
 
-    /// Keeps no more; what is kept stays.
+    /// Stops recording and keeps the recorded causes.
     pub(super) const fn end(&mut self) {
         self.recording = false;
     }
@@ -240,16 +233,16 @@ impl Causes {
 
     #[inline(always)]
     pub(super) fn record(&mut self, cause: Cause) {
-        if self.kept.len() < self.most {
-            self.kept.push(cause);
+        if self.records.len() < self.capacity {
+            self.records.push(cause);
         } else {
             (self.recording, self.overflowed) = (false, true);
         }
     }
 
-    pub(super) fn mark(&mut self, event: EventId, mark: Mark) {
+    pub(super) fn tracepoint(&mut self, event: EventId, tracepoint: Tracepoint) {
         if self.recording {
-            self.marks.push((event, mark));
+            self.tracepoints.push((event, tracepoint));
         }
     }
 
@@ -259,7 +252,7 @@ impl Causes {
         }
     }
 
-    pub(super) fn milestone(&mut self, event: EventId, mark: Mark) {
+    pub(super) fn milestone(&mut self, event: EventId, mark: Tracepoint) {
         if self.get(event).is_some() {
             self.milestones.push((event, mark));
         }
@@ -271,58 +264,58 @@ impl Causes {
         }
     }
 
-    /// What last let two hosts meet again; 0: nothing had parted them.
-    pub(super) fn healed_between(&self, [one, other]: [HostId; 2]) -> EventId {
-        let parted = self.heals.iter().rfind(|(_, healed)| match healed {
-            Healed::Cut(between) => between.covers(one, other) || between.covers(other, one),
-            Healed::Host(host) => [one, other].contains(host),
+    /// Returns the last event that reconnected two hosts, or event 0 if there is none.
+    pub(super) fn healed_between(&self, [first, other]: [HostId; 2]) -> EventId {
+        let last_heal = self.heals.iter().rfind(|(_, healed)| match healed {
+            Healed::Cut(between) => between.covers(first, other) || between.covers(other, first),
+            Healed::Host(host) => [first, other].contains(host),
         });
-        parted.map_or(EventId(0), |(event, _)| *event)
+        last_heal.map_or(EventId(0), |(event, _)| *event)
     }
 
-    /// Every event so far, in order.
     pub(super) fn all(&self) -> impl Iterator<Item = (EventId, &Cause)> {
-        (self.first..).map(EventId).zip(self.kept.iter())
+        (self.first..).map(EventId).zip(self.records.iter())
     }
 
-    /// Every mark so far, in order.
-    pub(super) fn marks(&self) -> &[(EventId, Mark)] {
-        &self.marks
+    pub(super) fn tracepoints(&self) -> &[(EventId, Tracepoint)] {
+        &self.tracepoints
     }
 
     fn get(&self, event: EventId) -> Option<&Cause> {
-        event.0.checked_sub(self.first).and_then(|at| self.kept.get(usize::try_from(at).ok()?))
+        event.0.checked_sub(self.first).and_then(|at| self.records.get(usize::try_from(at).ok()?))
     }
 
-    /// Walks back from `end`, at each event to the latest of its cause, of the gates named so far
-    /// and of the questions whose answers are on the path: what somebody did before it was asked
-    /// explains nothing. Stops at `onset`.
+    /// Walks back from `end` to `onset`.
+    ///
+    /// Each step goes to the latest of the event's cause, the gates seen so far and the requests
+    /// whose responses are on the path. What a server did before a request arrived cannot explain
+    /// the response time.
     pub(super) fn critical_path(&self, end: EventId, onset: SimTime) -> CriticalPath {
-        let is_early = onset < self.since || self.most == 0;
-        let is_late = self.first + self.kept.len() as u64 <= end.0;
-        let gap = is_early.then_some(Unkept::Onset).or(is_late.then_some(Unkept::End));
+        let is_early = onset < self.since || self.capacity == 0;
+        let is_late = self.first + self.records.len() as u64 <= end.0;
+        let gap = is_early.then_some(RecordingGap::Onset).or(is_late.then_some(RecordingGap::End));
         let mut path = CriticalPath { gap, ..CriticalPath::default() };
         let mut at = end;
         let mut gate = EventId(0);
-        let mut questions: Vec<EventId> = Vec::new(); // of answers passed, the innermost last
-        let mut partners = Partners::default();
+        let mut requests: Vec<EventId> = Vec::new(); // innermost last
+        let mut peers = FinalPeers::default();
         while let Some(cause) = self.get(at) {
             if cause.at <= onset {
                 break;
             }
             if at <= gate {
-                // Whoever opened it was not asked to, even if somebody has asked meanwhile.
+                // The gate opened independently of any requests that arrived meanwhile.
                 gate = EventId(0);
-                questions.clear();
-                partners = Partners::default();
+                requests.clear();
+                peers = FinalPeers::default();
             }
-            if let Some(reached) = questions.iter().position(|question| at <= *question) {
-                questions.truncate(reached); // with whatever was asked for its sake
+            if let Some(reached) = requests.iter().position(|request| at <= *request) {
+                requests.truncate(reached); // also drops nested requests
             }
-            questions.extend(self.question_of(at, cause));
+            requests.extend(self.request_of(at, cause));
             let bound_by = self.deadlines.get(&at).copied().unwrap_or(cause.cause);
-            let earlier = questions.iter().copied().fold(bound_by, EventId::max);
-            gate = gate.max(partners.gate_of(cause, earlier..at, self));
+            let earlier = requests.iter().copied().fold(bound_by, EventId::max);
+            gate = gate.max(peers.gate_of(cause, earlier..at, self));
             let next = if gate < at { earlier.max(gate) } else { earlier };
             let from = self.get(next).map_or(onset, |earlier| earlier.at.max(onset));
             path.stretches.push(Stretch {
@@ -336,69 +329,76 @@ impl Causes {
             at = next;
         }
         path.stretches.reverse();
-        path.marks = self.passed(&path.stretches);
+        path.marks = self.tracepoint_hits(&path.stretches);
         path
     }
 
-    /// Where the question arrived that an event brought the answer to. Most answers come soon.
-    fn question_of(&self, answer: EventId, cause: &Cause) -> Option<EventId> {
-        let What::Message { interface, from, conn, turn: Some(turn), .. } = cause.what else {
+    /// Finds the arrival of the request that `response` belongs to. Searches backwards, because
+    /// most responses follow quickly.
+    fn request_of(&self, response: EventId, cause: &Cause) -> Option<EventId> {
+        let EventKind::Message { interface, from, conn, turn: Some(turn), .. } = cause.what else {
             return None;
         };
-        // Each thread of a pool has a connection, and counts its questions by itself.
-        let (number, asked_over) = match turn {
-            Turn::Asks(_) => return None,
-            Turn::Answers(number) => (number, Some(conn)),
-            Turn::CallsBack(number) => (number, None),
+        // Each pool thread has its own connection and its own request numbers.
+        let (number, request_conn) = match turn {
+            RpcRole::Asks(_) => return None,
+            RpcRole::Answers(number) => (number, Some(conn)),
+            RpcRole::CallsBack(number) => (number, None),
         };
-        let is_question = |other: &Cause| {
-            let What::Message { interface: spoken, from: by, conn, turn, .. } = other.what else {
+        let is_request = |other: &Cause| {
+            let EventKind::Message {
+                interface: request_interface, from: client, conn, turn, ..
+            } = other.what
+            else {
                 return false;
             };
             other.process == from
-                && turn == Some(Turn::Asks(number))
-                && (spoken, by) == (interface, cause.process)
-                && asked_over.is_none_or(|over| over == conn)
+                && turn == Some(RpcRole::Asks(number))
+                && (request_interface, client) == (interface, cause.process)
+                && request_conn.is_none_or(|over| over == conn)
         };
-        let before = usize::try_from(answer.0 - self.first).ok()?;
-        let found = (0..before).rev().find(|at| self.kept.get(*at).is_some_and(is_question))?;
+        let before = usize::try_from(response.0 - self.first).ok()?;
+        let found = (0..before).rev().find(|at| self.records.get(*at).is_some_and(is_request))?;
         Some(EventId(self.first + found as u64))
     }
 
-    /// The marks of the events on a path, and those of its processes while it was elsewhere.
-    fn passed(&self, stretches: &[Stretch]) -> Vec<Passed> {
+    /// Returns the tracepoints hit on the path, and by its processes while the path was elsewhere.
+    fn tracepoint_hits(&self, stretches: &[Stretch]) -> Vec<TracepointHit> {
         let mut visits: OrdMap<ProcessId, (EventId, EventId)> = OrdMap::new();
         for stretch in stretches {
             let visit = visits.entry(stretch.process).or_insert((stretch.event, stretch.event));
             visit.1 = stretch.event;
         }
-        let mut passed = Vec::new();
-        for (event, mark) in self.milestones.iter().chain(&self.marks) {
+        let mut tracepoint_hits = Vec::new();
+        for (event, mark) in self.milestones.iter().chain(&self.tracepoints) {
             let Some(cause) = self.get(*event) else { continue };
             let visit = visits.get(&cause.process);
             if visit.is_some_and(|(first, last)| first <= event && event <= last) {
-                let beside = stretches.binary_search_by_key(event, |one| one.event).is_err();
-                passed.push(Passed { at: cause.at, mark: *mark, beside });
+                let beside =
+                    stretches.binary_search_by_key(event, |stretch| stretch.event).is_err();
+                tracepoint_hits.push(TracepointHit { at: cause.at, mark: *mark, beside });
             }
         }
-        passed.sort_by_key(|passed| passed.at); // stable: a milestone before a mark
-        passed
+        tracepoint_hits.sort_by_key(|tracepoint_hits| tracepoint_hits.at); // stable: milestones stay first
+        tracepoint_hits
     }
 }
 
 impl CriticalPath {
-    /// Cuts the path into phases at the marks that end one; `last` names the rest. A mark beside
-    /// the path counts where none on it ends the same phase; one behind its end names the phase
-    /// that was under way. Adjacent parts of one name are joined; together they are the time from
-    /// onset to end exactly.
+    /// Splits the path at the tracepoints for which `ends` returns a phase name. `last` names the
+    /// remainder.
+    ///
+    /// An off-path tracepoint counts only if none on the path ends the same phase. One after the
+    /// end of the path names the phase then in progress. Adjacent phases with the same name are
+    /// merged. The durations sum exactly to the length of the path.
     pub fn phases(
         &self,
-        ends: impl Fn(Mark) -> Option<&'static str>,
+        ends: impl Fn(Tracepoint) -> Option<&'static str>,
         last: &'static str,
     ) -> Vec<Phase> {
         let Some(end) = self.stretches.last().map(|stretch| stretch.to) else { return Vec::new() };
         let named = self.marks.iter().filter_map(|passed| Some((passed, ends(passed.mark)?)));
-        let named: Vec<(&Passed, &'static str)> = named.collect();
+        let named: Vec<(&TracepointHit, &'static str)> = named.collect();
         let on_path = |name| named.iter().any(|(passed, other)| !passed.beside && other == name);
         let cuts = named.iter().filter(|(passed, name)| !passed.beside || !on_path(name));
         let cuts = cuts.map(|(passed, name)| (passed.at, *name));

@@ -1,27 +1,25 @@
-//! Configuration: what an operator may write, one row per key, and what a process reads.
+//! Configuration key specifications, value parsing and per-process lookup.
 //!
-//! Here: the types of a row and of a configuration; parsing of values in the operator's units.
-//! Never here: the rows themselves (they live with the client library or system that reads them).
-//! Modelled on: Hadoop `Configuration.getTimeDuration`, `getLongBytes`; rust-analyzer's config
-//! rows.
+//! Each key is declared by the system or client library that reads it. Parsing follows Hadoop's
+//! `Configuration.getTimeDuration` and `getLongBytes`. The key tables are modelled on
+//! rust-analyzer's.
 
-mod drawn_span;
+mod random_duration;
 
 use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::{Arc, OnceLock};
 
 use super::time::SimDuration;
-pub use drawn_span::DrawnSpan;
+pub use random_duration::RandomDuration;
 
-/// A named set of stock values, `hadoop-3.4` say; each process has one.
+/// A named set of defaults, such as `hadoop-3.4`. Each process has one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Profile(pub &'static str);
 
 /// Which suffixes may follow the key's name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Suffix {
-    /// None.
     None,
     /// `.nameservice`.
     Nameservice,
@@ -32,45 +30,42 @@ pub enum Suffix {
 /// The unit of a bare number in the operator's file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Unit {
-    /// Milliseconds.
     Millis,
-    /// Seconds.
     Secs,
     /// Bytes; `k`, `m`, `g` suffixes are powers of 1,024.
     Bytes,
-    /// Mebibytes.
     Mebibytes,
     /// A plain count, a flag or a text.
     Plain,
 }
 
-/// How upstream reads a span.
+/// How upstream parses a duration.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ReadAs {
-    /// With a unit or without one: `getTimeDuration`. So are our own keys.
+    /// With an optional unit (`getTimeDuration`). Also used for hadr's own keys.
     Span,
-    /// A whole number below 2^31: `getInt`, and nobody starts with anything else.
+    /// An integer below 2^31 (`getInt`). Any other value prevents startup.
     Int,
-    /// The same below 2^63: `getLong`.
+    /// An integer below 2^63 (`getLong`).
     Long,
 }
 
-/// What a 0 under a key is.
+/// How a value of 0 is interpreted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Zero {
-    /// A value like any other, or one to which the model itself gives a meaning.
+    /// Passed to the model unchanged.
     Taken,
-    /// No limit, as upstream says: a process reads the largest value that there is.
+    /// No limit, as upstream. The process reads the type's maximum.
     Unlimited,
-    /// A mistake: a round without a pause, a wait that is over at once, a pool without a place.
+    /// Invalid, as for an interval, timeout or pool size that must be positive.
     Refused,
-    /// Upstream takes its stock value instead.
+    /// Replaced by the default, as upstream.
     Stock,
 }
 
 /// One configuration key.
 pub struct KeySpec<T: 'static> {
-    /// As upstream writes it.
+    /// The upstream name.
     pub name: &'static str,
     /// Older names that upstream still reads.
     pub deprecated: &'static [&'static str],
@@ -78,40 +73,40 @@ pub struct KeySpec<T: 'static> {
     pub suffix: Suffix,
     /// Unit of a bare number.
     pub unit: Unit,
-    /// How upstream reads it, if it is a span.
+    /// How upstream parses the value, if it is a duration.
     pub read_as: ReadAs,
-    /// What a 0 is.
+    /// How 0 is interpreted.
     pub zero: Zero,
-    /// Stock value per profile; the last row whose profile matches, else the last row.
+    /// Defaults by profile. The last matching row applies, or the last row if none matches.
     pub defaults: &'static [(Profile, T)],
-    /// A sensible range for sweeps, both ends included; without a 0 that stands for more than 1.
+    /// A sensible inclusive range for sweeps. Excludes 0 where it stands for a larger value.
     pub sweep: (T, T),
-    /// What it means, in a line.
+    /// A one-line description.
     pub meaning: &'static str,
-    /// The room of the model that reads it.
+    /// The model component that reads the key.
     pub mechanism: &'static str,
 }
 
 /// A type that a key can have.
 pub trait Value: Copy + fmt::Debug + Send + Sync {
-    /// What a process gets.
+    /// The parsed type that a process reads.
     type Out;
     /// What the type is called in an error message.
     const EXPECTED: &'static str;
-    /// What stands for no limit, if the type can be one.
+    /// The value that means "no limit", if the type has one.
     const UNLIMITED: Option<Self> = None;
-    /// Whether it is 0, however that was spelt; asked only where the row makes something of it.
+    /// Whether the value is 0 in any spelling. Called only for keys that treat 0 specially.
     fn is_zero(_value: &Self::Out) -> bool {
         false
     }
-    /// Reads an operator's text.
+    /// Parses a configured value.
     ///
     /// # Errors
-    /// A sentence that says what was expected.
+    /// Returns a message describing the expected format.
     fn parse(text: &str, unit: Unit) -> Result<Self::Out, String>;
-    /// The stock value as a process gets it.
+    /// Converts a default to the parsed type.
     fn out(self) -> Self::Out;
-    /// As an operator would write it.
+    /// Formats the value as in a configuration file.
     fn print(self, unit: Unit) -> String;
 }
 
@@ -180,17 +175,17 @@ impl Value for Millionths {
     type Out = Millionths;
     const EXPECTED: &'static str = "a fraction between 0 and 1";
     fn parse(text: &str, _unit: Unit) -> Result<Millionths, String> {
-        let wrong = || format!("expected a fraction between 0 and 1, found \"{text}\"");
+        let invalid = || format!("expected a fraction between 0 and 1, found \"{text}\"");
         let text = text.trim().trim_end_matches('f');
         let (whole, part) = text.split_once('.').unwrap_or((text, ""));
         let digits = format!("{part:0<6}");
-        let whole: u32 = if whole.is_empty() { 0 } else { whole.parse().map_err(|_| wrong())? };
-        let part: u32 = digits.get(..6).and_then(|d| d.parse().ok()).ok_or_else(wrong)?;
+        let whole: u32 = if whole.is_empty() { 0 } else { whole.parse().map_err(|_| invalid())? };
+        let part: u32 = digits.get(..6).and_then(|d| d.parse().ok()).ok_or_else(invalid)?;
         whole
             .checked_mul(1_000_000)
             .and_then(|w| w.checked_add(part))
             .map(Millionths)
-            .ok_or_else(wrong)
+            .ok_or_else(invalid)
     }
     fn out(self) -> Millionths {
         self
@@ -209,7 +204,7 @@ impl Value for SimDuration {
         value.is_zero()
     }
     fn parse(text: &str, unit: Unit) -> Result<SimDuration, String> {
-        parse_span(text, Some(unit))
+        parse_duration(text, Some(unit))
     }
     fn out(self) -> SimDuration {
         self
@@ -229,12 +224,12 @@ impl Value for SimDuration {
     }
 }
 
-/// Reads `60s`, `1m`, `500ms`, or a bare number in `bare` (none: a unit is required). Units as in
-/// Hadoop's `getTimeDuration`: ns, us, ms, s, m, h, d.
+/// Parses `60s`, `1m`, `500ms` or a number in the unit `bare`. If `bare` is `None`, a unit is
+/// required. Units are those of Hadoop's `getTimeDuration`: ns, us, ms, s, m, h, d.
 ///
 /// # Errors
-/// A sentence that says what was expected.
-pub fn parse_span(text: &str, bare: Option<Unit>) -> Result<SimDuration, String> {
+/// Returns a message describing the expected format.
+pub fn parse_duration(text: &str, bare: Option<Unit>) -> Result<SimDuration, String> {
     let text = text.trim();
     if text.starts_with('-') {
         return Err(format!("expected a non-negative duration, found \"{text}\""));
@@ -264,38 +259,39 @@ pub fn parse_span(text: &str, bare: Option<Unit>) -> Result<SimDuration, String>
             ));
         }
     };
-    let wrong = || format!("expected a duration such as 500ms or 60s, found \"{text}\"");
+    let invalid = || format!("expected a duration such as 500ms or 60s, found \"{text}\"");
     let (whole, part) = number.split_once('.').unwrap_or((number, ""));
     let mut ns: u64 =
-        whole.parse::<u64>().map_err(|_| wrong())?.checked_mul(scale).ok_or_else(wrong)?;
+        whole.parse::<u64>().map_err(|_| invalid())?.checked_mul(scale).ok_or_else(invalid)?;
     let mut place = scale;
     for digit in part.chars() {
         place /= 10;
-        let part = u64::from(digit.to_digit(10).ok_or_else(wrong)?) * place;
-        ns = ns.checked_add(part).ok_or_else(wrong)?;
+        let part = u64::from(digit.to_digit(10).ok_or_else(invalid)?) * place;
+        ns = ns.checked_add(part).ok_or_else(invalid)?;
     }
     Ok(SimDuration::from_nanos(ns))
 }
 
-/// Reads `1024`, `64k`, `128m`, `1g`: powers of 1,024, as Hadoop's `getLongBytes`.
+/// Parses `1024`, `64k`, `128m` or `1g`. Suffixes are powers of 1,024, as in Hadoop's
+/// `getLongBytes`.
 ///
 /// # Errors
-/// A sentence that says what was expected.
+/// Returns a message describing the expected format.
 pub fn parse_bytes(text: &str) -> Result<u64, String> {
-    let wrong = || format!("expected a number of bytes such as 1048576 or 64m, found \"{text}\"");
+    let invalid = || format!("expected a number of bytes such as 1048576 or 64m, found \"{text}\"");
     let text = text.trim().to_ascii_lowercase();
     let (number, scale) = match text.strip_suffix(['k', 'm', 'g', 't']) {
         Some(number) => {
-            let power = "kmgt".find(&text[number.len()..]).ok_or_else(wrong)?;
-            (number, 1024_u64.pow(u32::try_from(power).map_err(|_| wrong())? + 1))
+            let power = "kmgt".find(&text[number.len()..]).ok_or_else(invalid)?;
+            (number, 1024_u64.pow(u32::try_from(power).map_err(|_| invalid())? + 1))
         }
         None => (text.as_str(), 1),
     };
-    number.trim().parse::<u64>().ok().and_then(|n| n.checked_mul(scale)).ok_or_else(wrong)
+    number.trim().parse::<u64>().ok().and_then(|n| n.checked_mul(scale)).ok_or_else(invalid)
 }
 
-/// Declares rows: each is a documented `pub const NAME: &KeySpec<T>` whose doc comment is its
-/// meaning, and `ALL` lists them in order, so that no row can be forgotten.
+/// Declares configuration keys. Each becomes a `pub const NAME: &KeySpec<T>` with its doc comment
+/// as the description, and `ALL` lists them in order.
 macro_rules! key_table {
     ($(
         $(#[doc = $meaning:literal])+
@@ -344,9 +340,9 @@ macro_rules! key_table {
 }
 pub(crate) use key_table;
 
-/// A row without its type: what import, schema, `list`, sweeps and docs read.
+/// A type-erased `KeySpec`, used by import, the schema, `list`, sweeps and the docs.
 pub trait Key: Sync {
-    /// As upstream writes it.
+    /// The upstream name.
     fn name(&self) -> &'static str;
     /// Older names that upstream still reads.
     fn deprecated(&self) -> &'static [&'static str];
@@ -354,35 +350,36 @@ pub trait Key: Sync {
     fn suffix(&self) -> Suffix;
     /// Unit of a bare number.
     fn unit(&self) -> Unit;
-    /// What a 0 is.
+    /// How 0 is interpreted.
     fn zero(&self) -> Zero;
-    /// What it means.
+    /// A one-line description.
     fn meaning(&self) -> &'static str;
-    /// The room of the model that reads it.
+    /// The model component that reads the key.
     fn mechanism(&self) -> &'static str;
-    /// What a value must look like.
+    /// A description of the expected format.
     fn expected(&self) -> &'static str;
-    /// The stock value, as an operator would write it.
+    /// The default, formatted as in a configuration file.
     fn stock_text(&self, profile: Profile) -> String;
-    /// The profiles that have a row.
+    /// The profiles that have their own default.
     fn profiles(&self) -> Vec<Profile>;
-    /// The sweep range, as an operator would write it.
+    /// The sweep range, formatted as in a configuration file.
     fn sweep_text(&self) -> (String, String);
-    /// Whether `text` is a value of this key.
+    /// Validates `text` as a value of this key.
     ///
     /// # Errors
-    /// A sentence that says what was expected.
+    /// Returns a message describing the expected value.
     fn check(&self, text: &str) -> Result<(), String>;
-    /// Whether upstream, too, can read such a value: here every span may have a unit.
+    /// Whether upstream can parse `text` too. Unlike upstream, hadr accepts a unit on every
+    /// duration.
     fn upstream_takes(&self, text: &str) -> bool;
-    /// Whether its value is a span of time.
+    /// Whether the value is a duration.
     fn is_span(&self) -> bool {
         self.expected() == SimDuration::EXPECTED
     }
 }
 
 impl<T: Value> KeySpec<T> {
-    fn stock(&self, profile: Profile) -> T {
+    fn default_value(&self, profile: Profile) -> T {
         let row = self.defaults.iter().rev().find(|row| row.0 == profile);
         row.or(self.defaults.last()).expect("a key has a stock value").1
     }
@@ -414,7 +411,7 @@ impl<T: Value> Key for KeySpec<T> {
         T::EXPECTED
     }
     fn stock_text(&self, profile: Profile) -> String {
-        self.stock(profile).print(self.unit)
+        self.default_value(profile).print(self.unit)
     }
     fn profiles(&self) -> Vec<Profile> {
         self.defaults.iter().map(|row| row.0).collect()
@@ -439,20 +436,20 @@ impl<T: Value> Key for KeySpec<T> {
     }
 }
 
-/// What one process reads: the operator's words over the stock values of its profile.
+/// A process's configuration: explicit settings on top of its profile's defaults.
 #[derive(Clone, Debug)]
 pub struct Config {
     profile: Profile,
     written: BTreeMap<String, String>,
     nameservice: Option<String>,
     namenode: Option<String>,
-    /// Names of lines, and what is set when one of them is read.
+    /// Setting names, and a flag that is set when any of them is read.
     watched: Option<Arc<(Vec<String>, OnceLock<()>)>>,
 }
 
 impl Config {
-    /// Stock values only.
-    pub fn stock(profile: Profile) -> Config {
+    /// Creates a configuration with only the profile's defaults.
+    pub fn defaults(profile: Profile) -> Config {
         Config {
             profile,
             written: BTreeMap::new(),
@@ -462,19 +459,18 @@ impl Config {
         }
     }
 
-    /// The profile whose stock values apply.
     pub const fn profile(&self) -> Profile {
         self.profile
     }
 
-    /// Adds the operator's word for a key (already checked, under its newest name, suffix kept).
+    /// Sets a key. `text` must be valid, and `name` must be the key's current name with any suffix.
     #[must_use]
     pub fn with(mut self, name: &str, text: &str) -> Config {
         self.written.insert(name.to_string(), text.to_string());
         self
     }
 
-    /// The same configuration as read by one nameservice and NameNode: suffixed keys apply.
+    /// Scopes the configuration to a nameservice and NameNode, so that suffixed keys apply.
     #[must_use]
     pub fn scoped(mut self, nameservice: Option<&str>, namenode: Option<&str>) -> Config {
         self.nameservice = nameservice.map(str::to_string);
@@ -482,36 +478,37 @@ impl Config {
         self
     }
 
-    /// What the operator wrote under `name` itself, suffixes included.
+    /// Returns the explicit setting with exactly this name, including suffixes.
     pub fn written(&self, name: &str) -> Option<&str> {
-        self.line(name).map(|(_, text)| text)
+        self.lookup(name).map(|(_, text)| text)
     }
 
-    fn line(&self, name: &str) -> Option<(&str, &str)> {
+    fn lookup(&self, name: &str) -> Option<(&str, &str)> {
         let (name, text) = self.written.get_key_value(name)?;
-        if let Some((_, read)) = self.watched.as_deref().filter(|(lines, _)| lines.contains(name)) {
+        if let Some((_, read)) = self.watched.as_deref().filter(|(names, _)| names.contains(name)) {
             read.get_or_init(|| ());
         }
         Some((name, text))
     }
 
-    /// Whether any of these lines counts for whoever is given this configuration.
-    pub fn is_read(self, lines: Vec<String>, reader: impl FnOnce(Config)) -> bool {
-        let watched = Arc::new((lines, OnceLock::new()));
+    /// Runs `reader` on this configuration and returns whether it read any of the named settings.
+    pub fn is_read(self, names: Vec<String>, reader: impl FnOnce(Config)) -> bool {
+        let watched = Arc::new((names, OnceLock::new()));
         reader(Config { watched: Some(watched.clone()), ..self });
         watched.1.get().is_some()
     }
 
-    /// What the operator wrote, the longest suffix first, else the stock value of the profile.
-    /// Read once, when a process is built: this is no hot path.
+    /// Returns the explicit setting with the longest matching suffix, or the profile's default.
+    /// Parses on every call, so use it only when building a process.
     pub fn get<T: Value>(&self, key: &KeySpec<T>) -> T::Out {
-        let value = match self.said(key) {
-            Some((_, text)) => T::parse(text, key.unit)
-                .unwrap_or_else(|why| panic!("{}: {why}; the loader checks every value", key.name)),
-            None => key.stock(self.profile).out(),
+        let value = match self.explicit_setting(key) {
+            Some((_, text)) => T::parse(text, key.unit).unwrap_or_else(|error| {
+                panic!("{}: {error}; the loader checks every value", key.name)
+            }),
+            None => key.default_value(self.profile).out(),
         };
         if key.zero == Zero::Stock && T::is_zero(&value) {
-            return key.stock(self.profile).out();
+            return key.default_value(self.profile).out();
         }
         if key.zero == Zero::Unlimited && T::is_zero(&value) {
             return T::UNLIMITED.expect("only counts and spans are limits").out();
@@ -519,17 +516,17 @@ impl Config {
         value
     }
 
-    /// What the operator wrote for a key, the longest suffix first, and under which name.
-    pub fn said(&self, key: &dyn Key) -> Option<(&str, &str)> {
+    /// Returns the name and text of the explicit setting with the longest matching suffix.
+    pub fn explicit_setting(&self, key: &dyn Key) -> Option<(&str, &str)> {
         let (name, suffix) = (key.name(), key.suffix());
         let nameservice = self.nameservice.as_deref().filter(|_| suffix != Suffix::None);
         let namenode = self.namenode.as_deref().filter(|_| suffix == Suffix::NameNode);
         let both = nameservice.zip(namenode).map(|(ns, nn)| format!("{name}.{ns}.{nn}"));
-        let one = nameservice.map(|ns| format!("{name}.{ns}"));
-        [both, one, Some(name.to_string())]
+        let per_nameservice = nameservice.map(|ns| format!("{name}.{ns}"));
+        [both, per_nameservice, Some(name.to_string())]
             .into_iter()
             .flatten()
-            .find_map(|candidate| self.line(&candidate))
+            .find_map(|candidate| self.lookup(&candidate))
     }
 }
 
@@ -553,10 +550,10 @@ mod tests {
     };
 
     #[test]
-    fn the_operators_word_the_longest_suffix_first_then_the_profiles() {
-        let config = Config::stock(NEW);
+    fn prefers_longest_suffix_then_profile_default() {
+        let config = Config::defaults(NEW);
         assert_eq!(config.get(RPC_TIMEOUT), SimDuration::from_secs(120));
-        assert_eq!(Config::stock(OLD).get(RPC_TIMEOUT), SimDuration::ZERO);
+        assert_eq!(Config::defaults(OLD).get(RPC_TIMEOUT), SimDuration::ZERO);
         let config = config.with("ipc.client.rpc-timeout.ms", "60000");
         let config = config.with("ipc.client.rpc-timeout.ms.ns1.nn2", "5s");
         assert_eq!(config.get(RPC_TIMEOUT), SimDuration::from_secs(60));
@@ -565,10 +562,10 @@ mod tests {
     }
 
     #[test]
-    fn a_zero_is_what_the_row_says_however_it_is_spelt() {
+    fn zero_policy_applies_to_any_spelling() {
         let row = |zero| KeySpec { zero, ..*RPC_TIMEOUT };
         for text in ["0", "0s", "0.0ms"] {
-            let config = Config::stock(NEW).with(RPC_TIMEOUT.name, text);
+            let config = Config::defaults(NEW).with(RPC_TIMEOUT.name, text);
             assert_eq!(config.get(&row(Zero::Taken)), SimDuration::ZERO);
             assert_eq!(config.get(&row(Zero::Unlimited)), SimDuration::MAX);
             assert!(row(Zero::Refused).check(text).is_err());
@@ -577,10 +574,10 @@ mod tests {
     }
 
     #[test]
-    fn values_in_the_operators_units() {
-        assert_eq!(parse_span("1.5s", None), Ok(SimDuration::from_millis(1_500)));
-        assert_eq!(parse_span("2m", None), Ok(SimDuration::from_secs(120)));
-        assert!(parse_span("60", None).is_err());
+    fn parses_values_with_units() {
+        assert_eq!(parse_duration("1.5s", None), Ok(SimDuration::from_millis(1_500)));
+        assert_eq!(parse_duration("2m", None), Ok(SimDuration::from_secs(120)));
+        assert!(parse_duration("60", None).is_err());
         assert_eq!(parse_bytes("64k"), Ok(65_536));
         assert_eq!(Millionths::parse("0.999f", Unit::Plain), Ok(Millionths(999_000)));
         assert_eq!(Millionths(320_000).print(Unit::Plain), "0.32");

@@ -1,20 +1,19 @@
-//! Control: what those outside the world may do to it: faults, heals, commands, triggers.
+//! External operations on a world: faults, heals, operator commands and triggers.
 //!
-//! Here: operations on processes, hosts, links, disks and clocks, each an event of its own.
-//! Never here: when they happen and why (that is `faults` and the runner).
-//! Modelled on: kill(1), a hypervisor's pause, netfilter, a rack's power switch.
+//! Each operation on a process, host, link, disk or clock is its own event. The caller decides when
+//! to apply it.
 
-use super::cause::{Healed, What};
-use super::core::{Delivery, Life, Parked};
+use super::cause::{EventKind, Healed};
+use super::core::{Delivery, Lifecycle, Parked};
 use super::event::Event;
-use super::host::Pace;
+use super::host::Slowdown;
 use super::id::{HostId, ProcessId};
 use super::impair::Impairment;
 use super::intercept::Interception;
-use super::net::{Between, CutId};
+use super::net::{Between, PartitionId};
 use super::process::{Input, Interface};
 use super::time::{SimDuration, SimTime};
-use super::trigger::MarkTrigger;
+use super::trigger::TracepointTrigger;
 use super::volume::{FileName, Record, Volume, single};
 use super::world::World;
 
@@ -30,15 +29,16 @@ impl std::fmt::Debug for DiskImage {
 
 impl World {
     fn fault_at(&mut self, process: ProcessId) {
-        self.intervene(process, What::Fault);
+        self.intervene(process, EventKind::Fault);
     }
 
     fn fault_on(&mut self, host: HostId) {
         let first = self.processes_on(host).first().copied().unwrap_or_default();
-        self.intervene(first, What::Fault);
+        self.intervene(first, EventKind::Fault);
     }
 
-    /// SIGKILL; its sockets end when its memory is freed. `false`: it was not alive.
+    /// Sends SIGKILL. The sockets close once the memory is freed. Returns `false` if the process
+    /// was not alive.
     pub fn kill(&mut self, process: ProcessId) -> bool {
         let alive = self.is_alive(process);
         if alive {
@@ -48,31 +48,34 @@ impl World {
         alive
     }
 
-    /// An operator takes it down: no supervisor starts it again. `false`: it was not alive.
+    /// Kills a process and prevents supervisor restarts. Returns `false` if it was not alive.
     pub fn take_down(&mut self, process: ProcessId) -> bool {
         self.core.processes[process.index()].kept_down = self.is_alive(process);
         self.kill(process)
     }
 
-    /// SIGSTOP: its kernel still accepts and buffers. `false`: it was not alive.
+    /// Sends SIGSTOP. The kernel still accepts connections and buffers data. Returns `false` if the
+    /// process was not alive.
     pub fn stop(&mut self, process: ProcessId) -> bool {
         let alive = self.is_alive(process);
         if alive && !self.core.processes[process.index()].stopped {
             self.fault_at(process);
             self.core.processes[process.index()].stopped = true;
-            self.core.refresh_waits(process);
-            self.core.turn(process, Life::Stopped);
+            self.core.refresh_must_park(process);
+            self.core.record_lifecycle(process, Lifecycle::Stopped);
         }
         alive
     }
 
-    /// SIGCONT: what waited goes on, in order; but a poll that the signal interrupts (on Linux even
-    /// without a handler) finds its time over before it looks at its sockets: due timers go first.
+    /// Sends SIGCONT and delivers queued inputs in order, except that due timers go first.
+    ///
+    /// On Linux the signal interrupts a poll even without a handler, so the process sees its
+    /// timeout before it checks its sockets.
     pub fn resume(&mut self, process: ProcessId) {
         self.fault_at(process);
         let state = &mut self.core.processes[process.index()];
         if std::mem::replace(&mut state.stopped, state.dying) && !state.dying {
-            self.core.refresh_waits(process);
+            self.core.refresh_must_park(process);
             let state = &mut self.core.processes[process.index()];
             let parked = std::mem::take(&mut state.parked);
             let is_timer =
@@ -80,7 +83,7 @@ impl World {
             let (timers, others): (Vec<_>, Vec<_>) = parked.into_iter().partition(is_timer);
             state.parked = timers.into_iter().chain(others).collect();
             if self.core.is_running(process) {
-                self.core.turn(process, Life::Resumed);
+                self.core.record_lifecycle(process, Lifecycle::Resumed);
             }
             self.core.unpark(process);
         }
@@ -92,49 +95,50 @@ impl World {
         self.core.schedule(self.core.now, Event::Start { process });
     }
 
-    /// A paused virtual machine: nothing of it runs, packets wait for it; its clocks go on.
+    /// Pauses a virtual machine. Its packets are queued and its clocks keep running.
     pub fn freeze(&mut self, host: HostId) {
         if self.core.net.hosts[host.index()].frozen {
             return;
         }
         self.fault_on(host);
-        self.core.net.disturb(host, |net| &mut net.frozen, true);
-        self.turn_all(host, Life::Stopped);
+        self.core.net.set_host_flag(host, |net| &mut net.frozen, true);
+        self.record_host_state(host, Lifecycle::Stopped);
         self.core.lose_acknowledgements();
         self.core.flows_path_changed();
     }
 
-    /// The virtual machine goes on.
+    /// Resumes a paused virtual machine.
     pub fn thaw(&mut self, host: HostId) {
         self.fault_on(host);
-        self.core.net.disturb(host, |net| &mut net.frozen, false);
-        self.turn_all(host, Life::Resumed);
+        self.core.net.set_host_flag(host, |net| &mut net.frozen, false);
+        self.record_host_state(host, Lifecycle::Resumed);
         for process in self.processes_on(host) {
             self.core.unpark(process);
         }
         self.core.causes.healed(self.core.event, Healed::Host(host));
-        self.core.thawed(host);
+        self.core.on_thaw(host);
         self.heal_paths();
     }
 
-    fn turn_all(&mut self, host: HostId, life: Life) {
+    fn record_host_state(&mut self, host: HostId, state: Lifecycle) {
         for process in self.processes_on(host) {
-            self.core.refresh_waits(process);
-            // Who is stopped by a signal stays so, whatever its host does.
+            self.core.refresh_must_park(process);
+            // A process stopped by a signal stays stopped regardless of its host.
             if self.is_alive(process) && !self.core.processes[process.index()].stopped {
-                self.core.turn(process, life);
+                self.core.record_lifecycle(process, state);
             }
         }
     }
 
-    /// Power loss: processes end without a word, disks keep what was synced. A host that was about
-    /// to boot does not.
+    /// Cuts the power and cancels any pending boot. Peers are not notified, and disks keep synced
+    /// data.
     pub fn power_off(&mut self, host: HostId) {
         self.fault_on(host);
         self.core.lose_power(host);
     }
 
-    /// Power is back: after `boot` the kernel runs and starts what had run (if `start`).
+    /// Restores power. The host is up after `boot` and, if `start` is set, restarts the processes
+    /// that were running.
     pub fn power_on(&mut self, host: HostId, boot: SimDuration, start: bool) {
         self.fault_on(host);
         if !start {
@@ -143,16 +147,16 @@ impl World {
         self.core.schedule(self.core.now + boot, Event::Boot { host });
     }
 
-    /// If its host is down, it does not come up with it, unless somebody starts it before.
+    /// Excludes a process from its host's next boot, unless it is started explicitly before then.
     pub fn leave_out_of_boot(&mut self, process: ProcessId) {
         let host = self.host_of(process);
         self.core.hosts[host.index()].was_running.retain(|other| *other != process);
     }
 
-    /// All packets from and to the host are dropped, or no longer.
-    pub fn silence(&mut self, host: HostId, silent: bool) {
+    /// Starts or stops dropping all packets to and from a host.
+    pub fn set_isolated(&mut self, host: HostId, silent: bool) {
         self.fault_on(host);
-        self.core.net.disturb(host, |net| &mut net.silent, silent);
+        self.core.net.set_host_flag(host, |net| &mut net.isolated, silent);
         if silent {
             self.core.lose_acknowledgements();
         } else {
@@ -161,50 +165,50 @@ impl World {
         self.heal_paths();
     }
 
-    /// The host gets another address: what is connected with it hears nothing more, and whoever
-    /// connects to it asks the old one.
+    /// Changes a host's address. Existing connections stop delivering, and new ones go to the old
+    /// address.
     pub fn move_address(&mut self, host: HostId) {
         self.fault_on(host);
         let net = &mut self.core.net.hosts[host.index()];
-        (net.misnamed, net.moves) = (true, net.moves + 1);
+        (net.stale_address, net.address_changes) = (true, net.address_changes + 1);
         self.core.net.count_disturbances();
-        self.core.leave_behind(host);
+        self.core.strand_connections(host);
         self.core.lose_acknowledgements();
     }
 
-    /// Everybody has heard of the host's new address.
-    pub fn know_address(&mut self, host: HostId) {
+    /// Makes all clients resolve the host's new address.
+    pub fn publish_address(&mut self, host: HostId) {
         self.fault_on(host);
-        self.core.net.hosts[host.index()].misnamed = false;
+        self.core.net.hosts[host.index()].stale_address = false;
     }
 
     /// Drops packets from one set of hosts to another, or between them.
-    pub fn cut(&mut self, from: &[HostId], to: &[HostId], both: bool) -> CutId {
+    pub fn partition(&mut self, from: &[HostId], to: &[HostId], both: bool) -> PartitionId {
         self.fault_on(from.first().copied().unwrap_or_default());
-        let cut = self.core.net.cut(Between::new(from, to, both));
+        let partition = self.core.net.partition(Between::new(from, to, both));
         self.core.lose_acknowledgements();
         self.core.flows_path_changed();
-        cut
+        partition
     }
 
-    /// Packets between some hosts suffer from now on; until when, if that is known.
+    /// Degrades traffic between hosts. `until` is the expected end, if known.
     pub fn impair(
         &mut self,
         between: Between<HostId>,
         by: Impairment,
         until: Option<SimTime>,
-    ) -> CutId {
+    ) -> PartitionId {
         self.fault_on(HostId(0));
         let cut = self.core.net.impair(between, by, until.unwrap_or(SimTime::NEVER));
         self.core.flows_path_changed();
         cut
     }
 
-    /// Heals a cut or an impairment.
-    pub fn heal(&mut self, cut: CutId) {
+    /// Heals a partition or an impairment.
+    pub fn heal(&mut self, cut: PartitionId) {
         self.fault_on(HostId(0));
-        if let Some(parted) = self.core.net.parted_by(cut) {
-            self.core.causes.healed(self.core.event, Healed::Cut(parted.clone()));
+        if let Some(sides) = self.core.net.partition_sides(cut) {
+            self.core.causes.healed(self.core.event, Healed::Cut(sides.clone()));
         }
         if self.core.net.heal(cut) {
             self.heal_paths();
@@ -216,140 +220,136 @@ impl World {
         self.core.flows_path_changed();
     }
 
-    /// The process's device stalls or goes on.
+    /// Stalls or resumes the process's disk.
     pub fn stall_disk(&mut self, process: ProcessId, stalled: bool) {
         self.fault_at(process);
         let device = self.core.processes[process.index()].device;
         self.core.set_stalled(device, stalled);
     }
 
-    /// The process's device says that it synced and does not, or is honest again.
-    pub fn lying_disk(&mut self, process: ProcessId, lies: bool) {
+    /// Sets whether the process's disk acknowledges fsync without persisting.
+    pub fn set_fsync_ignored(&mut self, process: ProcessId, ignored: bool) {
         self.fault_at(process);
         let device = self.core.processes[process.index()].device;
-        self.core.devices[device as usize].lies = lies;
+        self.core.devices[device as usize].ignores_fsync = ignored;
     }
 
-    /// What the process's device is asked for from now on goes at this pace.
-    pub fn slow_disk(&mut self, process: ProcessId, pace: Pace) {
+    /// Sets the speed of subsequent operations on the process's disk.
+    pub fn slow_disk(&mut self, process: ProcessId, pace: Slowdown) {
         self.fault_at(process);
         let device = self.core.processes[process.index()].device;
         self.core.devices[device as usize].pace = pace;
     }
 
-    /// Work that begins on a host from now on goes at this pace.
-    pub fn slow_cores(&mut self, host: HostId, pace: Pace) {
+    /// Sets the speed of subsequent CPU work on a host.
+    pub fn slow_cores(&mut self, host: HostId, pace: Slowdown) {
         self.fault_on(host);
         self.core.hosts[host.index()].cores.pace = pace;
     }
 
-    /// Users on a host call so many times as often, from their next call on: [`Ctx::think_time`].
-    ///
-    /// [`Ctx::think_time`]: super::Ctx::think_time
-    pub fn hurry_users(&mut self, host: HostId, times: u32) {
+    /// Multiplies the request rate of a host's clients, starting with their next call. See
+    /// `Ctx::think_time`.
+    pub fn set_load_multiplier(&mut self, host: HostId, times: u32) {
         assert!(0 < times, "the load multiplier must be at least 1");
         self.fault_on(host);
-        self.core.hosts[host.index()].demand = times;
+        self.core.hosts[host.index()].load_multiplier = times;
     }
 
-    /// The process's volume is full, or has room again.
+    /// Sets whether the process's volume is full.
     pub fn fill_disk(&mut self, process: ProcessId, full: bool) {
         self.fault_at(process);
         self.core.processes[process.index()].volume.full = full;
     }
 
-    /// Files of the process are gone: those of a kind, or all.
+    /// Deletes the process's files of one kind, or all of them if `kind` is `None`.
     pub fn wipe_disk(&mut self, process: ProcessId, kind: Option<&str>) {
         self.fault_at(process);
         self.core.processes[process.index()].volume.wipe(kind);
     }
 
-    /// The last records of the log that a process wrote last can no longer be read. `false`: it has
-    /// written none.
+    /// Corrupts the last `records` of the process's most recently written log. Returns `false` if
+    /// there is none.
     pub fn corrupt_disk(&mut self, process: ProcessId, records: u32) -> bool {
         self.fault_at(process);
         self.core.processes[process.index()].volume.corrupt(records as usize)
     }
 
-    /// An operator puts a file on a process's disk, be it running or not.
+    /// Installs a file on a process's disk, whether or not the process is running.
     pub fn write_file<R: Record>(&mut self, process: ProcessId, file: FileName, record: R) {
-        self.intervene(process, What::Admin);
+        self.intervene(process, EventKind::Admin);
         self.core.processes[process.index()].volume.install(file, single(record));
     }
 
-    /// An operator lists a process's files of a kind.
+    /// Lists a process's files of one kind.
     pub fn files(&self, process: ProcessId, kind: &'static str) -> Vec<FileName> {
         self.core.processes[process.index()].volume.names(kind)
     }
 
-    /// A copy of a process's files as they are now.
+    /// Takes a snapshot of a process's files.
     pub fn image_of_disk(&self, process: ProcessId) -> DiskImage {
         DiskImage(self.core.processes[process.index()].volume.clone())
     }
 
-    /// Gives a process the files of a copy instead of its own. Its disk stays as full as it is.
+    /// Replaces a process's files with a snapshot. A full disk stays full.
     pub fn restore_disk(&mut self, process: ProcessId, image: &DiskImage) {
         self.fault_at(process);
         let volume = &mut self.core.processes[process.index()].volume;
         volume.full = std::mem::replace(volume, image.0.clone()).full;
     }
 
-    /// The wall clock of a host jumps.
+    /// Steps a host's wall clock.
     pub fn jump_clock(&mut self, host: HostId, by_ns: i64) {
         self.fault_on(host);
         let clock = &mut self.core.hosts[host.index()].clock;
         clock.wall_offset_ns = clock.wall_offset_ns.saturating_add(by_ns);
     }
 
-    /// A host's clocks run faster or slower from now on, by so many parts per million. Timers that
-    /// were armed before go off when they would have.
+    /// Sets a host's clock drift in parts per million. Timers already armed are unaffected.
     pub fn drift_clock(&mut self, host: HostId, ppm: i32) {
         self.fault_on(host);
         self.core.has_drift |= ppm != 0;
         let now = self.core.now;
-        self.core.hosts[host.index()].clock.drift(now, ppm);
+        self.core.hosts[host.index()].clock.set_drift(now, ppm);
     }
 
-    /// An operator's command to a process. `false`: it is not alive.
+    /// Delivers an operator command. Returns `false` if the process is not alive.
     pub fn command<I: Interface>(&mut self, process: ProcessId, message: I::Message) -> bool {
         if !self.is_alive(process) {
             return false;
         }
-        self.intervene(process, What::Admin);
+        self.intervene(process, EventKind::Admin);
         let command = self.core.slabs.put_anywhere::<I>(message);
-        self.core.tell(process, Input::Admin(command));
+        self.core.notify(process, Input::Admin(command));
         true
     }
 
-    /// Arms a trigger; its hits come with `take_hits` under the number returned.
-    pub fn arm_mark(&mut self, trigger: MarkTrigger) -> u32 {
-        self.rouse();
+    /// Arms a tracepoint trigger and returns the id under which `take_hits` reports it.
+    pub fn arm_trigger(&mut self, trigger: TracepointTrigger) -> u32 {
+        self.catch_up();
         self.core.triggers.arm(trigger)
     }
 
-    /// Gives an armed trigger up.
-    pub fn disarm_mark(&mut self, trigger: u32) {
+    pub fn disarm_trigger(&mut self, trigger: u32) {
         self.core.triggers.disarm(trigger);
     }
 
-    /// Lies in wait for messages; the first that is caught comes with `take_hits` under the number
-    /// returned, with its sender.
-    pub fn intercept(&mut self, what: Interception) -> u32 {
-        self.rouse();
-        let number = self.core.triggers.number();
-        self.core.interceptions.arm(number, what);
+    /// Starts intercepting messages. `take_hits` reports the first match and its sender under the
+    /// returned id.
+    pub fn intercept(&mut self, interception: Interception) -> u32 {
+        self.catch_up();
+        let number = self.core.triggers.next_id();
+        self.core.interceptions.arm(number, interception);
         self.core.refresh_watches_messages();
         number
     }
 
-    /// Waits no longer.
     pub fn end_interception(&mut self, number: u32) {
         self.core.interceptions.end(number);
         self.core.refresh_watches_messages();
     }
 
-    /// From now on the passages of these count for an armed trigger, and nobody else's.
-    pub fn aim_mark(&mut self, trigger: u32, at: &[ProcessId]) {
-        self.core.triggers.aim(trigger, at);
+    /// Restricts an armed trigger to the given processes.
+    pub fn retarget_trigger(&mut self, trigger: u32, at: &[ProcessId]) {
+        self.core.triggers.retarget(trigger, at);
     }
 }

@@ -1,102 +1,91 @@
-//! Core: the state of a run apart from the processes themselves.
-//!
-//! Here: the tables, the present, and what every room of the engine shares.
-//! Never here: stepping a process (that is `world`), connections, disks, flows (rooms of their
-//! own).
-//! Modelled on: -
+//! The simulated kernel's state: everything in a run except the process objects, which `World`
+//! owns.
 
 use std::collections::VecDeque;
 
-use super::cause::{Cause, Causes, What};
-use super::census::Census;
+use super::cause::{Cause, Causes, EventKind};
 use super::clock::Clock;
-use super::dice::{Address, Noise, Purpose, entity};
 use super::digest::Digest;
 use super::disk::{Device, Operation};
+use super::effects::DeferredEffects;
+use super::encoded_event::{EncodedEvent, Stamped};
 use super::event::Event;
 use super::event_list::{EventList, Handle};
+use super::fast_forward::{PeriodicTasks, PingState};
 use super::flow::{FlowProgress, Flows};
-use super::held::Held;
 use super::host::Cores;
 use super::id::{EventId, FlowId, HostId, ProcessId, ResourceId, SiteId};
 use super::intercept::Interceptions;
 use super::limits::{EVENTS_PENDING_MAX, PARKED_MAX};
 use super::log::Log;
+use super::message_counts::MessageCounts;
 use super::net::{LinkClasses, Net};
-use super::note::{Note, Stamped};
 use super::process::{Conn, ConnEvent, Gate, Input, Port, Slot, Tag};
 use super::resource::{Grant, ResourceState};
-use super::rest::{Pinging, Rounds};
+use super::rng::{Address, CounterRng, Purpose, entity};
 use super::slab::Slabs;
-use super::tcp::address::{Holder, Through};
+use super::tcp::address::{Holder, VirtualConn};
+use super::tcp::dns::Dns;
 use super::tcp::ipvs::Ipvs;
-use super::tcp::name::Names;
 use super::tcp::{Connection, Neighbour};
 use super::time::{SimDuration, SimTime};
-use super::trace::Letter;
-use super::trigger::{MarkHit, Passed, Triggers};
+use super::trace::TracedMessage;
+use super::trigger::{TracepointRecord, TriggerHit, Triggers};
 use super::volume::{AnyFile, Volume};
 use crate::collections::OrdMap;
 use crate::mutation;
 
-/// What became of a process.
+/// A change in a process's lifecycle.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Life {
-    /// It started.
+pub enum Lifecycle {
     Started,
-    /// It ended itself: upstream's own assertion or `terminate`.
+    /// The process exited on an upstream assertion or `terminate`.
     Exited(&'static str),
-    /// It was killed, or its host lost power.
+    /// The process was killed, or its host lost power.
     Killed,
-    /// It was stopped or frozen.
+    /// The process was stopped, or its host was frozen.
     Stopped,
-    /// It goes on.
     Resumed,
 }
 
-/// A turn in a process's life.
+/// A timestamped lifecycle change of one process.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Turn {
-    /// When.
+pub struct LifecycleEvent {
     pub at: SimTime,
-    /// Whose.
     pub process: ProcessId,
-    /// Which.
-    pub life: Life,
+    /// The new state.
+    pub life: Lifecycle,
 }
 
-/// An invariant of a model that did not hold.
+/// A violated model invariant.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Broken {
-    /// When.
+pub struct InvariantViolation {
     pub at: SimTime,
-    /// In which process.
     pub process: ProcessId,
-    /// Its name, without `model/`.
+    /// The invariant's name, without the `model/` prefix.
     pub name: &'static str,
 }
 
-/// What let an input through; enough to tell its cause if anybody keeps causes.
+/// The causal links of an input, for critical-path recording.
 #[derive(Clone, Copy, Default)]
-pub(super) struct Bound {
+pub(super) struct Provenance {
     pub(super) cause: EventId,
     pub(super) gate: EventId,
-    /// Of a message its sender, of a grant its wait in microseconds.
+    /// The sender of a message, or the queueing time of a grant in microseconds.
     pub(super) detail: u32,
-    /// Of a grant: which resource.
+    /// The granted resource, if the input is a grant.
     pub(super) resource: u16,
 }
 
-/// What waits for a process that does not run.
+/// An item queued for a process that is not running.
 #[derive(Clone, Copy)]
 pub(super) enum Delivery {
     Input(Input),
-    /// Effects behind work that was done meanwhile.
+    /// A batch of deferred effects whose CPU work has completed.
     Worked(u32),
 }
 
 impl Delivery {
-    /// The message in it, if it holds one.
     pub(super) const fn message(self) -> Option<Slot> {
         match self {
             Delivery::Input(
@@ -106,7 +95,6 @@ impl Delivery {
         }
     }
 
-    /// The connection that it concerns, with what happened to it.
     pub(super) const fn connection(self) -> Option<(Conn, ConnEvent)> {
         match self {
             Delivery::Input(Input::Connection(conn, event)) => Some((conn, event)),
@@ -119,7 +107,7 @@ impl Delivery {
 pub(super) struct Parked {
     pub(super) delivery: Delivery,
     pub(super) handle: Handle,
-    pub(super) bound: Bound,
+    pub(super) provenance: Provenance,
 }
 
 /// An open port.
@@ -137,20 +125,20 @@ pub(super) struct Listener {
 pub(super) struct ProcessState {
     pub(super) name: String,
     pub(super) host: HostId,
-    pub(super) noise: Noise,
+    pub(super) noise: CounterRng,
     pub(super) alive: bool,
     pub(super) stopped: bool,
-    /// Killed, and its kernel frees its memory: `death`.
+    /// Killed, but the kernel is still freeing its memory. See `termination`.
     pub(super) dying: bool,
-    /// From SIGKILL to closed sockets.
+    /// Time from SIGKILL until the sockets close.
     pub(super) teardown: SimDuration,
-    /// Someone started it while it died.
-    pub(super) start_again: bool,
-    /// An operator took it down: no supervisor starts it again.
+    /// A start was requested during teardown.
+    pub(super) start_pending: bool,
+    /// Stopped by an operator, so the supervisor must not restart it.
     pub(super) kept_down: bool,
-    /// Dies when it wants to or is killed, and is started again so long after.
+    /// Supervisor restart delay after an exit or kill.
     pub(super) restart_after: Option<SimDuration>,
-    /// May look at and kill its neighbours on the host (sshd, a supervisor).
+    /// May inspect and kill other processes on its host, like sshd or a supervisor.
     pub(super) agent: bool,
     pub(super) starts: u32,
     pub(super) started_at: SimTime,
@@ -170,10 +158,9 @@ pub(super) struct HostState {
     pub(super) disk: u32,
     /// Processes to start when the host boots.
     pub(super) was_running: Vec<ProcessId>,
-    /// How often it lost power.
     pub(super) power_losses: u64,
-    /// Its users call so many times as often as they usually do.
-    pub(super) demand: u32,
+    /// Request rate multiplier for clients on this host.
+    pub(super) load_multiplier: u32,
 }
 
 #[derive(Clone)]
@@ -182,11 +169,11 @@ pub(super) struct Core {
     pub(super) seed: u64,
     pub(super) lineage: u64,
     pub(super) list: EventList<Event>,
-    /// The event whose step runs.
+    /// The event being processed.
     pub(super) event: EventId,
     pub(super) processes: Vec<ProcessState>,
-    /// Per process: its inputs wait.
-    pub(super) waits: Vec<bool>,
+    /// Per process: whether inputs must be parked.
+    pub(super) must_park: Vec<bool>,
     pub(super) hosts: Vec<HostState>,
     /// Whether any host's clock drifts.
     pub(super) has_drift: bool,
@@ -198,47 +185,47 @@ pub(super) struct Core {
     pub(super) conns: Vec<Connection>,
     pub(super) conns_free: Vec<u32>,
     pub(super) conn_numbers: OrdMap<(ProcessId, ProcessId), u64>,
-    /// Who has each virtual address, and the connections made to one.
+    /// The holder of each virtual address.
     pub(super) holders: OrdMap<ProcessId, Holder>,
-    pub(super) through: Vec<Through>,
-    pub(super) names: Names,
+    pub(super) virtual_conns: Vec<VirtualConn>,
+    pub(super) names: Dns,
     pub(super) ipvs: Ipvs,
     pub(super) stalled: Vec<u32>,
-    /// Whom a host knows to be silent.
+    /// Neighbour cache entries for unresponsive hosts.
     pub(super) neighbours: OrdMap<(HostId, HostId), Neighbour>,
     pub(super) slabs: Slabs,
-    pub(super) held: Held,
-    /// What was free and is granted when the step ends that asked for it.
+    pub(super) deferred: DeferredEffects,
+    /// Uncontended grants to deliver at the end of the current step.
     pub(super) granted: Vec<(ProcessId, ResourceId, Tag)>,
     pub(super) devices: Vec<Device>,
     pub(super) operations: Vec<Option<Operation>>,
     pub(super) operations_free: Vec<u32>,
-    /// What files will hold, by the operation that replaces them.
+    /// New file contents, keyed by the pending replace operation.
     pub(super) replacements: OrdMap<u32, Box<dyn AnyFile>>,
     pub(super) flows: Flows,
-    pub(super) rounds: Rounds,
-    pub(super) pinging: Pinging,
-    /// Per process: its events were found to neither end a rest nor keep one from beginning. Who
-    /// may have changed that says `false`.
-    pub(super) apart: Vec<bool>,
-    /// Everything is carried out.
-    pub(super) sleepless: bool,
+    pub(super) periodic_tasks: PeriodicTasks,
+    pub(super) pinging: PingState,
+    /// Per process: caches that its events neither end nor prevent fast-forwarding. Reset it
+    /// whenever that may have changed.
+    pub(super) independent: Vec<bool>,
+    /// Disables fast-forwarding.
+    pub(super) fast_forward_disabled: bool,
     pub(super) gates: OrdMap<(ProcessId, Gate), EventId>,
     pub(super) causes: Causes,
     pub(super) digest: Digest,
     pub(super) history_digest: Digest,
-    pub(super) notes: Vec<Stamped>,
-    pub(super) turns: Vec<Turn>,
-    pub(super) hits: Vec<MarkHit>,
-    /// Every mark since somebody asked for them.
-    pub(super) passed: Option<Vec<Passed>>,
-    pub(super) broken: Vec<Broken>,
+    pub(super) history: Vec<Stamped>,
+    pub(super) lifecycle_events: Vec<LifecycleEvent>,
+    pub(super) hits: Vec<TriggerHit>,
+    /// All tracepoint hits since their recording was enabled.
+    pub(super) tracepoint_hits: Option<Vec<TracepointRecord>>,
+    pub(super) violations: Vec<InvariantViolation>,
     pub(super) triggers: Triggers,
     pub(super) interceptions: Interceptions,
-    pub(super) census: Option<Census>,
+    pub(super) message_counts: Option<MessageCounts>,
     /// Every message sent, if the run is traced.
-    pub(super) letters: Option<Log<Letter>>,
-    /// By one of those three: a flag, since every message asks.
+    pub(super) message_trace: Option<Log<TracedMessage>>,
+    /// Whether interception, counting or tracing is on. Cached because every send checks it.
     pub(super) watches_messages: bool,
     pub(super) limit_hit: Option<&'static str>,
     pub(super) events_max: u64,
@@ -255,7 +242,7 @@ impl Core {
             list: EventList::new(),
             event: EventId(0),
             processes: Vec::new(),
-            waits: Vec::new(),
+            must_park: Vec::new(),
             hosts: Vec::new(),
             has_drift: false,
             racks: Vec::new(),
@@ -266,36 +253,36 @@ impl Core {
             conns_free: Vec::new(),
             conn_numbers: OrdMap::new(),
             holders: OrdMap::new(),
-            through: Vec::new(),
-            names: Names::default(),
+            virtual_conns: Vec::new(),
+            names: Dns::default(),
             ipvs: Ipvs::default(),
             stalled: Vec::new(),
             neighbours: OrdMap::new(),
             slabs: Slabs::default(),
-            held: Held::default(),
+            deferred: DeferredEffects::default(),
             granted: Vec::new(),
             devices: Vec::new(),
             operations: Vec::new(),
             operations_free: Vec::new(),
             replacements: OrdMap::new(),
             flows: Flows::default(),
-            rounds: Rounds::default(),
-            pinging: Pinging::default(),
-            apart: Vec::new(),
-            sleepless: false,
+            periodic_tasks: PeriodicTasks::default(),
+            pinging: PingState::default(),
+            independent: Vec::new(),
+            fast_forward_disabled: false,
             gates: OrdMap::new(),
             causes: Causes::default(),
             digest: Digest(seed),
             history_digest: Digest(seed),
-            notes: Vec::new(),
-            turns: Vec::new(),
+            history: Vec::new(),
+            lifecycle_events: Vec::new(),
             hits: Vec::new(),
-            passed: None,
-            broken: Vec::new(),
+            tracepoint_hits: None,
+            violations: Vec::new(),
             triggers: Triggers::default(),
             interceptions: Interceptions::default(),
-            census: None,
-            letters: None,
+            message_counts: None,
+            message_trace: None,
             watches_messages: false,
             limit_hit: None,
             events_max: super::limits::EVENTS_PER_RUN_MAX,
@@ -306,8 +293,8 @@ impl Core {
         Address { seed: self.seed, lineage: self.lineage, entity: entity(name) }
     }
 
-    pub(super) fn process_noise(&self, name: &str) -> Noise {
-        Noise::of(self.address(name), PROCESS_KEY, 0)
+    pub(super) fn process_noise(&self, name: &str) -> CounterRng {
+        CounterRng::of(self.address(name), PROCESS_KEY, 0)
     }
 
     #[inline(never)]
@@ -322,123 +309,135 @@ impl Core {
         handle
     }
 
-    /// The same for what most events are: it is made in its slot, not copied there.
+    /// Fast path of `schedule` that constructs the event directly in its slot.
     #[inline(always)]
     pub(super) fn schedule_in_place(&mut self, at: SimTime, event: impl Fn() -> Event) -> Handle {
-        if at == self.now || !self.list.has_room() {
+        if at == self.now || !self.list.has_free_slot() {
             std::hint::cold_path();
             return self.schedule(at, event());
         }
-        self.list.fill_room(at, self.event, event())
+        self.list.schedule_in_free_slot(at, self.event, event())
     }
 
     #[inline(never)]
     pub(super) fn arm(&mut self, at: SimTime, tag: Tag, process: ProcessId) -> Handle {
-        if self.now < at && self.list.has_fresh_room(at) {
-            return self.list.fill_fresh_room(at, self.event, Event::timer(process, tag));
+        if self.now < at && self.list.can_schedule_fresh(at) {
+            return self.list.schedule_fresh(at, self.event, Event::timer(process, tag));
         }
         self.arm_near(at, tag, process)
     }
 
-    #[inline(never)] // so that `arm` calls nothing on its usual way, and saves no registers
+    // so that the fast path of `arm` makes no calls and saves no registers
+    #[inline(never)]
     fn arm_near(&mut self, at: SimTime, tag: Tag, process: ProcessId) -> Handle {
         self.schedule_in_place(at, || Event::timer(process, tag))
     }
 
-    /// The run ends behind this event.
+    /// Ends the run after the current event.
     #[cold]
     pub(super) fn hit_limit(&mut self, name: &'static str) {
         self.limit_hit.get_or_insert(name);
     }
 
-    /// What the kernel does between two events is none itself: all that it lets through has this
-    /// cause, and not whatever happened last.
+    /// Runs `act` with `cause` as the current event. Kernel activity has no event id of its own,
+    /// and its effects must not be attributed to whichever event ran last.
     #[inline(always)]
-    pub(super) fn because_of<T>(&mut self, cause: EventId, act: impl FnOnce(&mut Core) -> T) -> T {
+    pub(super) fn with_cause<T>(&mut self, cause: EventId, act: impl FnOnce(&mut Core) -> T) -> T {
         let last = std::mem::replace(&mut self.event, cause);
-        let done = act(self);
+        let result = act(self);
         self.event = last;
-        done
+        result
     }
 
-    /// Begins an event: counts it.
+    /// Starts a new event and checks the event limit.
     #[inline]
-    pub(super) fn begin(&mut self) {
-        self.event.0 = self.event.0.wrapping_add(1); // the limit comes first
+    pub(super) fn begin_event(&mut self) {
+        self.event.0 = self.event.0.wrapping_add(1); // the limit is hit before it wraps
         if self.events_max < self.event.0 {
             self.hit_limit("EVENTS_PER_RUN_MAX");
         }
     }
 
-    /// Keeps the cause of the event that began, if anybody wants causes.
+    /// Records the cause of the current event, if recording is on.
     #[inline(always)]
-    pub(super) fn bind(&mut self, process: ProcessId, bound: &Bound, what: What) {
+    pub(super) fn record_cause(
+        &mut self,
+        process: ProcessId,
+        provenance: &Provenance,
+        event_kind: EventKind,
+    ) {
         if self.causes.recording() {
-            let Bound { cause, gate, .. } = *bound;
-            self.causes.record(Cause { at: self.now, process, what, cause, gate });
+            let Provenance { cause, gate, .. } = *provenance;
+            self.causes.record(Cause { at: self.now, process, what: event_kind, cause, gate });
         }
     }
 
-    /// The same for an input.
-    #[inline(never)] // its cause is written where it is kept, and outside the loop
-    pub(super) fn bind_input(&mut self, process: ProcessId, bound: Bound, input: Input) {
-        self.bind(process, &bound, self.what(input, &bound));
+    #[inline(never)] // builds the cause in place, outside the event loop
+    pub(super) fn record_input_cause(
+        &mut self,
+        process: ProcessId,
+        provenance: Provenance,
+        input: Input,
+    ) {
+        self.record_cause(process, &provenance, self.event_kind(input, &provenance));
     }
 
-    /// What an input is to a path.
     #[inline(always)]
-    pub(super) fn what(&self, input: Input, bound: &Bound) -> What {
+    pub(super) fn event_kind(&self, input: Input, provenance: &Provenance) -> EventKind {
         match input {
-            Input::Started => What::Started,
-            Input::Timer(tag) => What::Timer(tag),
-            Input::Disk(tag, _) => What::Disk(tag),
-            Input::Granted(tag) => What::Granted {
-                resource: ResourceId(bound.resource.into()),
+            Input::Started => EventKind::Started,
+            Input::Timer(tag) => EventKind::Timer(tag),
+            Input::Disk(tag, _) => EventKind::Disk(tag),
+            Input::Granted(tag) => EventKind::Granted {
+                resource: ResourceId(provenance.resource.into()),
                 tag,
-                waited: SimDuration::from_micros(bound.detail.into()),
+                waited: SimDuration::from_micros(provenance.detail.into()),
             },
-            Input::Connection(conn, ConnEvent::Message(slot)) => What::Message {
+            Input::Connection(conn, ConnEvent::Message(slot)) => EventKind::Message {
                 interface: slot.interface,
                 kind: self.slabs.kind(slot),
-                from: ProcessId(bound.detail),
+                from: ProcessId(provenance.detail),
                 place: slot.index,
                 conn: conn.end >> 1,
-                turn: self.slabs.turn(slot),
+                turn: self.slabs.rpc_role(slot),
             },
-            Input::Connection(_, ConnEvent::Connected) => What::Connected(ProcessId(bound.detail)),
-            Input::Connection(_, event) => What::Connection(event.word()),
-            Input::Flow(..) => What::Flow,
-            Input::Admin(_) => What::Admin,
+            Input::Connection(_, ConnEvent::Connected) => {
+                EventKind::Connected(ProcessId(provenance.detail))
+            }
+            Input::Connection(_, event) => EventKind::Connection(event.name()),
+            Input::Flow(..) => EventKind::Flow,
+            Input::Admin(_) => EventKind::Admin,
         }
     }
 
     #[inline(always)]
-    pub(super) fn fold(&mut self, process: ProcessId, kind: u64, arg: u64) {
-        let who = u64::from(process.0) << 32 | kind;
-        self.digest = self.digest.with_words([self.now.as_nanos(), who, arg]);
+    pub(super) fn update_digest(&mut self, process: ProcessId, kind: u64, arg: u64) {
+        let header = u64::from(process.0) << 32 | kind;
+        self.digest = self.digest.with_words([self.now.as_nanos(), header, arg]);
     }
 
     #[inline(always)]
-    pub(super) fn note(&mut self, by: ProcessId, note: Note) {
-        let [a, b, c, d, e] = note.fields;
-        let who = u64::from(by.0) << 16 | u64::from(note.kind);
+    pub(super) fn record(&mut self, by: ProcessId, record: EncodedEvent) {
+        let [a, b, c, d, e] = record.fields;
+        let header = u64::from(by.0) << 16 | u64::from(record.kind);
         self.history_digest =
-            self.history_digest.with_words([self.now.as_nanos(), who, a, b, c, d, e]);
-        let note = Note { kind: note.kind, fields: [a, b, c, d, e] }; // not copied as a whole
-        self.notes.push(Stamped { at: self.now, by, event: self.event, note });
+            self.history_digest.with_words([self.now.as_nanos(), header, a, b, c, d, e]);
+        // avoids a whole-struct copy
+        let record = EncodedEvent { kind: record.kind, fields: [a, b, c, d, e] };
+        self.history.push(Stamped { at: self.now, by, event: self.event, note: record });
     }
 
-    /// Whether something comes before whatever follows from the event under way at once: another
-    /// event that is due, or a blow by those who watch, if they were told anything.
+    /// Whether something may run before an immediate follow-up to the current event: another due
+    /// event, or a fault that an observer injects in response to new output.
     pub(super) fn is_interrupted(&mut self) -> bool {
         self.list.has_due(self.now)
-            || self.notes.last().is_some_and(|entry| entry.event == self.event)
-            || self.turns.last().is_some_and(|turn| turn.at == self.now)
+            || self.history.last().is_some_and(|entry| entry.event == self.event)
+            || self.lifecycle_events.last().is_some_and(|turn| turn.at == self.now)
             || self.hits.last().is_some_and(|hit| hit.at == self.now)
     }
 
-    pub(super) fn turn(&mut self, process: ProcessId, life: Life) {
-        self.turns.push(Turn { at: self.now, process, life });
+    pub(super) fn record_lifecycle(&mut self, process: ProcessId, life: Lifecycle) {
+        self.lifecycle_events.push(LifecycleEvent { at: self.now, process, life });
     }
 
     pub(super) fn is_running(&self, process: ProcessId) -> bool {
@@ -451,17 +450,17 @@ impl Core {
         net.up && !net.frozen
     }
 
-    /// Whether the process must wait with its inputs: a flag, since every input asks.
+    /// Whether the process's inputs must be parked. Cached because every input checks it.
     #[inline]
-    pub(super) fn parks(&self, process: ProcessId) -> bool {
-        self.waits[process.index()]
+    pub(super) fn should_park(&self, process: ProcessId) -> bool {
+        self.must_park[process.index()]
     }
 
-    /// Sets the flag anew after a stop, a freeze, a change of what is parked, or a death.
-    pub(super) fn refresh_waits(&mut self, process: ProcessId) {
+    /// Recomputes `must_park`. Call after a stop, freeze, exit or change to the parked queue.
+    pub(super) fn refresh_must_park(&mut self, process: ProcessId) {
         let state = &self.processes[process.index()];
         let frozen = self.net.hosts[state.host.index()].frozen;
-        self.waits[process.index()] = mutation!("engine/ignore-sigstop", state.stopped, false)
+        self.must_park[process.index()] = mutation!("engine/ignore-sigstop", state.stopped, false)
             || frozen
             || !state.parked.is_empty();
     }
@@ -473,24 +472,24 @@ impl Core {
             return;
         }
         queue.push_back(parked);
-        self.refresh_waits(process);
+        self.refresh_must_park(process);
     }
 
-    /// An input of the local kernel, at once, behind what already waits.
-    pub(super) fn tell(&mut self, process: ProcessId, input: Input) {
-        let bound = Bound { cause: self.event, ..Bound::default() };
+    /// Queues an input from the local kernel without delay, after any parked inputs.
+    pub(super) fn notify(&mut self, process: ProcessId, input: Input) {
+        let provenance = Provenance { cause: self.event, ..Provenance::default() };
         let delivery = Delivery::Input(input);
-        self.park(process, Parked { delivery, handle: Handle::NONE, bound });
+        self.park(process, Parked { delivery, handle: Handle::NONE, provenance });
         if self.processes[process.index()].parked.len() == 1 {
             self.unpark(process);
         }
     }
 
-    pub(super) fn tell_flow(&mut self, owner: ProcessId, id: FlowId, progress: FlowProgress) {
-        self.tell(owner, Input::Flow(id, progress));
+    pub(super) fn notify_flow(&mut self, owner: ProcessId, id: FlowId, progress: FlowProgress) {
+        self.notify(owner, Input::Flow(id, progress));
     }
 
-    /// What waited goes on, one input an event.
+    /// Resumes delivery of parked inputs, one per event.
     pub(super) fn unpark(&mut self, process: ProcessId) {
         if !self.processes[process.index()].parked.is_empty() && self.is_running(process) {
             self.schedule(self.now, Event::Unpark { process });
@@ -510,20 +509,22 @@ impl Core {
         };
         state.release(shared);
         if state.waiting() != 0 {
-            self.let_pass(process, resource);
+            self.grant_to_waiters(process, resource);
         }
     }
 
-    /// Grants a resource to those at the head of its queue who may have it now.
+    /// Grants a resource to the eligible waiters at the head of its queue.
     #[inline(never)]
-    pub(super) fn let_pass(&mut self, process: ProcessId, resource: ResourceId) {
-        while let Some(grant) = self.processes[process.index()].resources[resource.index()].pass() {
+    pub(super) fn grant_to_waiters(&mut self, process: ProcessId, resource: ResourceId) {
+        while let Some(grant) =
+            self.processes[process.index()].resources[resource.index()].grant_next()
+        {
             self.deliver_grant(process, resource, grant);
         }
     }
 
-    /// What was to be granted within this event becomes events: whatever is due at once and was
-    /// asked for later comes behind them.
+    /// Turns pending inline grants into events, so that they precede events scheduled later for the
+    /// same instant.
     #[cold]
     pub(super) fn postpone_grants(&mut self) {
         for (process, resource, tag) in std::mem::take(&mut self.granted) {
@@ -537,9 +538,9 @@ impl Core {
         self.schedule(self.now, event);
     }
 
-    /// The host's kernel runs: packets find it, and what had run starts.
+    /// Brings a host up and restarts the processes that were running.
     pub(super) fn boot(&mut self, host: HostId) {
-        self.net.disturb(host, |net| &mut net.up, true);
+        self.net.set_host_flag(host, |net| &mut net.up, true);
         for process in std::mem::take(&mut self.hosts[host.index()].was_running) {
             self.schedule(self.now, Event::Start { process });
         }
@@ -547,7 +548,7 @@ impl Core {
         self.flows_path_changed();
     }
 
-    /// Takes the starts and boots that are due on a host out of the list.
+    /// Cancels a host's pending boots and process starts, and returns the affected processes.
     pub(super) fn take_starts(&mut self, host: HostId) -> Vec<ProcessId> {
         let mut starts = Vec::new();
         let processes = &self.processes;

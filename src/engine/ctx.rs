@@ -1,149 +1,147 @@
-//! Ctx: all that a process may see and ask for during one step.
+//! The system-call interface available to a process during one step.
 //!
-//! Here: one method per effect of the contract; effects happen in the order asked for, those behind
-//! `work` when the work is done.
-//! Never here: simulated time (a process sees its host's clocks), other processes' state.
-//! Modelled on: system calls.
+//! Effects apply in call order. Those issued after `work` are deferred until the work completes. A
+//! process sees its host's clocks, but not simulated time or another process's state.
 
 mod agent;
 mod timers;
 
 use super::core::{Core, Listener};
-use super::dice::{Purpose, Words};
+use super::effects::Effect;
+use super::encoded_event::EncodedEvent;
 use super::event::Event;
-use super::held::Effect;
 use super::id::{EventId, FlowId, HostId, ProcessId, ResourceId};
 use super::limits::ACCEPT_BACKLOG_MAX;
 use super::log::Log;
-use super::note::Note;
-use super::process::{Conn, Gate, Interface, Mark, Port, Resource, Slot, Tag};
+use super::process::{Conn, Gate, Interface, Port, Resource, Slot, Tag, Tracepoint};
 use super::resource::ResourceState;
+use super::rng::{Purpose, RandomSource};
 use super::tcp::address::Claim;
+use super::tcp::dns::Lifetime;
 use super::tcp::ipvs::VirtualServer;
-use super::tcp::name::Lifetime;
 use super::time::{LocalTime, SimDuration, SimTime};
 use super::trigger::Crash;
 use super::volume::{FileName, Record, Volume, single};
 
-/// The step's view of the world.
+/// A process's access to the world during one step.
 pub struct Ctx<'a> {
     pub(super) core: &'a mut Core,
     me: ProcessId,
-    /// The batch behind the step's last work, and when that is done.
-    held: Option<(u32, SimTime)>,
-    /// How many effects the process still has; `u32::MAX`: nobody counts.
-    fuse: u32,
-    /// Of the crash point that it has passed, if any: whether it is a power loss.
-    power: Option<bool>,
-    /// It has ended during this step, and its fuse with it.
+    /// The batch of effects deferred by this step's latest work, and when that work completes.
+    deferred: Option<(u32, SimTime)>,
+    /// Effects allowed before the process crashes, or `u32::MAX` if no crash is pending.
+    effects_left: u32,
+    /// Set once a crash point is hit: whether the crash is a power loss.
+    power_loss: Option<bool>,
+    /// The process terminated during this step. Implies that `effects_left` is 0.
     dead: bool,
 }
 
 impl<'a> Ctx<'a> {
     #[inline]
     pub(super) fn new(core: &'a mut Core, me: ProcessId) -> Ctx<'a> {
-        Ctx { core, me, held: None, fuse: u32::MAX, power: None, dead: false }
+        Ctx { core, me, deferred: None, effects_left: u32::MAX, power_loss: None, dead: false }
     }
 
     /// Ends the step: the process dies here if a crash point was hit.
     #[inline(always)]
     pub(super) fn finish(&mut self) {
-        if self.fuse != u32::MAX {
+        if self.effects_left != u32::MAX {
             self.crash();
         }
     }
 
     #[cold]
     fn crash(&mut self) {
-        let Some(power) = self.power else { return };
+        let Some(power) = self.power_loss else { return };
         let crash = Crash { effects: 0, power };
-        match self.held {
-            Some((batch, _)) if !self.dead => self.core.held.push(batch, Effect::Crash(crash)),
+        match self.deferred {
+            Some((batch, _)) if !self.dead => self.core.deferred.push(batch, Effect::Crash(crash)),
             Some(_) | None => self.core.crash(self.me, crash),
         }
     }
 
-    /// The process has ended during this step: nothing more happens.
-    const fn ends(&mut self) {
-        (self.fuse, self.dead) = (0, true);
+    /// Marks the process as terminated, so that further effects are dropped.
+    const fn mark_dead(&mut self) {
+        (self.effects_left, self.dead) = (0, true);
     }
 
-    /// Whether an effect happens at once, and nobody counts it.
+    /// Whether effects apply immediately and no crash is pending.
     #[inline(always)]
-    const fn is_plain(&self) -> bool {
-        self.fuse == u32::MAX && self.held.is_none()
+    const fn is_immediate(&self) -> bool {
+        self.effects_left == u32::MAX && self.deferred.is_none()
     }
 
     #[inline(always)]
-    fn spend(&mut self) -> bool {
-        if self.fuse == u32::MAX {
+    fn consume_effect(&mut self) -> bool {
+        if self.effects_left == u32::MAX {
             return true;
         }
         std::hint::cold_path();
-        let left = self.fuse != 0;
-        self.fuse = self.fuse.saturating_sub(1);
+        let left = self.effects_left != 0;
+        self.effects_left = self.effects_left.saturating_sub(1);
         left
     }
 
-    /// When what is asked for now happens: behind the work that the step has done so far.
+    /// The time at which an effect issued now applies: after this step's work so far.
     #[inline]
     fn work_done(&self) -> SimTime {
-        self.held.map_or(self.core.now, |(_, done)| done)
+        self.deferred.map_or(self.core.now, |(_, done)| done)
     }
 
-    #[inline(always)] // of an effect that happens at once nothing is written down
-    fn ask(&mut self, effect: Effect) {
-        if !self.spend() {
+    #[inline(always)] // so that an immediate effect is never stored
+    fn emit(&mut self, effect: Effect) {
+        if !self.consume_effect() {
             if let Effect::Send { message, .. } = effect {
                 self.core.discard(message);
             }
             return;
         }
-        match self.held {
-            Some((batch, _)) => self.core.held.push(batch, effect),
+        match self.deferred {
+            Some((batch, _)) => self.core.deferred.push(batch, effect),
             None => {
                 if matches!(effect, Effect::Exit(_)) {
-                    self.ends();
+                    self.mark_dead();
                 }
                 let crash = self.core.apply(self.me, effect);
-                self.light(crash);
+                self.start_crash_countdown(crash);
             }
         }
     }
 
-    /// The same, out of the usual way.
+    /// Out-of-line `emit` for slow paths.
     #[inline(never)]
-    fn ask_aside(&mut self, effect: Effect) {
-        self.ask(effect);
+    fn emit_slow(&mut self, effect: Effect) {
+        self.emit(effect);
     }
 
-    /// The same for an effect that owns what it carries.
+    /// Like `emit`, for an effect that owns data.
     #[inline(always)]
-    fn ask_deed(
+    fn emit_action(
         &mut self,
-        deed: impl FnOnce(&mut Core, ProcessId) -> Option<Crash> + Clone + Send + 'static,
+        action: impl FnOnce(&mut Core, ProcessId) -> Option<Crash> + Clone + Send + 'static,
     ) {
-        let Some((batch, _)) = self.held else { return self.do_now(deed) };
-        if self.spend() {
-            self.core.held.push_deed(batch, Box::new(deed));
+        let Some((batch, _)) = self.deferred else { return self.apply_now(action) };
+        if self.consume_effect() {
+            self.core.deferred.push_action(batch, Box::new(action));
         }
     }
 
     #[inline(always)]
-    fn do_now(&mut self, deed: impl FnOnce(&mut Core, ProcessId) -> Option<Crash>) {
-        if self.spend() {
-            let crash = deed(self.core, self.me);
-            self.light(crash);
+    fn apply_now(&mut self, action: impl FnOnce(&mut Core, ProcessId) -> Option<Crash>) {
+        if self.consume_effect() {
+            let crash = action(self.core, self.me);
+            self.start_crash_countdown(crash);
         }
     }
 
-    /// A crash point was passed: so many effects are left.
+    /// Starts counting down the remaining effects if a crash point was hit.
     #[inline]
-    fn light(&mut self, crash: Option<Crash>) {
+    fn start_crash_countdown(&mut self, crash: Option<Crash>) {
         if let Some(Crash { effects, power }) = crash
-            && self.fuse == u32::MAX
+            && self.effects_left == u32::MAX
         {
-            (self.fuse, self.power) = (effects, Some(power));
+            (self.effects_left, self.power_loss) = (effects, Some(power));
         }
     }
 
@@ -158,7 +156,7 @@ impl<'a> Ctx<'a> {
         self.core.hosts[self.host().index()].clock.read(self.core.now, self.core.has_drift)
     }
 
-    /// The process itself.
+    /// Returns this process's id.
     pub const fn me(&self) -> ProcessId {
         self.me
     }
@@ -168,9 +166,9 @@ impl<'a> Ctx<'a> {
         self.core.processes[self.me.index()].starts
     }
 
-    /// A draw that decides `purpose` for the `ordinal`-th time.
+    /// Returns the random value for this process's `ordinal`-th decision of the given purpose.
     #[inline]
-    pub fn dice(&self, purpose: Purpose, ordinal: u64) -> Words {
+    pub fn random(&self, purpose: Purpose, ordinal: u64) -> RandomSource {
         self.core.processes[self.me.index()].noise.decide(purpose, ordinal)
     }
 
@@ -179,68 +177,71 @@ impl<'a> Ctx<'a> {
         self.listen_up_to::<I>(port, ACCEPT_BACKLOG_MAX);
     }
 
-    /// Opens a port behind which at most `backlog` connections wait while the process is stopped.
+    /// Like `listen`, with a limit on the connections that queue while the process is stopped.
     pub fn listen_up_to<I: Interface>(&mut self, port: Port, backlog: u32) {
         let interface = self.core.slabs.interface::<I>();
         let backlog = backlog.min(ACCEPT_BACKLOG_MAX);
-        self.ask(Effect::Listen(Listener { port, interface, backlog, since: self.event() }));
+        self.emit(Effect::Listen(Listener { port, interface, backlog, since: self.event() }));
     }
 
-    /// Closes a port; what is connected stays.
+    /// Closes a port. Established connections stay open.
     pub fn unlisten(&mut self, port: Port) {
-        self.ask(Effect::Unlisten { port });
+        self.emit(Effect::Unlisten { port });
     }
 
-    /// Takes a virtual address over, as by a gratuitous ARP: whoever connects to that reserved
-    /// process reaches this one from now on; what was connected through it is reset when its client
-    /// next sends.
+    /// Takes over a virtual address, as with a gratuitous ARP.
+    ///
+    /// New connections to the reserved process `address` reach this process. Existing ones are
+    /// reset when their client next sends.
     pub fn take_address(&mut self, address: ProcessId) {
         self.claim_address(address, self.me, Claim::Takes);
     }
 
-    /// The same for any process of this host, where another host may want it too.
+    /// Like `take_address`, for any process on this host and an address that other hosts may also
+    /// claim.
     pub fn claim_address(&mut self, address: ProcessId, holder: ProcessId, claim: Claim) {
-        self.ask(Effect::ClaimAddress { address, holder, claim });
+        self.emit(Effect::ClaimAddress { address, holder, claim });
     }
 
-    /// Sets up the virtual server of this host's kernel: whoever connects to this process at that
-    /// port, or to an address that it has, is led to one of the servers.
+    /// Configures this host's IPVS virtual server. Connections to this process, or to an address
+    /// that it holds, on the given port are forwarded to a real server.
     pub fn balance(&mut self, new: VirtualServer) {
-        self.ask_deed(|core, me| {
+        self.emit_action(|core, me| {
             core.balance(me, new);
             None
         });
     }
 
-    /// Changes a record of DNS: whoever connects to that reserved process reaches `to`, as soon as
-    /// the copy of the record that his host keeps has had its `life`. What is connected stays.
-    pub fn publish(&mut self, name: ProcessId, to: ProcessId, life: Lifetime) {
-        self.ask(Effect::Publish { name, to, life });
+    /// Points the DNS record of the reserved process `name` at `to`. Each host sees the change when
+    /// its cached record expires after `ttl`. Existing connections are unaffected.
+    pub fn publish(&mut self, name: ProcessId, to: ProcessId, ttl: Lifetime) {
+        self.emit(Effect::Publish { name, to, ttl });
     }
 
-    /// Starts to connect. The outcome comes as an event; the only time-out is the kernel's (127 s).
+    /// Starts connecting. The outcome arrives as an event. The only timeout is the kernel's (127
+    /// s).
     pub fn connect<I: Interface>(&mut self, to: ProcessId, port: Port) -> Conn {
         let interface = self.core.slabs.interface::<I>();
-        if !self.spend() {
+        if !self.consume_effect() {
             return Conn::DEAD;
         }
         let at = self.work_done();
         self.core.connect(self.me, to, (port, interface), at)
     }
 
-    /// Who is at the other end: `getpeername`.
+    /// Returns the process at the other end (`getpeername`).
     pub fn peer(&self, conn: Conn) -> ProcessId {
         self.core.process_at(conn.peer().end)
     }
 
-    /// Sends. A dead connection shows as an event, or has shown.
+    /// Sends a message. Connection failure is reported separately, as an event.
     #[inline(always)]
     pub fn send<I: Interface>(&mut self, conn: Conn, message: I::Message) {
         let gate = I::gate(&message);
         self.send_message::<I>(conn, message, gate);
     }
 
-    /// Sends an answer and names the gate that decided it.
+    /// Sends a response and names the gate that enabled it.
     pub fn send_gated<I: Interface>(&mut self, conn: Conn, message: I::Message, gate: Gate) {
         self.send_message::<I>(conn, message, Some(gate));
     }
@@ -248,19 +249,19 @@ impl<'a> Ctx<'a> {
     #[inline(always)]
     fn send_message<I: Interface>(&mut self, conn: Conn, message: I::Message, gate: Option<Gate>) {
         if let trips @ 1.. = I::round_trips_before(&message) {
-            self.core.go_back_and_forth(conn, trips, self.work_done());
+            self.core.add_round_trips(conn, trips, self.work_done());
         }
-        let (spoken, bytes) = (self.core.interface_of(conn), I::bytes(&message));
-        let message = self.core.slabs.put::<I>(spoken, message);
-        if gate.is_none() && self.is_plain() {
+        let (interface, bytes) = (self.core.interface_of(conn), I::bytes(&message));
+        let message = self.core.slabs.put::<I>(interface, message);
+        if gate.is_none() && self.is_immediate() {
             return self.core.send_ungated(conn, message, bytes);
         }
         self.send_slot(conn, message, bytes, gate);
     }
 
-    #[inline(never)] // once, not for each interface
+    #[inline(never)] // one copy shared by all interfaces
     fn send_slot(&mut self, conn: Conn, message: Slot, bytes: u32, gate: Option<Gate>) {
-        self.ask(Effect::Send { conn, message, bytes, gate });
+        self.emit(Effect::Send { conn, message, bytes, gate });
     }
 
     /// Whether the socket buffer is full: a thread that sends blocks until `Drained`.
@@ -268,64 +269,64 @@ impl<'a> Ctx<'a> {
         self.core.is_blocked(conn)
     }
 
-    /// Takes a message that arrived; once.
+    /// Takes a received message out of its slot. Call at most once per message.
     #[inline(always)]
     pub fn take<I: Interface>(&mut self, slot: Slot) -> I::Message {
         self.core.slabs.take::<I>(slot)
     }
 
-    /// Whether a message is one of this interface, for processes that know several.
+    /// Whether a message belongs to interface `I`.
     #[inline]
     pub fn is<I: Interface>(&self, slot: Slot) -> bool {
         self.core.slabs.is::<I>(slot)
     }
 
-    /// Looks at a message that has not been taken.
+    /// Borrows a message that has not been taken.
     pub fn peek<I: Interface>(&mut self, slot: Slot) -> &I::Message {
         self.core.slabs.peek::<I>(slot)
     }
 
-    /// Drops a message that nobody wants.
+    /// Drops a message without reading it.
     pub fn discard(&mut self, slot: Slot) {
         self.core.discard(slot);
     }
 
-    /// Closes after what was sent. No event follows; but behind work, the socket is open until
-    /// that is done.
+    /// Closes a connection after the data already sent. No further event follows, except that after
+    /// `work` the socket stays open until the work completes.
     pub fn close(&mut self, conn: Conn) {
-        self.ask(Effect::Close { conn, abort: false });
+        self.emit(Effect::Close { conn, abort: false });
     }
 
-    /// Resets.
+    /// Resets a connection.
     pub fn abort(&mut self, conn: Conn) {
-        self.ask(Effect::Close { conn, abort: true });
+        self.emit(Effect::Close { conn, abort: true });
     }
 
     #[inline(always)]
     fn change_volume(&mut self, change: impl FnOnce(&mut Volume) + Clone + Send + 'static) {
-        self.ask_deed(
+        self.emit_action(
             #[inline(always)]
             |core, me| core.change_volume(me, change),
         );
     }
 
-    /// Writes behind a file's end; buffered until synced.
+    /// Appends a record, which is buffered until synced.
     #[inline(always)]
     pub fn append<R: Record>(&mut self, file: FileName, record: R) {
         self.change_volume(move |volume| volume.append(&file, record));
     }
 
-    /// Writes several records by one call: a process that dies has written all of them or none.
+    /// Appends records in one call, so that a process crash leaves all of them or none.
     #[inline(always)]
     pub fn append_all<R: Record>(&mut self, file: FileName, records: &[R]) {
         let append = move |volume: &mut Volume, records: &[R]| {
             records.iter().for_each(|record| volume.append(&file, record.clone()));
         };
-        if self.held.is_some() {
+        if self.deferred.is_some() {
             let records = records.to_vec();
             return self.change_volume(move |volume| append(volume, &records));
         }
-        self.do_now(|core, me| core.change_volume(me, |volume| append(volume, records)));
+        self.apply_now(|core, me| core.change_volume(me, |volume| append(volume, records)));
     }
 
     /// Replaces a one-record file in place, unsynced.
@@ -334,7 +335,7 @@ impl<'a> Ctx<'a> {
         self.change_volume(move |volume| volume.overwrite_record(&file, record));
     }
 
-    /// Cuts a file after its first `keep` records, unsynced.
+    /// Truncates a file to its first `keep` records, without syncing.
     pub fn truncate(&mut self, file: FileName, keep: usize) {
         self.change_volume(move |volume| volume.truncate(file, keep));
     }
@@ -352,32 +353,32 @@ impl<'a> Ctx<'a> {
     /// Makes what was written durable; the outcome comes when the device is done.
     #[inline(always)]
     pub fn sync(&mut self, file: FileName, tag: Tag) {
-        if self.is_plain() {
+        if self.is_immediate() {
             return self.core.start_sync(self.me, &file, tag);
         }
-        self.ask_aside(Effect::Sync { file, tag });
+        self.emit_slow(Effect::Sync { file, tag });
     }
 
     /// Replaces a one-record file durably: temporary file, sync, rename.
     pub fn replace<R: Record>(&mut self, file: FileName, record: R, tag: Tag) {
         let bytes = u64::from(record.bytes());
-        self.ask_deed(move |core, me| {
+        self.emit_action(move |core, me| {
             core.start_replace(me, file, (single(record), bytes), tag);
-            core.pass_disk_write(me)
+            core.hit_disk_write(me)
         });
     }
 
-    /// Reads so many bytes off the device.
+    /// Reads `bytes` bytes from the device.
     pub fn read(&mut self, bytes: u64, tag: Tag) {
-        self.ask(Effect::Read { bytes, tag });
+        self.emit(Effect::Read { bytes, tag });
     }
 
-    /// Asks the file system whether there is room; `Failed`: the volume is full.
-    pub fn look_for_space(&mut self, tag: Tag) {
-        self.ask(Effect::Space { tag });
+    /// Checks for free space. The outcome is `Failed` if the volume is full.
+    pub fn check_free_space(&mut self, tag: Tag) {
+        self.emit(Effect::Space { tag });
     }
 
-    /// Whether a write finds room now.
+    /// Whether the volume has free space.
     pub fn has_room(&self) -> bool {
         !self.core.processes[self.me.index()].volume.full
     }
@@ -387,12 +388,12 @@ impl<'a> Ctx<'a> {
         self.core.processes[self.me.index()].volume.names(kind)
     }
 
-    /// What a file holds. `None`: there is no such file.
+    /// Returns a file's records, or `None` if it does not exist.
     pub fn records<R: Record>(&self, file: FileName) -> Option<&Log<R>> {
         self.core.processes[self.me.index()].volume.records(file)
     }
 
-    /// For agents: what a file of another process of this host holds.
+    /// Agents only: returns the records in a file of another process on this host.
     pub fn records_of<R: Record>(&self, process: ProcessId, file: FileName) -> Option<&Log<R>> {
         assert!(
             self.core.processes[self.me.index()].agent,
@@ -402,170 +403,171 @@ impl<'a> Ctx<'a> {
         if state.host == self.host() { state.volume.records(file) } else { None }
     }
 
-    /// Whether whoever reads a file to its end meets something that cannot be read.
+    /// Whether the file contains corrupt records.
     pub fn is_damaged(&self, file: FileName) -> bool {
         self.core.processes[self.me.index()].volume.is_damaged(file)
     }
 
-    /// Makes a lock: exclusive or shared, fair.
+    /// Creates a fair read-write lock.
     pub fn lock(&mut self, name: &'static str) -> Resource {
         self.pool(name, 1)
     }
 
-    /// Makes a lane: one thread that takes one thing after another.
+    /// Creates a single-threaded executor.
     pub fn lane(&mut self, name: &'static str) -> Resource {
         self.pool(name, 1)
     }
 
-    /// Makes a pool of `places`.
-    pub fn pool(&mut self, name: &'static str, places: u32) -> Resource {
+    /// Creates a pool with the given number of permits.
+    pub fn pool(&mut self, name: &'static str, permits: u32) -> Resource {
         let resources = &mut self.core.processes[self.me.index()].resources;
-        resources.push(ResourceState::new(name, places));
+        resources.push(ResourceState::new(name, permits));
         Resource(ResourceId(u32::try_from(resources.len() - 1).expect("resources are few")))
     }
 
-    /// Asks for a resource; the grant comes as an input, in order.
+    /// Requests a resource. Grants arrive as inputs, in request order.
     pub fn acquire(&mut self, resource: Resource, tag: Tag) {
-        self.ask(Effect::Acquire { resource: resource.0, tag, shared: false });
+        self.emit(Effect::Acquire { resource: resource.0, tag, shared: false });
     }
 
-    /// Takes a resource without a grant, if that would be the next thing to happen anyway: for a
-    /// step that has nothing else to do. `false`: nothing was done.
+    /// Acquires a resource immediately if its grant would be the next event anyway. Use it only
+    /// when the step has nothing else to do. Returns `false`, with no effect, otherwise.
     pub fn acquire_at_once(&mut self, resource: Resource) -> bool {
-        let is_alone = self.is_plain() && self.core.granted.is_empty();
+        let is_alone = self.is_immediate() && self.core.granted.is_empty();
         is_alone
-            && !(self.core.parks(self.me) || self.core.is_interrupted())
-            && self.core.processes[self.me.index()].resources[resource.0.index()].take(false)
+            && !(self.core.should_park(self.me) || self.core.is_interrupted())
+            && self.core.processes[self.me.index()].resources[resource.0.index()].try_acquire(false)
     }
 
-    /// Asks for a share of a lock.
+    /// Requests a lock in shared mode.
     pub fn acquire_shared(&mut self, resource: Resource, tag: Tag) {
-        self.ask(Effect::Acquire { resource: resource.0, tag, shared: true });
+        self.emit(Effect::Acquire { resource: resource.0, tag, shared: true });
     }
 
-    /// Leaves the queue of a resource. `false`: it was not waiting there (any more).
-    pub fn give_up(&mut self, resource: Resource, tag: Tag) -> bool {
+    /// Withdraws a queued request. Returns `false` if it is not queued.
+    pub fn cancel_acquire(&mut self, resource: Resource, tag: Tag) -> bool {
         let resources = &mut self.core.processes[self.me.index()].resources;
-        let waited = resources[resource.0.index()].give_up(tag);
-        self.core.let_pass(self.me, resource.0); // readers who waited only behind this writer
+        let waited = resources[resource.0.index()].cancel(tag);
+        self.core.grant_to_waiters(self.me, resource.0); // readers blocked only by this writer
         waited
     }
 
-    /// Gives an exclusive hold or a place back.
+    /// Releases an exclusive lock or a pool permit.
     pub fn release(&mut self, resource: Resource) {
-        self.ask(Effect::Release { resource: resource.0, shared: false });
+        self.emit(Effect::Release { resource: resource.0, shared: false });
     }
 
-    /// Gives a share back.
+    /// Releases a shared lock.
     pub fn release_shared(&mut self, resource: Resource) {
-        self.ask(Effect::Release { resource: resource.0, shared: true });
+        self.emit(Effect::Release { resource: resource.0, shared: true });
     }
 
-    /// Spends time on a core of the host: what is asked for later in this step happens after it.
-    /// The thread was woken for it: on a busy machine it waits for the core first.
-    pub fn work(&mut self, span: SimDuration) {
-        self.spend_core(span, true);
+    /// Consumes CPU time and defers this step's later effects until it has passed. Models a newly
+    /// woken thread, which first waits for a core on a busy host.
+    pub fn work(&mut self, duration: SimDuration) {
+        self.occupy_core(duration, true);
     }
 
-    /// The same for a thread that is running already.
-    pub fn work_on(&mut self, span: SimDuration) {
-        self.spend_core(span, false);
+    /// Like `work`, for a thread that is already running.
+    pub fn work_on(&mut self, duration: SimDuration) {
+        self.occupy_core(duration, false);
     }
 
-    fn spend_core(&mut self, span: SimDuration, woken: bool) {
+    fn occupy_core(&mut self, duration: SimDuration, woken: bool) {
         let from = self.work_done();
         let host = self.host();
-        let done = self.core.hosts[host.index()].cores.occupy(from, span, woken);
-        self.hold_until(done);
+        let done = self.core.hosts[host.index()].cores.occupy(from, duration, woken);
+        self.defer_until(done);
     }
 
-    /// How long a thread that is woken takes for work of `span`, beside others' work on the host.
-    /// For what is done beside this step, and of which only the end matters: arm a timer for it.
-    pub fn stretched(&mut self, span: SimDuration) -> SimDuration {
+    /// Returns how long a newly woken thread takes for `duration` of CPU work under the host's
+    /// current load. To model background work, arm a timer with the result.
+    pub fn stretched(&mut self, duration: SimDuration) -> SimDuration {
         let (host, now) = (self.host(), self.core.now);
-        self.core.hosts[host.index()].cores.stretched(now, span)
+        self.core.hosts[host.index()].cores.stretched(now, duration)
     }
 
-    /// Lets time pass without a core: what is asked for later in this step happens after it.
-    pub fn wait(&mut self, span: SimDuration) {
-        self.hold_until(self.work_done() + span);
+    /// Defers this step's later effects by `duration`, without using a core.
+    pub fn wait(&mut self, duration: SimDuration) {
+        self.defer_until(self.work_done() + duration);
     }
 
     #[inline]
-    fn hold_until(&mut self, done: SimTime) {
-        if !self.spend() {
+    fn defer_until(&mut self, done: SimTime) {
+        if !self.consume_effect() {
             return;
         }
-        let batch = self.core.held.open(self.me);
-        self.core.schedule_in_place(done, || Event::Worked { batch });
-        self.held = Some((batch, done));
+        let batch = self.core.deferred.open(self.me);
+        self.core.schedule_in_place(done, || Event::WorkDone { batch });
+        self.deferred = Some((batch, done));
     }
 
     /// Starts a bulk transfer; `rate_cap` in bytes per second.
     pub fn start_flow(&mut self, to: ProcessId, bytes: u64, rate_cap: Option<u64>) -> FlowId {
         let flow = self.core.flows.next();
-        self.ask(Effect::StartFlow { flow, to, bytes, rate_cap });
+        self.emit(Effect::StartFlow { flow, to, bytes, rate_cap });
         flow
     }
 
     /// Stops a bulk transfer.
     pub fn stop_flow(&mut self, flow: FlowId) {
-        self.ask(Effect::StopFlow(flow));
+        self.emit(Effect::StopFlow(flow));
     }
 
-    /// Upstream's own assertion or `terminate`: the process ends, its kernel closes the sockets.
+    /// Exits the process, as on an upstream assertion or `terminate`. The kernel closes its
+    /// sockets.
     pub fn exit(&mut self, reason: &'static str) {
-        if self.core.pinging.rest_of(self.me) {
-            self.exit_after(SimDuration::ZERO, reason); // behind the pings that it still sent
-            self.ends();
+        if self.core.pinging.is_suspended_for(self.me) {
+            self.exit_after(SimDuration::ZERO, reason); // after its outstanding pings
+            self.mark_dead();
         } else {
-            self.ask(Effect::Exit(reason));
+            self.emit(Effect::Exit(reason));
         }
     }
 
-    /// Ends the process after a span, as a JVM that runs its shutdown hooks.
-    pub fn exit_after(&mut self, span: SimDuration, reason: &'static str) {
-        if self.spend() {
-            let at = self.work_done() + span;
+    /// Exits after a delay, like a JVM that runs shutdown hooks.
+    pub fn exit_after(&mut self, duration: SimDuration, reason: &'static str) {
+        if self.consume_effect() {
+            let at = self.work_done() + duration;
             self.core.schedule(at, Event::Exit { process: self.me, reason });
         }
     }
 
-    /// Writes a fact into the history.
+    /// Appends an event to the history.
     #[inline(always)]
-    pub fn note(&mut self, fact: impl Into<Note>) {
-        self.write_down(&fact.into());
+    pub fn record(&mut self, event: impl Into<EncodedEvent>) {
+        self.record_encoded(&event.into());
     }
 
     #[inline(never)]
-    fn write_down(&mut self, note: &Note) {
-        self.ask(Effect::Note(*note));
+    fn record_encoded(&mut self, event: &EncodedEvent) {
+        self.emit(Effect::Record(*event));
     }
 
     /// Records `name` as a violation of `model/<name>` unless it holds.
     #[inline]
     pub fn invariant(&mut self, name: &'static str, holds: bool) {
         if !holds {
-            self.breaks(name);
+            self.record_violation(name);
         }
     }
 
     #[cold]
-    fn breaks(&mut self, name: &'static str) {
-        self.ask(Effect::Invariant(name));
+    fn record_violation(&mut self, name: &'static str) {
+        self.emit(Effect::Invariant(name));
     }
 
-    /// Remembers that the condition others wait for came true now.
+    /// Records, for critical-path analysis, that a condition others wait for has become true.
     pub fn open_gate(&mut self, gate: Gate) {
-        self.ask(Effect::OpenGate(gate));
+        self.emit(Effect::OpenGate(gate));
     }
 
-    /// Passes a registered protocol step.
-    pub fn mark(&mut self, mark: Mark) {
-        self.ask(Effect::Mark(mark));
+    /// Hits a registered tracepoint.
+    pub fn tracepoint(&mut self, tracepoint: Tracepoint) {
+        self.emit(Effect::Tracepoint(tracepoint));
     }
 
-    /// The event whose step this is, for records that point at it.
+    /// Returns the id of the event being processed.
     pub const fn event(&self) -> EventId {
         self.core.event
     }

@@ -1,18 +1,17 @@
-//! Digest: a running hash over what happened.
+//! Running XXH3 hashes for determinism checks, as in TigerBeetle and madsim.
 //!
-//! Here: two of them per run, over kernel events and over the neutral history.
-//! Never here: pointers, text, anything that tracing could move.
-//! Modelled on: TigerBeetle's and madsim's run checks; XXH3.
+//! A run has one digest of kernel events and one of the history. Neither may depend on pointers,
+//! text or whether tracing is on.
 
 use xxhash_rust::const_xxh3;
 use xxhash_rust::xxh3::{xxh3_64, xxh3_64_with_seed};
 
-/// The identity of a name, known when the program is built.
+/// Hashes a name at compile time.
 pub const fn name_hash(name: &str) -> u64 {
     const_xxh3::xxh3_64(name.as_bytes())
 }
 
-/// The identity of a text or record.
+/// Hashes bytes with XXH3.
 pub fn hash(bytes: &[u8]) -> u64 {
     xxh3_64(bytes)
 }
@@ -26,8 +25,8 @@ impl Digest {
     #[must_use]
     #[inline(always)]
     pub fn with_words<const N: usize>(self, words: [u64; N]) -> Digest {
-        // Little-endian bytes on every machine. `map`, `zip` and `as_flattened` are inlined only by
-        // link-time optimization, and the hash is quick only where it knows its length.
+        // Use little-endian bytes on every machine. The hash is fast only with a known length, and
+        // `map`, `zip` and `as_flattened` are inlined only under LTO, hence the plain loop.
         const { assert!(N <= 16) };
         let mut bytes = [0; 16 * 8];
         for nth in 0..N {
@@ -54,7 +53,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_digest_is_pinned() {
+    fn digest_is_pinned() {
         assert_eq!(Digest(7).with(b"nn1 active"), Digest(0x4de7_0e78_11d2_ba76));
         assert_eq!(name_hash("nn1"), hash(b"nn1"));
         assert_eq!(Digest(7).with_words([1]), Digest(7).with(&1_u64.to_le_bytes()));

@@ -1,8 +1,4 @@
-//! Directory: the files of a volume by their names.
-//!
-//! Here: names, and places that a file keeps while it exists, whatever it is called.
-//! Never here: what a file is (`volume`).
-//! Modelled on: Unix directories and inode tables; the kernel's cache of names.
+//! Maps file names to inodes, with a small lookup cache. A file keeps its inode across renames.
 
 use std::cmp::Ordering;
 
@@ -19,8 +15,8 @@ impl PartialEq for FileName {
     }
 }
 
-/// By kind, then by number. Two kinds are one constant or differ early: a call of `memcmp` costs
-/// more than they do.
+/// Orders by kind, then by number. Kinds usually share a pointer or differ in the first byte, which
+/// is cheaper to check than calling `memcmp`.
 impl Ord for FileName {
     #[inline]
     fn cmp(&self, other: &FileName) -> Ordering {
@@ -40,13 +36,13 @@ impl PartialOrd for FileName {
     }
 }
 
-/// Where a file lies. Behind its end another one may.
+/// An index into the file table. It may be reused after the file is removed.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) struct Place(usize);
+pub(super) struct Inode(usize);
 
-/// What a process does to one file again and again.
+/// Selects a lookup cache entry.
 #[derive(Clone, Copy)]
-pub(super) enum Habit {
+pub(super) enum AccessPattern {
     Appends,
     Overwrites,
 }
@@ -54,11 +50,11 @@ pub(super) enum Habit {
 /// Files by name.
 #[derive(Clone)]
 pub(super) struct Directory<F> {
-    names: OrdMap<FileName, Place>,
+    names: OrdMap<FileName, Inode>,
     files: Vec<Option<F>>,
-    free: Vec<Place>,
-    /// The name that was looked up last, for each habit.
-    recent: [Option<(FileName, Place)>; 2],
+    free: Vec<Inode>,
+    /// The most recent lookup for each access pattern.
+    recent: [Option<(FileName, Inode)>; 2],
 }
 
 impl<F> Default for Directory<F> {
@@ -68,7 +64,7 @@ impl<F> Default for Directory<F> {
 }
 
 impl<F> Directory<F> {
-    /// In their order.
+    /// Iterates over the names in sorted order.
     pub(super) fn names(&self) -> impl Iterator<Item = FileName> {
         self.names.keys().copied()
     }
@@ -82,68 +78,67 @@ impl<F> Directory<F> {
     }
 
     #[inline(always)]
-    pub(super) fn at(&mut self, place: Place) -> Option<&mut F> {
-        self.files.get_mut(place.0)?.as_mut()
+    pub(super) fn at(&mut self, inode: Inode) -> Option<&mut F> {
+        self.files.get_mut(inode.0)?.as_mut()
     }
 
-    /// Where a file lies that is probably the same as last time.
+    /// Looks a name up through the cache.
     #[inline(always)]
-    pub(super) fn place_of(&mut self, name: &FileName, habit: Habit) -> Option<Place> {
-        match &self.recent[habit as usize] {
-            Some((recent, place)) if recent == name => Some(*place),
-            Some(_) | None => self.look_up(name, habit),
+    pub(super) fn inode_of(&mut self, name: &FileName, pattern: AccessPattern) -> Option<Inode> {
+        match &self.recent[pattern as usize] {
+            Some((recent, inode)) if recent == name => Some(*inode),
+            Some(_) | None => self.look_up(name, pattern),
         }
     }
 
     #[cold]
-    fn look_up(&mut self, name: &FileName, habit: Habit) -> Option<Place> {
-        let place = *self.names.get(name)?;
-        self.recent[habit as usize] = Some((*name, place));
-        Some(place)
+    fn look_up(&mut self, name: &FileName, pattern: AccessPattern) -> Option<Inode> {
+        let inode = *self.names.get(name)?;
+        self.recent[pattern as usize] = Some((*name, inode));
+        Some(inode)
     }
 
-    /// Any other of that name is gone.
-    pub(super) fn insert(&mut self, name: FileName, file: F) -> Place {
-        let place = *self.names.entry(name).or_insert_with(|| {
+    /// Inserts a file, replacing any with the same name.
+    pub(super) fn insert(&mut self, name: FileName, file: F) -> Inode {
+        let inode = *self.names.entry(name).or_insert_with(|| {
             self.free.pop().unwrap_or_else(|| {
                 self.files.push(None);
-                Place(self.files.len() - 1)
+                Inode(self.files.len() - 1)
             })
         });
-        self.files[place.0] = Some(file);
-        place
+        self.files[inode.0] = Some(file);
+        inode
     }
 
-    /// Any other of the new name is gone.
+    /// Renames a file, replacing any with the new name.
     pub(super) fn rename(&mut self, from: &FileName, to: FileName) {
-        if let Some(place) = self.unlink(from) {
+        if let Some(inode) = self.unlink(from) {
             self.remove(&to);
-            self.names.insert(to, place);
+            self.names.insert(to, inode);
         }
     }
 
     pub(super) fn remove(&mut self, name: &FileName) {
-        if let Some(place) = self.unlink(name) {
-            self.files[place.0] = None;
-            self.free.push(place);
+        if let Some(inode) = self.unlink(name) {
+            self.files[inode.0] = None;
+            self.free.push(inode);
         }
     }
 
-    fn unlink(&mut self, name: &FileName) -> Option<Place> {
+    fn unlink(&mut self, name: &FileName) -> Option<Inode> {
         self.recent = [None; 2];
         self.names.remove(name)
     }
 
     /// Changes each file, in the order of their names.
     pub(super) fn for_each(&mut self, mut change: impl FnMut(&mut F)) {
-        for place in self.names.values() {
-            change(self.files[place.0].as_mut().expect("a name has a file"));
+        for inode in self.names.values() {
+            change(self.files[inode.0].as_mut().expect("a name has a file"));
         }
     }
 
-    /// Any one of such a kind.
-    pub(super) fn find(&mut self, is_it: impl Fn(&F) -> bool) -> Option<&mut F> {
-        self.files.iter_mut().flatten().find(|file| is_it(file))
+    pub(super) fn find(&mut self, predicate: impl Fn(&F) -> bool) -> Option<&mut F> {
+        self.files.iter_mut().flatten().find(|file| predicate(file))
     }
 }
 
@@ -152,34 +147,36 @@ mod tests {
     use std::collections::BTreeMap;
 
     use super::*;
-    use crate::engine::dice::{Noise, below};
+    use crate::engine::rng::{CounterRng, below};
 
     #[test]
-    fn names_lead_to_the_same_files_as_in_a_map_and_a_file_keeps_its_place() {
-        let (mut directory, mut twin) = (Directory::default(), BTreeMap::new());
+    fn directory_matches_map_and_keeps_inodes() {
+        let (mut directory, mut reference) = (Directory::default(), BTreeMap::new());
         for file in 0..4_000 {
-            let draw = |what, bound| below(Noise::keyed(file, 0).at(what).first(), bound);
+            let draw = |what, bound| below(CounterRng::keyed(file, 0).at(what).first(), bound);
             let [name, other] = [0, 1].map(|what| FileName("edits", draw(what, 5)));
             match draw(2, 4) {
-                0 => _ = twin.insert(name, (file, directory.insert(name, file))),
+                0 => _ = reference.insert(name, (file, directory.insert(name, file))),
                 1 => {
                     directory.rename(&name, other);
-                    let moved = twin.remove(&name);
-                    twin.extend(moved.map(|moved| (other, moved)));
+                    let moved = reference.remove(&name);
+                    reference.extend(moved.map(|moved| (other, moved)));
                 }
                 2 => {
                     directory.remove(&name);
-                    twin.remove(&name);
+                    reference.remove(&name);
                 }
                 _ => {}
             }
-            for (name, habit) in [(name, Habit::Appends), (other, Habit::Overwrites)] {
-                let place = directory.place_of(&name, habit);
-                assert_eq!(directory.get(&name).copied().zip(place), twin.get(&name).copied());
+            for (name, pattern) in
+                [(name, AccessPattern::Appends), (other, AccessPattern::Overwrites)]
+            {
+                let inode = directory.inode_of(&name, pattern);
+                assert_eq!(directory.get(&name).copied().zip(inode), reference.get(&name).copied());
             }
             let mut files = Vec::new();
             directory.for_each(|file| files.push(*file));
-            assert!(files.iter().eq(twin.values().map(|(file, _)| file)));
+            assert!(files.iter().eq(reference.values().map(|(file, _)| file)));
             assert!(directory.files.len() <= 5, "places are used again");
         }
     }

@@ -1,28 +1,26 @@
-//! Disk: devices, and when an operation on them ends.
+//! Disk devices and the timing of their operations.
 //!
-//! Here: one queue per device that the volumes on it share; sync, replace, bulk reads; stalls,
-//! lies.
-//! Never here: what a file holds (that is `volume`).
-//! Modelled on: a single-spindle FIFO; `fsync` of ext4 on one device.
+//! Volumes on a device share one FIFO queue, like ext4 `fsync` on a single spindle. File contents
+//! are in `volume`.
 
 use super::core::Core;
-use super::dice::{Address, Noise, Purpose};
 use super::distributions::Latency;
 use super::event::Event;
 use super::event_list::Handle;
-use super::host::Pace;
+use super::host::Slowdown;
 use super::id::{HostId, ProcessId};
 use super::process::{DiskOutcome, Tag};
+use super::rng::{Address, CounterRng, Purpose};
 use super::time::{SimDuration, SimTime};
 use super::trigger::Crash;
-use super::volume::{AnyFile, Clock, Coverage, FileName, Volume};
+use super::volume::{AnyFile, Clock, FileName, SyncExtent, Volume};
 
-/// How fast a device is.
+/// Performance parameters of a device.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct DiskOptions {
-    /// Of one sync.
+    /// Latency of one sync.
     pub sync: Latency,
-    /// Sequential reads and writes; 0: no limit.
+    /// Sequential throughput in bytes per second; 0 means unlimited.
     pub bytes_s: u64,
 }
 
@@ -39,22 +37,22 @@ impl Default for DiskOptions {
 pub(super) struct Device {
     pub(super) host: HostId,
     options: DiskOptions,
-    noise: Noise,
-    /// Syncs that have been drawn.
+    rng: CounterRng,
+    /// The number of sync latencies sampled.
     syncs: u64,
-    /// How long the next one takes: drawn before anybody waits for it.
+    /// The latency of the next sync, sampled in advance.
     sync_next: SimDuration,
     free_at: SimTime,
-    /// Answers nothing since then.
+    /// When the current stall began.
     stalled: Option<SimTime>,
-    /// Says that it synced and did not.
-    pub(super) lies: bool,
-    pub(super) pace: Pace,
-    /// While it is stalled: what it was asked for and has not answered, in order.
+    /// Acknowledges syncs without persisting.
+    pub(super) ignores_fsync: bool,
+    pub(super) pace: Slowdown,
+    /// Operations held up by a stall, in order.
     waiting: Vec<u32>,
 }
 
-/// It owns nothing, so that it is made in its place.
+/// A pending disk operation. It owns no data, so it can be constructed in place.
 #[derive(Clone, Copy)]
 pub(super) struct Operation {
     process: ProcessId,
@@ -63,14 +61,14 @@ pub(super) struct Operation {
     bytes: u64,
     syncs: bool,
     kind: OperationKind,
-    /// When it ends, once the device has taken it.
+    /// The completion time and event, once scheduled.
     due: Option<(SimTime, Handle)>,
 }
 
 #[derive(Clone, Copy)]
 enum OperationKind {
-    Sync(Coverage),
-    /// What it will hold lies among the replacements.
+    Sync(SyncExtent),
+    /// The new contents are in `Core::replacements`.
     Replace {
         file: FileName,
     },
@@ -86,13 +84,13 @@ impl Device {
         let mut device = Device {
             host,
             options,
-            noise: Noise::default(),
+            rng: CounterRng::default(),
             syncs: 1,
             sync_next: SimDuration::ZERO,
             free_at: SimTime::START,
             stalled: None,
-            lies: false,
-            pace: Pace::default(),
+            ignores_fsync: false,
+            pace: Slowdown::default(),
             waiting: Vec::new(),
         };
         device.rekey(address);
@@ -100,20 +98,20 @@ impl Device {
     }
 
     pub(super) fn rekey(&mut self, address: Address) {
-        self.noise = Noise::of(address, DEVICE, 0);
-        self.draw();
+        self.rng = CounterRng::of(address, DEVICE, 0);
+        self.sample_next_sync();
     }
 
     #[inline(always)]
-    fn draw(&mut self) {
-        self.sync_next = self.options.sync.of(self.noise.at(self.syncs).first());
+    fn sample_next_sync(&mut self) {
+        self.sync_next = self.options.sync.of(self.rng.at(self.syncs).first());
     }
 }
 
 impl Core {
     pub(super) fn start_sync(&mut self, process: ProcessId, file: &FileName, tag: Tag) {
         let state = &mut self.processes[process.index()];
-        let covered = state.volume.coverage(file);
+        let covered = state.volume.sync_extent(file);
         let kind = OperationKind::Sync(covered);
         let (device, bytes) = (state.device, covered.bytes);
         self.start(Operation { process, device, tag, bytes, syncs: true, kind, due: None });
@@ -140,33 +138,32 @@ impl Core {
         self.start(Operation { process, device, tag, bytes, syncs: false, kind, due: None });
     }
 
-    /// Whether the volume has room: the file system knows without asking the device.
+    /// Starts a free-space check, which does not touch the device.
     pub(super) fn start_space(&mut self, process: ProcessId, tag: Tag) {
         let device = self.processes[process.index()].device;
         let kind = OperationKind::Space;
         self.start(Operation { process, device, tag, bytes: 0, syncs: false, kind, due: None });
     }
 
-    /// Whether it is no more than a look at the file system.
     #[inline]
-    pub(super) fn only_looks(&self, slot: u32) -> bool {
+    pub(super) fn is_space_check(&self, slot: u32) -> bool {
         let operation = self.operations[slot as usize].as_ref();
         operation.is_some_and(|operation| matches!(operation.kind, OperationKind::Space))
     }
 
-    /// Whose operation it is; `None`: its process died.
+    /// Returns the process that issued an operation, or `None` if it has died.
     #[inline]
-    pub(super) fn operator(&self, slot: u32) -> Option<ProcessId> {
+    pub(super) fn operation_owner(&self, slot: u32) -> Option<ProcessId> {
         self.operations[slot as usize].as_ref().map(|operation| operation.process)
     }
 
-    #[inline(always)] // the operation is made in its place
+    #[inline(always)] // constructs the operation in place
     fn start(&mut self, operation: Operation) -> u32 {
-        let slot = self.operations_free.pop().unwrap_or_else(|| self.one_more_operation());
-        let (device, looks) =
+        let slot = self.operations_free.pop().unwrap_or_else(|| self.add_operation_slot());
+        let (device, is_space_check) =
             (operation.device as usize, matches!(operation.kind, OperationKind::Space));
         self.operations[slot as usize] = Some(operation);
-        if looks {
+        if is_space_check {
             self.schedule(self.now, Event::Disk { operation: slot });
         } else if self.devices[device].stalled.is_some() {
             self.devices[device].waiting.push(slot);
@@ -177,7 +174,7 @@ impl Core {
     }
 
     #[cold]
-    fn one_more_operation(&mut self) -> u32 {
+    fn add_operation_slot(&mut self) -> u32 {
         self.operations.push(None);
         u32::try_from(self.operations.len() - 1).expect("operations are limited")
     }
@@ -186,17 +183,17 @@ impl Core {
         let Some(operation) = &self.operations[slot as usize] else { return };
         let device = &mut self.devices[operation.device as usize];
         let bytes_s = device.options.bytes_s;
-        let mut span = SimDuration::ZERO;
+        let mut duration = SimDuration::ZERO;
         if bytes_s != 0 {
-            span = SimDuration::from_secs(1).scaled(operation.bytes, bytes_s);
+            duration = SimDuration::from_secs(1).scaled(operation.bytes, bytes_s);
         }
         if operation.syncs {
-            span += device.sync_next;
+            duration += device.sync_next;
             device.syncs += 1;
-            device.draw();
+            device.sample_next_sync();
         }
         let from = device.free_at.max(self.now);
-        device.free_at = from + device.pace.stretch(from, span);
+        device.free_at = from + device.pace.stretch(from, duration);
         let at = device.free_at;
         self.end_operation_at(at, slot);
     }
@@ -209,19 +206,23 @@ impl Core {
         }
     }
 
-    /// An operation ends. `None`: its process died meanwhile.
+    /// Completes an operation. Returns `None` if its process has died.
     #[inline]
     pub(super) fn on_disk(&mut self, slot: u32) -> Option<(ProcessId, Tag, DiskOutcome)> {
         self.operations_free.push(slot);
         let operation = self.operations[slot as usize].take()?;
-        let lies = self.devices[operation.device as usize].lies;
+        let ignores_fsync = self.devices[operation.device as usize].ignores_fsync;
         let done = match operation.kind {
             OperationKind::Sync(covered) => {
-                self.processes[operation.process.index()].volume.end_sync(covered, lies)
+                self.processes[operation.process.index()].volume.end_sync(covered, ignores_fsync)
             }
             OperationKind::Replace { file } => {
                 let data = self.replacements.remove(&slot).expect("it was kept for this");
-                self.volume(operation.process).end_replace(file, (data, operation.bytes), lies)
+                self.volume(operation.process).end_replace(
+                    file,
+                    (data, operation.bytes),
+                    ignores_fsync,
+                )
             }
             OperationKind::Space => !self.volume(operation.process).full,
             OperationKind::Read => true,
@@ -230,7 +231,7 @@ impl Core {
         Some((operation.process, operation.tag, outcome))
     }
 
-    /// The process is gone; the kernel finishes nothing that matters to it.
+    /// Drops the pending operations of a dead process.
     pub(super) fn forget_operations(&mut self, process: ProcessId) {
         self.processes[process.index()].volume.forget_failures();
         for operation in &mut self.operations {
@@ -241,8 +242,8 @@ impl Core {
         self.replacements.retain(|slot, _| self.operations[*slot as usize].is_some());
     }
 
-    /// What is no disk operation of its own: append, overwrite, truncate, rename. Returns what
-    /// kills the process for it.
+    /// Applies a buffered change (append, overwrite, truncate or rename). Returns the crash that it
+    /// triggers, if any.
     #[inline]
     pub(super) fn change_volume(
         &mut self,
@@ -250,10 +251,10 @@ impl Core {
         change: impl FnOnce(&mut Volume),
     ) -> Option<Crash> {
         change(self.volume(process));
-        self.pass_disk_write(process)
+        self.hit_disk_write(process)
     }
 
-    /// The volume of a process, before it changes.
+    /// Borrows a process's volume for modification, after updating its clock.
     #[inline]
     pub(super) fn volume(&mut self, process: ProcessId) -> &mut Volume {
         let state = &mut self.processes[process.index()];
@@ -262,7 +263,8 @@ impl Core {
         &mut state.volume
     }
 
-    /// A stalled device ends nothing, not even what it had begun; it goes on where it was.
+    /// Stalls or resumes a device. Operations in flight pause and later continue where they
+    /// stopped.
     pub(super) fn set_stalled(&mut self, device: u32, stalled: bool) {
         if stalled == self.devices[device as usize].stalled.is_some() {
             return;
@@ -295,7 +297,7 @@ impl Core {
                     self.end_operation_at(due, slot);
                 }
                 Some(_) => self.run_operation(slot),
-                // A slot whose process died is freed here: no event names it.
+                // The process died and no event refers to this slot, so free it here.
                 None => self.operations_free.push(slot),
             }
         }
@@ -306,8 +308,8 @@ impl Core {
 mod tests {
     use super::*;
     use crate::engine::Ctx;
+    use crate::engine::encoded_event::EncodedEvent;
     use crate::engine::net::LinkClasses;
-    use crate::engine::note::Note;
     use crate::engine::process::{Input, Process};
     use crate::engine::world::{HostOptions, ProcessOptions, World};
 
@@ -321,13 +323,13 @@ mod tests {
                 ctx.read(400_000_000, Tag::new(1));
                 ctx.read(400_000_000, Tag::new(2));
             } else if let Input::Disk(tag, DiskOutcome::Done) = input {
-                ctx.note(Note { kind: 99, fields: [tag.kind.into(), 0, 0, 0, 0] });
+                ctx.record(EncodedEvent { kind: 99, fields: [tag.kind.into(), 0, 0, 0, 0] });
             }
         }
     }
 
     #[test]
-    fn a_stall_holds_what_the_device_had_begun_and_it_goes_on_where_it_was() {
+    fn disk_stall_pauses_operations_in_flight() {
         let mut world = World::new(7, LinkClasses::default());
         let site = world.add_site("lab");
         let rack = world.add_rack("r1", site);
@@ -340,7 +342,7 @@ mod tests {
         world.stall_disk(reader, false);
         world.advance(at(60_000));
         let ended: Vec<_> =
-            world.drain_notes().map(|note| (note.at, note.note.fields[0])).collect();
+            world.drain_history().map(|entry| (entry.at, entry.note.fields[0])).collect();
         assert_eq!(ended, [(at(11_000), 1), (at(12_000), 2)]);
     }
 }

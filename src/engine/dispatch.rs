@@ -1,77 +1,78 @@
-//! Dispatch: the next event reaches its process, or the kernel.
-//!
-//! Here: the loop, and what each kind of event becomes.
-//! Never here: how a world is built and watched (`world`), what a process asks for (`ctx`).
-//! Modelled on: discrete-event simulation's event loop.
+//! The event loop, which dispatches each event to a process or the kernel.
 
-use super::cause::What;
-use super::core::{Bound, Delivery, Life, Parked};
+use super::cause::EventKind;
+use super::core::{Delivery, Lifecycle, Parked, Provenance};
 use super::ctx::Ctx;
-use super::event::{Event, Kind, Segment};
+use super::event::{Event, Segment, SegmentKind};
 use super::event_list::{Due, Handle};
 use super::id::{EventId, ProcessId};
 use super::process::{ConnEvent, Input, Tag};
 use super::time::SimTime;
 use super::world::World;
 
-/// So many notes fit into the first cache beside what their readers keep.
-const NOTES_AT_ONCE: usize = 256;
+/// History events per batch, sized to fit in the L1 cache alongside the readers' state.
+const HISTORY_BATCH_SIZE: usize = 256;
 
 impl World {
-    /// Runs all events due up to and including `until`; the present becomes `until`.
+    /// Runs all events up to and including `until`, then advances the clock to `until`.
     pub fn advance(&mut self, until: SimTime) {
         while self.limit_hit().is_none() && self.step_by(until) {}
         self.core.now = self.core.now.max(until);
     }
 
-    /// Runs the next event. `false`: there is none.
+    /// Runs the next event. Returns `false` if there is none.
     #[inline]
     pub fn step(&mut self) -> bool {
         self.step_by(SimTime::NEVER)
     }
 
-    /// Runs the next event, if it is due by then.
+    /// Runs the next event if it is due by `until`.
     pub fn step_by(&mut self, until: SimTime) -> bool {
-        self.run_by(until, 0)
+        self.run_until(until, 0)
     }
 
-    /// Runs events that are due by then, up to one that makes news or meets a limit. `false`: none
-    /// did.
-    pub fn step_to_news(&mut self, until: SimTime) -> bool {
-        self.run_by(until, 1)
+    /// Runs events due by `until` and stops after one that produces observable output or hits a
+    /// limit. Returns `false` if none did.
+    pub fn step_until_output(&mut self, until: SimTime) -> bool {
+        self.run_until(until, 1)
     }
 
-    /// The same for who does not act on notes: they are news only once they are many. Whoever reads
-    /// them then finds his code in the caches.
-    pub fn step_past_notes(&mut self, until: SimTime) -> bool {
-        self.run_by(until, NOTES_AT_ONCE)
+    /// Like `step_until_output`, but lets history events accumulate into a batch for better cache
+    /// locality. For callers that need not react to them immediately.
+    pub fn step_batched(&mut self, until: SimTime) -> bool {
+        self.run_until(until, HISTORY_BATCH_SIZE)
     }
 
-    /// Stops once so many notes wait; 0: after one event.
+    /// Stops once `history_max` history events are buffered. With 0, stops after one event.
     #[inline(never)]
-    fn run_by(&mut self, until: SimTime, notes_max: usize) -> bool {
+    fn run_until(&mut self, until: SimTime, history_max: usize) -> bool {
         loop {
-            self.core.settle(until);
+            self.core.update_fast_forward(until);
             let Some(Due { handle, at, cause, event }) = self.core.list.pop_by(until) else {
                 return false;
             };
             self.core.now = at;
-            let bound = Bound { cause, ..Bound::default() };
-            // What most events are stays within the loop.
+            let provenance = Provenance { cause, ..Provenance::default() };
+            // Handle the most frequent events inline.
             if let Event::Segment { end, segment: Segment { gate, index, sequence, kind } } = *event
             {
-                if kind == Kind::Data
-                    && let Some((process, input, detail)) = self.core.read_at_once(end, index)
+                if kind == SegmentKind::Data
+                    && let Some((process, input, detail)) = self.core.try_deliver_fast(end, index)
                 {
-                    let bound = Bound { gate: EventId(gate.into()), detail, ..bound };
-                    self.enter(process, input, (handle, &bound));
+                    let provenance =
+                        Provenance { gate: EventId(gate.into()), detail, ..provenance };
+                    self.deliver_or_park(process, input, (handle, &provenance));
                 } else {
                     let segment = Segment { gate, index, sequence, kind };
                     self.dispatch(&Event::Segment { end, segment }, handle, cause);
                 }
             } else if let Event::Timer { process, kind, arg } = *event {
-                self.enter(process, Input::Timer(Tag { kind, arg }), (handle, &bound));
-            } else if let Event::Worked { batch } = *event {
+                self.deliver_or_park(
+                    process,
+                    Input::Timer(Tag { kind, arg }),
+                    (handle, &provenance),
+                );
+            } else if let Event::WorkDone { batch } = *event {
                 self.on_worked(batch, cause);
             } else if let Event::Disk { operation } = *event {
                 self.on_disk(operation, handle, cause);
@@ -79,8 +80,8 @@ impl World {
                 let event = *event;
                 self.dispatch(&event, handle, cause);
             }
-            if notes_max <= self.core.notes.len()
-                || self.has_more_than_notes()
+            if history_max <= self.core.history.len()
+                || self.has_non_history_output()
                 || self.limit_hit().is_some()
             {
                 return true;
@@ -90,67 +91,71 @@ impl World {
 
     #[inline(never)]
     fn dispatch(&mut self, event: &Event, handle: Handle, cause: EventId) {
-        let bound = Bound { cause, ..Bound::default() };
+        let provenance = Provenance { cause, ..Provenance::default() };
         match *event {
             Event::Segment { end, segment } => {
-                let read = self.core.because_of(cause, |core| core.on_segment(end, segment));
+                let read = self.core.with_cause(cause, |core| core.on_segment(end, segment));
                 if let Some((process, input, detail)) = read {
-                    let bound = Bound { gate: segment.gate(), detail, ..bound };
-                    self.enter(process, input, (handle, &bound));
+                    let provenance = Provenance { gate: segment.gate(), detail, ..provenance };
+                    self.deliver_or_park(process, input, (handle, &provenance));
                 }
             }
             Event::Timer { process, kind, arg } | Event::Quiet { process, kind, arg, .. } => {
-                self.enter(process, Input::Timer(Tag { kind, arg }), (handle, &bound));
+                self.deliver_or_park(
+                    process,
+                    Input::Timer(Tag { kind, arg }),
+                    (handle, &provenance),
+                );
             }
-            Event::Round { process, round } => {
-                let tag = self.core.tag_of_round(round);
-                self.enter(process, Input::Timer(tag), (handle, &bound));
+            Event::Periodic { process, task: round } => {
+                let tag = self.core.tag_of_task(round);
+                self.deliver_or_park(process, Input::Timer(tag), (handle, &provenance));
             }
             Event::Ping { process, pings, .. } => {
                 let tag = self.core.tag_of_pings(pings);
-                self.enter(process, Input::Timer(tag), (handle, &bound));
+                self.deliver_or_park(process, Input::Timer(tag), (handle, &provenance));
             }
             Event::Granted { process, resource, waited_us, kind, arg } => {
-                let bound = Bound { detail: waited_us, resource, ..bound };
+                let provenance = Provenance { detail: waited_us, resource, ..provenance };
                 let input = Input::Granted(Tag { kind, arg });
-                self.enter(process, input, (handle, &bound));
+                self.deliver_or_park(process, input, (handle, &provenance));
             }
             Event::Disk { operation } => self.on_disk(operation, handle, cause),
-            Event::Worked { batch } => self.on_worked(batch, cause),
+            Event::WorkDone { batch } => self.on_worked(batch, cause),
             Event::Unpark { process } => {
                 let state = &mut self.core.processes[process.index()];
                 if let Some(parked) = state.parked.pop_front() {
-                    self.core.refresh_waits(process);
+                    self.core.refresh_must_park(process);
                     if let Some((conn, ConnEvent::Message(slot))) = parked.delivery.connection() {
-                        self.core.read_late(conn, slot);
+                        self.core.release_unread(conn, slot);
                     }
-                    // What kept it waiting lasted longer than what had sent it.
-                    let gate = parked.bound.gate.max(cause);
-                    let bound = Bound { gate, ..parked.bound };
+                    // The input was delayed by parking, so the unparking event acts as its gate.
+                    let gate = parked.provenance.gate.max(cause);
+                    let provenance = Provenance { gate, ..parked.provenance };
                     match parked.delivery {
-                        Delivery::Input(input) => self.deliver(process, input, &bound),
-                        Delivery::Worked(batch) => self.apply_worked((process, batch), bound),
+                        Delivery::Input(input) => self.deliver(process, input, &provenance),
+                        Delivery::Worked(batch) => self.apply_worked((process, batch), provenance),
                     }
                     self.core.unpark(process);
                 }
             }
             Event::Syn { slot, attempt } => {
-                self.core.because_of(cause, |core| core.on_syn(slot, attempt))
+                self.core.with_cause(cause, |core| core.on_syn(slot, attempt))
             }
             Event::Unreachable { slot } => {
-                self.core.because_of(cause, |core| core.on_unreachable(slot))
+                self.core.with_cause(cause, |core| core.on_unreachable(slot))
             }
             Event::Retransmit { end } => {
-                self.core.because_of(cause, |core| core.on_retransmit(end))
+                self.core.with_cause(cause, |core| core.on_retransmit(end))
             }
-            Event::GiveUp { end } => self.core.because_of(cause, |core| core.on_give_up(end)),
+            Event::GiveUp { end } => self.core.with_cause(cause, |core| core.on_give_up(end)),
             Event::Flow => self.core.on_flow(),
-            Event::Boot { host } => self.core.because_of(cause, |core| core.boot(host)),
-            Event::Start { process } => self.start_now(process, bound),
+            Event::Boot { host } => self.core.with_cause(cause, |core| core.boot(host)),
+            Event::Start { process } => self.start_now(process, provenance),
             Event::Freed { process } => self.core.on_freed(process, cause),
             Event::Exit { process, reason } => {
-                self.core.because_of(cause, |core| {
-                    core.end_process(process, Life::Exited(reason), false)
+                self.core.with_cause(cause, |core| {
+                    core.end_process(process, Lifecycle::Exited(reason), false)
                 });
             }
         }
@@ -159,38 +164,38 @@ impl World {
     #[inline(never)]
     fn on_disk(&mut self, operation: u32, handle: Handle, cause: EventId) {
         if let Some((process, tag, outcome)) = self.core.on_disk(operation) {
-            let bound = Bound { cause, ..Bound::default() };
-            self.enter(process, Input::Disk(tag, outcome), (handle, &bound));
+            let provenance = Provenance { cause, ..Provenance::default() };
+            self.deliver_or_park(process, Input::Disk(tag, outcome), (handle, &provenance));
         }
     }
 
     #[inline(never)]
     fn on_worked(&mut self, batch: u32, cause: EventId) {
-        let Some(process) = self.core.held.owner(batch) else {
-            return self.core.release_held(batch);
+        let Some(process) = self.core.deferred.owner(batch) else {
+            return self.core.apply_deferred(batch);
         };
-        let bound = Bound { cause, ..Bound::default() };
-        if self.core.parks(process) {
+        let provenance = Provenance { cause, ..Provenance::default() };
+        if self.core.should_park(process) {
             let delivery = Delivery::Worked(batch);
-            return self.core.park(process, Parked { delivery, handle: Handle::NONE, bound });
+            return self.core.park(process, Parked { delivery, handle: Handle::NONE, provenance });
         }
-        self.apply_worked((process, batch), bound);
+        self.apply_worked((process, batch), provenance);
     }
 
     #[inline(always)]
-    fn apply_worked(&mut self, (process, batch): (ProcessId, u32), bound: Bound) {
-        self.core.begin();
-        self.core.bind(process, &bound, What::Worked);
-        self.core.fold(process, 1, 0);
-        self.core.release_held(batch);
-        self.grant();
+    fn apply_worked(&mut self, (process, batch): (ProcessId, u32), provenance: Provenance) {
+        self.core.begin_event();
+        self.core.record_cause(process, &provenance, EventKind::Worked);
+        self.core.update_digest(process, 1, 0);
+        self.core.apply_deferred(batch);
+        self.deliver_grants();
     }
 
-    fn start_now(&mut self, process: ProcessId, bound: Bound) {
+    fn start_now(&mut self, process: ProcessId, provenance: Provenance) {
         let index = process.index();
         let host = self.core.processes[index].host;
         let Some(blueprint) = &self.blueprints[index] else { return };
-        self.core.processes[index].start_again = self.core.processes[index].dying;
+        self.core.processes[index].start_pending = self.core.processes[index].dying;
         if !self.core.net.hosts[host.index()].up {
             return self.core.hosts[host.index()].was_running.push(process); // it starts at boot
         }
@@ -203,45 +208,45 @@ impl World {
         state.teardown = blueprint.teardown();
         state.starts += 1;
         state.started_at = self.core.now;
-        self.core.turn(process, Life::Started);
+        self.core.record_lifecycle(process, Lifecycle::Started);
         let (input, handle) = (Input::Started, Handle::NONE);
-        self.enter(process, input, (handle, &bound));
+        self.deliver_or_park(process, input, (handle, &provenance));
     }
 
-    /// An input reaches a process, or waits until it runs. What let it through is read by few: it
-    /// is not copied.
-    #[inline(always)] // so that an input is made where its process reads it
-    fn enter(&mut self, process: ProcessId, input: Input, from: (Handle, &Bound)) {
-        let (handle, bound) = from;
-        if self.core.parks(process) {
+    /// Delivers an input, or parks it if the process is not running. The provenance is rarely read,
+    /// so it is passed by reference.
+    #[inline(always)] // constructs the input where the process reads it
+    fn deliver_or_park(&mut self, process: ProcessId, input: Input, from: (Handle, &Provenance)) {
+        let (handle, provenance) = from;
+        if self.core.should_park(process) {
             std::hint::cold_path();
             if let Input::Connection(conn, ConnEvent::Message(slot)) = input {
-                self.core.unread(conn, slot);
+                self.core.buffer_unread(conn, slot);
             }
             let delivery = Delivery::Input(input);
-            return self.core.park(process, Parked { delivery, handle, bound: *bound });
+            return self.core.park(process, Parked { delivery, handle, provenance: *provenance });
         }
-        self.deliver(process, input, bound);
+        self.deliver(process, input, provenance);
     }
 
     #[inline(always)]
-    fn deliver(&mut self, process: ProcessId, input: Input, bound: &Bound) {
-        self.core.begin();
+    fn deliver(&mut self, process: ProcessId, input: Input, provenance: &Provenance) {
+        self.core.begin_event();
         if self.core.causes.recording() {
-            self.core.bind_input(process, *bound, input);
+            self.core.record_input_cause(process, *provenance, input);
         }
         let (kind, arg) = match input {
             Input::Started => (2, 0),
-            Input::Connection(conn, event) => (3, u64::from(conn.end) << 8 | code(event)),
+            Input::Connection(conn, event) => (3, u64::from(conn.end) << 8 | digest_code(event)),
             Input::Timer(tag) => (4, u64::from(tag.kind) << 48 ^ tag.arg),
             Input::Disk(tag, _) => (5, u64::from(tag.kind) << 48 ^ tag.arg),
             Input::Granted(tag) => (6, u64::from(tag.kind) << 48 ^ tag.arg),
             Input::Flow(flow, _) => (7, u64::from(flow.0)),
             Input::Admin(_) => (9, 0),
         };
-        self.core.fold(process, kind, arg);
+        self.core.update_digest(process, kind, arg);
         self.run(process, input);
-        self.grant();
+        self.deliver_grants();
     }
 
     #[inline(always)]
@@ -252,16 +257,16 @@ impl World {
         ctx.finish();
     }
 
-    /// A fault or a command begins an event of its own, so that what follows has a cause.
-    pub(super) fn intervene(&mut self, process: ProcessId, what: What) {
-        self.rouse();
-        self.core.begin();
-        self.core.bind(process, &Bound::default(), what);
-        self.core.fold(process, 10, 0);
+    /// Starts an event for a fault or command, so that its consequences have a cause.
+    pub(super) fn intervene(&mut self, process: ProcessId, kind: EventKind) {
+        self.catch_up();
+        self.core.begin_event();
+        self.core.record_cause(process, &Provenance::default(), kind);
+        self.core.update_digest(process, 10, 0);
     }
 }
 
-const fn code(event: ConnEvent) -> u64 {
+const fn digest_code(event: ConnEvent) -> u64 {
     match event {
         ConnEvent::Accepted { .. } => 1,
         ConnEvent::Connected => 2,
@@ -281,7 +286,7 @@ mod tests {
     use crate::engine::net::LinkClasses;
     use crate::engine::{HostOptions, Process, ProcessOptions, SimDuration};
 
-    /// Arms a timer that is due at once, again and again.
+    /// Rearms a zero-delay timer forever.
     #[derive(Clone)]
     struct Livelock;
 
@@ -292,7 +297,7 @@ mod tests {
     }
 
     #[test]
-    fn a_livelock_ends_the_run_with_the_limit_that_it_met() {
+    fn livelock_hits_event_limit() {
         let mut world = World::new(7, LinkClasses::default());
         let site = world.add_site("lab");
         let rack = world.add_rack("r1", site);

@@ -1,8 +1,7 @@
-//! Distributions: spans as functions of a word.
+//! Duration distributions as pure functions of random words.
 //!
-//! Here: uniform, exponential, and the latency models built of them.
-//! Never here: a platform's `ln`; a float that leaves its function.
-//! Modelled on: `+ - * /` and the pinned pure-Rust libm, rounded to whole nanoseconds.
+//! For identical results on every platform, they use only `+ - * /` and the pinned pure-Rust libm,
+//! and round to whole nanoseconds before returning.
 #![expect(
     clippy::float_arithmetic,
     clippy::cast_possible_truncation,
@@ -11,8 +10,8 @@
     reason = "+ - * / and the pinned libm, rounded at the end"
 )]
 
-use super::dice::{Words, below};
 use super::floats;
+use super::rng::{RandomSource, below};
 use super::time::SimDuration;
 
 /// Uniform in `low..high` (`low` if the range is empty).
@@ -25,78 +24,79 @@ pub fn uniform(low: SimDuration, high: SimDuration, word: u64) -> SimDuration {
     SimDuration::from_nanos(low.as_nanos() + below(word, width))
 }
 
-/// Exponential of that mean, in whole nanoseconds.
+/// Samples an exponential distribution, rounded to nanoseconds.
 #[inline]
 pub fn exponential(mean: SimDuration, word: u64) -> SimDuration {
     let (mean, unit) = (mean.as_nanos(), unit(word));
     SimDuration::from_nanos(by_table(mean, unit).unwrap_or_else(|| by_libm(mean, unit)))
 }
 
-/// In (0, 1], exact.
+/// Maps a random word to (0, 1] without rounding error.
 #[inline]
 fn unit(word: u64) -> f64 {
     ((1_u64 << 53) - (word >> 11)) as f64 / (1_u64 << 53) as f64
 }
 
-/// What an exponential draw is.
+/// The reference definition of an exponential sample.
 #[inline(never)]
 fn by_libm(mean_ns: u64, unit: f64) -> u64 {
     (-floats::log(unit) * mean_ns as f64 + 0.5) as u64
 }
 
-/// The same, sooner, wherever the error of a table cannot change the nanosecond.
+/// Fast equivalent of `by_libm`. Returns `None` if the table's error could change the rounded
+/// result.
 #[inline]
 fn by_table(mean_ns: u64, unit: f64) -> Option<u64> {
-    /// Who adds it rounds to a whole number, and finds that in the low bits.
-    const WHOLE: f64 = (3_u64 << 51) as f64;
+    /// Adding this rounds to an integer and leaves it in the low mantissa bits.
+    const ROUNDING_BIAS: f64 = (3_u64 << 51) as f64;
     let mean = f64::from(u32::try_from(mean_ns).ok()?);
     let ns = -floats::rough_log(unit) * mean;
-    let rounded = ns + WHOLE;
-    let is_sure = (rounded - WHOLE - ns).abs() < 0.5 - 2.0 * floats::ROUGH_LOG_ERROR * mean;
-    is_sure.then(|| rounded.to_bits() - WHOLE.to_bits())
+    let rounded = ns + ROUNDING_BIAS;
+    let is_exact =
+        (rounded - ROUNDING_BIAS - ns).abs() < 0.5 - 2.0 * floats::ROUGH_LOG_ERROR * mean;
+    is_exact.then(|| rounded.to_bits() - ROUNDING_BIAS.to_bits())
 }
 
 /// Log-normal about a median; `spread_ppm` is the logarithm's standard deviation in millionths.
-pub fn log_normal(median: SimDuration, spread_ppm: u64, words: Words) -> SimDuration {
-    let radius = floats::sqrt(-2.0 * floats::log(unit(words.first())));
-    let normal = radius * floats::cos(std::f64::consts::TAU * unit(words.second())); // Box, Muller
+pub fn log_normal(median: SimDuration, spread_ppm: u64, random: RandomSource) -> SimDuration {
+    let radius = floats::sqrt(-2.0 * floats::log(unit(random.first())));
+    // Box-Muller
+    let normal = radius * floats::cos(std::f64::consts::TAU * unit(random.second()));
     let factor = floats::exp(normal * spread_ppm as f64 / 1e6);
     SimDuration::from_nanos((median.as_nanos() as f64 * factor + 0.5) as u64)
 }
 
-/// How long a thing takes, as a function of a draw.
+/// A latency distribution.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Latency {
-    /// Always the same.
     Fixed(SimDuration),
     /// Uniform in `low..high`.
     Uniform {
-        /// Shortest.
+        /// Inclusive lower bound.
         low: SimDuration,
-        /// Longest, excluded.
+        /// Exclusive upper bound.
         high: SimDuration,
     },
     /// A minimum and an exponential excess.
     Excess {
-        /// Shortest.
+        /// The minimum latency.
         min: SimDuration,
-        /// Mean of what comes on top.
+        /// The mean of the excess over `min`.
         mean: SimDuration,
     },
 }
 
 impl Latency {
-    /// The span of this draw.
+    /// Samples the distribution using a random word.
     #[inline(always)]
     pub fn of(self, word: u64) -> SimDuration {
         match self {
-            Latency::Fixed(span) => span,
+            Latency::Fixed(duration) => duration,
             Latency::Uniform { low, high } => uniform(low, high, word),
             Latency::Excess { min, mean } => min + exponential(mean, word),
         }
     }
 
-    /// The shortest span.
     pub const fn shortest(self) -> SimDuration {
         match self {
             Latency::Fixed(min)
@@ -105,10 +105,9 @@ impl Latency {
         }
     }
 
-    /// The mean span.
     pub fn mean(self) -> SimDuration {
         match self {
-            Latency::Fixed(span) => span,
+            Latency::Fixed(duration) => duration,
             Latency::Uniform { low, high } => (low + high).scaled(1, 2),
             Latency::Excess { min, mean } => min + mean,
         }
@@ -120,33 +119,33 @@ mod tests {
     use super::*;
 
     #[test]
-    fn half_of_all_draws_lie_below_ln_2_means() {
+    fn exponential_median_is_ln_2_times_mean() {
         let mean = SimDuration::from_millis(1_000);
         assert_eq!(exponential(mean, 1 << 63).as_nanos(), 693_147_181);
         assert_eq!(exponential(mean, u64::MAX).as_nanos(), 36_736_800_570);
     }
 
     #[test]
-    fn the_table_changes_no_draw() {
-        let noise = crate::engine::dice::Noise::keyed(3, 5);
-        let mut doubts = 0;
+    fn log_table_matches_libm_samples() {
+        let rng = crate::engine::rng::CounterRng::keyed(3, 5);
+        let mut fallbacks = 0;
         for n in 0..2_000_000 {
-            let [word, mean] = noise.at(n).0;
+            let [word, mean] = rng.at(n).0;
             let (mean, small) = (mean >> (32 + n % 32), word >> (n / 32 % 64));
             for unit in [word, small, !small].map(unit) {
                 let error = (floats::rough_log(unit) - floats::log(unit)).abs();
                 assert!(error < floats::ROUGH_LOG_ERROR, "{unit}: {error}");
                 match by_table(mean, unit) {
                     Some(ns) => assert_eq!(ns, by_libm(mean, unit), "{mean} ns, {unit}"),
-                    None => doubts += 1,
+                    None => fallbacks += 1,
                 }
             }
         }
-        assert!((1..6_000).contains(&doubts), "{doubts}");
+        assert!((1..6_000).contains(&fallbacks), "{fallbacks}");
     }
 
     #[test]
-    fn uniform_covers_its_range_and_no_more() {
+    fn uniform_covers_half_open_range() {
         let (low, high) = (SimDuration::from_nanos(5), SimDuration::from_nanos(8));
         assert_eq!(uniform(low, high, 0), low);
         assert_eq!(uniform(low, high, u64::MAX).as_nanos(), 7);

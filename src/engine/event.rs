@@ -1,47 +1,44 @@
-//! Event: what the event list holds.
-//!
-//! Here: the kernel's events, small and `Copy`.
-//! Never here: how they are handled.
-//! Modelled on: -
+//! The kernel events stored in the event list. All are small and `Copy`.
 
 use super::id::{EventId, HostId, ProcessId, ResourceId};
 use super::process::Tag;
 
-/// What travels on a connection.
+/// The type of a TCP segment.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Kind {
+pub(super) enum SegmentKind {
     Data,
     Fin,
     Reset,
     Connected,
     Accepted,
     Refused,
-    /// Nothing new, but it wants an acknowledgement: a message once more, or a keep-alive.
+    /// A retransmission or keep-alive: it carries no new data but must be acknowledged.
     Probe,
 }
 
-/// One piece of a connection's stream; `index` is a message's place in its slab.
+/// A TCP segment. For data, `index` is the message's slab slot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Segment {
-    /// The event that last opened the gate which the message names; 0: it names none.
+    /// The event that last opened the message's gate, or 0 if it has none.
     pub(super) gate: u32,
     pub(super) index: u32,
     pub(super) sequence: u32,
-    pub(super) kind: Kind,
+    pub(super) kind: SegmentKind,
 }
 
-/// What a timer looks at that only looks whether something goes on: while it rests there is nothing
-/// to see.
+/// The activity that a watchdog timer monitors. The timer is suspended while that activity is
+/// fast-forwarded.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Watch {
     Nothing,
-    /// Rounds of its process.
-    Rounds,
-    /// Anybody's pings.
+    /// Periodic tasks of the same process.
+    PeriodicTasks,
+    /// Pings from any process.
     Pings,
 }
 
-/// With its place in the list an event fills one cache line: tags lie here in parts.
+/// A kernel event. Tags are flattened so that an event and its list bookkeeping fit in one cache
+/// line.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Event {
     Timer {
@@ -49,19 +46,19 @@ pub(super) enum Event {
         kind: u32,
         arg: u64,
     },
-    /// A timer that disturbs nothing at rest.
+    /// A timer that does not interrupt fast-forwarding.
     Quiet {
         process: ProcessId,
         watch: Watch,
         kind: u32,
         arg: u64,
     },
-    /// The timer of a round.
-    Round {
+    /// The timer of a periodic task.
+    Periodic {
         process: ProcessId,
-        round: u32,
+        task: u32,
     },
-    /// The timer of pings; or one who needs what they leave behind.
+    /// A ping timer. `wanted` means that the process asked for skipped pings to be caught up.
     Ping {
         process: ProcessId,
         pings: u32,
@@ -79,38 +76,37 @@ pub(super) enum Event {
         end: u32,
         segment: Segment,
     },
-    /// The n-th SYN reaches the server's kernel, or nobody.
+    /// A SYN reaches the server's kernel or is lost.
     Syn {
         slot: u32,
         attempt: u8,
     },
-    /// The neighbour gives a silent host up.
+    /// Neighbour resolution of an unresponsive host times out.
     Unreachable {
         slot: u32,
     },
-    /// TCP sends what was stalled on its way from `end` again.
+    /// TCP retransmits the stalled data sent from `end`.
     Retransmit {
         end: u32,
     },
-    /// TCP gives the stalled stream from `end` up.
+    /// TCP times out the stalled stream from `end`.
     GiveUp {
         end: u32,
     },
     Disk {
         operation: u32,
     },
-    /// Work was done: the effects behind it happen.
-    Worked {
+    /// CPU work completes and its deferred effects apply.
+    WorkDone {
         batch: u32,
     },
-    /// A resumed process takes the next of what waited.
+    /// A resumed process receives its next parked input.
     Unpark {
         process: ProcessId,
     },
     Start {
         process: ProcessId,
     },
-    /// A host's kernel runs again.
     Boot {
         host: HostId,
     },
@@ -118,21 +114,21 @@ pub(super) enum Event {
         process: ProcessId,
         reason: &'static str,
     },
-    /// A killed process has no memory left.
+    /// A killed process's memory has been freed.
     Freed {
         process: ProcessId,
     },
-    /// The flow that is done first is done.
+    /// The earliest-finishing flow completes.
     Flow,
 }
 
 impl Event {
-    /// Whose state it is: such events go when the process dies.
+    /// The process whose termination cancels this event.
     pub(super) fn owner(&self) -> Option<ProcessId> {
         match self {
             Event::Timer { process, .. }
             | Event::Quiet { process, .. }
-            | Event::Round { process, .. }
+            | Event::Periodic { process, .. }
             | Event::Ping { process, .. }
             | Event::Granted { process, .. }
             | Event::Unpark { process }
@@ -144,7 +140,7 @@ impl Event {
             | Event::Retransmit { .. }
             | Event::GiveUp { .. }
             | Event::Disk { .. }
-            | Event::Worked { .. }
+            | Event::WorkDone { .. }
             | Event::Start { .. }
             | Event::Flow
             | Event::Boot { .. } => None,
@@ -159,7 +155,7 @@ impl Event {
         Event::Timer { process, kind: tag.kind, arg: tag.arg }
     }
 
-    /// `waited_us` is cut to an hour: it names a part of a path, nothing is decided by it.
+    /// `waited_us` saturates at about an hour. It only labels a critical-path segment.
     pub(super) fn granted(
         process: ProcessId,
         resource: ResourceId,
@@ -173,7 +169,6 @@ impl Event {
 }
 
 impl Segment {
-    /// The event as causes know it.
     pub(super) const fn gate(&self) -> EventId {
         EventId(self.gate as u64)
     }

@@ -1,10 +1,8 @@
-//! Event list: what is due, in one total order (time, then order of scheduling).
+//! The queue of pending events, ordered by time and then by scheduling order.
 //!
-//! Here: a radix wheel of 64-way digits over nanoseconds above a short sorted bottom. Events lie in
-//! its buckets themselves; a slot knows the place of its event, so that a cancelled one leaves at
-//! once.
-//! Never here: what an event means.
-//! Modelled on: hierarchical timing wheels (Varghese and Lauck) and ladder queues (Tang et al.).
+//! A radix-64 timing wheel over nanoseconds feeds a short sorted list, the bottom. Each slot tracks
+//! its entry's position, so cancellation removes it immediately. Based on hierarchical timing
+//! wheels (Varghese and Lauck) and ladder queues (Tang et al.).
 #![expect(clippy::cast_possible_truncation, reason = "levels and lists are few; digits are masked")]
 
 use std::cmp::Reverse;
@@ -18,23 +16,26 @@ use crate::mutation;
 const DIGIT_BITS: u32 = 6;
 const DIGITS: usize = 64;
 const LEVELS: usize = 11; // 11 x 6 bits cover 64
-/// A bucket of at most so many events is sorted instead of being dealt out further.
+/// The largest bucket that is sorted into the bottom instead of cascading to a lower level.
 const BOTTOM_MAX: usize = 512;
-/// Nor is one above this level, which spans 17 ms: messages go into the bottom, and time-outs, most
-/// of which are cancelled, do not.
+/// The highest level sorted directly. Its buckets span 17 ms, so messages enter the bottom while
+/// timeouts, which are mostly cancelled, do not.
 const BOTTOM_LEVEL_MAX: usize = 4;
-/// Unless it is of the next level, a second, and has so few: each would need a turn of its own.
-const SPARSE: usize = 32;
-/// A bottom in which a new event had to pass so many goes back to the wheel.
+/// A bucket of the next level (1 s) is also sorted directly if it has at most this many events,
+/// since cascading would take one wheel step for each.
+const SPARSE_BUCKET_MAX: usize = 32;
+/// The bottom spills back into the wheel when an insertion passes more entries than this.
 const PASSED_MAX: usize = 64;
-/// A bottom of fewer is gone through whole for a new event.
-const SHORT: usize = 6;
-/// Unless one of them is due so much later: then most are timers, and it passes few.
+/// Below this length, insertion scans the whole bottom without branching.
+const BRANCHLESS_LEN_LIMIT: usize = 6;
+/// The full scan is skipped if an entry is due this much later: most entries are then timers, and
+/// an insertion passes few.
 const NEAR_NS: u64 = 4_000_000;
-/// So few are sorted by comparing them.
-const FEW: usize = 8;
+/// Fewer entries than this use a comparison sort.
+const COUNTING_SORT_MIN: usize = 8;
 
-/// Which event; stale once it fired or was cancelled (the generation tells later tenants apart).
+/// Identifies a pending event. The generation makes the handle stale once the event fires or is
+/// cancelled.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Handle {
     slot: u32,
@@ -42,29 +43,25 @@ pub struct Handle {
 }
 
 impl Handle {
-    /// A handle of no event.
+    /// A handle that refers to no event.
     pub const NONE: Handle = Handle { slot: u32::MAX, generation: 0 };
 }
 
 /// An event that fell due.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Due<E> {
-    /// The handle it had.
     pub handle: Handle,
-    /// When.
     pub at: SimTime,
-    /// The event in whose step it was scheduled.
+    /// The event that scheduled this one.
     pub cause: EventId,
-    /// What.
     pub event: E,
 }
 
-/// What buckets and bottom hold of an event, in its order. Two words travel in registers; three
-/// fields would be written and read back at each move.
+/// An event's sort key and slot. Packed into two words so that it moves in registers.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 struct Entry {
     time: u64,
-    /// The sequence number above the slot.
+    /// The sequence number in the high half and the slot in the low half.
     order: u64,
 }
 
@@ -85,16 +82,16 @@ impl Entry {
 #[derive(Clone, Copy)]
 struct Node<E> {
     event: E,
-    /// [`EventId`]; a run has fewer events than fit.
+    /// An `EventId`. The event limit guarantees that it fits.
     cause: u32,
     generation: u32,
-    place: Place,
+    position: Position,
 }
 
-/// Where the entry of an event lies; of a free slot `bucket` is the next free one.
+/// The position of an event's entry. In a free slot, `bucket` links to the next free slot.
 #[derive(Clone, Copy)]
-struct Place {
-    /// [`BOTTOM`], [`ASIDE`] and [`FRESH`]: in no bucket.
+struct Position {
+    /// A bucket index, or `BOTTOM`, `ASIDE` or `FRESH`.
     bucket: u32,
     index: u32,
 }
@@ -102,32 +99,32 @@ struct Place {
 const BOTTOM: u32 = u32::MAX;
 const ASIDE: u32 = u32::MAX - 1;
 const FRESH: u32 = u32::MAX - 2;
-/// From this one on, a bucket may hold events that were put off beyond its span.
+/// Buckets from this index on may hold events postponed beyond their time range.
 const FAR_BUCKETS: u32 = ((BOTTOM_LEVEL_MAX + 1) * DIGITS) as u32;
-const IN_BOTTOM: Place = Place { bucket: BOTTOM, index: 0 };
+const IN_BOTTOM: Position = Position { bucket: BOTTOM, index: 0 };
 const NO_SLOT: u32 = u32::MAX;
 
 /// The pending events of a run.
 #[derive(Clone)]
 pub struct EventList<E> {
     nodes: Vec<Node<E>>,
-    /// The free slot that is used next.
+    /// The head of the free list.
     free: u32,
     buckets: Box<[Stack; LEVELS * DIGITS]>,
     entries: Stacks<Entry>,
     occupied: [u64; LEVELS],
-    /// The events before `bottom_end`, the next one last.
+    /// Events before `bottom_end`, sorted latest first.
     bottom: Vec<Entry>,
     bottom_end: u64,
-    /// Later ones that came since the hand was turned, in no order: most time-outs are cancelled
-    /// before it turns again, and never see the wheel.
+    /// Unsorted later events added since the wheel last advanced. Most timeouts are cancelled here
+    /// and never enter the wheel.
     fresh: Vec<Entry>,
-    /// What waits to be moved to a time.
+    /// Suspended events, waiting for `move_to`.
     aside: Vec<Entry>,
-    /// When the last event left.
+    /// The time of the last popped event.
     now: u64,
-    /// The wheel's hand.
-    hand: u64,
+    /// The wheel's position in nanoseconds.
+    cursor: u64,
     sequence_next: u32,
 }
 
@@ -138,7 +135,6 @@ impl<E: Copy> Default for EventList<E> {
 }
 
 impl<E: Copy> EventList<E> {
-    /// An empty list at the start of time.
     pub fn new() -> EventList<E> {
         EventList {
             nodes: Vec::new(),
@@ -151,90 +147,95 @@ impl<E: Copy> EventList<E> {
             fresh: Vec::new(),
             aside: Vec::new(),
             now: 0,
-            hand: 0,
+            cursor: 0,
             sequence_next: 0,
         }
     }
 
-    /// How many events were pending at once, at most.
+    /// The peak number of pending events.
     #[inline]
     pub const fn peak(&self) -> usize {
         self.nodes.len()
     }
 
-    /// Adds an event; `at` must not lie before the last one that left.
+    /// Adds an event. `at` must not precede the last popped event.
     #[inline(always)]
     pub fn schedule(&mut self, at: SimTime, cause: EventId, event: E) -> Handle {
-        if !self.has_room() {
-            self.make_room(event);
+        if !self.has_free_slot() {
+            self.add_slot(event);
         }
-        self.fill_room(at, cause, event)
+        self.schedule_in_free_slot(at, cause, event)
     }
 
-    /// Whether a slot is free.
     #[inline(always)]
-    pub(super) const fn has_room(&self) -> bool {
+    pub(super) const fn has_free_slot(&self) -> bool {
         (self.free as usize) < self.nodes.len()
     }
 
-    /// Whether an event of that time would be a fresh one, and nothing must grow for it.
+    /// Whether an event at `at` belongs in `fresh` and fits without allocation.
     #[inline(always)]
-    pub(super) const fn has_fresh_room(&self, at: SimTime) -> bool {
+    pub(super) const fn can_schedule_fresh(&self, at: SimTime) -> bool {
         self.bottom_end <= at.as_nanos()
             && self.fresh.len() != self.fresh.capacity()
-            && self.has_room()
+            && self.has_free_slot()
     }
 
-    /// [`EventList::schedule`] for who has asked whether there is room.
-    #[inline(always)] // the event is written in its place, not copied there
-    pub(super) fn fill_room(&mut self, at: SimTime, cause: EventId, event: E) -> Handle {
+    /// Like `schedule`, for callers that have checked `has_free_slot`.
+    #[inline(always)] // constructs the event in place
+    pub(super) fn schedule_in_free_slot(
+        &mut self,
+        at: SimTime,
+        cause: EventId,
+        event: E,
+    ) -> Handle {
         let (time, slot) = (at.as_nanos(), self.free);
         assert!(self.now <= time, "scheduled into the past");
         let node = &mut self.nodes[slot as usize];
-        self.free = node.place.bucket;
+        self.free = node.position.bucket;
         (node.event, node.cause) = (event, cause.0 as u32); // EVENTS_PER_RUN_MAX fits
         let generation = node.generation;
         self.put(time, slot);
         Handle { slot, generation }
     }
 
-    /// The same for who has asked whether there is fresh room.
+    /// Like `schedule`, for callers that have checked `can_schedule_fresh`.
     #[inline(always)]
-    pub(super) fn fill_fresh_room(&mut self, at: SimTime, cause: EventId, event: E) -> Handle {
+    pub(super) fn schedule_fresh(&mut self, at: SimTime, cause: EventId, event: E) -> Handle {
         let (slot, index) = (self.free, self.fresh.len() as u32);
         self.fresh.push(Entry::next(at.as_nanos(), slot, &mut self.sequence_next));
         let node = &mut self.nodes[slot as usize];
-        self.free = std::mem::replace(&mut node.place, Place { bucket: FRESH, index }).bucket;
+        self.free = std::mem::replace(&mut node.position, Position { bucket: FRESH, index }).bucket;
         (node.event, node.cause) = (event, cause.0 as u32);
         Handle { slot, generation: node.generation }
     }
 
-    /// Takes an event out. `false`: it fired or was cancelled before.
+    /// Cancels an event. Returns `false` if it has already fired or been cancelled.
     #[inline(always)]
     pub fn cancel(&mut self, handle: Handle) -> bool {
-        let Some(place) = self.place_of(handle) else { return false };
+        let Some(position) = self.position_of(handle) else { return false };
         self.vacate(handle.slot as usize);
-        self.unlink(handle.slot as usize, place);
+        self.unlink(handle.slot as usize, position);
         true
     }
 
-    /// The same for one that has not entered the wheel yet, as most time-outs; `false` for others.
+    /// Fast path of `cancel` for events still in `fresh`. Returns `false` for any other.
     #[inline(always)]
     pub(super) fn cancel_fresh(&mut self, handle: Handle) -> bool {
-        self.place_of(handle).is_some_and(|place| place.bucket == FRESH) && self.cancel(handle)
+        self.position_of(handle).is_some_and(|position| position.bucket == FRESH)
+            && self.cancel(handle)
     }
 
-    /// Cancels an event that is far off and schedules one that is due no sooner, in its place: the
-    /// hand deals that on when it gets there. `None`: it is not so, and nothing was done.
+    /// Replaces a distant event in place with one due no earlier. The wheel moves it to the right
+    /// bucket on reaching it. Returns `None`, changing nothing, if these conditions do not hold.
     #[inline(always)]
-    pub(super) fn put_off(
+    pub(super) fn postpone(
         &mut self,
         old: Handle,
         at: SimTime,
         cause: EventId,
         event: impl Fn() -> E,
     ) -> Option<Handle> {
-        let Place { bucket, index } = self.place_of(old)?;
+        let Position { bucket, index } = self.position_of(old)?;
         let entry = match bucket {
             FRESH => &mut self.fresh[index as usize],
             FAR_BUCKETS..FRESH => self.entries.at_mut(index),
@@ -251,33 +252,33 @@ impl<E: Copy> EventList<E> {
     }
 
     #[inline(always)]
-    fn place_of(&self, handle: Handle) -> Option<Place> {
+    fn position_of(&self, handle: Handle) -> Option<Position> {
         let node = self.nodes.get(handle.slot as usize)?;
-        (node.generation == handle.generation).then_some(node.place)
+        (node.generation == handle.generation).then_some(node.position)
     }
 
     #[inline(always)]
-    fn unlink(&mut self, slot: usize, Place { bucket, index }: Place) {
+    fn unlink(&mut self, slot: usize, Position { bucket, index }: Position) {
         match bucket {
             FRESH => {
                 let last = *self.fresh.last().expect("it lies there");
                 self.fresh.swap_remove(index as usize);
-                self.nodes[last.slot()].place.index = index;
+                self.nodes[last.slot()].position.index = index;
             }
-            BOTTOM | ASIDE => self.take_from_line(bucket, slot),
+            BOTTOM | ASIDE => self.take_from_list(bucket, slot),
             _ => self.take_from_bucket(bucket as usize, index),
         }
     }
 
-    /// Out of the bottom, or of what was set aside.
+    /// Removes an entry from `bottom` or `aside`.
     #[inline(never)]
-    fn take_from_line(&mut self, bucket: u32, slot: usize) {
-        let place = if bucket == BOTTOM { &mut self.bottom } else { &mut self.aside };
-        let at = place.iter().position(|entry| entry.slot() == slot);
-        place.remove(at.expect("it lies there"));
+    fn take_from_list(&mut self, bucket: u32, slot: usize) {
+        let entries = if bucket == BOTTOM { &mut self.bottom } else { &mut self.aside };
+        let at = entries.iter().position(|entry| entry.slot() == slot);
+        entries.remove(at.expect("it lies there"));
     }
 
-    /// The event of which `peek` has told, which stays.
+    /// Borrows the next event. Call `peek` first.
     #[inline(always)]
     pub fn first(&self) -> Option<Due<&E>> {
         let entry = self.bottom.last()?;
@@ -287,18 +288,18 @@ impl<E: Copy> EventList<E> {
         Some(Due { handle, at, cause: EventId(cause.into()), event })
     }
 
-    /// Takes an event out of the order; it may be cancelled, or moved back to a time.
+    /// Suspends an event until it is cancelled or passed to `move_to`.
     pub fn set_aside(&mut self, handle: Handle) {
-        self.unlink(handle.slot as usize, self.nodes[handle.slot as usize].place);
-        self.nodes[handle.slot as usize].place.bucket = ASIDE;
+        self.unlink(handle.slot as usize, self.nodes[handle.slot as usize].position);
+        self.nodes[handle.slot as usize].position.bucket = ASIDE;
         self.aside.push(Entry { time: 0, order: handle.slot.into() });
     }
 
-    /// Moves an event to another time, even to one before the last event that left: for what is
-    /// made up for. Nothing happens if it was cancelled.
+    /// Reschedules an event, unless it was cancelled. `at` may precede the last popped event, for
+    /// catching up after fast-forwarding.
     pub fn move_to(&mut self, handle: Handle, at: SimTime) {
-        let Some(place) = self.place_of(handle) else { return };
-        self.unlink(handle.slot as usize, place);
+        let Some(position) = self.position_of(handle) else { return };
+        self.unlink(handle.slot as usize, position);
         self.now = self.now.min(at.as_nanos());
         self.put(at.as_nanos(), handle.slot);
     }
@@ -312,7 +313,7 @@ impl<E: Copy> EventList<E> {
         self.bottom.last().map(|entry| SimTime::from_nanos(entry.time))
     }
 
-    /// Whether the next event is due at this moment; the hand is turned only if it must be.
+    /// Whether the next event is due exactly at `at`. Advances the wheel only if necessary.
     #[inline]
     pub fn has_due(&mut self, at: SimTime) -> bool {
         let is_later = self.bottom.is_empty() && at.as_nanos() < self.bottom_end;
@@ -326,8 +327,8 @@ impl<E: Copy> EventList<E> {
         Some(Due { handle, at, cause, event: *event })
     }
 
-    /// Takes the next event, if it is due by then. It is read where it lay: a copy of an enum is
-    /// made in odd pieces, and whoever reads its fields waits for them.
+    /// Pops the next event if it is due by `until`. Returns a reference, because an enum is copied
+    /// in uneven pieces, which stalls later reads of its fields.
     #[inline(always)]
     pub fn pop_by(&mut self, until: SimTime) -> Option<Due<&E>> {
         if self.bottom.is_empty() {
@@ -346,14 +347,14 @@ impl<E: Copy> EventList<E> {
         })
     }
 
-    /// Takes every event that `keep` refuses out, in no order; for the death of a process.
+    /// Removes the events that `keep` rejects and passes them to `dropped` in unspecified order.
     pub fn retain(&mut self, mut keep: impl FnMut(&E) -> bool, mut dropped: impl FnMut(E)) {
-        self.deal_out_fresh();
+        self.flush_fresh();
         for at in 0..self.buckets.len() {
-            let mut bucket = self.empty(at);
+            let mut bucket = self.take_bucket(at);
             while let Some(entry) = self.entries.pop(&mut bucket) {
                 if keep(&self.nodes[entry.slot()].event) {
-                    self.put_in_bucket(entry); // the same, unless it was put off
+                    self.put_in_bucket(entry); // same bucket unless postponed
                 } else {
                     dropped(self.vacate(entry.slot()).event);
                 }
@@ -361,8 +362,8 @@ impl<E: Copy> EventList<E> {
         }
         let (mut bottom, mut aside) =
             (std::mem::take(&mut self.bottom), std::mem::take(&mut self.aside));
-        for place in [&mut bottom, &mut aside] {
-            place.retain(|entry| {
+        for entries in [&mut bottom, &mut aside] {
+            entries.retain(|entry| {
                 let keeps = keep(&self.nodes[entry.slot()].event);
                 if !keeps {
                     dropped(self.vacate(entry.slot()).event);
@@ -374,81 +375,81 @@ impl<E: Copy> EventList<E> {
     }
 
     #[cold]
-    fn make_room(&mut self, filler: E) {
+    fn add_slot(&mut self, filler: E) {
         self.free = self.nodes.len() as u32;
-        let place = Place { bucket: NO_SLOT, index: 0 };
-        self.nodes.push(Node { event: filler, cause: 0, generation: 0, place });
+        let position = Position { bucket: NO_SLOT, index: 0 };
+        self.nodes.push(Node { event: filler, cause: 0, generation: 0, position });
     }
 
     #[inline]
     fn vacate(&mut self, slot: usize) -> &Node<E> {
         let node = &mut self.nodes[slot];
         node.generation = node.generation.wrapping_add(1);
-        node.place.bucket = std::mem::replace(&mut self.free, slot as u32);
+        node.position.bucket = std::mem::replace(&mut self.free, slot as u32);
         node
     }
 
-    /// Gives the event of a slot its place in the order.
+    /// Enqueues the event in `slot`.
     #[inline(always)]
     fn put(&mut self, time: u64, slot: u32) {
         let entry = Entry::next(time, slot, &mut self.sequence_next);
         if time < self.bottom_end {
-            self.nodes[entry.slot()].place = IN_BOTTOM;
+            self.nodes[entry.slot()].position = IN_BOTTOM;
             self.put_in_bottom(entry);
         } else {
-            self.nodes[entry.slot()].place =
-                Place { bucket: FRESH, index: self.fresh.len() as u32 };
+            self.nodes[entry.slot()].position =
+                Position { bucket: FRESH, index: self.fresh.len() as u32 };
             self.fresh.push(entry);
         }
     }
 
-    fn deal_out_fresh(&mut self) {
+    fn flush_fresh(&mut self) {
         let mut fresh = std::mem::take(&mut self.fresh);
         fresh.iter().for_each(|entry| self.put_in_bucket(*entry));
         fresh.clear();
         self.fresh = fresh;
     }
 
-    /// Into the bucket of a time at or after the end of the bottom: its highest digit that differs
-    /// from the hand's gives the level.
+    /// Inserts an entry due at or after `bottom_end`. The highest digit that differs from the
+    /// cursor gives its level.
     #[inline(always)]
     fn put_in_bucket(&mut self, entry: Entry) {
-        let differ = entry.time ^ self.hand;
+        let differ = entry.time ^ self.cursor;
         let level = (63 - (differ | 1).leading_zeros()) / DIGIT_BITS;
         let digit = (entry.time >> (DIGIT_BITS * level)) as usize & (DIGITS - 1);
         let level = level as usize;
         let at = level * DIGITS + digit;
         self.occupied[level] |= 1 << digit;
         let index = self.entries.push(&mut self.buckets[at], entry);
-        self.nodes[entry.slot()].place = Place { bucket: at as u32, index };
+        self.nodes[entry.slot()].position = Position { bucket: at as u32, index };
     }
 
-    /// The top of the bucket fills the gap.
+    /// Swap-removes an entry from a bucket.
     #[inline(never)]
     fn take_from_bucket(&mut self, bucket: usize, index: u32) {
         let top = self.entries.pop(&mut self.buckets[bucket]).expect("it lies there");
         if self.buckets[bucket].len == 0 {
-            self.empty(bucket);
+            self.take_bucket(bucket);
         }
-        self.nodes[top.slot()].place.index = index;
+        self.nodes[top.slot()].position.index = index;
         *self.entries.at_mut(index) = top;
     }
 
-    /// Takes all of a bucket.
-    fn empty(&mut self, bucket: usize) -> Stack {
+    fn take_bucket(&mut self, bucket: usize) -> Stack {
         self.occupied[bucket / DIGITS] &= !(1 << (bucket % DIGITS));
         std::mem::take(&mut self.buckets[bucket])
     }
 
-    /// Behind all that is due no later: few as a rule, since most of what comes in is due soon.
+    /// Inserts an entry so that it pops after all those due no later. There are usually few, since
+    /// most new events are due soon.
     #[inline(always)]
     fn put_in_bottom(&mut self, entry: Entry) {
         let is_near = |latest: &Entry| latest.time < entry.time.wrapping_add(NEAR_NS);
-        if self.bottom.len() < SHORT && self.bottom.first().is_some_and(is_near) {
-            // Where it belongs is a draw: no branch depends on that.
-            let last = self.bottom.iter_mut().fold(entry, |moving, place| {
-                let (other, is_before) = (*place, place.time <= entry.time);
-                *place = select_unpredictable(is_before, moving, other);
+        if self.bottom.len() < BRANCHLESS_LEN_LIMIT && self.bottom.first().is_some_and(is_near) {
+            // The position is unpredictable, so avoid branching on it.
+            let last = self.bottom.iter_mut().fold(entry, |moving, current| {
+                let (other, is_before) = (*current, current.time <= entry.time);
+                *current = select_unpredictable(is_before, moving, other);
                 select_unpredictable(is_before, other, moving)
             });
             return self.bottom.push(last);
@@ -459,15 +460,15 @@ impl<E: Copy> EventList<E> {
         }
     }
 
-    /// Deals the bottom out again around the present. What was scheduled before an event that had
-    /// already been looked at stays: the wheel does not turn back.
+    /// Moves the bottom back into the wheel. Entries scheduled earlier than an already peeked event
+    /// stay, because the cursor cannot move backwards.
     #[cold]
     fn spill_bottom(&mut self) {
-        let from = self.hand.max(self.now);
+        let from = self.cursor.max(self.now);
         if self.bottom_end <= from + 1 {
             return;
         }
-        (self.hand, self.bottom_end) = (from, from);
+        (self.cursor, self.bottom_end) = (from, from);
         let mut bottom = std::mem::take(&mut self.bottom);
         let staying = bottom.partition_point(|entry| from <= entry.time);
         for entry in bottom.drain(..staying) {
@@ -476,23 +477,23 @@ impl<E: Copy> EventList<E> {
         self.bottom = bottom;
     }
 
-    /// Turns the hand to the next occupied bucket until the bottom holds its events, sorted.
+    /// Advances the wheel, cascading buckets until one has been sorted into the bottom.
     #[inline(never)]
     fn fill_bottom(&mut self) {
-        self.deal_out_fresh();
+        self.flush_fresh();
         while self.bottom.is_empty()
             && let Some(level) = self.occupied.iter().position(|digits| *digits != 0)
         {
             let digit = self.occupied[level].trailing_zeros() as usize;
             let shift = DIGIT_BITS * level as u32;
             let above = shift + DIGIT_BITS;
-            let high = if above < 64 { self.hand >> above << above } else { 0 };
-            self.hand = high | (digit as u64) << shift;
-            let mut bucket = self.empty(level * DIGITS + digit);
+            let high = if above < 64 { self.cursor >> above << above } else { 0 };
+            self.cursor = high | (digit as u64) << shift;
+            let mut bucket = self.take_bucket(level * DIGITS + digit);
             let len = bucket.len as usize;
-            let is_sparse = level == BOTTOM_LEVEL_MAX + 1 && len <= SPARSE;
+            let is_sparse = level == BOTTOM_LEVEL_MAX + 1 && len <= SPARSE_BUCKET_MAX;
             if level == 0 || level <= BOTTOM_LEVEL_MAX && len <= BOTTOM_MAX || is_sparse {
-                self.bottom_end = self.hand.saturating_add(1_u64 << shift);
+                self.bottom_end = self.cursor.saturating_add(1_u64 << shift);
                 if is_sparse {
                     self.sift_into_bottom(bucket, shift);
                 } else {
@@ -500,21 +501,21 @@ impl<E: Copy> EventList<E> {
                 }
                 continue;
             }
-            self.bottom_end = self.hand;
-            while let Some(places) = self.entries.top(bucket) {
-                for place in places {
-                    self.put_in_bucket(self.entries.at(place));
+            self.bottom_end = self.cursor;
+            while let Some(positions) = self.entries.top(bucket) {
+                for position in positions {
+                    self.put_in_bucket(self.entries.at(position));
                 }
                 self.entries.drop_top(&mut bucket);
             }
         }
     }
 
-    /// Of a few, some of which may have been put off.
+    /// Sorts a sparse bucket into the bottom and reinserts postponed entries into the wheel.
     fn sift_into_bottom(&mut self, mut bucket: Stack, bits: u32) {
         while let Some(entry) = self.entries.pop(&mut bucket) {
-            if (entry.time ^ self.hand) >> bits == 0 {
-                self.nodes[entry.slot()].place = IN_BOTTOM;
+            if (entry.time ^ self.cursor) >> bits == 0 {
+                self.nodes[entry.slot()].position = IN_BOTTOM;
                 self.bottom.push(entry);
             } else {
                 self.put_in_bucket(entry);
@@ -529,15 +530,16 @@ impl<E: Copy> EventList<E> {
         }
     }
 
-    /// Of a bucket whose times differ in so many bits. `fresh` is empty, and lends its room.
+    /// Sorts a bucket whose times differ only in the low `bits` bits. Uses the empty `fresh` as
+    /// scratch space.
     fn sort_into_bottom(&mut self, mut bucket: Stack, bits: u32) {
-        let is_counted = (FEW..=BOTTOM_MAX).contains(&(bucket.len as usize));
+        let is_counted = (COUNTING_SORT_MIN..=BOTTOM_MAX).contains(&(bucket.len as usize));
         let all = if is_counted { &mut self.fresh } else { &mut self.bottom };
-        while let Some(places) = self.entries.top(bucket) {
-            all.extend(places.map(|place| self.entries.at(place)));
+        while let Some(positions) = self.entries.top(bucket) {
+            all.extend(positions.map(|position| self.entries.at(position)));
             self.entries.drop_top(&mut bucket);
         }
-        all.iter().for_each(|entry| self.nodes[entry.slot()].place = IN_BOTTOM);
+        all.iter().for_each(|entry| self.nodes[entry.slot()].position = IN_BOTTOM);
         if is_counted {
             sort_by_counting(&self.fresh, bits, &mut self.bottom);
             self.fresh.clear();
@@ -547,10 +549,10 @@ impl<E: Copy> EventList<E> {
     }
 }
 
-/// Moves the last of a line past those that leave before it; how many they were.
+/// Moves the last entry past those that pop before it, and returns how many it passed.
 #[inline(always)]
-fn sink(line: &mut [Entry], last: Entry, is_before: impl Fn(Entry) -> bool) -> usize {
-    let (all, mut rest) = (line.len(), line);
+fn sink(entries: &mut [Entry], last: Entry, is_before: impl Fn(Entry) -> bool) -> usize {
+    let (all, mut rest) = (entries.len(), entries);
     while let [.., other, hole] = rest
         && is_before(*other)
     {
@@ -560,8 +562,8 @@ fn sink(line: &mut [Entry], last: Entry, is_before: impl Fn(Entry) -> bool) -> u
     all.wrapping_sub(rest.len())
 }
 
-/// The latest first. Comparisons are branches that no processor foresees: the leading ones of the
-/// `bits` in which times differ say where an entry belongs, and few are left to be compared.
+/// Sorts latest first. A counting sort on the leading differing bits leaves few comparisons, whose
+/// branches predict badly.
 fn sort_by_counting(entries: &[Entry], bits: u32, sorted: &mut Vec<Entry>) {
     let leading = (entries.len().ilog2() + 2).min(BOTTOM_MAX.ilog2()).min(bits);
     let (shift, mask) = (bits - leading, (1 << leading) - 1);
@@ -582,8 +584,8 @@ fn sort_by_counting(entries: &[Entry], bits: u32, sorted: &mut Vec<Entry>) {
     for at in 1..sorted.len() {
         let entry = sorted[at];
         let may_pass = sorted[at - 1].time <= entry.time;
-        if may_pass && FEW < sink(&mut sorted[..=at], entry, |other| other < entry) {
-            return sorted.sort_unstable_by_key(|entry| Reverse(*entry)); // a crowd in one bin
+        if may_pass && COUNTING_SORT_MIN < sink(&mut sorted[..=at], entry, |other| other < entry) {
+            return sorted.sort_unstable_by_key(|entry| Reverse(*entry)); // overfull bin
         }
     }
 }

@@ -1,28 +1,25 @@
-//! Flow: bulk transfers that share links by processor sharing.
-//!
-//! Here: max-min fair rates over the wires that flows cross, stalls in a cut, resumption.
-//! Never here: what is transferred.
-//! Modelled on: flow-level models of SimGrid (max-min fairness).
+//! Bulk transfers that share links at max-min fair rates, as in SimGrid's flow-level models. A
+//! transfer stalls during a partition and resumes afterwards.
 
+use super::bandwidth::{Channel, Crossing, FULL_CAPACITY, UNLIMITED_BYTES_S};
 use super::core::Core;
 use super::event::Event;
 use super::event_list::Handle;
 use super::id::{EventId, FlowId, HostId, ProcessId};
 use super::time::{SimDuration, SimTime};
-use super::wire::{Crossing, UNLIMITED_BYTES_S, WHOLE, Wire};
 use crate::collections::OrdMap;
 use crate::mutation;
 
-/// What a flow tells the process that started it.
+/// A notification to the process that started a flow.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum FlowProgress {
-    /// All bytes are there.
+    /// All bytes have arrived.
     Done,
-    /// The path is cut; the transport waits.
+    /// The path is partitioned and the transfer is waiting.
     Stalled,
-    /// It goes on.
+    /// The path has healed.
     Resumed,
-    /// The other end is gone.
+    /// The peer has died.
     Failed,
 }
 
@@ -37,33 +34,33 @@ struct Flow {
     rate_cap: u64,
     rate: u64,
     stalled: bool,
-    /// What started it, or let it go on: the cause of its end. Other flows only slow it down.
-    moved_by: EventId,
+    /// The event that started or last resumed the flow, recorded as the cause of its completion.
+    cause: EventId,
 }
 
 /// The running flows of a world.
 #[derive(Clone, Default)]
 pub(super) struct Flows {
     running: Vec<Flow>,
-    loads: OrdMap<Wire, Load>,
+    loads: OrdMap<Channel, Load>,
     last: u32,
     updated: SimTime,
     due: Option<Handle>,
 }
 
-/// What flows make of one wire.
+/// The load that flows put on one link.
 #[derive(Clone, Copy, Default)]
 struct Load {
-    /// Its share that they take.
+    /// The share of capacity in use.
     used: u128,
-    /// How many move on it.
-    moving: u128,
-    /// What one more byte a second would take, for all that may still become faster.
-    rising: u128,
+    /// The number of flows with a non-zero rate.
+    active_flows: u128,
+    /// The share needed to speed up every unconstrained flow by one byte per second.
+    marginal_cost: u128,
 }
 
 impl Flows {
-    /// The id of a flow that is about to start.
+    /// Allocates a flow id.
     pub(super) const fn next(&mut self) -> FlowId {
         self.last += 1;
         FlowId(self.last)
@@ -73,12 +70,12 @@ impl Flows {
         self.running.is_empty()
     }
 
-    /// How long a message takes that shares a wire with the flows: it gets what they leave, and no
-    /// less than any of them.
-    pub(super) fn slow(&self, alone: SimDuration, wire: Wire) -> SimDuration {
-        let Some(Load { used, moving, .. }) = self.loads.get(&wire) else { return alone };
-        let share = WHOLE.saturating_sub(*used).max(WHOLE / (moving + 1));
-        let ns = u128::from(alone.as_nanos()) * WHOLE / share;
+    /// Returns a message's transmission time on a link shared with flows. It gets the unused
+    /// capacity, but at least an equal share.
+    pub(super) fn message_time(&self, alone: SimDuration, link: Channel) -> SimDuration {
+        let Some(Load { used, active_flows, .. }) = self.loads.get(&link) else { return alone };
+        let share = FULL_CAPACITY.saturating_sub(*used).max(FULL_CAPACITY / (active_flows + 1));
+        let ns = u128::from(alone.as_nanos()) * FULL_CAPACITY / share;
         SimDuration::from_nanos(u64::try_from(ns).unwrap_or(u64::MAX))
     }
 }
@@ -104,13 +101,13 @@ impl Core {
             rate_cap,
             rate: 0,
             stalled: !self.net.open_both_ways(hosts[0], hosts[1]),
-            moved_by: self.event,
+            cause: self.event,
         };
         if !self.processes[peer.index()].alive {
-            return self.tell_flow(owner, id, FlowProgress::Failed);
+            return self.notify_flow(owner, id, FlowProgress::Failed);
         }
         if flow.stalled {
-            self.tell_flow(owner, id, FlowProgress::Stalled);
+            self.notify_flow(owner, id, FlowProgress::Stalled);
         }
         self.flows.running.push(flow);
         self.plan_flows();
@@ -123,7 +120,7 @@ impl Core {
     }
 
     /// Flows of a dead owner stop; flows towards a dead peer fail.
-    pub(super) fn flows_of_dead(&mut self, process: ProcessId) {
+    pub(super) fn end_flows_of(&mut self, process: ProcessId) {
         if self.flows.running.is_empty() {
             return;
         }
@@ -132,50 +129,50 @@ impl Core {
         let failed: Vec<Flow> =
             self.flows.running.extract_if(.., |flow| flow.peer == process).collect();
         for flow in failed {
-            self.tell_flow(flow.owner, flow.id, FlowProgress::Failed);
+            self.notify_flow(flow.owner, flow.id, FlowProgress::Failed);
         }
         self.plan_flows();
     }
 
-    /// After a cut or a heal: flows stall or go on.
+    /// Stalls or resumes flows after a connectivity change.
     pub(super) fn flows_path_changed(&mut self) {
         if self.flows.running.is_empty() {
             return;
         }
         self.advance_flows();
-        let mut turned = Vec::new();
+        let mut changed = Vec::new();
         for flow in &mut self.flows.running {
             let [from, to] = flow.hosts;
             flow.crossings = self.net.crossings(from, to);
             let stalled = !self.net.open_both_ways(from, to);
             if mutation!("engine/flow-ignores-partition", stalled != flow.stalled, false) {
-                (flow.stalled, flow.moved_by) = (stalled, self.event);
-                turned.push((flow.owner, flow.id, stalled));
+                (flow.stalled, flow.cause) = (stalled, self.event);
+                changed.push((flow.owner, flow.id, stalled));
             }
         }
-        for (owner, id, stalled) in turned {
+        for (owner, id, stalled) in changed {
             let progress = if stalled { FlowProgress::Stalled } else { FlowProgress::Resumed };
-            self.tell_flow(owner, id, progress);
+            self.notify_flow(owner, id, progress);
         }
         self.plan_flows();
     }
 
-    /// The first flow is done.
+    /// Completes the finished flows.
     pub(super) fn on_flow(&mut self) {
         self.flows.due = None;
         self.advance_flows();
         let done: Vec<Flow> =
             self.flows.running.extract_if(.., |flow| flow.bytes_left == 0).collect();
-        for Flow { owner, id, moved_by, .. } in done {
-            self.because_of(moved_by, |core| core.tell_flow(owner, id, FlowProgress::Done));
+        for Flow { owner, id, cause, .. } in done {
+            self.with_cause(cause, |core| core.notify_flow(owner, id, FlowProgress::Done));
         }
         self.plan_flows();
     }
 
     fn advance_flows(&mut self) {
-        let span = self.now.since(self.flows.updated.min(self.now)).as_nanos();
+        let elapsed_ns = self.now.since(self.flows.updated.min(self.now)).as_nanos();
         for flow in &mut self.flows.running {
-            let moved = u128::from(flow.rate) * u128::from(span) / 1_000_000_000;
+            let moved = u128::from(flow.rate) * u128::from(elapsed_ns) / 1_000_000_000;
             let moved = u64::try_from(moved).unwrap_or(u64::MAX);
             flow.bytes_left = flow.bytes_left.saturating_sub(moved);
         }
@@ -184,7 +181,7 @@ impl Core {
 
     fn plan_flows(&mut self) {
         let flows = &mut self.flows.running;
-        self.flows.loads = fill(flows);
+        self.flows.loads = allocate_rates(flows);
         let left = |flow: &Flow| {
             let ns = u128::from(flow.bytes_left) * 1_000_000_000 / u128::from(flow.rate);
             SimDuration::from_nanos(u64::try_from(ns).unwrap_or(u64::MAX).saturating_add(1))
@@ -193,38 +190,39 @@ impl Core {
         if let Some(due) = self.flows.due.take() {
             self.list.cancel(due);
         }
-        if let Some(span) = first {
-            let due = self.schedule(self.now + span, Event::Flow);
+        if let Some(delay) = first {
+            let due = self.schedule(self.now + delay, Event::Flow);
             self.flows.due = Some(due);
         }
     }
 }
 
-/// Progressive filling: raise all rates together; who meets its cap or a full wire stays.
-fn fill(flows: &mut [Flow]) -> OrdMap<Wire, Load> {
+/// Progressive filling: raises all rates together, fixing each flow's rate when it reaches its cap
+/// or saturates a link.
+fn allocate_rates(flows: &mut [Flow]) -> OrdMap<Channel, Load> {
     flows.iter_mut().for_each(|flow| flow.rate = 0);
     let mut open: Vec<&mut Flow> = flows.iter_mut().filter(|flow| !flow.stalled).collect();
-    let mut loads: OrdMap<Wire, Load> = OrdMap::new();
-    for (wire, cost) in open.iter().flat_map(|flow| &flow.crossings) {
-        loads.entry(*wire).or_default().rising += cost;
+    let mut loads: OrdMap<Channel, Load> = OrdMap::new();
+    for (link, cost) in open.iter().flat_map(|flow| &flow.crossings) {
+        loads.entry(*link).or_default().marginal_cost += cost;
     }
-    // How much faster all that are open may become before this one has to stay.
-    let room = |flow: &Flow, loads: &OrdMap<Wire, Load>| {
-        let left = flow.crossings.iter().map(|(wire, _)| {
-            let Load { used, rising, .. } = loads[wire];
-            u64::try_from(WHOLE.saturating_sub(used) / rising).unwrap_or(u64::MAX)
+    // How far the open flows' rates can rise before this flow is constrained.
+    let headroom = |flow: &Flow, loads: &OrdMap<Channel, Load>| {
+        let left = flow.crossings.iter().map(|(link, _)| {
+            let Load { used, marginal_cost, .. } = loads[link];
+            u64::try_from(FULL_CAPACITY.saturating_sub(used) / marginal_cost).unwrap_or(u64::MAX)
         });
         left.fold(flow.rate_cap - flow.rate, u64::min)
     };
-    while let Some(step) = open.iter().map(|flow| room(flow, &loads)).min() {
+    while let Some(step) = open.iter().map(|flow| headroom(flow, &loads)).min() {
         open.iter_mut().for_each(|flow| flow.rate += step);
-        loads.values_mut().for_each(|load| load.used += u128::from(step) * load.rising);
-        let staying: Vec<_> = open.extract_if(.., |flow| room(flow, &loads) == 0).collect();
-        for flow in staying {
-            for (wire, cost) in &flow.crossings {
-                let load = loads.entry(*wire).or_default();
-                load.rising -= cost;
-                load.moving += u128::from(flow.rate != 0);
+        loads.values_mut().for_each(|load| load.used += u128::from(step) * load.marginal_cost);
+        let constrained: Vec<_> = open.extract_if(.., |flow| headroom(flow, &loads) == 0).collect();
+        for flow in constrained {
+            for (link, cost) in &flow.crossings {
+                let load = loads.entry(*link).or_default();
+                load.marginal_cost -= cost;
+                load.active_flows += u128::from(flow.rate != 0);
             }
         }
     }
@@ -234,8 +232,8 @@ fn fill(flows: &mut [Flow]) -> OrdMap<Wire, Load> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::engine::encoded_event::EncodedEvent;
     use crate::engine::net::{LinkClasses, LinkOptions};
-    use crate::engine::note::Note;
     use crate::engine::process::{ConnEvent, Input, Interface, Port, Process, Tag};
     use crate::engine::world::{HostOptions, ProcessOptions, World};
     use crate::engine::{Ctx, Latency};
@@ -256,14 +254,14 @@ mod tests {
 
     const PORT: Port = Port(1);
 
-    /// Sends so many bytes to a peer as a flow, or ten megabytes in a message after a second;
-    /// notes when either is there.
+    /// Sends the given bytes as a flow or, if 0, a 10 MB message after one second. Records each
+    /// arrival.
     #[derive(Clone)]
-    struct Carrier(Option<(ProcessId, u64)>);
+    struct Transfer(Option<(ProcessId, u64)>);
 
-    impl Process for Carrier {
+    impl Process for Transfer {
         fn step(&mut self, input: Input, ctx: &mut Ctx<'_>) {
-            let note = Note { kind: 99, fields: [0; 5] };
+            let event = EncodedEvent { kind: 99, fields: [0; 5] };
             match (input, self.0) {
                 (Input::Started, None) => ctx.listen::<Blob>(PORT),
                 (Input::Started, Some((_, 0))) => {
@@ -278,69 +276,69 @@ mod tests {
                 }
                 (Input::Connection(_, ConnEvent::Message(slot)), _) => {
                     ctx.take::<Blob>(slot);
-                    ctx.note(note);
+                    ctx.record(event);
                 }
-                (Input::Flow(_, FlowProgress::Done), _) => ctx.note(note),
+                (Input::Flow(_, FlowProgress::Done), _) => ctx.record(event),
                 _ => {}
             }
         }
     }
 
-    /// Two sites of two hosts each, 100 MB/s between them. Each carrier goes from one host to the
-    /// other by their numbers; returns who was there when, in milliseconds.
-    fn carried(carriers: &[(usize, usize, u64)]) -> Vec<u64> {
-        let mut world = carry(carriers);
-        world.drain_notes().map(|stamped| stamped.at.as_nanos() / 1_000_000).collect()
+    /// Runs (from, to, bytes) transfers on two sites of two hosts, linked at 100 MB/s. Returns
+    /// arrival times in milliseconds.
+    fn arrival_times_ms(transfers: &[(usize, usize, u64)]) -> Vec<u64> {
+        let mut world = run_transfers(transfers);
+        world.drain_history().map(|stamped| stamped.at.as_nanos() / 1_000_000).collect()
     }
 
-    fn carry(carriers: &[(usize, usize, u64)]) -> World {
+    fn run_transfers(transfers: &[(usize, usize, u64)]) -> World {
         let mut world = World::new(7, LinkClasses::default());
         world.trace();
         let sites = ["here", "there"].map(|name| world.add_site(name));
-        let wire = LinkOptions::of(Latency::Fixed(SimDuration::ZERO));
-        let wire = LinkOptions { bandwidth_bytes_s: 100_000_000, ..wire };
-        world.connect_sites(sites[0], sites[1], wire);
+        let link = LinkOptions::of(Latency::Fixed(SimDuration::ZERO));
+        let link = LinkOptions { bandwidth_bytes_s: 100_000_000, ..link };
+        world.connect_sites(sites[0], sites[1], link);
         let hosts: Vec<HostId> = (0..4)
             .map(|at| {
                 let rack = world.add_rack(&format!("r{at}"), sites[at / 2]);
                 world.add_host(&format!("h{at}"), rack, HostOptions::default())
             })
             .collect();
-        let mut run = |name: String, host, carrier| {
-            world.add_process(&name, host, ProcessOptions::default(), Box::new(carrier))
+        let mut run = |name: String, host, transfer| {
+            world.add_process(&name, host, ProcessOptions::default(), Box::new(transfer))
         };
         let ends: Vec<ProcessId> =
-            (0..4).map(|at| run(format!("end{at}"), hosts[at], Carrier(None))).collect();
-        for (number, (from, to, bytes)) in carriers.iter().enumerate() {
-            run(format!("c{number}"), hosts[*from], Carrier(Some((ends[*to], *bytes))));
+            (0..4).map(|at| run(format!("end{at}"), hosts[at], Transfer(None))).collect();
+        for (number, (from, to, bytes)) in transfers.iter().enumerate() {
+            run(format!("c{number}"), hosts[*from], Transfer(Some((ends[*to], *bytes))));
         }
         world.advance(SimTime::START + SimDuration::from_secs(100));
         world
     }
 
     #[test]
-    fn the_end_of_a_flow_is_caused_by_its_own_beginning() {
-        let world = carry(&[(0, 2, 1_000_000_000), (3, 1, 1_000_000)]);
+    fn flow_completion_is_caused_by_its_start() {
+        let world = run_transfers(&[(0, 2, 1_000_000_000), (3, 1, 1_000_000)]);
         let all: OrdMap<_, _> = world.causes().collect();
-        let ends = all.values().filter(|one| one.what == crate::engine::cause::What::Flow);
+        let ends = all.values().filter(|cause| cause.what == crate::engine::cause::EventKind::Flow);
         let own = ends.map(|end| [end.cause, end.gate].map(|by| all[&by].process == end.process));
         assert_eq!(own.collect::<Vec<_>>(), [[true; 2]; 2]);
     }
 
     #[test]
-    fn flows_of_different_hosts_share_the_link_of_their_sites() {
+    fn flows_share_inter_site_link() {
         let gigabyte = 1_000_000_000;
-        assert_eq!(carried(&[(0, 2, gigabyte)]), [10_000]);
-        assert_eq!(carried(&[(0, 2, gigabyte), (1, 3, gigabyte)]), [20_000, 20_000]);
-        // The other direction and a flow within a site are none of theirs.
-        assert_eq!(carried(&[(0, 2, gigabyte), (3, 1, gigabyte)]), [10_000, 10_000]);
-        assert_eq!(carried(&[(0, 2, gigabyte), (0, 1, gigabyte)]), [869, 10_000]);
+        assert_eq!(arrival_times_ms(&[(0, 2, gigabyte)]), [10_000]);
+        assert_eq!(arrival_times_ms(&[(0, 2, gigabyte), (1, 3, gigabyte)]), [20_000, 20_000]);
+        // Flows in the opposite direction or within a site do not compete.
+        assert_eq!(arrival_times_ms(&[(0, 2, gigabyte), (3, 1, gigabyte)]), [10_000, 10_000]);
+        assert_eq!(arrival_times_ms(&[(0, 2, gigabyte), (0, 1, gigabyte)]), [869, 10_000]);
     }
 
     #[test]
-    fn a_message_shares_the_link_with_the_flows_on_it() {
-        assert_eq!(carried(&[(0, 2, 0)]), [1_100]);
+    fn message_shares_link_with_flows() {
+        assert_eq!(arrival_times_ms(&[(0, 2, 0)]), [1_100]);
         let gigabyte = 1_000_000_000;
-        assert_eq!(carried(&[(1, 3, gigabyte), (0, 2, 0)]), [1_200, 10_000]);
+        assert_eq!(arrival_times_ms(&[(1, 3, gigabyte), (0, 2, 0)]), [1_200, 10_000]);
     }
 }

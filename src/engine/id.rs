@@ -1,8 +1,4 @@
-//! Identifiers: dense integers, given in the order in which a world is built.
-//!
-//! Here: one newtype per thing that events point at.
-//! Never here: names (they live in the world's tables), meaning.
-//! Modelled on: ECS entity indices; an id *is* the index on the event path.
+//! Dense integer ids, assigned in creation order and used directly as table indices.
 
 macro_rules! id {
     ($(#[$doc:meta])* $name:ident) => { id!($(#[$doc])* $name: u32); };
@@ -24,10 +20,14 @@ id!(/// A daemon, client or agent: a state machine on a host.
     ProcessId);
 id!(/// A machine.
     HostId);
-id!(/// A rack; lies in one site.
-    RackId);
-id!(/// A data centre; lies in one region.
-    SiteId);
+id!(
+    // A rack within a site.
+    RackId
+);
+id!(
+    // A data centre within a region.
+    SiteId
+);
 id!(/// A registered interface.
     InterfaceId: u16);
 id!(/// A lock, pool or lane of one process.
@@ -36,8 +36,8 @@ id!(/// A bulk transfer.
     FlowId);
 
 impl ProcessId {
-    /// In whose name a run itself writes into its history.
-    pub const NOBODY: ProcessId = ProcessId(u32::MAX);
+    /// The author of history events that the runner itself records.
+    pub const NONE: ProcessId = ProcessId(u32::MAX);
 }
 
 /// The n-th event that the engine dispatched in a run; 0 before the first.

@@ -1,48 +1,42 @@
-//! Impair: what ails the packets between some hosts, short of a cut.
-//!
-//! Here: loss, duplication, delay and narrow links, and what several of them are together.
-//! Never here: what a kernel does about it (`tcp`), who queues for a narrow link (`wire`).
-//! Modelled on: tc-netem(8) and tc-tbf(8) on an interface.
+//! Packet loss, duplication, delay and bandwidth limits, as with tc-netem(8) and tc-tbf(8).
+//! Impairments may overlap.
 
-use super::dice::below;
 use super::id::HostId;
-use super::net::{Between, CutId, Net};
+use super::net::{Between, Net, PartitionId};
+use super::rng::below;
 use super::time::{SimDuration, SimTime};
 
-/// What ails packets.
+/// A degradation of network traffic.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Impairment {
-    /// So many in a million are lost.
     Loss {
-        /// A million would be a cut.
+        /// Loss rate in parts per million.
         ppm: u32,
     },
-    /// So many in a million travel twice.
     Duplication {
-        /// A million: all.
+        /// Duplication rate in parts per million.
         ppm: u32,
     },
-    /// Each takes longer.
     Delay {
-        /// By this,
+        /// The fixed added latency.
         by: SimDuration,
-        /// and by a draw up to this.
+        /// The maximum of a further, uniformly random delay.
         jitter: SimDuration,
     },
-    /// All together get no more than so many bytes a second, each way.
+    /// A bandwidth limit shared by all affected traffic in each direction.
     Narrow {
-        /// Not 0.
+        /// Bytes per second. Must be positive.
         bytes_s: u64,
     },
 }
 
 /// An installed impairment.
 #[derive(Clone)]
-pub(super) struct Impaired {
-    pub(super) id: CutId,
+pub(super) struct ActiveImpairment {
+    pub(super) id: PartitionId,
     pub(super) between: Between<HostId>,
     pub(super) by: Impairment,
-    /// When it is known to end: what is sent again after that arrives.
+    /// The scheduled end. Later retransmissions are not lost.
     pub(super) until: SimTime,
 }
 
@@ -54,23 +48,27 @@ impl Net {
         between: Between<HostId>,
         by: Impairment,
         until: SimTime,
-    ) -> CutId {
-        let id = self.next_cut();
-        self.impaired.push(Impaired { id, between, by, until });
-        self.take_sides();
+    ) -> PartitionId {
+        let id = self.next_partition_id();
+        self.impaired.push(ActiveImpairment { id, between, by, until });
+        self.recompute_sides();
         id
     }
 
-    /// What ails packets from one host to another.
-    pub(super) fn ailing(&self, from: HostId, to: HostId) -> impl Iterator<Item = &Impaired> {
-        let ails = move |one: &&Impaired| from != to && one.between.covers(from, to);
-        self.impaired.iter().filter(ails)
+    pub(super) fn impairments_between(
+        &self,
+        from: HostId,
+        to: HostId,
+    ) -> impl Iterator<Item = &ActiveImpairment> {
+        let applies =
+            move |impaired: &&ActiveImpairment| from != to && impaired.between.covers(from, to);
+        self.impaired.iter().filter(applies)
     }
 
-    /// Whether a packet is lost that is sent then.
+    /// Whether a packet sent at `at` is lost.
     pub(super) fn loses(&self, [from, to]: [HostId; 2], at: SimTime, word: u64) -> bool {
-        let ailing = self.ailing(from, to).filter(|one| at < one.until);
-        let arrives = ailing.fold(WHOLE_PPM, |arrives, one| match one.by {
+        let active = self.impairments_between(from, to).filter(|impaired| at < impaired.until);
+        let arrives = active.fold(WHOLE_PPM, |arrives, impaired| match impaired.by {
             Impairment::Loss { ppm } => arrives * WHOLE_PPM.saturating_sub(ppm.into()) / WHOLE_PPM,
             Impairment::Duplication { .. }
             | Impairment::Delay { .. }
@@ -79,23 +77,23 @@ impl Net {
         arrives <= below(word, WHOLE_PPM)
     }
 
-    /// How much longer a packet takes.
+    /// Samples a packet's added latency.
     pub(super) fn delay(&self, [from, to]: [HostId; 2], word: u64) -> SimDuration {
-        let (mut late, mut spread) = (SimDuration::ZERO, SimDuration::ZERO);
-        for one in self.ailing(from, to) {
-            if let Impairment::Delay { by, jitter } = one.by {
-                (late, spread) = (late + by, spread + jitter);
+        let (mut fixed, mut spread) = (SimDuration::ZERO, SimDuration::ZERO);
+        for impaired in self.impairments_between(from, to) {
+            if let Impairment::Delay { by, jitter } = impaired.by {
+                (fixed, spread) = (fixed + by, spread + jitter);
             }
         }
-        late + SimDuration::from_nanos(below(word, spread.as_nanos() + 1))
+        fixed + SimDuration::from_nanos(below(word, spread.as_nanos() + 1))
     }
 
-    /// How often a packet travels.
+    /// Returns 2 if a packet is duplicated, otherwise 1.
     pub(super) fn copies(&self, [from, to]: [HostId; 2], word: u64) -> u64 {
-        let hit = |one: &Impaired| match one.by {
+        let hit = |impaired: &ActiveImpairment| match impaired.by {
             Impairment::Duplication { ppm } => below(word, WHOLE_PPM) < ppm.into(),
             Impairment::Loss { .. } | Impairment::Delay { .. } | Impairment::Narrow { .. } => false,
         };
-        1 + u64::from(self.ailing(from, to).any(hit))
+        1 + u64::from(self.impairments_between(from, to).any(hit))
     }
 }

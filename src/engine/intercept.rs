@@ -1,73 +1,73 @@
-//! Intercept: lying in wait for a message of one kind, which then comes late or not at all.
+//! Delays or drops selected messages, as a middlebox would.
 //!
-//! Here: which messages are meant, counted as they are sent; an answer is known by its question.
-//! Never here: packets (`impair`), what becomes of the connection (`tcp`).
-//! Modelled on: a middlebox that holds a segment back, or has forgotten a connection and resets it.
-//! TCP loses no message alone: what was sent is not heard, and both ends hear of the reset.
+//! Messages are matched when sent, and a response is matched through its request. TCP cannot lose a
+//! single message, so a drop resets the connection at both ends.
 
 use super::id::{InterfaceId, ProcessId};
 use super::net::Between;
-use super::process::{Conn, Slot, Turn};
+use super::process::{Conn, RpcRole, Slot};
 use super::slab::Slabs;
 use super::time::{SimDuration, SimTime};
-use super::trigger::MarkHit;
+use super::trigger::TriggerHit;
 use crate::collections::OrdSet;
 
-/// In place of a kind: whatever is said.
+/// A wildcard that matches every message kind.
 pub const ANY_MESSAGE: &str = "any";
 
-/// What becomes of a message.
+/// The fault applied to an intercepted message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Mishap {
-    /// It arrives no earlier than so long after it was sent; what is said behind it waits for it.
+pub enum MessageFault {
+    /// The message arrives at least this long after it was sent. Later messages on the connection
+    /// queue behind it.
     Late(SimDuration),
     /// Its connection is reset before it arrives.
     Reset,
 }
 
-impl Mishap {
-    fn and(self, other: Mishap) -> Mishap {
+impl MessageFault {
+    fn combine(self, other: MessageFault) -> MessageFault {
         match (self, other) {
-            (Mishap::Late(one), Mishap::Late(another)) => Mishap::Late(one.max(another)),
-            (Mishap::Reset, _) | (_, Mishap::Reset) => Mishap::Reset,
+            (MessageFault::Late(first), MessageFault::Late(second)) => {
+                MessageFault::Late(first.max(second))
+            }
+            (MessageFault::Reset, _) | (_, MessageFault::Reset) => MessageFault::Reset,
         }
     }
 }
 
-/// For which messages somebody lies in wait.
+/// Selects messages to intercept.
 #[derive(Clone, Debug)]
 pub struct Interception {
-    /// Interface and kind, as a census names them: `HAServiceProtocol.transitionToStandby`; or
-    /// [`ANY_MESSAGE`].
+    /// Interface and kind as shown in message counts, such as
+    /// `HAServiceProtocol.transitionToStandby`, or `ANY_MESSAGE`.
     pub message: String,
-    /// Not for the message itself but for the answer to it.
+    /// Intercepts the response instead of the request.
     pub answer: bool,
-    /// From whom to whom.
+    /// The senders and receivers to match.
     pub between: Between<ProcessId>,
-    /// Only for the n-th from now, 1 the next; `None`: for each.
+    /// Intercepts only the n-th match, counting from 1. `None` intercepts all.
     pub nth: Option<u32>,
-    /// Behind the n-th, for so many more that its sender says to the same receiver over that
-    /// interface, of whatever kind.
+    /// How many further messages of any kind to intercept after the n-th, with the same sender,
+    /// receiver and interface.
     pub more: u32,
-    /// What becomes of it.
-    pub mishap: Mishap,
+    /// The fault to apply.
+    pub mishap: MessageFault,
 }
 
 #[derive(Clone)]
 struct Armed {
     number: u32,
-    what: Interception,
+    spec: Interception,
     seen: u32,
-    /// Questions whose answers are meant: at which end of a connection, and their numbers.
-    asked: OrdSet<(Conn, u32)>,
-    /// Where the n-th was caught.
-    burst: Option<Way>,
+    /// The responding connection end and number of each matched request.
+    pending_requests: OrdSet<(Conn, u32)>,
+    /// The route of the n-th match.
+    burst: Option<Route>,
 }
 
-/// From whom to whom, over what.
-type Way = (ProcessId, ProcessId, InterfaceId);
+/// Sender, receiver and interface.
+type Route = (ProcessId, ProcessId, InterfaceId);
 
-/// Those of a world.
 #[derive(Clone, Default)]
 pub(super) struct Interceptions {
     armed: Vec<Armed>,
@@ -79,34 +79,40 @@ impl Interceptions {
         self.armed.is_empty()
     }
 
-    pub(super) fn arm(&mut self, number: u32, what: Interception) {
-        self.armed.push(Armed { number, what, seen: 0, asked: OrdSet::new(), burst: None });
+    pub(super) fn arm(&mut self, number: u32, spec: Interception) {
+        self.armed.push(Armed {
+            number,
+            spec,
+            seen: 0,
+            pending_requests: OrdSet::new(),
+            burst: None,
+        });
     }
 
     pub(super) fn end(&mut self, number: u32) {
         self.armed.retain(|armed| armed.number != number);
     }
 
-    /// A message is sent from that end of a connection. What several have in mind for it happens
-    /// together. Each tells of the first that it catches.
+    /// Returns the combined fault of all interceptions that match a sent message. Each reports a
+    /// hit for the first message that it intercepts.
     pub(super) fn catch(
         &mut self,
         (conn, (from, to)): (Conn, (ProcessId, ProcessId)),
         (message, slabs): (Slot, &Slabs),
-        (now, hits): (SimTime, &mut Vec<MarkHit>),
-    ) -> Option<Mishap> {
+        (now, hits): (SimTime, &mut Vec<TriggerHit>),
+    ) -> Option<MessageFault> {
         let name = (slabs.name(message.interface), slabs.kind(message));
-        let (turn, way) = (slabs.turn(message), (from, to, message.interface));
-        let mut met = None;
+        let (turn, route) = (slabs.rpc_role(message), (from, to, message.interface));
+        let mut combined = None;
         self.armed.retain_mut(|armed| {
-            let Interception { nth, mishap, .. } = armed.what;
+            let Interception { nth, mishap, .. } = armed.spec;
             if let Some(burst) = armed.burst {
-                if burst != way {
+                if burst != route {
                     return true;
                 }
-                armed.what.more -= 1;
+                armed.spec.more -= 1;
             } else {
-                if !armed.is_meant(conn, name, turn) || !armed.what.between.covers(from, to) {
+                if !armed.matches(conn, name, turn) || !armed.spec.between.covers(from, to) {
                     return true;
                 }
                 armed.seen += 1;
@@ -114,31 +120,31 @@ impl Interceptions {
                     return true;
                 }
                 if nth.is_some() || armed.seen == 1 {
-                    hits.push(MarkHit { trigger: armed.number, at: now, process: from });
+                    hits.push(TriggerHit { trigger: armed.number, at: now, process: from });
                 }
-                armed.burst = nth.and(Some(way));
+                armed.burst = nth.and(Some(route));
             }
-            met = Some(met.map_or(mishap, |other| mishap.and(other)));
-            nth.is_none() || 0 < armed.what.more
+            combined = Some(combined.map_or(mishap, |other| mishap.combine(other)));
+            nth.is_none() || 0 < armed.spec.more
         });
-        met
+        combined
     }
 }
 
 impl Armed {
-    fn is_meant(&mut self, conn: Conn, name: (&str, &str), turn: Option<Turn>) -> bool {
-        let kind = self.what.message.strip_prefix(name.0).and_then(|rest| rest.strip_prefix('.'));
-        let is_named = kind == Some(name.1) || self.what.message == ANY_MESSAGE;
+    fn matches(&mut self, conn: Conn, name: (&str, &str), turn: Option<RpcRole>) -> bool {
+        let kind = self.spec.message.strip_prefix(name.0).and_then(|rest| rest.strip_prefix('.'));
+        let is_named = kind == Some(name.1) || self.spec.message == ANY_MESSAGE;
         match turn {
-            _ if !self.what.answer => is_named,
-            Some(Turn::Asks(number)) => {
+            _ if !self.spec.answer => is_named,
+            Some(RpcRole::Asks(number)) => {
                 if is_named {
-                    self.asked.insert((conn.peer(), number));
+                    self.pending_requests.insert((conn.peer(), number));
                 }
                 false
             }
-            Some(Turn::Answers(number)) => self.asked.remove(&(conn, number)),
-            Some(Turn::CallsBack(_)) | None => false,
+            Some(RpcRole::Answers(number)) => self.pending_requests.remove(&(conn, number)),
+            Some(RpcRole::CallsBack(_)) | None => false,
         }
     }
 }

@@ -1,8 +1,4 @@
-//! Log: a list that grows with the run and is shared between forks.
-//!
-//! Here: append, read, truncate; whole chunks are shared, only the tail is copied.
-//! Never here: what is synced (that is `volume`).
-//! Modelled on: persistent vectors, one level deep.
+//! A chunked persistent vector. Forked runs share its full chunks and copy only the tail.
 
 use std::sync::Arc;
 
@@ -22,22 +18,18 @@ impl<R> Default for Log<R> {
 }
 
 impl<R: Clone> Log<R> {
-    /// An empty list.
     pub fn new() -> Log<R> {
         Log::default()
     }
 
-    /// How many records it has.
     pub const fn len(&self) -> usize {
         self.chunks.len() * CHUNK + self.tail.len()
     }
 
-    /// Whether it has none.
     pub const fn is_empty(&self) -> bool {
         self.len() == 0
     }
 
-    /// Adds a record.
     #[inline]
     pub fn push(&mut self, record: R) {
         self.tail.push(record);
@@ -48,12 +40,11 @@ impl<R: Clone> Log<R> {
 
     #[cold]
     fn seal(&mut self) {
-        // Copied at once, so that the next records get the same room, which is in the cache.
+        // Copy the chunk now, so that the next records reuse the allocation while it is in cache.
         self.chunks.push(std::mem::take(&mut self.tail).into());
         self.tail.reserve_exact(CHUNK);
     }
 
-    /// The record at an index.
     pub fn get(&self, index: usize) -> Option<&R> {
         match self.chunks.get(index / CHUNK) {
             Some(chunk) => chunk.get(index % CHUNK),
@@ -61,12 +52,11 @@ impl<R: Clone> Log<R> {
         }
     }
 
-    /// The last record.
     pub fn last(&self) -> Option<&R> {
         self.len().checked_sub(1).and_then(|index| self.get(index))
     }
 
-    /// The record of a log that has no other, to be changed.
+    /// Returns the record if there is exactly one.
     pub(super) fn only_mut(&mut self) -> Option<&mut R> {
         match (&*self.chunks, &mut *self.tail) {
             ([], [only]) => Some(only),
@@ -74,7 +64,6 @@ impl<R: Clone> Log<R> {
         }
     }
 
-    /// All records in order.
     pub fn iter(&self) -> impl DoubleEndedIterator<Item = &R> {
         self.chunks.iter().flat_map(|chunk| chunk.iter()).chain(self.tail.iter())
     }
@@ -99,20 +88,20 @@ mod tests {
     use super::*;
 
     #[test]
-    fn behaves_as_a_vector_does() {
-        let (mut log, mut twin) = (Log::new(), Vec::new());
+    fn log_matches_vec() {
+        let (mut log, mut reference) = (Log::new(), Vec::new());
         for n in 0..1_000_usize {
             log.push(n);
-            twin.push(n);
+            reference.push(n);
             if n % 97 == 96 {
-                let keep = twin.len() - n % 90;
+                let keep = reference.len() - n % 90;
                 log.truncate(keep);
-                twin.truncate(keep);
+                reference.truncate(keep);
             }
-            assert_eq!((log.len(), log.last()), (twin.len(), twin.last()));
+            assert_eq!((log.len(), log.last()), (reference.len(), reference.last()));
         }
-        assert_eq!(log.iter().collect::<Vec<_>>(), twin.iter().collect::<Vec<_>>());
-        assert_eq!(log.iter_from(70).count(), twin.len() - 70);
-        assert_eq!(log.get(twin.len()), None);
+        assert_eq!(log.iter().collect::<Vec<_>>(), reference.iter().collect::<Vec<_>>());
+        assert_eq!(log.iter_from(70).count(), reference.len() - 70);
+        assert_eq!(log.get(reference.len()), None);
     }
 }

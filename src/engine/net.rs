@@ -1,28 +1,26 @@
-//! Net: hosts in racks in sites, the links between them, and what is cut.
+//! Network topology, link classes and partitions.
 //!
-//! Here: which link class two hosts share, and whether a packet gets through (`impair`: how well).
-//! Never here: connections (that is `tcp`), processes.
-//! Modelled on: ns-3's point-to-point links; Linux netfilter drops.
+//! Links are point-to-point, as in ns-3. Partitions drop packets, like Linux netfilter rules.
 
-use super::dice::Ratio;
+use super::bandwidth::SharedFree;
 use super::distributions::Latency;
 use super::id::{HostId, RackId, SiteId};
-use super::impair::Impaired;
+use super::impair::ActiveImpairment;
+use super::rng::Ratio;
 use super::time::{SimDuration, SimTime};
-use super::wire::SharedFree;
 use crate::collections::{OrdMap, OrdSet};
 
-/// How packets travel between two hosts.
+/// Parameters of the link between two hosts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct LinkOptions {
-    /// One way.
+    /// One-way latency.
     pub latency: Latency,
-    /// Of a packet; TCP turns it into a retransmission.
+    /// Packet loss probability. TCP retransmits lost packets.
     pub loss: Ratio,
-    /// Bytes per second: within a rack or site of each host's interface, else of the link that all
-    /// its hosts share; 0: no limit.
+    /// Bytes per second; 0 means unlimited. Applies per host interface within a site, and otherwise
+    /// to the shared link.
     pub bandwidth_bytes_s: u64,
-    /// How long a silent host's address is asked for in vain; `None`: there is no answer ever.
+    /// How long until an unresponsive host is reported unreachable. `None` means never.
     pub unreachable_after: Option<SimDuration>,
 }
 
@@ -64,11 +62,11 @@ impl Default for LinkClasses {
     }
 }
 
-/// An installed cut or impairment.
+/// Identifies an active partition or impairment.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct CutId(pub u32);
+pub struct PartitionId(pub u32);
 
-/// What goes from some to others, and perhaps back.
+/// Matches traffic from one set of endpoints to another, optionally in both directions.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Between<T> {
     from: OrdSet<T>,
@@ -77,24 +75,25 @@ pub struct Between<T> {
 }
 
 impl<T: Copy + Ord> Between<T> {
-    /// From these to those; `both`: and back.
+    /// If `both` is set, the reverse direction also matches.
     pub fn new(from: &[T], to: &[T], both: bool) -> Between<T> {
         let set = |all: &[T]| all.iter().copied().collect();
         Between { from: set(from), to: set(to), both }
     }
 
-    /// Whether it goes forward.
+    /// Whether the pair matches in the forward direction.
     pub(super) fn forward(&self, from: T, to: T) -> bool {
         self.from.contains(&from) && self.to.contains(&to)
     }
 
-    /// Whether it is meant, whichever way it goes.
+    /// Whether the pair matches in an enabled direction.
     pub(super) fn covers(&self, from: T, to: T) -> bool {
         self.forward(from, to) || (self.both && self.forward(to, from))
     }
 }
 
-/// On which side of cuts and impairments a host stands: a bit for each, shared if they are many.
+/// The sides of partitions and impairments that a host is on, one bit each. Bits are shared if
+/// there are more than 32.
 #[derive(Clone, Copy, Default)]
 pub(super) struct Sides {
     from: u32,
@@ -102,9 +101,9 @@ pub(super) struct Sides {
 }
 
 impl Sides {
-    /// `false`: certainly none of them lies between the two.
+    /// Returns `false` only if no partition or impairment separates the two hosts.
     #[inline]
-    const fn face(self, other: Sides) -> bool {
+    const fn may_be_separated(self, other: Sides) -> bool {
         (self.from & other.to) | (self.to & other.from) != 0
     }
 }
@@ -113,37 +112,37 @@ impl Sides {
 pub(super) struct HostNet {
     pub(super) rack: RackId,
     pub(super) site: SiteId,
-    /// Powered and its kernel runs.
+    /// Powered on and booted.
     pub(super) up: bool,
     /// Its kernel is frozen (a paused virtual machine): packets wait for it.
     pub(super) frozen: bool,
     /// All its packets are dropped, both ways.
-    pub(super) silent: bool,
-    /// It has another address than others believe: whoever wants to connect asks in vain.
-    pub(super) misnamed: bool,
+    pub(super) isolated: bool,
+    /// Its address has changed, and clients still connect to the old one.
+    pub(super) stale_address: bool,
     /// How often its address has changed.
-    pub(super) moves: u32,
+    pub(super) address_changes: u32,
     pub(super) sides: Sides,
     pub(super) nic_free_at: SimTime,
 }
 
-/// Hosts, links and cuts.
 #[derive(Clone)]
 pub(super) struct Net {
     pub(super) hosts: Vec<HostNet>,
     links: Vec<LinkOptions>,
     between_sites: OrdMap<(SiteId, SiteId), u16>,
     overrides: OrdMap<(HostId, HostId), u16>,
-    cuts: Vec<(CutId, Between<HostId>)>,
-    pub(super) impaired: Vec<Impaired>,
-    cut_next: u32,
+    partitions: Vec<(PartitionId, Between<HostId>)>,
+    pub(super) impaired: Vec<ActiveImpairment>,
+    partition_next: u32,
     pub(super) shared_free: SharedFree,
-    /// For messages that are made up for: the wires have been used since.
+    /// Separate link occupancy for messages replayed after fast-forwarding, since the links have
+    /// been used in the meantime.
     pub(super) late_free: SharedFree,
-    /// How many cuts and impairments, silent, frozen and powered-off hosts there are, and how often
-    /// one got another address: 0 is the fast path.
+    /// The total of partitions, impairments, address changes and isolated, frozen or powered-off
+    /// hosts. 0 enables the fast path.
     pub(super) disturbances: u32,
-    /// So many requests for a connection are repeated each second before the pause doubles.
+    /// The number of SYN retransmissions at one-second intervals before exponential backoff starts.
     pub(super) syn_linear_timeouts: u8,
 }
 
@@ -159,9 +158,9 @@ impl Net {
             links: vec![classes.loopback, classes.rack, classes.site, classes.far],
             between_sites: OrdMap::new(),
             overrides: OrdMap::new(),
-            cuts: Vec::new(),
+            partitions: Vec::new(),
             impaired: Vec::new(),
-            cut_next: 0,
+            partition_next: 0,
             shared_free: SharedFree::new(),
             late_free: SharedFree::new(),
             disturbances: 0,
@@ -185,12 +184,12 @@ impl Net {
         self.overrides.insert((from, to), link);
     }
 
-    /// Whether the link from one host to the other is their own.
+    /// Whether this host pair has its own link options.
     pub(super) fn is_override(&self, from: HostId, to: HostId) -> bool {
         self.overrides.contains_key(&(from, to))
     }
 
-    /// The link of two hosts; kept by a connection.
+    /// Returns the index of the link between two hosts. Connections cache it.
     pub(super) fn link_between(&self, from: HostId, to: HostId) -> u16 {
         if let Some(link) = self.overrides.get(&(from, to)) {
             return *link;
@@ -214,19 +213,19 @@ impl Net {
 
     /// Whether a packet from one host reaches the other's kernel now.
     #[inline]
-    pub(super) fn open(&self, from: HostId, to: HostId) -> bool {
-        self.disturbances == 0 || self.lets_through(from, to)
+    pub(super) fn is_open(&self, from: HostId, to: HostId) -> bool {
+        self.disturbances == 0 || self.is_open_slow(from, to)
     }
 
-    /// Whether all that is wrong concerns others than these two. `false`: perhaps not.
+    /// Whether no fault affects traffic between two hosts. May return false negatives.
     #[inline]
-    pub(super) fn spares(&self, [one, other]: [HostId; 2]) -> bool {
+    pub(super) fn is_unaffected(&self, [one, other]: [HostId; 2]) -> bool {
         let (a, b) = (&self.hosts[one.index()], &self.hosts[other.index()]);
-        let is_well = |host: &HostNet| host.up && !host.frozen && !host.silent;
-        is_well(a) && is_well(b) && !a.sides.face(b.sides)
+        let is_healthy = |host: &HostNet| host.up && !host.frozen && !host.isolated;
+        is_healthy(a) && is_healthy(b) && !a.sides.may_be_separated(b.sides)
     }
 
-    fn lets_through(&self, from: HostId, to: HostId) -> bool {
+    fn is_open_slow(&self, from: HostId, to: HostId) -> bool {
         let (a, b) = (&self.hosts[from.index()], &self.hosts[to.index()]);
         if !(a.up && b.up) || a.frozen || b.frozen {
             return false;
@@ -234,47 +233,53 @@ impl Net {
         if from == to {
             return true;
         }
-        let is_cut = || self.cuts.iter().any(|(_, cut)| cut.covers(from, to));
-        !(a.silent || b.silent || a.sides.face(b.sides) && is_cut())
+        let is_partitioned =
+            || self.partitions.iter().any(|(_, partition)| partition.covers(from, to));
+        !(a.isolated || b.isolated || a.sides.may_be_separated(b.sides) && is_partitioned())
     }
 
     /// Whether both directions are open.
     pub(super) fn open_both_ways(&self, one: HostId, other: HostId) -> bool {
-        self.open(one, other) && self.open(other, one)
+        self.is_open(one, other) && self.is_open(other, one)
     }
 
-    /// Packets between these are dropped.
-    pub(super) fn cut(&mut self, between: Between<HostId>) -> CutId {
-        let id = self.next_cut();
-        self.cuts.push((id, between));
-        self.take_sides();
+    /// Installs a partition.
+    pub(super) fn partition(&mut self, between: Between<HostId>) -> PartitionId {
+        let id = self.next_partition_id();
+        self.partitions.push((id, between));
+        self.recompute_sides();
         id
     }
 
-    /// Whom a cut parts, while it lasts.
-    pub(super) fn parted_by(&self, id: CutId) -> Option<&Between<HostId>> {
-        self.cuts.iter().find(|(cut, _)| *cut == id).map(|(_, between)| between)
+    /// Returns the sides of an active partition.
+    pub(super) fn partition_sides(&self, id: PartitionId) -> Option<&Between<HostId>> {
+        self.partitions.iter().find(|(partition, _)| *partition == id).map(|(_, between)| between)
     }
 
-    pub(super) const fn next_cut(&mut self) -> CutId {
-        let id = CutId(self.cut_next);
-        self.cut_next += 1;
+    pub(super) const fn next_partition_id(&mut self) -> PartitionId {
+        let id = PartitionId(self.partition_next);
+        self.partition_next += 1;
         id
     }
 
-    /// Ends a cut or an impairment. `false`: it had been healed before.
-    pub(super) fn heal(&mut self, id: CutId) -> bool {
-        let before = self.cuts.len() + self.impaired.len();
-        self.cuts.retain(|(cut, _)| *cut != id);
+    /// Ends a partition or impairment. Returns `false` if it was already healed.
+    pub(super) fn heal(&mut self, id: PartitionId) -> bool {
+        let before = self.partitions.len() + self.impaired.len();
+        self.partitions.retain(|(partition, _)| *partition != id);
         self.impaired.retain(|impaired| impaired.id != id);
-        self.take_sides();
-        self.cuts.len() + self.impaired.len() < before
+        self.recompute_sides();
+        self.partitions.len() + self.impaired.len() < before
     }
 
-    /// Sets one of a host's flags and keeps count.
-    pub(super) fn disturb(&mut self, host: HostId, flag: fn(&mut HostNet) -> &mut bool, to: bool) {
-        let place = flag(&mut self.hosts[host.index()]);
-        let was = std::mem::replace(place, to);
+    /// Sets a host flag and updates `disturbances`.
+    pub(super) fn set_host_flag(
+        &mut self,
+        host: HostId,
+        flag: fn(&mut HostNet) -> &mut bool,
+        to: bool,
+    ) {
+        let field = flag(&mut self.hosts[host.index()]);
+        let was = std::mem::replace(field, to);
         if was != to {
             self.count_disturbances();
         }
@@ -282,16 +287,18 @@ impl Net {
 
     pub(super) fn count_disturbances(&mut self) {
         let hosts = self.hosts.iter().map(HostNet::disturbances).sum::<u32>();
-        let wires = u32::try_from(self.cuts.len() + self.impaired.len()).expect("few cuts");
-        self.disturbances = hosts + wires;
+        let links = u32::try_from(self.partitions.len() + self.impaired.len()).expect("few cuts");
+        self.disturbances = hosts + links;
     }
 
-    /// After a cut or an impairment came or went.
-    pub(super) fn take_sides(&mut self) {
+    /// Recomputes `Sides` after a partition or impairment changes.
+    pub(super) fn recompute_sides(&mut self) {
         self.count_disturbances();
         self.hosts.iter_mut().for_each(|host| host.sides = Sides::default());
-        let impaired = self.impaired.iter().map(|one| &one.between);
-        for (nth, between) in (0..).zip(self.cuts.iter().map(|(_, cut)| cut).chain(impaired)) {
+        let impaired = self.impaired.iter().map(|impairment| &impairment.between);
+        for (nth, between) in
+            (0..).zip(self.partitions.iter().map(|(_, partition)| partition).chain(impaired))
+        {
             let bit = 1_u32.rotate_left(nth);
             between.from.iter().for_each(|host| self.hosts[host.index()].sides.from |= bit);
             between.to.iter().for_each(|host| self.hosts[host.index()].sides.to |= bit);
@@ -301,7 +308,10 @@ impl Net {
 
 impl HostNet {
     fn disturbances(&self) -> u32 {
-        u32::from(!self.up) + u32::from(self.frozen) + u32::from(self.silent) + self.moves
+        u32::from(!self.up)
+            + u32::from(self.frozen)
+            + u32::from(self.isolated)
+            + self.address_changes
     }
 }
 
@@ -318,9 +328,9 @@ mod tests {
                 site: SiteId(site),
                 up: true,
                 frozen: false,
-                silent: false,
-                misnamed: false,
-                moves: 0,
+                isolated: false,
+                stale_address: false,
+                address_changes: 0,
                 sides: Sides::default(),
                 nic_free_at: SimTime::START,
             });
@@ -329,50 +339,54 @@ mod tests {
     }
 
     #[test]
-    fn a_link_is_as_far_as_its_hosts_are_apart() {
+    fn link_class_follows_topology() {
         let net = four_hosts();
         let links = [0, 1, 2, 3].map(|to| net.link_between(HostId(0), HostId(to)));
         assert_eq!(links, [LOOPBACK, RACK, SITE, FAR]);
     }
 
     #[test]
-    fn cuts_stop_one_way_or_both_and_heal() {
+    fn partitions_block_by_direction_and_heal() {
         let (a, b, mut net) = (HostId(0), HostId(2), four_hosts());
-        let one_way = net.cut(Between::new(&[a], &[b], false));
-        assert_eq!((net.open(a, b), net.open(b, a)), (false, true));
-        let both = net.cut(Between::new(&[a], &[b], true));
+        let one_way = net.partition(Between::new(&[a], &[b], false));
+        assert_eq!((net.is_open(a, b), net.is_open(b, a)), (false, true));
+        let both = net.partition(Between::new(&[a], &[b], true));
         assert!(net.heal(one_way) && !net.heal(one_way));
-        assert_eq!((net.open(a, b), net.open(b, a)), (false, false));
+        assert_eq!((net.is_open(a, b), net.is_open(b, a)), (false, false));
         net.heal(both);
-        net.disturb(b, |host| &mut host.silent, true);
-        assert!(!net.open(a, b) && net.open(b, b));
-        net.disturb(b, |host| &mut host.silent, false);
+        net.set_host_flag(b, |host| &mut host.isolated, true);
+        assert!(!net.is_open(a, b) && net.is_open(b, b));
+        net.set_host_flag(b, |host| &mut host.isolated, false);
         assert_eq!(net.disturbances, 0);
     }
 
-    /// Beside a look at every cut, with more of them than there are bits.
+    /// Compares the bitmasks with a full scan, using more faults than there are bits.
     #[test]
-    fn nobody_is_spared_whom_a_cut_or_an_impairment_concerns() {
-        let (mut net, mut standing) = (four_hosts(), Vec::new());
+    fn side_masks_never_miss_a_fault() {
+        let (mut net, mut active) = (four_hosts(), Vec::new());
         let pairs = || (0..16).map(|n| [HostId(n / 4), HostId(n % 4)]).filter(|[a, b]| a != b);
         let check = |net: &Net| {
             for [a, b] in pairs() {
-                let is_cut = |a, b| net.cuts.iter().any(|(_, cut)| cut.covers(a, b));
-                let is_hit = |a, b| is_cut(a, b) || net.ailing(a, b).next().is_some();
-                let is_well = !is_hit(a, b) && !is_hit(b, a);
-                assert_eq!(net.open(a, b), !is_cut(a, b));
-                assert!(net.spares([a, b]) == is_well || is_well && 32 < net.disturbances);
+                let is_partitioned =
+                    |a, b| net.partitions.iter().any(|(_, partition)| partition.covers(a, b));
+                let is_hit =
+                    |a, b| is_partitioned(a, b) || net.impairments_between(a, b).next().is_some();
+                let is_healthy = !is_hit(a, b) && !is_hit(b, a);
+                assert_eq!(net.is_open(a, b), !is_partitioned(a, b));
+                assert!(
+                    net.is_unaffected([a, b]) == is_healthy || is_healthy && 32 < net.disturbances
+                );
             }
         };
         for (nth, [a, b]) in pairs().flat_map(|pair| [pair; 5]).enumerate() {
             let between = Between::new(&[a], &[b], nth % 7 == 3);
-            standing.push(match nth % 3 {
+            active.push(match nth % 3 {
                 0 => net.impair(between, Impairment::Loss { ppm: 1 }, SimTime::NEVER),
-                _ => net.cut(between),
+                _ => net.partition(between),
             });
             check(&net);
         }
-        for id in standing {
+        for id in active {
             net.heal(id);
             check(&net);
         }

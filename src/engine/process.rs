@@ -1,8 +1,7 @@
-//! Process: the contract between a daemon and the engine.
+//! The `Process` trait, with its inputs, handles and message interfaces.
 //!
-//! Here: the inputs a process gets, its handles, the interfaces it speaks.
-//! Never here: how the engine carries anything out (that is `ctx` and the rooms behind it).
-//! Modelled on: etcd/raft's Ready; unlike it, inputs are an operating system's outcomes.
+//! A process maps inputs to effects, like etcd/raft's `Ready` loop, except that the inputs are
+//! operating-system events.
 
 use super::ctx::Ctx;
 use super::digest::name_hash;
@@ -11,18 +10,19 @@ use super::flow::FlowProgress;
 use super::id::{FlowId, InterfaceId, ProcessId, ResourceId};
 use super::time::SimDuration;
 
-/// A daemon, client or agent. All that it may touch is in `ctx`. A plain value (no future, `Rc` or
-/// cell), so that a world can be forked.
+/// A daemon, client or agent that interacts with the world only through `Ctx`.
+///
+/// It must be a plain value, without futures, `Rc` or cells, so that a world can be forked.
 pub trait Process: CloneBox + Send {
-    /// Takes one input; asks for effects through `ctx`.
+    /// Handles one input and issues effects through `ctx`.
     fn step(&mut self, input: Input, ctx: &mut Ctx<'_>);
 
-    /// From SIGKILL to the end of its sockets: its kernel frees its memory first.
+    /// Time from SIGKILL until the sockets close, during which the kernel frees memory.
     fn teardown(&self) -> SimDuration {
         SimDuration::ZERO
     }
 
-    /// Whether it is at work on an operator's command: a run waits for the end of that.
+    /// Whether an operator command is in progress. A run waits for it to finish.
     fn is_on_errand(&self) -> bool {
         false
     }
@@ -36,7 +36,6 @@ pub trait Process: CloneBox + Send {
 
 /// Lets a `Box<dyn Process>` be cloned.
 pub trait CloneBox {
-    /// A copy of this process.
     fn clone_box(&self) -> Box<dyn Process>;
 }
 
@@ -52,12 +51,12 @@ impl Clone for Box<dyn Process> {
     }
 }
 
-/// What an asked-for outcome is known by; its meaning is the process's own.
+/// A process-defined token that matches a completion to its request.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Tag {
-    /// Which kind of thing.
+    /// The kind of operation.
     pub kind: u32,
-    /// Which one of them.
+    /// Distinguishes operations of the same kind.
     pub arg: u64,
 }
 
@@ -72,42 +71,36 @@ impl Tag {
     }
 }
 
-/// What may happen to a process.
+/// An event delivered to a process.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Input {
-    /// It was started, as a fresh value; all that survived is on its volume.
+    /// The process started from its initial value. Only its volume survives a restart.
     Started,
-    /// Something happened to a connection.
     Connection(Conn, ConnEvent),
-    /// A timer went off.
+    /// A timer fired.
     Timer(Tag),
     /// A disk operation ended.
     Disk(Tag, DiskOutcome),
-    /// A lock, a place in a pool or a lane was granted.
+    /// A lock, pool permit or lane was granted.
     Granted(Tag),
-    /// A bulk transfer got somewhere.
+    /// A bulk transfer changed state.
     Flow(FlowId, FlowProgress),
     /// An operator's command: a message of an interface.
     Admin(Slot),
 }
 
-/// What an operating system tells of a connection. Every other time-out is a library's.
+/// A socket event. Only kernel timeouts appear here; client libraries implement their own.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ConnEvent {
-    /// A peer connected to a port of ours.
-    Accepted {
-        /// Which port.
-        port: Port,
-        /// Who connected.
-        from: ProcessId,
-    },
+    /// A peer connected to a listening port.
+    Accepted { port: Port, from: ProcessId },
     /// Our connect succeeded.
     Connected,
-    /// The host answered that nobody listens.
+    /// Nothing is listening on the port.
     Refused,
     /// A neighbour or router answered that the host cannot be reached.
     Unreachable,
-    /// The kernel gave up: SYN or retransmission limit.
+    /// The SYN or retransmission limit was reached.
     TimedOut,
     /// A message arrived.
     Message(Slot),
@@ -120,8 +113,8 @@ pub enum ConnEvent {
 }
 
 impl ConnEvent {
-    /// In a word.
-    pub const fn word(self) -> &'static str {
+    /// A short display name.
+    pub const fn name(self) -> &'static str {
         match self {
             ConnEvent::Accepted { .. } => "accepted",
             ConnEvent::Connected => "connected",
@@ -136,7 +129,8 @@ impl ConnEvent {
     }
 }
 
-/// One endpoint of a connection. Dead after refused, unreachable, timed out, reset and closed.
+/// One end of a connection. Invalid after `Refused`, `Unreachable`, `TimedOut`, `Reset` or
+/// `Closed`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Conn {
     pub(super) end: u32, // slot << 1 | side
@@ -144,7 +138,7 @@ pub struct Conn {
 }
 
 impl Conn {
-    /// What a process gets that asks for a connection after its end.
+    /// Returned by `connect` after the process has terminated.
     pub(super) const DEAD: Conn = Conn { end: u32::MAX, generation: u32::MAX };
 
     pub(super) const fn slot(self) -> usize {
@@ -163,7 +157,7 @@ impl Conn {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Port(pub u16);
 
-/// A message at rest in the engine: to be taken once.
+/// A handle to a message stored in the engine. It can be taken once.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Slot {
     pub(super) interface: InterfaceId,
@@ -182,9 +176,9 @@ impl Timer {
 /// How a disk operation ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum DiskOutcome {
-    /// It is on the platter (or the device says so).
+    /// The device reported success.
     Done,
-    /// The device or the file system refused.
+    /// The device or file system reported an error.
     Failed,
 }
 
@@ -197,65 +191,61 @@ pub struct Resource(pub(super) ResourceId);
 pub struct Gate(u64);
 
 impl Gate {
-    /// The gate of that name.
     pub const fn named(name: &str) -> Gate {
         Gate(name_hash(name))
     }
 }
 
-/// A registered name of a protocol step.
+/// A registered, named protocol step. It can end an outage phase or trigger a fault.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Mark(pub u64);
+pub struct Tracepoint(pub u64);
 
-impl Mark {
-    /// The mark of that name.
-    pub const fn named(name: &str) -> Mark {
-        Mark(name_hash(name))
+impl Tracepoint {
+    pub const fn named(name: &str) -> Tracepoint {
+        Tracepoint(name_hash(name))
     }
 }
 
-/// What is spoken on a connection, declared by the system that serves it.
+/// The protocol used on a connection, declared by the system that serves it.
 pub trait Interface: 'static {
-    /// Its name, in traces and censuses.
+    /// The name shown in traces and message counts.
     const NAME: &'static str;
-    /// Whether its servers set `SO_KEEPALIVE`: they hear of a client that left without a word.
+    /// Whether servers set `SO_KEEPALIVE` to detect clients that vanish without closing.
     const KEEPS_ALIVE: bool = false;
-    /// Whether its clients ask, and are mostly answered within 40 ms: Linux then lets an
-    /// acknowledgement wait so long for the answer (`inet_csk_in_pingpong_mode`).
+    /// Whether requests are usually answered within 40 ms. Linux then delays the ACK by up to that
+    /// long, to send it with the response (`inet_csk_in_pingpong_mode`).
     const PINGPONG: bool = false;
-    /// What travels.
     type Message: Clone + Send + 'static;
-    /// The message's kind, upstream's name of the call: what a census counts.
+    /// Upstream's name for the call, used in message counts.
     fn kind(message: &Self::Message) -> &'static str;
     /// Its size on the wire.
     fn bytes(message: &Self::Message) -> u32;
-    /// Whether it only keeps a connection or a session alive: no round of others goes otherwise
-    /// because of it.
+    /// Whether the message is only a keep-alive, which cannot affect any periodic task.
     fn is_quiet(_message: &Self::Message) -> bool {
         false
     }
-    /// If it stands for several questions in turn: how many were answered before the last one.
-    /// It is under way for so many mean round trips more.
+    /// For a message that stands for several sequential requests, the number completed before the
+    /// last. Each adds one mean round trip to its latency.
     fn round_trips_before(_message: &Self::Message) -> u16 {
         0
     }
-    /// Whether it asks or answers, so that a critical path finds from an answer to its question.
-    fn turn(_message: &Self::Message) -> Option<Turn> {
+    /// Identifies a request or response, so that critical-path analysis can pair them.
+    fn turn(_message: &Self::Message) -> Option<RpcRole> {
         None
     }
-    /// The gate of its sender that it names whoever sends it, as if by `Ctx::send_gated`.
+    /// The sender's gate that this message always names, as if sent by `Ctx::send_gated`.
     fn gate(_message: &Self::Message) -> Option<Gate> {
         None
     }
 }
 
-/// Question and answer between two processes have the same number.
+/// Marks a message as a request or response. A matching pair has the same number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Turn {
-    /// A question.
+pub enum RpcRole {
+    /// A request.
     Asks(u32),
-    /// Its answer, over the same connection.
+    /// A response on the same connection.
     Answers(u32),
-    /// Its answer, over any connection between the two.
+    /// A response on any connection between the two processes.
     CallsBack(u32),
 }

@@ -1,8 +1,6 @@
-//! Resource: locks, pools and lanes, with their queues.
+//! Locks, pools and lanes with FIFO queues.
 //!
-//! Here: who holds, who waits, and whom a release lets through; fair, first come first served.
-//! Never here: what the holder does.
-//! Modelled on: Java monitors and fair ReentrantReadWriteLock; thread pools; single-thread
+//! These model Java monitors, fair `ReentrantReadWriteLock`s, thread pools and single-threaded
 //! executors.
 
 use std::collections::VecDeque;
@@ -20,7 +18,6 @@ struct Waiter {
     since: SimTime,
 }
 
-/// A grant, to be delivered.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Grant {
     pub(super) tag: Tag,
@@ -64,9 +61,9 @@ impl ResourceState {
         }
     }
 
-    /// Takes it, if it is free and nobody is before.
+    /// Acquires the resource if it is available and has no waiters.
     #[inline(always)]
-    pub(super) fn take(&mut self, shared: bool) -> bool {
+    pub(super) fn try_acquire(&mut self, shared: bool) -> bool {
         let is_free =
             mutation!("ipc/unlimited-handlers", self.queue.is_empty() && self.admits(shared), true);
         if is_free {
@@ -75,10 +72,10 @@ impl ResourceState {
         is_free
     }
 
-    /// The grant, at once if nobody is before.
+    /// Returns an immediate grant, or queues the request.
     #[inline]
     pub(super) fn acquire(&mut self, tag: Tag, shared: bool, now: SimTime) -> Option<Grant> {
-        if self.take(shared) {
+        if self.try_acquire(shared) {
             return Some(Grant { tag, since: now });
         }
         self.enqueue(Waiter { tag, shared, since: now });
@@ -90,8 +87,8 @@ impl ResourceState {
         self.queue.push_back(waiter);
     }
 
-    /// Takes a waiter out of the queue. `false`: it was not waiting.
-    pub(super) fn give_up(&mut self, tag: Tag) -> bool {
+    /// Removes a waiter. Returns `false` if it was not queued.
+    pub(super) fn cancel(&mut self, tag: Tag) -> bool {
         let at = self.queue.iter().position(|waiter| waiter.tag == tag);
         at.is_some_and(|at| self.queue.remove(at).is_some())
     }
@@ -102,8 +99,8 @@ impl ResourceState {
         *held = held.checked_sub(1).expect("released what is held");
     }
 
-    /// The next waiter that may pass; call until `None`.
-    pub(super) fn pass(&mut self) -> Option<Grant> {
+    /// Grants the resource to the first waiter if possible. Call until it returns `None`.
+    pub(super) fn grant_next(&mut self) -> Option<Grant> {
         let shared = self.queue.front()?.shared;
         if !self.admits(shared) {
             return None;
@@ -115,10 +112,9 @@ impl ResourceState {
 }
 
 impl World {
-    /// What the step asked for and nobody held is granted within the same event, unless something
-    /// else comes before.
+    /// Delivers uncontended grants within the current event, unless something else must run first.
     #[inline(always)]
-    pub(super) fn grant(&mut self) {
+    pub(super) fn deliver_grants(&mut self) {
         if !self.core.granted.is_empty() {
             self.grant_all();
         }
@@ -127,12 +123,12 @@ impl World {
     fn grant_all(&mut self) {
         let mut left = GRANTS_AT_ONCE_MAX;
         while let Some((process, _, tag)) = self.core.granted.first().copied() {
-            if left == 0 || self.core.parks(process) || self.core.is_interrupted() {
+            if left == 0 || self.core.should_park(process) || self.core.is_interrupted() {
                 return self.core.postpone_grants();
             }
             left -= 1;
             match self.core.granted.len() {
-                1 => self.core.granted.clear(), // `remove` calls `memmove` even for nothing
+                1 => self.core.granted.clear(), // `remove` always calls `memmove`
                 _ => _ = self.core.granted.remove(0),
             }
             self.run(process, Input::Granted(tag));
@@ -144,20 +140,20 @@ impl World {
 mod tests {
     use super::*;
     use crate::engine::Ctx;
+    use crate::engine::encoded_event::EncodedEvent;
     use crate::engine::id::ProcessId;
     use crate::engine::net::LinkClasses;
-    use crate::engine::note::Note;
     use crate::engine::process::Process;
     use crate::engine::process::Resource;
     use crate::engine::time::SimDuration;
     use crate::engine::world::{HostOptions, ProcessOptions};
 
     fn tags(state: &mut ResourceState) -> Vec<u32> {
-        std::iter::from_fn(|| state.pass()).map(|grant| grant.tag.kind).collect()
+        std::iter::from_fn(|| state.grant_next()).map(|grant| grant.tag.kind).collect()
     }
 
     #[test]
-    fn readers_share_a_writer_waits_and_nobody_overtakes() {
+    fn read_write_lock_is_fair() {
         let mut lock = ResourceState::new("namesystem", 1);
         let now = SimTime::START;
         assert!(lock.acquire(Tag::new(1), true, now).is_some());
@@ -173,33 +169,35 @@ mod tests {
     }
 
     #[test]
-    fn a_pool_has_so_many_places() {
+    fn pool_respects_capacity() {
         let mut pool = ResourceState::new("handlers", 2);
         let now = SimTime::START;
         let granted = (1..=3).filter(|n| pool.acquire(Tag::new(*n), false, now).is_some());
         assert_eq!(granted.count(), 2);
-        assert!(pool.give_up(Tag::new(3)) && !pool.give_up(Tag::new(3)));
+        assert!(pool.cancel(Tag::new(3)) && !pool.cancel(Tag::new(3)));
     }
 
-    /// One reader has a lock, a writer waits, a second reader behind it; then the writer leaves.
+    /// Requests a lock as reader, writer and reader, then withdraws the writer.
     #[derive(Clone)]
-    struct Impatient;
+    struct CancellingWriter;
 
-    impl Process for Impatient {
+    impl Process for CancellingWriter {
         fn step(&mut self, input: Input, ctx: &mut Ctx<'_>) {
             if let Input::Granted(tag) = input {
-                return ctx
-                    .note(Note { kind: u16::try_from(tag.kind).unwrap(), ..Note::default() });
+                return ctx.record(EncodedEvent {
+                    kind: u16::try_from(tag.kind).unwrap(),
+                    ..EncodedEvent::default()
+                });
             }
             let lock = ctx.lock("lock");
             ctx.acquire_shared(lock, Tag::new(1));
             ctx.acquire(lock, Tag::new(2));
             ctx.acquire_shared(lock, Tag::new(3));
-            assert!(ctx.give_up(lock, Tag::new(2)));
+            assert!(ctx.cancel_acquire(lock, Tag::new(2)));
         }
     }
 
-    fn alone(process: impl Process + 'static) -> (World, ProcessId) {
+    fn world_with(process: impl Process + 'static) -> (World, ProcessId) {
         let mut world = World::new(7, LinkClasses::default());
         let site = world.add_site("lab");
         let rack = world.add_rack("r1", site);
@@ -208,60 +206,64 @@ mod tests {
         (world, id)
     }
 
-    fn told(world: &mut World) -> Vec<u16> {
-        world.drain_notes().map(|entry| entry.note.kind).collect()
+    fn recorded(world: &mut World) -> Vec<u16> {
+        world.drain_history().map(|entry| entry.note.kind).collect()
     }
 
     #[test]
-    fn readers_pass_when_the_writer_before_them_gives_up() {
-        let (mut world, _) = alone(Impatient);
+    fn cancelling_writer_unblocks_readers() {
+        let (mut world, _) = world_with(CancellingWriter);
         world.advance(SimTime::START);
-        assert_eq!(told(&mut world), [1, 3]);
+        assert_eq!(recorded(&mut world), [1, 3]);
     }
 
-    /// Takes a lock after a second, and tells when it has it; perhaps also before it asks.
+    /// Acquires a lock after one second and records the grant. Optionally records an event before
+    /// the request too.
     #[derive(Clone)]
     struct Owner {
-        tells: bool,
+        records_first: bool,
     }
 
     impl Process for Owner {
         fn step(&mut self, input: Input, ctx: &mut Ctx<'_>) {
-            let mut tell = |kind| ctx.note(Note { kind, ..Note::default() });
+            let mut record = |kind| ctx.record(EncodedEvent { kind, ..EncodedEvent::default() });
             if input == Input::Started {
                 ctx.arm(SimDuration::from_secs(1), Tag::new(0));
             } else if let Input::Timer(_) = input {
-                if self.tells {
-                    tell(1);
+                if self.records_first {
+                    record(1);
                 }
                 let lock = ctx.lock("lock");
                 ctx.acquire(lock, Tag::new(1));
             } else {
-                tell(2);
+                record(2);
             }
         }
     }
 
     #[test]
-    fn what_is_free_is_granted_at_once_unless_somebody_may_strike_before() {
-        for tells in [false, true] {
-            let (mut world, owner) = alone(Owner { tells });
+    fn grants_inline_unless_trigger_may_fire() {
+        for records_first in [false, true] {
+            let (mut world, owner) = world_with(Owner { records_first });
             assert!(world.step() && world.step());
-            assert_eq!((told(&mut world), world.events()), (vec![if tells { 1 } else { 2 }], 2));
+            assert_eq!(
+                (recorded(&mut world), world.events()),
+                (vec![if records_first { 1 } else { 2 }], 2)
+            );
             world.stop(owner);
             world.advance(SimTime::START + SimDuration::from_secs(2));
-            assert!(told(&mut world).is_empty());
+            assert!(recorded(&mut world).is_empty());
             world.resume(owner);
             world.advance(SimTime::START + SimDuration::from_secs(3));
-            assert_eq!(told(&mut world), vec![2; usize::from(tells)]);
+            assert_eq!(recorded(&mut world), vec![2; usize::from(records_first)]);
         }
     }
 
-    /// Does something, then takes a lock without a grant; tells whether it could.
+    /// Runs a callback, then records whether `acquire_at_once` succeeds.
     #[derive(Clone)]
-    struct Hasty(fn(Resource, &mut Ctx<'_>));
+    struct InlineAcquirer(fn(Resource, &mut Ctx<'_>));
 
-    impl Process for Hasty {
+    impl Process for InlineAcquirer {
         fn step(&mut self, input: Input, ctx: &mut Ctx<'_>) {
             if input == Input::Started {
                 ctx.arm(SimDuration::from_secs(1), Tag::new(0));
@@ -269,22 +271,25 @@ mod tests {
                 let lock = ctx.lock("lock");
                 self.0(lock, ctx);
                 let kind = ctx.acquire_at_once(lock).into();
-                ctx.note(Note { kind, ..Note::default() });
+                ctx.record(EncodedEvent { kind, ..EncodedEvent::default() });
             }
         }
     }
 
     #[test]
-    fn no_grant_is_needed_only_where_nothing_would_come_before_it() {
+    fn acquire_at_once_requires_no_pending_activity() {
         let takes = |before| {
-            let (mut world, _) = alone(Hasty(before));
+            let (mut world, _) = world_with(InlineAcquirer(before));
             world.advance(SimTime::START + SimDuration::from_secs(2));
-            told(&mut world).pop() == Some(1)
+            recorded(&mut world).pop() == Some(1)
         };
         assert!(takes(|_, _| {}));
         assert!(!takes(|lock, ctx| assert!(ctx.acquire_at_once(lock))), "it is held");
         assert!(!takes(|_, ctx| ctx.work(SimDuration::from_millis(1))));
-        assert!(!takes(|_, ctx| ctx.note(Note::default())), "a trigger may wait for that");
+        assert!(
+            !takes(|_, ctx| ctx.record(EncodedEvent::default())),
+            "a trigger may wait for that"
+        );
         assert!(!takes(|_, ctx| _ = ctx.arm(SimDuration::ZERO, Tag::new(1))));
         assert!(!takes(|_, ctx| {
             let other = ctx.lock("other");

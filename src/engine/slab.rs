@@ -1,25 +1,21 @@
-//! Slab: messages at rest, one typed slab per interface, reached by index.
-//!
-//! Here: storing and taking messages without an allocation for each.
-//! Never here: what a message means.
-//! Modelled on: typed arenas behind a vtable, in safe Rust.
+//! Stores in-flight messages in one typed arena per interface, avoiding an allocation per message.
 
 use std::any::{Any, TypeId};
 
 use super::id::InterfaceId;
-use super::process::{Interface, Slot, Turn};
+use super::process::{Interface, RpcRole, Slot};
 
-/// No enum: one that is taken would be written over as a whole.
+/// Not an enum, because taking a message would then overwrite the whole entry.
 #[derive(Clone)]
 struct Entry<M> {
     message: Option<M>,
-    /// While it is free: the one that is used after it.
+    /// The next free entry, while this one is free.
     next: u32,
 }
 
 struct Slab<I: Interface> {
     entries: Vec<Entry<I::Message>>,
-    /// The entry that is used next; behind the last one, if none is free.
+    /// The head of the free list, or `entries.len()` if it is empty.
     free: u32,
 }
 
@@ -33,7 +29,7 @@ impl<I: Interface> Slab<I> {
     fn put(&mut self, message: I::Message) -> u32 {
         let entry = &mut self.entries[self.free as usize];
         assert!(entry.message.is_none(), "it was free");
-        entry.message.get_or_insert(message); // has nothing to drop
+        entry.message.get_or_insert(message); // avoids drop code
         std::mem::replace(&mut self.free, entry.next)
     }
 
@@ -55,7 +51,7 @@ trait AnySlab: Any + Send {
     fn kind(&self, index: u32) -> &'static str;
     fn bytes(&self, index: u32) -> u32;
     fn is_quiet(&self, index: u32) -> bool;
-    fn turn(&self, index: u32) -> Option<Turn>;
+    fn turn(&self, index: u32) -> Option<RpcRole>;
     fn keeps_alive(&self) -> bool;
     fn is_pingpong(&self) -> bool;
 }
@@ -78,7 +74,7 @@ impl<I: Interface> AnySlab for Slab<I> {
     fn is_quiet(&self, index: u32) -> bool {
         I::is_quiet(self.peek(index))
     }
-    fn turn(&self, index: u32) -> Option<Turn> {
+    fn turn(&self, index: u32) -> Option<RpcRole> {
         I::turn(self.peek(index))
     }
     fn keeps_alive(&self) -> bool {
@@ -90,11 +86,11 @@ impl<I: Interface> AnySlab for Slab<I> {
 }
 
 #[cold]
-fn mistaken(types: &[(TypeId, &str)], spoken: InterfaceId, expected: &str) -> ! {
-    panic!("the connection uses interface {}, not {expected}", types[spoken.index()].1)
+fn interface_mismatch(types: &[(TypeId, &str)], actual: InterfaceId, expected: &str) -> ! {
+    panic!("the connection uses interface {}, not {expected}", types[actual.index()].1)
 }
 
-/// The slabs of all interfaces that have been spoken.
+/// The slabs of all interfaces in use.
 #[derive(Default)]
 pub(super) struct Slabs {
     types: Vec<(TypeId, &'static str)>,
@@ -109,7 +105,7 @@ impl Clone for Slabs {
 }
 
 impl Slabs {
-    /// The id of an interface; given at its first use.
+    /// Returns an interface's id, assigning one on first use.
     #[inline]
     pub(super) fn interface<I: Interface>(&mut self) -> InterfaceId {
         let wanted = TypeId::of::<I>();
@@ -122,18 +118,15 @@ impl Slabs {
         InterfaceId(u16::try_from(index).expect("interfaces are few"))
     }
 
-    /// Whether a message is one of this interface.
     #[inline]
     pub(super) fn is<I: Interface>(&self, slot: Slot) -> bool {
         self.types[slot.interface.index()].0 == TypeId::of::<I>()
     }
 
-    /// The names of all.
     pub(super) fn names(&self) -> impl Iterator<Item = &'static str> {
         self.types.iter().map(|(_, name)| *name)
     }
 
-    /// The name of an interface.
     pub(super) fn name(&self, interface: InterfaceId) -> &'static str {
         self.types[interface.index()].1
     }
@@ -146,7 +139,7 @@ impl Slabs {
         self.slabs[interface.index()].is_pingpong()
     }
 
-    /// Keeps a message, whose interface is probably this one.
+    /// Stores a message. `guess` is the likely id of its interface.
     #[inline(always)]
     pub(super) fn put<I: Interface>(&mut self, guess: InterfaceId, message: I::Message) -> Slot {
         let slab = self.slabs.get_mut(guess.index()).map(|slab| &mut **slab as &mut dyn Any);
@@ -156,7 +149,7 @@ impl Slabs {
         }
     }
 
-    /// The same without a guess, or without room.
+    /// Slow path of `put`: looks up the interface and grows the slab if needed.
     #[cold]
     #[inline(never)]
     pub(super) fn put_anywhere<I: Interface>(&mut self, message: I::Message) -> Slot {
@@ -180,7 +173,7 @@ impl Slabs {
     #[inline(always)]
     fn typed<I: Interface>(&mut self, at: InterfaceId) -> &mut Slab<I> {
         let slab: &mut dyn Any = &mut *self.slabs[at.index()];
-        slab.downcast_mut().unwrap_or_else(|| mistaken(&self.types, at, I::NAME))
+        slab.downcast_mut().unwrap_or_else(|| interface_mismatch(&self.types, at, I::NAME))
     }
 
     pub(super) fn is_quiet(&self, slot: Slot) -> bool {
@@ -196,7 +189,7 @@ impl Slabs {
         self.slabs[slot.interface.index()].kind(slot.index)
     }
 
-    pub(super) fn turn(&self, slot: Slot) -> Option<Turn> {
+    pub(super) fn rpc_role(&self, slot: Slot) -> Option<RpcRole> {
         self.slabs[slot.interface.index()].turn(slot.index)
     }
 

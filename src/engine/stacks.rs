@@ -1,17 +1,14 @@
-//! Stacks: many stacks in one store, no larger than what lies on all of them.
-//!
-//! Here: pushing, popping, and a hole filled from the top.
-//! Never here: what lies on a stack.
-//! Modelled on: chunked free lists: what was read last is written next, while it is in the cache.
+//! Many stacks sharing one chunked store. The most recently freed chunk is reused first, while it
+//! is still in cache.
 #![expect(clippy::cast_possible_truncation, reason = "places are u32, as what lies in them")]
 
 use std::ops::Range;
 
-/// So many of a stack lie side by side.
+/// Items per chunk.
 const CHUNK: usize = 16;
 const NO_CHUNK: u32 = u32::MAX;
 
-/// One stack: the chunk of its top, and how many lie on it.
+/// A stack's top chunk and length.
 #[derive(Clone, Copy, Default)]
 pub(super) struct Stack {
     chunk: u32,
@@ -20,35 +17,34 @@ pub(super) struct Stack {
 
 #[derive(Clone)]
 pub(super) struct Stacks<T> {
-    places: Vec<T>,
-    /// Per chunk the one under it; the free ones are a stack too.
+    items: Vec<T>,
+    /// The chunk below each chunk. Free chunks are linked the same way.
     under: Vec<u32>,
     free: u32,
 }
 
 impl<T: Copy> Stacks<T> {
     pub(super) const fn new() -> Stacks<T> {
-        Stacks { places: Vec::new(), under: Vec::new(), free: NO_CHUNK }
+        Stacks { items: Vec::new(), under: Vec::new(), free: NO_CHUNK }
     }
 
-    /// Returns the place, which moves only by `fill`.
+    /// Pushes an item and returns its index in the store.
     #[inline(always)]
     pub(super) fn push(&mut self, stack: &mut Stack, item: T) -> u32 {
-        let within = stack.len as usize % CHUNK;
-        if within == 0 {
-            self.raise(stack, item);
+        let offset = stack.len as usize % CHUNK;
+        if offset == 0 {
+            self.push_chunk(stack, item);
         }
         stack.len += 1;
-        let place = stack.chunk as usize * CHUNK + within;
-        self.places[place] = item;
-        place as u32
+        let index = stack.chunk as usize * CHUNK + offset;
+        self.items[index] = item;
+        index as u32
     }
 
-    /// One more chunk on top.
     #[inline(never)]
-    fn raise(&mut self, stack: &mut Stack, filler: T) {
+    fn push_chunk(&mut self, stack: &mut Stack, filler: T) {
         if self.free == NO_CHUNK {
-            self.places.resize(self.places.len() + CHUNK, filler);
+            self.items.resize(self.items.len() + CHUNK, filler);
             self.free = self.under.len() as u32;
             self.under.push(NO_CHUNK);
         }
@@ -56,44 +52,43 @@ impl<T: Copy> Stacks<T> {
         self.free = std::mem::replace(&mut self.under[stack.chunk as usize], below);
     }
 
-    /// The chunk on top is free.
     #[inline]
-    fn lower(&mut self, stack: &mut Stack) {
+    fn pop_chunk(&mut self, stack: &mut Stack) {
         let next = std::mem::replace(&mut self.free, stack.chunk);
         stack.chunk = std::mem::replace(&mut self.under[stack.chunk as usize], next);
     }
 
-    /// The places of those that lie side by side on top; none: the stack is empty.
+    /// Returns the indices of the top chunk's items, or `None` if the stack is empty.
     #[inline]
     pub(super) fn top(&self, stack: Stack) -> Option<Range<usize>> {
         let first = stack.chunk as usize * CHUNK;
         Some(first..first + stack.len.checked_sub(1)? as usize % CHUNK + 1)
     }
 
-    /// Takes these off.
+    /// Removes the top chunk's items.
     #[inline]
     pub(super) fn drop_top(&mut self, stack: &mut Stack) {
         stack.len = (stack.len - 1) / CHUNK as u32 * CHUNK as u32;
-        self.lower(stack);
+        self.pop_chunk(stack);
     }
 
     #[inline]
-    pub(super) fn at(&self, place: usize) -> T {
-        self.places[place]
+    pub(super) fn at(&self, index: usize) -> T {
+        self.items[index]
     }
 
     #[inline]
     pub(super) fn pop(&mut self, stack: &mut Stack) -> Option<T> {
         stack.len = stack.len.checked_sub(1)?;
-        let (chunk, within) = (stack.chunk as usize, stack.len as usize % CHUNK);
-        if within == 0 {
-            self.lower(stack);
+        let (chunk, offset) = (stack.chunk as usize, stack.len as usize % CHUNK);
+        if offset == 0 {
+            self.pop_chunk(stack);
         }
-        Some(self.places[chunk * CHUNK + within])
+        Some(self.items[chunk * CHUNK + offset])
     }
 
     #[inline]
-    pub(super) fn at_mut(&mut self, place: u32) -> &mut T {
-        &mut self.places[place as usize]
+    pub(super) fn at_mut(&mut self, index: u32) -> &mut T {
+        &mut self.items[index as usize]
     }
 }

@@ -1,15 +1,13 @@
-//! Tcp: connections as an operating system shows them.
+//! TCP connections: handshake, SYN retries, FIN, RST, accept backlog and socket buffers.
 //!
-//! Here: connect with SYN retries, FIN, RST, accept backlog, buffers.
-//! Never here: a time-out of a library, a message's meaning; what waits for a path (`retransmit`).
-//! Modelled on: Linux TCP: `tcp_syn_retries` 6, one RTO of 0.2 s for a lost segment.
+//! Follows Linux with `tcp_syn_retries` = 6. A lost segment costs one RTO of 0.2 s.
 #![expect(clippy::cast_possible_truncation, reason = "slots are u32 by CONNECTIONS_MAX")]
 
 pub(super) mod address;
 mod connection;
+pub(super) mod dns;
 mod impaired;
 pub(super) mod ipvs;
-pub(super) mod name;
 mod neighbour;
 mod probe;
 mod retransmit;
@@ -24,19 +22,19 @@ pub(super) use neighbour::Neighbour;
 pub use probe::KEEP_ALIVE;
 
 use super::core::{Core, Listener, Parked};
-use super::dice::{Noise, Purpose};
-use super::event::{Event, Kind};
+use super::event::{Event, SegmentKind};
 use super::id::{EventId, HostId, InterfaceId, ProcessId};
 use super::limits::{CONNECTIONS_MAX, SOCKET_BUFFER_BYTES_MAX};
 use super::process::{Conn, ConnEvent, Gate, Input, Port, Slot};
+use super::rng::{CounterRng, Purpose};
 use super::time::{SimDuration, SimTime};
 
-/// `tcp_syn_retries`: again after 1, 3, 7, 15, 31, 63 s; given up after 127 s.
+/// `tcp_syn_retries`: retries at 1, 3, 7, 15, 31 and 63 s, and times out at 127 s.
 const SYN_RETRIES: u8 = 6;
-/// The number of a request that waited at a frozen machine: none of the client's retries.
+/// The attempt number of a SYN that was queued at a frozen host. It does not count as a retry.
 const SYN_AT_THAW: u8 = u8::MAX;
 
-const LINK_NOISE: Purpose = Purpose::named("engine/link");
+const LINK_RNG: Purpose = Purpose::named("engine/link");
 
 const fn other(side: usize) -> usize {
     side ^ 1
@@ -59,23 +57,23 @@ impl Core {
         at: SimTime,
     ) -> Conn {
         let from_host = self.processes[from.index()].host;
-        let (called, since) = self.look_up(from_host, to);
-        let to = self.holder(called);
+        let (target, since) = self.look_up(from_host, to);
+        let to = self.holder(target);
         let to_host = self.processes[to.index()].host;
         let number = self.conn_numbers.entry((from, to)).or_insert(0);
         *number += 1;
         let number = *number;
-        // Each direction has its own noise, keyed by the pair's names and the connection's number.
+        // Each direction has its own RNG, keyed by the process names and the connection number.
         let address = self.address(&self.processes[from.index()].name);
-        let to_name = super::dice::entity(&self.processes[to.index()].name);
-        let key = Noise::of(address, LINK_NOISE, to_name ^ number.rotate_left(48));
+        let to_name = super::rng::entity(&self.processes[to.index()].name);
+        let key = CounterRng::of(address, LINK_RNG, to_name ^ number.rotate_left(48));
         let [a, b] = key.at(0).0;
         let [c, d] = key.at(1).0;
         let link = self.net.link_between(from_host, to_host);
-        let stray = from_host != to_host && self.net.hosts[to_host.index()].misnamed;
-        let stream = |noise| {
-            let mut stream = Stream::new(noise, link, self.now);
-            stream.stray = stray;
+        let stale_address = from_host != to_host && self.net.hosts[to_host.index()].stale_address;
+        let stream = |rng| {
+            let mut stream = Stream::new(rng, link, self.now);
+            stream.stale_address = stale_address;
             stream
         };
         let connection = Connection {
@@ -87,14 +85,14 @@ impl Core {
             open: [true, false],
             established: false,
             freed: false,
-            streams: [stream(Noise::keyed(a, b)), stream(Noise::keyed(c, d))],
+            streams: [stream(CounterRng::keyed(a, b)), stream(CounterRng::keyed(c, d))],
             syn_since: at,
         };
         let slot = self.occupy_connection(connection);
-        if called != to {
-            self.went_through(called, slot);
+        if target != to {
+            self.track_virtual_conn(target, slot);
         }
-        self.was_led(slot, since);
+        self.record_resolution(slot, since);
         self.send_syn(slot, 0, at);
         Conn { end: end_of(slot, 0), generation: self.conns[slot].generation }
     }
@@ -123,7 +121,7 @@ impl Core {
         self.schedule(at + latency, Event::Syn { slot, attempt });
     }
 
-    /// The requests of those who connect to a host that was frozen reach it now.
+    /// Delivers the SYNs that were queued while a host was frozen.
     fn syns_arrive_at(&mut self, host: HostId) {
         for slot in 0..self.conns.len() {
             let Connection { processes, open, established, freed, .. } = &self.conns[slot];
@@ -134,23 +132,23 @@ impl Core {
         }
     }
 
-    /// The n-th SYN arrives, or nobody hears it.
+    /// Handles the arrival or loss of a SYN.
     pub(super) fn on_syn(&mut self, slot: u32, attempt: u8) {
         let at = slot as usize;
         self.conns[at].pending -= 1;
         if !self.conns[at].open[0] || self.conns[at].established {
             return self.free_if_done(at);
         }
-        // Nothing is sent any more when the last one has been waited for.
+        // The last retry has timed out.
         if attempt != SYN_AT_THAW && self.net.syn_linear_timeouts + SYN_RETRIES < attempt {
             self.conns[at].open[0] = false;
-            self.tell_end(at, 0, ConnEvent::TimedOut);
+            self.notify_end(at, 0, ConnEvent::TimedOut);
             return self.free_if_done(at);
         }
-        self.lead(at);
+        self.route_syn(at);
         let Connection { processes: [_, process], port, .. } = self.conns[at];
         let lost = !self.has_path(at) || self.loses_handshake(at, attempt);
-        if lost || self.is_address_away(at) || self.backlog_full(process, port) {
+        if lost || self.is_address_moving(at) || self.backlog_full(process, port) {
             return match attempt {
                 SYN_AT_THAW => self.free_if_done(at),
                 attempt => self.retry_syn(at, attempt),
@@ -158,7 +156,7 @@ impl Core {
         }
         let state = &self.processes[process.index()];
         match self.listener(process, port).filter(|_| state.alive) {
-            None => self.transmit((at, 1), Kind::Refused, u32::MAX, EventId(0)),
+            None => self.transmit((at, 1), SegmentKind::Refused, u32::MAX, EventId(0)),
             Some(&Listener { interface, since, .. }) => {
                 assert!(
                     interface == self.conns[at].interface,
@@ -171,12 +169,12 @@ impl Core {
                 let connection = &mut self.conns[at];
                 connection.established = true;
                 connection.open[1] = true;
-                self.ipvs.made(at, connection.generation);
+                self.ipvs.on_established(at, connection.generation);
                 let healed = self.causes.healed_between(self.path_of(at, 0));
-                let gate = self.led_by(at).max(since).max(healed);
-                self.transmit((at, 1), Kind::Connected, u32::MAX, gate);
+                let gate = self.resolved_by(at).max(since).max(healed);
+                self.transmit((at, 1), SegmentKind::Connected, u32::MAX, gate);
                 // The client's ACK opens the stream towards the server.
-                self.transmit((at, 0), Kind::Accepted, u32::MAX, EventId(0));
+                self.transmit((at, 0), SegmentKind::Accepted, u32::MAX, EventId(0));
             }
         }
     }
@@ -198,47 +196,50 @@ impl Core {
     }
 
     fn retry_syn(&mut self, slot: usize, attempt: u8) {
-        self.look_for_neighbour(slot);
+        self.probe_neighbour(slot);
         let linear = self.net.syn_linear_timeouts;
         let seconds = u64::from(attempt.min(linear)) + (2 << attempt.saturating_sub(linear)) - 1;
-        let again = self.conns[slot].syn_since + SimDuration::from_secs(seconds);
+        let retry_at = self.conns[slot].syn_since + SimDuration::from_secs(seconds);
         self.conns[slot].pending += 1;
         let event = Event::Syn { slot: slot as u32, attempt: attempt + 1 };
-        self.schedule(again.max(self.now), event);
+        self.schedule(retry_at.max(self.now), event);
     }
 
-    /// The neighbour's ARP gave up on a host that is down.
+    /// Handles an ARP timeout for the server's host.
     pub(super) fn on_unreachable(&mut self, slot: u32) {
         let at = slot as usize;
         self.conns[at].pending -= 1;
         let Connection { open, established, .. } = self.conns[at];
         if open[0] && !established && !self.has_path(at) {
             self.conns[at].open[0] = false;
-            self.tell_end(at, 0, ConnEvent::Unreachable);
+            self.notify_end(at, 0, ConnEvent::Unreachable);
         }
         self.free_if_done(at);
     }
 
     /// Whether a packet from one end reaches the other's kernel now.
     #[inline]
-    fn carries(&self, slot: usize, from: usize) -> bool {
-        self.net.disturbances == 0 || self.carries_past(slot, from)
+    fn can_deliver(&self, slot: usize, from: usize) -> bool {
+        self.net.disturbances == 0 || self.can_deliver_slow(slot, from)
     }
 
-    /// Whether the ends of a connection hear each other now, or the client whoever resets it.
+    /// Whether the ends can reach each other, or the client can reach the director that will reset
+    /// it.
     fn has_path(&self, slot: usize) -> bool {
         if let Some(director) = self.resetter_of(slot) {
             return self.net.open_both_ways(self.path_of(slot, 0)[0], director);
         }
-        !self.conns[slot].streams[0].stray && self.carries(slot, 0) && self.carries(slot, 1)
+        !self.conns[slot].streams[0].stale_address
+            && self.can_deliver(slot, 0)
+            && self.can_deliver(slot, 1)
     }
 
-    /// A host leaves its address, and all that others have connected with it.
-    pub(super) fn leave_behind(&mut self, host: HostId) {
+    /// Cuts off a host's remote connections after its address changes.
+    pub(super) fn strand_connections(&mut self, host: HostId) {
         for connection in &mut self.conns {
             let hosts = connection.processes.map(|end| self.processes[end.index()].host);
-            let stray = hosts.contains(&host) && hosts[0] != hosts[1];
-            connection.streams.iter_mut().for_each(|stream| stream.stray |= stray);
+            let stale_address = hosts.contains(&host) && hosts[0] != hosts[1];
+            connection.streams.iter_mut().for_each(|stream| stream.stale_address |= stale_address);
         }
     }
 
@@ -255,7 +256,7 @@ impl Core {
         found
     }
 
-    /// What is spoken on a connection, or was on a dead one.
+    /// Returns a connection's interface. Also accepts dead connections.
     #[inline]
     pub(super) fn interface_of(&self, conn: Conn) -> InterfaceId {
         let is_known = conn.slot() < self.conns.len();
@@ -266,22 +267,21 @@ impl Core {
         self.conns[split(end).0].interface
     }
 
-    /// What last opened a gate that an answer names, or else the way for that answer.
-    pub(super) fn opened(&self, gate: (ProcessId, Gate), conn: Conn) -> EventId {
-        let opened = self.gates.get(&gate).copied().unwrap_or_default();
+    /// Returns the latest event that opened `gate` or healed the connection's path.
+    pub(super) fn gate_opened_by(&self, gate: (ProcessId, Gate), conn: Conn) -> EventId {
+        let gate_opened_by = self.gates.get(&gate).copied().unwrap_or_default();
         match self.causes.recording() && conn.slot() < self.conns.len() {
-            true => opened.max(self.causes.healed_between(self.path_of(conn.slot(), 0))),
-            false => opened,
+            true => gate_opened_by.max(self.causes.healed_between(self.path_of(conn.slot(), 0))),
+            false => gate_opened_by,
         }
     }
 
-    /// Whom a segment to `end` reaches.
     pub(super) fn process_at(&self, end: u32) -> ProcessId {
         let (slot, side) = split(end);
         self.conns[slot].processes[side]
     }
 
-    /// What the client sent before it was connected has waited for the same gate.
+    /// Sends data queued before the handshake completed. It inherits the handshake's gate.
     fn flush_early(&mut self, slot: usize, gate: u32) {
         if self.conns[slot].streams[0].is_stalled() {
             let early = &mut self.conns[slot].streams[0].waiting().stalled;
@@ -290,7 +290,7 @@ impl Core {
         }
     }
 
-    /// Bytes of the stream from `side` wait: stalled, or unread at a stopped peer.
+    /// Counts a stalled or unread message against the sender's buffer.
     fn buffer(&mut self, slot: usize, side: usize, index: u32) {
         let interface = self.conns[slot].interface;
         let bytes = u64::from(self.slabs.bytes(Slot { interface, index }));
@@ -299,7 +299,8 @@ impl Core {
         waiting.full |= SOCKET_BUFFER_BYTES_MAX < waiting.buffered_bytes;
     }
 
-    /// Bytes of the stream from `side` go on: a sender that was blocked has room again.
+    /// Releases a message's buffer space. A blocked sender is notified once the buffer is half
+    /// empty.
     fn unbuffer(&mut self, slot: usize, side: usize, index: u32) {
         let interface = self.conns[slot].interface;
         let bytes = u64::from(self.slabs.bytes(Slot { interface, index }));
@@ -309,37 +310,37 @@ impl Core {
         waiting.buffered_bytes = waiting.buffered_bytes.saturating_sub(bytes);
         let drained = waiting.full && waiting.buffered_bytes <= SOCKET_BUFFER_BYTES_MAX / 2;
         waiting.full &= !drained;
-        stream.tidy();
+        stream.release_if_idle();
         if drained && open {
-            self.tell_end(slot, side, ConnEvent::Drained);
+            self.notify_end(slot, side, ConnEvent::Drained);
         }
     }
 
-    /// A message stays in the receive buffer of a process that does not run.
-    pub(super) fn unread(&mut self, conn: Conn, message: Slot) {
+    /// Leaves a message in the receive buffer of a stopped process.
+    pub(super) fn buffer_unread(&mut self, conn: Conn, message: Slot) {
         if self.conns[conn.slot()].generation == conn.generation {
             self.buffer(conn.slot(), other(conn.side()), message.index);
         }
     }
 
-    /// It is read now.
-    pub(super) fn read_late(&mut self, conn: Conn, message: Slot) {
+    /// Removes a parked message from the receive buffer.
+    pub(super) fn release_unread(&mut self, conn: Conn, message: Slot) {
         if self.conns[conn.slot()].generation == conn.generation {
             self.unbuffer(conn.slot(), other(conn.side()), message.index);
         }
     }
 
-    /// A closed socket says nothing more, not even what came while its process did not run.
+    /// Drops the parked events of a socket that is being closed.
     pub(super) fn forget_unread(&mut self, process: ProcessId, conn: Conn) {
         let mut unread = Vec::new();
         self.processes[process.index()].parked.retain(|waiting| {
-            let is_its = waiting.delivery.connection().is_some_and(|(of, _)| of == conn);
-            unread.extend(waiting.delivery.message().filter(|_| is_its));
-            !is_its
+            let is_match = waiting.delivery.connection().is_some_and(|(of, _)| of == conn);
+            unread.extend(waiting.delivery.message().filter(|_| is_match));
+            !is_match
         });
-        self.refresh_waits(process);
+        self.refresh_must_park(process);
         for message in unread {
-            self.read_late(conn, message);
+            self.release_unread(conn, message);
             self.discard(message);
         }
     }
@@ -352,37 +353,37 @@ impl Core {
         })
     }
 
-    /// Closes one end; the peer hears it after what was sent, or at once if `abort`.
+    /// Closes one end: a FIN after the pending data or, if `abort`, a reset that discards it.
     pub(super) fn close(&mut self, conn: Conn, abort: bool) {
         let (slot, side) = (conn.slot(), conn.side());
         if self.conns.get(slot).is_none_or(|found| found.generation != conn.generation) {
             return;
         }
         if std::mem::replace(&mut self.conns[slot].open[side], false) {
-            self.say_goodbye(slot, side, abort);
+            self.send_fin_or_reset(slot, side, abort);
         }
         self.free_if_done(slot);
     }
 
-    fn say_goodbye(&mut self, slot: usize, side: usize, abort: bool) {
+    fn send_fin_or_reset(&mut self, slot: usize, side: usize, abort: bool) {
         if self.conns[slot].established {
             if abort {
                 self.drop_stalled(slot, side);
             } else if self.stalled.contains(&end_of(slot, side)) {
-                self.plan_giving_up(slot, side);
+                self.schedule_stall_timeout(slot, side);
             }
-            let kind = if abort { Kind::Reset } else { Kind::Fin };
+            let kind = if abort { SegmentKind::Reset } else { SegmentKind::Fin };
             self.transmit((slot, side), kind, u32::MAX, EventId(0));
         }
     }
 
-    /// The kernel closes what a dead process leaves: a reset where data was unread, else a FIN;
-    /// after a power loss nothing is said.
+    /// Closes a dead process's sockets with a reset if data was unread, otherwise a FIN. Nothing is
+    /// sent after a power loss.
     pub(super) fn close_sockets(
         &mut self,
         process: ProcessId,
         parked: &VecDeque<Parked>,
-        power: bool,
+        power_loss: bool,
     ) {
         for slot in 0..self.conns.len() {
             for side in [0, 1] {
@@ -390,10 +391,10 @@ impl Core {
                 if processes[side] != process || !std::mem::replace(&mut open[side], false) {
                     continue;
                 }
-                if power {
-                    self.conns[slot].streams[side].gone = true;
+                if power_loss {
+                    self.conns[slot].streams[side].sender_lost = true;
                     self.drop_stalled(slot, side);
-                    self.left_unheard(slot, side);
+                    self.on_silent_close(slot, side);
                 } else {
                     let me = end_of(slot, side);
                     let unread = parked.iter().any(|waiting| {
@@ -403,14 +404,14 @@ impl Core {
                         };
                         conn.end == me && conn.generation == self.conns[slot].generation
                     });
-                    self.say_goodbye(slot, side, unread);
+                    self.send_fin_or_reset(slot, side, unread);
                 }
                 self.free_if_done(slot);
             }
         }
     }
 
-    /// Frees a connection that nobody holds and no event names.
+    /// Frees a connection once both ends are closed and no event refers to it.
     fn free_if_done(&mut self, slot: usize) {
         let connection = &self.conns[slot];
         if connection.open != [false; 2] || connection.pending != 0 {
@@ -421,17 +422,17 @@ impl Core {
                 self.drop_stalled(slot, side);
             }
         }
-        // A freed slot is never open: its generation moves at the next use.
+        // A freed slot is never open, so its generation only needs to change on reuse.
         if !std::mem::replace(&mut self.conns[slot].freed, true) {
             self.conns_free.push(slot as u32);
         }
     }
 
-    /// An event of the local kernel, at once.
-    fn tell_end(&mut self, slot: usize, side: usize, event: ConnEvent) {
+    /// Delivers a connection event from the local kernel without delay.
+    fn notify_end(&mut self, slot: usize, side: usize, event: ConnEvent) {
         let process = self.conns[slot].processes[side];
         let conn = Conn { end: end_of(slot, side), generation: self.conns[slot].generation };
-        self.tell(process, Input::Connection(conn, event));
+        self.notify(process, Input::Connection(conn, event));
     }
 
     /// How many connections others have open to a process.
@@ -440,13 +441,13 @@ impl Core {
         open.count()
     }
 
-    /// Draws of the live connections move with the lineage of a fork.
+    /// Reseeds the connections' RNGs after a fork.
     pub(super) fn rekey_connections(&mut self) {
         let (seed, lineage) = (self.seed, self.lineage);
         for connection in &mut self.conns {
             for stream in &mut connection.streams {
-                let [a, b] = stream.noise.at(lineage ^ seed.rotate_left(17)).0;
-                stream.rekey(Noise::keyed(a, b));
+                let [a, b] = stream.rng.at(lineage ^ seed.rotate_left(17)).0;
+                stream.rekey(CounterRng::keyed(a, b));
             }
         }
     }

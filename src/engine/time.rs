@@ -1,13 +1,10 @@
-//! Time: a moment of the run, a span, and the clocks of a host.
-//!
-//! Here: the only arithmetic on time that means something.
-//! Never here: a wall clock of this machine, floats.
-//! Modelled on: TigerBeetle's `Instant` and `Duration`.
+//! Integer types for simulated time, durations and host clocks, modelled on TigerBeetle's `Instant`
+//! and `Duration`.
 
 use std::fmt;
 use std::ops::{Add, AddAssign, Sub};
 
-/// A moment of the run, in nanoseconds since its start. Only the engine moves it.
+/// An instant in simulated time, in nanoseconds since the start of the run.
 #[derive(
     Clone,
     Copy,
@@ -25,7 +22,7 @@ pub struct SimTime {
     ns: u64,
 }
 
-/// A span, never negative, in nanoseconds.
+/// A non-negative duration in nanoseconds.
 #[derive(
     Clone,
     Copy,
@@ -65,28 +62,22 @@ pub struct LocalTime {
 }
 
 impl SimDuration {
-    /// No time at all.
     pub const ZERO: SimDuration = SimDuration { ns: 0 };
     /// Longer than any run.
     pub const MAX: SimDuration = SimDuration { ns: u64::MAX };
 
-    /// A span of `ns` nanoseconds.
     pub const fn from_nanos(ns: u64) -> SimDuration {
         SimDuration { ns }
     }
-    /// A span of `us` microseconds.
     pub const fn from_micros(us: u64) -> SimDuration {
         SimDuration { ns: us * 1_000 }
     }
-    /// A span of `ms` milliseconds.
     pub const fn from_millis(ms: u64) -> SimDuration {
         SimDuration { ns: ms * 1_000_000 }
     }
-    /// A span of `s` seconds.
     pub const fn from_secs(s: u64) -> SimDuration {
         SimDuration { ns: s * 1_000_000_000 }
     }
-    /// In nanoseconds.
     pub const fn as_nanos(self) -> u64 {
         self.ns
     }
@@ -94,23 +85,20 @@ impl SimDuration {
     pub const fn as_millis(self) -> u64 {
         self.ns / 1_000_000
     }
-    /// Whether it is no time at all.
     pub const fn is_zero(self) -> bool {
         self.ns == 0
     }
-    /// `self - other`, or zero.
     pub const fn saturating_sub(self, other: SimDuration) -> SimDuration {
         SimDuration { ns: self.ns.saturating_sub(other.ns) }
     }
-    /// `self + other`, or [`SimDuration::MAX`].
     pub const fn saturating_add(self, other: SimDuration) -> SimDuration {
         SimDuration { ns: self.ns.saturating_add(other.ns) }
     }
-    /// `n` times this span, or [`SimDuration::MAX`].
+    /// Multiplies by `n`, saturating at `SimDuration::MAX`.
     pub const fn times(self, n: u64) -> SimDuration {
         SimDuration { ns: self.ns.saturating_mul(n) }
     }
-    /// This span times `numerator / denominator`, rounded down, without overflow.
+    /// Multiplies by `numerator / denominator`, rounding down and saturating.
     #[inline]
     pub fn scaled(self, numerator: u64, denominator: u64) -> SimDuration {
         assert!(0 < denominator);
@@ -128,7 +116,7 @@ impl SimTime {
     /// After the end of every run.
     pub const NEVER: SimTime = SimTime { ns: u64::MAX };
 
-    /// The moment `ns` nanoseconds after the start.
+    /// The instant `ns` nanoseconds after the start.
     pub const fn from_nanos(ns: u64) -> SimTime {
         SimTime { ns }
     }
@@ -136,7 +124,10 @@ impl SimTime {
     pub const fn as_nanos(self) -> u64 {
         self.ns
     }
-    /// The span from an earlier moment to this one.
+    /// The time elapsed since `earlier`.
+    ///
+    /// # Panics
+    /// If `earlier` is later than `self`.
     #[inline]
     pub fn since(self, earlier: SimTime) -> SimDuration {
         let Some(ns) = self.ns.checked_sub(earlier.ns) else { self.ran_backwards(earlier) };
@@ -147,7 +138,6 @@ impl SimTime {
     fn ran_backwards(self, earlier: SimTime) -> ! {
         panic!("time ran backwards: {earlier:?} is after {self:?}")
     }
-    /// The span since the start.
     pub const fn since_start(self) -> SimDuration {
         SimDuration { ns: self.ns }
     }
@@ -162,11 +152,11 @@ impl Monotonic {
     pub const fn as_nanos(self) -> u64 {
         self.ns
     }
-    /// The reading so much later.
-    pub const fn after(self, span: SimDuration) -> Monotonic {
-        Monotonic { ns: self.ns.saturating_add(span.ns) }
+    /// Adds a duration, saturating on overflow.
+    pub const fn after(self, duration: SimDuration) -> Monotonic {
+        Monotonic { ns: self.ns.saturating_add(duration.ns) }
     }
-    /// The span since an earlier reading; zero if `earlier` is later.
+    /// The time elapsed since `earlier`, or zero if `earlier` is later.
     pub const fn since(self, earlier: Monotonic) -> SimDuration {
         SimDuration { ns: self.ns.saturating_sub(earlier.ns) }
     }
@@ -185,15 +175,15 @@ impl Wall {
 
 impl Add<SimDuration> for SimTime {
     type Output = SimTime;
-    fn add(self, span: SimDuration) -> SimTime {
-        SimTime { ns: self.ns.saturating_add(span.ns) }
+    fn add(self, duration: SimDuration) -> SimTime {
+        SimTime { ns: self.ns.saturating_add(duration.ns) }
     }
 }
 
 impl Add<SimDuration> for Monotonic {
     type Output = Monotonic;
-    fn add(self, span: SimDuration) -> Monotonic {
-        Monotonic { ns: self.ns.saturating_add(span.ns) }
+    fn add(self, duration: SimDuration) -> Monotonic {
+        Monotonic { ns: self.ns.saturating_add(duration.ns) }
     }
 }
 
@@ -218,7 +208,7 @@ impl Sub for SimDuration {
     }
 }
 
-/// Seconds as an exact decimal, for people and for JSON: `12.5`, `0`, `0.000000001`.
+/// Formats seconds as an exact decimal: `12.5`, `0`, `0.000000001`.
 fn seconds(ns: u64, f: &mut fmt::Formatter<'_>) -> fmt::Result {
     let (whole, part) = (ns / 1_000_000_000, ns % 1_000_000_000);
     if part == 0 {
@@ -254,7 +244,7 @@ mod tests {
     }
 
     #[test]
-    fn a_share_of_a_long_span_does_not_overflow() {
+    fn scaling_long_duration_does_not_overflow() {
         let year = SimDuration::from_secs(31_536_000);
         assert_eq!(year.scaled(2, 3).as_nanos(), year.as_nanos() / 3 * 2);
     }

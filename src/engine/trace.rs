@@ -1,42 +1,37 @@
-//! Trace: every event of a run with what let it through, and every message with what became of it.
+//! Optional tracing of all events and messages, giving the happened-before relation (Lamport 1978).
 //!
-//! Here: asking for it and reading it; a run that is not traced pays one comparison a message.
-//! Never here: names, filters, drawings; anything that a digest or a process could notice.
-//! Modelled on: happened-before (Lamport 1978), as trace viewers draw it.
+//! Tracing affects neither processes nor the history digest. When off, it costs one comparison per
+//! message.
 
-use super::cause::{Cause, What};
+use super::cause::{Cause, EventKind};
 use super::core::Core;
 use super::id::{EventId, InterfaceId, ProcessId};
 use super::limits::CAUSES_MAX;
 use super::log::Log;
-use super::process::{Mark, Slot};
+use super::process::{Slot, Tracepoint};
 use super::time::SimTime;
 use super::world::World;
 use crate::collections::OrdMap;
 
-/// A message that was sent.
+/// A message recorded by tracing.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Letter {
-    /// When.
+pub struct TracedMessage {
     pub sent: SimTime,
-    /// In which event's step.
+    /// The event that sent the message.
     pub event: EventId,
-    /// By whom.
     pub from: ProcessId,
-    /// To whom.
     pub to: ProcessId,
-    /// Which interface.
     pub interface: InterfaceId,
-    /// Which kind, as the interface calls it.
+    /// The message kind, as named by the interface.
     pub kind: &'static str,
-    /// The event in which its receiver read it, and when; `None`: it was lost or is under way.
+    /// The delivery event and its time, or `None` if the message was lost or is in flight.
     pub read: Option<(EventId, SimTime)>,
-    place: u32,
+    slot: u32,
 }
 
 impl Core {
-    pub(super) fn keep_letter(&mut self, (from, to): (ProcessId, ProcessId), message: Slot) {
-        let letter = Letter {
+    pub(super) fn trace_message(&mut self, (from, to): (ProcessId, ProcessId), message: Slot) {
+        let traced = TracedMessage {
             sent: self.now,
             event: self.event,
             from,
@@ -44,54 +39,55 @@ impl Core {
             interface: message.interface,
             kind: self.slabs.kind(message),
             read: None,
-            place: message.index,
+            slot: message.index,
         };
-        let letters = self.letters.get_or_insert_default();
-        if letters.len() < CAUSES_MAX {
-            letters.push(letter);
+        let messages = self.message_trace.get_or_insert_default();
+        if messages.len() < CAUSES_MAX {
+            messages.push(traced);
         }
     }
 }
 
 impl World {
-    /// Keeps every event and every message from now on.
+    /// Starts recording all events and messages.
     pub fn trace(&mut self) {
-        self.rouse();
+        self.catch_up();
         let next = EventId(self.core.event.0 + 1);
         self.core.causes.start(next, self.core.now, CAUSES_MAX);
-        self.core.letters = Some(Log::new());
+        self.core.message_trace = Some(Log::new());
         self.core.refresh_watches_messages();
     }
 
-    /// Events of which causes were kept, in order.
+    /// Iterates over the recorded events in order.
     pub fn causes(&self) -> impl Iterator<Item = (EventId, &Cause)> {
         self.core.causes.all()
     }
 
-    /// Marks that these events passed, in order.
-    pub fn marks(&self) -> &[(EventId, Mark)] {
-        self.core.causes.marks()
+    /// The tracepoints hit by the recorded events, in order.
+    pub fn tracepoints(&self) -> &[(EventId, Tracepoint)] {
+        self.core.causes.tracepoints()
     }
 
-    /// Messages sent since the run is traced, in order, each with its arrival.
-    pub fn letters(&self) -> Vec<Letter> {
-        let mut letters: Vec<Letter> =
-            self.core.letters.iter().flat_map(Log::iter).copied().collect();
-        // A place is taken from sending to arrival: the last to take it is the one that is read.
-        let mut at_rest: OrdMap<(InterfaceId, u32), usize> = OrdMap::new();
+    /// Returns the traced messages in send order, each with its delivery.
+    pub fn traced_messages(&self) -> Vec<TracedMessage> {
+        let mut traced_messages: Vec<TracedMessage> =
+            self.core.message_trace.iter().flat_map(Log::iter).copied().collect();
+        // A message holds its slab slot until delivery, so a delivery belongs to the slot's latest
+        // occupant.
+        let mut in_flight: OrdMap<(InterfaceId, u32), usize> = OrdMap::new();
         let mut next = 0;
         for (event, cause) in self.causes() {
-            let before = |letter: &&Letter| letter.event < event && letter.sent <= cause.at;
-            while let Some(letter) = letters.get(next).filter(before) {
-                at_rest.insert((letter.interface, letter.place), next);
+            let before = |traced: &&TracedMessage| traced.event < event && traced.sent <= cause.at;
+            while let Some(traced) = traced_messages.get(next).filter(before) {
+                in_flight.insert((traced.interface, traced.slot), next);
                 next += 1;
             }
-            if let What::Message { interface, place, .. } = cause.what
-                && let Some(letter) = at_rest.remove(&(interface, place))
+            if let EventKind::Message { interface, place: slot, .. } = cause.what
+                && let Some(traced) = in_flight.remove(&(interface, slot))
             {
-                letters[letter].read = Some((event, cause.at));
+                traced_messages[traced].read = Some((event, cause.at));
             }
         }
-        letters
+        traced_messages
     }
 }

@@ -1,25 +1,24 @@
-//! Volume: what survives a process, and what a power loss takes.
+//! A process's files of typed records, and their durability.
 //!
-//! Here: files of typed records with a synced mark; devices that many volumes may share.
-//! Never here: what a record means; when an operation is due (that is `disk`).
-//! Modelled on: turmoil-fs's pending and durable writes; POSIX fsync and rename.
+//! Files survive a restart, but a power loss may drop unsynced changes. Follows POSIX fsync and
+//! rename, with pending and durable writes as in turmoil-fs. Timing is in `disk`.
 
 use std::any::Any;
 
-use super::dice::{Words, below};
 pub use super::directory::FileName;
-use super::directory::{Directory, Habit, Place};
+use super::directory::{AccessPattern, Directory, Inode};
 use super::log::Log;
+use super::rng::{RandomSource, below};
 use super::time::{SimDuration, SimTime};
 use crate::mutation;
 
-/// How long a change stays in memory alone if nobody syncs it: Linux writes back what has been
-/// dirty for 30 s (`dirty_expire_centisecs`), and looks every 5 s (`dirty_writeback_centisecs`).
+/// The longest that an unsynced change stays only in memory. Linux writes back pages dirty for 30 s
+/// (`dirty_expire_centisecs`) and checks every 5 s (`dirty_writeback_centisecs`).
 const WRITE_BACK: SimDuration = SimDuration::from_secs(35);
 
-/// What a file holds.
+/// A value that can be stored in a file.
 pub trait Record: Clone + Send + Sync + 'static {
-    /// Its size on the disk.
+    /// The size on disk in bytes.
     fn bytes(&self) -> u32;
 }
 
@@ -50,26 +49,27 @@ pub(super) fn single<R: Record>(record: R) -> Box<dyn AnyFile> {
 
 #[derive(Clone)]
 struct File {
-    /// Which file it is, whatever it is called by now.
+    /// A unique id that survives renames and is never reused.
     inode: u64,
     data: Box<dyn AnyFile>,
-    /// Records that a power loss leaves.
+    /// The number of records guaranteed to survive a power loss.
     synced: usize,
-    /// What the platter holds instead, after an unsynced change that was no append.
-    platter: Option<Box<dyn AnyFile>>,
-    /// The file has only been cut since: the file system's journal knows that, and goes to the
-    /// platter with whatever is synced next.
-    cut: bool,
-    /// Counts changes that were no appends: an older sync does not cover them.
+    /// The contents on disk, after an unsynced change other than an append.
+    durable: Option<Box<dyn AnyFile>>,
+    /// The only such change was a truncation. It is journalled, so the next sync of any file makes
+    /// it durable.
+    truncated: bool,
+    /// Counts changes other than appends, which an earlier sync does not cover.
     version: u64,
     bytes_unsynced: u64,
-    /// The first change that may be in memory alone.
+    /// The time of the oldest change that may not be on disk.
     dirty_since: Option<SimTime>,
-    /// A write found no room: the next sync that is asked for reports it.
-    short: bool,
-    /// Nobody has been told yet: whoever writes on has given up upstream, so nothing more arrives.
-    untold: bool,
-    /// Behind its last record lies something that cannot be read.
+    /// A write failed for lack of space. The next sync requested reports it.
+    write_failed: bool,
+    /// A failed write has not been reported yet. Later appends are dropped, because upstream's
+    /// writer would have stopped.
+    failure_unreported: bool,
+    /// Corrupt data follows the last record.
     damaged: bool,
 }
 
@@ -79,61 +79,61 @@ impl Clone for Box<dyn AnyFile> {
     }
 }
 
-/// What a sync that was asked for now will cover; by default nothing, since inodes begin at 1.
+/// The data that a sync covers, fixed when it is requested. The default covers nothing, since
+/// inodes start at 1.
 #[derive(Clone, Copy, Default)]
-pub(super) struct Coverage {
-    place: Place,
+pub(super) struct SyncExtent {
+    slot: Inode,
     inode: u64,
     pub(super) records: usize,
     pub(super) version: u64,
     pub(super) bytes: u64,
-    short: bool,
+    write_failed: bool,
 }
 
 impl File {
-    /// Nothing of it is synced.
+    /// Creates an unsynced file.
     fn new(inode: u64, data: Box<dyn AnyFile>) -> File {
         File {
             inode,
             data,
             synced: 0,
-            platter: None,
-            cut: false,
+            durable: None,
+            truncated: false,
             version: 0,
             bytes_unsynced: 0,
             dirty_since: None,
-            short: false,
-            untold: false,
+            write_failed: false,
+            failure_unreported: false,
             damaged: false,
         }
     }
 
-    /// What was there when the sync was asked for is on the platter.
+    /// Marks the data covered by a completed sync as durable.
     #[inline]
-    fn synced(&mut self, covered: Coverage) {
+    fn mark_synced(&mut self, covered: SyncExtent) {
         self.bytes_unsynced = self.bytes_unsynced.saturating_sub(covered.bytes);
         if mutation!("engine/sync-not-durable", self.version == covered.version, false) {
             let records = self.data.len();
             self.synced = self.synced.max(covered.records.min(records));
-            self.platter = None;
+            self.durable = None;
             if self.synced == records {
                 self.dirty_since = None;
             }
         }
     }
 
-    /// Before a change, and before a power loss: what the kernel has written back by now is on the
-    /// platter.
+    /// Applies any background writeback due by `reached`. Call before a change or a power loss.
     #[inline]
     fn write_back(&mut self, reached: SimTime) {
         if self.dirty_since.is_some_and(|since| since + WRITE_BACK <= reached) {
-            (self.synced, self.platter, self.cut) = (self.data.len(), None, false);
+            (self.synced, self.durable, self.truncated) = (self.data.len(), None, false);
             (self.bytes_unsynced, self.dirty_since) = (0, None);
         }
     }
 
     #[inline]
-    fn changes(&mut self, clock: Clock) {
+    fn mark_dirty(&mut self, clock: Clock) {
         self.write_back(clock.reached);
         self.dirty_since.get_or_insert(clock.now);
     }
@@ -144,11 +144,11 @@ fn next(inode_last: &mut u64) -> u64 {
     *inode_last
 }
 
-/// What a volume is told before it changes.
+/// The times needed for writeback, updated before each change.
 #[derive(Clone, Copy, Default)]
 pub(super) struct Clock {
     pub(super) now: SimTime,
-    /// The moment up to which the device has taken what the kernel writes back.
+    /// How far writeback has progressed: `now`, or the start of a disk stall.
     pub(super) reached: SimTime,
 }
 
@@ -158,10 +158,10 @@ pub(super) struct Volume {
     pub(super) clock: Clock,
     files: Directory<File>,
     inode_last: u64,
-    /// Which file was appended to last.
+    /// The inode most recently appended to.
     appended: u64,
-    /// Some file may have been cut since the last sync.
-    any_cut: bool,
+    /// A file may have been truncated since the last sync.
+    any_truncated: bool,
     pub(super) full: bool,
 }
 
@@ -177,53 +177,53 @@ impl Volume {
 
     #[inline(never)]
     pub(super) fn append<R: Record>(&mut self, name: &FileName, record: R) {
-        let place = self.files.place_of(name, Habit::Appends);
-        let place = place.unwrap_or_else(|| self.create::<R>(*name));
-        let file = self.files.at(place).expect("a name has a file");
+        let slot = self.files.inode_of(name, AccessPattern::Appends);
+        let slot = slot.unwrap_or_else(|| self.create::<R>(*name));
+        let file = self.files.at(slot).expect("a name has a file");
         self.appended = file.inode;
-        if self.full || file.untold {
-            (file.short, file.untold) = (true, true);
+        if self.full || file.failure_unreported {
+            (file.write_failed, file.failure_unreported) = (true, true);
             return;
         }
-        file.changes(self.clock);
+        file.mark_dirty(self.clock);
         file.bytes_unsynced += u64::from(record.bytes());
         let log = (&mut *file.data as &mut dyn Any).downcast_mut::<Log<R>>();
         log.unwrap_or_else(|| wrong_type(*name)).push(record);
     }
 
     #[cold]
-    fn create<R: Record>(&mut self, name: FileName) -> Place {
+    fn create<R: Record>(&mut self, name: FileName) -> Inode {
         self.files.insert(name, File::new(next(&mut self.inode_last), Box::new(Log::<R>::new())))
     }
 
-    /// In place, unsynced: a power loss may bring the old content back.
+    /// Overwrites a file without syncing, so a power loss may restore the old contents.
     pub(super) fn overwrite(&mut self, name: FileName, data: Box<dyn AnyFile>, bytes: u64) {
         let full = self.full;
         match self.files.get_mut(&name) {
-            Some(file) if full => file.short = true,
+            Some(file) if full => file.write_failed = true,
             Some(file) => {
-                file.changes(self.clock);
+                file.mark_dirty(self.clock);
                 let old = std::mem::replace(&mut file.data, data);
-                file.platter.get_or_insert(old);
-                file.cut = false;
+                file.durable.get_or_insert(old);
+                file.truncated = false;
                 file.version += 1;
                 file.bytes_unsynced += bytes;
             }
             None => {
                 let mut file = File::new(next(&mut self.inode_last), data);
-                file.changes(self.clock);
-                self.files.insert(name, File { bytes_unsynced: bytes, short: full, ..file });
+                file.mark_dirty(self.clock);
+                self.files.insert(name, File { bytes_unsynced: bytes, write_failed: full, ..file });
             }
         }
     }
 
-    /// The same of a one-record file; nothing is made anew if the platter's content is kept.
+    /// Overwrites a one-record file. Avoids allocating if the durable contents are already saved.
     #[inline(never)]
     pub(super) fn overwrite_record<R: Record>(&mut self, name: &FileName, record: R) {
         let bytes = u64::from(record.bytes());
-        if let Some(place) = self.files.place_of(name, Habit::Overwrites)
-            && let Some(file) = self.files.at(place)
-            && file.platter.is_some()
+        if let Some(slot) = self.files.inode_of(name, AccessPattern::Overwrites)
+            && let Some(file) = self.files.at(slot)
+            && file.durable.is_some()
             && !self.full
             && let Some(log) = (&mut *file.data as &mut dyn Any).downcast_mut::<Log<R>>()
             && let Some(only) = log.only_mut()
@@ -237,15 +237,15 @@ impl Volume {
         self.overwrite(*name, single(record), bytes);
     }
 
-    /// A file that was written aside takes the name. `false`: there was no room for it.
+    /// Completes an atomic replacement. Returns `false` if the volume is full.
     #[cold]
     pub(super) fn end_replace(
         &mut self,
         name: FileName,
         (data, bytes): (Box<dyn AnyFile>, u64),
-        lies: bool,
+        ignores_fsync: bool,
     ) -> bool {
-        match (self.full, lies) {
+        match (self.full, ignores_fsync) {
             (true, _) => {}
             (false, true) => self.overwrite(name, data, bytes),
             (false, false) => self.install(name, data),
@@ -253,7 +253,7 @@ impl Volume {
         !self.full
     }
 
-    /// As written, synced and renamed.
+    /// Stores a file durably, as if written, synced and renamed.
     pub(super) fn install(&mut self, name: FileName, data: Box<dyn AnyFile>) {
         let synced = data.len();
         let file = File::new(next(&mut self.inode_last), data);
@@ -263,9 +263,10 @@ impl Volume {
 
     #[inline]
     fn commit_journal(&mut self) {
-        if std::mem::take(&mut self.any_cut) {
+        if std::mem::take(&mut self.any_truncated) {
             std::hint::cold_path();
-            self.files.for_each(|file| _ = file.platter.take_if(|_| std::mem::take(&mut file.cut)));
+            self.files
+                .for_each(|file| _ = file.durable.take_if(|_| std::mem::take(&mut file.truncated)));
         }
     }
 
@@ -275,13 +276,13 @@ impl Volume {
         if file.data.len() <= keep {
             return;
         }
-        file.changes(self.clock);
-        file.version += 1; // a sync under way covers what was cut off
+        file.mark_dirty(self.clock);
+        file.version += 1; // invalidates syncs in flight
         if keep < file.synced {
             let old = file.data.clone_box();
-            file.cut |= file.platter.is_none();
-            self.any_cut = true;
-            file.platter.get_or_insert(old);
+            file.truncated |= file.durable.is_none();
+            self.any_truncated = true;
+            file.durable.get_or_insert(old);
         }
         file.data.truncate(keep);
         file.synced = file.synced.min(keep);
@@ -295,7 +296,7 @@ impl Volume {
         self.files.remove(&name);
     }
 
-    /// The last records of the log that was written last can no longer be read. `false`: there is
+    /// Corrupts the last `records` of the most recently appended log. Returns `false` if there is
     /// none.
     pub(super) fn corrupt(&mut self, records: usize) -> bool {
         let appended = self.appended;
@@ -303,8 +304,8 @@ impl Volume {
         let Some(file) = self.files.find(last) else { return false };
         file.data.truncate(file.data.len().saturating_sub(records));
         file.synced = file.synced.min(file.data.len());
-        file.version += 1; // a sync under way covers what is gone
-        (file.platter, file.damaged) = (None, true);
+        file.version += 1; // invalidates syncs in flight
+        (file.durable, file.damaged) = (None, true);
         true
     }
 
@@ -313,64 +314,64 @@ impl Volume {
     }
 
     pub(super) fn wipe(&mut self, kind: Option<&str>) {
-        let goes = |name: &FileName| kind.is_none_or(|kind| name.0 == kind);
-        let gone = Vec::from_iter(self.files.names().filter(goes));
-        gone.iter().for_each(|name| self.files.remove(name));
+        let is_selected = |name: &FileName| kind.is_none_or(|kind| name.0 == kind);
+        let removed = Vec::from_iter(self.files.names().filter(is_selected));
+        removed.iter().for_each(|name| self.files.remove(name));
     }
 
-    /// Upstream's writer hears of a write without room from that write: of one that came after this
-    /// sync was asked for, a later sync tells.
+    /// Captures what a sync requested now covers. Upstream reports a full disk on the write itself,
+    /// so a write that fails later is reported by a later sync.
     #[inline]
-    pub(super) fn coverage(&mut self, name: &FileName) -> Coverage {
-        let Some(place) = self.files.place_of(name, Habit::Appends) else {
-            return Coverage::default();
+    pub(super) fn sync_extent(&mut self, name: &FileName) -> SyncExtent {
+        let Some(slot) = self.files.inode_of(name, AccessPattern::Appends) else {
+            return SyncExtent::default();
         };
-        let file = self.files.at(place).expect("a name has a file");
-        Coverage {
-            place,
+        let file = self.files.at(slot).expect("a name has a file");
+        SyncExtent {
+            slot,
             inode: file.inode,
             records: file.data.len(),
             version: file.version,
             bytes: file.bytes_unsynced,
-            short: std::mem::take(&mut file.short),
+            write_failed: std::mem::take(&mut file.write_failed),
         }
     }
 
-    /// A sync ends. `false`: the volume is full, or a write to the file had found no room.
+    /// Completes a sync. Returns `false` if the volume is full or a covered write failed.
     #[inline]
-    pub(super) fn end_sync(&mut self, covered: Coverage, lies: bool) -> bool {
+    pub(super) fn end_sync(&mut self, covered: SyncExtent, ignores_fsync: bool) -> bool {
         let full = self.full;
-        let file = self.files.at(covered.place).filter(|file| file.inode == covered.inode);
+        let file = self.files.at(covered.slot).filter(|file| file.inode == covered.inode);
         let Some(file) = file else { return !full };
-        let failed = covered.short || full;
-        file.untold &= !covered.short;
-        if !(failed || lies) {
-            file.synced(covered);
+        let failed = covered.write_failed || full;
+        file.failure_unreported &= !covered.write_failed;
+        if !(failed || ignores_fsync) {
+            file.mark_synced(covered);
             self.commit_journal();
         }
         !failed
     }
 
-    /// Whoever had to be told of a failed write is gone.
+    /// Clears unreported write failures when the process ends.
     pub(super) fn forget_failures(&mut self) {
-        self.files.for_each(|file| (file.short, file.untold) = (false, false));
+        self.files.for_each(|file| (file.write_failed, file.failure_unreported) = (false, false));
     }
 
-    /// Drops what lies behind the synced mark: the kernel may have written a part of it back.
-    pub(super) fn lose_power(&mut self, mut draw: impl FnMut() -> Words) {
+    /// Drops unsynced data, except for a random prefix that the kernel had already written back.
+    pub(super) fn lose_power(&mut self, mut draw: impl FnMut() -> RandomSource) {
         self.files.for_each(|file| {
             file.write_back(self.clock.reached);
-            let Words([first, second]) = draw();
-            if let Some(platter) = file.platter.take_if(|_| first & 1 == 0) {
-                file.data = platter;
+            let RandomSource([first, second]) = draw();
+            if let Some(durable) = file.durable.take_if(|_| first & 1 == 0) {
+                file.data = durable;
                 file.synced = file.data.len();
             }
-            let behind = file.data.len() - file.synced.min(file.data.len());
-            let kept = below(second, behind as u64 + 1);
+            let unsynced = file.data.len() - file.synced.min(file.data.len());
+            let kept = below(second, unsynced as u64 + 1);
             let kept = usize::try_from(kept).expect("a count of records");
             file.data.truncate(file.synced + kept);
             file.synced = file.data.len();
-            (file.platter, file.bytes_unsynced, file.dirty_since) = (None, 0, None);
+            (file.durable, file.bytes_unsynced, file.dirty_since) = (None, 0, None);
             file.version += 1;
         });
     }
@@ -399,19 +400,19 @@ mod tests {
     }
 
     #[test]
-    fn power_loss_takes_what_a_kill_leaves() {
+    fn unsynced_data_survives_kill_but_not_power_loss() {
         let mut volume = Volume::default();
         volume.append(&EDITS, Batch(1));
-        let covered = volume.coverage(&EDITS);
+        let covered = volume.sync_extent(&EDITS);
         volume.append(&EDITS, Batch(2));
-        assert!(volume.end_sync(covered, false)); // the sync was asked for before batch 2
+        assert!(volume.end_sync(covered, false)); // requested before batch 2
         assert_eq!(contents(&volume), [1, 2]); // after a kill
-        volume.lose_power(|| Words([0, 0]));
+        volume.lose_power(|| RandomSource([0, 0]));
         assert_eq!(contents(&volume), [1]);
     }
 
     #[test]
-    fn what_nobody_syncs_is_written_back_after_half_a_minute() {
+    fn writeback_persists_unsynced_data() {
         let at = |s: u64| {
             let now = SimTime::from_nanos(s * 1_000_000_000);
             Clock { now, reached: now }
@@ -421,82 +422,82 @@ mod tests {
         volume.clock = at(50);
         volume.append(&EDITS, Batch(2));
         let mut stalled = volume.clone();
-        volume.lose_power(|| Words([0, 0]));
+        volume.lose_power(|| RandomSource([0, 0]));
         assert_eq!(contents(&volume), [1]);
         stalled.clock = Clock { now: at(99).now, reached: at(84).now };
-        stalled.lose_power(|| Words([0, 0]));
+        stalled.lose_power(|| RandomSource([0, 0]));
         assert_eq!(contents(&stalled), [1]);
     }
 
     #[test]
-    fn a_sync_follows_its_file_through_a_rename_and_spares_a_namesake() {
+    fn sync_follows_inode_across_rename() {
         let finalized = FileName("edits_finalized", 1);
         let mut volume = Volume::default();
         volume.append(&EDITS, Batch(1));
-        let covered = volume.coverage(&EDITS);
+        let covered = volume.sync_extent(&EDITS);
         volume.rename(EDITS, finalized);
         volume.append(&EDITS, Batch(2)); // another file of the old name
         assert!(volume.end_sync(covered, false));
-        volume.lose_power(|| Words([0, 0]));
+        volume.lose_power(|| RandomSource([0, 0]));
         assert_eq!(volume.records::<Batch>(finalized).unwrap().len(), 1);
         assert_eq!(contents(&volume), [0_u32; 0]);
     }
 
     #[test]
-    fn a_write_without_room_fails_the_sync_that_is_asked_for_after_it() {
+    fn write_to_full_disk_fails_next_sync() {
         let mut volume = Volume { full: true, ..Volume::default() };
-        let before = volume.coverage(&EDITS);
+        let before = volume.sync_extent(&EDITS);
         volume.append(&EDITS, Batch(1));
-        let after = volume.coverage(&EDITS);
+        let after = volume.sync_extent(&EDITS);
         volume.full = false;
         assert!(volume.end_sync(before, false));
-        volume.append(&EDITS, Batch(2)); // there is room, but no hole must open
+        volume.append(&EDITS, Batch(2)); // dropped, to avoid a gap
         assert!(!volume.end_sync(after, false));
         assert_eq!(contents(&volume), [0_u32; 0]);
-        let behind = volume.coverage(&EDITS);
-        assert!(!volume.end_sync(behind, false));
+        let later = volume.sync_extent(&EDITS);
+        assert!(!volume.end_sync(later, false));
         volume.append(&EDITS, Batch(3));
-        let next = volume.coverage(&EDITS);
+        let next = volume.sync_extent(&EDITS);
         assert!(volume.end_sync(next, false), "it is told once");
         assert_eq!(contents(&volume), [3]);
     }
 
     #[test]
-    fn corruption_takes_the_end_of_the_log_that_was_written_last() {
+    fn corrupts_tail_of_latest_log() {
         let mut volume = Volume::default();
         assert!(!volume.corrupt(1));
         (1..=3).for_each(|batch| volume.append(&EDITS, Batch(batch)));
         volume.install(FileName("epoch", 0), single(Batch(9)));
         assert!(volume.corrupt(2) && volume.is_damaged(EDITS));
         assert_eq!(contents(&volume), [1]);
-        volume.truncate(EDITS, 1); // what lay behind is gone
+        volume.truncate(EDITS, 1); // removes the corrupt tail
         assert!(!volume.is_damaged(EDITS));
     }
 
     #[test]
-    fn a_cut_is_durable_with_the_next_sync_of_any_file() {
+    fn any_sync_persists_truncation() {
         let mut volume = Volume::default();
         (1..=2).for_each(|batch| volume.append(&EDITS, Batch(batch)));
-        let covered = volume.coverage(&EDITS);
+        let covered = volume.sync_extent(&EDITS);
         volume.end_sync(covered, false);
         volume.truncate(EDITS, 1);
         let mut early = volume.clone();
-        early.lose_power(|| Words([0, 0]));
+        early.lose_power(|| RandomSource([0, 0]));
         assert_eq!(contents(&early), [1, 2]);
         volume.install(FileName("epoch", 0), single(Batch(9)));
-        volume.lose_power(|| Words([0, 0]));
+        volume.lose_power(|| RandomSource([0, 0]));
         assert_eq!(contents(&volume), [1]);
     }
 
     #[test]
-    fn an_unsynced_overwrite_may_come_undone() {
+    fn power_loss_may_revert_unsynced_overwrite() {
         let mut volume = Volume::default();
         volume.install(EDITS, single(Batch(1)));
         volume.overwrite(EDITS, single(Batch(2)), 8);
         let mut kept = volume.clone();
-        kept.lose_power(|| Words([1, u64::MAX]));
+        kept.lose_power(|| RandomSource([1, u64::MAX]));
         assert_eq!(contents(&kept), [2]);
-        volume.lose_power(|| Words([0, 0]));
+        volume.lose_power(|| RandomSource([0, 0]));
         assert_eq!(contents(&volume), [1]);
     }
 }

@@ -1,46 +1,42 @@
-//! World: a run: built once, stepped event by event, cloned to fork.
-//!
-//! Here: building, and what a run tells those who watch it.
-//! Never here: what goes wrong (`control`), the next event (`dispatch`), a loop over runs.
-//! Modelled on: -
+//! Building, observing and forking a simulated world.
 
 use super::cause::CriticalPath;
-use super::census::CensusRow;
-use super::core::{Broken, Core, HostState, ProcessState, Turn};
-use super::dice::{Purpose, below, entity, weather_word};
+use super::core::{Core, HostState, InvariantViolation, LifecycleEvent, ProcessState};
 use super::digest::Digest;
 use super::disk::{Device, DiskOptions};
+use super::encoded_event::{EncodedEvent, Stamped};
 use super::event::Event;
 use super::host::Cores;
 use super::id::{EventId, HostId, InterfaceId, ProcessId, RackId, ResourceId, SiteId};
 use super::limits::CAUSES_MAX;
+use super::message_counts::MessageCountRow;
 use super::net::{HostNet, LinkClasses, LinkOptions, Sides};
-use super::note::{Note, Stamped};
-use super::process::{Mark, Process, Tag};
+use super::process::{Process, Tag, Tracepoint};
+use super::rng::{Purpose, below, entity, environment_word};
 use super::time::{SimDuration, SimTime};
-use super::trigger::{MarkHit, Passed};
+use super::trigger::{TracepointRecord, TriggerHit};
 use super::volume::Volume;
 use crate::collections::OrdSet;
 
-pub use super::host::{Contention, HostOptions, Pace};
+pub use super::host::{Contention, HostOptions, Slowdown};
 
-/// When a host had booted, before the run: what counts from there (a grid of expiry) has a random
-/// phase against all else.
+/// Gives each host a random initial uptime, so that anything aligned to its clock, such as expiry
+/// buckets, has a random phase.
 const BOOTED: Purpose = Purpose::named("engine/booted");
 const BOOTED_NS_MAX: u64 = 3_600_000_000_000;
 
 /// How a process is run.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct ProcessOptions {
-    /// Starts so long after the world does.
+    /// The delay from the start of the run to the first start.
     pub start_after: SimDuration,
-    /// Is not started by itself.
+    /// Disables the automatic first start.
     pub manual_start: bool,
-    /// Is started again so long after it ended; `None`: stays down.
+    /// The restart delay after an exit or kill. `None` disables restarts.
     pub restart_after: Option<SimDuration>,
-    /// May look at and kill its neighbours on the host.
+    /// Allows inspecting and killing other processes on the host.
     pub agent: bool,
-    /// Has a disk of its own instead of the host's first.
+    /// A dedicated disk, instead of the host's shared one.
     pub disk: Option<DiskOptions>,
 }
 
@@ -50,7 +46,7 @@ pub struct World {
     pub(super) core: Core,
     pub(super) processes: Vec<Option<Box<dyn Process>>>,
     pub(super) blueprints: Vec<Option<Box<dyn Process>>>,
-    /// Hashes of their names: no two draw the same.
+    /// Hashes of process names. They must be unique, because they key the RNGs.
     entities: OrdSet<u64>,
 }
 
@@ -59,7 +55,7 @@ pub(super) fn id(index: usize) -> u32 {
 }
 
 impl World {
-    /// An empty world: the root of every draw and the links by distance.
+    /// Creates an empty world.
     pub fn new(seed: u64, classes: LinkClasses) -> World {
         let (processes, blueprints) = (Vec::new(), Vec::new());
         World { core: Core::new(seed, classes), processes, blueprints, entities: OrdSet::new() }
@@ -91,14 +87,14 @@ impl World {
             site,
             up: true,
             frozen: false,
-            silent: false,
-            misnamed: false,
-            moves: 0,
+            isolated: false,
+            stale_address: false,
+            address_changes: 0,
             sides: Sides::default(),
             nic_free_at: SimTime::START,
         });
         let address = self.core.address(&format!("host:{name}"));
-        let booted_ns = below(weather_word(address, BOOTED, 0), BOOTED_NS_MAX);
+        let booted_ns = below(environment_word(address, BOOTED, 0), BOOTED_NS_MAX);
         let clock = super::clock::Clock::new(booted_ns, options.drift_ppm);
         self.core.has_drift |= options.drift_ppm != 0;
         let cores = Cores::new(&options, address);
@@ -111,7 +107,7 @@ impl World {
             disk,
             was_running: Vec::new(),
             power_losses: 0,
-            demand: 1,
+            load_multiplier: 1,
         });
         host
     }
@@ -122,22 +118,22 @@ impl World {
         id(self.core.devices.len() - 1)
     }
 
-    /// Linux's `tcp_syn_linear_timeouts`, of all hosts: 0 up to 6.4, then 4.
+    /// Sets `tcp_syn_linear_timeouts` on all hosts. Linux uses 0 up to 6.4 and 4 since.
     pub fn repeat_syns_linearly(&mut self, count: u8) {
         self.core.net.syn_linear_timeouts = count;
     }
 
-    /// Gives two sites a link of their own.
+    /// Sets the link options between two sites.
     pub fn connect_sites(&mut self, one: SiteId, other: SiteId, options: LinkOptions) {
         self.core.net.connect_sites(one, other, options);
     }
 
-    /// Gives the link from one host to another options of its own.
+    /// Overrides the link options from one host to another.
     pub fn override_link(&mut self, from: HostId, to: HostId, options: LinkOptions) {
         self.core.net.override_link(from, to, options);
     }
 
-    /// Reserves a process's id, so that its peers can be told before it is made.
+    /// Allocates a process id, so that peers can refer to it before `install`.
     pub fn reserve(&mut self, name: &str, host: HostId, options: ProcessOptions) -> ProcessId {
         let process = ProcessId(id(self.core.processes.len()));
         let device = match options.disk {
@@ -154,7 +150,7 @@ impl World {
             stopped: false,
             dying: false,
             teardown: SimDuration::ZERO,
-            start_again: false,
+            start_pending: false,
             kept_down: false,
             restart_after: options.restart_after,
             agent: options.agent,
@@ -166,9 +162,9 @@ impl World {
             volume: Volume::default(),
             device,
         });
-        self.core.waits.push(false);
-        self.core.rounds.add_process();
-        self.core.apart.push(false);
+        self.core.must_park.push(false);
+        self.core.periodic_tasks.add_process();
+        self.core.independent.push(false);
         self.core.pinging.add_process(options.agent);
         self.processes.push(None);
         self.blueprints.push(None);
@@ -179,7 +175,7 @@ impl World {
         process
     }
 
-    /// Puts the process in its place: every start takes a copy of it.
+    /// Sets a reserved process's initial value, which is cloned at every start.
     pub fn install(&mut self, process: ProcessId, blueprint: Box<dyn Process>) {
         self.blueprints[process.index()] = Some(blueprint);
     }
@@ -197,25 +193,28 @@ impl World {
         process
     }
 
-    /// Ends the run after so many events, with a finding.
+    /// Sets the event limit. Exceeding it ends the run and is reported by `limit_hit`.
     pub fn limit_events(&mut self, events: u64) {
         self.core.events_max = events;
     }
 
     /// Counts messages from now on.
-    pub fn take_census(&mut self) {
-        self.rouse();
-        self.core.census = Some(Default::default());
+    pub fn count_messages(&mut self) {
+        self.catch_up();
+        self.core.message_counts = Some(Default::default());
         self.core.refresh_watches_messages();
     }
 
-    /// The counts so far.
-    pub fn census(&self) -> Vec<CensusRow> {
+    pub fn message_counts(&self) -> Vec<MessageCountRow> {
         let name = |interface: InterfaceId| self.core.slabs.name(interface);
-        self.core.census.as_ref().map(|census| census.rows(name)).unwrap_or_default()
+        self.core
+            .message_counts
+            .as_ref()
+            .map(|message_counts| message_counts.rows(name))
+            .unwrap_or_default()
     }
 
-    /// The present.
+    /// The current simulated time.
     pub const fn now(&self) -> SimTime {
         self.core.now
     }
@@ -226,17 +225,17 @@ impl World {
         self.core.list.peek()
     }
 
-    /// Events so far.
+    /// The number of events processed.
     pub const fn events(&self) -> u64 {
         self.core.event.0
     }
 
-    /// Over every kernel event; compared only within one version.
+    /// The digest of all kernel events. Comparable only within one hadr version.
     pub const fn digest(&self) -> Digest {
         self.core.digest
     }
 
-    /// Over the neutral history; what is cited.
+    /// The digest of the history, which results cite.
     pub const fn history_digest(&self) -> Digest {
         self.core.history_digest
     }
@@ -258,101 +257,100 @@ impl World {
         self.core.processes[process.index()].started_at
     }
 
-    /// What a timer, lock or disk operation of a process is called.
+    /// The display name of a process's timer, lock or disk operation.
     pub fn tag_name(&self, process: ProcessId, tag: Tag) -> &'static str {
-        let of = |place: &Vec<Option<Box<dyn Process>>>| {
-            place[process.index()].as_ref().map(|process| process.tag_name(tag))
+        let of = |table: &Vec<Option<Box<dyn Process>>>| {
+            table[process.index()].as_ref().map(|process| process.tag_name(tag))
         };
         of(&self.processes).or_else(|| of(&self.blueprints)).unwrap_or("timer")
     }
 
-    /// What a process calls one of its resources.
+    /// The display name of a process's resource.
     pub fn resource_name(&self, process: ProcessId, resource: ResourceId) -> &'static str {
         self.core.resource_name(process, resource)
     }
 
-    /// What has been spoken or listened for so far.
+    /// The names of all interfaces used so far.
     pub fn interfaces(&self) -> impl Iterator<Item = &'static str> {
         self.core.slabs.names()
     }
 
-    /// What an interface is called.
     pub fn interface_name(&self, interface: InterfaceId) -> &'static str {
         self.core.slabs.name(interface)
     }
 
-    /// The notes since the last call.
-    pub fn drain_notes(&mut self) -> std::vec::Drain<'_, Stamped> {
-        self.core.notes.drain(..)
+    /// Drains the buffered history events.
+    pub fn drain_history(&mut self) -> std::vec::Drain<'_, Stamped> {
+        self.core.history.drain(..)
     }
 
-    /// The same for who has an empty vector to give for them.
-    pub fn swap_notes(&mut self, empty: &mut Vec<Stamped>) {
+    /// Takes the buffered history events by swapping in an empty vector.
+    pub fn swap_history(&mut self, empty: &mut Vec<Stamped>) {
         assert!(empty.is_empty());
-        std::mem::swap(&mut self.core.notes, empty);
+        std::mem::swap(&mut self.core.history, empty);
     }
 
-    /// Whether there are notes, turns, hits or broken invariants that nobody has taken.
+    /// Whether any history events, lifecycle events, trigger hits or invariant violations are
+    /// buffered.
     #[inline]
-    pub const fn has_news(&self) -> bool {
-        !self.core.notes.is_empty() || self.has_more_than_notes()
+    pub const fn has_output(&self) -> bool {
+        !self.core.history.is_empty() || self.has_non_history_output()
     }
 
-    /// Whether there are turns, hits or broken invariants.
+    /// Whether any lifecycle events, trigger hits or invariant violations are buffered.
     #[inline]
-    pub const fn has_more_than_notes(&self) -> bool {
-        self.core.turns.len() | self.core.hits.len() | self.core.broken.len() != 0
+    pub const fn has_non_history_output(&self) -> bool {
+        self.core.lifecycle_events.len() | self.core.hits.len() | self.core.violations.len() != 0
     }
 
-    /// Turns in the lives of processes since the last call.
-    pub fn take_turns(&mut self) -> Vec<Turn> {
-        std::mem::take(&mut self.core.turns)
+    /// Takes the lifecycle events since the last call.
+    pub fn take_lifecycle_events(&mut self) -> Vec<LifecycleEvent> {
+        std::mem::take(&mut self.core.lifecycle_events)
     }
 
     /// Triggers hit since the last call.
-    pub fn take_hits(&mut self) -> Vec<MarkHit> {
+    pub fn take_hits(&mut self) -> Vec<TriggerHit> {
         std::mem::take(&mut self.core.hits)
     }
 
-    /// Keeps every mark that is passed from now on.
-    pub fn watch_marks(&mut self) {
-        self.core.passed = Some(Vec::new());
+    /// Starts recording all tracepoint hits.
+    pub fn record_tracepoints(&mut self) {
+        self.core.tracepoint_hits = Some(Vec::new());
     }
 
-    /// Marks passed since the last call; none unless they are watched.
-    pub fn drain_passed(&mut self) -> impl Iterator<Item = Passed> {
-        self.core.passed.iter_mut().flat_map(|passed| passed.drain(..))
+    /// Drains the tracepoint hits. Empty unless `record_tracepoints` was called.
+    pub fn drain_tracepoints(&mut self) -> impl Iterator<Item = TracepointRecord> {
+        self.core.tracepoint_hits.iter_mut().flat_map(|passed| passed.drain(..))
     }
 
-    /// Invariants found broken since the last call.
-    pub fn take_broken(&mut self) -> Vec<Broken> {
-        std::mem::take(&mut self.core.broken)
+    /// Takes the invariant violations since the last call.
+    pub fn take_violations(&mut self) -> Vec<InvariantViolation> {
+        std::mem::take(&mut self.core.violations)
     }
 
-    /// Writes a fact on behalf of a process that can no longer do so.
-    pub fn note(&mut self, by: ProcessId, note: impl Into<Note>) {
-        self.core.note(by, note.into());
+    /// Records a history event on behalf of a process, for example one that has died.
+    pub fn record(&mut self, by: ProcessId, record: impl Into<EncodedEvent>) {
+        self.core.record(by, record.into());
     }
 
-    /// Keeps causes from now on.
+    /// Starts recording causes for critical-path analysis.
     pub fn record_causes(&mut self) {
-        self.rouse();
+        self.catch_up();
         let next = EventId(self.core.event.0 + 1);
         self.core.causes.start(next, self.core.now, CAUSES_MAX);
     }
 
-    /// Lays a mark at a past event, for critical paths alone: no trigger sees it.
-    pub fn lay_milestone(&mut self, event: EventId, mark: Mark) {
-        self.core.causes.milestone(event, mark);
+    /// Attaches a tracepoint to a past event. It affects critical paths but not triggers.
+    pub fn add_milestone(&mut self, event: EventId, tracepoint: Tracepoint) {
+        self.core.causes.milestone(event, tracepoint);
     }
 
-    /// Whether causes are kept now.
-    pub const fn keeps_causes(&self) -> bool {
+    pub const fn is_recording_causes(&self) -> bool {
         self.core.causes.recording()
     }
 
-    /// Keeps no more causes; paths among those that were kept can still be walked.
-    pub const fn end_causes(&mut self) {
+    /// Stops recording causes. Those already recorded remain available.
+    pub const fn stop_recording_causes(&mut self) {
         self.core.causes.end();
     }
 
@@ -361,7 +359,8 @@ impl World {
         self.core.causes.critical_path(end, onset)
     }
 
-    /// Goes on under another lineage: state and history stay, draws are new.
+    /// Forks the run: the copy has the same state and history, but different future randomness for
+    /// each `branch`.
     #[must_use]
     pub fn fork(&self, branch: u64) -> World {
         let mut fork = self.clone();
@@ -383,7 +382,7 @@ impl World {
         fork
     }
 
-    /// The lineage as one word; 0: never forked.
+    /// A hash of the run's fork history; 0 if never forked.
     pub const fn lineage(&self) -> u64 {
         self.core.lineage
     }

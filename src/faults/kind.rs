@@ -1,205 +1,185 @@
-//! Kind: what a fault does to its target.
+//! Fault kinds and their parameters. The runner applies and reverts them.
 //!
-//! Here: the kinds with what each needs to know; whether one strikes hosts, whether it has an end.
-//! Never here: how it is done and taken back (that is the runner), what is told of it (`phrase`).
-//! Modelled on: Jepsen's nemeses, tc-netem(8), FoundationDB's swizzled clogs.
+//! Based on Jepsen's nemeses, tc-netem(8) and FoundationDB's swizzle-clogging.
 
 use super::plan::Group;
 use crate::engine::impair::Impairment;
-use crate::engine::intercept::Mishap;
+use crate::engine::intercept::MessageFault;
 use crate::engine::time::SimDuration;
 
-/// What is done to a target. Kinds of a process, aimed at a host or at more, strike every process
-/// there; kinds of a host, aimed at a process, strike the host that it runs on.
+/// What a fault does. A process fault aimed at hosts affects all their processes. A host fault
+/// aimed at a process affects its host.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Kind {
-    /// SIGKILL to a process; its kernel closes the sockets. Heal: it is started.
+    /// SIGKILL: the kernel closes the process's sockets. Healing restarts the process.
     Kill,
-    /// SIGSTOP to a process, or a long garbage collection: its kernel still accepts. Heal: SIGCONT.
+    /// SIGSTOP or a long GC pause: the kernel still accepts connections. Healing sends SIGCONT.
     Stop,
-    /// A host's virtual machine does not run: nothing there moves, not even the kernel.
+    /// Pauses the host's virtual machine, including its kernel.
     Freeze,
-    /// A host loses power and what was not synced. Heal: it boots, its processes are started.
+    /// The host loses power and unsynced data. Healing boots it and starts its processes.
     PowerLoss,
-    /// A host's network interface is silent; its processes go on.
+    /// Isolates the host by dropping all packets. Its processes keep running.
     Silence,
-    /// A host's processes come up again under another address, as a pod does elsewhere with its
-    /// volume. Others hear nothing, and until the heal they know the old address only.
+    /// The host's processes restart at a new address, like a rescheduled pod with its volume. Peers
+    /// are not notified and use the old address until the fault heals.
     NewAddress,
     /// Packets between the target's hosts and others are dropped.
     Cut(Reach),
-    /// A cut that comes and goes.
+    /// An intermittent partition.
     Flap {
-        /// Between whom.
         reach: Reach,
-        /// How long it is cut each time.
+        /// Duration of each partition.
         down: SimDuration,
-        /// How long it is whole in between.
+        /// Time between partitions.
         up: SimDuration,
     },
-    /// The target's hosts are cut off one by one in a drawn order, and connected in another.
+    /// Disconnects the target's hosts one by one in random order, then reconnects them in another
+    /// order.
     Swizzle {
-        /// From whom each is.
         reach: Reach,
-        /// From one to the next.
+        /// Delay between hosts.
         pause: SimDuration,
     },
-    /// The target's hosts lose each other; everybody else still sees them all.
+    /// Partitions the target's hosts from each other. Other hosts can still reach all of them.
     Partition(Shape),
-    /// Packets between the target's hosts and others suffer.
-    Impair {
-        /// Between whom.
-        reach: Reach,
-        /// What ails them.
-        by: Impairment,
-    },
-    /// A message of one kind that the target sends or gets has a mishap. It strikes with the first.
+    /// Degrades the network between the target's hosts and others.
+    Impair { reach: Reach, by: Impairment },
+    /// Drops or delays messages of one kind to or from the target. Counts as injected at the first
+    /// affected message.
     Intercept {
-        /// Interface and kind, as a census names them.
+        /// `Interface.kind`, as in message counts.
         message: String,
         /// Which part of the call.
         part: Part,
-        /// With whom the target speaks.
+        /// The target's peers.
         reach: Reach,
-        /// Only the n-th, counted from 1: an act without end; else each.
+        /// Affects only the n-th message (from 1), as a one-shot fault. `None` affects all.
         nth: Option<u32>,
-        /// So many more behind the n-th that go the same way, of whatever kind.
+        /// Number of following messages on the same path, of any kind, that are also affected.
         more: u32,
-        /// What becomes of it.
-        mishap: Mishap,
+        /// Whether the message is lost or delayed.
+        mishap: MessageFault,
     },
-    /// Work takes longer.
+    /// Slows a host's CPU or disks.
     Slow {
-        /// Whose.
         device: Device,
-        /// So many times.
+        /// Slowdown factor.
         times: u32,
     },
-    /// Users on a host call more often: a peak, or a backlog that is worked off.
+    /// Raises the request rate of a host's clients, as in a peak or backlog.
     Surge {
-        /// So many times.
+        /// Rate multiplier.
         times: u32,
     },
-    /// A host's disks answer nothing.
+    /// The host's disk I/O hangs.
     DiskStall,
-    /// A host's disks refuse to store.
+    /// The host's disk writes fail.
     DiskFull,
-    /// A host's disks report a sync that they have not made.
+    /// The host's disks acknowledge fsync without persisting.
     DiskLie,
-    /// A process is killed and what it stored is erased. Heal: it is started on what is left.
+    /// Kills the process and erases its data. Healing restarts it with what remains.
     DiskWipe {
-        /// Files of this kind alone.
+        /// Erases only files of this kind.
         files: Option<String>,
     },
-    /// A process is killed, and the end of the log that it wrote last can no longer be read. Heal:
-    /// it is started.
+    /// Kills the process and corrupts the tail of its most recently written log. Healing restarts
+    /// it.
     DiskCorrupt {
-        /// How many of the last records.
+        /// Number of trailing records.
         records: u32,
     },
-    /// Processes are stopped in order and started again, one after the other.
+    /// A graceful rolling restart.
     Restart {
         /// How long each is down.
         down: SimDuration,
         /// From the start of one to the stop of the next.
         pause: SimDuration,
     },
-    /// A host's wall clock is set forward or back; nanoseconds.
+    /// Steps the host's wall clock.
     ClockJump {
-        /// Positive: forward.
+        /// Positive values move it forward.
         by_ns: i64,
     },
     /// A host's clocks run at another rate.
     ClockDrift {
-        /// Parts per million; positive: they gain.
+        /// Parts per million. Positive values run fast.
         ppm: i32,
     },
-    /// An operator gives a command of a system's list.
-    Admin {
-        /// Its name there.
-        command: String,
-        /// The words after it.
-        arguments: Vec<String>,
-    },
-    /// Somebody looks after daemons: whatever is down, and not held there by another fault, is
-    /// started.
+    /// Runs a registered operator command.
+    Admin { command: String, arguments: Vec<String> },
+    /// Restarts any daemon that is down and not kept down by another fault.
     Supervise,
     /// A process is stopped, its volume replaced by a copy, and started.
     Restore(Backup),
-    /// A process is restarted with one line of its configuration wrong, and at the end once more
-    /// without it.
+    /// Misconfiguration: restarts the process with one wrong setting, and again with the correct
+    /// one on healing.
     Typo {
-        /// Under its newest name.
+        /// The key's current name, not a deprecated one.
         key: String,
-        /// One that the key can take.
+        /// A valid value for the key.
         value: String,
     },
 }
 
-/// The other side of a cut.
+/// The other side of a network fault.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Reach {
-    /// Whom the target loses; [`Group::Everything`] leaves out only itself.
+    /// The affected peers. [`Group::Everything`] means all but the target.
     pub from: Vec<Group>,
-    /// Whom it keeps all the same.
+    /// Peers that are not affected.
     pub except: Vec<Group>,
-    /// Which packets are lost.
     pub direction: Direction,
 }
 
-/// Which packets a cut drops, seen from its target.
+/// The direction of affected packets, relative to the target.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Direction {
-    /// All.
     Both,
-    /// What the target sends.
     Outgoing,
-    /// What is sent to the target.
     Incoming,
 }
 
-/// Who of a group still sees whom.
+/// The topology of a partition within a group.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Shape {
-    /// One is alone.
+    /// One host is isolated.
     One,
     /// Two halves; of an odd number the second is larger.
     Halves,
     /// Two halves, and one between them that sees both.
     Bridge,
-    /// In a ring each sees its neighbours, so many that they are a majority: no two the same one.
+    /// Each host reaches its neighbours in a ring, so each sees a different majority.
     Ring,
 }
 
 /// One half of a call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Part {
-    /// What is asked, or a message that nobody answers.
+    /// A request or one-way message.
     Request,
-    /// The answer: what was asked has been done.
+    /// The response, sent after the request took effect.
     Reply,
 }
 
-/// What works on a host.
+/// A host resource that can be slowed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Device {
-    /// Its cores.
     Cpu,
-    /// Its disks.
     Disk,
 }
 
-/// Which copy a process gets back.
+/// The source of a restore.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Backup {
-    /// Of another process's volume, as it is now.
+    /// The current volume of another process.
     Of(Group),
-    /// Of its own volume, taken at this time of the scenario's clock.
+    /// A snapshot of the process's own volume, taken at this scenario time.
     Taken(SimDuration),
 }
 
 impl Kind {
-    /// As written in a file and printed.
+    /// Returns the name used in scenario files and output.
     pub const fn name(&self) -> &'static str {
         match self {
             Kind::Kill => "kill",
@@ -216,8 +196,8 @@ impl Kind {
             Kind::Impair { by: Impairment::Duplication { .. }, .. } => "duplication",
             Kind::Impair { by: Impairment::Delay { .. }, .. } => "delay",
             Kind::Impair { by: Impairment::Narrow { .. }, .. } => "throttle",
-            Kind::Intercept { mishap: Mishap::Late(_), .. } => "message-late",
-            Kind::Intercept { mishap: Mishap::Reset, .. } => "message-lost",
+            Kind::Intercept { mishap: MessageFault::Late(_), .. } => "message-late",
+            Kind::Intercept { mishap: MessageFault::Reset, .. } => "message-lost",
             Kind::Slow { device: Device::Cpu, .. } => "cpu-slow",
             Kind::Slow { device: Device::Disk, .. } => "disk-slow",
             Kind::Surge { .. } => "surge",
@@ -236,8 +216,8 @@ impl Kind {
         }
     }
 
-    /// Whether it strikes hosts; else it strikes processes.
-    pub const fn strikes_hosts(&self) -> bool {
+    /// Whether the fault applies to hosts rather than processes.
+    pub const fn targets_hosts(&self) -> bool {
         match self {
             Kind::Freeze
             | Kind::PowerLoss
@@ -268,8 +248,8 @@ impl Kind {
         }
     }
 
-    /// Whether it makes sense for any one process or host, whoever that is.
-    pub const fn strikes_one(&self) -> bool {
+    /// Whether the fault is meaningful for any single process or host.
+    pub const fn suits_any_target(&self) -> bool {
         match self {
             Kind::Kill
             | Kind::Stop
@@ -300,8 +280,8 @@ impl Kind {
         }
     }
 
-    /// Whether it is an act that has no end of its own.
-    pub const fn is_act(&self) -> bool {
+    /// Whether the fault is a one-shot action with nothing to revert.
+    pub const fn is_one_shot(&self) -> bool {
         match self {
             Kind::Restart { .. }
             | Kind::ClockJump { .. }
@@ -333,15 +313,15 @@ impl Kind {
         }
     }
 
-    /// Whether it takes something from a volume that was durable.
-    pub const fn spoils_a_disk(&self) -> bool {
+    /// Whether the fault can destroy durable data.
+    pub const fn damages_disk(&self) -> bool {
         matches!(
             self,
             Kind::DiskWipe { .. } | Kind::DiskLie | Kind::DiskCorrupt { .. } | Kind::Restore(_)
         )
     }
 
-    /// Between whom it stands, if it does.
+    /// Returns the other side of a network fault.
     pub const fn reach(&self) -> Option<&Reach> {
         match self {
             Kind::Cut(reach)
@@ -373,7 +353,7 @@ impl Kind {
         }
     }
 
-    /// Every group that it names beside its target.
+    /// Returns the groups that the fault refers to, other than its target.
     pub fn groups(&self) -> Vec<&Group> {
         let reached =
             self.reach().into_iter().flat_map(|reach| reach.from.iter().chain(&reach.except));

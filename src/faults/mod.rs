@@ -1,16 +1,13 @@
-//! Faults: what may go wrong, as data, and what became of it.
-//!
-//! Here: kinds, targets, triggers, ends; what became of each planned fault.
-//! Never here: knowledge of a system; where in a file a fault stood.
-//! Modelled on: turmoil's rules, Jepsen's nemesis.
+//! System-independent descriptions of faults and their injection outcomes, after turmoil's rules
+//! and Jepsen's nemesis.
 
+mod describe;
 pub mod draw;
 pub mod kind;
 pub mod outcome;
-mod phrase;
 pub mod plan;
-mod weaken;
+mod shrink;
 
 pub use kind::{Backup, Device, Direction, Kind, Part, Reach, Shape};
-pub use outcome::{Fate, Injury, Unstruck};
+pub use outcome::{Injection, InjectionOutcome, SkipReason};
 pub use plan::{End, Fault, Group, Pick, Target, Trigger, When, Window};

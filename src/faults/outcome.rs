@@ -1,91 +1,87 @@
-//! Outcome: what became of each planned fault.
-//!
-//! Here: who was struck, when, until when; or why nobody was.
-//! Never here: what it did to a service.
-//! Modelled on: ARCHITECTURE, absence 9: no attempt to injure goes unreported.
+//! The outcome of each planned fault. A fault that was not injected is always reported, with the
+//! reason.
 
 use crate::engine::id::{HostId, ProcessId};
 use crate::engine::time::SimTime;
 
-/// A planned fault and its fate.
+/// A planned fault and its outcome.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Injury {
-    /// Its place in the plan.
+pub struct Injection {
+    /// Index in the fault plan.
     pub fault: usize,
-    /// What became of it.
-    pub fate: Fate,
+    /// Whether and where it was injected.
+    pub fate: InjectionOutcome,
 }
 
-/// What became of a planned fault.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Fate {
-    /// It struck.
+pub enum InjectionOutcome {
+    /// The fault was injected.
     Struck {
-        /// When.
+        /// Injection time.
         at: SimTime,
-        /// Which processes; empty for a kind that strikes hosts.
+        /// Affected processes. Empty for a host fault.
         processes: Vec<ProcessId>,
-        /// Which hosts; empty for a kind that strikes processes.
+        /// Affected hosts. Empty for a process fault.
         hosts: Vec<HostId>,
-        /// When it was over; none: not before the end of the run.
+        /// End time, or `None` if the fault outlasted the run.
         until: Option<SimTime>,
     },
-    /// It never struck: the run proves nothing about it.
-    NeverStruck(Unstruck),
+    /// The fault was not injected, so the run did not test it.
+    NeverStruck(SkipReason),
 }
 
-/// Why a planned fault never struck.
+/// Why a planned fault was not injected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Unstruck {
-    /// Its trigger never came.
+pub enum SkipReason {
+    /// The trigger never fired.
     NoTrigger,
-    /// It was due, and until it gave up nobody answered to its target.
+    /// Nothing matched the target before the timeout.
     NoTarget,
-    /// It lay in wait for a message that never passed.
+    /// The message to intercept was never sent.
     NoMessage,
-    /// It restores a copy that had not been taken yet.
+    /// The backup to restore had not been taken yet.
     NoCopy,
-    /// It restores from nobody else, or from files of another kind of daemon.
+    /// The restore source matched no other process with compatible files.
     NoSource,
-    /// Too few answered to its target to be parted like that.
+    /// The target matched too few hosts for the partition shape.
     TooFew,
-    /// Nobody is on the other side of it.
+    /// There is no host on the other side of the network fault.
     NoOther,
     /// Its target keeps no files of that kind.
     NoFiles,
-    /// Its target does not read the key that is mistyped.
+    /// The target does not read the misconfigured key.
     NoKey,
-    /// No client of a workload is there.
+    /// No workload client runs on the target.
     NoUsers,
     /// Its command does not take these arguments.
     Refused,
-    /// Nobody is there to carry its command out.
+    /// No process was available to run the command.
     NoServant,
-    /// Its target could not take it: the process was dead already, say.
+    /// The target was already in that state, for example dead.
     NoEffect,
 }
 
-impl Unstruck {
-    /// As printed.
+impl SkipReason {
+    /// Returns the message shown to users.
     pub const fn phrase(self) -> &'static str {
         match self {
-            Unstruck::NoTrigger => "its trigger never fired",
-            Unstruck::NoTarget => {
+            SkipReason::NoTrigger => "its trigger never fired",
+            SkipReason::NoTarget => {
                 "no process or host matched `target` before `target_timeout` expired"
             }
-            Unstruck::NoMessage => "the message to intercept was never sent",
-            Unstruck::NoCopy => "the backup to restore had not been taken yet",
-            Unstruck::NoSource => {
+            SkipReason::NoMessage => "the message to intercept was never sent",
+            SkipReason::NoCopy => "the backup to restore had not been taken yet",
+            SkipReason::NoSource => {
                 "`from` matches no other process with files that the target can use"
             }
-            Unstruck::TooFew => "`target` matched too few hosts for this partition shape",
-            Unstruck::NoOther => "there is no host on the other side of the network fault",
-            Unstruck::NoFiles => "the target has no files of that kind",
-            Unstruck::NoKey => "the target does not read that configuration key",
-            Unstruck::NoUsers => "no workload client runs on the target",
-            Unstruck::Refused => "the command rejected its arguments; see `hadr list commands`",
-            Unstruck::NoServant => "no process was available to run the command",
-            Unstruck::NoEffect => "the target was already in that state",
+            SkipReason::TooFew => "`target` matched too few hosts for this partition shape",
+            SkipReason::NoOther => "there is no host on the other side of the network fault",
+            SkipReason::NoFiles => "the target has no files of that kind",
+            SkipReason::NoKey => "the target does not read that configuration key",
+            SkipReason::NoUsers => "no workload client runs on the target",
+            SkipReason::Refused => "the command rejected its arguments; see `hadr list commands`",
+            SkipReason::NoServant => "no process was available to run the command",
+            SkipReason::NoEffect => "the target was already in that state",
         }
     }
 }

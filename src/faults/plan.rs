@@ -1,34 +1,31 @@
-//! Plan: one fault as someone wrote it: whom it strikes, when, until when (`kind`: what it does).
+//! A planned fault: its kind, target, trigger and end, like a Jepsen nemesis operation.
 //!
-//! Here: the data, names unresolved. Who answers to a name is found when the fault strikes.
-//! Never here: ids, hosts' states, a system's word.
-//! Modelled on: Jepsen's nemesis operations; DESIGN 3.6, triggers and targets.
+//! Names stay unresolved until the fault is injected.
 
 use super::kind::Kind;
 use crate::engine::time::SimDuration;
-use crate::history::{NoteName, Role};
+use crate::history::{EventName, Role};
 
 /// One planned fault.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Fault {
-    /// Unique in a plan: reports name it, draws are addressed by it.
+    /// Unique within a plan. Appears in reports and seeds the fault's random values.
     pub name: String,
-    /// What is done.
     pub kind: Kind,
-    /// To whom. Bound when the fault strikes; the heal goes to the same.
+    /// Resolved at injection. Healing applies to the same processes or hosts.
     pub target: Target,
-    /// When.
+    /// When the fault is injected.
     pub when: When,
-    /// Until when.
+    /// When the fault ends.
     pub until: End,
-    /// How long the fault waits for a target that nobody is, once it is due.
+    /// How long a due fault waits for its target to match.
     pub give_up: SimDuration,
 }
 
-/// A set of processes or hosts that a name stands for.
+/// A named set of processes or hosts.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Group {
-    /// Those that a registered selector finds in the history: `active-namenode`.
+    /// The processes matched by a registered selector, such as `active-namenode`.
     Selector(String),
     /// Every process of a role: `journalnode`.
     Role(String),
@@ -42,153 +39,153 @@ pub enum Group {
     Site(String),
     /// Every host of every site of a region.
     Region(String),
-    /// The same of the region in which a site lies, whatever it is called.
+    /// Every host in the region that contains the named site.
     RegionOf(String),
-    /// Every host that depends on one feed of power, chiller or switch.
+    /// Every host in a failure domain, such as a power feed, chiller or switch.
     Domain(String),
-    /// The processes of a role on the hosts of others: `sshd@active-namenode`.
+    /// The processes of a role that share hosts with another group: `sshd@active-namenode`.
     Beside {
-        /// Which role or selector; or [`Group::SERVERS`].
+        /// A role, a selector or [`Group::SERVERS`].
         role: String,
-        /// Beside whom.
+        /// The group whose hosts are searched.
         whom: Box<Group>,
     },
-    /// Whoever set the fault off.
+    /// The process that fired the fault's trigger.
     Actor,
-    /// All hosts on which a daemon runs: clients elsewhere live to tell what is lost.
+    /// All hosts that run a daemon. Clients on other hosts survive to audit the loss.
     Servers,
     /// All hosts.
     Everything,
 }
 
 impl Group {
-    /// As it is written: all daemons, and no client. `servers@rack:a` are those of one rack.
+    /// The pseudo-role of all daemons, excluding clients. `servers@rack:a` selects those in one
+    /// rack.
     pub const SERVERS: &str = "servers";
 }
 
-/// Whom a fault strikes.
+/// The processes or hosts that a fault affects.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Target {
-    /// Out of these.
+    /// The candidates.
     pub of: Group,
-    /// Which ones, if a selector finds several.
+    /// Applies if a selector matches several processes.
     pub pick: Pick,
 }
 
-/// Which of several that a selector finds.
+/// How to choose among a selector's matches.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Pick {
-    /// The one whose claim is newest; of several clusters, in the first that has one.
+    /// The most recent claimant, in the first cluster that has a match.
     Newest,
-    /// The one whose claim is oldest, likewise.
+    /// The earliest claimant, in the first cluster that has a match.
     Oldest,
-    /// The one that the topology names first: of several clusters, that of the first.
+    /// The first match in topology order.
     First,
     /// All of them.
     All,
 }
 
-/// When a fault strikes or ends.
+/// When a fault starts or ends.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct When {
-    /// What must have happened.
+    /// The event to wait for.
     pub trigger: Trigger,
-    /// In which part of the scenario's clock a trigger looks out for it.
+    /// The interval in which the trigger is armed.
     pub window: Window,
-    /// How long after it.
+    /// Delay after the trigger.
     pub after: SimDuration,
-    /// And so much later at most: drawn, once for all that say the same.
+    /// Maximum additional random delay. Faults with the same value share one sample.
     pub within: SimDuration,
 }
 
-/// A part of the scenario's clock.
+/// An interval on the scenario's clock.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Window {
-    /// What happened before does not count.
+    /// Earlier events are ignored.
     pub since: SimDuration,
-    /// If it has not happened by then, it never will; none: there is no such time.
+    /// The deadline after which the trigger can no longer fire, if any.
     pub before: Option<SimDuration>,
 }
 
-/// What sets a fault off.
+/// An event that starts or ends a fault.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Trigger {
-    /// The end of the warm-up; with [`When::after`] a time of the scenario's clock.
+    /// The end of the warm-up, so that [`When::after`] is a time on the scenario's clock.
     Clock,
-    /// Every other fault of the plan is over, but for those that wait for the same.
+    /// All other faults have ended, except those with this same trigger.
     OthersOver,
-    /// The n-th passage of a mark after the warm-up.
+    /// The n-th hit of a tracepoint after the warm-up.
     Mark {
         /// Its registered name.
         mark: String,
         /// Counted from 1.
         nth: u32,
-        /// By whom; anybody if nothing is said.
+        /// Restricts the trigger to these processes.
         by: Option<Group>,
     },
-    /// A crash point: in the step in which the target itself passes a mark.
+    /// A crash point: fires within the step in which the target hits a tracepoint.
     Step {
-        /// The mark's registered name.
+        /// The tracepoint's registered name.
         mark: String,
-        /// The n-th passage after the warm-up, counted from 1.
+        /// The n-th hit after the warm-up, counted from 1.
         nth: u32,
-        /// So many further effects of the step happen first.
+        /// Number of further effects that the step performs before the crash.
         effects: u32,
     },
     /// The n-th time after the warm-up that a process takes a role.
     RoleClaimed {
-        /// Which role.
         role: Role,
         /// Counted from 1.
         nth: u32,
-        /// By whom; anybody if nothing is said.
+        /// Restricts the trigger to these processes.
         by: Option<Group>,
     },
-    /// The n-th time after the warm-up that a process gives a role up, or ends in it.
+    /// The n-th time after the warm-up that a process loses a role, including by exiting.
     RoleLost {
-        /// Which role.
         role: Role,
         /// Counted from 1.
         nth: u32,
-        /// By whom; anybody if nothing is said.
+        /// Restricts the trigger to these processes.
         by: Option<Group>,
     },
-    /// The n-th note of a name after the warm-up.
+    /// The n-th occurrence of a named event after the warm-up.
     Noted {
         /// Its registered name.
-        note: NoteName,
+        note: EventName,
         /// Counted from 1.
         nth: u32,
-        /// By whom; anybody if nothing is said.
+        /// Restricts the trigger to these processes.
         by: Option<Group>,
     },
 }
 
-/// When a fault is over.
+/// When a fault ends.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum End {
-    /// A span after it struck.
+    /// A fixed time after injection.
     After(SimDuration),
-    /// On a trigger after it struck; when its window closes at the latest.
+    /// When a trigger fires after injection, or at the latest when its window closes.
     On(When),
-    /// Never, and someone said so.
+    /// Explicitly permanent.
     Never,
-    /// Never, and the design is meant to bear it: what must come right after the last heal must do
-    /// so while it lasts.
+    /// Permanent, and the design must tolerate it: recovery properties are checked while it
+    /// persists.
     Tolerated,
-    /// It is an act, with nothing to heal.
+    /// A one-shot action with nothing to revert.
     Act,
 }
 
 impl Fault {
-    /// Whether it injures nobody but brings a design up: an operator's command at the clock's zero.
-    pub fn brings_up(&self) -> bool {
+    /// Whether this is cluster setup rather than a failure: an operator command at time zero.
+    pub fn is_setup(&self) -> bool {
         let at_zero = self.when == When::at(SimDuration::ZERO);
         at_zero && matches!(self.kind, Kind::Admin { .. })
     }
 
-    /// Whether it is what other faults strike under: daemons are looked after, or all is slow.
-    pub fn is_climate(&self) -> bool {
+    /// Whether this is a background condition for other faults: supervision or a cluster-wide
+    /// slowdown.
+    pub fn is_background(&self) -> bool {
         let slows = matches!(self.kind, Kind::Slow { .. } | Kind::Impair { .. });
         self.kind == Kind::Supervise || slows && self.target.of == Group::Everything
     }
@@ -214,7 +211,7 @@ impl When {
 }
 
 impl Trigger {
-    /// The same, at its n-th occurrence.
+    /// Sets which occurrence fires the trigger.
     #[must_use]
     pub fn nth(self, count: u32) -> Trigger {
         match self {
@@ -240,7 +237,7 @@ impl Trigger {
         }
     }
 
-    /// By whom.
+    /// Returns the group to which the trigger is restricted.
     pub const fn by(&self) -> Option<&Group> {
         match self {
             Trigger::Clock | Trigger::OthersOver | Trigger::Step { .. } => None,

@@ -1,8 +1,4 @@
-//! Shared log: what grows with a run, in chunks that clones share.
-//!
-//! Here: append and iteration; a clone copies at most one chunk.
-//! Never here: removal, lookup.
-//! Modelled on: ropes of `Arc`ed leaves.
+//! An append-only list whose clones share full chunks and copy only the tail.
 
 use std::sync::Arc;
 
@@ -22,7 +18,6 @@ impl<T> Default for SharedLog<T> {
 }
 
 impl<T> SharedLog<T> {
-    /// Appends.
     pub fn push(&mut self, value: T) {
         self.tail.push(value);
         if self.tail.len() == CHUNK {
@@ -30,7 +25,6 @@ impl<T> SharedLog<T> {
         }
     }
 
-    /// In the order of appending.
     pub fn iter(&self) -> impl Iterator<Item = &T> {
         self.full.iter().flat_map(|chunk| chunk.iter()).chain(&self.tail)
     }
@@ -41,7 +35,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_clone_keeps_its_past_and_shares_it() {
+    fn shared_log_clone_shares_full_chunks() {
         let mut log = SharedLog::default();
         (0..CHUNK * 2 + 3).for_each(|n| log.push(n));
         let before = log.clone();

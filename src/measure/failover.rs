@@ -1,23 +1,19 @@
-//! Failover: an active or leading role that another process takes over.
-//!
-//! Here: who held each role last, and each change of hands.
-//! Never here: whether the change was wanted.
-//! Modelled on: the line "Failover to" of Hadoop's ZKFailoverController.
+//! Detects failovers: an active or leader role passing to another process, as in the "Failover to"
+//! log line of Hadoop's `ZKFailoverController`.
 
 use crate::collections::OrdMap;
+use crate::engine::encoded_event::Stamped;
 use crate::engine::id::ProcessId;
-use crate::engine::note::Stamped;
 use crate::engine::time::SimTime;
 use crate::history::{ResourceName, Role};
 
-/// A role changed hands.
+/// A change of active node or leader.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Failover {
-    /// Of what.
     pub resource: ResourceName,
-    /// Who held it last.
+    /// The previous holder of the role.
     pub from: ProcessId,
-    /// Who holds it now.
+    /// The new holder.
     pub to: ProcessId,
     /// When it was claimed.
     pub at: SimTime,
@@ -27,27 +23,27 @@ pub struct Failover {
 #[derive(Clone, Debug, Default)]
 pub(super) struct Tracker {
     holders: OrdMap<(ResourceName, Role), ProcessId>,
-    found: Vec<Failover>,
+    failovers: Vec<Failover>,
 }
 
 impl Tracker {
-    pub(super) fn claimed(&mut self, entry: &Stamped, resource: ResourceName, role: Role) {
+    pub(super) fn on_role_claimed(&mut self, entry: &Stamped, resource: ResourceName, role: Role) {
         match role {
             Role::Active | Role::Leader => {}
             Role::Standby | Role::Follower | Role::Controller => return,
         }
         let before = self.holders.insert((resource, role), entry.by);
         if let Some(from) = before.filter(|from| *from != entry.by) {
-            self.found.push(Failover { resource, from, to: entry.by, at: entry.at });
+            self.failovers.push(Failover { resource, from, to: entry.by, at: entry.at });
         }
     }
 
-    /// When a role changed hands last.
+    /// Returns the time of the latest failover.
     pub(super) fn last(&self) -> Option<SimTime> {
-        self.found.last().map(|failover| failover.at)
+        self.failovers.last().map(|failover| failover.at)
     }
 
     pub(super) fn finish(self) -> Vec<Failover> {
-        self.found
+        self.failovers
     }
 }

@@ -1,15 +1,12 @@
-//! Interval: how sure a share or a difference between two designs is.
+//! 95 % confidence intervals for proportions and for paired differences between designs.
 //!
-//! Shares of rare events carry Clopper-Pearson intervals (they cover at least 95 %); of none in n
-//! the rule of three, 3/n, bounds the share; shares near one half carry Wilson's. Two designs are
-//! compared on the same replications: the median of the paired differences has an interval between
-//! two order statistics, without assumptions. A pair in which only one run came back is longer or
-//! shorter than every finite difference; one in which neither did could be either, so the lower
-//! end takes it for the shortest and the upper end for the longest.
+//! Rare events use Clopper-Pearson intervals (Clopper and Pearson 1934), or the rule of three (3/n)
+//! if there are none. Proportions near one half use Wilson intervals (Wilson 1927).
 //!
-//! Here: exact and near-exact 95 % intervals.
-//! Never here: the normal approximation of a mean; resampling.
-//! Modelled on: Clopper and Pearson 1934; Wilson 1927; Hollander and Wolfe, the sign test.
+//! Designs are compared on the same replications. The median difference has a distribution-free
+//! interval between two order statistics (the sign test; Hollander and Wolfe). If only one run of a
+//! pair recovered, the difference is treated as infinite. If neither did, it counts as the smallest
+//! difference for the lower bound and the largest for the upper bound.
 #![expect(clippy::float_arithmetic, reason = "measure: probabilities")]
 
 use statrs::distribution::{Beta, ContinuousCDF};
@@ -18,16 +15,16 @@ use super::outage::Rto;
 use super::quantile::{COVERAGE, Level, Ranks, ranks};
 use crate::engine::floats;
 
-/// A share with its 95 % interval.
+/// A proportion with its 95 % confidence interval.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Share {
-    /// How many.
+    /// Number of occurrences.
     pub events: u64,
-    /// Of how many.
+    /// Number of trials.
     pub of: u64,
-    /// Lower end.
+    /// Lower confidence bound.
     pub lower: f64,
-    /// Upper end.
+    /// Upper confidence bound.
     pub upper: f64,
 }
 
@@ -39,7 +36,7 @@ pub(super) fn float(n: u64) -> f64 {
     n as f64
 }
 
-/// For rare events: exact, at least 95 %; none or all of them give the rule of three.
+/// Returns the Clopper-Pearson interval, or uses the rule of three if `events` is 0 or `of`.
 pub fn rare(events: u64, of: u64) -> Share {
     let (k, n) = (float(events), float(of));
     let tail = (1.0 - COVERAGE) / 2.0;
@@ -67,24 +64,24 @@ pub fn wilson(events: u64, of: u64) -> Share {
     Share { events, of, lower: (middle - half).max(0.0), upper: (middle + half).min(1.0) }
 }
 
-/// A difference between two runs of one replication, in nanoseconds; ends that were not seen sort
-/// outside of all that were.
+/// The difference between two runs of one replication, in nanoseconds. Censored differences sort
+/// outside all finite ones.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Difference {
-    /// The first did not come back, the second did.
+    /// Only the second run recovered.
     Shorter,
     /// Second minus first.
     By(i128),
-    /// The second did not come back, the first did.
+    /// Only the first run recovered.
     Longer,
 }
 
 /// The comparison of two designs on the same replications.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Paired {
-    /// Pairs.
+    /// Number of pairs.
     pub pairs: u64,
-    /// Pairs in which neither came back.
+    /// Number of pairs in which neither run recovered.
     pub neither: u64,
     /// Median of second minus first, the undecided pairs left out.
     pub median: Option<Difference>,
@@ -94,7 +91,8 @@ pub struct Paired {
     pub shorter: Share,
     /// Pairs in which the second was longer.
     pub longer: Share,
-    /// Variance of independent samples over that of the pairs, among those both seen to end.
+    /// Variance of the difference for independent samples divided by that for paired samples. Uses
+    /// uncensored pairs only.
     pub variance_reduction: Option<f64>,
 }
 
@@ -111,14 +109,16 @@ pub fn paired(first: &[Rto], second: &[Rto]) -> Paired {
         (low, known.get(rank).copied().unwrap_or(Difference::Longer))
     };
     let ends = |ranks: Ranks| (with_unknown(ranks.lower).0, with_unknown(ranks.upper).1);
-    let count = |is: fn(&Difference) -> bool| known.iter().filter(|one| is(one)).count() as u64;
+    let count = |is: fn(&Difference) -> bool| {
+        known.iter().filter(|difference| is(difference)).count() as u64
+    };
     Paired {
         pairs: of,
         neither: neither as u64,
         median: known.get(known.len().div_ceil(2).saturating_sub(1)).copied(),
         interval: ranks(first.len(), Level::MEDIAN).map(ends),
-        shorter: wilson(count(|one| *one < Difference::By(0)), of),
-        longer: wilson(count(|one| Difference::By(0) < *one), of),
+        shorter: wilson(count(|difference| *difference < Difference::By(0)), of),
+        longer: wilson(count(|difference| Difference::By(0) < *difference), of),
         variance_reduction: variance_reduction(pairs()),
     }
 }
@@ -133,7 +133,7 @@ fn difference(first: Rto, second: Rto) -> Option<Difference> {
     }
 }
 
-/// Folded in order of replication.
+/// Sums in replication order.
 fn variance_reduction(pairs: impl Iterator<Item = (Rto, Rto)>) -> Option<f64> {
     let seconds = |rto: Rto| float(rto.span().as_nanos()) / 1e9;
     let ended = pairs.filter(|(first, second)| !first.censored() && !second.censored());
@@ -143,9 +143,10 @@ fn variance_reduction(pairs: impl Iterator<Item = (Rto, Rto)>) -> Option<f64> {
         let mean = ended.iter().map(of).sum::<f64>() / n;
         ended.iter().map(of).map(|x| (x - mean) * (x - mean)).sum::<f64>() / (n - 1.0)
     };
-    let of_pairs = variance(|(first, second)| second - first);
-    let apart = variance(|(first, _)| *first) + variance(|(_, second)| *second);
-    (2 <= ended.len() && 0.0 < of_pairs && 0.0 < apart).then(|| apart / of_pairs)
+    let paired_variance = variance(|(first, second)| second - first);
+    let independent_variance = variance(|(first, _)| *first) + variance(|(_, second)| *second);
+    (2 <= ended.len() && 0.0 < paired_variance && 0.0 < independent_variance)
+        .then(|| independent_variance / paired_variance)
 }
 
 #[cfg(test)]
@@ -158,20 +159,20 @@ mod tests {
         Rto::Lasted(SimDuration::from_secs(s))
     }
 
-    fn near(found: f64, known: f64) {
+    fn assert_close(found: f64, known: f64) {
         assert!((found - known).abs() < 5e-5, "{found} is not {known}");
     }
 
     #[test]
-    fn shares_agree_with_printed_tables() {
+    fn intervals_match_r() {
         let share = rare(2, 20); // R: binom.test(2, 20)
-        near(share.lower, 0.012_35);
-        near(share.upper, 0.316_98);
+        assert_close(share.lower, 0.012_35);
+        assert_close(share.upper, 0.316_98);
         let none = rare(0, 300);
         assert_eq!((none.lower, none.upper), (0.0, 0.01));
         let share = wilson(5, 20); // R: prop.test(5, 20, correct = FALSE)
-        near(share.lower, 0.111_86);
-        near(share.upper, 0.468_70);
+        assert_close(share.lower, 0.111_86);
+        assert_close(share.upper, 0.468_70);
     }
 
     /// Exact probability that the interval of Binomial(n, p) covers p.
@@ -190,7 +191,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn rare_shares_cover(of in 1_u64..60, p in 0.01_f64..0.5) {
+        fn proportion_intervals_reach_coverage(of in 1_u64..60, p in 0.01_f64..0.5) {
             // The rule of three is a one-sided bound of 95 %, the rest two-sided.
             prop_assert!(0.925 <= coverage(of, p, rare));
             // Wilson's covers 95 % on average; near one half it comes close.
@@ -199,7 +200,7 @@ mod tests {
     }
 
     #[test]
-    fn paired_differences_see_through_common_weather() {
+    fn pairing_cancels_common_noise() {
         let first: Vec<_> = (0..100).map(|n| lasted(10 + n * 37 % 100)).collect();
         let second: Vec<_> = (0..100).map(|n| lasted(8 + n * 37 % 100 + n % 2)).collect();
         let found = paired(&first, &second);
@@ -211,15 +212,15 @@ mod tests {
     }
 
     #[test]
-    fn what_did_not_come_back_widens_the_interval() {
+    fn censored_pairs_widen_interval() {
         let never = Rto::LongerThan(SimDuration::from_secs(300));
         let first = [[lasted(5); 4], [never; 4]].concat();
         let second = [[lasted(7); 4], [never; 4]].concat();
         let found = paired(&first, &second);
         assert_eq!((found.neither, found.median), (4, Some(Difference::By(2_000_000_000))));
         assert_eq!(found.interval, Some((Difference::Shorter, Difference::Longer)));
-        let (gone, back) = ([never; 8], [lasted(1); 8]);
-        assert_eq!(paired(&gone, &back).median, Some(Difference::Shorter));
+        let (censored, recovered) = ([never; 8], [lasted(1); 8]);
+        assert_eq!(paired(&censored, &recovered).median, Some(Difference::Shorter));
         assert_eq!(paired(&[], &[]).median, None);
     }
 }

@@ -1,15 +1,14 @@
-//! Latency: how long requests took while nothing was wrong.
+//! A histogram of request latencies before the first fault.
 //!
-//! Here: a histogram with buckets of under one per cent; its quantiles err upwards, by one bucket.
-//! Never here: requests after the first fault.
-//! Modelled on: HdrHistogram, with 128 buckets to an octave.
+//! Like HdrHistogram, with 128 buckets per power of two. Quantiles are rounded up to the bucket
+//! bound, by less than 1 %.
 
 use crate::collections::OrdMap;
 use crate::engine::time::SimDuration;
 
 const BITS: u32 = 7;
 
-/// Counts per bucket; only buckets in use take room.
+/// Sparse counts per bucket.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Latencies {
     counts: OrdMap<u32, u64>,
@@ -33,7 +32,7 @@ impl Latencies {
     }
 }
 
-/// The first `BITS + 1` significant bits and the place of the first of them.
+/// Encodes the top `BITS + 1` significant bits and their exponent.
 fn bucket(ns: u64) -> u32 {
     let octave = (u64::BITS - ns.leading_zeros()).saturating_sub(BITS + 1);
     let mantissa = u32::try_from(ns >> octave).unwrap_or(u32::MAX);
@@ -54,7 +53,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn a_bucket_holds_its_values_and_is_narrow(ns in any::<u64>()) {
+        fn bucket_bounds_are_tight(ns in any::<u64>()) {
             let bound = bound(bucket(ns));
             prop_assert!(ns <= bound);
             prop_assert!(bound - ns <= ns >> BITS);
@@ -66,7 +65,7 @@ mod tests {
     }
 
     #[test]
-    fn a_quantile_is_a_rank() {
+    fn latency_quantile_uses_nearest_rank() {
         let mut latencies = Latencies::default();
         assert_eq!(latencies.quantile(99, 100), None);
         (1..=100).for_each(|ns| latencies.record(SimDuration::from_nanos(ns)));

@@ -1,10 +1,11 @@
-//! Measure: outages, loss, split brain, quantiles and intervals.
+//! Measures outages, data loss and split brain from a run's history, and provides statistics over
+//! runs.
 //!
-//! Here: definitions in words at the top of each file; floats only here and in report.
-//! Never here: a replication flow's schedule or lag; protocol or system types.
-//! Modelled on: hyperfine, order-statistic intervals.
+//! Each module defines its metric. None depends on protocol or system types. Floating-point
+//! arithmetic is confined to this module and `report`.
 
 pub mod agreement;
+mod client_gaps;
 pub mod failover;
 pub mod interval;
 pub mod latency;
@@ -12,42 +13,42 @@ pub mod loss;
 pub mod mean;
 pub mod outage;
 pub mod quantile;
-mod silence;
 pub mod split_brain;
 mod staleness;
 pub mod survival;
 
 use crate::collections::OrdMap;
+use crate::engine::encoded_event::Stamped;
 use crate::engine::id::ProcessId;
-use crate::engine::note::Stamped;
 use crate::engine::time::{SimDuration, SimTime};
-use crate::history::{Fact, OpId, Outcome, Position, ResourceName, ServiceName};
+use crate::history::{HistoryEvent, OpId, Outcome, Position, ResourceName, ServiceName};
 
 pub use failover::Failover;
 pub use loss::Loss;
-pub use outage::{Good, Outage, Rto};
-pub use split_brain::{Moment, SplitBrain};
+pub use outage::{GoodRequest, Outage, Rto};
+pub use split_brain::{Occurrence, SplitBrain};
 
-/// What is measured, and by which windows.
+/// Measurement settings.
 #[derive(Clone, Debug)]
 pub struct Setup {
     /// Number of services; their names are `0..services`.
     pub services: u32,
     /// Number of resources; their names are `0..resources`.
     pub resources: u32,
-    /// Outages parted by less are one; a run ends no sooner after the last of them.
+    /// Outages separated by less than this are merged. A run continues at least this long after the
+    /// last one.
     pub stability: SimDuration,
-    /// The least noticeable delay.
+    /// Minimum latency threshold for an outage.
     pub noticeable_min: SimDuration,
-    /// The onset of every outage, in place of the fault that struck last.
+    /// A fixed onset for every outage, instead of the most recent fault.
     pub measure_from: Option<SimTime>,
-    /// The end of the warm-up: requests invoked before are no part of an outage, nor of what is
-    /// noticeable. (Their writes are part of the audit.)
+    /// End of the warm-up. Earlier requests do not count towards outages or the latency quantile,
+    /// but their writes are audited.
     pub since: SimTime,
 }
 
 impl Setup {
-    /// The windows of the definition: stability 30 s, noticeable delay of at least 1 s.
+    /// Uses the defaults: a 30 s stability window and a latency threshold of at least 1 s.
     pub fn new(services: u32, resources: u32) -> Setup {
         Setup {
             services,
@@ -65,29 +66,29 @@ impl Setup {
 pub struct Measures {
     stability: SimDuration,
     since: SimTime,
-    disturbed: Option<SimTime>,
-    /// Requests that are open before anything is measured.
-    early: OrdMap<OpId, (ServiceName, ProcessId, SimTime)>,
-    /// Of open requests that are not the first thread's.
+    last_disturbance: Option<SimTime>,
+    /// Requests in flight during the warm-up.
+    warmup_requests: OrdMap<OpId, (ServiceName, ProcessId, SimTime)>,
+    /// The thread of each request in flight, unless it is thread 0.
     threads: OrdMap<OpId, u32>,
     services: Vec<outage::Tracker>,
     losses: Vec<loss::Tracker>,
-    silences: Vec<silence::Tracker>,
+    silences: Vec<client_gaps::Tracker>,
     staleness: staleness::Tracker,
     resources: Vec<split_brain::Tracker>,
     failovers: failover::Tracker,
 }
 
-/// What one service's clients went through.
+/// The measurements of one service, as seen by its clients.
 #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct ServiceMeasure {
-    /// A request that takes longer is bad.
+    /// The latency threshold above which a request is bad.
     pub noticeable: SimDuration,
     /// Every outage, in order of time.
     pub outages: Vec<Outage>,
-    /// The longest outage's; zero if nobody noticed anything.
+    /// The RTO of the longest outage, or zero if there was none.
     pub rto: Rto,
-    /// Which of `outages` that is.
+    /// Index of the worst outage in `outages`.
     pub worst: Option<usize>,
     /// From the worst outage's onset to the end of the first good request that was invoked after
     /// the onset and no sooner than the outage's first bad request.
@@ -97,46 +98,50 @@ pub struct ServiceMeasure {
     /// The longest time that each client went without an acknowledgement, ascending; each thread of
     /// a closed loop is one.
     pub silences: Vec<SimDuration>,
-    /// How long ago what a read showed had been replaced, at most; none: nobody reads what others
-    /// write.
+    /// The longest time for which a value that was read had already been overwritten. `None` if no
+    /// client reads another's writes.
     #[serde(default)]
     pub staleness: Option<SimDuration>,
     /// The length of the union of bad intervals, gaps not included.
     pub unavailable: SimDuration,
-    /// Data were damaged and repaired: an outage, though requests were served meanwhile.
+    /// Whether data was damaged and repaired. This counts as an outage even if requests were
+    /// served.
     #[serde(default)]
     pub damaged: bool,
-    /// Somebody was served in the last stability window, be it within an outage of others.
+    /// Whether any request was served in the last stability window, even during a partial outage.
     #[serde(default)]
     pub served_at_end: bool,
     /// Requests served.
     pub acked: u64,
     /// Requests answered with failure.
     pub failed: u64,
-    /// Requests whose outcome the client never heard, those open at the end included.
+    /// Requests with an unknown outcome, including those in flight at the end.
     pub unknown: u64,
-    /// The mean span between two invocations: no onset or end is known more finely.
+    /// Mean time between invocations, which limits the precision of outage boundaries.
     pub resolution: Option<SimDuration>,
     /// What the audit found; `None` if no write was acknowledged.
     pub loss: Option<Loss>,
 }
 
 impl ServiceMeasure {
-    /// The RTO if outages with no good request between them were one, where that is more: a later
-    /// fault has become the onset of the rest, since nobody asked for a stability window.
-    pub fn unbroken(&self) -> Option<SimDuration> {
+    /// Returns the RTO with outages merged if no good request separates them, provided that exceeds
+    /// `rto`.
+    ///
+    /// This happens when clients are idle for a stability window and a later fault becomes the
+    /// onset of the remainder.
+    pub fn merged_rto(&self) -> Option<SimDuration> {
         let chains = self.outages.split_inclusive(|outage| outage.ended_by.is_some());
         let spans = chains.filter_map(|chain| Some(chain.last()?.to.since(chain[0].onset)));
         spans.max().filter(|span| self.rto.span() < *span)
     }
 
-    /// All requests, however they ended; zero if nobody calls the service.
+    /// Returns the total number of requests, whatever their outcome.
     pub const fn requests(&self) -> u64 {
         self.acked + self.failed + self.unknown
     }
 }
 
-/// Everything that was measured in one run; services and resources by their dense names.
+/// The measurements of one run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Measured {
     /// By `ServiceName`.
@@ -148,177 +153,180 @@ pub struct Measured {
 }
 
 impl Measures {
-    /// Nothing seen yet.
     pub fn new(setup: &Setup) -> Measures {
         let Setup { services, resources, .. } = *setup;
         Measures {
             stability: setup.stability,
             since: setup.since,
-            disturbed: None,
-            early: OrdMap::new(),
+            last_disturbance: None,
+            warmup_requests: OrdMap::new(),
             threads: OrdMap::new(),
             services: (0..services).map(|_| outage::Tracker::new(setup)).collect(),
             losses: (0..services).map(|_| loss::Tracker::default()).collect(),
-            silences: (0..services).map(|_| silence::Tracker::default()).collect(),
+            silences: (0..services).map(|_| client_gaps::Tracker::default()).collect(),
             staleness: staleness::Tracker::new(setup.since),
             resources: (0..resources).map(|_| split_brain::Tracker::default()).collect(),
             failovers: failover::Tracker::default(),
         }
     }
 
-    /// Measuring begins: whoever waits for an answer waits from now on.
+    /// Ends the warm-up. Requests in flight are treated as invoked at that time.
     fn begin(&mut self) {
-        while let Some((op, (service, by, _))) = self.early.pop_first() {
-            self.invoked(self.since, by, service, op);
+        while let Some((op, (service, by, _))) = self.warmup_requests.pop_first() {
+            self.on_invoked(self.since, by, service, op);
         }
     }
 
-    fn invoked(&mut self, at: SimTime, by: ProcessId, service: ServiceName, op: OpId) {
+    fn on_invoked(&mut self, at: SimTime, by: ProcessId, service: ServiceName, op: OpId) {
         let service = service.0 as usize;
         if let Some(tracker) = self.services.get_mut(service) {
-            tracker.invoked(at, by, op);
+            tracker.on_invoked(at, by, op);
             let thread = self.threads.get(&op).copied().unwrap_or(0);
-            self.silences[service].invoked(at, (by, thread));
+            self.silences[service].on_invoked(at, (by, thread));
         }
     }
 
-    /// One more entry of the history, in order of time, and what it says.
+    /// Processes the next history entry, in time order. `decoded` is the entry's event.
     #[inline(always)]
-    pub fn observe(&mut self, entry: &Stamped, fact: &Fact) {
-        if !self.early.is_empty() && self.since <= entry.at {
+    pub fn observe(&mut self, entry: &Stamped, decoded: &HistoryEvent) {
+        if !self.warmup_requests.is_empty() && self.since <= entry.at {
             self.begin();
         }
-        if let Fact::Acknowledged { resource, position, .. } = *fact {
+        if let HistoryEvent::Acknowledged { resource, position, .. } = *decoded {
             if let Some(tracker) = self.resource(resource) {
-                tracker.acknowledged(entry, position);
+                tracker.on_acknowledged(entry, position);
             }
-        } else if let Fact::RoleWrote { resource, position, .. } = *fact {
+        } else if let HistoryEvent::RoleWrote { resource, position, .. } = *decoded {
             if let Some(tracker) = self.resource(resource) {
-                tracker.wrote(entry, position);
+                tracker.on_local_write(entry, position);
             }
-        } else if let Fact::Invoked { service, op, write, bytes, content: _ } = *fact {
+        } else if let HistoryEvent::Invoked { service, op, write, bytes, content: _ } = *decoded {
             if self.since <= entry.at {
-                self.invoked(entry.at, entry.by, service, op);
+                self.on_invoked(entry.at, entry.by, service, op);
             } else {
-                self.early.insert(op, (service, entry.by, entry.at));
+                self.warmup_requests.insert(op, (service, entry.by, entry.at));
             }
             if let (true, Some(loss)) = (write, self.losses.get_mut(service.0 as usize)) {
-                loss.invoked(op, bytes);
+                loss.on_invoked(op, bytes);
             }
-        } else if let Fact::Ended { service, op, outcome } = *fact {
-            let (early, thread) = (self.early.remove(&op), self.threads.remove(&op).unwrap_or(0));
+        } else if let HistoryEvent::Ended { service, op, outcome } = *decoded {
+            let (warmup_request, thread) =
+                (self.warmup_requests.remove(&op), self.threads.remove(&op).unwrap_or(0));
             if let Some(tracker) = self.services.get_mut(service.0 as usize) {
-                if let (Some((.., invoked)), Outcome::Served) = (early, outcome) {
-                    tracker.warmed(invoked, entry.at);
+                if let (Some((.., invoked)), Outcome::Served) = (warmup_request, outcome) {
+                    tracker.on_warmup_served(invoked, entry.at);
                 }
-                tracker.ended(entry, op, outcome);
+                tracker.on_ended(entry, op, outcome);
                 if let Outcome::Served | Outcome::Refused = outcome {
-                    self.silences[service.0 as usize].served(entry.at, (entry.by, thread));
+                    self.silences[service.0 as usize].on_served(entry.at, (entry.by, thread));
                 }
             }
             if let Some(loss) = self.losses.get_mut(service.0 as usize) {
-                loss.ended(entry.at, op, outcome);
+                loss.on_ended(entry.at, op, outcome);
             }
-            self.staleness.ended(entry.at, service, op, outcome);
-        } else if let Fact::Threaded { op, thread } = *fact {
+            self.staleness.on_ended(entry.at, service, op, outcome);
+        } else if let HistoryEvent::Threaded { op, thread } = *decoded {
             self.threads.insert(op, thread);
-        } else if let Fact::Touched { op, object, action, content } = *fact {
-            self.staleness.touched(entry.at, op, (object, action), content);
-        } else if let Fact::Answered { op, content, .. } = *fact {
-            self.staleness.answered(op, content);
-        } else if let Fact::Collided { resource, position } = *fact {
+        } else if let HistoryEvent::Touched { op, object, action, content } = *decoded {
+            self.staleness.on_touched(entry.at, op, (object, action), content);
+        } else if let HistoryEvent::Answered { op, content, .. } = *decoded {
+            self.staleness.on_response(op, content);
+        } else if let HistoryEvent::Collided { resource, position } = *decoded {
             if let Some(tracker) = self.resource(resource) {
-                tracker.collided(entry, position);
+                tracker.on_collision(entry, position);
             }
-        } else if let Fact::Truncated { resource, position } = *fact {
+        } else if let HistoryEvent::Truncated { resource, position } = *decoded {
             if let Some(tracker) = self.resource(resource) {
-                tracker.truncated(entry.by, position);
+                tracker.on_truncated(entry.by, position);
             }
-        } else if let Fact::Promised { resource, term } = *fact {
+        } else if let HistoryEvent::Promised { resource, term } = *decoded {
             if let Some(tracker) = self.resource(resource) {
-                tracker.promised(term);
+                tracker.on_promised(term);
             }
-        } else if let Fact::Formatted { resource } = *fact {
+        } else if let HistoryEvent::Formatted { resource } = *decoded {
             if let Some(tracker) = self.resource(resource) {
-                tracker.formatted();
+                tracker.on_formatted();
             }
-        } else if let Fact::Started { intact: false } = *fact {
-            self.resources.iter_mut().for_each(|tracker| tracker.has_forgotten(entry.by));
-        } else if let Fact::Led { resource, to } = *fact {
+        } else if let HistoryEvent::Started { intact: false } = *decoded {
+            self.resources.iter_mut().for_each(|tracker| tracker.on_data_lost(entry.by));
+        } else if let HistoryEvent::Led { resource, to } = *decoded {
             if let Some(tracker) = self.resource(resource) {
-                tracker.led(&Stamped { by: to, ..*entry });
+                tracker.on_routed(&Stamped { by: to, ..*entry });
             }
-        } else if let Fact::Reached { resource, holder, write } = *fact {
+        } else if let HistoryEvent::Reached { resource, holder, write } = *decoded {
             let entry = Stamped { by: holder, ..*entry };
             match self.resource(resource) {
-                Some(tracker) if write => tracker.acknowledged(&entry, Position(0)),
-                Some(tracker) => tracker.served(&entry),
+                Some(tracker) if write => tracker.on_acknowledged(&entry, Position(0)),
+                Some(tracker) => tracker.on_read(&entry),
                 None => {}
             }
-        } else if let Fact::RoleServed { resource, .. } = *fact {
+        } else if let HistoryEvent::RoleServed { resource, .. } = *decoded {
             if let Some(tracker) = self.resource(resource) {
-                tracker.served(entry);
+                tracker.on_read(entry);
             }
-        } else if let Fact::Audited { service, op, present } = *fact {
+        } else if let HistoryEvent::Audited { service, op, present } = *decoded {
             if let Some(loss) = self.losses.get_mut(service.0 as usize) {
-                loss.audited(op, present);
+                loss.on_audited(op, present);
             }
-        } else if let Fact::Repaired { service, after } = *fact {
+        } else if let HistoryEvent::Repaired { service, after } = *decoded {
             if let Some(tracker) = self.services.get_mut(service.0 as usize) {
-                tracker
-                    .repaired(entry, SimTime::START + entry.at.since_start().saturating_sub(after));
+                tracker.on_repaired(
+                    entry,
+                    SimTime::START + entry.at.since_start().saturating_sub(after),
+                );
             }
-        } else if let Fact::Found { service, op, parts, of } = *fact {
+        } else if let HistoryEvent::Found { service, op, parts, of } = *decoded {
             if let Some(loss) = self.losses.get_mut(service.0 as usize) {
-                loss.found(op, (parts, of));
+                loss.on_parts_found(op, (parts, of));
             }
-        } else if let Fact::RoleClaimed { resource, role, term } = *fact {
+        } else if let HistoryEvent::RoleClaimed { resource, role, term } = *decoded {
             if let Some(tracker) = self.resource(resource) {
-                tracker.claimed(entry, role, term);
+                tracker.on_role_claimed(entry, role, term);
             }
-            self.failovers.claimed(entry, resource, role);
-        } else if let Fact::RoleLost { resource, role, .. } = *fact
+            self.failovers.on_role_claimed(entry, resource, role);
+        } else if let HistoryEvent::RoleLost { resource, role, .. } = *decoded
             && let Some(tracker) = self.resource(resource)
         {
-            tracker.lost(entry, role);
+            tracker.release(entry, role);
         }
     }
 
-    /// A fault struck: from here on outages have an onset.
-    pub fn fault_struck(&mut self, at: SimTime) {
+    /// Records a fault injection, which can be the onset of later outages.
+    pub fn fault_injected(&mut self, at: SimTime) {
         if self.since <= at {
             self.begin();
         }
-        self.disturbed = self.disturbed.max(Some(at));
+        self.last_disturbance = self.last_disturbance.max(Some(at));
         for tracker in &mut self.services {
-            tracker.struck(at);
+            tracker.on_fault(at);
         }
-        self.silences.iter_mut().for_each(silence::Tracker::struck);
+        self.silences.iter_mut().for_each(client_gaps::Tracker::on_fault);
     }
 
-    /// A process ended; if it is a client, nobody waits for its requests any more.
+    /// Abandons the pending requests of a process that has exited.
     pub fn process_ended(&mut self, process: ProcessId, at: SimTime) {
-        self.early.retain(|_, (_, by, _)| *by != process);
-        self.services.iter_mut().for_each(|tracker| tracker.died(process, at));
+        self.warmup_requests.retain(|_, (_, by, _)| *by != process);
+        self.services.iter_mut().for_each(|tracker| tracker.on_client_died(process, at));
     }
 
-    /// It was stopped: nor until it goes on.
+    /// Suspends the pending requests of a paused process.
     pub fn process_stopped(&mut self, process: ProcessId, at: SimTime) {
-        self.early.retain(|_, (_, by, _)| *by != process);
-        self.services.iter_mut().for_each(|tracker| tracker.stopped(process, at));
+        self.warmup_requests.retain(|_, (_, by, _)| *by != process);
+        self.services.iter_mut().for_each(|tracker| tracker.on_client_paused(process, at));
     }
 
-    /// It goes on, and waits again.
+    /// Reinstates the pending requests of a resumed process.
     pub fn process_resumed(&mut self, process: ProcessId, at: SimTime) {
-        self.services.iter_mut().for_each(|tracker| tracker.resumed(process, at));
+        self.services.iter_mut().for_each(|tracker| tracker.on_client_resumed(process, at));
     }
 
-    /// A fault ended; no onset, but the service has to be watched for a stability window more.
+    /// Records the end of a fault. This is not an onset, but it restarts the stability window.
     pub fn fault_healed(&mut self, at: SimTime) {
-        self.disturbed = self.disturbed.max(Some(at));
+        self.last_disturbance = self.last_disturbance.max(Some(at));
     }
 
-    /// The clients begin no more requests: their outages' horizon. What follows is the audit.
+    /// Records that clients have stopped issuing requests. Outages are measured up to `at`, and the
+    /// audit follows.
     pub fn load_stopped(&mut self, at: SimTime) {
         for tracker in &mut self.services {
             tracker.load_stopped(at);
@@ -333,48 +341,49 @@ impl Measures {
         }
     }
 
-    /// Whether every service has been good for a stability window that no fault disturbed, and
-    /// to each of its clients: the run may end as far as the measures go.
+    /// Whether the run may end: every service has been healthy for a fault-free stability window
+    /// and has served each of its clients.
     pub fn settled(&self, now: SimTime) -> bool {
         let all_served = |at| self.services.iter().all(|service| service.all_served_since(at));
         self.may_settle_by(now)
-            && self.disturbed.is_none_or(all_served)
+            && self.last_disturbance.is_none_or(all_served)
             && self.services.iter().all(|service| service.settled(now))
     }
 
-    /// `false`: whatever is noted until then, nothing is settled.
+    /// Returns `false` if the run cannot settle by `then`, whatever happens.
     pub fn may_settle_by(&self, then: SimTime) -> bool {
-        self.disturbed.is_none_or(|at| at + self.stability <= then)
+        self.last_disturbance.is_none_or(|at| at + self.stability <= then)
     }
 
-    /// When somebody first asked for a service since measuring began.
-    pub fn first_asked(&self, service: ServiceName) -> Option<SimTime> {
-        self.services.get(service.0 as usize)?.first_asked()
+    /// Returns the time of the service's first request after the warm-up.
+    pub fn first_request_at(&self, service: ServiceName) -> Option<SimTime> {
+        self.services.get(service.0 as usize)?.first_request_at()
     }
 
-    /// Whether a service had served anybody when measuring began.
+    /// Whether the service served any request during the warm-up.
     pub fn was_warm(&self, service: ServiceName) -> bool {
         self.services.get(service.0 as usize).is_some_and(outage::Tracker::was_warm)
     }
 
-    /// Whether every service answers, well or not, and for so long nothing was disturbed and no
-    /// role changed hands: a design that lost a server for good may never be better.
-    pub fn limps(&self, now: SimTime, long: SimDuration) -> bool {
-        let last = self.disturbed.max(self.failovers.last());
+    /// Whether every service responds, possibly degraded, and there has been no fault or failover
+    /// for `long`. A design that permanently lost a server may never do better.
+    pub fn is_steady(&self, now: SimTime, long: SimDuration) -> bool {
+        let last = self.last_disturbance.max(self.failovers.last());
         last.is_none_or(|last| last + long <= now)
-            && self.services.iter().all(|service| service.answers_since(last))
+            && self.services.iter().all(|service| service.is_responsive_since(last))
     }
 
-    /// How long a request of this service may take before anyone notices, so far as is known.
-    pub fn noticeable(&self, service: ServiceName) -> Option<SimDuration> {
-        self.services.get(service.0 as usize).map(outage::Tracker::noticeable)
+    /// Returns the service's current latency threshold for an outage.
+    pub fn latency_threshold(&self, service: ServiceName) -> Option<SimDuration> {
+        self.services.get(service.0 as usize).map(outage::Tracker::threshold)
     }
 
-    /// The run ended: what was open stays open, to the horizon: `end`, or where the load stopped.
+    /// Returns the results. Ongoing outages are censored when the load stopped, or otherwise at
+    /// `end`.
     pub fn finish(self, end: SimTime) -> Measured {
         let services = self.services.into_iter().zip(self.losses).zip(self.silences);
         let measure = |(name, ((outages, loss), silences)): (_, ((outage::Tracker, _), _))| {
-            let silences: silence::Tracker = silences;
+            let silences: client_gaps::Tracker = silences;
             ServiceMeasure {
                 silences: silences.finish(end),
                 staleness: self.staleness.worst(name),
@@ -383,7 +392,7 @@ impl Measures {
         };
         Measured {
             services: (0..).map(ServiceName).zip(services).map(measure).collect(),
-            split_brain: self.resources.into_iter().map(|one| one.finish(end)).collect(),
+            split_brain: self.resources.into_iter().map(|tracker| tracker.finish(end)).collect(),
             failovers: self.failovers.finish(),
         }
     }

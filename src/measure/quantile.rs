@@ -1,14 +1,10 @@
-//! Quantile: order statistics of a sample, with distribution-free intervals.
+//! Sample quantiles with distribution-free confidence intervals (David and Nagaraja, Order
+//! Statistics, 7.1).
 //!
-//! The q-quantile of a sorted sample is its ceil(nq)-th value. Its interval runs between two order
-//! statistics, the narrowest pair of ranks l < u for which Binomial(n, q) falls into l..u with a
-//! probability of at least 95 %, whatever the distribution. A quantile for which no such pair
-//! exists is not given: p99 needs 299 runs, p99.9 needs 2,995. Values only need an order, so what
-//! was not seen to end (and sorts last) takes part like any other.
-//!
-//! Here: ranks and what stands there.
-//! Never here: interpolation, assumptions on a distribution.
-//! Modelled on: David and Nagaraja, Order Statistics, 7.1.
+//! The q-quantile of a sorted sample is its ceil(nq)-th value, without interpolation. Its interval
+//! is the narrowest pair of ranks l < u such that Binomial(n, q) is in l..u with probability at
+//! least 95 %. Without such a pair the quantile is not reported: p99 needs 299 runs and p99.9 needs
+//! 2,995. Only an ordering is needed, so censored values are included by sorting last.
 #![expect(clippy::float_arithmetic, reason = "measure: probabilities of ranks")]
 
 use statrs::distribution::{Binomial, DiscreteCDF};
@@ -18,7 +14,7 @@ use crate::engine::floats;
 /// Probability with which an interval covers what it estimates.
 pub const COVERAGE: f64 = 0.95;
 
-/// A level between 0 and 1, exactly.
+/// A quantile level between 0 and 1, as an exact fraction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Level {
     numerator: u32,
@@ -49,7 +45,7 @@ impl Level {
         rank.max(1) - 1
     }
 
-    /// The smallest sample that has an interval for it.
+    /// Returns the smallest sample size that gives a confidence interval.
     pub fn sample_min(self) -> usize {
         (1..usize::MAX).find(|n| ranks(*n, self).is_some()).unwrap_or(usize::MAX)
     }
@@ -58,25 +54,26 @@ impl Level {
 /// Ranks from 0 within a sorted sample.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Ranks {
-    /// Of the interval's lower end.
+    /// Rank of the lower confidence bound.
     pub lower: usize,
-    /// Of the sample quantile.
+    /// Rank of the sample quantile.
     pub at: usize,
-    /// Of the interval's upper end.
+    /// Rank of the upper confidence bound.
     pub upper: usize,
 }
 
-/// Tails that differ by less are equal on paper.
+/// Tolerance within which tail probabilities count as equal.
 const TIE: f64 = 1e-9;
 
-/// The narrowest interval of ranks that covers; of equals the one whose tails are most alike, and
-/// of two mirror images the higher.
+/// Returns the narrowest interval of ranks with 95 % coverage. Ties go to the most balanced tails,
+/// then to the higher ranks.
 pub fn ranks(n: usize, level: Level) -> Option<Ranks> {
     let binomial = Binomial::new(level.share(), n as u64).ok()?;
     // below[k]: the probability that fewer than k of the sample lie under the quantile.
     let below: Vec<f64> =
         (0..=n as u64).map(|k| k.checked_sub(1).map_or(0.0, |k| binomial.cdf(k))).collect();
-    let mut best: Option<(usize, f64, usize)> = None; // width, unlikeness of tails, lower
+    // (width, tail imbalance, lower rank)
+    let mut best: Option<(usize, f64, usize)> = None;
     let mut upper = 1;
     for lower in 1..n {
         upper = upper.max(lower + 1);
@@ -88,8 +85,8 @@ pub fn ranks(n: usize, level: Level) -> Option<Ranks> {
         }
         let tails = (below[lower] - (1.0 - below[upper])).abs();
         let width = upper - lower;
-        let better = |(narrowest, unlike, _): (usize, f64, usize)| {
-            width < narrowest || (width == narrowest && tails < unlike + TIE)
+        let better = |(narrowest, imbalance, _): (usize, f64, usize)| {
+            width < narrowest || (width == narrowest && tails < imbalance + TIE)
         };
         if best.is_none_or(better) {
             best = Some((width, tails, lower));
@@ -102,29 +99,29 @@ pub fn ranks(n: usize, level: Level) -> Option<Ranks> {
 /// A quantile with its interval.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Quantile<T> {
-    /// The sample's.
+    /// The sample quantile.
     pub at: T,
     /// Lower end of its 95 % interval.
     pub lower: T,
-    /// Upper end.
+    /// Upper end of its 95 % interval.
     pub upper: T,
 }
 
-/// The quantile of a sorted sample, if there is enough of it.
+/// Returns the quantile of a sorted sample, or `None` if the sample is too small for an interval.
 pub fn quantile<T: Ord + Copy>(sorted: &[T], level: Level) -> Option<Quantile<T>> {
     debug_assert!(sorted.is_sorted());
     let Ranks { lower, at, upper } = ranks(sorted.len(), level)?;
     Some(Quantile { at: sorted[at], lower: sorted[lower], upper: sorted[upper] })
 }
 
-/// Whether so many of `n` beyond a value show, with 95 % confidence, that the quantile is beyond
-/// it: that takes fewer runs than an interval does.
+/// Whether `beyond` of `n` samples exceeding a value shows, with 95 % confidence, that the quantile
+/// exceeds it. This needs fewer runs than an interval.
 pub fn is_beyond(n: usize, level: Level, beyond: usize) -> bool {
     let within = Binomial::new(level.share(), n as u64).map(|all| all.cdf((n - beyond) as u64));
     within.is_ok_and(|chance| chance <= 1.0 - COVERAGE + TIE)
 }
 
-/// The largest share of runs that may exceed the greatest of `n`, with 95 % confidence.
+/// Returns the 95 % upper bound on the fraction of runs that exceed the maximum of `n` samples.
 pub fn beyond_max(n: usize) -> f64 {
     let n = u32::try_from(n).map_or(f64::from(u32::MAX), f64::from);
     1.0 - floats::exp(floats::log(1.0 - COVERAGE) / n)
@@ -134,7 +131,7 @@ pub fn beyond_max(n: usize) -> f64 {
 mod tests {
     use super::*;
 
-    /// By the definition: sums of exact binomial terms.
+    /// Computes coverage directly from binomial terms.
     fn covered(n: usize, level: Level, lower: usize, upper: usize) -> f64 {
         let (q, mut term) = (level.share(), 1.0);
         (0..n).for_each(|_| term *= q);
@@ -149,7 +146,7 @@ mod tests {
     }
 
     #[test]
-    fn every_interval_covers_and_no_narrower_one_does() {
+    fn rank_intervals_are_minimal() {
         for level in [Level::MEDIAN, Level::P95, Level::P99] {
             for n in (1..130).chain([299, 400]) {
                 let narrowest = ranks(n, level).map(|ranks| ranks.upper - ranks.lower);
@@ -176,16 +173,17 @@ mod tests {
     }
 
     #[test]
-    fn the_median_of_a_hundred_lies_near_ranks_41_and_61() {
+    fn median_interval_of_100_samples() {
         let sorted: Vec<u32> = (1..=100).collect();
         let found = quantile(&sorted, Level::MEDIAN);
         assert_eq!(found, Some(Quantile { at: 50, lower: 41, upper: 61 }));
         assert!((beyond_max(100) - 0.029_513).abs() < 1e-6); // a little under 3/n
     }
 
-    /// Of 20 runs three lie beyond their p95 with a probability of 7.5 %, four with 1.6 %.
+    /// Of 20 runs, at least three exceed the true p95 with probability 7.5 %, and at least four
+    /// with 1.6 %.
     #[test]
-    fn few_runs_can_refute_what_they_cannot_confirm() {
+    fn small_sample_can_refute_quantile_bound() {
         let least = |n, level| (0..=n).find(|beyond| is_beyond(n, level, *beyond));
         assert_eq!(least(20, Level::P95), Some(4));
         assert_eq!(least(1, Level::P99), Some(1));

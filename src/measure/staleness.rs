@@ -1,14 +1,10 @@
-//! Staleness: how long ago what a plain read showed had been replaced, at most.
+//! Measures the maximum staleness of plain reads, like t-visibility in Probabilistically Bounded
+//! Staleness (Bailis, VLDB 2012).
 //!
-//! A read shows the content of some write. That was replaced, for everybody who asks the one who
-//! wrote, when a write was acknowledged that began after it had ended. From there to the invocation
-//! of the read its answer was old. What was there before all writes is replaced by the first.
-//! That there is nothing may be the work of any removal: it is measured from the last, and not at
-//! all once there is one whose end nobody has heard.
-//!
-//! Here: writes to objects that clients share, reads of them, online.
-//! Never here: whether a service may answer like that (`service/linearizable`, `session/monotone`).
-//! Modelled on: t-visibility of Probabilistically Bounded Staleness (Bailis, VLDB 2012).
+//! A value is superseded when a write that began after the value's own write ended is acknowledged.
+//! Staleness runs from then to the invocation of the read. The initial state is superseded by the
+//! first write. A read that finds nothing is attributed to the last delete, and is not measured
+//! while any delete has an unknown outcome.
 
 use std::collections::VecDeque;
 
@@ -16,7 +12,7 @@ use crate::collections::{OrdMap, OrdSet};
 use crate::engine::time::{SimDuration, SimTime};
 use crate::history::{Action, ContentHash, ObjectName, OpId, Outcome, ServiceName};
 
-/// Writes that are remembered of each object; what shows an older one is not measured.
+/// Number of writes kept per object. Reads of older values are not measured.
 const WRITES_MAX: usize = 1_024;
 
 #[derive(Clone, Copy, Debug)]
@@ -27,24 +23,23 @@ struct Write {
 }
 
 #[derive(Clone, Copy, Debug)]
-struct Open {
+struct PendingOp {
     object: ObjectName,
     action: Action,
-    /// What it writes, or has read.
+    /// The value written or read.
     content: Option<ContentHash>,
     invoked: SimTime,
 }
 
-/// All objects.
 #[derive(Clone, Debug)]
 pub(super) struct Tracker {
-    /// Reads before are not measured.
+    /// Reads invoked earlier are not measured.
     since: SimTime,
-    open: OrdMap<OpId, Open>,
+    open: OrdMap<OpId, PendingOp>,
     /// In the order in which they ended.
     writes: OrdMap<ObjectName, VecDeque<Write>>,
-    /// By a call that was given up: that may take effect at any time.
-    perhaps_removed: OrdSet<ObjectName>,
+    /// Objects with an indeterminate delete, which may take effect at any time.
+    maybe_deleted: OrdSet<ObjectName>,
     worst: OrdMap<ServiceName, SimDuration>,
 }
 
@@ -54,12 +49,12 @@ impl Tracker {
             since,
             open: OrdMap::new(),
             writes: OrdMap::new(),
-            perhaps_removed: OrdSet::new(),
+            maybe_deleted: OrdSet::new(),
             worst: OrdMap::new(),
         }
     }
 
-    pub(super) fn touched(
+    pub(super) fn on_touched(
         &mut self,
         at: SimTime,
         op: OpId,
@@ -71,19 +66,25 @@ impl Tracker {
             Action::Write | Action::Create => Some(content),
             Action::Delete => Some(ContentHash::default()),
         };
-        self.open.insert(op, Open { object, action, content, invoked: at });
+        self.open.insert(op, PendingOp { object, action, content, invoked: at });
     }
 
-    pub(super) fn answered(&mut self, op: OpId, content: ContentHash) {
+    pub(super) fn on_response(&mut self, op: OpId, content: ContentHash) {
         if let Some(open) = self.open.get_mut(&op) {
             open.content.get_or_insert(content);
         }
     }
 
-    pub(super) fn ended(&mut self, at: SimTime, service: ServiceName, op: OpId, outcome: Outcome) {
+    pub(super) fn on_ended(
+        &mut self,
+        at: SimTime,
+        service: ServiceName,
+        op: OpId,
+        outcome: Outcome,
+    ) {
         let Some(open) = self.open.remove(&op) else { return };
         if (open.action, outcome) == (Action::Delete, Outcome::Unknown) {
-            self.perhaps_removed.insert(open.object);
+            self.maybe_deleted.insert(open.object);
         }
         let Some(content) = open.content.filter(|_| outcome == Outcome::Served) else { return };
         match open.action {
@@ -105,12 +106,12 @@ impl Tracker {
         }
     }
 
-    /// How old a content is that a read showed which began at `at`.
+    /// Returns the staleness of `content` for a read invoked at `at`.
     fn age(&self, object: ObjectName, content: ContentHash, at: SimTime) -> Option<SimDuration> {
         let Some(writes) = self.writes.get(&object) else { return Some(SimDuration::ZERO) };
-        let removes = |open: &Open| (open.object, open.action) == (object, Action::Delete);
+        let removes = |open: &PendingOp| (open.object, open.action) == (object, Action::Delete);
         if content == ContentHash::default()
-            && (self.perhaps_removed.contains(&object) || self.open.values().any(removes))
+            && (self.maybe_deleted.contains(&object) || self.open.values().any(removes))
         {
             return None;
         }
@@ -122,13 +123,13 @@ impl Tracker {
             None if content == ContentHash::default() && writes.len() < WRITES_MAX => {
                 writes.front()
             }
-            // Of a write whose end nobody has heard yet, or long gone.
+            // The write is unacknowledged or has been evicted.
             None => return None,
         };
         Some(replaced.map_or(SimDuration::ZERO, |write| at.max(write.ended).since(write.ended)))
     }
 
-    /// Of a service's reads; none: there were none.
+    /// Returns the service's maximum staleness, or `None` if no read was measured.
     pub(super) fn worst(&self, service: ServiceName) -> Option<SimDuration> {
         self.worst.get(&service).copied()
     }
@@ -140,7 +141,7 @@ mod tests {
 
     const SERVICE: ServiceName = ServiceName(0);
 
-    /// One after the other: when it began and ended, and what was written or read.
+    /// Each operation is (start, end, action, value).
     fn worst(operations: &[(u64, u64, Action, u64)]) -> Option<SimDuration> {
         worst_of(Tracker::new(SimTime::START), operations)
     }
@@ -151,15 +152,15 @@ mod tests {
     ) -> Option<SimDuration> {
         let at = |second: u64| SimTime::from_nanos(second * 1_000_000_000);
         for (op, (from, to, action, content)) in (0..).map(OpId).zip(operations) {
-            tracker.touched(at(*from), op, (ObjectName(1), *action), ContentHash(*content));
-            tracker.answered(op, ContentHash(*content));
-            tracker.ended(at(*to), SERVICE, op, Outcome::Served);
+            tracker.on_touched(at(*from), op, (ObjectName(1), *action), ContentHash(*content));
+            tracker.on_response(op, ContentHash(*content));
+            tracker.on_ended(at(*to), SERVICE, op, Outcome::Served);
         }
         tracker.worst(SERVICE)
     }
 
     #[test]
-    fn a_read_is_as_old_as_the_write_that_it_has_missed() {
+    fn staleness_starts_at_first_missed_write() {
         let writes = [(1, 2, Action::Write, 7), (3, 4, Action::Write, 8), (5, 6, Action::Write, 9)];
         let read =
             |at, action, content| worst(&[&writes[..], &[(at, at + 5, action, content)]].concat());
@@ -167,25 +168,25 @@ mod tests {
         assert_eq!(read(10, Action::Read, 7), Some(SimDuration::from_secs(6)));
         assert_eq!(read(10, Action::Read, 0), Some(SimDuration::from_secs(8)));
         assert_eq!(read(10, Action::ReadNewest, 7), None);
-        // Which of two that overlap is the later one nobody can tell.
+        // The order of overlapping writes is unknown.
         let overlap = [(1, 4, Action::Write, 7), (3, 5, Action::Write, 8), (9, 9, Action::Read, 7)];
         assert_eq!(worst(&overlap), Some(SimDuration::ZERO));
     }
 
     #[test]
-    fn nothing_is_what_a_removal_has_written() {
-        let (made, read) = ((1, 2, Action::Create, 7), (9, 9, Action::Read, 0));
+    fn absent_read_is_attributed_to_delete() {
+        let (created, read) = ((1, 2, Action::Create, 7), (9, 9, Action::Read, 0));
         let (removed, again) = ((3, 4, Action::Delete, 8), (5, 6, Action::Create, 9));
-        assert_eq!(worst(&[made, removed, read]), Some(SimDuration::ZERO));
-        assert_eq!(worst(&[made, removed, again, read]), Some(SimDuration::from_secs(3)));
+        assert_eq!(worst(&[created, removed, read]), Some(SimDuration::ZERO));
+        assert_eq!(worst(&[created, removed, again, read]), Some(SimDuration::from_secs(3)));
         let all = Some(SimDuration::from_secs(7));
         for (end, age) in
             [(None, None), (Some(Outcome::Unknown), None), (Some(Outcome::Refused), all)]
         {
             let (mut tracker, at, op) = (Tracker::new(SimTime::START), SimTime::START, OpId(9));
-            tracker.touched(at, op, (ObjectName(1), Action::Delete), ContentHash(8));
-            end.into_iter().for_each(|outcome| tracker.ended(at, SERVICE, op, outcome));
-            assert_eq!(worst_of(tracker, &[made, read]), age, "{end:?}");
+            tracker.on_touched(at, op, (ObjectName(1), Action::Delete), ContentHash(8));
+            end.into_iter().for_each(|outcome| tracker.on_ended(at, SERVICE, op, outcome));
+            assert_eq!(worst_of(tracker, &[created, read]), age, "{end:?}");
         }
     }
 }

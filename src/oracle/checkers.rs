@@ -1,18 +1,14 @@
-//! Checkers: all of them, each under a name of its own.
-//!
-//! Here: the list, and telling a fact to those who hear of its kind.
-//! Never here: a property.
-//! Modelled on: -
+//! The set of all checkers, and dispatch of history events to those subscribed to their kind.
 
 use super::{
     Checker, Findings, Gap, Property, copies, log, process, role, service, session, state,
 };
-use crate::engine::note::Stamped;
+use crate::engine::encoded_event::Stamped;
 use crate::engine::time::SimTime;
-use crate::history::Fact;
+use crate::history::HistoryEvent;
 
-/// Fields and no list of objects: a call that goes to another checker each time is badly foreseen
-/// (docs/performance.md).
+/// Generates one field per checker instead of a list of trait objects, whose indirect calls are
+/// poorly predicted (docs/performance.md).
 macro_rules! checkers {
     ($($name:ident: $checker:ty,)*) => {
         #[derive(Clone, Debug, Default)]
@@ -22,7 +18,7 @@ macro_rules! checkers {
 
         impl Checkers {
             #[inline(always)]
-            pub(super) fn observe(&mut self, entry: &Stamped, fact: &Fact, to: &mut Findings) {
+            pub(super) fn observe(&mut self, entry: &Stamped, fact: &HistoryEvent, to: &mut Findings) {
                 let kind = 1 << entry.note.kind;
                 $(if const { bits(<$checker>::HEARS) } & kind != 0 {
                     self.$name.observe(entry, fact, to);
@@ -51,24 +47,24 @@ checkers! {
     monotone_terms: log::monotone_terms::MonotoneTerms,
     one_writer: log::one_writer::OneWriter,
     promises: log::promises::Promises,
-    patient: process::patient::Patient,
+    patient: process::patient::FullTimeout,
     rejoins: process::rejoins::Rejoins,
     restarts: process::restarts::Restarts,
     belief: role::belief::Belief,
-    calm: role::calm::Calm,
-    led_again: role::led_again::LedAgain,
+    calm: role::calm::NoFlapping,
+    led_again: role::led_again::EventualLeader,
     one_effect: role::one_effect::OneEffect,
-    outlives: role::outlives::Outlives,
+    outlives: role::outlives::StandbySurvives,
     acked_writes: service::acked_writes::AckedWrites,
     linearizable: service::linearizable::Linearizable,
-    once: service::once::Once,
-    returns: service::returns::Returns,
-    whole: service::whole::Whole,
+    once: service::once::AtMostOnce,
+    returns: service::returns::Recovers,
+    whole: service::whole::Atomicity,
     consistent_reads: session::consistent_reads::ConsistentReads,
     ephemerals: session::ephemerals::Ephemerals,
     monotone: session::monotone::Monotone,
     converges: state::Converges,
-    copies: copies::CopiesCounted,
+    copies: copies::ReplicasCounted,
 }
 
 fn finish(checker: &mut impl Checker, end: SimTime, findings: &mut Findings) {
@@ -79,7 +75,7 @@ fn finish(checker: &mut impl Checker, end: SimTime, findings: &mut Findings) {
     }
 }
 
-/// One for each kind of fact.
+/// Returns a mask with one bit per event kind.
 const fn bits(kinds: &[u16]) -> u64 {
     match kinds {
         [] => 0,

@@ -1,37 +1,33 @@
-//! Copies: whoever keeps count of copies has counted every good one that is there.
+//! Checks that a full block report reveals no valid replica that had not been counted.
 //!
-//! Here: what each holder's full report brought to light.
-//! Never here: which copies are good; how many there should be.
-//! Modelled on: HDFS-2742, HDFS-17453: good copies that a new active held to be corrupt.
+//! In HDFS-2742 and HDFS-17453, a new active NameNode marked valid replicas as corrupt.
 
-use crate::engine::note::Stamped;
-use crate::history::{Fact, kind};
+use crate::engine::encoded_event::Stamped;
+use crate::history::{HistoryEvent, kind};
 use crate::oracle::{Checker, Evidence, Findings, Property};
 
-/// See the file's first line.
 pub const PROPERTY: Property = Property {
     name: "state/copies-counted",
     meaning: "a full block report reveals no valid replica that the NameNode had not counted",
     source: "HDFS-2742, HDFS-17453: a new active NameNode marked valid replicas as corrupt",
 };
 
-/// Nothing has to be remembered.
 #[derive(Clone, Copy, Debug, Default)]
-pub(crate) struct CopiesCounted;
+pub(crate) struct ReplicasCounted;
 
-impl Checker for CopiesCounted {
+impl Checker for ReplicasCounted {
     const HEARS: &[u16] = &[kind::RECOUNTED];
 
-    fn observe(&mut self, entry: &Stamped, fact: &Fact, findings: &mut Findings) {
-        let Fact::Recounted { holder, copies, counted, .. } = *fact else { return };
+    fn observe(&mut self, entry: &Stamped, decoded: &HistoryEvent, findings: &mut Findings) {
+        let HistoryEvent::Recounted { holder, copies, counted, .. } = *decoded else { return };
         if counted < copies {
-            let (who, holder) = (findings.process(entry.by), findings.process(holder));
+            let (process, holder) = (findings.process(entry.by), findings.process(holder));
             let claim = format!(
-                "{who} had not counted {} of the {copies} valid replicas on {holder}",
+                "{process} had not counted {} of the {copies} valid replicas on {holder}",
                 copies - counted
             );
             let events = vec![entry.event];
-            findings.violated(entry.at, PROPERTY.name, Evidence { claim, events });
+            findings.report(entry.at, PROPERTY.name, Evidence { claim, events });
         }
     }
 }
@@ -41,15 +37,18 @@ mod tests {
     use super::*;
     use crate::engine::id::ProcessId;
     use crate::history::ResourceName;
-    use crate::oracle::judge;
+    use crate::oracle::run_checker;
 
     #[test]
-    fn catches_a_forgotten_copy_and_spares_a_holder_without_any() {
+    fn catches_uncounted_replica_and_ignores_empty_holder() {
         let recounted = |copies, counted| {
             let (resource, holder) = (ResourceName(0), ProcessId(2));
-            (ProcessId(1), Fact::Recounted { resource, holder, copies, counted })
+            (ProcessId(1), HistoryEvent::Recounted { resource, holder, copies, counted })
         };
-        assert_eq!(judge(CopiesCounted, &[recounted(0, 0), recounted(9, 9)]), (vec![], vec![]));
-        assert_eq!(judge(CopiesCounted, &[recounted(9, 8)]).0.len(), 1);
+        assert_eq!(
+            run_checker(ReplicasCounted, &[recounted(0, 0), recounted(9, 9)]),
+            (vec![], vec![])
+        );
+        assert_eq!(run_checker(ReplicasCounted, &[recounted(9, 8)]).0.len(), 1);
     }
 }

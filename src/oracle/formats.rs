@@ -1,39 +1,38 @@
-//! Formats: a log that is erased counts its terms anew, and still owes all that it acknowledged.
+//! Keeps terms increasing across a log format (Hadoop `Journal#format`).
 //!
-//! Here: terms as checkers hear them, which go on growing: 1,000,002 is the second after a format.
-//! Never here: a property.
-//! Modelled on: Hadoop `Journal#format`.
+//! A formatted log restarts its terms, but its acknowledged entries must still survive. Checkers
+//! therefore see offset terms: 1,000,002 is the second term after one format.
 
-use crate::history::{Fact, ResourceName};
+use crate::history::{HistoryEvent, ResourceName};
 
-/// More than a run has between two formats.
-const TERMS: u64 = 1_000_000;
+/// Exceeds the number of terms between any two formats.
+const TERM_OFFSET: u64 = 1_000_000;
 
-/// The logs that were formatted, once for each time.
+/// One element per format of a log.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Formats(Vec<ResourceName>);
 
 impl Formats {
-    /// The fact with its term counted on; none: it stays as it is.
+    /// Returns the event with its term offset, or `None` if no log has been formatted.
     #[inline(always)]
-    pub(super) fn counted_on(&mut self, fact: &Fact) -> Option<Fact> {
-        if let Fact::Formatted { resource } = *fact {
+    pub(super) fn offset_term(&mut self, event: &HistoryEvent) -> Option<HistoryEvent> {
+        if let HistoryEvent::Formatted { resource } = *event {
             self.0.push(resource);
         }
         self.0.first()?;
-        let mut fact = *fact;
-        if let Fact::TermBegun { resource, term }
-        | Fact::Promised { resource, term }
-        | Fact::RoleClaimed { resource, term, .. }
-        | Fact::Acknowledged { resource, term, .. }
-        | Fact::Durable { resource, term, .. }
-        | Fact::Confirmed { resource, term, .. }
-        | Fact::Applied { resource, term, .. } = &mut fact
+        let mut event = *event;
+        if let HistoryEvent::TermBegun { resource, term }
+        | HistoryEvent::Promised { resource, term }
+        | HistoryEvent::RoleClaimed { resource, term, .. }
+        | HistoryEvent::Acknowledged { resource, term, .. }
+        | HistoryEvent::Durable { resource, term, .. }
+        | HistoryEvent::Confirmed { resource, term, .. }
+        | HistoryEvent::Applied { resource, term, .. } = &mut event
             && term.0 != 0
         {
-            term.0 += TERMS * self.0.iter().filter(|one| **one == *resource).count() as u64;
+            term.0 += TERM_OFFSET * self.0.iter().filter(|name| **name == *resource).count() as u64;
         }
-        Some(fact)
+        Some(event)
     }
 }
 
@@ -43,12 +42,13 @@ mod tests {
     use crate::history::Term;
 
     #[test]
-    fn only_terms_of_the_formatted_log_are_counted_on() {
-        let begun = |log, term| Fact::TermBegun { resource: ResourceName(log), term: Term(term) };
+    fn offsets_only_terms_of_formatted_log() {
+        let begun =
+            |log, term| HistoryEvent::TermBegun { resource: ResourceName(log), term: Term(term) };
         let mut formats = Formats::default();
-        assert_eq!(formats.counted_on(&begun(0, 5)), None);
-        formats.counted_on(&Fact::Formatted { resource: ResourceName(0) });
-        assert_eq!(formats.counted_on(&begun(0, 2)), Some(begun(0, 1_000_002)));
-        assert_eq!(formats.counted_on(&begun(1, 2)), Some(begun(1, 2)));
+        assert_eq!(formats.offset_term(&begun(0, 5)), None);
+        formats.offset_term(&HistoryEvent::Formatted { resource: ResourceName(0) });
+        assert_eq!(formats.offset_term(&begun(0, 2)), Some(begun(0, 1_000_002)));
+        assert_eq!(formats.offset_term(&begun(1, 2)), Some(begun(1, 2)));
     }
 }

@@ -1,29 +1,26 @@
-//! Members: who has taken part in what, and who of them leads, lives, or is left out.
-//!
-//! Here: roles by resource and process, for the properties that ask who comes back.
-//! Never here: a property; controllers, which take part in nothing.
-//! Modelled on: the views of a group membership service.
+//! Tracks the members of each resource and their roles for the liveness checkers. Failover
+//! controllers are not members.
 
 use crate::collections::{OrdMap, OrdSet};
+use crate::engine::encoded_event::Stamped;
 use crate::engine::id::{EventId, ProcessId};
-use crate::engine::note::Stamped;
 use crate::engine::time::{SimDuration, SimTime};
-use crate::history::{Fact, ResourceName, Role, kind};
+use crate::history::{HistoryEvent, ResourceName, Role, kind};
 
-/// TCP asks a peer that has left its address for a quarter of an hour (`tcp_retries2`), and a
-/// ZooKeeper server does not connect anew before that.
+/// TCP retransmits to a vanished address for about 15 minutes (`tcp_retries2`), and a ZooKeeper
+/// server does not reconnect before then.
 pub(super) const GRACE: SimDuration = SimDuration::from_secs(1_200);
 
-/// What [`Members`] has to be told.
-pub(super) const HEARD: &[u16] =
+/// The event kinds that [`Members`] must observe.
+pub(super) const EVENT_KINDS: &[u16] =
     &[kind::ROLE_CLAIMED, kind::ROLE_LOST, kind::STARTED, kind::DIED, kind::HEALED];
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Member {
     roles: OrdSet<Role>,
     pub(super) dead: bool,
-    /// Since when it lives and holds no role.
-    pub(super) out: Option<(SimTime, EventId)>,
+    /// Set while the member is alive but holds no role.
+    pub(super) roleless_since: Option<(SimTime, EventId)>,
 }
 
 /// Members by resource.
@@ -31,55 +28,58 @@ pub(super) struct Member {
 pub(super) struct Members {
     /// When all faults had healed.
     pub(super) healed: Option<SimTime>,
-    pub(super) of: OrdMap<ResourceName, OrdMap<ProcessId, Member>>,
+    pub(super) by_resource: OrdMap<ResourceName, OrdMap<ProcessId, Member>>,
 }
 
 impl Member {
-    pub(super) fn leads(&self) -> bool {
+    pub(super) fn is_leader(&self) -> bool {
         self.roles.contains(&Role::Leader) || self.roles.contains(&Role::Active)
     }
 
-    /// It holds a role, or is dead, or is out, from now on or since before.
-    fn settle(&mut self, entry: &Stamped) {
+    /// Updates `roleless_since` after a change of role or liveness.
+    fn update(&mut self, entry: &Stamped) {
         if self.dead || !self.roles.is_empty() {
-            self.out = None;
-        } else if self.out.is_none() {
-            self.out = Some((entry.at, entry.event));
+            self.roleless_since = None;
+        } else if self.roleless_since.is_none() {
+            self.roleless_since = Some((entry.at, entry.event));
         }
     }
 }
 
 impl Members {
-    pub(super) fn observe(&mut self, entry: &Stamped, fact: &Fact) {
-        if *fact == Fact::Healed {
+    pub(super) fn observe(&mut self, entry: &Stamped, decoded: &HistoryEvent) {
+        if *decoded == HistoryEvent::Healed {
             self.healed = Some(entry.at);
-        } else if let Fact::RoleClaimed { resource, role, .. } = *fact
+        } else if let HistoryEvent::RoleClaimed { resource, role, .. } = *decoded
             && role != Role::Controller
         {
-            let member = self.of.entry(resource).or_default().entry(entry.by).or_default();
+            let member = self.by_resource.entry(resource).or_default().entry(entry.by).or_default();
             member.roles.insert(role);
-            member.settle(entry);
-        } else if let Fact::RoleLost { resource, role, .. } = *fact {
-            let members = self.of.get_mut(&resource);
+            member.update(entry);
+        } else if let HistoryEvent::RoleLost { resource, role, .. } = *decoded {
+            let members = self.by_resource.get_mut(&resource);
             if let Some(member) = members.and_then(|members| members.get_mut(&entry.by)) {
                 member.roles.remove(&role);
-                member.settle(entry);
+                member.update(entry);
             }
-        } else if let Fact::Started { .. } | Fact::Died { .. } = *fact {
-            for member in self.of.values_mut().filter_map(|all| all.get_mut(&entry.by)) {
-                member.dead = matches!(fact, Fact::Died { .. });
-                member.settle(entry);
+        } else if let HistoryEvent::Started { .. } | HistoryEvent::Died { .. } = *decoded {
+            for member in self.by_resource.values_mut().filter_map(|all| all.get_mut(&entry.by)) {
+                member.dead = matches!(decoded, HistoryEvent::Died { .. });
+                member.update(entry);
             }
         }
     }
 }
 
-/// How many violations a checker finds where these facts, a heal and the grace are all.
+/// Counts the violations in a history of `events`, followed by a heal and the grace period.
 #[cfg(test)]
-pub(super) fn after_the_grace(checker: impl super::Checker, facts: &[(ProcessId, Fact)]) -> usize {
-    let mut facts = facts.to_vec();
-    facts.push((ProcessId::NOBODY, Fact::Healed));
+pub(super) fn violations_after_grace(
+    checker: impl super::Checker,
+    events: &[(ProcessId, HistoryEvent)],
+) -> usize {
+    let mut events = events.to_vec();
+    events.push((ProcessId::NONE, HistoryEvent::Healed));
     let seconds = usize::try_from(GRACE.as_millis() / 1_000).unwrap();
-    facts.extend(vec![(ProcessId(9), Fact::Started { intact: true }); seconds]);
-    super::judge(checker, &facts).0.len()
+    events.extend(vec![(ProcessId(9), HistoryEvent::Started { intact: true }); seconds]);
+    super::run_checker(checker, &events).0.len()
 }

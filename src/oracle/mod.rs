@@ -1,55 +1,54 @@
-//! Oracle: one property per file, on history only.
+//! Checks safety and liveness properties against a run's history.
 //!
-//! Here: checkers, the findings they share, and verdicts.
-//! Never here: protocol or system types.
-//! Modelled on: porcupine, openraft's invariants.
+//! Checkers read only the history, never protocol or system types. The design follows porcupine and
+//! openraft's invariants.
 
+#[cfg(test)]
+mod bug_report_tests;
 mod checkers;
 pub mod copies;
+mod deadline;
 mod formats;
 mod invariants;
-#[cfg(test)]
-mod legal;
 pub mod log;
 mod members;
 mod notation;
-mod overdue;
 pub mod process;
-#[cfg(test)]
-mod reports;
 pub mod role;
 pub mod service;
 pub mod session;
 pub mod sometimes;
 pub mod state;
+#[cfg(test)]
+mod valid_history_tests;
 pub mod verdict;
 
 use std::sync::Arc;
 
 use crate::collections::OrdMap;
+use crate::engine::encoded_event::Stamped;
 use crate::engine::id::{EventId, ProcessId};
-use crate::engine::note::Stamped;
 use crate::engine::time::SimTime;
-use crate::history::{Fact, Position, ResourceName, ServiceName, Term};
+use crate::history::{HistoryEvent, Position, ResourceName, ServiceName, Term};
 
 use checkers::Checkers;
+use deadline::{Deadline, GRACE};
 use formats::Formats;
 pub(crate) use notation::Notation;
-use overdue::{GRACE, Overdue};
 pub use verdict::{Gap, Verdict, Violation};
 
-/// A property that every run is judged by.
+/// A property that is checked in every run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Property {
-    /// Its registered name.
+    /// For example `log/matching`.
     pub name: &'static str,
     /// What must hold, in a sentence.
     pub meaning: &'static str,
-    /// Where that is written.
+    /// The specification or bug report that the property comes from.
     pub source: &'static str,
 }
 
-/// All of them, in order of name. Broken invariants of models are `model/<name>`.
+/// All properties. Violations of a model's own invariants are reported as `model/<name>`.
 pub const PROPERTIES: [Property; 28] = [
     log::applied_survives::PROPERTY,
     log::committed_survives::PROPERTY,
@@ -81,7 +80,7 @@ pub const PROPERTIES: [Property; 28] = [
     copies::PROPERTY,
 ];
 
-/// Those that can break only when all faults have healed.
+/// Properties that can be violated only after all faults have healed.
 pub const AFTER_HEALING: [Property; 5] = [
     process::rejoins::PROPERTY,
     process::restarts::PROPERTY,
@@ -90,7 +89,7 @@ pub const AFTER_HEALING: [Property; 5] = [
     service::returns::PROPERTY,
 ];
 
-/// What the dense names of a history mean, for people.
+/// Display names for the numeric IDs in a history.
 #[derive(Clone, Debug, Default)]
 pub struct Names {
     /// By `ProcessId`.
@@ -117,41 +116,47 @@ impl Names {
     }
 }
 
-/// So many violations of one property are told; more say nothing new.
-const TOLD_MAX: usize = 8;
+/// Maximum number of violations reported per property.
+const VIOLATIONS_MAX: usize = 8;
 
-/// What was found so far.
+/// The violations, and reasons for an inconclusive result, collected so far.
 #[derive(Clone, Debug, Default)]
 pub struct Findings {
     names: Names,
     /// By `ResourceName`.
     notations: Arc<[Notation]>,
-    told: OrdMap<&'static str, usize>,
+    counts: OrdMap<&'static str, usize>,
     violations: Vec<Violation>,
     gaps: Vec<Gap>,
 }
 
 impl Findings {
-    /// One more violation, unless its property has had enough.
-    fn violated(&mut self, at: SimTime, property: &'static str, evidence: Evidence) {
-        let told = self.told.entry(property).or_insert(0);
-        *told += 1;
-        if *told <= TOLD_MAX {
+    /// Records a violation unless the property has reached `VIOLATIONS_MAX`.
+    fn report(&mut self, at: SimTime, property: &'static str, evidence: Evidence) {
+        let count = self.counts.entry(property).or_insert(0);
+        *count += 1;
+        if *count <= VIOLATIONS_MAX {
             let Evidence { claim, events } = evidence;
             self.violations.push(Violation { property, at, claim, evidence: events });
         }
     }
 
-    /// The entry contradicts what an earlier event said.
-    fn against(&mut self, property: &Property, entry: &Stamped, earlier: EventId, claim: String) {
+    /// Reports that `entry` contradicts an earlier event.
+    fn report_conflict(
+        &mut self,
+        property: &Property,
+        entry: &Stamped,
+        earlier: EventId,
+        claim: String,
+    ) {
         let mut events = vec![earlier, entry.event];
         events.dedup();
-        self.violated(entry.at, property.name, Evidence { claim, events });
+        self.report(entry.at, property.name, Evidence { claim, events });
     }
 
-    /// Something did not come by when it was due.
-    fn late(&mut self, property: &Property, due: SimTime, since: EventId, claim: String) {
-        self.violated(due, property.name, Evidence { claim, events: vec![since] });
+    /// Reports a missed liveness deadline.
+    fn report_overdue(&mut self, property: &Property, due: SimTime, since: EventId, claim: String) {
+        self.report(due, property.name, Evidence { claim, events: vec![since] });
     }
 
     fn process(&self, id: ProcessId) -> &str {
@@ -174,7 +179,7 @@ impl Findings {
         self.notation(resource).term(term)
     }
 
-    fn gave_up(&mut self, property: &'static str) {
+    fn report_inconclusive(&mut self, property: &'static str) {
         let gap = Gap::CheckerGaveUp { property };
         if !self.gaps.contains(&gap) {
             self.gaps.push(gap);
@@ -182,33 +187,34 @@ impl Findings {
     }
 }
 
-/// Why a property is held to be violated.
+/// A violation's message and supporting events.
 struct Evidence {
     claim: String,
     events: Vec<EventId>,
 }
 
-/// One property, fed online; a plain value, so that a run can be forked.
+/// An online checker of one property. Checkers are plain values so that a run can be forked.
 trait Checker {
-    /// The kinds of facts that it looks at.
+    /// The event kinds passed to `observe`.
     const HEARS: &[u16];
 
-    /// One more of them, in order of time.
-    fn observe(&mut self, entry: &Stamped, fact: &Fact, findings: &mut Findings);
+    /// Processes the next event, in time order.
+    fn observe(&mut self, entry: &Stamped, decoded: &HistoryEvent, findings: &mut Findings);
 
-    /// Its property, while that awaits what may still come by itself: a run goes on for that.
+    /// Returns the property if a liveness condition is unmet but within its grace period, which
+    /// extends the run.
     fn awaits(&self, now: SimTime) -> Option<&'static Property> {
         let _ = now;
         None
     }
 
-    /// The run ended at `end`.
+    /// Performs the final checks for a run that ended at `end`.
     fn finish(&mut self, end: SimTime, findings: &mut Findings) {
         let _ = (end, findings);
     }
 }
 
-/// Every property at once.
+/// Checks all properties.
 #[derive(Clone, Debug)]
 pub struct Oracle {
     checkers: Box<Checkers>,
@@ -217,7 +223,7 @@ pub struct Oracle {
 }
 
 impl Oracle {
-    /// A judge of one run.
+    /// Creates the oracle for one run.
     pub fn new(names: Names) -> Oracle {
         let findings = Findings { names, ..Findings::default() };
         Oracle { checkers: Box::default(), formats: Formats::default(), findings }
@@ -229,24 +235,24 @@ impl Oracle {
         self
     }
 
-    /// One more entry of the history, in order of time, and what it says.
+    /// Processes the next history entry, in time order. `decoded` is the entry's event.
     #[inline(always)]
-    pub fn observe(&mut self, entry: &Stamped, fact: &Fact) {
-        let counted = self.formats.counted_on(fact);
-        let fact = counted.as_ref().unwrap_or(fact);
-        self.checkers.observe(entry, fact, &mut self.findings);
+    pub fn observe(&mut self, entry: &Stamped, decoded: &HistoryEvent) {
+        let adjusted = self.formats.offset_term(decoded);
+        let decoded = adjusted.as_ref().unwrap_or(decoded);
+        self.checkers.observe(entry, decoded, &mut self.findings);
     }
 
-    /// Whether something is still to come right that may do so by itself.
-    pub fn waits(&self, now: SimTime) -> bool {
+    /// Whether any liveness condition is unmet but still within its grace period.
+    pub fn has_pending_checks(&self, now: SimTime) -> bool {
         self.checkers.await_any(now)
     }
 
-    /// A model says that one of its invariants does not hold; `name` is `model/<name>`.
-    pub fn broken(&mut self, name: &'static str, entry: (SimTime, EventId, ProcessId)) {
+    /// Reports a violation of a model's own invariant. `name` is `model/<name>`.
+    pub fn report_invariant(&mut self, name: &'static str, entry: (SimTime, EventId, ProcessId)) {
         let (at, event, by) = entry;
         let claim = invariants::violation_message(name, self.findings.names.process(by));
-        self.findings.violated(at, name, Evidence { claim, events: vec![event] });
+        self.findings.report(at, name, Evidence { claim, events: vec![event] });
     }
 
     /// Whether anything was found so far.
@@ -254,7 +260,7 @@ impl Oracle {
         !self.findings.violations.is_empty()
     }
 
-    /// Violations in order of time, and what was not looked at.
+    /// Returns the violations in time order, and the reasons why any check was inconclusive.
     pub fn finish(mut self, end: SimTime) -> (Vec<Violation>, Vec<Gap>) {
         self.checkers.finish(end, &mut self.findings);
         let Findings { mut violations, gaps, .. } = self.findings;
@@ -263,16 +269,19 @@ impl Oracle {
     }
 }
 
-/// Runs one checker over hand-written facts, a second apart; the n-th is event n, from 1.
+/// Runs one checker over `events`, spaced one second apart and numbered from 1.
 #[cfg(test)]
-fn judge<C: Checker>(mut checker: C, facts: &[(ProcessId, Fact)]) -> (Vec<Violation>, Vec<Gap>) {
+fn run_checker<C: Checker>(
+    mut checker: C,
+    events: &[(ProcessId, HistoryEvent)],
+) -> (Vec<Violation>, Vec<Gap>) {
     let mut findings = Findings::default();
     let mut at = SimTime::START;
-    for (event, (by, fact)) in (1..).zip(facts) {
+    for (event, (by, decoded)) in (1..).zip(events) {
         at = at + crate::engine::time::SimDuration::from_secs(1);
-        let entry = Stamped { at, by: *by, event: EventId(event), note: (*fact).into() };
+        let entry = Stamped { at, by: *by, event: EventId(event), note: (*decoded).into() };
         if C::HEARS.contains(&entry.note.kind) {
-            checker.observe(&entry, fact, &mut findings);
+            checker.observe(&entry, decoded, &mut findings);
         }
     }
     checker.finish(at, &mut findings);

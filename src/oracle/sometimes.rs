@@ -1,17 +1,16 @@
-//! Sometimes: what should happen in some run of a campaign, or its runs prove little.
+//! Coverage goals: situations that at least one run of a campaign should reach.
 //!
-//! Here: goals over history, and which of them a run has reached. Every registered note is one.
-//! Never here: a verdict on one run: nothing of this has to happen in each.
-//! Modelled on: Antithesis's `sometimes` assertions; FoundationDB's test macros.
+//! Every registered event is also a goal. Goals do not affect the verdict of a single run. Compare
+//! Antithesis's `sometimes` assertions and FoundationDB's test macros.
 
 use crate::collections::{OrdMap, OrdSet};
 use crate::engine::id::ProcessId;
-use crate::history::{Fact, NoteName, Outcome, Position, ResourceName, Role};
+use crate::history::{EventName, HistoryEvent, Outcome, Position, ResourceName, Role};
 
-/// Without this one nobody has asked whether anything comes back.
+/// Unless this goal is reached, no recovery property has been checked.
 pub const HEALED: &str = "sometimes/healed";
 
-/// What any system with a log and roles can come to: names, and what happens.
+/// Names and descriptions of the goals common to all systems with a log and roles.
 pub const GOALS: [(&str, &str); 6] = [
     ("sometimes/role-lost", "an active node or leader loses its role"),
     ("sometimes/log-truncated", "a replica truncates log entries that it had persisted"),
@@ -21,56 +20,55 @@ pub const GOALS: [(&str, &str); 6] = [
     (HEALED, "all faults heal, so the recovery properties are checked"),
 ];
 
-/// The goal that a fact reaches.
-const fn goal(fact: &Fact) -> Option<usize> {
-    if let Fact::RoleLost { role: Role::Active | Role::Leader, .. } = fact {
+/// Returns the index in `GOALS` of the goal that the event reaches.
+const fn goal(event: &HistoryEvent) -> Option<usize> {
+    if let HistoryEvent::RoleLost { role: Role::Active | Role::Leader, .. } = event {
         Some(0)
-    } else if let Fact::Truncated { .. } = fact {
+    } else if let HistoryEvent::Truncated { .. } = event {
         Some(1)
-    } else if let Fact::Ended { outcome: Outcome::Unknown, .. } = fact {
+    } else if let HistoryEvent::Ended { outcome: Outcome::Unknown, .. } = event {
         Some(2)
-    } else if let Fact::CopyPromoted { .. } = fact {
+    } else if let HistoryEvent::CopyPromoted { .. } = event {
         Some(3)
-    } else if let Fact::Died { by_itself: true } = fact {
+    } else if let HistoryEvent::Died { by_itself: true } = event {
         Some(4)
-    } else if let Fact::Healed = fact {
+    } else if let HistoryEvent::Healed = event {
         Some(5)
     } else {
         None
     }
 }
 
-/// Follows a run to the goals. Bounded by the copies of logs.
+/// Tracks the goals reached by one run.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Sometimes {
     pub(crate) reached: Reached,
-    /// The last entry that each copy has stored.
+    /// The last position stored by each replica.
     stored: OrdMap<(ProcessId, ResourceName), Position>,
 }
 
 impl Sometimes {
-    /// One more fact of the run.
     #[inline(always)]
-    pub(crate) fn observe(&mut self, by: ProcessId, fact: &Fact) {
-        if let Fact::Noted { name, .. } = *fact {
-            self.reached.notes.insert(name);
-        } else if let Fact::Durable { resource, position, .. } = *fact {
+    pub(crate) fn observe(&mut self, by: ProcessId, event: &HistoryEvent) {
+        if let HistoryEvent::Noted { name, .. } = *event {
+            self.reached.events.insert(name);
+        } else if let HistoryEvent::Durable { resource, position, .. } = *event {
             self.stored.insert((by, resource), position);
-        } else if let Fact::Truncated { resource, position } = *fact
+        } else if let HistoryEvent::Truncated { resource, position } = *event
             && self.stored.get(&(by, resource)).is_none_or(|last| *last <= position)
         {
-            // Each leader of ZooKeeper says where its log ends, and drops nothing.
-        } else if let Some(goal) = goal(fact) {
+            // Nothing was dropped. Every new ZooKeeper leader reports its log end this way.
+        } else if let Some(goal) = goal(event) {
             self.reached.goals.insert(GOALS[goal].0);
         }
     }
 }
 
-/// What one run has reached, or several.
+/// The goals reached by one or more runs.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Reached {
     goals: OrdSet<&'static str>,
-    notes: OrdSet<NoteName>,
+    events: OrdSet<EventName>,
 }
 
 impl Reached {
@@ -79,17 +77,18 @@ impl Reached {
         self.goals.iter().copied()
     }
 
-    /// All that one of two has reached.
+    /// Merges `other` into this set.
     pub fn add(&mut self, other: &Reached) {
         self.goals.extend(&other.goals);
-        self.notes.extend(&other.notes);
+        self.events.extend(&other.events);
     }
 
-    /// Goals, and names out of `notes`, that no run came to.
-    pub fn never<'a>(&self, notes: impl IntoIterator<Item = &'a str>) -> Vec<&'a str> {
+    /// Returns the goals, and the names in `events`, that no run reached.
+    pub fn unreached<'a>(&self, events: impl IntoIterator<Item = &'a str>) -> Vec<&'a str> {
         let goals = GOALS.iter().map(|goal| goal.0).filter(|name| !self.goals.contains(name));
-        let notes = notes.into_iter().filter(|name| !self.notes.contains(&NoteName::named(name)));
-        goals.chain(notes).collect()
+        let events =
+            events.into_iter().filter(|name| !self.events.contains(&EventName::named(name)));
+        goals.chain(events).collect()
     }
 }
 
@@ -98,26 +97,33 @@ mod tests {
     use super::*;
     use crate::history::{ContentHash, Term};
 
-    fn reached(facts: &[(u32, Fact)]) -> Reached {
+    fn reached(events: &[(u32, HistoryEvent)]) -> Reached {
         let mut run = Sometimes::default();
-        facts.iter().for_each(|(by, fact)| run.observe(ProcessId(*by), fact));
+        events.iter().for_each(|(by, event)| run.observe(ProcessId(*by), event));
         run.reached
     }
 
     #[test]
-    fn a_truncation_counts_if_that_copy_had_stored_more() {
+    fn truncation_counts_only_if_entries_dropped() {
         let (resource, term, content) = (ResourceName(0), Term(1), ContentHash(0));
-        let stored = (1, Fact::Durable { resource, term, position: Position(7), content });
-        let cut = |by, keep| (by, Fact::Truncated { resource, position: Position(keep) });
-        assert_eq!(reached(&[cut(1, 0), stored, cut(1, 7), cut(2, 6)]), Reached::default());
-        assert!(reached(&[stored, cut(1, 6)]).goals().eq(["sometimes/log-truncated"]));
+        let stored = (1, HistoryEvent::Durable { resource, term, position: Position(7), content });
+        let truncate =
+            |by, keep| (by, HistoryEvent::Truncated { resource, position: Position(keep) });
+        assert_eq!(
+            reached(&[truncate(1, 0), stored, truncate(1, 7), truncate(2, 6)]),
+            Reached::default()
+        );
+        assert!(reached(&[stored, truncate(1, 6)]).goals().eq(["sometimes/log-truncated"]));
     }
 
     #[test]
-    fn what_no_run_of_several_came_to_is_told() {
-        let mut all = reached(&[(1, Fact::Healed)]);
-        all.add(&reached(&[(1, Fact::Noted { name: NoteName::named("x/seen"), fields: [0; 4] })]));
-        let never = all.never(["x/seen", "x/unseen"]);
-        assert_eq!((never.len(), never.last()), (GOALS.len(), Some(&"x/unseen")));
+    fn lists_goals_unreached_by_any_run() {
+        let mut all = reached(&[(1, HistoryEvent::Healed)]);
+        all.add(&reached(&[(
+            1,
+            HistoryEvent::Noted { name: EventName::named("x/seen"), fields: [0; 4] },
+        )]));
+        let unreached = all.unreached(["x/seen", "x/unseen"]);
+        assert_eq!((unreached.len(), unreached.last()), (GOALS.len(), Some(&"x/unseen")));
     }
 }

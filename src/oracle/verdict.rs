@@ -1,8 +1,5 @@
-//! Verdict: what a run proved, and what it left open.
-//!
-//! Here: violations, gaps, their weight, the exit status.
-//! Never here: how a property is checked.
-//! Modelled on: porcupine's three results; openraft's Jepsen suite.
+//! The result of checking a run: passed, violated or inconclusive, as in porcupine and openraft's
+//! Jepsen suite.
 
 use std::collections::BTreeSet;
 use std::fmt;
@@ -11,55 +8,53 @@ use std::sync::{Mutex, PoisonError};
 use crate::engine::id::EventId;
 use crate::engine::time::SimTime;
 
-/// Of a registered property.
 pub type PropertyName = &'static str;
 
-/// A property that does not hold, with proof.
+/// A property violation and its evidence.
 #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct Violation {
-    /// Its registered name, `log/fenced-copy` say.
+    /// The property's name, for example `log/fenced-copy`.
     #[serde(deserialize_with = "name")]
     pub property: PropertyName,
     /// When it was seen.
     pub at: SimTime,
-    /// What happened, in a sentence.
+    /// The message shown to users.
     pub claim: String,
     /// The events that show it, oldest first.
     pub evidence: Vec<EventId>,
 }
 
-/// A reason for not believing a pass.
+/// A reason why a result is inconclusive.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, serde::Serialize, serde::Deserialize)]
 pub enum Gap {
-    /// A fault of the plan found no one to strike.
+    /// A planned fault was not injected.
     FaultNeverStruck {
-        /// Its place in the plan, from 0.
+        /// Zero-based index in the fault plan.
         index: usize,
-        /// Why.
+        /// The reason it was skipped.
         why: String,
     },
-    /// A checker met its limit and stopped looking.
+    /// A checker reached its resource limit.
     CheckerGaveUp {
-        /// Of which property.
+        /// The property that was not fully checked.
         #[serde(deserialize_with = "name")]
         property: PropertyName,
     },
     /// Acknowledged writes were not read back.
     AuditIncomplete {
-        /// Of which service.
         service: String,
-        /// How many.
+        /// Number of writes.
         unaudited: u64,
     },
-    /// Anything else that was not looked at: a ring that overflowed, a limit of the engine.
+    /// Any other incomplete check, such as a ring buffer overflow or an engine limit.
     Unseen {
-        /// What.
+        /// The message shown to users.
         what: String,
     },
 }
 
 impl Gap {
-    /// Whether the property of this name may have broken unseen behind it.
+    /// Whether a violation of property `name` could have gone undetected for this reason.
     pub fn hides(&self, name: &str) -> bool {
         match self {
             Gap::FaultNeverStruck { .. } => false,
@@ -74,7 +69,7 @@ fn name<'de, D: serde::Deserializer<'de>>(from: D) -> Result<&'static str, D::Er
     serde::Deserialize::deserialize(from).map(|name: String| interned(&name))
 }
 
-/// Names live as long as the program: each that is read is kept once.
+/// Interns `name`. Each distinct string is leaked once.
 pub fn interned(name: &str) -> &'static str {
     static KNOWN: Mutex<BTreeSet<&'static str>> = Mutex::new(BTreeSet::new());
     let mut known = KNOWN.lock().unwrap_or_else(PoisonError::into_inner);
@@ -83,19 +78,19 @@ pub fn interned(name: &str) -> &'static str {
     name
 }
 
-/// What a run or a campaign says.
+/// The result of a run or campaign.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Verdict {
-    /// Every property was looked at and held.
+    /// Every property was checked and held.
     Passed,
-    /// At least one does not hold.
+    /// At least one property was violated.
     Violated(Vec<Violation>),
-    /// Nothing bad was seen, but too little was looked at.
+    /// No violation was found, but some checks were incomplete.
     Inconclusive(Vec<Gap>),
 }
 
 impl Verdict {
-    /// A violation is proof and outweighs any gap; a gap outweighs silence.
+    /// Builds the verdict. Violations take precedence over incomplete checks.
     pub fn of(found: Vec<Violation>, gaps: Vec<Gap>) -> Verdict {
         match (found.is_empty(), gaps.is_empty()) {
             (false, _) => Verdict::Violated(found),
@@ -104,7 +99,7 @@ impl Verdict {
         }
     }
 
-    /// 2 is left to usage errors, 101 to our own panics.
+    /// Returns the process exit status. 2 is reserved for usage errors and 101 for panics.
     pub const fn exit_status(&self) -> u8 {
         match self {
             Verdict::Passed => 0,
@@ -113,13 +108,14 @@ impl Verdict {
         }
     }
 
-    /// Its name and the first of its reasons, in a line.
+    /// Returns a one-line summary with the first reason.
     pub fn brief(&self) -> String {
         let reasons: Vec<String> = match self {
             Verdict::Passed => Vec::new(),
-            Verdict::Violated(found) => {
-                found.iter().map(|one| format!("{}: {}", one.property, one.claim)).collect()
-            }
+            Verdict::Violated(found) => found
+                .iter()
+                .map(|violation| format!("{}: {}", violation.property, violation.claim))
+                .collect(),
             Verdict::Inconclusive(gaps) => gaps.iter().map(Gap::to_string).collect(),
         };
         match &reasons[..] {
@@ -129,7 +125,7 @@ impl Verdict {
         }
     }
 
-    /// As printed.
+    /// Returns the name used in output.
     pub const fn name(&self) -> &'static str {
         match self {
             Verdict::Passed => "passed",
@@ -161,7 +157,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn proof_outweighs_gaps_and_gaps_outweigh_silence() {
+    fn violated_outranks_inconclusive_outranks_passed() {
         let found = Violation {
             property: "log/fenced-copy",
             at: SimTime::START,

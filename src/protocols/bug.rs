@@ -1,41 +1,37 @@
-//! Bug: a historic mistake as the rules that bring it back.
-//!
-//! Here: a row of a room's list, how hard a bug is to meet.
-//! Never here: the rules themselves, who plants a bug.
-//! Modelled on: reference/bugs.md, "how to read an entry".
+//! Describes a known bug as a change to a protocol's rules.
 
-/// A historic bug of a room that decides by `R`.
+/// A known bug of a protocol whose rules have type `R`.
 #[derive(Clone, Copy, Debug)]
 pub struct Bug<R> {
-    /// As its issue.
+    /// The upstream issue ID.
     pub name: &'static str,
-    /// Its number in the catalogue.
+    /// The ID in the bug catalogue.
     pub entry: &'static str,
-    /// What it takes to meet it.
+    /// How hard the bug is to trigger.
     pub difficulty: Difficulty,
-    /// What it does.
+    /// A one-line description.
     pub meaning: &'static str,
-    /// Breaks the rules.
+    /// Injects the bug by changing the rules.
     pub plant: fn(&mut R),
 }
 
-/// What it takes to meet a bug.
+/// The faults needed to trigger a bug.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Difficulty {
     /// No fault: concurrency or configuration alone.
     F0,
-    /// One fault, at no exact moment.
+    /// One fault, without precise timing.
     F1,
-    /// Two faults that fit together, or one within a narrow window.
+    /// Two interacting faults, or one within a narrow window.
     F2,
-    /// Three or more, or two recoveries in a row.
+    /// Three or more faults, or two consecutive recoveries.
     F3,
-    /// It breaks nothing alone: it takes away a guard against other mistakes.
+    /// Harmless alone, but removes a safeguard against other bugs.
     Amplifier,
 }
 
 impl Difficulty {
-    /// As printed.
+    /// The label used in reports.
     pub const fn name(self) -> &'static str {
         match self {
             Difficulty::F0 => "F0",

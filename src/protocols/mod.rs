@@ -1,8 +1,6 @@
-//! Protocols: pure state machines of the modelled systems.
+//! Pure state machines of the modelled systems, in the style of etcd/raft's `Ready`.
 //!
-//! Here: functions from an input to effects, typed by their own messages.
-//! Never here: dice, clocks, host names, sockets, faults, a client's retries.
-//! Modelled on: etcd/raft's Ready; the upstream classes each file names.
+//! A protocol maps inputs to effects. It has no access to randomness, clocks, sockets or faults.
 
 mod bug;
 pub mod elector;
@@ -19,18 +17,18 @@ pub mod zookeeper;
 
 pub use bug::{Bug, Difficulty};
 
-/// Who hears what a protocol asks for: an [`Outbox`], or a process that does each thing at once.
-/// That spares the copies of a protocol through which every write goes; it cannot answer.
+/// Receives a protocol's effects. An [`Outbox`] buffers them; a process can instead execute each
+/// one at once, which avoids copies on the write path. A sink cannot call back into the protocol.
 pub trait Sink<E> {
-    /// One more effect.
+    /// Emits an effect.
     fn ask(&mut self, effect: E);
-    /// Records `name` as broken unless it holds.
+    /// Records a violation of invariant `name` unless `holds`.
     fn invariant(&mut self, name: &'static str, holds: bool);
 }
 
 impl<E> Sink<E> for Outbox<E> {
     fn ask(&mut self, effect: E) {
-        Outbox::ask(self, effect);
+        Outbox::emit(self, effect);
     }
 
     fn invariant(&mut self, name: &'static str, holds: bool) {
@@ -38,12 +36,12 @@ impl<E> Sink<E> for Outbox<E> {
     }
 }
 
-/// Effects in the order asked for, and invariants that did not hold.
+/// Buffered effects, in emission order, and violated invariants.
 #[derive(Clone, Debug)]
 pub struct Outbox<E> {
-    /// What the process around the protocol is asked to do.
+    /// Actions for the hosting process to perform.
     pub effects: Vec<E>,
-    /// Names of invariants that a planted bug broke; recorded as `model/<name>`.
+    /// Invariants violated because of an injected bug. Recorded as `model/<name>`.
     pub broken: Vec<&'static str>,
 }
 
@@ -54,24 +52,23 @@ impl<E> Default for Outbox<E> {
 }
 
 impl<E> Outbox<E> {
-    /// Asks for one more effect.
+    /// Appends an effect.
     #[inline]
-    pub fn ask(&mut self, effect: E) {
+    pub fn emit(&mut self, effect: E) {
         self.effects.push(effect);
     }
 
-    /// After a step: tells what broke, and turns the effects over, so that they are popped in the
-    /// order asked for.
+    /// Reports violations and reverses the effects, so that popping yields them in emission order.
     #[inline]
-    pub fn turn_over(&mut self, broke: impl FnMut(&'static str)) {
+    pub fn finish_step(&mut self, on_violation: impl FnMut(&'static str)) {
         if !self.broken.is_empty() {
             std::hint::cold_path();
-            self.broken.drain(..).for_each(broke);
+            self.broken.drain(..).for_each(on_violation);
         }
         self.effects.reverse();
     }
 
-    /// Records `name` as broken unless it holds.
+    /// Records a violation of invariant `name` unless `holds`.
     #[inline]
     pub fn invariant(&mut self, name: &'static str, holds: bool) {
         if !holds {
@@ -80,11 +77,15 @@ impl<E> Outbox<E> {
     }
 }
 
-/// The rules of a room with those of its historic bugs in them that are to be planted.
+/// Returns `rules` with every bug injected for which `is_enabled` returns `true`.
 #[must_use]
-pub fn with_planted<R>(mut honest: R, bugs: &[Bug<R>], planted: impl Fn(&str) -> bool) -> R {
-    for bug in bugs.iter().filter(|bug| planted(bug.name)) {
-        (bug.plant)(&mut honest);
+pub fn with_injected_bugs<R>(
+    mut rules: R,
+    bugs: &[Bug<R>],
+    is_enabled: impl Fn(&str) -> bool,
+) -> R {
+    for bug in bugs.iter().filter(|bug| is_enabled(bug.name)) {
+        (bug.plant)(&mut rules);
     }
-    honest
+    rules
 }

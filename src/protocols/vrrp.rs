@@ -1,113 +1,107 @@
-//! VRRP: who of several hosts has a virtual address.
+//! The VRRP state machine, which decides which host holds a virtual address.
 //!
-//! Whoever has it says so every second; whoever hears nothing for three seconds and a skew takes
-//! it. There is no quorum: hosts that do not hear each other all have it.
+//! The master advertises every second by default. A backup takes over after three missed
+//! advertisements plus a skew. There is no quorum, so each side of a partition has its own master.
 //!
-//! Here: the transitions of one instance.
-//! Never here: packets, timers, what is checked.
-//! Modelled on: keepalived 2.3 `vrrp_state_backup`, `vrrp_state_master_rx`,
-//! `vrrp_state_leave_master`, with version 2 of the protocol, as by default.
-//! Left out: sync groups, weights of scripts, owners (priority 255).
+//! Follows keepalived 2.3 (`vrrp_state_backup`, `vrrp_state_master_rx`, `vrrp_state_leave_master`)
+//! with its default, VRRP version 2. Sync groups, script weights and address owners (priority 255)
+//! are not modelled.
 
 use crate::engine::time::SimDuration;
 use crate::mutation;
 
-/// `VRRP_PRIO_STOP`: whoever had the address gives it up.
+/// `VRRP_PRIO_STOP`: advertised by a master that releases the address.
 pub const STOP: u8 = 0;
 /// `vrrp_down_timer_adverts`
 const ADVERTS_MISSED: u64 = 3;
 
-/// What an instance is made with.
+/// The configuration of a VRRP instance.
 #[derive(Clone, Copy, Debug)]
 pub struct Options {
-    /// `priority`: who has more takes the address back.
+    /// `priority`: a higher value preempts a lower one.
     pub priority: u8,
     /// `advert_int`
     pub advert: SimDuration,
     /// Not `nopreempt`.
     pub preempts: bool,
-    /// `preempt_delay`: so long it leaves the address to somebody with less priority.
+    /// `preempt_delay`: how long to wait before preempting a lower-priority master.
     pub preempt_delay: SimDuration,
-    /// Good checks in a row after which it takes part.
+    /// Consecutive successful checks needed to leave the fault state.
     pub rise: u64,
-    /// Bad ones after which it does not.
+    /// Consecutive failed checks needed to enter the fault state.
     pub fall: u64,
 }
 
-/// What it holds itself for.
+/// The state of a VRRP instance.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum State {
-    /// Its checks fail, or none was made.
+    /// Health checks are failing or have not passed yet.
     Fault,
-    /// It listens.
+    /// Listening for advertisements.
     Backup,
-    /// It has the address.
+    /// Holding the address.
     Master,
 }
 
-/// What happened.
+/// An event for a VRRP instance.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Input {
-    /// The script has ended.
+    /// The check script finished; `true` on success.
     Checked(bool),
-    /// Somebody says that he has the address; whether his own address is the higher one.
+    /// An advertisement arrived: its priority, and whether the sender has the higher IP address.
     Advert(u8, bool),
-    /// Nobody has said so for long enough.
+    /// The master-down timer expired.
     MasterDown,
-    /// It is time to say so again.
+    /// The advertisement timer expired.
     AdvertDue,
-    /// The address was left to somebody with less priority for long enough.
+    /// `preempt_delay` elapsed.
     PreemptionDue,
 }
 
-/// What is to be done.
+/// An action for the hosting process.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Effect {
-    /// Say it with this priority.
+    /// Send an advertisement with this priority.
     Advertise(u8),
-    /// Take the address, or tell all neighbours once more who has it.
+    /// Take the address, or announce it to neighbours again.
     TakeAddress,
-    /// Give it up.
+    /// Release the address.
     LeaveAddress,
-    /// Wait so long for whoever has the address, from now on.
+    /// Reset the master-down timer.
     WaitForMaster(SimDuration),
-    /// Leave him the address for so long.
+    /// Start the preemption delay timer.
     DelayPreemption(SimDuration),
 }
 
-/// Whether somebody with less priority has the address, and for how long already.
+/// Progress in preempting a lower-priority master.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Preemption {
-    /// Nobody.
     None,
-    /// He may have it a while.
-    Waits,
-    /// Now it is taken from him.
+    Delayed,
     Due,
 }
 
-/// One instance.
+/// One host's VRRP instance.
 #[derive(Clone, Debug)]
 pub struct Instance {
     options: Options,
     state: State,
     preemption: Preemption,
-    /// Checks in a row that speak against its state.
-    against: u64,
+    /// Consecutive check results that contradict the current state.
+    streak: u64,
 }
 
 impl Instance {
-    /// One that has just started.
+    /// Creates an instance in the fault state.
     pub const fn new(options: Options) -> Instance {
-        Instance { options, state: State::Fault, preemption: Preemption::None, against: 0 }
+        Instance { options, state: State::Fault, preemption: Preemption::None, streak: 0 }
     }
 
-    /// What it holds itself for.
     pub const fn state(&self) -> State {
         self.state
     }
 
-    /// Who is less entitled waits longer, so that two do not take the address at once.
+    /// Lower priorities wait longer, so that backups do not take over simultaneously.
     const fn skew(&self) -> SimDuration {
         SimDuration::from_nanos((256 - self.options.priority as u64) * 1_000_000_000 / 256)
     }
@@ -116,11 +110,11 @@ impl Instance {
         self.options.advert.times(ADVERTS_MISSED) + self.skew()
     }
 
-    /// Goes on.
+    /// Handles an input and returns its effects.
     pub fn step(&mut self, input: Input) -> Vec<Effect> {
         let mine = self.options.priority;
         match (self.state, input) {
-            (_, Input::Checked(good)) => self.checked(good),
+            (_, Input::Checked(passed)) => self.on_check_result(passed),
             (State::Backup, Input::MasterDown) => {
                 (self.state, self.preemption) = (State::Master, Preemption::None);
                 vec![Effect::Advertise(mine), Effect::TakeAddress]
@@ -129,9 +123,9 @@ impl Instance {
                 vec![Effect::Advertise(mine)]
             }
             (State::Backup, Input::Advert(STOP, _)) => vec![Effect::WaitForMaster(self.skew())],
-            (State::Backup, Input::Advert(theirs, _)) => self.heard(theirs),
+            (State::Backup, Input::Advert(theirs, _)) => self.on_advert(theirs),
             (State::Backup, Input::PreemptionDue) => {
-                if self.preemption == Preemption::Waits {
+                if self.preemption == Preemption::Delayed {
                     self.preemption = Preemption::Due;
                 }
                 Vec::new()
@@ -150,31 +144,31 @@ impl Instance {
         }
     }
 
-    /// Somebody has the address.
-    fn heard(&mut self, theirs: u8) -> Vec<Effect> {
+    /// Handles an advertisement while in the backup state.
+    fn on_advert(&mut self, theirs: u8) -> Vec<Effect> {
         let Options { priority: mine, preempts, preempt_delay, .. } = self.options;
-        let is_less = mutation!("keepalived/no-preemption", theirs < mine && preempts, false);
-        let starts = is_less && !preempt_delay.is_zero() && self.preemption == Preemption::None;
+        let can_preempt = mutation!("keepalived/no-preemption", theirs < mine && preempts, false);
+        let starts = can_preempt && !preempt_delay.is_zero() && self.preemption == Preemption::None;
         if starts {
-            self.preemption = Preemption::Waits;
-        } else if !is_less {
+            self.preemption = Preemption::Delayed;
+        } else if !can_preempt {
             self.preemption = Preemption::None;
         }
-        let accepts = !is_less || self.preemption == Preemption::Waits;
+        let accepts = !can_preempt || self.preemption == Preemption::Delayed;
         let wait = accepts.then(|| Effect::WaitForMaster(self.master_down()));
         let delay = starts.then_some(Effect::DelayPreemption(preempt_delay));
         wait.into_iter().chain(delay).collect()
     }
 
-    fn checked(&mut self, good: bool) -> Vec<Effect> {
+    fn on_check_result(&mut self, passed: bool) -> Vec<Effect> {
         let is_up = self.state != State::Fault;
-        self.against = if good == is_up { 0 } else { self.against + 1 };
-        let enough = if is_up { self.options.fall } else { self.options.rise };
-        if self.against < enough.max(1) {
+        self.streak = if passed == is_up { 0 } else { self.streak + 1 };
+        let threshold = if is_up { self.options.fall } else { self.options.rise };
+        if self.streak < threshold.max(1) {
             return Vec::new();
         }
-        (self.against, self.preemption) = (0, Preemption::None);
-        if good {
+        (self.streak, self.preemption) = (0, Preemption::None);
+        if passed {
             self.state = State::Backup;
             return vec![Effect::WaitForMaster(self.master_down())];
         }
@@ -196,16 +190,16 @@ mod tests {
     fn delayed(priority: u8, preempt_delay: SimDuration) -> Instance {
         let advert = SimDuration::from_secs(1);
         let options = Options { priority, advert, preempts: true, preempt_delay, rise: 1, fall: 2 };
-        let mut one = Instance::new(options);
-        // Three seconds, and (256 - priority) / 256 of one.
+        let mut instance = Instance::new(options);
+        // 3 s plus a skew of (256 - priority) / 256 s.
         let skew = SimDuration::from_nanos((256 - u64::from(priority)) * 3_906_250);
         let wait = SimDuration::from_secs(3) + skew;
-        assert_eq!(one.step(Input::Checked(true)), [Effect::WaitForMaster(wait)]);
-        one
+        assert_eq!(instance.step(Input::Checked(true)), [Effect::WaitForMaster(wait)]);
+        instance
     }
 
     #[test]
-    fn who_hears_nothing_takes_the_address_and_gives_it_back_to_who_has_more_priority() {
+    fn backup_takes_over_then_yields_to_higher_priority() {
         let (mut high, mut low) = (instance(200), instance(100));
         assert_eq!(low.step(Input::MasterDown), [Effect::Advertise(100), Effect::TakeAddress]);
         assert_eq!(high.step(Input::Advert(100, false)), [], "it waits for its own timer");
@@ -215,7 +209,7 @@ mod tests {
     }
 
     #[test]
-    fn who_has_more_priority_leaves_the_address_for_a_while() {
+    fn preempt_delay_postpones_takeover() {
         let delay = SimDuration::from_secs(60);
         let mut high = delayed(200, delay);
         let first = high.step(Input::Advert(100, false));
@@ -226,7 +220,7 @@ mod tests {
     }
 
     #[test]
-    fn of_two_that_did_not_hear_each_other_the_higher_address_keeps_it() {
+    fn higher_ip_wins_between_equal_masters() {
         let (mut one, mut two) = (instance(100), instance(100));
         assert_eq!([one.step(Input::MasterDown), two.step(Input::MasterDown)].concat().len(), 4);
         assert_eq!(
@@ -237,7 +231,7 @@ mod tests {
     }
 
     #[test]
-    fn whose_checks_fail_hands_over_within_the_skew() {
+    fn failed_checks_hand_over_within_skew() {
         let (mut one, mut two) = (instance(100), instance(100));
         one.step(Input::MasterDown);
         assert_eq!(one.step(Input::Checked(false)), []);

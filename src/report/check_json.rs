@@ -1,27 +1,24 @@
-//! Check, for programs: `hadr.check/1`, SARIF 2.1.0, and annotations of GitHub's workflows.
-//!
-//! Here: the same findings under the names that each reader expects.
-//! Never here: words of its own.
-//! Modelled on: SARIF 2.1.0 (OASIS); GitHub's workflow commands.
+//! Machine-readable output of `hadr check`: `hadr.check/1` JSON, SARIF 2.1.0 and GitHub workflow
+//! commands.
 
 use serde_json::{Value, json};
 
 use super::machines::{self, text, uri, value};
 
-use super::check_text::{shown, word};
-use crate::check::{Checked, FAMILIES, Finding, Proof, Severity, Spot, Told};
+use super::check_text::{proof_text, severity_id};
+use crate::check::{CheckReport, FAMILIES, Finding, Observation, Proof, Severity, SourceSpan};
 
-/// `hadr.check/1`. `title` says what was looked at.
-pub fn json(checked: &Checked, title: &str) -> Value {
+/// Renders `hadr.check/1`. `title` names the checked input.
+pub fn json(report: &CheckReport, title: &str) -> Value {
     json!({
         "schema": "hadr.check/1",
         "checked": title,
-        "design": checked.design,
-        "lethal": checked.count(Severity::Lethal),
-        "warnings": checked.count(Severity::Warning),
-        "notes": checked.count(Severity::Note),
-        "findings": checked.findings.iter().map(finding).collect::<Vec<_>>(),
-        "goals": checked.goals.iter().map(|goal| json!({
+        "design": report.design,
+        "lethal": report.count(Severity::Lethal),
+        "warnings": report.count(Severity::Warning),
+        "notes": report.count(Severity::Note),
+        "findings": report.findings.iter().map(finding).collect::<Vec<_>>(),
+        "goals": report.goals.iter().map(|goal| json!({
             "name": goal.name,
             "nameservice": goal.of,
             "cuts": goal.cuts.iter().map(|cut| json!({
@@ -39,39 +36,40 @@ fn finding(finding: &Finding) -> Value {
     let rule = finding.rule;
     json!({
         "id": rule.id,
-        "severity": word(rule.severity),
+        "severity": severity_id(rule.severity),
         "title": rule.title,
         "because": rule.because,
-        "at": finding.at.as_ref().map(spot),
+        "at": finding.at.as_ref().map(span),
         "wrote": finding.wrote,
         "consequence": finding.consequence,
         "instead": finding.instead,
-        "drill": finding.drill.as_ref().map(|drill| json!({
-            "injury": drill.injury,
-            "set": drill.sets,
-            "advice": drill.advice,
+        "drill": finding.drill.as_ref().map(|repro| json!({
+            "injury": repro.injury,
+            "set": repro.sets,
+            "advice": repro.advice,
         })),
         "proof": finding.proof.as_ref().map(proof),
         "tried": finding.rule.tried(),
     })
 }
 
-fn spot(spot: &Spot) -> Value {
+fn span(span: &SourceSpan) -> Value {
     json!({
-        "file": spot.file,
-        "line": spot.line,
-        "column": spot.column,
-        "end_column": spot.column + spot.width,
+        "file": span.file,
+        "line": span.line,
+        "column": span.column,
+        "end_column": span.column + span.width,
     })
 }
 
 fn proof(proof: &Proof) -> Value {
-    let told = |told: &Told| json!({ "seen": told.seen, "what": told.what });
+    let observation =
+        |observation: &Observation| json!({ "seen": observation.seen, "what": observation.what });
     json!({
         "holds": proof.holds(),
-        "as_written": told(&proof.as_written),
-        "with_advice": proof.with_advice.as_ref().map(told),
-        "with_all": proof.with_all.as_ref().map(told),
+        "as_written": observation(&proof.as_written),
+        "with_advice": proof.with_advice.as_ref().map(observation),
+        "with_all": proof.with_all.as_ref().map(observation),
     })
 }
 
@@ -84,15 +82,15 @@ const fn sarif_level(severity: Severity) -> &'static str {
 }
 
 fn message(finding: &Finding) -> String {
-    let shown = finding.proof.as_ref().map(|proof| format!("\n{}", shown(finding, proof)));
-    let (then, instead) = (&finding.consequence, &finding.instead);
-    format!("{then}\nFix: {instead}{}", shown.unwrap_or_default())
+    let evidence = finding.proof.as_ref().map(|proof| format!("\n{}", proof_text(finding, proof)));
+    let (consequence, fix) = (&finding.consequence, &finding.instead);
+    format!("{consequence}\nFix: {fix}{}", evidence.unwrap_or_default())
 }
 
 /// SARIF 2.1.0, for code scanning.
-pub fn sarif(checked: &Checked) -> Value {
+pub fn sarif(report: &CheckReport) -> Value {
     let rules: Vec<_> = FAMILIES.iter().flat_map(|family| family.rules).collect();
-    let results = checked.findings.iter().map(|finding| {
+    let results = report.findings.iter().map(|finding| {
         let index = rules.iter().position(|rule| rule.id == finding.rule.id);
         let mut result = json!({
             "ruleId": finding.rule.id,
@@ -124,9 +122,9 @@ pub fn sarif(checked: &Checked) -> Value {
     machines::sarif(&rules.collect::<Vec<_>>(), &results)
 }
 
-/// One workflow command a finding: GitHub shows it at its line.
-pub fn github(checked: &Checked) -> String {
-    let lines = checked.findings.iter().map(|finding| {
+/// One workflow command per finding, which GitHub shows as a line annotation.
+pub fn github(report: &CheckReport) -> String {
+    let lines = report.findings.iter().map(|finding| {
         let level = match finding.rule.severity {
             Severity::Lethal => "error",
             Severity::Warning => "warning",
@@ -148,8 +146,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_a_drill_showed_is_part_of_the_message() {
-        let as_written = Told { seen: true, what: "not recovered".into(), sets: Vec::new() };
+    fn message_includes_reproduction_result() {
+        let as_written = Observation { seen: true, what: "not recovered".into(), sets: Vec::new() };
         let finding = Finding {
             rule: FAMILIES[0].rules[0],
             at: None,

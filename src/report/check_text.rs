@@ -1,34 +1,31 @@
-//! Check, as text: what is wrong, what will happen, what to write instead.
-//!
-//! Here: one paragraph a finding, the gravest first; what may not be lost together; the sum.
-//! Never here: an opinion that the check does not have.
-//! Modelled on: rustc's diagnostics; this program's own `run`.
+//! Text output of `hadr check`: one block per finding in the style of rustc's diagnostics, then the
+//! minimal cut sets and the totals.
 
 use super::paint::{Ink, Paint};
 use super::run_text::plural;
-use crate::check::cuts::Cut;
-use crate::check::{Checked, Finding, Goal, Proof, Severity};
+use crate::check::cut_sets::Cut;
+use crate::check::{CheckReport, Finding, Goal, Proof, Severity};
 
-/// Nothing is wider, values of the operator's excepted.
+/// The maximum line width, except for the user's own values.
 const WIDTH: usize = 100;
-/// Where texts begin.
+/// The column at which text starts after a label.
 const INDENT: usize = 11;
 
-/// The whole page. `title` says what was looked at.
-pub fn check(checked: &Checked, title: &str, paint: Paint) -> String {
-    let mut page = format!("{}\n{}\n", paint.with(Ink::Strong, title), checked.design);
-    for finding in &checked.findings {
+/// Renders the report. `title` names the checked input.
+pub fn check(report: &CheckReport, title: &str, paint: Paint) -> String {
+    let mut page = format!("{}\n{}\n", paint.with(Ink::Strong, title), report.design);
+    for finding in &report.findings {
         page.push('\n');
         page.push_str(&paragraph(finding, paint));
     }
-    page.push_str(&goals(&checked.goals, paint));
+    page.push_str(&goals(&report.goals, paint));
     page.push('\n');
-    page.push_str(&sum(checked, paint));
+    page.push_str(&totals(report, paint));
     page
 }
 
 /// The identifier of a severity in JSON output: `lethal`, `warning` or `note`.
-pub const fn word(severity: Severity) -> &'static str {
+pub const fn severity_id(severity: Severity) -> &'static str {
     match severity {
         Severity::Lethal => "lethal",
         Severity::Warning => "warning",
@@ -40,7 +37,7 @@ pub const fn word(severity: Severity) -> &'static str {
 pub(crate) const fn label(severity: Severity) -> &'static str {
     match severity {
         Severity::Lethal => "critical",
-        Severity::Warning | Severity::Note => word(severity),
+        Severity::Warning | Severity::Note => severity_id(severity),
     }
 }
 
@@ -63,15 +60,15 @@ fn paragraph(finding: &Finding, paint: Paint) -> String {
         let place = format!("{}:{}", at.file, at.line);
         match &finding.wrote {
             Some(wrote) => {
-                text.push_str(&row("setting", &format!("{place}: {wrote}"), Lines::AsTheyAre));
+                text.push_str(&row("setting", &format!("{place}: {wrote}"), Lines::Verbatim));
             }
-            None => text.push_str(&row("near", &place, Lines::AsTheyAre)),
+            None => text.push_str(&row("near", &place, Lines::Verbatim)),
         }
     }
     text.push_str(&row("impact", &finding.consequence, Lines::Wrapped));
     text.push_str(&fix_rows(&finding.instead));
     if let Some(proof) = &finding.proof {
-        text.push_str(&row("proof", &shown(finding, proof), Lines::Wrapped));
+        text.push_str(&row("proof", &proof_text(finding, proof), Lines::Wrapped));
     }
     if let Some(outcome) = finding.rule.tried() {
         text.push_str(&row("tested", &format!("On the real software: {outcome}."), Lines::Wrapped));
@@ -87,19 +84,21 @@ fn fix_rows(fix: &str) -> String {
     let blocks = lines.chunk_by(|above, below| is_remark(above) == is_remark(below));
     let rows = blocks.enumerate().map(|(index, block)| {
         let text = block.join("\n");
-        let layout = if text.contains(" = ") { Lines::AsTheyAre } else { Lines::Wrapped };
+        let layout = if text.contains(" = ") { Lines::Verbatim } else { Lines::Wrapped };
         row(if index == 0 { "fix" } else { "" }, &text, layout)
     });
     rows.collect()
 }
 
-/// What a drill showed, in sentences.
-pub(super) fn shown(finding: &Finding, proof: &Proof) -> String {
-    let injury = finding.drill.as_ref().map_or("", |drill| drill.injury.as_str());
-    let mut text = format!("Scenario: {injury}. Result: {}.", proof.as_written.what);
+/// Describes the results of a reproduction.
+pub(super) fn proof_text(finding: &Finding, proof: &Proof) -> String {
+    let description = finding.drill.as_ref().map_or("", |repro| repro.injury.as_str());
+    let mut text = format!("Scenario: {description}. Result: {}.", proof.as_written.what);
     match (&proof.with_advice, &proof.with_all) {
-        (_, Some(told)) => text.push_str(&format!(" With all fixes: {}.", told.what)),
-        (Some(told), None) => text.push_str(&format!(" With the fix: {}.", told.what)),
+        (_, Some(observation)) => text.push_str(&format!(" With all fixes: {}.", observation.what)),
+        (Some(observation), None) => {
+            text.push_str(&format!(" With the fix: {}.", observation.what))
+        }
         (None, None) => {}
     }
     if !proof.holds() {
@@ -108,19 +107,19 @@ pub(super) fn shown(finding: &Finding, proof: &Proof) -> String {
     text
 }
 
-/// How the lines of a text are kept.
+/// How a row's text is laid out.
 #[derive(Clone, Copy)]
 enum Lines {
-    /// Sentences.
+    /// Prose, wrapped to the page width.
     Wrapped,
-    /// Settings, one a line; what has no key goes on with the value above.
-    AsTheyAre,
+    /// One setting per line. Continuation lines are aligned with the value above.
+    Verbatim,
 }
 
 fn row(label: &str, text: &str, lines: Lines) -> String {
     let lines = match lines {
         Lines::Wrapped => wrapped(text, WIDTH - INDENT),
-        Lines::AsTheyAre => {
+        Lines::Verbatim => {
             let below = text.split_once(" = ").map_or(0, |(key, _)| key.chars().count() + 3);
             let lines = text.lines().map(str::trim).enumerate();
             let indent = |at, line: &str| if at == 0 || line.contains(" = ") { 0 } else { below };
@@ -136,7 +135,7 @@ fn row(label: &str, text: &str, lines: Lines) -> String {
     text
 }
 
-/// Words in lines of at most `width` characters, unless one word is longer.
+/// Wraps text to `width` characters without splitting words.
 fn wrapped(text: &str, width: usize) -> Vec<String> {
     let mut lines: Vec<String> = Vec::new();
     let words = Vec::from_iter(text.split_whitespace());
@@ -163,7 +162,7 @@ fn goal_label(goal: &Goal) -> &'static str {
     }
 }
 
-/// Each cut once, with all that it ends.
+/// Lists each cut set once, with all the goals that it breaks.
 fn goals(goals: &[Goal], paint: Paint) -> String {
     let mut rows: Vec<(String, &Cut)> = Vec::new();
     for goal in goals {
@@ -187,8 +186,8 @@ fn goals(goals: &[Goal], paint: Paint) -> String {
     let mut before = String::new();
     for (names, cut) in rows {
         let mut label = if names == before { "" } else { names.as_str() };
-        let room = WIDTH.saturating_sub(widest + 4).max(40);
-        for line in wrapped(&format!("{}{}", hosts(cut), places(cut)), room) {
+        let available = WIDTH.saturating_sub(widest + 4).max(40);
+        for line in wrapped(&format!("{}{}", hosts(cut), failure_domains(cut)), available) {
             text.push_str(&format!("  {label:<widest$}  {line}\n"));
             label = "";
         }
@@ -205,8 +204,8 @@ fn hosts(cut: &Cut) -> String {
     }
 }
 
-/// The racks, sites and domains that are enough.
-fn places(cut: &Cut) -> String {
+/// Describes the racks, sites and domains whose loss alone breaks the goal.
+fn failure_domains(cut: &Cut) -> String {
     let named = |kind: &str, names: &[String]| match names {
         [] => String::new(),
         names => format!("; losing {kind} {} is enough", names.join(" or ")),
@@ -218,8 +217,8 @@ fn places(cut: &Cut) -> String {
     }
 }
 
-fn sum(checked: &Checked, paint: Paint) -> String {
-    let counted = |severity, noun: &str| match checked.count(severity) {
+fn totals(report: &CheckReport, paint: Paint) -> String {
+    let counted = |severity, noun: &str| match report.count(severity) {
         0 => None,
         count if severity == Severity::Lethal => Some(format!("{count} {noun}")),
         count => Some(plural(count, noun)),
@@ -230,12 +229,12 @@ fn sum(checked: &Checked, paint: Paint) -> String {
         counted(Severity::Note, "note"),
     ];
     let counts: Vec<String> = counts.into_iter().flatten().collect();
-    let worst = checked.findings.first().map(|finding| finding.rule.severity);
-    let unproved = |one: &Finding| one.drill.is_some() && one.proof.is_none();
-    let unshown = checked.findings.iter().filter(|one| one.drill.is_none()).count();
+    let worst = report.findings.first().map(|finding| finding.rule.severity);
+    let unproved = |finding: &Finding| finding.drill.is_some() && finding.proof.is_none();
+    let not_reproducible = report.findings.iter().filter(|finding| finding.drill.is_none()).count();
     let hints = [
-        checked.findings.iter().any(unproved).then(|| "use --prove to simulate them".to_string()),
-        (0 < unshown).then(|| format!("{unshown} cannot be simulated")),
+        report.findings.iter().any(unproved).then(|| "use --prove to simulate them".to_string()),
+        (0 < not_reproducible).then(|| format!("{not_reproducible} cannot be simulated")),
     ];
     let hints: Vec<String> = hints.into_iter().flatten().collect();
     let hint = match hints.is_empty() {
@@ -281,13 +280,16 @@ mod tests {
 
     #[test]
     fn text_says_critical_and_json_says_lethal() {
-        assert_eq!([label(Severity::Lethal), word(Severity::Lethal)], ["critical", "lethal"]);
+        assert_eq!(
+            [label(Severity::Lethal), severity_id(Severity::Lethal)],
+            ["critical", "lethal"]
+        );
     }
 
     #[test]
-    fn lines_break_between_words_and_values_stand_below_values() {
+    fn wraps_words_and_aligns_continuations() {
         assert_eq!(wrapped("one two three", 7), ["one two", "three"]);
-        let text = row("fix", "a.b = sshfence\nshell(/bin/true)", Lines::AsTheyAre);
+        let text = row("fix", "a.b = sshfence\nshell(/bin/true)", Lines::Verbatim);
         assert_eq!(text, "  fix      a.b = sshfence\n                 shell(/bin/true)\n");
     }
 }

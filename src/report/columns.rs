@@ -1,10 +1,6 @@
-//! Columns: rows of words, each below the one above.
-//!
-//! Here: padding.
-//! Never here: colour, which has no width.
-//! Modelled on: column(1).
+//! Aligns plain text in columns, like column(1). Cells must not contain colour codes.
 
-/// A line for each row.
+/// Renders one line per row, with two spaces between columns.
 pub fn table(rows: &[Vec<String>]) -> String {
     let columns = rows.iter().map(Vec::len).max().unwrap_or(0);
     let width = |at: usize| {

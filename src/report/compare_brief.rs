@@ -1,10 +1,10 @@
 //! The one-screen summary of `hadr compare overview`: a column per design.
 
-use super::compare_choice::grouped;
+use super::compare_decision::grouped;
 use super::compare_table::{duration_text, worst_grade};
 use super::compare_text::{objectives, wrap_heading, write_line};
 use super::paint::{Ink, Paint};
-use super::run_text::{Shown, plural};
+use super::run_text::{TextOptions, plural};
 use crate::campaign::summary::{CellSummary, Rpo, Rto, Summary};
 use crate::engine::time::SimDuration;
 
@@ -34,7 +34,9 @@ pub(crate) fn render(summary: &Summary, paint: Paint, reproduce: &str) -> String
                 cells().find(|cell| cell.architecture == *design && cell.disaster == disaster);
             match cell.filter(|cell| !cell.services.is_empty()) {
                 None => ("n/a".to_string(), Some(Ink::Faint)),
-                Some(cell) if cell.is_unstruck() => ("not injected".to_string(), Some(Ink::Doubt)),
+                Some(cell) if cell.has_no_injection() => {
+                    ("not injected".to_string(), Some(Ink::Doubt))
+                }
                 Some(cell) => entry(cell),
             }
         });
@@ -71,7 +73,7 @@ pub(crate) fn render(summary: &Summary, paint: Paint, reproduce: &str) -> String
         services.join(", ")
     );
     write_table(&mut page, rows, paint);
-    objectives(&mut page, summary, Shown { paint, details: false });
+    objectives(&mut page, summary, TextOptions { paint, details: false });
     format!("{page}\n{LEGEND}\nreproduce: {reproduce}\n")
 }
 

@@ -1,8 +1,6 @@
-//! Compare, as JSON: `summary.json` (`hadr.compare/1`) and `manifest.json` (`hadr.manifest/1`).
+//! Renders `summary.json` (`hadr.compare/1`) and `manifest.json` (`hadr.manifest/1`).
 //!
-//! Here: a summary's fields, keys sorted; what `replay` verifies.
-//! Never here: wall-clock times, names of machines.
-//! Modelled on: DESIGN section 7.
+//! Keys are sorted, and there are no wall-clock times or host names, so the output is reproducible.
 
 use std::collections::BTreeMap;
 
@@ -10,8 +8,8 @@ use serde_json::{Map, Value, json};
 
 use super::decimal::{maybe, ratio, seconds, signed};
 use super::run_json::hex;
-use crate::campaign::choice::Decision;
 use crate::campaign::compare::Comparison;
+use crate::campaign::decision::Decision;
 use crate::campaign::level::level;
 use crate::campaign::summary::{
     CellSummary, Difference, PairSummary, Quantile, Rpo, Rto, ServiceSummary, Share, Spread,
@@ -33,7 +31,7 @@ pub fn summary(summary: &Summary) -> Value {
     })
 }
 
-/// `manifest.json`: what was run, so exactly that it can be run again and compared.
+/// `manifest.json`: the seeds and digests that `hadr replay` needs to verify a comparison.
 pub fn manifest(
     comparison: &Comparison,
     models: &BTreeMap<String, String>,
@@ -110,25 +108,25 @@ fn decision(decision: &Decision) -> Value {
             "beaten": choice.beaten,
         })
     });
-    let advice = decision.advice.iter().map(|one| {
+    let advice = decision.advice.iter().map(|recommendation| {
         json!({
-            "why": one.why.name(),
-            "architecture": one.architecture,
-            "mostly": one.mostly,
-            "look": one.look,
-            "stays_away": one.stays_away.iter().map(|(service, disaster)| {
+            "why": recommendation.why.name(),
+            "architecture": recommendation.architecture,
+            "mostly": recommendation.mostly,
+            "look": recommendation.look,
+            "stays_away": recommendation.stays_away.iter().map(|(service, disaster)| {
                 json!({ "service": service, "disaster": disaster })
             }).collect::<Vec<_>>(),
-            "loses": one.loses,
-            "spared": one.spared,
-            "unrated": one.unrated,
-            "unless": one.unless.as_ref().map(|unless| json!({
+            "loses": recommendation.loses,
+            "spared": recommendation.spared,
+            "unrated": recommendation.unrated,
+            "unless": recommendation.unless.as_ref().map(|unless| json!({
                 "disaster": unless.disaster,
                 "rarer": unless.rarer,
                 "factor_tenths": unless.tenths,
                 "architecture": unless.architecture,
             })),
-            "lead": one.lead.as_ref().map(|lead| json!({
+            "lead": recommendation.lead.as_ref().map(|lead| json!({
                 "over": lead.over,
                 "by_s": seconds(lead.by),
                 "give_or_take_s": maybe(lead.give_or_take),
@@ -174,7 +172,7 @@ fn cell(cell: &CellSummary) -> Value {
         "properties_broken": cell.broken.iter().map(|(property, (runs, seed))| json!({
             "property": property, "runs": runs, "shown_by_seed": seed,
         })).collect::<Vec<_>>(),
-        "objectives_missed": cell.missed.iter().map(|one| &one.claim).collect::<Vec<_>>(),
+        "objectives_missed": cell.missed.iter().map(|violation| &violation.claim).collect::<Vec<_>>(),
         "objectives_open": cell.undecided.iter().map(ToString::to_string).collect::<Vec<_>>(),
         "unharmed_runs": cell.unharmed,
         "verdicts": {
@@ -230,7 +228,7 @@ pub(super) fn share(share: &Share) -> Value {
     })
 }
 
-/// A value that was not seen is `null` beside its flag; a quantile without support is `null`.
+/// A censored value is `null` with its flag set. A quantile with too few runs is `null`.
 fn spread<T: Copy + Ord>(spread: &Spread<T>, span: fn(T) -> Option<SimDuration>) -> Value {
     let value = |at: T| span(at).map_or(Value::Null, seconds);
     let quantile = |quantile: &Option<Quantile<T>>| {
@@ -290,7 +288,7 @@ mod tests {
     use expect_test::expect_file;
 
     #[test]
-    fn the_contracts_are_golden() {
+    fn summary_and_manifest_match_golden_files() {
         let comparison = sample::comparison(7);
         let text = pretty(&super::summary(&summarize(&comparison)));
         expect_file!["golden/summary.json"].assert_eq(&text);

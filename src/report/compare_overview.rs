@@ -1,66 +1,69 @@
-//! Overview: every design under every disaster at a glance, one table a service; of a single
-//! design, what each disaster costs each service.
+//! Overview tables of a comparison: designs by disasters for each service, or disasters by services
+//! for a single design.
 //!
-//! Here: what a cell says in three words, and what has to be said beside an RTO so that it misleads
-//! nobody: a design that diverges may be the one whose clients notice least.
-//! Never here: alignment, markup, intervals (the tables that follow have them).
-//! Modelled on: the first slide of a design review.
+//! Each RTO carries flags such as data loss, because a design that diverges may also have the
+//! shortest outage.
 
-use super::compare_table::{Seen, rto_text, worst_grade};
+use super::compare_table::{ObservedGrade, rto_text, worst_grade};
 use super::paint::Ink;
 use crate::campaign::level::level;
 use crate::campaign::summary::{CellSummary, Rto, ServiceSummary, Summary};
 use crate::engine::time::SimDuration;
 
-/// Of a cell in which no run had an outage.
-pub const UNNOTICED: &str = "no outage";
-/// Fewer rows in which nothing happened stay in their table.
+/// The text of a cell without an outage.
+pub const NO_OUTAGE: &str = "no outage";
+/// The minimum number of uneventful rows worth collapsing.
 const QUIET_MIN: usize = 3;
 
-/// One table.
+/// One overview table.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Overview {
-    /// The service that it is about, or the only design.
+    /// The service's name, or the design's if there is only one.
     pub title: String,
-    /// What its rows are.
+    /// The heading of the row labels.
     pub corner: &'static str,
-    /// Names of the disasters, in the order of the plan; of a single design, the services.
+    /// The disasters in plan order, or the services for a single design.
     pub columns: Vec<String>,
-    /// A design's name, and a cell for each disaster; or a disaster's, and one for each service.
-    pub rows: Vec<(String, Vec<Glance>)>,
+    /// Each row's label and one cell per column.
+    pub rows: Vec<(String, Vec<OverviewCell>)>,
 }
 
 /// One design under one disaster.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Glance {
-    /// The RTO of half of the runs, or the longest if there are too few.
+pub struct OverviewCell {
+    /// The median RTO, or the maximum if there are too few runs.
     pub value: String,
-    /// What went wrong beside it.
+    /// Problems that the RTO does not show.
     pub flags: Vec<Flag>,
     /// Nothing was run.
     pub lacking: bool,
 }
 
 impl Overview {
-    /// Columns for rows: a page is longer than it is wide.
+    /// Swaps rows and columns, to fit a wide table on a page.
     #[must_use]
-    pub fn turned(self) -> Overview {
+    pub fn transposed(self) -> Overview {
         let Overview { title, corner, columns, rows } = self;
         let names = rows.iter().map(|(name, _)| name.clone()).collect();
-        let mut lines: Vec<(String, Vec<Glance>)> =
+        let mut lines: Vec<(String, Vec<OverviewCell>)> =
             columns.into_iter().map(|name| (name, Vec::new())).collect();
-        for (_, glances) in rows {
-            lines.iter_mut().zip(glances).for_each(|((_, line), glance)| line.push(glance));
+        for (_, entries) in rows {
+            lines
+                .iter_mut()
+                .zip(entries)
+                .for_each(|((_, line), overview_cell)| line.push(overview_cell));
         }
         let corner = if corner == "design" { "disaster" } else { "design" };
         Overview { title, corner, columns: names, rows: lines }
     }
 
-    /// Takes out the rows that say nothing but `calm`, if they are many, and gives their names.
-    pub fn take_quiet(&mut self, calm: &str) -> Vec<String> {
-        let is_calm = |one: &Glance| one.lacking || one.value == calm && one.flags.is_empty();
-        let is_quiet = |(_, row): &(String, Vec<Glance>)| {
-            row.iter().all(is_calm) && row.iter().any(|one| !one.lacking)
+    /// Removes the rows that contain only `uneventful`, if there are enough of them, and returns
+    /// their labels.
+    pub fn take_quiet(&mut self, uneventful: &str) -> Vec<String> {
+        let is_uneventful =
+            |cell: &OverviewCell| cell.lacking || cell.value == uneventful && cell.flags.is_empty();
+        let is_quiet = |(_, row): &(String, Vec<OverviewCell>)| {
+            row.iter().all(is_uneventful) && row.iter().any(|cell| !cell.lacking)
         };
         let quiet = self.rows.iter().filter(|row| is_quiet(row)).count();
         if !(QUIET_MIN..self.rows.len()).contains(&quiet) {
@@ -70,12 +73,12 @@ impl Overview {
     }
 }
 
-/// What went wrong in some runs.
+/// A problem that occurred in some runs.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Flag {
-    /// `divergence 7/60`, or `divergence` if it was in all.
+    /// For example `divergence 7/60`, or just `divergence` if all runs had it.
     pub text: String,
-    /// How bad it is.
+    /// The style that shows its severity.
     pub ink: Ink,
 }
 
@@ -91,25 +94,28 @@ pub fn overviews(summary: &Summary) -> Vec<Overview> {
     for cell in &summary.cells {
         add(&mut designs, cell.architecture.as_str());
         add(&mut disasters, cell.disaster.as_str());
-        cell.services.iter().for_each(|one| add(&mut services, one.name.as_str()));
+        cell.services.iter().for_each(|service| add(&mut services, service.name.as_str()));
     }
-    let glance_at = |design: &str, disaster: &str, service: &str| {
-        let here =
+    let cell_at = |design: &str, disaster: &str, service: &str| {
+        let matches =
             |cell: &&CellSummary| (&*cell.architecture, &*cell.disaster) == (design, disaster);
-        let cell = summary.cells.iter().find(here);
-        cell.map_or_else(Glance::default, |cell| glance(cell, service, flags_and_window))
+        let cell = summary.cells.iter().find(matches);
+        cell.map_or_else(OverviewCell::default, |cell| {
+            overview_cell(cell, service, flags_and_window)
+        })
     };
     let owned = |names: &[&str]| names.iter().map(|name| (*name).to_owned()).collect();
     if let (&[design], [_, _, ..]) = (&designs[..], &services[..]) {
         let row = |cell: &CellSummary| {
-            let told = |cell: &CellSummary, service: &ServiceSummary| {
-                of_service(cell, service).into_iter().flatten().collect()
+            let flags_of = |cell: &CellSummary, service: &ServiceSummary| {
+                service_flags(cell, service).into_iter().flatten().collect()
             };
-            let mut cells: Vec<Glance> =
-                services.iter().map(|service| glance(cell, service, told)).collect();
-            let roles = worst_grade(cell, None).and_then(|seen| of_roles(&seen, &seen.title()));
-            let roles = roles.map_or("none".to_owned(), |flag| flag.text);
-            cells.push(Glance { value: roles, ..Glance::default() });
+            let mut cells: Vec<OverviewCell> =
+                services.iter().map(|service| overview_cell(cell, service, flags_of)).collect();
+            let split_brain =
+                worst_grade(cell, None).and_then(|seen| split_brain_flag(&seen, &seen.title()));
+            let split_brain = split_brain.map_or("none".to_owned(), |flag| flag.text);
+            cells.push(OverviewCell { value: split_brain, ..OverviewCell::default() });
             (cell.disaster.clone(), cells)
         };
         let columns = services.iter().chain(&["split brain"]);
@@ -120,9 +126,9 @@ pub fn overviews(summary: &Summary) -> Vec<Overview> {
             rows: summary.cells.iter().map(row).collect(),
         }];
     }
-    let of_service = |service: &&str| {
+    let service_table = |service: &&str| {
         let row = |design: &&str| {
-            let cells = disasters.iter().map(|disaster| glance_at(design, disaster, service));
+            let cells = disasters.iter().map(|disaster| cell_at(design, disaster, service));
             ((*design).to_owned(), cells.collect())
         };
         Overview {
@@ -132,30 +138,35 @@ pub fn overviews(summary: &Summary) -> Vec<Overview> {
             rows: designs.iter().map(row).collect(),
         }
     };
-    services.iter().map(of_service).collect()
+    services.iter().map(service_table).collect()
 }
 
-/// Levels of GB/T 20988-2007; none unless the disasters are of the kind that strikes once in years.
+/// The table of GB/T 20988-2007 levels. `None` unless the disasters have rates.
 pub fn levels(summary: &Summary) -> Option<Overview> {
     let services = overviews(summary);
-    let Overview { columns, rows, .. } = services.first().filter(|one| one.corner == "design")?;
+    let Overview { columns, rows, .. } =
+        services.first().filter(|overview| overview.corner == "design")?;
     if summary.years.is_empty() {
         return None;
     }
-    let glance = |design: &str, disaster: &str| {
-        let here =
+    let overview_cell = |design: &str, disaster: &str| {
+        let matches =
             |cell: &&CellSummary| (&*cell.architecture, &*cell.disaster) == (design, disaster);
-        let cell = summary.cells.iter().find(here).filter(|cell| !cell.services.is_empty());
+        let cell = summary.cells.iter().find(matches).filter(|cell| !cell.services.is_empty());
         let value = cell.map(|cell| level(cell).map_or("none".to_owned(), |one| one.to_string()));
         let lacking = value.is_none();
-        Glance { value: value.unwrap_or_else(|| "n/a".into()), lacking, ..Glance::default() }
+        OverviewCell {
+            value: value.unwrap_or_else(|| "n/a".into()),
+            lacking,
+            ..OverviewCell::default()
+        }
     };
-    let row = |(design, _): &(String, Vec<Glance>)| {
+    let row = |(design, _): &(String, Vec<OverviewCell>)| {
         let run = |cell: &&CellSummary| cell.architecture == *design && !cell.services.is_empty();
         let lowest = summary.cells.iter().filter(run).min_by_key(|cell| level(cell));
         let lowest = lowest.map_or("", |cell| &cell.disaster);
         let disasters = columns.iter().map(String::as_str).chain([lowest]);
-        (design.clone(), disasters.map(|disaster| glance(design, disaster)).collect())
+        (design.clone(), disasters.map(|disaster| overview_cell(design, disaster)).collect())
     };
     Some(Overview {
         title: "Disaster recovery level (GB/T 20988-2007) by RTO and RPO of the worst run"
@@ -166,27 +177,27 @@ pub fn levels(summary: &Summary) -> Option<Overview> {
     })
 }
 
-/// Why some designs are not under some disasters, and which.
+/// The inapplicable disasters, grouped by reason.
 pub fn not_applicable(summary: &Summary) -> Vec<(&str, Vec<&str>)> {
     let mut reasons: Vec<(&str, Vec<&str>)> = Vec::new();
     for cell in &summary.cells {
-        let Some(why) = cell.not_applicable.as_deref() else { continue };
-        match reasons.iter_mut().find(|(known, _)| *known == why) {
+        let Some(reason) = cell.not_applicable.as_deref() else { continue };
+        match reasons.iter_mut().find(|(known, _)| *known == reason) {
             Some((_, disasters)) if disasters.contains(&&*cell.disaster) => {}
             Some((_, disasters)) => disasters.push(&cell.disaster),
-            None => reasons.push((why, vec![&cell.disaster])),
+            None => reasons.push((reason, vec![&cell.disaster])),
         }
     }
     reasons
 }
 
-fn glance(
+fn overview_cell(
     cell: &CellSummary,
     service: &str,
     flags: impl Fn(&CellSummary, &ServiceSummary) -> Vec<Flag>,
-) -> Glance {
+) -> OverviewCell {
     let Some(service) = cell.services.iter().find(|one| one.name == service) else {
-        return Glance { value: "n/a".into(), lacking: true, ..Glance::default() };
+        return OverviewCell { value: "n/a".into(), lacking: true, ..OverviewCell::default() };
     };
     const NONE: Rto = Rto::Lasted(SimDuration::ZERO);
     let seen = service.rto.p50.as_ref().map(|p50| p50.at);
@@ -198,7 +209,7 @@ fn glance(
                 let text = format!("outage {}/{}", noticed.events, noticed.of);
                 flags.insert(0, Flag { text, ink: Ink::Doubt });
             }
-            UNNOTICED.to_owned()
+            NO_OUTAGE.to_owned()
         }
         (Some(at), _) => rto_text(at),
         (None, Some(Rto::LongerThan(_))) => match service.rto.sorted.first() {
@@ -207,20 +218,26 @@ fn glance(
         },
         (None, Some(max)) => format!("≤ {}", rto_text(max)),
     };
-    Glance { value, flags, lacking: false }
+    OverviewCell { value, flags, lacking: false }
 }
 
-/// What has to be said beside an RTO.
+/// The flags to show next to a service's RTO.
 pub fn flags(cell: &CellSummary, service: &ServiceSummary) -> Vec<Flag> {
-    let [spared, never, fitful, partial, lost, half] = of_service(cell, service);
-    let roles = worst_grade(cell, Some(&service.name)).and_then(|seen| of_roles(&seen, seen.name));
-    [spared, never, fitful, partial, roles, lost, half].into_iter().flatten().collect()
+    let [not_injected, unrecovered, intermittent, partial, lost, partial_writes] =
+        service_flags(cell, service);
+    let split_brain =
+        worst_grade(cell, Some(&service.name)).and_then(|seen| split_brain_flag(&seen, seen.name));
+    [not_injected, unrecovered, intermittent, partial, split_brain, lost, partial_writes]
+        .into_iter()
+        .flatten()
+        .collect()
 }
 
-/// The same, and beneath a dual belief its window: a table has more lines than width to spare.
+/// Like [`flags`], with the dual-active duration on a separate line to save width.
 fn flags_and_window(cell: &CellSummary, service: &ServiceSummary) -> Vec<Flag> {
     let mut flags = flags(cell, service);
-    if let Some(Seen { name, window: Some(window), .. }) = worst_grade(cell, Some(&service.name))
+    if let Some(ObservedGrade { name, window: Some(window), .. }) =
+        worst_grade(cell, Some(&service.name))
         && let Some(at) = flags.iter().position(|flag| flag.text.starts_with(name))
     {
         flags.insert(at + 1, Flag { text: format!("for {window}"), ink: Ink::Doubt });
@@ -233,9 +250,10 @@ fn flag(name: &str, (events, of): (u64, u64), ink: Ink) -> Option<Flag> {
     (0 < events).then(|| Flag { text: text(), ink })
 }
 
-fn of_service(cell: &CellSummary, service: &ServiceSummary) -> [Option<Flag>; 6] {
+fn service_flags(cell: &CellSummary, service: &ServiceSummary) -> [Option<Flag>; 6] {
     [
-        cell.is_unstruck().then(|| Flag { text: "no valid injection".to_owned(), ink: Ink::Doubt }),
+        cell.has_no_injection()
+            .then(|| Flag { text: "no valid injection".to_owned(), ink: Ink::Doubt }),
         flag("not recovered", (service.censored, service.runs), Ink::Bad),
         flag("intermittent", (service.fitful, service.runs), Ink::Doubt),
         flag("partial outage", (service.partial, service.runs), Ink::Doubt),
@@ -244,8 +262,8 @@ fn of_service(cell: &CellSummary, service: &ServiceSummary) -> [Option<Flag>; 6]
     ]
 }
 
-/// Two that held themselves for the only one.
-fn of_roles(seen: &Seen, name: &str) -> Option<Flag> {
+/// The flag for a split brain, if there was one.
+fn split_brain_flag(seen: &ObservedGrade, name: &str) -> Option<Flag> {
     let ink = if seen.grade == 1 { Ink::Doubt } else { Ink::Bad };
     flag(name, (seen.share.events, seen.share.of), ink).filter(|_| seen.grade != 0)
 }
@@ -257,9 +275,9 @@ mod tests {
     use crate::campaign::summary::summarize;
 
     #[test]
-    fn a_belief_that_nobody_acted_on_is_told_with_its_longest_window() {
+    fn dual_active_shows_longest_window() {
         let mut comparison = sample::comparison(2);
-        let mut told = |ms: [u64; 2]| {
+        let mut title_of = |ms: [u64; 2]| {
             for (record, ms) in comparison.records[2].iter_mut().zip(ms) {
                 let found = &mut record.split_brain[0].found;
                 (found.first[1], found.first[2]) = (None, None);
@@ -268,24 +286,24 @@ mod tests {
             let cell = summarize(&comparison).cells.remove(2);
             worst_grade(&cell, None).map(|seen| seen.title())
         };
-        assert_eq!(told([3, 999]).as_deref(), Some("dual active (< 1 s)"));
-        assert_eq!(told([600_000, 3]).as_deref(), Some("dual active (10 min)"));
+        assert_eq!(title_of([3, 999]).as_deref(), Some("dual active (< 1 s)"));
+        assert_eq!(title_of([600_000, 3]).as_deref(), Some("dual active (10 min)"));
     }
 
     #[test]
-    fn a_cell_says_what_its_rto_does_not() {
+    fn cell_flags_divergence_and_loss() {
         let overviews = overviews(&summarize(&sample::comparison(120)));
         let [Overview { columns, rows, .. }] = &overviews[..] else { panic!("one service") };
         assert_eq!(columns.len(), 2);
-        let (design, glances) = &rows[2];
-        let texts: Vec<_> = glances[0].flags.iter().map(|flag| flag.text.as_str()).collect();
+        let (design, entries) = &rows[2];
+        let texts: Vec<_> = entries[0].flags.iter().map(|flag| flag.text.as_str()).collect();
         assert_eq!(design, "nfs-unfenced");
         assert_eq!(texts, ["divergence", "data loss", "partial writes"]);
-        assert_eq!((glances[1].value.as_str(), glances[1].lacking), ("n/a", true));
+        assert_eq!((entries[1].value.as_str(), entries[1].lacking), ("n/a", true));
     }
 
     #[test]
-    fn an_rto_that_is_not_everybodys_all_the_time_is_flagged() {
+    fn flags_intermittent_and_partial_outages() {
         let flags = |unavailable, ack_gap, damaged| {
             let mut comparison = sample::comparison(10);
             let measure = &mut comparison.records[1][0].services[0].measure;
@@ -301,30 +319,38 @@ mod tests {
     }
 
     #[test]
-    fn who_was_spared_is_flagged_and_wins_no_pair() {
+    fn uninjected_design_is_flagged_and_unpaired() {
         let mut comparison = sample::comparison(10);
         let pairs = summarize(&comparison).paired.len();
-        comparison.records[1].iter_mut().for_each(sample::spare);
+        comparison.records[1].iter_mut().for_each(sample::clear_faults);
         let summary = summarize(&comparison);
-        let Glance { value, flags, .. } = &overviews(&summary)[0].rows[1].1[0];
-        assert_eq!([value, &flags[0].text], [UNNOTICED, "no valid injection"]);
+        let OverviewCell { value, flags, .. } = &overviews(&summary)[0].rows[1].1[0];
+        assert_eq!([value, &flags[0].text], [NO_OUTAGE, "no valid injection"]);
         assert_eq!(summary.paired.len(), pairs - 1);
     }
 
     #[test]
-    fn rows_are_folded_only_if_nothing_at_all_happened_in_them() {
-        let calm = Glance { value: UNNOTICED.into(), ..Glance::default() };
+    fn collapses_only_uneventful_rows() {
+        let uneventful = OverviewCell { value: NO_OUTAGE.into(), ..OverviewCell::default() };
         let flags = vec![Flag { text: "data loss".into(), ink: Ink::Bad }];
-        let (lossy, lacking) =
-            (Glance { flags, ..calm.clone() }, Glance { lacking: true, ..Glance::default() });
-        let rows = [[&calm, &calm], [&calm, &lossy], [&lacking, &calm], [&lacking; 2], [&calm; 2]];
+        let (lossy, lacking) = (
+            OverviewCell { flags, ..uneventful.clone() },
+            OverviewCell { lacking: true, ..OverviewCell::default() },
+        );
+        let rows = [
+            [&uneventful, &uneventful],
+            [&uneventful, &lossy],
+            [&lacking, &uneventful],
+            [&lacking; 2],
+            [&uneventful; 2],
+        ];
         let rows = rows
             .iter()
             .zip('a'..)
             .map(|(row, name)| (name.to_string(), row.iter().copied().cloned().collect()));
         let mut all = overviews(&summarize(&sample::comparison(1))).remove(0);
         all.rows = rows.collect();
-        assert_eq!(all.take_quiet(UNNOTICED), ["a", "c", "e"]);
+        assert_eq!(all.take_quiet(NO_OUTAGE), ["a", "c", "e"]);
         assert_eq!(all.rows.len(), 2);
     }
 }

@@ -1,8 +1,4 @@
-//! Compare, as tables: one for each disaster and service, shared by terminal and web page.
-//!
-//! Here: which columns there are, and what a cell says.
-//! Never here: alignment, markup.
-//! Modelled on: the tables of a design review.
+//! Builds the comparison tables, one per disaster and service, independently of output format.
 
 use super::decimal::brief;
 use super::paint::Ink;
@@ -13,40 +9,36 @@ use crate::campaign::summary::{
 };
 use crate::engine::time::SimDuration;
 
-/// What a cell says, with what qualifies it beneath.
+/// A table cell.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Entry {
-    /// The value.
     pub value: String,
-    /// Its interval, or nothing.
+    /// The second line, usually a confidence interval. May be empty.
     pub beneath: String,
-    /// How it is meant.
+    /// The style of the value.
     pub ink: Option<Ink>,
 }
 
-/// One architecture's line.
+/// The results of one design.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Row {
-    /// The design's name.
     pub architecture: String,
-    /// A cell for each column; `Err`: why there are none.
+    /// One entry per column, or the reason why the disaster is not applicable.
     pub entries: Result<Vec<Entry>, String>,
 }
 
-/// One disaster, one service.
+/// The results for one disaster and service.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Table {
-    /// The disaster's name.
     pub disaster: String,
-    /// The service's name.
     pub service: String,
-    /// Headings of the columns after the architecture's, and what each means.
+    /// The heading and description of each column after the design name.
     pub columns: Vec<(&'static str, &'static str)>,
-    /// In the order of the plan.
+    /// The rows, in plan order.
     pub rows: Vec<Row>,
 }
 
-/// The columns that say something in some table.
+/// The heading and description of every possible column.
 const COLUMNS: [(&str, &str); 9] = [
     ("p50 RTO", "median RTO"),
     ("p95 RTO", "95th percentile of RTO"),
@@ -59,28 +51,28 @@ const COLUMNS: [(&str, &str); 9] = [
     ("RTO vs first", "median RTO difference from the first design, paired by seed"),
 ];
 
-/// All tables of a comparison; disasters and services in the order of the plan.
+/// Builds all tables of a comparison, in plan order.
 pub fn tables(summary: &Summary) -> Vec<Table> {
     let mut found: Vec<Table> = Vec::new();
     for cell in &summary.cells {
         for service in &cell.services {
-            let place =
+            let index =
                 found.iter().position(|t| t.disaster == cell.disaster && t.service == service.name);
-            let place = place.unwrap_or_else(|| {
+            let index = index.unwrap_or_else(|| {
                 let (disaster, service) = (cell.disaster.clone(), service.name.clone());
                 let columns = COLUMNS.to_vec();
                 found.push(Table { disaster, service, columns, rows: Vec::new() });
                 found.len() - 1
             });
             let entries = Ok(entries(summary, cell, service));
-            found[place].rows.push(Row { architecture: cell.architecture.clone(), entries });
+            found[index].rows.push(Row { architecture: cell.architecture.clone(), entries });
         }
     }
     for table in &mut found {
         for cell in summary.cells.iter().filter(|cell| cell.disaster == table.disaster) {
-            if let Some(why) = &cell.not_applicable {
-                let (architecture, why) = (cell.architecture.clone(), why.clone());
-                table.rows.push(Row { architecture, entries: Err(why) });
+            if let Some(reason) = &cell.not_applicable {
+                let (architecture, reason) = (cell.architecture.clone(), reason.clone());
+                table.rows.push(Row { architecture, entries: Err(reason) });
             }
         }
         table.drop_empty_columns();
@@ -89,13 +81,14 @@ pub fn tables(summary: &Summary) -> Vec<Table> {
 }
 
 impl Table {
-    /// A service that nobody writes has no losses; few runs have no p99.
+    /// Drops columns without values, such as data loss for a read-only service or p99 for a small
+    /// sample.
     fn drop_empty_columns(&mut self) {
-        let says = |at: usize| {
+        let has_values = |at: usize| {
             let mut rows = self.rows.iter().filter_map(|row| row.entries.as_ref().ok());
-            rows.any(|entries| entries[at].value != NOTHING)
+            rows.any(|entries| entries[at].value != NO_VALUE)
         };
-        let kept: Vec<bool> = (0..self.columns.len()).map(says).collect();
+        let kept: Vec<bool> = (0..self.columns.len()).map(has_values).collect();
         let mut keep = kept.iter().copied();
         self.columns.retain(|_| keep.next().unwrap_or(true));
         for entries in self.rows.iter_mut().filter_map(|row| row.entries.as_mut().ok()) {
@@ -112,7 +105,7 @@ fn entries(summary: &Summary, cell: &CellSummary, service: &ServiceSummary) -> V
     });
     let rto = &service.rto;
     let max = Entry {
-        value: rto.max.map_or(NOTHING.into(), rto_text),
+        value: rto.max.map_or(NO_VALUE.into(), rto_text),
         beneath: percent("≤", rto.beyond_max),
         ink: None,
     };
@@ -125,11 +118,11 @@ fn entries(summary: &Summary, cell: &CellSummary, service: &ServiceSummary) -> V
         share(service.lost.events, service.lost.of, Some(&service.lost)),
         rpo(service),
         split_brain(cell, &service.name),
-        paired.map_or(plain(NOTHING), |pair| difference(&pair.rto)),
+        paired.map_or(plain(NO_VALUE), |pair| difference(&pair.rto)),
     ]
 }
 
-const NOTHING: &str = "–";
+const NO_VALUE: &str = "–";
 
 fn plain(value: impl Into<String>) -> Entry {
     Entry { value: value.into(), beneath: String::new(), ink: None }
@@ -168,7 +161,7 @@ pub(super) fn rto_text(rto: Rto) -> String {
 }
 
 fn quantile(quantile: Option<&Quantile<Rto>>) -> Entry {
-    let Some(Quantile { at, lower, upper }) = quantile else { return plain(NOTHING) };
+    let Some(Quantile { at, lower, upper }) = quantile else { return plain(NO_VALUE) };
     let (lower, upper) = (rto_text(*lower), rto_text(*upper));
     let beneath = if lower == upper { lower } else { format!("{lower}…{upper}") };
     Entry { value: rto_text(*at), beneath, ink: at.censored().then_some(Ink::Bad) }
@@ -176,7 +169,7 @@ fn quantile(quantile: Option<&Quantile<Rto>>) -> Entry {
 
 fn share(events: u64, of: u64, interval: Option<&Share>) -> Entry {
     if of == 0 {
-        return plain(NOTHING);
+        return plain(NO_VALUE);
     }
     let beneath = match interval {
         Some(share) if events == 0 => percent("≤", share.upper),
@@ -193,7 +186,7 @@ pub(super) fn percent(sign: &str, share: f64) -> String {
 fn rpo(service: &ServiceSummary) -> Entry {
     let censored = service.rpo_censored;
     match service.rpo.max {
-        None => plain(NOTHING),
+        None => plain(NO_VALUE),
         Some(Rpo::Lost(_) | Rpo::NotAudited) if 0 < censored => Entry {
             value: "?".into(),
             beneath: format!(
@@ -216,47 +209,49 @@ fn rpo(service: &ServiceSummary) -> Entry {
     }
 }
 
-/// A grade of split brain that was seen.
-pub(super) struct Seen {
+/// An observed split-brain grade.
+pub(super) struct ObservedGrade {
     pub(super) grade: usize,
     pub(super) name: &'static str,
-    /// In how many runs.
+    /// The share of runs that reached it.
     pub(super) share: Share,
-    /// The longest, of a belief that nobody acted on: that is as bad as it is long.
+    /// The longest dual-active window. Set only for that grade, whose severity depends on its
+    /// duration.
     pub(super) window: Option<String>,
 }
 
-impl Seen {
-    /// Name and window, where there is room for both in a line.
+impl ObservedGrade {
+    /// The name and window on one line.
     pub(super) fn title(&self) -> String {
         let name = self.name;
         self.window.as_ref().map_or(name.to_owned(), |window| format!("{name} ({window})"))
     }
 }
 
-/// The worst of any resource that matters to a service, or at all.
-pub(super) fn worst_grade(cell: &CellSummary, service: Option<&str>) -> Option<Seen> {
+/// The worst grade among the resources that `service` depends on, or among all resources for
+/// `None`.
+pub(super) fn worst_grade(cell: &CellSummary, service: Option<&str>) -> Option<ObservedGrade> {
     const GRADES: [&str; 4] = ["none", "dual active", "stale reads", "divergence"];
     (0..4).rev().find_map(|grade| {
-        let matters = |one: &&ResourceSummary| {
-            service.is_none_or(|service| one.services.iter().any(|name| name == service))
+        let is_relevant = |resource: &&ResourceSummary| {
+            service.is_none_or(|service| resource.services.iter().any(|name| name == service))
         };
-        let seen = cell.split_brain.iter().filter(matters);
+        let seen = cell.split_brain.iter().filter(is_relevant);
         let share = graded(seen.clone(), grade)?;
-        let is_open = seen.clone().any(|one| one.dual_is_open);
-        let longest = seen.map(|one| one.dual_belief_most).max()?;
+        let is_open = seen.clone().any(|resource| resource.dual_is_open);
+        let longest = seen.map(|resource| resource.dual_belief_most).max()?;
         let window = (grade == 1).then(|| match longest.as_millis() {
             _ if is_open => format!("> {}", duration_text(longest)),
             0..1_000 => "< 1 s".to_owned(),
             1_000.. => duration_text(longest),
         });
-        (0 < share.events).then_some(Seen { grade, name: GRADES[grade], share, window })
+        (0 < share.events).then_some(ObservedGrade { grade, name: GRADES[grade], share, window })
     })
 }
 
 fn split_brain(cell: &CellSummary, service: &str) -> Entry {
-    let Some(seen @ Seen { grade, share, .. }) = worst_grade(cell, Some(service)) else {
-        return plain(NOTHING);
+    let Some(seen @ ObservedGrade { grade, share, .. }) = worst_grade(cell, Some(service)) else {
+        return plain(NO_VALUE);
     };
     let ink = match grade {
         0 => None,

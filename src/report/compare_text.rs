@@ -1,21 +1,19 @@
-//! Compare, as text: the tables in a terminal.
-//!
-//! Here: alignment; a value and its interval beneath.
-//! Never here: what a cell says.
-//! Modelled on: hyperfine's comparison.
+//! Renders a comparison as aligned terminal tables.
 
-use super::compare_choice::decision;
-use super::compare_overview::{Glance, Overview, UNNOTICED, levels, not_applicable, overviews};
+use super::compare_decision::decision;
+use super::compare_overview::{
+    NO_OUTAGE, Overview, OverviewCell, levels, not_applicable, overviews,
+};
 use super::compare_table::{Entry, Row, Table, duration_text, tables};
-use super::compare_weak::weak_points;
+use super::compare_weak::critical_risks;
 use super::compare_year::years;
 use super::labels::display_label;
 use super::paint::{Ink, Paint, bar};
 use super::run_json::hex;
-use super::run_text::{Shown, plural};
+use super::run_text::{TextOptions, plural};
 use crate::campaign::layout::Layout;
 use crate::campaign::summary::{CellSummary, Summary};
-use crate::check::Checked;
+use crate::check::CheckReport;
 use crate::runner::Record;
 
 const OVERVIEW_LEGEND: &str = "\
@@ -33,16 +31,17 @@ the first design; it reads shorter, longer or unknown if one or both designs did
 const LEVELS_LEGEND: &str =
     "  6 is the highest. none: not recovered, full data loss unknown, or no valid injection.\n";
 
-/// Of GB/T 20988-2007.
+/// The highest disaster recovery level in GB/T 20988-2007.
 const HIGHEST_LEVEL: &str = "6";
 
-/// More tables than these are shown to whoever asks for details.
-const TABLES_TOLD: usize = 12;
+/// Above this count, tables are shown only with `--details`.
+const DEFAULT_TABLES_MAX: usize = 12;
 
-/// The whole page; `digest` is that of all digests, `reproduce` the command that repeats it.
+/// Renders the full report. `digest` is the combined digest and `reproduce` the command that
+/// repeats the comparison.
 pub fn compare(
-    (summary, designs): (&Summary, &[(Layout, Checked)]),
-    Shown { paint, details }: Shown,
+    (summary, designs): (&Summary, &[(Layout, CheckReport)]),
+    TextOptions { paint, details }: TextOptions,
     digest: u64,
     reproduce: &str,
 ) -> String {
@@ -54,16 +53,16 @@ pub fn compare(
         _ => format!("{runs} runs per design and disaster, seeds {root} to {last}\n"),
     });
     page.push_str(OVERVIEW_LEGEND);
-    page.push_str(&weak_points(designs, paint));
+    page.push_str(&critical_risks(designs, paint));
     for overview in overviews(summary) {
-        write_overview(&mut page, overview, UNNOTICED, paint);
+        write_overview(&mut page, overview, NO_OUTAGE, paint);
     }
-    for (nth, (why, disasters)) in not_applicable(summary).iter().enumerate() {
+    for (nth, (reason, disasters)) in not_applicable(summary).iter().enumerate() {
         let above = if nth == 0 { "\n" } else { "" };
-        page.push_str(&format!("{above}n/a for {} ({why})\n", disasters.join(", ")));
+        page.push_str(&format!("{above}n/a for {} ({reason})\n", disasters.join(", ")));
     }
     let tables = tables(summary);
-    if details || tables.len() <= TABLES_TOLD {
+    if details || tables.len() <= DEFAULT_TABLES_MAX {
         page.push_str(DETAILS_LEGEND);
         for table in tables {
             write_table(&mut page, &table, paint);
@@ -79,7 +78,7 @@ pub fn compare(
         page.push_str(LEVELS_LEGEND);
     }
     page.push_str(&summary.decision.as_ref().map_or(String::new(), |one| decision(one, paint)));
-    objectives(&mut page, summary, Shown { paint, details });
+    objectives(&mut page, summary, TextOptions { paint, details });
     verdicts(&mut page, summary, paint);
     page.push_str(&paint.with(Ink::Faint, &format!("combined digest {}", hex(digest))));
     page.push_str(&format!("\nreproduce: {reproduce}\n"));
@@ -90,29 +89,29 @@ fn width(text: &str) -> usize {
     text.chars().count()
 }
 
-/// Names of columns are broken at their hyphens into lines no longer than this.
-const HEADING: usize = 16;
-/// Of the rows in which nothing happened, so many names stand side by side.
-const QUIET_IN_A_LINE: usize = 6;
+/// The width at which column headings wrap at their hyphens.
+const HEADING_WIDTH: usize = 16;
+/// Names per line in the list of unaffected rows.
+const NAMES_PER_LINE: usize = 6;
 
-/// Rows that say `calm` throughout are only named.
-fn write_overview(page: &mut String, overview: Overview, calm: &str, paint: Paint) {
+/// Rows whose cells all equal `unaffected` are listed by name only.
+fn write_overview(page: &mut String, overview: Overview, unaffected: &str, paint: Paint) {
     let is_wide = overview.rows.len() < overview.columns.len();
-    let mut overview = if is_wide { overview.turned() } else { overview };
-    let quiet = overview.take_quiet(calm);
+    let mut overview = if is_wide { overview.transposed() } else { overview };
+    let quiet = overview.take_quiet(unaffected);
     page.push_str(&format!("\n{}\n", paint.with(Ink::Strong, &overview.title)));
     let names = overview.rows.iter().map(|(name, _)| width(name));
     let names = names.max().unwrap_or(0).max(width(overview.corner));
     let headings: Vec<_> =
-        overview.columns.iter().map(|name| wrap_heading(name, HEADING)).collect();
+        overview.columns.iter().map(|name| wrap_heading(name, HEADING_WIDTH)).collect();
     let mut widths: Vec<usize> = headings
         .iter()
         .map(|lines| lines.iter().map(|line| width(line)).max().unwrap_or(0))
         .collect();
-    for glances in overview.rows.iter().map(|(_, glances)| glances) {
-        for (widest, glance) in widths.iter_mut().zip(glances) {
-            let flags = glance.flags.iter().map(|flag| width(&flag.text));
-            *widest = flags.chain([width(&glance.value)]).fold(*widest, usize::max);
+    for cells in overview.rows.iter().map(|(_, cells)| cells) {
+        for (widest, cell) in widths.iter_mut().zip(cells) {
+            let flags = cell.flags.iter().map(|flag| width(&flag.text));
+            *widest = flags.chain([width(&cell.value)]).fold(*widest, usize::max);
         }
     }
     let deepest = headings.iter().map(Vec::len).max().unwrap_or(0);
@@ -125,25 +124,25 @@ fn write_overview(page: &mut String, overview: Overview, calm: &str, paint: Pain
         let name = paint.with(Ink::Faint, &format!("  {name:names$}"));
         write_line(page, &name, headings.iter().map(part).zip(&widths), paint);
     }
-    for (name, glances) in &overview.rows {
-        let value = |glance: &Glance| {
-            let ink = if glance.lacking { Some(Ink::Faint) } else { None };
-            (glance.value.clone(), ink)
+    for (name, cells) in &overview.rows {
+        let value = |cell: &OverviewCell| {
+            let ink = if cell.lacking { Some(Ink::Faint) } else { None };
+            (cell.value.clone(), ink)
         };
         let name = format!("  {name:names$}");
-        write_line(page, &name, glances.iter().map(value).zip(&widths), paint);
-        let most = glances.iter().map(|glance| glance.flags.len()).max().unwrap_or(0);
+        write_line(page, &name, cells.iter().map(value).zip(&widths), paint);
+        let most = cells.iter().map(|cell| cell.flags.len()).max().unwrap_or(0);
         for n in 0..most {
-            let flag = |glance: &Glance| {
-                let flag = glance.flags.get(n).map(|flag| (flag.text.clone(), Some(flag.ink)));
+            let flag = |cell: &OverviewCell| {
+                let flag = cell.flags.get(n).map(|flag| (flag.text.clone(), Some(flag.ink)));
                 flag.unwrap_or_default()
             };
-            write_line(page, &" ".repeat(names + 2), glances.iter().map(flag).zip(&widths), paint);
+            write_line(page, &" ".repeat(names + 2), cells.iter().map(flag).zip(&widths), paint);
         }
     }
-    for (nth, names) in quiet.chunks(QUIET_IN_A_LINE).enumerate() {
-        let said = if nth == 0 { format!("{calm} in all columns:") } else { String::new() };
-        let line = format!("  {said:25} {}", names.join("  "));
+    for (nth, names) in quiet.chunks(NAMES_PER_LINE).enumerate() {
+        let prefix = if nth == 0 { format!("{unaffected} in all columns:") } else { String::new() };
+        let line = format!("  {prefix:25} {}", names.join("  "));
         page.push_str(&format!("{}\n", paint.with(Ink::Faint, &line)));
     }
 }
@@ -179,9 +178,9 @@ fn write_table(page: &mut String, table: &Table, paint: Paint) {
     page.push_str(&format!("{}\n", paint.with(Ink::Faint, &heading)));
     for Row { architecture, entries } in &table.rows {
         match entries {
-            Err(why) => {
-                let why = paint.with(Ink::Faint, &format!("not applicable: {why}"));
-                page.push_str(&format!("  {architecture:names$}  {why}\n"));
+            Err(reason) => {
+                let reason = paint.with(Ink::Faint, &format!("not applicable: {reason}"));
+                page.push_str(&format!("  {architecture:names$}  {reason}\n"));
             }
             Ok(entries) => {
                 let value = |entry: &Entry| (entry.value.clone(), entry.ink);
@@ -217,7 +216,7 @@ fn write_phases(page: &mut String, summary: &Summary, table: &Table, paint: Pain
         .iter()
         .filter(|cell| cell.disaster == table.disaster)
         .filter_map(|cell| {
-            let service = cell.services.iter().find(|one| one.name == table.service)?;
+            let service = cell.services.iter().find(|service| service.name == table.service)?;
             (!service.phases.is_empty()).then_some((&cell.architecture, &service.phases))
         })
         .collect();
@@ -225,7 +224,7 @@ fn write_phases(page: &mut String, summary: &Summary, table: &Table, paint: Pain
     for (name, phases) in rows {
         let whole: u64 = phases.iter().map(|(_, span)| span.as_nanos()).sum();
         let share = |ns: u64| u128::from(ns) * 100 / u128::from(whole.max(1));
-        let told: Vec<_> = phases
+        let parts: Vec<_> = phases
             .iter()
             .filter(|(_, span)| 0 < share(span.as_nanos()))
             .map(|(phase, span)| {
@@ -233,53 +232,61 @@ fn write_phases(page: &mut String, summary: &Summary, table: &Table, paint: Pain
                 format!("{phase} {mean} {}", bar(span.as_nanos(), whole, 6))
             })
             .collect();
-        let line = format!("  {name:names$}  mean RTO: {}", told.join("  "));
+        let line = format!("  {name:names$}  mean RTO: {}", parts.join("  "));
         page.push_str(&format!("{}\n", paint.with(Ink::Faint, line.trim_end())));
     }
 }
 
-/// What is said of one objective in one cell: whether it is missed or only open, and why.
-type Said<'a> = (&'a CellSummary, bool, String);
+/// A cell, whether the objective was missed (otherwise it is undecided), and the reason.
+type UnmetObjective<'a> = (&'a CellSummary, bool, String);
 
-pub(super) fn objectives(page: &mut String, summary: &Summary, Shown { paint, details }: Shown) {
-    let mut said: Vec<Said<'_>> = Vec::new();
+pub(super) fn objectives(
+    page: &mut String,
+    summary: &Summary,
+    TextOptions { paint, details }: TextOptions,
+) {
+    let mut unmet: Vec<UnmetObjective<'_>> = Vec::new();
     for cell in &summary.cells {
-        said.extend(cell.missed.iter().map(|one| (cell, true, one.claim.clone())));
-        said.extend(cell.undecided.iter().map(|gap| (cell, false, gap.to_string())));
+        unmet.extend(cell.missed.iter().map(|violation| (cell, true, violation.claim.clone())));
+        unmet.extend(cell.undecided.iter().map(|gap| (cell, false, gap.to_string())));
     }
-    if said.is_empty() {
+    if unmet.is_empty() {
         return;
     }
     page.push_str(&format!("\n{}\n", paint.with(Ink::Strong, "Objectives")));
-    if !details && TABLES_TOLD < said.len() {
-        return objectives_by_design(page, &said, paint);
+    if !details && DEFAULT_TABLES_MAX < unmet.len() {
+        return objectives_by_design(page, &unmet, paint);
     }
-    for (CellSummary { architecture, disaster, .. }, is_missed, why) in said {
+    for (CellSummary { architecture, disaster, .. }, is_missed, reason) in unmet {
         let (ink, word) = if is_missed { (Ink::Bad, "missed") } else { (Ink::Doubt, "undecided") };
-        let text = paint.with(ink, &format!("{word}: {why}"));
+        let text = paint.with(ink, &format!("{word}: {reason}"));
         page.push_str(&format!("  {architecture} under {disaster}  {text}\n"));
     }
 }
 
-/// Of many cells, under which disasters each design misses an objective.
-fn objectives_by_design(page: &mut String, said: &[Said<'_>], paint: Paint) {
-    let asked = |why: &str| why.split_once(": ").map_or(why, |(asked, _)| asked).to_string();
+/// Compact form for large comparisons: lists the disasters under which each design misses an
+/// objective.
+fn objectives_by_design(page: &mut String, unmet: &[UnmetObjective<'_>], paint: Paint) {
+    let objective = |reason: &str| {
+        reason.split_once(": ").map_or(reason, |(objective, _)| objective).to_string()
+    };
     let mut rows: Vec<(String, &str, [Vec<&str>; 2])> = Vec::new();
-    for (CellSummary { architecture, disaster, .. }, is_missed, why) in said {
-        let asked = asked(why);
-        let known = rows.iter().position(|row| (&row.0, row.1) == (&asked, architecture));
+    for (CellSummary { architecture, disaster, .. }, is_missed, reason) in unmet {
+        let objective = objective(reason);
+        let known = rows.iter().position(|row| (&row.0, row.1) == (&objective, architecture));
         let at = known.unwrap_or_else(|| {
-            rows.push((asked, architecture, Default::default()));
+            rows.push((objective, architecture, Default::default()));
             rows.len() - 1
         });
         rows[at].2[usize::from(!is_missed)].push(disaster);
     }
-    rows.sort_by(|one, other| one.0.cmp(&other.0)); // stable: designs keep their order
+    // The sort is stable, so designs keep their order.
+    rows.sort_by(|one, other| one.0.cmp(&other.0));
     let mut last = String::new();
-    for (asked, design, [missed, open]) in rows {
-        if asked != last {
-            page.push_str(&format!("  {asked}\n"));
-            last = asked;
+    for (objective, design, [missed, open]) in rows {
+        if objective != last {
+            page.push_str(&format!("  {objective}\n"));
+            last = objective;
         }
         let mut parts = Vec::new();
         if !missed.is_empty() {
@@ -297,9 +304,9 @@ fn verdicts(page: &mut String, summary: &Summary, paint: Paint) {
     let sum = |count: fn(&CellSummary) -> u64| summary.cells.iter().map(count).sum::<u64>();
     let (passed, violated) = (sum(|cell| cell.passed), sum(|cell| cell.violated));
     let inconclusive = sum(|cell| cell.inconclusive);
-    let why = if inconclusive == 0 { "" } else { " (for example, unverified writes)" };
+    let reason = if inconclusive == 0 { "" } else { " (for example, unverified writes)" };
     let text =
-        format!("Runs: {passed} passed, {violated} violated, {inconclusive} inconclusive{why}");
+        format!("Runs: {passed} passed, {violated} violated, {inconclusive} inconclusive{reason}");
     let ink = match (violated, inconclusive) {
         (0, 0) => Ink::Good,
         (0, _) => Ink::Doubt,
@@ -310,7 +317,7 @@ fn verdicts(page: &mut String, summary: &Summary, paint: Paint) {
         let text = format!(
             "In {unharmed} of these runs, {}.\nSuch runs are excluded from the statistics if they \
              had no outage and valid runs exist.",
-            Record::UNHARMED
+            Record::INEFFECTIVE_FAULTS
         );
         page.push_str(&format!("{}\n", paint.with(Ink::Doubt, &text)));
     }
@@ -324,13 +331,13 @@ mod tests {
     use expect_test::expect_file;
 
     #[test]
-    fn the_page_is_golden() {
+    fn comparison_text_matches_snapshot() {
         let comparison = sample::comparison(120);
         let digest = comparison.digest_of_digests();
         let summary = summarize(&comparison);
         let page = compare(
             (&summary, &[]),
-            Shown { paint: Paint::PLAIN, details: false },
+            TextOptions { paint: Paint::PLAIN, details: false },
             digest,
             "hadr compare --runs 120",
         );

@@ -1,19 +1,16 @@
-//! Compare, weak points: what is lethal in the designs and known without a run.
-//!
-//! Here: which design has which of them; where it was written.
-//! Never here: how they are found (`check`).
-//! Modelled on: compilers, which warn before the program runs.
+//! Lists the critical static check findings of the compared designs, with their source locations.
 
 use super::paint::{Ink, Paint};
 use crate::campaign::layout::Layout;
-use crate::check::{Checked, Finding, Severity};
+use crate::check::{CheckReport, Finding, Severity};
 
-/// Nothing, if nothing is lethal.
-pub(super) fn weak_points(designs: &[(Layout, Checked)], paint: Paint) -> String {
+/// Returns an empty string if there are no critical findings.
+pub(super) fn critical_risks(designs: &[(Layout, CheckReport)], paint: Paint) -> String {
     let mut found: Vec<(&Finding, Vec<&str>)> = Vec::new();
     for (layout, checked) in designs {
-        let lethal = checked.findings.iter().filter(|one| one.rule.severity == Severity::Lethal);
-        for finding in lethal {
+        let critical =
+            checked.findings.iter().filter(|finding| finding.rule.severity == Severity::Lethal);
+        for finding in critical {
             let same = |(other, _): &&mut (&Finding, _)| {
                 other.rule == finding.rule && other.wrote == finding.wrote
             };
@@ -29,10 +26,10 @@ pub(super) fn weak_points(designs: &[(Layout, Checked)], paint: Paint) -> String
     }
     let mut page = "\nCritical configuration risks (from static checks)\n".to_string();
     for (finding, names) in found {
-        let whose =
+        let affected =
             if names.len() == designs.len() { "all designs".into() } else { names.join(", ") };
         let title = paint.with(Ink::Bad, finding.rule.title);
-        page.push_str(&format!("  {title}: {whose}\n"));
+        page.push_str(&format!("  {title}: {affected}\n"));
         if let (Some(wrote), Some(at)) = (&finding.wrote, &finding.at) {
             page.push_str(&format!("    {}:{}: {wrote}\n", at.file, at.line));
         }

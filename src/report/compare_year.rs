@@ -1,14 +1,10 @@
-//! Year, as text: how long each design is away in a year.
-//!
-//! Here: one table.
-//! Never here: the sums.
-//! Modelled on: -
+//! Renders each design's annual availability and downtime as a text table.
 
 use super::paint::{Ink, Paint};
 use crate::campaign::year::Year;
 use crate::engine::time::SimDuration;
 
-pub(super) fn told(span: SimDuration) -> String {
+pub(super) fn downtime_text(span: SimDuration) -> String {
     let seconds = span.as_nanos() / 1_000_000_000;
     match seconds {
         0..600 => format!("{seconds} s"),
@@ -18,12 +14,12 @@ pub(super) fn told(span: SimDuration) -> String {
     }
 }
 
-/// 99.9876 %.
+/// Formats parts per million as a percentage, such as `99.9876 %`.
 pub(super) fn percent(ppm: u64) -> String {
     format!("{}.{:04} %", ppm / 10_000, ppm % 10_000)
 }
 
-/// The table, of so many runs; empty if there is nothing to tell.
+/// Renders the table for `runs` runs per cell. Returns an empty string if `years` is empty.
 pub(super) fn years(years: &[Year], runs: u64, paint: Paint) -> String {
     if years.is_empty() {
         return String::new();
@@ -42,17 +38,17 @@ pub(super) fn years(years: &[Year], runs: u64, paint: Paint) -> String {
     let mut page = format!("\n{}\n{}\n", paint.with(Ink::Strong, title), head.trim_end());
     for year in years {
         let (bound, more) = if year.at_least { ("< ", "> ") } else { ("", "") };
-        let served = format!("{bound}{}", percent(year.available_ppm()));
-        let doubt = if 1 < runs { told(year.give_or_take) } else { "?".to_owned() };
-        let away = format!("{more}{} ± {doubt}", told(year.away));
-        let bad = format!("{more}{}", told(year.away_in_a_bad_year));
+        let availability = format!("{bound}{}", percent(year.available_ppm()));
+        let margin = if 1 < runs { downtime_text(year.give_or_take) } else { "?".to_owned() };
+        let downtime = format!("{more}{} ± {margin}", downtime_text(year.away));
+        let p95 = format!("{more}{}", downtime_text(year.away_in_a_bad_year));
         let mostly = match year.mostly.as_str() {
             "" => String::new(),
             disaster => paint.with(Ink::Faint, &format!("  mainly {disaster}")),
         };
         let (design, service) = (&year.architecture, &year.service);
-        page.push_str(&format!("  {design:designs$}  {service:services$}  {served:>12}  "));
-        page.push_str(&format!("{away:>19}  {bad:>14}{mostly}\n"));
+        page.push_str(&format!("  {design:designs$}  {service:services$}  {availability:>12}  "));
+        page.push_str(&format!("{downtime:>19}  {p95:>14}{mostly}\n"));
     }
     if years.iter().any(|year| year.at_least) {
         page.push_str(

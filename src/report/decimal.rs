@@ -1,14 +1,12 @@
-//! Decimal: exact seconds for machines, rounded ones for people.
+//! Formats integer nanoseconds as decimal seconds: exact for JSON, rounded for display.
 //!
-//! Here: integer nanoseconds to digits.
-//! Never here: binary fractions.
-//! Modelled on: DESIGN section 7, "decimals from integer nanoseconds".
+//! Times never pass through floating point.
 
 use serde_json::{Number, Value};
 
 use crate::engine::time::{SimDuration, SimTime};
 
-/// `{"x_s": 12.5}`: all digits, no more.
+/// Exact seconds as a JSON number, without trailing zeros.
 pub fn seconds(span: SimDuration) -> Value {
     span.to_string().parse::<Number>().map_or(Value::Null, Value::Number)
 }
@@ -18,12 +16,12 @@ pub fn moment(at: SimTime) -> Value {
     seconds(at.since_start())
 }
 
-/// `null` for what is absent or censored.
+/// Exact seconds, or `null` for an absent or censored value.
 pub fn maybe(span: Option<SimDuration>) -> Value {
     span.map_or(Value::Null, seconds)
 }
 
-/// For people: thousandths below a minute, hundredths below ten, tenths above.
+/// Seconds with three decimals below one minute, two below ten minutes and one above.
 pub fn rounded(span: SimDuration) -> String {
     let (digits, unit) = match span.as_nanos() / 1_000_000_000 {
         0..60 => (3, 1_000_000),
@@ -33,7 +31,7 @@ pub fn rounded(span: SimDuration) -> String {
     fixed(i128::from(span.as_nanos()), unit, digits)
 }
 
-/// For tables: three digits that count.
+/// Seconds with about three significant digits, for tables.
 pub fn brief(span: SimDuration) -> String {
     let (digits, unit) = match span.as_nanos() / 10_000_000 {
         0..1_000 => (2, 10_000_000),
@@ -54,17 +52,17 @@ pub fn brief_signed(ns: i128) -> String {
     format!("{sign}{text}")
 }
 
-/// For timelines: always thousandths, so that columns line up.
+/// Seconds with three decimals, so that timeline columns line up.
 pub fn thousandths(at: SimTime) -> String {
     fixed(i128::from(at.as_nanos()), 1_000_000, 3)
 }
 
-/// For traces: every nanosecond, so that columns line up.
+/// Seconds with nine decimals, so that trace columns line up.
 pub fn exact(at: SimTime) -> String {
     fixed(i128::from(at.as_nanos()), 1, 9)
 }
 
-/// A signed difference in nanoseconds, exactly.
+/// Converts signed nanoseconds to exact seconds.
 pub fn signed(ns: i128) -> Value {
     let (whole, part) = (ns.abs() / 1_000_000_000, ns.abs() % 1_000_000_000);
     let sign = if ns < 0 { "-" } else { "" };
@@ -75,7 +73,7 @@ pub fn signed(ns: i128) -> Value {
     text.parse::<Number>().map_or(Value::Null, Value::Number)
 }
 
-/// A share or a factor, to six digits after the point.
+/// A ratio with up to six decimals, or `null` if it is not finite.
 pub fn ratio(value: f64) -> Value {
     if !value.is_finite() {
         return Value::Null;
@@ -85,14 +83,14 @@ pub fn ratio(value: f64) -> Value {
     text.parse::<Number>().map_or(Value::Null, Value::Number)
 }
 
-/// `ns` in units, rounded half up, with that many digits after the point.
+/// Rounds `ns` half up to a multiple of `unit` and formats it as seconds with `digits` decimals.
 fn fixed(ns: i128, unit: i128, digits: usize) -> String {
     let units = (ns + unit / 2) / unit;
-    let one = 1_000_000_000 / unit;
+    let units_per_second = 1_000_000_000 / unit;
     if digits == 0 {
         return units.to_string();
     }
-    format!("{}.{:0digits$}", units / one, units % one)
+    format!("{}.{:0digits$}", units / units_per_second, units % units_per_second)
 }
 
 #[cfg(test)]
@@ -100,7 +98,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn people_see_as_many_digits_as_they_can_use() {
+    fn display_precision_depends_on_magnitude() {
         let show = |ns| rounded(SimDuration::from_nanos(ns));
         assert_eq!(show(0), "0.000");
         assert_eq!(show(1_234_500_000), "1.235");
@@ -116,7 +114,7 @@ mod tests {
     }
 
     #[test]
-    fn machines_see_all_of_them() {
+    fn json_numbers_are_exact() {
         let long = SimDuration::from_nanos(31_536_000_000_000_001);
         assert_eq!(seconds(long).to_string(), "31536000.000000001");
         assert_eq!(seconds(SimDuration::from_millis(2_500)).to_string(), "2.5");

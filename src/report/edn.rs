@@ -1,16 +1,14 @@
-//! EDN: the requests of a run as a Jepsen history, for its plots; keys and values are left out.
+//! Exports a run's requests in the format of Jepsen's `history.edn`, for use with its plots.
 //!
-//! Here: one map a line, an invocation and its end.
-//! Never here: which requests.
-//! Modelled on: Jepsen's `history.edn`; `:info` is what nobody knows the end of.
+//! Keys and values are omitted. `:info` marks a request whose outcome is unknown.
 
 use std::fmt::Write;
 
 use crate::engine::time::SimTime;
 use crate::runner::Record;
-use crate::runner::trace::{Heard, Trace};
+use crate::runner::trace::{RequestResult, Trace};
 
-/// The history, in order of time.
+/// Renders the history in time order, one map per line.
 pub fn history(record: &Record, trace: &Trace) -> String {
     let mut entries: Vec<(SimTime, usize, &str)> = Vec::new();
     for (op, request) in trace.requests.iter().enumerate() {
@@ -19,9 +17,9 @@ pub fn history(record: &Record, trace: &Trace) -> String {
             request.ended,
             op,
             match request.heard {
-                Heard::InTime | Heard::Late if !request.is_refused => "ok",
-                Heard::InTime | Heard::Late | Heard::Failed => "fail",
-                Heard::Nothing => "info",
+                RequestResult::InTime | RequestResult::Late if !request.is_refused => "ok",
+                RequestResult::InTime | RequestResult::Late | RequestResult::Failed => "fail",
+                RequestResult::Nothing => "info",
             },
         ));
     }
@@ -31,7 +29,8 @@ pub fn history(record: &Record, trace: &Trace) -> String {
         let request = &trace.requests[op];
         let service = record.services.get(request.service).map_or("?", |service| &service.name);
         let (time, node) = (at.as_nanos(), &trace.lanes[request.lane].name);
-        // A process of Jepsen is a number, and has one request at a time; a client has many.
+        // A Jepsen process has one request in flight at a time and a client has many, so each
+        // request gets its own process number.
         let _ = writeln!(
             out,
             "{{:index {index}, :time {time}, :process {op}, :node \"{node}\", :type :{kind}, \
@@ -47,7 +46,7 @@ mod tests {
     use crate::runner::sample;
 
     #[test]
-    fn what_was_refused_has_not_happened() {
+    fn refused_requests_are_not_ok() {
         let (record, mut trace) = (sample::record(), sample::trace());
         assert!(history(&record, &trace).contains(":type :ok"));
         trace.requests.iter_mut().for_each(|request| request.is_refused = true);
@@ -55,15 +54,15 @@ mod tests {
     }
 
     #[test]
-    fn each_request_is_invoked_and_ends_once_in_order_of_time() {
+    fn each_request_has_one_invocation_and_completion() {
         let (record, trace) = (sample::record(), sample::trace());
         let history = history(&record, &trace);
         let lines: Vec<&str> = history.lines().collect();
         assert_eq!(lines.len(), 2 * trace.requests.len());
         assert!(lines[0].starts_with("{:index 0, :time ") && lines[0].contains(":type :invoke"));
         for op in 0..trace.requests.len() {
-            let of_it = lines.iter().filter(|line| line.ends_with(&format!(":value {op}}}")));
-            assert_eq!(of_it.count(), 2);
+            let op_lines = lines.iter().filter(|line| line.ends_with(&format!(":value {op}}}")));
+            assert_eq!(op_lines.count(), 2);
         }
     }
 }

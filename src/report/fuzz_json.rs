@@ -1,62 +1,62 @@
-//! Fuzz, as JSON: `hadr.fuzz/1`.
-//!
-//! Here: what a search saw.
-//! Never here: what stands in its findings' files.
-//! Modelled on: DESIGN 7.
+//! Serialises a fuzzing campaign as `hadr.fuzz/1`.
 
 use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
 
 use super::fuzz_text::phase;
-use crate::campaign::fuzz::Searched;
+use crate::campaign::fuzz::FuzzReport;
 
-/// A finding as it was stored, made small.
+/// A minimised finding that was saved to a file.
 #[derive(Clone, Debug)]
-pub struct Kept<'a> {
-    /// Where.
+pub struct SavedFinding<'a> {
+    /// The path of the scenario file.
     pub file: String,
-    /// What is wrong in the run of that file.
+    /// The violation message that this scenario produces.
     pub claim: &'a str,
-    /// How many faults are left.
+    /// The number of faults left after minimisation.
     pub faults: usize,
-    /// Whether bugs are planted, and other seeds show it about as often without them.
+    /// Whether other seeds fail about as often without the injected bugs as with them.
     pub is_coincidence: bool,
 }
 
-/// The whole search, each of its findings as it is `kept`, and why it says little if it does.
-pub fn searched(searched: &Searched, kept: &[Kept<'_>], doubt: Option<&str>) -> Value {
-    let hits = searched
+/// Serialises the campaign with its `saved` findings and, if it is inconclusive, the reason.
+pub fn campaign(
+    campaign: &FuzzReport,
+    saved: &[SavedFinding<'_>],
+    inconclusive: Option<&str>,
+) -> Value {
+    let hits = campaign
         .hits
         .iter()
         .map(|(hit, count)| json!({ "kind": hit.kind, "phase": phase(hit), "struck": count }));
-    let found = searched.found.iter().zip(kept).map(|(found, kept)| {
+    let found = campaign.found.iter().zip(saved).map(|(found, saved)| {
         json!({
-            "file": kept.file,
+            "file": saved.file,
             "property": found.violation.property,
-            "claim": kept.claim,
+            "claim": saved.claim,
             "run": found.run,
             "seed": found.seed,
-            "faults": kept.faults,
-            "coincidence": kept.is_coincidence,
-            "violating_runs": searched.violating.get(found.violation.property),
+            "faults": saved.faults,
+            "coincidence": saved.is_coincidence,
+            "violating_runs": campaign.violating.get(found.violation.property),
         })
     });
     json!({
         "schema": "hadr.fuzz/1",
-        "runs": searched.runs,
-        "events": searched.events,
-        "given_up": searched.given_up,
-        "unchecked": searched.unchecked,
-        "unaudited": searched.unaudited,
-        "undecided": searched.undecided,
-        "excused": searched.excused,
-        "inconclusive": doubt,
-        "simulated_s": searched.simulated.as_nanos() / 1_000_000_000,
-        "features": searched.features,
+        "runs": campaign.runs,
+        "events": campaign.events,
+        "given_up": campaign.given_up,
+        "unchecked": campaign.unchecked,
+        "unaudited": campaign.unaudited,
+        "undecided": campaign.undecided,
+        "excused": campaign.excused,
+        "inconclusive": inconclusive,
+        "simulated_s": campaign.simulated.as_nanos() / 1_000_000_000,
+        "features": campaign.features,
         "hits": hits.collect::<Vec<_>>(),
-        "never_struck": searched.missed,
-        "reached": searched.goals().collect::<BTreeMap<_, _>>(),
+        "never_struck": campaign.missed,
+        "reached": campaign.goals().collect::<BTreeMap<_, _>>(),
         "findings": found.collect::<Vec<_>>(),
     })
 }

@@ -1,14 +1,10 @@
-//! Machines: what several commands share when they report to code scanning and to GitHub.
-//!
-//! Here: SARIF's envelope, references to files, escapes of workflow commands.
-//! Never here: a finding of any kind.
-//! Modelled on: SARIF 2.1.0 (OASIS); GitHub's workflow commands.
+//! Shared helpers for SARIF 2.1.0 (OASIS) and GitHub workflow commands.
 
 use std::fmt::Write;
 
 use serde_json::{Value, json};
 
-/// SARIF 2.1.0 of one run.
+/// Builds a SARIF 2.1.0 log containing one run.
 pub(super) fn sarif(rules: &[Value], results: &[Value]) -> Value {
     json!({
         "$schema": "https://json.schemastore.org/sarif-2.1.0.json",
@@ -25,7 +21,7 @@ pub(super) fn sarif(rules: &[Value], results: &[Value]) -> Value {
     })
 }
 
-/// A path as a reference to it: what a URI cannot hold is escaped.
+/// Percent-encodes a path as a URI reference.
 pub(super) fn uri(path: &str) -> String {
     let mut uri = String::new();
     for byte in path.bytes() {
@@ -39,12 +35,12 @@ pub(super) fn uri(path: &str) -> String {
     uri
 }
 
-/// The text of a workflow command.
+/// Escapes the message of a workflow command.
 pub(super) fn text(text: &str) -> String {
     text.replace('%', "%25").replace('\r', "%0D").replace('\n', "%0A")
 }
 
-/// The value of one of its properties.
+/// Escapes a property value of a workflow command.
 pub(super) fn value(value: &str) -> String {
     text(value).replace(':', "%3A").replace(',', "%2C")
 }
@@ -54,7 +50,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_path_is_escaped_for_each_reader() {
+    fn escapes_uris_and_workflow_properties() {
         assert_eq!(uri("conf/my file,1.xml"), "conf/my%20file%2C1.xml");
         assert_eq!(value("100%, a:b\n"), "100%25%2C a%3Ab%0A");
     }

@@ -1,15 +1,14 @@
-//! Report: text, JSON, CSV, SVG of finished records.
+//! Formats finished results as text, JSON, CSV, HTML and SVG.
 //!
-//! Here: formatting only.
-//! Never here: recomputing a measure; files.
-//! Modelled on: hyperfine's exports.
+//! Reports neither recompute measurements nor access files.
 #![expect(clippy::float_arithmetic, reason = "report: places on a page, shares as percent")]
 
 pub mod check_json;
 pub mod check_text;
+pub mod ci;
 pub mod columns;
 pub(crate) mod compare_brief;
-mod compare_choice;
+mod compare_decision;
 pub mod compare_json;
 pub mod compare_overview;
 pub mod compare_page;
@@ -35,13 +34,12 @@ pub mod runs_csv;
 pub mod shard;
 pub mod shiviz;
 pub mod sweep_text;
-pub mod told;
 pub mod trace_text;
 pub mod validate_json;
 pub mod validate_table;
 pub mod years;
 
-/// As written to a file or standard output: two spaces a level, sorted keys, a line feed last.
+/// Formats JSON with two-space indentation, sorted keys and a trailing newline.
 pub fn pretty(value: &serde_json::Value) -> String {
     format!("{value:#}\n")
 }

@@ -1,25 +1,23 @@
-//! Paint: colour and bars for a terminal.
+//! Terminal colours and bars.
 //!
-//! Here: the few escape sequences in use, or none.
-//! Never here: whether this is a terminal (that is `cli`).
-//! Modelled on: ripgrep's termcolor specs; <https://no-color.org>.
+//! The CLI decides whether colour is enabled (see <https://no-color.org>).
 
-/// What a stretch of text means.
+/// The semantic style of a piece of text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Ink {
     /// A heading.
     Strong,
-    /// Said in passing.
+    /// Secondary information.
     Faint,
-    /// It went wrong.
+    /// A failure.
     Bad,
-    /// It went well.
+    /// A success.
     Good,
-    /// It is not known.
+    /// A warning or an uncertain result.
     Doubt,
 }
 
-/// Colours, or none.
+/// Applies terminal styles when colour is enabled.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Paint {
     /// Whether escape sequences are written.
@@ -30,7 +28,7 @@ impl Paint {
     /// Plain text.
     pub const PLAIN: Paint = Paint { colour: false };
 
-    /// `text` in the ink.
+    /// Returns `text` in the given style.
     pub fn with(self, ink: Ink, text: &str) -> String {
         if !self.colour || text.is_empty() {
             return text.to_owned();
@@ -46,7 +44,7 @@ impl Paint {
     }
 }
 
-/// A bar of `part` in `whole`, `width` columns at most, in eighths of a column.
+/// Draws `part / whole` as a bar of at most `width` columns, in steps of an eighth of a column.
 pub fn bar(part: u64, whole: u64, width: u64) -> String {
     const EIGHTHS: [&str; 8] = ["", "▏", "▎", "▍", "▌", "▋", "▊", "▉"];
     let eighths = u128::from(part) * u128::from(width * 8) / u128::from(whole.max(1));
@@ -61,7 +59,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn bars_are_proportional_and_what_is_there_shows() {
+    fn bars_are_proportional_with_minimum_width() {
         assert_eq!(bar(1, 2, 4), "██");
         assert_eq!(bar(1, 1_000_000, 4), "▏");
         assert_eq!(bar(0, 5, 4), "");

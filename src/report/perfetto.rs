@@ -1,9 +1,8 @@
-//! Perfetto: a trace as Chrome's trace events, which <https://ui.perfetto.dev> opens.
+//! Exports a trace in Chromium's Trace Event Format, for <https://ui.perfetto.dev>.
 //!
-//! Here: a group for each role and a track for each process; flows are messages; faults and
-//! services have groups of their own.
-//! Never here: which events; only bars are cut here, since a viewer opens on all that a file spans.
-//! Modelled on: the Trace Event Format of Chromium.
+//! Each role is a group, each process a track and each message a flow. Faults and services have
+//! their own groups. Slices are clipped to the window because the viewer initially shows the file's
+//! whole time range.
 
 use serde_json::{Number, Value, json};
 
@@ -11,17 +10,17 @@ use super::decimal::exact;
 use crate::engine::id::EventId;
 use crate::engine::time::{SimDuration, SimTime};
 use crate::runner::record::Record;
-use crate::runner::trace::{Heard, Spell, State, Trace};
+use crate::runner::trace::{RequestResult, State, StateInterval, Trace};
 
-/// Groups that no process belongs to; those of roles follow.
+/// Group ids. The groups for roles follow those for faults and services.
 const FAULTS: usize = 1;
 const SERVICES: usize = 2;
 const ROLES: usize = 3;
 
-/// An event takes no time; a viewer needs some to draw it and to tie messages to it.
-const SEEN: SimDuration = SimDuration::from_micros(1);
+/// Events are instantaneous, but the viewer needs a duration to draw them and attach flows.
+const EVENT_DURATION: SimDuration = SimDuration::from_micros(1);
 
-/// Microseconds with all digits.
+/// Exact microseconds.
 fn us(span: SimDuration) -> Value {
     let ns = span.as_nanos();
     let text = format!("{}.{:03}", ns / 1_000, ns % 1_000);
@@ -38,27 +37,32 @@ fn slice(track: (usize, usize), name: &str, from: SimTime, to: SimTime) -> Value
     json!({ "ph": "X", "pid": pid, "tid": tid, "name": name, "ts": ts(from), "dur": dur })
 }
 
-/// What is shown.
+/// The start and end of the exported time range.
 type Window = (SimTime, SimTime);
 
-/// What the window shows of a bar.
-fn bar(window: Window, track: (usize, usize), name: &str, (from, to): Window) -> Option<Value> {
+/// Returns the part of a slice that lies within the window.
+fn clipped_slice(
+    window: Window,
+    track: (usize, usize),
+    name: &str,
+    (from, to): Window,
+) -> Option<Value> {
     let (from, to) = (from.max(window.0), to.min(window.1));
     (from <= to).then(|| slice(track, name, from, to))
 }
 
-/// Names a group or a track; they stand in the order of their numbers.
-fn named(what: &str, track: (usize, usize), name: &str) -> [Value; 2] {
+/// Metadata events that name a group or track and sort it by id.
+fn metadata(what: &str, track: (usize, usize), name: &str) -> [Value; 2] {
     let (pid, tid) = track;
-    let one = |kind: &str, args: Value| {
+    let event = |kind: &str, args: Value| {
         let name = format!("{what}_{kind}");
         json!({ "ph": "M", "pid": pid, "tid": tid, "name": name, "args": args })
     };
     let order = if what == "process" { pid } else { tid };
-    [one("name", json!({ "name": name })), one("sort_index", json!({ "sort_index": order }))]
+    [event("name", json!({ "name": name })), event("sort_index", json!({ "sort_index": order }))]
 }
 
-/// The whole file: the part of a run between two moments.
+/// Exports the part of a run that lies within `window`.
 pub fn trace(record: &Record, trace: &Trace, window: Window) -> Value {
     let mut lanes = trace.busy_lanes();
     lanes.extend(trace.requests.iter().map(|request| request.lane));
@@ -74,37 +78,42 @@ pub fn trace(record: &Record, trace: &Trace, window: Window) -> Value {
         (ROLES + role.unwrap_or(0), lane + 1)
     };
     let mut events: Vec<Value> = Vec::new();
-    for (place, role) in roles.iter().enumerate() {
-        events.extend(named("process", (ROLES + place, 0), role));
+    for (position, role) in roles.iter().enumerate() {
+        events.extend(metadata("process", (ROLES + position, 0), role));
     }
     for lane in &lanes {
-        events.extend(named("thread", track(*lane), &trace.lanes[*lane].name));
+        events.extend(metadata("thread", track(*lane), &trace.lanes[*lane].name));
     }
     faults(record, window, &mut events);
     services(record, window, &mut events);
 
-    // Longer slices first: what begins at the same moment lies within.
-    let here = |spell: &&Spell| lanes.contains(&spell.lane);
-    let mut spells: Vec<&Spell> = trace.spells.iter().filter(here).collect();
-    let shown = |spell: &Spell| (spell.from.max(window.0), spell.to.min(window.1));
-    spells.sort_by_key(|spell| (shown(spell).0, std::cmp::Reverse(shown(spell).1)));
-    for spell in spells {
-        let name = match &spell.state {
+    // Emit longer slices first, so that slices with the same start nest correctly.
+    let here = |interval: &&StateInterval| lanes.contains(&interval.lane);
+    let mut intervals: Vec<&StateInterval> = trace.spells.iter().filter(here).collect();
+    let shown = |interval: &StateInterval| (interval.from.max(window.0), interval.to.min(window.1));
+    intervals.sort_by_key(|interval| (shown(interval).0, std::cmp::Reverse(shown(interval).1)));
+    for interval in intervals {
+        let name = match &interval.state {
             State::Up => "up".to_string(),
             State::Stopped => "stopped".to_string(),
             State::Holds { role, resource } => format!("{role} of {resource}"),
         };
-        events.extend(bar(window, track(spell.lane), &name, (spell.from, spell.to)));
+        events.extend(clipped_slice(
+            window,
+            track(interval.lane),
+            &name,
+            (interval.from, interval.to),
+        ));
     }
-    events.extend(happened(trace, window, track));
+    events.extend(steps_and_flows(trace, window, track));
     for (id, request) in trace.requests.iter().enumerate() {
-        let heard = match request.heard {
-            Heard::InTime => "",
-            Heard::Late => " late",
-            Heard::Failed => " failed",
-            Heard::Nothing => " unanswered",
+        let suffix = match request.heard {
+            RequestResult::InTime => "",
+            RequestResult::Late => " late",
+            RequestResult::Failed => " failed",
+            RequestResult::Nothing => " unanswered",
         };
-        let name = format!("{}{heard}", record.services[request.service].name);
+        let name = format!("{}{suffix}", record.services[request.service].name);
         let ends = [("b", request.invoked.max(window.0)), ("e", request.ended.min(window.1))];
         for (phase, at) in ends {
             let (pid, tid) = track(request.lane);
@@ -124,21 +133,26 @@ pub fn trace(record: &Record, trace: &Trace, window: Window) -> Value {
     json!({ "displayTimeUnit": "ms", "otherData": about, "traceEvents": events })
 }
 
-/// Events and messages. A viewer ties the end of a message to the slice before it in the file, if
-/// moments are equal: each event is followed by what it read, then by what it sent.
-fn happened(trace: &Trace, window: Window, track: impl Fn(usize) -> (usize, usize)) -> Vec<Value> {
-    let mut told: Vec<((EventId, u8), Value)> = Vec::new();
+/// Exports steps and messages. At equal timestamps the viewer attaches a flow to the preceding
+/// slice in the file, so each step is followed by the messages it received and then by those it
+/// sent.
+fn steps_and_flows(
+    trace: &Trace,
+    window: Window,
+    track: impl Fn(usize) -> (usize, usize),
+) -> Vec<Value> {
+    let mut events: Vec<((EventId, u8), Value)> = Vec::new();
     let mut next: Vec<SimTime> = vec![window.1; trace.lanes.len()];
     for step in trace.steps.iter().rev() {
-        let until = next[step.lane].min(step.at + SEEN);
+        let until = next[step.lane].min(step.at + EVENT_DURATION);
         next[step.lane] = step.at;
         let mut event = slice(track(step.lane), &step.label(), step.at, until);
-        // A viewer counts from where the file begins.
+        // Include the absolute time, because the viewer counts from the start of the file.
         event["args"] = json!({
             "at": exact(step.at), "event": step.event.0, "cause": step.cause.0,
             "gate": step.gate.0,
         });
-        told.push(((step.event, 0), event));
+        events.push(((step.event, 0), event));
     }
     for (id, message) in trace.messages.iter().enumerate() {
         let Some((read_in, read)) = message.read else { continue };
@@ -154,44 +168,44 @@ fn happened(trace: &Trace, window: Window, track: impl Fn(usize) -> (usize, usiz
             ("f", (read_in, 1), message.to, read),
             ("s", (message.sent_in, 2), message.from, sent),
         ];
-        for (phase, place, lane, at) in ends {
+        for (phase, position, lane, at) in ends {
             let (pid, tid) = track(lane);
             let end = json!({
                 "ph": phase, "bp": "e", "cat": "message", "id": id, "name": message.label(),
                 "pid": pid, "tid": tid, "ts": ts(at),
             });
-            told.push((place, end));
+            events.push((position, end));
         }
     }
-    told.sort_by_key(|(place, _)| *place);
-    told.into_iter().map(|(_, event)| event).collect()
+    events.sort_by_key(|(position, _)| *position);
+    events.into_iter().map(|(_, event)| event).collect()
 }
 
 fn faults(record: &Record, window: Window, events: &mut Vec<Value>) {
-    events.extend(named("process", (FAULTS, 0), "faults"));
-    for (place, fault) in record.faults.iter().enumerate() {
+    events.extend(metadata("process", (FAULTS, 0), "faults"));
+    for (position, fault) in record.faults.iter().enumerate() {
         let Some(at) = fault.at else { continue };
-        let (track, name) = ((FAULTS, place + 1), format!("{} {}", fault.kind, fault.target));
+        let (track, name) = ((FAULTS, position + 1), format!("{} {}", fault.kind, fault.target));
         let until = fault.until.unwrap_or(record.ended_at);
-        let Some(shown) = bar(window, track, &name, (at, until)) else { continue };
-        events.extend(named("thread", track, &name));
+        let Some(shown) = clipped_slice(window, track, &name, (at, until)) else { continue };
+        events.extend(metadata("thread", track, &name));
         events.push(shown);
     }
 }
 
 fn services(record: &Record, window: Window, events: &mut Vec<Value>) {
-    events.extend(named("process", (SERVICES, 0), "services"));
-    for (place, service) in record.services.iter().enumerate() {
-        let track = (SERVICES, place + 1);
-        events.extend(named("thread", track, &service.name));
+    events.extend(metadata("process", (SERVICES, 0), "services"));
+    for (position, service) in record.services.iter().enumerate() {
+        let track = (SERVICES, position + 1);
+        events.extend(metadata("thread", track, &service.name));
         for outage in &service.measure.outages {
-            events.extend(bar(window, track, "outage", (outage.onset, outage.to)));
+            events.extend(clipped_slice(window, track, "outage", (outage.onset, outage.to)));
         }
         let worst = service.measure.worst.and_then(|worst| service.measure.outages.get(worst));
         let mut from = worst.map_or(SimTime::START, |outage| outage.onset);
         for phase in &service.phases {
             let until = from + phase.span;
-            events.extend(bar(window, track, &phase.name, (from, until)));
+            events.extend(clipped_slice(window, track, &phase.name, (from, until)));
             from = until;
         }
     }
@@ -202,7 +216,7 @@ mod tests {
     use super::*;
     use crate::runner::sample;
 
-    /// As the format demands of one track: what begins within a slice ends within it.
+    /// The format requires the slices of a track to nest.
     #[test]
     fn slices_nest_and_every_message_has_both_ends() {
         let file = trace(&sample::record(), &sample::trace(), (SimTime::START, SimTime::NEVER));
@@ -224,7 +238,7 @@ mod tests {
     }
 
     #[test]
-    fn nothing_reaches_beyond_the_window() {
+    fn clips_events_to_window() {
         let at = |ms| SimTime::START + SimDuration::from_millis(ms);
         let file = trace(&sample::record(), &sample::trace(), (at(30_000), at(30_010)));
         let events = file["traceEvents"].as_array().expect("events");
@@ -237,9 +251,9 @@ mod tests {
         assert!(timed.iter().any(|event| event["name"] == "kill nn1"));
     }
 
-    /// Perfetto takes the last slice before it in the file for the one that a message belongs to.
+    /// Perfetto attaches a flow to the preceding slice in the file.
     #[test]
-    fn a_message_follows_the_events_that_sent_and_read_it() {
+    fn flows_follow_their_slices() {
         let file = trace(&sample::record(), &sample::trace(), (SimTime::START, SimTime::NEVER));
         let mut last = &Value::Null;
         for event in file["traceEvents"].as_array().expect("events") {

@@ -1,16 +1,15 @@
-//! Run, as JSON: `hadr.run/1`.
+//! Serialises a run as `hadr.run/1`.
 //!
-//! Here: a record's fields under their contracted names, keys sorted.
-//! Never here: wall-clock times, names of machines.
-//! Modelled on: DESIGN section 7.
+//! Keys are sorted, and the output contains no wall-clock times or machine names, so it is
+//! reproducible.
 
 use serde_json::{Map, Value, json};
 
 use super::decimal::{maybe, moment, seconds};
 use crate::engine::time::SimTime;
-use crate::runner::record::{Moment, Record, ResourceRecord, Rto, ServiceRecord};
+use crate::runner::record::{Occurrence, Record, ResourceRecord, Rto, ServiceRecord};
 
-/// The whole record but for its lines for people.
+/// Serialises the record without its timeline.
 pub fn run(record: &Record) -> Value {
     let services: Map<_, _> =
         record.services.iter().map(|one| (one.name.clone(), service(one))).collect();
@@ -34,11 +33,11 @@ pub fn run(record: &Record) -> Value {
         })).collect::<Vec<_>>(),
         "services": services,
         "split_brain": split_brain,
-        "failovers": record.failovers.iter().map(|one| json!({
-            "resource": one.resource,
-            "from": one.from,
-            "to": one.to,
-            "at_s": moment(one.at),
+        "failovers": record.failovers.iter().map(|failover| json!({
+            "resource": failover.resource,
+            "from": failover.from,
+            "to": failover.to,
+            "at_s": moment(failover.at),
         })).collect::<Vec<_>>(),
         "active_at_end": record.active_at_end,
         "exits": record.exits.iter().map(|exit| json!({
@@ -46,11 +45,11 @@ pub fn run(record: &Record) -> Value {
             "at_s": moment(exit.at),
             "reason": exit.reason,
         })).collect::<Vec<_>>(),
-        "violations": record.violations.iter().map(|one| json!({
-            "property": one.property,
-            "at_s": moment(one.at),
-            "claim": one.claim,
-            "evidence": one.evidence.iter().map(|event| event.0).collect::<Vec<_>>(),
+        "violations": record.violations.iter().map(|violation| json!({
+            "property": violation.property,
+            "at_s": moment(violation.at),
+            "claim": violation.claim,
+            "evidence": violation.evidence.iter().map(|event| event.0).collect::<Vec<_>>(),
         })).collect::<Vec<_>>(),
         "gaps": record.gaps.iter().map(ToString::to_string).collect::<Vec<_>>(),
         "reproduce": record.reproduce,
@@ -73,7 +72,7 @@ pub fn run(record: &Record) -> Value {
     value
 }
 
-/// As digests are printed everywhere.
+/// Formats a digest as 16 hexadecimal digits.
 pub fn hex(digest: u64) -> String {
     format!("{digest:016x}")
 }
@@ -126,7 +125,7 @@ fn service(service: &ServiceRecord) -> Value {
 
 fn resource(resource: &ResourceRecord) -> Value {
     let found = &resource.found;
-    let first = |moment: &Option<Moment>| {
+    let first = |moment: &Option<Occurrence>| {
         moment.as_ref().map(|moment| {
             json!({
                 "at_s": super::decimal::moment(moment.at),
@@ -156,7 +155,7 @@ mod tests {
     use expect_test::expect_file;
 
     #[test]
-    fn the_contract_is_golden() {
+    fn run_json_matches_snapshot() {
         let text = pretty(&run(&sample::record()));
         expect_file!["golden/run.json"].assert_eq(&text);
     }

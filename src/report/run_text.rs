@@ -15,26 +15,26 @@ use super::paint::{Ink, Paint, bar};
 use super::run_json::hex;
 use crate::engine::time::{SimDuration, SimTime};
 use crate::runner::record::{
-    CensusRow, Loss, Record, ResourceRecord, Rto, ServiceRecord, SplitBrain, TimelineLine, Verdict,
-    Weight,
+    Loss, MessageCountRow, Record, ResourceRecord, Rto, ServiceRecord, SplitBrain, TimelineLine,
+    Verdict, Weight,
 };
 
 /// Long messages wrap at this column.
 const WIDTH: usize = 100;
 
-/// What is shown.
+/// Options for text reports.
 #[derive(Clone, Copy, Debug)]
-pub struct Shown {
-    /// Colours, or none.
+pub struct TextOptions {
+    /// The terminal colour setting.
     pub paint: Paint,
     /// Whether to show the full timeline, all measurements and every violation.
     pub details: bool,
 }
 
-/// The whole page.
-pub fn run(record: &Record, shown: Shown) -> String {
+/// Renders the full report.
+pub fn run(record: &Record, options: TextOptions) -> String {
     let mut page = String::new();
-    let paint = shown.paint;
+    let paint = options.paint;
     let title = paint.with(Ink::Strong, &record.scenario);
     let branch = if record.lineage.is_empty() {
         String::new()
@@ -45,8 +45,8 @@ pub fn run(record: &Record, shown: Shown) -> String {
         (duration_text(record.ended_at.since_start()), record.seed, record.events);
     line(&mut page, &format!("{title} · seed {seed}{branch} · {ended} simulated, {events} events"));
 
-    timeline(&mut page, record, shown);
-    if shown.details {
+    timeline(&mut page, record, options);
+    if options.details {
         for service in &record.services {
             page.push('\n');
             measures(&mut page, service, paint);
@@ -54,15 +54,15 @@ pub fn run(record: &Record, shown: Shown) -> String {
     } else {
         slowest_recovery(&mut page, &record.services, paint);
     }
-    census(&mut page, &record.census, paint);
-    led_to(&mut page, record, shown);
+    message_counts(&mut page, &record.census, paint);
+    violation_causes(&mut page, record, options);
 
     let digests = format!("digest {}, history {}", hex(record.digest), hex(record.history_digest));
     line(&mut page, &format!("\n{}", paint.with(Ink::Faint, &digests)));
     line(&mut page, &format!("reproduce: {}\n", record.reproduce));
     results::write(&mut page, &record.services, paint);
-    split_brain(&mut page, &record.split_brain, shown);
-    verdict(&mut page, record, shown);
+    split_brain(&mut page, &record.split_brain, options);
+    verdict(&mut page, record, options);
     page
 }
 
@@ -92,62 +92,66 @@ fn hanging(prefix: &str, text: &str) -> String {
     format!("{prefix}{}", lines.join(&format!("\n{:indent$}", "")))
 }
 
-fn timeline(page: &mut String, record: &Record, shown: Shown) {
-    let lines = if shown.details { &record.timeline } else { &summary::summarize(record) };
+fn timeline(page: &mut String, record: &Record, options: TextOptions) {
+    let lines = if options.details { &record.timeline } else { &summary::summarize(record) };
     if lines.is_empty() {
         return;
     }
     page.push('\n');
     if lines.len() < record.timeline.len() {
-        let (title, all) = (shown.paint.with(Ink::Strong, "timeline"), record.timeline.len());
+        let (title, all) = (options.paint.with(Ink::Strong, "timeline"), record.timeline.len());
         line(page, &format!("{title} (summary; `hadr run --details` shows all {all} lines)"));
     }
-    tell(page, lines, shown, record.struck());
+    write_timeline_rows(page, lines, options, record.first_fault_at());
 }
 
 fn fault(lines: &[TimelineLine]) -> Option<SimTime> {
     lines.iter().find(|line| line.weight == Weight::Fault).map(|line| line.at)
 }
 
-/// So many lines are told of how the first violation came about unless everything is asked for:
-/// the last.
-const LED_TOLD: usize = 20;
+/// The number of most recent causes shown for the first violation without `--details`.
+const CAUSES_MAX: usize = 20;
 
-fn led_to(page: &mut String, record: &Record, shown: Shown) {
+fn violation_causes(page: &mut String, record: &Record, options: TextOptions) {
     let lines = &record.led_to;
-    let skipped = if shown.details { 0 } else { lines.len().saturating_sub(LED_TOLD) };
+    let skipped = if options.details { 0 } else { lines.len().saturating_sub(CAUSES_MAX) };
     // The causes come from a second, traced run, whose event numbers differ.
     let in_timeline = |cause: &TimelineLine| {
         record.timeline.iter().any(|line| line.at == cause.at && line.what == cause.what)
     };
     let repeats_timeline = || lines[skipped..].iter().all(in_timeline);
-    if lines.is_empty() || !shown.details && repeats_timeline() {
+    if lines.is_empty() || !options.details && repeats_timeline() {
         return;
     }
     line(page, "\nevents leading to the first violation (routine traffic omitted)");
     if skipped != 0 {
         line(
             page,
-            &shown.paint.with(Ink::Faint, &format!("… {skipped} earlier lines (run --details)")),
+            &options.paint.with(Ink::Faint, &format!("… {skipped} earlier lines (run --details)")),
         );
     }
-    tell(page, &lines[skipped..], shown, fault(lines));
+    write_timeline_rows(page, &lines[skipped..], options, fault(lines));
 }
 
-fn tell(page: &mut String, lines: &[TimelineLine], shown: Shown, fault: Option<SimTime>) {
+fn write_timeline_rows(
+    page: &mut String,
+    lines: &[TimelineLine],
+    options: TextOptions,
+    fault: Option<SimTime>,
+) {
     let cells = |entry: &TimelineLine| {
         let since = match fault.filter(|fault| *fault < entry.at).map(|fault| entry.at.since(fault))
         {
             None => String::new(),
-            Some(span) if shown.details || span < SimDuration::from_secs(60) => {
+            Some(span) if options.details || span < SimDuration::from_secs(60) => {
                 format!("+{} s", thousandths(SimTime::START + span))
             }
             Some(span) => format!("+{}", duration_text(span)),
         };
-        [thousandths(entry.at), since, few(&entry.who)]
+        [thousandths(entry.at), since, abbreviate_names(&entry.who)]
     };
     let rows: Vec<_> = lines.iter().map(cells).collect();
-    let [at, since, who] = [0, 1, 2]
+    let [at, since, subject] = [0, 1, 2]
         .map(|column| rows.iter().map(|row| row[column].chars().count()).max().unwrap_or(0));
     for (entry, [time, offset, name]) in lines.iter().zip(&rows) {
         let (sign, ink) = match entry.weight {
@@ -156,15 +160,16 @@ fn tell(page: &mut String, lines: &[TimelineLine], shown: Shown, fault: Option<S
             Weight::Fault => ("×", Some(Ink::Bad)),
             Weight::Alarm => ("!", Some(Ink::Strong)),
         };
-        let prefix = format!("{time:>at$} s {offset:>since$} {sign} {name:who$}  ");
+        let prefix = format!("{time:>at$} s {offset:>since$} {sign} {name:subject$}  ");
         // The full timeline keeps each event on one line, so that it can be searched with grep.
-        let text = if shown.details { prefix + &entry.what } else { hanging(&prefix, &entry.what) };
-        line(page, &ink.map_or(text.clone(), |ink| shown.paint.with(ink, &text)));
+        let text =
+            if options.details { prefix + &entry.what } else { hanging(&prefix, &entry.what) };
+        line(page, &ink.map_or(text.clone(), |ink| options.paint.with(ink, &text)));
     }
 }
 
 /// Shortens a long list of names to the first ones and a count.
-fn few(names: &str) -> String {
+fn abbreviate_names(names: &str) -> String {
     const MAX_COLUMNS: usize = 18;
     let names: Vec<_> = names.split(' ').collect();
     let shortened = |kept: usize| match names.len() - kept {
@@ -180,16 +185,16 @@ fn slowest_recovery(page: &mut String, services: &[ServiceRecord], paint: Paint)
     let recovered = services.iter().filter(|service| !service.phases.is_empty());
     let Some(service) = recovered.max_by_key(|service| service.measure.rto.span()) else { return };
     line(page, &format!("\n{} ({})", paint.with(Ink::Strong, "RTO by phase"), service.name));
-    phases(page, service, Shown { paint, details: false });
+    phases(page, service, TextOptions { paint, details: false });
 }
 
 fn measures(page: &mut String, service: &ServiceRecord, paint: Paint) {
     let measure = &service.measure;
     let total = measure.requests();
     let resolution = measure.resolution.map(|span| format!(", one every {} s", rounded(span)));
-    let (name, asked) = (paint.with(Ink::Strong, &service.name), resolution.unwrap_or_default());
+    let (name, rate) = (paint.with(Ink::Strong, &service.name), resolution.unwrap_or_default());
     let noticeable = rounded(measure.noticeable);
-    line(page, &format!("{name}  {total} requests{asked}; outage threshold {noticeable} s"));
+    line(page, &format!("{name}  {total} requests{rate}; outage threshold {noticeable} s"));
     let mut row = |label: &str, text: &str| line(page, &format!("  {label:<13}{text}"));
 
     match (measure.worst, measure.rto) {
@@ -231,23 +236,24 @@ fn measures(page: &mut String, service: &ServiceRecord, paint: Paint) {
     let (failed, unknown) = (measure.failed, measure.unknown);
     row("downtime", &format!("{unavailable}; {failed} failed, {unknown} with unknown outcome"));
     if let Some(loss) = &measure.loss {
-        let (ink, text) = lost(loss);
+        let (ink, text) = loss_text(loss);
         row("RPO", &paint.with(ink, &text));
     }
-    phases(page, service, Shown { paint, details: true });
+    phases(page, service, TextOptions { paint, details: true });
 }
 
-/// What the RTO does not count, if anything.
-pub(super) fn unbroken(service: &ServiceRecord) -> Option<String> {
-    let span = service.measure.unbroken()?;
+/// Describes the longer RTO, if any, that results from merging outages with no success between
+/// them.
+pub(super) fn merged_outage_note(service: &ServiceRecord) -> Option<String> {
+    let span = service.measure.merged_rto()?;
     Some(format!(
         "RTO is {} s if outages with no successful request between them count as one",
         rounded(span)
     ))
 }
 
-/// The RPO, and what is gone.
-pub(super) fn lost(loss: &Loss) -> (Ink, String) {
+/// Describes the RPO and the lost writes.
+pub(super) fn loss_text(loss: &Loss) -> (Ink, String) {
     let bytes =
         if loss.lost_bytes == 0 { String::new() } else { format!(", {} bytes", loss.lost_bytes) };
     let sum = format!("lost {}{bytes}", plural(loss.lost_ops, "acknowledged write"));
@@ -275,24 +281,24 @@ pub(super) fn lost(loss: &Loss) -> (Ink, String) {
     }
 }
 
-/// So many of a phase's parts are told, the largest; all of them stand in the JSON.
-const PARTS_TOLD: usize = 2;
+/// The number of largest parts shown per phase. The JSON lists all of them.
+const PARTS_MAX: usize = 2;
 
-fn phases(page: &mut String, service: &ServiceRecord, Shown { paint, details }: Shown) {
-    let whole = service.phases.iter().fold(SimDuration::ZERO, |sum, phase| sum + phase.span);
-    let is_large = |span: SimDuration| whole.scaled(1, 100) <= span;
+fn phases(page: &mut String, service: &ServiceRecord, TextOptions { paint, details }: TextOptions) {
+    let total = service.phases.iter().fold(SimDuration::ZERO, |sum, phase| sum + phase.span);
+    let is_large = |span: SimDuration| total.scaled(1, 100) <= span;
     let text = |span| if details { rounded(span) + " s" } else { duration_text(span) };
     let phases = if details { &service.phases } else { &summary::phase_totals(&service.phases) };
     let phases = phases.iter().filter(|phase| details || is_large(phase.span));
     let widest = phases.clone().map(|phase| display_label(&phase.name).chars().count()).max();
-    let (indent, parts_shown) = if details { ("    ", PARTS_TOLD) } else { ("  ", 1) };
+    let (indent, parts_shown) = if details { ("    ", PARTS_MAX) } else { ("  ", 1) };
     for phase in phases {
         let mut large = phase.parts.iter().filter(|(_, span)| is_large(*span));
         let part = |(name, span): &(String, _)| format!("{} {}", display_label(name), text(*span));
         let mut parts: Vec<_> = large.by_ref().take(parts_shown).map(part).collect();
         parts.extend(large.next().map(|_| "…".to_owned()));
         let (name, span) = (display_label(&phase.name), text(phase.span));
-        let bar = bar(phase.span.as_nanos(), whole.as_nanos(), 10);
+        let bar = bar(phase.span.as_nanos(), total.as_nanos(), 10);
         let prefix = format!("{indent}{name:<0$} {span:>9}  {bar:<10}  ", widest.unwrap_or(0));
         if parts.is_empty() {
             line(page, prefix.trim_end());
@@ -304,27 +310,31 @@ fn phases(page: &mut String, service: &ServiceRecord, Shown { paint, details }: 
     }
 }
 
-fn split_brain(page: &mut String, resources: &[ResourceRecord], Shown { paint, details }: Shown) {
+fn split_brain(
+    page: &mut String,
+    resources: &[ResourceRecord],
+    TextOptions { paint, details }: TextOptions,
+) {
     let title = paint.with(Ink::Strong, "split brain");
-    let (whole, split): (Vec<_>, Vec<_>) =
+    let (unaffected, split): (Vec<_>, Vec<_>) =
         resources.iter().partition(|resource| resource.found.grade() == 0);
-    match (split.is_empty(), whole.is_empty()) {
+    match (split.is_empty(), unaffected.is_empty()) {
         (true, true) => return,
         (true, false) => line(page, &format!("{title}  {}", paint.with(Ink::Good, "none"))),
         (false, _) => line(page, &title),
     }
     for resource in split {
-        let (ink, rows) = divided(&resource.found);
+        let (ink, rows) = split_brain_text(&resource.found);
         let text = rows.join(&format!("\n{}", " ".repeat(resource.resource.chars().count() + 4)));
         line(page, &format!("  {}  {}", resource.resource, paint.with(ink, &text)));
     }
-    if details && !whole.is_empty() {
-        let names: Vec<_> = whole.iter().map(|resource| resource.resource.as_str()).collect();
+    if details && !unaffected.is_empty() {
+        let names: Vec<_> = unaffected.iter().map(|resource| resource.resource.as_str()).collect();
         line(page, &hanging("  none in ", &names.join(", ")));
     }
 }
 
-fn divided(found: &SplitBrain) -> (Ink, Vec<String>) {
+fn split_brain_text(found: &SplitBrain) -> (Ink, Vec<String>) {
     let (writes, reads) = (found.conflicting_writes, found.stale_reads);
     let (ink, service) = match found.grade() {
         0 | 1 => (Ink::Doubt, None),
@@ -336,29 +346,33 @@ fn divided(found: &SplitBrain) -> (Ink, Vec<String>) {
     };
     let dual = duration_text(found.dual_belief);
     let more = if found.dual_is_open { "> " } else { "" };
-    let belief = (!found.dual_belief.is_zero()).then(|| format!("dual active for {more}{dual}"));
-    let dated = [(service, found.first_at()), (belief, found.first[0].as_ref().map(|one| one.at))];
+    let dual_active =
+        (!found.dual_belief.is_zero()).then(|| format!("dual active for {more}{dual}"));
+    let dated = [
+        (service, found.first_at()),
+        (dual_active, found.first[0].as_ref().map(|moment| moment.at)),
+    ];
     let dated = dated.into_iter().filter_map(|(text, at)| {
         Some(text? + &at.map_or(String::new(), |at| format!(", from {} s", thousandths(at))))
     });
     (ink, dated.collect())
 }
 
-fn census(page: &mut String, rows: &[CensusRow], paint: Paint) {
+fn message_counts(page: &mut String, rows: &[MessageCountRow], paint: Paint) {
     let Some(most) = rows.iter().map(|row| row.count).max() else { return };
     let count = most.to_string().len();
     let kind = rows.iter().map(|row| row.kind.chars().count()).max().unwrap_or(0);
     line(page, &format!("\n{}", paint.with(Ink::Strong, "message counts")));
-    for CensusRow { kind: name, from, to, count: calls, bytes } in rows {
+    for MessageCountRow { kind: name, from, to, count: calls, bytes } in rows {
         line(page, &format!("  {calls:>count$}  {name:<kind$}  {from} → {to}, {bytes} bytes"));
     }
 }
 
-/// So many violations of a property are told unless everything is asked for; all stand in the JSON.
-const VIOLATIONS_TOLD: usize = 2;
+/// Violations shown per property without `--details`. The JSON lists all of them.
+const VIOLATIONS_MAX: usize = 2;
 
-fn verdict(page: &mut String, record: &Record, shown: Shown) {
-    let (verdict, paint) = (record.verdict(), shown.paint);
+fn verdict(page: &mut String, record: &Record, options: TextOptions) {
+    let (verdict, paint) = (record.verdict(), options.paint);
     let ink = match verdict {
         Verdict::Passed => Ink::Good,
         Verdict::Violated(_) => Ink::Bad,
@@ -369,7 +383,7 @@ fn verdict(page: &mut String, record: &Record, shown: Shown) {
     for violation in &record.violations {
         let count = counts.entry(violation.property).or_default();
         *count += 1;
-        if !shown.details && VIOLATIONS_TOLD < *count {
+        if !options.details && VIOLATIONS_MAX < *count {
             continue;
         }
         let at = thousandths(violation.at);
@@ -382,9 +396,9 @@ fn verdict(page: &mut String, record: &Record, shown: Shown) {
         line(page, &format!("  {} at {at} s{events}", violation.property));
         line(page, &hanging("    ", &violation.claim));
     }
-    for (property, count) in counts.into_iter().filter(|(_, count)| VIOLATIONS_TOLD < *count) {
-        if !shown.details {
-            let more = count - VIOLATIONS_TOLD;
+    for (property, count) in counts.into_iter().filter(|(_, count)| VIOLATIONS_MAX < *count) {
+        if !options.details {
+            let more = count - VIOLATIONS_MAX;
             line(page, &format!("  {property}: {more} more (run --details)"));
         }
     }
@@ -405,15 +419,15 @@ mod tests {
     use expect_test::expect_file;
 
     #[test]
-    fn the_page_is_golden_and_narrow() {
-        let page = run(&sample::record(), Shown { paint: Paint::PLAIN, details: true });
+    fn detailed_report_matches_snapshot_and_fits_width() {
+        let page = run(&sample::record(), TextOptions { paint: Paint::PLAIN, details: true });
         expect_file!["golden/run.txt"].assert_eq(&page);
         assert!(page.lines().all(|line| line.chars().count() <= WIDTH));
     }
 
     #[test]
     fn default_page_ends_with_results_and_verdict() {
-        let page = run(&sample::record(), Shown { paint: Paint::PLAIN, details: false });
+        let page = run(&sample::record(), TextOptions { paint: Paint::PLAIN, details: false });
         expect_file!["golden/run-summary.txt"].assert_eq(&page);
     }
 
@@ -423,7 +437,7 @@ mod tests {
         record.led_to = record.timeline.clone();
         record.led_to[0].event.0 += 1;
         for details in [false, true] {
-            let page = run(&record, Shown { paint: Paint::PLAIN, details });
+            let page = run(&record, TextOptions { paint: Paint::PLAIN, details });
             assert_eq!(page.contains("events leading to"), details);
         }
     }
@@ -433,49 +447,49 @@ mod tests {
         let mut record = sample::record();
         record.timeline[3].what = "word ".repeat(50);
         record.violations[0].claim = "word ".repeat(50);
-        let page = run(&record, Shown { paint: Paint::PLAIN, details: false });
+        let page = run(&record, TextOptions { paint: Paint::PLAIN, details: false });
         assert!(page.lines().all(|line| line.chars().count() <= WIDTH), "{page}");
         assert_eq!(page.matches("word").count(), 100);
     }
 
     #[test]
-    fn what_comes_again_and_again_is_told_once() {
+    fn summary_merges_repeated_events() {
         let mut record = sample::record();
         record.failovers.clear();
         let step = &record.timeline[3..5];
         record.timeline = [step, step, step, step, &record.timeline[5..]].concat();
-        let told = |details| {
-            let page = run(&record, Shown { paint: Paint::PLAIN, details });
+        let occurrences = |details| {
+            let page = run(&record, TextOptions { paint: Paint::PLAIN, details });
             page.lines().filter(|line| line.contains("takes the lock")).count()
         };
-        assert_eq!((told(false), told(true)), (1, 4));
-        let page = run(&record, Shown { paint: Paint::PLAIN, details: false });
+        assert_eq!((occurrences(false), occurrences(true)), (1, 4));
+        let page = run(&record, TextOptions { paint: Paint::PLAIN, details: false });
         assert!(page.contains("takes the lock (+3 similar)"), "{page}");
         assert!(page.contains("back after 2.531 s"), "{page}");
     }
 
     #[test]
-    fn loops_that_overtake_each_other_are_counted() {
+    fn summary_counts_interleaved_repeats() {
         let mut record = sample::record();
         record.failovers.clear();
-        // Thue and Morse: no block comes three times in a row.
+        // In the Thue-Morse sequence, no block occurs three times in a row.
         let turns = (0..200_u32).map(|n| &record.timeline[3 + n.count_ones() as usize % 2]);
         record.timeline = turns.chain(&record.timeline[5..]).cloned().collect();
-        let page = |details| run(&record, Shown { paint: Paint::PLAIN, details });
+        let page = |details| run(&record, TextOptions { paint: Paint::PLAIN, details });
         assert_eq!([false, true].map(|all| page(all).matches("takes the lock").count()), [1, 100]);
         let page = page(false);
         assert!(page.contains("(+99 similar)") && page.contains("back after 2.531 s"), "{page}");
     }
 
     #[test]
-    fn colours_change_no_letter() {
-        let shown = |colour| Shown { paint: Paint { colour }, details: false };
-        let coloured = run(&sample::record(), shown(true));
+    fn colour_does_not_change_text() {
+        let options = |colour| TextOptions { paint: Paint { colour }, details: false };
+        let coloured = run(&sample::record(), options(true));
         let mut plain = String::new();
         for (n, part) in coloured.split('\u{1b}').enumerate() {
             let from = if n == 0 { 0 } else { part.find('m').expect("an end") + 1 };
             plain.push_str(&part[from..]);
         }
-        assert_eq!(plain, run(&sample::record(), shown(false)));
+        assert_eq!(plain, run(&sample::record(), options(false)));
     }
 }

@@ -1,8 +1,4 @@
-//! Runs, as CSV: a line for each run and service.
-//!
-//! Here: the columns of `runs.csv`.
-//! Never here: statistics.
-//! Modelled on: RFC 4180; DESIGN section 7.
+//! Writes `runs.csv` (RFC 4180), with one row per run and service.
 
 use super::run_json::hex;
 use crate::campaign::compare::{Cell, Comparison};
@@ -37,10 +33,10 @@ const HEADER: [&str; 25] = [
     "history_digest",
 ];
 
-/// The whole file.
+/// Renders all runs of a comparison.
 ///
 /// # Errors
-/// None on a buffer in memory; the writer's type has them.
+/// Propagates CSV writer errors, which are not expected for an in-memory buffer.
 pub fn runs(comparison: &Comparison) -> Result<String, csv::Error> {
     let mut lines = csv::Writer::from_writer(Vec::new());
     lines.write_record(HEADER)?;
@@ -59,8 +55,8 @@ fn line(cell: &Cell, record: &Record, service: &ServiceRecord) -> [String; 25] {
     let text = |span: Option<SimDuration>| span.map_or(String::new(), |span| span.to_string());
     let measure = &service.measure;
     let loss = measure.loss.as_ref();
-    let found = || record.split_brain.iter().map(|one| &one.found);
-    let dual = found().fold(SimDuration::ZERO, |sum, one| sum + one.dual_belief);
+    let found = || record.split_brain.iter().map(|resource| &resource.found);
+    let dual = found().fold(SimDuration::ZERO, |sum, brain| sum + brain.dual_belief);
     [
         cell.architecture.clone(),
         cell.disaster.clone(),
@@ -83,10 +79,10 @@ fn line(cell: &Cell, record: &Record, service: &ServiceRecord) -> [String; 25] {
         loss.is_some_and(|loss| loss.rpo.is_none()).to_string(),
         loss.map_or(0, |loss| loss.lost_ops).to_string(),
         loss.map_or(0, |loss| loss.lost_bytes).to_string(),
-        found().map(|one| one.grade()).max().unwrap_or(0).to_string(),
+        found().map(|brain| brain.grade()).max().unwrap_or(0).to_string(),
         dual.to_string(),
-        found().map(|one| one.stale_reads).sum::<u64>().to_string(),
-        found().map(|one| one.conflicting_writes).sum::<u64>().to_string(),
+        found().map(|brain| brain.stale_reads).sum::<u64>().to_string(),
+        found().map(|brain| brain.conflicting_writes).sum::<u64>().to_string(),
         record.verdict().name().to_owned(),
         hex(record.digest),
         hex(record.history_digest),
@@ -100,7 +96,7 @@ mod tests {
     use expect_test::expect_file;
 
     #[test]
-    fn the_contract_is_golden() {
+    fn runs_csv_matches_snapshot() {
         let text = runs(&sample::comparison(3)).expect("memory takes it");
         expect_file!["golden/runs.csv"].assert_eq(&text);
         assert_eq!(text.lines().count(), 1 + 5 * 3);

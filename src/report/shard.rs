@@ -1,46 +1,48 @@
-//! Shard: a part of a campaign as a file, and back (`hadr.shard/2`).
+//! Reads and writes shard files (`hadr.shard/2`) in JSON Lines format.
 //!
-//! The first line says what was asked for; each other one is a replication, or a leg of a search.
-//!
-//! Here: the lines.
-//! Never here: which runs are in a part (`campaign::part`).
-//! Modelled on: JSON Lines, which any engine can carry and concatenate.
+//! The first line holds the campaign's parameters. Each further line is a replication or a fuzzing
+//! batch.
 
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 
-use crate::campaign::part::Part;
+use crate::campaign::shard::ShardIndex;
 
-/// A part that was read.
+/// A shard file whose header has been parsed.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Shard {
-    /// What the whole campaign was asked for; the same in all of its parts.
+    /// The campaign's parameters, which are identical in all of its shards.
     pub asked: Value,
-    /// Which part it is.
-    pub part: Part,
+    /// The shard's number and the shard count.
+    pub part: ShardIndex,
     text: String,
 }
 
 impl Shard {
-    /// What it holds.
+    /// Parses the lines after the header.
     ///
     /// # Errors
-    /// A line that is no such piece, with its number.
+    /// Returns the line number and cause if a line is not a valid `T`.
     pub fn pieces<T: DeserializeOwned>(&self) -> Result<Vec<T>, String> {
         let read = |(line, nth): (&str, u64)| {
-            serde_json::from_str(line).map_err(|why| format!("line {nth}: {why}"))
+            serde_json::from_str(line).map_err(|error| format!("line {nth}: {error}"))
         };
         self.text.lines().zip(1..).skip(1).map(read).collect()
     }
 }
 
-/// The file.
+/// Renders a shard file.
 ///
 /// # Errors
-/// None that a record can cause; the writer's type has them.
-pub fn write<T: Serialize>(asked: &Value, part: Part, pieces: &[T]) -> serde_json::Result<String> {
-    let head = json!({ "schema": "hadr.shard/2", "part": [part.nth, part.of], "asked": asked });
+/// Propagates serialisation errors, which run records do not cause.
+pub fn write<T: Serialize>(
+    parameters: &Value,
+    part: ShardIndex,
+    pieces: &[T],
+) -> serde_json::Result<String> {
+    let head =
+        json!({ "schema": "hadr.shard/2", "part": [part.nth, part.of], "asked": parameters });
     let mut out = format!("{head}\n");
     for piece in pieces {
         out.push_str(&serde_json::to_string(piece)?);
@@ -49,10 +51,10 @@ pub fn write<T: Serialize>(asked: &Value, part: Part, pieces: &[T]) -> serde_jso
     Ok(out)
 }
 
-/// Reads its first line.
+/// Parses the header of a shard file.
 ///
 /// # Errors
-/// It is not that of such a file.
+/// Fails if the first line is not a `hadr.shard/2` header.
 pub fn read(text: String) -> Result<Shard, String> {
     let head: Value = serde_json::from_str(text.lines().next().unwrap_or("")).unwrap_or_default();
     let number = |at: &str| head.pointer(at).and_then(Value::as_u64);
@@ -61,7 +63,7 @@ pub fn read(text: String) -> Result<Shard, String> {
     else {
         return Err("line 1: expected a hadr.shard/2 header, as written by --shard".to_string());
     };
-    Ok(Shard { asked: head["asked"].clone(), part: Part { nth, of }, text })
+    Ok(Shard { asked: head["asked"].clone(), part: ShardIndex { nth, of }, text })
 }
 
 #[cfg(test)]
@@ -71,14 +73,14 @@ mod tests {
     use crate::runner::record::Record;
 
     #[test]
-    fn what_was_written_is_read_again() {
+    fn shard_file_round_trips() {
         let pieces = sample::comparison(5).into_replications();
-        let (asked, part) = (json!({ "runs": 15 }), Part { nth: 2, of: 3 });
-        let text = write(&asked, part, &pieces).unwrap();
+        let (parameters, part) = (json!({ "runs": 15 }), ShardIndex { nth: 2, of: 3 });
+        let text = write(&parameters, part, &pieces).unwrap();
         let again = read(text.clone()).unwrap();
-        assert_eq!((again.pieces(), again.asked, again.part), (Ok(pieces), asked, part));
-        let cut = read(text[..text.len() - 9].to_string()).unwrap();
-        assert!(cut.pieces::<Vec<Record>>().unwrap_err().starts_with("line 6: "));
+        assert_eq!((again.pieces(), again.asked, again.part), (Ok(pieces), parameters, part));
+        let truncated = read(text[..text.len() - 9].to_string()).unwrap();
+        assert!(truncated.pieces::<Vec<Record>>().unwrap_err().starts_with("line 6: "));
         assert!(read("{}".to_string()).unwrap_err().starts_with("line 1: expected"));
     }
 }

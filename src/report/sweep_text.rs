@@ -1,15 +1,11 @@
-//! Sweep, as text: a line for each point, and knobs by what they do.
-//!
-//! Here: columns.
-//! Never here: what a column says of a sample (`compare_table`).
-//! Modelled on: hyperfine's parameter tables.
+//! Renders sweep results and sensitivity rankings as text.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::compare_table::{Entry, tables};
 use super::paint::{Ink, Paint};
 use super::run_text::plural;
-use crate::campaign::screen::{Effect, Ranking, Way};
+use crate::campaign::screen::{Effect, EffectDirection, Ranking};
 use crate::campaign::summary::Summary;
 use crate::runner::{Record, objectives};
 
@@ -17,10 +13,10 @@ fn width(text: &str) -> usize {
     text.chars().count()
 }
 
-/// A table for each service, whose rows are the points.
-pub fn table(summary: &Summary, knobs: &[&str], paint: Paint) -> String {
+/// Renders one table per service, with a row per sweep point.
+pub fn table(summary: &Summary, parameters: &[&str], paint: Paint) -> String {
     let mut page = String::new();
-    let corner = knobs.join(" · ");
+    let corner = parameters.join(" · ");
     for table in tables(summary) {
         let title = match &*table.disaster {
             "as it is" => table.service.clone(), // no separate disaster file
@@ -45,7 +41,7 @@ pub fn table(summary: &Summary, knobs: &[&str], paint: Paint) -> String {
             let name = &row.architecture;
             let mut line = format!("  {name:>names$}");
             match &row.entries {
-                Err(why) => line.push_str(&format!("  not applicable: {why}")),
+                Err(reason) => line.push_str(&format!("  not applicable: {reason}")),
                 Ok(entries) => {
                     for (entry, width) in entries.iter().zip(&widths) {
                         let text = format!("{:>width$}", entry.value);
@@ -60,7 +56,8 @@ pub fn table(summary: &Summary, knobs: &[&str], paint: Paint) -> String {
     page + &failovers(summary, width(&corner), paint) + &remarks(summary, paint)
 }
 
-/// Where the knobs move them: a time-out that is too short has failovers that nobody needs.
+/// Tabulates failover counts if they vary. A timeout that is too short causes unnecessary
+/// failovers.
 fn failovers(summary: &Summary, corner: usize, paint: Paint) -> String {
     if !summary.failovers_differ() {
         return String::new();
@@ -78,31 +75,35 @@ fn failovers(summary: &Summary, corner: usize, paint: Paint) -> String {
     page
 }
 
-/// What the numbers of a point do not say: that nothing struck, what became of objectives.
+/// Lists failed injections and unmet objectives for each point.
 fn remarks(summary: &Summary, paint: Paint) -> String {
     let mut lines = String::new();
     for cell in &summary.cells {
         let runs = plural(cell.unharmed, "run");
-        let unharmed = (0 < cell.unharmed).then(|| format!("in {runs} {}", Record::UNHARMED));
+        let not_injected =
+            (0 < cell.unharmed).then(|| format!("in {runs} {}", Record::INEFFECTIVE_FAULTS));
         let open = cell.undecided.iter().map(|gap| format!("objective inconclusive: {gap}"));
-        let missed = cell.missed.iter().map(|one| format!("objective missed: {}", one.claim));
-        let doubts = unharmed.into_iter().chain(open).map(|text| (Ink::Doubt, text));
-        for (ink, text) in doubts.chain(missed.map(|text| (Ink::Bad, text))) {
+        let missed =
+            cell.missed.iter().map(|violation| format!("objective missed: {}", violation.claim));
+        let caveats = not_injected.into_iter().chain(open).map(|text| (Ink::Doubt, text));
+        for (ink, text) in caveats.chain(missed.map(|text| (Ink::Bad, text))) {
             lines.push_str(&format!("  {}: {}\n", cell.architecture, paint.with(ink, &text)));
         }
     }
     if lines.is_empty() { lines } else { format!("\n{lines}") }
 }
 
-/// The properties that the runs of a point break, if any: not each has a column.
-pub fn broken<'a>(
+/// Lists the properties violated at a point, since not all of them have a column.
+pub fn violations<'a>(
     point: &str,
     runs: impl Iterator<Item = &'a Record>,
     paint: Paint,
 ) -> Option<String> {
-    let broken = |run: &Record| BTreeSet::from_iter(run.violations.iter().map(|one| one.property));
+    let violations = |run: &Record| {
+        BTreeSet::from_iter(run.violations.iter().map(|violation| violation.property))
+    };
     let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
-    for property in runs.flat_map(broken).filter(|name| *name != objectives::PROPERTY) {
+    for property in runs.flat_map(violations).filter(|name| *name != objectives::PROPERTY) {
         *counts.entry(property).or_default() += 1;
     }
     let each = counts.iter().map(|(name, runs)| format!("{name} in {}", plural(*runs, "run")));
@@ -110,31 +111,31 @@ pub fn broken<'a>(
     (!counts.is_empty()).then(|| format!("  {point}: {}", paint.with(Ink::Bad, &text)))
 }
 
-/// Knobs by the mean change of a measure (`RTO of hdfs-write`) that a turn over two thirds of their
-/// range makes.
+/// Lists parameters by the mean change in a measure (such as `RTO of hdfs-write`) when each varies
+/// over two thirds of its range.
 pub fn ranking(ranking: &Ranking, paint: Paint) -> String {
     let measure = format!("{} of {}", ranking.measure, ranking.service);
-    let doubt =
+    let caveat =
         format!("{} runs ended before this could be measured; effects may be larger", ranking.open);
-    let doubt = (0 < ranking.open).then(|| format!("  {}\n", paint.with(Ink::Doubt, &doubt)));
-    let doubt = doubt.unwrap_or_default();
-    if ranking.knobs.iter().all(|(_, effect)| effect.way().is_none()) {
-        return format!("\n{measure}: no parameter had an effect in these runs\n{doubt}");
+    let caveat = (0 < ranking.open).then(|| format!("  {}\n", paint.with(Ink::Doubt, &caveat)));
+    let caveat = caveat.unwrap_or_default();
+    if ranking.knobs.iter().all(|(_, effect)| effect.direction().is_none()) {
+        return format!("\n{measure}: no parameter had an effect in these runs\n{caveat}");
     }
     let title = format!("{measure}: mean change (s) over two thirds of each parameter's range");
     let mut page = format!("\n{}\n", paint.with(Ink::Strong, &title));
     for (axis, effect @ Effect { mean, .. }) in &ranking.knobs {
-        let way = match effect.way() {
+        let trend = match effect.direction() {
             None => "",
-            Some(Way::Longer) => "increases with the value",
-            Some(Way::Shorter) => "decreases with the value",
-            Some(Way::Either) => "non-monotonic or interacting",
-            Some(Way::Unknown) => "too few runs for a trend",
+            Some(EffectDirection::Longer) => "increases with the value",
+            Some(EffectDirection::Shorter) => "decreases with the value",
+            Some(EffectDirection::Either) => "non-monotonic or interacting",
+            Some(EffectDirection::Unknown) => "too few runs for a trend",
         };
         let (low, high) = (axis.values.first(), axis.values.last());
         let range = format!("{}..{}", low.map_or("", |s| s), high.map_or("", |s| s));
-        let line = format!("  {mean:>10.1}  {:<52} {range:<16} {way}", axis.name());
+        let line = format!("  {mean:>10.1}  {:<52} {range:<16} {trend}", axis.name());
         page.push_str(&format!("{}\n", line.trim_end()));
     }
-    page + &doubt
+    page + &caveat
 }

@@ -1,8 +1,4 @@
-//! Trace, as text: a line an event, and under it what the run's story tells of it.
-//!
-//! Here: columns.
-//! Never here: which events (that is `runner::trace::Wanted`).
-//! Modelled on: tcpdump.
+//! Renders a trace as text: one line per event, followed by its timeline entries.
 
 use std::collections::BTreeMap;
 use std::fmt::Write;
@@ -12,11 +8,11 @@ use crate::engine::id::EventId;
 use crate::runner::record::{Record, TimelineLine};
 use crate::runner::trace::{Step, Trace};
 
-/// Every event that the trace holds.
+/// Renders every event in the trace.
 pub fn trace(record: &Record, trace: &Trace) -> String {
-    let mut told: BTreeMap<EventId, Vec<&TimelineLine>> = BTreeMap::new();
+    let mut annotations: BTreeMap<EventId, Vec<&TimelineLine>> = BTreeMap::new();
     for line in &record.timeline {
-        // An outage's beginning is no event of its own: it stands at the last one before it.
+        // The start of an outage is not an event, so attach it to the preceding one.
         let before = || {
             let (earlier, later) =
                 trace.steps.split_at(trace.steps.partition_point(|step| step.at <= line.at));
@@ -25,11 +21,11 @@ pub fn trace(record: &Record, trace: &Trace) -> String {
         let mut outages = record
             .services
             .iter()
-            .filter(|one| one.name == line.who)
-            .flat_map(|one| &one.measure.outages);
+            .filter(|service| service.name == line.who)
+            .flat_map(|service| &service.measure.outages);
         let is_beginning = outages.any(|outage| outage.from == line.at);
         if let Some(event) = if is_beginning { before() } else { Some(line.event) } {
-            told.entry(event).or_default().push(line);
+            annotations.entry(event).or_default().push(line);
         }
     }
     let name = |lane: usize| trace.lanes[lane].name.as_str();
@@ -39,11 +35,13 @@ pub fn trace(record: &Record, trace: &Trace) -> String {
         let Step { event, at, lane, message, cause, gate, .. } = step;
         let from = message.map_or(String::new(), |(_, from)| format!(" from {}", name(from)));
         let gate = if gate.0 == 0 { String::new() } else { format!(", gate #{}", gate.0) };
-        let (what, number) = (step.readable_label() + &from, format!("#{}", event.0));
-        let (when, who, cause) = (exact(*at), name(*lane), cause.0);
-        let _infallible =
-            writeln!(page, "{when:>14} {number:>9}  {who:widest$}  {what:<56} ← #{cause}{gate}");
-        for line in told.get(event).into_iter().flatten() {
+        let (label, number) = (step.readable_label() + &from, format!("#{}", event.0));
+        let (when, process, cause) = (exact(*at), name(*lane), cause.0);
+        let _infallible = writeln!(
+            page,
+            "{when:>14} {number:>9}  {process:widest$}  {label:<56} ← #{cause}{gate}"
+        );
+        for line in annotations.get(event).into_iter().flatten() {
             let _infallible = writeln!(page, "{:>26}{} {}", "» ", line.who, line.what);
         }
     }
@@ -57,7 +55,7 @@ mod tests {
     use expect_test::expect_file;
 
     #[test]
-    fn the_lines_are_golden() {
+    fn trace_text_matches_snapshot() {
         let page = trace(&sample::record(), &sample::trace());
         expect_file!["golden/trace.txt"].assert_eq(&page);
     }

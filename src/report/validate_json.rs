@@ -1,20 +1,21 @@
-//! Validate, as JSON: `hadr.validate/1`.
+//! Serialises validation results as `hadr.validate/1`.
 //!
-//! Here: the table's fields, keys sorted; `null` for what never happened.
-//! Never here: wall-clock times, names of machines.
-//! Modelled on: DESIGN section 7.
+//! Keys are sorted, and an event that never occurred is `null`. The output contains no wall-clock
+//! times or machine names.
 
 use serde_json::{Value, json};
 
 use super::decimal::{ratio, seconds};
-use crate::campaign::validate::{Count, Experiment, Match, OutcomeRow, Seen, SpanRow, verdict};
+use crate::campaign::validate::{
+    Count, Experiment, Match, Observation, OutcomeRow, SpanRow, verdict,
+};
 
-/// The whole table.
+/// Serialises all experiments and the overall verdict.
 pub fn table(table: &[Experiment], reproduce: &str) -> Value {
     json!({
         "schema": "hadr.validate/1",
         "experiments": table.iter().map(experiment).collect::<Vec<_>>(),
-        "verdict": word(verdict(table)),
+        "verdict": verdict_name(verdict(table)),
         "reproduce": reproduce,
     })
 }
@@ -31,20 +32,20 @@ fn experiment(experiment: &Experiment) -> Value {
 }
 
 fn span(row: &SpanRow) -> Value {
-    let [least, median, most] = row.spans.measured_at().map(seen);
+    let [least, median, most] = row.spans.measured_at().map(observation);
     let measured = json!({ "min_s": least, "p50_s": median, "max_s": most,
                            "runs": row.spans.measured.len() });
-    let [least, low, median, high, most] = row.spans.simulated_at().map(seen);
+    let [least, low, median, high, most] = row.spans.simulated_at().map(observation);
     let simulated =
         json!({ "min_s": least, "p5_s": low, "p50_s": median, "p95_s": high, "max_s": most });
     json!({
         "name": row.name,
         "measured": measured,
         "simulated": simulated,
-        "watched_s": row.watched.map(Seen::After).map(seen),
+        "watched_s": row.watched.map(Observation::After).map(observation),
         "distance": ratio(row.spans.distance.distance),
         "p": ratio(row.spans.distance.p),
-        "verdict": word(row.verdict),
+        "verdict": verdict_name(row.verdict),
     })
 }
 
@@ -55,18 +56,18 @@ fn outcome(row: &OutcomeRow) -> Value {
         "measured": count(row.measured),
         "simulated": count(row.simulated),
         "p": ratio(row.p),
-        "verdict": word(row.verdict),
+        "verdict": verdict_name(row.verdict),
     })
 }
 
-fn seen(seen: Seen) -> Value {
-    match seen {
-        Seen::After(span) => seconds(span),
-        Seen::Never => Value::Null,
+fn observation(observation: Observation) -> Value {
+    match observation {
+        Observation::After(span) => seconds(span),
+        Observation::Never => Value::Null,
     }
 }
 
-const fn word(verdict: Match) -> &'static str {
+const fn verdict_name(verdict: Match) -> &'static str {
     match verdict {
         Match::Agrees => "agrees",
         Match::Near => "near",

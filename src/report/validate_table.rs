@@ -1,18 +1,14 @@
-//! Validate, as tables: for a terminal and for a document.
-//!
-//! Here: what a cell says, alignment, Markdown's bars.
-//! Never here: verdicts (`measure::agreement`).
-//! Modelled on: validation tables of simulation studies.
+//! Renders validation results as terminal and Markdown tables.
 
 use super::decimal::rounded;
 use super::paint::{Ink, Paint};
 use super::plots::validation_stem;
 use crate::campaign::validate::{
-    Count, Experiment, Match, OUTAGE, OutcomeRow, Seen, SpanRow, verdict,
+    Count, Experiment, Match, OUTAGE, Observation, OutcomeRow, SpanRow, verdict,
 };
 use crate::runner::Record;
 
-/// A line of a table: what, measured, simulated, p, verdict.
+/// A row: quantity, measured value, simulated value, p-value and verdict.
 type Cells = [String; 5];
 
 const HEADING: [&str; 5] = [
@@ -23,14 +19,16 @@ const HEADING: [&str; 5] = [
     "verdict",
 ];
 
-/// The page for a terminal; `reproduce` is the command that repeats it.
+/// Renders the terminal report. `reproduce` is the command that repeats the validation.
 pub fn text(table: &[Experiment], paint: Paint, reproduce: &str) -> String {
     let mut page = String::new();
     for experiment in table {
         let Experiment { name, about, measured, simulated, .. } = experiment;
         page.push_str(&format!("{}  {about}\n", paint.with(Ink::Strong, name)));
-        let unharmed = unharmed(experiment);
-        page.push_str(&format!("  {measured} measured runs, {simulated} simulated{unharmed}\n"));
+        let injection_note = injection_note(experiment);
+        page.push_str(&format!(
+            "  {measured} measured runs, {simulated} simulated{injection_note}\n"
+        ));
         let rows = rows(experiment);
         let heading = HEADING.map(str::to_string);
         let width = |column: usize| {
@@ -49,12 +47,12 @@ pub fn text(table: &[Experiment], paint: Paint, reproduce: &str) -> String {
         page.push('\n');
     }
     let overall = verdict(table);
-    page.push_str(&format!("verdict  {}\n", paint.with(ink(overall), overall_word(overall))));
+    page.push_str(&format!("verdict  {}\n", paint.with(ink(overall), overall_label(overall))));
     page.push_str(&format!("reproduce: {reproduce}\n"));
     page
 }
 
-/// A line an experiment: its outage, and what its rows say.
+/// One row per experiment, with its outage and verdict counts.
 fn overview(table: &[Experiment]) -> String {
     let mut page = String::from(
         "| experiment | runs | measured outage (s) | simulated outage (s) | p | all comparisons |\n\
@@ -64,28 +62,30 @@ fn overview(table: &[Experiment]) -> String {
         let outage = experiment.spans.iter().find(|row| row.name == OUTAGE).map(span_cells);
         let [_, measured, simulated, p, _] = outage.unwrap_or_default();
         let rows = rows(experiment);
-        let said = [Match::Disagrees, Match::Near, Match::Agrees, Match::Open].map(|verdict| {
-            let count = rows.iter().filter(|(_, said)| *said == verdict).count();
-            (0 < count).then(|| format!("{count} {}", word(verdict)))
+        let outcome = [Match::Disagrees, Match::Near, Match::Agrees, Match::Open].map(|verdict| {
+            let count = rows.iter().filter(|(_, outcome)| *outcome == verdict).count();
+            (0 < count).then(|| format!("{count} {}", verdict_label(verdict)))
         });
-        let said = said.into_iter().flatten().collect::<Vec<_>>().join(", ");
+        let outcome = outcome.into_iter().flatten().collect::<Vec<_>>().join(", ");
         let Experiment { name, measured: runs, .. } = experiment;
         page.push_str(&format!(
-            "| [{name}](#{name}) | {runs} | {measured} | {simulated} | {p} | {said} |\n"
+            "| [{name}](#{name}) | {runs} | {measured} | {simulated} | {p} | {outcome} |\n"
         ));
     }
     page
 }
 
-/// The same for a document, with the plots beside the tables.
+/// Renders the Markdown report, linking to images in the `plots` directory.
 pub fn markdown(table: &[Experiment], plots: &str) -> String {
     let mut page = overview(table);
     page.push('\n');
     for experiment in table {
         let Experiment { name, about, measured, simulated, .. } = experiment;
         page.push_str(&format!("### {name}\n\n{about} "));
-        let unharmed = unharmed(experiment);
-        page.push_str(&format!("{measured} measured runs, {simulated} simulated{unharmed}.\n\n"));
+        let injection_note = injection_note(experiment);
+        page.push_str(&format!(
+            "{measured} measured runs, {simulated} simulated{injection_note}.\n\n"
+        ));
         page.push_str(&format!("| {} |\n|{}\n", HEADING.join(" | "), "---|".repeat(5)));
         for (cells, _) in rows(experiment) {
             page.push_str(&format!("| {} |\n", cells.join(" | ")));
@@ -101,10 +101,10 @@ pub fn markdown(table: &[Experiment], plots: &str) -> String {
     page
 }
 
-fn unharmed(experiment: &Experiment) -> String {
+fn injection_note(experiment: &Experiment) -> String {
     match experiment.unharmed {
         0 => String::new(),
-        runs => format!("; in {runs} of them {}", Record::UNHARMED),
+        runs => format!("; in {runs} of them {}", Record::INEFFECTIVE_FAULTS),
     }
 }
 
@@ -115,31 +115,37 @@ fn rows(experiment: &Experiment) -> Vec<(Cells, Match)> {
 }
 
 fn span_cells(row: &SpanRow) -> Cells {
-    let [least, median, most] = row.spans.measured_at().map(seen);
+    let [least, median, most] = row.spans.measured_at().map(observation);
     let measured = format!("{median} ({least} to {most})");
-    let [least, low, median, high, most] = row.spans.simulated_at().map(seen);
+    let [least, low, median, high, most] = row.spans.simulated_at().map(observation);
     let simulated = format!("{median}, {low} to {high} ({least} to {most})");
     let p = probability(row.spans.distance.p);
-    let cut = row.watched.map(|span| format!(", observed for {} s", span.as_millis() / 1_000));
+    let window = row.watched.map(|span| format!(", observed for {} s", span.as_millis() / 1_000));
     [
-        row.name.clone() + &cut.unwrap_or_default(),
+        row.name.clone() + &window.unwrap_or_default(),
         measured,
         simulated,
         p,
-        word(row.verdict).to_string(),
+        verdict_label(row.verdict).to_string(),
     ]
 }
 
 fn outcome_cells(row: &OutcomeRow) -> Cells {
     let runs = |count: Count| format!("{} of {} runs", count.seen, count.of);
     let (measured, simulated) = (runs(row.measured), runs(row.simulated));
-    [row.name.clone(), measured, simulated, probability(row.p), word(row.verdict).to_string()]
+    [
+        row.name.clone(),
+        measured,
+        simulated,
+        probability(row.p),
+        verdict_label(row.verdict).to_string(),
+    ]
 }
 
-fn seen(seen: Seen) -> String {
-    match seen {
-        Seen::After(span) => rounded(span),
-        Seen::Never => "never".to_string(),
+fn observation(observation: Observation) -> String {
+    match observation {
+        Observation::After(span) => rounded(span),
+        Observation::Never => "never".to_string(),
     }
 }
 
@@ -147,8 +153,7 @@ fn probability(p: f64) -> String {
     if p < 0.000_1 { "< 0.0001".to_string() } else { format!("{p:.4}") }
 }
 
-/// What a row says, in a word or two.
-pub(super) const fn word(verdict: Match) -> &'static str {
+pub(super) const fn verdict_label(verdict: Match) -> &'static str {
     match verdict {
         Match::Agrees => "agrees",
         Match::Near => "within tolerance",
@@ -157,7 +162,7 @@ pub(super) const fn word(verdict: Match) -> &'static str {
     }
 }
 
-const fn overall_word(verdict: Match) -> &'static str {
+const fn overall_label(verdict: Match) -> &'static str {
     match verdict {
         Match::Agrees | Match::Near => "the simulation agrees with the measurements",
         Match::Disagrees => "the simulation disagrees with the measurements",

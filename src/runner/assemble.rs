@@ -1,15 +1,13 @@
-//! Assemble: from a scenario and the registered systems to a world.
-//!
-//! Here: hosts, wires, processes at their places, dense names.
-//! Never here: stepping, faults, measures.
-//! Modelled on: -
+//! Builds a `World` (hosts, links and processes) from a scenario and a registry.
 
 use crate::engine::Ratio;
-use crate::engine::dice::{Address, Purpose, Words, below, entity, weather, weather_word};
 use crate::engine::disk::DiskOptions;
 use crate::engine::distributions::{Latency, log_normal};
 use crate::engine::net::{LinkClasses, LinkOptions};
 use crate::engine::process::Process;
+use crate::engine::rng::{
+    Address, Purpose, RandomSource, below, entity, environment_rng, environment_word,
+};
 use crate::engine::time::SimDuration;
 use crate::engine::world::{Contention, HostOptions, ProcessOptions, World};
 use crate::faults::Kind;
@@ -17,47 +15,47 @@ use crate::scenario::Scenario;
 use crate::scenario::model::{self, Cpu, Restart};
 use crate::systems::{Build, Names, Placed, Population, Registry};
 
-/// A world before its first event, and who is in it.
+/// A world before its first event, with its processes and names.
 pub(super) struct Assembled {
     pub(super) world: World,
     pub(super) population: Population,
     pub(super) names: Names,
 }
 
-/// Processes do not start at one instant: each after a draw below this.
+/// Each process starts after a random delay below this.
 const START_SPREAD: SimDuration = SimDuration::from_millis(1_000);
 const START_PHASE: Purpose = Purpose::named("runner/start-phase");
 const CONTENTION: Purpose = Purpose::named("runner/contention");
 
-fn link(of: &model::Link, unreachable_after: Option<SimDuration>) -> LinkOptions {
+fn link(spec: &model::Link, unreachable_after: Option<SimDuration>) -> LinkOptions {
     LinkOptions {
-        latency: of.latency,
-        loss: Ratio::new(of.loss_ppm.min(1_000_000), 1_000_000),
-        bandwidth_bytes_s: of.bandwidth_bytes_s,
+        latency: spec.latency,
+        loss: Ratio::new(spec.loss_ppm.min(1_000_000), 1_000_000),
+        bandwidth_bytes_s: spec.bandwidth_bytes_s,
         unreachable_after,
     }
 }
 
-/// How busy the machines are is one piece of weather for the whole run.
+/// Samples the CPU contention once for the whole run.
 fn contention(cpu: Cpu, seed: u64) -> Contention {
     let address = Address { seed, lineage: 0, entity: entity("machines") };
-    let mut weather = weather(address, CONTENTION, 0);
-    let words = Words([weather.word(), weather.word()]);
+    let mut rng = environment_rng(address, CONTENTION, 0);
+    let random = RandomSource([rng.word(), rng.word()]);
     let median = SimDuration::from_nanos(cpu.slower_ppm);
-    let factor = log_normal(median, cpu.spread_of_runs_ppm, words);
+    let factor = log_normal(median, cpu.spread_of_runs_ppm, random);
     let Cpu { spread_ppm, wait, wait_spread_ppm, .. } = cpu;
     Contention { factor_ppm: factor.as_nanos(), spread_ppm, wait, wait_spread_ppm }
 }
 
-fn group_of(process: &model::Placed, registry: &Registry) -> Option<String> {
+fn group_of(process: &model::ProcessSpec, registry: &Registry) -> Option<String> {
     let grouped = registry.role(&process.built_by).is_some_and(|role| role.grouped);
-    process.group.clone().or_else(|| grouped.then(|| model::ONLY_GROUP.to_string()))
+    process.group.clone().or_else(|| grouped.then(|| model::DEFAULT_GROUP.to_string()))
 }
 
 /// Builds the world of a scenario.
 ///
 /// # Errors
-/// What a role's builder refuses, with the process's name.
+/// Fails, naming the process, if a role's builder rejects its configuration.
 pub(super) fn assemble(
     scenario: &Scenario,
     registry: &Registry,
@@ -65,7 +63,7 @@ pub(super) fn assemble(
 ) -> Result<Assembled, String> {
     let topology = &scenario.topology;
     let network = &topology.network;
-    // Only neighbours on one segment hear that nobody answers.
+    // "Host unreachable" is reported only within a network segment.
     let unreachable = network.unreachable_after;
     let classes = LinkClasses {
         rack: link(&network.rack, unreachable),
@@ -95,19 +93,19 @@ pub(super) fn assemble(
     for domain in &topology.domains {
         world.add_domain(&domain.name, domain.hosts.iter().map(|host| hosts[*host]).collect());
     }
-    for ((one, other), wire) in &network.pairs {
-        world.connect_sites(sites[*one], sites[*other], link(wire, None));
+    for ((one, other), link_spec) in &network.pairs {
+        world.connect_sites(sites[*one], sites[*other], link(link_spec, None));
     }
 
     let start_after = |name: &str| {
         let address = Address { seed, lineage: 0, entity: entity(name) };
-        let word = weather_word(address, START_PHASE, 0);
-        SimDuration::from_nanos(below(word, START_SPREAD.as_nanos()))
+        let random = environment_word(address, START_PHASE, 0);
+        SimDuration::from_nanos(below(random, START_SPREAD.as_nanos()))
     };
     let region_of = |host: usize| {
         let region = |rack: usize| &topology.sites[topology.racks[rack].site].region;
-        let mine = region(topology.hosts[host].rack);
-        let first = topology.sites.iter().position(|site| site.region == *mine);
+        let own_region = region(topology.hosts[host].rack);
+        let first = topology.sites.iter().position(|site| site.region == *own_region);
         first.and_then(|first| u32::try_from(first).ok()).unwrap_or_default()
     };
     let mut placed: Vec<Placed> = Vec::new();
@@ -136,15 +134,15 @@ pub(super) fn assemble(
     }
     for system in registry.systems() {
         for companion in (system.companions)(&placed) {
-            let beside = placed.iter().find(|other| other.name == companion.beside);
-            let beside = beside.ok_or_else(|| {
+            let neighbour = placed.iter().find(|other| other.name == companion.beside);
+            let neighbour = neighbour.ok_or_else(|| {
                 format!(
                     "cannot place {}: the process it must share a host with does not exist",
                     companion.name
                 )
             })?;
-            let (host, rack, config) = (beside.host, beside.rack, beside.config.clone());
-            let region = beside.region;
+            let (host, rack, config) = (neighbour.host, neighbour.rack, neighbour.config.clone());
+            let region = neighbour.region;
             let options = ProcessOptions { agent: true, ..ProcessOptions::default() };
             let process = world.reserve(&companion.name, host, options);
             placed.push(Placed {
@@ -171,20 +169,18 @@ pub(super) fn assemble(
     for placed in population.all() {
         world.install(placed.process, blueprint(placed, &mut build, registry)?);
     }
-    if let Some(plant) =
-        scenario.plants.iter().find(|plant| is_absent(plant, &population, registry))
-    {
-        return Err(format!("cannot inject {plant}: this design does not run the affected system"));
+    if let Some(bug) = scenario.plants.iter().find(|bug| is_absent(bug, &population, registry)) {
+        return Err(format!("cannot inject {bug}: this design does not run the affected system"));
     }
     Ok(Assembled { world, population, names })
 }
 
-/// Gives each command of a plan to a world that is then thrown away: a mistake in its arguments
-/// shows at once, not when it is due.
+/// Validates the plan's operator commands on a scratch world, so that bad arguments are reported
+/// before the run.
 ///
 /// # Errors
-/// The first command that this design does not take, and why. That the design cannot be built is
-/// for `Session::open` to say.
+/// Returns the first rejected command and the reason. Errors in building the design are left to
+/// `Session::open`.
 pub fn check_commands(scenario: &Scenario, registry: &Registry) -> Result<(), String> {
     check_commands_among(scenario.faults.iter().map(|fault| &fault.kind), scenario, registry)
 }
@@ -203,12 +199,12 @@ pub(super) fn check_commands_among<'a>(
     let Some(Assembled { mut world, population, .. }) = assembled else { return Ok(()) };
     commands.try_for_each(|(spec, arguments)| {
         let line = [&[spec.name.to_string()], &arguments[..]].concat().join(" ");
-        let given = (spec.give)(&mut world, &population, arguments);
-        given.map(drop).map_err(|why| format!("`{line}`: {why}; see `hadr list commands`"))
+        let result = (spec.give)(&mut world, &population, arguments);
+        result.map(drop).map_err(|error| format!("`{line}`: {error}; see `hadr list commands`"))
     })
 }
 
-/// What every start of a process takes a copy of.
+/// Builds the initial process state, which is cloned on every start.
 pub(super) fn blueprint(
     placed: &Placed,
     build: &mut Build<'_>,
@@ -218,11 +214,12 @@ pub(super) fn blueprint(
     let role =
         role.ok_or_else(|| format!("unknown role {}; see `hadr list roles`", placed.built_by))?;
     build.system = registry.system_of(role.name).map_or("", |system| system.name);
-    (role.build)(build, placed).map_err(|why| format!("cannot set up {}: {why}", placed.name))
+    (role.build)(build, placed).map_err(|error| format!("cannot set up {}: {error}", placed.name))
 }
 
-/// Whether a plant could change nothing, so that a search for it would pass in vain.
-fn is_absent(plant: &str, population: &Population, registry: &Registry) -> bool {
-    let systems = population.all().iter().filter_map(|one| registry.system_of(&one.built_by));
-    !systems.flat_map(|system| system.plants.iter().copied().flatten()).any(|one| one.name == plant)
+/// Whether the design lacks the system that `bug` belongs to, in which case fuzzing would pass
+/// vacuously.
+fn is_absent(bug: &str, population: &Population, registry: &Registry) -> bool {
+    let systems = population.all().iter().filter_map(|placed| registry.system_of(&placed.built_by));
+    !systems.flat_map(|system| system.plants.iter().copied().flatten()).any(|one| one.name == bug)
 }

@@ -1,11 +1,8 @@
-//! Claims: who holds which role now, so far as the history says.
-//!
-//! Here: the open claims, oldest first, and what a death ends; who stored entries last.
-//! Never here: whether a claim is right (that is `measure::split_brain`).
-//! Modelled on: DESIGN 3.6, selectors over claims.
+//! Tracks the current role holders and most recent log writers from the history, for resolving
+//! selectors.
 
 use crate::engine::id::ProcessId;
-use crate::history::{Fact, ResourceName, Role, Term};
+use crate::history::{HistoryEvent, ResourceName, Role, Term};
 
 /// One open claim.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -20,17 +17,17 @@ pub(super) struct Claim {
 #[derive(Clone, Debug, Default)]
 pub(super) struct Claims {
     open: Vec<Claim>,
-    /// Who has stored an entry, the last one last.
+    /// Processes that have stored an entry, most recent last.
     stored: Vec<ProcessId>,
 }
 
 impl Claims {
     #[inline]
-    pub(super) fn has_stored(&mut self, by: ProcessId) {
-        // Those who have stored since it last did move up.
+    pub(super) fn on_stored(&mut self, by: ProcessId) {
+        // Move `by` to the end, shifting later elements forward.
         let mut moving = by;
-        for place in self.stored.iter_mut().rev() {
-            moving = std::mem::replace(place, moving);
+        for slot in self.stored.iter_mut().rev() {
+            moving = std::mem::replace(slot, moving);
             if moving == by {
                 return;
             }
@@ -38,11 +35,11 @@ impl Claims {
         self.stored.insert(0, moving);
     }
 
-    pub(super) fn observe(&mut self, by: ProcessId, fact: &Fact) {
-        if let Fact::RoleClaimed { resource, role, term } = *fact {
+    pub(super) fn observe(&mut self, by: ProcessId, event: &HistoryEvent) {
+        if let HistoryEvent::RoleClaimed { resource, role, term } = *event {
             self.drop_claim(by, resource, role);
             self.open.push(Claim { process: by, resource, role, term });
-        } else if let Fact::RoleLost { resource, role, .. } = *fact {
+        } else if let HistoryEvent::RoleLost { resource, role, .. } = *event {
             self.drop_claim(by, resource, role);
         }
     }
@@ -57,7 +54,7 @@ impl Claims {
         self.open.iter().filter(|claim| claim.process == process).copied().collect()
     }
 
-    /// Who has stored an entry of a log, the last one last.
+    /// Returns the processes that have stored a log entry, most recent last.
     pub(super) fn stored(&self) -> &[ProcessId] {
         &self.stored
     }
@@ -78,23 +75,23 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_newer_claim_comes_last_and_a_lost_one_goes() {
+    fn orders_claims_by_recency() {
         let (a, b) = (ProcessId(1), ProcessId(2));
         let (resource, role, term) = (ResourceName(0), Role::Active, Term(1));
-        let claimed = Fact::RoleClaimed { resource, role, term };
+        let claimed = HistoryEvent::RoleClaimed { resource, role, term };
         let mut claims = Claims::default();
         claims.observe(a, &claimed);
         claims.observe(b, &claimed);
         claims.observe(a, &claimed);
         assert_eq!(claims.holders(role), [b, a]);
-        claims.observe(b, &Fact::RoleLost { resource, role, term });
+        claims.observe(b, &HistoryEvent::RoleLost { resource, role, term });
         assert_eq!((claims.holders(role), claims.of(b).len()), (vec![a], 0));
     }
 
     #[test]
-    fn who_stored_last_stands_last_and_nobody_twice() {
+    fn orders_storers_by_recency() {
         let mut claims = Claims::default();
-        [1, 2, 3, 3, 1, 4, 3].into_iter().for_each(|by| claims.has_stored(ProcessId(by)));
+        [1, 2, 3, 3, 1, 4, 3].into_iter().for_each(|by| claims.on_stored(ProcessId(by)));
         assert_eq!(claims.stored(), [2, 1, 4, 3].map(ProcessId));
     }
 }

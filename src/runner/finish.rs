@@ -1,59 +1,55 @@
-//! Finish: the last act of a run, and the record that it leaves behind.
-//!
-//! Here: the audit, names in place of ids.
-//! Never here: a measure's definition.
-//! Modelled on: DESIGN 7, `hadr.run/1`.
+//! Ends a run: performs the audit and builds its `Record` (`hadr.run/1`).
 
-use super::objectives::Asked;
-use super::paths::Paths;
+use super::critical_path::PathAnalyser;
+use super::objectives::Objectives;
 use super::record::{
-    CUT_SHORT, CensusRow, ExitRecord, FailoverRecord, FaultRecord, IN_VAIN, NOT_YET_UP, Phase,
-    Record, ResourceRecord, ServiceRecord, TOO_LATE, TimelineLine, Weight,
+    COMMAND_FAILED, CUT_SHORT, ExitRecord, FailoverRecord, FaultRecord, MessageCountRow,
+    NOT_YET_UP, Phase, Record, ResourceRecord, ServiceRecord, TOO_LATE, TimelineLine, Weight,
 };
 use super::session::Session;
 use super::trace::Trace;
 use crate::collections::OrdMap;
-use crate::engine::core::Life;
-use crate::engine::note::Stamped;
+use crate::engine::core::Lifecycle;
+use crate::engine::encoded_event::Stamped;
 use crate::engine::time::{SimDuration, SimTime};
-use crate::faults::{End, Fate, Kind, Unstruck, When};
+use crate::faults::{End, InjectionOutcome, Kind, SkipReason, When};
 use crate::history::ServiceName;
 use crate::measure::{Loss, Measured};
 use crate::oracle::Gap;
 use crate::systems::Arrival;
 
-/// Two in a billion random arrivals come later than so many mean gaps.
-const GAPS_BY_CHANCE: u64 = 20;
+/// A Poisson gap exceeds this multiple of its mean with a probability of about 2 in a billion.
+const MEAN_GAPS_MAX: u64 = 20;
 
-/// A finished run with what it was watched for.
+/// A finished run with its optional history and trace.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Watched {
-    /// What every run leaves behind.
+    /// The result of the run.
     pub record: Record,
-    /// Empty unless watched for.
+    /// Empty unless the history was requested.
     pub history: Vec<Stamped>,
-    /// Up to the audit, unless that was watched too.
+    /// Ends before the audit unless the audit was also requested.
     pub trace: Option<Trace>,
 }
 
 impl Session {
-    /// Runs to the end, audits, and tells what happened.
+    /// Runs to the end, audits the writes and returns the result.
     pub fn finish(self) -> Record {
         self.finish_watched().record
     }
 
-    /// The same, with whatever was watched for.
+    /// Like [`Self::finish`], but also returns any requested history and trace.
     pub fn finish_watched(mut self) -> Watched {
         self.advance_to_end();
         let end = self.now();
-        // The audit's own events are no part of the paths: they are cut first.
+        // Extract critical paths first, so that they exclude the audit's events.
         let before = self.measures.clone().finish(end);
-        let mut cut = self.cut_paths(&before);
+        let mut by_service = self.recovery_phases(&before);
         let holders = self.holders(crate::history::Role::Active);
         let active_at_end = holders.into_iter().map(str::to_string).collect();
-        let errand = self.injuries.open_errand(&self.world);
+        let pending_command = self.injector.unfinished_command(&self.world);
         let has_failed =
-            self.moments.commands_failed == Some(true) && self.scenario.finding.is_none();
+            self.event_times.commands_failed == Some(true) && self.scenario.finding.is_none();
         let before_audit = (self.watch.trace && !self.watch.audit).then(|| self.clone());
         if !self.scenario.loads.is_empty() && self.world.limit_hit().is_none() {
             self.audit();
@@ -61,43 +57,45 @@ impl Session {
         self.inspect();
         let mut record = self.record(end, before);
         record.active_at_end = active_at_end;
-        record.gaps.extend(errand.map(|what| Gap::Unseen { what }));
-        if has_failed && !record.faults.iter().any(FaultRecord::injures) && record.went_unnoticed()
+        record.gaps.extend(pending_command.map(|what| Gap::Unseen { what }));
+        if has_failed
+            && !record.faults.iter().any(FaultRecord::is_disruptive)
+            && record.had_no_impact()
         {
-            record.gaps.push(Gap::Unseen { what: IN_VAIN.to_string() });
+            record.gaps.push(Gap::Unseen { what: COMMAND_FAILED.to_string() });
         }
         for service in &mut record.services {
-            let (phases, gaps) = cut.remove(&service.name).unwrap_or_default();
+            let (phases, gaps) = by_service.remove(&service.name).unwrap_or_default();
             service.phases = phases;
             record.gaps.extend(gaps);
         }
-        let (violations, gaps) = Asked::by(&self.scenario).of_run(&record);
+        let (violations, gaps) = Objectives::by(&self.scenario).of_run(&record);
         record.violations.extend(violations);
         record.gaps.extend(gaps);
         let trace =
             self.watch.trace.then(|| before_audit.as_ref().unwrap_or(&self).to_trace(&record));
         if let Some(trace) = &trace {
-            record.led_to = trace.led_to(&record);
+            record.led_to = trace.violation_causes(&record);
         }
         let history = if self.watch.history { self.history } else { Vec::new() };
         Watched { record, history, trace }
     }
 
-    /// The phases of each service's worst outage, and what is not known of them.
-    fn cut_paths(&self, measured: &Measured) -> OrdMap<String, (Vec<Phase>, Vec<Gap>)> {
-        let paths = Paths { world: &self.world, registry: &self.registry };
+    /// Returns the recovery phases of each service's worst outage, and why any are incomplete.
+    fn recovery_phases(&self, measured: &Measured) -> OrdMap<String, (Vec<Phase>, Vec<Gap>)> {
+        let paths = PathAnalyser { world: &self.world, registry: &self.registry };
         let services = self.names.services.iter().zip(&measured.services);
-        let cut = services.map(|(name, measure)| {
+        let by_service = services.map(|(name, measure)| {
             let mut gaps = Vec::new();
             let phases = paths.phases(name, measure, &mut gaps);
             (name.clone(), (phases, gaps))
         });
-        cut.collect()
+        by_service.collect()
     }
 
-    /// `before`: what was measured before the audit; the audit tells of losses and nothing else.
+    /// `before` holds the measurements from before the audit, which contributes only data loss.
     fn record(&mut self, end: SimTime, before: Measured) -> Record {
-        self.world.rouse(); // so that the counts are of all that happened
+        self.world.catch_up(); // Include fast-forwarded events in the counts.
         let name = |process| self.world.process_name(process).to_string();
         let measured = self.measures.clone().finish(end);
         let (violations, mut gaps) = self.oracle.clone().finish(end);
@@ -108,11 +106,12 @@ impl Session {
             );
         }
         let faults = self.fault_records(end, &mut gaps);
-        // An outage that has begun is censored; one that is yet to come must not pass for none.
-        let injuries = faults.iter().filter(|fault| fault.kind != Kind::Supervise.name());
+        // A fault near the horizon may cause an outage that has not started yet, so the run must
+        // not pass.
+        let disruptive = faults.iter().filter(|fault| fault.kind != Kind::Supervise.name());
         let is_late = |at| end < at + self.scenario.run.stability;
         if self.horizon() <= end
-            && injuries.filter_map(|fault| fault.at).any(is_late)
+            && disruptive.filter_map(|fault| fault.at).any(is_late)
             && !before.services.iter().any(|service| service.rto.censored())
         {
             gaps.push(Gap::Unseen { what: CUT_SHORT.to_string() });
@@ -124,22 +123,25 @@ impl Session {
             at: found.at,
         });
         let failovers = failovers.collect();
-        let exits = self.turns.iter().filter(|turn| turn.at <= end).filter_map(|turn| {
-            let Life::Exited(reason) = turn.life else { return None };
-            let (process, reason) = (name(turn.process), reason.to_string());
-            Some(ExitRecord { process, at: turn.at, reason })
-        });
+        let exits = self.transitions.iter().filter(|transition| transition.at <= end).filter_map(
+            |transition| {
+                let Lifecycle::Exited(reason) = transition.life else { return None };
+                let (process, reason) = (name(transition.process), reason.to_string());
+                Some(ExitRecord { process, at: transition.at, reason })
+            },
+        );
         let exits = exits.collect();
         let mut split_brain: Vec<ResourceRecord> = Vec::new();
         let resources = self.names.resources.iter().zip(&self.names.owners);
-        let mut of_two_sides = Vec::new();
+        let mut diverged_services = Vec::new();
         let both = before.split_brain.into_iter().zip(&measured.split_brain);
         for ((resource, owner), (found, audited)) in resources.zip(both) {
             let mut services = self.registry.reached_from(owner);
             services.retain(|service| self.names.services.iter().any(|name| name == service));
-            let deposed_answers = found.dual_is_open && found.stale_reads < audited.stale_reads;
-            if 0 < found.conflicting_writes && deposed_answers {
-                of_two_sides.extend_from_slice(&services);
+            let deposed_served_audit =
+                found.dual_is_open && found.stale_reads < audited.stale_reads;
+            if 0 < found.conflicting_writes && deposed_served_audit {
+                diverged_services.extend_from_slice(&services);
             }
             let services = services.into_iter().map(str::to_string).collect();
             split_brain.push(ResourceRecord { resource: resource.clone(), services, found });
@@ -147,16 +149,16 @@ impl Session {
         split_brain.sort_by(|one, other| one.resource.cmp(&other.resource));
         let mut services: Vec<ServiceRecord> = Vec::new();
         let zero = SimTime::START + self.scenario.run.warm_up;
-        let unasked =
+        let no_requests =
             |name| format!("{name} received no requests; increase its rate or run.horizon");
-        gaps.extend(self.unasked().map(|name| Gap::Unseen { what: unasked(name) }));
+        gaps.extend(self.idle_services().map(|name| Gap::Unseen { what: no_requests(name) }));
         let first_fault = faults.iter().filter_map(|fault| fault.at).filter(|at| zero <= *at).min();
         let all = (0..).map(ServiceName).zip(self.names.services.iter().zip(measured.services));
         for (at, (service, mut measure)) in all.filter(|(_, (_, measure))| 0 < measure.requests()) {
             let onset = measure
                 .worst
                 .map(|worst| measure.outages[worst])
-                .map(|one| one.onset.max(one.from));
+                .map(|outage| outage.onset.max(outage.from));
             let was_warm = self.measures.was_warm(at);
             let was_cold = onset.is_some() && !was_warm;
             let began_late = first_fault.is_some_and(|fault| self.began_late(at, fault));
@@ -169,17 +171,17 @@ impl Session {
                 let (service, unaudited) = (service.clone(), loss.unaudited);
                 gaps.push(Gap::AuditIncomplete { service, unaudited });
             }
-            if of_two_sides.contains(&service.as_str()) {
+            if diverged_services.contains(&service.as_str()) {
                 measure.loss = measure.loss.map(Loss::of_one_side);
             }
             let phases = Vec::new();
             services.push(ServiceRecord { name: service.clone(), measure, phases });
         }
         services.sort_by(|one, other| one.name.cmp(&other.name));
-        let census = self.world.census();
-        let mut census: Vec<CensusRow> = census
+        let message_counts = self.world.message_counts();
+        let mut message_counts: Vec<MessageCountRow> = message_counts
             .iter()
-            .map(|row| CensusRow {
+            .map(|row| MessageCountRow {
                 kind: format!("{}.{}", row.interface, row.kind),
                 from: name(row.from),
                 to: name(row.to),
@@ -187,12 +189,13 @@ impl Session {
                 bytes: row.bytes,
             })
             .collect();
-        census.sort_by_key(|row| std::cmp::Reverse(row.count)); // stable: then by pair
-        let mut timeline = self.story.clone().into_lines();
+        // The sort is stable, so ties stay ordered by process pair.
+        message_counts.sort_by_key(|row| std::cmp::Reverse(row.count));
+        let mut timeline = self.timeline.clone().into_lines();
         for service in &services {
             timeline.extend(service_lines(service, &faults));
         }
-        timeline.retain(|line| line.at <= end); // the audit is no part of the story
+        timeline.retain(|line| line.at <= end); // Exclude the audit.
         timeline.sort_by_key(|line| line.at);
         Record {
             scenario: self.scenario.name.clone(),
@@ -206,69 +209,79 @@ impl Session {
             services,
             split_brain,
             failovers,
-            active_at_onset: self.moments.active_at_onset().to_vec(),
-            active_at_end: Vec::new(), // as it was before the audit: the caller knows
+            active_at_onset: self.event_times.active_at_onset().to_vec(),
+            active_at_end: Vec::new(), // Set by the caller, from before the audit.
             exits,
-            moments: self.moments.records(end, &self.registry),
+            moments: self.event_times.records(end, &self.registry),
             violations,
             gaps,
-            reproduce: String::new(), // the caller knows the file's path
+            // Set by the caller, which knows the scenario's path.
+            reproduce: String::new(),
             timeline,
-            led_to: Vec::new(), // the trace knows
-            census,
+            led_to: Vec::new(), // Set from the trace.
+            census: message_counts,
             reached: self.sometimes.reached.clone(),
         }
     }
 
-    /// Whether its clients first asked behind a fault, and later than their pace or rate explains.
-    /// What they do before, as ZooKeeper's make their nodes, is no request: no outage tells of it.
+    /// Whether the first request came after the fault and later than the load's rate explains.
+    /// Client setup, such as creating ZooKeeper nodes, is not a request, so a stall there shows no
+    /// outage.
     fn began_late(&self, service: ServiceName, fault: SimTime) -> bool {
-        let Some(asked) = self.measures.first_asked(service).filter(|at| fault < *at) else {
+        let Some(first_request) = self.measures.first_request_at(service).filter(|at| fault < *at)
+        else {
             return false;
         };
-        let waited = asked.since(SimTime::START + self.scenario.run.warm_up);
+        let waited = first_request.since(SimTime::START + self.scenario.run.warm_up);
         let name = &self.names.services[service.0 as usize];
         let mut loads = self.scenario.loads.iter().filter(|load| load.service == *name);
         self.scenario.run.noticeable < waited
             && loads.any(|load| {
                 let (Arrival::Open { mean_gap: gap } | Arrival::Closed { pace: gap }) =
                     load.arrival;
-                gap < waited.scaled(1, GAPS_BY_CHANCE)
+                gap < waited.scaled(1, MEAN_GAPS_MAX)
             })
     }
 
     fn fault_records(&self, end: SimTime, gaps: &mut Vec<Gap>) -> Vec<FaultRecord> {
         let mut records = Vec::new();
-        for (injury, fault) in self.injuries.fates().into_iter().zip(self.injuries.faults()) {
+        for (injection, fault) in self.injector.outcomes().into_iter().zip(self.injector.faults()) {
             let kind = fault.kind.name().to_string();
-            let mut never = |why: &str| {
-                gaps.push(Gap::FaultNeverStruck { index: injury.fault, why: why.to_string() });
+            let mut skipped = |reason: &str| {
+                gaps.push(Gap::FaultNeverStruck {
+                    index: injection.fault,
+                    why: reason.to_string(),
+                });
                 let (kind, target) = (kind.clone(), fault.target.of.phrase());
                 FaultRecord { at: None, kind, target, until: None }
             };
             let is_overdue = |at| {
                 let End::On(when) = &fault.until else { return false };
                 let zero = SimTime::START + self.scenario.run.warm_up;
-                fault.kind.needs_time() && when.window.before.is_some_and(|end| zero + end <= at)
+                fault.kind.needs_duration()
+                    && when.window.before.is_some_and(|end| zero + end <= at)
             };
-            let record = match injury.fate {
-                // It met the audit, and no client.
-                Fate::Struck { at, .. } if end < at => never(TOO_LATE),
-                Fate::Struck { at, until, .. } if until == Some(at) && is_overdue(at) => {
-                    never("it was scheduled after its own end (jitter does not shift `before`)")
+            let record = match injection.fate {
+                // Injected during the audit, when there was no load.
+                InjectionOutcome::Struck { at, .. } if end < at => skipped(TOO_LATE),
+                InjectionOutcome::Struck { at, until, .. }
+                    if until == Some(at) && is_overdue(at) =>
+                {
+                    skipped("it was scheduled after its own end (jitter does not shift `before`)")
                 }
-                Fate::NeverStruck(Unstruck::NoTrigger)
+                InjectionOutcome::NeverStruck(SkipReason::NoTrigger)
                     if fault.when == When::at(fault.when.after) =>
                 {
-                    never(TOO_LATE)
+                    skipped(TOO_LATE)
                 }
-                Fate::Struck { at, processes, hosts, until } => {
-                    let processes = processes.iter().map(|one| self.world.process_name(*one));
-                    let hosts = hosts.iter().map(|one| self.world.host_name(*one));
+                InjectionOutcome::Struck { at, processes, hosts, until } => {
+                    let processes =
+                        processes.iter().map(|process| self.world.process_name(*process));
+                    let hosts = hosts.iter().map(|host| self.world.host_name(*host));
                     let target = processes.chain(hosts).collect::<Vec<_>>().join(" ");
                     FaultRecord { at: Some(at), kind, target, until }
                 }
-                Fate::NeverStruck(why) => never(Unstruck::phrase(why)),
+                InjectionOutcome::NeverStruck(reason) => skipped(SkipReason::phrase(reason)),
             };
             records.push(record);
         }
@@ -278,27 +291,29 @@ impl Session {
 
 fn service_lines(service: &ServiceRecord, faults: &[FaultRecord]) -> Vec<TimelineLine> {
     let mut lines = Vec::new();
-    let mut goes_on = false;
+    let mut continues = false;
     for outage in &service.measure.outages {
         let mut line = |at, what: String| {
             let event = outage.ended_by.unwrap_or_default();
             let (who, weight) = (service.name.clone(), Weight::Alarm);
             lines.push(TimelineLine { at, event, who, what, weight });
         };
-        if !goes_on {
+        if !continues {
             line(outage.from, "outage started: requests fail or hang".to_string());
         }
-        goes_on = outage.ended_by.is_none(); // nobody asked for a while, nobody was served
-        if !outage.rto.censored() && !goes_on {
-            let after = outage.rto.span() + SimDuration::from_micros(500); // to the nearest
+        // Nothing was served afterwards, so the next outage continues this one.
+        continues = outage.ended_by.is_none();
+        if !outage.rto.censored() && !continues {
+            // Round to the nearest millisecond.
+            let after = outage.rto.span() + SimDuration::from_micros(500);
             let minutes = (after.as_millis() + 30_000) / 60_000;
             let after = match after.as_millis() / 1_000 {
                 0..600 => format!("{} s", SimDuration::from_millis(after.as_millis())),
                 600..7_200 => format!("{minutes} min"),
                 7_200.. => format!("{} h {} min", minutes / 60, minutes % 60),
             };
-            let struck = faults.iter().filter_map(|fault| fault.at).min();
-            let what = match struck {
+            let first_fault = faults.iter().filter_map(|fault| fault.at).min();
+            let what = match first_fault {
                 Some(at) if at <= outage.onset => "the fault",
                 Some(_) | None if outage.onset < outage.from => "run.measure_from",
                 Some(_) | None => "the outage started (no fault)",

@@ -1,13 +1,9 @@
-//! Lineage: where a run was forked, and which branch it took.
-//!
-//! Here: the list, as written after `--lineage`.
-//! Never here: forking.
-//! Modelled on: DESIGN 3.2, a run's identity.
+//! The fork history that identifies a forked run, as passed to `--lineage`.
 
 use std::fmt;
 use std::str::FromStr;
 
-/// Forks, oldest first: after how many events, into which branch. Empty: never forked.
+/// A run's forks as (event count, branch), oldest first. Empty if it was never forked.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Lineage(Vec<(u64, u64)>);
 
@@ -22,7 +18,7 @@ impl Lineage {
         &self.0
     }
 
-    /// One text a fork.
+    /// Formats each fork as `EVENTS:BRANCH`.
     pub fn texts(&self) -> Vec<String> {
         self.0.iter().map(|(events, branch)| format!("{events}:{branch}")).collect()
     }
@@ -54,7 +50,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_printed_can_be_read() {
+    fn lineage_round_trips_through_text() {
         let mut lineage = Lineage::default();
         lineage.push(4_711, 1);
         lineage.push(9_000, 2);

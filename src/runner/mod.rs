@@ -1,36 +1,35 @@
-//! Runner: the only place that assembles and runs a world.
+//! Assembles and runs a single simulation.
 //!
-//! Here: `Session`: open, advance, fork, finish.
-//! Never here: loops over seeds, files, output.
-//! Modelled on: madsim's runtime handle.
+//! `Session` opens, advances, forks and finishes a run, much like madsim's runtime handle. This
+//! module does no I/O.
 
 mod assemble;
-pub mod behaviour;
 mod claims;
+pub mod coverage;
+mod critical_path;
+mod event_text;
+mod event_times;
 mod finish;
-mod injuries;
+mod injector;
 pub mod lineage;
-mod moments;
 pub mod objectives;
-mod paths;
 pub mod record;
 #[cfg(test)]
 pub(crate) mod sample;
 pub mod search;
 pub mod session;
-mod story;
+mod shared_prefix;
 mod targets;
+mod timeline;
 pub mod trace;
-mod trunk;
 pub mod warm;
-mod words;
 
 pub use crate::systems::piped::ProgramFailed;
 pub use assemble::check_commands;
 pub use finish::Watched;
 pub use lineage::Lineage;
 pub use record::Record;
-pub use search::Judged;
+pub use search::CheckedRun;
 pub use session::{Session, Watch};
+pub use shared_prefix::SharedPrefix;
 pub use trace::Trace;
-pub use trunk::Trunk;

@@ -1,14 +1,11 @@
-//! Objectives: bounds that a scenario sets on measures, held against finished runs.
+//! Evaluates a scenario's service level objectives against finished runs.
 //!
-//! A bound on each run is held against every run by itself. A bound on a statistic is *decided* by
-//! its 95 % interval: kept if all of that lies in the bound, missed if none of it does, else open.
-//! Who asks about some seeds and not about the design, a single run or a test, takes the statistic
-//! of these as it is. What was not measured is open, and so is a count of writes that nobody could
-//! look for; a span that was not seen to end, an RPO as well, is longer than any.
+//! A per-run bound is checked on each run. For a design, a bound on a statistic is met if the whole
+//! 95 % interval satisfies it, missed if none of the interval does, and otherwise inconclusive. For
+//! a fixed sample, such as one run or a test, the sample statistic is used directly.
 //!
-//! Here: a measure's value in a record, statistics over records.
-//! Never here: the definition of a measure.
-//! Modelled on: service level objectives.
+//! A missing measurement is inconclusive, as is a loss count from an incomplete audit. A censored
+//! duration or RPO exceeds every bound.
 
 use std::cmp::Ordering;
 
@@ -20,73 +17,77 @@ use crate::measure::{Loss, Rto};
 use crate::scenario::Scenario;
 use crate::scenario::model::{Bound, Measure, Objective, Statistic};
 
-/// The name under which a missed objective is a violation.
+/// The property name reported for a missed objective.
 pub const PROPERTY: &str = "objective";
 
-/// Fewer runs may all be alike by chance, and their interval has no width.
+/// Smaller samples may be identical by chance, giving an interval of zero width.
 const MEAN_RUNS_MIN: usize = 30;
 
-/// What a scenario asks.
+/// The objectives of a scenario.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Asked {
-    /// In the order of its file.
+pub struct Objectives {
+    /// In file order.
     pub objectives: Vec<Objective>,
-    /// The service that is meant where an objective names none; lost writes are then those of all.
+    /// The default service for objectives that name none. Loss objectives then cover all services.
     pub service: String,
 }
 
-impl Asked {
-    /// By a scenario; its first load's service is meant.
-    pub fn by(scenario: &Scenario) -> Asked {
+impl Objectives {
+    /// Reads a scenario's objectives. The default service is that of its first load.
+    pub fn by(scenario: &Scenario) -> Objectives {
         let service = scenario.loads.first().map_or("", |load| load.service.as_str());
-        Asked { objectives: scenario.objectives.clone(), service: service.to_owned() }
+        Objectives { objectives: scenario.objectives.clone(), service: service.to_owned() }
     }
 
-    /// Bounds on each run that this one misses, or leaves open.
+    /// Checks the per-run bounds. Returns the missed and the inconclusive ones.
     pub fn of_run(&self, record: &Record) -> (Vec<Violation>, Vec<Gap>) {
-        let each = self.objectives.iter().filter(|one| one.statistic == Statistic::Each);
-        self.held(each, std::slice::from_ref(record), Of::Sample)
+        let each =
+            self.objectives.iter().filter(|objective| objective.statistic == Statistic::Each);
+        self.evaluate_all(each, std::slice::from_ref(record), Scope::Sample)
     }
 
-    /// Bounds on statistics that these very runs miss.
+    /// Checks bounds on statistics against this exact sample, without confidence intervals.
     pub fn of_sample(&self, records: &[Record]) -> (Vec<Violation>, Vec<Gap>) {
-        let statistics = self.objectives.iter().filter(|one| one.statistic != Statistic::Each);
-        self.held(statistics, records, Of::Sample)
+        let statistics =
+            self.objectives.iter().filter(|objective| objective.statistic != Statistic::Each);
+        self.evaluate_all(statistics, records, Scope::Sample)
     }
 
-    /// All bounds that a design misses, as these runs of it show, and those that they leave open.
+    /// Checks all bounds for the design that these runs sample. Returns the missed and the
+    /// inconclusive ones.
     pub fn of_design(&self, records: &[Record]) -> (Vec<Violation>, Vec<Gap>) {
-        self.held(self.objectives.iter(), records, Of::Design)
+        self.evaluate_all(self.objectives.iter(), records, Scope::Design)
     }
 
-    /// Bounds on each run that none of these has measured, or that one may have missed unseen.
-    pub fn left_open(&self, records: &[Record]) -> Vec<Gap> {
-        let each = self.objectives.iter().filter(|one| one.statistic == Statistic::Each);
-        self.held(each, records, Of::Sample).1
+    /// Returns the per-run bounds that are inconclusive for these runs.
+    pub fn inconclusive_bounds(&self, records: &[Record]) -> Vec<Gap> {
+        let each =
+            self.objectives.iter().filter(|objective| objective.statistic == Statistic::Each);
+        self.evaluate_all(each, records, Scope::Sample).1
     }
 
-    fn held<'a>(
+    fn evaluate_all<'a>(
         &self,
         objectives: impl Iterator<Item = &'a Objective>,
         records: &[Record],
-        of: Of,
+        scope: Scope,
     ) -> (Vec<Violation>, Vec<Gap>) {
         let (mut violations, mut gaps) = (Vec::new(), Vec::new());
         for objective in objectives {
-            match hold(objective, &self.service, records, of) {
-                Held::Yes => {}
-                Held::No { value, at } => violations.push(Violation {
+            match evaluate(objective, &self.service, records, scope) {
+                Evaluation::Met => {}
+                Evaluation::Missed { value, at } => violations.push(Violation {
                     property: PROPERTY,
                     at,
                     claim: format!(
                         "{}: measured {}",
                         objective.text,
-                        shown(objective.measure, value)
+                        format_value(objective.measure, value)
                     ),
                     evidence: vec![],
                 }),
-                Held::Unseen(why) => {
-                    gaps.push(Gap::Unseen { what: format!("{}: {why}", objective.text) });
+                Evaluation::Inconclusive(reason) => {
+                    gaps.push(Gap::Unseen { what: format!("{}: {reason}", objective.text) });
                 }
             }
         }
@@ -94,126 +95,142 @@ impl Asked {
     }
 }
 
-/// What a statistic is meant to be of.
+/// Whether a statistic describes the sample itself or estimates the design.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Of {
+enum Scope {
     Sample,
     Design,
 }
 
-enum Held {
-    Yes,
-    No { value: Option<u64>, at: SimTime },
-    Unseen(&'static str),
+enum Evaluation {
+    Met,
+    Missed { value: Option<u64>, at: SimTime },
+    Inconclusive(&'static str),
 }
 
-fn hold(objective: &Objective, first: &str, records: &[Record], of: Of) -> Held {
+fn evaluate(
+    objective: &Objective,
+    default_service: &str,
+    records: &[Record],
+    scope: Scope,
+) -> Evaluation {
     let Objective { measure, bound, statistic, .. } = *objective;
-    let seen = |record| Some((value(record, objective, first)?, record));
+    let seen = |record| Some((value(record, objective, default_service)?, record));
     let mut runs: Vec<_> = records.iter().filter_map(seen).collect();
-    // Shortest first, what was not seen to end last.
+    // Ascending, with censored values last.
     runs.sort_by_key(|(value, _)| (value.is_none(), *value));
     let Some(longest) = runs.last() else {
-        return Held::Unseen("no run produced this measurement");
+        return Evaluation::Inconclusive("no run produced this measurement");
     };
     let values: Vec<Option<u64>> = runs.iter().map(|(value, _)| *value).collect();
-    let ((value, record), is_sure) = match statistic {
+    let ((value, record), is_conclusive) = match statistic {
         Statistic::Each => {
             (*runs.iter().rfind(|(value, _)| !bound.holds(*value)).unwrap_or(longest), true)
         }
         Statistic::Mean => {
-            let (mean, is_sure) = mean(&values, bound);
-            ((mean, runs[0].1), is_sure)
+            let (mean, is_conclusive) = mean(&values, bound);
+            ((mean, runs[0].1), is_conclusive)
         }
         Statistic::Quantile(thousandths) => {
             let level = Level::thousandths(thousandths);
-            (runs[level.rank(runs.len())], is_quantile_sure(&values, level, bound))
+            (runs[level.rank(runs.len())], is_quantile_conclusive(&values, level, bound))
         }
     };
     let is_loss = matches!(measure, Measure::LostAcked | Measure::LostBytes | Measure::HalfThere);
     let mut losses = records.iter().flat_map(|record| &record.services);
-    let unaudited = |one: &ServiceRecord| {
-        is_about(objective, one) && one.measure.loss.is_some_and(|loss| loss.rpo.is_none())
+    let unaudited = |service: &ServiceRecord| {
+        applies_to(objective, service)
+            && service.measure.loss.is_some_and(|loss| loss.rpo.is_none())
     };
-    let is_cut_short = |one: &ServiceRecord| is_lower_bound(objective, first, one);
-    let is_ageless = |one: &ServiceRecord| {
+    let is_cut_short =
+        |service: &ServiceRecord| is_lower_bound(objective, default_service, service);
+    let is_ageless = |service: &ServiceRecord| {
         let is_beyond = |loss: Loss| !bound.holds(Some(loss.span().as_nanos()));
-        let is_so = one
+        let has_uncounted_loss = service
             .measure
             .loss
             .is_some_and(|loss| loss.is_ageless() || !loss.later.is_zero() && is_beyond(loss));
-        measure == Measure::Rpo && is_about(objective, one) && is_so
+        measure == Measure::Rpo && applies_to(objective, service) && has_uncounted_loss
     };
-    let is_split = |one: &ServiceRecord| {
+    let is_split = |service: &ServiceRecord| {
         measure == Measure::Rto
-            && one.name == objective.service.as_deref().unwrap_or(first)
-            && one.measure.unbroken().is_some_and(|span| !bound.holds(Some(span.as_nanos())))
+            && service.name == objective.service.as_deref().unwrap_or(default_service)
+            && service.measure.merged_rto().is_some_and(|span| !bound.holds(Some(span.as_nanos())))
     };
     match bound.holds(value) {
-        _ if of == Of::Design && !is_sure => Held::Unseen("too few runs"),
-        false => Held::No { value, at: record.ended_at },
+        _ if scope == Scope::Design && !is_conclusive => Evaluation::Inconclusive("too few runs"),
+        false => Evaluation::Missed { value, at: record.ended_at },
         true if is_loss && bound.high.is_some() && losses.any(unaudited) => {
-            Held::Unseen("some acknowledged writes could not be read back")
+            Evaluation::Inconclusive("some acknowledged writes could not be read back")
         }
-        true if of == Of::Design && records.iter().any(Record::went_unharmed) => Held::Unseen(
-            "in some runs faults were skipped or mistimed, or operator commands failed",
+        true if scope == Scope::Design && records.iter().any(Record::faults_were_ineffective) => {
+            Evaluation::Inconclusive(
+                "in some runs faults were skipped or mistimed, or operator commands failed",
+            )
+        }
+        true if may_exceed(objective, is_cut_short, &runs, scope) => Evaluation::Inconclusive(
+            "the value is only a lower bound; a longer run would measure more",
         ),
-        true if may_be_more(objective, is_cut_short, &runs, of) => {
-            Held::Unseen("the value is only a lower bound; a longer run would measure more")
-        }
-        true if may_be_more(objective, is_split, &runs, of) => Held::Unseen(
+        true if may_exceed(objective, is_split, &runs, scope) => Evaluation::Inconclusive(
             "no request succeeded between two outages; increase the request rate or run.stability",
         ),
-        true if of == Of::Design
-            && may_be_more(objective, |one| is_cut_short(one) || is_ageless(one), &runs, of) =>
+        true if scope == Scope::Design
+            && may_exceed(
+                objective,
+                |service| is_cut_short(service) || is_ageless(service),
+                &runs,
+                scope,
+            ) =>
         {
-            Held::Unseen(
+            Evaluation::Inconclusive(
                 "writes made after the fault were lost, which RPO does not count; see lost_acked",
             )
         }
-        true => Held::Yes,
+        true => Evaluation::Met,
     }
 }
 
-fn is_about(objective: &Objective, service: &ServiceRecord) -> bool {
+fn applies_to(objective: &Objective, service: &ServiceRecord) -> bool {
     objective.service.as_ref().is_none_or(|name| *name == service.name)
 }
 
-/// Whether an upper bound might be missed for the runs whose values say too little.
-fn may_be_more(
+/// Whether an upper bound could be missed, given that some runs understate their value.
+fn may_exceed(
     objective: &Objective,
-    says_too_little: impl Fn(&ServiceRecord) -> bool,
+    understates: impl Fn(&ServiceRecord) -> bool,
     runs: &[(Option<u64>, &Record)],
-    of: Of,
+    scope: Scope,
 ) -> bool {
     if objective.bound.high.is_none() {
         return false;
     }
-    let is_whole = |run: &Record| !run.services.iter().any(&says_too_little);
+    let is_exact = |run: &Record| !run.services.iter().any(&understates);
     let Statistic::Quantile(thousandths) = objective.statistic else {
-        return !runs.iter().all(|(_, run)| is_whole(run));
+        return !runs.iter().all(|(_, run)| is_exact(run));
     };
-    let whole = runs.iter().filter(|(_, run)| is_whole(run));
-    let mut at_most: Vec<Option<u64>> = whole.map(|(value, _)| *value).collect();
+    let exact = runs.iter().filter(|(_, run)| is_exact(run));
+    let mut at_most: Vec<Option<u64>> = exact.map(|(value, _)| *value).collect();
     at_most.resize(runs.len(), None);
     let level = Level::thousandths(thousandths);
     !objective.bound.holds(at_most[level.rank(runs.len())])
-        || of == Of::Design && !is_quantile_sure(&at_most, level, objective.bound)
+        || scope == Scope::Design && !is_quantile_conclusive(&at_most, level, objective.bound)
 }
 
-/// Whether a value says only how long its run was: not back, or all that was ever written is gone.
-fn is_lower_bound(objective: &Objective, first: &str, one: &ServiceRecord) -> bool {
+/// Whether the value is limited by the run's length: the service never recovered, or the loss
+/// reaches back to the first write.
+fn is_lower_bound(objective: &Objective, default_service: &str, service: &ServiceRecord) -> bool {
     if objective.measure == Measure::Rpo {
-        return is_about(objective, one) && one.measure.loss.is_some_and(|loss| loss.rpo_at_least);
+        return applies_to(objective, service)
+            && service.measure.loss.is_some_and(|loss| loss.rpo_at_least);
     }
     matches!(
         objective.measure,
         Measure::Unavailable | Measure::AckGap | Measure::Failed | Measure::Unknown
-    ) && one.name == objective.service.as_deref().unwrap_or(first)
-        && one.measure.rto.censored()
+    ) && service.name == objective.service.as_deref().unwrap_or(default_service)
+        && service.measure.rto.censored()
 }
 
-/// Below the bound, in it, or above.
+/// Returns whether the value is below, within or above the bound.
 fn side(bound: Bound, value: Option<u64>) -> Ordering {
     match value {
         _ if bound.holds(value) => Ordering::Equal,
@@ -222,14 +239,14 @@ fn side(bound: Bound, value: Option<u64>) -> Ordering {
     }
 }
 
-/// Whether the quantile of these sorted values is known to lie on its side of a bound.
-fn is_quantile_sure(sorted: &[Option<u64>], level: Level, bound: Bound) -> bool {
+/// Whether the quantile's position relative to `bound` is statistically conclusive.
+fn is_quantile_conclusive(sorted: &[Option<u64>], level: Level, bound: Bound) -> bool {
     let sides: Vec<Ordering> = sorted.iter().map(|value| side(bound, *value)).collect();
     quantile(&sides, level).is_some_and(|found| found.lower == found.upper)
         || is_beyond(sides.len(), level, sides.iter().filter(|side| side.is_gt()).count())
 }
 
-/// The mean, and whether it is known to lie on its side of a bound.
+/// Returns the mean and whether its position relative to `bound` is statistically conclusive.
 #[expect(
     clippy::cast_precision_loss,
     clippy::cast_possible_truncation,
@@ -245,22 +262,24 @@ fn mean(values: &[Option<u64>], bound: Bound) -> (Option<u64>, bool) {
     let floats: Vec<f64> = values.iter().map(|value| *value as f64).collect();
     let width = Mean::of(&floats).give_or_take as u64;
     let [lower, upper] = [mean.saturating_sub(width), mean.saturating_add(width)];
-    let is_sure = side(bound, Some(lower)) == side(bound, Some(upper));
-    (Some(mean), is_sure && MEAN_RUNS_MIN <= values.len())
+    let is_conclusive = side(bound, Some(lower)) == side(bound, Some(upper));
+    (Some(mean), is_conclusive && MEAN_RUNS_MIN <= values.len())
 }
 
-/// Spans in nanoseconds; inner `None`: longer than was seen. Outer: not measured in this run.
+/// Returns the objective's measure, with durations in nanoseconds. `None` is unmeasured and
+/// `Some(None)` is censored.
 fn value(record: &Record, objective: &Objective, first: &str) -> Option<Option<u64>> {
-    let named = |one: &&ServiceRecord| one.name == objective.service.as_deref().unwrap_or(first);
-    let service = record.services.iter().find(named).map(|one| &one.measure);
+    let named =
+        |service: &&ServiceRecord| service.name == objective.service.as_deref().unwrap_or(first);
+    let service = record.services.iter().find(named).map(|service| &service.measure);
     if objective.service.is_some() && service.is_none() {
         return None;
     }
-    let about = record.services.iter().filter(|one| is_about(objective, one));
-    let losses = about.filter_map(|one| one.measure.loss);
+    let about = record.services.iter().filter(|service| applies_to(objective, service));
+    let losses = about.filter_map(|service| service.measure.loss);
     let lost = |of: fn(Loss) -> u64| losses.clone().map(of).reduce(u64::saturating_add).map(Some);
-    let found = || record.split_brain.iter().map(|one| &one.found);
-    let span = |span: Option<SimDuration>| Some(span.map(|one| one.as_nanos()));
+    let found = || record.split_brain.iter().map(|resource| &resource.found);
+    let span = |span: Option<SimDuration>| Some(span.map(|duration| duration.as_nanos()));
     let sum = |values: &mut dyn Iterator<Item = u64>| Some(Some(values.sum()));
     match objective.measure {
         Measure::Rto => match service?.rto {
@@ -283,18 +302,18 @@ fn value(record: &Record, objective: &Objective, first: &str) -> Option<Option<u
         Measure::Outages => Some(Some(service?.outages.len() as u64)),
         Measure::Failovers => Some(Some(record.failovers.len() as u64)),
         Measure::SplitBrain => {
-            Some(Some(found().map(|one| u64::from(one.grade())).max().unwrap_or(0)))
+            Some(Some(found().map(|brain| u64::from(brain.grade())).max().unwrap_or(0)))
         }
-        Measure::DualBelief if found().any(|one| one.dual_is_open) => Some(None),
+        Measure::DualBelief if found().any(|brain| brain.dual_is_open) => Some(None),
         Measure::DualBelief => {
-            span(Some(found().map(|one| one.dual_belief).max().unwrap_or_default()))
+            span(Some(found().map(|brain| brain.dual_belief).max().unwrap_or_default()))
         }
-        Measure::StaleReads => sum(&mut found().map(|one| one.stale_reads)),
-        Measure::ConflictingWrites => sum(&mut found().map(|one| one.conflicting_writes)),
+        Measure::StaleReads => sum(&mut found().map(|brain| brain.stale_reads)),
+        Measure::ConflictingWrites => sum(&mut found().map(|brain| brain.conflicting_writes)),
     }
 }
 
-fn shown(measure: Measure, value: Option<u64>) -> String {
+fn format_value(measure: Measure, value: Option<u64>) -> String {
     let Some(value) = value else { return "no value (the run ended first)".to_owned() };
     match measure {
         Measure::Rto
@@ -336,12 +355,12 @@ mod tests {
         record
     }
 
-    fn asked(objective: Objective) -> Asked {
-        Asked { objectives: vec![objective], service: "hdfs-meta-write".to_owned() }
+    fn objectives(objective: Objective) -> Objectives {
+        Objectives { objectives: vec![objective], service: "hdfs-meta-write".to_owned() }
     }
 
     #[test]
-    fn seconds_of_dual_belief_are_not_added_over_resources() {
+    fn dual_active_time_is_not_summed_over_resources() {
         let mut record = sample::record();
         let dual = objective(Measure::DualBelief, Statistic::Each, 0);
         let alone = value(&record, &dual, "");
@@ -349,49 +368,55 @@ mod tests {
         assert!(Some(Some(0)) < alone && alone == value(&record, &dual, ""));
     }
 
-    /// Missed, and open.
-    fn judge(objective: Objective, records: &[Record]) -> (usize, usize) {
-        let (missed, open) = asked(objective).of_design(records);
+    /// Returns the numbers of missed and inconclusive objectives.
+    fn count_results(objective: Objective, records: &[Record]) -> (usize, usize) {
+        let (missed, open) = objectives(objective).of_design(records);
         (missed.len(), open.len())
     }
 
     #[test]
-    fn one_run_is_its_own_statistic() {
+    fn single_run_statistic_equals_its_value() {
         let run = [sample::record()]; // its RTO is 2.531 s
         for statistic in [Statistic::Each, Statistic::Mean, Statistic::Quantile(990)] {
             let missed = |high| {
-                let asked = asked(objective(Measure::Rto, statistic, high));
-                asked.of_run(&run[0]).0.len() + asked.of_sample(&run).0.len()
+                let objectives = objectives(objective(Measure::Rto, statistic, high));
+                objectives.of_run(&run[0]).0.len() + objectives.of_sample(&run).0.len()
             };
             assert_eq!([2_531_000_000, 2_530_999_999].map(missed), [0, 1]);
         }
-        assert_eq!(judge(objective(Measure::LostAcked, Statistic::Each, 0), &run), (1, 0));
-        assert_eq!(judge(objective(Measure::SplitBrain, Statistic::Each, 3), &run), (0, 0));
+        assert_eq!(count_results(objective(Measure::LostAcked, Statistic::Each, 0), &run), (1, 0));
+        assert_eq!(count_results(objective(Measure::SplitBrain, Statistic::Each, 3), &run), (0, 0));
     }
 
     #[test]
-    fn what_did_not_end_is_longer_than_any_bound_and_few_runs_prove_no_quantile() {
+    fn censored_run_misses_bound_and_small_sample_is_inconclusive() {
         let second = SimDuration::from_secs(1);
         let mut runs = vec![with_rto(Rto::Lasted(second)); 20];
         let p95 = || objective(Measure::Rto, Statistic::Quantile(950), 2_000_000_000);
-        assert_eq!(judge(p95(), &runs[..1]), (0, 1), "too few runs");
-        assert_eq!(judge(p95(), &runs), (0, 1), "too few runs");
+        assert_eq!(count_results(p95(), &runs[..1]), (0, 1), "too few runs");
+        assert_eq!(count_results(p95(), &runs), (0, 1), "too few runs");
         runs.resize(200, with_rto(Rto::Lasted(second)));
-        assert_eq!(judge(p95(), &runs), (0, 0));
+        assert_eq!(count_results(p95(), &runs), (0, 0));
         runs[17] = with_rto(Rto::LongerThan(second));
-        assert_eq!(judge(p95(), &runs), (0, 0));
-        assert_eq!(judge(objective(Measure::Rto, Statistic::Each, u64::MAX), &runs), (1, 0));
-        assert_eq!(judge(objective(Measure::Rto, Statistic::Mean, u64::MAX), &runs), (1, 0));
+        assert_eq!(count_results(p95(), &runs), (0, 0));
+        assert_eq!(
+            count_results(objective(Measure::Rto, Statistic::Each, u64::MAX), &runs),
+            (1, 0)
+        );
+        assert_eq!(
+            count_results(objective(Measure::Rto, Statistic::Mean, u64::MAX), &runs),
+            (1, 0)
+        );
     }
 
     /// Runs of 1 to 100 s: the median lies above 41 s and at most at 61 s, the mean between 44.7
     /// and 56.3 s.
     #[test]
-    fn a_bound_within_the_interval_is_neither_kept_nor_missed() {
+    fn bound_inside_interval_is_inconclusive() {
         let runs: Vec<_> =
             (1..=100).map(|s| with_rto(Rto::Lasted(SimDuration::from_secs(s)))).collect();
         let within = |statistic, runs: &[Record], s: u64| {
-            judge(objective(Measure::Rto, statistic, s * 1_000_000_000), runs)
+            count_results(objective(Measure::Rto, statistic, s * 1_000_000_000), runs)
         };
         let [missed, open, kept] = [(1, 0), (0, 1), (0, 0)];
         let median = [41, 42, 60, 61].map(|s| within(Statistic::Quantile(500), &runs, s));
@@ -404,19 +429,23 @@ mod tests {
     }
 
     #[test]
-    fn what_a_longer_run_would_have_made_more_keeps_no_bound() {
+    fn lower_bound_value_is_inconclusive() {
         let under = |measure, run: &Record| {
-            judge(objective(measure, Statistic::Each, u64::MAX), std::slice::from_ref(run))
+            count_results(objective(measure, Statistic::Each, u64::MAX), std::slice::from_ref(run))
         };
         let mut run = with_rto(Rto::LongerThan(SimDuration::from_secs(80)));
         assert_eq!(under(Measure::Unavailable, &run), (0, 1));
         assert_eq!(under(Measure::Failed, &run), (0, 1));
-        let alone = asked(objective(Measure::Unavailable, Statistic::Each, u64::MAX)).of_run(&run);
+        let alone =
+            objectives(objective(Measure::Unavailable, Statistic::Each, u64::MAX)).of_run(&run);
         assert_eq!(alone.1.len(), 1);
         let median = |never: usize| {
             let mut runs = vec![run.clone(); never];
             runs.resize(100, with_rto(Rto::Lasted(SimDuration::from_secs(1))));
-            judge(objective(Measure::Unavailable, Statistic::Quantile(500), u64::MAX), &runs)
+            count_results(
+                objective(Measure::Unavailable, Statistic::Quantile(500), u64::MAX),
+                &runs,
+            )
         };
         assert_eq!([10, 45, 60].map(median), [(0, 0), (0, 1), (0, 1)]);
         assert_eq!(under(Measure::Rpo, &run), (0, 0));
@@ -425,14 +454,15 @@ mod tests {
     }
 
     #[test]
-    fn a_loss_without_an_age_keeps_no_bound_on_the_rpo() {
+    fn post_fault_loss_makes_rpo_bound_inconclusive() {
         let losing = |lost_ops| {
             let mut run = sample::record();
             let loss = run.services[1].measure.loss.as_mut().expect("it writes");
             (loss.lost_ops, loss.rpo) = (lost_ops, Some(SimDuration::ZERO));
             run
         };
-        let none = |statistic, runs: &[Record]| judge(objective(Measure::Rpo, statistic, 0), runs);
+        let none =
+            |statistic, runs: &[Record]| count_results(objective(Measure::Rpo, statistic, 0), runs);
         assert_eq!([0, 44].map(|lost| none(Statistic::Each, &[losing(lost)])), [(0, 0), (0, 1)]);
         let median = |count: usize| {
             let mut runs = vec![losing(44); count];
@@ -440,24 +470,25 @@ mod tests {
             none(Statistic::Quantile(500), &runs)
         };
         assert_eq!([10, 60].map(median), [(0, 0), (0, 1)]);
-        // One of them is from before the fault.
+        // One lost write predates the fault.
         let mut run = [losing(44)];
         let loss = run[0].services[1].measure.loss.as_mut().expect("it writes");
         (loss.rpo, loss.later) = (Some(SimDuration::from_nanos(1)), SimDuration::from_nanos(5));
-        let at_most = |ns| judge(objective(Measure::Rpo, Statistic::Each, ns), &run);
+        let at_most = |ns| count_results(objective(Measure::Rpo, Statistic::Each, ns), &run);
         assert_eq!([2, 6].map(at_most), [(0, 1), (0, 0)]);
     }
 
     #[test]
-    fn writes_that_nobody_could_look_for_are_not_known_to_be_there() {
+    fn unaudited_writes_make_loss_bound_inconclusive() {
         let mut run = sample::record();
         let loss = run.services[1].measure.loss.as_mut().expect("it writes");
         (loss.lost_ops, loss.unaudited, loss.rpo) = (2, 400, None);
         let run = [run];
-        let at_most = |lost| judge(objective(Measure::LostAcked, Statistic::Each, lost), &run);
+        let at_most =
+            |lost| count_results(objective(Measure::LostAcked, Statistic::Each, lost), &run);
         assert_eq!([1, 2].map(at_most), [(1, 0), (0, 1)]);
         let absent = Some("kudu-upsert".to_owned());
         let absent = Objective { service: absent, ..objective(Measure::Rto, Statistic::Each, 1) };
-        assert_eq!(judge(absent, &run), (0, 1));
+        assert_eq!(count_results(absent, &run), (0, 1));
     }
 }

@@ -1,14 +1,11 @@
-//! Record: everything that a finished run leaves behind, as plain data.
-//!
-//! Here: what `hadr run` prints and what a campaign folds, with names instead of ids.
-//! Never here: formatting; anything that needs the world to be alive.
-//! Modelled on: DESIGN section 7, `hadr.run/1`.
+//! The result of a run (`hadr.run/1`) as plain data, with names instead of IDs. `hadr run` prints
+//! it and campaigns aggregate it.
 
 use crate::engine::id::EventId;
 use crate::engine::time::{SimDuration, SimTime};
 
-pub use super::moments::NTH_MAX;
-pub use crate::measure::{Loss, Moment, Outage, Rto, ServiceMeasure, SplitBrain};
+pub use super::event_times::NTH_MAX;
+pub use crate::measure::{Loss, Occurrence, Outage, Rto, ServiceMeasure, SplitBrain};
 use crate::oracle::sometimes::Reached;
 pub use crate::oracle::{Gap, Verdict, Violation};
 
@@ -17,17 +14,17 @@ pub use crate::oracle::{Gap, Verdict, Violation};
 pub struct Record {
     /// The scenario's name.
     pub scenario: String,
-    /// Root of every draw.
+    /// The seed of all randomness in the run.
     pub seed: u64,
-    /// Where the run was forked and which branch it took, oldest fork first; empty: never.
+    /// The run's forks as `EVENTS:BRANCH`, oldest first.
     pub lineage: Vec<String>,
-    /// Over every kernel event; compared within one version only.
+    /// Digest of all engine events. Comparable only within one hadr version.
     pub digest: u64,
-    /// Over the neutral history; what is cited.
+    /// Digest of the system-neutral history. This is the digest to cite.
     pub history_digest: u64,
     /// Events dispatched.
     pub events: u64,
-    /// Where the run ended.
+    /// Simulated end time, excluding the audit.
     pub ended_at: SimTime,
     /// The faults of the plan, in its order.
     pub faults: Vec<FaultRecord>,
@@ -37,61 +34,65 @@ pub struct Record {
     pub split_brain: Vec<ResourceRecord>,
     /// In order of time.
     pub failovers: Vec<FailoverRecord>,
-    /// Who held an active role when the first fault struck.
+    /// The active processes when the first fault was injected.
     pub active_at_onset: Vec<String>,
-    /// Who holds an active role where the run ended, the audit not included.
+    /// The active processes at the end of the run, before the audit.
     pub active_at_end: Vec<String>,
-    /// Daemons that ended themselves, in order of time.
+    /// Daemons that exited on their own, in time order.
     pub exits: Vec<ExitRecord>,
-    /// When each named note was heard after the first fault, the first [`NTH_MAX`] times, in order.
-    pub moments: Vec<MomentRecord>,
+    /// The first [`NTH_MAX`] occurrences of each named event after the first fault, in time order.
+    pub moments: Vec<EventRecord>,
     /// Properties and objectives that do not hold.
     pub violations: Vec<Violation>,
-    /// Reasons for not believing a pass.
+    /// Reasons why the result is inconclusive.
     pub gaps: Vec<Gap>,
     /// The command that repeats the run.
     pub reproduce: String,
-    /// What happened, for people, in order of time.
+    /// The human-readable timeline.
     pub timeline: Vec<TimelineLine>,
-    /// How the first violation came about, without everyday business; empty unless the run was
-    /// traced.
+    /// The events that led to the first violation, without routine traffic. Empty unless the run
+    /// was traced.
     pub led_to: Vec<TimelineLine>,
-    /// Calls per kind and pair, most frequent first; empty unless asked for.
-    pub census: Vec<CensusRow>,
-    /// What it came to, of all that should happen sometimes. Not kept in files.
+    /// Message counts by kind and process pair, most frequent first. Empty unless requested.
+    pub census: Vec<MessageCountRow>,
+    /// The coverage goals reached. Not serialised.
     #[serde(skip)]
     pub reached: Reached,
 }
 
-/// What is not seen of a run whose horizon follows a fault by less than `stability`.
+/// Reported if the horizon is less than `stability` after a fault.
 pub(super) const CUT_SHORT: &str =
     "the run ended too soon after the last fault; increase run.horizon";
-/// What is said of a service whose worst outage is its start, behind its name.
+/// Follows the name of a service whose worst outage is its own startup.
 pub(super) const NOT_YET_UP: &str = "was not available before the fault; increase run.warm_up";
-/// What is not seen of a plan of commands alone, which have failed unnoticed.
-pub(super) const IN_VAIN: &str = "the operator command failed, so its impact was not measured";
-/// Why a fault has not struck that was due behind the horizon.
+/// Reported if the plan has only commands, and they failed with no client impact.
+pub(super) const COMMAND_FAILED: &str =
+    "the operator command failed, so its impact was not measured";
+/// Skip reason of a fault that was due after the horizon.
 pub(super) const TOO_LATE: &str = "it was scheduled after the end of the run";
 
 /// The same four messages as version 0.1.0 wrote them. Stored runs and shards contain these.
 mod v0_1 {
     pub(super) const CUT_SHORT: &str = "what the last fault does: the run ended too soon after it";
     pub(super) const NOT_YET_UP: &str = "was not up before the fault: lengthen run.warm_up";
-    pub(super) const IN_VAIN: &str = "what the operator's command costs: it has failed";
+    pub(super) const COMMAND_FAILED: &str = "what the operator's command costs: it has failed";
     pub(super) const TOO_LATE: &str = "it came after the run's end";
 }
 
 impl Record {
-    /// What is said of runs that [went unharmed](Self::went_unharmed).
-    pub const UNHARMED: &str = "faults were skipped or mistimed, or operator commands failed";
+    /// Describes runs for which [`Self::faults_were_ineffective`] is true.
+    pub const INEFFECTIVE_FAULTS: &str =
+        "faults were skipped or mistimed, or operator commands failed";
 
-    /// Whether it was to be injured and was not, or before it was up, or ended before a fault could
-    /// show: it says nothing of its disaster. Commands and supervisors may have been there to bring
-    /// it up.
-    pub fn went_unharmed(&self) -> bool {
+    /// Whether the run did not test its planned failure, because the faults were skipped, came
+    /// before the service was up, or came too late to show an effect.
+    ///
+    /// Commands and supervisors may be mere setup, so they count only if there are no other faults.
+    pub fn faults_were_ineffective(&self) -> bool {
         let is_untimely = |gap: &Gap| match gap {
             Gap::Unseen { what } => {
-                [CUT_SHORT, IN_VAIN, v0_1::CUT_SHORT, v0_1::IN_VAIN].contains(&&**what)
+                [CUT_SHORT, COMMAND_FAILED, v0_1::CUT_SHORT, v0_1::COMMAND_FAILED]
+                    .contains(&&**what)
                     || what.ends_with(v0_1::NOT_YET_UP)
                     || what.ends_with(NOT_YET_UP)
             }
@@ -101,172 +102,163 @@ impl Record {
         if self.gaps.iter().any(is_untimely) {
             return true;
         }
-        let injuries: Vec<_> = self.faults.iter().filter(|fault| fault.injures()).collect();
-        let planned = if injuries.is_empty() { self.faults.iter().collect() } else { injuries };
+        let disruptive: Vec<_> = self.faults.iter().filter(|fault| fault.is_disruptive()).collect();
+        let planned = if disruptive.is_empty() { self.faults.iter().collect() } else { disruptive };
         !planned.is_empty() && planned.iter().all(|fault| fault.at.is_none())
     }
 
-    /// Whether it [went unharmed](Self::went_unharmed), and nothing was noticed of what did strike.
+    /// Whether the [faults were ineffective](Self::faults_were_ineffective) and no impact was
+    /// measured.
     pub fn is_blank(&self) -> bool {
-        self.went_unharmed() && self.went_unnoticed()
+        self.faults_were_ineffective() && self.had_no_impact()
     }
 
-    pub(super) fn went_unnoticed(&self) -> bool {
-        let is_well = |ServiceRecord { measure, .. }: &ServiceRecord| {
+    pub(super) fn had_no_impact(&self) -> bool {
+        let is_unaffected = |ServiceRecord { measure, .. }: &ServiceRecord| {
             measure.unavailable.is_zero()
                 && measure.rto == Rto::Lasted(SimDuration::ZERO)
                 && measure.loss.is_none_or(|loss| loss.lost_ops == 0)
         };
-        self.services.iter().all(is_well)
-            && self.split_brain.iter().all(|one| one.found.grade() == 0)
+        self.services.iter().all(is_unaffected)
+            && self.split_brain.iter().all(|resource| resource.found.grade() == 0)
     }
 
-    /// When the first fault struck, if the run was told; what brought the design up is none.
-    pub fn struck(&self) -> Option<SimTime> {
+    /// Returns the time of the first fault, excluding setup. Requires the timeline.
+    pub fn first_fault_at(&self) -> Option<SimTime> {
         let first = self.timeline.iter().find(|line| line.weight == Weight::Fault);
         first.map(|line| line.at)
     }
 }
 
-/// What became of a fault.
+/// The outcome of a planned fault.
 #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct FaultRecord {
-    /// When it struck; `None`: never.
+    /// Injection time, or `None` if the fault was skipped.
     pub at: Option<SimTime>,
-    /// What it does, `power-loss` say.
+    /// For example `power-loss`.
     pub kind: String,
-    /// Whom it struck, or at whom it was aimed.
+    /// The affected processes or hosts, or the intended target if skipped.
     pub target: String,
-    /// When it was healed; `None`: not in this run.
+    /// When the fault healed, if it did.
     pub until: Option<SimTime>,
 }
 
 impl FaultRecord {
-    pub(super) fn injures(&self) -> bool {
+    pub(super) fn is_disruptive(&self) -> bool {
         !["admin", "supervise"].contains(&self.kind.as_str())
     }
 }
 
-/// One service.
+/// The results of one service.
 #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct ServiceRecord {
-    /// `hdfs-meta-write` say.
+    /// For example `hdfs-meta-write`.
     pub name: String,
-    /// What its clients went through.
+    /// The measurements as seen by clients.
     pub measure: ServiceMeasure,
-    /// Where the RTO went, along the critical path; sums to it. Empty if nothing was noticed, or
-    /// if the outage did not end.
+    /// The breakdown of the RTO along the critical path. Empty if there was no outage or it did not
+    /// end.
     pub phases: Vec<Phase>,
 }
 
-/// A stretch of the critical path.
+/// A recovery phase on the critical path.
 #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct Phase {
-    /// `detection` say.
+    /// For example `detection`.
     pub name: String,
-    /// How long.
+    /// The phase's duration.
     pub span: SimDuration,
-    /// What it was spent on, largest first: a timer's name, a lock's, a link's.
+    /// Time by cause (a timer, lock or link), largest first.
     pub parts: Vec<(String, SimDuration)>,
 }
 
-/// One resource that may have one holder.
+/// The split-brain results of an exclusive resource.
 #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct ResourceRecord {
-    /// `hdfs:ns1` say.
+    /// For example `hdfs:ns1`.
     pub resource: String,
-    /// Whose users two holders can reach.
+    /// The services that a split brain can affect.
     pub services: Vec<String>,
-    /// What was found.
+    /// The split-brain measurements.
     pub found: SplitBrain,
 }
 
-/// A role changed hands.
+/// A change of active node or leader.
 #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct FailoverRecord {
-    /// Of what.
     pub resource: String,
-    /// Who held it last.
+    /// The previous holder of the role.
     pub from: String,
-    /// Who holds it now.
+    /// The new holder.
     pub to: String,
-    /// When.
     pub at: SimTime,
 }
 
-/// A daemon ended itself.
+/// A daemon that exited on its own.
 #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct ExitRecord {
-    /// Which.
     pub process: String,
-    /// When.
     pub at: SimTime,
-    /// Upstream's own reason.
+    /// The reason, as upstream would report it.
     pub reason: String,
 }
 
-/// A step of the story, for whoever compares runs.
+/// An occurrence of a named event, for comparing runs.
 #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
-pub struct MomentRecord {
-    /// Of the note: `zkfc/fenced` say.
+pub struct EventRecord {
+    /// For example `zkfc/fenced`.
     pub name: String,
-    /// When.
     pub at: SimTime,
 }
 
-/// One line for people.
+/// A line of the human-readable timeline.
 #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct TimelineLine {
-    /// When.
     pub at: SimTime,
-    /// In which event, for `--trace` and evidence.
+    /// The event ID, for `--trace` and evidence.
     pub event: EventId,
-    /// Who did it or whom it hit.
+    /// The acting or affected process, host or service.
     pub who: String,
-    /// What happened.
+    /// The message.
     pub what: String,
-    /// How it is drawn.
+    /// Importance, which determines how the line is displayed.
     pub weight: Weight,
 }
 
-/// How much a line matters.
+/// The importance of a timeline line.
 #[derive(
     Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, serde::Serialize, serde::Deserialize,
 )]
 pub enum Weight {
-    /// Said in passing.
+    /// A minor detail.
     Detail,
-    /// A step of the story.
+    /// A major protocol step.
     Step,
-    /// A fault struck or healed.
+    /// A fault was injected or healed.
     Fault,
-    /// A service was lost or came back, a property broke.
+    /// An outage, a recovery or a violation.
     Alarm,
 }
 
-/// Calls of one kind between one pair.
+/// The message count for one kind and process pair.
 #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
-pub struct CensusRow {
-    /// `QJournal.journal` say.
+pub struct MessageCountRow {
+    /// For example `QJournal.journal`.
     pub kind: String,
-    /// Who sent.
     pub from: String,
-    /// To whom.
     pub to: String,
-    /// How often.
     pub count: u64,
-    /// How much, in bytes.
+    /// Total size of the messages.
     pub bytes: u64,
 }
 
 impl Record {
-    /// What the run says.
     pub fn verdict(&self) -> Verdict {
         Verdict::of(self.violations.clone(), self.gaps.clone())
     }
 
-    /// What a campaign keeps of it: all but the lines for people and the census.
-    pub fn without_story(self) -> Record {
+    /// Drops the timelines and message counts, which campaigns do not keep.
+    pub fn without_timeline(self) -> Record {
         let (timeline, led_to, census) = (Vec::new(), Vec::new(), Vec::new());
         Record { timeline, led_to, census, ..self }
     }
@@ -279,9 +271,9 @@ mod tests {
 
     #[test]
     fn recognizes_mistimed_faults_in_records_of_version_0_1() {
-        let with = |gaps| Record { gaps, ..sample::record() }.went_unharmed();
+        let with = |gaps| Record { gaps, ..sample::record() }.faults_were_ineffective();
         assert!(!with(vec![]));
-        for what in [v0_1::CUT_SHORT, v0_1::IN_VAIN, &format!("hdfs {}", v0_1::NOT_YET_UP)] {
+        for what in [v0_1::CUT_SHORT, v0_1::COMMAND_FAILED, &format!("hdfs {}", v0_1::NOT_YET_UP)] {
             assert!(with(vec![Gap::Unseen { what: what.to_owned() }]), "{what}");
         }
         assert!(with(vec![Gap::FaultNeverStruck { index: 0, why: v0_1::TOO_LATE.to_owned() }]));

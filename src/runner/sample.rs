@@ -1,20 +1,18 @@
-//! Sample: a finished run, written by hand, for golden files.
-//!
-//! Here: one record in which everything happens.
-//! Never here: a simulation.
-//! Modelled on: the timeline of a killed NameNode.
+//! A fixed record and trace that exercise every output section, for golden-file tests.
 
 use crate::engine::id::EventId;
 use crate::engine::time::{SimDuration, SimTime};
 use crate::oracle::sometimes::Reached;
 use crate::runner::record::*;
-use crate::runner::trace::{Heard, Lane, Leg, Message, Request, Spell, State, Step, Trace};
+use crate::runner::trace::{
+    Lane, Message, PathSegment, Request, RequestResult, State, StateInterval, Step, Trace,
+};
 
 fn at(ms: u64) -> SimTime {
     SimTime::START + SimDuration::from_millis(ms)
 }
 
-/// The active NameNode was killed; a zombie wrote; an audit found a loss.
+/// The active NameNode is killed, a deposed node writes, and the audit finds a loss.
 pub(crate) fn record() -> Record {
     let ms = SimDuration::from_millis;
     let line = |ms, who: &str, what: &str, weight| TimelineLine {
@@ -76,8 +74,8 @@ pub(crate) fn record() -> Record {
         loss: None,
         ..writes.clone()
     };
-    let moment = |ms, events: &[u64]| {
-        Some(Moment { at: at(ms), evidence: events.iter().copied().map(EventId).collect() })
+    let occurrence = |ms, events: &[u64]| {
+        Some(Occurrence { at: at(ms), evidence: events.iter().copied().map(EventId).collect() })
     };
     Record {
         scenario: "nn-process-kill".into(),
@@ -121,9 +119,9 @@ pub(crate) fn record() -> Record {
                     stale_reads: 12,
                     conflicting_writes: 3,
                     first: [
-                        moment(31_000, &[10, 20]),
-                        moment(31_100, &[10, 20, 30]),
-                        moment(31_200, &[20, 40, 41]),
+                        occurrence(31_000, &[10, 20]),
+                        occurrence(31_100, &[10, 20, 30]),
+                        occurrence(31_200, &[20, 40, 41]),
                     ],
                 },
             },
@@ -146,7 +144,7 @@ pub(crate) fn record() -> Record {
             at: at(49_000),
             reason: "flush failed for required journal".into(),
         }],
-        moments: vec![MomentRecord { name: "zkfc/fenced".into(), at: at(30_877) }],
+        moments: vec![EventRecord { name: "zkfc/fenced".into(), at: at(30_877) }],
         violations: vec![Violation {
             property: "audit/acked-writes-survive",
             at: at(400_000),
@@ -169,7 +167,7 @@ pub(crate) fn record() -> Record {
             line(31_200, "nn2", "message of an old writer", Weight::Detail),
         ],
         reached: Reached::default(),
-        census: vec![CensusRow {
+        census: vec![MessageCountRow {
             kind: "QJournalProtocol.journal".into(),
             from: "nn1".into(),
             to: "jn1".into(),
@@ -179,8 +177,8 @@ pub(crate) fn record() -> Record {
     }
 }
 
-/// A write on its way through a NameNode and a JournalNode, a message that was lost, and a timer
-/// that nothing led to; drawn out to the times of [`record`].
+/// A trace matching the times of [`record`]: a write through a NameNode and a JournalNode, a lost
+/// message, and a timer without a cause.
 pub(crate) fn trace() -> Trace {
     const NN: usize = 0;
     const JN: usize = 1;
@@ -189,7 +187,8 @@ pub(crate) fn trace() -> Trace {
         let (name, role) = (name.to_string(), role.to_string());
         Lane { host: format!("{name}.dc1"), name, role, client }
     };
-    let spell = |lane, from, to, state| Spell { lane, from: at(from), to: at(to), state };
+    let interval =
+        |lane, from, to, state| StateInterval { lane, from: at(from), to: at(to), state };
     let holds = |role| State::Holds { role, resource: "ns1".into() };
     let step = |event, ms, lane, what: (&'static str, &'static str), message, cause| Step {
         event: EventId(event),
@@ -234,7 +233,7 @@ pub(crate) fn trace() -> Trace {
         heard,
         is_refused: false,
     };
-    let leg = |from_lane, lane, from, to, event, label: &str| Leg {
+    let segment = |from_lane, lane, from, to, event, label: &str| PathSegment {
         from_lane,
         lane,
         from: at(from),
@@ -249,24 +248,24 @@ pub(crate) fn trace() -> Trace {
             lane("client1", "hdfs-client", true),
         ],
         spells: vec![
-            spell(NN, 0, 29_871, State::Up),
-            spell(JN, 0, 412_500, State::Up),
-            spell(CLIENT, 0, 412_500, State::Up),
-            spell(NN, 2_000, 29_871, holds("active")),
+            interval(NN, 0, 29_871, State::Up),
+            interval(JN, 0, 412_500, State::Up),
+            interval(CLIENT, 0, 412_500, State::Up),
+            interval(NN, 2_000, 29_871, holds("active")),
         ],
         struck: vec![vec![NN], vec![]],
         requests: vec![
-            request(28_000, 30_500, Heard::Failed),
-            request(29_900, 32_402, Heard::Late),
-            request(30_000, 30_005, Heard::InTime),
+            request(28_000, 30_500, RequestResult::Failed),
+            request(29_900, 32_402, RequestResult::Late),
+            request(30_000, 30_005, RequestResult::InTime),
         ],
         steps,
         messages,
         paths: vec![
             vec![],
             vec![
-                leg(NN, NN, 29_871, 30_874, 1, "nn1: health check"),
-                leg(NN, CLIENT, 30_874, 32_402, 5, "client1: client back-off"),
+                segment(NN, NN, 29_871, 30_874, 1, "nn1: health check"),
+                segment(NN, CLIENT, 30_874, 32_402, 5, "client1: client back-off"),
             ],
         ],
     }

@@ -1,122 +1,124 @@
-//! Search: runs for whoever looks for faults that break something: warm, judged, not measured.
+//! Session support for fuzzing: warm up once, then fork, add faults and check properties.
 //!
-//! Here: a run up to the moment when faults may begin, faults added to it, the verdict.
-//! Never here: which faults; a loop over runs.
-//! Modelled on: Antithesis' and moonpool's branches; DESIGN 3.5.
+//! Compare branching in Antithesis and moonpool.
 
 use std::sync::Arc;
 
 use super::assemble::check_commands_among;
-use super::behaviour::Behaviour;
+use super::coverage::Coverage;
 use super::session::{Session, Watch};
-use super::targets::Targets;
+use super::targets::TargetResolver;
 use crate::engine::time::{SimDuration, SimTime};
-use crate::faults::draw::Typos;
-use crate::faults::{Fate, Fault, Group, Injury, Kind};
+use crate::faults::draw::Misconfigurations;
+use crate::faults::{Fault, Group, Injection, InjectionOutcome, Kind};
 use crate::oracle::sometimes::Reached;
 use crate::oracle::{Gap, Violation};
 use crate::scenario::Scenario;
 use crate::systems::Registry;
 
-/// A run that goes on for longer goes in circles (a server that finds no room for its epoch joins
-/// its leader 300 times a second) and costs as much as fifty others.
+/// A run with more events is usually livelocked and costs as much as fifty others. For example, a
+/// server that cannot persist its epoch rejoins its leader 300 times per second.
 const EVENTS_MAX: u64 = 300_000;
-/// Large designs have more than that in the 25 minutes that they must be watched for, from their
-/// heartbeats alone: some five a second and process. They get twice as many.
+/// Raises the limit for large designs, whose heartbeats alone (about five events per process per
+/// second over 25 minutes) exceed `EVENTS_MAX`. Allows twice that rate.
 const EVENTS_PER_PROCESS_MAX: u64 = 15_000;
 
-/// What a search learns of a run.
+/// The result of one fuzzing run.
 #[derive(Clone, Debug)]
-pub struct Judged {
-    /// Properties that do not hold. The run ended with the first.
+pub struct CheckedRun {
+    /// The violations found. The run stops at the first.
     pub violations: Vec<Violation>,
-    /// What was not looked at.
+    /// Reasons why the result is inconclusive.
     pub gaps: Vec<Gap>,
-    /// What became of each fault, in the plan's order.
-    pub injuries: Vec<Injury>,
-    /// Where it has been, the audit not included.
-    pub behaviour: Behaviour,
-    /// What it came to, of all that should happen sometimes.
+    /// The outcome of each fault, in plan order.
+    pub injuries: Vec<Injection>,
+    /// The run's coverage, excluding the audit.
+    pub behaviour: Coverage,
+    /// The coverage goals reached.
     pub reached: Reached,
-    /// Where the run ended, the audit not included.
+    /// Simulated end time, excluding the audit.
     pub ended_at: SimTime,
     /// Events dispatched.
     pub events: u64,
-    /// It had too many, and was ended.
+    /// Whether the run was aborted at the event limit.
     pub given_up: bool,
-    /// Of the whole run's history, the audit included.
+    /// Digest of the whole history, including the audit.
     pub history_digest: u64,
 }
 
-impl Judged {
-    /// What became of the faults that were added last.
-    pub fn fates_of<'a>(
+impl CheckedRun {
+    /// Pairs the most recently added faults with their outcomes.
+    pub fn outcomes_of<'a>(
         &'a self,
         added: &'a [Fault],
-    ) -> impl Iterator<Item = (&'a Injury, &'a Fault)> {
+    ) -> impl Iterator<Item = (&'a Injection, &'a Fault)> {
         self.injuries[self.injuries.len() - added.len()..].iter().zip(added)
     }
 }
 
 impl Session {
-    /// A run at the zero of its scenario's clock, from which many can go on: clone it, add faults.
-    /// Such a run ends with its first violation, and nobody can ask it why anything took so long.
+    /// Runs the warm-up and returns a session that can be cloned and given faults.
+    ///
+    /// The session stops at its first violation and records no critical paths.
     ///
     /// # Errors
-    /// What a role's builder refuses.
+    /// Fails if a role's builder rejects its configuration.
     pub fn warm(
         scenario: Arc<Scenario>,
         registry: Arc<Registry>,
         seed: u64,
     ) -> Result<Session, String> {
         let mut session = Session::warm_up(scenario, registry, (seed, Watch::default()))?;
-        session.behaviour = Some(Behaviour::new(&session.roles(), &session.registry));
+        session.coverage = Some(Coverage::new(&session.roles(), &session.registry));
         session.ends_when_violated = true;
-        session.sometimes.reached = Reached::default(); // what a start comes to, every run has
-        session.injuries.leave_unexplained();
-        session.world.watch_marks();
+        // Discard goals that every run reaches during startup.
+        session.sometimes.reached = Reached::default();
+        session.injector.disable_diagnostics();
+        session.world.record_tracepoints();
         let events = EVENTS_MAX.max(EVENTS_PER_PROCESS_MAX * session.world.process_count() as u64);
         session.world.limit_events(session.world.events() + events);
         Ok(session)
     }
 
-    /// What is run, without what was added to its plan.
+    /// Returns the scenario, without any added faults.
     pub fn scenario(&self) -> &Scenario {
         &self.scenario
     }
 
-    /// Puts more faults on the plan. The run is the same as if they had always stood there.
+    /// Adds faults to the plan. The run is identical to one that had them from the start.
     ///
     /// # Panics
-    /// If one is due already.
+    /// Panics if a fault is due in the past.
     pub fn add_faults(&mut self, faults: &[Fault]) {
-        self.injuries.add(faults);
-        let due = self.injuries.next_due();
+        self.injector.add(faults);
+        let due = self.injector.next_due();
         assert!(due.is_none_or(|due| self.now() <= due), "a fault was due before it was added");
     }
 
-    /// Whether somebody listens for messages of this kind's interface, or has spoken it.
-    pub fn may_say(&self, message: &str) -> bool {
+    /// Whether any process listens on, or has used, the interface of this message kind.
+    pub fn uses_interface_of(&self, message: &str) -> bool {
         let interface = message.split_once('.').map_or(message, |(interface, _)| interface);
         self.world.interfaces().any(|known| known == interface)
     }
 
-    /// Whether a group means anybody now: not every design elects a housekeeper.
-    pub fn has_somebody_in(&self, group: &Group) -> bool {
-        let who = (&*self.population, &*self.registry, &self.claims);
-        !Targets::of(&who, self.seed).processes_of(group, &self.world).is_empty()
+    /// Whether the group currently matches any process. Not every design elects a housekeeping
+    /// leader, for example.
+    pub fn matches_any_process(&self, group: &Group) -> bool {
+        let context = (&*self.population, &*self.registry, &self.claims);
+        !TargetResolver::of(&context, self.seed).processes_of(group, &self.world).is_empty()
     }
 
-    /// Whether a warm run, left alone, goes on for so long before it is given up.
-    pub fn lasts(mut self, span: SimDuration) -> bool {
-        let until = self.now() + span;
+    /// Whether a warm run without further faults stays within the event limit for `duration`.
+    pub fn stays_within_event_limit(mut self, duration: SimDuration) -> bool {
+        let until = self.now() + duration;
         self.advance(until);
         self.world.limit_hit().is_none()
     }
 
-    /// Whether in a warm run, left alone, nobody asks for some service of the workload.
-    pub fn goes_unasked(mut self) -> bool {
-        while self.unasked().next().is_some() && self.world.limit_hit().is_none() {
+    /// Whether a warm run without further faults reaches the horizon with no request to some
+    /// service.
+    pub fn has_idle_service(mut self) -> bool {
+        while self.idle_services().next().is_some() && self.world.limit_hit().is_none() {
             if self.horizon() <= self.now() {
                 return true;
             }
@@ -126,16 +128,19 @@ impl Session {
         false
     }
 
-    /// The roles that a fault has struck in a branch of this run, by process or by host.
-    pub fn roles_struck(&self, injury: &Injury) -> Vec<&str> {
-        let Fate::Struck { processes, hosts, .. } = &injury.fate else { return Vec::new() };
+    /// Returns the roles that a fault affected, directly or through their hosts, in a fork of this
+    /// run.
+    pub fn affected_roles(&self, injection: &Injection) -> Vec<&str> {
+        let InjectionOutcome::Struck { processes, hosts, .. } = &injection.fate else {
+            return Vec::new();
+        };
         let all = self.population.all().iter();
-        let struck =
-            all.filter(|one| processes.contains(&one.process) || hosts.contains(&one.host));
-        struck.map(|one| &*one.role).collect()
+        let affected = all
+            .filter(|placed| processes.contains(&placed.process) || hosts.contains(&placed.host));
+        affected.map(|placed| &*placed.role).collect()
     }
 
-    /// The role that a group speaks of, unless it is a place.
+    /// Returns the role that a selector or role group refers to.
     pub fn role_named<'a>(&'a self, group: &'a Group) -> Option<&'a str> {
         if let Group::Selector(name) = group {
             return self.registry.selectors().find(|spec| spec.name == name).map(|spec| spec.of);
@@ -143,31 +148,35 @@ impl Session {
         if let Group::Role(role) = group { Some(role) } else { None }
     }
 
-    /// Whether a file of this design may have it: it is no command that the design refuses.
-    pub fn takes(&self, kind: &Kind) -> bool {
+    /// Returns `false` if `kind` is a command that this design rejects.
+    pub fn accepts_fault(&self, kind: &Kind) -> bool {
         check_commands_among([kind], self.scenario(), &self.registry).is_ok()
     }
 
-    /// The same typos key by key, each for those who read its key: to others it is a mere restart.
-    pub fn aimed(&self, typos: &[Typos]) -> Vec<Typos> {
-        let who = (&*self.population, &*self.registry);
-        let reads = |one: &Group, (key, value): &(String, String)| {
-            let Group::Process(name) = one else { return false };
+    /// Splits misconfigurations by key and keeps only the processes that read each key. For others
+    /// the fault would be a plain restart.
+    pub fn effective_misconfigurations(
+        &self,
+        typos: &[Misconfigurations],
+    ) -> Vec<Misconfigurations> {
+        let context = (&*self.population, &*self.registry);
+        let reads = |group: &Group, (key, value): &(String, String)| {
+            let Group::Process(name) = group else { return false };
             self.population
                 .named(name)
-                .is_some_and(|one| self.injuries.reads(one, (key, value), who))
+                .is_some_and(|placed| self.injector.reads(placed, (key, value), context))
         };
-        let by_key = typos.iter().flat_map(|Typos { of, lines }| {
-            lines.chunk_by(|one, other| one.0 == other.0).map(|lines| Typos {
-                of: of.iter().filter(|one| reads(one, &lines[0])).cloned().collect(),
+        let by_key = typos.iter().flat_map(|Misconfigurations { of, lines }| {
+            lines.chunk_by(|one, other| one.0 == other.0).map(|lines| Misconfigurations {
+                of: of.iter().filter(|group| reads(group, &lines[0])).cloned().collect(),
                 lines: lines.to_vec(),
             })
         });
         by_key.filter(|typos| !typos.of.is_empty()).collect()
     }
 
-    /// Whether every process and host is there that a fault calls by its name.
-    pub fn knows_all_of(&self, fault: &Fault) -> bool {
+    /// Whether all processes and hosts that the fault names exist.
+    pub fn has_all_targets(&self, fault: &Fault) -> bool {
         fault.groups().into_iter().all(|mut group| {
             while let Group::Beside { whom, .. } = group {
                 group = whom;
@@ -187,14 +196,14 @@ impl Session {
         roles
     }
 
-    /// Runs to the end, audits unless something is wrong already, and says what was found.
-    pub fn judge(mut self) -> Judged {
-        self.injuries.keep_open(false);
+    /// Runs to the end and checks all properties. Skips the audit after a violation or an abort.
+    pub fn finish_checked(mut self) -> CheckedRun {
+        self.injector.keep_open(false);
         self.advance_to_end();
         let ended_at = self.now();
-        let behaviour = self.behaviour.take().expect("a warm run watches it");
-        let ended_well = !self.oracle.violated() && self.world.limit_hit().is_none();
-        if ended_well {
+        let coverage = self.coverage.take().expect("a warm run watches it");
+        let is_clean = !self.oracle.violated() && self.world.limit_hit().is_none();
+        if is_clean {
             if !self.scenario.loads.is_empty() {
                 self.audit();
             }
@@ -206,17 +215,17 @@ impl Session {
             gaps.push(Gap::Unseen { what: format!("the run was aborted at a limit: {limit}") });
         }
         let services = self.names.services.iter().zip(self.measures.finish(ended_at).services);
-        for (service, measure) in services.filter(|_| ended_well) {
+        for (service, measure) in services.filter(|_| is_clean) {
             if let Some(loss) = measure.loss.filter(|loss| loss.unaudited != 0) {
                 let (service, unaudited) = (service.clone(), loss.unaudited);
                 gaps.push(Gap::AuditIncomplete { service, unaudited });
             }
         }
-        Judged {
+        CheckedRun {
             violations,
             gaps,
-            injuries: self.injuries.fates(),
-            behaviour,
+            injuries: self.injector.outcomes(),
+            behaviour: coverage,
             reached: self.sometimes.reached,
             ended_at,
             events: self.world.events(),

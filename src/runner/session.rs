@@ -1,51 +1,48 @@
-//! Session: one run, from open to finish; the only way to run anything.
-//!
-//! Here: the clock that advances world and plan together, and the watchers of its history.
-//! Never here: files, output, a loop over seeds.
-//! Modelled on: madsim's runtime; DESIGN 2, `runner::Session`.
+//! A single run: advances the world and the fault plan together, and feeds the history to the
+//! measures and the oracle.
 
 use std::sync::Arc;
 
 use super::assemble::{Assembled, assemble};
-use super::behaviour::Behaviour;
 use super::claims::Claims;
-use super::injuries::Injuries;
+use super::coverage::Coverage;
+use super::event_times::EventTimes;
+use super::injector::FaultInjector;
 use super::lineage::Lineage;
-use super::moments::Moments;
 use super::record::Weight;
-use super::story::Story;
+use super::timeline::Timeline;
 use crate::collections::OrdMap;
-use crate::engine::core::{Life, Turn};
+use crate::engine::core::{Lifecycle, LifecycleEvent};
+use crate::engine::encoded_event::Stamped;
 use crate::engine::id::{EventId, HostId, ProcessId};
-use crate::engine::note::Stamped;
 use crate::engine::time::{SimDuration, SimTime};
 use crate::engine::world::World;
-use crate::faults::Fate;
-use crate::history::{Fact, NoteName, Role, ServiceName};
+use crate::faults::InjectionOutcome;
+use crate::history::{EventName, HistoryEvent, Role, ServiceName};
 use crate::measure::{Measures, Setup};
 use crate::oracle::sometimes::Sometimes;
 use crate::oracle::{self, Oracle};
 use crate::scenario::Scenario;
 use crate::systems::{Names, Population, Registry, inspect};
 
-mod hearing;
+mod dispatch;
 
-/// What a run is watched for, beyond what is always watched.
+/// Optional outputs to collect during a run.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Watch {
-    /// Lines for people.
+    /// The human-readable timeline.
     pub story: bool,
     /// Counts of messages.
     pub census: bool,
-    /// The whole history, for `finish_watched` to hand out.
+    /// The full history, returned by `finish_watched`.
     pub history: bool,
-    /// Every event with its cause, every message, who was what when.
+    /// Every event with its cause, every message, and each process's states over time.
     pub trace: bool,
-    /// The trace goes on through the audit.
+    /// Whether the trace includes the audit.
     pub audit: bool,
 }
 
-/// One run under way. Cloning it forks it.
+/// A run in progress. Cloning it forks the run.
 #[derive(Clone)]
 pub struct Session {
     pub(super) scenario: Arc<Scenario>,
@@ -60,46 +57,47 @@ pub struct Session {
     pub(super) oracle: Oracle,
     pub(super) sometimes: Sometimes,
     pub(super) claims: Claims,
-    pub(super) injuries: Injuries,
-    pub(super) story: Story,
-    pub(super) turns: Vec<Turn>,
-    pub(super) moments: Moments,
+    pub(super) injector: FaultInjector,
+    pub(super) timeline: Timeline,
+    pub(super) transitions: Vec<LifecycleEvent>,
+    pub(super) event_times: EventTimes,
     pub(super) history: Vec<Stamped>,
-    /// Empty between two looks: room for what the world notes.
-    heard: Vec<Stamped>,
+    /// Reusable buffer for the world's new history entries.
+    event_buffer: Vec<Stamped>,
     pub(super) audits_open: u32,
-    audit_names: Arc<[NoteName]>,
-    healed_demanded: bool,
+    audit_names: Arc<[EventName]>,
+    heal_recorded: bool,
     pub(super) ends_when_violated: bool,
-    /// Of runs in a search.
-    pub(super) behaviour: Option<Behaviour>,
+    /// Collected only when fuzzing.
+    pub(super) coverage: Option<Coverage>,
 }
 
-/// What ends an advance before its time.
+/// A condition that stops `advance_to` early.
 #[derive(Clone, Copy)]
 pub(super) enum Goal {
-    /// Nothing.
+    /// Stop only at the time limit.
     Time,
-    /// So many have been dispatched.
+    /// This many events have been dispatched.
     Events(u64),
-    /// Everything is over.
+    /// All faults have ended and the services are stable.
     End,
     /// Every client has read its writes back.
     Audited,
 }
 
-/// An audit that takes longer says nothing about the writes that it did not reach.
-const AUDIT_MAX: SimDuration = SimDuration::from_secs(1_800);
-/// A search learns nothing more from a design that only limps.
-const LIMPING_MAX: SimDuration = SimDuration::from_secs(120);
-/// Servers answer an inspection at once; who keeps copies for others tells them first.
+/// Writes that the audit does not reach within this time are reported as unaudited.
+const AUDIT_TIMEOUT: SimDuration = SimDuration::from_secs(1_800);
+/// A fuzzing run ends after this long in a steady but degraded state.
+const DEGRADED_MAX: SimDuration = SimDuration::from_secs(120);
+/// Time allowed for an inspection. Servers respond at once, but replica holders first send their
+/// reports.
 const INSPECTION: SimDuration = SimDuration::from_millis(100);
 
 impl Session {
-    /// Assembles a world and installs the plan.
+    /// Assembles the world and schedules the fault plan.
     ///
     /// # Errors
-    /// What a role's builder refuses.
+    /// Fails if a role's builder rejects its configuration.
     pub fn open(
         scenario: Arc<Scenario>,
         registry: Arc<Registry>,
@@ -108,7 +106,7 @@ impl Session {
     ) -> Result<Session, String> {
         let Assembled { mut world, population, names } = assemble(&scenario, &registry, seed)?;
         if watch.census {
-            world.take_census();
+            world.count_messages();
         }
         if watch.trace {
             world.trace();
@@ -140,13 +138,13 @@ impl Session {
             resources: names.resources.clone().into(),
             services: names.services.clone().into(),
         })
-        .with_notations(super::words::notations(&names).collect());
-        let injuries = Injuries::plan(&scenario, names.clone(), seed);
-        let audit_names: Vec<NoteName> =
+        .with_notations(super::event_text::notations(&names).collect());
+        let injector = FaultInjector::plan(&scenario, names.clone(), seed);
+        let audit_names: Vec<EventName> =
             registry.roles().filter_map(|role| role.client).map(|spec| spec.audit_ended).collect();
         Ok(Session {
             measures: Measures::new(&setup),
-            story: Story::new(watch.story, &registry),
+            timeline: Timeline::new(watch.story, &registry),
             scenario,
             registry,
             seed,
@@ -158,37 +156,36 @@ impl Session {
             oracle,
             sometimes: Sometimes::default(),
             claims: Claims::default(),
-            injuries,
-            turns: Vec::new(),
-            moments: Moments::default(),
+            injector,
+            transitions: Vec::new(),
+            event_times: EventTimes::default(),
             history: Vec::new(),
-            heard: Vec::new(),
+            event_buffer: Vec::new(),
             audits_open: 0,
             audit_names: audit_names.into(),
-            healed_demanded: false,
+            heal_recorded: false,
             ends_when_violated: false,
-            behaviour: None,
+            coverage: None,
         })
     }
 
-    /// Carries out every exchange, also those that decide nothing while the world is at rest. The
-    /// history is the same.
-    pub fn never_rest(&mut self) {
-        self.world.never_rest();
+    /// Simulates idle periodic events instead of fast-forwarding them. The history is unchanged.
+    pub fn disable_fast_forward(&mut self) {
+        self.world.disable_fast_forward();
     }
 
-    /// An entry of a history of this scenario for people: who noted it, and what it says.
-    pub fn say(&self, entry: &Stamped) -> Option<(String, String)> {
-        let fact = Fact::read(&entry.note)?;
-        Some(self.story.say(entry.by, &fact, (&self.world, &self.names)))
+    /// Returns the process name and a description of a history entry of this scenario.
+    pub fn describe(&self, entry: &Stamped) -> Option<(String, String)> {
+        let event = HistoryEvent::read(&entry.note)?;
+        Some(self.timeline.describe(entry.by, &event, (&self.world, &self.names)))
     }
 
-    /// The present.
+    /// Returns the current simulated time.
     pub const fn now(&self) -> SimTime {
         self.world.now()
     }
 
-    /// Events so far.
+    /// Returns the number of events dispatched so far.
     pub const fn events(&self) -> u64 {
         self.world.events()
     }
@@ -203,29 +200,28 @@ impl Session {
         self.world.history_digest().0
     }
 
-    /// The world, for those who look and do not touch.
     pub const fn world(&self) -> &World {
         &self.world
     }
 
-    /// When the scenario's clock runs out.
+    /// Returns the time limit of the run, including the warm-up.
     pub fn horizon(&self) -> SimTime {
         let run = &self.scenario.run;
         SimTime::START + run.warm_up + run.horizon
     }
 
-    /// Advances to `until`; faults strike and heal at their moments.
+    /// Advances to `until`, injecting and healing faults as they become due.
     pub fn advance(&mut self, until: SimTime) {
         self.advance_to(until, Goal::Time);
     }
 
-    /// Advances event by event until so many have been dispatched.
+    /// Advances until `events` events have been dispatched in total.
     pub fn advance_to_event(&mut self, events: u64) {
-        let horizon = self.horizon() + AUDIT_MAX;
+        let horizon = self.horizon() + AUDIT_TIMEOUT;
         self.advance_to(horizon, Goal::Events(events));
     }
 
-    /// Advances until everything is over: faults healed, services stable, or the horizon.
+    /// Advances until all faults have ended and the services are stable, or to the horizon.
     pub fn advance_to_end(&mut self) {
         let horizon = self.horizon();
         self.advance_to(horizon, Goal::End);
@@ -235,25 +231,29 @@ impl Session {
         if self.ends_when_violated && self.oracle.violated() {
             return true;
         }
-        if !self.injuries.all_over() {
+        if !self.injector.all_over() {
             return false;
         }
         let run = &self.scenario.run;
-        let calm_first = SimTime::START + run.warm_up + run.stability; // if nothing goes wrong
+        // Applies even without faults.
+        let earliest_end = SimTime::START + run.warm_up + run.stability;
         let now = self.world.now();
-        let good_enough = || self.ends_when_violated && self.measures.limps(now, LIMPING_MAX);
-        let is_well = || self.measures.settled(now) && self.unasked().next().is_none();
-        let settled = calm_first <= now && (is_well() || good_enough());
-        settled && !self.injuries.unfolds() && !self.oracle.waits(now)
+        let good_enough = || self.ends_when_violated && self.measures.is_steady(now, DEGRADED_MAX);
+        let is_healthy = || self.measures.settled(now) && self.idle_services().next().is_none();
+        let settled = earliest_end <= now && (is_healthy() || good_enough());
+        settled && !self.injector.is_in_progress() && !self.oracle.has_pending_checks(now)
     }
 
-    /// Services of the workload that nobody has asked for since the warm-up: calm says nothing.
-    pub(super) fn unasked(&self) -> impl Iterator<Item = &String> {
+    /// Returns the workload's services that have had no request since the warm-up, so their health
+    /// is unknown.
+    pub(super) fn idle_services(&self) -> impl Iterator<Item = &String> {
         let is_loaded =
             |name: &String| self.scenario.loads.iter().any(|load| load.service == *name);
         let services = (0..).map(ServiceName).zip(&self.names.services);
         services
-            .filter(move |(at, name)| self.measures.first_asked(*at).is_none() && is_loaded(name))
+            .filter(move |(at, name)| {
+                self.measures.first_request_at(*at).is_none() && is_loaded(name)
+            })
             .map(|(_, name)| name)
     }
 
@@ -267,65 +267,67 @@ impl Session {
         }
     }
 
-    /// Whether no note until `stop` can end the advance or set a fault off, so that they may be
-    /// heard together.
-    fn may_hear_late(&self, goal: Goal, stop: SimTime) -> bool {
-        let goes_on = match goal {
+    /// Whether history entries up to `stop` can be processed in one batch, because none can end the
+    /// advance or fire a trigger.
+    fn can_batch_events(&self, goal: Goal, stop: SimTime) -> bool {
+        let continues = match goal {
             Goal::Time => true,
-            Goal::End => !(self.injuries.all_over() && self.measures.may_settle_by(stop)),
+            Goal::End => !(self.injector.all_over() && self.measures.may_settle_by(stop)),
             Goal::Events(_) | Goal::Audited => false,
         };
-        // A search ends with a violation, and follows marks and notes in one order.
-        let is_searched = self.ends_when_violated || self.behaviour.is_some();
-        goes_on && !is_searched && !self.injuries.listens()
+        // Fuzzing stops at the first violation, and needs tracepoints and events in their original
+        // order.
+        let is_fuzzing = self.ends_when_violated || self.coverage.is_some();
+        continues && !is_fuzzing && !self.injector.has_armed_trigger()
     }
 
-    /// The one loop. The goal is looked for at whole seconds and after each event that may reach
-    /// it, so that where a run ends does not depend on where it was forked.
+    /// The main loop. The goal is checked at whole seconds and after each event that may reach it,
+    /// so that the end of a run does not depend on where it was forked.
     pub(super) fn advance_to(&mut self, until: SimTime, goal: Goal) {
         loop {
             if self.world.limit_hit().is_some() || self.has_reached(goal) {
                 return;
             }
-            // A trace keeps them, so that its events have the same numbers however far it goes.
-            if self.world.keeps_causes() && !self.watch.trace && self.is_over() {
-                self.world.end_causes(); // nothing that lies ahead belongs to an outage's path
+            // A traced run keeps recording causes, so that event IDs do not depend on its length.
+            if self.world.is_recording_causes() && !self.watch.trace && self.is_over() {
+                // No later event can be on an outage's critical path.
+                self.world.stop_recording_causes();
             }
             let second = self.world.now().as_nanos() / 1_000_000_000 + 1;
-            let look_at = SimTime::START + SimDuration::from_secs(second);
-            let planned = self.injuries.next_due().unwrap_or(SimTime::NEVER);
-            let stop = until.min(look_at).min(planned);
-            let asks_each_event = matches!(goal, Goal::Events(_));
-            let hears_late = self.may_hear_late(goal, stop) && !self.world.has_news();
-            let step = match (asks_each_event, hears_late) {
+            let check_at = SimTime::START + SimDuration::from_secs(second);
+            let planned = self.injector.next_due().unwrap_or(SimTime::NEVER);
+            let stop = until.min(check_at).min(planned);
+            let single_steps = matches!(goal, Goal::Events(_));
+            let is_batched = self.can_batch_events(goal, stop) && !self.world.has_output();
+            let step = match (single_steps, is_batched) {
                 (true, _) => World::step_by,
-                (false, true) => World::step_past_notes,
-                (false, false) => World::step_to_news,
+                (false, true) => World::step_batched,
+                (false, false) => World::step_until_output,
             };
             while step(&mut self.world, stop) {
-                if self.world.has_news() || asks_each_event {
-                    self.absorb();
+                if self.world.has_output() || single_steps {
+                    self.process_output();
                     if self.has_reached(goal) {
                         return;
                     }
-                    if self.injuries.next_due().is_some_and(|due| due < stop) {
-                        break; // a trigger planned something sooner
+                    if self.injector.next_due().is_some_and(|due| due < stop) {
+                        break; // A trigger scheduled an earlier action.
                     }
                 }
                 if self.world.limit_hit().is_some() {
                     return;
                 }
             }
-            if hears_late {
-                self.hear();
+            if is_batched {
+                self.dispatch_events();
             }
-            let stop = stop.min(self.injuries.next_due().unwrap_or(SimTime::NEVER));
+            let stop = stop.min(self.injector.next_due().unwrap_or(SimTime::NEVER));
             if self.world.next_due().is_none_or(|due| stop < due) {
                 self.world.advance(stop.max(self.world.now()));
             }
-            while self.injuries.next_due().is_some_and(|due| due <= self.world.now()) {
-                self.act();
-                self.absorb();
+            while self.injector.next_due().is_some_and(|due| due <= self.world.now()) {
+                self.run_due_faults();
+                self.process_output();
             }
             if until <= self.world.now() {
                 return;
@@ -333,126 +335,134 @@ impl Session {
         }
     }
 
-    /// Carries out what the plan has due.
-    fn act(&mut self) {
-        let Session { injuries, world, population, registry, claims, .. } = self;
-        let struck = injuries.act(world, &(&**population, &**registry, &*claims));
-        // What an operator did before that brought the design up.
+    /// Executes the fault actions that are due.
+    fn run_due_faults(&mut self) {
+        let Session { injector, world, population, registry, claims, .. } = self;
+        let report = injector.run_due(world, &(&**population, &**registry, &*claims));
+        // Commands before time zero are cluster setup.
         let zero = SimTime::START + self.scenario.run.warm_up;
-        for (at, line) in struck.lines {
+        for (at, line) in report.lines {
             let weight = if zero <= at { Weight::Fault } else { Weight::Step };
-            self.story.fault(at, EventId(self.world.events()), line, weight);
+            self.timeline.fault(at, EventId(self.world.events()), line, weight);
         }
-        for at in struck.struck {
-            self.measures.fault_struck(at);
+        for at in report.injected {
+            self.measures.fault_injected(at);
             if zero <= at {
-                // Nobody has heard of the fault yet: who was active still claims to be.
+                // The fault's effects are not processed yet, so the claims still show the state
+                // before it.
                 let active = self.holders(Role::Active).into_iter().map(str::to_string).collect();
-                self.moments.struck(active);
+                self.event_times.on_fault(active);
             }
         }
-        if let Some(behaviour) = &mut self.behaviour {
-            for (at, kind, whom) in &struck.whom {
-                behaviour.struck(*at, *kind, whom);
+        if let Some(coverage) = &mut self.coverage {
+            for (at, kind, victims) in &report.affected {
+                coverage.on_fault(*at, *kind, victims);
             }
         }
-        for at in struck.healed {
+        for at in report.healed {
             self.measures.fault_healed(at);
         }
-        for process in struck.stopped_for_good {
-            self.has_died(process, false); // what it holds itself for matters to nobody any more
+        for process in report.permanently_paused {
+            // A permanently paused process's roles no longer matter.
+            self.on_death(process, false);
         }
-        if self.injuries.all_over() && !self.healed_demanded && self.injuries.all_heal() {
-            self.healed_demanded = true;
-            self.world.note(ProcessId::NOBODY, Fact::Healed);
+        if self.injector.all_over() && !self.heal_recorded && self.injector.all_heal() {
+            self.heal_recorded = true;
+            self.world.record(ProcessId::NONE, HistoryEvent::Healed);
         }
     }
 
-    /// Takes the world's news to all who watch.
-    fn absorb(&mut self) {
-        let is_rare = self.world.has_more_than_notes();
-        let mut heard = is_rare && self.absorb_turns();
-        if let Some(behaviour) = &mut self.behaviour {
+    /// Passes the world's pending output to all observers.
+    fn process_output(&mut self) {
+        let is_rare = self.world.has_non_history_output();
+        let mut had_events = is_rare && self.process_transitions();
+        if let Some(coverage) = &mut self.coverage {
             self.world
-                .drain_passed()
-                .for_each(|one| behaviour.passed(one.at, one.process, one.mark));
+                .drain_tracepoints()
+                .for_each(|passed| coverage.on_tracepoint(passed.at, passed.process, passed.mark));
         }
-        heard |= self.hear();
-        if heard {
-            let Session { injuries, world, population, registry, claims, .. } = self;
-            injuries.aim(world, &(&**population, &**registry, &*claims));
+        had_events |= self.dispatch_events();
+        if had_events {
+            let Session { injector, world, population, registry, claims, .. } = self;
+            injector.retarget_crash_points(world, &(&**population, &**registry, &*claims));
         }
         if is_rare {
-            self.absorb_breaks_and_hits();
+            self.process_invariants_and_hits();
         }
     }
 
-    /// Whether anything was noted before them.
+    /// Handles process lifecycle changes. Returns whether any history entries preceded them.
     #[cold]
-    fn absorb_turns(&mut self) -> bool {
-        let turns = self.world.take_turns();
-        // A process that dies in the middle of a step has said something before.
-        let heard = !turns.is_empty() && self.hear();
-        turns.into_iter().for_each(|turn| self.on_turn(turn));
-        heard
+    fn process_transitions(&mut self) -> bool {
+        let transitions = self.world.take_lifecycle_events();
+        // A process that crashes mid-step may have recorded events first.
+        let had_events = !transitions.is_empty() && self.dispatch_events();
+        transitions.into_iter().for_each(|transition| self.on_transition(transition));
+        had_events
     }
 
     #[cold]
-    fn absorb_breaks_and_hits(&mut self) {
-        for broken in self.world.take_broken() {
+    fn process_invariants_and_hits(&mut self) {
+        for broken in self.world.take_violations() {
             let event = EventId(self.world.events());
-            self.oracle.broken(broken.name, (broken.at, event, broken.process));
+            self.oracle.report_invariant(broken.name, (broken.at, event, broken.process));
         }
         for hit in self.world.take_hits() {
-            let Session { injuries, world, population, registry, claims, .. } = self;
-            injuries.on_hit(hit, world, &(&**population, &**registry, &*claims));
+            let Session { injector, world, population, registry, claims, .. } = self;
+            injector.on_hit(hit, world, &(&**population, &**registry, &*claims));
         }
     }
 
-    fn on_turn(&mut self, turn: Turn) {
-        let Turn { at, process, life } = turn;
-        self.turns.push(turn);
-        self.story.turn(at, EventId(self.world.events()), self.world.process_name(process), life);
+    fn on_transition(&mut self, transition: LifecycleEvent) {
+        let LifecycleEvent { at, process, life } = transition;
+        self.transitions.push(transition);
+        self.timeline.on_transition(
+            at,
+            EventId(self.world.events()),
+            self.world.process_name(process),
+            life,
+        );
         match life {
-            Life::Started => {
+            Lifecycle::Started => {
                 let intact = self.volume_is_intact(process);
-                self.world.note(process, Fact::Started { intact });
+                self.world.record(process, HistoryEvent::Started { intact });
             }
-            Life::Exited(_) => self.has_died(process, true),
-            Life::Killed => self.has_died(process, false),
-            Life::Stopped => self.measures.process_stopped(process, at),
-            Life::Resumed => self.measures.process_resumed(process, at),
+            Lifecycle::Exited(_) => self.on_death(process, true),
+            Lifecycle::Killed => self.on_death(process, false),
+            Lifecycle::Stopped => self.measures.process_stopped(process, at),
+            Lifecycle::Resumed => self.measures.process_resumed(process, at),
         }
     }
 
-    fn has_died(&mut self, process: ProcessId, by_itself: bool) {
-        if self.world.is_on_errand(process) && !self.world.is_alive(process) {
+    fn on_death(&mut self, process: ProcessId, by_itself: bool) {
+        if self.world.is_running_command(process) && !self.world.is_alive(process) {
             let at = (self.world.now(), EventId(self.world.events()));
-            self.story.errand_lost(at, self.world.process_name(process));
+            self.timeline.on_command_interrupted(at, self.world.process_name(process));
         }
-        self.world.note(process, Fact::Died { by_itself });
+        self.world.record(process, HistoryEvent::Died { by_itself });
         self.measures.process_ended(process, self.world.now());
-        // The dead hold nothing; nobody else can say so.
+        // A dead process cannot record the loss of its roles, so do it here.
         for claim in self.claims.of(process) {
             let (resource, role, term) = (claim.resource, claim.role, claim.term);
-            self.world.note(process, Fact::RoleLost { resource, role, term });
+            self.world.record(process, HistoryEvent::RoleLost { resource, role, term });
         }
     }
 
-    /// Whether no fault so far has taken anything from the process's volume that was durable.
+    /// Whether no fault so far has destroyed durable data on the process's volume.
     fn volume_is_intact(&self, process: ProcessId) -> bool {
-        let fates = self.injuries.fates().into_iter().zip(self.injuries.faults());
-        let mut spoilt = fates.filter(|(_, fault)| fault.kind.spoils_a_disk());
-        !spoilt.any(|(injury, _)| match &injury.fate {
-            Fate::Struck { processes, hosts, .. } => {
-                let there = |host: &HostId| self.world.processes_on(*host).contains(&process);
-                processes.contains(&process) || hosts.iter().any(there)
+        let outcomes = self.injector.outcomes().into_iter().zip(self.injector.faults());
+        let mut damaging = outcomes.filter(|(_, fault)| fault.kind.damages_disk());
+        !damaging.any(|(injection, _)| match &injection.fate {
+            InjectionOutcome::Struck { processes, hosts, .. } => {
+                let runs_process =
+                    |host: &HostId| self.world.processes_on(*host).contains(&process);
+                processes.contains(&process) || hosts.iter().any(runs_process)
             }
-            Fate::NeverStruck(_) => false,
+            InjectionOutcome::NeverStruck(_) => false,
         })
     }
 
-    /// Goes on under another lineage, with new draws.
+    /// Forks the run into `branch`, with different random values from now on.
     #[must_use]
     pub fn fork(&self, branch: u64) -> Session {
         let mut fork = self.clone();
@@ -461,18 +471,20 @@ impl Session {
         fork
     }
 
-    /// Repeats a lineage from the start. It counts the events of runs that may rest, and a traced
-    /// one does not: a trace begins with the last fork.
+    /// Replays a lineage from the start.
+    ///
+    /// Its event counts assume fast-forwarding, which tracing disables, so a trace starts at the
+    /// last fork.
     ///
     /// # Errors
-    /// What a role's builder refuses; a fork beyond the horizon.
+    /// Fails if a role's builder rejects its configuration or a fork is beyond the horizon.
     pub fn open_lineage(
         scenario: Arc<Scenario>,
         registry: Arc<Registry>,
         seed: u64,
-        how: (Watch, &Lineage),
+        options: (Watch, &Lineage),
     ) -> Result<Session, String> {
-        let (watch, lineage) = how;
+        let (watch, lineage) = options;
         let untraced = Watch { trace: false, history: watch.history || watch.trace, ..watch };
         let mut session = Session::open(scenario, registry, seed, untraced)?;
         for (events, branch) in lineage.forks() {
@@ -491,22 +503,23 @@ impl Session {
         Ok(session)
     }
 
-    /// Asks every client to stop, and then to read back what was acknowledged; waits for them.
+    /// Stops the load, then waits while clients read back their acknowledged writes.
     pub(super) fn audit(&mut self) {
         self.measures.load_stopped(self.now());
         self.for_clients(|spec| spec.stop_load);
         self.advance(self.now() + SimDuration::from_secs(1));
         self.measures.audit_began(self.now());
         self.audits_open = self.for_clients(|spec| spec.audit);
-        let deadline = self.now() + AUDIT_MAX;
+        let deadline = self.now() + AUDIT_TIMEOUT;
         self.advance_to(deadline, Goal::Audited);
     }
 
-    /// Asks every server what it holds.
+    /// Asks every server to report its state.
     pub(super) fn inspect(&mut self) {
         for placed in Arc::clone(&self.population).all() {
             if self.registry.is_inspected(&placed.built_by) {
-                inspect(&mut self.world, placed.process); // the dead hold nothing
+                // Has no effect on a dead process.
+                inspect(&mut self.world, placed.process);
             }
         }
         self.advance(self.now() + INSPECTION);
@@ -516,20 +529,20 @@ impl Session {
         &mut self,
         command: impl Fn(&crate::systems::ClientSpec) -> fn(&mut World, ProcessId) -> bool,
     ) -> u32 {
-        let mut heard = 0;
+        let mut delivered = 0;
         for index in 0..self.population.all().len() {
             let (role, process) = {
                 let placed = &self.population.all()[index];
                 (self.registry.role(&placed.built_by).and_then(|role| role.client), placed.process)
             };
             if let Some(spec) = role {
-                heard += u32::from(command(&spec)(&mut self.world, process));
+                delivered += u32::from(command(&spec)(&mut self.world, process));
             }
         }
-        heard
+        delivered
     }
 
-    /// Who holds a role now, oldest claim first.
+    /// Returns the current holders of a role, oldest claim first.
     pub fn holders(&self, role: Role) -> Vec<&str> {
         let holders = self.claims.holders(role);
         holders.into_iter().map(|process| self.world.process_name(process)).collect()

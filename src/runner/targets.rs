@@ -1,30 +1,27 @@
-//! Targets: who answers to a name at this moment.
-//!
-//! Here: selectors over claims, roles, hosts, racks and sites, resolved to ids.
-//! Never here: what is done to them.
-//! Modelled on: DESIGN 3.6: a role is a selector over claims in history.
+//! Resolves fault targets (selectors, roles, hosts, racks and sites) to the IDs that they currently
+//! match.
 
 use super::claims::Claims;
-use super::injuries::Who;
+use super::injector::TargetContext;
 use crate::collections::{OrdMap, OrdSet};
-use crate::engine::dice::{Address, Purpose, below, entity, weather};
 use crate::engine::id::{HostId, ProcessId};
+use crate::engine::rng::{Address, Purpose, below, entity, environment_rng};
 use crate::engine::world::World;
 use crate::faults::{Fault, Group, Pick};
 use crate::systems::{self, Population, Registry};
 
 const CHOICE: Purpose = Purpose::named("faults/choice");
 
-/// Whom a fault struck.
+/// The processes or hosts affected by a fault.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) struct Struck {
-    /// Empty for a kind that strikes hosts.
+pub(super) struct Victims {
+    /// Empty for a host fault.
     pub(super) processes: Vec<ProcessId>,
-    /// Empty for a kind that strikes processes.
+    /// Empty for a process fault.
     pub(super) hosts: Vec<HostId>,
 }
 
-impl Struck {
+impl Victims {
     pub(super) fn is_empty(&self) -> bool {
         self.processes.is_empty() && self.hosts.is_empty()
     }
@@ -36,34 +33,35 @@ impl Struck {
     }
 }
 
-/// What names are resolved with.
-pub(super) struct Targets<'a> {
+/// Resolves target names.
+pub(super) struct TargetResolver<'a> {
     pub(super) population: &'a Population,
     pub(super) registry: &'a Registry,
     pub(super) claims: &'a Claims,
     pub(super) seed: u64,
-    /// Who set the fault off.
+    /// The process that fired the fault's trigger.
     pub(super) actor: Option<ProcessId>,
-    /// Drawn into a minority or a majority only if the others are too few.
-    last: Vec<ProcessId>,
+    /// Chosen for a minority or majority only if there are too few others.
+    last_resort: Vec<ProcessId>,
 }
 
-impl<'a> Targets<'a> {
-    pub(super) const fn of(who: &Who<'a>, seed: u64) -> Targets<'a> {
-        let (population, registry, claims) = *who;
-        Targets { population, registry, claims, seed, actor: None, last: Vec::new() }
+impl<'a> TargetResolver<'a> {
+    pub(super) const fn of(context: &TargetContext<'a>, seed: u64) -> TargetResolver<'a> {
+        let (population, registry, claims) = *context;
+        TargetResolver { population, registry, claims, seed, actor: None, last_resort: Vec::new() }
     }
 
-    /// For the other side of a fault, which is drawn from those that are not its target.
-    pub(super) fn opposite(&self, fault: &Fault, world: &World) -> Targets<'a> {
-        Targets { last: self.processes(fault, world), ..*self }
+    /// Returns a resolver for the other side of a fault, which avoids choosing the fault's own
+    /// targets.
+    pub(super) fn opposite(&self, fault: &Fault, world: &World) -> TargetResolver<'a> {
+        TargetResolver { last_resort: self.processes(fault, world), ..*self }
     }
 
-    /// Whom the fault strikes if it strikes now.
-    pub(super) fn resolve(&self, fault: &Fault, world: &World) -> Struck {
+    /// Returns the fault's victims if it were injected now.
+    pub(super) fn resolve(&self, fault: &Fault, world: &World) -> Victims {
         let group = &fault.target.of;
-        if !fault.kind.strikes_hosts() {
-            return Struck { processes: self.processes(fault, world), hosts: Vec::new() };
+        if !fault.kind.targets_hosts() {
+            return Victims { processes: self.processes(fault, world), hosts: Vec::new() };
         }
         let hosts = if let Group::Selector(_) | Group::Beside { .. } = group {
             let chosen = self.processes(fault, world);
@@ -71,35 +69,35 @@ impl<'a> Targets<'a> {
         } else {
             self.hosts_of(group, world)
         };
-        Struck { processes: Vec::new(), hosts: unique(hosts) }
+        Victims { processes: Vec::new(), hosts: unique(hosts) }
     }
 
-    /// The processes that answer to the fault's target, whatever its kind strikes.
+    /// Returns the processes that match the fault's target, even for a host fault.
     pub(super) fn processes(&self, fault: &Fault, world: &World) -> Vec<ProcessId> {
         unique(self.picked(&fault.target.of, (&fault.name, fault.target.pick), world))
     }
 
-    fn picked(&self, group: &Group, how: (&str, Pick), world: &World) -> Vec<ProcessId> {
+    fn picked(&self, group: &Group, selection: (&str, Pick), world: &World) -> Vec<ProcessId> {
         if let Group::Selector(name) = group {
-            self.select(name, how, world, |_| true)
+            self.select(name, selection, world, |_| true)
         } else if let Group::Beside { role, whom } = group {
-            let whom = self.picked(whom, how, world);
+            let whom = self.picked(whom, selection, world);
             let hosts: Vec<HostId> = whom.iter().map(|process| world.host_of(*process)).collect();
             let is_beside = |process: &ProcessId| hosts.contains(&world.host_of(*process));
             match self.registry.role(role) {
                 Some(_) => self.of_role(role).into_iter().filter(is_beside).collect(),
                 None if role == Group::SERVERS => {
-                    let daemons = self.population.all().iter().filter(|one| one.load.is_none());
-                    daemons.map(|one| one.process).filter(is_beside).collect()
+                    let daemons =
+                        self.population.all().iter().filter(|placed| placed.load.is_none());
+                    daemons.map(|placed| placed.process).filter(is_beside).collect()
                 }
-                None => self.select(role, how, world, is_beside),
+                None => self.select(role, selection, world, is_beside),
             }
         } else {
             self.processes_of(group, world)
         }
     }
 
-    /// The processes that a group means.
     pub(super) fn processes_of(&self, group: &Group, world: &World) -> Vec<ProcessId> {
         match group {
             Group::Selector(_) | Group::Beside { .. } => self.picked(group, ("", Pick::All), world),
@@ -120,7 +118,6 @@ impl<'a> Targets<'a> {
         }
     }
 
-    /// The hosts that a group means.
     pub(super) fn hosts_of(&self, group: &Group, world: &World) -> Vec<HostId> {
         match group {
             Group::Selector(_)
@@ -138,8 +135,8 @@ impl<'a> Targets<'a> {
             Group::Domain(name) => world.hosts_in_domain(name),
             Group::RegionOf(site) => world.hosts_around(site),
             Group::Servers => {
-                let daemons = self.population.all().iter().filter(|one| one.load.is_none());
-                Vec::from_iter(OrdSet::from_iter(daemons.map(|one| one.host)))
+                let daemons = self.population.all().iter().filter(|placed| placed.load.is_none());
+                Vec::from_iter(OrdSet::from_iter(daemons.map(|placed| placed.host)))
             }
             Group::Everything => world.hosts(),
         }
@@ -149,85 +146,99 @@ impl<'a> Targets<'a> {
         self.population.of_role(role).map(|placed| placed.process).collect()
     }
 
-    /// Whom a selector finds among those of its role that `counts`.
+    /// Evaluates a selector over the processes of its role that satisfy `eligible`.
     fn select(
         &self,
         name: &str,
-        how: (&str, Pick),
+        selection: (&str, Pick),
         world: &World,
-        counts: impl Fn(&ProcessId) -> bool,
+        eligible: impl Fn(&ProcessId) -> bool,
     ) -> Vec<ProcessId> {
-        let (fault, pick) = how;
+        let (fault, pick) = selection;
         let Some(spec) = self.registry.selectors().find(|spec| spec.name == name) else {
             return Vec::new();
         };
-        let all: Vec<_> = self.of_role(spec.of).into_iter().filter(counts).collect();
+        let all: Vec<_> = self.of_role(spec.of).into_iter().filter(eligible).collect();
         let found = match spec.who {
-            systems::Who::Holds(role) => {
+            systems::SelectionRule::Holds(role) => {
                 let mut holders = self.claims.holders(role);
                 holders.retain(|holder| all.contains(holder));
                 holders
             }
-            systems::Who::HoldsNot(role) => {
+            systems::SelectionRule::HoldsNot(role) => {
                 let holders = self.claims.holders(role);
-                let not =
+                let lacks_role =
                     |process: &&ProcessId| world.is_alive(**process) && !holders.contains(process);
-                all.iter().filter(not).copied().collect()
+                all.iter().filter(lacks_role).copied().collect()
             }
-            systems::Who::Stores => {
+            systems::SelectionRule::Stores => {
                 let mut stored = self.claims.stored().to_vec();
                 stored.retain(|process| all.contains(process));
                 stored
             }
-            systems::Who::Busiest => {
+            systems::SelectionRule::Busiest => {
                 let mut all = all.clone();
-                // Connections to a host that has vanished stay open for long.
-                if pick != Pick::All && all.iter().any(|one| world.is_alive(*one)) {
-                    all.retain(|one| world.is_alive(*one));
+                // Skip dead processes, since connections to a vanished host stay open for a long
+                // time.
+                if pick != Pick::All && all.iter().any(|process| world.is_alive(*process)) {
+                    all.retain(|process| world.is_alive(*process));
                 }
                 all.sort_by_key(|process| world.connections_to(*process));
                 all
             }
-            systems::Who::Minority => return self.draw(&all, |voters| (voters - 1) / 2, fault),
-            systems::Who::Majority => return self.draw(&all, |voters| voters / 2 + 1, fault),
+            systems::SelectionRule::Minority => {
+                return self.sample_per_group(&all, |voters| (voters - 1) / 2, fault);
+            }
+            systems::SelectionRule::Majority => {
+                return self.sample_per_group(&all, |voters| voters / 2 + 1, fault);
+            }
         };
-        // Which of two clusters came up last is chance, and the second may serve nobody.
+        // Pick within the first cluster. Startup order is random, and another cluster may have no
+        // clients.
         let first = found.iter().copied().min();
         let group = |process| self.population.of_process(process).map(|placed| &placed.group);
-        let mut near = found.iter().copied().filter(|one| group(*one) == first.and_then(group));
+        let mut same_cluster =
+            found.iter().copied().filter(|process| group(*process) == first.and_then(group));
         match pick {
             Pick::All => found,
-            Pick::Newest => near.next_back().into_iter().collect(),
+            Pick::Newest => same_cluster.next_back().into_iter().collect(),
             Pick::First => first.into_iter().collect(),
-            Pick::Oldest => near.next().into_iter().collect(),
+            Pick::Oldest => same_cluster.next().into_iter().collect(),
         }
     }
 
-    /// So many of each group, which is a quorum of its own; addressed by the fault's name.
-    fn draw(&self, of: &[ProcessId], count: fn(usize) -> usize, fault: &str) -> Vec<ProcessId> {
+    /// Samples `count(n)` of the n members of each group, seeded by the fault's name.
+    fn sample_per_group(
+        &self,
+        candidates: &[ProcessId],
+        count: fn(usize) -> usize,
+        fault: &str,
+    ) -> Vec<ProcessId> {
         let mut quorums: OrdMap<Option<&str>, Vec<ProcessId>> = OrdMap::new();
-        for placed in self.population.all().iter().filter(|placed| of.contains(&placed.process)) {
+        for placed in
+            self.population.all().iter().filter(|placed| candidates.contains(&placed.process))
+        {
             quorums.entry(placed.group.as_deref()).or_default().push(placed.process);
         }
-        let some = |voters: Vec<ProcessId>| {
+        let sample = |voters: Vec<ProcessId>| {
             let count = count(voters.len());
             let mut voters = self.shuffled(voters, fault);
-            voters.sort_by_key(|voter| self.last.contains(voter));
+            voters.sort_by_key(|voter| self.last_resort.contains(voter));
             voters.into_iter().take(count)
         };
-        let mut drawn: Vec<ProcessId> = quorums.into_values().flat_map(some).collect();
+        let mut drawn: Vec<ProcessId> = quorums.into_values().flat_map(sample).collect();
         drawn.sort_unstable();
         drawn
     }
 
-    /// All of them in an order that is addressed by the fault's name.
-    pub(super) fn shuffled<T>(&self, mut of: Vec<T>, fault: &str) -> Vec<T> {
+    /// Shuffles the items, seeded by the fault's name.
+    pub(super) fn shuffled<T>(&self, mut items: Vec<T>, fault: &str) -> Vec<T> {
         let address = Address { seed: self.seed, lineage: 0, entity: entity(fault) };
-        let mut weather = weather(address, CHOICE, 0);
+        let mut rng = environment_rng(address, CHOICE, 0);
         let mut drawn = Vec::new();
-        while !of.is_empty() {
-            let at = below(weather.word(), of.len() as u64);
-            drawn.push(of.swap_remove(usize::try_from(at).expect("an index")));
+        while !items.is_empty() {
+            let at = below(rng.word(), items.len() as u64);
+            drawn.push(items.swap_remove(usize::try_from(at).expect("an index")));
         }
         drawn
     }
@@ -235,9 +246,9 @@ impl<'a> Targets<'a> {
 
 fn unique<T: Ord + Copy>(all: Vec<T>) -> Vec<T> {
     let mut seen = Vec::new();
-    for one in all {
-        if !seen.contains(&one) {
-            seen.push(one);
+    for item in all {
+        if !seen.contains(&item) {
+            seen.push(item);
         }
     }
     seen

@@ -1,9 +1,4 @@
-//! Warm: one warm-up for all disasters of a design.
-//!
-//! Here: a run without disaster up to the zero of its clock, how it goes on under one; those that
-//! may be asked for again.
-//! Never here: which runs there are.
-//! Modelled on: DESIGN 3.5; warm starts of gem5 and SimPoint.
+//! Shares one warm-up among all disasters of a design, like warm starts in gem5 and SimPoint.
 
 use std::sync::{Arc, Mutex, PoisonError};
 
@@ -15,24 +10,25 @@ use crate::faults::Fault;
 use crate::scenario::Scenario;
 use crate::systems::Registry;
 
-/// How many faults of a scenario bring its design up before its clock is at zero; none: one of them
-/// stands behind a disaster, so that there is no common beginning.
-fn common(scenario: &Scenario) -> Option<usize> {
-    let first = scenario.faults.iter().take_while(|fault| fault.brings_up()).count();
-    (!scenario.faults[first..].iter().any(Fault::brings_up)).then_some(first)
+/// Returns the number of leading setup commands, or `None` if one follows a real fault, which
+/// prevents sharing the warm-up.
+fn setup_count(scenario: &Scenario) -> Option<usize> {
+    let first = scenario.faults.iter().take_while(|fault| fault.is_setup()).count();
+    (!scenario.faults[first..].iter().any(Fault::is_setup)).then_some(first)
 }
 
-/// The design alone; none: there is no such thing.
+/// Returns the scenario with only its setup commands, if they can be separated.
 fn without_disaster(scenario: &Scenario) -> Option<Scenario> {
-    let faults = scenario.faults[..common(scenario)?].to_vec();
+    let faults = scenario.faults[..setup_count(scenario)?].to_vec();
     Some(Scenario { faults, hash: 0, ..scenario.clone() })
 }
 
 impl Session {
-    /// The warm-up of a design. Its plan stays open: that what brings it up is over is no heal.
+    /// Runs a design's warm-up. The fault plan stays open, so that the end of setup does not count
+    /// as all faults having healed.
     ///
     /// # Errors
-    /// What a role's builder refuses.
+    /// Fails if a role's builder rejects its configuration.
     pub fn warm_up(
         design: Arc<Scenario>,
         registry: Arc<Registry>,
@@ -40,58 +36,61 @@ impl Session {
     ) -> Result<Session, String> {
         let zero = SimTime::START + design.run.warm_up;
         let mut session = Session::open(design, registry, seed, watch)?;
-        session.injuries.keep_open(true);
+        session.injector.keep_open(true);
         session.advance(zero);
         Ok(session)
     }
 
-    /// Keeps no causes, which is faster: the same history, and outages without phases.
-    pub const fn leave_unexplained(&mut self) {
-        self.injuries.leave_unexplained();
+    /// Disables cause recording for speed, so outages have no phases. The run also no longer waits
+    /// for operator commands to finish.
+    pub const fn disable_diagnostics(&mut self) {
+        self.injector.disable_diagnostics();
     }
 
-    /// Goes on under a disaster: the run is the same as if it had been opened with that scenario.
+    /// Continues with the faults of `scenario`. The run is identical to one opened with that
+    /// scenario.
     ///
     /// # Panics
-    /// If what brings the design up stands behind a disaster.
+    /// Panics if a setup command follows a real fault.
     #[must_use]
-    pub fn under(mut self, scenario: Arc<Scenario>) -> Session {
-        let first = common(&scenario).expect("it has the warm-up of its design");
-        self.injuries.add(&scenario.faults[first..]);
-        self.injuries.keep_open(false);
+    pub fn continue_with(mut self, scenario: Arc<Scenario>) -> Session {
+        let first = setup_count(&scenario).expect("it has the warm-up of its design");
+        self.injector.add(&scenario.faults[first..]);
+        self.injector.keep_open(false);
         self.scenario = scenario;
         self
     }
 }
 
-/// Seeds whose warm-ups are kept: threads are at one or two of them at a time.
+/// Warm-ups are kept for seeds within this distance. Threads work on one or two seeds at a time.
 const SEEDS_KEPT: u64 = 3;
 
-/// The warm-ups of a campaign.
+/// A cache of the warm-ups that a campaign's scenarios share.
 pub struct WarmUps<'a> {
     scenarios: &'a [Option<Arc<Scenario>>],
     registry: Arc<Registry>,
     watch: Watch,
-    /// By scenario: its design, if another scenario has the same.
+    /// For each scenario, the index of its design in `shared`, if another scenario has the same
+    /// design.
     designs: Vec<Option<usize>>,
     shared: Vec<Arc<Scenario>>,
-    kept: Mutex<OrdMap<(u64, usize), Session>>,
+    cache: Mutex<OrdMap<(u64, usize), Session>>,
 }
 
 impl<'a> WarmUps<'a> {
-    /// Of these scenarios.
+    /// Groups the scenarios by design.
     pub fn new(
         scenarios: &'a [Option<Arc<Scenario>>],
         registry: Arc<Registry>,
         watch: Watch,
     ) -> WarmUps<'a> {
         let mut known: Vec<(Arc<Scenario>, Vec<usize>)> = Vec::new();
-        for (at, scenario) in scenarios.iter().enumerate() {
+        for (index, scenario) in scenarios.iter().enumerate() {
             let design = scenario.as_deref().and_then(without_disaster);
             let Some(design) = design else { continue };
             match known.iter_mut().find(|(other, _)| **other == design) {
-                Some((_, users)) => users.push(at),
-                None => known.push((Arc::new(design), vec![at])),
+                Some((_, users)) => users.push(index),
+                None => known.push((Arc::new(design), vec![index])),
             }
         }
         known.retain(|(_, users)| 1 < users.len());
@@ -100,31 +99,31 @@ impl<'a> WarmUps<'a> {
             users.iter().for_each(|user| designs[*user] = Some(design));
         }
         let shared = known.into_iter().map(|(design, _)| design).collect();
-        WarmUps { scenarios, registry, watch, designs, shared, kept: Mutex::default() }
+        WarmUps { scenarios, registry, watch, designs, shared, cache: Mutex::default() }
     }
 
-    /// The run of a scenario and a seed, whoever has made its beginning.
+    /// Runs the scenario with this index, reusing a cached warm-up if possible.
     ///
     /// # Panics
-    /// If there is no such scenario, or it cannot be built.
+    /// Panics if the scenario does not exist or cannot be built.
     pub fn run(&self, scenario: usize, seed: u64) -> Record {
-        let at = scenario;
-        let scenario = self.scenarios[at].clone().expect("an applicable disaster");
+        let index = scenario;
+        let scenario = self.scenarios[index].clone().expect("an applicable disaster");
         let registry = self.registry.clone();
-        let Some(design) = self.designs[at] else {
+        let Some(design) = self.designs[index] else {
             let session = Session::open(scenario, registry, seed, self.watch);
             return session.expect("it can be built").finish();
         };
-        let kept = || self.kept.lock().unwrap_or_else(PoisonError::into_inner);
-        let known = kept().get(&(seed, design)).cloned();
+        let cache = || self.cache.lock().unwrap_or_else(PoisonError::into_inner);
+        let known = cache().get(&(seed, design)).cloned();
         let warm = known.unwrap_or_else(|| {
             let warm = Session::warm_up(self.shared[design].clone(), registry, (seed, self.watch));
             let warm = warm.expect("it can be built");
-            let mut kept = kept();
-            kept.retain(|(other, _), _| other.abs_diff(seed) < SEEDS_KEPT);
-            kept.insert((seed, design), warm.clone());
+            let mut cache = cache();
+            cache.retain(|(other, _), _| other.abs_diff(seed) < SEEDS_KEPT);
+            cache.insert((seed, design), warm.clone());
             warm
         });
-        warm.under(scenario).finish()
+        warm.continue_with(scenario).finish()
     }
 }

@@ -100,13 +100,13 @@ mod tests {
 
     #[test]
     fn old_names_are_registered_and_new_names_hide_nothing() {
-        let words = Vocabulary::of(&Registry::builtin());
-        let keys = words.sections.iter().flat_map(|section| section.keys);
-        let profiles = words.sections.iter().flat_map(|section| section.profiles);
+        let vocabulary = Vocabulary::of(&Registry::builtin());
+        let keys = vocabulary.sections.iter().flat_map(|section| section.keys);
+        let profiles = vocabulary.sections.iter().flat_map(|section| section.profiles);
         for (topic, names) in [
             ("faults", KINDS.to_vec()),
             ("measures", MEASURES.iter().map(|measure| measure.0).collect()),
-            ("commands", words.commands.iter().map(|command| command.name).collect()),
+            ("commands", vocabulary.commands.iter().map(|command| command.name).collect()),
             ("keys", keys.map(|key| key.name()).collect()),
             ("profiles", profiles.map(|profile| profile.0).collect()),
         ] {

@@ -1,16 +1,13 @@
-//! Bounds: objectives and expectations: a measure, over which runs, and what it must lie in.
-//!
-//! Here: `rto_p99 < 60s`, `hdfs-meta-read.rto = 10s..13s`, `lost_acked = 0`.
-//! Never here: how a measure is computed.
-//! Modelled on: service-level objectives as operators write them.
+//! Parses objectives and expectations, such as `rto_p99 < 60s`, `hdfs-meta-read.rto = 10s..13s` and
+//! `lost_acked = 0`.
 
 use super::aliases::internal_name;
-use super::complaint::{Place, Wrong, shortened};
+use super::diagnostic::{SourcePos, SpannedError, shortened};
 use super::model::{Bound, Measure, Objective, Statistic};
 use super::vocabulary::Vocabulary;
-use crate::engine::config::parse_span;
+use crate::engine::config::parse_duration;
 
-/// Names of measures, and whether they are spans.
+/// The name of each measure, and whether it is a duration.
 pub const MEASURES: &[(&str, Measure, bool)] = &[
     ("rto", Measure::Rto, true),
     ("rto_first", Measure::RtoFirst, true),
@@ -33,39 +30,48 @@ pub const MEASURES: &[(&str, Measure, bool)] = &[
 
 /// Reads `rto_p99 < 60s`.
 pub(super) fn read_objective(
-    place: Place,
+    place: SourcePos,
     text: &str,
-    words: &Vocabulary,
-) -> Result<Objective, Wrong> {
+    vocabulary: &Vocabulary,
+) -> Result<Objective, SpannedError> {
     let at = text.find(['<', '>', '=']).ok_or_else(|| {
-        Wrong::at(place, format!("objective \"{}\" has no comparison operator", shortened(text)))
-            .hint("for example, \"rto_p99 < 60s\" or \"lost_acked = 0\"")
+        SpannedError::at(
+            place,
+            format!("objective \"{}\" has no comparison operator", shortened(text)),
+        )
+        .hint("for example, \"rto_p99 < 60s\" or \"lost_acked = 0\"")
     })?;
-    read_measure((place, text[..at].trim()), (place, text[at..].trim()), words)
+    read_measure((place, text[..at].trim()), (place, text[at..].trim()), vocabulary)
 }
 
 /// Reads a measure's name and its bound.
 pub(super) fn read_measure(
-    (place, name): (Place, &str),
-    (bound_place, bound): (Place, &str),
-    words: &Vocabulary,
-) -> Result<Objective, Wrong> {
-    let (service, of) = match name.rsplit_once('.') {
-        Some((service, of)) if words.service(service).is_some() => (Some(service), of),
+    (place, name): (SourcePos, &str),
+    (bound_place, bound): (SourcePos, &str),
+    vocabulary: &Vocabulary,
+) -> Result<Objective, SpannedError> {
+    let (service, measure_name) = match name.rsplit_once('.') {
+        Some((service, measure_name)) if vocabulary.service(service).is_some() => {
+            (Some(service), measure_name)
+        }
         Some((service, _)) => {
-            let known = words.services.iter().map(|service| service.name);
-            return Err(Wrong::unknown(place, "service", service, known));
+            let known = vocabulary.services.iter().map(|service| service.name);
+            return Err(SpannedError::unknown(place, "service", service, known));
         }
         None => (None, name),
     };
-    let row = |of: &str| MEASURES.iter().find(|row| row.0 == internal_name("measures", of));
-    let (row, statistic) = match (row(of), of.rsplit_once('_')) {
+    let row = |measure_name: &str| {
+        MEASURES.iter().find(|row| row.0 == internal_name("measures", measure_name))
+    };
+    let (row, statistic) = match (row(measure_name), measure_name.rsplit_once('_')) {
         (Some(row), _) => (row, Statistic::Each),
-        (None, Some((of, suffix))) => match (row(of), statistic(suffix)) {
+        (None, Some((measure_name, suffix))) => match (row(measure_name), statistic(suffix)) {
             (Some(row), Some(statistic)) => (row, statistic),
             (Some(_), None) => {
-                let claim = format!("unknown statistic \"{}\"", shortened(suffix));
-                return Err(Wrong::at(place, claim).hint("use p50, p95, p99, p999, mean or max"));
+                let message = format!("unknown statistic \"{}\"", shortened(suffix));
+                return Err(
+                    SpannedError::at(place, message).hint("use p50, p95, p99, p999, mean or max")
+                );
             }
             (None, _) => return Err(unknown_measure(place, name)),
         },
@@ -80,8 +86,8 @@ pub(super) fn read_measure(
     Ok(Objective { text, service, measure: row.1, statistic, bound })
 }
 
-fn unknown_measure(place: Place, name: &str) -> Wrong {
-    Wrong::unknown_in("measures", place, "measure", name, MEASURES.iter().map(|row| row.0))
+fn unknown_measure(place: SourcePos, name: &str) -> SpannedError {
+    SpannedError::unknown_in("measures", place, "measure", name, MEASURES.iter().map(|row| row.0))
 }
 
 fn statistic(suffix: &str) -> Option<Statistic> {
@@ -98,34 +104,39 @@ fn statistic(suffix: &str) -> Option<Statistic> {
     }
 }
 
-/// Reads `< 60s`, `>= 3`, `10s..13s`, `0`. Spans in nanoseconds.
-pub(super) fn read_bound(place: Place, text: &str, is_span: bool) -> Result<Bound, Wrong> {
+/// Parses a bound such as `< 60s`, `>= 3`, `10s..13s` or `0`. Durations are converted to
+/// nanoseconds.
+pub(super) fn read_bound(
+    place: SourcePos,
+    text: &str,
+    is_duration: bool,
+) -> Result<Bound, SpannedError> {
     let text = text.trim();
     let text = text.strip_prefix('=').unwrap_or(text).trim();
     let value = |text: &str| {
         let text = text.trim();
-        match (is_span, text) {
+        match (is_duration, text) {
             (true, "0") => Ok(0),
-            (true, _) => parse_span(text, None)
-                .map(|span| span.as_nanos())
-                .map_err(|why| Wrong::at(place, shortened(&why))),
+            (true, _) => parse_duration(text, None)
+                .map(|duration| duration.as_nanos())
+                .map_err(|error| SpannedError::at(place, shortened(&error))),
             (false, _) => text.parse::<u64>().map_err(|_| {
-                let claim = format!("expected a whole number, found \"{}\"", shortened(text));
-                Wrong::at(place, claim)
+                let message = format!("expected a whole number, found \"{}\"", shortened(text));
+                SpannedError::at(place, message)
             }),
         }
     };
-    let nothing =
-        || Wrong::at(place, format!("no value can satisfy the bound {}", shortened(text)));
+    let unsatisfiable =
+        || SpannedError::at(place, format!("no value can satisfy the bound {}", shortened(text)));
     let upto = |high: u64| Bound { low: 0, high: Some(high) };
     let bound = if let Some(rest) = text.strip_prefix("<=") {
         upto(value(rest)?)
     } else if let Some(rest) = text.strip_prefix('<') {
-        upto(value(rest)?.checked_sub(1).ok_or_else(nothing)?)
+        upto(value(rest)?.checked_sub(1).ok_or_else(unsatisfiable)?)
     } else if let Some(rest) = text.strip_prefix(">=") {
         Bound { low: value(rest)?, high: None }
     } else if let Some(rest) = text.strip_prefix('>') {
-        Bound { low: value(rest)?.checked_add(1).ok_or_else(nothing)?, high: None }
+        Bound { low: value(rest)?.checked_add(1).ok_or_else(unsatisfiable)?, high: None }
     } else if let Some((low, high)) = text.split_once("..") {
         Bound { low: value(low)?, high: Some(value(high)?) }
     } else {
@@ -133,7 +144,7 @@ pub(super) fn read_bound(place: Place, text: &str, is_span: bool) -> Result<Boun
         Bound { low: exact, high: Some(exact) }
     };
     match bound.high {
-        Some(high) if high < bound.low => Err(nothing()),
+        Some(high) if high < bound.low => Err(unsatisfiable()),
         Some(_) | None => Ok(bound),
     }
 }
@@ -142,12 +153,12 @@ pub(super) fn read_bound(place: Place, text: &str, is_span: bool) -> Result<Boun
 mod tests {
     use super::*;
 
-    fn read(text: &str) -> Result<Objective, Wrong> {
-        read_objective(Place::default(), text, &Vocabulary::default())
+    fn read(text: &str) -> Result<Objective, SpannedError> {
+        read_objective(SourcePos::default(), text, &Vocabulary::default())
     }
 
     #[test]
-    fn a_bound_is_read_with_its_statistic() {
+    fn parses_bound_and_statistic() {
         let objective = read("rto_p99 < 60s").unwrap();
         assert_eq!(objective.statistic, Statistic::Quantile(990));
         assert_eq!(objective.bound, Bound { low: 0, high: Some(59_999_999_999) });
@@ -159,7 +170,7 @@ mod tests {
     }
 
     #[test]
-    fn nonsense_is_refused_with_the_nearest_word() {
+    fn rejects_invalid_objective_with_suggestion() {
         assert_eq!(read("rt0 < 1s").unwrap_err().hint.unwrap(), "did you mean \"rto\"?");
         assert_eq!(read("rto < 0").unwrap_err().claim, "no value can satisfy the bound < 0");
         assert!(read("rto_p100 < 1s").is_err(), "it would be p10.0");

@@ -1,8 +1,5 @@
-//! Fault format: every field that a fault may have in a file.
-//!
-//! Here: kinds as they are written, triggers, and which fields there are.
-//! Never here: which of them a kind takes (`kinds`), what they mean to a run.
-//! Modelled on: as `format`.
+//! The schema of a fault and its triggers in a scenario file. `kinds` checks which fields each kind
+//! accepts.
 
 use super::format::{BANDWIDTH, NAME, NAMES};
 use super::shape::{Field, Names, Shape};
@@ -15,21 +12,25 @@ const GROUP: Shape = Shape::Text(
 const GROUPS: Shape = Shape::Either(&[GROUP, Shape::List(&GROUP)]);
 
 const TRIGGER: &[Field] = &[
-    Field::may("mark", Shape::Name(Names::Mark), "fires when a process reaches this tracepoint"),
-    Field::may("note", Shape::Name(Names::Note), "fires when this event is recorded"),
-    Field::may("claimed", ROLE_STATE, "fires when a process enters this state"),
-    Field::may("lost", ROLE_STATE, "fires when a process leaves this state or exits in it"),
-    Field::may("over", Shape::OneOf(&["others"]), "fires when all other faults have ended"),
-    Field::may("nth", Shape::Count, "fire on this occurrence after the warm-up; default: 1"),
-    Field::may("since", Shape::Span, "count occurrences from this scenario time; default: 0s"),
-    Field::may(
+    Field::optional(
+        "mark",
+        Shape::Name(Names::Mark),
+        "fires when a process reaches this tracepoint",
+    ),
+    Field::optional("note", Shape::Name(Names::Note), "fires when this event is recorded"),
+    Field::optional("claimed", ROLE_STATE, "fires when a process enters this state"),
+    Field::optional("lost", ROLE_STATE, "fires when a process leaves this state or exits in it"),
+    Field::optional("over", Shape::OneOf(&["others"]), "fires when all other faults have ended"),
+    Field::optional("nth", Shape::Count, "fire on this occurrence after the warm-up; default: 1"),
+    Field::optional("since", Shape::Span, "count occurrences from this scenario time; default: 0s"),
+    Field::optional(
         "before",
         Shape::Span,
         "deadline at which `on` skips the fault and `until` ends it; default: none",
     ),
-    Field::may("by", GROUP, "count only occurrences in these processes; default: all"),
-    Field::may("after", Shape::Span, "delay after the trigger fires; default: 0s"),
-    Field::may(
+    Field::optional("by", GROUP, "count only occurrences in these processes; default: all"),
+    Field::optional("after", Shape::Span, "delay after the trigger fires; default: 0s"),
+    Field::optional(
         "effects",
         Shape::Count,
         "kill, power-loss: crash the target in the step that reaches the tracepoint, after this \
@@ -39,7 +40,7 @@ const TRIGGER: &[Field] = &[
 
 const ROLE_STATE: Shape = Shape::OneOf(&["active", "standby", "leader", "follower", "controller"]);
 
-/// Kinds of fault, as written.
+/// The fault kind names accepted in scenario files.
 pub const KINDS: &[&str] = &[
     "kill",
     "stop",
@@ -76,117 +77,117 @@ pub const KINDS: &[&str] = &[
 ];
 
 pub(super) const FAULT: &[Field] = &[
-    Field::may("name", NAME, "unique name; default: derived from the kind and target"),
-    Field::must("kind", Shape::OneOf(KINDS), "the type of fault; see `hadr list faults`"),
-    Field::may("target", GROUP, "processes or hosts to affect; optional for admin"),
-    Field::may(
+    Field::optional("name", NAME, "unique name; default: derived from the kind and target"),
+    Field::required("kind", Shape::OneOf(KINDS), "the type of fault; see `hadr list faults`"),
+    Field::optional("target", GROUP, "processes or hosts to affect; optional for admin"),
+    Field::optional(
         "pick",
         Shape::OneOf(&["newest", "oldest", "first", "all"]),
         "which process to affect if the selector matches several; default: newest",
     ),
-    Field::may("at", Shape::Span, "scenario time at which the fault is injected"),
-    Field::may("within", Shape::Span, "maximum extra delay, random in each run; default: 0s"),
-    Field::may("on", Shape::Table(TRIGGER), "trigger that injects the fault; excludes `at`"),
-    Field::may("for", Shape::Span, "duration of the fault"),
-    Field::may(
+    Field::optional("at", Shape::Span, "scenario time at which the fault is injected"),
+    Field::optional("within", Shape::Span, "maximum extra delay, random in each run; default: 0s"),
+    Field::optional("on", Shape::Table(TRIGGER), "trigger that injects the fault; excludes `at`"),
+    Field::optional("for", Shape::Span, "duration of the fault"),
+    Field::optional(
         "until",
         Shape::Either(&[Shape::OneOf(&["never", "tolerated"]), Shape::Table(TRIGGER)]),
         "trigger that ends the fault, or \"never\" or \"tolerated\"; excludes `for`",
     ),
-    Field::may(
+    Field::optional(
         "give_up",
         Shape::Span,
         "how long to wait for `target` to match before skipping the fault; default: 60s",
     ),
-    Field::may(
+    Field::optional(
         "from",
         GROUPS,
         "network faults: the other side; restore: the process whose volume is copied",
     ),
-    Field::may("except", GROUPS, "network faults: members of `from` that are not affected"),
-    Field::may(
+    Field::optional("except", GROUPS, "network faults: members of `from` that are not affected"),
+    Field::optional(
         "direction",
         Shape::OneOf(&["both", "outgoing", "incoming"]),
         "network faults: affected traffic, relative to the target; default: both",
     ),
-    Field::may(
+    Field::optional(
         "down",
         Shape::Span,
         "flap: duration of each partition; restart: downtime of each process",
     ),
-    Field::may("up", Shape::Span, "flap: time between partitions"),
-    Field::may(
+    Field::optional("up", Shape::Span, "flap: time between partitions"),
+    Field::optional(
         "pause",
         Shape::Span,
         "restart: delay from starting one process to stopping the next; swizzle: delay between \
          hosts",
     ),
-    Field::may(
+    Field::optional(
         "shape",
         Shape::OneOf(&["one", "halves", "bridge", "ring"]),
         "partition: how the hosts are split",
     ),
-    Field::may(
+    Field::optional(
         "share",
         Shape::Amount("a fraction such as 0.01"),
         "loss, duplication: fraction of packets affected",
     ),
-    Field::may("jitter", Shape::Span, "delay: maximum random extra latency; default: 0s"),
-    Field::may("bandwidth", BANDWIDTH, "throttle: bytes per second in each direction"),
-    Field::may(
+    Field::optional("jitter", Shape::Span, "delay: maximum random extra latency; default: 0s"),
+    Field::optional("bandwidth", BANDWIDTH, "throttle: bytes per second in each direction"),
+    Field::optional(
         "message",
         Shape::Name(Names::Message),
         "message-late, message-lost: message type; \"any\" matches all requests and replies",
     ),
-    Field::may(
+    Field::optional(
         "part",
         Shape::OneOf(&["request", "reply"]),
         "message-late, message-lost: affect the request or its reply; default: request",
     ),
-    Field::may(
+    Field::optional(
         "nth",
         Shape::Count,
         "message-late, message-lost: affect only this occurrence; excludes `for` and `until`; \
          default: every occurrence",
     ),
-    Field::may(
+    Field::optional(
         "more",
         Shape::Count,
         "message-late, message-lost: also affect this many messages of any type that follow the \
          nth on the same route; default: 0",
     ),
-    Field::may(
+    Field::optional(
         "files",
         Shape::Text("a kind of file"),
         "disk-wipe: erase only this kind of file, such as `snapshot`",
     ),
-    Field::may(
+    Field::optional(
         "records",
         Shape::Count,
         "disk-corrupt: number of records at the end of the log; default: 1",
     ),
-    Field::may(
+    Field::optional(
         "times",
         Shape::Count,
         "cpu-slow, disk-slow: slowdown factor; surge: request rate multiplier",
     ),
-    Field::may(
+    Field::optional(
         "by",
         Shape::SignedSpan,
         "clock-jump: offset, positive or negative; delay, message-late: added latency",
     ),
-    Field::may(
+    Field::optional(
         "ppm",
         Shape::Amount("a positive or negative whole number"),
         "clock-drift: drift in parts per million; negative values slow the clock",
     ),
-    Field::may("command", Shape::Name(Names::Command), "admin: the operator command to run"),
-    Field::may("arguments", NAMES, "admin: arguments of the command"),
-    Field::may("taken", Shape::Span, "restore: use the target's own volume as of this time"),
-    Field::may(
+    Field::optional("command", Shape::Name(Names::Command), "admin: the operator command to run"),
+    Field::optional("arguments", NAMES, "admin: arguments of the command"),
+    Field::optional("taken", Shape::Span, "restore: use the target's own volume as of this time"),
+    Field::optional(
         "key",
         Shape::Text("a key of the target's configuration"),
         "misconfigure: the key to change",
     ),
-    Field::may("value", Shape::Scalar, "misconfigure: the new value"),
+    Field::optional("value", Shape::Scalar, "misconfigure: the new value"),
 ];

@@ -1,10 +1,8 @@
-//! JSON: the same tree out of a JSON document.
+//! Parses strict JSON (RFC 8259) into the scenario tree.
 //!
-//! Here: a reader that keeps places, which serde_json does not.
-//! Never here: what a field means; comments or trailing commas.
-//! Modelled on: RFC 8259.
+//! `serde_json` is not used for the structure because it does not keep source positions.
 
-use super::complaint::{Place, Wrong};
+use super::diagnostic::{SourcePos, SpannedError};
 use super::tree::{Entry, Node, Table, Value};
 
 /// Deeper nesting is refused: no scenario needs it.
@@ -16,33 +14,33 @@ struct Reader<'a> {
     offset: usize,
 }
 
-/// Reads a JSON document whose root is an object.
+/// Parses a JSON document whose root is an object.
 ///
 /// # Errors
-/// The first thing that is not JSON.
-pub fn read_json(source: usize, text: &str) -> Result<Node, Wrong> {
+/// Returns the first syntax error.
+pub fn read_json(source: usize, text: &str) -> Result<Node, SpannedError> {
     let mut reader = Reader { source, text, offset: 0 };
-    reader.skip_blanks();
+    reader.skip_whitespace();
     if reader.peek() != Some(b'{') {
         return Err(reader.expected("an object in braces"));
     }
     let root = reader.node(0)?;
-    reader.skip_blanks();
+    reader.skip_whitespace();
     match reader.peek() {
         None => Ok(root),
         Some(_) => Err(reader.expected("the end of the file after the object")),
     }
 }
 
-/// Reads objects one after another, as JSON lines are; blank lines are none.
+/// Parses a sequence of objects, such as JSON Lines. Blank lines are ignored.
 ///
 /// # Errors
-/// The first thing that is not JSON.
-pub fn read_json_lines(source: usize, text: &str) -> Result<Vec<Node>, Wrong> {
+/// Returns the first syntax error.
+pub fn read_json_lines(source: usize, text: &str) -> Result<Vec<Node>, SpannedError> {
     let mut reader = Reader { source, text, offset: 0 };
     let mut found = Vec::new();
     loop {
-        reader.skip_blanks();
+        reader.skip_whitespace();
         match reader.peek() {
             None => return Ok(found),
             Some(b'{') => found.push(reader.node(0)?),
@@ -52,43 +50,46 @@ pub fn read_json_lines(source: usize, text: &str) -> Result<Vec<Node>, Wrong> {
 }
 
 impl Reader<'_> {
-    fn node(&mut self, depth: usize) -> Result<Node, Wrong> {
+    fn node(&mut self, depth: usize) -> Result<Node, SpannedError> {
         let place = self.place();
         if depth > DEPTH_MAX {
-            return Err(Wrong::at(place, format!("nested deeper than {DEPTH_MAX} levels")));
+            return Err(SpannedError::at(place, format!("nested deeper than {DEPTH_MAX} levels")));
         }
         let value = match self.peek() {
             Some(b'{') => self.object(depth)?,
             Some(b'[') => self.array(depth)?,
             Some(b'"') => Value::Text(self.string()?),
             Some(b'-' | b'0'..=b'9') => self.number()?,
-            Some(_) | None => self.word()?,
+            Some(_) | None => self.keyword()?,
         };
         Ok(Node { place, value })
     }
 
-    fn object(&mut self, depth: usize) -> Result<Value, Wrong> {
+    fn object(&mut self, depth: usize) -> Result<Value, SpannedError> {
         self.offset += 1;
         let mut table = Table::new();
         if self.closed(b'}') {
             return Ok(Value::Table(table));
         }
         loop {
-            self.skip_blanks();
+            self.skip_whitespace();
             let place = self.place();
             if self.peek() != Some(b'"') {
                 return Err(self.expected("a name in double quotes"));
             }
             let name = self.string()?;
-            self.skip_blanks();
+            self.skip_whitespace();
             if self.peek() != Some(b':') {
                 return Err(self.expected("a colon"));
             }
             self.offset += 1;
-            self.skip_blanks();
+            self.skip_whitespace();
             let node = self.node(depth + 1)?;
             if table.insert(name.clone(), Entry { place, node }).is_some() {
-                return Err(Wrong::at(place, format!("duplicate key \"{name}\"; remove one")));
+                return Err(SpannedError::at(
+                    place,
+                    format!("duplicate key \"{name}\"; remove one"),
+                ));
             }
             if self.closed(b'}') {
                 return Ok(Value::Table(table));
@@ -97,14 +98,14 @@ impl Reader<'_> {
         }
     }
 
-    fn array(&mut self, depth: usize) -> Result<Value, Wrong> {
+    fn array(&mut self, depth: usize) -> Result<Value, SpannedError> {
         self.offset += 1;
         let mut list = Vec::new();
         if self.closed(b']') {
             return Ok(Value::List(list));
         }
         loop {
-            self.skip_blanks();
+            self.skip_whitespace();
             list.push(self.node(depth + 1)?);
             if self.closed(b']') {
                 return Ok(Value::List(list));
@@ -113,7 +114,7 @@ impl Reader<'_> {
         }
     }
 
-    fn string(&mut self) -> Result<String, Wrong> {
+    fn string(&mut self) -> Result<String, SpannedError> {
         let place = self.place();
         let bytes = self.text.as_bytes();
         let mut end = self.offset + 1;
@@ -127,10 +128,10 @@ impl Reader<'_> {
         let literal = self.text.get(self.offset..=end).unwrap_or_default();
         self.offset = (end + 1).min(self.text.len());
         serde_json::from_str(literal)
-            .map_err(|_| Wrong::at(place, "expected a valid JSON string in double quotes"))
+            .map_err(|_| SpannedError::at(place, "expected a valid JSON string in double quotes"))
     }
 
-    fn number(&mut self) -> Result<Value, Wrong> {
+    fn number(&mut self) -> Result<Value, SpannedError> {
         let place = self.place();
         let rest = &self.text[self.offset..];
         let is_number = |c: char| c.is_ascii_digit() || "+-.eE".contains(c);
@@ -138,31 +139,33 @@ impl Reader<'_> {
         self.offset += literal.len();
         match serde_json::from_str::<serde_json::Number>(literal) {
             Ok(_) => Ok(Value::Number(literal.to_string())),
-            Err(_) => Err(Wrong::at(place, "expected a valid JSON number")),
+            Err(_) => Err(SpannedError::at(place, "expected a valid JSON number")),
         }
     }
 
-    fn word(&mut self) -> Result<Value, Wrong> {
-        for (word, value) in [("true", Value::Flag(true)), ("false", Value::Flag(false))] {
-            if self.text[self.offset..].starts_with(word) {
-                self.offset += word.len();
+    fn keyword(&mut self) -> Result<Value, SpannedError> {
+        for (keyword, value) in [("true", Value::Flag(true)), ("false", Value::Flag(false))] {
+            if self.text[self.offset..].starts_with(keyword) {
+                self.offset += keyword.len();
                 return Ok(value);
             }
         }
         if self.text[self.offset..].starts_with("null") {
-            return Err(Wrong::at(self.place(), "null is not supported").hint("omit the field"));
+            return Err(
+                SpannedError::at(self.place(), "null is not supported").hint("omit the field")
+            );
         }
         Err(self.expected("a value"))
     }
 
     fn closed(&mut self, by: u8) -> bool {
-        self.skip_blanks();
+        self.skip_whitespace();
         let closed = self.peek() == Some(by);
         self.offset += usize::from(closed);
         closed
     }
 
-    fn comma(&mut self, expected: &str) -> Result<(), Wrong> {
+    fn comma(&mut self, expected: &str) -> Result<(), SpannedError> {
         if self.peek() != Some(b',') {
             return Err(self.expected(expected));
         }
@@ -170,7 +173,7 @@ impl Reader<'_> {
         Ok(())
     }
 
-    fn skip_blanks(&mut self) {
+    fn skip_whitespace(&mut self) {
         let rest = &self.text.as_bytes()[self.offset..];
         self.offset += rest.iter().take_while(|byte| b" \t\r\n".contains(byte)).count();
     }
@@ -179,12 +182,12 @@ impl Reader<'_> {
         self.text.as_bytes().get(self.offset).copied()
     }
 
-    const fn place(&self) -> Place {
-        Place { source: self.source, offset: self.offset }
+    const fn place(&self) -> SourcePos {
+        SourcePos { source: self.source, offset: self.offset }
     }
 
-    fn expected(&self, what: &str) -> Wrong {
-        Wrong::at(self.place(), format!("invalid JSON: expected {what}"))
+    fn expected(&self, what: &str) -> SpannedError {
+        SpannedError::at(self.place(), format!("invalid JSON: expected {what}"))
     }
 }
 
@@ -194,7 +197,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_same_tree_as_from_toml() {
+    fn json_and_toml_give_same_tree() {
         let json = r#"{ "a": [1, 2.5, true], "b": { "c.d": "x\n\u00e4" } }"#;
         let toml = "a = [1, 2.5, true]\n[b]\n\"c.d\" = \"x\\nä\"\n";
         let (json, toml) = (read_json(0, json).unwrap(), read_toml(0, toml).unwrap());
@@ -202,10 +205,10 @@ mod tests {
     }
 
     #[test]
-    fn places_are_kept_and_errors_have_one() {
+    fn tracks_json_source_positions() {
         let root = read_json(3, "{\n  \"a\": [7]\n}").unwrap();
         let seven = &root.get("a").unwrap().list().unwrap()[0];
-        assert_eq!(seven.place, Place { source: 3, offset: 10 });
+        assert_eq!(seven.place, SourcePos { source: 3, offset: 10 });
         let offsets =
             [("{", 1), ("{\"a\" 1}", 5), ("{\"a\": nul}", 6), ("{\"a\": \"\\q\"}", 6), ("", 0)];
         for (text, offset) in offsets {

@@ -1,44 +1,43 @@
-//! Scenario: the file format, its validation, and import of upstream configuration.
+//! The scenario file format, its validation, and import of upstream configuration.
 //!
-//! Here: trees with spans, typed scenarios, complaints with line and column.
-//! Never here: running anything.
-//! Modelled on: rust-analyzer's configuration, miette's spans.
+//! Files are parsed into trees with source positions, so that diagnostics can give a line and
+//! column.
 
 pub(crate) mod aliases;
 pub mod bounds;
 pub mod cities;
-pub mod complaint;
+pub mod diagnostic;
+mod disaster;
 mod fault_format;
+mod fault_kinds;
+mod fault_space;
 mod fields;
 pub mod format;
 pub mod hazards;
 pub mod import;
 pub mod json;
-mod kinds;
 pub mod model;
 pub mod overlay;
-mod palette;
 mod plan;
 pub mod prices;
+pub mod raw_settings;
 pub mod read;
-pub mod said;
 pub mod schema;
+pub mod serialize;
 mod settings;
 pub mod shape;
-mod smaller;
+mod shrink;
 pub mod source;
 mod spelling;
 mod suffix;
 mod topology;
 pub mod tree;
-mod under;
 pub mod vocabulary;
-pub mod written;
 
-pub use complaint::Complaint;
+pub use diagnostic::Diagnostic;
 pub use model::{Disaster, Scenario};
+pub use raw_settings::{RawSetting, SourceSpan};
 pub use read::{Document, Loaded, load};
-pub use said::{Said, Spot};
 pub use source::FileReader;
 pub use vocabulary::Vocabulary;
 

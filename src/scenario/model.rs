@@ -1,8 +1,6 @@
-//! Model: a scenario with every name checked and every default filled in.
+//! A validated scenario with defaults applied, from which the runner builds a world.
 //!
-//! Here: what the runner builds a world from.
-//! Never here: the file it came from; a system's word (names are data, see `vocabulary`).
-//! Modelled on: DESIGN 1 (words), 2 (keys), 3.4 (hosts, network, disks).
+//! System-specific names are plain data here; see `vocabulary`.
 
 use std::collections::BTreeMap;
 
@@ -14,98 +12,96 @@ use crate::faults::Fault;
 
 pub use crate::systems::{Arrival, Load};
 
-/// What a process belongs to if nobody says it: there is one nameservice then.
-pub const ONLY_GROUP: &str = "ns1";
+/// The default group (nameservice) of a process.
+pub const DEFAULT_GROUP: &str = "ns1";
 
-/// One design under one load and one list of faults.
+/// A cluster design with its workload and faults.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Scenario {
-    /// Short; the file's stem unless it says otherwise.
+    /// Defaults to the file stem.
     pub name: String,
-    /// What happens and why, in the author's words.
+    /// A free-text description.
     pub about: String,
-    /// Hash of all that was read, includes and `--set` applied: part of a run's identity.
+    /// Hash of the input after includes and `--set`. Part of a run's identity.
     pub hash: u64,
-    /// Hosts, what runs there, and the wires between them.
+    /// Hosts, processes and network links.
     pub topology: Topology,
-    /// What the operator wrote.
+    /// Daemon configuration.
     pub settings: Settings,
-    /// Sizes that models ask for, by registered name: `namespace-files`.
+    /// Data sizes by registered name, such as `namespace-files`.
     pub sizes: BTreeMap<String, u64>,
-    /// Who calls which service, and how.
+    /// Client workloads.
     pub loads: Vec<Load>,
-    /// What goes wrong. Empty: an architecture.
+    /// The faults to inject. Empty for a plain architecture.
     pub faults: Vec<Fault>,
-    /// What must hold, else the verdict is `violated`.
+    /// The verdict is `violated` if any of these is missed.
     pub objectives: Vec<Objective>,
-    /// What a test expects of this file.
+    /// Expected results when the file is run as a test.
     pub expect: Expect,
-    /// Spans of the run.
-    pub run: RunSpans,
-    /// Historic bugs to plant, by name.
+    /// Run timing.
+    pub run: RunTiming,
+    /// Names of the known bugs to inject.
     pub plants: Vec<String>,
-    /// Of a file that a search wrote.
+    /// Present in files written by the fuzzer.
     pub finding: Option<Finding>,
 }
 
-/// What a search found and stored: which run shows it, and what that run was then.
+/// Identifies the run in which the fuzzer found a violation.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Finding {
-    /// What broke.
+    /// The violated property.
     pub property: String,
     /// The run's seed.
     pub seed: u64,
-    /// Of its kernel events; of its history. Empty: not known.
+    /// Digests of the kernel events and of the history. Empty if unknown.
     pub digests: [String; 2],
     /// Versions of the models that it was found with, by system.
     pub models: BTreeMap<String, String>,
 }
 
-/// Spans of the run.
+/// The timing parameters of a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct RunSpans {
-    /// Load without faults before the scenario's clock starts at zero.
+pub struct RunTiming {
+    /// Fault-free period under load before scenario time zero.
     pub warm_up: SimDuration,
-    /// The scenario's clock runs at most until here.
+    /// The scenario time at which the run ends at the latest.
     pub horizon: SimDuration,
-    /// All faults on the clock are put off together by one draw in `0..jitter`, so that they
-    /// strike at a random phase of every timer. Zero pins them.
+    /// Delays all timed faults by one random offset in `0..jitter`, so that they occur at a random
+    /// phase of every timer. Zero disables it.
     pub jitter: SimDuration,
-    /// Overrides the onset of the RTO: a time of the scenario's clock, before the jitter.
+    /// Overrides the start of the RTO measurement, in scenario time before jitter.
     pub measure_from: Option<SimDuration>,
-    /// Bad intervals closer than this are one outage.
+    /// Unavailable intervals closer together than this count as one outage.
     pub stability: SimDuration,
-    /// Whoever waits longer has no service; or three times as long as most wait without a fault.
+    /// The latency above which a client counts as unserved. Raised to three times the fault-free
+    /// latency if that is higher.
     pub noticeable: SimDuration,
 }
 
-/// Hosts, processes and wires.
+/// Hosts, processes and network links.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Topology {
     /// Data centres.
     pub sites: Vec<Site>,
-    /// Racks, in sites.
     pub racks: Vec<Rack>,
-    /// Hosts, in racks.
     pub hosts: Vec<Host>,
-    /// What fails together, across racks and sites.
+    /// Failure domains that may span racks and sites.
     pub domains: Vec<Domain>,
     /// Processes, clients included, in the order in which they are started.
-    pub processes: Vec<Placed>,
-    /// What the wires are like.
+    pub processes: Vec<ProcessSpec>,
     pub network: Network,
-    /// What others' work costs ours.
+    /// CPU contention from other workloads.
     pub cpu: Cpu,
 }
 
-/// Hosts that have something in common that can fail: a feed of power, a chiller, a switch.
+/// Hosts with a shared point of failure, such as a power feed, chiller or switch.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Domain {
     /// Unique.
     pub name: String,
     /// Indices of hosts, ascending.
     pub hosts: Vec<usize>,
-    /// Those of them that it holds by their names.
+    /// The member hosts that were listed by name.
     pub named: Vec<String>,
 }
 
@@ -114,7 +110,7 @@ pub struct Domain {
 pub struct Site {
     /// Unique.
     pub name: String,
-    /// Its city.
+    /// The city or metro area.
     pub region: String,
 }
 
@@ -141,62 +137,63 @@ pub struct Host {
 /// A disk's service times.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Disk {
-    /// Shortest sync.
+    /// Minimum sync latency.
     pub sync_min: SimDuration,
-    /// Mean of the exponential part above it.
+    /// Mean of the exponentially distributed latency above the minimum.
     pub sync_excess_mean: SimDuration,
-    /// Bytes a second.
+    /// Bytes per second.
     pub bandwidth_bytes_s: u64,
 }
 
-/// How much longer work takes on machines that are shared, and how long it waits for a core: both
-/// log-normal. Timers are not touched.
+/// CPU contention on shared machines: a slowdown factor and a scheduling delay, both log-normal.
+/// Timers are unaffected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Cpu {
-    /// Its median over all runs, in millionths.
+    /// Median slowdown factor over all runs, in millionths.
     pub slower_ppm: u64,
-    /// Standard deviation of its logarithm from one piece of work to the next, in millionths.
+    /// Standard deviation of the log slowdown between tasks, in millionths.
     pub spread_ppm: u64,
-    /// The same from one run to the next; one draw for all hosts.
+    /// Standard deviation of the log slowdown between runs, in millionths. All hosts share one
+    /// sample.
     pub spread_of_runs_ppm: u64,
-    /// Median wait for a core before each piece of work, where it is not slower.
+    /// Median scheduling delay before each task, before slowdown.
     pub wait: SimDuration,
-    /// Standard deviation of its logarithm, in millionths.
+    /// Standard deviation of the log scheduling delay, in millionths.
     pub wait_spread_ppm: u64,
 }
 
-/// A process at its place.
+/// A process assigned to a host.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Placed {
+pub struct ProcessSpec {
     /// Unique among processes: `nn1`.
     pub name: String,
     /// A registered role: `namenode`.
     pub role: String,
-    /// Which registered role builds it: the same, or what the scenario puts in its place.
+    /// The role that implements it: `role`, unless the scenario replaces it.
     pub built_by: String,
     /// Index into [`Topology::hosts`].
     pub host: usize,
-    /// What it belongs to, where a system has several of the kind: a nameservice.
+    /// The instance of the system that it belongs to, such as a nameservice.
     pub group: Option<String>,
-    /// What its host's supervisor does when it ends.
+    /// The restart policy.
     pub restart: Restart,
-    /// Of a client: index into [`Scenario::loads`].
+    /// For a client, the index into [`Scenario::loads`].
     pub load: Option<usize>,
 }
 
-/// What a supervisor does when a process ends.
+/// What the supervisor does when a process exits.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Restart {
-    /// Nothing.
+    /// The process stays down.
     None,
-    /// As systemd with `Restart=always`: starts it after a pause.
+    /// Restarts it after a delay, like systemd's `Restart=always`.
     Systemd {
         /// `RestartSec`.
         delay: SimDuration,
     },
 }
 
-/// What the wires are like.
+/// Network link parameters.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Network {
     /// Between hosts of one rack.
@@ -207,54 +204,56 @@ pub struct Network {
     pub wan: Link,
     /// Between two sites (indices, the lower first).
     pub pairs: BTreeMap<(usize, usize), Link>,
-    /// How long a silent host's address is asked for in vain; none: there is no answer ever.
+    /// How long address resolution takes to report an unresponsive host as unreachable. `None`
+    /// means that it never does.
     pub unreachable_after: Option<SimDuration>,
-    /// Of all hosts' kernels.
+    /// The `tcp_syn_linear_timeouts` sysctl of every host.
     pub tcp_syn_linear_timeouts: u32,
 }
 
 impl Network {
-    /// The wire between two sites (indices, the lower first).
+    /// The link between two sites, given by index with the lower first.
     pub fn between(&self, sites: (usize, usize)) -> &Link {
         self.pairs.get(&sites).unwrap_or(&self.wan)
     }
 }
 
-/// One class of wire.
+/// A class of network link.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Link {
-    /// One way.
+    /// One-way latency.
     pub latency: Latency,
-    /// Bytes a second; 0: no limit.
+    /// Bytes per second, or 0 for unlimited.
     pub bandwidth_bytes_s: u64,
-    /// The design says so; else it is the stock's.
+    /// Whether the bandwidth was set explicitly.
     pub bandwidth_is_named: bool,
-    /// Lost packets in a million.
+    /// Packet loss in parts per million.
     pub loss_ppm: u32,
 }
 
-/// What the operator wrote, by the family of daemons that reads it.
+/// Explicit configuration, by daemon family.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Settings {
-    /// Per family (`hadoop`, `zookeeper`): for all its processes.
-    pub families: BTreeMap<String, Written>,
-    /// Per role or process name, over the family's.
-    pub overrides: BTreeMap<String, Written>,
+    /// Settings for all processes of a family, such as `hadoop` or `zookeeper`.
+    pub families: BTreeMap<String, ConfigLayer>,
+    /// Overrides by role or process name.
+    pub overrides: BTreeMap<String, ConfigLayer>,
     /// Which family a role reads.
     pub family_of_role: BTreeMap<String, String>,
 }
 
-/// Keys and profile as written.
+/// One layer of configuration: a profile and explicit values.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Written {
-    /// The release whose stock values apply.
+pub struct ConfigLayer {
+    /// The release whose defaults apply.
     pub profile: Option<Profile>,
-    /// Checked texts by newest name, suffix kept.
+    /// Validated values by canonical key name, including any suffix.
     pub keys: BTreeMap<String, String>,
 }
 
 impl Settings {
-    /// The paths below `override` that win over one that is set: `config.SECTION.KEY=VALUE`.
+    /// The `override` paths that take precedence over `set`, which has the form
+    /// `config.SECTION.KEY=VALUE`.
     pub fn overruling(&self, set: &str) -> impl Iterator<Item = String> {
         let rest = set.strip_prefix("config.").and_then(|rest| rest.split_once('.'));
         let key = rest.and_then(|(_section, rest)| Some(rest.split_once('=')?.0));
@@ -264,9 +263,9 @@ impl Settings {
         })
     }
 
-    /// What one process reads: its family's words, then its role's, then its own. Not yet scoped
-    /// to a nameservice: the builder knows which.
-    pub fn config_of(&self, process: &Placed) -> Config {
+    /// Merges the family, role and process settings, in that order. The process builder applies the
+    /// nameservice scope later.
+    pub fn config_of(&self, process: &ProcessSpec) -> Config {
         let family = self.family_of_role.get(&process.built_by);
         let layers = [
             family.and_then(|family| self.families.get(family)),
@@ -275,51 +274,50 @@ impl Settings {
         ];
         let layers = || layers.into_iter().flatten();
         let profile = layers().filter_map(|layer| layer.profile).next_back();
-        let stock = Config::stock(profile.unwrap_or(Profile("")));
-        let words = layers().flat_map(|layer| &layer.keys);
-        words.fold(stock, |config, (name, text)| config.with(name, text))
+        let defaults = Config::defaults(profile.unwrap_or(Profile("")));
+        let entries = layers().flat_map(|layer| &layer.keys);
+        entries.fold(defaults, |config, (name, text)| config.with(name, text))
     }
 }
 
-/// What must hold over the runs of a campaign, or of one run.
+/// A bound that a run or campaign must meet.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Objective {
     /// As written: `rto_p99 < 60s`.
     pub text: String,
-    /// Which service; none: the first load's, or the whole run's.
+    /// `None` means the first workload's service, or the whole run.
     pub service: Option<String>,
-    /// What is measured.
     pub measure: Measure,
-    /// Over which runs.
+    /// How runs are aggregated.
     pub statistic: Statistic,
-    /// What it must lie in.
+    /// The allowed range.
     pub bound: Bound,
 }
 
-/// What is measured; definitions in `measure`.
+/// A metric. See the `measure` module for definitions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Measure {
     /// Recovery time.
     Rto,
-    /// First good request invoked after the onset.
+    /// Time to the first successful request issued after the onset.
     RtoFirst,
     /// Longest gap between acknowledgements around the onset.
     AckGap,
-    /// How long ago what a read showed had been replaced.
+    /// How long the value returned by a read had been out of date.
     Staleness,
     /// Time unavailable.
     Unavailable,
-    /// Age of the loss.
+    /// Age of the lost data.
     Rpo,
     /// Acknowledged operations lost.
     LostAcked,
     /// Acknowledged bytes lost.
     LostBytes,
-    /// Writes of which one part is there and another is not.
+    /// Partially present writes, such as metadata without data.
     HalfThere,
     /// Failed operations.
     Failed,
-    /// Operations whose outcome nobody heard.
+    /// Operations with an unknown outcome.
     Unknown,
     /// Number of outages.
     Outages,
@@ -327,15 +325,15 @@ pub enum Measure {
     Failovers,
     /// Grade of split brain, 0 to 3.
     SplitBrain,
-    /// Time of dual belief.
+    /// Time with two processes in the active role.
     DualBelief,
-    /// Reads that a deposed process answered.
+    /// Reads served by a former active process.
     StaleReads,
-    /// Writes that both acknowledged.
+    /// Conflicting writes acknowledged by two active processes.
     ConflictingWrites,
 }
 
-/// Over which runs a bound is asked.
+/// The statistic over runs that a bound applies to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Statistic {
     /// Every run.
@@ -346,17 +344,16 @@ pub enum Statistic {
     Quantile(u32),
 }
 
-/// What a value must lie in; nanoseconds for spans, else counts. Both ends included.
+/// An inclusive range, in nanoseconds for durations and otherwise a count.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Bound {
-    /// At least this.
     pub low: u64,
-    /// At most this; none: without limit, censored values too.
+    /// `None` means unbounded, which also admits censored values.
     pub high: Option<u64>,
 }
 
 impl Bound {
-    /// Whether a value lies in it. `None`: longer than was seen.
+    /// Whether `value` is in range. `None` is a censored value.
     pub fn holds(self, value: Option<u64>) -> bool {
         match (value, self.high) {
             (Some(value), Some(high)) => self.low <= value && value <= high,
@@ -366,45 +363,45 @@ impl Bound {
     }
 }
 
-/// What a test expects of a file.
+/// The expected results of a scenario that is run as a test.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Expect {
-    /// How many seeds are run, from 0.
+    /// The number of seeds to run, starting from 0.
     pub seeds: u32,
     /// Bounds on measures.
     pub measures: Vec<Objective>,
-    /// Bounds on phases of the RTO by name, in nanoseconds: in every run.
+    /// Per-run bounds on RTO phases by name, in nanoseconds.
     pub phases: BTreeMap<String, Bound>,
-    /// Bounds on when a note is first heard after the first fault, in nanoseconds: in every run.
+    /// Per-run bounds on the time from the first fault to the first occurrence of an event, in
+    /// nanoseconds.
     pub moments: BTreeMap<String, Bound>,
-    /// Who holds the active role at the end of every run; empty list: nobody; none: not asked.
+    /// The active processes at the end of every run. `None` skips the check.
     pub active_at_end: Option<Vec<String>>,
-    /// Which processes end by themselves in every run; none: not asked.
+    /// The processes that exit by themselves in every run. `None` skips the check.
     pub exits: Option<Vec<String>>,
-    /// The verdict of every run; none: any.
+    /// The verdict of every run. `None` skips the check.
     pub verdict: Option<ExpectedVerdict>,
 }
 
 /// A verdict that a file expects.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ExpectedVerdict {
-    /// Nothing bad was seen.
+    /// No violation was detected.
     Passed,
     /// A property or an objective was violated.
     Violated,
-    /// Too little was looked at.
+    /// The run gave too little evidence for a verdict.
     Inconclusive,
 }
 
 /// A list of faults without a topology.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Disaster {
-    /// Short.
     pub name: String,
-    /// What happens, in the author's words.
+    /// A free-text description.
     pub about: String,
-    /// Aimed at selectors, roles and sites.
+    /// Faults that target selectors, roles or sites.
     pub faults: Vec<Fault>,
-    /// Mean time until it strikes a design again.
+    /// Mean time between occurrences.
     pub every: Option<SimDuration>,
 }

@@ -1,77 +1,75 @@
-//! Overlay: the lines by which a file says what `--set` said over another one.
+//! Writes the effect of `--set` overrides as a TOML file that includes the original.
 //!
-//! `--set` can say more than a line of a file: one item of a list, a table of another file, a path
-//! twice. So what is written is the outcome, wherever it differs.
-//!
-//! Here: the difference of two trees, as TOML.
-//! Never here: what a field means.
-//! Modelled on: JSON Merge Patch (RFC 7396), without its `null`.
+//! `--set` can address a list item, copy a table from another file or repeat a path, none of which
+//! TOML can express. The output is therefore the difference between the resulting trees, like JSON
+//! Merge Patch (RFC 7396) without `null`.
 
-use super::complaint::{Complaint, Sources};
+use super::diagnostic::{Diagnostic, Sources};
+use super::serialize::text;
 use super::source::{FileReader, read_tree};
 use super::spelling::Spelling;
 use super::tree::{Node, Table, Value};
-use super::written::text;
 
-/// What a file that is written beside its design brings itself.
-const OWN: [&str; 3] = ["fault", "expect", "finding"];
-/// What it repeats though its design says the same: other calls would be another test.
-const KEPT: &str = "workload";
+/// Tables that the generated file defines itself.
+const EXCLUDED: [&str; 3] = ["fault", "expect", "finding"];
+/// Always written, so that a later change to the design's workload does not change the test.
+const ALWAYS_WRITTEN: &str = "workload";
 
-/// The head of a file that reads as `file` does under `sets`, but for its faults, expectations and
-/// finding. It includes `file` under the name `include`; unless something was taken away, which no
-/// including file can say: then it has everything.
+/// Returns TOML equivalent to `file` with `sets` applied, without faults, expectations or finding.
+///
+/// It includes `file` under the name `include`. If an override removes a key, which an including
+/// file cannot do, it is a full copy instead.
 ///
 /// # Errors
-/// The first thing that cannot be read.
+/// Returns the first error in the file or the overrides.
 pub fn overlay(
     (file, include): (&str, &str),
     sets: &[String],
     reader: &dyn FileReader,
-) -> Result<String, Complaint> {
+) -> Result<String, Diagnostic> {
     let read = |sets| {
         let mut sources = Sources::default();
         let root = read_tree(file, sets, reader, &mut sources)?;
-        let root = Spelling::Standard.tree(root, &[]).map_err(|error| sources.complaint(error))?;
+        let root = Spelling::Standard.tree(root, &[]).map_err(|error| sources.diagnostic(error))?;
         let mut table = root.table().cloned().unwrap_or_default();
-        table.retain(|name, _| !OWN.contains(&name.as_str()));
-        Ok::<_, Complaint>(table)
+        table.retain(|name, _| !EXCLUDED.contains(&name.as_str()));
+        Ok::<_, Diagnostic>(table)
     };
-    let (mut under, over) = (read(&[])?, read(sets)?);
-    under.retain(|name, _| name != KEPT);
-    Ok(match keeps_all(&under, &over) {
-        true => format!("include = {}\n{}", text(include), changes("", &under, &over)),
+    let (mut base, modified) = (read(&[])?, read(sets)?);
+    base.retain(|name, _| name != ALWAYS_WRITTEN);
+    Ok(match keeps_all(&base, &modified) {
+        true => format!("include = {}\n{}", text(include), changes("", &base, &modified)),
         false => {
-            let why =
+            let header =
                 "# --set removed part of the design, so this is a full copy. Make any fixes here.";
-            format!("{why}\n{}", changes("", &Table::new(), &over))
+            format!("{header}\n{}", changes("", &Table::new(), &modified))
         }
     })
 }
 
-fn keeps_all(under: &Table, over: &Table) -> bool {
-    under.iter().all(|(name, below)| {
-        over.get(name).is_some_and(|above| {
-            let both = below.node.table().zip(above.node.table());
-            both.is_none_or(|(under, over)| keeps_all(under, over))
+fn keeps_all(base: &Table, modified: &Table) -> bool {
+    base.iter().all(|(name, old)| {
+        modified.get(name).is_some_and(|new| {
+            let both = old.node.table().zip(new.node.table());
+            both.is_none_or(|(base, modified)| keeps_all(base, modified))
         })
     })
 }
 
-/// A line for each value that is new or another.
-fn changes(prefix: &str, under: &Table, over: &Table) -> String {
+/// One line for each added or changed value.
+fn changes(prefix: &str, base: &Table, modified: &Table) -> String {
     let (mut lines, none) = (String::new(), Table::new());
-    for (name, entry) in over {
-        let (path, above) = (format!("{prefix}{}", key(name)), &entry.node);
-        let below = under.get(name).map(|entry| &entry.node);
-        if below.is_some_and(|below| below.canonical() == above.canonical()) {
+    for (name, entry) in modified {
+        let (path, new) = (format!("{prefix}{}", key(name)), &entry.node);
+        let old = base.get(name).map(|entry| &entry.node);
+        if old.is_some_and(|old| old.canonical() == new.canonical()) {
             continue;
         }
-        lines += &match above.table().filter(|table| !table.is_empty()) {
-            Some(over) => {
-                changes(&(path + "."), below.and_then(Node::table).unwrap_or(&none), over)
+        lines += &match new.table().filter(|table| !table.is_empty()) {
+            Some(modified) => {
+                changes(&(path + "."), old.and_then(Node::table).unwrap_or(&none), modified)
             }
-            None => format!("{path} = {}\n", inline(above)),
+            None => format!("{path} = {}\n", inline(new)),
         };
     }
     lines
@@ -81,19 +79,19 @@ fn key(name: &str) -> String {
     let is_bare = |c: char| c.is_ascii_alphanumeric() || c == '_' || c == '-';
     match !name.is_empty() && name.chars().all(is_bare) {
         true => name.to_string(),
-        // JSON's escapes are TOML's, and never take several lines.
+        // JSON escapes are valid in TOML and keep the key on one line.
         false => serde_json::Value::from(name).to_string(),
     }
 }
 
 fn inline(node: &Node) -> String {
     match &node.value {
-        Value::Text(words) => text(words),
+        Value::Text(string) => text(string),
         Value::Number(number) => number.clone(),
         Value::Flag(flag) => flag.to_string(),
         Value::List(list) => format!("[{}]", Vec::from_iter(list.iter().map(inline)).join(", ")),
         Value::Table(table) => {
-            let fields = table.iter().map(|(name, of)| key(name) + " = " + &inline(&of.node));
+            let fields = table.iter().map(|(name, entry)| key(name) + " = " + &inline(&entry.node));
             format!("{{ {} }}", Vec::from_iter(fields).join(", "))
         }
     }
@@ -109,7 +107,7 @@ mod tests {
         config.hdfs.dfs.a = 1
     "#;
 
-    /// The design, a file of keys, and one that was written.
+    /// Serves the design, a configuration file and the generated overlay.
     struct Files(String);
 
     impl FileReader for Files {
@@ -122,8 +120,8 @@ mod tests {
         }
     }
 
-    /// What is written, once it has been seen to read as the design does under the sets.
-    fn written(sets: &[&str]) -> String {
+    /// Returns the overlay after checking that it is equivalent to the design with `sets`.
+    fn checked_overlay(sets: &[&str]) -> String {
         let sets: Vec<String> = sets.iter().map(ToString::to_string).collect();
         let head = overlay(("design.toml", "design.toml"), &sets, &Files(String::new())).unwrap();
         let files = Files(head);
@@ -133,15 +131,15 @@ mod tests {
     }
 
     #[test]
-    fn the_workload_and_what_differs_are_written_once() {
-        let head = written(&["run.jitter=5s", "config.hdfs.dfs.a=1", "run.jitter=0s"]);
+    fn overlay_has_workload_and_changes_only() {
+        let head = checked_overlay(&["run.jitter=5s", "config.hdfs.dfs.a=1", "run.jitter=0s"]);
         let workload = r#"workload = [{ clients = 1, rate = "1/s" }, { clients = 2 }]"#;
         let lines = [r#"include = "design.toml""#, r#"run.jitter = "0s""#, workload];
         assert_eq!(Vec::from_iter(head.lines()), lines);
     }
 
     #[test]
-    fn whatever_can_be_set_can_be_written() {
+    fn overlay_round_trips_every_override() {
         let sets = [
             "workload.0.rate=300/s",
             "config=@bank.toml",
@@ -151,13 +149,13 @@ mod tests {
             "network={}",
         ];
         for set in sets {
-            assert!(written(&[set]).starts_with("include"), "{set}");
+            assert!(checked_overlay(&[set]).starts_with("include"), "{set}");
         }
-        written(&sets);
+        checked_overlay(&sets);
     }
 
     #[test]
-    fn where_something_is_taken_away_nothing_is_included() {
-        assert!(!written(&["roles.zookeeper={ count = 5 }"]).contains("include"));
+    fn removal_produces_full_copy() {
+        assert!(!checked_overlay(&["roles.zookeeper={ count = 5 }"]).contains("include"));
     }
 }

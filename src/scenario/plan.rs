@@ -1,41 +1,39 @@
-//! Plan: the list of faults, out of a checked tree.
+//! Reads the fault list: each fault's target, trigger and explicit end.
 //!
-//! Here: whom a name can mean, when it strikes, an end that someone wrote (`kinds`: what it does).
-//! Never here: who answers to a name when the fault strikes.
-//! Modelled on: STYLE rule 18.
+//! Target names are validated here but resolved to processes only at injection time.
 
 use super::aliases::standard_name;
-use super::complaint::{Place, Wrong};
+use super::diagnostic::{SourcePos, SpannedError};
 use super::fields::Fields;
 use super::model::Topology;
 use super::tree::Node;
 use super::vocabulary::Vocabulary;
 use crate::engine::time::SimDuration;
 use crate::faults::{End, Fault, Group, Kind, Pick, Target, Trigger, When, Window};
-use crate::history::{NoteName, Role};
+use crate::history::{EventName, Role};
 
-/// Whether a group may be several, of whom no `pick` chooses one.
-pub(super) fn is_struck_whole(group: &Group, words: &Vocabulary) -> bool {
+/// Whether a fault affects every member of `group`, so that `pick` has no effect.
+pub(super) fn targets_all_members(group: &Group, vocabulary: &Vocabulary) -> bool {
     if let Group::Beside { role, whom } = group {
-        return words
+        return vocabulary
             .selector(role)
-            .map_or_else(|| is_struck_whole(whom, words), |one| one.is_drawn);
+            .map_or_else(|| targets_all_members(whom, vocabulary), |info| info.is_drawn);
     }
     if let Group::Selector(name) = group {
-        return words.selector(name).is_some_and(|one| one.is_drawn);
+        return vocabulary.selector(name).is_some_and(|info| info.is_drawn);
     }
     !matches!(group, Group::Process(_) | Group::Actor)
 }
 
-/// Reads faults. Without a topology (a disaster) names of hosts, racks and sites are taken as they
-/// are, and names of processes are refused.
+/// Reads faults. A disaster has no topology, so its host, rack and site names are not checked and
+/// process names are rejected.
 pub(super) struct PlanReader<'a> {
-    pub(super) words: &'a Vocabulary,
+    pub(super) vocabulary: &'a Vocabulary,
     pub(super) topology: Option<&'a Topology>,
 }
 
 impl PlanReader<'_> {
-    pub(super) fn read(&self, nodes: &[Node]) -> Result<Vec<Fault>, Wrong> {
+    pub(super) fn read(&self, nodes: &[Node]) -> Result<Vec<Fault>, SpannedError> {
         let mut faults: Vec<Fault> = Vec::new();
         for node in nodes {
             let fields = Fields(node);
@@ -43,7 +41,10 @@ impl PlanReader<'_> {
             let taken = |name: &str| faults.iter().any(|fault| fault.name == name);
             if taken(&fault.name) {
                 if let Some(name) = fields.node("name") {
-                    return Err(Wrong::at(name.place, "duplicate fault name; choose a unique one"));
+                    return Err(SpannedError::at(
+                        name.place,
+                        "duplicate fault name; choose a unique one",
+                    ));
                 }
                 let numbered = |n: usize| format!("{} {n}", fault.name);
                 let free = (2..).map(numbered).find(|name| !taken(name));
@@ -54,14 +55,14 @@ impl PlanReader<'_> {
         Ok(faults)
     }
 
-    fn fault(&self, fields: Fields<'_>) -> Result<Fault, Wrong> {
+    fn fault(&self, fields: Fields<'_>) -> Result<Fault, SpannedError> {
         let kind = self.kind(fields)?;
         let of = match fields.node("target") {
             Some(node) if node.text() == Some("actor") => actor(node, fields)?,
             Some(node) => self.group(node)?,
             None if matches!(kind, Kind::Admin { .. }) => Group::Everything,
             None => {
-                return Err(Wrong::at(
+                return Err(SpannedError::at(
                     fields.0.place,
                     "missing required field \"target\" (the processes or hosts to affect)",
                 ));
@@ -73,15 +74,16 @@ impl PlanReader<'_> {
             Some("all") => Pick::All,
             Some(_) | None => Pick::Newest,
         };
-        if let Some(node) =
-            fields.node("pick").filter(|_| is_struck_whole(&of, self.words) && pick != Pick::All)
+        if let Some(node) = fields
+            .node("pick")
+            .filter(|_| targets_all_members(&of, self.vocabulary) && pick != Pick::All)
         {
-            let claim = format!("`pick` has no effect: the fault affects all of {}", of.phrase());
-            return Err(Wrong::at(node.place, claim)
+            let message = format!("`pick` has no effect: the fault affects all of {}", of.phrase());
+            return Err(SpannedError::at(node.place, message)
                 .hint("remove `pick`, or target a process or a single-process selector"));
         }
         let when = match (fields.node("at"), fields.node("on")) {
-            (Some(_), None) => When::at(fields.span("at").unwrap_or_default()),
+            (Some(_), None) => When::at(fields.duration("at").unwrap_or_default()),
             (None, Some(on)) => {
                 let on = Fields(on);
                 let when = match on.node("effects") {
@@ -91,31 +93,32 @@ impl PlanReader<'_> {
                 When { window: Self::window(on)?, ..when }
             }
             (None, None) => {
-                let wrong = Wrong::at(fields.0.place, "the fault has no start time or trigger");
-                return Err(wrong.hint("add at = \"60s\" or on = { tracepoint = … }"));
+                let error =
+                    SpannedError::at(fields.0.place, "the fault has no start time or trigger");
+                return Err(error.hint("add at = \"60s\" or on = { tracepoint = … }"));
             }
             (Some(_), Some(on)) => {
-                return Err(Wrong::at(on.place, "set either `at` or `on`, not both"));
+                return Err(SpannedError::at(on.place, "set either `at` or `on`, not both"));
             }
         };
         if let (Trigger::Step { .. }, Some(node)) = (&when.trigger, fields.node("within")) {
-            let claim = "cannot combine `within` with `effects`: the target crashes immediately";
-            return Err(Wrong::at(node.place, claim));
+            let message = "cannot combine `within` with `effects`: the target crashes immediately";
+            return Err(SpannedError::at(node.place, message));
         }
-        let when = When { within: fields.span("within").unwrap_or_default(), ..when };
+        let when = When { within: fields.duration("within").unwrap_or_default(), ..when };
         let until = self.end(fields, &kind)?;
-        let stock_name = || format!("{} {}", kind.name(), of.phrase());
-        let name = fields.text("name").map_or_else(stock_name, str::to_string);
-        let give_up = fields.span("give_up").unwrap_or(SimDuration::from_secs(60));
+        let default_name = || format!("{} {}", kind.name(), of.phrase());
+        let name = fields.text("name").map_or_else(default_name, str::to_string);
+        let give_up = fields.duration("give_up").unwrap_or(SimDuration::from_secs(60));
         Ok(Fault { name, kind, target: Target { of, pick }, when, until, give_up })
     }
 
-    fn end(&self, fields: Fields<'_>, kind: &Kind) -> Result<End, Wrong> {
+    fn end(&self, fields: Fields<'_>, kind: &Kind) -> Result<End, SpannedError> {
         let written = (fields.node("for"), fields.node("until"));
-        if kind.is_act() {
+        if kind.is_one_shot() {
             return match written.0.or(written.1) {
                 None => Ok(End::Act),
-                Some(node) => Err(Wrong::at(
+                Some(node) => Err(SpannedError::at(
                     node.place,
                     format!(
                         "`{}` is a one-off action; remove `for` or `until`",
@@ -125,44 +128,45 @@ impl PlanReader<'_> {
             };
         }
         match written {
-            (Some(_), None) => Ok(End::After(fields.span("for").unwrap_or_default())),
+            (Some(_), None) => Ok(End::After(fields.duration("for").unwrap_or_default())),
             (None, Some(node)) if node.text() == Some("tolerated") => Ok(End::Tolerated),
             (None, Some(node)) if node.text().is_some() => Ok(End::Never),
             (None, Some(node)) => match Fields(node).node("since") {
-                Some(node) => {
-                    Err(Wrong::at(node.place, "`since` is allowed in `on`, but not in `until`"))
-                }
+                Some(node) => Err(SpannedError::at(
+                    node.place,
+                    "`since` is allowed in `on`, but not in `until`",
+                )),
                 None => {
                     let when = self.when(Fields(node))?;
                     Ok(End::On(When { window: Self::window(Fields(node))?, ..when }))
                 }
             },
             (None, None) => {
-                let wrong = Wrong::at(fields.0.place, "the fault has no end");
-                Err(wrong
+                let error = SpannedError::at(fields.0.place, "the fault has no end");
+                Err(error
                     .hint("add for = \"20s\", until = \"never\" or until = { tracepoint = … }"))
             }
             (Some(_), Some(node)) => {
-                Err(Wrong::at(node.place, "set either `for` or `until`, not both"))
+                Err(SpannedError::at(node.place, "set either `for` or `until`, not both"))
             }
         }
     }
 
-    /// The target itself passes a mark, and dies within that step.
-    fn crash_point(fields: Fields<'_>, kind: &Kind) -> Result<When, Wrong> {
+    /// Reads a trigger that crashes the target in the step in which it reaches a tracepoint.
+    fn crash_point(fields: Fields<'_>, kind: &Kind) -> Result<When, SpannedError> {
         let effects = fields.node("effects").expect("the caller found it");
         if !matches!(kind, Kind::Kill | Kind::PowerLoss) {
-            let claim =
+            let message =
                 format!("`{}` does not support `effects`", standard_name("faults", kind.name()));
-            return Err(Wrong::at(effects.place, claim).hint("use kill or power-loss"));
+            return Err(SpannedError::at(effects.place, message).hint("use kill or power-loss"));
         }
         let Some(mark) = fields.text("mark") else {
-            let wrong = Wrong::at(effects.place, "`effects` needs a `tracepoint`");
+            let error = SpannedError::at(effects.place, "`effects` needs a `tracepoint`");
             return Err(
-                wrong.hint("on = { tracepoint = \"engine/disk-write\", nth = 3, effects = 0 }")
+                error.hint("on = { tracepoint = \"engine/disk-write\", nth = 3, effects = 0 }")
             );
         };
-        for (other, why) in [
+        for (other, reason) in [
             ("by", "the tracepoint is always counted in the target"),
             ("after", "the target crashes immediately"),
             ("note", "the tracepoint must be the only trigger"),
@@ -172,9 +176,9 @@ impl PlanReader<'_> {
         ] {
             if let Some(node) = fields.node(other) {
                 let other = standard_name("fields", other);
-                return Err(Wrong::at(
+                return Err(SpannedError::at(
                     node.place,
-                    format!("cannot combine `{other}` with `effects`: {why}"),
+                    format!("cannot combine `{other}` with `effects`: {reason}"),
                 ));
             }
         }
@@ -184,43 +188,46 @@ impl PlanReader<'_> {
         Ok(When { trigger, ..When::at(SimDuration::ZERO) })
     }
 
-    /// In which part of the clock a trigger looks out.
-    fn window(fields: Fields<'_>) -> Result<Window, Wrong> {
-        let since = fields.span("since").unwrap_or_default();
-        let before = fields.span("before");
+    /// The time window in which a trigger is armed.
+    fn window(fields: Fields<'_>) -> Result<Window, SpannedError> {
+        let since = fields.duration("since").unwrap_or_default();
+        let before = fields.duration("before");
         match (before, fields.node("before")) {
             (Some(before), Some(node)) if before <= since => {
-                Err(Wrong::at(node.place, "`before` must be later than `since`"))
+                Err(SpannedError::at(node.place, "`before` must be later than `since`"))
             }
             _ => Ok(Window { since, before }),
         }
     }
 
-    fn when(&self, fields: Fields<'_>) -> Result<When, Wrong> {
+    fn when(&self, fields: Fields<'_>) -> Result<When, SpannedError> {
         if let Some(node) = fields.node("effects") {
-            return Err(Wrong::at(node.place, "`effects` is allowed in `on`, but not in `until`"));
+            return Err(SpannedError::at(
+                node.place,
+                "`effects` is allowed in `on`, but not in `until`",
+            ));
         }
         let nth = fields.count_in("nth", 1, 1..=1_000_000)?;
         let by = || fields.node("by").map(|node| self.group(node)).transpose();
-        let after = fields.span("after").unwrap_or_default();
+        let after = fields.duration("after").unwrap_or_default();
         let sources = ["mark", "note", "claimed", "lost", "over"];
         let mut written = sources.into_iter().filter_map(|name| Some((name, fields.text(name)?)));
         let (Some((source, text)), None) = (written.next(), written.next()) else {
             let sources = sources.map(|source| standard_name("fields", source));
-            let claim = format!("a trigger needs exactly one of {}", sources.join(", "));
-            return Err(Wrong::at(fields.0.place, claim));
+            let message = format!("a trigger needs exactly one of {}", sources.join(", "));
+            return Err(SpannedError::at(fields.0.place, message));
         };
         let role = || ROLES.iter().find(|role| role.name() == text).copied();
         let role = || role().expect("the shape lists the roles");
         let trigger = match source {
             "mark" => Trigger::Mark { mark: text.to_string(), nth, by: by()? },
-            "note" => Trigger::Noted { note: NoteName::named(text), nth, by: by()? },
+            "note" => Trigger::Noted { note: EventName::named(text), nth, by: by()? },
             "claimed" => Trigger::RoleClaimed { role: role(), nth, by: by()? },
             "lost" => Trigger::RoleLost { role: role(), nth, by: by()? },
             _ => {
                 if let Some(node) = fields.node("nth").or(fields.node("by")) {
-                    let claim = "`nth` and `by` do not apply to `over`";
-                    return Err(Wrong::at(node.place, claim).hint("remove them"));
+                    let message = "`nth` and `by` do not apply to `over`";
+                    return Err(SpannedError::at(node.place, message).hint("remove them"));
                 }
                 Trigger::OthersOver
             }
@@ -228,12 +235,13 @@ impl PlanReader<'_> {
         Ok(When { trigger, ..When::at(after) })
     }
 
-    /// A name can be a selector, a role, a process, or a place with its prefix; in this order.
-    pub(super) fn group(&self, node: &Node) -> Result<Group, Wrong> {
+    /// Resolves a name as a selector, role or process, in that order, or as a prefixed location
+    /// such as `rack:a`.
+    pub(super) fn group(&self, node: &Node) -> Result<Group, SpannedError> {
         self.group_named(node.place, node.text().unwrap_or_default())
     }
 
-    fn group_named(&self, place: Place, text: &str) -> Result<Group, Wrong> {
+    fn group_named(&self, place: SourcePos, text: &str) -> Result<Group, SpannedError> {
         let owned = |name: &str| name.to_string();
         if text == "everything" {
             return Ok(Group::Everything);
@@ -242,10 +250,11 @@ impl PlanReader<'_> {
             return Ok(Group::Servers);
         }
         if let Some((role, whom)) = text.split_once('@') {
-            let is_known = self.words.role(role).is_some() || self.words.selector(role).is_some();
+            let is_known =
+                self.vocabulary.role(role).is_some() || self.vocabulary.selector(role).is_some();
             if !is_known && role != Group::SERVERS {
-                let known = self.words.roles.iter().map(|role| role.name);
-                return Err(Wrong::unknown(place, "role", role, known));
+                let known = self.vocabulary.roles.iter().map(|role| role.name);
+                return Err(SpannedError::unknown(place, "role", role, known));
             }
             let whom = Box::new(self.group_named(place, whom)?);
             return Ok(Group::Beside { role: owned(role), whom });
@@ -279,22 +288,22 @@ impl PlanReader<'_> {
                 ),
                 other => {
                     let kinds = ["host", "rack", "site", "region", "region-of", "domain"];
-                    return Err(Wrong::unknown(place, "target prefix", other, kinds));
+                    return Err(SpannedError::unknown(place, "target prefix", other, kinds));
                 }
             };
             return match known {
                 Some(known) if !known.contains(&name) => {
-                    Err(Wrong::unknown(place, kind, name, known))
+                    Err(SpannedError::unknown(place, kind, name, known))
                 }
                 Some(_) | None => Ok(group),
             };
         }
-        let selector = self.words.selector(text);
-        let role = self.words.role(text).map(|role| role.name);
+        let selector = self.vocabulary.selector(text);
+        let role = self.vocabulary.role(text).map(|role| role.name);
         if let Some(needed) = selector.map(|selector| selector.role).or(role) {
-            let lacking = self.topology.is_some() && processes().all(|p| p.role != needed);
-            if lacking {
-                return Err(Wrong::at(
+            let is_missing = self.topology.is_some() && processes().all(|p| p.role != needed);
+            if is_missing {
+                return Err(SpannedError::at(
                     place,
                     format!("the topology has no {needed}; add one or change the target"),
                 ));
@@ -305,20 +314,20 @@ impl PlanReader<'_> {
         if processes().any(|process| process.name == text) {
             return Ok(Group::Process(owned(text)));
         }
-        let selectors = self.words.selectors.iter().map(|selector| selector.name);
-        let roles = self.words.roles.iter().map(|role| role.name);
+        let selectors = self.vocabulary.selectors.iter().map(|selector| selector.name);
+        let roles = self.vocabulary.roles.iter().map(|role| role.name);
         let names = processes().map(|process| process.name.as_str());
         let known = selectors.chain(roles).chain(names).chain(["everything", "servers"]);
-        Err(Wrong::unknown(place, "target", text, known))
+        Err(SpannedError::unknown(place, "target", text, known))
     }
 }
 
-/// Whoever sets the fault off: there must be somebody.
-fn actor(node: &Node, fields: Fields<'_>) -> Result<Group, Wrong> {
-    let wrong = |claim: &str, hint: &str| Err(Wrong::at(node.place, claim).hint(hint));
+/// The process that fires the trigger. Valid only if the fault has one.
+fn actor(node: &Node, fields: Fields<'_>) -> Result<Group, SpannedError> {
+    let error = |message: &str, hint: &str| Err(SpannedError::at(node.place, message).hint(hint));
     match fields.node("on") {
-        None => wrong("target \"actor\" needs a trigger", "add on = { tracepoint = … }"),
-        Some(on) if on.get("effects").is_some() => wrong(
+        None => error("target \"actor\" needs a trigger", "add on = { tracepoint = … }"),
+        Some(on) if on.get("effects").is_some() => error(
             "cannot combine target \"actor\" with `effects`",
             "use target = \"everything\" to crash whichever process reaches the tracepoint",
         ),

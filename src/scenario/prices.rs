@@ -1,114 +1,110 @@
-//! Prices: what servers, people, places, lines and energy are taken to cost.
+//! Cost assumptions for servers, staff, facilities, network links and energy.
 //!
-//! Here: the file's fields; the one that holds where the user gives none.
-//! Never here: what is bought.
-//! Modelled on: `prices.toml`, which explains each.
+//! `prices.toml` holds the defaults and explains each field.
 
 use serde::Deserialize;
 
 use super::spelling::serde_error;
 
-/// The prices that hold where the user gives none.
+/// The default prices, as TOML.
 pub const PRICES: &str = include_str!("prices.toml");
 
-/// Assumptions, as `prices.toml` explains them.
+/// Cost assumptions, documented in `prices.toml`.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Prices {
-    /// In which everything is counted.
+    /// The currency of all amounts.
     pub currency: String,
-    /// What is kept and moved.
     pub data: Data,
-    /// Servers with data.
+    /// Data servers, sized by the stored volume.
     pub storage_server: Server,
-    /// Servers with data that are counted, not sized; none in a file that does not name them.
+    /// Data servers counted from the topology rather than sized. Optional.
     #[serde(default)]
     pub tablet_server: Server,
-    /// Servers without.
+    /// Servers that store no data.
     pub master_server: Server,
-    /// Who run it; nobody in a file that does not name them.
+    /// Staff costs. Zero if omitted.
     #[serde(default, rename = "staff", alias = "people")]
-    pub people: People,
-    /// Places and lines between them.
+    pub people: Staff,
+    /// Facility and network link costs.
     #[serde(rename = "facilities", alias = "place")]
-    pub place: Places,
-    /// Energy.
+    pub place: Facilities,
     pub energy: Energy,
 }
 
-/// What is kept and moved.
+/// Data volume and write rate.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Data {
-    /// Of one cluster, before it is replicated.
+    /// Terabytes per cluster, before replication.
     pub stored_tb: u32,
-    /// Within one cluster.
+    /// The replication factor within a cluster.
     pub replicas: u32,
-    /// Under which a design says otherwise.
+    /// The configuration key with which a design overrides `replicas`.
     #[serde(default)]
     pub replicas_key: String,
-    /// Each further cluster gets it, too.
+    /// Terabytes written per day, and copied to each additional cluster.
     #[serde(rename = "written_tb_per_day", alias = "written_tb_a_day")]
     pub written_tb_a_day: u32,
 }
 
-/// One kind of server, a year.
+/// The annual cost of one class of server.
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Server {
-    /// Whose processes stand there.
+    /// The roles that run on it.
     pub roles: Vec<String>,
-    /// Replicas, in terabytes.
+    /// Raw capacity in terabytes.
     #[serde(default = "one", rename = "capacity_tb", alias = "holds_tb")]
     pub holds_tb: u32,
-    /// Price and support.
+    /// Annual cost of hardware and support.
     #[serde(rename = "annual_cost", alias = "a_year")]
     pub a_year: u32,
-    /// Without cooling.
+    /// Power draw, excluding cooling.
     pub watts: u32,
 }
 
-/// Operators.
+/// Operations staff.
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct People {
-    /// What each costs.
+pub struct Staff {
+    /// Annual cost per person.
     #[serde(rename = "annual_cost", alias = "a_year")]
     pub a_year: u32,
-    /// How many each place with data needs.
+    /// Staff per site that stores data.
     #[serde(rename = "per_data_centre", alias = "for_a_data_centre")]
     pub for_a_data_centre: u16,
-    /// How many each cluster needs, wherever it stands.
+    /// Staff per cluster.
     #[serde(rename = "per_cluster", alias = "for_a_cluster")]
     pub for_a_cluster: u16,
 }
 
-/// Places and lines, a year.
+/// Annual costs of sites and network links.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Places {
-    /// With data.
+pub struct Facilities {
+    /// A site that stores data.
     pub data_centre: u32,
-    /// Without.
+    /// A site that stores no data.
     pub witness: u32,
-    /// From one place to the next in its region.
+    /// A link between two sites in one region.
     #[serde(rename = "metro_link", alias = "metro_line")]
     pub metro_line: u32,
-    /// Between regions, for each Gbit/s.
+    /// A link between regions, per Gbit/s.
     #[serde(rename = "wan_per_gbit_s", alias = "gbit_s")]
     pub gbit_s: u32,
 }
 
-/// What servers draw.
+/// Electricity price and emissions.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Energy {
-    /// Its price.
+    /// Price per megawatt-hour.
     #[serde(rename = "price_per_mwh", alias = "mwh")]
     pub mwh: u32,
-    /// For cooling and the like.
+    /// Additional energy for cooling and other overhead.
     pub overhead_percent: u32,
-    /// Of the grid.
+    /// The grid's carbon intensity, in grams of CO2 per kWh.
     #[serde(rename = "g_co2_per_kwh", alias = "g_co2_a_kwh")]
     pub g_co2_a_kwh: u32,
 }
@@ -118,14 +114,14 @@ const fn one() -> u32 {
 }
 
 impl Prices {
-    /// Reads them.
+    /// Parses a prices file.
     ///
     /// # Errors
-    /// What is wrong, with its line.
+    /// Returns a message if the TOML is invalid or a value is out of range.
     pub fn read(text: &str) -> Result<Prices, String> {
         let prices: Prices = toml::from_str(text).map_err(|error| serde_error("prices", &error))?;
         let Prices { data, place, energy, .. } = &prices;
-        // Within these no sum overflows.
+        // These limits keep the cost totals from overflowing.
         let mut bounded = vec![
             ("stored_tb", data.stored_tb, 1..=1_000_000),
             ("replicas", data.replicas, 1..=16),
@@ -139,8 +135,8 @@ impl Prices {
         bounded.extend(prices.servers().map(|server| ("watts", server.watts, 0..=10_000)));
         match bounded.into_iter().find(|(_, value, range)| !range.contains(value)) {
             Some((name, value, range)) => {
-                let (least, most) = range.into_inner();
-                Err(format!("{name} = {value}: expected {least} to {most}"))
+                let (min, max) = range.into_inner();
+                Err(format!("{name} = {value}: expected {min} to {max}"))
             }
             None => Ok(prices),
         }

@@ -1,8 +1,5 @@
-//! Schema: the format as a JSON Schema, for editors and for files written by programs.
-//!
-//! Here: shapes and vocabulary turned into `$schema` 2020-12.
-//! Never here: a field that the reader does not check.
-//! Modelled on: taplo and VS Code's use of JSON Schema for TOML.
+//! Generates a JSON Schema (draft 2020-12) of the scenario format, for tools such as Taplo and VS
+//! Code.
 
 use serde_json::{Map, Value, json};
 
@@ -14,9 +11,9 @@ use super::vocabulary::{Section, Vocabulary};
 use crate::engine::config::{Key, Suffix};
 
 /// The schema of scenario files, sorted and indented.
-pub fn schema(words: &Vocabulary) -> String {
-    let mut root = table(ROOT, words);
-    let sections = words.sections.iter().map(|part| (part.name.to_string(), section(part)));
+pub fn schema(vocabulary: &Vocabulary) -> String {
+    let mut root = table(ROOT, vocabulary);
+    let sections = vocabulary.sections.iter().map(|part| (part.name.to_string(), section(part)));
     root["properties"]["config"]["properties"] = Value::Object(sections.collect());
     root["$schema"] = json!("https://json-schema.org/draft/2020-12/schema");
     root["title"] = json!("hadr scenario");
@@ -24,9 +21,9 @@ pub fn schema(words: &Vocabulary) -> String {
     format!("{text}\n")
 }
 
-fn table(fields: &[Field], words: &Vocabulary) -> Value {
+fn table(fields: &[Field], vocabulary: &Vocabulary) -> Value {
     let property = |field: &Field| {
-        let mut shape = shape(&field.shape, words);
+        let mut shape = shape(&field.shape, vocabulary);
         shape["description"] = json!(field.meaning);
         if let Some(topic) = value_topic(field.name) {
             add_standard_values(topic, &mut shape);
@@ -74,53 +71,56 @@ fn add_standard_values(topic: &str, schema: &mut Value) {
     schema["enum"] = standard.into_iter().chain(old).collect();
 }
 
-fn shape(shape: &Shape, words: &Vocabulary) -> Value {
+fn shape(shape: &Shape, vocabulary: &Vocabulary) -> Value {
     match shape {
         Shape::Text(what) => json!({ "type": "string", "title": what }),
         Shape::OneOf(known) => json!({ "type": "string", "enum": known }),
-        Shape::Name(names) => json!({ "type": "string", "enum": names.of(words) }),
-        Shape::Span => json!({ "type": "string", "pattern": SPAN }),
-        Shape::SignedSpan => json!({ "type": "string", "pattern": SPAN.replace('^', "^-?") }),
+        Shape::Name(names) => json!({ "type": "string", "enum": names.of(vocabulary) }),
+        Shape::Span => json!({ "type": "string", "pattern": DURATION_PATTERN }),
+        Shape::SignedSpan => {
+            json!({ "type": "string", "pattern": DURATION_PATTERN.replace('^', "^-?") })
+        }
         Shape::Count => json!({ "type": "integer", "minimum": 0 }),
         Shape::Flag => json!({ "type": "boolean" }),
         Shape::Scalar => json!({ "type": KEY_TYPES }),
         Shape::Amount(what) => json!({ "type": ["string", "number"], "title": what }),
-        Shape::List(of) => json!({ "type": "array", "items": self::shape(of, words) }),
-        Shape::Table(fields) => table(fields, words),
-        Shape::Map(keys, of) => {
+        Shape::List(inner) => json!({ "type": "array", "items": self::shape(inner, vocabulary) }),
+        Shape::Table(fields) => table(fields, vocabulary),
+        Shape::Map(keys, inner) => {
             let names = match keys {
                 Keys::Any(what) => json!({ "title": what }),
-                Keys::Of(names) => json!({ "enum": names.of(words) }),
+                Keys::Of(names) => json!({ "enum": names.of(vocabulary) }),
             };
-            let of = self::shape(of, words);
-            json!({ "type": "object", "propertyNames": names, "additionalProperties": of })
+            let inner = self::shape(inner, vocabulary);
+            json!({ "type": "object", "propertyNames": names, "additionalProperties": inner })
         }
         Shape::Either(shapes) => {
-            let shapes: Vec<Value> = shapes.iter().map(|shape| self::shape(shape, words)).collect();
+            let shapes: Vec<Value> =
+                shapes.iter().map(|shape| self::shape(shape, vocabulary)).collect();
             json!({ "anyOf": shapes })
         }
     }
 }
 
-/// Of a key with dots and no quotes TOML makes tables.
+/// Includes `object` because TOML parses an unquoted dotted key as nested tables.
 const KEY_TYPES: [&str; 4] = ["string", "number", "boolean", "object"];
 
-/// As `parse_span` reads it.
-const SPAN: &str = "^[0-9]+(\\.[0-9]+)? *(ns|us|ms|s|m|min|h|d)$";
+/// The syntax that the duration parser accepts.
+const DURATION_PATTERN: &str = "^[0-9]+(\\.[0-9]+)? *(ns|us|ms|s|m|min|h|d)$";
 
 fn section(section: &Section) -> Value {
     let scalar = json!({ "type": KEY_TYPES });
     let mut properties = Map::new();
     let mut patterns = Map::new();
     for key in section.keys {
-        properties.extend(with_alias("keys", key.name(), row(*key)));
+        properties.extend(with_alias("keys", key.name(), key_schema(*key)));
         let parts = match key.suffix() {
             Suffix::None => continue,
             Suffix::Nameservice => "{1}",
             Suffix::NameNode => "{1,2}",
         };
         let name = key.name().replace('.', "\\.");
-        patterns.insert(format!("^{name}(\\.[A-Za-z0-9_-]+){parts}$"), row(*key));
+        patterns.insert(format!("^{name}(\\.[A-Za-z0-9_-]+){parts}$"), key_schema(*key));
     }
     let profiles: Vec<&str> = section.profiles.iter().map(|profile| profile.0).collect();
     let mut profile = json!({ "type": "string", "enum": profiles });
@@ -134,8 +134,8 @@ fn section(section: &Section) -> Value {
     })
 }
 
-fn row(key: &dyn Key) -> Value {
-    let stock: Map<String, Value> = key
+fn key_schema(key: &dyn Key) -> Value {
+    let defaults: Map<String, Value> = key
         .profiles()
         .into_iter()
         .flat_map(|profile| {
@@ -147,7 +147,7 @@ fn row(key: &dyn Key) -> Value {
         "type": KEY_TYPES,
         "title": key.expected(),
         "description": key.meaning(),
-        "x-stock": stock,
+        "x-stock": defaults,
         "x-unit": format!("{:?}", key.unit()).to_lowercase(),
     })
 }

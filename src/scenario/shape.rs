@@ -1,110 +1,100 @@
-//! Shape: what a document may look like, as data that checking, schema and docs share.
+//! Describes the structure of a document, with a subset of JSON Schema's types.
 //!
-//! Here: the shapes, and the check of a tree against one.
-//! Never here: the format itself (see `format`), what a value means.
-//! Modelled on: JSON Schema's types, kept to what a person writes.
+//! Validation, the JSON Schema and the reference documentation all use this description.
 
-use super::complaint::{Wrong, shortened};
+use super::diagnostic::{SpannedError, shortened};
 use super::spelling::value_topic;
 use super::tree::{Node, Value};
 use super::vocabulary::Vocabulary;
-use crate::engine::config::parse_span;
+use crate::engine::config::parse_duration;
 use crate::engine::intercept::ANY_MESSAGE;
 use crate::engine::time::SimDuration;
 
-/// Longer spans are refused, so that no sum of a few can overflow a run's clock.
-const SPAN_MAX: SimDuration = SimDuration::from_secs(100 * 365 * 86_400);
+/// Keeps sums of a few durations from overflowing the simulation clock.
+const DURATION_MAX: SimDuration = SimDuration::from_secs(100 * 365 * 86_400);
 
-/// What may stand at a place.
+/// The expected type of a value.
 #[derive(Clone, Copy, Debug)]
 pub enum Shape {
-    /// Any text; what it says.
+    /// Any string. Holds a description for error messages.
     Text(&'static str),
-    /// One of a few words.
+    /// One of the listed strings.
     OneOf(&'static [&'static str]),
     /// A registered name.
     Name(Names),
-    /// A span with its unit: `60s`.
+    /// A duration with a unit, such as `60s`.
     Span,
     /// A whole number.
     Count,
-    /// A whole number, perhaps below zero, or a span with a sign: `-5s`.
+    /// A duration that may be negative, such as `-5s`.
     SignedSpan,
     /// `true` or `false`.
     Flag,
-    /// A text, a number or a flag, as upstream would write it.
+    /// A string, number or boolean in upstream's syntax.
     Scalar,
-    /// A number, or a text with it.
+    /// A number, or a string such as a number with a unit.
     Amount(&'static str),
-    /// All of one shape.
+    /// A list of items with the same shape.
     List(&'static Shape),
-    /// Fields.
+    /// A table with fixed fields.
     Table(&'static [Field]),
-    /// Entries by name; what the names are.
+    /// A table with variable keys.
     Map(Keys, &'static Shape),
-    /// Whichever fits the kind of the value.
+    /// The first alternative that matches the value's type.
     Either(&'static [Shape]),
 }
 
-/// What the entries of a map are named after.
+/// The keys that a map accepts.
 #[derive(Clone, Copy, Debug)]
 pub enum Keys {
-    /// Anything; what it says.
+    /// Any key. Holds a description.
     Any(&'static str),
     /// Registered names.
     Of(Names),
 }
 
-/// Which names of the vocabulary.
+/// A category of registered names.
 #[derive(Clone, Copy, Debug)]
 pub enum Names {
-    /// Roles.
     Role,
-    /// Marks.
+    /// Tracepoints.
     Mark,
-    /// Notes.
+    /// History events.
     Note,
     /// Kinds of message.
     Message,
-    /// Services.
     Service,
     /// Operators' commands.
     Command,
-    /// Historic bugs.
+    /// Injectable bugs.
     Plant,
-    /// Sizes.
     Size,
-    /// Sections of keys.
+    /// Configuration sections.
     Section,
 }
 
 /// A field of a table.
 #[derive(Clone, Copy, Debug)]
 pub struct Field {
-    /// As written.
     pub name: &'static str,
-    /// What may stand there.
     pub shape: Shape,
-    /// Whether it must be there.
     pub required: bool,
-    /// In a line.
+    /// A one-line description.
     pub meaning: &'static str,
 }
 
 impl Field {
-    /// A field that may be left out.
-    pub const fn may(name: &'static str, shape: Shape, meaning: &'static str) -> Field {
+    pub const fn optional(name: &'static str, shape: Shape, meaning: &'static str) -> Field {
         Field { name, shape, required: false, meaning }
     }
 
-    /// A field that must be there.
-    pub const fn must(name: &'static str, shape: Shape, meaning: &'static str) -> Field {
+    pub const fn required(name: &'static str, shape: Shape, meaning: &'static str) -> Field {
         Field { name, shape, required: true, meaning }
     }
 }
 
 impl Names {
-    /// What one is called.
+    /// The category's singular name, for messages.
     pub const fn what(self) -> &'static str {
         match self {
             Names::Role => "role",
@@ -119,30 +109,30 @@ impl Names {
         }
     }
 
-    /// All of them.
-    pub fn of(self, words: &Vocabulary) -> Vec<&str> {
+    /// All registered names in the category.
+    pub fn of(self, vocabulary: &Vocabulary) -> Vec<&str> {
         match self {
-            Names::Role => words.roles.iter().map(|role| role.name).collect(),
-            Names::Mark => words.marks.iter().map(|mark| mark.name).collect(),
-            Names::Note => words.notes.iter().map(|note| note.name).collect(),
+            Names::Role => vocabulary.roles.iter().map(|role| role.name).collect(),
+            Names::Mark => vocabulary.marks.iter().map(|mark| mark.name).collect(),
+            Names::Note => vocabulary.notes.iter().map(|note| note.name).collect(),
             Names::Message => {
-                words.messages.iter().map(String::as_str).chain([ANY_MESSAGE]).collect()
+                vocabulary.messages.iter().map(String::as_str).chain([ANY_MESSAGE]).collect()
             }
-            Names::Service => words.services.iter().map(|service| service.name).collect(),
-            Names::Command => words.commands.iter().map(|command| command.name).collect(),
-            Names::Plant => words.plants.iter().map(|plant| plant.name).collect(),
-            Names::Size => words.sizes.iter().map(|size| size.name).collect(),
-            Names::Section => words.sections.iter().map(|section| section.name).collect(),
+            Names::Service => vocabulary.services.iter().map(|service| service.name).collect(),
+            Names::Command => vocabulary.commands.iter().map(|command| command.name).collect(),
+            Names::Plant => vocabulary.plants.iter().map(|plant| plant.name).collect(),
+            Names::Size => vocabulary.sizes.iter().map(|size| size.name).collect(),
+            Names::Section => vocabulary.sections.iter().map(|section| section.name).collect(),
         }
     }
 }
 
 impl Shape {
-    /// What is expected, a phrase.
+    /// Describes the expected value, for error messages.
     pub fn expected(&self) -> String {
         match self {
             Shape::Text(what) | Shape::Amount(what) => (*what).to_string(),
-            Shape::OneOf(words) => format!("one of {}", words.join(", ")),
+            Shape::OneOf(choices) => format!("one of {}", choices.join(", ")),
             Shape::Name(Names::Note) => "an event".to_string(),
             Shape::Name(names) => format!("a {}", names.what()),
             Shape::Span => "a duration such as \"500ms\" or \"60s\"".to_string(),
@@ -159,9 +149,9 @@ impl Shape {
         }
     }
 
-    fn fits_kind(&self, node: &Node) -> bool {
+    fn matches_type(&self, node: &Node) -> bool {
         match (&node.value, self) {
-            (_, Shape::Either(shapes)) => shapes.iter().any(|shape| shape.fits_kind(node)),
+            (_, Shape::Either(shapes)) => shapes.iter().any(|shape| shape.matches_type(node)),
             (
                 Value::Text(_),
                 Shape::Text(_)
@@ -198,22 +188,22 @@ impl Shape {
         }
     }
 
-    /// Checks a tree: kinds, names, spans, fields that must be there and fields that may not.
+    /// Validates a tree's types, names, durations and fields.
     ///
     /// # Errors
-    /// The first thing that does not fit.
-    pub fn check(&self, node: &Node, words: &Vocabulary) -> Result<(), Wrong> {
-        if !self.fits_kind(node) {
-            let claim = format!("expected {}, found {}", self.expected(), node.kind());
-            let wrong = Wrong::at(node.place, claim);
+    /// Returns the first mismatch.
+    pub fn check(&self, node: &Node, vocabulary: &Vocabulary) -> Result<(), SpannedError> {
+        if !self.matches_type(node) {
+            let message = format!("expected {}, found {}", self.expected(), node.kind());
+            let error = SpannedError::at(node.place, message);
             return Err(match (self, &node.value) {
-                (Shape::Span, Value::Number(_)) => wrong.hint("add a unit and quote the value"),
-                _ => wrong,
+                (Shape::Span, Value::Number(_)) => error.hint("add a unit and quote the value"),
+                _ => error,
             });
         }
         match self {
             Shape::OneOf(known) => one_of(node, known, "value"),
-            Shape::Name(names) => one_of(node, &names.of(words), names.what()),
+            Shape::Name(names) => one_of(node, &names.of(vocabulary), names.what()),
             Shape::Span => span(node, node.text().unwrap_or_default()),
             Shape::SignedSpan => {
                 let text = node.text().unwrap_or_default();
@@ -221,69 +211,71 @@ impl Shape {
             }
             Shape::Count => match node.scalar().map(|text| text.parse::<u64>()) {
                 Some(Ok(_)) => Ok(()),
-                Some(Err(_)) | None => Err(Wrong::at(
+                Some(Err(_)) | None => Err(SpannedError::at(
                     node.place,
                     "expected a whole number from 0 to 18446744073709551615",
                 )),
             },
-            Shape::List(of) => {
-                node.list().unwrap_or_default().iter().try_for_each(|node| of.check(node, words))
-            }
-            Shape::Map(keys, of) => node.table().into_iter().flatten().try_for_each(|entry| {
+            Shape::List(inner) => node
+                .list()
+                .unwrap_or_default()
+                .iter()
+                .try_for_each(|node| inner.check(node, vocabulary)),
+            Shape::Map(keys, inner) => node.table().into_iter().flatten().try_for_each(|entry| {
                 let (name, entry) = entry;
                 if let Keys::Of(names) = keys {
-                    let known = names.of(words);
+                    let known = names.of(vocabulary);
                     if !known.contains(&name.as_str()) {
-                        return Err(Wrong::unknown(entry.place, names.what(), name, known));
+                        return Err(SpannedError::unknown(entry.place, names.what(), name, known));
                     }
                 }
-                of.check(&entry.node, words)
+                inner.check(&entry.node, vocabulary)
             }),
-            Shape::Table(fields) => check_table(node, fields, words),
+            Shape::Table(fields) => check_table(node, fields, vocabulary),
             Shape::Either(shapes) => {
-                let fitting = shapes.iter().find(|shape| shape.fits_kind(node));
-                fitting.map_or(Ok(()), |shape| shape.check(node, words))
+                let fitting = shapes.iter().find(|shape| shape.matches_type(node));
+                fitting.map_or(Ok(()), |shape| shape.check(node, vocabulary))
             }
             Shape::Text(_) | Shape::Flag | Shape::Scalar | Shape::Amount(_) => Ok(()),
         }
     }
 }
 
-fn one_of(node: &Node, known: &[&str], what: &str) -> Result<(), Wrong> {
+fn one_of(node: &Node, known: &[&str], what: &str) -> Result<(), SpannedError> {
     let text = node.text().unwrap_or_default();
     if known.contains(&text) {
         return Ok(());
     }
     let topic = value_topic(what).unwrap_or_default();
-    Err(Wrong::unknown_in(topic, node.place, what, text, known.iter().copied()))
+    Err(SpannedError::unknown_in(topic, node.place, what, text, known.iter().copied()))
 }
 
-fn span(node: &Node, text: &str) -> Result<(), Wrong> {
-    match parse_span(text, None) {
-        Ok(span) if span <= SPAN_MAX => Ok(()),
-        Ok(_) => Err(Wrong::at(node.place, "a duration must not exceed 100 years")),
-        Err(why) => Err(Wrong::at(node.place, shortened(&why))),
+fn span(node: &Node, text: &str) -> Result<(), SpannedError> {
+    match parse_duration(text, None) {
+        Ok(span) if span <= DURATION_MAX => Ok(()),
+        Ok(_) => Err(SpannedError::at(node.place, "a duration must not exceed 100 years")),
+        Err(reason) => Err(SpannedError::at(node.place, shortened(&reason))),
     }
 }
 
-fn check_table(node: &Node, fields: &[Field], words: &Vocabulary) -> Result<(), Wrong> {
+fn check_table(node: &Node, fields: &[Field], vocabulary: &Vocabulary) -> Result<(), SpannedError> {
     for (name, entry) in node.table().into_iter().flatten() {
         match fields.iter().find(|field| field.name == name) {
             Some(Field { name, shape: Shape::OneOf(known), .. }) if entry.node.text().is_some() => {
                 one_of(&entry.node, known, name)?;
             }
-            Some(field) => field.shape.check(&entry.node, words)?,
+            Some(field) => field.shape.check(&entry.node, vocabulary)?,
             None => {
                 let known = fields.iter().map(|field| field.name);
-                return Err(Wrong::unknown_in("fields", entry.place, "field", name, known));
+                return Err(SpannedError::unknown_in("fields", entry.place, "field", name, known));
             }
         }
     }
     match fields.iter().find(|field| field.required && node.get(field.name).is_none()) {
         Some(missing) => {
-            let claim =
+            let message =
                 format!("missing required field \"{}\" ({})", missing.name, missing.meaning);
-            Err(Wrong::at(node.place, claim))
+            Err(SpannedError::at(node.place, message))
         }
         None => Ok(()),
     }

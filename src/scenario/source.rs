@@ -1,80 +1,78 @@
-//! Source: from a path to one tree: reading, including, laying over, setting.
+//! Merges a file, its includes and `--set` overrides into one tree.
 //!
-//! Here: the order in which files and `--set` win over each other; limits on hostile input.
-//! Never here: what a field means; the disk (a [`FileReader`] is passed in).
-//! Modelled on: Hadoop's resources (last wins), cargo's `--config`.
+//! A file overrides its includes and `--set` overrides both, as with Hadoop's resources and Cargo's
+//! `--config`. All I/O goes through a [`FileReader`].
 
-use super::complaint::{Complaint, Place, Sources, Wrong};
+use super::diagnostic::{Diagnostic, SourcePos, Sources, SpannedError};
 use super::json::read_json;
 use super::spelling::Spelling;
-use super::suffix::for_any_nameservice;
+use super::suffix::strip_nameservice_suffixes;
 use super::tree::{Entry, Node, Table, Value, read_set_value, read_toml};
 
-/// What is set on the command line stands in a source of this name.
-pub(super) const SET: &str = "--set";
+/// The source name of command-line overrides.
+pub(super) const SET_SOURCE: &str = "--set";
 
-/// Reads files. Only `cli` has one that touches the disk.
+/// Provides file contents, so that this module does no I/O itself.
 pub trait FileReader {
-    /// The whole content of a file.
+    /// Returns the contents of a file.
     ///
     /// # Errors
-    /// A phrase that says why not.
+    /// Returns the reason why it cannot be read.
     fn read(&self, path: &str) -> Result<Vec<u8>, String>;
 }
 
-/// Of scenarios and of what is imported; the largest real export known is half of that.
+/// Size limit for scenario and imported files. The largest known real export is half as large.
 pub(super) const FILE_BYTES_MAX: usize = 1 << 20;
-/// Includes of includes.
 const INCLUDE_DEPTH_MAX: usize = 8;
 /// Files in one scenario.
 const FILES_MAX: usize = 64;
 
-/// Reads a file, what it includes, and what is set over it, into one tree.
+/// Reads a file and its includes into one tree and applies `sets`.
 ///
 /// # Errors
-/// The first thing that cannot be read.
+/// Returns the first unreadable file, syntax error or invalid override.
 pub fn read_tree(
     path: &str,
     sets: &[String],
     reader: &dyn FileReader,
     sources: &mut Sources,
-) -> Result<Node, Complaint> {
+) -> Result<Node, Diagnostic> {
     let mut root = read_file(path, reader, sources, 0)?;
     for set in sets {
-        let source = sources.add(SET, set);
-        match of_file(set) {
+        let source = sources.add(SET_SOURCE, set);
+        match parse_file_override(set) {
             Some((path, file)) => {
-                lay_part(&mut root, &steps(path), (file, source), reader, sources)?
+                merge_table(&mut root, &steps(path), (file, source), reader, sources)?
             }
             None => {
-                apply_set(&mut root, source, set).map_err(|wrong| sources.complaint(wrong))?;
+                apply_set(&mut root, source, set).map_err(|error| sources.diagnostic(error))?;
             }
         }
     }
     Ok(root)
 }
 
-/// The text of a file, as UTF-8. Lines end as in XML and in Java's properties: with CR, LF or both.
+/// Reads a UTF-8 file and normalises CR and CRLF to LF, as XML and Java properties do.
 ///
 /// # Errors
-/// Unreadable, too large or not UTF-8.
+/// Fails if the file is unreadable, too large or not UTF-8.
 pub fn read_text(
     path: &str,
     reader: &dyn FileReader,
     bytes_max: usize,
-) -> Result<String, Complaint> {
-    let bytes = reader.read(path).map_err(|why| Complaint::of_file(path, why))?;
+) -> Result<String, Diagnostic> {
+    let bytes = reader.read(path).map_err(|reason| Diagnostic::of_file(path, reason))?;
     if bytes.len() > bytes_max {
-        let claim = format!("the file has {} bytes; the limit is {bytes_max}", bytes.len());
-        return Err(Complaint::of_file(path, claim));
+        let message = format!("the file has {} bytes; the limit is {bytes_max}", bytes.len());
+        return Err(Diagnostic::of_file(path, message));
     }
     if let [0xff, 0xfe, ..] | [0xfe, 0xff, ..] = bytes[..] {
-        return Err(Complaint::of_file(path, "the file is UTF-16; save it as UTF-8"));
+        return Err(Diagnostic::of_file(path, "the file is UTF-16; save it as UTF-8"));
     }
     let text = String::from_utf8(bytes).map_err(|error| {
         let at = error.utf8_error().valid_up_to();
         let line = error.as_bytes()[..at].iter().filter(|byte| **byte == b'\n').count() + 1;
-        Complaint::of_file(path, format!("not UTF-8: line {line}, byte {at} of the file"))
+        Diagnostic::of_file(path, format!("not UTF-8: line {line}, byte {at} of the file"))
     })?;
     Ok(text.strip_prefix('\u{feff}').unwrap_or(&text).replace("\r\n", "\n").replace('\r', "\n"))
 }
@@ -84,7 +82,7 @@ fn read_file(
     reader: &dyn FileReader,
     sources: &mut Sources,
     depth: usize,
-) -> Result<Node, Complaint> {
+) -> Result<Node, Diagnostic> {
     let text = read_text(path, reader, FILE_BYTES_MAX)?;
     let source = sources.add(path, &text);
     let is_json = path.ends_with(".json") || text.trim_start().starts_with('{');
@@ -92,17 +90,17 @@ fn read_file(
     let mut root = read(source, &text)
         .and_then(flatten_keys)
         .and_then(|root| Spelling::Internal.tree(root, &[]))
-        .map_err(|wrong| sources.complaint(wrong))?;
+        .map_err(|error| sources.diagnostic(error))?;
     let Value::Table(table) = &mut root.value else { return Ok(root) };
     let Some(include) = table.remove("include") else { return Ok(root) };
     let names: Vec<Node> = match include.node.value {
         Value::List(list) => list,
         Value::Text(_) | Value::Number(_) | Value::Flag(_) | Value::Table(_) => vec![include.node],
     };
-    let mut below: Option<Node> = None;
+    let mut base: Option<Node> = None;
     for name in names {
         let too_many = depth >= INCLUDE_DEPTH_MAX || sources.len() >= FILES_MAX;
-        let wrong = match name.text() {
+        let error = match name.text() {
             None => Some(format!("expected the name of a file, found {}", name.kind())),
             Some(_) if too_many => Some(
                 "too many files or nested includes; check whether a file includes itself"
@@ -110,46 +108,46 @@ fn read_file(
             ),
             Some(_) => None,
         };
-        if let Some(claim) = wrong {
-            return Err(sources.complaint(Wrong::at(name.place, claim)));
+        if let Some(message) = error {
+            return Err(sources.diagnostic(SpannedError::at(name.place, message)));
         }
-        let other = beside(path, name.text().unwrap_or_default());
-        let included = read_file(&other, reader, sources, depth + 1).map_err(|complaint| {
-            let missing = complaint.file == other && complaint.line == 0;
+        let other = resolve_path(path, name.text().unwrap_or_default());
+        let included = read_file(&other, reader, sources, depth + 1).map_err(|diagnostic| {
+            let missing = diagnostic.file == other && diagnostic.line == 0;
             match missing {
-                true => sources.complaint(Wrong::at(name.place, complaint.to_string())),
-                false => complaint,
+                true => sources.diagnostic(SpannedError::at(name.place, diagnostic.to_string())),
+                false => diagnostic,
             }
         })?;
-        match &mut below {
-            Some(below) => below.lay(included),
-            None => below = Some(included),
+        match &mut base {
+            Some(base) => base.merge(included),
+            None => base = Some(included),
         }
     }
-    Ok(match below {
-        Some(mut below) => {
+    Ok(match base {
+        Some(mut base) => {
             let place = root.place;
-            below.lay(root);
-            Node { place, ..below }
+            base.merge(root);
+            Node { place, ..base }
         }
         None => root,
     })
 }
 
-/// Files that come with the program have names of their own, wherever they are named.
+/// Prefix of built-in files, whose names are never relative to the including file.
 const BUILTIN: &str = "builtin/";
 
-/// `other`, as seen from the folder of `path`.
-pub(super) fn beside(path: &str, other: &str) -> String {
-    let is_whole = other.starts_with('/') || other.starts_with(BUILTIN);
+/// Resolves `other` relative to the folder of `path`.
+pub(super) fn resolve_path(path: &str, other: &str) -> String {
+    let is_absolute = other.starts_with('/') || other.starts_with(BUILTIN);
     match path.rsplit_once('/') {
-        Some((folder, _)) if !is_whole => format!("{folder}/{other}"),
+        Some((folder, _)) if !is_absolute => format!("{folder}/{other}"),
         Some(_) | None => other.to_string(),
     }
 }
 
-/// `config.hdfs.dfs.ha.log-roll.period = 5`, unquoted, is a table in a table; make it one key.
-fn flatten_keys(mut root: Node) -> Result<Node, Wrong> {
+/// Joins the nested tables that TOML makes of an unquoted key such as `dfs.ha.log-roll.period`.
+fn flatten_keys(mut root: Node) -> Result<Node, SpannedError> {
     for part in ["config", "override"] {
         let Value::Table(table) = &mut root.value else { return Ok(root) };
         let Some(sections) = table.get_mut(part) else { continue };
@@ -164,7 +162,7 @@ fn flatten_keys(mut root: Node) -> Result<Node, Wrong> {
     Ok(root)
 }
 
-fn flatten(prefix: String, table: Table, into: &mut Table) -> Result<(), Wrong> {
+fn flatten(prefix: String, table: Table, into: &mut Table) -> Result<(), SpannedError> {
     for (name, entry) in table {
         let name = if prefix.is_empty() { name } else { format!("{prefix}.{name}") };
         match entry.node.value {
@@ -172,7 +170,10 @@ fn flatten(prefix: String, table: Table, into: &mut Table) -> Result<(), Wrong> 
             Value::Text(_) | Value::Number(_) | Value::Flag(_) | Value::List(_) => {
                 let place = entry.place;
                 if into.insert(name.clone(), entry).is_some() {
-                    return Err(Wrong::at(place, format!("duplicate key \"{name}\"; remove one")));
+                    return Err(SpannedError::at(
+                        place,
+                        format!("duplicate key \"{name}\"; remove one"),
+                    ));
                 }
             }
         }
@@ -180,10 +181,10 @@ fn flatten(prefix: String, table: Table, into: &mut Table) -> Result<(), Wrong> 
     Ok(())
 }
 
-fn apply_set(root: &mut Node, source: usize, set: &str) -> Result<(), Wrong> {
-    let place = Place { source, offset: 0 };
+fn apply_set(root: &mut Node, source: usize, set: &str) -> Result<(), SpannedError> {
+    let place = SourcePos { source, offset: 0 };
     let (path, value) = split_set(set)
-        .ok_or_else(|| Wrong::at(place, "expected path=value, such as run.horizon=5m"))?;
+        .ok_or_else(|| SpannedError::at(place, "expected path=value, such as run.horizon=5m"))?;
     let steps = steps(path);
     let value = read_set_value(source, path.len() + 1, value);
     let value =
@@ -196,17 +197,17 @@ fn apply_set(root: &mut Node, source: usize, set: &str) -> Result<(), Wrong> {
                 let entry = || Entry { place, node: empty };
                 let entry = table.entry(step.clone()).or_insert_with(entry);
                 if nth + 1 == steps.len() {
-                    entry.place = place; // where it was said last
+                    entry.place = place; // Point diagnostics at the latest definition.
                 }
                 &mut entry.node
             }
             Value::List(list) => {
-                let claim = format!("invalid index {step} for a list of length {}", list.len());
+                let message = format!("invalid index {step} for a list of length {}", list.len());
                 let item = step.parse::<usize>().ok().and_then(|index| list.get_mut(index));
-                item.ok_or_else(|| Wrong::at(place, claim).hint("indexes start at 0"))?
+                item.ok_or_else(|| SpannedError::at(place, message).hint("indexes start at 0"))?
             }
             Value::Text(_) | Value::Number(_) | Value::Flag(_) => {
-                return Err(Wrong::at(
+                return Err(SpannedError::at(
                     place,
                     format!("cannot set \"{step}\": its parent is not a table or list"),
                 ));
@@ -217,47 +218,47 @@ fn apply_set(root: &mut Node, source: usize, set: &str) -> Result<(), Wrong> {
     Ok(())
 }
 
-/// `config=@bank.toml`: a table and the file whose own lies over it. Values of upstream keys, which
-/// lie deeper, may begin with an `@`.
-pub fn of_file(set: &str) -> Option<(&str, &str)> {
+/// Splits an override such as `config=@bank.toml` into the table path and the file. Deeper paths
+/// are excluded, because upstream values may start with `@`.
+pub fn parse_file_override(set: &str) -> Option<(&str, &str)> {
     let (path, value) = split_set(set)?;
     let file = value.strip_prefix('@')?;
     (steps(path).len() <= 2).then_some((path, file))
 }
 
-/// Lays one table of another file over that of this tree.
-fn lay_part(
+/// Merges one table of another file into this tree.
+fn merge_table(
     root: &mut Node,
     steps: &[String],
     (file, source): (&str, usize),
     reader: &dyn FileReader,
     sources: &mut Sources,
-) -> Result<(), Complaint> {
+) -> Result<(), Diagnostic> {
     let mut part = read_file(file, reader, sources, 0)?;
     if steps.first().is_some_and(|step| step == "config") {
-        for_any_nameservice(&mut part, steps.get(1), root)
-            .map_err(|wrong| sources.complaint(wrong))?;
+        strip_nameservice_suffixes(&mut part, steps.get(1), root)
+            .map_err(|error| sources.diagnostic(error))?;
     }
-    let place = Place { source, offset: 0 };
+    let place = SourcePos { source, offset: 0 };
     for step in steps {
         let Value::Table(mut table) = part.value else { break };
         let missing = || {
-            Wrong::at(
+            SpannedError::at(
                 place,
                 format!("{file} has no [{}]", Spelling::Standard.path(steps).join(".")),
             )
         };
-        part = table.remove(step).ok_or_else(|| sources.complaint(missing()))?.node;
+        part = table.remove(step).ok_or_else(|| sources.diagnostic(missing()))?.node;
     }
     for step in steps.iter().rev() {
-        let below = Table::from_iter([(step.clone(), Entry { place, node: part })]);
-        part = Node { place, value: Value::Table(below) };
+        let wrapper = Table::from_iter([(step.clone(), Entry { place, node: part })]);
+        part = Node { place, value: Value::Table(wrapper) };
     }
-    root.lay(part);
+    root.merge(part);
     Ok(())
 }
 
-/// At the first `=` outside double quotes.
+/// Splits at the first `=` outside double quotes.
 fn split_set(set: &str) -> Option<(&str, &str)> {
     let mut quoted = false;
     let at = set.char_indices().find_map(|(at, c)| {
@@ -268,7 +269,8 @@ fn split_set(set: &str) -> Option<(&str, &str)> {
     (!path.is_empty()).then(|| (&set[..at], set[at + 1..].trim()))
 }
 
-/// A path's steps. Below `config.<section>` and `override.<name>` the rest is one upstream key.
+/// Splits a dotted path. Everything after `config.<section>` or `override.<name>` is one upstream
+/// key.
 fn steps(path: &str) -> Vec<String> {
     let mut steps = vec![String::new()];
     let mut quoted = false;
@@ -302,11 +304,11 @@ mod tests {
         let files = Files(files.iter().copied().collect());
         let sets: Vec<String> = sets.iter().map(ToString::to_string).collect();
         let read = read_tree("d/a.toml", &sets, &files, &mut Sources::default());
-        read.map(|node| node.canonical()).map_err(|complaint| complaint.to_string())
+        read.map(|node| node.canonical()).map_err(|diagnostic| diagnostic.to_string())
     }
 
     #[test]
-    fn the_including_file_wins_and_what_is_set_wins_over_all() {
+    fn set_overrides_file_and_includes() {
         let a = ("d/a.toml", "include = \"b.toml\"\n[run]\nhorizon = \"1m\"\n");
         let b = ("d/b.toml", "[run]\nhorizon = \"9m\"\njitter = \"0s\"\n");
         let run =
@@ -316,7 +318,7 @@ mod tests {
     }
 
     #[test]
-    fn keys_need_no_quotes_neither_in_a_file_nor_when_set() {
+    fn dotted_keys_need_no_quotes() {
         let a = ("d/a.toml", "[config.hdfs]\ndfs.ha.log-roll.period = 5\n");
         let keys = |period| {
             Ok(format!("{{\"config\":{{\"hdfs\":{{\"dfs.ha.log-roll.period\":{period},}},}},}}"))
@@ -326,19 +328,19 @@ mod tests {
     }
 
     #[test]
-    fn a_table_of_another_file_lies_over_this_ones() {
+    fn merges_table_from_another_file() {
         let a = ("d/a.toml", "[config.hdfs]\na = 1\nb = 1\n[run]\njitter = \"0s\"\n");
         let b = ("b.toml", "[config.hdfs]\nb = 2\n[run]\njitter = \"9s\"\n");
-        let laid = "{\"config\":{\"hdfs\":{\"a\":1,\"b\":2,},},\"run\":{\"jitter\":\"0s\",},}";
-        assert_eq!(tree(&[a, b], &["config=@b.toml"]), Ok(laid.to_string()));
+        let merged = "{\"config\":{\"hdfs\":{\"a\":1,\"b\":2,},},\"run\":{\"jitter\":\"0s\",},}";
+        assert_eq!(tree(&[a, b], &["config=@b.toml"]), Ok(merged.to_string()));
         let error = tree(&[a, b], &["config.core=@b.toml"]).unwrap_err();
         assert!(error.contains("b.toml has no [config.core]"), "{error}");
-        let of_a_key = tree(&[a], &["config.hdfs.ha.zookeeper.auth=@/etc/auth"]).unwrap();
-        assert!(of_a_key.contains("\"@/etc/auth\""), "{of_a_key}");
+        let literal = tree(&[a], &["config.hdfs.ha.zookeeper.auth=@/etc/auth"]).unwrap();
+        assert!(literal.contains("\"@/etc/auth\""), "{literal}");
     }
 
     #[test]
-    fn what_is_set_is_found_where_it_was_said_last() {
+    fn override_keeps_latest_position() {
         let a = ("d/a.toml", "[config.hdfs]\na = 1\nb = 1\n");
         let files = Files([a, ("b.toml", "[config.hdfs]\n\na = 2\n")].into());
         let (sets, mut sources) =
@@ -346,15 +348,15 @@ mod tests {
         let root = read_tree("d/a.toml", &sets, &files, &mut sources).unwrap();
         let keys = root.get("config").and_then(|config| config.get("hdfs")).unwrap();
         let place = |key| {
-            let spot = sources.spot(keys.table().unwrap()[key].place, 1);
-            (spot.file, spot.line)
+            let span = sources.source_span(keys.table().unwrap()[key].place, 1);
+            (span.file, span.line)
         };
         assert_eq!(place("a"), ("b.toml".to_string(), 3));
         assert_eq!(place("b"), ("--set".to_string(), 1));
     }
 
     #[test]
-    fn a_file_that_includes_itself_is_refused_at_the_place() {
+    fn reports_position_of_bad_include() {
         let error = tree(&[("d/a.toml", "include = [\"a.toml\"]")], &[]).unwrap_err();
         assert!(error.starts_with("d/a.toml:1:12: too many files"), "{error}");
         let error = tree(&[("d/a.toml", "include = \"x.toml\"")], &[]).unwrap_err();

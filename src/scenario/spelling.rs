@@ -4,7 +4,7 @@
 //! keeps its name. Paths are those of `--set`: a list item contributes its index.
 
 use super::aliases::{in_topic, internal_name, standard_name};
-use super::complaint::{Wrong, shortened};
+use super::diagnostic::{SpannedError, shortened};
 use super::tree::{Node, Table, Value};
 
 /// The spelling to convert to.
@@ -61,7 +61,7 @@ impl Spelling {
     ///
     /// # Errors
     /// A table has both spellings of one name.
-    pub(super) fn tree(self, node: Node, path: &[&str]) -> Result<Node, Wrong> {
+    pub(super) fn tree(self, node: Node, path: &[&str]) -> Result<Node, SpannedError> {
         let value = match node.value {
             Value::Text(text) => Value::Text(match path {
                 ["fault", _, field] => self.fault_value(field, &text).into(),
@@ -84,7 +84,7 @@ impl Spelling {
         value_topic(field).map_or(value, |topic| self.name(topic, value))
     }
 
-    fn table(self, table: Table, path: &[&str]) -> Result<Table, Wrong> {
+    fn table(self, table: Table, path: &[&str]) -> Result<Table, SpannedError> {
         let mut converted = Table::new();
         for (name, mut entry) in table {
             let place = entry.place;
@@ -93,7 +93,7 @@ impl Spelling {
                 let [old, new] = [Spelling::Internal, Spelling::Standard]
                     .map(|spelling| shortened(&spelling.key(path, &name)));
                 let message = format!("both \"{new}\" and its old name \"{old}\" are set");
-                let error = Wrong::at(place.max(other.place), message);
+                let error = SpannedError::at(place.max(other.place), message);
                 return Err(error.hint(format!("remove \"{old}\"")));
             }
         }

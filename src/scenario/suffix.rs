@@ -1,59 +1,59 @@
-//! Suffix: keys that end in the name of one cluster's nameservice, laid over another design.
+//! Strips nameservice suffixes so that a cluster's configuration can be applied to another design.
 //!
-//! Here: which of them lose their suffix, and which are refused.
-//! Never here: which keys may have one (`settings`).
-//! Modelled on: Hadoop `DFSUtil.setGenericConf`: the longest suffix wins.
+//! The longest suffix wins, as in Hadoop's `DFSUtil.setGenericConf`.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::complaint::{Wrong, shortened};
+use super::diagnostic::{SpannedError, shortened};
 use super::tree::{Entry, Node, Table, Value};
 
-/// Makes the keys of a cluster's nameservices those of every one of a design, in one section or in
-/// all. Of keys for single NameNodes, their addresses and folders, the first stands for all.
+/// Removes the suffixes of nameservices that `design` lacks, in `section` or in all sections. For
+/// per-NameNode keys such as addresses and directories, the first value is used.
 ///
 /// # Errors
-/// The cluster's nameservices do not agree on a key.
-pub(super) fn for_any_nameservice(
+/// Fails if the nameservices have different values for a key.
+pub(super) fn strip_nameservice_suffixes(
     cluster: &mut Node,
     section: Option<&String>,
     design: &Node,
-) -> Result<(), Wrong> {
-    let all = |root: &Node, field| root.get("topology").map(|node| named(node, field));
+) -> Result<(), SpannedError> {
+    let all = |root: &Node, field| root.get("topology").map(|node| field_values(node, field));
     let [own, designs, names] = [(&*cluster, "group"), (design, "group"), (cluster, "name")]
         .map(|(root, field)| all(root, field).unwrap_or_default());
     let foreign = &own - &designs;
     let Value::Table(root) = &mut cluster.value else { return Ok(()) };
-    let Some(Value::Table(sections)) = root.get_mut("config").map(|one| &mut one.node.value) else {
+    let Some(Value::Table(sections)) = root.get_mut("config").map(|entry| &mut entry.node.value)
+    else {
         return Ok(());
     };
-    let laid = sections.iter_mut().filter(|(name, _)| section.is_none_or(|only| only == *name));
-    for (_, section) in laid {
+    let selected = sections.iter_mut().filter(|(name, _)| section.is_none_or(|only| only == *name));
+    for (_, section) in selected {
         let Value::Table(keys) = &mut section.node.value else { continue };
-        for (bare, mut each) in take_suffixed(keys, |name| without(name, &foreign)) {
-            let last = each.pop().expect("some key had this name");
+        for (bare, mut entries) in take_suffixed(keys, |name| strip_suffix(name, &foreign)) {
+            let last = entries.pop().expect("some key had this name");
             let differs = |other: &Entry| other.node.scalar() != last.node.scalar();
-            if each.len() + 1 < foreign.len() || each.iter().any(differs) {
-                let claim =
+            if entries.len() + 1 < foreign.len() || entries.iter().any(differs) {
+                let message =
                     format!("the nameservices have different values for \"{}\"", shortened(&bare));
                 let hint =
                     "the design uses other nameservice names; set one value without a suffix";
-                return Err(Wrong::at(last.place, claim).hint(hint));
+                return Err(SpannedError::at(last.place, message).hint(hint));
             }
             keys.insert(bare, last);
         }
-        let of_namenodes = take_suffixed(keys, |name| without(without(name, &names)?, &foreign));
-        keys.extend(of_namenodes.into_iter().map(|(bare, mut each)| (bare, each.remove(0))));
+        let per_namenode =
+            take_suffixed(keys, |name| strip_suffix(strip_suffix(name, &names)?, &foreign));
+        keys.extend(per_namenode.into_iter().map(|(bare, mut entries)| (bare, entries.remove(0))));
     }
     Ok(())
 }
 
-/// A name without its last part, if that is one of these.
-fn without<'a>(name: &'a str, suffixes: &BTreeSet<String>) -> Option<&'a str> {
+/// Strips the last component of `name` if it is in `suffixes`.
+fn strip_suffix<'a>(name: &'a str, suffixes: &BTreeSet<String>) -> Option<&'a str> {
     name.rsplit_once('.').filter(|(_, last)| suffixes.contains(*last)).map(|(bare, _)| bare)
 }
 
-/// Takes out the keys that have a shorter name, by that name.
+/// Removes the suffixed keys and groups them by unsuffixed name.
 fn take_suffixed(
     keys: &mut Table,
     bare: impl Fn(&str) -> Option<&str>,
@@ -66,13 +66,13 @@ fn take_suffixed(
 }
 
 /// Every value of a field, at any depth.
-fn named(node: &Node, field: &str) -> BTreeSet<String> {
+fn field_values(node: &Node, field: &str) -> BTreeSet<String> {
     match &node.value {
         Value::Table(table) => {
             let own = node.get(field).and_then(Node::text).map(str::to_string);
-            table.values().flat_map(|entry| named(&entry.node, field)).chain(own).collect()
+            table.values().flat_map(|entry| field_values(&entry.node, field)).chain(own).collect()
         }
-        Value::List(items) => items.iter().flat_map(|item| named(item, field)).collect(),
+        Value::List(items) => items.iter().flat_map(|item| field_values(item, field)).collect(),
         Value::Text(_) | Value::Number(_) | Value::Flag(_) => BTreeSet::new(),
     }
 }

@@ -1,8 +1,4 @@
-//! Tree: a TOML or JSON document in which every value knows where it stands.
-//!
-//! Here: the tree, reading TOML, laying one tree over another, `--set`.
-//! Never here: what a field means.
-//! Modelled on: toml's spanned `DeValue`; deep merge as in Hadoop's "last resource wins".
+//! A TOML or JSON document tree with source positions and deep merging.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -10,43 +6,37 @@ use std::fmt::Write as _;
 use toml::Spanned;
 use toml::de::{DeTable, DeValue};
 
-use super::complaint::{Place, Wrong};
-use crate::engine::config::parse_span;
+use super::diagnostic::{SourcePos, SpannedError};
+use crate::engine::config::parse_duration;
 use crate::engine::time::SimDuration;
 
-/// A value and its place.
+/// A value and its source position.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Node {
-    /// Where it stands.
-    pub place: Place,
-    /// What it is.
+    pub place: SourcePos,
     pub value: Value,
 }
 
-/// What a document can hold.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Value {
-    /// A quoted text.
+    /// A string.
     Text(String),
     /// A number, as written.
     Number(String),
     /// `true` or `false`.
     Flag(bool),
-    /// In the order written.
     List(Vec<Node>),
-    /// By name.
     Table(Table),
 }
 
-/// Entries by name, each with the place of its name.
+/// Table entries by key.
 pub type Table = BTreeMap<String, Entry>;
 
 /// A named value.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Entry {
-    /// Where the name stands.
-    pub place: Place,
-    /// The value.
+    /// The position of the key.
+    pub place: SourcePos,
     pub node: Node,
 }
 
@@ -62,7 +52,7 @@ impl Node {
         }
     }
 
-    /// As a text.
+    /// The string value, if it is one.
     pub fn text(&self) -> Option<&str> {
         match &self.value {
             Value::Text(text) => Some(text),
@@ -70,7 +60,7 @@ impl Node {
         }
     }
 
-    /// A text, number or flag as it would stand in an upstream file.
+    /// A string, number or boolean as it would appear in an upstream file.
     pub fn scalar(&self) -> Option<String> {
         match &self.value {
             Value::Text(text) | Value::Number(text) => Some(text.clone()),
@@ -79,19 +69,18 @@ impl Node {
         }
     }
 
-    /// A number of seconds, which a field's name promises (`outage_s`).
+    /// Interprets a number as seconds, for fields such as `outage_s`.
     pub fn seconds(&self) -> Option<SimDuration> {
         match &self.value {
-            // Programs write `5e-05`.
+            // Generated files may use exponents, such as `5e-05`.
             Value::Number(number) if number.contains(['e', 'E']) => {
-                parse_span(&format!("{:.9}s", number.parse::<f64>().ok()?), None).ok()
+                parse_duration(&format!("{:.9}s", number.parse::<f64>().ok()?), None).ok()
             }
-            Value::Number(number) => parse_span(&format!("{number}s"), None).ok(),
+            Value::Number(number) => parse_duration(&format!("{number}s"), None).ok(),
             Value::Text(_) | Value::Flag(_) | Value::List(_) | Value::Table(_) => None,
         }
     }
 
-    /// As a table.
     pub fn table(&self) -> Option<&Table> {
         match &self.value {
             Value::Table(table) => Some(table),
@@ -99,7 +88,6 @@ impl Node {
         }
     }
 
-    /// As a list.
     pub fn list(&self) -> Option<&[Node]> {
         match &self.value {
             Value::List(list) => Some(list),
@@ -107,24 +95,24 @@ impl Node {
         }
     }
 
-    /// The entry of a table, if this is one and has it.
+    /// Looks up `name` if this is a table.
     pub fn get(&self, name: &str) -> Option<&Node> {
         self.table()?.get(name).map(|entry| &entry.node)
     }
 
-    /// Lays `over` on top: tables entry by entry, everything else replaced.
-    pub fn lay(&mut self, over: Node) {
+    /// Merges `over` into this node. Tables are merged recursively and other values are replaced.
+    pub fn merge(&mut self, over: Node) {
         match (&mut self.value, over) {
-            (Value::Table(under), Node { value: Value::Table(over), .. }) => {
+            (Value::Table(base), Node { value: Value::Table(over), .. }) => {
                 for (name, entry) in over {
-                    match under.get_mut(&name) {
-                        Some(below) => {
+                    match base.get_mut(&name) {
+                        Some(existing) => {
                             if entry.node.table().is_none() {
-                                below.place = entry.place;
+                                existing.place = entry.place;
                             }
-                            below.node.lay(entry.node);
+                            existing.node.merge(entry.node);
                         }
-                        None => drop(under.insert(name, entry)),
+                        None => drop(base.insert(name, entry)),
                     }
                 }
             }
@@ -132,7 +120,7 @@ impl Node {
         }
     }
 
-    /// The same content in one fixed spelling: what a scenario's hash is taken of.
+    /// A canonical serialisation, which is the input of the scenario hash.
     pub fn canonical(&self) -> String {
         let mut out = String::new();
         self.write(&mut out);
@@ -165,59 +153,60 @@ impl Node {
     }
 }
 
-/// Reads a TOML document.
+/// Parses a TOML document.
 ///
 /// # Errors
-/// The first thing that is not TOML.
-pub fn read_toml(source: usize, text: &str) -> Result<Node, Wrong> {
+/// Returns the first syntax error.
+pub fn read_toml(source: usize, text: &str) -> Result<Node, SpannedError> {
     match DeTable::parse(text) {
         Ok(root) => {
-            let place = Place { source, offset: root.span().start };
+            let place = SourcePos { source, offset: root.span().start };
             let value = Value::Table(table(source, root.into_inner())?);
             Ok(Node { place, value })
         }
         Err(error) => {
             let offset = error.span().map_or(0, |span| span.start);
-            let claim = format!("invalid TOML: {}", error.message().replace('\n', ", "));
-            Err(Wrong::at(Place { source, offset }, claim))
+            let message = format!("invalid TOML: {}", error.message().replace('\n', ", "));
+            Err(SpannedError::at(SourcePos { source, offset }, message))
         }
     }
 }
 
-/// Reads the right side of `--set path=value`: a TOML value, or else a bare text.
+/// Parses the value of `--set path=value` as TOML, falling back to a plain string.
 pub fn read_set_value(source: usize, offset: usize, text: &str) -> Node {
-    let place = Place { source, offset };
+    let place = SourcePos { source, offset };
     let bare = || Node { place, value: Value::Text(text.to_string()) };
     let parsed = DeValue::parse(text).ok().and_then(|value| node(source, value).ok());
     parsed.map_or_else(bare, |node| Node { place, value: node.value })
 }
 
-fn table(source: usize, from: DeTable<'_>) -> Result<Table, Wrong> {
+fn table(source: usize, from: DeTable<'_>) -> Result<Table, SpannedError> {
     from.into_iter()
         .map(|(name, value)| {
-            let place = Place { source, offset: name.span().start };
+            let place = SourcePos { source, offset: name.span().start };
             let node = node(source, value)?;
             Ok((name.into_inner().into_owned(), Entry { place, node }))
         })
         .collect()
 }
 
-fn node(source: usize, from: Spanned<DeValue<'_>>) -> Result<Node, Wrong> {
-    let place = Place { source, offset: from.span().start };
+fn node(source: usize, from: Spanned<DeValue<'_>>) -> Result<Node, SpannedError> {
+    let place = SourcePos { source, offset: from.span().start };
     let value = match from.into_inner() {
         DeValue::String(text) => Value::Text(text.into_owned()),
         DeValue::Integer(number) => match number.radix() {
             10 => Value::Number(number.as_str().to_string()),
             radix => i64::from_str_radix(number.as_str(), radix)
                 .map(|number| Value::Number(number.to_string()))
-                .map_err(|_| Wrong::at(place, "the number is too large for a 64-bit integer"))?,
+                .map_err(|_| {
+                    SpannedError::at(place, "the number is too large for a 64-bit integer")
+                })?,
         },
         DeValue::Float(number) => Value::Number(number.as_str().to_string()),
         DeValue::Boolean(flag) => Value::Flag(flag),
         DeValue::Datetime(_) => {
-            return Err(
-                Wrong::at(place, "TOML dates and times are not supported").hint("quote the value")
-            );
+            return Err(SpannedError::at(place, "TOML dates and times are not supported")
+                .hint("quote the value"));
         }
         DeValue::Array(list) => {
             let nodes = list.into_iter().map(|value| node(source, value));

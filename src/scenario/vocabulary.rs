@@ -1,157 +1,153 @@
-//! Vocabulary: the names that a scenario may use, as the registered systems give them.
-//!
-//! Here: roles, selectors, marks, services, commands, sizes, sections of keys, as data.
-//! Never here: a match on any of them; what they do.
-//! Modelled on: DESIGN 2, Registry.
+//! The names that a scenario may use, as declared by the registered systems.
 
 use std::collections::BTreeMap;
 
 use super::model::{Scenario, Settings};
 use crate::engine::config::{Key, Profile};
 use crate::history::Role;
-use crate::systems::{PartSpec, Registry, Who};
+use crate::systems::{PartSpec, Registry, SelectionRule};
 
-/// All names. A registry builds one.
+/// All registered names. Built from a `Registry`.
 #[derive(Clone, Default)]
 pub struct Vocabulary {
     /// Kinds of process, in the order in which their processes are started.
-    pub roles: Vec<RoleWord>,
+    pub roles: Vec<RoleInfo>,
     /// Selectors of fault targets: `active-namenode`.
-    pub selectors: Vec<SelectorWord>,
-    /// Protocol steps: `qjm/accept-recovery:sent`.
-    pub marks: Vec<Word>,
-    /// Notes in the history: `zkfc/fenced`.
-    pub notes: Vec<Word>,
-    /// Parts of an RTO: `fencing`.
+    pub selectors: Vec<SelectorInfo>,
+    /// Tracepoints, such as `qjm/accept-recovery:sent`.
+    pub marks: Vec<NameInfo>,
+    /// History events, such as `zkfc/fenced`.
+    pub notes: Vec<NameInfo>,
+    /// RTO phases, such as `fencing`.
     pub phases: Vec<&'static str>,
     /// Kinds of message: `QJournalProtocol.journal`.
     pub messages: Vec<String>,
-    /// What users call.
-    pub services: Vec<ServiceWord>,
-    /// What operators can command: `haadmin-failover`.
-    pub commands: Vec<CommandWord>,
-    /// Sizes that models ask for: `namespace-files`.
-    pub sizes: Vec<SizeWord>,
-    /// Where keys stand: `[config.hdfs]`.
+    /// Services that workloads can call.
+    pub services: Vec<ServiceInfo>,
+    /// Operator commands, such as `haadmin-failover`.
+    pub commands: Vec<CommandInfo>,
+    /// Data size parameters, such as `namespace-files`.
+    pub sizes: Vec<SizeInfo>,
+    /// Configuration sections, such as `[config.hdfs]`.
     pub sections: Vec<Section>,
-    /// Files that can be lost alone.
+    /// Classes of files that can be wiped separately.
     pub parts: Vec<PartSpec>,
-    /// Historic bugs.
-    pub plants: Vec<Word>,
+    /// Injectable bugs.
+    pub plants: Vec<NameInfo>,
 }
 
-/// The phase in which a fault lasts, what it has ended is not started yet, or nobody has typed the
-/// command that the plan has for it.
+/// The RTO phase spent waiting for the fault to end, for a process that it killed to be restarted,
+/// or for a planned operator command.
 pub const REPAIR: &str = "repair";
-/// The phase before the request that ends an outage was even made. Earlier ones failed or were
-/// late; why, this path does not say.
+/// The RTO phase before the request that ends the outage is issued. Earlier requests failed or were
+/// slow, for reasons that are not on the critical path.
 pub const STILL_FAILING: &str = "still failing";
-/// The same where requests were mostly served: none had met what the fault has left.
+/// Like [`STILL_FAILING`], but most requests succeeded because none had yet hit the damage.
 pub const LATENT: &str = "latent";
-/// The time in which a process that was started gets ready; see `Process::tag_name`.
+/// The RTO phase in which a started process initialises; see `Process::tag_name`.
 pub const START_UP: &str = "start-up";
 
-/// A name and what it means.
+/// A registered name and its description.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Word {
-    /// As written.
+pub struct NameInfo {
     pub name: &'static str,
-    /// In a line.
+    /// A one-line description.
     pub meaning: &'static str,
 }
 
-/// What an operator can command.
+/// An operator command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct CommandWord {
-    /// As written: `haadmin-failover`.
+pub struct CommandInfo {
+    /// For example `haadmin-failover`.
     pub name: &'static str,
-    /// Arguments that a search tries, `{}` for each process of this role.
+    /// A role and the argument templates that the fuzzer tries. `{}` expands to each process of the
+    /// role.
     pub tried: (&'static str, &'static [&'static str]),
 }
 
 /// A selector of fault targets.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct SelectorWord {
-    /// As written: `active-namenode`.
+pub struct SelectorInfo {
+    /// For example `active-namenode`.
     pub name: &'static str,
-    /// Role of those that it finds.
+    /// The role of the processes that it selects.
     pub role: &'static str,
-    /// It finds as many as a quorum can lose.
+    /// Selects the largest minority of a quorum.
     pub is_minority: bool,
-    /// It draws several, and means them all.
+    /// Selects a random subset, all of which is affected.
     pub is_drawn: bool,
-    /// Whom a design is meant to do without: those, who leads, or the busiest of equals.
+    /// An HA design should survive losing the selection: a minority, the leader or the busiest
+    /// peer.
     pub is_expendable: bool,
-    /// In a line.
+    /// A one-line description.
     pub meaning: &'static str,
 }
 
 /// A kind of process.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct RoleWord {
-    /// As written: `namenode`.
+pub struct RoleInfo {
+    /// For example `namenode`.
     pub name: &'static str,
-    /// Its processes are called this and a number: `nn`.
+    /// The prefix of generated process names, such as `nn`.
     pub short: &'static str,
-    /// Role on whose hosts its processes stand unless someone says otherwise.
+    /// The role whose hosts it shares by default.
     pub beside: Option<&'static str>,
-    /// Family of sections that it reads: `hadoop`.
+    /// The configuration family that it reads, such as `hadoop`.
     pub family: &'static str,
-    /// It comes with a load and is not counted.
+    /// Created by a workload rather than by the topology.
     pub is_client: bool,
-    /// In a line.
+    /// A one-line description.
     pub meaning: &'static str,
 }
 
-/// What users call.
+/// A service that workloads can call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct ServiceWord {
-    /// As written: `hdfs-meta-write`.
+pub struct ServiceInfo {
+    /// For example `hdfs-meta-write`.
     pub name: &'static str,
     /// Role of its client processes.
     pub client: &'static str,
-    /// Role without which there is no such service.
+    /// The role that the topology must contain.
     pub needs: &'static str,
-    /// Operations; the first is the whole mix if nothing is said.
+    /// Supported operations. The default mix uses only the first.
     pub operations: &'static [&'static str],
-    /// In a line.
+    /// A one-line description.
     pub meaning: &'static str,
 }
 
-/// A size that models ask for.
+/// A data size parameter.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct SizeWord {
-    /// As written, unit in the name: `fsimage-bytes`.
+pub struct SizeInfo {
+    /// Includes the unit, as in `fsimage-bytes`.
     pub name: &'static str,
-    /// If nothing is said.
+    /// The default value.
     pub stock: u64,
-    /// In a line.
+    /// A one-line description.
     pub meaning: &'static str,
 }
 
-/// A section of keys, after the upstream file that they stand in.
+/// A configuration section, named after its upstream file.
 #[derive(Clone)]
 pub struct Section {
-    /// As written: `hdfs`.
+    /// For example `hdfs`.
     pub name: &'static str,
-    /// Sections of one family make one configuration, later sections over earlier ones.
+    /// Sections of one family are merged, with later ones taking precedence.
     pub family: &'static str,
-    /// The rows.
     pub keys: &'static [&'static dyn Key],
-    /// Releases with stock values; the first unless someone says otherwise.
+    /// Releases that provide defaults. The first is the default profile.
     pub profiles: &'static [Profile],
-    /// Releases, and under which profile each goes without its known faults.
+    /// Pairs of a release and its patched profile, in which the known bugs are fixed.
     pub mended: &'static [(Profile, Profile)],
 }
 
 impl Vocabulary {
-    /// The names that registered systems give.
+    /// Collects the names of all registered systems.
     pub fn of(registry: &Registry) -> Vocabulary {
-        let word = |name, meaning| Word { name, meaning };
+        let info = |name, meaning| NameInfo { name, meaning };
         Vocabulary {
             roles: registry
                 .roles()
-                .map(|role| RoleWord {
+                .map(|role| RoleInfo {
                     name: role.name,
                     short: role.short,
                     beside: role.beside,
@@ -162,20 +158,28 @@ impl Vocabulary {
                 .collect(),
             selectors: registry
                 .selectors()
-                .map(|selector| SelectorWord {
+                .map(|selector| SelectorInfo {
                     name: selector.name,
                     role: selector.of,
-                    is_minority: selector.who == Who::Minority,
-                    is_drawn: matches!(selector.who, Who::Minority | Who::Majority),
+                    is_minority: selector.who == SelectionRule::Minority,
+                    is_drawn: matches!(
+                        selector.who,
+                        SelectionRule::Minority | SelectionRule::Majority
+                    ),
                     is_expendable: matches!(
                         selector.who,
-                        Who::Minority | Who::Busiest | Who::Holds(Role::Active | Role::Leader)
+                        SelectionRule::Minority
+                            | SelectionRule::Busiest
+                            | SelectionRule::Holds(Role::Active | Role::Leader)
                     ),
                     meaning: selector.meaning,
                 })
                 .collect(),
-            marks: registry.marks().map(|mark| word(mark.name, mark.meaning)).collect(),
-            notes: registry.notes().map(|note| word(note.name, note.phrase)).collect(),
+            marks: registry
+                .tracepoints()
+                .map(|tracepoint| info(tracepoint.name, tracepoint.meaning))
+                .collect(),
+            notes: registry.events().map(|event| info(event.name, event.phrase)).collect(),
             phases: (registry.phase_ends().into_values())
                 .chain(registry.services().map(|service| service.last_phase))
                 .chain(registry.waits().map(|(_, phase)| phase))
@@ -184,7 +188,7 @@ impl Vocabulary {
             messages: registry.messages().map(|(name, _)| name).collect(),
             services: registry
                 .services()
-                .map(|service| ServiceWord {
+                .map(|service| ServiceInfo {
                     name: service.name,
                     client: service.client_role,
                     needs: service.needs,
@@ -194,11 +198,11 @@ impl Vocabulary {
                 .collect(),
             commands: registry
                 .commands()
-                .map(|given| CommandWord { name: given.name, tried: given.tried })
+                .map(|command| CommandInfo { name: command.name, tried: command.tried })
                 .collect(),
             sizes: registry
                 .sizes()
-                .map(|size| SizeWord {
+                .map(|size| SizeInfo {
                     name: size.name,
                     stock: size.default,
                     meaning: size.meaning,
@@ -215,22 +219,22 @@ impl Vocabulary {
                 })
                 .collect(),
             parts: registry.parts().copied().collect(),
-            plants: registry.plants().map(|plant| word(plant.name, plant.meaning)).collect(),
+            plants: registry.bugs().map(|bug| info(bug.name, bug.meaning)).collect(),
         }
     }
 
     /// A role by name.
-    pub fn role(&self, name: &str) -> Option<&RoleWord> {
+    pub fn role(&self, name: &str) -> Option<&RoleInfo> {
         self.roles.iter().find(|role| role.name == name)
     }
 
     /// A selector by name.
-    pub fn selector(&self, name: &str) -> Option<&SelectorWord> {
+    pub fn selector(&self, name: &str) -> Option<&SelectorInfo> {
         self.selectors.iter().find(|selector| selector.name == name)
     }
 
     /// A service by name.
-    pub fn service(&self, name: &str) -> Option<&ServiceWord> {
+    pub fn service(&self, name: &str) -> Option<&ServiceInfo> {
         self.services.iter().find(|service| service.name == name)
     }
 
@@ -239,7 +243,7 @@ impl Vocabulary {
         self.sections.iter().find(|section| section.name == name)
     }
 
-    /// Rows of a family by every name that they answer to, deprecated ones included.
+    /// A family's keys, indexed by both current and deprecated names.
     pub fn keys_of(&self, family: &str) -> BTreeMap<&'static str, &'static dyn Key> {
         let sections = self.sections.iter().filter(|section| section.family == family);
         let mut rows = BTreeMap::new();
@@ -250,22 +254,22 @@ impl Vocabulary {
         rows
     }
 
-    /// What has to be set so that a design goes without the known faults of its releases; empty if
-    /// it does.
-    pub fn mended(&self, scenario: &Scenario) -> Vec<String> {
+    /// The `--set` overrides that switch a scenario to patched profiles. Empty if none is needed.
+    pub fn patched(&self, scenario: &Scenario) -> Vec<String> {
         let Settings { families, overrides, family_of_role } = &scenario.settings;
-        let read = scenario.topology.processes.iter().map(|one| &one.built_by);
+        let read = scenario.topology.processes.iter().map(|placed| &placed.built_by);
         let sections = self.sections.iter().filter_map(|section| {
-            let is_its = |role| family_of_role.get(role).is_some_and(|its| its == section.family);
-            let profile = families.get(section.family).and_then(|written| written.profile)?;
-            let (_, mended) = section.mended.iter().find(|(as_is, _)| *as_is == profile)?;
-            let is_read = read.clone().any(is_its);
-            is_read.then(|| format!("config.{}.profile={:?}", section.name, mended.0))
+            let is_in_family =
+                |role| family_of_role.get(role).is_some_and(|family| family == section.family);
+            let profile = families.get(section.family).and_then(|layer| layer.profile)?;
+            let (_, patched) = section.mended.iter().find(|(release, _)| *release == profile)?;
+            let is_read = read.clone().any(is_in_family);
+            is_read.then(|| format!("config.{}.profile={:?}", section.name, patched.0))
         });
-        let own = overrides.iter().filter_map(|(name, written)| {
+        let own = overrides.iter().filter_map(|(name, layer)| {
             let mut all = self.sections.iter().flat_map(|section| section.mended);
-            let (_, mended) = all.find(|(as_is, _)| Some(*as_is) == written.profile)?;
-            Some(format!("override.{name}.profile={:?}", mended.0))
+            let (_, patched) = all.find(|(release, _)| Some(*release) == layer.profile)?;
+            Some(format!("override.{name}.profile={:?}", patched.0))
         });
         sections.chain(own).collect()
     }

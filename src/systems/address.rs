@@ -1,13 +1,9 @@
-//! Address: a name without a machine of its own.
-//!
-//! Here: the process that stands for it in a population.
-//! Never here: who has it (`Ctx::take_address`).
-//! Modelled on: a virtual IP address.
+//! The placeholder process for a virtual IP address.
 
 use crate::engine::ctx::Ctx;
 use crate::engine::process::{Input, Process};
 
-/// Nobody's, until some server takes it.
+/// A virtual address. It is unassigned until a server calls `Ctx::take_address`.
 #[derive(Clone, Debug)]
 pub struct Address;
 

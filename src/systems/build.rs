@@ -1,8 +1,5 @@
-//! Build: what a role's builder can ask while a world is assembled.
-//!
-//! Here: who is placed where under which configuration, and the dense names of the run.
-//! Never here: the scenario's file format, the world's clock.
-//! Modelled on: -
+//! The context available to role builders: placed processes, their configuration, and interned
+//! names.
 
 use std::collections::BTreeMap;
 
@@ -11,44 +8,40 @@ use crate::engine::id::{HostId, ProcessId, RackId};
 use crate::engine::time::SimDuration;
 use crate::history::{ResourceName, ServiceName};
 
-/// A process at its place.
+/// A process with its location and configuration.
 #[derive(Clone, Debug)]
 pub struct Placed {
-    /// Unique: `nn1`.
+    /// The unique name, such as `nn1`.
     pub name: String,
-    /// Its role: `namenode`.
+    /// The role, such as `namenode`.
     pub role: String,
-    /// The registered role that builds it: another one where it was replaced.
+    /// The registered role that builds the process. Differs from `role` if that was replaced.
     pub built_by: String,
-    /// Its id in the world.
     pub process: ProcessId,
-    /// Where it runs.
     pub host: HostId,
-    /// Where that stands.
     pub rack: RackId,
-    /// The city, as a number.
+    /// The index of the region.
     pub region: u32,
-    /// What it belongs to: a nameservice.
+    /// The group, such as a nameservice.
     pub group: Option<String>,
-    /// What it reads, not yet scoped to a nameservice.
+    /// The configuration, not yet scoped to a nameservice.
     pub config: Config,
-    /// What it calls, if it is a client.
+    /// The workload, if the process is a client.
     pub load: Option<Load>,
 }
 
-/// Who calls a service, and how.
+/// A client workload on a service.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Load {
-    /// A registered service: `hdfs-meta-write`.
+    /// A registered service, such as `hdfs-meta-write`.
     pub service: String,
-    /// Client processes.
+    /// The number of client processes.
     pub clients: u32,
-    /// Threads in each, sharing its connections.
+    /// Threads per process, which share its connections.
     pub threads: u32,
-    /// When they call.
     pub arrival: Arrival,
-    /// Clients that stay with the server that first answers them begin so long after the run: or
-    /// whichever is up first would have them all.
+    /// Start delay for clients that stick to one server. Without it, the first server to start
+    /// would get all of them.
     pub settled_after: SimDuration,
     /// Whether each call comes from a new client that shares nothing.
     pub fresh: bool,
@@ -56,50 +49,49 @@ pub struct Load {
     pub mix: Vec<(String, u32)>,
 }
 
-/// When clients call.
+/// The arrival process of a workload.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Arrival {
-    /// At random instants, whether or not earlier calls have ended.
+    /// Open loop: calls arrive at random, whether or not earlier ones have finished.
     Open {
-        /// Mean time between two calls of all clients of the load together.
+        /// Mean time between calls, across all clients of the workload.
         mean_gap: SimDuration,
     },
-    /// Each thread calls, waits for the end, then for the rest of a pace.
+    /// Closed loop: each thread waits for its call to finish, then for the rest of `pace`.
     Closed {
-        /// From one call of a thread to the next, unless the call takes longer.
+        /// Minimum time between the starts of a thread's calls.
         pace: SimDuration,
     },
 }
 
-/// Everybody who is placed.
+/// All placed processes of a scenario.
 #[derive(Clone, Debug, Default)]
 pub struct Population {
     placed: Vec<Placed>,
-    /// Their places by role.
+    /// Indices into `placed`, by role.
     by_role: BTreeMap<String, Vec<usize>>,
 }
 
 impl Population {
-    /// Of these.
     pub fn new(placed: Vec<Placed>) -> Population {
         let mut by_role: BTreeMap<String, Vec<usize>> = BTreeMap::new();
-        for (index, one) in placed.iter().enumerate() {
-            by_role.entry(one.role.clone()).or_default().push(index);
+        for (index, process) in placed.iter().enumerate() {
+            by_role.entry(process.role.clone()).or_default().push(index);
         }
         Population { placed, by_role }
     }
 
-    /// Everybody, in the order of placement.
+    /// All processes, in placement order.
     pub fn all(&self) -> &[Placed] {
         &self.placed
     }
 
-    /// Those of a role, in order.
+    /// The processes of a role, in placement order.
     pub fn of_role<'a>(&'a self, role: &'a str) -> impl Iterator<Item = &'a Placed> {
         self.by_role.get(role).into_iter().flatten().map(|index| &self.placed[*index])
     }
 
-    /// Those of a role and a group, in order.
+    /// The processes of a role in a group, in placement order.
     pub fn of_group<'a>(
         &'a self,
         role: &'a str,
@@ -108,13 +100,14 @@ impl Population {
         self.of_role(role).filter(move |placed| placed.group.as_deref() == group)
     }
 
-    /// Those of a role that serve a group: its own, or else those of nobody in particular.
+    /// The group's processes of a role, or the ungrouped ones if it has none.
     pub fn serving<'a>(&'a self, role: &'a str, group: Option<&'a str>) -> Vec<&'a Placed> {
         let own: Vec<&Placed> = self.of_group(role, group).collect();
         if own.is_empty() { self.of_group(role, None).collect() } else { own }
     }
 
-    /// The same, or else those of the first group: who needs an ensemble must not get two.
+    /// Like `serving`, but falls back to the first group, so that the result never mixes two
+    /// ensembles.
     pub fn serving_or_first<'a>(
         &'a self,
         role: &'a str,
@@ -127,24 +120,24 @@ impl Population {
         }
     }
 
-    /// One by name.
+    /// Finds a process by name.
     pub fn named(&self, name: &str) -> Option<&Placed> {
         self.placed.iter().find(|placed| placed.name == name)
     }
 
-    /// One by id.
+    /// Finds a process by ID.
     pub fn of_process(&self, process: ProcessId) -> Option<&Placed> {
         self.placed.iter().find(|placed| placed.process == process)
     }
 }
 
-/// The assembly of one world.
+/// The context for building one world's processes.
 pub struct Build<'a> {
-    /// Everybody who is placed; ids are reserved, so that peers can be named.
+    /// All processes. Their IDs are already reserved, so builders can refer to peers.
     pub population: &'a Population,
-    /// Root of every draw.
+    /// The run's random seed.
     pub seed: u64,
-    /// Bugs to plant.
+    /// Names of the bugs to inject.
     pub plants: &'a [String],
     /// The system whose process is being built.
     pub system: &'static str,
@@ -152,14 +145,14 @@ pub struct Build<'a> {
     names: &'a mut Names,
 }
 
-/// The dense names of a run.
+/// The interned names of a run.
 #[derive(Clone, Debug, Default)]
 pub struct Names {
-    /// By [`ResourceName`].
+    /// Indexed by [`ResourceName`].
     pub resources: Vec<String>,
-    /// By [`ResourceName`]: the system that named it first.
+    /// The system that first interned each resource, indexed by [`ResourceName`].
     pub owners: Vec<&'static str>,
-    /// By [`ServiceName`].
+    /// Indexed by [`ServiceName`].
     pub services: Vec<String>,
 }
 
@@ -173,7 +166,6 @@ fn intern(names: &mut Vec<String>, name: &str) -> u32 {
 }
 
 impl<'a> Build<'a> {
-    /// Begins an assembly.
     pub const fn new(
         population: &'a Population,
         seed: u64,
@@ -184,19 +176,19 @@ impl<'a> Build<'a> {
         Build { population, seed, plants, system: "", sizes, names }
     }
 
-    /// The dense name of a thing that can have one holder.
+    /// Interns the name of a resource that can have only one holder.
     pub fn resource(&mut self, name: &str) -> ResourceName {
         let name = intern(&mut self.names.resources, name);
         self.names.owners.resize(self.names.resources.len(), self.system);
         ResourceName(name)
     }
 
-    /// The dense name of a service.
+    /// Interns the name of a service.
     pub fn service(&mut self, name: &str) -> ServiceName {
         ServiceName(intern(&mut self.names.services, name))
     }
 
-    /// A size that the scenario gives. The loader has filled in the defaults.
+    /// A size from the scenario, or its default.
     ///
     /// # Panics
     /// If no system registers the size.
@@ -205,8 +197,8 @@ impl<'a> Build<'a> {
         size.unwrap_or_else(|| panic!("no system registers the size {name}"))
     }
 
-    /// Whether a historic bug is planted.
-    pub fn planted(&self, name: &str) -> bool {
-        self.plants.iter().any(|plant| plant == name)
+    /// Whether the named bug is injected.
+    pub fn is_injected(&self, name: &str) -> bool {
+        self.plants.iter().any(|bug| bug == name)
     }
 }

@@ -1,14 +1,10 @@
-//! Inspection: what whoever runs a scenario asks servers once all is over.
-//!
-//! Here: the question, put to one process.
-//! Never here: the answer: a server notes `State` and `Owned` facts.
-//! Modelled on: `dumpDb`, `oiv`: tools that print what a server holds.
+//! Asks servers to dump their state at the end of a run, like `dumpDb` or `oiv`.
 
 use crate::engine::id::ProcessId;
 use crate::engine::process::Interface;
 use crate::engine::world::World;
 
-/// What do you hold?
+/// A request that a server record its contents as `State` and `Owned` history events.
 #[derive(Clone, Copy, Debug)]
 pub struct Inspection;
 
@@ -25,7 +21,7 @@ impl Interface for Inspection {
     }
 }
 
-/// Asks a process. `false`: it is not alive.
+/// Sends an inspection request. Returns `false` if the process is not alive.
 pub fn inspect(world: &mut World, process: ProcessId) -> bool {
     world.command::<Inspection>(process, Inspection)
 }

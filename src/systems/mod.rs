@@ -1,8 +1,4 @@
-//! Systems: one folder each, and the list of them.
-//!
-//! Here: the `System` values that registries list.
-//! Never here: a match on a system's name.
-//! Modelled on: DESIGN, Registry.
+//! The modelled systems, one module each.
 
 mod address;
 pub mod build;
@@ -28,11 +24,12 @@ pub use build::{Arrival, Build, Load, Names, Placed, Population};
 pub use inspection::{Inspection, inspect};
 pub use operations::{Operation, Operations};
 pub use registry::{
-    Builder, ClientSpec, CommandSpec, Companion, InterfaceSpec, KeySection, MarkSpec, NoteSpec,
-    PartSpec, PlantSpec, Registry, RoleSpec, SelectorSpec, ServiceSpec, SizeSpec, System, Who,
+    BugSpec, Builder, ClientSpec, CommandSpec, Companion, EventSpec, InterfaceSpec, KeySection,
+    PartSpec, Registry, RoleSpec, SelectionRule, SelectorSpec, ServiceSpec, SizeSpec, System,
+    TracepointSpec,
 };
 
-/// The systems that come with hadr, one line each.
+/// The built-in systems.
 pub const ALL: &[System] = &[
     zookeeper::system::SYSTEM,
     hdfs::system::SYSTEM,

@@ -1,35 +1,33 @@
-//! Operations: when the threads of a client process begin one, and what the history hears of it.
+//! Schedules a client's operations on its threads and records them in the history.
 //!
-//! Here: closed and open arrivals, the queue before busy threads, numbers and contents.
-//! Never here: what an operation does.
-//! Modelled on: closed and open system models (Schroeder, Wierman, Harchol-Balter, NSDI 2006).
+//! Supports closed and open system models (Schroeder, Wierman, Harchol-Balter, NSDI 2006).
 
 use std::collections::VecDeque;
 
 use super::build::{Arrival, Load};
 use crate::engine::ctx::Ctx;
-use crate::engine::dice::Purpose;
 use crate::engine::digest::hash;
 use crate::engine::distributions::{exponential, uniform};
 use crate::engine::process::Tag;
+use crate::engine::rng::Purpose;
 use crate::engine::time::{Monotonic, SimDuration};
-use crate::history::{ContentHash, Fact, OpId, Outcome, ServiceName};
+use crate::history::{ContentHash, HistoryEvent, OpId, Outcome, ServiceName};
 
 const START_PHASE: Purpose = Purpose::named("client/start-phase");
 const ARRIVAL: Purpose = Purpose::named("client/arrival");
 
-/// Operations that wait for a thread of an open load; further ones fail.
+/// Maximum number of queued operations in an open-loop load. Further ones fail.
 const WAITING_MAX: usize = 1_024;
 const COUNT_BITS: u32 = 32;
-/// Threads of a client process whose operations do not wait for each other.
+/// Minimum number of threads in an open-loop client.
 const OPEN_THREADS_MIN: u32 = 8;
 
-/// An operation that a thread is to carry out, or has.
+/// An invoked client operation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Operation {
-    /// Its number: the process, and a count.
+    /// Unique ID, made of the process ID and a counter.
     pub op: OpId,
-    /// When its user wanted it.
+    /// Invocation time, before any queueing.
     pub began: Monotonic,
 }
 
@@ -38,7 +36,7 @@ pub struct Operation {
 pub struct Operations {
     service: ServiceName,
     writes: bool,
-    /// Payload of each.
+    /// Payload size of each operation.
     bytes: u64,
     arrival: Arrival,
     /// From the first start of the process to its first operation.
@@ -51,12 +49,12 @@ pub struct Operations {
 }
 
 impl Operations {
-    /// The kind of the timer that brings the next operation; its argument is the thread.
+    /// Timer kind that starts the next operation. Its argument is the thread index.
     pub const NEXT: u32 = 0;
-    /// What that timer is called.
+    /// Display name of the `NEXT` timer.
     pub const THINK_TIME: &str = "client think time";
 
-    /// Of a service as a scenario's load says, and how many threads carry them out.
+    /// Creates the scheduler for `load`. Also returns the number of threads.
     pub fn of(service: ServiceName, writes: bool, load: &Load) -> (Operations, u32) {
         let threads = Operations::threads_of(load);
         let arrival = match load.arrival {
@@ -80,7 +78,7 @@ impl Operations {
         (operations, threads)
     }
 
-    /// How many threads of a client process carry them out.
+    /// Returns the number of threads per client process.
     pub fn threads_of(load: &Load) -> u32 {
         match load.arrival {
             Arrival::Closed { .. } => load.threads,
@@ -88,40 +86,41 @@ impl Operations {
         }
     }
 
-    /// The same with so much payload each.
+    /// Sets the payload size of each operation.
     #[must_use]
     pub fn with_bytes(self, bytes: u64) -> Operations {
         Operations { bytes, ..self }
     }
 
-    /// The same, of clients that come when their servers are up.
+    /// Delays the first operation until the servers have had time to start.
     #[must_use]
     pub fn once_settled(self, load: &Load) -> Operations {
         Operations { delay: load.settled_after, ..self }
     }
 
-    /// What an operation writes.
+    /// Returns the hash of the data that `op` writes.
     pub fn content_of(op: OpId) -> ContentHash {
         ContentHash(hash(&op.0.to_le_bytes()))
     }
 
-    /// Before an operation of a closed loop is invoked: each thread waits for itself.
-    pub fn note_thread(op: OpId, thread: usize, ctx: &mut Ctx<'_>) {
+    /// Records the thread of a closed-loop operation, since each thread waits independently. Call
+    /// before recording the invocation.
+    pub fn record_thread(op: OpId, thread: usize, ctx: &mut Ctx<'_>) {
         if thread != 0 {
             let thread = u32::try_from(thread).expect("threads are few");
-            ctx.note(Fact::Threaded { op, thread });
+            ctx.record(HistoryEvent::Threaded { op, thread });
         }
     }
 
-    /// The process has started.
+    /// Schedules the first operations. Call when the process starts.
     pub fn start(&mut self, ctx: &mut Ctx<'_>) {
-        self.count = (ctx.starts() - 1) << 24; // a restarted process numbers on
+        self.count = (ctx.starts() - 1) << 24; // Keeps IDs unique across restarts.
         let delay = if ctx.starts() == 1 { self.delay } else { SimDuration::ZERO };
         match self.arrival {
             Arrival::Closed { pace } => {
                 for thread in 0..self.busy.len() as u64 {
-                    let word = ctx.dice(START_PHASE, thread).first();
-                    ctx.arm(uniform(delay, delay + pace, word), Tag::with(Self::NEXT, thread));
+                    let random = ctx.random(START_PHASE, thread).first();
+                    ctx.arm(uniform(delay, delay + pace, random), Tag::with(Self::NEXT, thread));
                 }
             }
             Arrival::Open { mean_gap } => self.await_arrival(delay, mean_gap, ctx),
@@ -129,17 +128,18 @@ impl Operations {
     }
 
     fn await_arrival(&mut self, delay: SimDuration, mean_gap: SimDuration, ctx: &mut Ctx<'_>) {
-        let word = ctx.dice(ARRIVAL, self.arrivals).first();
+        let random = ctx.random(ARRIVAL, self.arrivals).first();
         self.arrivals += 1;
-        ctx.arm(delay + exponential(ctx.think_time(mean_gap), word), Tag::new(Self::NEXT));
+        ctx.arm(delay + exponential(ctx.think_time(mean_gap), random), Tag::new(Self::NEXT));
     }
 
-    /// No further operation begins.
+    /// Stops starting new operations.
     pub const fn stop(&mut self) {
         self.stopped = true;
     }
 
-    /// The timer for `thread` went off. Gives an operation, and who carries it out.
+    /// Handles the timer of `thread`. Returns the new operation and its thread, unless the load has
+    /// stopped or all threads are busy.
     pub fn next(&mut self, thread: usize, ctx: &mut Ctx<'_>) -> Option<(usize, Operation)> {
         if self.stopped {
             return None;
@@ -148,8 +148,8 @@ impl Operations {
         self.count += 1;
         let Operations { service, writes: write, bytes, .. } = *self;
         let content = Self::content_of(op);
-        Self::note_thread(op, thread, ctx); // an open load's timer is that of the first
-        ctx.note(Fact::Invoked { service, op, write, bytes, content });
+        Self::record_thread(op, thread, ctx); // Open-loop timers always use thread 0.
+        ctx.record(HistoryEvent::Invoked { service, op, write, bytes, content });
         let operation = Operation { op, began: ctx.now().monotonic };
         let thread = match self.arrival {
             Arrival::Closed { .. } => Some(thread),
@@ -165,12 +165,12 @@ impl Operations {
         if self.waiting.len() < WAITING_MAX {
             self.waiting.push_back(operation);
         } else {
-            ctx.note(Fact::Ended { service, op, outcome: Outcome::Failed });
+            ctx.record(HistoryEvent::Ended { service, op, outcome: Outcome::Failed });
         }
         None
     }
 
-    /// An operation of a thread has ended. Gives the one that it carries out next, if any waits.
+    /// Records the end of an operation. Returns the next queued operation for this thread, if any.
     pub fn ended(
         &mut self,
         thread: usize,
@@ -178,11 +178,11 @@ impl Operations {
         outcome: Outcome,
         ctx: &mut Ctx<'_>,
     ) -> Option<Operation> {
-        ctx.note(Fact::Ended { service: self.service, op, outcome });
+        ctx.record(HistoryEvent::Ended { service: self.service, op, outcome });
         if let Arrival::Closed { pace } = self.arrival {
-            let took = ctx.now().monotonic.since(began);
+            let elapsed = ctx.now().monotonic.since(began);
             ctx.arm(
-                ctx.think_time(pace).saturating_sub(took),
+                ctx.think_time(pace).saturating_sub(elapsed),
                 Tag::with(Self::NEXT, thread as u64),
             );
         }

@@ -1,18 +1,16 @@
-//! Piped: a daemon whose decisions another program takes, in any language, over a pipe.
+//! A simulated process that is controlled by an external program over a pipe.
 //!
-//! For each input the program is sent a line of JSON and answers with one: a list of what it wants
-//! done. It may look at nothing but its inputs, so a run repeats; a run that is forked starts the
-//! program again and tells it everything anew. docs/reference/pipe-protocol.md has all inputs and
-//! wishes.
+//! For each input the program receives one line of JSON and responds with one line: a list of
+//! effects. It must depend only on its inputs, so that runs are reproducible. A forked run restarts
+//! the program and replays all inputs. The program lives as long as the simulated process.
+//! docs/reference/pipe-protocol.md lists all inputs and effects.
 //!
 //! ```text
 //! > {"now_ms":5120,"input":"message","conn":"keeper","message":{"granted":{"token":3}}}
 //! < [{"arm":{"timer":"ask","ms":2000}},{"term-begun":{"resource":"lease","term":3}}]
 //! ```
 //!
-//! Here: the two lines; the program's life, which is the daemon's.
-//! Never here: what a message means (its interface's serde format).
-//! Modelled on: the Language Server Protocol; Maelstrom's nodes, which speak JSON lines.
+//! The design follows the Language Server Protocol and Maelstrom's JSON-lines nodes.
 
 use std::io::{self, BufRead, BufReader, Write};
 use std::marker::PhantomData;
@@ -28,60 +26,62 @@ use crate::engine::ctx::Ctx;
 use crate::engine::id::ProcessId;
 use crate::engine::process::{Conn, ConnEvent, Input, Interface, Port, Process, Tag, Timer};
 use crate::engine::time::SimDuration;
-use crate::history::{ContentHash, Fact, Position, ResourceName, Role, SharedLog, Term};
+use crate::history::{ContentHash, HistoryEvent, Position, ResourceName, Role, SharedLog, Term};
 
-/// What the program knows of its world.
+/// The external program and the parts of the simulation that it can refer to.
 #[derive(Clone, Debug, Default)]
-pub struct Surroundings {
+pub struct PipedOptions {
     /// The program and its arguments.
     pub command: Vec<String>,
-    /// Told once, with `started`: names of peers, values of keys.
+    /// Sent once with `started`, for example peer names and configuration values.
     pub about: Value,
-    /// Whom it may call.
+    /// Processes that the program may connect to, by name.
     pub peers: OrdMap<String, ProcessId>,
-    /// What it may claim a role of.
+    /// Resources for which the program may claim a role, by name.
     pub resources: OrdMap<String, ResourceName>,
 }
 
-/// The daemon. All of its connections speak one interface.
+/// A process driven by an external program. All of its connections use interface `I`.
 pub struct Piped<I> {
-    surroundings: Surroundings,
-    /// All that this life was told, and what it answered.
-    told: SharedLog<(String, String)>,
+    options: PipedOptions,
+    /// Every input and response of this incarnation, for replay after a fork.
+    transcript: SharedLog<(String, String)>,
     program: Option<Program>,
     conns: OrdMap<String, Conn>,
-    /// Names of connections that are no more: what is sent there is lost, and no mistake.
+    /// Names of closed connections. Sending on one drops the message and is not an error.
     closed: OrdSet<String>,
     accepted: u64,
-    /// Timers in a row that were answered with a timer of no time.
+    /// Consecutive timer inputs answered with a zero-length timer.
     spins: u32,
     timers: Vec<(String, Timer)>,
-    speaks: PhantomData<fn() -> I>,
+    interface: PhantomData<fn() -> I>,
 }
 
-/// Why a run was given up: its program cannot be started, has ended, or said what nobody
-/// understands. A step returns nothing, so the run unwinds with this; it is no panic of ours.
+/// The external program failed to start, exited or sent an invalid response.
+///
+/// A step cannot return an error, so the run unwinds with this payload. It does not indicate a bug
+/// in hadr.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ProgramFailed(pub String);
 
 struct Program {
     child: Child,
-    to: ChildStdin,
-    /// Its lines, from a thread that does nothing but wait for them.
-    from: Receiver<io::Result<String>>,
+    stdin: ChildStdin,
+    /// Output lines, forwarded by a reader thread.
+    stdout_lines: Receiver<io::Result<String>>,
 }
 
-/// A program that is silent for so many seconds of the wall clock will not answer any more.
-const PATIENCE_S: u64 = 30;
-/// Timers beyond 49 days, or their sums, are nobody's intent.
+/// Wall-clock limit for each response.
+const RESPONSE_TIMEOUT_S: u64 = 30;
+/// About 49 days. A longer timer is assumed to be a mistake.
 const TIMER_MS_MAX: u64 = u32::MAX as u64;
-/// More timers of no time in a row are a loop, in which the run's time would never pass.
+/// More consecutive zero-length timers count as a livelock, in which simulated time never advances.
 const SPINS_MAX: u32 = 10_000;
 
-/// What the program wants done, in its order.
+/// An effect requested by the program. Effects are executed in order.
 #[derive(Debug, PartialEq, Deserialize)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
-enum Wish {
+enum Effect {
     Listen { port: u16 },
     Connect { to: String, port: u16, conn: String },
     Send { conn: String, message: Value },
@@ -96,15 +96,16 @@ enum Wish {
     Exit,
 }
 
-fn wishes(answer: &str) -> Result<Vec<Wish>, String> {
-    serde_json::from_str(answer).map_err(|error| format!("{error}, in the response {answer}"))
+fn parse_effects(response: &str) -> Result<Vec<Effect>, String> {
+    serde_json::from_str(response).map_err(|error| format!("{error}, in the response {response}"))
 }
 
 impl Program {
     fn start(command: &[String]) -> Result<Program, String> {
         let (name, arguments) = command.split_first().ok_or("no program was specified")?;
         let mut command = Command::new(name);
-        // Ctrl-C is for us: runs that are under way are finished. The program ends with its input.
+        // Use a separate process group so that runs in progress can finish after Ctrl-C. The
+        // program exits when its input closes.
         #[cfg(unix)]
         std::os::unix::process::CommandExt::process_group(&mut command, 0);
         let mut child = command
@@ -118,13 +119,14 @@ impl Program {
         let (lines, received) = mpsc::channel();
         #[expect(clippy::disallowed_methods, reason = "a pipe cannot be read with a time-out")]
         std::thread::spawn(move || from.lines().try_for_each(|line| lines.send(line)));
-        Ok(Program { child, to, from: received })
+        Ok(Program { child, stdin: to, stdout_lines: received })
     }
 
-    /// If it answers otherwise, its state is not that which the forked world goes on from.
-    fn ask_again(&mut self, line: &str, before: &str) -> Result<(), String> {
-        let now = self.ask(line)?;
-        if now == before || wishes(&now)? == wishes(before)? {
+    /// Replays an input. A different response means that the program's state does not match the
+    /// forked world.
+    fn replay(&mut self, line: &str, before: &str) -> Result<(), String> {
+        let now = self.exchange(line)?;
+        if now == before || parse_effects(&now)? == parse_effects(before)? {
             return Ok(());
         }
         Err(format!(
@@ -133,29 +135,29 @@ impl Program {
         ))
     }
 
-    fn ask(&mut self, line: &str) -> Result<String, String> {
-        if let Ok(Ok(surplus)) = self.from.try_recv() {
+    fn exchange(&mut self, line: &str) -> Result<String, String> {
+        if let Ok(Ok(surplus)) = self.stdout_lines.try_recv() {
             return Err(format!("it wrote more than one line for one input: {surplus}"));
         }
-        let sent = self.to.write_all(line.as_bytes()).and_then(|()| self.to.flush());
+        let sent = self.stdin.write_all(line.as_bytes()).and_then(|()| self.stdin.flush());
         sent.map_err(|error| format!("cannot write to its standard input: {error}"))?;
         #[expect(clippy::disallowed_types, reason = "it ends a run, and changes none")]
-        let patience = std::time::Duration::from_secs(PATIENCE_S);
-        match self.from.recv_timeout(patience) {
-            Ok(answer) => answer.map_err(|error| error.to_string()),
+        let timeout = std::time::Duration::from_secs(RESPONSE_TIMEOUT_S);
+        match self.stdout_lines.recv_timeout(timeout) {
+            Ok(response) => response.map_err(|error| error.to_string()),
             Err(RecvTimeoutError::Disconnected) => {
                 Err("it exited without responding; expected one line with a JSON array".to_string())
             }
-            Err(RecvTimeoutError::Timeout) => {
-                Err(format!("no response within {PATIENCE_S} s; check that it flushes its output"))
-            }
+            Err(RecvTimeoutError::Timeout) => Err(format!(
+                "no response within {RESPONSE_TIMEOUT_S} s; check that it flushes its output"
+            )),
         }
     }
 }
 
 impl Drop for Program {
     fn drop(&mut self) {
-        // What it has started goes too: behind `sh -c` or `go run` that is the controller itself.
+        // Kill the whole group: under `sh -c` or `go run`, the controller is a child process.
         #[cfg(unix)]
         {
             let group = nix::unistd::Pid::from_raw(self.child.id().cast_signed());
@@ -167,18 +169,18 @@ impl Drop for Program {
 }
 
 impl<I> Clone for Piped<I> {
-    /// The copy starts a program of its own when it is needed.
+    /// The clone starts its own instance of the program on first use.
     fn clone(&self) -> Piped<I> {
         Piped {
-            surroundings: self.surroundings.clone(),
-            told: self.told.clone(),
+            options: self.options.clone(),
+            transcript: self.transcript.clone(),
             program: None,
             conns: self.conns.clone(),
             closed: self.closed.clone(),
             accepted: self.accepted,
             spins: self.spins,
             timers: self.timers.clone(),
-            speaks: PhantomData,
+            interface: PhantomData,
         }
     }
 }
@@ -187,43 +189,46 @@ impl<I: Interface> Piped<I>
 where
     I::Message: Serialize + DeserializeOwned,
 {
-    /// A daemon that has not started.
-    pub fn new(surroundings: Surroundings) -> Piped<I> {
+    /// Creates the process. The program is started on the first input.
+    pub fn new(options: PipedOptions) -> Piped<I> {
         Piped {
-            surroundings,
-            told: SharedLog::default(),
+            options,
+            transcript: SharedLog::default(),
             program: None,
             conns: OrdMap::new(),
             closed: OrdSet::new(),
             accepted: 0,
             spins: 0,
             timers: Vec::new(),
-            speaks: PhantomData,
+            interface: PhantomData,
         }
     }
 
-    fn give_up(&self, why: &str, told: &Value) -> ! {
-        let program = self.surroundings.command.join(" ");
-        let message = format!("the program `{program}` failed: {why}\n  last input: {told}");
+    fn abort_run(&self, reason: &str, request: &Value) -> ! {
+        let program = self.options.command.join(" ");
+        let message = format!("the program `{program}` failed: {reason}\n  last input: {request}");
         std::panic::resume_unwind(Box::new(ProgramFailed(message)))
     }
 
-    fn ask(&mut self, told: &Value) -> Vec<Wish> {
-        let line = format!("{told}\n");
-        let Surroundings { command, .. } = &self.surroundings;
-        let asked = match self.program.take() {
+    fn exchange(&mut self, request: &Value) -> Vec<Effect> {
+        let line = format!("{request}\n");
+        let PipedOptions { command, .. } = &self.options;
+        let started = match self.program.take() {
             Some(program) => Ok(program),
             None => Program::start(command).and_then(|mut program| {
-                self.told.iter().try_for_each(|(line, answer)| program.ask_again(line, answer))?;
+                self.transcript
+                    .iter()
+                    .try_for_each(|(line, response)| program.replay(line, response))?;
                 Ok(program)
             }),
         };
-        let answered = asked.and_then(|mut program| Ok((program.ask(&line)?, program)));
-        let (answer, program) = answered.unwrap_or_else(|why| self.give_up(&why, told));
-        let wishes = wishes(&answer).unwrap_or_else(|why| self.give_up(&why, told));
+        let result = started.and_then(|mut program| Ok((program.exchange(&line)?, program)));
+        let (response, program) = result.unwrap_or_else(|reason| self.abort_run(&reason, request));
+        let effects =
+            parse_effects(&response).unwrap_or_else(|reason| self.abort_run(&reason, request));
         self.program = Some(program);
-        self.told.push((line, answer));
-        wishes
+        self.transcript.push((line, response));
+        effects
     }
 
     fn name_of(&self, conn: Conn) -> Option<String> {
@@ -237,10 +242,10 @@ where
         Some(conn)
     }
 
-    /// The input as the program hears it. `None`: it would mean nothing to it.
-    fn heard(&mut self, input: Input, ctx: &mut Ctx<'_>) -> Option<Value> {
+    /// Encodes an input as JSON, or returns `None` if the pipe protocol does not expose it.
+    fn encode_input(&mut self, input: Input, ctx: &mut Ctx<'_>) -> Option<Value> {
         Some(match input {
-            Input::Started => json!({ "input": "started", "about": self.surroundings.about }),
+            Input::Started => json!({ "input": "started", "about": self.options.about }),
             Input::Timer(Tag { arg, .. }) => {
                 let (name, _) = self.timers.get(usize::try_from(arg).ok()?)?;
                 json!({ "input": "timer", "timer": name })
@@ -248,7 +253,7 @@ where
             Input::Connection(conn, ConnEvent::Accepted { from, .. }) => {
                 self.accepted += 1;
                 let name = format!("#{}", self.accepted);
-                let peer = self.surroundings.peers.iter().find(|(_, peer)| **peer == from);
+                let peer = self.options.peers.iter().find(|(_, peer)| **peer == from);
                 let peer = peer.map(|(name, _)| name.clone());
                 self.conns.insert(name.clone(), conn);
                 json!({ "input": "accepted", "conn": name, "from": peer })
@@ -271,25 +276,25 @@ where
         })
     }
 
-    fn carry_out(&mut self, wish: Wish, ctx: &mut Ctx<'_>) -> Result<(), String> {
+    fn execute(&mut self, effect: Effect, ctx: &mut Ctx<'_>) -> Result<(), String> {
         let role = |name: &str| {
             let found = Role::ALL.into_iter().find(|role| role.name() == name);
             found.ok_or_else(|| format!("unknown role \"{name}\""))
         };
         let resource = |name: &str| {
-            let found = self.surroundings.resources.get(name).copied();
+            let found = self.options.resources.get(name).copied();
             found.ok_or_else(|| format!("unknown resource \"{name}\""))
         };
-        match wish {
-            Wish::Listen { port } => ctx.listen::<I>(Port(port)),
-            Wish::Connect { to, port, conn } => {
-                let peer = self.surroundings.peers.get(&to).copied();
+        match effect {
+            Effect::Listen { port } => ctx.listen::<I>(Port(port)),
+            Effect::Connect { to, port, conn } => {
+                let peer = self.options.peers.get(&to).copied();
                 let peer = peer.ok_or_else(|| format!("unknown peer \"{to}\""))?;
                 if let Some(older) = self.conns.insert(conn, ctx.connect::<I>(peer, Port(port))) {
                     ctx.close(older);
                 }
             }
-            Wish::Send { conn, message } => {
+            Effect::Send { conn, message } => {
                 let message = serde_json::from_value(message).map_err(|error| error.to_string())?;
                 if let Some(conn) = self.conns.get(&conn) {
                     ctx.send::<I>(*conn, message);
@@ -297,15 +302,15 @@ where
                     return Err(format!("unknown connection \"{conn}\""));
                 }
             }
-            Wish::Close { conn } => {
+            Effect::Close { conn } => {
                 if let Some(conn) = self.forget(&conn) {
                     ctx.close(conn);
                 }
             }
-            Wish::Arm { ms, .. } if TIMER_MS_MAX < ms => {
+            Effect::Arm { ms, .. } if TIMER_MS_MAX < ms => {
                 return Err(format!("a timer of {ms} ms exceeds the limit of {TIMER_MS_MAX} ms"));
             }
-            Wish::Arm { timer, ms } => {
+            Effect::Arm { timer, ms } => {
                 let known = self.timers.iter().position(|(name, _)| *name == timer);
                 let nth = known.unwrap_or(self.timers.len());
                 if nth == self.timers.len() {
@@ -315,32 +320,34 @@ where
                 self.timers[nth].1 =
                     ctx.arm(SimDuration::from_millis(ms), Tag::with(0, nth as u64));
             }
-            Wish::Cancel { timer } => {
+            Effect::Cancel { timer } => {
                 let known = self.timers.iter().find(|(name, _)| *name == timer);
                 known.map(|(_, timer)| ctx.cancel(*timer));
             }
-            Wish::Claimed { resource: of, role: as_what, term } => {
-                let (resource, role, term) = (resource(&of)?, role(&as_what)?, Term(term));
-                ctx.note(Fact::RoleClaimed { resource, role, term });
+            Effect::Claimed { resource: resource_name, role: role_name, term } => {
+                let (resource, role, term) =
+                    (resource(&resource_name)?, role(&role_name)?, Term(term));
+                ctx.record(HistoryEvent::RoleClaimed { resource, role, term });
             }
-            Wish::Lost { resource: of, role: as_what, term } => {
-                let (resource, role, term) = (resource(&of)?, role(&as_what)?, Term(term));
-                ctx.note(Fact::RoleLost { resource, role, term });
+            Effect::Lost { resource: resource_name, role: role_name, term } => {
+                let (resource, role, term) =
+                    (resource(&resource_name)?, role(&role_name)?, Term(term));
+                ctx.record(HistoryEvent::RoleLost { resource, role, term });
             }
-            Wish::TermBegun { resource: of, term } => {
-                let (resource, term) = (resource(&of)?, Term(term));
-                ctx.note(Fact::TermBegun { resource, term });
+            Effect::TermBegun { resource: resource_name, term } => {
+                let (resource, term) = (resource(&resource_name)?, Term(term));
+                ctx.record(HistoryEvent::TermBegun { resource, term });
             }
-            Wish::Restored { resource: of, position } => {
-                let (resource, position) = (resource(&of)?, Position(position));
-                ctx.note(Fact::Restored { resource, position });
+            Effect::Restored { resource: resource_name, position } => {
+                let (resource, position) = (resource(&resource_name)?, Position(position));
+                ctx.record(HistoryEvent::Restored { resource, position });
             }
-            Wish::Acknowledged { resource: of, term, position, content } => {
-                let (resource, term) = (resource(&of)?, Term(term));
+            Effect::Acknowledged { resource: resource_name, term, position, content } => {
+                let (resource, term) = (resource(&resource_name)?, Term(term));
                 let (position, content) = (Position(position), ContentHash(content));
-                ctx.note(Fact::Acknowledged { resource, term, position, content });
+                ctx.record(HistoryEvent::Acknowledged { resource, term, position, content });
             }
-            Wish::Exit => ctx.exit("the external program requested an exit"),
+            Effect::Exit => ctx.exit("the external program requested an exit"),
         }
         Ok(())
     }
@@ -352,24 +359,25 @@ where
 {
     fn step(&mut self, input: Input, ctx: &mut Ctx<'_>) {
         let is_timer = matches!(input, Input::Timer(_));
-        let Some(mut told) = self.heard(input, ctx) else { return };
-        told["now_ms"] = json!(ctx.now().monotonic.as_nanos() / 1_000_000);
-        let wishes = self.ask(&told);
+        let Some(mut request) = self.encode_input(input, ctx) else { return };
+        request["now_ms"] = json!(ctx.now().monotonic.as_nanos() / 1_000_000);
+        let effects = self.exchange(&request);
         if is_timer {
-            let is_spinning = wishes.iter().any(|wish| matches!(wish, Wish::Arm { ms: 0, .. }));
+            let is_spinning =
+                effects.iter().any(|effect| matches!(effect, Effect::Arm { ms: 0, .. }));
             self.spins = if is_spinning { self.spins + 1 } else { 0 };
         }
         if SPINS_MAX <= self.spins {
-            self.give_up(
+            self.abort_run(
                 &format!(
                     "it set {SPINS_MAX} timers of 0 ms in a row; use a delay of at least 1 ms"
                 ),
-                &told,
+                &request,
             );
         }
-        for wish in wishes {
-            if let Err(why) = self.carry_out(wish, ctx) {
-                self.give_up(&why, &told);
+        for effect in effects {
+            if let Err(reason) = self.execute(effect, ctx) {
+                self.abort_run(&reason, &request);
             }
         }
     }

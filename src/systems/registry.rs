@@ -1,340 +1,343 @@
-//! Registry: what a system exports, and the list of systems that a run can draw on.
+//! Declarative descriptions of systems, and the registry of those available to a run.
 //!
-//! Here: the rows of the tables: roles, services, marks, notes, selectors, commands, plants.
-//! Never here: a match on a system's or a role's name.
-//! Modelled on: DESIGN, Registry.
+//! Generic code reads these tables instead of matching on system or role names.
 
 use crate::collections::OrdMap;
 use crate::engine::config::{Key, Profile};
 use crate::engine::id::ProcessId;
-use crate::engine::process::{Mark, Process};
+use crate::engine::process::{Process, Tracepoint};
 use crate::engine::trigger::DISK_WRITE;
 use crate::engine::world::World;
-use crate::history::{self, NoteName};
+use crate::history::{self, EventName};
 use crate::protocols::{Bug, Difficulty};
 
 use super::build::{Build, Placed, Population};
 
-/// One system: all that scenario, runner, lists and reports know of it. Tables come in parts, one
-/// from each room of the system.
+/// Everything that scenarios, the runner, listings and reports know about a system. Tables are
+/// nested slices so that each module of a system can contribute its own rows.
 #[derive(Clone, Copy)]
 pub struct System {
-    /// `hdfs` say.
+    /// For example `hdfs`.
     pub name: &'static str,
-    /// Moves when a change of the model may move a history.
+    /// Incremented when a model change may alter a history.
     pub model_version: u32,
     /// Daemons and clients that a scenario can place.
     pub roles: &'static [&'static [RoleSpec]],
-    /// What its processes speak.
+    /// Network interfaces used by its processes.
     pub interfaces: &'static [&'static [InterfaceSpec]],
-    /// Configuration keys, in the sections in which an operator writes them.
+    /// Configuration keys, by section.
     pub sections: &'static [KeySection],
-    /// What its users call.
+    /// Services that clients can use.
     pub services: &'static [&'static [ServiceSpec]],
-    /// Other systems without which it serves nobody: their split brain is its users', too.
+    /// Systems that this one depends on. A split brain in one of them also affects this system's
+    /// clients.
     pub rests_on: &'static [&'static str],
-    /// Sizes that its models ask a scenario for.
+    /// Size parameters that a scenario can set.
     pub sizes: &'static [&'static [SizeSpec]],
-    /// Named protocol steps.
-    pub marks: &'static [&'static [MarkSpec]],
-    /// Named lines of its timeline.
-    pub notes: &'static [&'static [NoteSpec]],
-    /// Notes that end a phase of a recovery, with its name. Unlike a mark, such a note is no step
-    /// at which a search parts.
-    pub milestones: &'static [(NoteName, &'static str)],
-    /// Timers, as `Process::tag_name` calls them, whose time is a phase of its own, with its name.
+    /// Tracepoints: named protocol steps.
+    pub marks: &'static [&'static [TracepointSpec]],
+    /// Named timeline events.
+    pub notes: &'static [&'static [EventSpec]],
+    /// Events that end a recovery phase, with the phase name. Unlike at tracepoints, the fuzzer
+    /// does not fork runs at these.
+    pub milestones: &'static [(EventName, &'static str)],
+    /// Timers (named as by `Process::tag_name`) whose wait is a separate recovery phase, with the
+    /// phase name.
     pub waits: &'static [(&'static str, &'static str)],
-    /// Names for whoever plays a part at the moment.
+    /// Fault targets that select processes by their current state.
     pub selectors: &'static [&'static [SelectorSpec]],
-    /// Commands that an operator can give.
+    /// Operator commands.
     pub commands: &'static [&'static [CommandSpec]],
-    /// Historic bugs that can be planted.
-    pub plants: &'static [&'static [PlantSpec]],
-    /// Files that can be lost while the others of a volume stay.
+    /// Historic bugs that can be injected.
+    pub plants: &'static [&'static [BugSpec]],
+    /// Kinds of file that can be lost independently of the rest of a volume.
     pub parts: &'static [PartSpec],
     /// Roles that can start from each other's files.
     pub same_files: &'static [&'static str],
-    /// Notes with which an operator's command ends; their first field is 0 if it has failed.
-    pub command_ends: &'static [NoteName],
+    /// Events that end an operator command. The first field is 0 on failure.
+    pub command_ends: &'static [EventName],
     /// Roles whose processes answer an [`super::Inspection`].
     pub inspected: &'static [&'static str],
-    /// Processes that come with others (an sshd with each NameNode's host).
+    /// Returns implicitly placed processes, such as an sshd on each NameNode host.
     pub companions: fn(&[Placed]) -> Vec<Companion>,
 }
 
 /// A kind of process.
 #[derive(Clone, Copy)]
 pub struct RoleSpec {
-    /// `namenode` say.
+    /// For example `namenode`.
     pub name: &'static str,
-    /// Its processes are called this and a number: `nn`.
+    /// Prefix of generated process names, for example `nn`.
     pub short: &'static str,
-    /// The role on whose hosts its processes stand unless someone says otherwise.
+    /// The role whose hosts this role shares by default.
     pub beside: Option<&'static str>,
     /// Which family of key sections it reads: `hadoop`.
     pub family: &'static str,
-    /// It calls services, as the scenario's loads say; and how it is asked to stop and to audit.
+    /// Set for client roles, which generate the scenario's loads.
     pub client: Option<ClientSpec>,
-    /// It belongs to a group (a nameservice).
+    /// Whether its processes belong to a group, such as a nameservice.
     pub grouped: bool,
-    /// What it is.
+    /// Description shown to users.
     pub meaning: &'static str,
-    /// Makes one of them.
+    /// Builds a process of this role.
     pub build: Builder,
 }
 
-/// Makes one process of a role; `Err`: why that cannot be, in a sentence.
+/// Builds a process, or returns an error message for the user.
 pub type Builder = fn(&mut Build<'_>, &Placed) -> Result<Box<dyn Process>, String>;
 
-/// What whoever runs a scenario asks a client process.
+/// The commands that the runner sends to a client process.
 #[derive(Clone, Copy)]
 pub struct ClientSpec {
-    /// To begin no further operation. `false`: it is not alive.
+    /// Stops new operations. Returns `false` if the client is down.
     pub stop_load: fn(&mut World, ProcessId) -> bool,
-    /// To read every acknowledged write back and note `Audited` for each. `false`: it is not alive.
+    /// Reads back every acknowledged write and records `Audited` for each. Returns `false` if the
+    /// client is down.
     pub audit: fn(&mut World, ProcessId) -> bool,
-    /// What it notes when the audit has ended.
-    pub audit_ended: NoteName,
+    /// The event recorded when the audit completes.
+    pub audit_ended: EventName,
 }
 
-/// An interface, as faults of single messages name it.
+/// An interface that message faults can refer to.
 #[derive(Clone, Copy, Debug)]
 pub struct InterfaceSpec {
-    /// As in traces and censuses: `QJournalProtocol`.
+    /// The name in traces and message counts, for example `QJournalProtocol`.
     pub name: &'static str,
     /// Every kind of message on it.
     pub kinds: &'static [&'static str],
-    /// Who speaks it with whom.
+    /// Description of the two endpoints.
     pub meaning: &'static str,
 }
 
-/// A section of keys, after the upstream file that they stand in.
+/// A section of configuration keys, corresponding to an upstream file.
 #[derive(Clone, Copy)]
 pub struct KeySection {
-    /// `hdfs` say: `[config.hdfs]`.
+    /// For example `hdfs` for `[config.hdfs]`.
     pub name: &'static str,
-    /// Sections of one family make one configuration, later sections over earlier ones.
+    /// Sections of one family are merged into one configuration. Later sections override earlier
+    /// ones.
     pub family: &'static str,
-    /// The releases whose stock values are known; the first unless someone says otherwise.
+    /// Releases with known defaults. The first is used unless the scenario selects another.
     pub profiles: &'static [Profile],
-    /// Releases, and under which profile each goes without its known faults
+    /// Pairs of a release and its patched profile, in which known bugs are fixed
     /// (docs/upstream-bugs/README.md).
     pub mended: &'static [(Profile, Profile)],
-    /// The rows.
     pub keys: &'static [&'static dyn Key],
 }
 
-/// What users call.
+/// A service that clients use.
 #[derive(Clone, Copy, Debug)]
 pub struct ServiceSpec {
-    /// `hdfs-meta-write` say.
+    /// For example `hdfs-meta-write`.
     pub name: &'static str,
-    /// Which role's processes call it.
+    /// The role of its clients.
     pub client_role: &'static str,
-    /// The role without which there is no such service.
+    /// The server role that the service requires.
     pub needs: &'static str,
     /// Names of its operations.
     pub operations: &'static [&'static str],
-    /// Whether it writes, so that losses can be found.
+    /// Whether it writes, so that data loss can be detected.
     pub writes: bool,
-    /// What the time after the last phase mark on the critical path is called.
+    /// Name of the phase after the last phase-ending tracepoint on the critical path.
     pub last_phase: &'static str,
-    /// What it is.
+    /// Description shown to users.
     pub meaning: &'static str,
 }
 
-/// A size that a scenario can give.
+/// A size parameter that a scenario can set.
 #[derive(Clone, Copy, Debug)]
 pub struct SizeSpec {
-    /// `namespace-files` say.
+    /// For example `namespace-files`.
     pub name: &'static str,
-    /// If the scenario says nothing.
     pub default: u64,
-    /// What it is, with its unit.
+    /// Description shown to users, including the unit.
     pub meaning: &'static str,
 }
 
 /// A named protocol step.
 #[derive(Clone, Copy, Debug)]
-pub struct MarkSpec {
-    /// `qjm/accept-recovery:sent` say.
+pub struct TracepointSpec {
+    /// For example `qjm/accept-recovery:sent`.
     pub name: &'static str,
-    /// The phase of a recovery that ends with it.
+    /// The recovery phase that ends at this tracepoint.
     pub ends_phase: Option<&'static str>,
-    /// What it is.
+    /// Description shown to users.
     pub meaning: &'static str,
 }
 
-const ENGINE_MARKS: &[MarkSpec] = &[MarkSpec {
+const ENGINE_TRACEPOINTS: &[TracepointSpec] = &[TracepointSpec {
     name: DISK_WRITE,
     ends_phase: None,
     meaning: "a process appends to, overwrites, truncates, renames, removes or replaces a file",
 }];
 
-impl MarkSpec {
-    /// The mark that processes pass.
-    pub const fn mark(&self) -> Mark {
-        Mark::named(self.name)
+impl TracepointSpec {
+    /// Returns the tracepoint's identifier.
+    pub const fn tracepoint(&self) -> Tracepoint {
+        Tracepoint::named(self.name)
     }
 }
 
-/// A named line of the timeline.
+/// A named timeline event.
 #[derive(Clone, Copy, Debug)]
-pub struct NoteSpec {
-    /// `zkfc/fenced` say.
+pub struct EventSpec {
+    /// For example `zkfc/fenced`.
     pub name: &'static str,
-    /// What it says. `{0}` is the first field as a number, `{0p}` as a process's name, `{0s}` as
-    /// nanoseconds in seconds, `{0:x}` in hexadecimal, `{0:no|yes}` as one of these words.
+    /// Message template. `{0}` formats the first field as a number, `{0p}` as a process name,
+    /// `{0s}` as seconds (from nanoseconds), `{0:x}` in hexadecimal, and `{0:no|yes}` as an index
+    /// into the listed words.
     pub phrase: &'static str,
     /// Whether a short timeline shows it.
     pub headline: bool,
 }
 
-impl NoteSpec {
-    /// The name that facts carry.
-    pub const fn note(&self) -> NoteName {
-        NoteName::named(self.name)
+impl EventSpec {
+    /// Returns the identifier used in history events.
+    pub const fn event_name(&self) -> EventName {
+        EventName::named(self.name)
     }
 
-    /// The phrase with its fields filled in.
-    pub fn say(&self, fields: [u64; 4], name: impl Fn(u64) -> String) -> String {
-        let mut said = String::new();
+    /// Fills in the message template. `name` maps a process ID to its name.
+    pub fn render(&self, fields: [u64; 4], name: impl Fn(u64) -> String) -> String {
+        let mut text = String::new();
         let mut rest = self.phrase;
-        while let Some((before, behind)) = rest.split_once('{') {
-            said.push_str(before);
-            let Some((inside, after)) = behind.split_once('}') else { break };
+        while let Some((before, tail)) = rest.split_once('{') {
+            text.push_str(before);
+            let Some((inside, after)) = tail.split_once('}') else { break };
             let field = inside.chars().next().and_then(|digit| digit.to_digit(10)).unwrap_or(0);
             let value = fields.get(field as usize).copied().unwrap_or_default();
             match inside.get(1..).unwrap_or_default() {
-                "p" => said.push_str(&name(value)),
-                ":x" => said.push_str(&format!("{value:#x}")),
+                "p" => text.push_str(&name(value)),
+                ":x" => text.push_str(&format!("{value:#x}")),
                 "s" => {
-                    let unit = if value < 1_000_000_000 { 1 } else { 1_000_000 }; // milliseconds
-                    let span = crate::engine::SimDuration::from_nanos(value - value % unit);
-                    said.push_str(&span.to_string());
+                    // Truncate to milliseconds from 1 s up.
+                    let unit = if value < 1_000_000_000 { 1 } else { 1_000_000 };
+                    let duration = crate::engine::SimDuration::from_nanos(value - value % unit);
+                    text.push_str(&duration.to_string());
                 }
-                words if words.starts_with(':') => {
+                choices if choices.starts_with(':') => {
                     let nth = usize::try_from(value).unwrap_or(usize::MAX);
-                    said.push_str(words[1..].split('|').nth(nth).unwrap_or("?"));
+                    text.push_str(choices[1..].split('|').nth(nth).unwrap_or("?"));
                 }
-                _ => said.push_str(&value.to_string()),
+                _ => text.push_str(&value.to_string()),
             }
             rest = after;
         }
-        said.push_str(rest);
-        said
+        text.push_str(rest);
+        text
     }
 }
 
-/// A name for whoever plays a part.
+/// A named fault target that selects processes by their current state.
 #[derive(Clone, Copy, Debug)]
 pub struct SelectorSpec {
-    /// `active-namenode` say.
+    /// For example `active-namenode`.
     pub name: &'static str,
-    /// Among the processes of which role.
+    /// The role to select from.
     pub of: &'static str,
-    /// Which of them.
-    pub who: Who,
-    /// What it is.
+    /// The selection rule.
+    pub who: SelectionRule,
+    /// Description shown to users.
     pub meaning: &'static str,
 }
 
-/// Which processes of a role a selector means.
+/// How a selector picks among the processes of a role.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Who {
-    /// Those that hold this role in the history.
+pub enum SelectionRule {
+    /// Processes that hold this role in the history.
     Holds(history::Role),
-    /// Those that live and do not hold it.
+    /// Live processes that do not hold this role.
     HoldsNot(history::Role),
-    /// Those that have stored entries of a log; the newest is the one that did so last.
+    /// Processes that have stored log entries. The newest is the last to have done so.
     Stores,
-    /// The living (or else all) by how many connections are open to them; the newest has most.
+    /// Live processes (or all, if none is live), ordered by open incoming connections. The newest
+    /// has the most.
     Busiest,
-    /// The largest number that a majority can lose, drawn; of each group.
+    /// A random largest minority of each group.
     Minority,
-    /// The smallest number that is a majority, drawn; of each group.
+    /// A random smallest majority of each group.
     Majority,
 }
 
-/// A command that an operator can give.
+/// An operator command.
 #[derive(Clone, Copy)]
 pub struct CommandSpec {
-    /// `haadmin -failover` say.
+    /// For example `haadmin -failover`.
     pub name: &'static str,
     /// What it does, and its arguments.
     pub meaning: &'static str,
-    /// Whether it goes to all of a role, and so only to those among its fault's target. Others find
-    /// their servants themselves.
+    /// Whether the fault's target limits which processes receive the command. Other commands select
+    /// their own recipients.
     pub aimed: bool,
-    /// Arguments with which a search gives it at any moment, `{}` for each process of this role
-    /// and `{ROLE}` for each of another: what a design has to bear. None: nothing.
+    /// A role and the argument templates that the fuzzer may use at any time. `{}` expands to each
+    /// process of this role and `{ROLE}` to each process of another. Empty if the command is not
+    /// fuzzed.
     pub tried: (&'static str, &'static [&'static str]),
-    /// Gives it. `false`: who should carry it out is not alive.
+    /// Issues the command. Returns `false` if the process that should execute it is down.
     pub give: fn(&mut World, &Population, &[String]) -> Result<bool, String>,
 }
 
 impl CommandSpec {
-    /// The check of a command that has none.
+    /// Validates a command that takes no arguments.
     ///
     /// # Errors
-    /// There are some.
+    /// Fails if `arguments` is not empty.
     pub fn no_arguments(arguments: &[String]) -> Result<(), String> {
-        let why = || "expected no arguments; use `target` to select the processes".to_string();
-        arguments.is_empty().then_some(()).ok_or_else(why)
+        let error = || "expected no arguments; use `target` to select the processes".to_string();
+        arguments.is_empty().then_some(()).ok_or_else(error)
     }
 }
 
-/// Files that lie in a place of their own, or that somebody deletes to make room.
+/// Files that can be lost on their own, because they are stored separately or deleted to free
+/// space.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct PartSpec {
-    /// Whose.
+    /// The role that owns the files.
     pub role: &'static str,
     /// Their kind, as the model names it: `snapshot`.
     pub files: &'static str,
 }
 
-/// A historic bug that can be planted.
+/// A historic bug that can be injected.
 #[derive(Clone, Copy, Debug)]
-pub struct PlantSpec {
-    /// `HDFS-3845` say.
+pub struct BugSpec {
+    /// For example `HDFS-3845`.
     pub name: &'static str,
     /// Its number in the catalogue of historic bugs.
     pub entry: &'static str,
-    /// What it takes to meet it.
+    /// How hard the bug is to trigger.
     pub difficulty: Difficulty,
     /// Which rule it breaks.
     pub meaning: &'static str,
 }
 
-impl PlantSpec {
-    /// The bugs of a protocol's room.
-    pub const fn of<R, const N: usize>(bugs: &[Bug<R>; N]) -> [PlantSpec; N] {
-        let none = PlantSpec { name: "", entry: "", difficulty: Difficulty::F0, meaning: "" };
-        let mut plants = [none; N];
-        let mut at = 0;
-        while at < N {
-            let Bug { name, entry, difficulty, meaning, .. } = bugs[at];
-            plants[at] = PlantSpec { name, entry, difficulty, meaning };
-            at += 1;
+impl BugSpec {
+    /// Converts a protocol module's bug table.
+    pub const fn of<R, const N: usize>(bugs: &[Bug<R>; N]) -> [BugSpec; N] {
+        let none = BugSpec { name: "", entry: "", difficulty: Difficulty::F0, meaning: "" };
+        let mut specs = [none; N];
+        let mut index = 0;
+        while index < N {
+            let Bug { name, entry, difficulty, meaning, .. } = bugs[index];
+            specs[index] = BugSpec { name, entry, difficulty, meaning };
+            index += 1;
         }
-        plants
+        specs
     }
 }
 
-/// A process that comes with another.
+/// A process that is implicitly placed with another.
 #[derive(Clone, Debug)]
 pub struct Companion {
-    /// Its name.
     pub name: String,
-    /// Its role; of any registered system.
+    /// A role of any registered system.
     pub role: &'static str,
-    /// On the host of which placed process.
+    /// Name of the process whose host it shares.
     pub beside: String,
-    /// Its group.
     pub group: Option<String>,
 }
 
-/// The systems that a run can draw on.
+/// The systems available to a run.
 #[derive(Clone)]
 pub struct Registry {
     systems: Vec<System>,
@@ -351,19 +354,18 @@ impl Registry {
         Registry { systems: Vec::new() }
     }
 
-    /// The same with one more system.
+    /// Adds a system.
     #[must_use]
     pub fn with(mut self, system: System) -> Registry {
         self.systems.push(system);
         self
     }
 
-    /// In the order of registration.
+    /// Returns the systems in registration order.
     pub fn systems(&self) -> &[System] {
         &self.systems
     }
 
-    /// Every role.
     pub fn roles(&self) -> impl Iterator<Item = &RoleSpec> {
         self.systems.iter().flat_map(|system| system.roles.iter().copied().flatten())
     }
@@ -379,12 +381,11 @@ impl Registry {
         self.roles().find(|role| role.name == name)
     }
 
-    /// Every interface.
     pub fn interfaces(&self) -> impl Iterator<Item = &InterfaceSpec> {
         self.systems.iter().flat_map(|system| system.interfaces.iter().copied().flatten())
     }
 
-    /// Every kind of message, as a census names it, and who speaks it with whom.
+    /// Returns each message kind as `Interface.kind`, with the description of its interface.
     pub fn messages(&self) -> impl Iterator<Item = (String, &'static str)> {
         self.interfaces().flat_map(|interface| {
             let name = |kind: &&str| format!("{}.{kind}", interface.name);
@@ -392,89 +393,90 @@ impl Registry {
         })
     }
 
-    /// Every section of keys.
     pub fn sections(&self) -> impl Iterator<Item = &KeySection> {
         self.systems.iter().flat_map(|system| system.sections)
     }
 
-    /// Every service.
     pub fn services(&self) -> impl Iterator<Item = &ServiceSpec> {
         self.systems.iter().flat_map(|system| system.services.iter().copied().flatten())
     }
 
-    /// Every size.
     pub fn sizes(&self) -> impl Iterator<Item = &SizeSpec> {
         self.systems.iter().flat_map(|system| system.sizes.iter().copied().flatten())
     }
 
-    /// Every mark: what systems register, and what the engine passes for every process.
-    pub fn marks(&self) -> impl Iterator<Item = &MarkSpec> {
+    /// Returns the tracepoints of all systems and of the engine.
+    pub fn tracepoints(&self) -> impl Iterator<Item = &TracepointSpec> {
         let of_systems = self.systems.iter().flat_map(|system| system.marks.iter().copied());
-        of_systems.chain([ENGINE_MARKS]).flatten()
+        of_systems.chain([ENGINE_TRACEPOINTS]).flatten()
     }
 
-    /// The marks that end a phase, with its name. That of a milestone is named as its phase.
-    pub fn phase_ends(&self) -> OrdMap<Mark, &'static str> {
-        let marks = self.marks().filter_map(|spec| Some((spec.mark(), spec.ends_phase?)));
-        marks.chain(self.milestones().map(|(_, phase)| (Mark::named(phase), phase))).collect()
+    /// Maps phase-ending tracepoints to phase names. A milestone appears as a tracepoint named
+    /// after its phase.
+    pub fn phase_ends(&self) -> OrdMap<Tracepoint, &'static str> {
+        let tracepoints =
+            self.tracepoints().filter_map(|spec| Some((spec.tracepoint(), spec.ends_phase?)));
+        tracepoints
+            .chain(self.milestones().map(|(_, phase)| (Tracepoint::named(phase), phase)))
+            .collect()
     }
 
-    fn milestones(&self) -> impl Iterator<Item = (NoteName, &'static str)> {
+    fn milestones(&self) -> impl Iterator<Item = (EventName, &'static str)> {
         self.systems.iter().flat_map(|system| system.milestones.iter().copied())
     }
 
-    /// Whether a note is one of [`System::command_ends`].
-    pub fn ends_a_command(&self, note: NoteName) -> bool {
-        self.systems.iter().any(|system| system.command_ends.contains(&note))
+    /// Whether the event is one of [`System::command_ends`].
+    pub fn ends_a_command(&self, event: EventName) -> bool {
+        self.systems.iter().any(|system| system.command_ends.contains(&event))
     }
 
-    /// The phase that a note ends.
-    pub fn phase_ended_by(&self, note: NoteName) -> Option<&'static str> {
-        self.milestones().find_map(|(name, phase)| (name == note).then_some(phase))
+    /// Returns the recovery phase that the event ends.
+    pub fn phase_ended_by(&self, event: EventName) -> Option<&'static str> {
+        self.milestones().find_map(|(name, phase)| (name == event).then_some(phase))
     }
 
-    /// Every timer whose time is a phase of its own, and that phase.
+    /// Returns each timer whose wait is a separate phase, with the phase name.
     pub fn waits(&self) -> impl Iterator<Item = (&'static str, &'static str)> {
         self.systems.iter().flat_map(|system| system.waits.iter().copied())
     }
 
-    /// The phase that a timer has of its own.
+    /// Returns the phase assigned to a timer, if any.
     pub fn phase_of_wait(&self, timer: &str) -> Option<&'static str> {
         self.waits().find_map(|(name, phase)| (name == timer).then_some(phase))
     }
 
-    /// Every note.
-    pub fn notes(&self) -> impl Iterator<Item = &NoteSpec> {
+    /// Returns all named timeline events.
+    pub fn events(&self) -> impl Iterator<Item = &EventSpec> {
         self.systems.iter().flat_map(|system| system.notes.iter().copied().flatten())
     }
 
-    /// Every selector.
     pub fn selectors(&self) -> impl Iterator<Item = &SelectorSpec> {
         self.systems.iter().flat_map(|system| system.selectors.iter().copied().flatten())
     }
 
-    /// Every command.
     pub fn commands(&self) -> impl Iterator<Item = &CommandSpec> {
         self.systems.iter().flat_map(|system| system.commands.iter().copied().flatten())
     }
 
-    /// Services whose users a split brain of a system can reach: its own, and those of systems that
-    /// rest on it.
+    /// Returns the services that a split brain in `system` can affect: its own and those of its
+    /// dependants.
     pub fn reached_from(&self, system: &str) -> Vec<&'static str> {
-        let reached = self.systems.iter().filter(|one| self.rests_on(one, system));
-        let services = reached.flat_map(|one| one.services.iter().copied().flatten());
+        let reached = self.systems.iter().filter(|one| self.depends_on(one, system));
+        let services = reached.flat_map(|system| system.services.iter().copied().flatten());
         services.map(|service| service.name).collect()
     }
 
-    fn rests_on(&self, one: &System, other: &str) -> bool {
-        let below = self.systems.iter().filter(|below| one.rests_on.contains(&below.name));
-        one.name == other || below.into_iter().any(|below| self.rests_on(below, other))
+    fn depends_on(&self, system: &System, other: &str) -> bool {
+        let dependency =
+            self.systems.iter().filter(|dependency| system.rests_on.contains(&dependency.name));
+        system.name == other
+            || dependency.into_iter().any(|dependency| self.depends_on(dependency, other))
     }
 
     /// Whether a process of one role can start from the files of another.
     pub fn starts_from(&self, role: &str, other: &str) -> bool {
         let has_both =
-            |system: &System| [role, other].iter().all(|one| system.same_files.contains(one));
+            |system: &System| [role, other].iter().all(|name| system.same_files.contains(name));
         role == other || self.systems.iter().any(has_both)
     }
 
@@ -483,13 +485,13 @@ impl Registry {
         self.systems.iter().any(|system| system.inspected.contains(&role))
     }
 
-    /// Every plant.
+    /// Returns all kinds of file that can be lost independently.
     pub fn parts(&self) -> impl Iterator<Item = &PartSpec> {
         self.systems.iter().flat_map(|system| system.parts)
     }
 
     /// Every historic bug.
-    pub fn plants(&self) -> impl Iterator<Item = &PlantSpec> {
+    pub fn bugs(&self) -> impl Iterator<Item = &BugSpec> {
         self.systems.iter().flat_map(|system| system.plants.iter().copied().flatten())
     }
 }
@@ -499,13 +501,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_note_says_its_fields() {
-        let spec = NoteSpec {
+    fn renders_event_template_fields() {
+        let spec = EventSpec {
             name: "x/y",
             phrase: "{0p} fenced by {1:nobody|sshfence} after {2s} s ({3})",
             headline: true,
         };
-        let said = spec.say([7, 1, 2_500_000_000, 9], |process| format!("nn{process}"));
-        assert_eq!(said, "nn7 fenced by sshfence after 2.5 s (9)");
+        let text = spec.render([7, 1, 2_500_000_000, 9], |process| format!("nn{process}"));
+        assert_eq!(text, "nn7 fenced by sshfence after 2.5 s (9)");
     }
 }

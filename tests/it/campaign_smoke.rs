@@ -1,8 +1,6 @@
-//! Campaign smoke: the death of the active NameNode in clusters of several shapes, over seeds.
+//! Kills the active NameNode in several cluster configurations.
 //!
-//! Here: all come back, nothing acknowledged is lost, nobody else writes; and twice the same.
-//! Never here: how long it takes (that is `scenarios/cases`).
-//! Modelled on: STYLE, "campaign smoke".
+//! Every run must recover deterministically, without data loss or split brain.
 
 use std::num::NonZeroUsize;
 
@@ -12,12 +10,12 @@ use hadr::oracle::Verdict;
 use hadr::runner::record::Record;
 use hadr::runner::{Session, Watch};
 
-use crate::runs::Case;
+use crate::test_support::Case;
 
-/// Runs of each shape. In a build without optimization a run takes half a second.
+/// Runs per configuration. An unoptimised run takes half a second.
 const SEEDS: u64 = if cfg!(debug_assertions) { 2 } else { 6 };
 
-/// Clusters, as values set on `nn-process-kill`.
+/// Cluster configurations, as overrides of `nn-process-kill`.
 const SHAPES: [&[&str]; 8] = [
     &[],
     &["config.hdfs.profile=hadoop-3.3"],
@@ -46,7 +44,6 @@ fn campaign(jobs: usize, watch: Watch) -> Vec<Record> {
     records.expect("no run panics")
 }
 
-/// One number for them all.
 fn digest_of_digests(records: &[Record]) -> u64 {
     let digests = records.iter().flat_map(|run| [run.digest, run.history_digest]);
     hash(&digests.flat_map(u64::to_le_bytes).collect::<Vec<u8>>())
@@ -54,14 +51,14 @@ fn digest_of_digests(records: &[Record]) -> u64 {
 
 #[test]
 #[ignore = "long: `.ci/long` runs it"]
-fn every_shape_survives_the_death_of_its_active_and_does_so_twice() {
+fn all_configurations_fail_over_deterministically() {
     let records = campaign(0, Watch::default());
     for (index, record) in records.iter().enumerate() {
         let shape = SHAPES[index % SHAPES.len()];
-        let told = format!("{shape:?}: {}", record.reproduce);
-        assert_eq!(record.verdict(), Verdict::Passed, "{told}");
-        assert_eq!(record.failovers.len(), 1, "{told}");
-        assert_eq!(record.exits, [], "{told}");
+        let context = format!("{shape:?}: {}", record.reproduce);
+        assert_eq!(record.verdict(), Verdict::Passed, "{context}");
+        assert_eq!(record.failovers.len(), 1, "{context}");
+        assert_eq!(record.exits, [], "{context}");
     }
     let again = campaign(1, Watch { story: true, census: true, ..Watch::default() });
     assert_eq!(digest_of_digests(&again), digest_of_digests(&records));

@@ -1,17 +1,17 @@
-//! Every scenario file runs, and does what its `expect` block says.
+//! Runs every scenario case and checks its `[expect]` table.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, OnceLock};
 
-use hadr::campaign::expect::disappointments;
+use hadr::campaign::expect::unmet_expectations;
 use hadr::campaign::pool::Pool;
 use hadr::runner::{Record, Watch};
 use hadr::scenario::model::Statistic;
 use hadr::scenario::{Document, FileReader, Loaded, Vocabulary, load};
 use hadr::systems::Registry;
 
-use crate::runs::Case;
+use crate::test_support::Case;
 
 pub(crate) struct Disk;
 
@@ -32,7 +32,7 @@ fn files(folder: &Path, found: &mut Vec<PathBuf>) {
     }
 }
 
-/// The scenario files of a folder below `scenarios/`, without what is only included.
+/// The scenario files in a directory below `scenarios/`, excluding include-only files.
 pub(crate) fn scenarios(folder: &str) -> Vec<PathBuf> {
     let mut found = Vec::new();
     files(&Path::new(env!("CARGO_MANIFEST_DIR")).join("scenarios").join(folder), &mut found);
@@ -41,32 +41,31 @@ pub(crate) fn scenarios(folder: &str) -> Vec<PathBuf> {
     found
 }
 
-/// The run of a case under seed 0, with its census: two tests need it, and one of them makes it.
+/// A case's run with seed 0 and message counts, cached because two tests use it.
 pub(crate) fn first_run(path: &Path, case: &Case) -> Record {
     static RUNS: Mutex<BTreeMap<PathBuf, Arc<OnceLock<Record>>>> = Mutex::new(BTreeMap::new());
     let run = RUNS.lock().expect("nobody panics here").entry(path.into()).or_default().clone();
     run.get_or_init(|| case.open(0, Watch { census: true, ..Watch::default() }).finish()).clone()
 }
 
-/// What a case may cost the tests of every change, beyond its first run: a twentieth of a second.
-/// Further seeds get a third of it.
-pub(crate) const EVENTS_OF_A_CASE: u64 = 100_000;
+/// The event budget per case in the quick tests, beyond its first run (about 50 ms). Additional
+/// seeds get a third of it.
+pub(crate) const CASE_EVENT_BUDGET: u64 = 100_000;
 
-/// What is wrong with these files, under as many of their seeds as so many events pay for, and
-/// under one at least; a statistic is judged over all or not at all.
-/// The runs are spread over the cores.
+/// Checks the files in parallel, with as many seeds as `events_max` allows and at least one.
+/// Statistical expectations are checked only if all seeds ran.
 fn check_all(paths: Vec<PathBuf>, events_max: u64) {
     let registry = Arc::new(Registry::builtin());
-    let words = Vocabulary::of(&registry);
-    let mut wrong = String::new();
+    let vocabulary = Vocabulary::of(&registry);
+    let mut failures = String::new();
     let mut cases = Vec::new();
     for path in paths {
-        match load(&path.to_string_lossy(), &[], &Disk, &words) {
+        match load(&path.to_string_lossy(), &[], &Disk, &vocabulary) {
             Ok(Loaded { document: Document::Scenario(scenario), .. }) => {
                 cases.push((path, Arc::new(*scenario)));
             }
             Ok(_) => {}
-            Err(complaint) => wrong.push_str(&format!("\n{complaint}\n")),
+            Err(diagnostic) => failures.push_str(&format!("\n{diagnostic}\n")),
         }
     }
     assert!(!cases.is_empty(), "no scenario");
@@ -74,11 +73,11 @@ fn check_all(paths: Vec<PathBuf>, events_max: u64) {
     let case = |nth: usize| Case { scenario: cases[nth].1.clone(), registry: registry.clone() };
     let first = pool.run(cases.len(), |nth| first_run(&cases[nth].0, &case(nth)));
     let mut records =
-        Vec::from_iter(first.expect("no run panics").into_iter().map(|one| vec![one]));
+        Vec::from_iter(first.expect("no run panics").into_iter().map(|record| vec![record]));
     let more = (0..cases.len()).flat_map(|nth| {
         let seeds = 1..u64::from(cases[nth].1.expect.seeds);
-        let paid = usize::try_from(events_max / records[nth][0].events).unwrap_or(usize::MAX);
-        seeds.take(paid).map(move |seed| (nth, seed))
+        let affordable = usize::try_from(events_max / records[nth][0].events).unwrap_or(usize::MAX);
+        seeds.take(affordable).map(move |seed| (nth, seed))
     });
     let more: Vec<_> = more.collect();
     let later = pool.run(more.len(), |at| case(more[at].0).run(more[at].1));
@@ -87,77 +86,83 @@ fn check_all(paths: Vec<PathBuf>, events_max: u64) {
     }
     for ((path, scenario), of_case) in cases.iter().zip(records) {
         let mut scenario = (**scenario).clone();
-        let is_whole = scenario.expect.seeds as usize <= of_case.len();
-        scenario.expect.measures.retain(|one| is_whole || one.statistic == Statistic::Each);
-        let found = disappointments(&scenario, &of_case);
+        let has_all_seeds = scenario.expect.seeds as usize <= of_case.len();
+        scenario
+            .expect
+            .measures
+            .retain(|objective| has_all_seeds || objective.statistic == Statistic::Each);
+        let found = unmet_expectations(&scenario, &of_case);
         if !found.is_empty() {
             let name = path.file_name().unwrap_or_default().to_string_lossy().into_owned();
-            wrong.push_str(&format!("\n{name}:\n  {}\n", found.join("\n  ")));
+            failures.push_str(&format!("\n{name}:\n  {}\n", found.join("\n  ")));
         }
     }
-    assert!(wrong.is_empty(), "{wrong}");
+    assert!(failures.is_empty(), "{failures}");
 }
 
 #[test]
-fn every_case_does_what_its_file_says() {
-    check_all(scenarios("cases"), EVENTS_OF_A_CASE / 3);
+fn all_cases_meet_expectations() {
+    check_all(scenarios("cases"), CASE_EVENT_BUDGET / 3);
 }
 
 #[test]
 #[ignore = "long: `.ci/long` runs it"]
-fn every_case_does_so_under_all_its_seeds() {
+fn all_case_seeds_meet_expectations() {
     check_all(scenarios("cases"), u64::MAX);
 }
 
-/// The variable that names the cases of [`NAMED_CASES_TEST`], with spaces between them.
+/// The environment variable that lists the cases for [`NAMED_CASES_TEST`], separated by spaces.
 pub(crate) const NAMED_CASES: &str = "HADR_CASES";
-pub(crate) const NAMED_CASES_TEST: &str = "the_cases_that_somebody_names_do_what_their_files_say";
+pub(crate) const NAMED_CASES_TEST: &str = "named_cases_meet_expectations";
 
 #[test]
 #[ignore = "for ablations, and for whoever writes a case"]
 #[expect(clippy::disallowed_methods, reason = "a developer says which")]
-fn the_cases_that_somebody_names_do_what_their_files_say() {
+fn named_cases_meet_expectations() {
     let named = std::env::var(NAMED_CASES).unwrap_or_default();
     check_all(named.split_whitespace().map(PathBuf::from).collect(), u64::MAX);
 }
 
-/// `expect` can say when a note is first heard, not that it is heard no more.
+/// `[expect]` can assert when an event first occurs, but not that it does not recur.
 #[test]
-fn what_is_settled_does_not_come_up_again() {
-    for (name, seed, note, times) in [
+fn resolved_conditions_do_not_recur() {
+    for (name, seed, event, times) in [
         ("data/copy-breaks-off", 0, "nn/copies-lacking", 1),
         ("kudu/power-lost-behind-an-eviction", 1, "kudu/adds", 1),
         ("postgresql/a-reign-without-a-write", 0, "db/diverged", 0),
     ] {
         let record = Case::load(name, &[]).expect("a committed scenario").run(seed);
-        let heard = record.moments.iter().filter(|moment| moment.name == note);
-        assert_eq!(heard.count(), times, "{name}: {note}");
+        let occurrences = record.moments.iter().filter(|moment| moment.name == event);
+        assert_eq!(occurrences.count(), times, "{name}: {event}");
     }
 }
 
-/// What somebody says in the story of a case's first run.
-fn said(name: &str, who: &str) -> Vec<String> {
+/// The timeline entries of one process in a case's first run.
+fn timeline(name: &str, process: &str) -> Vec<String> {
     let case = Case::load(name, &[]).expect("a committed scenario");
     let record = case.open(0, Watch { story: true, ..Watch::default() }).finish();
-    record.timeline.into_iter().filter(|line| line.who == who).map(|line| line.what).collect()
+    record.timeline.into_iter().filter(|line| line.who == process).map(|line| line.what).collect()
 }
 
-/// `expect` does not say who has heard a note.
+/// `[expect]` cannot assert which process recorded an event.
 #[test]
-fn images_are_made_after_a_slow_promotion_and_taken_from_two_standbys() {
-    for (name, who) in
+fn checkpoints_survive_slow_promotion_and_concurrent_uploads() {
+    for (name, process) in
         [("data/checkpoint-begun-in-a-promotion", "nn1"), ("two-standbys-upload-at-once", "nn3")]
     {
-        let said = said(name, who);
-        assert!(said.iter().any(|what| what.starts_with("saved an fsimage")), "{name}: {said:?}");
+        let timeline = timeline(name, process);
+        assert!(
+            timeline.iter().any(|text| text.starts_with("saved an fsimage")),
+            "{name}: {timeline:?}"
+        );
     }
 }
 
 #[test]
-fn who_returns_to_a_forced_primary_follows_its_term() {
-    let term = |who| {
-        let said = said("database/forced-primary-keeps-its-term", who);
-        let mut terms = said.iter().filter_map(|what| what.split_once("for database (term "));
+fn rejoining_replica_adopts_forced_primary_term() {
+    let term = |process| {
+        let timeline = timeline("database/forced-primary-keeps-its-term", process);
+        let mut terms = timeline.iter().filter_map(|text| text.split_once("for database (term "));
         terms.next_back().expect("it has a role").1.to_owned()
     };
     assert_eq!(term("db3"), term("db1"));

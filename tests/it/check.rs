@@ -1,8 +1,5 @@
-//! Check: each finding that a scenario can show is shown by it, and its advice makes it vanish.
-//!
-//! Here: the drill of every rule run as it is and with the change made.
-//! Never here: what real deployments contain (`field`).
-//! Modelled on: mutation testing turned round.
+//! Checks that each rule's reproduction scenario shows the problem and that its suggested fix
+//! removes it.
 
 mod cases;
 
@@ -13,55 +10,65 @@ use expect_test::expect_file;
 
 use hadr::campaign::pool::Pool;
 use hadr::check::{Design, FAMILIES, Finding, Origin, check};
-use hadr::report::check_text::word;
+use hadr::report::check_text::severity_id;
 use hadr::runner::{Record, Session, Watch};
 use hadr::scenario::import::Imported;
-use hadr::scenario::{Document, Loaded, Said, Scenario, Vocabulary, load};
+use hadr::scenario::{Document, Loaded, RawSetting, Scenario, Vocabulary, load};
 use hadr::systems::Registry;
 
 use crate::cases::Disk;
 use crate::scenario::import_stack::import_files;
 use crate::{check_lines, field};
 use cases::Case::{self, Field, Lines, Set, Stack};
-use cases::{BALANCED, BASE, CASES, INSERTS, KEY, METASTORES, PATIENT};
+use cases::{BALANCED, BASE, CASES, INSERTS, KEY, LONG_CLIENT_TIMEOUT, METASTORES};
 
-type Read<'a> = Box<dyn Fn(&[String]) -> Result<(Scenario, Vec<Said>), String> + Sync + 'a>;
+type Read<'a> = Box<dyn Fn(&[String]) -> Result<(Scenario, Vec<RawSetting>), String> + Sync + 'a>;
 
-/// How a case is read, and where it comes from.
-fn reader<'a>(case: &'a Case, words: &'a Vocabulary) -> (Read<'a>, Origin) {
+/// Returns a loader for the case, and its origin.
+fn reader<'a>(case: &'a Case, vocabulary: &'a Vocabulary) -> (Read<'a>, Origin) {
     match case {
         Set(path, sets) => {
             let path = format!("{}/{path}", env!("CARGO_MANIFEST_DIR"));
             let read = move |more: &[String]| {
                 let sets = sets.iter().map(ToString::to_string).chain(more.iter().cloned());
                 let sets: Vec<String> = sets.collect();
-                let loaded = load(&path, &sets, &Disk, words).map_err(|why| why.to_string())?;
+                let loaded =
+                    load(&path, &sets, &Disk, vocabulary).map_err(|error| error.to_string())?;
                 match loaded {
-                    Loaded { document: Document::Scenario(scenario), said, .. } => {
-                        Ok((*scenario, said))
+                    Loaded { document: Document::Scenario(scenario), said: settings, .. } => {
+                        Ok((*scenario, settings))
                     }
                     Loaded { document: Document::Disaster(_), .. } => Err("a disaster".to_string()),
                 }
             };
             (Box::new(read), Origin::Scenario)
         }
-        Field(name) => of_files(field::import_folder(name, words).expect("an import"), words),
-        Stack(files) => of_files(import_files(files).expect("an import").0, words),
-        Lines(changes) => of_files(check_lines::import_lines(changes, words), words),
+        Field(name) => {
+            of_files(field::import_folder(name, vocabulary).expect("an import"), vocabulary)
+        }
+        Stack(files) => of_files(import_files(files).expect("an import").0, vocabulary),
+        Lines(changes) => of_files(check_lines::import_lines(changes, vocabulary), vocabulary),
     }
 }
 
-fn of_files(imported: Imported, words: &Vocabulary) -> (Read<'_>, Origin) {
-    let read =
-        move |more: &[String]| Ok((field::read(&imported, more, words)?, imported.said.clone()));
+fn of_files(imported: Imported, vocabulary: &Vocabulary) -> (Read<'_>, Origin) {
+    let read = move |more: &[String]| {
+        Ok((field::read(&imported, more, vocabulary)?, imported.said.clone()))
+    };
     (Box::new(read), Origin::Upstream)
 }
 
-/// Runs the drill of a rule in its design; what is wrong with the proof.
-fn proved(id: &str, case: &Case, registry: &Arc<Registry>, words: &Vocabulary) -> Option<String> {
-    let (read, origin) = reader(case, words);
-    let (scenario, said) = read(&[]).unwrap_or_else(|why| panic!("{id}: {why}"));
-    let checked = check(&Design { scenario: &scenario, said: &said, words, origin });
+/// Proves a rule in its design. Returns a description of the failure, if any.
+fn proof_failure(
+    id: &str,
+    case: &Case,
+    registry: &Arc<Registry>,
+    vocabulary: &Vocabulary,
+) -> Option<String> {
+    let (read, origin) = reader(case, vocabulary);
+    let (scenario, settings) = read(&[]).unwrap_or_else(|error| panic!("{id}: {error}"));
+    let checked =
+        check(&Design { scenario: &scenario, said: &settings, words: vocabulary, origin });
     let is = |finding: &&Finding| finding.rule.id == id;
     let Some(finding) = checked.findings.iter().position(|finding| is(&finding)) else {
         return Some(format!("{id}: not found"));
@@ -72,61 +79,75 @@ fn proved(id: &str, case: &Case, registry: &Arc<Registry>, words: &Vocabulary) -
         Ok(Session::open(Arc::new(scenario), registry.clone(), 7, watch)?.finish())
     };
     match checked.prove(finding, &run) {
-        Err(why) => Some(format!("{id}: {why}")),
+        Err(error) => Some(format!("{id}: {error}")),
         Ok(None) => Some(format!("{id}: no proof")),
         Ok(Some(proof)) if proof.holds() => None,
         Ok(Some(proof)) => Some(format!("{id}: {proof:#?}")),
     }
 }
 
-/// The proofs of the rules of some families, on all cores.
+/// Proves all rules of the given families, on all cores.
 fn prove(families: &[&str]) {
     let registry = Arc::new(Registry::builtin());
-    let words = Vocabulary::of(&registry);
+    let vocabulary = Vocabulary::of(&registry);
     let family = |id: &str| id.split('/').next().unwrap_or_default().to_string();
     let cases: Vec<_> = CASES.iter().filter(|(id, _)| families.contains(&&*family(id))).collect();
     let pool = Pool::of(None);
-    let wrong = pool.run(cases.len(), |at| proved(cases[at].0, &cases[at].1, &registry, &words));
-    let wrong: Vec<String> = wrong.expect("no run panics").into_iter().flatten().collect();
-    assert!(wrong.is_empty(), "\n{}", wrong.join("\n"));
+    let failures = pool
+        .run(cases.len(), |at| proof_failure(cases[at].0, &cases[at].1, &registry, &vocabulary));
+    let failures: Vec<String> = failures.expect("no run panics").into_iter().flatten().collect();
+    assert!(failures.is_empty(), "\n{}", failures.join("\n"));
 }
 
 #[test]
-fn locks_are_no_danger_where_nobody_takes_them_or_somebody_looks() {
+fn lock_rule_needs_transactions_without_housekeeping() {
     const THREADS: &str = "config.hive.metastore.housekeeping.threads.on=true";
     const LEASE: &str = "config.hive.metastore.housekeeping.leader.election=lock";
-    let words = Vocabulary::of(&Registry::builtin());
+    let vocabulary = Vocabulary::of(&Registry::builtin());
     let is_found = |sets: &'static [&'static str]| {
-        let (scenario, said) = reader(&Set(METASTORES, sets), &words).0(&[]).expect("a design");
-        let design =
-            Design { scenario: &scenario, said: &said, words: &words, origin: Origin::Scenario };
-        check(&design).findings.iter().any(|one| one.rule.id == "statements/locks-kept-for-ever")
+        let (scenario, settings) =
+            reader(&Set(METASTORES, sets), &vocabulary).0(&[]).expect("a design");
+        let design = Design {
+            scenario: &scenario,
+            said: &settings,
+            words: &vocabulary,
+            origin: Origin::Scenario,
+        };
+        check(&design)
+            .findings
+            .iter()
+            .any(|finding| finding.rule.id == "statements/locks-kept-for-ever")
     };
     assert!(!is_found(&[]) && !is_found(&[INSERTS, THREADS]) && !is_found(&[INSERTS, LEASE]));
     assert!(is_found(&[INSERTS, LEASE, "topology.roles.metastore=1"]), "nobody waits for it");
 }
 
 #[test]
-fn a_server_that_is_still_to_join_has_no_vote() {
-    let words = Vocabulary::of(&Registry::builtin());
+fn joining_server_is_not_counted_as_voter() {
+    let vocabulary = Vocabulary::of(&Registry::builtin());
     let is_even = |sets: &'static [&'static str]| {
         let case = Set("scenarios/cases/zookeeper/server-replaced.toml", sets);
-        let (scenario, said) = reader(&case, &words).0(&[]).expect("a design");
-        let design =
-            Design { scenario: &scenario, said: &said, words: &words, origin: Origin::Scenario };
-        check(&design).findings.iter().any(|one| one.rule.id.starts_with("voters/"))
+        let (scenario, settings) = reader(&case, &vocabulary).0(&[]).expect("a design");
+        let design = Design {
+            scenario: &scenario,
+            said: &settings,
+            words: &vocabulary,
+            origin: Origin::Scenario,
+        };
+        check(&design).findings.iter().any(|finding| finding.rule.id.starts_with("voters/"))
     };
     assert!(!is_even(&[]) && is_even(&["config.zookeeper.hadr.ensemble.joiners=''"]));
 }
 
-/// The list of rules as documentation.
+/// Generates the rule reference page.
 fn page() -> String {
     let mut page = String::from(INTRODUCTION);
     for family in FAMILIES {
         page.push_str(&format!("\n### `{}`: {}\n\n", family.name, family.about));
         page.push_str("| Rule | Severity | Finding | Reason |\n|---|---|---|---|\n");
         for rule in family.rules {
-            let (severity, title) = (word(rule.severity).replace("lethal", "critical"), rule.title);
+            let (severity, title) =
+                (severity_id(rule.severity).replace("lethal", "critical"), rule.title);
             let row = format!("| `{}` | {severity} | {title} | {} |\n", rule.id, rule.because);
             page.push_str(&row);
         }
@@ -135,7 +156,7 @@ fn page() -> String {
     for rule in FAMILIES.iter().flat_map(|family| family.rules) {
         page.extend(rule.tried().map(|outcome| format!("- `{}`: {outcome}.\n", rule.id)));
     }
-    page.push_str(NOT_FOUND);
+    page.push_str(LIMITS);
     page
 }
 
@@ -219,8 +240,7 @@ under `tested`.
 
 ";
 
-/// What the files do not show.
-const NOT_FOUND: &str = "
+const LIMITS: &str = "
 ## Limits
 
 - Configuration files do not show operating procedures, such as forced promotions in a runbook or
@@ -234,12 +254,12 @@ const NOT_FOUND: &str = "
 ";
 
 #[test]
-fn the_documentation_is_made_of_the_rules() {
+fn check_reference_is_current() {
     expect_file!["../../docs/reference/checks.md"].assert_eq(&page());
 }
 
 #[test]
-fn every_rule_that_can_be_shown_has_a_design_that_shows_it() {
+fn every_rule_has_a_test_design() {
     let rules = FAMILIES.iter().flat_map(|family| family.rules);
     let shown: BTreeSet<&str> = rules.map(|rule| rule.id).collect();
     assert_eq!(shown, CASES.iter().map(|case| case.0).collect());
@@ -249,10 +269,10 @@ fn every_rule_that_can_be_shown_has_a_design_that_shows_it() {
     }
 }
 
-/// What is wrong with the designs that come with the program is known, and is true.
+/// Snapshots the findings for the built-in designs.
 #[test]
-fn nothing_false_is_said_of_the_built_in_designs() {
-    let words = &Vocabulary::of(&Registry::builtin());
+fn builtin_findings_match_snapshot() {
+    let vocabulary = &Vocabulary::of(&Registry::builtin());
     let mut page = String::new();
     for folder in ["sites", "database", "hms", "membership", ""] {
         let path = format!("scenarios/architectures/{folder}");
@@ -262,10 +282,12 @@ fn nothing_false_is_said_of_the_built_in_designs() {
         names.sort();
         for name in names.iter().filter(|name| *name != "base.toml") {
             let path = format!("{}/{path}/{name}", env!("CARGO_MANIFEST_DIR"));
-            let loaded = load(&path, &[], &Disk, words).unwrap_or_else(|why| panic!("{why}"));
+            let loaded =
+                load(&path, &[], &Disk, vocabulary).unwrap_or_else(|error| panic!("{error}"));
             let Document::Scenario(scenario) = loaded.document else { panic!("{path}") };
             let origin = Origin::Scenario;
-            let design = Design { scenario: &scenario, said: &loaded.said, words, origin };
+            let design =
+                Design { scenario: &scenario, said: &loaded.said, words: vocabulary, origin };
             let found = check(&design).findings.into_iter();
             let found: Vec<&str> = found.map(|finding| finding.rule.id).collect();
             page.push_str(&format!("{folder}/{name}: {}\n", found.join(", ")));
@@ -275,28 +297,28 @@ fn nothing_false_is_said_of_the_built_in_designs() {
 }
 
 #[test]
-fn controllers_need_a_list_of_servers_which_may_be_their_nameservices_own() {
+fn zkfc_needs_global_or_nameservice_quorum() {
     let registry = Arc::new(Registry::builtin());
-    let (id, words) = ("failover/zookeeper-unreachable", Vocabulary::of(&registry));
-    assert_eq!(proved(id, &Lines(&["!ha.zookeeper.quorum"]), &registry, &words), None);
+    let (id, vocabulary) = ("failover/zookeeper-unreachable", Vocabulary::of(&registry));
+    assert_eq!(proof_failure(id, &Lines(&["!ha.zookeeper.quorum"]), &registry, &vocabulary), None);
     let own = Lines(&["!ha.zookeeper.quorum", "ha.zookeeper.quorum.ns1 = z1:2181,z2:2181,z3:2181"]);
-    assert_eq!(proved(id, &own, &registry, &words), Some(format!("{id}: not found")));
+    assert_eq!(proof_failure(id, &own, &registry, &vocabulary), Some(format!("{id}: not found")));
 }
 
 #[test]
-fn a_list_of_one_server_is_imported_and_ends_the_failover_with_it() {
+fn single_server_quorum_is_single_point_of_failure() {
     const ONE: &str = "ha.zookeeper.quorum = h1:2181";
     const CASE: Case = Lines(&[ONE, "zoo.server.1 = h1:2888:3888"]);
     let registry = Arc::new(Registry::builtin());
-    let words = &Vocabulary::of(&registry);
+    let vocabulary = &Vocabulary::of(&registry);
     for id in ["failover/zookeeper-left-out", "places/one-host"] {
-        assert_eq!(proved(id, &CASE, &registry, words), None);
+        assert_eq!(proof_failure(id, &CASE, &registry, vocabulary), None);
     }
-    // Of two nameservices only the one whose list it is.
+    // Only the nameservice that uses the list is affected.
     let case = Lines(&["NS2", "ha.zookeeper.quorum.ns2 = z2:2181,z2:2181"]);
-    let (read, origin) = reader(&case, words);
-    let (scenario, said) = &read(&[]).expect("a design");
-    let goals = check(&Design { scenario, said, words, origin }).goals;
+    let (read, origin) = reader(&case, vocabulary);
+    let (scenario, settings) = &read(&[]).expect("a design");
+    let goals = check(&Design { scenario, said: settings, words: vocabulary, origin }).goals;
     let alone = goals.iter().flat_map(|goal| {
         let cuts = goal.cuts.iter().filter(|cut| cut.any == 1);
         cuts.map(|cut| (goal.name, goal.of.as_deref(), cut.of.join(",")))
@@ -304,120 +326,131 @@ fn a_list_of_one_server_is_imported_and_ends_the_failover_with_it() {
     assert_eq!(Vec::from_iter(alone), [("failover", Some("ns2"), "z2".to_string())]);
 }
 
-/// That the goal does end with it shows the drill of `places/one-domain`.
+/// The proof of `places/one-domain` shows that losing such a domain does defeat the goal.
 #[test]
-fn a_cut_set_names_the_switch_that_holds_it() {
+fn cut_set_names_its_failure_domain() {
     const SWITCHES: &str = r#"topology.domain=[{name="wide",holds=["rack:a","host:jn2"]},
                                                {name="narrow",holds=["rack:c"]}]"#;
-    let words = &Vocabulary::of(&Registry::builtin());
-    let (read, origin) = reader(&Set(BASE, &[SWITCHES]), words);
-    let (scenario, said) = &read(&[]).expect("a design");
-    let writing = check(&Design { scenario, said, words, origin }).goals.remove(0);
+    let vocabulary = &Vocabulary::of(&Registry::builtin());
+    let (read, origin) = reader(&Set(BASE, &[SWITCHES]), vocabulary);
+    let (scenario, settings) = &read(&[]).expect("a design");
+    let writing =
+        check(&Design { scenario, said: settings, words: vocabulary, origin }).goals.remove(0);
     let cuts = writing.cuts.iter().map(|cut| (cut.of.join(","), cut.domains.join(",")));
     let expected = [("jn1,jn2,jn3", "wide"), ("nn1,nn2", "")];
     assert_eq!(Vec::from_iter(cuts), expected.map(|(of, by)| (of.to_string(), by.to_string())));
 }
 
 #[test]
-fn a_misspelt_provider_is_no_class() {
+fn detects_misspelt_proxy_provider() {
     const TYPO: &str = "dfs.client.failover.proxy.provider.ns1 = \
                         org.apache.hadoop.hdfs.server.namenode.ha.ConfiguredFailoverProxyProvder";
     let registry = Arc::new(Registry::builtin());
-    let words = Vocabulary::of(&registry);
-    assert_eq!(proved("clients/no-proxy-provider", &Lines(&[TYPO]), &registry, &words), None);
+    let vocabulary = Vocabulary::of(&registry);
+    assert_eq!(
+        proof_failure("clients/no-proxy-provider", &Lines(&[TYPO]), &registry, &vocabulary),
+        None
+    );
 }
 
 #[test]
-fn a_method_that_always_fails_is_no_fallback() {
+fn failing_fence_method_is_not_a_fallback() {
     let registry = Arc::new(Registry::builtin());
     let case = Set(BASE, &[r#"config.hdfs.dfs.ha.fencing.methods="sshfence\nshell(false)""#, KEY]);
-    assert_eq!(proved("fencing/ssh-alone", &case, &registry, &Vocabulary::of(&registry)), None);
+    assert_eq!(
+        proof_failure("fencing/ssh-alone", &case, &registry, &Vocabulary::of(&registry)),
+        None
+    );
 }
 
 #[test]
-fn what_only_the_controllers_are_told_is_found_and_mended_there() {
+fn checks_and_fixes_zkfc_overrides() {
     let registry = Arc::new(Registry::builtin());
-    let words = Vocabulary::of(&registry);
+    let vocabulary = Vocabulary::of(&registry);
     let case = Set(BASE, &["override.zkfc.dfs.ha.fencing.methods=sshfence", KEY]);
-    assert_eq!(proved("fencing/ssh-alone", &case, &registry, &words), None);
+    assert_eq!(proof_failure("fencing/ssh-alone", &case, &registry, &vocabulary), None);
     let case = Set(BASE, &["override.nn1.dfs.ha.fencing.methods=sshfence", KEY]);
-    let unheard = proved("fencing/ssh-alone", &case, &registry, &words);
-    assert_eq!(unheard.as_deref(), Some("fencing/ssh-alone: not found"));
+    let ignored = proof_failure("fencing/ssh-alone", &case, &registry, &vocabulary);
+    assert_eq!(ignored.as_deref(), Some("fencing/ssh-alone: not found"));
 }
 
-/// Without a fencing method nobody is ever served: a wiped disk adds nothing to that.
+/// Without a fencing method no request is ever served, so a wiped disk has no further impact.
 #[test]
-fn what_would_happen_anyway_is_no_proof() {
+fn masked_impact_yields_no_proof() {
     let registry = Arc::new(Registry::builtin());
-    let words = Vocabulary::of(&registry);
+    let vocabulary = Vocabulary::of(&registry);
     let (id, masked) = (
         "disks/temporary-directory",
         Lines(&["!dfs.journalnode.edits.dir", "!dfs.ha.fencing.methods"]),
     );
-    assert_eq!(proved(id, &masked, &registry, &words), Some(format!("{id}: no proof")));
+    assert_eq!(proof_failure(id, &masked, &registry, &vocabulary), Some(format!("{id}: no proof")));
 }
 
 #[test]
-fn fencing_is_shown() {
+fn proves_fencing_rules() {
     prove(&["fencing"]);
 }
 
 #[test]
-fn failover_and_clients_are_shown() {
+fn proves_failover_and_client_rules() {
     prove(&["failover", "clients"]);
 }
 
 #[test]
-fn voters_and_places_are_shown() {
+fn proves_voter_and_placement_rules() {
     prove(&["voters", "places"]);
 }
 
 #[test]
-fn time_outs_are_shown() {
+fn proves_timeout_rules() {
     prove(&["timeouts"]);
 }
 
 #[test]
-fn what_statements_need_is_shown() {
+fn proves_statement_rules() {
     prove(&["statements"]);
 }
 
 #[test]
-fn disks_and_stock_values_are_shown() {
+fn proves_disk_and_default_rules() {
     prove(&["disks", "stock"]);
 }
 
 #[test]
-fn names_and_data_are_shown() {
+fn proves_name_and_data_rules() {
     prove(&["names", "data"]);
 }
 
 #[test]
-fn lines_that_nobody_hears_are_shown() {
+fn proves_ignored_key_rules() {
     prove(&["keys"]);
 }
 
 #[test]
-fn what_another_line_mends_is_not_found_and_what_it_hides_is_not_proved() {
+fn other_settings_can_fix_or_mask_findings() {
     let registry = Arc::new(Registry::builtin());
-    let words = Vocabulary::of(&registry);
-    let nobody_active =
+    let vocabulary = Vocabulary::of(&registry);
+    let never_active =
         Lines(&["!dfs.ha.fencing.methods", "ha.health-monitor.rpc-timeout.ms = 8000"]);
     for (id, case, outcome) in [
-        ("statements/patient-clients", Set(BALANCED, &[PATIENT]), "not found"),
+        ("statements/patient-clients", Set(BALANCED, &[LONG_CLIENT_TIMEOUT]), "not found"),
         ("voters/oracle", Lines(&["zoo.oraclePath = /mastership"]), "not found"),
-        ("timeouts/health-check-short", nobody_active, "no proof"),
+        ("timeouts/health-check-short", never_active, "no proof"),
     ] {
-        assert_eq!(proved(id, &case, &registry, &words), Some(format!("{id}: {outcome}")));
+        assert_eq!(
+            proof_failure(id, &case, &registry, &vocabulary),
+            Some(format!("{id}: {outcome}"))
+        );
     }
 }
 
-/// Real files have several mistakes. One may mend or mask another, but never refute its proof.
+/// Real files contain several mistakes. One may fix or mask another, but must not make its proof
+/// fail.
 #[test]
 #[ignore = "long: `.ci/long` runs it"]
-fn no_proof_fails_beside_the_lines_of_another_rule() {
+fn proofs_hold_for_pairs_of_mistakes() {
     let registry = Arc::new(Registry::builtin());
-    let words = Vocabulary::of(&registry);
+    let vocabulary = Vocabulary::of(&registry);
     let lines = || {
         CASES.iter().filter_map(
             |(id, case)| if let Lines(lines) = case { Some((*id, *lines)) } else { None },
@@ -431,12 +464,12 @@ fn no_proof_fails_beside_the_lines_of_another_rule() {
     });
     let pairs = Vec::from_iter(pairs);
     let pool = Pool::of(None);
-    let wrong = pool.run(pairs.len(), |at| {
+    let failures = pool.run(pairs.len(), |at| {
         let (id, lines) = pairs[at];
-        let why = proved(id, &Lines(lines), &registry, &words)?;
-        (!why.ends_with("not found") && !why.ends_with("no proof"))
-            .then(|| format!("{lines:?} {why}"))
+        let error = proof_failure(id, &Lines(lines), &registry, &vocabulary)?;
+        (!error.ends_with("not found") && !error.ends_with("no proof"))
+            .then(|| format!("{lines:?} {error}"))
     });
-    let wrong: Vec<String> = wrong.expect("no run panics").into_iter().flatten().collect();
-    assert!(wrong.is_empty(), "\n{}", wrong.join("\n"));
+    let failures: Vec<String> = failures.expect("no run panics").into_iter().flatten().collect();
+    assert!(failures.is_empty(), "\n{}", failures.join("\n"));
 }

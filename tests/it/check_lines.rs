@@ -1,9 +1,5 @@
-//! Check, line by line: what one line more or less is worth in the files of a sound cluster.
-//!
-//! Here: changes to hdfs-site.xml, zoo.cfg and a table of hosts; what is said of each, and of which
-//! nothing is said.
-//! Never here: drills (`check`); whole deployments (`field`).
-//! Modelled on: clippy's tests of what a lint finds and of what it spares.
+//! Tests which findings small edits to a valid hdfs-site.xml, zoo.cfg and hosts table do and do not
+//! cause.
 
 use std::collections::BTreeMap;
 
@@ -15,8 +11,8 @@ use hadr::systems::Registry;
 use crate::field;
 use crate::scenario::Files;
 
-/// `key = value`, and `zoo.` before those of zoo.cfg.
-const SOUND: &[&str] = &[
+/// A valid configuration as `key = value` lines. Keys of zoo.cfg have the prefix `zoo.`.
+const VALID_CONFIG: &[&str] = &[
     "fs.defaultFS = hdfs://ns1",
     "ha.zookeeper.quorum = z1:2181,z2:2181,z3:2181",
     "dfs.nameservices = ns1",
@@ -52,18 +48,18 @@ const NS2: &[&str] = &[
     "dfs.namenode.shared.edits.dir.ns2 = qjournal://j1:8485;j2:8485;j3:8485/ns2",
 ];
 
-/// The sound cluster with lines over it: `!key` takes one away, `NS2` stands for a second
-/// nameservice, `host /site/rack` says where one stands.
-pub(crate) fn import_lines(changes: &[&str], words: &Vocabulary) -> Imported {
-    try_lines(changes, words).unwrap_or_else(|why| panic!("{changes:?}: {why}"))
+/// Imports the valid configuration with changes. `!key` removes a key, `NS2` adds a second
+/// nameservice, and `host /site/rack` places a host.
+pub(crate) fn import_lines(changes: &[&str], vocabulary: &Vocabulary) -> Imported {
+    try_lines(changes, vocabulary).unwrap_or_else(|error| panic!("{changes:?}: {error}"))
 }
 
-fn try_lines(changes: &[&str], words: &Vocabulary) -> Result<Imported, String> {
+fn try_lines(changes: &[&str], vocabulary: &Vocabulary) -> Result<Imported, String> {
     let mut keys: BTreeMap<&str, &str> = BTreeMap::new();
     let mut hosts = String::new();
     let over =
         changes.iter().flat_map(|one| if *one == "NS2" { NS2 } else { std::slice::from_ref(one) });
-    for line in SOUND.iter().chain(over) {
+    for line in VALID_CONFIG.iter().chain(over) {
         match (line.strip_prefix('!'), line.split_once(" = ")) {
             (Some(key), _) => assert!(keys.remove(key).is_some(), "{key}"),
             (None, Some((key, value))) => drop(keys.insert(key, value)),
@@ -87,20 +83,25 @@ fn try_lines(changes: &[&str], words: &Vocabulary) -> Result<Imported, String> {
         hosts: Some("hosts".to_string()),
         ..Paths::default()
     };
-    import(&paths, &Files::of(&files), words).map_err(|why| why.to_string())
+    import(&paths, &Files::of(&files), vocabulary).map_err(|error| error.to_string())
 }
 
-fn findings(changes: &[&str], words: &Vocabulary) -> Vec<Finding> {
-    let imported = import_lines(changes, words);
-    let scenario = field::read(&imported, &[], words).expect("an import runs as it is");
-    let design =
-        Design { scenario: &scenario, said: &imported.said, words, origin: Origin::Upstream };
+fn findings(changes: &[&str], vocabulary: &Vocabulary) -> Vec<Finding> {
+    let imported = import_lines(changes, vocabulary);
+    let scenario = field::read(&imported, &[], vocabulary).expect("an import runs as it is");
+    let design = Design {
+        scenario: &scenario,
+        said: &imported.said,
+        words: vocabulary,
+        origin: Origin::Upstream,
+    };
     check(&design).findings
 }
 
-/// Changes, the rule that speaks of them, what it says, and (after a `!`) what it does not say.
+/// Changes, the rule they trigger, and phrases that the finding must contain (or must not, after
+/// `!`).
 const FOUND: &[(&[&str], &str, &[&str])] = &[
-    // One danger, spelt otherwise.
+    // Alternative spellings of a risk.
     (&["10.0.0.1 h1", "10.0.0.1 h2"], "places/one-host", &["h1"]),
     (&["dfs.ha.automatic-failover.enabled.ns1 = yes"], "failover/manual", &[]),
     (&["dfs.ha.tail-edits.period = 1.5s"], "keys/not-a-number", &["!without a unit"]),
@@ -142,11 +143,11 @@ const FOUND: &[(&[&str], &str, &[&str])] = &[
         "clients/no-proxy-provider",
         &["ha.Configured"],
     ),
-    // An observer takes over from nobody, and the rest is looked at all the same.
+    // An observer never takes over, and the other rules still apply.
     (&[OBSERVER], "failover/one-namenode", &[]),
     (&[OBSERVER, "!dfs.ha.fencing.methods"], "fencing/missing", &[]),
     (&[OBSERVER, "dfs.ha.fencing.methods = shell(true)"], "clients/stale-observer", &["= true"]),
-    // Advice that may be followed.
+    // Suggested fixes must be usable as written.
     (
         &[],
         "stock/clients-wait",
@@ -232,7 +233,7 @@ const FOUND: &[(&[&str], &str, &[&str])] = &[
         "timeouts/retry-slow",
         &["2147483647 retries"],
     ),
-    // Dangers that a line hides.
+    // Risks that a setting obscures.
     (
         &["!dfs.namenode.name.dir", "dfs.namenode.name.dir.restore = true"],
         "disks/temporary-directory",
@@ -328,7 +329,7 @@ const FOUND: &[(&[&str], &str, &[&str])] = &[
         "failover/zookeeper-left-out",
         &["= z1:2181,z2:2182,[2001:db8::3]:2181"],
     ),
-    // All behind the first '/' is a path.
+    // Everything after the first '/' is a chroot path.
     (
         &["ha.zookeeper.quorum = z1:2181/h,z2:2181/h,z3:2181/h"],
         "failover/zookeeper-left-out",
@@ -357,8 +358,8 @@ const FOUND: &[(&[&str], &str, &[&str])] = &[
     (&["dfs.ha.log-roll.period = -1"], "stock/standby-behind", &["!three minutes"]),
 ];
 
-/// Changes that a rule has nothing to say of.
-const SPARED: &[(&[&str], &str)] = &[
+/// Changes that must not trigger the given rule.
+const NOT_FOUND: &[(&[&str], &str)] = &[
     (&["dfs.journalnode.edits.dir = /runs/jn"], "disks/temporary-directory"),
     (&["fs.defaultFS = hdfs://router"], "clients/no-proxy-provider"),
     (&["zoo.syncLimit = 20"], "timeouts/sync-limit-long"),
@@ -398,7 +399,7 @@ const SPARED: &[(&[&str], &str)] = &[
     (&["dfs.namenode.http-address.ns1.nn2 = h2.corp.example:9870"], "names/one-namenode-two-hosts"),
     (&["dfs.namenode.http-address.ns1.nn2 = 10.0.0.2:9870"], "names/one-namenode-two-hosts"),
     (&["ha.zookeeper.quorum = z1:2181, z2:2181, z3:2181"], "failover/zookeeper-unreachable"),
-    // Where a failover takes longer, such limits end before it does.
+    // With a slower failover, the suggested limits would expire before it completes.
     (&["ha.zookeeper.session-timeout.ms = 40000"], "stock/clients-wait"),
     (&["dfs.client.failover.max.attempts = 0"], "stock/clients-wait"),
     (
@@ -417,10 +418,10 @@ const SPARED: &[(&[&str], &str)] = &[
     (&["ha.zookeeper.session-timeout.ms = 10000"], "timeouts/session-short"),
     (&["ha.zookeeper.session-timeout.ms = 3000000000"], "timeouts/session-out-of-range"),
     (&["ha.zookeeper.session-timeout.ms = 600000"], "timeouts/session-long"),
-    // Two of three are a majority; an unknown name may be that of the others.
+    // Two of three are a majority, and an unknown name may resolve to the other servers.
     (&["ha.zookeeper.quorum = z1:2181,z2:2181"], "failover/zookeeper-left-out"),
     (&["ha.zookeeper.quorum = z1:2181,x:2181"], "failover/zookeeper-left-out"),
-    // A pod's own line beside a name of all; the list of one controller alone.
+    // A pod's wildcard address with a service name, and a list that applies to only one ZKFC.
     (
         &["ha.zookeeper.quorum = zookeeper.svc:2181", "zoo.server.1 = 0.0.0.0:2888:3888"],
         "failover/zookeeper-left-out",
@@ -432,7 +433,7 @@ const SPARED: &[(&[&str], &str)] = &[
         "clients/no-proxy-provider",
     ),
     (&["!ha.zookeeper.quorum", "zoo.clientPort = 2181"], "names/port-of-nobody"),
-    // A mapping, a file for each server, a port for TLS, files that no JournalNode reads.
+    // A port mapping, per-server files, a TLS port, and files that no JournalNode reads.
     (&["ha.zookeeper.quorum = gate:32181", "zoo.clientPort = 2181"], "names/port-of-nobody"),
     (
         &["ha.zookeeper.quorum = z1:2181,z2:2182,z3:2183", "zoo.clientPort = 2182"],
@@ -446,61 +447,65 @@ const SPARED: &[(&[&str], &str)] = &[
 ];
 
 #[test]
-fn each_line_is_answered_with_advice_that_may_be_followed() {
-    let words = Vocabulary::of(&Registry::builtin());
-    let mut wrong = String::new();
+fn edits_produce_expected_findings_and_fixes() {
+    let vocabulary = Vocabulary::of(&Registry::builtin());
+    let mut failures = String::new();
     for (changes, rule, phrases) in FOUND {
-        let all = findings(changes, &words);
+        let all = findings(changes, &vocabulary);
         let of_rule = all.iter().filter(|finding| finding.rule.id == *rule);
-        let text = of_rule.map(|one| format!("{}\ninstead: {}\n", one.consequence, one.instead));
+        let text = of_rule
+            .map(|finding| format!("{}\ninstead: {}\n", finding.consequence, finding.instead));
         let text: String = text.collect();
-        let says = |phrase: &str| match phrase.strip_prefix('!') {
+        let matches_phrase = |phrase: &str| match phrase.strip_prefix('!') {
             Some(phrase) => !text.contains(phrase),
             None => text.contains(phrase),
         };
-        if text.is_empty() || !phrases.iter().all(|phrase| says(phrase)) {
-            wrong.push_str(&format!("\n{changes:?}: {rule}: {phrases:?}\n{text}"));
+        if text.is_empty() || !phrases.iter().all(|phrase| matches_phrase(phrase)) {
+            failures.push_str(&format!("\n{changes:?}: {rule}: {phrases:?}\n{text}"));
         }
     }
-    for (changes, rule) in SPARED {
-        if findings(changes, &words).iter().any(|finding| finding.rule.id == *rule) {
-            wrong.push_str(&format!("\n{changes:?}: {rule} has nothing to say here"));
+    for (changes, rule) in NOT_FOUND {
+        if findings(changes, &vocabulary).iter().any(|finding| finding.rule.id == *rule) {
+            failures.push_str(&format!("\n{changes:?}: {rule} has nothing to say here"));
         }
     }
-    assert!(wrong.is_empty(), "{wrong}");
+    assert!(failures.is_empty(), "{failures}");
 }
 
-/// The table is written by Hadoop's and ZooKeeper's own classes.
+/// The table was generated with Hadoop's and ZooKeeper's own parsers.
 #[test]
-fn what_upstream_cannot_read_is_refused_or_lethal_and_nothing_else() {
-    let words = Vocabulary::of(&Registry::builtin());
+fn validity_agrees_with_upstream_parsers() {
+    let vocabulary = Vocabulary::of(&Registry::builtin());
     let table = include_str!("../data/parsers/lines.tsv").replace("\"\"", "");
     let rows = Vec::from_iter(table.lines().skip(1).map(|row| Vec::from_iter(row.split('\t'))));
     let differs = |row: &&Vec<&str>| {
         let changes = [&rows[0][1..], &row[1..]].concat();
-        let passes = try_lines(&changes, &words).is_ok()
-            && findings(&changes, &words).iter().all(|one| one.rule.severity != Severity::Lethal);
+        let passes = try_lines(&changes, &vocabulary).is_ok()
+            && findings(&changes, &vocabulary)
+                .iter()
+                .all(|finding| finding.rule.severity != Severity::Lethal);
         passes != (row[0] == "read")
     };
-    let wrong = Vec::from_iter(rows.iter().filter(differs));
-    assert!(wrong.is_empty() && 100 < rows.len(), "{wrong:#?}");
+    let failures = Vec::from_iter(rows.iter().filter(differs));
+    assert!(failures.is_empty() && 100 < rows.len(), "{failures:#?}");
 }
 
 #[test]
-fn what_is_shared_by_a_slip_or_not_shared_is_told() {
-    let words = Vocabulary::of(&Registry::builtin());
+fn reports_shared_journal_and_disjoint_quorums() {
+    let vocabulary = Vocabulary::of(&Registry::builtin());
     let copied = "dfs.namenode.shared.edits.dir.ns1 = qjournal://j1:8485;j2:8485;j3:8485/ns2";
     assert!(
-        try_lines(&["NS2", copied], &words)
-            .is_err_and(|why| why.contains("already uses this journal"))
+        try_lines(&["NS2", copied], &vocabulary)
+            .is_err_and(|error| error.contains("already uses this journal"))
     );
-    let is_noted = |list| import_lines(&[list], &words).notes.concat().contains("shares no server");
+    let is_noted =
+        |list| import_lines(&[list], &vocabulary).notes.concat().contains("shares no server");
     assert!(is_noted("ha.zookeeper.quorum.ns1.nn2 = y1:2181"));
     assert!(!is_noted("ha.zookeeper.quorum.ns1.nn2 = z2:2181"));
 }
 
 #[test]
-fn an_included_file_may_be_one_property() {
+fn imports_single_property_include() {
     let files = Files::of(&[
         ("a.xml", "<configuration><xi:include href='b.xml'/></configuration>"),
         ("b.xml", "<property name='fs.defaultFS' value='hdfs://far'/>"),

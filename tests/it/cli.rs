@@ -1,8 +1,4 @@
-//! Cli: the program as its users start it.
-//!
-//! Here: exit statuses, streams, files that it writes, what a stored run is worth.
-//! Never here: what a number should be.
-//! Modelled on: DESIGN 6 and 7.
+//! End-to-end tests of the binary: exit statuses, output streams, written files and replay.
 
 use std::path::{Path, PathBuf};
 
@@ -11,7 +7,7 @@ use expect_test::expect_file;
 use serde_json::Value;
 use tempfile::TempDir;
 
-/// One NameNode that is killed for five seconds, and nobody else: a run of a few milliseconds.
+/// A single NameNode, which simulates in a few milliseconds. `KILL` takes it down for five seconds.
 pub(super) const SMALL: &str = r#"
 [run]
 warm_up = "5s"
@@ -35,7 +31,7 @@ at = "5s"
 for = "5s"
 "#;
 
-/// A folder of one test.
+/// A temporary directory for one test.
 pub(super) struct Folder(TempDir);
 
 impl Folder {
@@ -57,7 +53,7 @@ impl Folder {
     pub(super) fn read(&self, name: &str) -> String {
         let path = self.path(name);
         let bytes = std::fs::read(&path);
-        let bytes = bytes.unwrap_or_else(|why| panic!("{}: {why}", path.display()));
+        let bytes = bytes.unwrap_or_else(|reason| panic!("{}: {reason}", path.display()));
         String::from_utf8(bytes).expect("UTF-8")
     }
 }
@@ -68,28 +64,28 @@ fn hadr(arguments: &[&str]) -> Command {
     command
 }
 
-/// What it prints on stdout, on stderr, and its exit status.
+/// Runs `hadr` and returns its stdout, stderr and exit status.
 pub(super) fn outcome(arguments: &[&str]) -> (String, String, i32) {
     let output = hadr(arguments).output().expect("the program starts");
     let text = |bytes: Vec<u8>| String::from_utf8(bytes).expect("it prints UTF-8");
     (text(output.stdout), text(output.stderr), output.status.code().expect("it was not killed"))
 }
 
-fn with(more: &str) -> String {
-    // Single values come before the first table.
+fn scenario_with(more: &str) -> String {
+    // Top-level TOML keys must precede the first table.
     format!("{more}\n{SMALL}{KILL}")
 }
 
 #[test]
-fn the_exit_status_is_the_verdict() {
+fn exit_status_reflects_verdict() {
     let folder = Folder::new();
-    let passed = folder.file("passed.toml", &with(""));
-    let (text, complaints, status) = outcome(&["run", &passed]);
-    assert_eq!((complaints.as_str(), status), ("", 0), "{text}");
+    let passed = folder.file("passed.toml", &scenario_with(""));
+    let (text, stderr, status) = outcome(&["run", &passed]);
+    assert_eq!((stderr.as_str(), status), ("", 0), "{text}");
     assert!(text.ends_with("\nverdict  passed\n"), "{text}");
     assert!(text.contains(&format!("\nreproduce: hadr run {passed} --seed 0\n")), "{text}");
 
-    let missed = folder.file("missed.toml", &with("objectives = [\"rto < 2s\"]"));
+    let missed = folder.file("missed.toml", &scenario_with("objectives = [\"rto < 2s\"]"));
     let (text, _, status) = outcome(&["run", &missed]);
     assert_eq!(status, 1);
     assert!(text.contains("\nverdict  violated\n") && text.contains("rto < 2s"), "{text}");
@@ -103,11 +99,11 @@ fn the_exit_status_is_the_verdict() {
 }
 
 #[test]
-fn a_command_that_a_design_does_not_take_is_refused_before_it_is_due() {
+fn rejects_unsupported_command_before_running() {
     let folder = Folder::new();
     let command = "[[fault]]\nkind = \"admin\"\ntarget = \"namenode\"\nat = \"50s\"\n\
                    command = \"database-promote\"\narguments = [\"db1\"]\n";
-    let why = "`database-promote db1`: db1 is not a database server";
+    let reason = "`database-promote db1`: db1 is not a database server";
     let out = folder.path("out").to_string_lossy().into_owned();
     let own = format!("{SMALL}{command}");
     let other = SMALL.replace("namenode = 1", "namenode = 1\ndatabase = 1");
@@ -117,15 +113,15 @@ fn a_command_that_a_design_does_not_take_is_refused_before_it_is_due() {
     let compare =
         |files: &[&str]| outcome(&[&["compare", "--runs=1", "--out", &out], files].concat());
     let refused = [outcome(&["run", &own]), compare(&[&own]), compare(&[&design, &kill, &promote])];
-    for (text, complaint, status) in refused {
-        assert!(text.is_empty() && complaint.contains(why) && status == 2, "{complaint}");
+    for (text, errors, status) in refused {
+        assert!(text.is_empty() && errors.contains(reason) && status == 2, "{errors}");
     }
-    let (text, complaint, status) = compare(&[&design, &other, &promote]);
-    assert!(text.contains(why) && status != 2, "another design takes it: {complaint}");
+    let (text, errors, status) = compare(&[&design, &other, &promote]);
+    assert!(text.contains(reason) && status != 2, "another design takes it: {errors}");
 }
 
 #[test]
-fn a_comparison_is_a_gate_on_each_run_as_on_statistics() {
+fn compare_gates_on_per_run_and_statistical_objectives() {
     let folder = Folder::new();
     let out = folder.path("out");
     let gate = |objective: &str, faults: &str| {
@@ -135,13 +131,13 @@ fn a_comparison_is_a_gate_on_each_run_as_on_statistics() {
     assert_eq!(["rto < 2s", "rto < 1m"].map(|objective| gate(objective, KILL)), [1, 0]);
     assert_eq!(["rto_p50 < 2s", "rto_p50 < 1m"].map(|objective| gate(objective, KILL)), [1, 0]);
     assert_eq!(gate("rto_p95 < 1m", KILL), 3, "too few runs");
-    let for_good = KILL.replace("for = \"5s\"", "until = \"never\"");
-    assert_eq!([KILL, &for_good].map(|faults| gate("lost_acked = 0", faults)), [0, 3]);
+    let permanent = KILL.replace("for = \"5s\"", "until = \"never\"");
+    assert_eq!([KILL, &permanent].map(|faults| gate("lost_acked = 0", faults)), [0, 3]);
 }
 
-/// Every design of these families is built and run, under the death of what it is about.
+/// Runs every design of these families with its main daemon killed.
 #[test]
-fn the_families_on_the_way_of_a_query_come_back() {
+fn query_path_families_recover() {
     let folder = Folder::new();
     let out = folder.path("out");
     let families =
@@ -155,25 +151,25 @@ fn the_families_on_the_way_of_a_query_come_back() {
         let mut arguments = vec!["compare", &disaster, "--runs", "1", "--out", &out];
         arguments.extend(["--set", "objectives=[\"rto < 5m\"]"]);
         arguments.extend(designs.iter().map(|design| &**design));
-        let (text, complaint, status) = outcome(&arguments);
-        assert_eq!(status, 0, "{text}{complaint}");
+        let (text, errors, status) = outcome(&arguments);
+        assert_eq!(status, 0, "{text}{errors}");
     }
 }
 
 #[test]
-fn bad_input_is_one_complaint_with_its_place_and_nothing_is_written() {
+fn bad_input_reports_location_and_writes_nothing() {
     let folder = Folder::new();
-    let file = folder.file("bad.toml", &with("").replace("\"kill\"", "\"kil\""));
+    let file = folder.file("bad.toml", &scenario_with("").replace("\"kill\"", "\"kil\""));
     let out = folder.path("out");
     let out = out.to_string_lossy();
     for command in ["run", "compare"] {
-        let (text, complaint, status) = outcome(&[command, &file, "--out", &out]);
+        let (text, errors, status) = outcome(&[command, &file, "--out", &out]);
         assert_eq!((text.as_str(), status), ("", 2));
         let place = format!("error: {file}:18:8: ");
-        assert!(complaint.starts_with(&place) && complaint.contains("\"kill\"?"), "{complaint}");
+        assert!(errors.starts_with(&place) && errors.contains("\"kill\"?"), "{errors}");
         assert!(!Path::new(&*out).exists(), "{command} wrote something");
     }
-    let wrong: [&[&str]; 6] = [
+    let invalid: [&[&str]; 6] = [
         &["run", "nowhere.toml"],
         &["run", "builtin/disasters/process-kill.toml"],
         &["compare", "builtin/disasters/process-kill.toml"],
@@ -181,17 +177,17 @@ fn bad_input_is_one_complaint_with_its_place_and_nothing_is_written() {
         &["run"],
         &["import"],
     ];
-    for arguments in wrong {
-        let (text, complaint, status) = outcome(arguments);
-        assert_eq!((text.as_str(), status), ("", 2), "{arguments:?}: {complaint}");
-        assert!(complaint.starts_with("error: "), "{arguments:?}: {complaint}");
+    for arguments in invalid {
+        let (text, errors, status) = outcome(arguments);
+        assert_eq!((text.as_str(), status), ("", 2), "{arguments:?}: {errors}");
+        assert!(errors.starts_with("error: "), "{arguments:?}: {errors}");
     }
 }
 
 #[test]
-fn a_stored_run_is_the_same_bytes_and_replays_until_it_is_tampered_with() {
+fn saved_run_replays_unless_modified() {
     let folder = Folder::new();
-    let file = folder.file("small.toml", &with(""));
+    let file = folder.file("small.toml", &scenario_with(""));
     let out = folder.path("out");
     let out = out.to_string_lossy();
     let arguments = ["run", &file, "--seed", "7", "--format", "json", "--out", &out];
@@ -217,19 +213,19 @@ fn a_stored_run_is_the_same_bytes_and_replays_until_it_is_tampered_with() {
     let third = history.lines().nth(2).expect("a long history");
     let other = third.replacen("\"at_s\":", "\"at_s\":9", 1);
     folder.file("history.jsonl", &history.replace(third, &other));
-    let (_, complaint, status) = outcome(&["replay", &tampered]);
+    let (_, errors, status) = outcome(&["replay", &tampered]);
     assert_eq!(status, 1);
     let named = format!("history digest: stored 0123456789abcdef, now {digest}");
-    assert!(complaint.starts_with(&named), "{complaint}");
+    assert!(errors.starts_with(&named), "{errors}");
     let differs = format!("first event that differs\n  stored {other}\n  now    {third}");
-    assert!(complaint.contains(&differs), "{complaint}");
+    assert!(errors.contains(&differs), "{errors}");
 
-    let (_, complaint, status) = outcome(&["replay", &file]);
-    assert_eq!(status, 2, "{complaint}");
+    let (_, errors, status) = outcome(&["replay", &file]);
+    assert_eq!(status, 2, "{errors}");
 }
 
 #[test]
-fn a_campaign_is_the_same_bytes_on_any_number_of_threads_and_replays() {
+fn campaign_is_thread_independent_and_replays() {
     let folder = Folder::new();
     let design = folder.file("small.toml", SMALL);
     let disaster = folder.file("kill.toml", KILL);
@@ -239,8 +235,8 @@ fn a_campaign_is_the_same_bytes_on_any_number_of_threads_and_replays() {
         let runs = ["--runs", "8", "--jobs", jobs, "--out", &out];
         outcome(&[&["compare", &design, &disaster], &runs[..]].concat())
     };
-    let (text, complaints, status) = compare("1", "one");
-    assert_eq!((complaints.as_str(), status), ("", 0), "{text}");
+    let (text, stderr, status) = compare("1", "one");
+    assert_eq!((stderr.as_str(), status), ("", 0), "{text}");
     compare("2", "two");
     for name in ["summary.json", "runs.csv", "manifest.json", "report.html"] {
         assert_eq!(folder.read(&format!("one/{name}")), folder.read(&format!("two/{name}")));
@@ -257,15 +253,15 @@ fn a_campaign_is_the_same_bytes_on_any_number_of_threads_and_replays() {
     stored["digest_of_digests"] = "0123456789abcdef".into();
     stored["cells"][0]["runs"][3]["history_digest"] = "0123456789abcdef".into();
     let tampered = folder.file("tampered.json", &stored.to_string());
-    let (_, complaint, status) = outcome(&["replay", &tampered]);
+    let (_, errors, status) = outcome(&["replay", &tampered]);
     assert_eq!(status, 1);
-    assert!(complaint.contains("first difference: small under kill, seed 3"), "{complaint}");
+    assert!(errors.contains("first difference: small under kill, seed 3"), "{errors}");
 }
 
 #[test]
-fn colour_is_asked_for_and_changes_no_letter() {
+fn piped_colour_is_opt_in_and_preserves_text() {
     let folder = Folder::new();
-    let file = folder.file("small.toml", &with(""));
+    let file = folder.file("small.toml", &scenario_with(""));
     let (plain, _, _) = outcome(&["run", &file]);
     assert!(!plain.contains('\u{1b}'), "a pipe is no terminal");
     let (coloured, _, _) = outcome(&["run", &file, "--color", "always"]);
@@ -280,7 +276,7 @@ fn colour_is_asked_for_and_changes_no_letter() {
 }
 
 #[test]
-fn help_is_golden() {
+fn run_help_matches_snapshot() {
     let (help, _, status) = outcome(&["run", "--help"]);
     assert_eq!(status, 0);
     expect_file!["golden/run-help.txt"].assert_eq(&help);
@@ -288,7 +284,7 @@ fn help_is_golden() {
 }
 
 #[test]
-fn every_word_can_be_looked_up() {
+fn reference_commands_produce_output() {
     let kinds = [
         "systems",
         "roles",
@@ -306,8 +302,8 @@ fn every_word_can_be_looked_up() {
         "cities",
     ];
     for kind in kinds {
-        let (text, complaints, status) = outcome(&["list", kind]);
-        assert_eq!((complaints.as_str(), status), ("", 0), "list {kind}");
+        let (text, stderr, status) = outcome(&["list", kind]);
+        assert_eq!((stderr.as_str(), status), ("", 0), "list {kind}");
         assert!(text.lines().all(|line| line.contains("  ")), "list {kind}: {text}");
     }
     let (schema, _, _) = outcome(&["schema"]);
@@ -320,7 +316,7 @@ fn every_word_can_be_looked_up() {
 }
 
 #[test]
-fn the_shipped_configuration_is_imported_run_and_compared() {
+fn imports_runs_and_compares_example_config() {
     let folder = Folder::new();
     let example = Path::new(env!("CARGO_MANIFEST_DIR")).join("scenarios/architectures/example");
     let shipped = |name: &str| example.join(name).to_string_lossy().into_owned();
@@ -334,14 +330,14 @@ fn the_shipped_configuration_is_imported_run_and_compared() {
     assert_eq!(outcome(&["run", &design]).2, 0);
     let out = folder.path("out").to_string_lossy().into_owned();
     let disaster = "builtin/disasters/process-kill.toml";
-    let (text, complaints, status) =
+    let (text, stderr, status) =
         outcome(&["compare", &design, disaster, "--runs", "2", "--out", &out]);
-    assert_eq!((complaints.as_str(), status), ("", 0), "{text}");
+    assert_eq!((stderr.as_str(), status), ("", 0), "{text}");
 }
 
-/// NameNodes over a shared directory, and a lone one: what the importer derives can be built.
+/// Covers NameNodes with a shared edits directory, and a single NameNode.
 #[test]
-fn the_older_designs_are_imported_and_run() {
+fn imports_nfs_and_single_namenode_designs() {
     let property = |name: &str, value: &str| {
         format!("<property><name>{name}</name><value>{value}</value></property>")
     };
@@ -364,26 +360,26 @@ fn the_older_designs_are_imported_and_run() {
     for (name, text) in [("shared", shared), ("alone", alone)] {
         let file = folder.file("hdfs-site.xml", &text);
         let design = folder.path(&format!("{name}.toml")).to_string_lossy().into_owned();
-        let (_, complaints, status) = outcome(&["import", "--hdfs-site", &file, "-o", &design]);
-        assert_eq!(status, 0, "{complaints}");
-        let (text, complaints, status) = outcome(&["run", &design]);
-        assert_eq!((complaints.as_str(), status), ("", 0), "{text}");
+        let (_, stderr, status) = outcome(&["import", "--hdfs-site", &file, "-o", &design]);
+        assert_eq!(status, 0, "{stderr}");
+        let (text, stderr, status) = outcome(&["run", &design]);
+        assert_eq!((stderr.as_str(), status), ("", 0), "{text}");
         assert!(text.contains("no outage"), "{text}");
     }
 }
 
 #[test]
 #[ignore = "long: `.ci/long` runs it"]
-fn without_arguments_the_designs_that_come_with_it_are_compared() {
+fn compare_defaults_to_builtin_designs() {
     let folder = Folder::new();
     let out = folder.path("out").to_string_lossy().into_owned();
     let fewer = ["run.warm_up=2m", "run.horizon=3m", "fault.0.at=1s"];
     let sets = fewer.map(|set| ["--set", set]).concat();
     let compare = ["compare", "--runs", "1", "--out", &out];
-    let (text, complaints, status) = outcome(&[&compare[..], &sets].concat());
+    let (text, stderr, status) = outcome(&[&compare[..], &sets].concat());
     let notice = "Comparing 7 designs under 41 disasters: 260 runs.\n\
                   For a result in about a minute, use `hadr compare overview`.\n";
-    assert_eq!((complaints.as_str(), status), (notice, 0), "{text}");
+    assert_eq!((stderr.as_str(), status), (notice, 0), "{text}");
     let summary: Value = serde_json::from_str(&folder.read("out/summary.json")).expect("JSON");
     let cells = summary["cells"].as_array().expect("cells");
     let lacking = cells.iter().filter(|cell| !cell["not_applicable"].is_null()).count();
@@ -391,11 +387,11 @@ fn without_arguments_the_designs_that_come_with_it_are_compared() {
     assert_eq!(cells[0]["services"].as_object().expect("services").len(), 6);
 }
 
-/// A campaign that ran in parts, anywhere, is the campaign that ran here.
 #[test]
-fn parts_are_merged_to_the_same_bytes() {
+fn merged_comparison_matches_unsharded() {
     let folder = Folder::new();
-    let (design, other) = (folder.file("one.toml", &with("")), folder.file("two.toml", &with("")));
+    let (design, other) =
+        (folder.file("one.toml", &scenario_with("")), folder.file("two.toml", &scenario_with("")));
     let path = |name: &str| folder.path(name).to_string_lossy().into_owned();
     let compare = |more: &[&str]| {
         outcome(&[&["compare", &design, &other, "--runs", "5", "--quiet"], more].concat())
@@ -417,20 +413,20 @@ fn parts_are_merged_to_the_same_bytes() {
             "{file}"
         );
     }
-    let (_, complaint, status) = merge(&parts[..1], "lacking");
+    let (_, errors, status) = merge(&parts[..1], "lacking");
     assert_eq!(
-        (complaint.as_str(), status),
+        (errors.as_str(), status),
         ("error: shard 1 of 2 is missing; run it with --shard 1/2\n", 2)
     );
-    folder.file("one.toml", &with("about = \"changed\"").replace("5/s", "6/s"));
-    let (_, complaint, status) = merge(&parts, "changed");
-    assert!(status == 2 && complaint.contains("have changed"), "{complaint}");
+    folder.file("one.toml", &scenario_with("about = \"changed\"").replace("5/s", "6/s"));
+    let (_, errors, status) = merge(&parts, "changed");
+    assert!(status == 2 && errors.contains("have changed"), "{errors}");
 }
 
 #[test]
-fn a_comparison_ends_when_it_is_precise_enough() {
+fn comparison_stops_at_requested_precision() {
     let folder = Folder::new();
-    let design = folder.file("one.toml", &with(""));
+    let design = folder.file("one.toml", &scenario_with(""));
     let runs = |more: &[&str]| {
         let out = folder.path("out").to_string_lossy().into_owned();
         let compare = ["compare", &design, "--quiet", "--out", &out];
@@ -438,46 +434,47 @@ fn a_comparison_ends_when_it_is_precise_enough() {
         folder.read("out/runs.csv")
     };
     assert_eq!(runs(&["--runs", "200", "--precision", "30"]), runs(&["--runs", "20"]));
-    // Users who write every three seconds tell an RTO less well.
+    // One write every three seconds measures the RTO less precisely.
     let seldom = ["--set", "workload.0.rate=20/m", "--runs", "45"];
     assert_eq!(runs(&[&seldom[..], &["--precision", "1"]].concat()), runs(&seldom));
 }
 
 #[test]
-fn a_design_that_does_worse_than_its_baseline_fails_a_job() {
+fn baseline_regression_fails_command() {
     let folder = Folder::new();
-    let old = folder.file("old.toml", &with(""));
-    let new = folder.file("new.toml", &with("").replace("for = \"5s\"", "for = \"15s\""));
+    let old = folder.file("old.toml", &scenario_with(""));
+    let new = folder.file("new.toml", &scenario_with("").replace("for = \"5s\"", "for = \"15s\""));
     let (out, runs) = (folder.path("out").to_string_lossy().into_owned(), "12");
-    let judge = |design: &str, what: &str| {
-        let judged = ["--baseline", &old, "--fail-if-worse", what, "--runs", runs, "--out", &out];
-        outcome(&[&["compare", design, "--quiet"], &judged[..]].concat())
+    let gate = |design: &str, what: &str| {
+        let gate_args =
+            ["--baseline", &old, "--fail-if-worse", what, "--runs", runs, "--out", &out];
+        outcome(&[&["compare", design, "--quiet"], &gate_args[..]].concat())
     };
-    let (_, verdict, status) = judge(&old, "rto_p50,rpo,split_brain");
+    let (_, verdict, status) = gate(&old, "rto_p50,rpo,split_brain");
     assert!(status == 0 && verdict.contains("no worse than the baseline"), "{verdict}");
-    let (_, complaint, status) = judge(&new, "rto_p50");
-    assert!(status == 1 && complaint.contains("worse than the baseline: rto_p50"), "{complaint}");
-    assert_eq!(judge(&old, "rto_p99").2, 3, "twelve runs do not tell");
-    assert_eq!(judge(&old, "rto").2, 2);
+    let (_, errors, status) = gate(&new, "rto_p50");
+    assert!(status == 1 && errors.contains("worse than the baseline: rto_p50"), "{errors}");
+    assert_eq!(gate(&old, "rto_p99").2, 3, "twelve runs do not tell");
+    assert_eq!(gate(&old, "rto").2, 2);
 }
 
 #[test]
-fn a_check_reads_the_suffixes_of_a_nameservice_that_nobody_has_named() {
+fn check_reads_suffixes_of_implicit_nameservice() {
     let (text, _, status) =
         outcome(&["check", "scenarios/cases/fenced-by-the-victims-methods.toml"]);
     assert!(status == 1 && text.contains("fencing/always-fails"), "{text}");
 }
 
 #[test]
-fn a_check_names_the_line_and_ends_with_what_it_found() {
+fn check_reports_location_and_exit_status() {
     let root = env!("CARGO_MANIFEST_DIR");
     let file = |name: &str| format!("{root}/tests/field/12-the-cleanest/{name}");
     let (hdfs, core) = (file("hdfs-site.xml"), file("core-site.xml"));
     let with = |more: &[&str]| {
         outcome(&[&["check", "--hdfs-site", &hdfs, "--core-site", &core], more].concat())
     };
-    let (text, complaints, status) = with(&[]);
-    assert_eq!((complaints.as_str(), status), ("", 1), "{text}");
+    let (text, stderr, status) = with(&[]);
+    assert_eq!((stderr.as_str(), status), ("", 1), "{text}");
     assert!(text.contains(&format!("{hdfs}:48: dfs.ha.fencing.methods = sshfence")), "{text}");
 
     let sarif: Value = serde_json::from_str(&with(&["--format", "sarif"]).0).expect("JSON");
@@ -489,20 +486,20 @@ fn a_check_names_the_line_and_ends_with_what_it_found() {
     let github = with(&["--format", "github"]).0;
     assert!(github.starts_with(&format!("::error file={hdfs},line=48,col=11,")), "{github}");
 
-    let stock = format!("{root}/scenarios/architectures/stock-qjm.toml");
-    assert_eq!(outcome(&["check", &stock]).2, 0);
+    let defaults = format!("{root}/scenarios/architectures/stock-qjm.toml");
+    assert_eq!(outcome(&["check", &defaults]).2, 0);
     assert_eq!(outcome(&["check", "--hdfs-site", "absent.xml"]).2, 2);
 
-    let doubted = format!("{root}/tests/field/06-provider-of-another/hdfs-site.xml");
-    let core = doubted.replace("hdfs-site", "core-site");
-    let check = ["check", "--hdfs-site", &doubted, "--core-site", &core];
+    let suspect = format!("{root}/tests/field/06-provider-of-another/hdfs-site.xml");
+    let core = suspect.replace("hdfs-site", "core-site");
+    let check = ["check", "--hdfs-site", &suspect, "--core-site", &core];
     let notes = |more: &[&str]| outcome(&[&check, more].concat()).1;
-    assert!(notes(&[]).contains(&format!("note: {doubted}:4: ")), "{}", notes(&[]));
+    assert!(notes(&[]).contains(&format!("note: {suspect}:4: ")), "{}", notes(&[]));
     assert_eq!(notes(&["--quiet"]), "");
 }
 
 #[test]
-fn measurements_are_held_against_a_scenario() {
+fn validate_compares_measurements_with_scenario() {
     let folder = Folder::new();
     let scenario = folder.file("kill.toml", &format!("{SMALL}{KILL}"));
     let line =
@@ -514,43 +511,43 @@ fn measurements_are_held_against_a_scenario() {
         let runs = ["--runs", "12", "--format", format, "--out", &out];
         outcome(&[&["validate", &file, "--scenario", &scenario][..], &runs].concat())
     };
-    // The simulated silence is what the file's own first answer says.
+    // Take the simulated median from a first validation, and use it as the measurement.
     let (json, _, _) = validate(&six(1.0), "json");
-    let told: Value = serde_json::from_str(&json).expect("JSON");
+    let output: Value = serde_json::from_str(&json).expect("JSON");
     let median =
-        told["experiments"][0]["spans"][0]["simulated"]["p50_s"].as_f64().expect("seconds");
-    let (text, complaints, status) = validate(&six(median), "text");
-    assert_eq!((complaints.as_str(), status), ("", 0), "{text}");
+        output["experiments"][0]["spans"][0]["simulated"]["p50_s"].as_f64().expect("seconds");
+    let (text, stderr, status) = validate(&six(median), "text");
+    assert_eq!((stderr.as_str(), status), ("", 0), "{text}");
     assert!(text.contains("the simulation agrees"), "{text}");
-    assert_eq!(validate(&line(median), "text").2, 3); // one run proves nothing
+    assert_eq!(validate(&line(median), "text").2, 3); // One run is inconclusive.
     let (text, _, status) = validate(&six(median + 40.0), "text");
     assert!(status == 1 && text.contains("disagrees"), "{text}");
     assert!(folder.read("out/plots/kill.svg").starts_with("<svg"));
     assert!(folder.read("out/validation.md").contains("| outage |"));
-    let (_, complaint, status) = validate("{\"outage_s\": 1}\n{\"outage\": 1}\n", "text");
-    assert!(status == 2 && complaint.contains("kill.jsonl:2:2: unknown field"), "{complaint}");
+    let (_, errors, status) = validate("{\"outage_s\": 1}\n{\"outage\": 1}\n", "text");
+    assert!(status == 2 && errors.contains("kill.jsonl:2:2: unknown field"), "{errors}");
 }
 
-/// The bank of README lies over a design that comes with the program, from any folder.
+/// The README's bank example includes a built-in design and works from any directory.
 #[test]
-fn ones_own_sites_lie_over_a_built_in_design() {
+fn custom_sites_override_builtin_design() {
     let readme = include_str!("../../docs/guides/compare-dr-designs.md");
     let bank = readme.split("```toml\n").find(|part| part.starts_with("# bank.toml"));
     let bank = bank.and_then(|part| part.split("```").next()).expect("the guide shows it");
     let file = Folder::new();
-    let (said, complaint, status) = outcome(&["check", &file.file("bank.toml", bank)]);
-    assert_eq!((complaint.as_str(), status), ("", 0), "{said}");
+    let (stdout, errors, status) = outcome(&["check", &file.file("bank.toml", bank)]);
+    assert_eq!((errors.as_str(), status), ("", 0), "{stdout}");
     assert!(
-        said.contains("losing site remote is enough") && said.contains("no critical findings"),
-        "{said}"
+        stdout.contains("losing site remote is enough") && stdout.contains("no critical findings"),
+        "{stdout}"
     );
 }
 
 #[test]
-fn files_as_other_programs_write_them_are_found_or_named() {
+fn validate_accepts_dotted_names_and_reports_utf16() {
     let folder = Folder::new();
     let [here, out] = ["", "out"].map(|name| folder.path(name).to_string_lossy().into_owned());
-    folder.file("kill.3.4.toml", &with(""));
+    folder.file("kill.3.4.toml", &scenario_with(""));
     let measured = folder.file("kill.3.4.jsonl", "{\"outage_s\": 5e0}\n");
     let validate = ["validate", &measured, "--scenario", &here, "--runs", "5", "--out", &out];
     assert_eq!(outcome(&validate).1, "");
@@ -559,14 +556,14 @@ fn files_as_other_programs_write_them_are_found_or_named() {
 }
 
 #[test]
-fn variables_stand_for_the_files_and_no_complaint_repeats_them() {
-    let (told, _, status) =
+fn imports_env_files_without_leaking_secrets() {
+    let (output, _, status) =
         outcome(&["check", "--env-file", "tests/field/40-failover-by-hand/config-map.yaml"]);
-    assert!(told.contains("failover/manual") && status < 2, "{told}");
+    assert!(output.contains("failover/manual") && status < 2, "{output}");
     let folder = Folder::new();
     for more in ["", "HDFS-SITE.XML_a=1", "HDFS-SITE.XML_keystore.password hunter2"] {
         let file = folder.file("hadoop.env", &format!("DB_PASS=hunter2\n{more}\n"));
-        let (_, complaint, status) = outcome(&["import", "--env-file", &file]);
-        assert!(status == 2 && !complaint.contains("hunter2"), "{complaint}");
+        let (_, errors, status) = outcome(&["import", "--env-file", &file]);
+        assert!(status == 2 && !errors.contains("hunter2"), "{errors}");
     }
 }

@@ -1,12 +1,8 @@
-//! Decisions: a comparison says no more than its runs show, and runs until they do.
-//!
-//! Here: when it stops, when it advises, whom it blames.
-//! Never here: the sums (unit tests of `campaign`).
-//! Modelled on: DESIGN 8.
+//! Tests that a comparison's stopping rule, gates and recommendations are supported by its runs.
 
 use crate::cli::{Folder, KILL, SMALL, outcome};
 
-/// What is printed, and the status.
+/// Runs `hadr compare` and returns its stdout and exit status.
 fn compared(folder: &Folder, arguments: &[&str]) -> (String, i32) {
     let out = folder.path("out").to_string_lossy().into_owned();
     let (text, _, status) = outcome(&[&["compare", "--out", &out][..], arguments].concat());
@@ -14,7 +10,7 @@ fn compared(folder: &Folder, arguments: &[&str]) -> (String, i32) {
 }
 
 #[test]
-fn a_precise_median_does_not_end_a_campaign_whose_objective_is_open() {
+fn undecided_objective_extends_campaign() {
     let folder = Folder::new();
     let file = folder.file("a.toml", &format!("objectives = [\"rto_p95 < 1m\"]\n{SMALL}{KILL}"));
     let (text, status) = compared(&folder, &[&file, "--runs", "200", "--precision", "30"]);
@@ -22,25 +18,25 @@ fn a_precise_median_does_not_end_a_campaign_whose_objective_is_open() {
 }
 
 #[test]
-fn a_gate_judges_the_change_by_its_objectives_and_under_every_disaster() {
+fn gate_evaluates_new_design_and_rejects_unfair_setups() {
     let folder = Folder::new();
     let plain = folder.file("plain.toml", SMALL);
     let missed = folder.file("missed.toml", &format!("objectives = [\"rto < 1ms\"]\n{SMALL}"));
-    let struck = folder.file("struck.toml", &format!("{SMALL}{KILL}"));
+    let with_faults = folder.file("struck.toml", &format!("{SMALL}{KILL}"));
     let kill = folder.file("kill.toml", KILL);
     let status = |old: &str, new: &str, what: &str| {
-        let judged = ["--baseline", old, new, &kill, "--fail-if-worse", what, "--runs", "12"];
-        compared(&folder, &judged).1
+        let gate_args = ["--baseline", old, new, &kill, "--fail-if-worse", what, "--runs", "12"];
+        compared(&folder, &gate_args).1
     };
     assert_eq!(status(&missed, &plain, "rto_p50"), 0, "what the baseline misses is over");
     assert_eq!(status(&plain, &missed, "rto_p99"), 1, "missed, though the gate is open");
-    assert_eq!(status(&struck, &struck, "rto_p50"), 2, "the disaster would not strike");
+    assert_eq!(status(&with_faults, &with_faults, "rto_p50"), 2, "the disaster would not strike");
     let lenient = folder.file("lenient.toml", "include = 'plain.toml'\nrun.noticeable = '20s'");
     assert_eq!(status(&plain, &lenient, "rto_p50"), 2, "nobody would notice its outage");
 }
 
 #[test]
-fn one_run_gives_no_advice() {
+fn single_run_gives_no_recommendation() {
     let folder = Folder::new();
     let design = folder.file("one.toml", SMALL);
     let kill = folder.file("kill.toml", &format!("every = \"365d\"\n{KILL}"));
@@ -50,20 +46,20 @@ fn one_run_gives_no_advice() {
 }
 
 #[test]
-fn the_baseline_may_be_the_cheapest_that_keeps_what_is_asked_of_the_others() {
+fn baseline_can_be_recommended() {
     let folder = Folder::new();
     let old = folder.file("old.toml", SMALL);
-    let dearer = SMALL.replace("namenode = 1", "namenode = 1\nzookeeper = 3");
-    let new = folder.file("new.toml", &dearer);
+    let costlier = SMALL.replace("namenode = 1", "namenode = 1\nzookeeper = 3");
+    let new = folder.file("new.toml", &costlier);
     let kill = folder.file("kill.toml", &format!("every = \"365d\"\n{KILL}"));
-    let asked = "objectives=[\"rto < 1m\"]";
+    let objectives = "objectives=[\"rto < 1m\"]";
     let (text, _) =
-        compared(&folder, &["--baseline", &old, &new, &kill, "--set", asked, "--runs", "3"]);
+        compared(&folder, &["--baseline", &old, &new, &kill, "--set", objectives, "--runs", "3"]);
     assert!(text.contains("baseline: cheapest design that meets"), "{text}");
 }
 
 #[test]
-fn a_design_that_was_not_yet_up_leaves_the_others_their_advice() {
+fn slow_starting_design_does_not_block_recommendation() {
     let folder = Folder::new();
     let up = folder.file("up.toml", SMALL);
     let late =
@@ -74,19 +70,19 @@ fn a_design_that_was_not_yet_up_leaves_the_others_their_advice() {
 }
 
 #[test]
-fn who_is_watched_for_longer_is_no_worse_and_no_better() {
+fn longer_horizon_is_not_a_regression() {
     let folder = Folder::new();
     let old = folder.file("old.toml", SMALL);
     let new = folder.file("new.toml", &SMALL.replace("\"60s\"", "\"120s\""));
-    let for_good = KILL.replace("for = \"5s\"", "until = \"never\"");
-    let kill = folder.file("kill.toml", &format!("every = \"365d\"\n{for_good}"));
+    let permanent = KILL.replace("for = \"5s\"", "until = \"never\"");
+    let kill = folder.file("kill.toml", &format!("every = \"365d\"\n{permanent}"));
     let gate = ["--baseline", &old, &new, &kill, "--fail-if-worse", "rto_p50", "--runs", "8"];
     let (text, status) = compared(&folder, &gate);
     assert!(status == 0 && text.contains("its totals are lower bounds"), "{text}");
 }
 
 #[test]
-fn a_client_that_is_stopped_is_no_outage_whatever_becomes_of_it() {
+fn paused_client_is_not_an_outage() {
     let folder = Folder::new();
     let busy = SMALL.replace("clients = 1", "clients = 2").replace("5/s", "500/s");
     let fault = |kind: &str, when: &str| {

@@ -1,9 +1,5 @@
-//! Determinism: the same scenario, seed and lineage give the same run, whoever watches and on
-//! however many threads.
-//!
-//! Here: digests and whole records compared; what a fork repeats and what it costs.
-//! Never here: what runs should do.
-//! Modelled on: madsim's check, openraft's two-run comparison; STYLE rule 24, DESIGN 3.5.
+//! The same scenario, seed and lineage must give the same run, regardless of instrumentation and
+//! thread count.
 
 use std::num::NonZeroUsize;
 use std::sync::Arc;
@@ -15,7 +11,7 @@ use hadr::runner::warm::WarmUps;
 use hadr::runner::{Session, Watch};
 
 use crate::cases::scenarios;
-use crate::runs::Case;
+use crate::test_support::Case;
 
 fn case(name: &str) -> Case {
     Case::load(name, &[]).expect("a committed scenario")
@@ -25,13 +21,13 @@ const fn at(seconds: u64) -> SimTime {
     SimTime::from_nanos(seconds * 1_000_000_000)
 }
 
-/// Both digests: of the kernel's events and of the history.
+/// The kernel event digest and the history digest.
 fn digests(session: &Session) -> (u64, u64) {
     (session.digest(), session.history_digest())
 }
 
 #[test]
-fn the_same_seed_is_the_same_run_and_another_is_another() {
+fn seed_determines_run() {
     for name in ["nn-process-kill", "jn-rolling-restart", "zk-quorum-loss"] {
         let case = case(name);
         let run = case.run(3);
@@ -45,11 +41,10 @@ fn the_same_seed_is_the_same_run_and_another_is_another() {
     }
 }
 
-/// Can be run in the debug profile too: the same file holds for both. A change of behaviour
-/// that is meant is recorded with
-/// `UPDATE_EXPECT=1 cargo test --release the_recorded_digests_hold_in_every_build`.
+/// The same digests apply to debug and release builds. Record an intended change with
+/// `UPDATE_EXPECT=1 cargo test --release recorded_digests_are_unchanged`.
 #[test]
-fn the_recorded_digests_hold_in_every_build() {
+fn recorded_digests_are_unchanged() {
     let mut lines = String::from("case seed history events\n");
     for (name, seeds) in [
         ("nn-process-kill", 0..2),
@@ -68,8 +63,9 @@ fn the_recorded_digests_hold_in_every_build() {
     expect_test::expect_file!["golden/digests.txt"].assert_eq(&lines);
 }
 
-/// Under a census each message takes the general way; who counts events hears each note at once.
-fn takes_short_cuts_unseen(name: &str) {
+/// Counting messages disables the message fast path, and advancing by event count delivers each
+/// history event immediately.
+fn assert_fast_paths_are_transparent(name: &str) {
     let case = case(name);
     let mut quick = case.open(2, Watch::default());
     quick.advance_to_end();
@@ -80,41 +76,49 @@ fn takes_short_cuts_unseen(name: &str) {
 }
 
 #[test]
-fn short_cuts_of_messages_and_notes_move_nothing() {
-    ["nn-process-kill", "metastore/compactor-dies"].into_iter().for_each(takes_short_cuts_unseen);
+fn fast_paths_preserve_results() {
+    ["nn-process-kill", "metastore/compactor-dies"]
+        .into_iter()
+        .for_each(assert_fast_paths_are_transparent);
 }
 
 #[test]
 #[ignore = "two runs of every case"]
-fn short_cuts_move_nothing_in_any_case() {
-    scenarios("cases").iter().for_each(|path| takes_short_cuts_unseen(&path.to_string_lossy()));
+fn fast_paths_preserve_all_cases() {
+    scenarios("cases")
+        .iter()
+        .for_each(|path| assert_fast_paths_are_transparent(&path.to_string_lossy()));
 }
 
-/// A traced run carries every round out, so it has the events of one that never rests.
+/// Tracing disables fast-forwarding, so a traced run is compared with one that also has it
+/// disabled.
 #[test]
-fn whoever_watches_moves_nothing() {
+fn instrumentation_preserves_results() {
     let case = case("nn-process-kill");
-    let at_ease = case.run(1);
-    let mut awake = case.open(1, Watch::default());
-    awake.never_rest();
-    let awake = awake.finish();
-    assert_eq!(awake.history_digest, at_ease.history_digest);
+    let fast_forwarded = case.run(1);
+    let mut stepped = case.open(1, Watch::default());
+    stepped.disable_fast_forward();
+    let stepped = stepped.finish();
+    assert_eq!(stepped.history_digest, fast_forwarded.history_digest);
     for bits in 1..16 {
         let [story, census, history, trace] = [1, 2, 4, 8].map(|bit| bits & bit != 0);
         let watch = Watch { story, census, history, trace, audit: trace && history };
-        let seen = case.open(1, watch).finish_watched();
-        let found =
-            (!seen.record.census.is_empty(), !seen.history.is_empty(), seen.trace.is_some());
+        let observed = case.open(1, watch).finish_watched();
+        let found = (
+            !observed.record.census.is_empty(),
+            !observed.history.is_empty(),
+            observed.trace.is_some(),
+        );
         assert_eq!(found, (census, history, trace));
-        let seen = Record { timeline: Vec::new(), census: Vec::new(), ..seen.record };
-        let unseen = if trace { &awake } else { &at_ease };
-        let plain = Record { timeline: Vec::new(), census: Vec::new(), ..unseen.clone() };
-        assert_eq!(seen, plain, "{watch:?}");
+        let observed = Record { timeline: Vec::new(), census: Vec::new(), ..observed.record };
+        let reference = if trace { &stepped } else { &fast_forwarded };
+        let plain = Record { timeline: Vec::new(), census: Vec::new(), ..reference.clone() };
+        assert_eq!(observed, plain, "{watch:?}");
     }
 }
 
 #[test]
-fn in_however_small_steps_it_is_advanced_the_run_is_the_same() {
+fn step_size_does_not_affect_run() {
     let case = case("zk-leader-and-nn-kill");
     let mut whole = case.open(2, Watch::default());
     whole.advance(at(140));
@@ -128,7 +132,7 @@ fn in_however_small_steps_it_is_advanced_the_run_is_the_same() {
 }
 
 #[test]
-fn threads_divide_the_runs_and_never_a_run() {
+fn thread_count_does_not_affect_runs() {
     let case = case("nn-process-kill");
     let campaign = |jobs: usize| {
         let pool = Pool::of(NonZeroUsize::new(jobs));
@@ -138,27 +142,28 @@ fn threads_divide_the_runs_and_never_a_run() {
 }
 
 #[test]
-fn a_fork_repeats_the_past_and_draws_a_future_of_its_own() {
+fn forks_share_prefix_then_diverge() {
     let case = case("nn-process-kill");
-    let mut trunk = case.open(0, Watch::default());
-    trunk.advance(at(65));
-    let (mut left, mut right) = (trunk.fork(1), trunk.fork(2));
-    let again = trunk.fork(1);
-    assert_eq!(digests(&left).1, digests(&trunk).1, "the past is one");
-    for session in [&mut trunk, &mut left, &mut right] {
+    let mut parent = case.open(0, Watch::default());
+    parent.advance(at(65));
+    let (mut left, mut right) = (parent.fork(1), parent.fork(2));
+    let again = parent.fork(1);
+    assert_eq!(digests(&left).1, digests(&parent).1, "the past is one");
+    for session in [&mut parent, &mut left, &mut right] {
         session.advance(at(75));
     }
-    let all = [digests(&trunk), digests(&left), digests(&right)];
+    let all = [digests(&parent), digests(&left), digests(&right)];
     assert!(all[0] != all[1] && all[0] != all[2] && all[1] != all[2], "{all:?}");
     let record = left.finish();
     assert_eq!(again.finish(), record, "the same branch is the same run");
     assert_eq!(record.lineage.len(), 1);
 
-    // From the start, by the lineage that the record names.
+    // Replay from the start using the record's lineage.
     let lineage = record.lineage.join("/").parse().expect("what is printed can be read");
     let replay = |watch| {
-        let how = (watch, &lineage);
-        Session::open_lineage(case.scenario.clone(), case.registry.clone(), 0, how).expect("it ran")
+        let options = (watch, &lineage);
+        Session::open_lineage(case.scenario.clone(), case.registry.clone(), 0, options)
+            .expect("it ran")
     };
     assert_eq!(replay(Watch::default()).finish(), record);
     let traced = replay(Watch { trace: true, ..Watch::default() }).finish();
@@ -166,7 +171,7 @@ fn a_fork_repeats_the_past_and_draws_a_future_of_its_own() {
 }
 
 #[test]
-fn a_fork_of_a_fork_replays_too() {
+fn nested_fork_replays() {
     let case = case("jn-and-nn-kill");
     let mut session = case.open(5, Watch::default());
     for (until, branch) in [(50, 7), (80, 1)] {
@@ -175,30 +180,31 @@ fn a_fork_of_a_fork_replays_too() {
     }
     let record = session.finish();
     let lineage = record.lineage.join("/").parse().expect("what is printed can be read");
-    let how = (Watch::default(), &lineage);
-    let replayed = Session::open_lineage(case.scenario.clone(), case.registry.clone(), 5, how)
+    let options = (Watch::default(), &lineage);
+    let replayed = Session::open_lineage(case.scenario.clone(), case.registry.clone(), 5, options)
         .expect("it ran");
     assert_eq!(replayed.finish(), record);
 }
 
-/// What grows with a run is shared between clones; the rest of a cluster of three ZooKeeper
-/// servers, three JournalNodes, two NameNodes with controllers and six clients is copied.
+/// State that grows during a run is shared between clones. The rest is copied: three ZooKeeper
+/// servers, three JournalNodes, two NameNodes with ZKFCs, and six clients.
 #[test]
-fn a_clone_of_the_world_is_small_however_long_it_ran() {
-    let calm = Case::load("nn-process-kill", &["fault.0.at=9m", "run.jitter=0s"]).expect("a case");
-    let mut session = calm.open(0, Watch::default());
+fn world_clone_size_is_bounded() {
+    let fault_free =
+        Case::load("nn-process-kill", &["fault.0.at=9m", "run.jitter=0s"]).expect("a case");
+    let mut session = fault_free.open(0, Watch::default());
     for minute in [1, 2, 4, 8] {
         session.advance(at(60 * minute));
         let world = session.world();
         let cost = allocation_counter::measure(|| drop(std::hint::black_box(world.clone())));
-        let told = format!("minute {minute}: {cost:?}");
-        assert!(cost.bytes_total < 256 << 10 && cost.count_total < 500, "{told}");
+        let context = format!("minute {minute}: {cost:?}");
+        assert!(cost.bytes_total < 256 << 10 && cost.count_total < 500, "{context}");
     }
 }
 
 /// A comparison runs the warm-up of a design once for all disasters.
 #[test]
-fn a_run_that_shares_its_warm_up_is_the_same_run() {
+fn shared_warm_up_preserves_results() {
     let disasters = ["nn-process-kill", "nn-host-power-loss", "jn-minority-stop"];
     let cases = disasters.map(case);
     let scenarios: Vec<_> = cases

@@ -1,8 +1,5 @@
-//! Faults: how several of a plan go together, and deaths in the middle of a step.
-//!
-//! Here: small scenarios, run whole, judged by what their clients saw.
-//! Never here: what one fault alone does (`cases`), what a file may say (`scenario`).
-//! Modelled on: DESIGN 3.6.
+//! Tests fault injection in small scenarios, including overlapping faults and crashes within a
+//! step.
 
 use std::sync::Arc;
 
@@ -11,7 +8,7 @@ use hadr::runner::{Session, Watch};
 use hadr::scenario::{Document, FileReader, Vocabulary, load};
 use hadr::systems::Registry;
 
-use crate::runs::Case;
+use crate::test_support::Case;
 
 struct Text<'a>(&'a str);
 
@@ -21,12 +18,12 @@ impl FileReader for Text<'_> {
     }
 }
 
-/// One ZooKeeper server, one client that writes, and these faults.
+/// Runs one ZooKeeper server and one writer with the given faults.
 pub(crate) fn run(faults: &str) -> Record {
     run_on("zookeeper = 1", "zk-write", faults)
 }
 
-/// These processes, one client that writes, and these faults.
+/// Runs the given roles and one writer with the given faults.
 pub(crate) fn run_on(roles: &str, service: &str, faults: &str) -> Record {
     run_seed(roles, service, faults, 0)
 }
@@ -39,21 +36,21 @@ pub(crate) fn run_seed(roles: &str, service: &str, faults: &str, seed: u64) -> R
     );
     let registry = Arc::new(Registry::builtin());
     let loaded = load("faults.toml", &[], &Text(&text), &Vocabulary::of(&registry));
-    let loaded = loaded.unwrap_or_else(|complaint| panic!("{complaint}"));
+    let loaded = loaded.unwrap_or_else(|diagnostic| panic!("{diagnostic}"));
     let Document::Scenario(scenario) = loaded.document else { panic!("it has a topology") };
     let watch = Watch { story: true, ..Watch::default() };
     Session::open(Arc::new(*scenario), registry, seed, watch).expect("it can be built").finish()
 }
 
-/// The longest silence of the writer, in whole seconds.
-pub(crate) fn silence_s(record: &Record) -> u64 {
+/// The longest gap between acknowledged writes, in whole seconds.
+pub(crate) fn ack_gap_s(record: &Record) -> u64 {
     let writes = &record.services[0].measure;
     writes.ack_gap.expect("writes before and after").as_nanos() / 1_000_000_000
 }
 
-/// What a host does when it is back is often the harm: an old primary takes writes.
+/// Damage often occurs after a host returns, for example when an old primary accepts writes.
 #[test]
-fn a_run_waits_for_a_host_to_boot_though_nobody_misses_it() {
+fn run_waits_for_boot_without_outage() {
     let plan = fault("power-loss", "zk-follower", "at = \"1s\"\nfor = \"10s\"");
     let record = run_on("zookeeper = 3", "zk-write", &plan);
     let has_power = record.faults[0].until.expect("it ends");
@@ -62,7 +59,7 @@ fn a_run_waits_for_a_host_to_boot_though_nobody_misses_it() {
 }
 
 #[test]
-fn of_two_faults_that_hold_one_host_the_last_to_end_lets_it_go() {
+fn host_recovers_after_last_overlapping_fault() {
     for kind in ["silence", "new-address", "freeze", "stop", "cut", "disk-stall", "power-loss"] {
         let fault = |at: u64, span: u64| {
             let what = format!("[[fault]]\nkind = \"{kind}\"\ntarget = \"zk1\"\n");
@@ -71,18 +68,18 @@ fn of_two_faults_that_hold_one_host_the_last_to_end_lets_it_go() {
         let boot = if kind == "power-loss" { 60 } else { 0 };
         for faults in [[fault(5, 15), fault(10, 40)], [fault(5, 45), fault(10, 10)]] {
             let record = run(&faults.concat());
-            let silence = silence_s(&record);
+            let ack_gap = ack_gap_s(&record);
             let expected = 44 + boot..60 + boot;
-            assert!(expected.contains(&silence), "{kind}: silent for {silence} s");
+            assert!(expected.contains(&ack_gap), "{kind}: silent for {ack_gap} s");
             assert!(record.gaps.is_empty(), "{kind}: {:?}", record.gaps);
         }
     }
 }
 
 #[test]
-fn a_process_is_away_for_as_long_as_its_own_fault_says() {
+fn process_stays_down_for_fault_duration() {
     let zk1 = |kind, fields| fault(kind, "zk1", fields);
-    for (plan, away_s) in [
+    for (plan, downtime_s) in [
         (
             vec![
                 zk1("supervise", "at = '1s'\nuntil = 'never'"),
@@ -100,12 +97,12 @@ fn a_process_is_away_for_as_long_as_its_own_fault_says() {
         ),
     ] {
         let record = run(&plan.concat());
-        assert!((away_s..away_s + 6).contains(&silence_s(&record)), "{plan:?}");
+        assert!((downtime_s..downtime_s + 6).contains(&ack_gap_s(&record)), "{plan:?}");
     }
 }
 
 #[test]
-fn a_copy_of_a_full_disk_is_not_full() {
+fn restored_disk_is_not_full() {
     let plan = fault("disk-full", "zk1", "at = '5s'\nfor = '5s'")
         + &fault("restore", "zk1", "taken = '8s'\nat = '20s'");
     let record = run_on("zookeeper = 3", "zk-write", &plan);
@@ -116,7 +113,7 @@ fn a_copy_of_a_full_disk_is_not_full() {
 }
 
 #[test]
-fn who_has_just_lost_a_role_is_still_known_by_it() {
+fn selector_matches_role_just_lost() {
     let plan = fault("kill", "zk-leader", "at = '5s'\nfor = '5s'")
         + &fault(
             "stop",
@@ -126,9 +123,8 @@ fn who_has_just_lost_a_role_is_still_known_by_it() {
     assert!(run_on("zookeeper = 3", "zk-write", &plan).faults[1].at.is_some());
 }
 
-/// Whoever is killed tells it; whoever goes away does not, and costs a read time-out.
 #[test]
-fn a_fault_within_a_span_strikes_anywhere_in_it_and_a_burst_keeps_its_distances() {
+fn within_randomises_start_and_keeps_spacing() {
     let fault = |name: &str, at: u64, within: &str| {
         let what = format!("[[fault]]\nname = \"{name}\"\nkind = \"pause\"\ntarget = \"zk1\"\n");
         format!("{what}at = \"{at}s\"\nwithin = \"{within}\"\nfor = \"1s\"\n")
@@ -137,45 +133,46 @@ fn a_fault_within_a_span_strikes_anywhere_in_it_and_a_burst_keeps_its_distances(
     let mut late = Vec::new();
     for seed in 0..24 {
         let record = run_seed("zookeeper = 1", "zk-write", &plan, seed);
-        let struck = record.faults.iter().map(|fault| fault.at.expect("it strikes").as_nanos());
-        let [a, b, c] = struck.map(|at| at - 20_000_000_000).collect::<Vec<_>>()[..] else {
+        let injected = record.faults.iter().map(|fault| fault.at.expect("it strikes").as_nanos());
+        let [a, b, c] = injected.map(|at| at - 20_000_000_000).collect::<Vec<_>>()[..] else {
             panic!("three faults")
         };
         assert_eq!(b - a, 5_000_000_000);
         assert!(a < 40_000_000_000 && c < 41_000_000_000 && c != a);
         late.push(a / 10_000_000_000);
     }
-    // None of the four quarters is empty but once in 250 such tests.
+    // A quarter is empty by chance in only one of 250 such samples.
     assert!((0..4).all(|quarter| late.contains(&quarter)), "{late:?}");
 }
 
 #[test]
-fn what_was_connected_with_an_old_address_is_dead() {
-    for (kind, silence) in [("kill", 0..6), ("new-address", 7..12)] {
+fn address_change_breaks_connections_silently() {
+    for (kind, ack_gap) in [("kill", 0..6), ("new-address", 7..12)] {
         let record = run(&fault(kind, "zk1", "at = \"5s\"\nfor = \"1s\""));
-        let found = silence_s(&record);
-        assert!(silence.contains(&found), "{kind}: silent for {found} s");
+        let found = ack_gap_s(&record);
+        assert!(ack_gap.contains(&found), "{kind}: silent for {found} s");
     }
 }
 
 #[test]
-fn what_ends_with_a_step_ends_at_the_latest_when_its_window_closes() {
-    let until = "until = { mark = \"zk/elected\", before = \"30s\" }"; // nobody elects anybody
-    let silence = silence_s(&run(&fault("stop", "zk1", &format!("at = \"5s\"\n{until}"))));
-    assert!((24..32).contains(&silence), "silent for {silence} s");
+fn triggered_end_respects_deadline() {
+    // No election takes place.
+    let until = "until = { mark = \"zk/elected\", before = \"30s\" }";
+    let ack_gap = ack_gap_s(&run(&fault("stop", "zk1", &format!("at = \"5s\"\n{until}"))));
+    assert!((24..32).contains(&ack_gap), "silent for {ack_gap} s");
 }
 
 #[test]
-fn a_crash_point_strikes_whom_it_is_aimed_at_in_the_middle_of_a_step_or_says_that_it_never_did() {
+fn crash_point_fires_mid_step_or_is_reported() {
     let crash = |kind: &str, on: &str| {
         run(&format!(
             "[[fault]]\nkind = \"{kind}\"\ntarget = \"zk1\"\non = {{ {on} }}\nfor = \"10s\"\n"
         ))
     };
-    for (kind, silence) in [("kill", 10..14), ("power-loss", 70..85)] {
+    for (kind, ack_gap) in [("kill", 10..14), ("power-loss", 70..85)] {
         let record = crash(kind, "mark = \"engine/disk-write\", nth = 50, effects = 1");
         let fault = &record.faults[0];
-        assert!(silence.contains(&silence_s(&record)), "{kind}: {}", silence_s(&record));
+        assert!(ack_gap.contains(&ack_gap_s(&record)), "{kind}: {}", ack_gap_s(&record));
         assert_eq!((&*fault.kind, &*fault.target), (kind, "zk1"));
         assert!(record.gaps.is_empty() && fault.at.is_some() && fault.until.is_some());
         assert_eq!(record.services[0].measure.loss.map(|loss| loss.lost_ops), Some(0));
@@ -190,11 +187,11 @@ pub(crate) fn fault(kind: &str, target: &str, fields: &str) -> String {
 }
 
 #[test]
-fn whatever_makes_a_path_or_a_device_worse_silences_its_users_for_as_long_as_it_says() {
-    let calm = run("");
-    assert!(silence_s(&calm) < 2);
-    // One way takes two seconds longer, so the first answer comes after four.
-    for (kind, fields, silence) in [
+fn degradation_faults_delay_acknowledgements() {
+    let fault_free = run("");
+    assert!(ack_gap_s(&fault_free) < 2);
+    // Each direction takes two seconds longer, so the first response arrives after four.
+    for (kind, fields, ack_gap) in [
         ("delay", "by = \"2s\"", 4..6),
         ("delay", "by = \"2s\"\ndirection = \"incoming\"", 2..4),
         ("loss", "share = 0.9", 2..200),
@@ -202,43 +199,43 @@ fn whatever_makes_a_path_or_a_device_worse_silences_its_users_for_as_long_as_it_
         ("disk-slow", "times = 10000", 3..60),
     ] {
         let record = run(&fault(kind, "zk1", &format!("{fields}\nat = \"5s\"\nfor = \"30s\"")));
-        let found = silence_s(&record);
-        assert!(silence.contains(&found), "{kind}, {fields}: silent for {found} s");
+        let found = ack_gap_s(&record);
+        assert!(ack_gap.contains(&found), "{kind}, {fields}: silent for {found} s");
         assert!(record.gaps.is_empty(), "{kind}: {:?}", record.gaps);
         assert_eq!(record.faults[0].kind, kind);
     }
 }
 
-/// A write crosses the wire four times at least: to the leader, to a follower, and back.
+/// A write takes at least four hops: to the leader, to a follower, and back.
 #[test]
-fn a_delay_among_all_slows_every_path_and_a_cut_among_all_has_no_far_side() {
+fn all_to_all_delay_applies_but_partition_does_not() {
     let among_all = |kind, more| {
         let fields = format!("from = [\"everything\"]\nat = \"0s\"\nfor = \"30s\"\n{more}");
         run_on("zookeeper = 3", "zk-write", &fault(kind, "everything", &fields))
     };
-    assert!(2 <= silence_s(&among_all("delay", "by = \"600ms\"")));
+    assert!(2 <= ack_gap_s(&among_all("delay", "by = \"600ms\"")));
     assert!(matches!(among_all("cut", "").gaps[..], [Gap::FaultNeverStruck { .. }]));
 }
 
 #[test]
-fn of_two_faults_that_slow_one_host_the_worse_counts_while_it_lasts() {
+fn worst_overlapping_slowdown_applies() {
     let slow = |times: u32, at: u32, span: u32| {
         fault("disk-slow", "zk1", &format!("times = {times}\nat = \"{at}s\"\nfor = \"{span}s\""))
     };
     let alone = run(&slow(10_000, 10, 20));
     let both = run(&(slow(10_000, 10, 20) + &slow(2, 5, 60)));
-    assert!(3 <= silence_s(&alone) && 3 <= silence_s(&both));
+    assert!(3 <= ack_gap_s(&alone) && 3 <= ack_gap_s(&both));
     let after = run(&(slow(2, 5, 60) + &slow(3, 10, 20)));
-    assert!(silence_s(&after) < 2, "and once it is over, the other");
+    assert!(ack_gap_s(&after) < 2, "and once it is over, the other");
 }
 
 #[test]
-fn a_single_message_is_late_or_lost_and_who_waited_in_vain_says_so() {
+fn message_faults_apply_or_are_reported() {
     let with = |kind: &str, fields: &str| {
         run(&fault(kind, "zk1", &format!("at = \"5s\"\nmessage = \"ZkClient.{fields}")))
     };
     let late = with("message-late", "setData\"\nby = \"4s\"\npart = \"reply\"\nnth = 3");
-    assert_eq!(silence_s(&late), 4, "the third reply, and all behind it");
+    assert_eq!(ack_gap_s(&late), 4, "the third reply, and all behind it");
     let (at, until) = (late.faults[0].at, late.faults[0].until);
     assert!(at.is_some() && at == until, "it strikes with the message, and is over");
     let lost = with("message-lost", "setData\"\npart = \"reply\"\nnth = 3");
@@ -248,52 +245,56 @@ fn a_single_message_is_late_or_lost_and_who_waited_in_vain_says_so() {
     assert_eq!(lost.faults[0].target, "zk1");
     let any = run(&fault("message-lost", "zk1", "at = \"5s\"\nmessage = \"any\"\nnth = 1"));
     assert!(any.faults[0].at.is_some() && any.faults[0].at < lost.faults[0].at);
-    let vain = with("message-lost", "setWatches\"\nfor = \"20s\"");
-    assert_eq!((vain.faults[0].at, vain.gaps.len()), (None, 1), "{:?}", vain.gaps);
+    let unmatched = with("message-lost", "setWatches\"\nfor = \"20s\"");
+    assert_eq!((unmatched.faults[0].at, unmatched.gaps.len()), (None, 1), "{:?}", unmatched.gaps);
 }
 
 #[test]
-fn partitions_leave_who_has_a_majority_and_a_ring_needs_four() {
+fn partition_shapes_determine_quorum() {
     let part = |servers: u32, shape: &str| {
         let fields = format!("shape = \"{shape}\"\nat = \"5s\"\nfor = \"40s\"");
         let faults = fault("partition", "zookeeper", &fields);
         run_on(&format!("zookeeper = {servers}"), "zk-write", &faults)
     };
-    for (servers, shape, silence) in [(4, "halves", 35..90), (5, "one", 0..15)] {
-        let found = silence_s(&part(servers, shape));
-        assert!(silence.contains(&found), "{shape} of {servers}: silent for {found} s");
+    for (servers, shape, ack_gap) in [(4, "halves", 35..90), (5, "one", 0..15)] {
+        let found = ack_gap_s(&part(servers, shape));
+        assert!(ack_gap.contains(&found), "{shape} of {servers}: silent for {found} s");
     }
     let ring = part(3, "ring");
     assert_eq!((ring.faults[0].at, ring.gaps.len()), (None, 1), "{:?}", ring.gaps);
 }
 
 #[test]
-fn swizzled_cuts_come_and_go_one_by_one() {
+fn swizzle_isolates_and_heals_hosts_in_turn() {
     let fields = "pause = \"5s\"\nat = \"5s\"\nfor = \"30s\"";
     let record = run_on("zookeeper = 3", "zk-write", &fault("swizzle", "zookeeper", fields));
     let fault = &record.faults[0];
     let lasted = fault.until.expect("it ends").since(fault.at.expect("it struck"));
     assert_eq!(lasted.as_nanos() / 1_000_000_000, 40, "30 s, and two more hosts to connect");
-    let silence = silence_s(&record);
-    assert!((25..60).contains(&silence), "silent for {silence} s");
+    let ack_gap = ack_gap_s(&record);
+    assert!((25..60).contains(&ack_gap), "silent for {ack_gap} s");
 }
 
 #[test]
-fn an_old_copy_of_its_own_disk_forgets_what_came_after_it() {
+fn restoring_old_disk_loses_later_writes() {
     let restore =
         |taken: &str| run(&fault("restore", "zk1", &format!("taken = \"{taken}\"\nat = \"30s\"")));
     let record = restore("10s");
     let found: Vec<&str> = record.violations.iter().map(|found| found.property).collect();
     assert_eq!(found, ["log/committed-survives", "audit/acked-writes-survive"]);
     let early = restore("60s");
-    let why = "the backup to restore had not been taken yet".to_string();
-    assert!(early.gaps.contains(&Gap::FaultNeverStruck { index: 0, why }), "{:?}", early.gaps);
+    let message = "the backup to restore had not been taken yet".to_string();
+    assert!(
+        early.gaps.contains(&Gap::FaultNeverStruck { index: 0, why: message }),
+        "{:?}",
+        early.gaps
+    );
 }
 
 #[test]
-fn a_damaged_log_keeps_a_server_down_and_only_shortens_a_journal() {
+fn corrupt_log_stops_zookeeper_but_not_journalnode() {
     let corrupt =
-        |whom: &str| fault("disk-corrupt", whom, "records = 3\nat = \"10s\"\nfor = \"5s\"");
+        |target: &str| fault("disk-corrupt", target, "records = 3\nat = \"10s\"\nfor = \"5s\"");
     let exits = |record: &Record| record.exits.iter().map(|exit| exit.reason.clone()).collect();
     let server = run_on("zookeeper = 3", "zk-write", &corrupt("zk1"));
     let exits_of_server: Vec<String> = exits(&server);
@@ -305,7 +306,7 @@ fn a_damaged_log_keeps_a_server_down_and_only_shortens_a_journal() {
 }
 
 #[test]
-fn clocks_that_drift_make_those_who_live_by_them_faster() {
+fn clock_drift_changes_timer_rate() {
     let drift = |ppm: i32| {
         let fields = format!("ppm = {ppm}\nat = \"0s\"\nfor = \"100s\"");
         let record = run(&fault("clock-drift", "everything", &fields));
@@ -315,9 +316,10 @@ fn clocks_that_drift_make_those_who_live_by_them_faster() {
     assert!(slow * 11 / 10 < fast, "{slow} and {fast} requests");
 }
 
-/// Ten calls a second for 20 s, and then for 100 s five times as many; of two surges the greater.
+/// Ten requests per second for 20 s, then five times as many for 100 s. The larger of two surges
+/// applies.
 #[test]
-fn in_a_surge_users_call_so_many_times_as_often() {
+fn surge_multiplies_request_rate() {
     let surge = |times: u32| {
         let fields = format!("name = \"{times}\"\ntimes = {times}\nat = \"0s\"\nfor = \"100s\"");
         fault("surge", "everything", &fields)
@@ -329,13 +331,14 @@ fn in_a_surge_users_call_so_many_times_as_often() {
     ] {
         let calls = |plan: &str| run_on(roles, service, plan).services[0].measure.requests();
         let more = calls(&(surge(5) + &surge(3))) - calls(&surge(2));
-        assert!((2_580..=3_420).contains(&more), "{service}: {more}"); // five spreads of 84
+        // Five standard deviations of 84.
+        assert!((2_580..=3_420).contains(&more), "{service}: {more}");
     }
 }
 
-/// Or nobody would be left who knows what was acknowledged.
+/// Only the clients know which writes were acknowledged.
 #[test]
-fn a_blackout_of_the_servers_spares_their_clients_and_so_the_audit() {
+fn server_power_loss_spares_clients_and_audit() {
     let unread = |target: &str| {
         let record = run(&fault("power-loss", target, "at = \"1s\"\nfor = \"1s\""));
         record.gaps.iter().any(|gap| matches!(gap, Gap::AuditIncomplete { .. }))
@@ -344,12 +347,12 @@ fn a_blackout_of_the_servers_spares_their_clients_and_so_the_audit() {
 }
 
 #[test]
-fn a_fault_can_strike_whoever_set_it_off_or_whoever_stored_last_or_stands_beside() {
+fn targets_actor_last_writer_and_colocated_process() {
     let mark = "on = { mark = \"engine/disk-write\", nth = 50 }\nfor = \"5s\"";
-    let by_mark = run_on("zookeeper = 3", "zk-write", &fault("kill", "actor", mark));
+    let by_tracepoint = run_on("zookeeper = 3", "zk-write", &fault("kill", "actor", mark));
     let clock = "at = \"5s\"\nfor = \"5s\"";
     let stored = run_on("zookeeper = 3", "zk-write", &fault("kill", "zk-storing", clock));
-    for record in [by_mark, stored] {
+    for record in [by_tracepoint, stored] {
         let target = &*record.faults[0].target;
         assert!(["zk1", "zk2", "zk3"].contains(&target), "{target}");
         assert!(record.faults[0].at.is_some() && record.gaps.is_empty());
@@ -359,17 +362,17 @@ fn a_fault_can_strike_whoever_set_it_off_or_whoever_stored_last_or_stands_beside
 }
 
 #[test]
-fn a_selector_chooses_among_those_of_a_place_and_first_is_of_the_topology() {
+fn selector_respects_location_and_topology_order() {
     let roles = "zookeeper = { count = 5, on = [\"rack:a\", \"rack:b\"] }\n\
                  [[topology.site]]\nname = \"dc\"\nracks = [\"a\", \"b\"]";
-    let struck = |target, pick: &str| {
+    let injected = |target, pick: &str| {
         let when = format!("pick = \"{pick}\"\nat = \"5s\"\nfor = \"1s\"");
         run_on(roles, "zk-write", &fault("kill", target, &when)).faults.remove(0).target
     };
-    assert_eq!(struck("zk-storing", "first"), "zk1");
-    assert_eq!(struck("zk-storing@rack:b", "first"), "zk2");
-    assert_eq!(struck("zk-storing@rack:b", "all").split(' ').count(), 2);
-    assert_eq!(struck("zk-majority@rack:a", "all").split(' ').count(), 2);
+    assert_eq!(injected("zk-storing", "first"), "zk1");
+    assert_eq!(injected("zk-storing@rack:b", "first"), "zk2");
+    assert_eq!(injected("zk-storing@rack:b", "all").split(' ').count(), 2);
+    assert_eq!(injected("zk-majority@rack:a", "all").split(' ').count(), 2);
 }
 
 const HDFS: &str = "zookeeper = 3\njournalnode = 3\nnamenode = 2\nzkfc = 2\n\
@@ -377,10 +380,11 @@ const HDFS: &str = "zookeeper = 3\njournalnode = 3\nnamenode = 2\nzkfc = 2\n\
                     dfs.ha.fencing.methods = \"shell(/usr/local/bin/fence)\"";
 
 #[test]
-fn a_fencing_script_that_hangs_keeps_the_standby_from_taking_over() {
+fn hung_fencing_script_blocks_failover() {
     let freeze = fault("freeze", "active-namenode", "at = \"10s\"\nuntil = \"never\"");
-    let broken = |how: &str| {
-        let admin = format!("at = \"5s\"\ncommand = \"fencing-scripts\"\narguments = [\"{how}\"]");
+    let broken = |behaviour: &str| {
+        let admin =
+            format!("at = \"5s\"\ncommand = \"fencing-scripts\"\narguments = [\"{behaviour}\"]");
         let faults = fault("admin", "zkfc", &admin) + &freeze;
         run_on(HDFS, "hdfs-meta-write", &faults).failovers.len()
     };
@@ -388,7 +392,7 @@ fn a_fencing_script_that_hangs_keeps_the_standby_from_taking_over() {
 }
 
 #[test]
-fn every_message_that_is_sent_can_be_named() {
+fn sent_message_kinds_are_registered() {
     let registry = Registry::builtin();
     let known: Vec<String> = registry.messages().map(|(name, _)| name).collect();
     for case in ["graceful-failover", "secondary-namenode-restore", "nfs-sshfence-partition"] {
@@ -399,9 +403,10 @@ fn every_message_that_is_sent_can_be_named() {
     }
 }
 
-/// Three seconds of silence end a session of two, and none of ten. Another typo comes and goes.
+/// A three-second pause expires a two-second session but not a ten-second one. A second
+/// misconfiguration is applied and reverted in between.
 #[test]
-fn a_typo_counts_for_its_process_until_it_is_taken_back() {
+fn misconfiguration_applies_until_reverted() {
     let expiries = |typo_for: &str| {
         let faults = format!(
             "[config.zookeeper]\ntickTime = 500\n\
@@ -419,7 +424,7 @@ fn a_typo_counts_for_its_process_until_it_is_taken_back() {
 }
 
 #[test]
-fn a_typo_wakes_no_dead_and_strikes_nobody_who_cannot_read_it() {
+fn misconfiguration_skips_dead_and_unrelated_processes() {
     let typo = |key: &str| {
         format!(
             "[[fault]]\nkind = \"typo\"\ntarget = \"zk1\"\nkey = \"{key}\"\nvalue = 3000\n\
@@ -427,12 +432,12 @@ fn a_typo_wakes_no_dead_and_strikes_nobody_who_cannot_read_it() {
         )
     };
     let kill = "[[fault]]\nkind = \"kill\"\ntarget = \"zk1\"\nat = \"5s\"\nfor = \"60s\"\n";
-    assert!(60 <= silence_s(&run(&(typo("tickTime") + kill))));
+    assert!(60 <= ack_gap_s(&run(&(typo("tickTime") + kill))));
     assert_eq!(run(&typo("dfs.image.transfer.timeout")).faults[0].at, None);
 }
 
 #[test]
-fn what_can_do_nothing_has_not_struck_and_says_why() {
+fn ineffective_fault_reports_skip_reason() {
     let command = "command = \"fencing-scripts\"\narguments = [\"fail\"]\nat = \"1s\"";
     let lasts = "at = \"1s\"\nfor = \"1s\"";
     for (plan, reason) in [
@@ -457,7 +462,7 @@ fn what_can_do_nothing_has_not_struck_and_says_why() {
 }
 
 #[test]
-fn who_looks_after_the_daemons_is_no_onset() {
+fn supervisor_is_not_outage_onset() {
     let killed = fault("kill", "zk1", "at = \"1s\"\nfor = \"10s\"");
     let record =
         run(&(killed + &fault("supervise", "everything", "at = \"1100ms\"\nuntil = \"never\"")));
@@ -465,13 +470,13 @@ fn who_looks_after_the_daemons_is_no_onset() {
 }
 
 #[test]
-fn a_link_that_flaps_without_a_pause_is_refused() {
+fn rejects_zero_flap_period() {
     let flap = r#"fault=[{kind="flap",target="nn1",down="0s",up="0s",at="1s",for="1s"}]"#;
-    assert!(Case::load("nn-process-kill", &[flap]).is_err_and(|why| why.contains("1ms")));
+    assert!(Case::load("nn-process-kill", &[flap]).is_err_and(|message| message.contains("1ms")));
 }
 
 #[test]
-fn a_link_that_flaps_does_not_follow_a_role() {
+fn flap_resolves_targets_once() {
     let fields = "from = 'zk-leader'\ndown = '20s'\nup = '10s'\nat = '5s'\nfor = '110s'";
     let plan = |target| fault("flap", target, fields);
     let plan = ["zk1", "zk2", "zk3"].map(plan).concat();
@@ -480,17 +485,21 @@ fn a_link_that_flaps_does_not_follow_a_role() {
 }
 
 #[test]
-fn a_boot_does_not_start_whom_a_spoilt_disk_holds_down() {
+fn boot_skips_process_held_by_disk_fault() {
     for kind in ["disk-wipe", "disk-corrupt"] {
-        let dark = fault("power-loss", "zk1", "at = '5s'\nfor = '10s'");
-        let record = run(&(dark + &fault(kind, "zk1", "at = '10s'\nfor = '150s'")));
-        let starts = record.timeline.iter().filter(|one| one.who == "zk1" && one.what == "started");
+        let power_loss = fault("power-loss", "zk1", "at = '5s'\nfor = '10s'");
+        let record = run(&(power_loss + &fault(kind, "zk1", "at = '10s'\nfor = '150s'")));
+        let starts =
+            record.timeline.iter().filter(|line| line.who == "zk1" && line.what == "started");
         assert_eq!(starts.map(|line| line.at).nth(1), record.faults[1].until, "{kind}");
     }
 }
 
 #[test]
-fn a_drift_beyond_all_bounds_is_refused() {
+fn rejects_out_of_range_drift() {
     let drift = "fault=[{kind='clock-drift',target='nn1',ppm=-2147483648,at='1s',for='1s'}]";
-    assert!(Case::load("nn-process-kill", &[drift]).is_err_and(|why| why.contains("from -100000")));
+    assert!(
+        Case::load("nn-process-kill", &[drift])
+            .is_err_and(|message| message.contains("from -100000"))
+    );
 }

@@ -1,29 +1,27 @@
-//! Fidelity: real clusters beside their simulation, in as many runs as a test may take.
+//! Compares each experiment in `tests/data/fidelity` with the scenario of the same name.
 //!
-//! Here: every experiment of `tests/data/fidelity` against the scenario of its name.
-//! Never here: the full comparison, with its plots (docs/validation/README.md says how that is
-//! made).
-//! Modelled on: docs/validation/README.md.
+//! These tests use few runs. See docs/validation/README.md for the full comparison.
 
 use std::collections::BTreeSet;
 use std::path::Path;
 
 use hadr::campaign::compare::{Cell, Plan, compare};
 use hadr::campaign::drill::load_drill;
-use hadr::campaign::part::Part;
 use hadr::campaign::pool::Pool;
+use hadr::campaign::shard::ShardIndex;
 use hadr::campaign::validate::{Match, validate};
-use hadr::runner::objectives::Asked;
+use hadr::runner::objectives::Objectives;
 use hadr::scenario::Vocabulary;
 use hadr::systems::Registry;
 
 use crate::cases::{Disk, scenarios};
-use crate::runs::Case;
+use crate::test_support::Case;
 
-/// Of each experiment. Five real runs beside twelve can refute a row of a table of a hundred.
+/// Simulated runs per experiment. Twelve against five real runs can reject one row in a table of a
+/// hundred.
 const RUNS: u64 = 12;
 
-/// Experiments by what they strike, so that no test is long.
+/// Experiments grouped by fault target, to keep each test short.
 const GROUPS: [&[&str]; 17] = [
     &["calm", "graceful", "nn-kill", "nn-cut-from-jn"],
     &["nn-stop", "nn-host-poweroff"],
@@ -69,9 +67,8 @@ const GROUPS: [&[&str]; 17] = [
     &["db-moved-160ms", "db-moved-800ms", "db-power-loss"],
 ];
 
-/// Rows that disagree, and whose reason docs/validation/README.md or docs/fidelity/ states: an
-/// experiment,
-/// and how they begin.
+/// Known disagreements, as experiment and row prefix. See docs/validation/README.md and
+/// docs/fidelity/ for the reasons.
 const KNOWN: [(&str, &str); 5] = [
     ("db-moved-160ms", "hms-ddl, client 2"),
     ("jn5-freeze-6s", "zkfc/fenced"),
@@ -80,13 +77,13 @@ const KNOWN: [(&str, &str); 5] = [
     ("jn5-freeze-6s", "qjm/recovered"),
 ];
 
-/// Holds measurements against their scenarios.
+/// Asserts that the measurements agree with their scenarios.
 fn agree(stems: &[&str]) {
     agree_in(RUNS, stems);
 }
 
 fn agree_in(runs: u64, stems: &[&str]) {
-    let words = Vocabulary::of(&Registry::builtin());
+    let vocabulary = Vocabulary::of(&Registry::builtin());
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/data/fidelity");
     let cases: Vec<Case> = stems
         .iter()
@@ -94,94 +91,94 @@ fn agree_in(runs: u64, stems: &[&str]) {
         .collect();
     let drills = stems.iter().map(|stem| {
         let file = folder.join(stem).with_extension("jsonl");
-        load_drill(&file.to_string_lossy(), &Disk, &words).expect("measurements")
+        load_drill(&file.to_string_lossy(), &Disk, &vocabulary).expect("measurements")
     });
     let cell = |case: &Case| Cell {
         architecture: case.scenario.name.clone(),
         disaster: "as it is".to_owned(),
         scenario: Ok(case.scenario.hash),
-        asked: Asked::default(),
+        asked: Objectives::default(),
         every: None,
     };
     let plan = Plan { cells: cases.iter().map(cell).collect(), root: 0, runs };
     let pool = Pool::of(None);
-    let simulated =
-        compare(plan, Part::WHOLE, &pool, |cell, seed| cases[cell].run(seed)).expect("no panic");
+    let simulated = compare(plan, ShardIndex::WHOLE, &pool, |cell, seed| cases[cell].run(seed))
+        .expect("no panic");
     let pairs: Vec<_> = drills.zip(cases.iter().map(|case| &*case.scenario)).collect();
-    let mut wrong = Vec::new();
+    let mut failures = Vec::new();
     for experiment in validate(&pairs, &simulated) {
         let spans = experiment.spans.iter().map(|row| (&row.name, row.verdict));
         let outcomes = experiment.outcomes.iter().map(|row| (&row.name, row.verdict));
         for (row, verdict) in spans.chain(outcomes) {
             let known =
-                KNOWN.iter().any(|(of, begins)| *of == experiment.name && row.starts_with(begins));
+                KNOWN.iter().any(|(of, prefix)| *of == experiment.name && row.starts_with(prefix));
             if verdict == Match::Disagrees && !known {
-                wrong.push(format!("{}: {row}", experiment.name));
+                failures.push(format!("{}: {row}", experiment.name));
             }
         }
     }
-    assert!(wrong.is_empty(), "\n  {}\n", wrong.join("\n  "));
+    assert!(failures.is_empty(), "\n  {}\n", failures.join("\n  "));
 }
 
 #[test]
-fn what_was_measured_is_simulated() {
+fn basic_failovers_match_measurements() {
     agree(GROUPS[0]);
 }
 
 #[test]
 #[ignore = "long: `.ci/long` runs it"]
-fn silent_namenodes_cost_what_they_cost() {
+fn unresponsive_namenodes_match_measurements() {
     agree(GROUPS[1]);
 }
 
 #[test]
 #[ignore = "long: `.ci/long` runs it"]
-fn cuts_and_pauses_end_as_they_ended() {
+fn partitions_and_pauses_match_measurements() {
     agree(GROUPS[2]);
 }
 
 #[test]
-fn dead_quorums_and_minorities_do_what_they_did() {
+fn quorum_member_kills_match_measurements() {
     agree(GROUPS[3]);
 }
 
 #[test]
-fn ensembles_elect_as_they_elected() {
+fn zookeeper_elections_match_measurements() {
     agree(GROUPS[4]);
 }
 
 #[test]
 #[ignore = "long: `.ci/long` runs it"]
-fn ensembles_without_a_quorum_are_silent_as_long() {
+fn zookeeper_quorum_loss_matches_measurements() {
     agree(GROUPS[5]);
 }
 
 #[test]
-fn sessions_outlive_and_expire_as_they_did() {
+fn session_expiry_matches_measurements() {
     agree(GROUPS[6]);
 }
 
 #[test]
 #[ignore = "long: `.ci/long` runs it"]
-fn pauses_of_any_length_end_as_they_ended() {
+fn host_freezes_match_measurements() {
     agree(GROUPS[7]);
 }
 
 #[test]
 #[ignore = "long: `.ci/long` runs it"]
-fn lone_namenodes_are_given_up_when_they_were() {
+fn isolated_namenodes_match_measurements() {
     agree(GROUPS[8]);
 }
 
 #[test]
 #[ignore = "long: `.ci/long` runs it"]
-fn two_deaths_at_once_cost_what_they_cost() {
+fn double_failures_match_measurements() {
     agree(GROUPS[9]);
 }
 
 #[test]
 #[ignore = "long: `.ci/long` runs it"]
-fn stopped_journals_and_other_settings_do_what_they_did() {
+fn journalnode_variants_match_measurements() {
     agree(GROUPS[10]);
 }
 
@@ -194,36 +191,36 @@ fn every_experiment_is_in_a_group() {
 }
 
 #[test]
-fn metastores_are_given_up_when_they_were() {
+fn metastore_failures_match_measurements() {
     agree(GROUPS[11]);
 }
 
 #[test]
 #[ignore = "long: `.ci/long` runs it"]
-fn databases_come_back_and_lose_as_they_did() {
+fn database_failures_match_measurements() {
     agree(GROUPS[12]);
 }
 
 /// Sixty real runs each: the simulated range has to be that of more.
 #[test]
 #[ignore = "long: `.ci/long` runs it"]
-fn pools_follow_an_address_when_they_did() {
+fn connection_pools_match_measurements() {
     agree_in(1_000, GROUPS[16]);
 }
 
 #[test]
 #[ignore = "long: `.ci/long` runs it"]
-fn files_are_written_past_lost_datanodes_when_they_were() {
+fn datanode_failures_match_measurements() {
     agree(GROUPS[13]);
 }
 
 #[test]
 #[ignore = "long: `.ci/long` runs it"]
-fn other_limits_and_hedging_clients_do_what_they_did() {
+fn tuned_timeouts_and_hedging_match_measurements() {
     agree(GROUPS[14]);
 }
 
 #[test]
-fn one_of_two_servers_goes_on_alone_when_it_did() {
+fn two_server_ensembles_match_measurements() {
     agree(GROUPS[15]);
 }

@@ -1,17 +1,14 @@
-//! Field: configurations as real deployments have them, imported, run and checked.
+//! Imports, runs and checks configurations based on real deployments in two dozen public
+//! repositories.
 //!
-//! Each folder of tests/field has the keys, values and quirks of one; hosts are renamed. What was a
-//! template or a blueprint stands there as its own tool renders it.
-//!
-//! Here: what must be found in each, and that nothing else is.
-//! Never here: files copied from anybody.
-//! Modelled on: two dozen public repositories, described key by key.
+//! Each directory in `tests/field` reproduces one deployment's keys, values and quirks with renamed
+//! hosts. No files are copied. Templates and blueprints appear as their own tools render them.
 
 use std::collections::BTreeSet;
 use std::path::Path;
 use std::sync::Arc;
 
-use hadr::check::{Checked, Design, Finding, Origin, check};
+use hadr::check::{CheckReport, Design, Finding, Origin, check};
 use hadr::runner::{Record, Session, Watch};
 use hadr::scenario::import::{Files as Paths, Imported, import};
 use hadr::scenario::{Document, Loaded, Scenario, Vocabulary, load};
@@ -20,11 +17,11 @@ use hadr::systems::Registry;
 use crate::cases::Disk;
 use crate::scenario::Files;
 
-/// What nobody set, and what surprises: found wherever servers are known.
-const STOCK: &[&str] = &["stock/edits-beside-images", "stock/standby-behind"];
+/// Findings about upstream defaults, which apply to every server configuration.
+const DEFAULT_FINDINGS: &[&str] = &["stock/edits-beside-images", "stock/standby-behind"];
 const WAIT: &str = "stock/clients-wait";
 
-/// Folders, and what is found there beside the stock values.
+/// The expected findings for each directory, other than `DEFAULT_FINDINGS`.
 const FOUND: &[(&str, &[&str])] = &[
     (
         "01-two-of-everything",
@@ -112,8 +109,8 @@ const FOUND: &[(&str, &[&str])] = &[
     ),
 ];
 
-/// Keys out of which it follows who runs where.
-const SHAPE: &[&str] = &[
+/// Prefixes of the keys that determine the topology.
+const TOPOLOGY_KEYS: &[&str] = &[
     "catalog_service_host",
     "dfs.ha.namenode",
     "dfs.internal.nameservices",
@@ -126,7 +123,7 @@ const SHAPE: &[&str] = &[
     "server.",
 ];
 
-/// What Hadoop or ZooKeeper themselves refuse, and what is said of it.
+/// Configurations that Hadoop or ZooKeeper reject, with the expected error.
 const REFUSED: &[(&str, &str)] = &[
     (
         "45-three-on-one-port",
@@ -139,7 +136,7 @@ fn folder(name: &str) -> std::path::PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/field").join(name)
 }
 
-pub(crate) fn import_folder(name: &str, words: &Vocabulary) -> Result<Imported, String> {
+pub(crate) fn import_folder(name: &str, vocabulary: &Vocabulary) -> Result<Imported, String> {
     let path = |file: &str| {
         let path = folder(name).join(file);
         path.exists().then(|| path.to_string_lossy().into_owned())
@@ -157,25 +154,25 @@ pub(crate) fn import_folder(name: &str, words: &Vocabulary) -> Result<Imported, 
         hosts: path("hosts"),
         ..Paths::default()
     };
-    import(&paths, &Disk, words).map_err(|complaint| complaint.to_string())
+    import(&paths, &Disk, vocabulary).map_err(|diagnostic| diagnostic.to_string())
 }
 
 pub(crate) fn read(
     imported: &Imported,
     sets: &[String],
-    words: &Vocabulary,
+    vocabulary: &Vocabulary,
 ) -> Result<Scenario, String> {
     let files = Files::of(&[("imported.toml", &imported.toml)]);
-    match load("imported.toml", sets, &files, words).map_err(|why| why.to_string())? {
+    match load("imported.toml", sets, &files, vocabulary).map_err(|error| error.to_string())? {
         Loaded { document: Document::Scenario(scenario), .. } => Ok(*scenario),
         Loaded { document: Document::Disaster(_), .. } => Err("no topology".to_string()),
     }
 }
 
-fn look(imported: &Imported, words: &Vocabulary) -> Checked {
-    let scenario = read(imported, &[], words).expect("an import runs as it is");
+fn check_import(imported: &Imported, vocabulary: &Vocabulary) -> CheckReport {
+    let scenario = read(imported, &[], vocabulary).expect("an import runs as it is");
     let origin = if imported.client_only { Origin::Client } else { Origin::Upstream };
-    check(&Design { scenario: &scenario, said: &imported.said, words, origin })
+    check(&Design { scenario: &scenario, said: &imported.said, words: vocabulary, origin })
 }
 
 fn run(scenario: Scenario, registry: &Arc<Registry>) -> Result<Record, String> {
@@ -184,51 +181,55 @@ fn run(scenario: Scenario, registry: &Arc<Registry>) -> Result<Record, String> {
 }
 
 #[test]
-fn every_folder_is_looked_at() {
+fn every_deployment_has_expectations() {
     let folders = std::fs::read_dir(folder("")).expect("a folder of the repository");
     let names = folders.map(|entry| entry.expect("an entry").file_name());
-    let there: BTreeSet<String> = names.map(|name| name.to_string_lossy().into_owned()).collect();
+    let present: BTreeSet<String> = names.map(|name| name.to_string_lossy().into_owned()).collect();
     let known = FOUND.iter().map(|row| row.0).chain(REFUSED.iter().map(|row| row.0));
-    assert_eq!(there, known.map(str::to_string).collect());
+    assert_eq!(present, known.map(str::to_string).collect());
 }
 
 #[test]
-fn what_is_wrong_is_found_and_nothing_else() {
-    let words = Vocabulary::of(&Registry::builtin());
-    let mut wrong = String::new();
+fn deployments_have_exactly_expected_findings() {
+    let vocabulary = Vocabulary::of(&Registry::builtin());
+    let mut failures = String::new();
     for (name, expected) in FOUND {
-        let imported = import_folder(name, &words).unwrap_or_else(|why| panic!("{why}"));
-        let checked = look(&imported, &words);
+        let imported = import_folder(name, &vocabulary).unwrap_or_else(|error| panic!("{error}"));
+        let checked = check_import(&imported, &vocabulary);
         let ids = checked.findings.iter().map(|finding| finding.rule.id);
-        let found: BTreeSet<&str> = ids.filter(|id| !STOCK.contains(id)).collect();
+        let found: BTreeSet<&str> = ids.filter(|id| !DEFAULT_FINDINGS.contains(id)).collect();
         let expected: BTreeSet<&str> = expected.iter().copied().collect();
         if found != expected {
             let missing: Vec<_> = expected.difference(&found).collect();
-            let too_much: Vec<_> = found.difference(&expected).collect();
-            wrong.push_str(&format!("\n{name}: missing {missing:?}, too much {too_much:?}"));
+            let unexpected: Vec<_> = found.difference(&expected).collect();
+            failures.push_str(&format!("\n{name}: missing {missing:?}, too much {unexpected:?}"));
         }
-        assert!(checked.findings.iter().all(|one| one.at.is_some()), "{name}: one without a line");
+        assert!(
+            checked.findings.iter().all(|finding| finding.at.is_some()),
+            "{name}: one without a line"
+        );
     }
-    assert!(wrong.is_empty(), "{wrong}");
+    assert!(failures.is_empty(), "{failures}");
 }
 
 /// A folder's findings of a rule.
 fn found(name: &str, rule: &str) -> Vec<Finding> {
-    let words = Vocabulary::of(&Registry::builtin());
-    let imported = import_folder(name, &words).unwrap_or_else(|why| panic!("{why}"));
-    let all = look(&imported, &words).findings.into_iter();
+    let vocabulary = Vocabulary::of(&Registry::builtin());
+    let imported = import_folder(name, &vocabulary).unwrap_or_else(|error| panic!("{error}"));
+    let all = check_import(&imported, &vocabulary).findings.into_iter();
     all.filter(|finding| finding.rule.id == rule).collect()
 }
 
 #[test]
-fn each_overruled_line_is_named() {
+fn reports_each_overridden_line() {
     let lines = found("36-three-masters-for-all", "keys/overruled");
-    let lines: Vec<usize> = lines.into_iter().filter_map(|one| Some(one.at?.line)).collect();
+    let lines: Vec<usize> =
+        lines.into_iter().filter_map(|finding| Some(finding.at?.line)).collect();
     assert_eq!(lines, [64, 72]);
 }
 
 #[test]
-fn advice_is_for_whom_the_file_is() {
+fn fixes_distinguish_client_and_server_configs() {
     for client in ["33-its-clients", "35-a-clients-export"] {
         assert!(!found(client, WAIT)[0].instead.contains("fencing"), "{client}");
     }
@@ -237,11 +238,11 @@ fn advice_is_for_whom_the_file_is() {
 }
 
 #[test]
-fn no_hosts_are_named_twice_and_votes_count() {
-    let words = Vocabulary::of(&Registry::builtin());
+fn cut_sets_are_distinct_and_respect_weights() {
+    let vocabulary = Vocabulary::of(&Registry::builtin());
     for (name, _) in FOUND {
-        let imported = import_folder(name, &words).unwrap_or_else(|why| panic!("{why}"));
-        let goals = look(&imported, &words).goals;
+        let imported = import_folder(name, &vocabulary).unwrap_or_else(|error| panic!("{error}"));
+        let goals = check_import(&imported, &vocabulary).goals;
         for cuts in goals.iter().map(|goal| &goal.cuts) {
             for (at, cut) in cuts.iter().enumerate() {
                 let mut others = cuts.iter().enumerate().filter(|(other, _)| *other != at);
@@ -262,31 +263,33 @@ fn no_hosts_are_named_twice_and_votes_count() {
 }
 
 #[test]
-fn what_upstream_refuses_is_refused_with_a_clear_word() {
-    let words = Vocabulary::of(&Registry::builtin());
+fn rejects_configs_that_upstream_rejects() {
+    let vocabulary = Vocabulary::of(&Registry::builtin());
     for (name, expected) in REFUSED {
-        let why = import_folder(name, &words).expect_err("upstream refuses it");
-        assert!(why.contains(expected), "{why}");
+        let error = import_folder(name, &vocabulary).expect_err("upstream refuses it");
+        assert!(error.contains(expected), "{error}");
     }
 }
 
 #[test]
-fn each_runs_as_it_is_and_every_key_is_read_or_listed() {
+fn deployments_run_without_dropping_keys() {
     let registry = Arc::new(Registry::builtin());
-    let words = Vocabulary::of(&registry);
+    let vocabulary = Vocabulary::of(&registry);
     for (name, _) in FOUND {
-        let imported = import_folder(name, &words).unwrap_or_else(|why| panic!("{why}"));
+        let imported = import_folder(name, &vocabulary).unwrap_or_else(|error| panic!("{error}"));
         let short = ["run.warm_up=\"5s\"", "run.horizon=\"40s\""].map(str::to_string);
-        let scenario = read(&imported, &short, &words).expect("an import runs as it is");
-        let record = run(scenario, &registry).unwrap_or_else(|why| panic!("{name}: {why}"));
+        let scenario = read(&imported, &short, &vocabulary).expect("an import runs as it is");
+        let record = run(scenario, &registry).unwrap_or_else(|error| panic!("{name}: {error}"));
         let served = record.services.iter().all(|service| 0 < service.measure.acked);
         assert!(served, "{name}: nobody is served");
-        for said in imported.said.iter().filter(|said| said.counts && !said.value.is_empty()) {
+        for setting in
+            imported.said.iter().filter(|setting| setting.counts && !setting.value.is_empty())
+        {
             let listed =
-                imported.unused.iter().any(|row| row.contains(&format!(": {} =", said.key)));
-            let read = imported.toml.contains(&format!("\"{}\" = ", said.key));
-            let shaped = SHAPE.iter().any(|key| said.key.starts_with(key));
-            assert!(listed || read || shaped, "{name}: {} was dropped in silence", said.key);
+                imported.unused.iter().any(|row| row.contains(&format!(": {} =", setting.key)));
+            let read = imported.toml.contains(&format!("\"{}\" = ", setting.key));
+            let shaped = TOPOLOGY_KEYS.iter().any(|key| setting.key.starts_with(key));
+            assert!(listed || read || shaped, "{name}: {} was dropped in silence", setting.key);
         }
     }
 }

@@ -1,69 +1,68 @@
-//! Full disks: a ZooKeeper server whose sync has failed comes back without a hole in its log.
+//! A ZooKeeper server must recover from a failed fsync without a gap in its log.
 //!
-//! Here: plans made of what searches have found, under the mended profile.
-//! Never here: what releases do (docs/upstream-bugs/README.md).
-//! Modelled on: ZooKeeper's `FileTxnLog#commit`; Rebello and others, ATC'20, on failed fsyncs.
+//! The schedules come from fuzzing and use the patched profile. See `FileTxnLog#commit`, Rebello et
+//! al. (ATC'20) on fsync failures, and docs/upstream-bugs/README.md for the behaviour of releases.
 
-use crate::runs::Case;
+use crate::test_support::Case;
 
-/// Between a write to the log and its sync.
+/// Fills the disk between a log write and its fsync.
 const FULL: &str = r#"kind = "disk-full", target = "zk1",
     on = { mark = "engine/disk-write", by = "zk1", after = "10us" }"#;
 const UNTIL_ELECTION: &str = r#"until = { mark = "zk/election-started", by = "zk1" }"#;
 const POWER_LOSS: &str = r#"{ kind = "power-loss", target = "zk1", for = "1ms",
     on = { mark = "zk/following", by = "zk1" } }"#;
-/// Every other write begins a file.
+/// Rolls the log on every second write.
 const ROLLS: &str = "config.zookeeper.snapCount=2";
 
-/// So long after the n-th write of `zk1`.
+/// Kills `zk1` at a delay `after` its `nth` disk write.
 fn kill(nth: u32, after: &str, down: &str) -> String {
     let write = format!("{{ mark='engine/disk-write', by='zk1', nth={nth}, after='{after}' }}");
     format!("{{ kind='kill', target='zk1', for='{down}', on={write} }}")
 }
 
-/// Under each seed nothing breaks; whether all faults struck in all runs. Multis are written, of
-/// which no later one makes up for one that is lost.
+/// Asserts that no seed violates a property, and returns whether all faults were injected. The
+/// workload uses multi operations, so a later write cannot mask a lost one.
 fn survives(faults: &str, sets: &[&str], seeds: u64) -> bool {
     let multis = "workload=[{service='zk-write',clients=1,rate='1/s',mix={multi=1}}]";
     let faults = format!("fault=[{faults}]");
     let own = ["config.zookeeper.profile=zookeeper-3.9", "run.stability=10s", multis, &faults];
     let case = Case::load("zookeeper/epoch-before-log", &[&own, sets].concat());
     let case = case.expect("it is committed");
-    (0..seeds).map(|seed| case.run(seed)).fold(true, |have_struck, record| {
+    (0..seeds).map(|seed| case.run(seed)).fold(true, |all_injected, record| {
         assert_eq!(record.violations, [], "seed {}", record.seed);
-        have_struck && record.faults.iter().all(|fault| fault.at.is_some())
+        all_injected && record.faults.iter().all(|fault| fault.at.is_some())
     })
 }
 
-/// An fsync fails, and the next write begins a file. Its fsync has to be for both
-/// (`FileTxnLog#commit`): else one run in ten comes back with a hole.
+/// An fsync fails and the next write rolls the log. The next fsync must cover both files
+/// (`FileTxnLog#commit`), or one run in ten recovers with a gap.
 #[test]
-fn an_fsync_that_failed_is_made_up_for_before_the_power_goes() {
+fn failed_fsync_is_retried_after_log_roll() {
     assert!(survives(&format!("{{ {FULL}, {UNTIL_ELECTION} }}, {POWER_LOSS}"), &[ROLLS], 100));
 }
 
-/// The same, and the server is killed before that fsync. Were only the last file synced at its
-/// start, three runs in a hundred would have a hole.
+/// As above, but the server is killed before that fsync. Syncing only the last file at start-up
+/// would leave a gap in 3 % of runs.
 #[test]
-fn a_start_syncs_every_log_file() {
+fn start_up_syncs_all_log_files() {
     let killed = kill(3, "10us", "1ms");
     let faults = format!("{{ {FULL}, {UNTIL_ELECTION} }}, {killed}, {POWER_LOSS}");
     assert!(survives(&faults, &[ROLLS], 200));
 }
 
-/// A start fails to sync the log that a kill has left. It goes on once there is room, and is
-/// killed too; if room comes only with its first election, it never does.
+/// Start-up fails to sync the log left by a kill. It continues once there is space, and is then
+/// killed again. If space is freed only at its first election, it never continues.
 #[test]
-fn a_start_waits_until_its_log_is_synced() {
+fn start_up_waits_for_log_sync() {
     let (first, second) = (kill(1, "20us", "3s"), kill(2, "10us", "1ms"));
-    let goes_on = |end: &str| {
+    let continues = |end: &str| {
         survives(&format!("{{ {FULL}, {end} }}, {first}, {second}, {POWER_LOSS}"), &[], 10)
     };
-    assert_eq!(["for = '6s'", UNTIL_ELECTION].map(goes_on), [true, false]);
+    assert_eq!(["for = '6s'", UNTIL_ELECTION].map(continues), [true, false]);
 }
 
 #[test]
-fn an_epoch_waits_for_a_log_whose_fsync_has_failed() {
+fn epoch_update_waits_for_failed_fsync() {
     let losses = |profile: &str| {
         let profile = format!("config.zookeeper.profile={profile}");
         let case = Case::load("zookeeper/epoch-before-log", &[&profile]).expect("it is committed");

@@ -1,8 +1,4 @@
-//! Gates: what a job in CI relies on does not pass where nothing was looked at.
-//!
-//! Here: exit statuses of `fuzz`, `replay` and `compare` on designs that are broken or empty.
-//! Never here: how a search goes (`fuzz`).
-//! Modelled on: DESIGN 6.
+//! Tests that commands used as CI gates do not pass when they could not check anything.
 
 use crate::cli::{Folder, outcome};
 
@@ -11,7 +7,7 @@ pub(crate) const ENSEMBLE: &str = "[topology.roles]\nzookeeper = 3\n\
 pub(crate) const WRITER: &str =
     "[[workload]]\nservice = \"zk-write\"\nclients = 1\nrate = \"1/s\"\n";
 
-/// The line that the first result of some SARIF points at.
+/// The source line that the first SARIF result points to.
 fn pointed_at(sarif: &str) -> String {
     let sarif: serde_json::Value = serde_json::from_str(sarif).expect("it is JSON");
     let place = &sarif["runs"][0]["results"][0]["locations"][0]["physicalLocation"];
@@ -22,7 +18,7 @@ fn pointed_at(sarif: &str) -> String {
 }
 
 #[test]
-fn a_search_that_could_see_nothing_is_inconclusive() {
+fn vacuous_fuzzing_is_inconclusive() {
     let folder = Folder::new();
     let (junit, out) = (folder.path("junit.xml"), folder.path("out"));
     let search = |design: &str, more: &[&str]| {
@@ -41,21 +37,21 @@ fn a_search_that_could_see_nothing_is_inconclusive() {
     assert_eq!(search(&used, &["--runs", "0"]).0, 2);
 }
 
-/// At one write a second its third run finds the bug.
+/// At one write per second, the third run finds the bug.
 #[test]
 #[ignore = "long: `.ci/long` runs it"]
-fn a_search_of_a_design_that_is_too_busy_to_be_watched_is_inconclusive() {
+fn fuzzing_at_event_limit_is_inconclusive() {
     let folder = Folder::new();
     let design = folder.file("design.toml", &format!("{ENSEMBLE}{WRITER}"));
     let out = folder.path("out").to_string_lossy().into_owned();
     let search = ["fuzz", &design, "--plant", "ZOOKEEPER-2164", "--runs", "16", "--out", &out];
-    let (_, told, status) = outcome(&[&search[..], &["--set", "workload.0.rate=60/s"]].concat());
-    assert!(status == 3 && told.contains("event limit is reached within"), "{told}");
+    let (_, stderr, status) = outcome(&[&search[..], &["--set", "workload.0.rate=60/s"]].concat());
+    assert!(status == 3 && stderr.contains("event limit is reached within"), "{stderr}");
 }
 
 #[cfg(unix)]
 #[test]
-fn a_search_that_is_stopped_before_its_time_is_inconclusive() {
+fn interrupted_fuzzing_is_inconclusive() {
     let folder = Folder::new();
     let design = folder.file("design.toml", &format!("{ENSEMBLE}{WRITER}"));
     let search = "\"$0\" fuzz \"$1\" --out \"$2\" --time 1h --runs 1 --leg 32 --jobs 1 --quiet";
@@ -66,7 +62,7 @@ fn a_search_that_is_stopped_before_its_time_is_inconclusive() {
 }
 
 #[test]
-fn a_job_that_is_refused_leaves_no_report_of_an_earlier_one() {
+fn rejected_job_removes_stale_report() {
     let folder = Folder::new();
     for command in ["fuzz", "replay", "compare"] {
         let junit = folder.file("junit.xml", "all passed");
@@ -77,25 +73,26 @@ fn a_job_that_is_refused_leaves_no_report_of_an_earlier_one() {
 }
 
 #[test]
-fn a_finding_that_cannot_be_written_is_told_all_the_same() {
+fn unwritable_finding_is_still_reported() {
     let folder = Folder::new();
     let design = format!("{}/scenarios/fuzz/zookeeper.toml", env!("CARGO_MANIFEST_DIR"));
     let (no_folder, junit) = (folder.file("out", ""), folder.file("junit.xml", ""));
     let search = ["fuzz", &design, "--plant", "ZOOKEEPER-1208", "--runs", "16"];
-    let (_, told, status) =
+    let (_, stderr, status) =
         outcome(&[&search[..], &["--out", &no_folder, "--junit", &junit]].concat());
-    assert!(status == 2 && told.contains("could not save a minimized schedule for "), "{told}");
+    assert!(status == 2 && stderr.contains("could not save a minimized schedule for "), "{stderr}");
     assert!(folder.read("junit.xml").contains("<failure"));
 }
 
 #[test]
 #[ignore = "long: `.ci/long` runs it"]
-fn a_run_that_a_search_gave_up_is_kept_and_judged_to_its_end() {
+fn aborted_fuzz_run_is_saved_and_replays() {
     let folder = Folder::new();
     let design = folder.file("design.toml", &format!("{ENSEMBLE}{WRITER}[run]\nwarm_up = \"3s\""));
     let out = folder.path("out").to_string_lossy().into_owned();
     let busy = "workload.0.rate=200/s";
-    let (text, told, _) = outcome(&["fuzz", &design, "--runs", "16", "--set", busy, "--out", &out]);
+    let (text, stderr, _) =
+        outcome(&["fuzz", &design, "--runs", "16", "--set", busy, "--out", &out]);
     let kept = std::fs::read_dir(folder.path("out/given-up")).expect("it was made");
     let mut kept: Vec<_> = kept.map(|file| file.expect("its name").path()).collect();
     kept.sort();
@@ -103,14 +100,14 @@ fn a_run_that_a_search_gave_up_is_kept_and_judged_to_its_end() {
         text.contains(&format!("\n{} of them aborted at the event limit", kept.len())),
         "{text}"
     );
-    assert!(told.contains(&format!("hadr replay {out}/given-up")), "{told}");
+    assert!(stderr.contains(&format!("hadr replay {out}/given-up")), "{stderr}");
     let (text, _, status) = outcome(&["replay", &kept[0].to_string_lossy()]);
     assert!(status == 0 && text.contains("in this run, which is too long"), "{text}");
 }
 
-/// With the stock horizon a run ended before anything was overdue.
+/// The default horizon ends a run before any liveness deadline, so the fuzzer must extend it.
 #[test]
-fn a_search_finds_what_never_comes_back_and_a_replay_says_what_became_of_it() {
+fn liveness_finding_is_saved_and_replays() {
     let folder = Folder::new();
     let fuzzed = format!("{}/scenarios/fuzz/hdfs-ha.toml", env!("CARGO_MANIFEST_DIR"));
     let design =
@@ -118,16 +115,16 @@ fn a_search_finds_what_never_comes_back_and_a_replay_says_what_became_of_it() {
     let out = folder.path("any/../found");
     let (out, sarif) = (out.to_string_lossy(), folder.file("found.sarif", ""));
     let arguments = ["fuzz", &design, "--plant", "HADOOP-10251", "--runs", "512", "--quiet"];
-    let (text, told, status) =
+    let (text, stderr, status) =
         outcome(&[&arguments[..], &["--out", &out, "--sarif", &sarif]].concat());
-    assert_eq!((status, &*text), (1, ""), "{told}");
-    assert!(told.starts_with("role/belief: ") && told.contains("hadr replay "), "{told}");
+    assert_eq!((status, &*text), (1, ""), "{stderr}");
+    assert!(stderr.starts_with("role/belief: ") && stderr.contains("hadr replay "), "{stderr}");
     assert!(pointed_at(&folder.read("found.sarif")).contains(" = "), "a role that was struck");
     let mut files = std::fs::read_dir(folder.path("found")).expect("it was made");
     let name = files.next().expect("a finding").expect("its name").file_name();
     let finding = folder.read(&format!("found/{}", name.to_string_lossy()));
     let replay = |text: &str| outcome(&["replay", &folder.file("found/kept.toml", text)]).2;
-    let claim = told.lines().next().expect("it was told");
+    let claim = stderr.lines().next().expect("it was told");
     assert!(finding.starts_with(&format!("# {claim}\n")), "{claim} is not of its file");
     assert_eq!(replay(&finding), 0, "a planted bug is expected to show");
     let to_hold = finding.replace("verdict = \"violated\"", "verdict = \"passed\"");
@@ -137,10 +134,10 @@ fn a_search_finds_what_never_comes_back_and_a_replay_says_what_became_of_it() {
     assert_eq!(replay(&of("role/beleif")), 2);
 }
 
-/// Orchestrator recovers once an hour. A database that is alone stays away as well, when it
-/// starts `read_only`, but for a reason that this design has not.
+/// Orchestrator recovers only once an hour. A single `read_only` database would also stay
+/// unavailable, but for a different reason, so minimisation must keep the replica.
 #[test]
-fn a_finding_keeps_the_spare_of_what_it_strikes_and_tells_of_its_own_run() {
+fn minimised_finding_keeps_replica_and_own_message() {
     let folder = Folder::new();
     let base = format!("{}/scenarios/cases/metastore/base.toml", env!("CARGO_MANIFEST_DIR"));
     let kill = |at| format!("{{ kind='kill', target='primary-database', at='{at}', for='10s' }}");
@@ -150,9 +147,9 @@ fn a_finding_keeps_the_spare_of_what_it_strikes_and_tells_of_its_own_run() {
          workload = [{{ service='hms-ddl', clients=1, rate='1/s' }}]\nfault = [{first}, {second}]"
     );
     let (design, out) = (folder.file("design.toml", &design), folder.path("found"));
-    let (text, told, status) =
+    let (text, stderr, status) =
         outcome(&["fuzz", &design, "--runs", "1", "--out", &out.to_string_lossy()]);
-    assert!(status == 1 && told.contains("minimizing its fault schedule"), "{told}");
+    assert!(status == 1 && stderr.contains("minimizing its fault schedule"), "{stderr}");
     let file = std::fs::read_dir(&out).expect("it was made").next().expect("a finding");
     let finding = folder.read(&file.expect("its name").path().to_string_lossy());
     let is_alone = |role| finding.replace(".count", "").contains(&format!("{role} = 1"));
@@ -164,84 +161,88 @@ fn a_finding_keeps_the_spare_of_what_it_strikes_and_tells_of_its_own_run() {
 }
 
 #[test]
-fn a_finding_whose_faults_strike_no_more_is_not_mended() {
+fn replay_without_injection_is_inconclusive() {
     let folder = Folder::new();
     let finding = |trigger: &str| {
         let fault = format!("kind = \"kill\"\ntarget = \"zk1\"\nfor = \"1s\"\n{trigger}");
         let found = "property = \"state/converges\"\nseed = 0";
         let text = format!("{ENSEMBLE}{WRITER}[[fault]]\n{fault}\n[finding]\n{found}\n");
-        let (text, complaint, status) = outcome(&["replay", &folder.file("found.toml", &text)]);
-        assert_ne!(status, 2, "{text}{complaint}");
+        let (text, errors, status) = outcome(&["replay", &folder.file("found.toml", &text)]);
+        assert_ne!(status, 2, "{text}{errors}");
         status
     };
     assert_eq!(["at = \"1s\"", "on = { claimed = \"active\" }"].map(finding), [0, 3]);
 }
 
 #[test]
-fn a_comparison_without_a_run_is_refused() {
+fn rejects_comparison_without_applicable_disaster() {
     let folder = Folder::new();
     let (design, out) = (folder.file("a.toml", &format!("{ENSEMBLE}{WRITER}")), folder.path("out"));
     let disaster = "builtin/disasters/process-kill.toml";
-    let (_, why, status) =
+    let (_, message, status) =
         outcome(&["compare", &design, disaster, "--out", &out.to_string_lossy()]);
-    assert_eq!(status, 2, "{why}");
-    assert!(why.contains("it has no namenode"), "{why}");
+    assert_eq!(status, 2, "{message}");
+    assert!(message.contains("it has no namenode"), "{message}");
 }
 
 #[test]
-fn objectives_of_a_design_that_nothing_can_strike_are_not_kept() {
+fn objectives_without_disaster_are_inconclusive() {
     let folder = Folder::new();
     let (out, junit) = (folder.path("out"), folder.file("junit.xml", ""));
     let compare = |objectives: &str| {
         let design = folder.file("a.toml", &format!("{objectives}\n{ENSEMBLE}{WRITER}"));
-        let stock = ["builtin/architectures/stock-qjm.toml", "builtin/disasters/process-kill.toml"];
+        let builtin =
+            ["builtin/architectures/stock-qjm.toml", "builtin/disasters/process-kill.toml"];
         let flags = ["--runs", "1", "--junit", &junit, "--out", &out.to_string_lossy()];
-        outcome(&[&["compare", &design], &stock[..], &flags].concat()).2
+        outcome(&[&["compare", &design], &builtin[..], &flags].concat()).2
     };
     assert_eq!(["", "objectives = [\"rto_max < 1m\"]"].map(compare), [0, 3]);
     assert!(folder.read("junit.xml").contains("none of the disasters applies to this design"));
 }
 
 #[test]
-fn a_change_for_the_worse_is_shown_at_its_line_and_by_a_command_that_fails_again() {
+fn regression_reports_line_and_command() {
     let folder = Folder::new();
-    let stock = "include = \"builtin/architectures/stock-qjm.toml\"\n[config.hdfs]\n";
+    let builtin = "include = \"builtin/architectures/stock-qjm.toml\"\n[config.hdfs]\n";
     let slower = "ipc.client.connect.retry.interval = 30000";
-    let (old, new) =
-        (folder.file("old.toml", stock), folder.file("new.toml", &format!("{stock}{slower}\n")));
+    let (old, new) = (
+        folder.file("old.toml", builtin),
+        folder.file("new.toml", &format!("{builtin}{slower}\n")),
+    );
     let (out, sarif) = (folder.path("out"), folder.file("worse.sarif", ""));
     let compared = ["compare", &new, "builtin/disasters/process-kill.toml", "--baseline", &old];
-    let judged = ["--fail-if-worse", "rto_p50,rpo", "--runs", "12", "--sarif", &sarif, "--out"];
-    let (text, _, status) = outcome(&[&compared[..], &judged, &[&out.to_string_lossy()]].concat());
+    let gate_args = ["--fail-if-worse", "rto_p50,rpo", "--runs", "12", "--sarif", &sarif, "--out"];
+    let (text, _, status) =
+        outcome(&[&compared[..], &gate_args, &[&out.to_string_lossy()]].concat());
     assert_eq!(status, 1, "{text}");
     assert!(text.contains("--fail-if-worse"), "{text}");
     assert_eq!(pointed_at(&folder.read("worse.sarif")), slower);
 }
 
 #[test]
-fn a_bug_of_a_system_that_is_not_there_is_refused() {
+fn rejects_bug_of_absent_system() {
     let folder = Folder::new();
     let design = folder.file("design.toml", &format!("{ENSEMBLE}{WRITER}"));
     for command in ["run", "fuzz"] {
-        let (_, why, status) = outcome(&[command, &design, "--plant", "HDFS-3845"]);
-        assert!(status == 2 && why.contains("does not run the affected system"), "{why}");
+        let (_, message, status) = outcome(&[command, &design, "--plant", "HDFS-3845"]);
+        assert!(status == 2 && message.contains("does not run the affected system"), "{message}");
     }
 }
 
 #[test]
-fn what_was_found_in_the_honest_models_stays_mended() {
-    let (text, why, status) =
+fn past_model_findings_stay_fixed() {
+    let (text, message, status) =
         outcome(&["replay", concat!(env!("CARGO_MANIFEST_DIR"), "/tests/findings"), "--runs=0"]);
-    assert_eq!(status, 0, "{text}{why}");
+    assert_eq!(status, 0, "{text}{message}");
 }
 
 #[test]
-fn two_runs_part_where_one_has_a_fault_and_that_is_told_in_words() {
+fn trace_diff_describes_first_difference() {
     let folder = Folder::new();
-    let calm = format!("run = {{ horizon = \"5s\", jitter = \"0s\" }}\n{ENSEMBLE}{WRITER}");
+    let fault_free = format!("run = {{ horizon = \"5s\", jitter = \"0s\" }}\n{ENSEMBLE}{WRITER}");
     let kill = "[[fault]]\nkind = \"kill\"\ntarget = \"zk2\"\nat = \"1s\"\nuntil = \"never\"\n";
     let (one, other) =
-        (folder.file("a.toml", &calm), folder.file("b.toml", &(calm.clone() + kill)));
+        (folder.file("a.toml", &fault_free), folder.file("b.toml", &(fault_free.clone() + kill)));
     assert_eq!(outcome(&["trace", &one, "--diff", &one]).2, 0);
     let (text, _, status) = outcome(&["trace", &one, "--diff", &other]);
     let last = text.lines().last().unwrap_or_default();
@@ -249,9 +250,9 @@ fn two_runs_part_where_one_has_a_fault_and_that_is_told_in_words() {
     assert!(!text.contains('{'), "{text}");
 }
 
-/// No runner of GitHub or GitLab is asked: only that `hadr` knows every flag that they give it.
+/// Checks only that the flags and paths exist. No GitHub or GitLab runner is involved.
 #[test]
-fn the_jobs_that_can_be_copied_use_flags_and_files_that_there_are() {
+fn ci_templates_use_existing_flags_and_files() {
     let jobs = [include_str!("../../docs/ci/github.yml"), include_str!("../../docs/ci/gitlab.yml")];
     for job in jobs.map(|job| job.replace("\\\n", " ")) {
         for command in ["replay", "fuzz", "compare"] {
@@ -272,17 +273,18 @@ fn the_jobs_that_can_be_copied_use_flags_and_files_that_there_are() {
 }
 
 #[test]
-fn a_key_that_is_set_by_hand_and_read_by_nobody_is_refused() {
+fn set_rejects_unused_key() {
     let folder = Folder::new();
     let design = folder.file("design.toml", &format!("{ENSEMBLE}admin.serverPort = 8080\n"));
     assert_eq!(outcome(&["run", &design]).2, 0, "in a file there are many such");
-    let (_, why, status) = outcome(&["run", &design, "--set", "config.zookeeper.no.such.key=1"]);
-    assert!(status == 2 && why.contains("no model uses the key \"no.such.key\""), "{why}");
+    let (_, message, status) =
+        outcome(&["run", &design, "--set", "config.zookeeper.no.such.key=1"]);
+    assert!(status == 2 && message.contains("no model uses the key \"no.such.key\""), "{message}");
 }
 
-/// Nothing is learnt of a disaster that never strikes, nor of losses from a few runs.
+/// A disaster that is never injected proves nothing, and a few runs cannot rule out data loss.
 #[test]
-fn a_gate_is_not_passed_by_runs_that_tried_nothing() {
+fn gate_needs_injected_faults_and_enough_runs() {
     let folder = Folder::new();
     let design = format!("objectives = [\"rto_max < 2m\"]\n{ENSEMBLE}{WRITER}");
     let design = folder.file("design.toml", &design);
@@ -296,16 +298,16 @@ fn a_gate_is_not_passed_by_runs_that_tried_nothing() {
         let status = outcome(&[&words[..], &["--junit", &junit, "--out", &out], more].concat()).2;
         (status, folder.read("junit.xml").contains("<failure"))
     };
-    let (strikes, never) = ("at = \"1s\"", "on = { claimed = \"active\" }");
-    assert_eq!(gate(strikes, &["--runs", "2"]), (0, false));
+    let (injected, never) = ("at = \"1s\"", "on = { claimed = \"active\" }");
+    assert_eq!(gate(injected, &["--runs", "2"]), (0, false));
     assert_eq!(gate(never, &["--runs", "2"]), (3, true));
     let beside = |runs| ["--baseline", &design, "--fail-if-worse", "rpo", "--runs", runs];
-    assert_eq!(gate(strikes, &beside("2")), (3, true));
-    assert_eq!(gate(strikes, &beside("7")), (0, false));
+    assert_eq!(gate(injected, &beside("2")), (3, true));
+    assert_eq!(gate(injected, &beside("7")), (0, false));
 }
 
 #[test]
-fn a_finding_that_was_not_watched_for_long_enough_is_not_mended() {
+fn replay_with_short_horizon_is_inconclusive() {
     let folder = Folder::new();
     let fault =
         "kind = \"kill\"\ntarget = \"zookeeper\"\npick = \"all\"\nat = \"1s\"\nfor = \"59s\"";
@@ -322,7 +324,7 @@ fn a_finding_that_was_not_watched_for_long_enough_is_not_mended() {
 
 #[cfg(unix)]
 #[test]
-fn what_is_written_spares_links_and_neighbours() {
+fn output_preserves_symlinks_and_other_files() {
     let folder = Folder::new();
     let design = folder.file("design.toml", &format!("{ENSEMBLE}{WRITER}"));
     let (target, link) = (folder.file("target.txt", ""), folder.path("link.txt"));
@@ -341,7 +343,7 @@ const BRIEF: &str =
     "run = { warm_up = \"5s\", horizon = \"2m\", jitter = \"0s\", stability = \"5s\" }\n";
 
 #[test]
-fn files_of_one_name_are_not_taken_for_each_other() {
+fn distinguishes_files_with_same_name() {
     let folder = Folder::new();
     let (design, out) = (format!("{BRIEF}{ENSEMBLE}{WRITER}"), folder.path("out"));
     let (out, junit) = (&*out.to_string_lossy(), folder.file("junit.xml", ""));
@@ -366,7 +368,7 @@ fn files_of_one_name_are_not_taken_for_each_other() {
 }
 
 #[test]
-fn faults_that_are_set_strike_or_are_refused() {
+fn fault_overrides_apply_or_are_rejected() {
     let folder = Folder::new();
     let design = folder.file("design.toml", &format!("{BRIEF}{ENSEMBLE}{WRITER}"));
     let (kill, out) = (folder.file("kill.toml", KILL), folder.path("out"));
@@ -386,49 +388,50 @@ fn faults_that_are_set_strike_or_are_refused() {
 }
 
 #[test]
-fn a_finding_is_judged_by_its_own_plants_and_by_no_objective() {
+fn finding_keeps_bugs_and_drops_objectives() {
     let folder = Folder::new();
     let fuzzed = format!("{}/scenarios/fuzz/zookeeper.toml", env!("CARGO_MANIFEST_DIR"));
     let own = "plants = [\"ZOOKEEPER-1208\"]\nobjectives = [\"rto < 1ms\"]";
     let design = folder.file("design.toml", &format!("include = {fuzzed:?}\n{own}"));
     let out = folder.path("what was found").to_string_lossy().into_owned();
-    let (_, told, status) = outcome(&["fuzz", &design, "--runs", "16", "--quiet", "--out", &out]);
-    assert!(status == 1 && told.contains(&format!("hadr replay '{out}/")), "{told}");
+    let (_, stderr, status) = outcome(&["fuzz", &design, "--runs", "16", "--quiet", "--out", &out]);
+    assert!(status == 1 && stderr.contains(&format!("hadr replay '{out}/")), "{stderr}");
     assert_eq!(outcome(&["replay", &out]).2, 0, "a planted bug is expected to show");
     let file = std::fs::read_dir(&out).expect("it was made").next().expect("a finding");
     let finding = folder.read(&file.expect("its name").path().to_string_lossy());
     assert!(finding.contains("objectives = []"), "{finding}");
 }
 
-/// Status and all that is printed of a command over the ensemble, with more in its file.
-fn of_ensemble(more: &str, command: &[&str]) -> (i32, String) {
+/// Runs a command on the ensemble with extra TOML. Returns the exit status and combined output.
+fn run_on_ensemble(more: &str, command: &[&str]) -> (i32, String) {
     let folder = Folder::new();
     let design = folder.file("design.toml", &format!("{BRIEF}{more}\n{ENSEMBLE}{WRITER}"));
     let out = folder.path("out").to_string_lossy().into_owned();
     let out: &[&str] = if command[0] == "replay" { &[] } else { &["--out", &out] };
-    let (text, told, status) = outcome(&[&[command[0], &design], &command[1..], out].concat());
-    (status, text + &told)
+    let (text, stderr, status) = outcome(&[&[command[0], &design], &command[1..], out].concat());
+    (status, text + &stderr)
 }
 
 #[test]
-fn a_fault_at_the_horizon_does_not_pass_for_harmless() {
-    let dark = |at| {
+fn fault_at_horizon_is_inconclusive() {
+    let isolation = |at| {
         let fault = format!(
             r#"{{ kind = "silence", target = "zookeeper", at = "{at}", until = "never" }}"#
         );
         format!("objectives = [\"rto < 1s\"]\nfault = [{fault}]")
     };
-    for (at, why) in [("119999ms", "too soon after"), ("120500ms", "after the end of the run")] {
-        let (status, text) = of_ensemble(&dark(at), &["run"]);
-        assert!(status == 3 && text.contains(why), "{text}");
-        assert_eq!(of_ensemble(&dark(at), &["compare", "--runs", "1"]).0, 3);
+    for (at, message) in [("119999ms", "too soon after"), ("120500ms", "after the end of the run")]
+    {
+        let (status, text) = run_on_ensemble(&isolation(at), &["run"]);
+        assert!(status == 3 && text.contains(message), "{text}");
+        assert_eq!(run_on_ensemble(&isolation(at), &["compare", "--runs", "1"]).0, 3);
     }
-    assert_eq!(of_ensemble("", &["run", "--set", "run.measure_from=1h"]).0, 2);
-    assert_eq!(of_ensemble("", &["run", "--lineage", "999999999:1"]).0, 2);
+    assert_eq!(run_on_ensemble("", &["run", "--set", "run.measure_from=1h"]).0, 2);
+    assert_eq!(run_on_ensemble("", &["run", "--lineage", "999999999:1"]).0, 2);
 }
 
 #[test]
-fn lost_writes_are_those_of_every_service_and_a_missing_service_keeps_no_objective() {
+fn objectives_cover_all_services_and_flag_missing_ones() {
     let folder = Folder::new();
     let design = r#"include = "builtin/architectures/stock-qjm.toml"
         objectives = ["lost_acked = 0"]
@@ -438,11 +441,11 @@ fn lost_writes_are_those_of_every_service_and_a_missing_service_keeps_no_objecti
                  { kind = "restore", target = "namenode", taken = "5s", at = "30s" }]"#;
     let (text, ..) = outcome(&["run", &folder.file("design.toml", design)]);
     assert!(text.contains("lost_acked = 0: measured "), "{text}");
-    assert_eq!(of_ensemble(r#"objectives = ["kudu-upsert.split_brain = 0"]"#, &["run"]).0, 3);
+    assert_eq!(run_on_ensemble(r#"objectives = ["kudu-upsert.split_brain = 0"]"#, &["run"]).0, 3);
 }
 
 #[test]
-fn a_delay_of_messages_ends_when_its_trigger_is_overdue() {
+fn message_delay_ends_at_trigger_deadline() {
     let folder = Folder::new();
     let late = r#"fault = [{ kind = "message-late", target = "active-namenode", by = "5s",
         at = "1s", message = "QJournalProtocol.journal",
@@ -456,30 +459,30 @@ fn a_delay_of_messages_ends_when_its_trigger_is_overdue() {
 }
 
 #[test]
-fn what_a_file_expects_is_judged_and_what_nobody_reads_is_told() {
+fn checks_expectations_and_reports_unused_keys() {
     let expects = |verdict| format!("expect = {{ seeds = 2, verdict = \"{verdict}\" }}");
-    assert_eq!(of_ensemble(&expects("passed"), &["replay"]).0, 0);
-    assert_eq!(of_ensemble(&expects("violated"), &["replay"]).0, 1);
-    assert_eq!(of_ensemble(r#"expect.measures."kudu-upsert.rto" = "< 1s""#, &["replay"]).0, 1);
-    assert_eq!(of_ensemble("", &["replay"]).0, 2);
-    let (status, text) = of_ensemble("config.hdfs.dfs.nonsense = 1", &["run"]);
+    assert_eq!(run_on_ensemble(&expects("passed"), &["replay"]).0, 0);
+    assert_eq!(run_on_ensemble(&expects("violated"), &["replay"]).0, 1);
+    assert_eq!(run_on_ensemble(r#"expect.measures."kudu-upsert.rto" = "< 1s""#, &["replay"]).0, 1);
+    assert_eq!(run_on_ensemble("", &["replay"]).0, 2);
+    let (status, text) = run_on_ensemble("config.hdfs.dfs.nonsense = 1", &["run"]);
     assert!(status == 0 && text.contains("design.toml:2: dfs.nonsense"), "{text}");
 }
 
 #[test]
-fn years_that_could_see_nothing_are_refused() {
+fn years_rejects_unmeasurable_design() {
     let design = "builtin/architectures/stock-qjm.toml";
-    for (set, why) in [
+    for (set, message) in [
         ("run.jitter=1h", "too short to observe an episode"),
         ("config.hdfs.dfs.ha.automatic-failover.enabled=false", "even without faults"),
     ] {
-        let (_, told, status) = outcome(&["years", design, "--runs", "2", "--set", set]);
-        assert!(status == 2 && told.contains(why), "{told}");
+        let (_, stderr, status) = outcome(&["years", design, "--runs", "2", "--set", set]);
+        assert!(status == 2 && stderr.contains(message), "{stderr}");
     }
 }
 
 #[test]
-fn an_import_says_what_its_scenario_has_mended_and_a_check_hears_what_is_set() {
+fn import_reports_masked_risks_and_check_honours_set() {
     let (folder, key) = (Folder::new(), "ha.zookeeper.session-timeout.ms");
     let lines = [("fs.defaultFS", "hdfs://h1:8020"), (key, "10s")];
     let lines = lines.map(|(key, value)| {
@@ -487,23 +490,24 @@ fn an_import_says_what_its_scenario_has_mended_and_a_check_hears_what_is_set() {
     });
     let site =
         folder.file("site.xml", &format!("<configuration>{}</configuration>", lines.concat()));
-    let (_, told, status) = outcome(&["import", "--hdfs-site", &site]);
+    let (_, stderr, status) = outcome(&["import", "--hdfs-site", &site]);
     assert!(
-        status == 0 && told.contains("critical: ") && told.contains("keys/not-a-number"),
-        "{told}"
+        status == 0 && stderr.contains("critical: ") && stderr.contains("keys/not-a-number"),
+        "{stderr}"
     );
     let check = |more: &[&str]| outcome(&[&["check", "--hdfs-site", &site], more].concat()).2;
     assert_eq!([check(&[]), check(&["--set", &format!("config.hdfs.{key}=10000")])], [1, 0]);
 }
 
 #[test]
-fn a_misspelt_phase_is_refused() {
-    let (status, said) = of_ensemble("[expect]\nphases = { detektion = \"< 1s\" }", &["replay"]);
-    assert!(status == 2 && said.contains("did you mean \"detection\""), "{said}");
+fn rejects_misspelt_phase() {
+    let (status, output) =
+        run_on_ensemble("[expect]\nphases = { detektion = \"< 1s\" }", &["replay"]);
+    assert!(status == 2 && output.contains("did you mean \"detection\""), "{output}");
 }
 
 #[test]
-fn a_check_tells_machines_of_files_that_there_are_however_quiet() {
+fn quiet_check_emits_sarif_for_files_on_disk() {
     let folder = Folder::new();
     let first = "include = 'builtin/architectures/tutorial-sshfence.toml'";
     let (sarif, ..) =
@@ -512,32 +516,32 @@ fn a_check_tells_machines_of_files_that_there_are_however_quiet() {
 }
 
 #[test]
-fn a_design_that_never_serves_is_not_the_fault_of_a_disaster() {
+fn compare_rejects_never_available_design() {
     let pair = ["builtin/architectures/stock-qjm.toml", "builtin/disasters/process-kill.toml"];
     let by_hand = "config.hdfs.dfs.ha.automatic-failover.enabled=false";
     let (folder, brief) = (Folder::new(), "run.horizon=2m");
     let out = folder.path("out").display().to_string();
     let flags = ["--runs", "1", "--set", by_hand, "--set", brief, "--out", &out];
-    let (_, said, status) = outcome(&[&["compare"], &pair[..], &flags].concat());
-    assert!(status == 2 && said.contains("is unavailable even without faults"), "{said}");
+    let (_, output, status) = outcome(&[&["compare"], &pair[..], &flags].concat());
+    assert!(status == 2 && output.contains("is unavailable even without faults"), "{output}");
 }
 
 #[test]
-fn a_gate_needs_a_disaster_and_says_how_many_runs() {
+fn gate_requires_disaster_and_suggests_run_count() {
     let folder = Folder::new();
     let design = folder.file("design.toml", &format!("{BRIEF}{ENSEMBLE}{WRITER}"));
     let out = folder.path("out").display().to_string();
     let gate = ["compare", "--baseline", &design, "--fail-if-worse", "rto_p99", "--runs", "2"];
     let gate = |files: &[&str]| outcome(&[&gate, files, &["--out", &out]].concat());
-    let (_, said, status) = gate(&[&design]);
-    assert!(status == 2 && said.contains("add a disaster"), "{said}");
+    let (_, output, status) = gate(&[&design]);
+    assert!(status == 2 && output.contains("add a disaster"), "{output}");
     // The least n for which 0.99^n < 0.05.
-    let (_, said, status) = gate(&[&design, &folder.file("kill.toml", KILL)]);
-    assert!(status == 3 && said.contains("--runs 299"), "{said}");
+    let (_, output, status) = gate(&[&design, &folder.file("kill.toml", KILL)]);
+    assert!(status == 3 && output.contains("--runs 299"), "{output}");
 }
 
 #[test]
-fn a_check_marks_the_line_that_it_refuses() {
+fn check_annotates_rejected_line() {
     let folder = Folder::new();
     let zoo = folder.file("zoo.cfg", "dataDir=/d\ntickTime=soon\n");
     let (sarif, _, status) = outcome(&["check", "--zoo-cfg", &zoo, "--format", "sarif"]);
@@ -545,11 +549,11 @@ fn a_check_marks_the_line_that_it_refuses() {
 }
 
 #[test]
-fn a_design_that_cannot_be_built_does_not_pass_its_check() {
+fn check_of_unbuildable_design_is_inconclusive() {
     let relative = "config.hdfs.ha.zookeeper.parent-znode=hadoop-ha";
     for (command, expected) in [("check", 3), ("run", 2)] {
-        let (_, said, status) =
+        let (_, output, status) =
             outcome(&[command, "builtin/architectures/stock-qjm.toml", "--set", relative]);
-        assert!(status == expected && said.contains("begins with /"), "{said}");
+        assert!(status == expected && output.contains("begins with /"), "{output}");
     }
 }

@@ -1,24 +1,20 @@
-//! Impala: what its source says of a pair of statestoreds, as shares of runs.
-//!
-//! Here: how often the daemons can tell the standby in time; how often a dead statestored holds up
-//! queries.
-//! Never here: spans that hold in every run (`scenarios/cases/impala`).
-//! Modelled on: reference/impala-hms.md 1.8, G4 and G5.
+//! Tests probabilistic behaviour derived from Impala's source, such as how often a standby
+//! statestored takes over.
 
 use std::collections::BTreeSet;
 
 use hadr::engine::time::SimDuration;
-use hadr::history::{Fact, NoteName};
+use hadr::history::{EventName, HistoryEvent};
 use hadr::runner::record::Record;
 use hadr::runner::{Watch, Watched};
 
 use crate::phases::run;
-use crate::runs::Case;
+use crate::test_support::Case;
 use crate::theory::{seconds, z};
 
 const RUNS: u64 = 80;
 
-/// In how many runs the standby takes over.
+/// The number of runs in which the standby takes over.
 fn takes_over(case: &str) -> usize {
     let took = |record: &Record| {
         record.moments.iter().any(|moment| moment.name == "statestore/takes-over")
@@ -26,19 +22,19 @@ fn takes_over(case: &str) -> usize {
     (0..RUNS).map(|seed| run(&format!("impala/{case}"), &[], seed)).filter(took).count()
 }
 
-/// One daemon can say for U(0, 5 s) that it misses the active statestored, and is asked once a
-/// second: it does in nine runs of ten. 80 runs give 72 +- 2.7.
+/// A daemon can report the loss of the active statestored for U(0, 5 s) and is polled once a
+/// second, so it succeeds in 90 % of runs: 72 ± 2.7 of 80.
 #[test]
-fn a_single_daemon_often_cannot_tell_the_standby_in_time() {
+fn single_daemon_sometimes_misses_takeover_window() {
     let took = takes_over("statestored-kill-one-daemon");
     assert!((61..=79).contains(&took), "{took} of {RUNS}");
 }
 
-/// G4. The first pass takes over if most of n subscribers could tell: P(Bin(n, 0.9) > n / 2). That
-/// is over 99 % for five and from seven on; six need four, and have 98.4 %.
+/// The first pass takes over if a majority of the n subscribers report the loss: P(Bin(n, 0.9) > n
+/// / 2). That exceeds 99 % for n = 5 and n >= 7. Six subscribers need four, which gives 98.4 %.
 #[test]
 #[ignore = "long: `.ci/long` runs it"]
-fn with_more_daemons_a_standby_takes_over_in_time_as_often_as_the_binomial_says() {
+fn statestore_takeover_rate_is_binomial() {
     const RUNS: u32 = 1_000;
     for (daemons, share) in [(2, 0.81), (5, 0.991_44), (6, 0.984_15), (9, 0.999_11_f64)] {
         let daemons = format!("topology.roles.impalad={daemons}");
@@ -46,9 +42,10 @@ fn with_more_daemons_a_standby_takes_over_in_time_as_often_as_the_binomial_says(
         let case = Case::load("impala/statestored-kill-one-daemon", &sets).expect("a case");
         let in_time = |record: Record| {
             let onset = record.faults[0].at.expect("it struck");
-            let mut taken = record.moments.iter().filter(|one| one.name == "statestore/takes-over");
+            let mut taken =
+                record.moments.iter().filter(|event| event.name == "statestore/takes-over");
             // The 30 s count from the last heartbeat, up to a second before the death.
-            f64::from(taken.any(|one| (29.0..33.0).contains(&seconds(one.at.since(onset)))))
+            f64::from(taken.any(|event| (29.0..33.0).contains(&seconds(event.at.since(onset)))))
         };
         let found: Vec<f64> = (0..RUNS).map(|seed| in_time(case.run(seed.into()))).collect();
         let z = z(&found, share, (share * (1.0 - share)).sqrt());
@@ -57,9 +54,10 @@ fn with_more_daemons_a_standby_takes_over_in_time_as_often_as_the_binomial_says(
     }
 }
 
-/// Searches found both: a call over the connection to an old address, a term that ran backwards.
+/// Regression tests from fuzzing: a call on a connection to an old address, and a term that
+/// decreased.
 #[test]
-fn a_new_address_and_a_clock_that_is_set_back_break_nothing() {
+fn impala_tolerates_address_change_and_clock_jump() {
     for faults in [
         "fault=[{kind='new-address',target='impalad2',at='0s',for='1ms'}]",
         "fault=[{kind='clock-jump',target='statestored1',at='0s',by='-5m'},
@@ -70,28 +68,28 @@ fn a_new_address_and_a_clock_that_is_set_back_break_nothing() {
 }
 
 #[test]
-fn a_catalogd_shows_old_definitions_only_if_it_never_heard_that_it_was_deposed() {
-    let broken = |sets: &[&str]| {
+fn catalogd_is_stale_only_after_missed_demotion() {
+    let violated = |sets: &[&str]| {
         let record = run("impala/catalogd-deposed-unawares", sets, 0);
         BTreeSet::from_iter(record.violations.iter().map(|found| found.property))
     };
-    assert_eq!(broken(&[]), BTreeSet::from(["session/monotone"]));
-    assert_eq!(broken(&["fault.0.for=50s"]), BTreeSet::new());
+    assert_eq!(violated(&[]), BTreeSet::from(["session/monotone"]));
+    assert_eq!(violated(&["fault.0.for=50s"]), BTreeSet::new());
 }
 
-/// Each thread of a Hive client changes a table of its own, whatever the others have heard.
+/// Each Hive client thread alters its own table, independently of what other threads have seen.
 #[test]
-fn threads_that_change_tables_at_once_are_sessions_of_their_own() {
+fn concurrent_hive_threads_are_separate_sessions() {
     let sets = ["workload.1.threads=8", "workload.1.pace=\"50ms\"", "run.horizon=1m"];
     let record = run("impala/hive-changes-tables", &sets, 0);
     assert_eq!(record.violations, []);
 }
 
-/// A pool for one query, which runs in three quarters of the time. Whoever has been told of it when
-/// the statestored dies lets nobody in until he registers anew, 29 to 35 s later; then the queues
-/// move. If nobody has been told of any, all go on.
+/// The pool admits one query and is busy 75 % of the time. A daemon that sees it as full when the
+/// statestored dies admits nothing until it re-registers, 29 to 35 s later. If no daemon sees it as
+/// full, there is no outage.
 #[test]
-fn a_pool_that_was_full_when_the_statestored_died_stays_full_for_half_a_minute() {
+fn full_pool_stays_full_until_reregistration() {
     let outage = |seed| {
         let record = run("impala/admission-without-statestored", &[], seed);
         record.services[0].measure.rto.span()
@@ -102,25 +100,25 @@ fn a_pool_that_was_full_when_the_statestored_died_stays_full_for_half_a_minute()
     assert!(outages.iter().all(|outage| (least..most).contains(outage)), "{outages:?}");
 }
 
-/// After a cut two statestoreds are active for a while. A daemon that registers anew with the one
-/// that then gives way goes on listening to it, and does not hear that another daemon is gone: its
-/// queries wait for that one until their calls time out.
+/// After a partition, two statestoreds are briefly active. A daemon that re-registers with the one
+/// that steps down stays subscribed to it and misses later daemon failures, so its queries wait for
+/// RPC timeouts.
 #[test]
-fn daemons_go_on_listening_to_a_standby_after_a_cut() {
+fn daemons_stay_subscribed_to_standby_after_partition() {
     let faults = r#"fault=[{ kind = "cut", target = "site:east", from = "site:west", at = "0s",
                              for = "50s" },
                            { kind = "power-loss", target = "impalad1", at = "4m", for = "1h" }]"#;
     let sets = ["run.horizon=11m", faults];
     let case = Case::load("impala/two-active-statestores", &sets).expect("a committed scenario");
-    let blacklists = NoteName::named("impala/blacklists");
-    let is_deaf = |seed: &u64| {
+    let blacklists = EventName::named("impala/blacklists");
+    let misses_failure = |seed: &u64| {
         let watch = Watch { history: true, ..Watch::default() };
         let Watched { record, history, .. } = case.open(*seed, watch).finish_watched();
         let death = record.faults[1].at.expect("it struck");
         let late = death + SimDuration::from_secs(290);
         history.iter().filter(|entry| late < entry.at).any(|entry| {
-            matches!(Fact::read(&entry.note), Some(Fact::Noted { name, .. }) if name == blacklists)
+            matches!(HistoryEvent::read(&entry.note), Some(HistoryEvent::Noted { name, .. }) if name == blacklists)
         })
     };
-    assert!((0..4).any(|seed| is_deaf(&seed)));
+    assert!((0..4).any(|seed| misses_failure(&seed)));
 }

@@ -1,16 +1,14 @@
-//! Keys: every row against the default files of the releases.
+//! Checks the defaults, names and sweep ranges of configuration keys.
 //!
-//! Here: stock values, uniqueness, sweep ranges.
-//! Never here: what a key does to a model.
-//! Modelled on: tests/data/hadoop-defaults.tsv, taken from hdfs-default.xml and core-default.xml.
+//! `tests/data/hadoop-defaults.tsv` is taken from hdfs-default.xml and core-default.xml.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use hadr::clients::hadoop_ipc_keys::{self, HADOOP_3_3, HADOOP_3_4};
-use hadr::engine::config::{Key, Profile, Unit, parse_span};
+use hadr::engine::config::{Key, Profile, Unit, parse_duration};
 use hadr::systems::{hdfs, zookeeper};
 
-/// Keys that the default files do not list: their stock values stand in the sources.
+/// Keys whose defaults appear only in the upstream source code.
 const SOURCE_ONLY: &[&str] = &[
     "dfs.client.failover.observer.auto-msync-period",
     "dfs.client.failover.observer.probe.retry.period",
@@ -21,16 +19,16 @@ const SOURCE_ONLY: &[&str] = &[
     "distcp.max.maps", // `DistCpConstants.DEFAULT_MAPS`
 ];
 
-/// Where the code runs otherwise than the default file says (reference sheet, 1.5).
+/// Keys whose effective upstream value differs from the defaults file.
 const CODE_DIFFERS: &[(&str, Profile)] = &[("dfs.qjournal.parallel-read.num-threads", HADOOP_3_3)];
 
 fn hadoop_keys() -> impl Iterator<Item = &'static dyn Key> {
     hdfs::keys::ALL.iter().chain(hadoop_ipc_keys::ALL).copied()
 }
 
-fn normal(key: &dyn Key, text: &str) -> String {
+fn normalise(key: &dyn Key, text: &str) -> String {
     match key.unit() {
-        unit @ (Unit::Millis | Unit::Secs) => parse_span(text, Some(unit)).unwrap().to_string(),
+        unit @ (Unit::Millis | Unit::Secs) => parse_duration(text, Some(unit)).unwrap().to_string(),
         Unit::Bytes | Unit::Mebibytes | Unit::Plain => {
             let number = text.strip_suffix('f').filter(|n| n.starts_with(char::is_numeric));
             number.unwrap_or(text).to_string()
@@ -39,7 +37,7 @@ fn normal(key: &dyn Key, text: &str) -> String {
 }
 
 #[test]
-fn stock_values_are_those_of_the_default_files() {
+fn defaults_match_upstream_files() {
     let table = include_str!("../data/hadoop-defaults.tsv");
     let mut rows: BTreeMap<&str, [&str; 2]> = BTreeMap::new();
     for line in table.lines().skip(1) {
@@ -53,29 +51,29 @@ fn stock_values_are_those_of_the_default_files() {
             assert!(ours || SOURCE_ONLY.contains(&key.name()), "{} has no row", key.name());
             continue;
         };
-        for (profile, stock) in [HADOOP_3_3, HADOOP_3_4].into_iter().zip(*row) {
-            let absent = stock == "-" || stock.is_empty();
+        for (profile, default_text) in [HADOOP_3_3, HADOOP_3_4].into_iter().zip(*row) {
+            let absent = default_text == "-" || default_text.is_empty();
             if absent || CODE_DIFFERS.contains(&(key.name(), profile)) {
                 continue;
             }
             let ours = key.stock_text(profile);
-            let place = format!("{} in {}", key.name(), profile.0);
-            assert_eq!(normal(key, &ours), normal(key, stock), "{place}");
+            let context = format!("{} in {}", key.name(), profile.0);
+            assert_eq!(normalise(key, &ours), normalise(key, default_text), "{context}");
         }
     }
 }
 
 #[test]
-fn a_sample_ensemble_ticks_every_two_seconds() {
-    let stock = |name: &str| {
+fn zookeeper_defaults_match_sample_config() {
+    let default_text = |name: &str| {
         let key = zookeeper::keys::ALL.iter().find(|key| key.name() == name).unwrap();
         key.stock_text(zookeeper::keys::ZOOKEEPER_3_8)
     };
-    assert_eq!(["tickTime", "initLimit", "syncLimit"].map(stock), ["2000", "10", "5"]);
+    assert_eq!(["tickTime", "initLimit", "syncLimit"].map(default_text), ["2000", "10", "5"]);
 }
 
 #[test]
-fn every_row_has_one_name_a_meaning_and_values_that_it_accepts() {
+fn keys_are_unique_described_and_valid() {
     let mut names = BTreeSet::new();
     for key in hadoop_keys().chain(zookeeper::keys::ALL.iter().copied()) {
         for name in [key.name()].iter().chain(key.deprecated()) {
@@ -83,20 +81,20 @@ fn every_row_has_one_name_a_meaning_and_values_that_it_accepts() {
         }
         assert!(key.meaning().ends_with('.') && !key.meaning().contains("  "), "{}", key.name());
         let (low, high) = key.sweep_text();
-        let stock = key.profiles().into_iter().map(|profile| key.stock_text(profile));
-        for text in stock.chain([low, high]) {
+        let default_text = key.profiles().into_iter().map(|profile| key.stock_text(profile));
+        for text in default_text.chain([low, high]) {
             assert_eq!(key.check(&text), Ok(()), "{} = {text}", key.name());
         }
     }
 }
 
 #[test]
-fn a_key_of_3_4_does_nothing_under_3_3() {
+fn hadoop_3_4_key_is_ignored_by_3_3() {
     let digests = |release: &str| {
         [1, 5].map(|handlers| {
             let profile = format!("config.hdfs.profile=\"hadoop-{release}\"");
             let handlers = format!("config.hdfs.dfs.journalnode.handler.count={handlers}");
-            let case = crate::runs::Case::load("nn-process-kill", &[&profile, &handlers]);
+            let case = crate::test_support::Case::load("nn-process-kill", &[&profile, &handlers]);
             case.expect("a committed case").run(0).digest
         })
     };

@@ -1,27 +1,27 @@
-//! Metastore: a connection to the database is lost or slow at each statement of a call.
+//! Drops or delays the database connection at each statement of a Metastore call.
 //!
-//! Here: what its client sees, beside what a client of Hive 4.0.1 saw.
-//! Never here: distributions (`fidelity`).
-//! Modelled on: docs/findings/stuck-session.sh.
+//! Results are compared with Hive 4.0.1, as measured by docs/findings/stuck-session.sh.
 
 use hadr::oracle::Gap;
 use hadr::runner::record::Rto;
 
-use crate::runs::Case;
+use crate::test_support::Case;
 
-/// What a client sees who makes tables and reads them back.
+/// The failures seen by a client that creates tables and reads them back.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Seen {
+enum ClientOutcome {
     Nothing,
     OneFailure,
     OnlyFailures,
 }
 
-/// Of a create and a read, their answers too. At this pace no pool tests a connection.
+/// Requests and responses in one create and one read. At this rate, no pool validates its
+/// connection.
 const MESSAGES: u32 = 2 * 29;
 
-/// For each message in turn; equal neighbours are one, as a message stands for several statements.
-fn simulated(more: &[&str]) -> Vec<Seen> {
+/// The outcome of dropping each message in turn. Equal neighbours are merged, because one message
+/// represents several statements.
+fn simulated(more: &[&str]) -> Vec<ClientOutcome> {
     let seen = |nth| {
         let fault = format!(
             "fault=[{{ kind = 'message-lost', target = 'hms1', from = 'db1', message = 'any', \
@@ -37,9 +37,9 @@ fn simulated(more: &[&str]) -> Vec<Seen> {
         let record = case.run(0);
         assert!(record.faults[0].at.is_some(), "message {nth} never came");
         match record.services[0].measure.failed {
-            0 => Seen::Nothing,
-            1 => Seen::OneFailure,
-            _ => Seen::OnlyFailures,
+            0 => ClientOutcome::Nothing,
+            1 => ClientOutcome::OneFailure,
+            _ => ClientOutcome::OnlyFailures,
         }
     };
     let mut all = Vec::from_iter((1..MESSAGES).step_by(2).map(seen));
@@ -48,15 +48,15 @@ fn simulated(more: &[&str]) -> Vec<Seen> {
 }
 
 #[test]
-fn a_lost_connection_does_at_each_statement_what_it_did_to_a_real_metastore() {
+fn lost_connection_matches_real_metastore() {
     const COMMIT: usize = 55;
     let lines = include_str!("../data/fidelity/cut-statements.tsv").lines();
     let seen = |(line, nth): (&str, usize)| match Vec::from_iter(line.split('\t'))[3..5] {
-        ["ok", "ok"] => Seen::Nothing,
-        // The table was made; the script had cut a connection of the second pool too.
-        ["AlreadyExistsException", "ok"] if nth < COMMIT => Seen::Nothing,
-        [_, "ok"] => Seen::OneFailure,
-        _ => Seen::OnlyFailures,
+        ["ok", "ok"] => ClientOutcome::Nothing,
+        // The table was created, but the script had also dropped a connection of the second pool.
+        ["AlreadyExistsException", "ok"] if nth < COMMIT => ClientOutcome::Nothing,
+        [_, "ok"] => ClientOutcome::OneFailure,
+        _ => ClientOutcome::OnlyFailures,
     };
     let lines = lines.filter(|line| line.starts_with("create_table") || line.starts_with("get"));
     let mut real = Vec::from_iter(lines.zip(1..).map(seen));
@@ -65,12 +65,14 @@ fn a_lost_connection_does_at_each_statement_what_it_did_to_a_real_metastore() {
 }
 
 #[test]
-fn no_session_of_the_mended_profile_is_stuck() {
-    assert!(!simulated(&["config.hive.profile=hive-4.0-mended"]).contains(&Seen::OnlyFailures));
+fn patched_metastore_has_no_stuck_sessions() {
+    assert!(
+        !simulated(&["config.hive.profile=hive-4.0-mended"]).contains(&ClientOutcome::OnlyFailures)
+    );
 }
 
 #[test]
-fn what_a_stuck_session_has_written_is_audited_all_the_same() {
+fn stuck_session_writes_are_audited() {
     for metastores in ["topology.roles.metastore=2", "topology.roles.metastore=0"] {
         let sets =
             [metastores, "config.hive.metastore.client.socket.lifetime=0", "run.horizon=90s"];
@@ -81,62 +83,63 @@ fn what_a_stuck_session_has_written_is_audited_all_the_same() {
     }
 }
 
-/// The look for its database gets over a broken connection; the read behind its commit does not.
-/// Real clients heard so after 2.1 to 2.5 s, in four of nine such failovers.
+/// The database lookup survives a broken connection, but the read after the commit does not. Real
+/// clients got this error after 2.1 to 2.5 s in four of nine such failovers.
 #[test]
-fn behind_a_quick_failover_a_new_table_is_said_to_exist_already() {
+fn fast_failover_causes_already_exists_error() {
     let faults = "fault=[{ kind = 'kill', target = 'db1', at = '0s', until = 'never' }, \
         { kind = 'admin', command = 'database-promote', arguments = ['db2'], at = '1ms' }]";
     let case = Case::load("metastore/base", &[faults, "workload.0.clients=1"]).expect("a case");
-    let is_told_so = |seed: &u64| {
+    let gets_error = |seed: &u64| {
         let measure = &case.run(*seed).services[0].measure;
         measure.failed == 1 && (2_000..3_000).contains(&measure.rto.span().as_millis())
     };
-    let told = (0..10).filter(is_told_so).count();
-    assert!(5 <= told, "{told} of 10");
+    let errors = (0..10).filter(gets_error).count();
+    assert!(5 <= errors, "{errors} of 10");
 }
 
-/// The longest silence of a lone client, in ms.
-fn silence_ms(sets: &[&str]) -> u64 {
+/// The longest gap between responses to a single client, in milliseconds.
+fn response_gap_ms(sets: &[&str]) -> u64 {
     let sets = [&["workload.0.clients=1"], sets].concat();
     let record = Case::load("metastore/base", &sets).expect("a case").run(0);
     record.services[0].measure.silences[0].as_millis()
 }
 
 #[test]
-fn a_far_database_costs_a_round_trip_for_each_statement_of_a_real_metastore() {
-    /// The three statements of the event, and each pool's test of its connection.
-    const UNSEEN: u64 = 5;
+fn database_round_trips_match_real_metastore() {
+    /// Three statements for the notification event, and one connection test per pool.
+    const EXTRA_ROUND_TRIPS: u64 = 5;
     let lines = include_str!("../data/fidelity/cut-statements.tsv").lines();
     let real = lines.filter(|line| line.starts_with("create_table") || line.starts_with("get"));
     let [near, far] = [50, 100].map(|ms| {
         let fault = format!(
             "fault=[{{ kind = 'delay', target = 'db1', by = '{ms}ms', at = '0s', for = '60s' }}]"
         );
-        silence_ms(&[&fault])
+        response_gap_ms(&[&fault])
     });
-    assert_eq!((far - near + 50) / 100, real.count() as u64 + UNSEEN);
+    assert_eq!((far - near + 50) / 100, real.count() as u64 + EXTRA_ROUND_TRIPS);
 }
 
-/// Each statement that a message stands for is answered at once, so one is always under way.
+/// The statements that one message represents run back to back, so one is always in flight.
 #[test]
-fn nobody_is_left_waiting_for_a_far_database_that_has_lost_its_power() {
+fn remote_database_power_loss_does_not_hang_calls() {
     for ms in (3_000..9_000).step_by(370) {
         let faults = format!(
             "fault=[{{ kind = 'delay', target = 'db1', by = '30ms', at = '0s', for = '10s' }}, \
             {{ kind = 'power-loss', target = 'db1', at = '{ms}ms', until = 'never' }}, \
             {{ kind = 'admin', command = 'database-promote', arguments = ['db2'], at = '10s' }}]"
         );
-        assert!(silence_ms(&[&faults]) < 25_000, "lost after {ms} ms");
+        assert!(response_gap_ms(&[&faults]) < 25_000, "lost after {ms} ms");
     }
 }
 
-/// Its pool asks after 1.2 and 2.0 s, counted from its next call.
+/// The pool tries to connect 1.2 and 2.0 s after the next call.
 #[test]
-fn who_connects_while_the_address_moves_waits_for_the_next_syn() {
+fn connect_during_vip_move_waits_for_syn_retry() {
     let faults = "fault=[{ kind = 'kill', target = 'db1', at = '0s', until = 'never' }, \
         { kind = 'admin', command = 'database-promote', arguments = ['db2'], at = '1900ms' }]";
-    let [at_once, slowly] = [0, 500]
-        .map(|ms| silence_ms(&[faults, &format!("config.mysql.hadr.database.address-move={ms}")]));
+    let [at_once, slowly] = [0, 500].map(|ms| {
+        response_gap_ms(&[faults, &format!("config.mysql.hadr.database.address-move={ms}")])
+    });
     assert!((at_once + 1_000).abs_diff(slowly) < 20, "{at_once} ms, {slowly} ms");
 }

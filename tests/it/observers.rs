@@ -1,13 +1,11 @@
-//! Observers: who asks a NameNode that is one for what, and what its readers can rely on.
+//! Tests request routing and read consistency with Observer NameNodes.
 //!
-//! Here: whole runs whose census or violations tell; what a check makes of an observer.
-//! Never here: what an `expect` block can say (`scenarios/cases/observer`).
-//! Modelled on: Hadoop's `TestObserverNode`, `TestConsistentReadsObserver`.
+//! Based on Hadoop's `TestObserverNode` and `TestConsistentReadsObserver`.
 
 use hadr::runner::{Record, Watch};
 
 use crate::cli::outcome;
-use crate::runs::Case;
+use crate::test_support::Case;
 
 const NO_FAULT: &str = "fault=[]";
 
@@ -33,7 +31,7 @@ fn violated(record: &Record) -> Vec<&str> {
 }
 
 #[test]
-fn an_observer_answers_reads_has_the_log_rolled_and_takes_images_that_it_does_not_make() {
+fn observer_serves_reads_rolls_log_and_receives_images() {
     let often = [
         NO_FAULT,
         "config.hdfs.dfs.namenode.checkpoint.period=20s",
@@ -47,20 +45,20 @@ fn an_observer_answers_reads_has_the_log_rolled_and_takes_images_that_it_does_no
 }
 
 #[test]
-fn an_observer_that_lags_holds_reads_and_refuses_them_when_it_is_too_far_behind() {
+fn lagging_observer_delays_or_rejects_reads() {
     let lags = [NO_FAULT, "config.hdfs.\"dfs.ha.tail-edits.period\"=2s"];
     let at_the_others = |record: &Record| reads_at(record, "nn") - reads_at(record, "nn3");
     let held = run("observer-dies", &lags);
     assert_eq!(violated(&held), [""; 0]);
-    // With less than a second for which it keeps a connection, any edit is too many.
-    let hasty = "config.core.ipc.client.connection.maxidletime=400";
-    let refused = run("observer-dies", &[lags[0], lags[1], hasty]);
+    // With a maximum idle time below one second, any lag is too much.
+    let short_idle = "config.core.ipc.client.connection.maxidletime=400";
+    let refused = run("observer-dies", &[lags[0], lags[1], short_idle]);
     assert_eq!(violated(&refused), [""; 0]);
     assert!(3 * at_the_others(&held) < at_the_others(&refused));
 }
 
 #[test]
-fn a_client_that_tells_no_state_is_sent_on_by_an_observer() {
+fn observer_rejects_client_without_state_id() {
     let plain = "config.hdfs.dfs.client.failover.proxy.provider=ConfiguredFailoverProxyProvider";
     let record = run("observer-dies", &[NO_FAULT, plain]);
     assert!(0 < reads_at(&record, "nn3"));
@@ -68,7 +66,7 @@ fn a_client_that_tells_no_state_is_sent_on_by_an_observer() {
 }
 
 #[test]
-fn a_client_that_always_syncs_reads_the_newest_state() {
+fn auto_msync_reads_latest_state() {
     let always = "config.hdfs.dfs.client.failover.observer.auto-msync-period=0";
     let record = run("observer-dies", &[NO_FAULT, always]);
     let of_first = |kind| sent(&record, kind, ["client1", "nn"]);
@@ -76,9 +74,10 @@ fn a_client_that_always_syncs_reads_the_newest_state() {
     assert_eq!(violated(&record), [""; 0]);
 }
 
-/// docs/upstream-bugs/README.md. Both followers are behind, and the promotion takes three seconds.
+/// See docs/upstream-bugs/README.md. The standby and observer both lag, and the promotion takes
+/// three seconds.
 #[test]
-fn an_msync_in_a_promotion_misses_the_last_edits_unless_that_is_mended() {
+fn unpatched_msync_during_promotion_is_stale() {
     let found = ["hadoop-3.4", "hadoop-3.4-mended"].map(|profile| {
         let sets = [
             &format!("config.hdfs.profile={profile}"),
@@ -98,8 +97,8 @@ fn an_msync_in_a_promotion_misses_the_last_edits_unless_that_is_mended() {
 }
 
 #[test]
-fn a_check_does_not_count_on_an_observer_to_take_over() {
+fn check_excludes_observers_from_failover() {
     let case = concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios/cases/observer/active-dies.toml");
-    let (told, ..) = outcome(&["check", case]);
-    assert!(told.contains("nn1 and nn2\n"), "{told}");
+    let (stdout, ..) = outcome(&["check", case]);
+    assert!(stdout.contains("nn1 and nn2\n"), "{stdout}");
 }

@@ -1,14 +1,12 @@
-//! Patroni: tags choose the successor that they choose in a real one.
+//! Checks that tags select the same successor as in Patroni 4.0.11 with PostgreSQL 15.
 //!
-//! Here: each row of tests/data/patroni_tags.tsv; who leads at first.
-//! Never here: how long it takes.
-//! Modelled on: Patroni 4.0.11 over PostgreSQL 15, by docs/findings/patroni_tags.py.
+//! docs/findings/patroni_tags.py produced `tests/data/patroni_tags.tsv`.
 
 use serde_json::{Map, Value};
 
-use crate::runs::Case;
+use crate::test_support::Case;
 
-/// From whom to whom the database goes when its primary is lost.
+/// The database failovers after the primary is lost, as (from, to) pairs.
 fn failovers(sets: &[String]) -> Vec<[String; 2]> {
     let plan = [
         "fault=[{ kind = 'power-loss', target = 'primary-database', at = '0s', until = 'never' }]",
@@ -17,11 +15,14 @@ fn failovers(sets: &[String]) -> Vec<[String; 2]> {
     ];
     let sets = Vec::from_iter(sets.iter().map(String::as_str).chain(plan));
     let all = Case::load("postgresql/base", &sets).expect("a case").run(0).failovers;
-    all.into_iter().filter(|one| one.resource == "database").map(|one| [one.from, one.to]).collect()
+    all.into_iter()
+        .filter(|failover| failover.resource == "database")
+        .map(|failover| [failover.from, failover.to])
+        .collect()
 }
 
 #[test]
-fn the_successor_is_that_of_a_real_patroni() {
+fn successor_matches_real_patroni() {
     let rows = Vec::from_iter(include_str!("../data/patroni_tags.tsv").lines().skip(1));
     for row in &rows {
         let [mode, db2, db3, successor] = Vec::from_iter(row.split('\t'))[..] else {
@@ -30,7 +31,9 @@ fn the_successor_is_that_of_a_real_patroni() {
         let mut sets = vec![format!("config.patroni.synchronous_mode={mode}")];
         for (name, tags) in [("db2", db2), ("db3", db3)] {
             let tags: Map<String, Value> = serde_json::from_str(tags).expect("an object");
-            sets.extend(tags.iter().map(|(tag, is)| format!("override.{name}.tags.{tag}={is}")));
+            sets.extend(
+                tags.iter().map(|(tag, value)| format!("override.{name}.tags.{tag}={value}")),
+            );
         }
         let real = Vec::from_iter((successor != "nobody").then_some(["db1", successor]));
         assert_eq!(failovers(&sets), real, "{row}");
@@ -39,6 +42,6 @@ fn the_successor_is_that_of_a_real_patroni() {
 }
 
 #[test]
-fn who_may_not_lead_is_not_the_first_primary_either() {
+fn nofailover_node_is_not_initial_primary() {
     assert_eq!(failovers(&["override.db1.tags.nofailover=true".to_string()]), [["db2", "db3"]]);
 }

@@ -1,9 +1,4 @@
-//! Phases: the parts of an outage, in their order, and which knob shortens which.
-//!
-//! Here: the order and sum of the six phases; for each a knob that shortens it, turned as on the
-//! command line.
-//! Never here: how a path is cut (`runner::finish`).
-//! Modelled on: DESIGN 3.6.
+//! Tests how an outage is divided into recovery phases, and which settings shorten each phase.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -18,7 +13,7 @@ use hadr::scenario::{Document, Vocabulary, load};
 use hadr::systems::Registry;
 
 use crate::cases::Disk;
-use crate::runs::Case;
+use crate::test_support::Case;
 
 const SERVICE: &str = "hdfs-meta-write";
 const PHASES: [&str; 6] =
@@ -26,10 +21,11 @@ const PHASES: [&str; 6] =
 
 pub(crate) fn run(case: &str, sets: &[&str], seed: u64) -> Record {
     let registry = Arc::new(Registry::builtin());
-    let words = Vocabulary::of(&registry);
+    let vocabulary = Vocabulary::of(&registry);
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("scenarios/cases/{case}.toml"));
     let sets: Vec<String> = sets.iter().map(|set| (*set).to_string()).collect();
-    let loaded = load(&path.to_string_lossy(), &sets, &Disk, &words).expect("a committed case");
+    let loaded =
+        load(&path.to_string_lossy(), &sets, &Disk, &vocabulary).expect("a committed case");
     let Document::Scenario(scenario) = loaded.document else { panic!("{case} has a topology") };
     let session = Session::open(Arc::new(*scenario), registry, seed, Watch::default());
     session.expect("a committed case can be built").finish()
@@ -61,7 +57,7 @@ fn at(phase: &str) -> usize {
 }
 
 #[test]
-fn the_phases_stand_in_order_and_sum_to_the_outage() {
+fn phases_are_ordered_and_sum_to_rto() {
     for case in ["nn-process-kill", "nn-host-power-loss"] {
         for seed in 0..6 {
             let record = run(case, &[], seed);
@@ -75,10 +71,10 @@ fn the_phases_stand_in_order_and_sum_to_the_outage() {
     }
 }
 
-/// Many calls hang on the dead host; whichever is answered last, its own time-out is what it
-/// waited for, not what other clients did meanwhile.
+/// Many calls hang on the dead host. The last to complete must be attributed to its own timeout,
+/// not to other clients' activity.
 #[test]
-fn a_call_that_hung_is_explained_by_its_own_time_out() {
+fn hung_call_is_attributed_to_own_timeout() {
     for seed in 0..12 {
         let record = run("nn-host-power-loss", &[], seed);
         let retry = writes(&record).phases.last().expect("there was an outage");
@@ -87,10 +83,10 @@ fn a_call_that_hung_is_explained_by_its_own_time_out() {
     }
 }
 
-/// A process that speaks to nobody has events all the time. Whoever takes the last event for a
-/// cause, as a kernel that answered with a reset once did, names one of them.
+/// An unrelated process produces events constantly, so it exposes code that takes the latest event
+/// as a cause, for example when the kernel sends a reset.
 #[test]
-fn a_bystander_is_the_cause_of_nothing() {
+fn unrelated_process_is_never_a_cause() {
     for name in
         ["data/disk-wiped", "metastore/metastore-kill", "metastore/lvs-metastore-power-loss"]
     {
@@ -100,20 +96,23 @@ fn a_bystander_is_the_cause_of_nothing() {
         let case = Case::load(name, &sets).expect("a committed case");
         let watched = case.open(0, Watch { trace: true, ..Watch::default() }).finish_watched();
         let trace = watched.trace.expect("it was watched for");
-        let is_its = |step: &Step| trace.lanes[step.lane].role == "phold" && step.kind == "timer";
+        let is_bystander =
+            |step: &Step| trace.lanes[step.lane].role == "phold" && step.kind == "timer";
         assert!(
-            trace.steps.iter().any(is_its) && trace.steps.iter().any(|one| one.name == "reset")
+            trace.steps.iter().any(is_bystander)
+                && trace.steps.iter().any(|step| step.name == "reset")
         );
-        for step in trace.steps.iter().filter(|step| !is_its(step)) {
+        for step in trace.steps.iter().filter(|step| !is_bystander(step)) {
             let causes = [step.cause, step.gate].map(|event| trace.step(event));
-            assert!(!causes.into_iter().flatten().any(is_its), "{name}: {step:?}");
+            assert!(!causes.into_iter().flatten().any(is_bystander), "{name}: {step:?}");
         }
     }
 }
 
-/// Whoever asks again and again is not to blame for a cut, nor a protocol for a lack of power.
+/// Time during a partition or power loss is attributed to the fault, not to retries or the
+/// protocol.
 #[test]
-fn while_a_fault_lasts_the_time_is_the_faults() {
+fn fault_duration_counts_as_repair() {
     for kind in ["cut", "silence", "power-loss"] {
         let fault =
             format!(r#"fault=[{{kind="{kind}",target="namenode",pick="all",at="1s",for="5m"}}]"#);
@@ -130,11 +129,11 @@ fn while_a_fault_lasts_the_time_is_the_faults() {
 
 #[test]
 #[ignore = "long: `.ci/long` runs it"]
-fn shortening_a_timer_shortens_the_phase_that_bears_its_name() {
+fn shorter_timer_shortens_its_phase() {
     const KILL: &str = "nn-process-kill";
     const POWER: &str = "nn-host-power-loss";
-    // Case, phase, knob, and by what share of itself the phase must shrink at least, in percent.
-    let knobs = [
+    // Case, phase, setting, and the minimum reduction of the phase in percent.
+    let settings = [
         (KILL, "detection", "hdfs.ha.health-monitor.check-interval.ms=200", 60),
         (POWER, "detection", "hdfs.ha.zookeeper.session-timeout.ms=5000", 30),
         (POWER, "fencing", "core.ipc.client.connect.timeout=5000", 70),
@@ -145,36 +144,38 @@ fn shortening_a_timer_shortens_the_phase_that_bears_its_name() {
         (KILL, "promotion", "hdfs.hadr.namenode.quota-fixed=0ms", 10),
         (KILL, "journal recovery", "hdfs.hadr.namenode.init-journals=0ms", 40),
     ];
-    let stock = BTreeMap::from([KILL, POWER].map(|case| (case, means(case, &[]))));
-    for (case, phase, knob, percent) in knobs {
-        let stock = stock[case][at(phase)];
-        let tuned = means(case, &[&format!("config.{knob}")])[at(phase)];
-        let most = stock.scaled(100 - percent, 100);
-        assert!(tuned <= most, "{case}, {phase}: {stock} s, with {knob} {tuned} s");
+    let baseline = BTreeMap::from([KILL, POWER].map(|case| (case, means(case, &[]))));
+    for (case, phase, setting, percent) in settings {
+        let baseline = baseline[case][at(phase)];
+        let tuned = means(case, &[&format!("config.{setting}")])[at(phase)];
+        let most = baseline.scaled(100 - percent, 100);
+        assert!(tuned <= most, "{case}, {phase}: {baseline} s, with {setting} {tuned} s");
     }
 }
 
-/// The disks of the journals are in the two phases that write to them.
+/// JournalNode disk latency shows in the two phases that write to those disks.
 #[test]
-fn a_slow_disk_lengthens_recovery_and_promotion() {
-    let stock = means("nn-process-kill", &[]);
+fn slow_disk_lengthens_recovery_and_promotion() {
+    let baseline = means("nn-process-kill", &[]);
     let slow = means("nn-process-kill", &["disk.sync_min=10ms"]);
     for phase in ["journal recovery", "promotion"] {
-        let (stock, slow) = (stock[at(phase)], slow[at(phase)]);
-        assert!(stock + SimDuration::from_millis(8) < slow, "{phase}: {stock} s, {slow} s");
+        let (baseline, slow) = (baseline[at(phase)], slow[at(phase)]);
+        assert!(baseline + SimDuration::from_millis(8) < slow, "{phase}: {baseline} s, {slow} s");
     }
 }
 
-/// The last request that is late was made a second before the end, and tells only of that second.
+/// The last late request starts a second before the stall ends, so its own path covers only that
+/// second.
 #[test]
-fn a_stall_under_an_open_load_is_one_repair() {
+fn open_loop_stall_is_one_repair_phase() {
     for (design, kind, target, secs) in [
         ("hdfs-ha", "freeze", "journalnode", 15),
         ("hdfs-ha", "disk-stall", "active-namenode", 15),
         ("zookeeper", "stop", "zk-majority", 3),
     ] {
-        let whom = format!("target = '{target}', pick = 'all'");
-        let fault = format!("fault=[{{ kind = '{kind}', {whom}, at = '0s', for = '{secs}s' }}]");
+        let selection = format!("target = '{target}', pick = 'all'");
+        let fault =
+            format!("fault=[{{ kind = '{kind}', {selection}, at = '0s', for = '{secs}s' }}]");
         let record = run(&format!("../fuzz/{design}"), &[&fault], 1);
         let writes = record.services.iter().find(|service| service.name.ends_with("-write"));
         let ServiceRecord { phases, measure, .. } = writes.expect("somebody writes");
@@ -185,9 +186,9 @@ fn a_stall_under_an_open_load_is_one_repair() {
     }
 }
 
-/// Two thirds of a session's 10 s, although each request arms the timer anew.
+/// The timeout is two thirds of the 10 s session, although each request re-arms the timer.
 #[test]
-fn a_time_out_of_zookeepers_client_counts_from_the_last_that_it_heard() {
+fn zookeeper_read_timeout_counts_from_last_response() {
     let fault = "fault=[{ kind = 'disk-stall', target = 'zk-majority', at = '0s', for = '15s' }]";
     let record = run("../fuzz/zookeeper", &[fault], 1);
     let writes = record.services.iter().find(|service| service.name == "zk-write");
@@ -196,9 +197,9 @@ fn a_time_out_of_zookeepers_client_counts_from_the_last_that_it_heard() {
     assert!(6_000 < waited.as_millis(), "{waited} s");
 }
 
-/// A minute before a full disk, of which a lock's time-out takes 50 s; 10 s for a lost replica.
+/// A full disk blocks for a minute, including a 50 s lock timeout. A lost replica blocks for 10 s.
 #[test]
-fn what_a_database_holds_back_is_no_retry_of_a_client() {
+fn database_wait_is_not_client_retry() {
     for (case, secs) in [("database-disk-full", 55..60), ("semi-synchronous-replica-lost", 9..11)] {
         let record = run(&format!("metastore/{case}"), &[], 1);
         let ddl = record.services.iter().find(|service| service.name == "hms-ddl");

@@ -1,4 +1,4 @@
-//! A program over the pipe is the user's input: its mistakes are neither a pass nor a bug of ours.
+//! Tests external programs connected by a pipe. Their failures must be reported as bad input.
 
 use std::process::{Command, Stdio};
 use std::sync::{Arc, OnceLock};
@@ -9,18 +9,18 @@ use hadr::history::ResourceName;
 use hadr::oracle::{Gap, Verdict};
 use hadr::runner::{Session, Watch};
 use hadr::scenario::{Document, Vocabulary, load};
-use hadr::systems::piped::{Piped, ProgramFailed, Surroundings};
+use hadr::systems::piped::{Piped, PipedOptions, ProgramFailed};
 use hadr::systems::{Registry, RoleSpec, System};
 
 use crate::cases::Disk;
 use crate::examples::my_controller::MINE;
-use crate::runs::Case;
+use crate::test_support::Case;
 
 const DESIGN: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/examples/my_controller/python.toml");
 
-struct Mute;
+struct EmptyInterface;
 
-impl hadr::engine::Interface for Mute {
+impl hadr::engine::Interface for EmptyInterface {
     const NAME: &'static str = "Mute";
     type Message = ();
     fn kind((): &()) -> &'static str {
@@ -34,10 +34,14 @@ impl hadr::engine::Interface for Mute {
 fn shell(script: &str) -> Box<dyn Process> {
     let command = ["sh", "-c", script].map(str::to_string).to_vec();
     let resources = [("lease".to_string(), ResourceName(0))].into_iter().collect();
-    Box::new(Piped::<Mute>::new(Surroundings { command, resources, ..Surroundings::default() }))
+    Box::new(Piped::<EmptyInterface>::new(PipedOptions {
+        command,
+        resources,
+        ..PipedOptions::default()
+    }))
 }
 
-/// A role whose program answers every input with these wishes.
+/// A role whose program responds to every input with these effects.
 macro_rules! saying {
     ($name:literal, $wishes:literal) => {
         RoleSpec {
@@ -60,7 +64,8 @@ const PROGRAMS: &[RoleSpec] = &[
     saying!("idles", ""),
     RoleSpec {
         name: "begets",
-        // A child that outlives it says so to the pipe; without writers that has its end.
+        // A surviving child writes to the FIFO. Once all writers are gone, the reader sees end of
+        // file.
         build: |_, _| {
             let fifo = FIFO.get().expect("its test has made one");
             let child = format!("exec 3>'{fifo}'; (sleep 60; echo alive >&3) &");
@@ -80,18 +85,21 @@ fn as_server(role: &str) -> String {
 }
 
 #[test]
-fn a_program_that_fails_is_bad_input_and_what_it_was_told_is_said() {
+fn failing_program_is_reported_with_its_input() {
     let folder = tempfile::tempdir().expect("a folder");
-    for (role, said) in [
+    for (role, expected) in [
         ("ends", &["false` failed: it exited", "false` failed: cannot write to its"][..]),
         ("sleeps", &["exceeds the limit"]),
         ("misspells", &["unknown connection \"keper\""]),
     ] {
         let fuzz = Fuzz::of(DESIGN).with(SYSTEM).set(&as_server(role)).findings_in(folder.path());
         let found = fuzz.runs(1).check();
-        let Err(Finding::BadInput(why)) = found else { panic!("{role}: {found:?}") };
-        assert!(why.starts_with("the program `sh -c ") && why.contains("last input: {"), "{why}");
-        assert!(said.iter().any(|cause| why.contains(cause)), "{why}");
+        let Err(Finding::BadInput(error)) = found else { panic!("{role}: {found:?}") };
+        assert!(
+            error.starts_with("the program `sh -c ") && error.contains("last input: {"),
+            "{error}"
+        );
+        assert!(expected.iter().any(|cause| error.contains(cause)), "{error}");
     }
 }
 
@@ -105,7 +113,7 @@ fn open(role: &str) -> Session {
 }
 
 #[test]
-fn a_program_that_spins_or_answers_a_fork_otherwise_is_given_up() {
+fn aborts_spinning_or_nondeterministic_program() {
     let at = |s| SimTime::START + SimDuration::from_secs(s);
     let forked = |role| {
         let ended = std::panic::catch_unwind(|| {
@@ -116,12 +124,12 @@ fn a_program_that_spins_or_answers_a_fork_otherwise_is_given_up() {
         ended.map_err(|cause| cause.downcast::<ProgramFailed>().expect("its own failure").0)
     };
     assert_eq!(forked("ticks"), Ok(()));
-    assert!(forked("spins").is_err_and(|why| why.contains("timers of 0 ms in a row")));
-    assert!(forked("names-its-pid").is_err_and(|why| why.contains("not deterministic")));
+    assert!(forked("spins").is_err_and(|error| error.contains("timers of 0 ms in a row")));
+    assert!(forked("names-its-pid").is_err_and(|error| error.contains("not deterministic")));
 }
 
 #[test]
-fn what_a_program_has_started_ends_with_it() {
+fn program_children_are_terminated() {
     let folder = crate::cli::Folder::new();
     let fifo = FIFO.get_or_init(|| folder.path("fifo").display().to_string());
     assert!(Command::new("mkfifo").arg(fifo).status().is_ok_and(|made| made.success()));
@@ -131,13 +139,16 @@ fn what_a_program_has_started_ends_with_it() {
 }
 
 #[test]
-fn who_never_serves_does_not_pass() {
+fn idle_program_is_inconclusive() {
     let what = "lease-write never served a request".to_string();
     assert_eq!(open("idles").finish().verdict(), Verdict::Inconclusive(vec![Gap::Unseen { what }]));
 }
 
 #[test]
-fn two_programs_that_acknowledge_one_position_break_a_property() {
-    let broken = open("boasts").finish().violations;
-    assert!(broken.iter().any(|one| one.property.starts_with("log/")), "{broken:?}");
+fn conflicting_program_acks_are_a_violation() {
+    let violations = open("boasts").finish().violations;
+    assert!(
+        violations.iter().any(|violation| violation.property.starts_with("log/")),
+        "{violations:?}"
+    );
 }

@@ -1,15 +1,11 @@
-//! Progress: what somebody sees who waits for a campaign at a terminal.
-//!
-//! Here: the bar, behind a pseudo-terminal of `script`(1).
-//! Never here: results.
-//! Modelled on: -
+//! Tests the progress bar in a pseudo-terminal provided by `script`(1).
 
 use std::process::Command;
 
 use crate::cli::{Folder, KILL, SMALL};
 
 #[test]
-fn a_terminal_is_told_how_many_runs_are_done_and_how_long_the_rest_takes() {
+fn progress_bar_shows_count_and_eta() {
     let folder = Folder::new();
     let file = folder.file("small.toml", &format!("{SMALL}{KILL}"));
     let (hadr, out) = (env!("CARGO_BIN_EXE_hadr"), folder.path("out"));
@@ -27,7 +23,7 @@ fn a_terminal_is_told_how_many_runs_are_done_and_how_long_the_rest_takes() {
     }
     let quiet = shown("--quiet");
     assert!(!quiet.contains("remaining"), "{quiet}");
-    let told = shown("");
-    let (_, rest) = told.split_once("/40 runs, ").unwrap_or_else(|| panic!("no bar: {told}"));
-    assert!(rest.starts_with(char::is_numeric) && rest.contains("s remaining"), "{told}");
+    let normal = shown("");
+    let (_, rest) = normal.split_once("/40 runs, ").unwrap_or_else(|| panic!("no bar: {normal}"));
+    assert!(rest.starts_with(char::is_numeric) && rest.contains("s remaining"), "{normal}");
 }

@@ -1,17 +1,15 @@
-//! Shared edits: `-initializeSharedEdits` ends as it did on a real cluster.
-//!
-//! Here: on either NameNode, with and without a failover since the last checkpoint.
-//! Never here: how long it takes.
-//! Modelled on: docs/findings/shared_edits.py.
+//! Checks `-initializeSharedEdits` against the real outcomes recorded by
+//! docs/findings/shared_edits.py.
 
 use hadr::engine::time::{SimDuration, SimTime};
 use hadr::history::Role;
 use hadr::runner::{Record, Watch};
 
-use crate::runs::Case;
+use crate::test_support::Case;
 
-/// The tool is run on whoever had a role when the disks were lost, and says that all is well.
-fn filled_from(role: Role, after_a_failover: bool) -> Record {
+/// Runs the command on the NameNode that had `role` when the disks were wiped, and asserts that it
+/// succeeds.
+fn initialise_from(role: Role, after_a_failover: bool) -> Record {
     let failover = "{kind='kill',target='active-namenode',at='0s',for='10s'},";
     let case = |name: &str| {
         let faults = format!(
@@ -37,19 +35,19 @@ fn lost(record: &Record) -> u64 {
 }
 
 #[test]
-fn journals_are_filled_with_what_one_namenode_has_written_itself() {
-    let right = filled_from(Role::Active, false);
+fn shared_edits_contain_only_local_edits() {
+    let right = initialise_from(Role::Active, false);
     assert_eq!(right.violations, []);
     assert!(right.services.iter().all(|service| !service.measure.rto.censored()));
-    // Twenty writes a second: of all 90 s, and of the 30 s since the failover.
-    let lost = [false, true].map(|failover| lost(&filled_from(Role::Standby, failover)));
+    // Twenty writes per second, for all 90 s or for the 30 s since the failover.
+    let lost = [false, true].map(|failover| lost(&initialise_from(Role::Standby, failover)));
     assert!((1_600..2_000).contains(&lost[0]) && (450..750).contains(&lost[1]), "{lost:?}");
-    let exits = format!("{:?}", filled_from(Role::Active, true).exits);
+    let exits = format!("{:?}", initialise_from(Role::Active, true).exits);
     assert!(exits.contains("a gap in the edit log"), "{exits}");
 }
 
 #[test]
-fn a_segment_of_several_batches_is_copied_whole() {
+fn copies_multi_batch_segment_completely() {
     let sets = ["workload.0.rate=60/s"];
     let record = Case::load("journals-filled-again", &sets).expect("a committed scenario").run(0);
     assert!(record.moments.iter().any(|moment| moment.name == "nn/shared-edits-initialized"));

@@ -1,9 +1,7 @@
-//! Sites: what a copy that is made now and then loses, against the law of periodic copies.
+//! Checks data loss under periodic replication, statistically and write by write.
 //!
-//! Here: ages of losses over many runs; one loss predicted record by record.
-//! Never here: how long people take (cases).
-//! Modelled on: renewal theory: a run that begins each `P` and takes `c` loses what came in a span
-//! that is uniform between `c` and `c + P`.
+//! By renewal theory, a copy that starts every `P` and takes `c` gives an RPO that is uniform
+//! between `c` and `c + P`.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -11,35 +9,35 @@ use std::sync::Arc;
 use hadr::campaign::pool::Pool;
 use hadr::engine::id::ProcessId;
 use hadr::engine::time::{SimDuration, SimTime};
-use hadr::history::{Fact, NoteName};
+use hadr::history::{EventName, HistoryEvent};
 use hadr::runner::{Session, Watch, Watched};
 use hadr::scenario::{Document, Loaded, Scenario, Vocabulary, load};
 use hadr::systems::Registry;
 
 use crate::cases::Disk;
-use crate::runs::Case;
+use crate::test_support::Case;
 
-/// A second site to which a rule moves the users, and the loss of the first.
+/// Loads a site-loss case with automatic site failover.
 fn site_loss(case: &str, sets: &[&str]) -> (Arc<Scenario>, Arc<Registry>) {
     let registry = Arc::new(Registry::builtin());
-    let words = Vocabulary::of(&registry);
+    let vocabulary = Vocabulary::of(&registry);
     let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios");
     let path = format!("{folder}/cases/{case}.toml");
-    let rule = ["config.sites.hadr.site-failover.people=false"];
-    let sets: Vec<String> = sets.iter().chain(&rule).map(|set| (*set).to_string()).collect();
-    match load(&path, &sets, &Disk, &words) {
+    let automatic = ["config.sites.hadr.site-failover.people=false"];
+    let sets: Vec<String> = sets.iter().chain(&automatic).map(|set| (*set).to_string()).collect();
+    match load(&path, &sets, &Disk, &vocabulary) {
         Ok(Loaded { document: Document::Scenario(scenario), .. }) => {
             (Arc::new(*scenario), registry)
         }
         Ok(_) => panic!("it has a topology"),
-        Err(complaint) => panic!("{complaint}"),
+        Err(diagnostic) => panic!("{diagnostic}"),
     }
 }
 
-/// Golden scenario G16: a copy each 15 minutes that takes 4 loses 11.5 on average, 19 at most.
+/// A copy that starts every 15 minutes and takes 4 loses 11.5 minutes on average and 19 at most.
 #[test]
 #[ignore = "long: `.ci/long` runs it"]
-fn a_periodic_copy_loses_half_its_interval_and_its_duration() {
+fn periodic_copy_rpo_matches_theory() {
     const RUNS: u32 = 60;
     let (scenario, registry) = site_loss("sites/golden-g16-periodic-copy", &[]);
     let pool = Pool::of(None);
@@ -54,17 +52,18 @@ fn a_periodic_copy_loses_half_its_interval_and_its_duration() {
     });
     let ages = ages.expect("no panic");
     let mean = ages.iter().sum::<u64>() / u64::from(RUNS);
-    // One spread is 260 s, that of the mean 34: four of them to both sides of 690 s.
+    // The standard deviation is 260 s and the standard error 34 s. Allow four standard errors
+    // around 690 s.
     assert!((555..=825).contains(&mean), "{mean} s");
     let (least, most) = (ages.iter().min(), ages.iter().max());
     println!("{mean} s, {least:?} to {most:?}");
     assert!(least >= Some(&200) && most <= Some(&1_140), "{least:?} to {most:?} s");
 }
 
-/// A run takes the start of its job, 20 to 60 s, and what it has to copy by the line's width. Where
-/// more is written than that, each finds more than the last one, by that ratio.
+/// A copy takes 20 to 60 s to start, plus its size divided by the bandwidth. If writes exceed the
+/// bandwidth, each copy is larger than the last by that ratio.
 #[test]
-fn a_copy_takes_its_bytes_by_the_width_of_the_line() {
+fn copy_duration_follows_bandwidth() {
     const FILE_MIB: u64 = 64;
     let takes = |mib_s: u64| {
         let line = format!("network.pair.0.bandwidth={mib_s}m");
@@ -72,8 +71,10 @@ fn a_copy_takes_its_bytes_by_the_width_of_the_line() {
         let watch = Watch { history: true, ..Watch::default() };
         let session = Session::open(scenario, registry, 0, watch).expect("it can be built");
         let history = session.finish_watched().history;
-        let copied = history.iter().filter_map(|entry| match Fact::read(&entry.note) {
-            Some(Fact::Noted { name, fields }) if name == NoteName::named("distcp/copied") => {
+        let copied = history.iter().filter_map(|entry| match HistoryEvent::read(&entry.note) {
+            Some(HistoryEvent::Noted { name, fields })
+                if name == EventName::named("distcp/copied") =>
+            {
                 let (paths, took_s) = (fields[0], fields[1] / 1_000_000_000);
                 // One path may be the directory of tables.
                 let [least, most] = [paths - 1, paths].map(|files| files * FILE_MIB / mib_s);
@@ -89,11 +90,11 @@ fn a_copy_takes_its_bytes_by_the_width_of_the_line() {
     assert!(7 <= wide.len() && wide.iter().all(|took_s| *took_s < 900), "{wide:?}");
 }
 
-/// A copy that is made now and then, and the scenario that loses its source.
+/// A periodic replication job and the case that destroys its source.
 struct Flow {
     case: &'static str,
     service: &'static str,
-    /// What the job notes when a copy is whole; its second field is the copy's age.
+    /// The event recorded when a copy completes. Its second field is the copy's age.
     copied: &'static str,
     interval: u64,
 }
@@ -125,11 +126,11 @@ const FLOWS: [Flow; 4] = [
     },
 ];
 
-/// The site is lost at ten moments of each copy's cycle: what was acknowledged before the last
-/// whole copy began is found, and nothing else unless the next copy was under way.
+/// Loses the site at ten points of each replication cycle. Writes acknowledged before the last
+/// complete copy began must survive. Later ones must be lost, unless the next copy was in progress.
 #[test]
 #[ignore = "long: `.ci/long` runs it"]
-fn a_loss_is_predicted_record_by_record() {
+fn periodic_copy_loses_exactly_uncopied_writes() {
     for Flow { case, service, copied, interval } in FLOWS {
         for nth in 0..10 {
             let after = nth * interval / 10;
@@ -145,17 +146,21 @@ fn a_loss_is_predicted_record_by_record() {
             let services = &watched.record.services;
             let own = services.iter().position(|one| one.name == service);
             for entry in &watched.history {
-                match Fact::read(&entry.note) {
-                    Some(Fact::Noted { name, fields })
-                        if name == NoteName::named(copied) && entry.at < lost_at =>
+                match HistoryEvent::read(&entry.note) {
+                    Some(HistoryEvent::Noted { name, fields })
+                        if name == EventName::named(copied) && entry.at < lost_at =>
                     {
                         let age = SimDuration::from_nanos(fields[1]);
                         copy = SimTime::START + entry.at.since_start().saturating_sub(age);
                     }
-                    Some(Fact::Ended { op, outcome: hadr::history::Outcome::Served, .. }) => {
+                    Some(HistoryEvent::Ended {
+                        op,
+                        outcome: hadr::history::Outcome::Served,
+                        ..
+                    }) => {
                         acknowledged.insert(op, entry.at);
                     }
-                    Some(Fact::Audited { service, op, present })
+                    Some(HistoryEvent::Audited { service, op, present })
                         if Some(service.0 as usize) == own =>
                     {
                         found.insert(op, present);
@@ -163,7 +168,8 @@ fn a_loss_is_predicted_record_by_record() {
                     Some(_) | None => {}
                 }
             }
-            let edge = SimDuration::from_millis(500); // between a server's answer and its client
+            // Allows for the response's travel time.
+            let edge = SimDuration::from_millis(500);
             assert!(SimTime::START < copy && !found.is_empty(), "{case} {after}");
             let copying = lost_at.since(copy) > SimDuration::from_secs(interval);
             for (op, present) in found {
@@ -178,9 +184,9 @@ fn a_loss_is_predicted_record_by_record() {
     }
 }
 
-/// The same for a namespace that another city has fetched: its image alone, or with the edits.
+/// The same check for an off-site fsimage backup, with and without edits.
 #[test]
-fn what_follows_the_last_image_elsewhere_is_lost_and_nothing_else() {
+fn image_restore_loses_exactly_later_writes() {
     for (case, faults, period) in
         [("fsimage-backup-restore", 2, 600), ("edits-offsite-restore", 1, 120)]
     {
@@ -191,26 +197,31 @@ fn what_follows_the_last_image_elsewhere_is_lost_and_nothing_else() {
             let sets: Vec<&str> = sets.iter().map(String::as_str).collect();
             let case = Case::load(case, &sets).expect("a committed scenario");
             let history = case.open(3, Watch { history: true, ..Watch::default() });
-            let (mut logged, mut heard) = (BTreeMap::new(), BTreeMap::new());
+            let (mut logged, mut acked_at) = (BTreeMap::new(), BTreeMap::new());
             let (mut shipped, mut restored, mut lost) = (BTreeSet::new(), None, 0);
             for entry in history.finish_watched().history {
-                match Fact::read(&entry.note) {
-                    Some(Fact::Acknowledged { position, .. }) if restored.is_none() => {
+                match HistoryEvent::read(&entry.note) {
+                    Some(HistoryEvent::Acknowledged { position, .. }) if restored.is_none() => {
                         logged.insert(position, entry.at);
                     }
-                    Some(Fact::CopyShipped { position, .. }) => {
+                    Some(HistoryEvent::CopyShipped { position, .. }) => {
                         shipped.insert(position);
                     }
-                    Some(Fact::CopyPromoted { position, .. }) => {
+                    Some(HistoryEvent::CopyPromoted { position, .. }) => {
                         assert_eq!(shipped.last().map(|last| position <= *last), Some(true));
                         let (_, copy) = logged.range(..=position).next_back().expect("an edit");
                         restored = Some((*copy, entry.at));
                     }
-                    Some(Fact::Ended { op, outcome: hadr::history::Outcome::Served, .. }) => {
-                        heard.insert(op, entry.at);
+                    Some(HistoryEvent::Ended {
+                        op,
+                        outcome: hadr::history::Outcome::Served,
+                        ..
+                    }) => {
+                        acked_at.insert(op, entry.at);
                     }
-                    Some(Fact::Audited { op, present, .. }) => {
-                        let ((copy, back), at) = (restored.expect("it was restored"), heard[&op]);
+                    Some(HistoryEvent::Audited { op, present, .. }) => {
+                        let ((copy, back), at) =
+                            (restored.expect("it was restored"), acked_at[&op]);
                         let is_between = copy < at && at < back;
                         let is_edge = is_between && at < copy + SimDuration::from_millis(50);
                         assert!(is_edge || present != is_between, "{op:?} of {at}, copy of {copy}");
@@ -224,25 +235,27 @@ fn what_follows_the_last_image_elsewhere_is_lost_and_nothing_else() {
     }
 }
 
-/// When its client heard of it, who that is, and whether the audit has found it.
+/// A write's acknowledgement time, its client, and whether the audit found it.
 type Write = (SimTime, ProcessId, bool);
 
-/// All that were acknowledged in a run, in their order.
+/// All acknowledged writes of a run, in time order.
 fn audited(case: &str, sets: &[String]) -> (Vec<Write>, Watched) {
     let sets = Vec::from_iter(sets.iter().map(String::as_str).chain(["run.jitter=0s"]));
     let case = Case::load(case, &sets).expect("a committed scenario");
     let watched = case.open(3, Watch { history: true, ..Watch::default() }).finish_watched();
-    let (mut heard, mut writes) = (BTreeMap::new(), Vec::new());
+    let (mut acked_at, mut writes) = (BTreeMap::new(), Vec::new());
     for entry in &watched.history {
-        match Fact::read(&entry.note) {
-            Some(Fact::Ended { op, outcome: hadr::history::Outcome::Served, .. }) => {
-                heard.insert(op, entry.at);
+        match HistoryEvent::read(&entry.note) {
+            Some(HistoryEvent::Ended { op, outcome: hadr::history::Outcome::Served, .. }) => {
+                acked_at.insert(op, entry.at);
             }
-            Some(Fact::Audited { op, present, .. }) => writes.push((heard[&op], entry.by, present)),
+            Some(HistoryEvent::Audited { op, present, .. }) => {
+                writes.push((acked_at[&op], entry.by, present))
+            }
             Some(_) | None => {}
         }
     }
-    assert_eq!(writes.len(), heard.len(), "all are read back");
+    assert_eq!(writes.len(), acked_at.len(), "all are read back");
     writes.sort();
     (writes, watched)
 }
@@ -251,9 +264,9 @@ fn at_ms(ms: u64) -> SimTime {
     SimTime::START + SimDuration::from_millis(ms)
 }
 
-/// A replica falls silent at ten moments before its primary's end, which comes 30 s into the run.
+/// Isolates the replica at ten different times before the primary fails, 30 s into the run.
 #[test]
-fn a_binlog_that_streams_loses_what_was_written_since_its_replica_last_heard() {
+fn async_binlog_loses_exactly_unreplicated_writes() {
     for nth in 0..10 {
         let sets = [
             format!("fault.0.at={}ms", 930 * nth),
@@ -272,14 +285,14 @@ fn a_binlog_that_streams_loses_what_was_written_since_its_replica_last_heard() {
     }
 }
 
-/// The line is cut at ten moments of the writers' cycle. From then on both give the same numbers:
-/// of the n-th files of the two the earlier one is lost.
+/// Partitions the sites at ten points of the write cycle. Both then assign the same file numbers,
+/// and the earlier file of each pair is lost.
 #[test]
-fn dual_ingest_loses_the_earlier_of_two_files_with_one_name() {
+fn dual_ingest_conflict_loses_earlier_file() {
     for nth in 0..10 {
         let (writes, _) = audited("dual-ingest/last-writer-wins", &[format!("fault.0.at={nth}s")]);
         let (cut, heal) = (at_ms(60_000 + 1_000 * nth), at_ms(660_000 + 1_000 * nth));
-        // A file takes a moment to reach the other site; those from before are at both.
+        // Files written long enough before the partition have reached both sites.
         let crossing = SimDuration::from_millis(300);
         let (before, apart): (Vec<&Write>, Vec<&Write>) =
             writes.iter().filter(|(at, ..)| *at < heal).partition(|(at, ..)| *at + crossing < cut);
@@ -293,14 +306,14 @@ fn dual_ingest_loses_the_earlier_of_two_files_with_one_name() {
     }
 }
 
-/// An HA pair loses everything at ten moments of its log's cycle. What was acknowledged before the
-/// last roll that a round of the backup had followed is found, and nothing after it.
+/// Wipes an HA pair at ten points of its log roll cycle. Exactly the writes up to the last
+/// backed-up roll survive.
 #[test]
-fn a_backup_of_edits_loses_the_segments_that_it_has_not_fetched() {
+fn edits_backup_loses_unfetched_segments() {
     for nth in 0..10 {
         let after = 840 + 12 * nth;
         let sets = [0, 1].map(|fault| format!("fault.{fault}.at={after}s"));
-        // Who tails the open segment makes images that end within one.
+        // With in-progress tailing, images can end in the middle of a segment.
         let tails = format!("config.hdfs.dfs.ha.tail-edits.in-progress={}", nth % 2 == 1);
         let sets = [&sets[..], &[format!("fault.2.at={}s", after + 300), tails]].concat();
         let (writes, watched) = audited("ha-pair-restored-from-offsite", &sets);
@@ -309,11 +322,11 @@ fn a_backup_of_edits_loses_the_segments_that_it_has_not_fetched() {
         let case = Case::load("ha-pair-restored-from-offsite", &[]).expect("a committed scenario");
         let backup = case.open(3, Watch::default()).world().process_named("backup1");
         for entry in watched.history.iter().filter(|entry| entry.at < wiped) {
-            match Fact::read(&entry.note) {
-                Some(Fact::Acknowledged { position, .. }) => {
+            match HistoryEvent::read(&entry.note) {
+                Some(HistoryEvent::Acknowledged { position, .. }) => {
                     logged.insert(position, entry.at);
                 }
-                Some(Fact::CopyShipped { position, .. }) if Some(entry.by) == backup => {
+                Some(HistoryEvent::CopyShipped { position, .. }) if Some(entry.by) == backup => {
                     shipped = shipped.max(Some(position));
                 }
                 Some(_) | None => {}
@@ -321,7 +334,7 @@ fn a_backup_of_edits_loses_the_segments_that_it_has_not_fetched() {
         }
         let copy = logged.range(..=shipped.expect("a copy")).next_back().map(|(_, at)| *at);
         let copy = copy.expect("an edit");
-        // A roll each two minutes and a little, a round each half a minute.
+        // The log rolls about every two minutes, and the backup polls every 30 s.
         assert!(wiped.since(copy) < SimDuration::from_secs(155), "{copy} and {wiped}");
         for (at, _, present) in writes {
             let is_edge = copy < at && at < copy + SimDuration::from_millis(50);
@@ -330,9 +343,9 @@ fn a_backup_of_edits_loses_the_segments_that_it_has_not_fetched() {
     }
 }
 
-/// A job for each direction: the command is aimed at one of them.
+/// There is one DistCp job per direction.
 #[test]
-fn a_command_for_all_of_a_role_reaches_only_its_target() {
+fn role_command_reaches_only_its_target() {
     let copies = |target: &str| {
         let fault =
             format!("fault=[{{kind='admin',command='distcp-run',target='{target}',at='1s'}}]");
@@ -348,11 +361,12 @@ fn a_command_for_all_of_a_role_reaches_only_its_target() {
     assert_eq!(copies("distcp2"), ["distcp2"]);
 }
 
-/// One before several clusters has the group of their nameservice; any other name is a mistake.
+/// A balancer in front of several clusters takes their nameservice as its group. Any other name is
+/// an error.
 #[test]
-fn a_balancer_of_a_misspelt_group_is_refused() {
+fn rejects_balancer_with_unknown_group() {
     let sets = ["topology.roles.impala-proxy.1.group=remoet"];
     let (scenario, registry) = site_loss("sites/queries-follow-to-another-site", &sets);
     let refusal = Session::open(scenario, registry, 0, Watch::default()).err();
-    assert!(refusal.is_some_and(|why| why.contains("add at least one impalad")));
+    assert!(refusal.is_some_and(|error| error.contains("add at least one impalad")));
 }

@@ -1,13 +1,8 @@
-//! Sweeps: the knobs that docs/reference/scenarios.md turns move what they should, by as much as
-//! they should.
-//!
-//! Here: `hadr sweep` as a user types it, and its `runs.csv` against the knob's own value.
-//! Never here: distributions (`sites`, `theory`).
-//! Modelled on: -
+//! Checks that parameters varied with `hadr sweep` change the results by the expected amount.
 
 use crate::cli::{Folder, outcome};
 
-/// A column of the one run at each value of a knob, in whole seconds.
+/// One column of `runs.csv` in whole seconds, with one run per parameter value.
 fn swept(files: &[&str], over: &str, column: &str) -> Vec<u64> {
     let folder = Folder::new();
     let path = |file| format!("{}/scenarios/{file}.toml", env!("CARGO_MANIFEST_DIR"));
@@ -15,8 +10,8 @@ fn swept(files: &[&str], over: &str, column: &str) -> Vec<u64> {
     let mut words =
         vec!["sweep", "--over", over, "--runs", "1", "--out", out.to_str().expect("UTF-8")];
     words.extend(files.iter().map(String::as_str));
-    let (_, complaints, status) = outcome(&words);
-    assert_eq!(status, 0, "{complaints}");
+    let (_, stderr, status) = outcome(&words);
+    assert_eq!(status, 0, "{stderr}");
     let text = folder.read("out/runs.csv");
     let mut table = csv::Reader::from_reader(text.as_bytes());
     let at = table.headers().expect("a head").iter().position(|name| name == column);
@@ -28,7 +23,7 @@ fn swept(files: &[&str], over: &str, column: &str) -> Vec<u64> {
 const SITE_LOSS: [&str; 2] = ["architectures/switching/names", "disasters/sites/site-loss"];
 
 #[test]
-fn commits_hang_for_the_time_out_of_a_silent_replica() {
+fn rto_follows_semi_sync_timeout() {
     let over = "config.mysql.rpl_semi_sync_master_timeout=3000,10000,20000";
     assert_eq!(
         swept(&["cases/metastore/semi-synchronous-replica-lost"], over, "rto_s"),
@@ -36,25 +31,25 @@ fn commits_hang_for_the_time_out_of_a_silent_replica() {
     );
 }
 
-/// The switch comes after 90 to 120 s. Some host of twenty has asked for the name within the 20 s
-/// of a connect after the fault, and so keeps it until a TTL after that at least.
+/// The switch takes 90 to 120 s. One of the twenty hosts resolves the name within the 20 s connect
+/// timeout after the fault, and caches it for at least one TTL.
 #[test]
-fn the_last_user_arrives_a_ttl_late() {
+fn rto_follows_dns_ttl() {
     let rto = swept(&SITE_LOSS, "config.sites.hadr.site-failover.name-ttl=30,300", "rto_s");
     assert!((90..=190).contains(&rto[0]) && (300..=460).contains(&rto[1]), "{rto:?}");
 }
 
-/// At least the 20 s in which a job starts, at most an interval and a run of 80 s.
+/// The RPO is at least the job's 20 s start-up, and at most one interval plus an 80 s copy.
 #[test]
-fn a_copy_that_is_made_more_often_loses_less() {
+fn rpo_follows_distcp_interval() {
     let rpo = swept(&SITE_LOSS, "config.hdfs.hadr.distcp.interval=120,1200", "rpo_s");
     assert!((20..=200).contains(&rpo[0]) && (rpo[0]..=1_280).contains(&rpo[1]), "{rpo:?}");
     assert!(rpo[0] < rpo[1], "{rpo:?}");
 }
 
-/// Of 30,000 edits one look at 300 s has brought 5,000; the others take 2 ms each.
+/// The single poll at 300 s fetches 5,000 of 30,000 edits. Replaying the rest takes 2 ms each.
 #[test]
-fn a_standby_that_seldom_looks_replays_the_rest_before_it_serves() {
+fn slow_tailing_delays_promotion() {
     let over = "config.hdfs.dfs.ha.tail-edits.period=1s,300s";
     let gap = swept(&["cases/a-standby-far-behind"], over, "ack_gap_s");
     assert!(gap[0] <= 4 && (48..=56).contains(&gap[1]), "{gap:?}");

@@ -1,23 +1,20 @@
-//! Theory: whole clusters against closed forms.
+//! Checks whole clusters against closed forms: exponential order statistics and renewal residual
+//! times.
 //!
-//! Each test compares the mean of independent runs with the mean that theory gives, by the theory's
-//! own deviation: |z| < 5 fails once in two million.
-//!
-//! Here: detection, quorum latency, session expiry, elections, periodic shipping.
-//! Never here: measurements (`fidelity`); random election time-outs, which nobody here draws.
-//! Modelled on: order statistics of exponentials; residual times of renewal processes.
+//! Each test compares a sample mean with theory, using the theoretical standard deviation. The
+//! bound |z| < 5 fails by chance about once in two million.
 #![expect(clippy::float_arithmetic, reason = "statistics")]
 
 use hadr::engine::time::SimDuration;
-use hadr::history::{Fact, NoteName};
+use hadr::history::{EventName, HistoryEvent};
 use hadr::runner::record::Record;
 use hadr::runner::{Watch, Watched};
 
-use crate::runs::Case;
+use crate::test_support::Case;
 
 const RUNS: u64 = 40;
 
-/// How many deviations of their mean the values lie from what is expected.
+/// The z-score of the sample mean, given the expected mean and standard deviation.
 pub(crate) fn z(values: &[f64], mean: f64, deviation: f64) -> f64 {
     let count = values.len() as f64;
     (values.iter().sum::<f64>() / count - mean) / (deviation / count.sqrt())
@@ -27,30 +24,32 @@ pub(crate) fn seconds(span: SimDuration) -> f64 {
     span.as_nanos() as f64 / 1e9
 }
 
-/// From the fault to the first note of that name.
-fn moment(record: &Record, name: &str) -> f64 {
+/// Seconds from the fault to the first event with this name.
+fn time_to_event(record: &Record, name: &str) -> f64 {
     let onset = record.faults[0].at.expect("it struck");
-    let moment = record.moments.iter().find(|moment| moment.name == name);
-    seconds(moment.unwrap_or_else(|| panic!("no {name}")).at.since(onset))
+    let time_to_event = record.moments.iter().find(|time_to_event| time_to_event.name == name);
+    seconds(time_to_event.unwrap_or_else(|| panic!("no {name}")).at.since(onset))
 }
 
-/// Checks a second apart, each given up after 45 s, for which Linux waits 0.1 % longer: the next
-/// one comes after U(0, 1).
+/// The next health check starts after U(0, 1) s and times out after 45 s, plus Linux's 0.1 % timer
+/// slack.
 #[test]
-fn a_stopped_process_is_missed_after_half_a_period_and_the_time_out() {
+fn detection_time_matches_theory() {
     let case = Case::load("nn-process-stop", &["run.horizon=130s"]).expect("a case");
-    let found: Vec<f64> = (0..RUNS).map(|seed| moment(&case.run(seed), "zkfc/health")).collect();
+    let found: Vec<f64> =
+        (0..RUNS).map(|seed| time_to_event(&case.run(seed), "zkfc/health")).collect();
     assert!(found.iter().all(|after| (45.045..46.06).contains(after)), "{found:?}");
     let z = z(&found, 45.545, (1.0_f64 / 12.0).sqrt());
     assert!(z.abs() < 5.0, "{z}");
 }
 
-/// The last ping is U(0, T/3) old; the leader's grid rounds up by U(0, I); two of three sessions
-/// are at a follower, which reports them up to half a tick late. T = 10 s, I = 2 s.
+/// The last ping is U(0, T/3) old, and expiry buckets round up by U(0, I). Two thirds of sessions
+/// are on a follower, which reports them up to half a tick late. T = 10 s, I = 2 s.
 #[test]
-fn a_session_expires_on_the_grid_after_its_last_ping() {
+fn session_expiry_time_matches_theory() {
     let case = Case::load("zkfc-kill", &["run.horizon=95s"]).expect("a case");
-    let found: Vec<f64> = (0..RUNS).map(|seed| moment(&case.run(seed), "zk/expired")).collect();
+    let found: Vec<f64> =
+        (0..RUNS).map(|seed| time_to_event(&case.run(seed), "zk/expired")).collect();
     let (ping, grid, late) = (10.0 / 3.0, 2.0, 1.0);
     let mean = 10.0 - ping / 2.0 + grid / 2.0 + late / 3.0;
     let deviation = ((ping * ping + grid * grid) / 12.0 + 0.33 * 0.33_f64).sqrt();
@@ -58,12 +57,12 @@ fn a_session_expires_on_the_grid_after_its_last_ping() {
     assert!(z.abs() < 5.0, "{z}");
 }
 
-/// Two followers of a dead leader end their role after 4 ms + Exp(m), m = 8 ms. If the one that
-/// will lead is done first, and its vote finds the other still following, the vote is lost; it is
-/// sent again 200 ms later. The way of a vote is 0.15 ms + Exp(x), x = 0.6 ms, so that this happens
-/// with probability P(b - a > way) = 1/2 E[exp(-way / m)] = 1/2 exp(-0.15 / 8) 8 / (8 + 0.6).
+/// Each follower of a dead leader shuts its role down in 4 ms + Exp(m), m = 8 ms. If the future
+/// leader's vote arrives while the other is still following, it is lost and resent 200 ms later. A
+/// vote's delay is d = 0.15 ms + Exp(0.6 ms), so the probability is `P(b - a > d) = 1/2 E[exp(-d /
+/// m)] = 1/2 exp(-0.15 / 8) 8 / (8 + 0.6)`.
 #[test]
-fn an_election_waits_again_if_its_vote_comes_too_early() {
+fn lost_vote_probability_matches_theory() {
     let sets = [
         "run.warm_up=8s",
         "run.jitter=2s",
@@ -79,7 +78,7 @@ fn an_election_waits_again_if_its_vote_comes_too_early() {
     let case = Case::load("zookeeper/leader-kill", &sets).expect("a case");
     let again = |seed| {
         let record = case.run(seed);
-        let took = moment(&record, "zk/chosen") - moment(&record, "zk/looking");
+        let took = time_to_event(&record, "zk/chosen") - time_to_event(&record, "zk/looking");
         assert!((0.2..0.7).contains(&took), "{took}");
         f64::from(u8::from(0.3 < took))
     };
@@ -89,7 +88,8 @@ fn an_election_waits_again_if_its_vote_comes_too_early() {
     assert!(z.abs() < 5.0, "{z}");
 }
 
-/// One writer, journals whose syncs are exponential of 5 ms, everything else constant.
+/// Write latencies for one writer. JournalNode fsyncs are exponential with mean `sync`, and all
+/// other delays are constant.
 fn latencies(journals: usize, sync: &str) -> Vec<f64> {
     let host = |n: usize| {
         format!(
@@ -111,15 +111,15 @@ fn latencies(journals: usize, sync: &str) -> Vec<f64> {
     let folder = tempfile::tempdir().expect("a folder for temporary files");
     let file = folder.path().join("quorum.toml");
     std::fs::write(&file, text).expect("it can be written");
-    let case = Case::load(&file.to_string_lossy(), &[]).unwrap_or_else(|wrong| panic!("{wrong}"));
+    let case = Case::load(&file.to_string_lossy(), &[]).unwrap_or_else(|error| panic!("{error}"));
     let watch = Watch { history: true, ..Watch::default() };
     let history = case.open(1, watch).finish_watched().history;
     let (mut open, mut found) = (None, Vec::new());
     for entry in history.iter().filter(|entry| SimDuration::from_secs(10) < entry.at.since_start())
     {
-        match Fact::read(&entry.note) {
-            Some(Fact::Invoked { .. }) => open = Some(entry.at),
-            Some(Fact::Ended { .. }) => {
+        match HistoryEvent::read(&entry.note) {
+            Some(HistoryEvent::Invoked { .. }) => open = Some(entry.at),
+            Some(HistoryEvent::Ended { .. }) => {
                 found.extend(open.take().map(|invoked| seconds(entry.at.since(invoked))));
             }
             Some(_) | None => {}
@@ -130,7 +130,7 @@ fn latencies(journals: usize, sync: &str) -> Vec<f64> {
 
 /// The k-th of n exponentials of mean m comes after m (1/n + ... + 1/(n-k+1)) on average.
 #[test]
-fn a_write_waits_for_the_median_journal() {
+fn quorum_latency_matches_order_statistic() {
     for (journals, quorum) in [(3, 2), (5, 3)] {
         let constant = latencies(journals, "0s");
         let constant = constant.iter().sum::<f64>() / constant.len() as f64;
@@ -144,32 +144,35 @@ fn a_write_waits_for_the_median_journal() {
     }
 }
 
-/// A standby has what was rolled, every second round of 60 s: it lacks the writes of U(0, 120 s).
+/// A standby has only rolled segments, and rolls on every second 60 s poll, so it lags by U(0, 120
+/// s).
 #[test]
-fn a_standby_lacks_half_a_period_of_writes() {
+fn standby_lags_half_a_roll_period() {
     let sets = ["run.warm_up=200s", "run.jitter=120s", "run.horizon=140s"];
     let case = Case::load("nn-process-kill", &sets).expect("a case");
-    let lacked = |seed| {
+    let lag = |seed| {
         let watch = Watch { history: true, ..Watch::default() };
         let Watched { record, history, .. } = case.open(seed, watch).finish_watched();
         let onset = record.faults[0].at.expect("it struck");
         let caught_up = history.iter().filter(|entry| onset < entry.at).find_map(|entry| {
-            let Some(Fact::Noted { name, fields }) = Fact::read(&entry.note) else { return None };
-            (name == NoteName::named("nn/caught-up")).then_some(fields[0])
+            let Some(HistoryEvent::Noted { name, fields }) = HistoryEvent::read(&entry.note) else {
+                return None;
+            };
+            (name == EventName::named("nn/caught-up")).then_some(fields[0])
         });
         caught_up.expect("the other one takes over") as f64
     };
-    let found: Vec<f64> = (0..RUNS / 2).map(lacked).collect();
+    let found: Vec<f64> = (0..RUNS / 2).map(lag).collect();
     let (rate, period) = (20.0, 120.0);
     let deviation = (period * period / 12.0 * rate * rate + rate * period / 2.0_f64).sqrt();
     let z = z(&found, rate * period / 2.0, deviation);
     assert!(z.abs() < 5.0, "{z}: {found:?}");
 }
 
-/// What a Secondary's last image lacks when the NameNode's disk is lost: the writes of U(0, P), a
-/// Poisson number of them.
+/// The Secondary NameNode's last image lags by U(0, P), and the number of writes in that time is
+/// Poisson.
 #[test]
-fn an_image_lacks_half_a_period_of_writes() {
+fn image_lags_half_a_checkpoint_period() {
     let sets = [
         "run.warm_up=150s",
         "run.jitter=120s",

@@ -10,21 +10,21 @@ use std::path::Path;
 
 const COLUMNS_MAX: usize = 100;
 
-/// A source file of ours.
+/// A file in the repository.
 pub(super) struct Source {
-    /// From the root of the repository: `src/engine/time.rs`.
+    /// Relative to the repository root.
     path: String,
     pub(super) text: String,
 }
 
 impl Source {
-    /// `engine::time`, for files of `src/`.
+    /// The module path of a file in `src/`, such as `engine::time`.
     fn module(&self) -> String {
         let inside = self.path.trim_start_matches("src/").trim_end_matches(".rs");
         inside.trim_end_matches("/mod").replace('/', "::")
     }
 
-    /// Each line with its number, without what stands behind `//`.
+    /// The text without line comments. Line numbers are preserved.
     fn code(&self) -> String {
         let lines = self.text.lines().map(|line| {
             let comment = line.find("// ").or_else(|| line.find("///"));
@@ -35,13 +35,13 @@ impl Source {
     }
 }
 
-fn collect(folder: &Path, ending: &str, found: &mut Vec<Source>) {
+fn collect(folder: &Path, extension: &str, found: &mut Vec<Source>) {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
     for entry in std::fs::read_dir(folder).expect("a folder of the repository") {
         let path = entry.expect("an entry").path();
         if path.is_dir() {
-            collect(&path, ending, found);
-        } else if path.extension().is_some_and(|found| found == ending) {
+            collect(&path, extension, found);
+        } else if path.extension().is_some_and(|found| found == extension) {
             let inside = path.strip_prefix(root).expect("below the root");
             let text = std::fs::read(&path).expect("a readable file");
             found.push(Source {
@@ -53,47 +53,47 @@ fn collect(folder: &Path, ending: &str, found: &mut Vec<Source>) {
 }
 
 /// Files below these folders, in order of path.
-pub(super) fn files(folders: &[&str], ending: &str) -> Vec<Source> {
+pub(super) fn files(folders: &[&str], extension: &str) -> Vec<Source> {
     let mut found = Vec::new();
     for folder in folders {
-        collect(&Path::new(env!("CARGO_MANIFEST_DIR")).join(folder), ending, &mut found);
+        collect(&Path::new(env!("CARGO_MANIFEST_DIR")).join(folder), extension, &mut found);
     }
     found.sort_by(|one, other| one.path.cmp(&other.path));
     found
 }
 
-/// One file of the repository.
+/// Reads a file relative to the repository root.
 fn file(path: &str) -> String {
     let bytes = std::fs::read(Path::new(env!("CARGO_MANIFEST_DIR")).join(path));
     let bytes = bytes.unwrap_or_else(|error| panic!("{path}: {error}"));
     String::from_utf8(bytes).expect("UTF-8")
 }
 
-/// Fails with all that is wrong, a line each.
-fn nothing_wrong(wrong: &[String]) {
-    assert!(wrong.is_empty(), "\n  {}\n", wrong.join("\n  "));
+/// Fails with one line per problem, if there are any.
+fn assert_no_problems(problems: &[String]) {
+    assert!(problems.is_empty(), "\n  {}\n", problems.join("\n  "));
 }
 
 #[test]
 fn sources_respect_the_width_limit() {
-    let mut wrong = Vec::new();
+    let mut problems = Vec::new();
     let mut sources = files(&["src", "tests", "examples", "benches"], "rs");
     sources.extend(files(&["scenarios", "examples"], "toml"));
     for source in sources {
-        let mut expected = false; // inside what a program is expected to print
+        let mut in_snapshot = false; // Inline snapshots are exempt.
         for (number, line) in (1..).zip(source.text.lines()) {
-            expected |= line.contains("expect![[r");
-            if !expected && COLUMNS_MAX < line.chars().count() {
-                wrong.push(format!("{}:{number}: over {COLUMNS_MAX} columns", source.path));
+            in_snapshot |= line.contains("expect![[r");
+            if !in_snapshot && COLUMNS_MAX < line.chars().count() {
+                problems.push(format!("{}:{number}: over {COLUMNS_MAX} columns", source.path));
             }
-            expected &= !line.contains("#]]");
+            in_snapshot &= !line.contains("#]]");
         }
     }
-    nothing_wrong(&wrong);
+    assert_no_problems(&problems);
 }
 
-/// serde's `flatten` and tagged enums lose line and column of what a user wrote; `untagged` too.
-fn loses_places(code: &str) -> bool {
+/// serde's `flatten`, `tag` and `untagged` discard the line and column of input errors.
+fn loses_locations(code: &str) -> bool {
     code.split("serde(").skip(1).any(|rest| {
         let inside = rest.split(')').next().unwrap_or_default();
         ["flatten", "tag", "untagged"].iter().any(|word| inside.contains(word))
@@ -101,9 +101,12 @@ fn loses_places(code: &str) -> bool {
 }
 
 #[test]
-fn nothing_between_a_users_file_and_its_error_loses_the_place() {
-    assert!(loses_places("#[serde(tag = \"kind\")]") && loses_places("#[serde(default, flatten)]"));
-    assert!(!loses_places("#[serde(default)] flatten"));
-    let found = files(&["src"], "rs").into_iter().filter(|source| loses_places(&source.code()));
-    nothing_wrong(&found.map(|source| source.path).collect::<Vec<_>>());
+fn serde_attributes_preserve_error_locations() {
+    assert!(
+        loses_locations("#[serde(tag = \"kind\")]")
+            && loses_locations("#[serde(default, flatten)]")
+    );
+    assert!(!loses_locations("#[serde(default)] flatten"));
+    let found = files(&["src"], "rs").into_iter().filter(|source| loses_locations(&source.code()));
+    assert_no_problems(&found.map(|source| source.path).collect::<Vec<_>>());
 }

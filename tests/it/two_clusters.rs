@@ -1,19 +1,15 @@
-//! Two clusters: each is judged by itself, and neither hides or is blamed for what the other does.
-//!
-//! Here: small designs of two ensembles or nameservices; what a search draws and shrinks in them.
-//! Never here: copies from one to the other (`sites`).
-//! Modelled on: -
+//! In a design with two clusters, each must be checked and fuzzed independently of the other.
 
 use std::collections::BTreeSet;
 
-use hadr::campaign::finding::Workbench;
+use hadr::campaign::finding::CaseRunner;
 use hadr::campaign::shrink;
 use hadr::faults::Group;
 use hadr::runner::{Session, Watch};
 use hadr::scenario::Vocabulary;
 
 use crate::cli::{Folder, outcome};
-use crate::runs::Case;
+use crate::test_support::Case;
 
 const RUN: &str = "run = { warm_up = '10s', horizon = '25m', stability = '5s', jitter = '0s' }\n";
 const ENSEMBLES: &str = "
@@ -21,55 +17,56 @@ topology.roles.zookeeper = [{ count = 3, group = 'a' }, { count = 3, group = 'b'
 config.zookeeper.profile = 'zookeeper-3.9'
 ";
 
-/// A client of the service in each of these groups.
-fn called(service: &str, groups: [&str; 2]) -> String {
+/// A workload with one client of the service in each group.
+fn workload(service: &str, groups: [&str; 2]) -> String {
     let load = |group| format!("{{ service = '{service}', clients = 1, group = '{group}' }}");
     format!("workload = [{}]\n", groups.map(load).join(", "))
 }
 
-/// What `hadr run` says of it on both streams, and its exit status.
+/// Returns the combined output and exit status of `hadr run`.
 fn run(parts: &[&str]) -> (String, i32) {
     let folder = Folder::new();
     let file = folder.file("two.toml", &format!("{RUN}{}", parts.concat()));
-    let (text, complaints, status) = outcome(&["run", &file]);
-    (text + &complaints, status)
+    let (text, stderr, status) = outcome(&["run", &file]);
+    (text + &stderr, status)
 }
 
 #[test]
-fn a_cluster_that_serves_does_not_answer_for_one_that_stays_away() {
+fn healthy_cluster_does_not_mask_other_outage() {
     let faults = "fault = [{ kind = 'kill', target = 'zk4', at = '1s', until = 'tolerated' },
                            { kind = 'kill', target = 'zk5', at = '1s', until = 'tolerated' }]";
-    let (text, status) = run(&[ENSEMBLES, &called("zk-write", ["a", "b"]), faults]);
+    let (text, status) = run(&[ENSEMBLES, &workload("zk-write", ["a", "b"]), faults]);
     assert!(
         status == 1 && text.contains("zk-write (in the group of zkclient2) served no requests"),
         "{text}"
     );
-    let (text, status) = run(&[ENSEMBLES, &called("zk-write", ["a", "a"]), faults]);
+    let (text, status) = run(&[ENSEMBLES, &workload("zk-write", ["a", "a"]), faults]);
     assert!(status == 0, "{text}");
 }
 
 #[test]
-fn what_the_clients_of_one_cluster_share_is_not_the_other_ones() {
+fn shared_objects_are_per_cluster() {
     let nameservices = "
 topology.roles.namenode = [{ count = 1, group = 'a' }, { count = 1, group = 'b' }]
 config.hdfs.dfs.ha.automatic-failover.enabled = false
 ";
     for (servers, service) in [(ENSEMBLES, "zk-shared"), (nameservices, "hdfs-shared")] {
-        let (text, status) = run(&[servers, &called(service, ["a", "b"])]);
+        let (text, status) = run(&[servers, &workload(service, ["a", "b"])]);
         assert_eq!(status, 0, "{text}");
     }
 }
 
 #[test]
-fn a_client_of_an_ensemble_that_is_not_there_is_refused() {
+fn rejects_client_of_missing_ensemble() {
     let other = "topology.roles.namenode = { count = 1, group = 'c' }\n";
-    let (text, status) = run(&[ENSEMBLES, other, &called("zk-write", ["a", "c"])]);
+    let (text, status) = run(&[ENSEMBLES, other, &workload("zk-write", ["a", "c"])]);
     assert!(status == 2 && text.contains("requires a ZooKeeper server in its group"), "{text}");
 }
 
-/// Reads are not judged while two lead one thing; two things have two leaders all the time.
+/// Reads are not checked while one resource has two leaders. Leaders of different resources must
+/// not trigger that exemption.
 #[test]
-fn leaders_of_two_ensembles_do_not_excuse_a_namenode_that_forgets() {
+fn separate_leaders_do_not_suspend_read_checks() {
     let lies = "
 topology.roles.namenode = 1
 workload = [{ service = 'hdfs-shared', clients = 1, rate = '1/s' }]
@@ -78,20 +75,20 @@ fault = [{ kind = 'disk-lie', target = 'nn1', at = '1s', for = '12s' },
 ";
     let folder = Folder::new();
     let file = folder.file("lies.toml", &format!("{RUN}{ENSEMBLES}{lies}"));
-    let says = |seed: u64| outcome(&["run", &file, "--seed", &seed.to_string()]).0;
-    // Under a third of the seeds only the last look at the files shows what was forgotten.
-    assert!((0..8).any(|seed| says(seed).contains("service/linearizable")));
+    let output = |seed: u64| outcome(&["run", &file, "--seed", &seed.to_string()]).0;
+    // For a third of the seeds, only the final audit shows the loss.
+    assert!((0..8).any(|seed| output(seed).contains("service/linearizable")));
 }
 
 #[test]
-fn a_search_wipes_a_disk_of_each_quorum_and_keeps_clusters_apart_when_it_shrinks() {
+fn fuzzing_and_shrinking_respect_clusters() {
     const DESIGN: &str = "../architectures/sites/warm-standby";
     let case = Case::load(DESIGN, &[]).expect("a committed scenario");
-    let palette = case.scenario.palette(&Vocabulary::of(&case.registry));
+    let fault_space = case.scenario.fault_space(&Vocabulary::of(&case.registry));
     for last in ["zk3", "zk6", "jn3", "jn6"] {
-        assert!(palette.wiped.contains(&(Group::Process(last.to_string()), None)), "{last}");
+        assert!(fault_space.wiped.contains(&(Group::Process(last.to_string()), None)), "{last}");
     }
-    let smaller = case.scenario.smaller(&BTreeSet::new());
+    let smaller = case.scenario.shrink_candidates(&BTreeSet::new());
     assert!(!smaller.iter().any(|set| set.starts_with("topology.roles.zookeeper")), "{smaller:?}");
     let loads = Vec::from_iter(smaller.iter().filter(|set| set.starts_with("workload")));
     assert!(!loads.is_empty());
@@ -100,9 +97,9 @@ fn a_search_wipes_a_disk_of_each_quorum_and_keeps_clusters_apart_when_it_shrinks
     }
 }
 
-/// Its file would not load.
+/// The saved finding would fail to load.
 #[test]
-fn a_smaller_design_without_somebody_whom_a_fault_names_is_no_case() {
+fn shrinking_keeps_processes_named_by_faults() {
     let cut = "fault=[{kind='cut',target='zk1',from=['zk2','zk3'],at='1s',for='1s'}]";
     let plan = Case::load("zk-leader-kill", &[cut]).expect("a scenario").scenario.faults.clone();
     let warm = |sets: &[String]| {
@@ -110,21 +107,21 @@ fn a_smaller_design_without_somebody_whom_a_fault_names_is_no_case() {
         let case = Case::load("../fuzz/zookeeper", &sets).ok()?;
         Session::warm(case.scenario, case.registry, 0).ok()
     };
-    let is_judged = |servers: u32, plan: &[_]| {
+    let is_runnable = |servers: u32, plan: &[_]| {
         let sets = vec![format!("topology.roles.zookeeper={servers}")];
-        Workbench::new(&warm).judge(&shrink::Case { sets, plan: plan.to_vec() }).is_some()
+        CaseRunner::new(&warm).judge(&shrink::Case { sets, plan: plan.to_vec() }).is_some()
     };
-    assert!(is_judged(3, &plan) && is_judged(2, &[]) && !is_judged(2, &plan));
+    assert!(is_runnable(3, &plan) && is_runnable(2, &[]) && !is_runnable(2, &plan));
 }
 
-/// Each ensemble would give it to one of them.
+/// Otherwise each ensemble could grant the lock to a different member.
 #[test]
 fn patroni_keeps_its_lock_in_one_ensemble() {
     let both = ENSEMBLES.lines().nth(1).expect("its servers").replace(" = [", "=[");
     let sets = [&both, "run.horizon=1s", "workload=[]"];
     let case = Case::load("../architectures/database/postgres-sync", &sets).expect("a scenario");
-    let census = |seed| case.open(seed, Watch { census: true, ..Watch::default() }).finish().census;
-    let calls = (0..4).flat_map(census).filter(|row| row.from.starts_with("patroni"));
-    let called = BTreeSet::from_iter(calls.map(|row| row.to).filter(|to| to.starts_with("zk")));
-    assert!(!called.is_empty() && called.iter().all(|to| &**to <= "zk3"), "{called:?}");
+    let counts = |seed| case.open(seed, Watch { census: true, ..Watch::default() }).finish().census;
+    let calls = (0..4).flat_map(counts).filter(|row| row.from.starts_with("patroni"));
+    let servers = BTreeSet::from_iter(calls.map(|row| row.to).filter(|to| to.starts_with("zk")));
+    assert!(!servers.is_empty() && servers.iter().all(|to| &**to <= "zk3"), "{servers:?}");
 }

@@ -1,8 +1,4 @@
-//! Two faults: a second one neither undoes the first nor makes its numbers better.
-//!
-//! Here: small plans against a pair of NameNodes, as `run` and `compare` tell them.
-//! Never here: a measure on histories written by hand (`measure`).
-//! Modelled on: DESIGN 1 and 3.6.
+//! A second fault must neither cancel the first nor improve its measurements.
 
 use crate::cli::{Folder, outcome};
 
@@ -11,47 +7,47 @@ const DESIGN: &str = "run = { jitter = '0s', horizon = '12m' }\n\
     workload = [{ service = 'hdfs-meta-write', rate = '2/s' }]\n[config.hdfs]\n\
     dfs.ha.automatic-failover.enabled = true\ndfs.ha.fencing.methods = 'shell(/bin/true)'\n";
 
-/// What `run` prints, with single spaces, and its status.
-fn told(faults: &[&str], sets: &[&str]) -> (String, i32) {
+/// Returns the output of `hadr run --details` with whitespace collapsed, and the exit status.
+fn run_details(faults: &[&str], sets: &[&str]) -> (String, i32) {
     let folder = Folder::new();
     let file = folder.file("s.toml", &format!("fault = [{{{}}}]\n{DESIGN}", faults.join("}, {")));
     let mut words = vec!["run", &file, "--details"];
     words.extend(sets.iter().flat_map(|set| ["--set", set]));
-    let (text, why, status) = outcome(&words);
-    assert_ne!(status, 2, "{why}");
+    let (text, stderr, status) = outcome(&words);
+    assert_ne!(status, 2, "{stderr}");
     (Vec::from_iter(text.split_whitespace()).join(" "), status)
 }
 
 #[test]
-fn the_end_of_a_kill_does_not_cut_a_restart_short() {
+fn end_of_kill_does_not_shorten_restart() {
     let kill = "kind = 'kill', target = 'zk1', at = '5s', for = '20s'";
     let (text, _) =
-        told(&[kill, "kind = 'restart', target = 'zk1', at = '10s', down = '99s'"], &[]);
+        run_details(&[kill, "kind = 'restart', target = 'zk1', at = '10s', down = '99s'"], &[]);
     assert_eq!(text.matches("zk1 restarted").count(), 1, "{text}");
     assert!(text.contains("+104.000 s zk1 started"), "{text}");
 }
 
 #[test]
-fn who_was_about_to_start_again_starts_with_its_host() {
+fn pending_restart_waits_for_host_boot() {
     let moves = "kind = 'new-address', target = 'nn1', at = '5s', for = '1s'";
     let (text, _) =
-        told(&[moves, "kind = 'power-loss', target = 'nn1', at = '5.01s', for = '5s'"], &[]);
+        run_details(&[moves, "kind = 'power-loss', target = 'nn1', at = '5.01s', for = '5s'"], &[]);
     assert!(text.contains("+65.010 s nn1 started"), "{text}");
 }
 
 #[test]
-fn of_two_crash_points_at_one_passage_both_strike() {
+fn simultaneous_crash_points_both_fire() {
     let at = "target = 'jn1', on = { mark = 'engine/disk-write', effects = 0 }";
-    let (kill, dark) = (
+    let (kill, power_loss) = (
         format!("kind = 'kill', for = '5s', {at}"),
         format!("kind = 'power-loss', for = '9s', {at}"),
     );
-    let (text, _) = told(&[&kill, &dark], &[]);
+    let (text, _) = run_details(&[&kill, &power_loss], &[]);
     assert!(text.contains("+69.000 s jn1 started"), "{text}");
 }
 
 #[test]
-fn a_harmless_fault_between_rare_requests_keeps_no_objective() {
+fn splitting_an_outage_does_not_meet_objective() {
     let down = "kind = 'kill', target = 'namenode', at = '10s', for = '400s'";
     let harmless = "kind = 'kill', target = 'zk1', at = '220s', for = '5s'";
     let sets = [
@@ -59,29 +55,29 @@ fn a_harmless_fault_between_rare_requests_keeps_no_objective() {
         "workload.0.rate=3/m",
         "config.hdfs.dfs.client.failover.max.attempts=2",
     ];
-    assert_eq!(told(&[down], &sets).1, 1);
-    let (text, status) = told(&[down, harmless], &sets);
+    assert_eq!(run_details(&[down], &sets).1, 1);
+    let (text, status) = run_details(&[down, harmless], &sets);
     assert!(status == 3 && text.contains("no request succeeded between two outages"), "{text}");
 }
 
 #[test]
-fn the_longest_silence_need_not_be_in_the_longest_outage() {
+fn longest_ack_gap_is_independent_of_rto() {
     let stops = [(10, 40), (150, 3), (175, 3), (200, 3)]
         .map(|(at, s)| format!("kind = 'stop', target = 'namenode', at = '{at}s', for = '{s}s'"));
-    let (text, _) = told(&stops.each_ref().map(String::as_str), &[]);
+    let (text, _) = run_details(&stops.each_ref().map(String::as_str), &[]);
     assert!(text.contains("RTO 53.") && text.contains("ack gap up to 40."), "{text}");
 }
 
 #[test]
-fn an_onset_that_jitter_leaves_behind_is_told_as_that() {
+fn reports_jitter_past_measure_from() {
     let kill = "kind = 'kill', target = 'active-namenode', at = '10s', until = 'never'";
     let sets = ["run.jitter=60s", "run.measure_from=10s"];
-    let (text, status) = told(&[kill], &sets);
+    let (text, status) = run_details(&[kill], &sets);
     assert!(status == 3 && text.contains("run.measure_from is before the first fault"), "{text}");
 }
 
 #[test]
-fn runs_with_two_holders_are_counted_whichever_tablet_has_them() {
+fn dual_active_runs_are_counted_across_tablets() {
     let case = concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios/cases/kudu/tserver-silent.toml");
     let folder = Folder::new();
     let out = folder.path("out").display().to_string();

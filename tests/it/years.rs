@@ -1,22 +1,18 @@
-//! Years: the long horizon against Markov chains that are solved exactly, and as users start it.
-//!
-//! Here: a solver; three ZooKeeper servers, as a rule of quorums and as the protocol.
-//! Never here: what a design of data centres comes to.
-//! Modelled on: Grassmann, Taksar and Heyman 1985.
+//! Tests `hadr years` and checks its estimates against exactly solved Markov chains.
 #![expect(clippy::float_arithmetic, clippy::cast_precision_loss, reason = "probabilities")]
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use hadr::campaign::long_horizon::episode::{Episode, Exposure};
 use hadr::campaign::long_horizon::estimate::estimate;
-use hadr::campaign::long_horizon::{Cost, Harm, harm, replicate};
+use hadr::campaign::long_horizon::{Cost, EpisodeImpact, replicate, run_episode};
 use hadr::engine::time::SimDuration;
 use hadr::runner::{Session, Watch};
 use hadr::scenario::hazards::{HAZARDS, Hazard};
 use serde_json::Value;
 
 use crate::cli::{Folder, KILL, SMALL, outcome};
-use crate::runs::Case;
+use crate::test_support::Case;
 
 const YEAR_S: f64 = 31_557_600.0;
 
@@ -24,7 +20,8 @@ fn seconds(span: SimDuration) -> f64 {
     span.as_nanos() as f64 / 1e9
 }
 
-/// The stationary distribution of a chain with these rates, without a subtraction.
+/// The stationary distribution for these rates, by the subtraction-free method of Grassmann, Taksar
+/// and Heyman (1985).
 fn solve(mut rates: Vec<Vec<f64>>) -> Vec<f64> {
     for last in (1..rates.len()).rev() {
         let out = rates[last][..last].to_vec();
@@ -41,9 +38,9 @@ fn solve(mut rates: Vec<Vec<f64>>) -> Vec<f64> {
     weights.iter().map(|weight| weight / weights.iter().sum::<f64>()).collect()
 }
 
-/// Seconds of a year in which so many of three hosts are down, or more. A state has a bit for each
-/// hazard and host; who is brought along fails at once.
-fn exactly(all: &[Exposure], hosts: u32) -> f64 {
+/// Seconds per year with at least `hosts` of three hosts down. A state has one bit per hazard and
+/// host. Hosts in a burst fail simultaneously.
+fn exact_downtime_s(all: &[Exposure], hosts: u32) -> f64 {
     let states = 1_usize << (3 * all.len());
     let mut rates = vec![vec![0.0; states]; states];
     for (state, row) in rates.iter_mut().enumerate() {
@@ -78,44 +75,45 @@ fn ensemble(hazards: &str) -> (Case, Vec<Exposure>) {
     (case, all)
 }
 
-/// Services "1" to "3" are away while so many hosts are down.
-fn by_rule(episode: &Episode) -> Harm {
+/// A counting model in which service "n" is unavailable while at least n hosts are down.
+fn counting_model(episode: &Episode) -> EpisodeImpact {
     let failures = || episode.failures.iter();
-    let turns: BTreeSet<_> = failures().flat_map(|one| [one.from, one.until]).collect();
+    let transitions: BTreeSet<_> =
+        failures().flat_map(|failure| [failure.from, failure.until]).collect();
     let mut costs = BTreeMap::<String, Cost>::new();
-    for (from, until) in turns.iter().zip(turns.iter().skip(1)) {
-        let down = failures().filter(|one| (one.from..one.until).contains(from));
-        for hosts in 1..=down.map(|one| one.place).collect::<BTreeSet<_>>().len() {
+    for (from, until) in transitions.iter().zip(transitions.iter().skip(1)) {
+        let down = failures().filter(|failure| (failure.from..failure.until).contains(from));
+        for hosts in 1..=down.map(|failure| failure.place).collect::<BTreeSet<_>>().len() {
             costs.entry(hosts.to_string()).or_default().away += until.saturating_sub(*from);
         }
     }
-    Harm { costs, ..Harm::default() }
+    EpisodeImpact { costs, ..EpisodeImpact::default() }
 }
 
 #[test]
-fn the_solver_knows_two_of_three() {
+fn solver_matches_two_of_three_availability() {
     let (_, all) = ensemble(&hazard("100h", "2h", 0));
-    assert!((1.0 - exactly(&all, 2) / YEAR_S - 0.998_861_7).abs() < 1e-7);
+    assert!((1.0 - exact_downtime_s(&all, 2) / YEAR_S - 0.998_861_7).abs() < 1e-7);
 }
 
-/// In the first all three are down for a thousand-millionth of the time; in the last, episodes take
-/// half of it. Within |z| < 5, as all of theory.
+/// In the first case all three hosts are down for 1e-9 of the time. In the last, episodes cover
+/// half of it. The tolerance is |z| < 5.
 #[test]
 #[ignore = "long: `.ci/long` runs it"]
-fn splitting_finds_what_the_chain_says_however_rare() {
+fn rare_event_splitting_matches_markov_chain() {
     let two_kinds = hazard("300d", "1d", 0) + &hazard("900d", "2d", 0);
     for hazards in
         [hazard("1000d", "1d", 0), two_kinds, hazard("300d", "2d", 20), hazard("4d", "1d", 0)]
     {
         let (_, all) = ensemble(&hazards);
-        let done: Vec<_> = (0..120).map(|seed| replicate(&all, seed, by_rule)).collect();
+        let done: Vec<_> = (0..120).map(|seed| replicate(&all, seed, counting_model)).collect();
         let services = estimate(&all, &done).whole.services;
         assert_eq!(services.len(), 3);
         for (found, hosts) in services.iter().zip(1..) {
-            let (away, doubt) = (seconds(found.away), seconds(found.give_or_take));
-            let exact = exactly(&all, hosts);
-            println!("{hosts} down: {away:.4} ± {doubt:.4} s a year, exactly {exact:.4}");
-            assert!((away - exact).abs() < 2.5 * doubt && doubt < 0.35 * exact, "{hazards}");
+            let (downtime, margin) = (seconds(found.away), seconds(found.give_or_take));
+            let exact = exact_downtime_s(&all, hosts);
+            println!("{hosts} down: {downtime:.4} ± {margin:.4} s a year, exactly {exact:.4}");
+            assert!((downtime - exact).abs() < 2.5 * margin && margin < 0.35 * exact, "{hazards}");
         }
     }
 }
@@ -123,43 +121,44 @@ fn splitting_finds_what_the_chain_says_however_rare() {
 /// Elections cost seconds, and a lost quorum a quarter of an hour.
 #[test]
 #[ignore = "long: `.ci/long` runs it"]
-fn an_ensemble_is_away_while_the_chain_has_no_quorum() {
+fn ensemble_downtime_matches_markov_chain() {
     let (Case { scenario, registry }, all) = ensemble(&hazard("20d", "30m", 0));
     let warm = Session::warm_up(scenario, registry, (0, Watch::default())).unwrap();
     let overlaps = |episode: &Episode| match episode.failures.len() {
-        1 => Harm::default(),
+        1 => EpisodeImpact::default(),
         _ => {
-            let mut both = harm(&warm, &all, episode);
-            both.costs.extend(by_rule(episode).costs);
+            let mut both = run_episode(&warm, &all, episode);
+            both.costs.extend(counting_model(episode).costs);
             both
         }
     };
     let done: Vec<_> = (0..40).map(|seed| replicate(&all, seed, overlaps)).collect();
     let services = estimate(&all, &done).whole.services;
     let [_, rule, _, real] = &services[..] else { panic!("{services:?}") };
-    let (away, doubt, exact) = (seconds(real.away), seconds(real.give_or_take), exactly(&all, 2));
-    println!("{away:.1} ± {doubt:.1} s a year; by rule {} s, exactly {exact:.1} s", rule.away);
-    assert!((away - exact).abs() < 2.0 * doubt);
-    assert!((away / seconds(rule.away) - 1.0).abs() < 0.1, "in the same episodes");
+    let (downtime, margin, exact) =
+        (seconds(real.away), seconds(real.give_or_take), exact_downtime_s(&all, 2));
+    println!("{downtime:.1} ± {margin:.1} s a year; by rule {} s, exactly {exact:.1} s", rule.away);
+    assert!((downtime - exact).abs() < 2.0 * margin);
+    assert!((downtime / seconds(rule.away) - 1.0).abs() < 0.1, "in the same episodes");
 }
 
 #[test]
-fn users_and_what_leads_them_never_fail() {
+fn hazards_exclude_clients_and_routing() {
     let case = Case::load("../architectures/sites/warm-standby", &[]).unwrap();
     let all = Exposure::of(&case.scenario, &Hazard::read(HAZARDS).unwrap()).unwrap();
-    let places: Vec<_> = all.iter().map(|one| one.places.len()).collect();
+    let places: Vec<_> = all.iter().map(|exposure| exposure.places.len()).collect();
     assert_eq!(places[2..], [6, 6, 2, 2], "racks and sites");
 }
 
 #[test]
-fn the_worst_episode_is_repeated_by_its_command() {
+fn worst_episode_reproduces() {
     let folder = Folder::new();
     let design = folder.file("design.toml", SMALL);
     let hazards = folder.file("hazards.toml", &hazard("100d", "1m", 0));
     let out = folder.path("out").display().to_string();
     let json = |words: &[&str]| -> Value {
-        let (text, complaints, _) = outcome(&[words, &["--format", "json"]].concat());
-        serde_json::from_str(&text).expect(&complaints)
+        let (text, stderr, _) = outcome(&[words, &["--format", "json"]].concat());
+        serde_json::from_str(&text).expect(&stderr)
     };
     let year = json(&["years", &design, "--hazards", &hazards, "--runs", "5", "--out", &out]);
     let worst = &year["year"]["services"][0]["worst"];
@@ -169,9 +168,9 @@ fn the_worst_episode_is_repeated_by_its_command() {
 }
 
 #[test]
-fn what_makes_no_years_is_refused() {
+fn years_rejects_invalid_input() {
     let folder = Folder::new();
-    for (faults, hazards, said) in [
+    for (faults, hazards, expected) in [
         ("", hazard("0s", "1m", 0), "line 5"),
         ("", hazard("9d", "8d", 0), "expected 1s to 7d"),
         ("", hazard("9d", "1m", 101), "expected 0 to 100"),
@@ -181,7 +180,7 @@ fn what_makes_no_years_is_refused() {
     ] {
         let design = folder.file("design.toml", &format!("{SMALL}{faults}"));
         let hazards = folder.file("hazards.toml", &hazards);
-        let (_, complaint, status) = outcome(&["years", &design, "--hazards", &hazards]);
-        assert!(status == 2 && complaint.contains(said), "{complaint}");
+        let (_, stderr, status) = outcome(&["years", &design, "--hazards", &hazards]);
+        assert!(status == 2 && stderr.contains(expected), "{stderr}");
     }
 }

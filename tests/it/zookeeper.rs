@@ -1,16 +1,15 @@
-//! Stories of an ensemble and its clients, as distributions over seeds.
+//! Checks session expiry, watches, lock handover and reconnection times against measurements of
+//! real ZooKeeper.
 //!
-//! Here: session expiry, watches, the handover of a lock, what clients hear when servers die.
-//! Never here: elections by themselves (beside the server), single mechanisms.
-//! Modelled on: reference/zookeeper.md, section 12; the calibration's experiments 1, 4, 6, 7, 8.
+//! T is the session timeout.
 
 use hadr::engine::config::Config;
-use hadr::engine::dice::Ratio;
 use hadr::engine::id::{HostId, ProcessId};
 use hadr::engine::net::LinkClasses;
+use hadr::engine::rng::Ratio;
 use hadr::engine::time::{SimDuration, SimTime};
 use hadr::engine::world::{HostOptions, ProcessOptions, World};
-use hadr::history::{Fact, NoteName, Outcome, ResourceName, Role, ServiceName};
+use hadr::history::{EventName, HistoryEvent, Outcome, ResourceName, Role, ServiceName};
 use hadr::protocols::zab::Sid;
 use hadr::systems::zookeeper::api::{
     AUDIT_ENDED, CLIENT_PORT, CONNECTED, DISCONNECTED, EPHEMERAL_GONE, EPHEMERAL_OWNED, EXPIRED,
@@ -18,34 +17,38 @@ use hadr::systems::zookeeper::api::{
 };
 use hadr::systems::zookeeper::client_process::{Pace, Task, ZkWorkload, ZkWorkloadClient};
 use hadr::systems::zookeeper::keys::{CLIENT_JVM_START, ZOOKEEPER_3_8};
-use hadr::systems::zookeeper::marks::{CHOSEN, LOOKING, SERVES};
 use hadr::systems::zookeeper::options::ServerOptions;
 use hadr::systems::zookeeper::server::ZooKeeperServer;
+use hadr::systems::zookeeper::tracepoints::{CHOSEN, LOOKING, SERVES};
 
 const WRITE: ServiceName = ServiceName(0);
 const READ: ServiceName = ServiceName(1);
 const TEN: SimDuration = SimDuration::from_secs(10);
-/// The ensemble serves and every session is set up.
+/// The time by which the ensemble is serving and all sessions are established.
 const WARM_MS: u64 = 7_000;
 
 const fn ms(ms: u64) -> SimDuration {
     SimDuration::from_millis(ms)
 }
 
-/// An ensemble of three and client processes, each on a host of its own.
-struct Stage {
+/// Three servers and some clients, each on its own host.
+struct Harness {
     world: World,
     servers: Vec<ProcessId>,
     clients: Vec<ProcessId>,
-    history: Vec<(SimTime, ProcessId, Fact)>,
+    history: Vec<(SimTime, ProcessId, HistoryEvent)>,
 }
 
-impl Stage {
-    fn new(seed: u64, clients: &[(&str, SimDuration, Vec<Task>)]) -> Stage {
-        Stage::under(&Config::stock(ZOOKEEPER_3_8), seed, clients)
+impl Harness {
+    fn new(seed: u64, clients: &[(&str, SimDuration, Vec<Task>)]) -> Harness {
+        Harness::with_config(&Config::defaults(ZOOKEEPER_3_8), seed, clients)
     }
 
-    fn under(config: &Config, seed: u64, clients: &[(&str, SimDuration, Vec<Task>)]) -> Stage {
+    fn with_config(
+        config: &Config,
+        seed: u64,
+        clients: &[(&str, SimDuration, Vec<Task>)],
+    ) -> Harness {
         let mut world = World::new(seed, LinkClasses::default());
         let site = world.add_site("site");
         let rack = world.add_rack("rack", site);
@@ -79,22 +82,22 @@ impl Stage {
                 session: ServiceName(3),
             };
             let host = host(&mut world, name);
-            // At any phase of the leader's grid.
+            // Vary the start relative to the leader's expiry buckets.
             let later = ProcessOptions { start_after: ms(2_500 + 577 * seed % 2_000), ..options };
             let client = Box::new(ZkWorkloadClient::new(name, workload));
             processes.push(world.add_process(name, host, later, client));
         }
-        Stage { world, servers, clients: processes, history: Vec::new() }
+        Harness { world, servers, clients: processes, history: Vec::new() }
     }
 
     fn run(&mut self, span: SimDuration) {
         let until = self.world.now() + span;
         self.world.advance(until);
-        for stamped in self.world.drain_notes() {
-            let fact = Fact::read(&stamped.note).expect("systems write facts");
-            self.history.push((stamped.at, stamped.by, fact));
+        for stamped in self.world.drain_history() {
+            let event = HistoryEvent::read(&stamped.note).expect("systems write facts");
+            self.history.push((stamped.at, stamped.by, event));
         }
-        assert!(self.world.take_broken().is_empty());
+        assert!(self.world.take_violations().is_empty());
     }
 
     fn now(&self) -> SimTime {
@@ -105,56 +108,61 @@ impl Stage {
         processes.iter().map(|process| self.world.host_of(*process)).collect()
     }
 
-    /// Who leads, and who does not.
+    /// The leader and the followers.
     fn roles(&self) -> (ProcessId, Vec<ProcessId>) {
-        let claimed = self.history.iter().rev().find_map(|(_, by, fact)| {
-            matches!(fact, Fact::RoleClaimed { role: Role::Leader, .. }).then_some(*by)
+        let claimed = self.history.iter().rev().find_map(|(_, by, event)| {
+            matches!(event, HistoryEvent::RoleClaimed { role: Role::Leader, .. }).then_some(*by)
         });
         let leader = claimed.expect("somebody leads");
         (leader, self.servers.iter().copied().filter(|server| *server != leader).collect())
     }
 
-    /// When a process noted something about that node, from `since` on.
-    fn noted(&self, by: ProcessId, what: (NoteName, u64), since: SimTime) -> Vec<SimDuration> {
-        self.said(by, since, |name, about| (name, about) == what)
+    /// The times after `since` at which a process recorded the given event for a znode.
+    fn node_events(
+        &self,
+        by: ProcessId,
+        what: (EventName, u64),
+        since: SimTime,
+    ) -> Vec<SimDuration> {
+        self.event_times(by, since, |name, about| (name, about) == what)
     }
 
-    /// When any of a client's sessions came into that state.
-    fn states(&self, by: ProcessId, state: NoteName, since: SimTime) -> Vec<SimDuration> {
-        self.said(by, since, |name, _| name == state)
+    /// The times after `since` at which any of a client's sessions entered `state`.
+    fn states(&self, by: ProcessId, state: EventName, since: SimTime) -> Vec<SimDuration> {
+        self.event_times(by, since, |name, _| name == state)
     }
 
-    fn said(
+    fn event_times(
         &self,
         by: ProcessId,
         since: SimTime,
-        wanted: impl Fn(NoteName, u64) -> bool,
+        wanted: impl Fn(EventName, u64) -> bool,
     ) -> Vec<SimDuration> {
-        let told = self.history.iter().filter(|(at, who, fact)| {
-            let Fact::Noted { name, fields } = fact else { return false };
-            since <= *at && *who == by && wanted(*name, fields[0])
+        let matching = self.history.iter().filter(|(at, process, event)| {
+            let HistoryEvent::Noted { name, fields } = event else { return false };
+            since <= *at && *process == by && wanted(*name, fields[0])
         });
-        told.map(|(at, _, _)| at.since(since)).collect()
+        matching.map(|(at, _, _)| at.since(since)).collect()
     }
 
-    /// Moments of acknowledged writes from `since` on.
+    /// The times after `since` at which writes were acknowledged.
     fn served(&self, since: SimTime) -> Vec<SimDuration> {
-        let ended = self.history.iter().filter(|(at, _, fact)| {
+        let ended = self.history.iter().filter(|(at, _, event)| {
             let served = Outcome::Served;
             since <= *at
-                && matches!(fact, Fact::Ended { service: WRITE, outcome, .. } if *outcome == served)
+                && matches!(event, HistoryEvent::Ended { service: WRITE, outcome, .. } if *outcome == served)
         });
         ended.map(|(at, _, _)| at.since(since)).collect()
     }
 
-    /// Stops the load and reads everything back: writes looked for, and writes absent.
+    /// Stops the workload and audits it. Returns the numbers of writes checked and missing.
     fn audit(&mut self, client: ProcessId) -> (u64, u64) {
         assert!(self.world.command::<ZkLoadAdmin>(client, ZkLoadCommand::StopLoad));
         self.run(ms(1_000));
         assert!(self.world.command::<ZkLoadAdmin>(client, ZkLoadCommand::Audit));
         self.run(ms(5_000));
-        let ended = self.history.iter().rev().find_map(|(_, by, fact)| {
-            let Fact::Noted { name, fields } = fact else { return None };
+        let ended = self.history.iter().rev().find_map(|(_, by, event)| {
+            let HistoryEvent::Noted { name, fields } = event else { return None };
             (*by == client && *name == AUDIT_ENDED).then_some(*fields)
         });
         let [looked_for, absent, unread, _] = ended.expect("the audit ended");
@@ -168,19 +176,19 @@ const fn owner(busy: bool) -> Task {
     Task::Own { owner: 1, busy: if busy { Some(pace) } else { None } }
 }
 
-/// How long after its owner's death the watcher hears that the node is gone, one a seed.
+/// For each seed, the time from the owner's death until the watcher sees its znode deleted.
 fn expiry_delays(busy: bool, timeout: SimDuration, seeds: u64) -> Vec<SimDuration> {
     let delay = |seed: u64| {
         let clients = [("owner", timeout, vec![owner(busy)]), ("watcher", TEN, watching())];
-        let mut stage = Stage::new(seed, &clients);
-        let [owner, watcher] = stage.clients[..] else { panic!("two clients") };
-        stage.run(ms(WARM_MS + 10_000 + 331 * seed));
-        assert_eq!(stage.noted(owner, (EPHEMERAL_OWNED, 1), SimTime::START).len(), 1);
-        let killed = stage.now();
-        stage.world.kill(owner);
-        stage.run(ms(20_000));
-        let gone = stage.noted(watcher, (EPHEMERAL_GONE, 1), killed);
-        assert_eq!(gone.len(), 1, "seed {seed}: a watch fires once"); // W1
+        let mut harness = Harness::new(seed, &clients);
+        let [owner, watcher] = harness.clients[..] else { panic!("two clients") };
+        harness.run(ms(WARM_MS + 10_000 + 331 * seed));
+        assert_eq!(harness.node_events(owner, (EPHEMERAL_OWNED, 1), SimTime::START).len(), 1);
+        let killed = harness.now();
+        harness.world.kill(owner);
+        harness.run(ms(20_000));
+        let gone = harness.node_events(watcher, (EPHEMERAL_GONE, 1), killed);
+        assert_eq!(gone.len(), 1, "seed {seed}: a watch fires once");
         gone[0]
     };
     (0..seeds).map(delay).collect()
@@ -201,16 +209,18 @@ fn range(spans: &[SimDuration]) -> (SimDuration, SimDuration) {
     (*first, *last)
 }
 
-/// Reference 3.3 and 12.7: idle 6.8-12.6 s measured; on a follower (T - T/3, T + 1 1/2 ticks].
+/// Measured: 6.8-12.6 s. For a session on a follower, the range is (T - T/3, T + 1.5 ticks].
 #[test]
-fn an_idle_owners_node_goes_between_two_thirds_of_the_session_and_a_tick_and_a_half_more() {
+fn idle_session_expires_in_expected_range() {
     let delays = expiry_delays(false, TEN, 60);
     let (first, last) = range(&delays);
     assert!(ms(6_660) < first && last < ms(13_100), "{first} {last}");
-    assert!(first < ms(8_300) && ms(11_300) < last, "{first} {last}"); // all of it is reached
-    // The last ping is U(0, T/3) old, the grid U(0, tick] away; two of three owners are on a
-    // follower and reported U(0, tick/2) late: T - T/6 + tick/2 + tick/6. The deviation of a
-    // delay is sqrt(0.962^2 + 0.577^2 + 0.33^2) = 1.17 s, of the mean of 60 0.15 s.
+    // The samples cover the range.
+    assert!(first < ms(8_300) && ms(11_300) < last, "{first} {last}");
+    // The last ping is U(0, T/3) old and the next expiry bucket U(0, tick] away. Two thirds of
+    // owners are on a follower and reported U(0, tick/2) late, so the mean is T - T/6 + tick/2 +
+    // tick/6. The standard deviation is sqrt(0.962^2 + 0.577^2 + 0.33^2) = 1.17 s, or 0.15 s for
+    // the mean of 60.
     let expected = 10_000 - 1_667 + 1_000 + 333;
     let mean_ms = mean(&delays).as_millis();
     assert!(mean_ms.abs_diff(expected) < 500, "{mean_ms}");
@@ -218,68 +228,67 @@ fn an_idle_owners_node_goes_between_two_thirds_of_the_session_and_a_tick_and_a_h
 
 /// Measured: 10.3-12.6 s.
 #[test]
-fn a_busy_owners_node_goes_after_the_session_and_at_most_a_tick_and_a_half() {
+fn busy_session_expires_in_expected_range() {
     let (first, last) = range(&expiry_delays(true, TEN, 25));
     assert!(ms(9_920) < first && last < ms(13_100), "{first} {last}");
     assert!(first < ms(11_000) && ms(11_500) < last, "{first} {last}");
 }
 
-/// Measured: 3.7-6.6 s with a time-out of 4 s.
+/// Measured: 3.7-6.6 s with a timeout of 4 s.
 #[test]
-fn a_short_session_goes_sooner() {
+fn short_session_expires_sooner() {
     let (first, last) = range(&expiry_delays(false, ms(4_000), 25));
     assert!(ms(2_660) < first && last < ms(7_100), "{first} {last}");
 }
 
-/// Who waits for a lock gets it when the holder's session has expired, and not before.
 #[test]
-fn a_lock_is_handed_over_when_its_holders_session_ends() {
+fn lock_moves_only_after_session_expiry() {
     for seed in 0..10 {
         let task = || vec![owner(false)];
-        let mut stage = Stage::new(seed, &[("one", TEN, task()), ("two", TEN, task())]);
-        stage.run(ms(WARM_MS + 5_000 + 700 * seed));
-        let owned = |stage: &Stage, by: ProcessId, since| {
-            stage.noted(by, (EPHEMERAL_OWNED, 1), since).len()
+        let mut harness = Harness::new(seed, &[("one", TEN, task()), ("two", TEN, task())]);
+        harness.run(ms(WARM_MS + 5_000 + 700 * seed));
+        let owned = |harness: &Harness, by: ProcessId, since| {
+            harness.node_events(by, (EPHEMERAL_OWNED, 1), since).len()
         };
-        let [one, two] = stage.clients[..] else { panic!("two clients") };
-        let first_is_one = owned(&stage, one, SimTime::START) == 1;
+        let [one, two] = harness.clients[..] else { panic!("two clients") };
+        let first_is_one = owned(&harness, one, SimTime::START) == 1;
         let (holder, waiter) = if first_is_one { (one, two) } else { (two, one) };
-        assert_eq!(owned(&stage, holder, SimTime::START), 1);
-        assert_eq!(owned(&stage, waiter, SimTime::START), 0);
-        let killed = stage.now();
-        stage.world.kill(holder);
-        stage.run(ms(6_600));
-        assert_eq!(owned(&stage, waiter, killed), 0, "the session still lives");
-        stage.run(ms(6_600));
-        assert_eq!(owned(&stage, waiter, killed), 1, "seed {seed}");
+        assert_eq!(owned(&harness, holder, SimTime::START), 1);
+        assert_eq!(owned(&harness, waiter, SimTime::START), 0);
+        let killed = harness.now();
+        harness.world.kill(holder);
+        harness.run(ms(6_600));
+        assert_eq!(owned(&harness, waiter, killed), 0, "the session still lives");
+        harness.run(ms(6_600));
+        assert_eq!(owned(&harness, waiter, killed), 1, "seed {seed}");
     }
 }
 
-/// Reference 12.2 and 4.2: the leader's death disconnects everybody, 100 ms late; everybody comes
-/// back with the same session; nothing acknowledged is lost.
+/// All clients are disconnected 100 ms after the leader dies, and reconnect with their sessions
+/// intact.
 #[test]
-fn a_dead_leader_costs_each_client_a_reconnect_and_nobody_a_write() {
+fn leader_kill_reconnects_clients_without_loss() {
     let mut firsts = Vec::new();
     for seed in 0..20 {
         let writers = vec![Task::Write(Pace::Closed(ms(20))); 4];
-        let mut stage = Stage::new(seed, &[("writers", TEN, writers)]);
-        let client = stage.clients[0];
-        stage.run(ms(WARM_MS + 97 * seed));
-        let (leader, _) = stage.roles();
-        let killed = stage.now();
-        stage.world.kill(leader);
-        stage.run(ms(10_000));
-        let lost = stage.states(client, DISCONNECTED, killed);
+        let mut harness = Harness::new(seed, &[("writers", TEN, writers)]);
+        let client = harness.clients[0];
+        harness.run(ms(WARM_MS + 97 * seed));
+        let (leader, _) = harness.roles();
+        let killed = harness.now();
+        harness.world.kill(leader);
+        harness.run(ms(10_000));
+        let lost = harness.states(client, DISCONNECTED, killed);
         assert!(4 <= lost.len(), "seed {seed}: {lost:?}");
         let (first, _) = range(&lost);
         assert!(ms(99) < first && first < ms(150), "seed {seed}: {first}");
-        assert!(stage.states(client, EXPIRED, killed).is_empty());
-        // Until then a write may be acknowledged; the first one after the gap ends it.
-        let after = stage.served(killed).into_iter().find(|at| ms(100) < *at);
+        assert!(harness.states(client, EXPIRED, killed).is_empty());
+        // Writes in flight may still be acknowledged in the first 100 ms.
+        let after = harness.served(killed).into_iter().find(|at| ms(100) < *at);
         firsts.push(after.expect("writes go on"));
-        stage.world.start(leader);
-        stage.run(ms(5_000));
-        let (looked_for, absent) = stage.audit(client);
+        harness.world.start(leader);
+        harness.run(ms(5_000));
+        let (looked_for, absent) = harness.audit(client);
         assert!(400 < looked_for && absent == 0, "seed {seed}: {absent} of {looked_for} lost");
     }
     // Measured with four writers: 0.29-1.00 s, median 0.66 s.
@@ -289,95 +298,98 @@ fn a_dead_leader_costs_each_client_a_reconnect_and_nobody_a_write() {
     assert!(ms(400) < firsts[10] && firsts[10] < ms(900), "{firsts:?}");
 }
 
-/// Reference 12.4: the others do not notice; who was connected there is back in 0.25-1.06 s.
+/// Its own clients reconnect in 0.25-1.06 s on a real ensemble.
 #[test]
-fn a_dead_follower_is_noticed_by_its_own_clients_only() {
+fn follower_kill_affects_only_its_clients() {
     for seed in 0..10 {
         let writers = vec![Task::Write(Pace::Closed(ms(20))); 6];
-        let mut stage = Stage::new(seed, &[("writers", TEN, writers)]);
-        let client = stage.clients[0];
-        stage.run(ms(WARM_MS));
-        let (_, followers) = stage.roles();
-        let killed = stage.now();
-        stage.world.kill(followers[0]);
-        stage.run(ms(3_000));
-        let lost = stage.states(client, DISCONNECTED, killed);
+        let mut harness = Harness::new(seed, &[("writers", TEN, writers)]);
+        let client = harness.clients[0];
+        harness.run(ms(WARM_MS));
+        let (_, followers) = harness.roles();
+        let killed = harness.now();
+        harness.world.kill(followers[0]);
+        harness.run(ms(3_000));
+        let lost = harness.states(client, DISCONNECTED, killed);
         assert!(lost.len() < 6, "seed {seed}: not everybody was there");
-        for back in stage.states(client, CONNECTED, killed) {
+        for back in harness.states(client, CONNECTED, killed) {
             assert!(ms(100) < back && back < ms(1_200), "seed {seed}: {back}");
         }
-        let gaps = stage.served(killed);
+        let gaps = harness.served(killed);
         let widest = gaps.windows(2).map(|pair| pair[1] - pair[0]).max().expect("writes go on");
         assert!(widest < ms(100), "seed {seed}: {widest}");
     }
 }
 
-/// Reference 3.5 and 12.5: no quorum, no expiry; the new leader gives everybody a full time-out.
+/// Sessions cannot expire without a quorum, and a new leader restarts their timeouts.
 #[test]
-fn sessions_outlive_an_outage_longer_than_their_time_out() {
+fn sessions_survive_long_quorum_loss() {
     for seed in 0..5 {
         let clients = [("owner", TEN, vec![owner(false)]), ("watcher", TEN, watching())];
-        let mut stage = Stage::new(seed, &clients);
-        let [owner, watcher] = stage.clients[..] else { panic!("two clients") };
-        stage.run(ms(WARM_MS));
-        let (leader, followers) = stage.roles();
-        let killed = stage.now();
-        stage.world.kill(leader);
-        stage.world.kill(followers[0]);
-        stage.run(ms(30_000));
-        stage.world.start(leader);
-        stage.world.start(followers[0]);
-        stage.run(ms(20_000));
+        let mut harness = Harness::new(seed, &clients);
+        let [owner, watcher] = harness.clients[..] else { panic!("two clients") };
+        harness.run(ms(WARM_MS));
+        let (leader, followers) = harness.roles();
+        let killed = harness.now();
+        harness.world.kill(leader);
+        harness.world.kill(followers[0]);
+        harness.run(ms(30_000));
+        harness.world.start(leader);
+        harness.world.start(followers[0]);
+        harness.run(ms(20_000));
         for client in [owner, watcher] {
-            assert!(stage.states(client, EXPIRED, killed).is_empty(), "seed {seed}");
-            assert_eq!(stage.states(client, CONNECTED, killed).len(), 1, "seed {seed}");
+            assert!(harness.states(client, EXPIRED, killed).is_empty(), "seed {seed}");
+            assert_eq!(harness.states(client, CONNECTED, killed).len(), 1, "seed {seed}");
         }
-        assert!(stage.noted(watcher, (EPHEMERAL_GONE, 1), killed).is_empty());
+        assert!(harness.node_events(watcher, (EPHEMERAL_GONE, 1), killed).is_empty());
     }
 }
 
-/// Reference 12.7, experiment 8: a paused owner hears Disconnected 0.1 s after it goes on, and
-/// Expired 0.1-0.9 s after, from whichever server it finds.
+/// Measured: the owner sees Disconnected 0.1 s after resuming, and Expired after 0.1-0.9 s from
+/// whichever server it reaches.
 #[test]
-fn a_paused_owner_hears_of_its_expiry_when_it_goes_on() {
+fn paused_client_sees_expiry_on_resume() {
     for seed in 0..8 {
         let clients = [("owner", TEN, vec![owner(false)]), ("watcher", TEN, watching())];
-        let mut stage = Stage::new(seed, &clients);
-        let [owner, watcher] = stage.clients[..] else { panic!("two clients") };
-        stage.run(ms(WARM_MS + 450 * seed));
-        let paused = stage.now();
-        stage.world.stop(owner);
-        stage.run(ms(14_000));
-        assert_eq!(stage.noted(watcher, (EPHEMERAL_GONE, 1), paused).len(), 1);
-        let resumed = stage.now();
-        stage.world.resume(owner);
-        stage.run(ms(5_000));
-        let heard = stage.states(owner, DISCONNECTED, resumed);
-        assert!(heard.len() == 1 && heard[0] < ms(110), "seed {seed}: {heard:?}");
-        let expired = stage.states(owner, EXPIRED, resumed);
+        let mut harness = Harness::new(seed, &clients);
+        let [owner, watcher] = harness.clients[..] else { panic!("two clients") };
+        harness.run(ms(WARM_MS + 450 * seed));
+        let paused = harness.now();
+        harness.world.stop(owner);
+        harness.run(ms(14_000));
+        assert_eq!(harness.node_events(watcher, (EPHEMERAL_GONE, 1), paused).len(), 1);
+        let resumed = harness.now();
+        harness.world.resume(owner);
+        harness.run(ms(5_000));
+        let disconnected = harness.states(owner, DISCONNECTED, resumed);
+        assert!(
+            disconnected.len() == 1 && disconnected[0] < ms(110),
+            "seed {seed}: {disconnected:?}"
+        );
+        let expired = harness.states(owner, EXPIRED, resumed);
         assert_eq!(expired.len(), 1, "seed {seed}");
         assert!(ms(100) < expired[0] && expired[0] < ms(1_200), "seed {seed}: {expired:?}");
         // A new session takes the free node.
-        assert_eq!(stage.noted(owner, (EPHEMERAL_OWNED, 1), resumed).len(), 1);
+        assert_eq!(harness.node_events(owner, (EPHEMERAL_OWNED, 1), resumed).len(), 1);
     }
 }
 
-/// Reference 12.3: writers of a silent leader's ensemble give up after 2T/3, readers elsewhere
-/// only when their follower does.
+/// Writers disconnect after 2T/3. Readers on a follower disconnect only when it gives up on the
+/// leader.
 #[test]
-fn a_silent_leader_starves_writers_before_readers() {
+fn isolated_leader_disconnects_writers_first() {
     let tasks = |task: fn(Pace) -> Task| vec![task(Pace::Closed(ms(20))); 4];
     for seed in 0..4 {
         let clients = [("writers", TEN, tasks(Task::Write)), ("readers", TEN, tasks(Task::Read))];
-        let mut stage = Stage::new(seed, &clients);
-        let [writers, readers] = stage.clients[..] else { panic!("two clients") };
-        stage.run(ms(WARM_MS));
-        let (leader, _) = stage.roles();
-        let silenced = stage.now();
-        let hosts = stage.hosts(&[leader]);
-        stage.world.silence(hosts[0], true);
-        stage.run(ms(20_000));
-        let first_loss = |client| stage.states(client, DISCONNECTED, silenced);
+        let mut harness = Harness::new(seed, &clients);
+        let [writers, readers] = harness.clients[..] else { panic!("two clients") };
+        harness.run(ms(WARM_MS));
+        let (leader, _) = harness.roles();
+        let isolated = harness.now();
+        let hosts = harness.hosts(&[leader]);
+        harness.world.set_isolated(hosts[0], true);
+        harness.run(ms(20_000));
+        let first_loss = |client| harness.states(client, DISCONNECTED, isolated);
         for lost in first_loss(writers).into_iter().take(4) {
             assert!(ms(6_700) < lost && lost < ms(6_830), "seed {seed}: {lost}");
         }
@@ -390,52 +402,53 @@ fn a_silent_leader_starves_writers_before_readers() {
     }
 }
 
-/// Reference 12.6: a leader cut from its followers expires sessions by itself and says so to who
-/// comes; their nodes live on in the history that survives, until the new leader's clock ends them.
+/// A partitioned leader expires sessions locally and notifies their clients. Their znodes remain on
+/// the majority side until the new leader expires them.
 #[test]
-fn a_cut_off_leader_tells_clients_that_they_expired_while_their_nodes_live() {
-    let mut told_early = 0;
+fn partitioned_leader_expires_sessions_early() {
+    let mut expired_early = 0;
     for seed in 0..20 {
         let four = ms(4_000);
         let clients = [("owner", four, vec![owner(false)]), ("watcher", TEN, watching())];
-        let mut stage = Stage::new(seed, &clients);
-        let [owner, watcher] = stage.clients[..] else { panic!("two clients") };
-        stage.run(ms(WARM_MS));
-        let (leader, followers) = stage.roles();
-        let cut = stage.now();
-        let (from, to) = (stage.hosts(&[leader]), stage.hosts(&followers));
-        stage.world.cut(&from, &to, true);
-        stage.run(ms(30_000));
-        let expired = stage.states(owner, EXPIRED, cut);
-        let gone = stage.noted(watcher, (EPHEMERAL_GONE, 1), cut);
+        let mut harness = Harness::new(seed, &clients);
+        let [owner, watcher] = harness.clients[..] else { panic!("two clients") };
+        harness.run(ms(WARM_MS));
+        let (leader, followers) = harness.roles();
+        let cut = harness.now();
+        let (from, to) = (harness.hosts(&[leader]), harness.hosts(&followers));
+        harness.world.partition(&from, &to, true);
+        harness.run(ms(30_000));
+        let expired = harness.states(owner, EXPIRED, cut);
+        let gone = harness.node_events(watcher, (EPHEMERAL_GONE, 1), cut);
         if let (Some(expired), Some(gone)) = (expired.first(), gone.first())
             && *expired < ms(12_100)
             && *expired + ms(1_000) < *gone
         {
-            told_early += 1;
+            expired_early += 1;
         }
     }
-    assert!(1 <= told_early, "it never happened in 20 cuts");
+    assert!(1 <= expired_early, "it never happened in 20 cuts");
 }
 
 #[test]
-fn the_same_seed_gives_the_same_digests() {
+fn ensemble_with_clients_is_deterministic() {
     let digests = || {
         let writers = vec![Task::Write(Pace::Open(ms(30))); 3];
-        let mut stage = Stage::new(99, &[("writers", TEN, writers)]);
-        stage.run(ms(WARM_MS));
-        let (leader, _) = stage.roles();
-        stage.world.kill(leader);
-        stage.run(ms(5_000));
-        (stage.world.digest(), stage.world.history_digest(), stage.world.events())
+        let mut harness = Harness::new(99, &[("writers", TEN, writers)]);
+        harness.run(ms(WARM_MS));
+        let (leader, _) = harness.roles();
+        harness.world.kill(leader);
+        harness.run(ms(5_000));
+        (harness.world.digest(), harness.world.history_digest(), harness.world.events())
     };
     assert_eq!(digests(), digests());
 }
 
-/// Where nothing is drawn a moment is a sum of keys, and a few milliseconds of wires and disks.
+/// With fixed delays, each event time is a sum of settings plus a few milliseconds of network and
+/// disk latency.
 #[test]
-fn the_spans_of_the_jvms_add_up() {
-    // A follower that is refused comes again each 100 ms.
+fn configured_jvm_delays_add_up() {
+    // A refused follower retries every 100 ms.
     for (bind, joins_ms) in [("10ms", 250), ("500ms", 550)] {
         let spans = [
             ("hadr.server.start", "1s"),
@@ -446,23 +459,24 @@ fn the_spans_of_the_jvms_add_up() {
             ("hadr.server.startup", "400ms"),
             ("hadr.client.jvm-start", "3s"),
         ];
-        let stock = Config::stock(ZOOKEEPER_3_8);
-        let config = spans.iter().fold(stock, |config, (key, span)| config.with(key, span));
-        let mut stage = Stage::under(&config, 0, &[("watcher", TEN, watching())]);
-        stage.run(ms(WARM_MS));
-        let (leader, killed) = (stage.roles().0, stage.now());
-        stage.world.kill(leader);
-        stage.run(ms(2_000));
-        let all = [&stage.servers[..], &stage.clients].concat();
-        let chosen_ms = 100 + 2 * 60 + 200; // the better vote, its echo, `finalizeWait`
-        for (note, since, sum_ms) in [
-            (LOOKING.note(), SimTime::START, 1_000),
+        let defaults = Config::defaults(ZOOKEEPER_3_8);
+        let config = spans.iter().fold(defaults, |config, (key, span)| config.with(key, span));
+        let mut harness = Harness::with_config(&config, 0, &[("watcher", TEN, watching())]);
+        harness.run(ms(WARM_MS));
+        let (leader, killed) = (harness.roles().0, harness.now());
+        harness.world.kill(leader);
+        harness.run(ms(2_000));
+        let all = [&harness.servers[..], &harness.clients].concat();
+        // The better vote, its echo, and `finalizeWait`.
+        let chosen_ms = 100 + 2 * 60 + 200;
+        for (name, since, sum_ms) in [
+            (LOOKING.event_name(), SimTime::START, 1_000),
             (CONNECTED, SimTime::START, 2_500 + 3_000),
-            (LOOKING.note(), killed, 100),
-            (CHOSEN.note(), killed, chosen_ms),
-            (SERVES.note(), killed, chosen_ms + joins_ms + 400),
+            (LOOKING.event_name(), killed, 100),
+            (CHOSEN.event_name(), killed, chosen_ms),
+            (SERVES.event_name(), killed, chosen_ms + joins_ms + 400),
         ] {
-            let first = all.iter().flat_map(|by| stage.states(*by, note, since)).min();
+            let first = all.iter().flat_map(|by| harness.states(*by, name, since)).min();
             let first_ms = first.expect("it comes").as_millis();
             assert!((sum_ms..sum_ms + 25).contains(&first_ms), "{first_ms} ms for {sum_ms}");
         }

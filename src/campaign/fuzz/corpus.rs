@@ -1,88 +1,91 @@
-//! Corpus: runs that went where no run had been, and how rare each place is.
+//! The corpus of runs that reached new coverage.
 //!
-//! Here: what is kept, and who is gone on from.
-//! Never here: what a feature means.
-//! Modelled on: AFL's queue; AFLFast's rare paths.
+//! Like AFL's queue, with AFLFast's preference for rare paths.
 
-use super::ways::Ways;
+use super::tracepoint_corpus::TracepointCorpus;
 use crate::faults::Fault;
-use crate::faults::draw::Drawer;
-use crate::runner::behaviour::Sighting;
+use crate::faults::draw::PlanGenerator;
+use crate::runner::coverage::FeatureHit;
 
-/// A run that saw something new.
+/// A run that reached new coverage.
 #[derive(Clone, Debug)]
-pub(super) struct Kept {
+pub(super) struct CorpusEntry {
     pub(super) seed: u64,
     pub(super) plan: Vec<Fault>,
-    /// The rarest of what it saw, at different times.
-    pub(super) sightings: Vec<Sighting>,
+    /// Its rarest features, at most one per instant.
+    pub(super) sightings: Vec<FeatureHit>,
     /// The rarest of its new features.
     rarest: u16,
 }
 
-/// Longer plans are not gone on from: they explain nothing.
+/// Longer plans are not extended, because their findings are hard to understand.
 const PLAN_MAX: usize = 12;
-/// Of so many drawn runs the rarest is taken.
-const DRAWN: usize = 4;
+/// Selection takes the rarest of this many random entries.
+const TOURNAMENT_SIZE: usize = 4;
 
-/// So many moments of a run are gone on from.
+/// The number of branch points kept per run.
 const SIGHTINGS: usize = 12;
 
-/// What was learnt.
 #[derive(Clone, Debug)]
 pub(super) struct Corpus {
-    kept: Vec<Kept>,
-    pub(super) ways: Ways,
-    /// In how many runs a feature was seen, by feature.
+    entries: Vec<CorpusEntry>,
+    pub(super) tracepoints: TracepointCorpus,
+    /// The number of runs that covered each feature.
     seen: Vec<u32>,
 }
 
 impl Corpus {
-    /// Plans that somebody thought of are worth going on from.
-    pub(super) fn knowing(seed: u64, plans: &[Vec<Fault>]) -> Corpus {
-        let kept = plans.iter().filter(|plan| !plan.is_empty()).map(|plan| Kept {
+    /// Seeds the corpus with known plans.
+    pub(super) fn seeded(seed: u64, plans: &[Vec<Fault>]) -> Corpus {
+        let entries = plans.iter().filter(|plan| !plan.is_empty()).map(|plan| CorpusEntry {
             seed,
             plan: plan.clone(),
             sightings: Vec::new(),
             rarest: 0,
         });
-        Corpus { kept: kept.collect(), ways: Ways::default(), seen: vec![0; 1 << 16] }
+        Corpus {
+            entries: entries.collect(),
+            tracepoints: TracepointCorpus::default(),
+            seen: vec![0; 1 << 16],
+        }
     }
 
     pub(super) fn features(&self) -> usize {
         self.seen.iter().filter(|count| 0 < **count).count()
     }
 
-    pub(super) fn learn(&mut self, sightings: &[Sighting], seed: u64, plan: Vec<Fault>) {
+    pub(super) fn record(&mut self, sightings: &[FeatureHit], seed: u64, plan: Vec<Fault>) {
         let mut new = None;
-        for Sighting { feature, .. } in sightings {
+        for FeatureHit { feature, .. } in sightings {
             let count = &mut self.seen[usize::from(*feature)];
             *count = count.saturating_add(1);
             if *count == 1 {
-                new = Some(*feature); // the last: what came before is on the way to it
+                // Keep the last, since earlier ones lie on the path to it.
+                new = Some(*feature);
             }
         }
         if let Some(rarest) = new
             && plan.len() <= PLAN_MAX
         {
             let mut sightings = sightings.to_vec();
-            let seen = |one: &Sighting| self.seen[usize::from(one.feature)];
-            sightings.sort_by_key(|one| (one.at, seen(one)));
-            sightings.dedup_by_key(|one| one.at);
+            let seen = |hit: &FeatureHit| self.seen[usize::from(hit.feature)];
+            sightings.sort_by_key(|hit| (hit.at, seen(hit)));
+            sightings.dedup_by_key(|hit| hit.at);
             sightings.sort_by_key(seen);
             sightings.truncate(SIGHTINGS);
-            self.kept.push(Kept { seed, plan, sightings, rarest });
+            self.entries.push(CorpusEntry { seed, plan, sightings, rarest });
         }
     }
 
-    /// One to go on from, rare ones sooner.
-    pub(super) fn pick(&self, draws: &mut Drawer<'_>) -> Option<&Kept> {
-        let count = self.kept.len() as u64;
+    /// Picks an entry to extend, favouring rare features.
+    pub(super) fn pick(&self, generator: &mut PlanGenerator<'_>) -> Option<&CorpusEntry> {
+        let count = self.entries.len() as u64;
         if count == 0 {
             return None;
         }
-        let drawn = (0..DRAWN).map(|_| usize::try_from(draws.below(count)).unwrap_or_default());
-        let rareness = |nth: &usize| self.seen[usize::from(self.kept[*nth].rarest)];
-        drawn.min_by_key(rareness).map(|nth| &self.kept[nth])
+        let candidates = (0..TOURNAMENT_SIZE)
+            .map(|_| usize::try_from(generator.below(count)).unwrap_or_default());
+        let frequency = |nth: &usize| self.seen[usize::from(self.entries[*nth].rarest)];
+        candidates.min_by_key(frequency).map(|nth| &self.entries[nth])
     }
 }

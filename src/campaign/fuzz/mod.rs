@@ -1,242 +1,247 @@
-//! Fuzz: many runs of one design under drawn faults, in search of a property that breaks.
+//! Coverage-guided fuzzing of one design with random fault plans.
 //!
-//! The search goes in rounds. What a round tries depends on the seed and on what earlier rounds
-//! saw, never on threads: its runs are made in any order and looked at in one. A branch is a run
-//! with many futures, each of which parts from it as late as it can.
+//! The search proceeds in rounds. A round depends only on the seed and on earlier rounds, and its
+//! results are processed in a fixed order, so the thread count has no effect. A branch is a shared
+//! run prefix from which several runs fork as late as possible.
 //!
-//! Here: rounds, branches, what is learnt of a run.
-//! Never here: drawing a fault (`faults::draw`), making a finding small (`shrink`), files.
-//! Modelled on: AFL; Antithesis' and moonpool's branches; FoundationDB's campaigns.
+//! The design draws on AFL, the branching of Antithesis and moonpool, and FoundationDB's simulation
+//! campaigns.
 
-pub mod about;
+pub mod batch;
 mod corpus;
-pub mod leg;
+pub mod neighbours;
 mod sweep;
-mod ways;
+mod tracepoint_corpus;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::atomic::Ordering;
 
-use self::corpus::{Corpus, Kept};
+use self::corpus::{Corpus, CorpusEntry};
 pub use self::sweep::Depth;
-use self::ways::Way;
+use self::tracepoint_corpus::Visit;
 use super::pool::{Panicked, Pool};
 use crate::engine::time::{SimDuration, SimTime};
-use crate::faults::draw::{Drawer, Moment, Palette, looked_after};
-use crate::faults::{End, Fate, Fault, Group, Trigger};
+use crate::faults::draw::{FaultSpace, InjectionPoint, PlanGenerator, final_supervision};
+use crate::faults::{End, Fault, Group, InjectionOutcome, Trigger};
 use crate::oracle::sometimes::GOALS;
 use crate::oracle::{Gap, Violation};
-use crate::runner::behaviour::{Behaviour, Hit};
-use crate::runner::{Judged, Session, Trunk};
+use crate::runner::coverage::{Coverage, FaultPhase};
+use crate::runner::{CheckedRun, Session, SharedPrefix};
 
-/// Grows when a search draws or judges otherwise: what an older one has stored counts no more.
+/// Incremented when plan generation or evaluation changes, which invalidates stored results.
 pub const VERSION: u64 = 11;
 
 /// Branches in a round.
 const BRANCHES: u64 = 32;
-/// Futures of a branch: so many runs are made at a time.
-pub const FUTURES: u64 = 16;
-/// One branch in so many parts at a step that few runs take.
-const AT_A_STEP: u64 = 3;
-/// Who plays a part by then plays it in this design, however short the warm-up.
-const CAST_BY: SimDuration = SimDuration::from_secs(60);
-/// Of the runs that it gives up, a search keeps the first so many; one that it makes twice, once.
-const CIRCLING_MAX: usize = 256;
-/// Likewise of those that break a property; and the first that breaks each.
-const BREAKING_MAX: usize = 32;
+/// Forked runs per branch.
+pub const FORKS: u64 = 16;
+/// One branch in this many forks at a rare tracepoint.
+const TRACEPOINT_BRANCH_PERIOD: u64 = 3;
+/// Every role that a design uses has been claimed by this time, however short the warm-up.
+const ROLES_CLAIMED_BY: SimDuration = SimDuration::from_secs(60);
+/// The number of distinct runs kept among those that hit the event limit.
+const RUNAWAY_MAX: usize = 256;
+/// The number of distinct violating runs kept. The first for each property is always kept.
+const VIOLATING_MAX: usize = 32;
 
-/// What is searched, and how.
+/// The configuration of a fuzzing campaign.
 pub struct Search<'a> {
-    /// A warm run of the design under a seed.
+    /// Builds a warmed-up session for a seed.
     pub warm: &'a (dyn Fn(u64) -> Session + Sync),
-    /// The same without the bugs that are planted: what breaks this too says nothing of them.
+    /// Builds the session without injected bugs. Plans that also fail there are not findings.
     pub honest: Option<&'a (dyn Fn(u64) -> Session + Sync)>,
-    /// Plans to begin with.
+    /// Plans that seed the corpus.
     pub known: Vec<Vec<Fault>>,
-    /// What its plans are made of.
-    pub palette: &'a Palette,
-    /// Of every draw.
+    /// The faults that plans may contain.
+    pub palette: &'a FaultSpace,
+    /// The base seed.
     pub root: u64,
-    /// How many runs at most.
+    /// The run budget.
     pub runs: u64,
-    /// Whether runs that went somewhere new are gone on from.
+    /// Whether to extend runs that reach new coverage.
     pub guided: bool,
-    /// Whether the search ends with the first branch that found something.
+    /// Whether to stop after the first branch with a finding.
     pub first: bool,
 }
 
-/// A run that broke a property.
+/// A run that violated a property.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Found {
-    /// Which run of the search it was, from 1.
+pub struct FailingRun {
+    /// The run's number, starting at 1.
     pub run: u64,
-    /// Events of the search up to its end.
+    /// The campaign's total events up to the end of this run.
     pub events: u64,
-    /// Its seed.
     pub seed: u64,
-    /// Its faults, but for the last act.
+    /// The faults, excluding the final recovery step.
     pub plan: Vec<Fault>,
-    /// What broke first.
+    /// The first violation.
     pub violation: Violation,
 }
 
-/// A run that did not come to its end, and ended the search.
+/// A run that panicked and ended the campaign.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Aborted {
-    /// Its seed.
+pub struct AbortedRun {
     pub seed: u64,
-    /// Its faults, but for the last act.
+    /// The faults, excluding the final recovery step.
     pub plan: Vec<Fault>,
-    /// It was the same once more, without the bugs that are planted.
+    /// Whether it was the control run without injected bugs.
     pub is_unplanted: bool,
-    /// What it said, and who is to blame.
+    /// The panic message and its attribution.
     pub panicked: Panicked,
-    /// [`Searched::breaking`] of the branches before it.
-    pub breaking: Vec<Found>,
+    /// The violating runs found in earlier branches.
+    pub breaking: Vec<FailingRun>,
 }
 
-impl Aborted {
-    /// Of a run under this seed and plan.
-    pub fn of(seed: u64, plan: &[Fault], panicked: Panicked) -> Aborted {
-        Aborted { seed, plan: plan.to_vec(), is_unplanted: false, panicked, breaking: Vec::new() }
+impl AbortedRun {
+    pub fn of(seed: u64, plan: &[Fault], panicked: Panicked) -> AbortedRun {
+        AbortedRun {
+            seed,
+            plan: plan.to_vec(),
+            is_unplanted: false,
+            panicked,
+            breaking: Vec::new(),
+        }
     }
 
-    fn after(self, searched: &Searched) -> Aborted {
-        Aborted { breaking: searched.breaking.clone(), ..self }
+    fn with_findings(self, report: &FuzzReport) -> AbortedRun {
+        AbortedRun { breaking: report.breaking.clone(), ..self }
     }
 }
 
-/// A run that was given up for too many events: nobody knows whether it would have come to rest.
+/// A run aborted at the event limit. It may or may not have been a livelock.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Circling {
-    /// Its seed.
+pub struct RunawayRun {
     pub seed: u64,
-    /// Its faults, but for the last act.
+    /// The faults, excluding the final recovery step.
     pub plan: Vec<Fault>,
 }
 
-/// What a search saw.
+/// The results of a fuzzing campaign.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Searched {
-    /// Runs made.
+pub struct FuzzReport {
+    /// Completed runs.
     pub runs: u64,
-    /// Events in them.
+    /// Total events.
     pub events: u64,
-    /// Runs that were given up, since they had too many.
+    /// Runs aborted at the event limit.
     pub given_up: u64,
-    /// The first of them in each leg that was run here.
-    pub circling: Vec<Circling>,
+    /// The first runs aborted at the event limit, for each locally run batch.
+    pub circling: Vec<RunawayRun>,
     /// Runs in which a checker gave up.
     pub unchecked: u64,
-    /// Runs in which acknowledged writes were not read back: their clients had died, say.
+    /// Runs whose acknowledged writes were not read back, for example because the clients died.
     pub unaudited: u64,
-    /// Runs that came to their horizon while a property still waited for something.
+    /// Runs that reached the horizon with a property still undecided.
     pub undecided: u64,
-    /// Runs that break a property without the planted bugs too, and are no findings.
+    /// Runs that also fail without the injected bugs and so are not findings.
     pub excused: u64,
-    /// Simulated time in them.
+    /// Total simulated time.
     pub simulated: SimDuration,
-    /// Different features of behaviour; of several legs, the most that one saw.
+    /// Distinct coverage features. With several batches, the maximum of any batch.
     pub features: usize,
     /// The first finding of each property.
-    pub found: Vec<Found>,
-    /// The first violating runs in each leg that was run here, counted within their legs. Two that
-    /// break one property may have two causes.
-    pub breaking: Vec<Found>,
+    pub found: Vec<FailingRun>,
+    /// The first violating runs of each locally run batch, numbered within it. Violations of one
+    /// property may have different causes.
+    pub breaking: Vec<FailingRun>,
     /// Violating runs by property.
     pub violating: BTreeMap<&'static str, u64>,
-    /// How often each kind struck in each phase.
-    pub hits: BTreeMap<Hit, u64>,
-    /// How often each kind never struck.
+    /// Injections by fault kind and phase.
+    pub hits: BTreeMap<FaultPhase, u64>,
+    /// Faults that were not injected, by kind.
     pub missed: BTreeMap<&'static str, u64>,
-    /// Runs that came to each of the goals that should be reached sometimes.
+    /// The number of runs that reached each coverage goal.
     pub reached: BTreeMap<&'static str, u64>,
 }
 
-impl Searched {
-    /// Every goal with the runs that came to it.
+impl FuzzReport {
+    /// Every coverage goal and the number of runs that reached it.
     pub fn goals(&self) -> impl Iterator<Item = (&'static str, u64)> {
         GOALS.iter().map(|(goal, _)| (*goal, self.reached.get(goal).copied().unwrap_or_default()))
     }
 }
 
-/// Runs of one seed whose plans begin alike.
+/// Runs with the same seed and a common plan prefix.
 struct Branch {
     seed: u64,
-    /// What they were made from.
+    /// The plan that the forks derive from.
     plan: Vec<Fault>,
-    /// The whole plan of each.
-    futures: Vec<Vec<Fault>>,
+    /// The complete plan of each fork.
+    forks: Vec<Vec<Fault>>,
 }
 
 impl Branch {
-    /// Each future has all of the plan, and more.
-    fn adding(seed: u64, plan: Vec<Fault>, more: impl Iterator<Item = Vec<Fault>>) -> Branch {
-        let futures = more.map(|more| [plan.clone(), more].concat()).collect();
-        Branch { seed, plan, futures }
+    /// A branch whose forks each append faults to `plan`.
+    fn extending(seed: u64, plan: Vec<Fault>, more: impl Iterator<Item = Vec<Fault>>) -> Branch {
+        let forks = more.map(|more| [plan.clone(), more].concat()).collect();
+        Branch { seed, plan, forks }
     }
 }
 
 /// One run of a branch.
-struct Tried {
+struct Trial {
     seed: u64,
     plan: Vec<Fault>,
     zero: SimTime,
-    judged: Judged,
-    /// It breaks something without a planted bug as well.
-    is_excused: bool,
+    result: CheckedRun,
+    /// The run also fails without the injected bugs.
+    fails_without_bugs: bool,
 }
 
 impl Search<'_> {
-    /// Searches until the runs are used up, something is found, or somebody stops it.
+    /// Fuzzes until the budget is spent, the pool is stopped or, with `first`, a violation is
+    /// found.
     ///
     /// # Errors
-    /// The first run that panicked.
-    pub fn run(&self, pool: &Pool<'_>) -> Result<Searched, Aborted> {
-        let mut searched = Searched::default();
-        let mut corpus = Corpus::knowing(self.root, &self.known);
-        // Nobody waits for steps that no run has taken yet.
+    /// Returns the first run that panicked.
+    pub fn run(&self, pool: &Pool<'_>) -> Result<FuzzReport, AbortedRun> {
+        let mut report = FuzzReport::default();
+        let mut corpus = Corpus::seeded(self.root, &self.known);
+        // Use only triggers that some run has reached.
         let none = (Vec::new(), Vec::new());
-        let mut reached = Palette { steps: none.0, crash_points: none.1, ..self.palette.clone() };
-        let calm = (self.warm)(self.root);
-        reached.messages.retain(|message| calm.may_say(message));
-        // Nor does anybody aim at a part that nobody plays in this design.
-        let later = caught(self.root, &[], || {
-            let mut later = calm.clone();
-            later.advance(calm.now() + CAST_BY);
+        let mut reached =
+            FaultSpace { steps: none.0, crash_points: none.1, ..self.palette.clone() };
+        let fault_free = (self.warm)(self.root);
+        reached.messages.retain(|message| fault_free.uses_interface_of(message));
+        // Drop targets that match no process in this design.
+        let later = catch_panic(self.root, &[], || {
+            let mut later = fault_free.clone();
+            later.advance(fault_free.now() + ROLES_CLAIMED_BY);
             later
         })?;
         for groups in
             reached.expendable.iter_mut().chain([&mut reached.targets, &mut reached.others])
         {
-            groups.retain(|group| calm.has_somebody_in(group) || later.has_somebody_in(group));
+            groups.retain(|group| {
+                fault_free.matches_any_process(group) || later.matches_any_process(group)
+            });
         }
         reached.expendable.retain(|groups| !groups.is_empty());
         let mut round = 0;
-        while searched.runs < self.runs && !pool.stop.load(Ordering::Relaxed) {
-            let left = (self.runs - searched.runs).div_ceil(FUTURES).min(BRANCHES);
+        while report.runs < self.runs && !pool.stop.load(Ordering::Relaxed) {
+            let left = (self.runs - report.runs).div_ceil(FORKS).min(BRANCHES);
             let branches: Vec<Branch> = (0..left)
-                .map(|nth| self.branch((&reached, &corpus), &calm, round * BRANCHES + nth))
+                .map(|nth| self.branch((&reached, &corpus), &fault_free, round * BRANCHES + nth))
                 .collect();
-            for tried in self.round(&branches, searched.runs, pool) {
-                let tried = tried.map_err(|aborted| aborted.after(&searched))?;
-                self.reach(&mut reached, &tried.judged.behaviour);
-                Search::learn(tried, &mut corpus, &mut searched);
+            for trial in self.round(&branches, report.runs, pool) {
+                let trial = trial.map_err(|aborted| aborted.with_findings(&report))?;
+                self.add_reached_triggers(&mut reached, &trial.result.behaviour);
+                Search::record(trial, &mut corpus, &mut report);
             }
             round += 1;
-            if self.first && !searched.found.is_empty() {
+            if self.first && !report.found.is_empty() {
                 break;
             }
         }
-        searched.features = corpus.features();
-        Ok(searched)
+        report.features = corpus.features();
+        Ok(report)
     }
 
-    /// Takes up the steps that a run has taken first.
-    fn reach(&self, reached: &mut Palette, behaviour: &Behaviour) {
+    /// Enables the triggers that a run has newly reached.
+    fn add_reached_triggers(&self, reached: &mut FaultSpace, coverage: &Coverage) {
         for step in &self.palette.steps {
-            if behaviour.has_step(step) && !reached.steps.contains(step) {
+            if coverage.has_step(step) && !reached.steps.contains(step) {
                 reached.steps.push(step.clone());
                 if let Trigger::Mark { mark, .. } = step {
                     reached.crash_points.push(mark.clone());
@@ -245,168 +250,174 @@ impl Search<'_> {
         }
     }
 
-    /// A finding ends it behind its branch, and so does whoever stops the search: a whole round of
-    /// a large design takes minutes. So many runs were `made` before.
+    /// Runs one round. A finding or stop request ends it after the current branch, since a round
+    /// can take minutes. `completed` counts earlier runs.
     fn round(
         &self,
         branches: &[Branch],
-        made: u64,
+        completed: u64,
         pool: &Pool<'_>,
-    ) -> Vec<Result<Tried, Aborted>> {
-        let finds = |run: &Tried| !(run.is_excused || run.judged.violations.is_empty());
-        let is_last = |branch: &Result<Vec<Tried>, Aborted>| match branch {
+    ) -> Vec<Result<Trial, AbortedRun>> {
+        let finds = |run: &Trial| !(run.fails_without_bugs || run.result.violations.is_empty());
+        let is_last = |branch: &Result<Vec<Trial>, AbortedRun>| match branch {
             Ok(runs) => self.first && runs.iter().any(finds),
             Err(_) => true,
         };
-        let progress = |_| (pool.progress)(usize::try_from(made).unwrap_or(usize::MAX));
+        let progress = |_| (pool.progress)(usize::try_from(completed).unwrap_or(usize::MAX));
         let round = Pool { progress: &progress, ..*pool };
-        let tried = round.run_until(branches.len(), |nth| self.explore(&branches[nth]), is_last);
-        let tried = tried.expect("a branch catches the panics of its runs");
-        let runs = |branch: Result<Vec<Tried>, Aborted>| match branch {
+        let trials = round.run_until(branches.len(), |nth| self.explore(&branches[nth]), is_last);
+        let trials = trials.expect("a branch catches the panics of its runs");
+        let runs = |branch: Result<Vec<Trial>, AbortedRun>| match branch {
             Ok(runs) => runs.into_iter().map(Ok).collect(),
             Err(aborted) => vec![Err(aborted)],
         };
-        tried.into_iter().flat_map(runs).collect()
+        trials.into_iter().flat_map(runs).collect()
     }
 
     fn branch(
         &self,
-        (palette, corpus): (&Palette, &Corpus),
-        calm: &Session,
+        (fault_space, corpus): (&FaultSpace, &Corpus),
+        fault_free: &Session,
         ordinal: u64,
     ) -> Branch {
-        let mut draws = Drawer::new(palette, self.root, ordinal);
-        let named = |by| Group::Process(calm.world().process_name(by).to_string());
-        // Who is gone for good comes last, and is drawn anew.
-        let past = |plan: &[Fault]| -> Vec<Fault> {
+        let mut generator = PlanGenerator::new(fault_space, self.root, ordinal);
+        let named = |by| Group::Process(fault_free.world().process_name(by).to_string());
+        // A tolerated permanent fault must come last, so drop it and generate a new one.
+        let prefix = |plan: &[Fault]| -> Vec<Fault> {
             plan.iter().filter(|fault| fault.until != End::Tolerated).cloned().collect()
         };
         if self.guided
-            && ordinal.is_multiple_of(AT_A_STEP)
-            && let Some(Way { seed, plan, step }) = corpus.ways.pick(&mut draws)
+            && ordinal.is_multiple_of(TRACEPOINT_BRANCH_PERIOD)
+            && let Some(Visit { seed, plan, step }) = corpus.tracepoints.pick(&mut generator)
         {
-            let plan = past(plan);
-            let moment = Moment { at: step.at.since(calm.now()), by: named(step.by) };
-            let more = (0..FUTURES).map(|_| draws.plan_against(&plan, &moment));
-            return Branch::adding(*seed, plan.clone(), more);
+            let plan = prefix(plan);
+            let moment = InjectionPoint { at: step.at.since(fault_free.now()), by: named(step.by) };
+            let more = (0..FORKS).map(|_| generator.plan_against(&plan, &moment));
+            return Branch::extending(*seed, plan.clone(), more);
         }
-        let kept = if self.guided && draws.below(4) != 0 { corpus.pick(&mut draws) } else { None };
-        let Some(kept) = kept else {
-            let more = (0..FUTURES).map(|_| draws.plan(&[], SimDuration::ZERO));
-            return Branch::adding(self.root.wrapping_add(ordinal), Vec::new(), more);
+        let entry =
+            if self.guided && generator.below(4) != 0 { corpus.pick(&mut generator) } else { None };
+        let Some(entry) = entry else {
+            let more = (0..FORKS).map(|_| generator.plan(&[], SimDuration::ZERO));
+            return Branch::extending(self.root.wrapping_add(ordinal), Vec::new(), more);
         };
-        let Kept { seed, plan, sightings, .. } = kept;
-        if !sightings.is_empty() && draws.below(3) != 0 {
+        let CorpusEntry { seed, plan, sightings, .. } = entry;
+        if !sightings.is_empty() && generator.below(3) != 0 {
             let moment = |_| {
-                let sighting = draws.pick(sightings);
+                let sighting = generator.pick(sightings);
                 let by = named(sighting.by);
-                Moment { at: draws.about(sighting.at.since(calm.now())), by }
+                InjectionPoint {
+                    at: generator.at_or_before(sighting.at.since(fault_free.now())),
+                    by,
+                }
             };
-            let moments: Vec<Moment> = (0..FUTURES).map(moment).collect();
-            let plan = past(plan);
-            let more = moments.iter().map(|moment| draws.plan_at(&plan, moment));
-            return Branch::adding(*seed, plan.clone(), more);
+            let moments: Vec<InjectionPoint> = (0..FORKS).map(moment).collect();
+            let plan = prefix(plan);
+            let more = moments.iter().map(|moment| generator.plan_at(&plan, moment));
+            return Branch::extending(*seed, plan.clone(), more);
         }
-        let other = corpus.pick(&mut draws).map_or(&plan[..], |other| &other.plan);
-        let futures = (0..FUTURES).map(|nth| match nth % 4 {
-            3 => draws.spliced(plan, other),
-            _ => draws.changed(plan, SimDuration::ZERO),
+        let other = corpus.pick(&mut generator).map_or(&plan[..], |other| &other.plan);
+        let forks = (0..FORKS).map(|nth| match nth % 4 {
+            3 => generator.spliced(plan, other),
+            _ => generator.mutated(plan, SimDuration::ZERO),
         });
-        Branch { seed: *seed, futures: futures.collect(), plan: plan.clone() }
+        Branch { seed: *seed, forks: forks.collect(), plan: plan.clone() }
     }
 
-    fn explore(&self, branch: &Branch) -> Result<Vec<Tried>, Aborted> {
+    fn explore(&self, branch: &Branch) -> Result<Vec<Trial>, AbortedRun> {
         let seed = branch.seed;
-        let mut warm = caught(seed, &branch.plan, || (self.warm)(seed))?;
-        warm.add_faults(&[looked_after()]);
+        let mut warm = catch_panic(seed, &branch.plan, || (self.warm)(seed))?;
+        warm.add_faults(&[final_supervision()]);
         let zero = warm.now();
-        // Armed while the plan is open, that last act needs a fault to end before it. So a run
-        // without faults goes on to its horizon, and shows a sweep all its steps.
+        // Armed while the plan is still open, the final recovery step waits for a fault to end. A
+        // fault-free run therefore continues to the horizon and shows a sweep all its tracepoints.
         warm.advance(zero);
-        let mut trunk = Trunk::new(warm, &branch.plan);
-        let mut futures = Vec::from_iter(branch.futures.iter().enumerate());
-        futures.sort_by_cached_key(|(_, plan)| trunk.parts_at(plan));
+        let mut trunk = SharedPrefix::new(warm, &branch.plan);
+        let mut forks = Vec::from_iter(branch.forks.iter().enumerate());
+        forks.sort_by_cached_key(|(_, plan)| trunk.diverges_at(plan));
         let run = |(nth, plan): (usize, &Vec<Fault>)| {
-            let judged = caught(seed, plan, || trunk.fork(plan).judge())?;
-            let is_excused = !judged.violations.is_empty()
-                && caught(seed, plan, || self.breaks_honest(seed, plan))
-                    .map_err(|aborted| Aborted { is_unplanted: true, ..aborted })?;
-            Ok((nth, Tried { seed, plan: plan.clone(), zero, judged, is_excused }))
+            let result = catch_panic(seed, plan, || trunk.fork(plan).finish_checked())?;
+            let fails_without_bugs = !result.violations.is_empty()
+                && catch_panic(seed, plan, || self.control_fails(seed, plan))
+                    .map_err(|aborted| AbortedRun { is_unplanted: true, ..aborted })?;
+            Ok((nth, Trial { seed, plan: plan.clone(), zero, result, fails_without_bugs }))
         };
-        let tried: BTreeMap<_, _> = futures.into_iter().map(run).collect::<Result<_, _>>()?;
-        Ok(tried.into_values().collect())
+        let trials: BTreeMap<_, _> = forks.into_iter().map(run).collect::<Result<_, _>>()?;
+        Ok(trials.into_values().collect())
     }
 
-    fn breaks_honest(&self, seed: u64, plan: &[Fault]) -> bool {
+    fn control_fails(&self, seed: u64, plan: &[Fault]) -> bool {
         self.honest.is_some_and(|warm| {
             let mut run = warm(seed);
-            run.add_faults(&[looked_after()]);
+            run.add_faults(&[final_supervision()]);
             run.add_faults(plan);
-            !run.judge().violations.is_empty()
+            !run.finish_checked().violations.is_empty()
         })
     }
 
-    fn learn(tried: Tried, corpus: &mut Corpus, searched: &mut Searched) {
-        let Tried { seed, plan, zero, judged, is_excused } = tried;
-        searched.runs += 1;
-        searched.events += judged.events;
-        searched.given_up += u64::from(judged.given_up);
+    fn record(trial: Trial, corpus: &mut Corpus, report: &mut FuzzReport) {
+        let Trial { seed, plan, zero, result, fails_without_bugs } = trial;
+        report.runs += 1;
+        report.events += result.events;
+        report.given_up += u64::from(result.given_up);
         let gave_up = |gap: &Gap| matches!(gap, Gap::CheckerGaveUp { .. });
-        searched.unchecked += u64::from(judged.gaps.iter().any(gave_up));
+        report.unchecked += u64::from(result.gaps.iter().any(gave_up));
         let unread = |gap: &Gap| matches!(gap, Gap::AuditIncomplete { .. });
-        searched.unaudited += u64::from(judged.gaps.iter().any(unread));
-        let unseen = judged.gaps.iter().any(|gap| matches!(gap, Gap::Unseen { .. }));
-        searched.undecided += u64::from(unseen && !judged.given_up && judged.violations.is_empty());
-        searched.excused += u64::from(is_excused);
-        searched.simulated += judged.ended_at.since(zero);
-        for hit in judged.behaviour.hits() {
-            *searched.hits.entry(*hit).or_default() += 1;
+        report.unaudited += u64::from(result.gaps.iter().any(unread));
+        let unseen = result.gaps.iter().any(|gap| matches!(gap, Gap::Unseen { .. }));
+        report.undecided += u64::from(unseen && !result.given_up && result.violations.is_empty());
+        report.excused += u64::from(fails_without_bugs);
+        report.simulated += result.ended_at.since(zero);
+        for hit in result.behaviour.hits() {
+            *report.hits.entry(*hit).or_default() += 1;
         }
-        for goal in judged.reached.goals() {
-            *searched.reached.entry(goal).or_default() += 1;
+        for goal in result.reached.goals() {
+            *report.reached.entry(goal).or_default() += 1;
         }
-        for (injury, fault) in judged.fates_of(&plan) {
-            if matches!(injury.fate, Fate::NeverStruck(_)) {
-                *searched.missed.entry(fault.kind.name()).or_default() += 1;
+        for (injection, fault) in result.outcomes_of(&plan) {
+            if matches!(injection.fate, InjectionOutcome::NeverStruck(_)) {
+                *report.missed.entry(fault.kind.name()).or_default() += 1;
             }
         }
-        if is_excused {
+        if fails_without_bugs {
             return;
         }
-        let broken: BTreeSet<_> = judged.violations.iter().map(|found| found.property).collect();
-        for property in broken {
-            *searched.violating.entry(property).or_default() += 1;
+        let violated: BTreeSet<_> = result.violations.iter().map(|found| found.property).collect();
+        for property in violated {
+            *report.violating.entry(property).or_default() += 1;
         }
-        if let Some(violation) = judged.violations.first() {
-            let (run, events) = (searched.runs, searched.events);
-            let found = Found { run, events, seed, plan, violation: violation.clone() };
-            let is_same = |kept: &Found| kept.seed == seed && kept.plan == found.plan;
-            let is_first = !searched.has_found(violation.property);
-            let has_room = is_first || searched.breaking.len() < BREAKING_MAX;
-            if has_room && !searched.breaking.iter().any(is_same) {
-                searched.breaking.push(found.clone());
+        if let Some(violation) = result.violations.first() {
+            let (run, events) = (report.runs, report.events);
+            let found = FailingRun { run, events, seed, plan, violation: violation.clone() };
+            let is_same = |entry: &FailingRun| entry.seed == seed && entry.plan == found.plan;
+            let is_first = !report.has_found(violation.property);
+            let has_room = is_first || report.breaking.len() < VIOLATING_MAX;
+            if has_room && !report.breaking.iter().any(is_same) {
+                report.breaking.push(found.clone());
             }
             if is_first {
-                searched.found.push(found);
+                report.found.push(found);
             }
-            return; // nobody goes on from there
+            return; // Violating runs are not extended.
         }
-        if judged.given_up {
-            let run = Circling { seed, plan };
-            if searched.circling.len() < CIRCLING_MAX && !searched.circling.contains(&run) {
-                searched.circling.push(run);
+        if result.given_up {
+            let run = RunawayRun { seed, plan };
+            if report.circling.len() < RUNAWAY_MAX && !report.circling.contains(&run) {
+                report.circling.push(run);
             }
             return;
         }
-        let struck = judged.fates_of(&plan).filter(|of| matches!(of.0.fate, Fate::Struck { .. }));
-        let struck: Vec<Fault> = struck.map(|of| of.1.clone()).collect();
-        corpus.ways.learn(judged.behaviour.steps(), seed, &struck);
-        corpus.learn(judged.behaviour.features(), seed, struck);
+        let injected = result
+            .outcomes_of(&plan)
+            .filter(|of| matches!(of.0.fate, InjectionOutcome::Struck { .. }));
+        let injected: Vec<Fault> = injected.map(|of| of.1.clone()).collect();
+        corpus.tracepoints.record(result.behaviour.steps(), seed, &injected);
+        corpus.record(result.behaviour.features(), seed, injected);
     }
 }
 
-/// A panic is worth little without the faults that led to it.
-fn caught<T>(seed: u64, plan: &[Fault], run: impl FnOnce() -> T) -> Result<T, Aborted> {
+/// Catches a panic and attaches the seed and plan that reproduce it.
+fn catch_panic<T>(seed: u64, plan: &[Fault], run: impl FnOnce() -> T) -> Result<T, AbortedRun> {
     catch_unwind(AssertUnwindSafe(run))
-        .map_err(|cause| Aborted::of(seed, plan, Panicked::of(0, cause.as_ref())))
+        .map_err(|cause| AbortedRun::of(seed, plan, Panicked::of(0, cause.as_ref())))
 }

@@ -1,116 +1,116 @@
-//! Sweep: every fault at every step of the protocols, and every pair of faults.
+//! Systematically injects every fault, and every pair of faults, at every tracepoint.
 //!
-//! Which steps there are, a run without the fault says: each is brought to just before the step and
-//! given one future for each fault.
-//!
-//! Here: the order of a sweep.
-//! Never here: what is looked for.
-//! Modelled on: Hadoop's `TestQJMWithFaults`; FATE (NSDI'11).
+//! A run without the fault discovers the tracepoints. It is then forked just before each of them,
+//! once per fault. Follows Hadoop's `TestQJMWithFaults` and FATE (NSDI'11).
 
 use std::collections::BTreeSet;
 use std::sync::atomic::Ordering;
 
-use super::{Aborted, Branch, Search, Searched, Tried};
+use super::{AbortedRun, Branch, FuzzReport, Search, Trial};
 use crate::campaign::fuzz::corpus::Corpus;
 use crate::campaign::pool::Pool;
 use crate::engine::time::{SimDuration, SimTime};
-use crate::faults::draw::{each_kind, each_other_kind};
+use crate::faults::draw::{pairwise_faults, single_faults};
 use crate::faults::{Fault, Trigger, When, Window};
-use crate::runner::behaviour::Step;
+use crate::runner::coverage::Step;
 
-/// A fault at rest strikes then.
-const AT_REST: SimDuration = SimDuration::from_secs(1);
-/// Branches that are carried out together.
+/// When to inject a fault in the steady state.
+const STEADY_STATE: SimDuration = SimDuration::from_secs(1);
+/// Branches per round.
 const ROUND: usize = 32;
 
-/// Into so many legs the pairs are cut whose first fault strikes at rest.
-const LEGS_AT_REST: u64 = 16;
-/// And those whose first one strikes at a step.
-const LEGS_AT_STEPS: u64 = 128;
+/// The number of batches for pairs whose first fault is injected in the steady state.
+const STEADY_STATE_BATCHES: u64 = 16;
+/// The number of batches for pairs whose first fault is injected at a tracepoint.
+const TRACEPOINT_BATCHES: u64 = 128;
 
-/// How deep a sweep goes; each has the legs of the one before it, and more.
+/// The depth of a sweep. Each level includes the batches of the previous one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Depth {
-    /// One fault, at rest and at each step.
+    /// One fault, in the steady state and at each tracepoint.
     Single,
-    /// One at rest, and another at each step that follows.
+    /// One fault in the steady state, and a second at each later tracepoint.
     Pairs,
-    /// The first of two at each step as well.
+    /// Also injects the first fault of a pair at each tracepoint.
     AllPairs,
 }
 
 impl Depth {
-    /// How many legs it has.
-    pub const fn legs(self) -> u64 {
+    /// The number of batches.
+    pub const fn batches(self) -> u64 {
         match self {
             Depth::Single => 1,
-            Depth::Pairs => 1 + LEGS_AT_REST,
-            Depth::AllPairs => 1 + LEGS_AT_REST + LEGS_AT_STEPS,
+            Depth::Pairs => 1 + STEADY_STATE_BATCHES,
+            Depth::AllPairs => 1 + STEADY_STATE_BATCHES + TRACEPOINT_BATCHES,
         }
     }
 }
 
 impl Search<'_> {
-    /// Leg 0 is every single fault at every step. Each later one has its part of those that come
-    /// in pairs strike first, and every other of them at every step that follows.
+    /// Runs one batch. Batch 0 has all single faults. Each later batch takes a share of the first
+    /// faults and tries every second fault at every later tracepoint.
     ///
     /// # Errors
-    /// A run that panicked.
-    pub fn sweep(&self, leg: u64, pool: &Pool<'_>) -> Result<Searched, Aborted> {
-        let mut searched = Searched::default();
-        let mut corpus = Corpus::knowing(self.root, &[]);
-        let mut faults = each_kind(self.palette);
-        if leg == 0 {
-            faults.extend(each_other_kind(self.palette));
+    /// Fails if a run panics.
+    pub fn sweep(&self, batch: u64, pool: &Pool<'_>) -> Result<FuzzReport, AbortedRun> {
+        let mut report = FuzzReport::default();
+        let mut corpus = Corpus::seeded(self.root, &[]);
+        let mut faults = pairwise_faults(self.palette);
+        if batch == 0 {
+            faults.extend(single_faults(self.palette));
         }
-        let start = |futures| Branch { seed: self.root, plan: Vec::new(), futures };
-        let at_rest = |fault: &Fault| vec![Fault { when: When::at(AT_REST), ..fault.clone() }];
-        let firsts = if leg == 0 {
+        let start = |forks| Branch { seed: self.root, plan: Vec::new(), forks };
+        let in_steady_state =
+            |fault: &Fault| vec![Fault { when: When::at(STEADY_STATE), ..fault.clone() }];
+        let firsts = if batch == 0 {
             vec![Vec::new()]
-        } else if leg < Depth::Pairs.legs() {
-            dealt(faults.iter().map(at_rest), leg - 1, LEGS_AT_REST)
+        } else if batch < Depth::Pairs.batches() {
+            batch_share(faults.iter().map(in_steady_state), batch - 1, STEADY_STATE_BATCHES)
         } else {
-            let calm = self.explore(&start(vec![Vec::new()]))?;
-            let singles = calm.iter().flat_map(|run| after(run, &faults));
-            let singles = singles.flat_map(|branch| branch.futures);
-            dealt(singles, leg - Depth::Pairs.legs(), LEGS_AT_STEPS)
+            let fault_free = self.explore(&start(vec![Vec::new()]))?;
+            let singles = fault_free.iter().flat_map(|run| branches_after(run, &faults));
+            let singles = singles.flat_map(|branch| branch.forks);
+            batch_share(singles, batch - Depth::Pairs.batches(), TRACEPOINT_BATCHES)
         };
         let firsts = self.explore(&start(firsts))?;
-        let mut branches: Vec<Branch> = firsts.iter().flat_map(|run| after(run, &faults)).collect();
-        if leg == 0 {
-            branches.push(start(faults.iter().map(at_rest).collect()));
-            // The run without faults goes on to the horizon, which no other may come to.
-            for calm in firsts.into_iter().filter(|run| !run.judged.violations.is_empty()) {
-                Search::learn(calm, &mut corpus, &mut searched);
+        let mut branches: Vec<Branch> =
+            firsts.iter().flat_map(|run| branches_after(run, &faults)).collect();
+        if batch == 0 {
+            branches.push(start(faults.iter().map(in_steady_state).collect()));
+            // The fault-free run may be the only one to reach the horizon, so report its
+            // violations.
+            for fault_free in firsts.into_iter().filter(|run| !run.result.violations.is_empty()) {
+                Search::record(fault_free, &mut corpus, &mut report);
             }
         }
-        for some in branches.chunks(ROUND) {
-            if pool.stop.load(Ordering::Relaxed) || self.first && !searched.found.is_empty() {
+        for chunk in branches.chunks(ROUND) {
+            if pool.stop.load(Ordering::Relaxed) || self.first && !report.found.is_empty() {
                 break;
             }
-            for tried in self.round(some, searched.runs, pool) {
-                let tried = tried.map_err(|aborted| aborted.after(&searched))?;
-                Search::learn(tried, &mut corpus, &mut searched);
+            for trial in self.round(chunk, report.runs, pool) {
+                let trial = trial.map_err(|aborted| aborted.with_findings(&report))?;
+                Search::record(trial, &mut corpus, &mut report);
             }
         }
-        searched.features = corpus.features();
-        Ok(searched)
+        report.features = corpus.features();
+        Ok(report)
     }
 }
 
-/// What the n-th of so many legs gets.
-fn dealt(plans: impl Iterator<Item = Vec<Fault>>, nth: u64, of: u64) -> Vec<Vec<Fault>> {
-    plans.zip((0..of).cycle()).filter(|(_, to)| *to == nth).map(|(plan, _)| plan).collect()
+/// The plans that round-robin assignment gives to batch `nth`.
+fn batch_share(plans: impl Iterator<Item = Vec<Fault>>, nth: u64, batches: u64) -> Vec<Vec<Fault>> {
+    plans.zip((0..batches).cycle()).filter(|(_, to)| *to == nth).map(|(plan, _)| plan).collect()
 }
 
-/// The run again up to each of its steps after its fault, and there each fault.
-fn after(run: &Tried, faults: &[Fault]) -> Vec<Branch> {
-    // Whoever looks after the daemons comes last.
-    let struck = run.judged.behaviour.strikes().first();
-    let struck = struck.filter(|_| !run.plan.is_empty()).map_or(SimTime::START, |strike| strike.at);
+/// One branch per tracepoint that `run` reached after its fault, with one fork per fault.
+fn branches_after(run: &Trial, faults: &[Fault]) -> Vec<Branch> {
+    // The first injection is the plan's own, since the recovery step comes last.
+    let injected = run.result.behaviour.injected_faults().first();
+    let injected =
+        injected.filter(|_| !run.plan.is_empty()).map_or(SimTime::START, |injection| injection.at);
     let mut known = BTreeSet::new();
-    let steps = run.judged.behaviour.steps().iter();
-    let steps = steps.filter(|step| struck < step.at && known.insert(step.mark));
+    let steps = run.result.behaviour.steps().iter();
+    let steps = steps.filter(|step| injected < step.at && known.insert(step.mark));
     let branch = |step: &Step| {
         let until = step.at.since(run.zero);
         let at = SimDuration::from_micros((until.as_nanos() / 1_000).saturating_sub(1));
@@ -118,13 +118,13 @@ fn after(run: &Tried, faults: &[Fault]) -> Vec<Branch> {
         let trigger = Trigger::Mark { mark: step.mark.to_string(), nth: 1, by: None };
         let when = When { trigger, window, ..When::at(SimDuration::ZERO) };
         let more = faults.iter().map(|fault| {
-            // Draws are addressed by names: this is its own, whatever came before.
+            // Random values are addressed by fault name, so the name must be unique and stable.
             let again = run.plan.iter().any(|first| first.when.trigger == when.trigger);
             let name =
                 format!("{} at {}{}", fault.name, step.mark, if again { " again" } else { "" });
             vec![Fault { name, when: when.clone(), ..fault.clone() }]
         });
-        Branch::adding(run.seed, run.plan.clone(), more)
+        Branch::extending(run.seed, run.plan.clone(), more)
     };
     steps.map(branch).collect()
 }

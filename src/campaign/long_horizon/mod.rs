@@ -1,12 +1,8 @@
-//! Long horizon: years in which any place fails at any time, also while others are down.
+//! Simulates years of operation with random, possibly overlapping failures.
 //!
-//! Between two episodes all is well, and nothing is simulated. A replication draws episodes of
-//! every hazard and depth, and runs them from one warm design. Replications are independent, and
-//! intervals come of their differences.
-//!
-//! Here: a replication.
-//! Never here: how often anything fails (`scenario::hazards`); sums (`estimate`).
-//! Modelled on: DESIGN 8; reference: Markov chains solved in `tests/it/years.rs`.
+//! The healthy time between episodes is skipped. Each independent replication samples episodes for
+//! every hazard and depth and runs them from one warmed-up session. `tests/it/years.rs` checks the
+//! results against Markov chains.
 
 pub mod episode;
 pub mod estimate;
@@ -23,89 +19,90 @@ use crate::runner::record::ServiceRecord;
 use crate::runner::{Record, Session};
 use crate::scenario::Scenario;
 
-/// So many episodes of one stratum are run in a replication, at most.
+/// The most episodes simulated per stratum and replication.
 const SAMPLE_MAX: u64 = 8;
 
-/// What an episode cost one service.
+/// An episode's impact on one service.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct Cost {
-    /// Time without it.
+    /// Downtime.
     pub away: SimDuration,
-    /// It was not back when the run ended.
+    /// The service had not recovered when the run ended.
     pub at_least: bool,
-    /// Acknowledged writes are gone.
+    /// Acknowledged writes were lost.
     pub loses: bool,
-    /// Some were not read back.
+    /// Some writes were not read back.
     pub unaudited: bool,
-    /// Two processes served as the only one: split brain of grade 2 or 3.
+    /// A split brain of grade 2 or 3 occurred.
     pub splits: bool,
 }
 
-/// What an episode did.
+/// The impact of an episode.
 #[derive(Clone, Debug, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
-pub struct Harm {
+pub struct EpisodeImpact {
     /// By service.
     pub costs: BTreeMap<String, Cost>,
-    /// Names of properties.
+    /// The names of the violated properties.
     pub broken: BTreeSet<String>,
 }
 
-/// An episode that was run.
+/// A simulated episode and its result.
 #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
-pub struct Lived {
-    /// What failed.
+pub struct EpisodeRun {
     pub episode: Episode,
-    /// Of its run.
     pub seed: u64,
-    /// What it did.
-    pub harm: Harm,
+    pub harm: EpisodeImpact,
 }
 
 /// The strata that one seed reached.
-pub type Replication = Vec<Stratum<Lived>>;
+pub type Replication = Vec<Stratum<EpisodeRun>>;
 
-/// Draws episodes, and asks what each costs.
-pub fn replicate(all: &[Exposure], seed: u64, harm: impl Fn(&Episode) -> Harm) -> Replication {
-    let strata = all.iter().enumerate().flat_map(|(nth, exposure)| {
-        // What happens often weighs most in the variance.
-        let a_year = YEAR.as_nanos() / exposure.every().as_nanos();
-        split(all, nth, a_year.isqrt().clamp(1, SAMPLE_MAX), seed)
+/// Samples episodes for one seed and evaluates each with the given function.
+pub fn replicate(
+    exposures: &[Exposure],
+    seed: u64,
+    evaluate: impl Fn(&Episode) -> EpisodeImpact,
+) -> Replication {
+    let strata = exposures.iter().enumerate().flat_map(|(nth, exposure)| {
+        // Frequent hazards dominate the variance, so they get more samples.
+        let per_year = YEAR.as_nanos() / exposure.every().as_nanos();
+        split(exposures, nth, per_year.isqrt().clamp(1, SAMPLE_MAX), seed)
     });
-    let live = |episode| Lived { harm: harm(&episode), episode, seed };
+    let simulate = |episode| EpisodeRun { harm: evaluate(&episode), episode, seed };
     let run = |Stratum { exposure, depth, share, length, sample }: Stratum<Episode>| Stratum {
         exposure,
         depth,
         share,
         length,
-        sample: sample.into_iter().map(live).collect(),
+        sample: sample.into_iter().map(simulate).collect(),
     };
     strata.map(run).collect()
 }
 
-/// After the last repair a design has as long to come back as it has after any disaster.
+/// Extends the design's horizon so that it has its usual recovery time after the last repair.
 pub fn horizon(design: &Scenario, episode: &Episode) -> SimDuration {
     design.run.horizon + episode.length()
 }
 
-/// Runs an episode from a design that is warm.
-pub fn harm(warm: &Session, all: &[Exposure], episode: &Episode) -> Harm {
+/// Runs an episode from a warmed-up session.
+pub fn run_episode(warm: &Session, exposures: &[Exposure], episode: &Episode) -> EpisodeImpact {
     let mut scenario = warm.scenario().clone();
     scenario.run.horizon = horizon(&scenario, episode);
-    scenario.faults.extend(episode.faults(all));
+    scenario.faults.extend(episode.faults(exposures));
     scenario.objectives.clear();
     let Record { services, split_brain, violations, .. } =
-        warm.clone().under(Arc::new(scenario)).finish();
+        warm.clone().continue_with(Arc::new(scenario)).finish();
     let cost = |ServiceRecord { name, measure, .. }| {
-        let mut behind = split_brain.iter().filter(|one| one.services.contains(&name));
+        let mut resources = split_brain.iter().filter(|resource| resource.services.contains(&name));
         let cost = Cost {
             away: measure.unavailable,
             at_least: measure.rto.censored(),
             loses: measure.loss.is_some_and(|loss| 0 < loss.lost_ops),
             unaudited: measure.loss.is_some_and(|loss| loss.rpo.is_none()),
-            splits: behind.any(|one| 2 <= one.found.grade()),
+            splits: resources.any(|resource| 2 <= resource.found.grade()),
         };
         (name, cost)
     };
-    let broken = violations.iter().map(|one| one.property.to_string()).collect();
-    Harm { costs: services.into_iter().map(cost).collect(), broken }
+    let broken = violations.iter().map(|violation| violation.property.to_string()).collect();
+    EpisodeImpact { costs: services.into_iter().map(cost).collect(), broken }
 }

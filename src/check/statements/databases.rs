@@ -1,18 +1,16 @@
-//! Databases: what the Metastores' database loses, and how long it is waited for.
+//! Rules for the Metastore database: replication, promotion, backups and lost connections.
 //!
-//! Here: rules over replication, promotion, groups, backups, and connections that are lost.
-//! Never here: who stands before the servers (`doors`).
-//! Modelled on: MariaDB's and MySQL's replication; Orchestrator `recoverDeadMaster`.
+//! Based on MariaDB and MySQL replication and Orchestrator's `recoverDeadMaster`.
 
-use super::successors::{has_patroni, may_wait_for_ever, members};
-use super::{DATABASE_URL, GROUPS, PATIENCE_MAX, SOCKET_TIMEOUT};
+use super::promotable::{commits_may_block, has_patroni, members};
+use super::{DATABASE_URL, GROUPS, SOCKET_TIMEOUT, TIMEOUT_MAX};
 use crate::check::design::{Design, Origin};
-use crate::check::drill::{Drill, Load, Shows, admin, fault, quoted, seconds};
 use crate::check::finding::{Finding, Rule, Severity};
-use crate::check::voters::more;
+use crate::check::reproduction::{Reproduction, Symptom, Workload, admin, fault, quoted, seconds};
+use crate::check::voters::add_processes;
 use crate::engine::time::SimDuration;
 use crate::scenario::import::read_timeout;
-use crate::scenario::model::Placed;
+use crate::scenario::model::ProcessSpec;
 
 pub(super) const RELAY_LOG_LOST: Rule = Rule {
     id: "statements/relay-log-thrown-away",
@@ -28,14 +26,14 @@ pub(super) const ASYNCHRONOUS: Rule = Rule {
     because: "a promoted replica lacks the transactions that it had not received; \
               semi-synchronous commits wait for a replica, for up to rpl_semi_sync_master_timeout",
 };
-pub(super) const SOON_ALONE: Rule = Rule {
+pub(super) const SHORT_SEMI_SYNC_TIMEOUT: Rule = Rule {
     id: "statements/commits-soon-alone",
     severity: Severity::Warning,
     title: "the semi-synchronous replication timeout is too short",
     because: "after rpl_semi_sync_master_timeout the primary falls back to asynchronous \
               replication without telling clients; later commits may exist on only one disk",
 };
-pub(super) const WRITES_AGAIN: Rule = Rule {
+pub(super) const WRITABLE_AFTER_RESTART: Rule = Rule {
     id: "statements/old-primary-writes",
     severity: Severity::Warning,
     title: "a former primary accepts writes after a restart",
@@ -63,7 +61,7 @@ pub(super) const NO_BACKUP: Rule = Rule {
     because: "replicas apply a mistaken change immediately; recovering from it, or from the loss \
               of all disks, needs a base backup and archived logs",
 };
-pub(super) const SESSIONS_STICK: Rule = Rule {
+pub(super) const BROKEN_SESSIONS: Rule = Rule {
     id: "statements/sessions-stay-broken",
     severity: Severity::Note,
     title: "Metastore sessions can stay broken after a DB failure",
@@ -71,43 +69,47 @@ pub(super) const SESSIONS_STICK: Rule = Rule {
               attached to its Thrift session, and clients do not reconnect on the resulting errors",
 };
 
-/// A replica's host may pause for so long and be none the worse.
-const HICCUP: SimDuration = SimDuration::from_secs(5);
+/// A replica pause that semi-synchronous replication should tolerate.
+const TOLERATED_PAUSE: SimDuration = SimDuration::from_secs(5);
 const SEMI_SYNC: &str = "rpl_semi_sync_master_enabled";
 const SEMI_SYNC_TIMEOUT: &str = "rpl_semi_sync_master_timeout";
 const READ_ONLY: &str = "read_only";
 const GROUP_NAME: &str = "group_replication_group_name";
 
-/// Whether all members accept writes, though a primary and its replicas stand in for them.
+/// Whether the files describe a multi-primary Galera cluster, which is modelled as a primary with
+/// replicas.
 pub(super) fn is_galera(design: &Design<'_>) -> bool {
     let is_off = |text: &str| ["off", "0", "false"].contains(&&*text.to_lowercase());
     design.first_of(&GROUPS[1..]).is_some()
-        && !design.all_of("wsrep_on").last().is_some_and(|said| is_off(&said.value))
+        && !design.all_of("wsrep_on").last().is_some_and(|setting| is_off(&setting.value))
 }
 
-/// Databases that know semi-synchronous replication; the members of a group agree without it.
-pub(super) fn replicated<'a>(design: &Design<'a>) -> impl Iterator<Item = &'a Placed> {
+/// The servers that use primary-replica replication rather than Galera or Group Replication.
+pub(super) fn replicated<'a>(design: &Design<'a>) -> impl Iterator<Item = &'a ProcessSpec> {
     let is_galera = is_galera(design);
-    let is_group = move |one: &Placed| is_galera || !design.reads(one, GROUP_NAME).text.is_empty();
-    design.of_role("database").filter(move |one| one.built_by == "database" && !is_group(one))
+    let is_group = move |process: &ProcessSpec| {
+        is_galera || !design.effective_value(process, GROUP_NAME).text.is_empty()
+    };
+    design
+        .of_role("database")
+        .filter(move |process| process.built_by == "database" && !is_group(process))
 }
 
-/// Whether its commits wait for a replica.
-fn waits(design: &Design<'_>, primary: &Placed) -> bool {
-    ["ON", "1"].contains(&design.reads(primary, SEMI_SYNC).text.as_str())
+fn is_semi_sync(design: &Design<'_>, primary: &ProcessSpec) -> bool {
+    ["ON", "1"].contains(&design.effective_value(primary, SEMI_SYNC).text.as_str())
 }
 
-/// A person makes a replica the primary.
-pub(super) fn promotion(replica: &Placed, at: &str) -> String {
+/// The operator command that promotes `replica`.
+pub(super) fn promotion(replica: &ProcessSpec, at: &str) -> String {
     admin("database-promote", &[&replica.name], at)
 }
 
 pub(super) fn asynchronous(design: &Design<'_>) -> Option<Finding> {
     let mut databases = replicated(design);
     let primary = databases.next()?;
-    let reads = design.reads(primary, SEMI_SYNC);
-    let replica = databases.next().filter(|_| !waits(design, primary))?;
-    let finding = Finding::about(&ASYNCHRONOUS, design.written(&reads)).says(
+    let effective = design.effective_value(primary, SEMI_SYNC);
+    let replica = databases.next().filter(|_| !is_semi_sync(design, primary))?;
+    let finding = Finding::about(&ASYNCHRONOUS, design.source_of(&effective)).explain(
         "If the primary fails and a replica is promoted, recently created tables are lost, \
          although their creation was acknowledged.",
         format!(
@@ -115,67 +117,84 @@ pub(super) fn asynchronous(design: &Design<'_>) -> Option<Finding> {
              needs a plugin for each.)"
         ),
     );
-    Some(finding.shown_by(hiccup(design, primary, replica).advice(vec![
+    Some(finding.with_reproduction(isolated_replicas(design, primary, replica).with_fix(vec![
         format!("config.mysql.{SEMI_SYNC}=ON"),
         format!("config.mysql.{SEMI_SYNC_TIMEOUT}=10000"),
     ])))
 }
 
-/// The primary is lost while its replicas pause; then one of them is promoted.
-fn hiccup(design: &Design<'_>, primary: &Placed, promoted: &Placed) -> Drill {
-    let replicas = replicated(design).filter(|one| one.name != primary.name);
-    let mut faults: Vec<_> = replicas.map(|one| fault("silence", &one.name, "10s", "7s")).collect();
+/// Fails the primary while its replicas are isolated, then promotes one of them.
+fn isolated_replicas(
+    design: &Design<'_>,
+    primary: &ProcessSpec,
+    promoted: &ProcessSpec,
+) -> Reproduction {
+    let replicas = replicated(design).filter(|process| process.name != primary.name);
+    let mut faults: Vec<_> =
+        replicas.map(|process| fault("silence", &process.name, "10s", "7s")).collect();
     faults.extend([fault("power-loss", &primary.name, "15s", "never"), promotion(promoted, "18s")]);
-    let injury = "the primary loses power while the replicas are isolated for 7 s";
-    Drill::new(injury, Load::Tables, &faults, Shows::Forgotten)
+    let description = "the primary loses power while the replicas are isolated for 7 s";
+    Reproduction::new(description, Workload::Tables, &faults, Symptom::Forgotten)
 }
 
-/// An operator's files do not say who takes backups; a topology does.
+/// Applies only to scenarios, since configuration files do not show whether backups exist.
 pub(super) fn no_backup(design: &Design<'_>) -> Option<Finding> {
-    let mut databases = design.of_role("database").filter(|one| one.built_by == "database");
+    let mut databases = design.of_role("database").filter(|process| process.built_by == "database");
     let has_replica = databases.nth(1).is_some();
-    let is_alone = design.of_role("database-backup").next().is_none();
-    (design.origin == Origin::Scenario && has_replica && is_alone).then(|| {
+    let lacks_backup = design.of_role("database-backup").next().is_none();
+    (design.origin == Origin::Scenario && has_replica && lacks_backup).then(|| {
         let mistake = [admin("database-damage", &[], "10s")];
-        let injury = "the rows of a table are deleted by accident";
-        let finding = Finding::missing(&NO_BACKUP, None).says(
+        let description = "the rows of a table are deleted by accident";
+        let finding = Finding::missing(&NO_BACKUP, None).explain(
             "An accidental DELETE without WHERE reaches every replica within a second, leaving no \
              copy of the rows.",
             "Add the database-backup role on a separate host, and test restores regularly.",
         );
-        finding.shown_by(Drill::new(injury, Load::Tables, &mistake, Shows::Forgotten))
+        finding.with_reproduction(Reproduction::new(
+            description,
+            Workload::Tables,
+            &mistake,
+            Symptom::Forgotten,
+        ))
     })
 }
 
-pub(super) fn soon_alone(design: &Design<'_>) -> Option<Finding> {
+pub(super) fn short_semi_sync_timeout(design: &Design<'_>) -> Option<Finding> {
     let mut databases = replicated(design);
     let primary = databases.next()?;
-    let replica = databases.next().filter(|_| waits(design, primary))?;
-    let reads = design.reads(primary, SEMI_SYNC_TIMEOUT);
-    let patience = reads.span.filter(|span| *span < HICCUP)?;
-    let drill = hiccup(design, primary, replica);
-    let finding = Finding::about(&SOON_ALONE, design.written(&reads)).says(
+    let replica = databases.next().filter(|_| is_semi_sync(design, primary))?;
+    let effective = design.effective_value(primary, SEMI_SYNC_TIMEOUT);
+    let timeout = effective.span.filter(|duration| *duration < TOLERATED_PAUSE)?;
+    let repro = isolated_replicas(design, primary, replica);
+    let finding = Finding::about(&SHORT_SEMI_SYNC_TIMEOUT, design.source_of(&effective)).explain(
         format!(
             "If a replica pauses for {} s, replication becomes asynchronous. If the primary then \
              fails before the replica catches up, recently created tables are lost.",
-            seconds(patience)
+            seconds(timeout)
         ),
-        format!("{} = 10000\n(Also alert on Rpl_semi_sync_master_status.)", design.name_of(&reads)),
+        format!(
+            "{} = 10000\n(Also alert on Rpl_semi_sync_master_status.)",
+            design.name_of(&effective)
+        ),
     );
-    Some(finding.shown_by(drill.advice(vec![format!("config.mysql.{SEMI_SYNC_TIMEOUT}=10000")])))
+    Some(
+        finding.with_reproduction(
+            repro.with_fix(vec![format!("config.mysql.{SEMI_SYNC_TIMEOUT}=10000")]),
+        ),
+    )
 }
 
-pub(super) fn writes_again(design: &Design<'_>) -> Option<Finding> {
+pub(super) fn writable_after_restart(design: &Design<'_>) -> Option<Finding> {
     let mut databases = replicated(design);
     let (primary, replica) = (databases.next()?, databases.next()?);
-    let reads = design.reads(primary, READ_ONLY);
-    if reads.text != "OFF" {
+    let effective = design.effective_value(primary, READ_ONLY);
+    if effective.text != "OFF" {
         return None;
     }
     let faults = [fault("kill", &primary.name, "10s", "30s"), promotion(replica, "20s")];
-    let injury = "the primary is killed and restarts after the replica is promoted";
-    let drill = Drill::new(injury, Load::Tables, &faults, Shows::TwoPrimaries);
-    let finding = Finding::about(&WRITES_AGAIN, design.written(&reads)).says(
+    let description = "the primary is killed and restarts after the replica is promoted";
+    let repro = Reproduction::new(description, Workload::Tables, &faults, Symptom::TwoPrimaries);
+    let finding = Finding::about(&WRITABLE_AFTER_RESTART, design.source_of(&effective)).explain(
         "If the old primary restarts after a failover, two servers accept writes (split brain). \
          Tables created on the old primary are lost when it is rebuilt as a replica.",
         format!(
@@ -184,120 +203,147 @@ pub(super) fn writes_again(design: &Design<'_>) -> Option<Finding> {
              RecoverNonWriteableMaster.)"
         ),
     );
-    Some(finding.shown_by(drill.advice(vec![format!("config.mysql.{READ_ONLY}=ON")])))
+    Some(finding.with_reproduction(repro.with_fix(vec![format!("config.mysql.{READ_ONLY}=ON")])))
 }
 
 pub(super) fn even_group(design: &Design<'_>) -> Option<Finding> {
-    let said = design.first_of(&GROUPS)?;
-    // Seeds need not be all members: a list without this one is not.
+    let setting = design.first_of(&GROUPS)?;
+    // The seed list may be partial, and certainly is if it omits the local address.
     let own = design.first_of(&["group_replication_local_address"]);
-    let is_whole = own.is_none_or(|own| said.value.contains(&own.value));
-    let members = said.value.split(',').filter(|member| !member.trim().is_empty()).count();
-    (is_whole && members != 0 && members.is_multiple_of(2)).then(|| {
+    let is_complete = own.is_none_or(|own| setting.value.contains(&own.value));
+    let members = setting.value.split(',').filter(|member| !member.trim().is_empty()).count();
+    (is_complete && members != 0 && members.is_multiple_of(2)).then(|| {
         let consequence = format!(
             "If this list includes all voters, the group of {members} survives the loss of {}, \
              the same as a group of {}. A partition into equal halves stops all writes.",
             members / 2 - 1,
             members - 1
         );
-        let finding = Finding::about(&EVEN_GROUP, Some(said));
-        let finding = finding.says(consequence, "Add or remove one member.");
-        let votes = |one: &&Placed| !design.reads(one, GROUP_NAME).text.is_empty();
-        let voters: Vec<&Placed> = design.of_role("database").filter(votes).collect();
+        let finding = Finding::about(&EVEN_GROUP, Some(setting));
+        let finding = finding.explain(consequence, "Add or remove one member.");
+        let votes =
+            |process: &&ProcessSpec| !design.effective_value(process, GROUP_NAME).text.is_empty();
+        let voters: Vec<&ProcessSpec> = design.of_role("database").filter(votes).collect();
         if voters.len() != members {
-            return finding; // Galera has no model; or the files name other hosts than its members
+            // Galera is not modelled, or the topology differs from the member list.
+            return finding;
         }
-        let half = voters[members / 2..].iter().map(|one| fault("kill", &one.name, "10s", "never"));
-        let injury = "half of the members are killed";
-        let drill = Drill::new(injury, Load::Tables, &half.collect::<Vec<_>>(), Shows::Outage);
-        finding.shown_by(Drill { advice: more(design, "database", 1), ..drill })
+        let half = voters[members / 2..]
+            .iter()
+            .map(|process| fault("kill", &process.name, "10s", "never"));
+        let description = "half of the members are killed";
+        let repro = Reproduction::new(
+            description,
+            Workload::Tables,
+            &half.collect::<Vec<_>>(),
+            Symptom::Outage,
+        );
+        finding.with_reproduction(Reproduction {
+            advice: add_processes(design, "database", 1),
+            ..repro
+        })
     })
 }
 
-/// Who replaces a lost database has to be noticed by those who still wait for the old one.
+/// Without a read timeout, calls to the failed primary never notice its replacement.
 pub(super) fn no_read_timeout(design: &Design<'_>) -> Option<Finding> {
     let metastore = design.of_role("metastore").next()?;
-    let url = design.reads(metastore, DATABASE_URL);
+    let url = design.effective_value(metastore, DATABASE_URL);
     let mut databases = design.of_role("database");
     let (primary, replica) = (databases.next()?, databases.next()?);
     let primary = members(design).map_or(primary, |(primary, _)| primary);
     if read_timeout(&url.text).is_some() {
         return None;
     }
-    let has_front =
+    let has_proxy =
         design.of_role("database-proxy").chain(design.of_role("database-address")).next().is_some();
-    // Longer than innodb_lock_wait_timeout: who waits for a lock hears so from the database.
-    let instead = match url.text.starts_with("jdbc:postgresql:")
-        || url.stock && has_patroni(primary)
-    {
-        true if !has_front => {
+    // Longer than `innodb_lock_wait_timeout`, so that the database reports lock waits first.
+    let fix = match url.text.starts_with("jdbc:postgresql:") || url.stock && has_patroni(primary) {
+        true if !has_proxy => {
             "jdbc:postgresql://DATABASE/hive?socketTimeout=60&targetServerType=primary"
         }
         true => "jdbc:postgresql://DATABASE/hive?socketTimeout=60",
-        // Each new connection tries the lost host first, for as long as the pool waits.
-        false if !has_front => "jdbc:mysql://DATABASE/hive?socketTimeout=60000&connectTimeout=5000",
+        // Each new connection tries the failed host first, which can use up the pool's timeout.
+        false if !has_proxy => "jdbc:mysql://DATABASE/hive?socketTimeout=60000&connectTimeout=5000",
         false => "jdbc:mysql://DATABASE/hive?socketTimeout=60000",
     };
-    let finding = Finding::about(&NO_READ_TIMEOUT, design.written(&url)).says(
+    let finding = Finding::about(&NO_READ_TIMEOUT, design.source_of(&url)).explain(
         "If the primary's host hangs or loses power, Metastore calls in flight block indefinitely \
          and hold their pooled connections, even after a replica is promoted.",
-        format!("{DATABASE_URL} = {instead}"),
+        format!("{DATABASE_URL} = {fix}"),
     );
-    // Impatient clients leave such a Metastore, and begin anew elsewhere.
-    let patience = design.reads(metastore, SOCKET_TIMEOUT).span;
-    if patience.is_none_or(|span| span <= PATIENCE_MAX) || may_wait_for_ever(design, primary) {
+    // Clients with a short timeout retry on another Metastore, which hides the symptom.
+    let timeout = design.effective_value(metastore, SOCKET_TIMEOUT).span;
+    if timeout.is_none_or(|duration| duration <= TIMEOUT_MAX) || commits_may_block(design, primary)
+    {
         return Some(finding);
     }
     let mut faults = vec![
         fault("stop", &primary.name, "10s", "never"),
         fault("power-loss", &primary.name, "12s", "never"),
     ];
-    if replicated(design).any(|one| one.name == replica.name) {
+    if replicated(design).any(|process| process.name == replica.name) {
         faults.push(promotion(replica, "15s"));
     }
-    let injury = "the primary database hangs, is powered off, and a replica is promoted";
-    let drill = Drill::new(injury, Load::Tables, &faults, Shows::Trouble(PATIENCE_MAX));
-    // A pool tests what nobody has used for half a second: busy clients are sure to meet the rest.
+    let description = "the primary database hangs, is powered off, and a replica is promoted";
+    let repro =
+        Reproduction::new(description, Workload::Tables, &faults, Symptom::Trouble(TIMEOUT_MAX));
+    // The pool validates connections idle for over 500 ms. A busy workload also hits unvalidated
+    // ones.
     let busy = "workload=[{service=\"hms-ddl\",clients=6,pace=\"100ms\"}]";
-    let drill = drill.set(busy.to_string());
-    let advice = vec![format!("config.hive.{DATABASE_URL}={}", quoted(instead))];
-    Some(finding.shown_by(drill.advice(advice)))
+    let repro = repro.set(busy.to_string());
+    let overrides = vec![format!("config.hive.{DATABASE_URL}={}", quoted(fix))];
+    Some(finding.with_reproduction(repro.with_fix(overrides)))
 }
 
-/// Measured over MariaDB: PostgreSQL's driver does not send what is lost here.
-pub(super) fn sessions_stick(design: &Design<'_>) -> Option<Finding> {
+/// Measured with MariaDB. PostgreSQL's driver does not send the message whose loss triggers this.
+pub(super) fn broken_sessions(design: &Design<'_>) -> Option<Finding> {
     const LIFETIME: &str = "metastore.client.socket.lifetime";
-    const SOUND_LIFETIME: &str = "120s";
+    const RECOMMENDED_LIFETIME: &str = "120s";
     let metastore = design.of_role("metastore").next()?;
-    let (url, lifetime) =
-        (design.reads(metastore, DATABASE_URL), design.reads(metastore, LIFETIME));
-    let is_mysql = match design.written(&url) {
+    let (url, lifetime) = (
+        design.effective_value(metastore, DATABASE_URL),
+        design.effective_value(metastore, LIFETIME),
+    );
+    let is_mysql = match design.source_of(&url) {
         Some(_) => ["jdbc:mysql:", "jdbc:mariadb:"].iter().any(|it| url.text.starts_with(it)),
         None if design.origin != Origin::Scenario => false,
-        None => design.of_role("database").any(|one| one.built_by == "database"),
+        None => design.of_role("database").any(|process| process.built_by == "database"),
     };
-    let is_as_shipped = design.scenario.settings.config_of(metastore).profile().0 == "hive-4.0"
-        && design.reads(metastore, "metastore.rawstore.impl").text.ends_with(".ObjectStore");
-    let is_endless = lifetime.span.is_none_or(|span| span.is_zero() || span == SimDuration::MAX);
-    (is_mysql && is_as_shipped && is_endless).then(|| {
+    let is_affected_release = design.scenario.settings.config_of(metastore).profile().0
+        == "hive-4.0"
+        && design
+            .effective_value(metastore, "metastore.rawstore.impl")
+            .text
+            .ends_with(".ObjectStore");
+    let is_unlimited =
+        lifetime.span.is_none_or(|duration| duration.is_zero() || duration == SimDuration::MAX);
+    (is_mysql && is_affected_release && is_unlimited).then(|| {
         let lost = "{kind=\"message-lost\",target=\"database\",message=\"MySql.set\",\
                     at=\"10s\",for=\"2s\"}";
-        let injury = "for 2 s, database connections are reset just after a commit";
-        let drill = Drill::new(injury, Load::Tables, &[lost.to_string()], Shows::SomeWait);
-        let finding = match design.written(&lifetime) {
-            Some(said) => Finding::about(&SESSIONS_STICK, Some(said)),
-            None => Finding::missing(&SESSIONS_STICK, design.written(&url)),
+        let description = "for 2 s, database connections are reset just after a commit";
+        let repro = Reproduction::new(
+            description,
+            Workload::Tables,
+            &[lost.to_string()],
+            Symptom::SomeWait,
+        );
+        let finding = match design.source_of(&lifetime) {
+            Some(setting) => Finding::about(&BROKEN_SESSIONS, Some(setting)),
+            None => Finding::missing(&BROKEN_SESSIONS, design.source_of(&url)),
         };
-        let finding = finding.says(
+        let finding = finding.explain(
             "After a database restart or failover, a few percent of busy Metastore sessions fail \
              every call until their client reconnects. This was observed on Hive 4.0.1; other \
              releases were not tested.",
             format!(
-                "{} = {SOUND_LIFETIME}\n(Set this on Metastore clients.)",
+                "{} = {RECOMMENDED_LIFETIME}\n(Set this on Metastore clients.)",
                 design.name_of(&lifetime)
             ),
         );
-        finding.shown_by(drill.advice(vec![format!("config.hive.{LIFETIME}={SOUND_LIFETIME}")]))
+        finding.with_reproduction(
+            repro.with_fix(vec![format!("config.hive.{LIFETIME}={RECOMMENDED_LIFETIME}")]),
+        )
     })
 }
 
@@ -306,14 +352,14 @@ pub(super) fn relay_log_lost(design: &Design<'_>) -> Option<Finding> {
     let manager = design.of_role("database-manager").next()?;
     let mut databases = replicated(design);
     let primary = databases.next()?;
-    databases.next().filter(|_| waits(design, primary))?;
-    let reads = design.reads(manager, DELAY);
-    (reads.text == "false").then(|| {
-        let injury = "the primary is killed while the replicas lag";
+    databases.next().filter(|_| is_semi_sync(design, primary))?;
+    let effective = design.effective_value(manager, DELAY);
+    (effective.text == "false").then(|| {
+        let description = "the primary is killed while the replicas lag";
         let killed = [fault("kill", &primary.name, "10s", "never")];
-        let drill = Drill::new(injury, Load::Tables, &killed, Shows::Forgotten);
-        let drill = drill.set("config.mysql.hadr.mysqld.apply-work=200".to_string());
-        let finding = Finding::about(&RELAY_LOG_LOST, design.written(&reads)).says(
+        let repro = Reproduction::new(description, Workload::Tables, &killed, Symptom::Forgotten);
+        let repro = repro.set("config.mysql.hadr.mysqld.apply-work=200".to_string());
+        let finding = Finding::about(&RELAY_LOG_LOST, design.source_of(&effective)).explain(
             "If the primary fails while its replicas lag, transactions that they have received \
              but not applied are lost, including acknowledged table creations.",
             format!(
@@ -321,6 +367,6 @@ pub(super) fn relay_log_lost(design: &Design<'_>) -> Option<Finding> {
                  MariaDB replicas, an operator may have to complete it.)"
             ),
         );
-        finding.shown_by(drill.advice(vec![format!("config.mysql.{DELAY}=true")]))
+        finding.with_reproduction(repro.with_fix(vec![format!("config.mysql.{DELAY}=true")]))
     })
 }

@@ -1,22 +1,23 @@
-//! Waits: limits that a failover sits out when somebody hangs or falls silent.
+//! Rules for long or disabled timeouts that delay failover when a process hangs or a host is
+//! unreachable.
 //!
-//! Here: long health checks, the graceful fence, connects, the patience of ZooKeeper's followers.
-//! Never here: limits that fire too early.
-//! Modelled on: Hadoop `FailoverController.tryGracefulFence`, `HealthMonitor`; ZooKeeper
+//! Based on Hadoop's `FailoverController.tryGracefulFence` and `HealthMonitor`, and ZooKeeper's
 //! `Learner.syncWithLeader`.
 
-use super::{HEALTH, SESSION, SESSION_STOCK, View, granted, s};
+use super::{HEALTH, SESSION, SESSION_DEFAULT, TimeoutChecker, secs, session_range};
 use crate::check::design::{Design, Nameservice};
-use crate::check::drill::{Drill, Load, Shows, fault, hadoop, seconds, zookeeper};
-use crate::check::failover::{outlives_a_host, works};
+use crate::check::failover::{can_fail_over, survives_host_loss};
 use crate::check::fencing::tries_ssh_first;
 use crate::check::finding::{Finding, Rule, Severity};
+use crate::check::reproduction::{
+    Reproduction, Symptom, Workload, fault, hadoop, seconds, zookeeper,
+};
 use crate::engine::time::SimDuration;
-use crate::scenario::said::Reads;
+use crate::scenario::raw_settings::EffectiveValue;
 
 const GRACEFUL: &str = "ha.failover-controller.graceful-fence.rpc-timeout.ms";
 const CONNECTS: &str = "ha.failover-controller.graceful-fence.connection.retries";
-/// A controller asks for a dump of its NameNode's threads before it lets go.
+/// A ZKFC requests a thread dump from its NameNode before it releases the lock.
 const DUMP: &str = "dfs.ha.zkfc.nn.http.timeout.ms";
 
 pub(super) const HEALTH_LONG: Rule = Rule {
@@ -26,7 +27,7 @@ pub(super) const HEALTH_LONG: Rule = Rule {
     because: "the TCP connection to a hung NameNode stays open, so its failover controller keeps \
               the lock until the check times out (HealthMonitor)",
 };
-pub(super) const GRACEFUL_ENDLESS: Rule = Rule {
+pub(super) const GRACEFUL_UNLIMITED: Rule = Rule {
     id: "timeouts/graceful-fence-endless",
     severity: Severity::Lethal,
     title: "graceful fencing has no timeout",
@@ -46,7 +47,7 @@ pub(super) const GRACEFUL_LONG: Rule = Rule {
     title: "the graceful fencing timeout exceeds the session timeout",
     because: "fencing methods run only after the request to step down has failed",
 };
-pub(super) const CONNECT_ENDLESS: Rule = Rule {
+pub(super) const CONNECT_UNLIMITED: Rule = Rule {
     id: "timeouts/connect-endless",
     severity: Severity::Warning,
     title: "a connect timeout is disabled or too long",
@@ -61,158 +62,179 @@ pub(super) const SYNC_LONG: Rule = Rule {
               and no session expires in the meantime",
 };
 
-/// Those who fear collections of very large heaps ask for as much.
-const HEALTH_MOST: SimDuration = s(300);
-/// TCP's own limit comes little later.
-const CONNECT_MOST: SimDuration = s(120);
-/// zoo_sample.cfg has ten seconds.
-const SYNC_MOST: SimDuration = s(60);
+/// Operators choose values up to this to tolerate GC on very large heaps.
+const HEALTH_MAX: SimDuration = secs(300);
+/// TCP's own connect timeout is only slightly longer.
+const CONNECT_MAX: SimDuration = secs(120);
+/// `zoo_sample.cfg` gives 10 s.
+const SYNC_MAX: SimDuration = secs(60);
 
-/// Whether the limits let an active NameNode that hangs be replaced within a span.
+/// Whether the timeouts allow a hung active NameNode to be replaced within the given time.
 pub(in crate::check) fn replaces_within(
     design: &Design<'_>,
     service: &Nameservice<'_>,
-    span: SimDuration,
+    duration: SimDuration,
 ) -> bool {
-    let limit = |key| design.controller_reads(service.namenodes[0], key).span.unwrap_or_default();
+    let limit = |key| design.zkfc_value(service.namenodes[0], key).span.unwrap_or_default();
     let [health, dump, graceful] = [HEALTH, DUMP, GRACEFUL].map(limit);
-    pings_at_zero(design, service).is_none()
+    zero_ping_interval(design, service).is_none()
         && !health.min(graceful).is_zero()
-        && health.saturating_add(dump).saturating_add(graceful) <= span
+        && health.saturating_add(dump).saturating_add(graceful) <= duration
 }
 
-/// The controllers' ping interval, if it switches their time-outs off.
-fn pings_at_zero(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Reads> {
+/// The ZKFC's ping interval, if it disables RPC timeouts.
+fn zero_ping_interval(design: &Design<'_>, service: &Nameservice<'_>) -> Option<EffectiveValue> {
     let [pings, interval] = ["ipc.client.ping", "ipc.ping.interval"]
-        .map(|key| design.controller_reads(service.namenodes[0], key));
+        .map(|key| design.zkfc_value(service.namenodes[0], key));
     (pings.text == "true" && interval.span?.is_zero()).then_some(interval)
 }
 
-/// Whether they let a failover from a lost host take about as long as it does by stock.
-pub(in crate::check) fn is_quick_without_a_host(
+/// Whether failover after a host failure is about as fast as with the defaults.
+pub(in crate::check) fn host_failover_is_fast(
     design: &Design<'_>,
     service: &Nameservice<'_>,
 ) -> bool {
-    let reads = |key| design.controller_reads(service.namenodes[0], key);
-    let session = reads(SESSION).span.max(granted(design).map(|(least, _)| least));
+    let effective = |key| design.zkfc_value(service.namenodes[0], key);
+    let session = effective(SESSION).span.max(session_range(design).map(|(min, _)| min));
     let sync = sync_limit(design).map(|(_, ticks, tick)| tick.times(ticks));
-    session.max(sync) <= Some(s(30))
-        && reads(CONNECTS).text.parse().is_ok_and(|count: u64| count <= 3)
+    session.max(sync) <= Some(secs(30))
+        && effective(CONNECTS).text.parse().is_ok_and(|count: u64| count <= 3)
 }
 
-impl View<'_> {
+impl TimeoutChecker<'_> {
     pub(super) fn health_long(&self) -> Option<Finding> {
-        let reads = self.design.controller_reads(self.service.namenodes[0], HEALTH);
-        let span = seconds(reads.span.filter(|span| HEALTH_MOST < *span)?);
-        let says = format!("If the active NameNode hangs, failover does not start for {span} s.");
-        Some(self.when_it_hangs(&HEALTH_LONG, (&reads, "45000"), says, Shows::NoFailover))
+        let effective = self.design.zkfc_value(self.service.namenodes[0], HEALTH);
+        let duration = seconds(effective.span.filter(|duration| HEALTH_MAX < *duration)?);
+        let consequence =
+            format!("If the active NameNode hangs, failover does not start for {duration} s.");
+        Some(self.hang_finding(
+            &HEALTH_LONG,
+            (&effective, "45000"),
+            consequence,
+            Symptom::NoFailover,
+        ))
     }
 
     pub(super) fn ping_zero(&self) -> Option<Finding> {
-        let reads = pings_at_zero(self.design, self.service)?;
-        let says = "Health checks never time out. If the active NameNode hangs, failover never \
+        let effective = zero_ping_interval(self.design, self.service)?;
+        let consequence = "Health checks never time out. If the active NameNode hangs, failover never \
                     starts.";
-        Some(self.when_it_hangs(&PING_ZERO, (&reads, "60000"), says.to_string(), Shows::NoFailover))
+        Some(self.hang_finding(
+            &PING_ZERO,
+            (&effective, "60000"),
+            consequence.to_string(),
+            Symptom::NoFailover,
+        ))
     }
 
     pub(super) fn graceful(&self) -> Option<Finding> {
-        let [reads, session] = [GRACEFUL, SESSION]
-            .map(|key| self.design.controller_reads(self.service.namenodes[0], key));
-        let span = reads.span?;
-        if span.is_zero() {
-            let says = "If the active NameNode hangs, failover never completes.".to_string();
-            return Some(self.when_it_hangs(
-                &GRACEFUL_ENDLESS,
-                (&reads, "5000"),
-                says,
-                Shows::NoFailover,
+        let [effective, session] =
+            [GRACEFUL, SESSION].map(|key| self.design.zkfc_value(self.service.namenodes[0], key));
+        let duration = effective.span?;
+        if duration.is_zero() {
+            let consequence = "If the active NameNode hangs, failover never completes.".to_string();
+            return Some(self.hang_finding(
+                &GRACEFUL_UNLIMITED,
+                (&effective, "5000"),
+                consequence,
+                Symptom::NoFailover,
             ));
         }
-        let says = format!(
+        let consequence = format!(
             "If the active NameNode hangs, the failover controller waits at least {} s for it to \
              step down before fencing it.",
-            seconds(span)
+            seconds(duration)
         );
-        let shows = Shows::Fencing(span.min(s(120)));
-        let is_long = session.span?.max(SESSION_STOCK) < span;
-        is_long.then(|| self.when_it_hangs(&GRACEFUL_LONG, (&reads, "5000"), says, shows))
+        let symptom = Symptom::Fencing(duration.min(secs(120)));
+        let is_long = session.span?.max(SESSION_DEFAULT) < duration;
+        is_long
+            .then(|| self.hang_finding(&GRACEFUL_LONG, (&effective, "5000"), consequence, symptom))
     }
 
-    /// Of the graceful fence, and of ssh.
+    /// Checks the connect timeouts of graceful fencing and `sshfence`.
     pub(super) fn connects(&self) -> impl Iterator<Item = Finding> {
         let ssh = tries_ssh_first(self.design, self.service);
         let ssh = ssh.then_some(("dfs.ha.fencing.ssh.connect-timeout", "30000"));
         let keys = [("ipc.client.connect.timeout", "20000")].into_iter().chain(ssh);
-        let is_silent = self.design.scenario.topology.network.unreachable_after.is_none();
-        keys.filter(move |_| is_silent).filter_map(|(key, better)| self.connect(key, better))
+        let drops_silently = self.design.scenario.topology.network.unreachable_after.is_none();
+        keys.filter(move |_| drops_silently)
+            .filter_map(|(key, recommended)| self.connect(key, recommended))
     }
 
-    fn connect(&self, key: &str, better: &str) -> Option<Finding> {
-        let reads = self.design.controller_reads(self.service.namenodes[0], key);
-        reads.span.filter(|span| span.is_zero() || CONNECT_MOST < *span)?;
-        let finding = Finding::about(&CONNECT_ENDLESS, self.design.written(&reads)).says(
-            "If the active NameNode's host fails and the network does not report it as \
+    fn connect(&self, key: &str, recommended: &str) -> Option<Finding> {
+        let effective = self.design.zkfc_value(self.service.namenodes[0], key);
+        effective.span.filter(|duration| duration.is_zero() || CONNECT_MAX < *duration)?;
+        let finding = Finding::about(&CONNECT_UNLIMITED, self.design.source_of(&effective))
+            .explain(
+                "If the active NameNode's host fails and the network does not report it as \
              unreachable, fencing delays failover by two minutes or more.",
-            format!("{} = {better}", self.design.name_of(&reads)),
-        );
+                format!("{} = {recommended}", self.design.name_of(&effective)),
+            );
         let lost = fault("power-loss", "active-namenode", "10s", "never");
-        let drill = self
-            .drill("the active NameNode's host loses power", lost, Shows::Fencing(CONNECT_MOST))
-            .set(hadoop(CONNECTS, "0")) // one attempt is timed
-            .advice(vec![hadoop(&reads.name, better)]);
-        let drill = outlives_a_host(self.design, self.service).then_some(drill);
-        Some(Finding { drill, ..finding })
+        let repro = self
+            .repro("the active NameNode's host loses power", lost, Symptom::Fencing(CONNECT_MAX))
+            .set(hadoop(CONNECTS, "0")) // Measure a single attempt.
+            .with_fix(vec![hadoop(&effective.name, recommended)]);
+        let repro = survives_host_loss(self.design, self.service).then_some(repro);
+        Some(Finding { drill: repro, ..finding })
     }
 
-    fn when_it_hangs(
+    fn hang_finding(
         &self,
         rule: &'static Rule,
-        (reads, better): (&Reads, &str),
-        says: String,
-        shows: Shows,
+        (effective, recommended): (&EffectiveValue, &str),
+        consequence: String,
+        symptom: Symptom,
     ) -> Finding {
-        let finding = Finding::about(rule, self.design.written(reads));
-        let finding = finding.says(says, format!("{} = {better}", self.design.name_of(reads)));
+        let finding = Finding::about(rule, self.design.source_of(effective));
+        let finding = finding
+            .explain(consequence, format!("{} = {recommended}", self.design.name_of(effective)));
         let hangs = fault("stop", "active-namenode", "10s", "never");
-        let mut drill = self.drill("the active NameNode hangs", hangs, shows);
+        let mut repro = self.repro("the active NameNode hangs", hangs, symptom);
         if rule != &HEALTH_LONG {
-            drill = drill.set("run.horizon=10m".to_string()); // the health check ends first
+            // The health check must time out first.
+            repro = repro.set("run.horizon=10m".to_string());
         }
         if rule == &GRACEFUL_LONG {
-            drill = drill.set(hadoop("hadr.fencing.command.span.ms", "1")); // it is timed too
+            // The command counts towards the fencing time.
+            repro = repro.set(hadoop("hadr.fencing.command.span.ms", "1"));
         }
-        let drill = drill.advice(vec![hadoop(&reads.name, better)]);
-        Finding { drill: works(self.design, self.service).then_some(drill), ..finding }
+        let repro = repro.with_fix(vec![hadoop(&effective.name, recommended)]);
+        Finding { drill: can_fail_over(self.design, self.service).then_some(repro), ..finding }
     }
 }
 
-/// As it is read, in ticks, and a tick.
-fn sync_limit(design: &Design<'_>) -> Option<(Reads, u64, SimDuration)> {
-    // Fewer elect nobody, however soon they try.
+/// Returns the `syncLimit` setting, its value in ticks, and the tick time.
+fn sync_limit(design: &Design<'_>) -> Option<(EffectiveValue, u64, SimDuration)> {
+    // Fewer than three servers cannot replace a leader anyway.
     let server = design.of_role("zookeeper").nth(2)?;
-    let (limit, tick) = (design.reads(server, "syncLimit"), design.reads(server, "tickTime").span?);
+    let (limit, tick) = (
+        design.effective_value(server, "syncLimit"),
+        design.effective_value(server, "tickTime").span?,
+    );
     let ticks: u64 = limit.text.parse().ok()?;
     Some((limit, ticks, tick))
 }
 
 pub(super) fn sync_long(design: &Design<'_>) -> Option<Finding> {
     let (limit, ticks, tick) = sync_limit(design)?;
-    let span = tick.times(ticks);
-    let better = (s(10).as_nanos() / tick.as_nanos().max(1)).max(5);
-    if span <= SYNC_MOST || ticks <= better.saturating_mul(2) {
-        return None; // or it is the tick that is long, and sessions with it
+    let duration = tick.times(ticks);
+    let recommended = (secs(10).as_nanos() / tick.as_nanos().max(1)).max(5);
+    if duration <= SYNC_MAX || ticks <= recommended.saturating_mul(2) {
+        return None; // Either acceptable, or `tickTime` is the cause.
     }
-    let finding = Finding::about(&SYNC_LONG, design.written(&limit)).says(
+    let finding = Finding::about(&SYNC_LONG, design.source_of(&limit)).explain(
         format!(
             "If the ZooKeeper leader hangs or its host fails, ZooKeeper is unavailable for up to \
              {} s. NameNode failover cannot happen during that time.",
-            seconds(span)
+            seconds(duration)
         ),
-        format!("syncLimit = {better}"),
+        format!("syncLimit = {recommended}"),
     );
     let hangs = [fault("stop", "zk-leader", "10s", "never")];
-    let shows = Shows::Trouble(span.scaled(9, 10).min(s(240)));
-    let drill = Drill::new("the ZooKeeper leader hangs", Load::Ensemble, &hangs, shows);
-    let drill = drill.advice(vec![zookeeper("syncLimit", &better.to_string())]);
-    Some(Finding { drill: (design.groups("zookeeper").len() == 1).then_some(drill), ..finding })
+    let symptom = Symptom::Trouble(duration.scaled(9, 10).min(secs(240)));
+    let repro =
+        Reproduction::new("the ZooKeeper leader hangs", Workload::Ensemble, &hangs, symptom);
+    let repro = repro.with_fix(vec![zookeeper("syncLimit", &recommended.to_string())]);
+    Some(Finding { drill: (design.groups("zookeeper").len() == 1).then_some(repro), ..finding })
 }

@@ -1,8 +1,4 @@
-//! Design: what a search runs, read from a scenario file.
-//!
-//! Here: the scenario without the faults that injure, its warm runs, a search over it.
-//! Never here: flags, files that are written.
-//! Modelled on: `hadr check --prove`, which sets over a design what anybody could.
+//! Loads the scenario to fuzz, warms it up without faults and runs the campaign's batches.
 
 use std::collections::BTreeMap;
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -11,16 +7,16 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
 use super::super::common::{SetArgs, read_scenario};
-use super::super::which::{check_plants, planted};
-use super::super::{Failure, caught};
-use crate::campaign::finding::Workbench;
-use crate::campaign::fuzz::about::About;
-use crate::campaign::fuzz::leg::Leg;
-use crate::campaign::fuzz::{Aborted, Depth, Search, Searched};
+use super::super::run_spec::{check_bug_names, merge_bug_names};
+use super::super::{Failure, catch_panic};
+use crate::campaign::finding::CaseRunner;
+use crate::campaign::fuzz::batch::BatchSummary;
+use crate::campaign::fuzz::neighbours::NeighbourReport;
+use crate::campaign::fuzz::{AbortedRun, Depth, FuzzReport, Search};
 use crate::campaign::pool::{Panicked, Pool};
 use crate::campaign::shrink::Case;
 use crate::engine::time::SimDuration;
-use crate::faults::draw::{Rare, looked_after};
+use crate::faults::draw::{Rare, final_supervision};
 use crate::faults::{Fault, Kind};
 use crate::oracle::sometimes::HEALED;
 use crate::runner::{Session, Watch};
@@ -28,74 +24,77 @@ use crate::scenario::model::Finding;
 use crate::scenario::{Scenario, Vocabulary};
 use crate::systems::Registry;
 
-/// A scenario to be searched.
+/// A scenario to fuzz.
 #[derive(Clone)]
 pub(super) struct Design {
     pub(super) file: String,
     pub(super) set: SetArgs,
-    pub(super) plants: Vec<String>,
+    pub(super) injected_bugs: Vec<String>,
     pub(super) registry: Arc<Registry>,
-    pub(super) words: Vocabulary,
-    /// The command that repeats it.
+    pub(super) vocabulary: Vocabulary,
+    /// The command that reproduces the campaign.
     pub(super) reproduce: String,
     /// Where its findings are written.
     pub(super) folder: PathBuf,
 }
 
-/// What a search is told.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Manner<'a> {
-    pub(super) root: u64,
+pub(super) struct SearchOptions<'a> {
+    pub(super) base_seed: u64,
     pub(super) runs: u64,
-    /// Of one leg.
-    pub(super) leg_runs: u64,
+    /// Runs per batch.
+    pub(super) batch_runs: u64,
     pub(super) guided: bool,
     pub(super) first: bool,
-    /// Systematic instead of drawn.
+    /// Enumerates faults systematically instead of sampling them.
     pub(super) sweep: Option<Depth>,
-    /// What is drawn beside the usual kinds, in any order.
+    /// Opt-in fault kinds, in any order.
     pub(super) also: &'a [Rare],
 }
 
-/// After so many runs a search begins anew, unless it is told otherwise.
-pub(super) const LEG_RUNS: u64 = 65_536;
+/// The default number of runs per independent batch.
+pub(super) const BATCH_RUNS: u64 = 65_536;
 
-impl Manner<'_> {
-    pub(super) const fn legs(self) -> u64 {
+impl SearchOptions<'_> {
+    pub(super) const fn batches(self) -> u64 {
         match self.sweep {
-            None => self.runs.div_ceil(self.leg_runs),
-            Some(depth) => depth.legs(),
+            None => self.runs.div_ceil(self.batch_runs),
+            Some(depth) => depth.batches(),
         }
     }
 }
 
-/// What is stuck shows only when its grace is over: twenty minutes after the last heal at most.
+/// A liveness violation shows only after its grace period, up to twenty minutes after the last
+/// heal.
 const HORIZON_MIN: SimDuration = SimDuration::from_secs(1_500);
 const HORIZON: &str = "run.horizon=";
 
-/// What a search has added to the plan of a finding.
-fn drawn(finding: &Scenario) -> Vec<Fault> {
-    let is_drawn = |fault: &&Fault| !fault.brings_up() && **fault != looked_after();
-    let mut plan: Vec<Fault> = finding.faults.iter().filter(is_drawn).cloned().collect();
-    for changed in plan.iter_mut().filter(|fault| fault.name == looked_after().name) {
-        changed.name.push_str(" as written"); // a search adds its own
+/// The faults of a finding, without set-up steps and the fuzzer's supervisor.
+fn generated_faults(finding: &Scenario) -> Vec<Fault> {
+    let is_generated = |fault: &&Fault| !fault.is_setup() && **fault != final_supervision();
+    let mut plan: Vec<Fault> = finding.faults.iter().filter(is_generated).cloned().collect();
+    for changed in plan.iter_mut().filter(|fault| fault.name == final_supervision().name) {
+        // The fuzzer adds its own supervisor under this name.
+        changed.name.push_str(" as written");
     }
     plan
 }
 
 impl Design {
-    /// With a horizon that is far enough, unless one is set.
+    /// Loads the design and raises its horizon to `HORIZON_MIN`, unless `--set` specifies one.
     pub(super) fn open(
         (file, set): (&str, SetArgs),
-        plants: &[String],
+        injected_bugs: &[String],
         registry: Registry,
         (reproduce, folder): (String, &Path),
     ) -> Result<Design, Failure> {
-        check_plants(plants, &registry)?;
-        let (words, registry) = (Vocabulary::of(&registry), Arc::new(registry));
-        let (file, plants, folder) = (file.to_string(), plants.to_vec(), folder.to_path_buf());
-        let mut design = Design { file, set, plants, registry, words, reproduce, folder };
-        design.plants = planted(&design.as_written()?.plants, &design.plants);
+        check_bug_names(injected_bugs, &registry)?;
+        let (vocabulary, registry) = (Vocabulary::of(&registry), Arc::new(registry));
+        let (file, injected_bugs, folder) =
+            (file.to_string(), injected_bugs.to_vec(), folder.to_path_buf());
+        let mut design =
+            Design { file, set, injected_bugs, registry, vocabulary, reproduce, folder };
+        design.injected_bugs = merge_bug_names(&design.as_written()?.plants, &design.injected_bugs);
         let is_set = design.set.sets.iter().any(|set| set.starts_with(HORIZON));
         if !is_set && design.read(&[])?.run.horizon < HORIZON_MIN {
             design.set.sets.push(format!("{HORIZON}{}s", HORIZON_MIN.as_millis() / 1_000));
@@ -103,18 +102,22 @@ impl Design {
         Ok(design)
     }
 
-    /// Why it says little if a search has found nothing.
-    pub(super) fn doubt(&self, searched: &Searched) -> Result<Option<&'static str>, Failure> {
+    /// The reason, if any, why a campaign without findings is inconclusive.
+    pub(super) fn inconclusive_reason(
+        &self,
+        searched: &FuzzReport,
+    ) -> Result<Option<&'static str>, Failure> {
         let scenario = self.read(&[])?;
-        let calm = || self.warm(&[], 0);
-        // There a run in which something stays away is given up before that is overdue.
-        let is_busy = 0 < searched.given_up && calm().is_some_and(|run| !run.lasts(HORIZON_MIN));
-        let doubts = [
+        let fault_free = || self.warm(&[], 0);
+        // Such a design reaches the event limit before a failure to recover can be detected.
+        let is_busy = 0 < searched.given_up
+            && fault_free().is_some_and(|run| !run.stays_within_event_limit(HORIZON_MIN));
+        let reasons = [
             (scenario.loads.is_empty(), "the design has no workload to detect an outage"),
             (searched.hits.is_empty(), "no fault was injected"),
             (!searched.reached.contains_key(HEALED), "every run ended with a fault still active"),
             (
-                calm().is_some_and(Session::goes_unasked),
+                fault_free().is_some_and(Session::has_idle_service),
                 "a service received no requests; raise its workload rate",
             ),
             (is_busy, "the event limit is reached within 25 min; lower the workload rate"),
@@ -134,166 +137,185 @@ impl Design {
                 "over 10% of runs ended with a liveness check pending; increase run.horizon",
             ),
         ];
-        Ok(doubts.into_iter().find_map(|(is_so, why)| is_so.then_some(why)))
+        Ok(reasons.into_iter().find_map(|(applies, reason)| applies.then_some(reason)))
     }
 
-    /// With more set over it, and the clock without jitter.
+    /// Loads the scenario with additional overrides and `run.jitter` set to zero.
     pub(super) fn read(&self, sets: &[String]) -> Result<Scenario, Failure> {
         let mut all = self.set.clone();
         all.sets.push("run.jitter=0s".to_string());
         all.sets.extend(sets.iter().cloned());
-        let scenario = read_scenario(&self.file, &all, &self.words)?;
-        Ok(Scenario { plants: self.plants.clone(), ..(*scenario).clone() })
+        let scenario = read_scenario(&self.file, &all, &self.vocabulary)?;
+        Ok(Scenario { plants: self.injected_bugs.clone(), ..(*scenario).clone() })
     }
 
-    /// With the plants that its file names.
+    /// Loads the scenario with only the injected bugs that its file names.
     pub(super) fn as_written(&self) -> Result<Arc<Scenario>, Failure> {
-        read_scenario(&self.file, &self.set, &self.words)
+        read_scenario(&self.file, &self.set, &self.vocabulary)
     }
 
-    /// What its releases are known to do wrong is left out from now on.
-    pub(super) fn leave_out_known(&mut self) -> Result<(), Failure> {
-        let mended = self.words.mended(&self.read(&[])?);
-        self.set.sets.extend(mended);
+    /// Adds overrides that patch the known upstream bugs.
+    pub(super) fn patch_known_bugs(&mut self) -> Result<(), Failure> {
+        let patches = self.vocabulary.patched(&self.read(&[])?);
+        self.set.sets.extend(patches);
         Ok(())
     }
 
-    /// The same without the faults that injure.
-    pub(super) fn calm(&self, sets: &[String]) -> Result<Arc<Scenario>, Failure> {
+    /// Loads the scenario, keeping only the faults that set it up.
+    pub(super) fn fault_free(&self, sets: &[String]) -> Result<Arc<Scenario>, Failure> {
         let mut scenario = self.read(sets)?;
-        scenario.faults.retain(Fault::brings_up);
+        scenario.faults.retain(Fault::is_setup);
         Ok(Arc::new(scenario))
     }
 
-    /// A drawn plan with what brings the design up, and who looks after it.
-    pub(super) fn whole(&self, plan: &[Fault]) -> Result<Vec<Fault>, Failure> {
-        Ok([&self.calm(&[])?.faults[..], &[looked_after()], plan].concat())
+    /// Prepends the set-up steps and the supervisor to a generated schedule.
+    pub(super) fn full_schedule(&self, plan: &[Fault]) -> Result<Vec<Fault>, Failure> {
+        Ok([&self.fault_free(&[])?.faults[..], &[final_supervision()], plan].concat())
     }
 
-    /// So many runs with its own faults at other moments, until one breaks that property.
-    pub(super) fn about(
+    /// Retries the finding with up to `runs` other fault timings, until one violates its property.
+    pub(super) fn vary_timings(
         &self,
         finding: &Finding,
         runs: u64,
         pool: &Pool<'_>,
-    ) -> Result<About, Failure> {
-        let (scenario, calm) = (self.read(&[])?, self.calm(&[])?);
+    ) -> Result<NeighbourReport, Failure> {
+        let (scenario, fault_free) = (self.read(&[])?, self.fault_free(&[])?);
         let warm = |seed| {
-            Session::warm(calm.clone(), self.registry.clone(), seed).expect("it was run before")
+            Session::warm(fault_free.clone(), self.registry.clone(), seed)
+                .expect("it was run before")
         };
         let search = Search {
             warm: &warm,
             honest: None,
-            known: vec![drawn(&scenario)],
-            palette: &scenario.palette(&self.words),
+            known: vec![generated_faults(&scenario)],
+            palette: &scenario.fault_space(&self.vocabulary),
             root: finding.seed,
             runs,
             guided: false,
             first: false,
         };
-        search.about(&finding.property, pool).map_err(|aborted| self.store_aborted(&aborted))
+        search.neighbours(&finding.property, pool).map_err(|aborted| self.store_aborted(&aborted))
     }
 
-    /// Whether a search gives up the run of its own faults, in which more rests than in one that
-    /// explains.
-    pub(super) fn gives_up(&self, seed: u64) -> Result<bool, Failure> {
-        let case = Case { sets: Vec::new(), plan: drawn(&self.read(&[])?) };
+    /// Whether the scenario's own faults reach the event limit when run as the fuzzer does, which
+    /// fast-forwards more than a traced run.
+    pub(super) fn reaches_event_limit(&self, seed: u64) -> Result<bool, Failure> {
+        let case = Case { sets: Vec::new(), plan: generated_faults(&self.read(&[])?) };
         let warm = |sets: &[String]| self.warm(sets, seed);
-        caught(self.reproduce.clone(), || {
-            Ok(Workbench::new(&warm).judge(&case).is_some_and(|run| run.given_up))
+        catch_panic(self.reproduce.clone(), || {
+            Ok(CaseRunner::new(&warm).judge(&case).is_some_and(|run| run.given_up))
         })
     }
 
-    /// A warm run under a seed; `None`: what is set makes no scenario.
+    /// Returns a warmed-up session, or `None` if the overrides make the scenario invalid.
     pub(super) fn warm(&self, sets: &[String], seed: u64) -> Option<Session> {
-        Session::warm(self.calm(sets).ok()?, self.registry.clone(), seed).ok()
+        Session::warm(self.fault_free(sets).ok()?, self.registry.clone(), seed).ok()
     }
 
-    /// Kinds of message that somebody sends when each daemon is restarted in turn; what is said
-    /// often stands there several times, to be drawn more often.
-    fn heard(&self, seed: u64) -> Result<Vec<String>, Failure> {
+    /// The message kinds sent during a rolling restart. Frequent kinds are repeated so that they
+    /// are sampled more often.
+    fn observed_message_kinds(&self, seed: u64) -> Result<Vec<String>, Failure> {
         let restarts =
             "{kind=\"restart\",target=\"everything\",at=\"1s\",down=\"3s\",pause=\"12s\"}";
         let plan = self.read(&[format!("fault=[{restarts}]")])?.faults;
-        let mut scenario = self.calm(&[])?;
+        let mut scenario = self.fault_free(&[])?;
         Arc::make_mut(&mut scenario).faults.extend(plan.iter().cloned());
         let watch = Watch { census: true, ..Watch::default() };
         let session = Session::open(scenario, self.registry.clone(), seed, watch);
-        let bad = |why| Failure::BadInput(format!("{}: {why}", self.file));
+        let bad = |reason| Failure::BadInput(format!("{}: {reason}", self.file));
         let session = session.map_err(bad)?;
-        let census =
+        let message_counts =
             catch_unwind(AssertUnwindSafe(|| session.finish().census)).map_err(|cause| {
                 let panicked = Panicked::of(0, cause.as_ref());
-                self.store_aborted(&Aborted::of(seed, &plan, panicked))
+                self.store_aborted(&AbortedRun::of(seed, &plan, panicked))
             })?;
         let mut counts: BTreeMap<String, u64> = BTreeMap::new();
-        // A finding has to name them: those of an interface that nobody has registered stay out.
-        for row in census.into_iter().filter(|row| self.words.messages.contains(&row.kind)) {
+        // Skip unregistered interfaces, because a saved finding could not name their messages.
+        for row in
+            message_counts.into_iter().filter(|row| self.vocabulary.messages.contains(&row.kind))
+        {
             *counts.entry(row.kind).or_default() += row.count;
         }
-        let tickets = |(kind, count): (String, u64)| {
+        let weighted = |(kind, count): (String, u64)| {
             std::iter::repeat_n(kind, usize::try_from(count.ilog2()).expect("a logarithm") + 1)
         };
-        Ok(counts.into_iter().flat_map(tickets).collect())
+        Ok(counts.into_iter().flat_map(weighted).collect())
     }
 
-    /// Looks for faults that break it.
-    pub(super) fn search(&self, how: Manner<'_>, pool: &Pool<'_>) -> Result<Searched, Failure> {
-        self.search_knowing(&[], how, pool)
-    }
-
-    /// The same, where the first legs have run elsewhere.
-    pub(super) fn search_knowing(
+    /// Searches for fault schedules that violate a property.
+    pub(super) fn search(
         &self,
-        legs: &[Leg],
-        how: Manner<'_>,
+        options: SearchOptions<'_>,
         pool: &Pool<'_>,
-    ) -> Result<Searched, Failure> {
-        let (mut searched, mut known) = (Searched::default(), legs.iter());
-        for nth in 0..how.legs() {
-            let told = known.next();
-            if let Some(leg) = told.filter(|leg| !leg.has_news(&searched)) {
-                searched.add(leg, Vec::new());
+    ) -> Result<FuzzReport, Failure> {
+        self.search_with_batches(&[], options, pool)
+    }
+
+    /// Like `search`, but reuses batch results from shards. Only batches with new findings are
+    /// rerun.
+    pub(super) fn search_with_batches(
+        &self,
+        batches: &[BatchSummary],
+        options: SearchOptions<'_>,
+        pool: &Pool<'_>,
+    ) -> Result<FuzzReport, Failure> {
+        let (mut searched, mut known) = (FuzzReport::default(), batches.iter());
+        for nth in 0..options.batches() {
+            let saved = known.next();
+            if let Some(batch) = saved.filter(|batch| !batch.has_new_finding(&searched)) {
+                searched.add(batch, Vec::new());
             } else {
-                let leg = self.leg(nth, how, pool);
-                let leg = leg.inspect_err(|_| self.rescue(&searched.breaking, pool.jobs))?;
-                searched.add(&Leg::of(&leg), leg.found);
-                searched.circling.extend(leg.circling);
-                searched.breaking.extend(leg.breaking);
+                let batch = self.batch(nth, options, pool);
+                let batch = batch
+                    .inspect_err(|_| self.store_after_failure(&searched.breaking, pool.jobs))?;
+                searched.add(&BatchSummary::of(&batch), batch.found);
+                searched.circling.extend(batch.circling);
+                searched.breaking.extend(batch.breaking);
             }
             let is_stopped = pool.stop.load(Ordering::Relaxed);
-            if !is_stopped && told.is_some_and(|leg| leg.has_news(&searched)) {
+            if !is_stopped && saved.is_some_and(|batch| batch.has_new_finding(&searched)) {
                 return Err(Failure::BadInput(format!(
                     "a finding in batch {nth} of the shards did not reproduce; use the same \
                      build of hadr and check that custom processes are deterministic"
                 )));
             }
-            if is_stopped || how.first && !searched.found.is_empty() {
+            if is_stopped || options.first && !searched.found.is_empty() {
                 break;
             }
         }
         Ok(searched)
     }
 
-    /// One leg of a search.
-    pub(super) fn leg(
+    /// Runs one independent batch.
+    pub(super) fn batch(
         &self,
         nth: u64,
-        how: Manner<'_>,
+        options: SearchOptions<'_>,
         pool: &Pool<'_>,
-    ) -> Result<Searched, Failure> {
+    ) -> Result<FuzzReport, Failure> {
         let scenario = self.read(&[])?;
-        let calm = self.calm(&[])?;
-        let opened = Session::open(calm.clone(), self.registry.clone(), how.root, Watch::default());
-        let opened = opened.map_err(|why| Failure::BadInput(format!("{}: {why}", self.file)))?;
-        let mut palette = scenario.palette(&self.words);
-        palette.commands.retain(|(command, arguments)| {
-            opened.takes(&Kind::Admin { command: command.clone(), arguments: arguments.clone() })
+        let fault_free = self.fault_free(&[])?;
+        let opened = Session::open(
+            fault_free.clone(),
+            self.registry.clone(),
+            options.base_seed,
+            Watch::default(),
+        );
+        let opened =
+            opened.map_err(|reason| Failure::BadInput(format!("{}: {reason}", self.file)))?;
+        let mut fault_space = scenario.fault_space(&self.vocabulary);
+        fault_space.commands.retain(|(command, arguments)| {
+            opened.accepts_fault(&Kind::Admin {
+                command: command.clone(),
+                arguments: arguments.clone(),
+            })
         });
-        palette.messages = self.heard(how.root)?;
-        palette.also = Rare::ALL.into_iter().filter(|rare| how.also.contains(rare)).collect();
-        if palette.also.contains(&Rare::Typo) {
-            palette.typos = opened.aimed(&palette.typos);
+        fault_space.messages = self.observed_message_kinds(options.base_seed)?;
+        fault_space.also =
+            Rare::ALL.into_iter().filter(|rare| options.also.contains(rare)).collect();
+        if fault_space.also.contains(&Rare::Typo) {
+            fault_space.typos = opened.effective_misconfigurations(&fault_space.typos);
         }
         let warm_of = |scenario: Arc<Scenario>| {
             move |seed| {
@@ -301,19 +323,20 @@ impl Design {
                 session.expect("it was built before")
             }
         };
-        let honest = warm_of(Arc::new(Scenario { plants: Vec::new(), ..(*calm).clone() }));
-        let warm = warm_of(calm);
-        let Manner { root, runs, leg_runs, guided, first, sweep, .. } = how;
-        let (root, runs) = match sweep {
-            None => (root.wrapping_add(nth << 32), leg_runs.min(runs - nth * leg_runs)),
-            Some(_) => (root, runs),
+        let without_bugs =
+            warm_of(Arc::new(Scenario { plants: Vec::new(), ..(*fault_free).clone() }));
+        let warm = warm_of(fault_free);
+        let SearchOptions { base_seed, runs, batch_runs, guided, first, sweep, .. } = options;
+        let (base_seed, runs) = match sweep {
+            None => (base_seed.wrapping_add(nth << 32), batch_runs.min(runs - nth * batch_runs)),
+            Some(_) => (base_seed, runs),
         };
         let search = Search {
             warm: &warm,
-            honest: if self.plants.is_empty() { None } else { Some(&honest) },
-            known: vec![drawn(&scenario)],
-            palette: &palette,
-            root,
+            honest: if self.injected_bugs.is_empty() { None } else { Some(&without_bugs) },
+            known: vec![generated_faults(&scenario)],
+            palette: &fault_space,
+            root: base_seed,
             runs,
             guided,
             first,
@@ -323,7 +346,7 @@ impl Design {
             Some(_) => search.sweep(nth, pool),
         };
         searched
-            .inspect_err(|aborted| self.rescue(&aborted.breaking, pool.jobs))
+            .inspect_err(|aborted| self.store_after_failure(&aborted.breaking, pool.jobs))
             .map_err(|aborted| self.store_aborted(&aborted))
     }
 }

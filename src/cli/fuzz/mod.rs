@@ -1,12 +1,8 @@
-//! Fuzz: a search for faults that break a design, and the smallest plan that does.
-//!
-//! Here: the flags of `hadr fuzz`, what it prints.
-//! Never here: what is tried next (`campaign::fuzz`), what is simpler (`campaign::shrink`).
-//! Modelled on: cargo-fuzz.
+//! `hadr fuzz`: searches for fault schedules that violate a property and minimises them.
 
 mod design;
 pub mod library;
-mod plants;
+mod score;
 mod store;
 
 use std::num::NonZeroUsize;
@@ -16,28 +12,28 @@ use std::sync::atomic::Ordering;
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use clap::{Args, ValueEnum};
 
-use self::design::{Design, LEG_RUNS, Manner};
-use self::store::{GIVEN_UP, Stored, UNSHRUNK};
-use super::campaign::stopped_by_user;
+use self::design::{BATCH_RUNS, Design, SearchOptions};
+use self::store::{ABORTED_DIR, Stored, UNSHRUNK_DIR};
+use super::campaign::interrupt_flag;
 use super::ci::CiArgs;
-use super::common::{Format, OutputArgs, SetArgs, complain, program, quoted, replay_of};
+use super::common::{Format, OutputArgs, SetArgs, print_stderr, program, quoted, replay_command};
 use super::deadline::Deadline;
-use super::parts::{Campaign, PartArgs};
-use super::{Failure, Outcome, lines};
-use crate::campaign::fuzz::about::About;
-use crate::campaign::fuzz::leg::Leg;
-use crate::campaign::fuzz::{Depth, FUTURES, Found, Searched, VERSION};
-use crate::campaign::part::Part;
+use super::sharding::{Campaign, ShardArgs};
+use super::{Failure, Outcome, locations};
+use crate::campaign::fuzz::batch::BatchSummary;
+use crate::campaign::fuzz::neighbours::NeighbourReport;
+use crate::campaign::fuzz::{Depth, FORKS, FailingRun, FuzzReport, VERSION};
 use crate::campaign::pool::Pool;
+use crate::campaign::shard::ShardIndex;
 use crate::engine::digest::hash;
 use crate::engine::time::SimDuration;
 use crate::faults::Kind;
 use crate::faults::draw::Rare;
 use crate::report;
-use crate::report::told::Told;
+use crate::report::ci::TestResult;
 use crate::scenario::aliases::standard_name;
 use crate::scenario::model::Finding;
-use crate::scenario::{Scenario, written};
+use crate::scenario::{Scenario, serialize};
 use crate::systems::Registry;
 
 /// Search for fault schedules that violate a safety or liveness property
@@ -77,12 +73,12 @@ pub(super) struct FuzzArgs {
     runs: u64,
 
     /// Runs per independent batch (a multiple of 16); --shard distributes whole batches
-    #[arg(long = "batch-size", alias = "leg", value_name = "N", default_value_t = LEG_RUNS,
-          help_heading = "Search", value_parser = whole_branches)]
+    #[arg(long = "batch-size", alias = "leg", value_name = "N", default_value_t = BATCH_RUNS,
+          help_heading = "Search", value_parser = parse_batch_size)]
     leg: u64,
 
     #[command(flatten)]
-    pub(super) parts: PartArgs,
+    pub(super) parts: ShardArgs,
 
     /// Stop after this wall-clock time (such as 60s or 5m) instead of after --runs; minimizing a
     /// finding takes additional time
@@ -160,8 +156,8 @@ pub(super) struct FuzzArgs {
 
 const FINDINGS: &str = "reports/out/findings";
 
-/// What is said of a finding that is no news.
-const KNOWN: &str = "  This is probably a known upstream bug, not a configuration problem: the \
+/// Printed after a finding that a known upstream bug explains.
+const KNOWN_BUG_NOTE: &str = "  This is probably a known upstream bug, not a configuration problem: the \
                      violation disappears\n  when known bugs are disabled \
                      (docs/upstream-bugs/README.md).\n  Use --skip-known-bugs to search for \
                      other violations.";
@@ -194,10 +190,10 @@ fn rare_kinds() -> impl TypedValueParser<Value = Rare> {
 
 impl FuzzArgs {
     pub(super) fn reproduce(&self) -> String {
-        let mut words = vec![program().to_string(), "fuzz".to_string(), self.scenario.clone()];
+        let mut argv = vec![program().to_string(), "fuzz".to_string(), self.scenario.clone()];
         let mut add = |flag: &str, value: &str| {
-            words.push(flag.to_string());
-            words.extend((!value.is_empty()).then(|| value.to_string()));
+            argv.push(flag.to_string());
+            argv.extend((!value.is_empty()).then(|| value.to_string()));
         };
         add("--seed", &self.seed.to_string());
         match self.sweep {
@@ -211,8 +207,8 @@ impl FuzzArgs {
         }
         self.also.iter().for_each(|rare| add("--also", rare_kind_name(*rare)));
         self.set.sets.iter().for_each(|set| add("--set", set));
-        self.plants.iter().for_each(|plant| add("--inject-bug", plant));
-        if self.leg != LEG_RUNS {
+        self.plants.iter().for_each(|bug| add("--inject-bug", bug));
+        if self.leg != BATCH_RUNS {
             add("--batch-size", &self.leg.to_string());
         }
         if self.keep_going {
@@ -224,95 +220,114 @@ impl FuzzArgs {
         if self.past_known {
             add("--skip-known-bugs", "");
         }
-        quoted(&words)
+        quoted(&argv)
     }
 
-    /// `None`: it was a part, and is kept.
-    fn search(&self, design: &Design, pool: &Pool<'_>) -> Result<Option<Searched>, Failure> {
-        let how = self.manner();
+    /// Returns `None` if only a shard was run and saved.
+    fn search(&self, design: &Design, pool: &Pool<'_>) -> Result<Option<FuzzReport>, Failure> {
+        let options = self.search_options();
         let campaign = Campaign {
             command: self.reproduce(),
             inputs: vec![design.read(&[])?.hash, VERSION],
-            pieces: how.legs(),
+            pieces: options.batches(),
             registry: &design.registry,
             out: (&self.out, &self.output.style),
         };
-        // A whole search runs no leg ahead: it may end with any.
+        // An unsharded campaign runs its batches one by one below, since it may stop after any of
+        // them.
         let own = || self.parts.shard.map_or(Ok(Vec::new()), |part| self.part(part, design, pool));
-        let legs = self.parts.gather(&campaign, own)?;
-        legs.map(|legs| design.search_knowing(&legs, how, pool)).transpose()
+        let batches = self.parts.gather(&campaign, own)?;
+        batches.map(|batches| design.search_with_batches(&batches, options, pool)).transpose()
     }
 
-    /// The legs of a part. What they find is stored at once: the other parts may never come.
-    fn part(&self, part: Part, design: &Design, pool: &Pool<'_>) -> Result<Vec<Leg>, Failure> {
+    /// Runs a shard's batches. Findings are saved immediately, in case the shards are never merged.
+    fn part(
+        &self,
+        part: ShardIndex,
+        design: &Design,
+        pool: &Pool<'_>,
+    ) -> Result<Vec<BatchSummary>, Failure> {
         let reproduce = format!("{} --shard {}/{}", design.reproduce, part.nth + 1, part.of);
         let design = Design { reproduce, ..design.clone() };
-        let (mut legs, mut searched) = (Vec::new(), Searched::default());
-        for nth in part.numbers(self.manner().legs()) {
-            let leg = design.leg(nth, self.manner(), pool)?;
-            let (counts, known) = (Leg::of(&leg), searched.found.len());
-            searched.add(&counts, leg.found.clone());
-            let news = &searched.found[known..];
-            let stored = self.store(&design, news, &leg)?;
-            for (found, Stored { path, claim, .. }) in news.iter().zip(stored) {
-                complain(&format!("{}: {claim}\n  {}", found.violation.property, replay_of(&path)));
+        let (mut batches, mut searched) = (Vec::new(), FuzzReport::default());
+        for nth in part.numbers(self.search_options().batches()) {
+            let batch = design.batch(nth, self.search_options(), pool)?;
+            let (counts, known) = (BatchSummary::of(&batch), searched.found.len());
+            searched.add(&counts, batch.found.clone());
+            let new_findings = &searched.found[known..];
+            let stored = self.store(&design, new_findings, &batch)?;
+            for (found, Stored { path, message: claim, .. }) in new_findings.iter().zip(stored) {
+                print_stderr(&format!(
+                    "{}: {claim}\n  {}",
+                    found.violation.property,
+                    replay_command(&path)
+                ));
             }
-            self.keep_as_drawn(&design, &leg)?;
+            self.save_unminimised(&design, &batch)?;
             if pool.stop.load(Ordering::Relaxed) {
                 break;
             }
-            legs.push(counts);
+            batches.push(counts);
         }
-        Ok(legs)
+        Ok(batches)
     }
 
-    /// What was found is stored whoever stopped the search: all as it was drawn, and then one
-    /// small plan after the other in its place.
-    fn store(&self, design: &Design, all: &[Found], of: &Searched) -> Result<Vec<Stored>, Failure> {
+    /// Saves all findings unminimised so that they survive an interruption, then replaces each with
+    /// its minimised form.
+    fn store(
+        &self,
+        design: &Design,
+        all: &[FailingRun],
+        of: &FuzzReport,
+    ) -> Result<Vec<Stored>, Failure> {
         let drafts = Vec::from_iter(all.iter().map(|found| design.store_draft(found)));
-        let replace = |(found, draft): (&Found, Option<PathBuf>)| {
+        let replace = |(found, draft): (&FailingRun, Option<PathBuf>)| {
             let (property, claim) = (found.violation.property, &found.violation.claim);
             if !self.output.style.quiet {
-                // Of a large design that takes minutes.
-                complain(&format!(
+                // Minimisation takes minutes for a large design.
+                print_stderr(&format!(
                     "run {} violates {property}; minimizing its fault schedule",
                     found.run
                 ));
             }
             let stored = design.store(found, &Pool::of(self.jobs)).inspect_err(|_| {
-                complain(&format!("could not save a minimized schedule for {property}: {claim}"));
-                design.rescue(&of.breaking, self.jobs);
+                print_stderr(&format!(
+                    "could not save a minimized schedule for {property}: {claim}"
+                ));
+                design.store_after_failure(&of.breaking, self.jobs);
             })?;
             if let Some(draft) = draft.filter(|draft| *draft != stored.path) {
-                let _stays_if_it_must = std::fs::remove_file(draft);
+                let _ignored = std::fs::remove_file(draft);
             }
             Ok(stored)
         };
         all.iter().zip(drafts).map(replace).collect()
     }
 
-    fn keep_as_drawn(&self, design: &Design, searched: &Searched) -> Outcome {
-        let breaking = if self.keep_going { &searched.breaking[..] } else { &[] };
-        let kept = if self.parts.merged.is_empty() {
-            let circling = design.store_circling(&searched.circling)?;
-            [circling, design.store_breaking(breaking, &Pool::of(self.jobs))?]
+    fn save_unminimised(&self, design: &Design, searched: &FuzzReport) -> Outcome {
+        let violating = if self.keep_going { &searched.breaking[..] } else { &[] };
+        let saved = if self.parts.merged.is_empty() {
+            let aborted = design.store_event_limit_runs(&searched.circling)?;
+            [aborted, design.store_violating_runs(violating, &Pool::of(self.jobs))?]
         } else {
-            // A merge runs few legs again, and a folder with their plans would pass for all.
+            // A merge reruns only some batches, so a directory of their schedules would be
+            // misleadingly incomplete.
             let elsewhere = |folder| format!("more schedules are in {folder}/ next to each shard");
-            [(0 < searched.given_up, GIVEN_UP), (!breaking.is_empty(), UNSHRUNK)]
-                .map(|(any, folder)| (any && design.plants.is_empty()).then(|| elsewhere(folder)))
+            [(0 < searched.given_up, ABORTED_DIR), (!violating.is_empty(), UNSHRUNK_DIR)].map(
+                |(any, folder)| (any && design.injected_bugs.is_empty()).then(|| elsewhere(folder)),
+            )
         };
-        for kept in kept.iter().flatten().filter(|_| !self.output.style.quiet) {
-            complain(kept);
+        for saved in saved.iter().flatten().filter(|_| !self.output.style.quiet) {
+            print_stderr(saved);
         }
         Ok(())
     }
 
-    fn manner(&self) -> Manner<'_> {
-        Manner {
-            root: self.seed,
+    fn search_options(&self) -> SearchOptions<'_> {
+        SearchOptions {
+            base_seed: self.seed,
             runs: if self.time.is_some() { u64::MAX } else { self.runs },
-            leg_runs: self.leg,
+            batch_runs: self.leg,
             guided: !self.swarm,
             first: !self.keep_going,
             sweep: self.sweep.map(|depth| match depth {
@@ -325,65 +340,71 @@ impl FuzzArgs {
     }
 }
 
-/// Each leg would be rounded up, and the search be longer than --runs says.
-fn whole_branches(text: &str) -> Result<u64, String> {
-    let runs = text.parse().ok().filter(|runs: &u64| 0 < *runs && runs.is_multiple_of(FUTURES));
-    runs.ok_or_else(|| format!("expected a multiple of {FUTURES}, such as 4096"))
+/// Requires a multiple of the fork count. Otherwise batches would be rounded up and exceed
+/// `--runs`.
+fn parse_batch_size(text: &str) -> Result<u64, String> {
+    let runs = text.parse().ok().filter(|runs: &u64| 0 < *runs && runs.is_multiple_of(FORKS));
+    runs.ok_or_else(|| format!("expected a multiple of {FORKS}, such as 4096"))
 }
 
 pub(super) fn run(args: &FuzzArgs, registry: Registry) -> Outcome {
     let scenario = (args.scenario.as_str(), args.set.clone());
     let mut design = Design::open(scenario, &args.plants, registry, (args.reproduce(), &args.out))?;
     if !design.read(&[])?.objectives.is_empty() && !args.output.style.quiet {
-        complain("note: `fuzz` checks only properties; use `hadr compare` to check objectives");
+        print_stderr("note: `fuzz` checks only properties; use `hadr compare` to check objectives");
     }
     let is_unguided = args.swarm || args.sweep.is_some();
     if is_unguided && !design.read(&[])?.is_architecture() && !args.output.style.quiet {
-        complain("note: --swarm and --sweep ignore the scenario's faults; `hadr run` injects them");
+        print_stderr(
+            "note: --swarm and --sweep ignore the scenario's faults; `hadr run` injects them",
+        );
     }
     if args.past_known {
-        design.leave_out_known()?;
+        design.patch_known_bugs()?;
     }
-    let stop = stopped_by_user();
+    let stop = interrupt_flag();
     let deadline = Deadline::after(args.time);
     let progress = |_: usize| {
-        if deadline.is_over() {
+        if deadline.is_expired() {
             stop.store(true, Ordering::Relaxed);
         }
     };
     let pool = Pool { jobs: args.jobs, progress: &progress, stop: &stop };
     if !args.score.is_empty() {
         let which = (&args.score[..], &args.difficulty[..], args.roots);
-        let table = plants::score(&mut design, which, args.manner(), &pool)?;
+        let table = score::score(&mut design, which, args.search_options(), &pool)?;
         args.output.print(&table);
         return Ok(());
     }
-    let searched = args.ci.or_tell(args.search(&design, &pool), &args.scenario, args.reproduce());
+    let searched =
+        args.ci.report_on_error(args.search(&design, &pool), &args.scenario, args.reproduce());
     let Some(searched) = searched? else { return Ok(()) };
     let stored = args.store(&design, &searched.found, &searched);
-    let stored = args.ci.or_tell(stored, &args.scenario, args.reproduce())?;
-    let has_all_runs = args.manner().runs <= searched.runs;
-    let was_to_stop = args.sweep.is_none() && (deadline.is_over() || has_all_runs);
-    let is_cut_short = stop.load(Ordering::Relaxed) && !was_to_stop;
-    let doubt = match searched.found.is_empty() {
-        true => is_cut_short.then_some("the search was interrupted").or(design.doubt(&searched)?),
+    let stored = args.ci.report_on_error(stored, &args.scenario, args.reproduce())?;
+    let has_all_runs = args.search_options().runs <= searched.runs;
+    let reached_limit = args.sweep.is_none() && (deadline.is_expired() || has_all_runs);
+    let was_interrupted = stop.load(Ordering::Relaxed) && !reached_limit;
+    let inconclusive = match searched.found.is_empty() {
+        true => was_interrupted
+            .then_some("the search was interrupted")
+            .or(design.inconclusive_reason(&searched)?),
         false => None,
     };
     match args.output.format {
         Format::Text => {
             let paint = args.output.paint();
             for Stored { record, .. } in &stored {
-                let shown = report::run_text::Shown { paint, details: false };
-                args.output.print(&report::run_text::run(record, shown));
+                let options = report::run_text::TextOptions { paint, details: false };
+                args.output.print(&report::run_text::run(record, options));
             }
-            args.output.print(&report::fuzz_text::searched(&searched, paint));
+            args.output.print(&report::fuzz_text::campaign(&searched, paint));
             for Stored { path, shrunk, is_known, coincidence, .. } in &stored {
                 let (path, faults) = (path.display(), shrunk.case.plan.len());
                 let (trials, noun) = (shrunk.trials, if faults == 1 { "fault" } else { "faults" });
                 args.output
                     .print(&format!("{path}: minimized to {faults} {noun} in {trials} attempts"));
                 if *is_known {
-                    args.output.print(KNOWN);
+                    args.output.print(KNOWN_BUG_NOTE);
                 }
                 if let Some(both) = coincidence {
                     args.output.print(&format!("  {}", report::fuzz_text::coincidence(both)));
@@ -391,99 +412,108 @@ pub(super) fn run(args: &FuzzArgs, registry: Registry) -> Outcome {
             }
         }
         Format::Json => {
-            let kept = Vec::from_iter(stored.iter().map(|one| report::fuzz_json::Kept {
-                file: one.path.display().to_string(),
-                claim: &one.claim,
-                faults: one.shrunk.case.plan.len(),
-                is_coincidence: one.coincidence.is_some(),
-            }));
-            let json = report::fuzz_json::searched(&searched, &kept, doubt);
+            let saved =
+                Vec::from_iter(stored.iter().map(|stored| report::fuzz_json::SavedFinding {
+                    file: stored.path.display().to_string(),
+                    claim: &stored.message,
+                    faults: stored.shrunk.case.plan.len(),
+                    is_coincidence: stored.coincidence.is_some(),
+                }));
+            let json = report::fuzz_json::campaign(&searched, &saved, inconclusive);
             args.output.print(&report::pretty(&json));
         }
     }
-    let kept = args.keep_as_drawn(&design, &searched);
+    let saved = args.save_unminimised(&design, &searched);
     if !searched.found.is_empty() {
         let scenario = design.read(&[])?;
-        let told = searched.found.iter().zip(&stored).map(|of| told(&design, &scenario, of));
-        let told: Vec<Told> = told.collect();
-        for one in told.iter().filter(|_| args.output.style.quiet) {
-            complain(&format!("{}: {}\n  {}", one.name, one.claim, one.reproduce));
+        let ci_result =
+            searched.found.iter().zip(&stored).map(|of| ci_result(&design, &scenario, of));
+        let ci_result: Vec<TestResult> = ci_result.collect();
+        for result in ci_result.iter().filter(|_| args.output.style.quiet) {
+            print_stderr(&format!("{}: {}\n  {}", result.name, result.claim, result.reproduce));
         }
-        args.ci.tell(&told)?;
-        return kept.and(Err(Failure::Status(1)));
+        args.ci.report(&ci_result)?;
+        return saved.and(Err(Failure::Status(1)));
     }
-    args.ci.or_tell(kept, &args.scenario, args.reproduce())?;
-    let but = doubt.map_or(String::new(), |why| format!(", but {why}"));
+    args.ci.report_on_error(saved, &args.scenario, args.reproduce())?;
+    let but = inconclusive.map_or(String::new(), |reason| format!(", but {reason}"));
     let claim = format!("no violations found in {} runs{but}", searched.runs);
     let (name, file) = (design.reproduce.clone(), args.scenario.clone());
-    let property = doubt.map(|_| Told::INCONCLUSIVE.to_string());
-    if doubt.is_some() {
-        complain(&format!("inconclusive: {claim}"));
+    let property = inconclusive.map(|_| TestResult::INCONCLUSIVE.to_string());
+    if inconclusive.is_some() {
+        print_stderr(&format!("inconclusive: {claim}"));
     }
     let (reproduce, fingerprint) = (name.clone(), report::run_json::hex(hash(file.as_bytes())));
-    let told = Told { name, file, line: 1, property, claim, ..Told::default() };
-    args.ci.tell(&[Told { reproduce, fingerprint, ..told }])?;
-    doubt.map_or(Ok(()), |_| Err(Failure::Status(3)))
+    let ci_result = TestResult { name, file, line: 1, property, claim, ..TestResult::default() };
+    args.ci.report(&[TestResult { reproduce, fingerprint, ..ci_result }])?;
+    inconclusive.map_or(Ok(()), |_| Err(Failure::Status(3)))
 }
 
 fn design_of(finding: &str, registry: &Registry) -> Result<Design, Failure> {
-    let told = (replay_of(Path::new(finding)), Path::new(FINDINGS));
-    Design::open((finding, SetArgs::default()), &[], registry.clone(), told)
+    let output = (replay_command(Path::new(finding)), Path::new(FINDINGS));
+    Design::open((finding, SetArgs::default()), &[], registry.clone(), output)
 }
 
-/// Whether a search gives up the run of a finding; a failure if it panics there.
-pub(super) fn gives_up(
+/// Whether the fuzzer aborts a finding's run at the event limit. Fails if the run panics.
+pub(super) fn reaches_event_limit(
     file: &str,
     finding: &Finding,
     registry: &Registry,
 ) -> Result<bool, Failure> {
-    design_of(file, registry)?.gives_up(finding.seed)
+    design_of(file, registry)?.reaches_event_limit(finding.seed)
 }
 
-/// What the faults of a finding do at other moments.
-pub(super) enum Moved {
-    /// Nothing broke; the runs as [`About`] counts them.
-    Held { held: u64, unseen: u64 },
-    /// A property, and the command of a run in which they break it.
-    Breaks { property: &'static str, reproduce: String },
+/// The result of retrying a finding with other fault timings.
+pub(super) enum RetimingResult {
+    /// No violation occurred. Counts the runs that passed and those that were inconclusive.
+    Passed { held: u64, unseen: u64 },
+    /// A property was violated in the run that `reproduce` repeats.
+    Violated { property: &'static str, reproduce: String },
 }
 
-/// Tries the faults of a finding at so many other moments.
-pub(super) fn at_other_moments(
+/// Retries a finding with `runs` other fault timings.
+pub(super) fn vary_timings(
     file: &str,
     finding: &Finding,
     runs: u64,
     registry: &Registry,
     pool: &Pool<'_>,
-) -> Result<Moved, Failure> {
+) -> Result<RetimingResult, Failure> {
     let design = design_of(file, registry)?;
-    let About { found, held, unseen } = design.about(finding, runs, pool)?;
-    let Some(Found { seed, plan, violation, .. }) = &found else {
-        return Ok(Moved::Held { held, unseen });
+    let NeighbourReport { found, held, unseen } = design.vary_timings(finding, runs, pool)?;
+    let Some(FailingRun { seed, plan, violation, .. }) = &found else {
+        return Ok(RetimingResult::Passed { held, unseen });
     };
-    let faults = format!("fault={}", written::standard_list(&design.whole(plan)?, &design.words));
-    let mut words =
-        [program(), "run", file, "--seed", &seed.to_string()].map(String::from).to_vec();
+    let faults = format!(
+        "fault={}",
+        serialize::standard_list(&design.full_schedule(plan)?, &design.vocabulary)
+    );
+    let mut argv = [program(), "run", file, "--seed", &seed.to_string()].map(String::from).to_vec();
     for set in design.set.sets.into_iter().chain([faults]) {
-        words.extend(["--set".to_string(), set]);
+        argv.extend(["--set".to_string(), set]);
     }
-    Ok(Moved::Breaks { property: violation.property, reproduce: quoted(&words) })
+    Ok(RetimingResult::Violated { property: violation.property, reproduce: quoted(&argv) })
 }
 
-/// At the role that was struck first: the finding's own file is in no pull request.
-fn told(design: &Design, scenario: &Scenario, (found, stored): (&Found, &Stored)) -> Told {
-    let faults = stored.record.faults.iter().filter(|one| one.kind != Kind::Supervise.name());
-    let struck = faults.flat_map(|fault| fault.target.split(' '));
-    let placed = |name| scenario.topology.processes.iter().find(|one| one.name == name);
-    let roles: Vec<&str> = struck.filter_map(placed).map(|one| &*one.role).collect();
-    let (file, line) = lines::of_roles(&roles, &design.file, &design.words);
-    Told {
+/// Locates the result at the role of the first fault's target, because the finding's own file is
+/// not in the pull request.
+fn ci_result(
+    design: &Design,
+    scenario: &Scenario,
+    (found, stored): (&FailingRun, &Stored),
+) -> TestResult {
+    let faults = stored.record.faults.iter().filter(|fault| fault.kind != Kind::Supervise.name());
+    let targets = faults.flat_map(|fault| fault.target.split(' '));
+    let placed = |name| scenario.topology.processes.iter().find(|placed| placed.name == name);
+    let roles: Vec<&str> = targets.filter_map(placed).map(|placed| &*placed.role).collect();
+    let (file, line) = locations::of_roles(&roles, &design.file, &design.vocabulary);
+    TestResult {
         name: found.violation.property.to_string(),
         file,
         line,
         property: Some(found.violation.property.to_string()),
-        claim: report::fuzz_text::doubted(&stored.claim, stored.coincidence),
-        reproduce: replay_of(&stored.path),
+        claim: report::fuzz_text::with_caveat(&stored.message, stored.coincidence),
+        reproduce: replay_command(&stored.path),
         fingerprint: report::run_json::hex(stored.record.history_digest),
     }
 }

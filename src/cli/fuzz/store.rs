@@ -1,132 +1,145 @@
-//! Store: a finding made small, written as a scenario, and run from there.
-//!
-//! Here: the file, and that what it says breaks the property again.
-//! Never here: what is simpler (`campaign::shrink`).
-//! Modelled on: Hypothesis' database; TigerBeetle's seeds, which carry their commit.
+//! Minimises a finding, saves it as a scenario and verifies that the file reproduces it.
 
 use std::num::NonZeroUsize;
 use std::path::{Path, PathBuf};
 
-use super::super::ci::RUNS_TO_ITS_END;
-use super::super::common::{complain, replay_of, write_file};
+use super::super::ci::COMPLETION_PROPERTY;
+use super::super::common::{print_stderr, replay_command, write_file};
 use super::super::files::Disk;
-use super::super::which::WhichRun;
+use super::super::run_spec::RunSpec;
 use super::super::{Failure, Outcome, builtin, compare};
 use super::design::Design;
 use crate::campaign::control::{Coincidence, coincidence};
-use crate::campaign::finding::Workbench;
-use crate::campaign::fuzz::{Aborted, Circling, Found};
+use crate::campaign::finding::CaseRunner;
+use crate::campaign::fuzz::{AbortedRun, FailingRun, RunawayRun};
 use crate::campaign::pool::{Panicked, Pool};
 use crate::campaign::shrink::{Case, Shrunk};
 use crate::engine::digest::hash;
 use crate::engine::time::SimTime;
 use crate::faults::Fault;
 use crate::oracle::Violation;
-use crate::report::fuzz_text::doubted;
+use crate::report::fuzz_text::with_caveat;
 use crate::report::run_json::hex;
 use crate::runner::{Record, Watch};
 use crate::scenario::model::Finding;
 use crate::scenario::overlay::overlay;
-use crate::scenario::written;
+use crate::scenario::serialize;
 
-/// The folder among the findings for runs that were given up.
-pub(super) const GIVEN_UP: &str = "given-up";
-/// Likewise for violating runs as they were drawn.
-pub(super) const UNSHRUNK: &str = "unshrunk";
+/// The subdirectory for runs aborted at the event limit.
+pub(super) const ABORTED_DIR: &str = "given-up";
+/// The subdirectory for violating runs before minimisation.
+pub(super) const UNSHRUNK_DIR: &str = "unshrunk";
 
-const SMALLER: &str = "\nMinimization removed some daemons. To test a fix that changes their \
+const REDUCED_TOPOLOGY_NOTE: &str = "\nMinimization removed some daemons. To test a fix that changes their \
                        number or placement,\nremove `topology` from this file.";
 
-/// Other rules move every event: one run in which a plan breaks nothing may be luck.
-const SEEDS_MENDED: u64 = 8;
+/// Seeds tried with known bugs patched. Patching shifts event timing, so one passing run could be
+/// chance.
+const PATCHED_SEEDS: u64 = 8;
 
 /// A finding that was stored.
 pub(super) struct Stored {
     pub(super) path: PathBuf,
     pub(super) shrunk: Shrunk,
-    /// What is wrong in the run that the file tells of.
-    pub(super) claim: String,
-    /// That run.
+    /// The violation message from running the saved file.
+    pub(super) message: String,
+    /// The result of running the saved file.
     pub(super) record: Record,
-    /// Whether its plan seems to break nothing of the kind without the releases' known faults.
+    /// Whether the violation disappears when known upstream bugs are patched.
     pub(super) is_known: bool,
-    /// Why it is not laid to the bugs that are planted.
+    /// Evidence that the injected bugs are not the cause.
     pub(super) coincidence: Option<Coincidence>,
 }
 
-/// A file that was written, and the run that it makes.
+/// A saved file and the result of running it.
 struct Verified {
     path: PathBuf,
-    claim: String,
+    message: String,
     record: Record,
 }
 
 impl Design {
     /// The smallest case that breaks the same property.
-    fn shrink(&self, found: &Found, pool: &Pool<'_>) -> Result<Shrunk, Failure> {
+    fn shrink(&self, found: &FailingRun, pool: &Pool<'_>) -> Result<Shrunk, Failure> {
         let warm = |sets: &[String]| self.warm(sets, found.seed);
-        let unplanted = Design { plants: Vec::new(), ..self.clone() };
-        let honest = |sets: &[String]| unplanted.warm(sets, found.seed);
-        let honest = (!self.plants.is_empty()).then(|| Workbench::new(&honest));
+        let without_bugs = Design { injected_bugs: Vec::new(), ..self.clone() };
+        let reference = |sets: &[String]| without_bugs.warm(sets, found.seed);
+        let reference = (!self.injected_bugs.is_empty()).then(|| CaseRunner::new(&reference));
         let (plan, property) = (found.plan.clone(), found.violation.property);
-        let shrunk = Workbench::new(&warm).shrink(plan, property, honest.as_ref(), pool);
+        let shrunk = CaseRunner::new(&warm).shrink(plan, property, reference.as_ref(), pool);
         shrunk.map_err(|panicked| self.failure(&panicked))
     }
 
-    /// Whether a case breaks the property of a finding about as often without the plants.
+    /// Checks whether the case violates the property about as often without the injected bugs.
     fn control(
         &self,
         case: &Case,
-        found: &Found,
+        found: &FailingRun,
         pool: &Pool<'_>,
     ) -> Result<Option<Coincidence>, Failure> {
-        if self.plants.is_empty() {
+        if self.injected_bugs.is_empty() {
             return Ok(None);
         }
-        let breaks = |design: &Design, seed| {
-            let judged = Workbench::new(&|sets| design.warm(sets, seed)).judge(case);
-            let mut violations = judged.iter().flat_map(|judged| &judged.violations);
-            violations.any(|again| again.property == found.violation.property)
+        let violates = |design: &Design, seed| {
+            let result = CaseRunner::new(&|sets| design.warm(sets, seed)).judge(case);
+            let mut violations = result.iter().flat_map(|result| &result.violations);
+            violations.any(|violation| violation.property == found.violation.property)
         };
-        let honest = Design { plants: Vec::new(), ..self.clone() };
-        coincidence(found.seed, [&|seed| breaks(&honest, seed), &|seed| breaks(self, seed)], pool)
-            .map_err(|panicked| self.failure(&panicked))
+        let reference = Design { injected_bugs: Vec::new(), ..self.clone() };
+        coincidence(
+            found.seed,
+            [&|seed| violates(&reference, seed), &|seed| violates(self, seed)],
+            pool,
+        )
+        .map_err(|panicked| self.failure(&panicked))
     }
 
-    /// Writes a case as a scenario; `told`: what happens in it, and which run found it.
-    fn write(&self, case: &Case, finding: &Finding, told: [&str; 2]) -> Result<PathBuf, Failure> {
+    /// Writes a case as a scenario. `description` holds the violation message and the run that
+    /// found it.
+    fn write(
+        &self,
+        case: &Case,
+        finding: &Finding,
+        description: [&str; 2],
+    ) -> Result<PathBuf, Failure> {
         let mut sets = self.set.sets.clone();
         sets.push("run.jitter=\"0s\"".to_string());
         sets.extend(case.sets.iter().cloned());
-        let faults = self.whole(&case.plan)?;
+        let faults = self.full_schedule(&case.plan)?;
 
-        let (Finding { property, seed, .. }, [claim, run]) = (finding, told);
-        // Another way to break the same property is another file, and so is that of another design.
-        let plan = written::list(&faults, &self.words);
-        let way = format!("{} {:?} {seed} {sets:?} {plan}", self.file, self.plants);
-        let way = hash(way.as_bytes()) >> 24; // thousands lie in one folder
-        let path = self.folder.join(format!("{}-{way:010x}.toml", property.replace('/', "-")));
+        let (Finding { property, seed, .. }, [message, run]) = (finding, description);
+        // Different schedules or designs get different files for the same property.
+        let plan = serialize::list(&faults, &self.vocabulary);
+        let identity = format!("{} {:?} {seed} {sets:?} {plan}", self.file, self.injected_bugs);
+        // Keep 40 bits, since a directory may hold thousands of findings.
+        let identity = hash(identity.as_bytes()) >> 24;
+        let path = self.folder.join(format!("{}-{identity:010x}.toml", property.replace('/', "-")));
         let is_smaller = case.sets.iter().any(|set| set.starts_with("topology."));
-        let smaller = if is_smaller { SMALLER } else { "" };
+        let smaller = if is_smaller { REDUCED_TOPOLOGY_NOTE } else { "" };
         let about = format!(
-            "{property}: {claim}\nFound by {run} of: {}\nreproduce: {}{smaller}",
+            "{property}: {message}\nFound by {run} of: {}\nreproduce: {}{smaller}",
             self.reproduce,
-            replay_of(&path),
+            replay_command(&path),
         );
-        let is_planted = !self.plants.is_empty();
+        let has_injected_bugs = !self.injected_bugs.is_empty();
         let design = self.as_written()?;
-        if design.plants != self.plants {
-            let plants: Vec<_> = self.plants.iter().map(|plant| written::text(plant)).collect();
-            sets.push(format!("plants=[{}]", plants.join(", ")));
+        if design.plants != self.injected_bugs {
+            let bugs: Vec<_> = self.injected_bugs.iter().map(|bug| serialize::text(bug)).collect();
+            sets.push(format!("plants=[{}]", bugs.join(", ")));
         }
-        // They are meant for the design's own faults, not for drawn ones.
+        // Objectives apply to the design's own faults, not to generated ones.
         sets.extend((!design.objectives.is_empty()).then(|| "objectives=[]".to_string()));
-        let include = seen_from(&self.folder, Path::new(&self.file));
+        let include = include_path(&self.folder, Path::new(&self.file));
         let head = overlay((&self.file, &include), &sets, &Disk)
-            .map_err(|complaint| Failure::BadInput(complaint.to_string()))?;
-        let page =
-            written::Page { about: &about, head: &head, is_planted, faults: &faults, finding };
-        write_file(&path, written::page(&page, &self.words))?;
+            .map_err(|diagnostic| Failure::BadInput(diagnostic.to_string()))?;
+        let page = serialize::FindingFile {
+            about: &about,
+            head: &head,
+            is_planted: has_injected_bugs,
+            faults: &faults,
+            finding,
+        };
+        write_file(&path, serialize::finding_file(&page, &self.vocabulary))?;
         Ok(path)
     }
 
@@ -135,164 +148,183 @@ impl Design {
         Finding { property, seed, models, ..Finding::default() }
     }
 
-    /// Writes the plan of a run that panicked, as it is: each trial of a smaller would complain.
-    pub(super) fn store_aborted(&self, aborted: &Aborted) -> Failure {
-        let Aborted { seed, plan, is_unplanted, panicked, .. } = aborted;
-        let plants = if *is_unplanted { Vec::new() } else { self.plants.clone() };
-        let design = Design { plants, ..self.clone() };
-        let case = as_drawn(plan);
-        let told = [panicked.message.as_str(), "a run"];
-        let reproduce = match design.write(&case, &self.finding(RUNS_TO_ITS_END, *seed), told) {
-            Ok(path) => replay_of(&path),
-            Err(_) => self.reproduce.clone(), // the panic is the news, not the folder
-        };
-        Failure::of_run(panicked, reproduce)
+    /// Saves the schedule of a run that panicked. It is not minimised, since each attempt would
+    /// print a panic.
+    pub(super) fn store_aborted(&self, aborted: &AbortedRun) -> Failure {
+        let AbortedRun { seed, plan, is_unplanted, panicked, .. } = aborted;
+        let bugs = if *is_unplanted { Vec::new() } else { self.injected_bugs.clone() };
+        let design = Design { injected_bugs: bugs, ..self.clone() };
+        let case = unminimised(plan);
+        let description = [panicked.message.as_str(), "a run"];
+        let reproduce =
+            match design.write(&case, &self.finding(COMPLETION_PROPERTY, *seed), description) {
+                Ok(path) => replay_command(&path),
+                // Report the panic rather than the write error.
+                Err(_) => self.reproduce.clone(),
+            };
+        Failure::from_panic(panicked, reproduce)
     }
 
-    /// Writes the plans of runs that were given up, as they are, and says where.
-    pub(super) fn store_circling(&self, all: &[Circling]) -> Result<Option<String>, Failure> {
-        let Some(design) = self.beside(GIVEN_UP) else { return Ok(None) };
-        let told = ["the fuzzer aborted this run at the event limit", "a run"];
-        for Circling { seed, plan } in all {
-            design.write(&as_drawn(plan), &self.finding(RUNS_TO_ITS_END, *seed), told)?;
-        }
-        Ok(design.has_kept("runs aborted at the event limit", all.len()))
-    }
-
-    /// Likewise those of violating runs, each tried from its file.
-    pub(super) fn store_breaking(
+    /// Saves the schedules of runs aborted at the event limit, and returns a message with their
+    /// location.
+    pub(super) fn store_event_limit_runs(
         &self,
-        all: &[Found],
+        all: &[RunawayRun],
+    ) -> Result<Option<String>, Failure> {
+        let Some(design) = self.in_subdirectory(ABORTED_DIR) else { return Ok(None) };
+        let description = ["the fuzzer aborted this run at the event limit", "a run"];
+        for RunawayRun { seed, plan } in all {
+            design.write(
+                &unminimised(plan),
+                &self.finding(COMPLETION_PROPERTY, *seed),
+                description,
+            )?;
+        }
+        Ok(design.saved_message("runs aborted at the event limit", all.len()))
+    }
+
+    /// Saves unminimised violating schedules and verifies each from its file.
+    pub(super) fn store_violating_runs(
+        &self,
+        all: &[FailingRun],
         pool: &Pool<'_>,
     ) -> Result<Option<String>, Failure> {
-        let Some(design) = self.beside(UNSHRUNK) else { return Ok(None) };
-        let one = |nth: usize| {
-            let (found, mut case) = (&all[nth], as_drawn(&all[nth].plan));
+        let Some(design) = self.in_subdirectory(UNSHRUNK_DIR) else { return Ok(None) };
+        let store_nth = |nth: usize| {
+            let (found, mut case) = (&all[nth], unminimised(&all[nth].plan));
             design.write_verified(&mut case, found, ("a run", None), Watch::default()).map(drop)
         };
-        let written = pool.run(all.len(), one).map_err(|panicked| self.failure(&panicked))?;
+        let written = pool.run(all.len(), store_nth).map_err(|panicked| self.failure(&panicked))?;
         written.into_iter().collect::<Outcome>()?;
-        Ok(design.has_kept("violating runs before minimization", all.len()))
+        Ok(design.saved_message("violating runs before minimization", all.len()))
     }
 
-    /// Keeps them when a search has failed: that failure is told, and no other.
-    pub(super) fn rescue(&self, all: &[Found], jobs: Option<NonZeroUsize>) {
-        if let Ok(Some(kept)) = self.store_breaking(all, &Pool::of(jobs)) {
-            complain(&kept);
+    /// Saves violating runs after a campaign has failed. Ignores errors so that they do not mask
+    /// that failure.
+    pub(super) fn store_after_failure(&self, all: &[FailingRun], jobs: Option<NonZeroUsize>) {
+        if let Ok(Some(saved)) = self.store_violating_runs(all, &Pool::of(jobs)) {
+            print_stderr(&saved);
         }
     }
 
-    /// With a folder for runs as they were drawn. Not under a plant: such a file lays a violation
-    /// to the plant, and nobody has made sure of that.
-    fn beside(&self, folder: &str) -> Option<Design> {
-        self.plants.is_empty().then(|| Design { folder: self.folder.join(folder), ..self.clone() })
+    /// A copy that writes unminimised runs to a subdirectory. Returns `None` with injected bugs,
+    /// because such files would attribute violations to them without verification.
+    fn in_subdirectory(&self, folder: &str) -> Option<Design> {
+        self.injected_bugs
+            .is_empty()
+            .then(|| Design { folder: self.folder.join(folder), ..self.clone() })
     }
 
-    fn has_kept(&self, what: &str, kept: usize) -> Option<String> {
-        let replay = replay_of(&self.folder);
-        (0 < kept).then(|| format!("{what}: {kept} saved; reproduce: {replay}"))
+    fn saved_message(&self, what: &str, saved: usize) -> Option<String> {
+        let replay = replay_command(&self.folder);
+        (0 < saved).then(|| format!("{what}: {saved} saved; reproduce: {replay}"))
     }
 
     fn failure(&self, panicked: &Panicked) -> Failure {
-        Failure::of_run(panicked, self.reproduce.clone())
+        Failure::from_panic(panicked, self.reproduce.clone())
     }
 
-    /// What makes a run end where the search has ended it.
+    /// A horizon override that ends the run when the fuzzer did.
     fn horizon_of(&self, case: &Case, seed: u64) -> Option<String> {
         let warm = |sets: &[String]| self.warm(sets, seed);
-        let ended_at = Workbench::new(&warm).judge(case)?.ended_at;
-        let zero = SimTime::START + self.calm(&case.sets).ok()?.run.warm_up;
+        let ended_at = CaseRunner::new(&warm).judge(case)?.ended_at;
+        let zero = SimTime::START + self.fault_free(&case.sets).ok()?.run.warm_up;
         Some(format!("run.horizon=\"{}ms\"", ended_at.since(zero).as_nanos().div_ceil(1_000_000)))
     }
 
-    /// Writes a case, runs the file, and writes it again with what that run showed. By its digests
-    /// a replay tells a run that was mended from one that has only become another.
+    /// Writes a case, runs the file, and rewrites it with the results. The digests let a replay
+    /// detect that the run has changed, in which case a pass may not mean a fix.
     fn write_verified(
         &self,
         case: &mut Case,
-        found: &Found,
+        found: &FailingRun,
         (found_by, coincidence): (&str, Option<Coincidence>),
         watch: Watch,
     ) -> Result<Verified, Failure> {
         let mut finding = self.finding(found.violation.property, found.seed);
-        // The file is what is run: nothing that only the search knows can matter.
+        // Run the file itself, so that the result cannot depend on fuzzer state.
         let run = |case: &Case| -> Result<_, Failure> {
             let path = self.write(case, &finding, [&found.violation.claim, found_by])?;
             let record = run_of(&path).simulate((*self.registry).clone(), watch)?.record;
             Ok((path, record))
         };
         let (mut path, mut record) = run(case)?;
-        // A search ends its runs sooner, and a later audit may not look for the same writes.
-        if again(found, &record).is_none()
+        // The fuzzer ends runs earlier, and a later audit may check different writes.
+        if matching_violation(found, &record).is_none()
             && let Some(horizon) = self.horizon_of(case, found.seed)
         {
-            let _stays_if_it_must = std::fs::remove_file(&path);
+            let _ignored = std::fs::remove_file(&path);
             case.sets.push(horizon);
             (path, record) = run(case)?;
         }
-        match again(found, &record) {
+        match matching_violation(found, &record) {
             Some(_) => finding.digests = [record.digest, record.history_digest].map(hex),
-            None => complain(&format!(
+            None => print_stderr(&format!(
                 "{}: the saved scenario does not reproduce the violation",
                 path.display()
             )),
         }
-        // A smaller run has other times, and perhaps other services.
-        let claim = again(found, &record).unwrap_or(&found.violation).claim.clone();
-        self.write(case, &finding, [&doubted(&claim, coincidence), found_by])?;
-        Ok(Verified { path, claim, record })
+        // The minimised run has different times and may affect different services.
+        let message = matching_violation(found, &record).unwrap_or(&found.violation).claim.clone();
+        self.write(case, &finding, [&with_caveat(&message, coincidence), found_by])?;
+        Ok(Verified { path, message, record })
     }
 
-    /// Writes a finding as it was drawn, for a job that is killed while it shrinks. Not under a
-    /// plant (see `beside`); why it cannot be written is told of the small one.
-    pub(super) fn store_draft(&self, found: &Found) -> Option<PathBuf> {
-        let (mut case, found_by) = (as_drawn(&found.plan), format!("run {}", found.run));
+    /// Saves a finding unminimised, in case the job is killed during minimisation. Skipped with
+    /// injected bugs (see `in_subdirectory`). Write errors are reported for the minimised file
+    /// instead.
+    pub(super) fn store_draft(&self, found: &FailingRun) -> Option<PathBuf> {
+        let (mut case, found_by) = (unminimised(&found.plan), format!("run {}", found.run));
         let write = || self.write_verified(&mut case, found, (&found_by, None), Watch::default());
-        Some(self.plants.is_empty().then(write)?.ok()?.path)
+        Some(self.injected_bugs.is_empty().then(write)?.ok()?.path)
     }
 
     /// Shrinks a finding and writes it.
-    pub(super) fn store(&self, found: &Found, pool: &Pool<'_>) -> Result<Stored, Failure> {
+    pub(super) fn store(&self, found: &FailingRun, pool: &Pool<'_>) -> Result<Stored, Failure> {
         let mut shrunk = self.shrink(found, pool)?;
         let coincidence = self.control(&shrunk.case, found, pool)?;
         let found_by = format!("run {}", found.run);
         let watch = Watch { story: true, ..Watch::default() };
-        let Verified { path, claim, record } =
+        let Verified { path, message, record } =
             self.write_verified(&mut shrunk.case, found, (&found_by, coincidence), watch)?;
-        let breaks = |record: &Record| again(found, record).is_some();
+        let violates = |record: &Record| matching_violation(found, record).is_some();
         let mut which = run_of(&path);
-        which.set.sets = self.words.mended(&*self.calm(&[])?);
-        let mut is_known = breaks(&record) && self.plants.is_empty() && !which.set.sets.is_empty();
-        for nth in 0..SEEDS_MENDED {
+        which.set.sets = self.vocabulary.patched(&*self.fault_free(&[])?);
+        let mut is_known =
+            violates(&record) && self.injected_bugs.is_empty() && !which.set.sets.is_empty();
+        for nth in 0..PATCHED_SEEDS {
             which.seed = Some(found.seed.wrapping_add(nth));
-            let mended = || which.simulate((*self.registry).clone(), Watch::default());
-            is_known = is_known && !breaks(&mended()?.record);
+            let patched = || which.simulate((*self.registry).clone(), Watch::default());
+            is_known = is_known && !violates(&patched()?.record);
         }
-        Ok(Stored { path, shrunk, claim, record, is_known, coincidence })
+        Ok(Stored { path, shrunk, message, record, is_known, coincidence })
     }
 }
 
-fn as_drawn(plan: &[Fault]) -> Case {
+fn unminimised(plan: &[Fault]) -> Case {
     Case { sets: Vec::new(), plan: plan.to_vec() }
 }
 
-fn run_of(file: &Path) -> WhichRun {
-    WhichRun { scenario: file.to_string_lossy().into_owned(), ..WhichRun::default() }
+fn run_of(file: &Path) -> RunSpec {
+    RunSpec { scenario: file.to_string_lossy().into_owned(), ..RunSpec::default() }
 }
 
-/// How a run breaks the property of a finding.
-fn again<'a>(found: &Found, record: &'a Record) -> Option<&'a Violation> {
-    record.violations.iter().find(|again| again.property == found.violation.property)
+/// The run's violation of the finding's property, if any.
+fn matching_violation<'a>(found: &FailingRun, record: &'a Record) -> Option<&'a Violation> {
+    record
+        .violations
+        .iter()
+        .find(|matching_violation| matching_violation.property == found.violation.property)
 }
 
-/// A path as an include of a file in `folder`.
-fn seen_from(folder: &Path, file: &Path) -> String {
+/// The path by which a file in `folder` includes `file`.
+fn include_path(folder: &Path, file: &Path) -> String {
     // A built-in file takes precedence over a file at the same path on disk.
     if builtin::read(&file.to_string_lossy()).is_some() {
-        return file.to_string_lossy().into_owned(); // it comes with the program
+        return file.to_string_lossy().into_owned();
     }
-    // Whoever follows `..` out of a link ends up beside its target.
-    let _written_later = std::fs::create_dir_all(folder);
+    // Canonicalise both paths, because `..` from a symbolic link resolves relative to its target.
+    let _ignored = std::fs::create_dir_all(folder);
     let absolute = |path: &Path| path.canonicalize().unwrap_or_else(|_| path.to_path_buf());
     let (folder, file) = (absolute(folder), absolute(file));
     let common = folder.components().zip(file.components()).take_while(|(a, b)| a == b).count();

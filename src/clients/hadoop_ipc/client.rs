@@ -1,9 +1,8 @@
-//! Client: calls of one process over shared connections.
+//! Multiplexes a process's calls over shared connections.
 //!
-//! Here: who queues behind a connect, which call waits for an answer, and when all of them fail.
-//! Never here: which server comes next after a failure (`clients::retry`).
-//! Modelled on: Hadoop `ipc/Client.java` (`getConnection`, `setupIOstreams`, `PingInputStream`).
-//! Left out: SASL and the connection header's bytes; a full socket buffer that blocks the sender.
+//! Follows Hadoop `ipc/Client.java` (`getConnection`, `setupIOstreams`, `PingInputStream`).
+//! Failover is in `retry`. Not modelled: SASL, the connection header's bytes, and blocking on a
+//! full socket buffer.
 
 use std::collections::VecDeque;
 
@@ -12,22 +11,22 @@ use super::linear_retry::LinearRetry;
 use super::policy::ConnectionKey;
 use super::wire::{Attempt, CallId, CallOutcome, ClientId, Completion, LocalFailure, RpcInterface};
 use crate::engine::ctx::Ctx;
-use crate::engine::dice::Purpose;
 use crate::engine::process::{Conn, ConnEvent, Tag};
+use crate::engine::rng::Purpose;
 
 const CLIENT_ID: Purpose = Purpose::named("ipc/client-id");
 
-/// How many values of `Tag::kind` a client claims, from the base that its owner gives it.
+/// The number of `Tag::kind` values that a client uses, starting at its `tag_base`.
 pub const TAG_KINDS: u32 = 3;
 
-/// What a client's timers wait for; the offset from its base.
+/// A client timer, encoded as an offset from `tag_base`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum TimerKind {
-    /// An attempt to connect.
+    /// The connect timeout.
     Connect,
     /// The sleep before the next attempt.
     Pause,
-    /// A byte, on an open connection.
+    /// The read or idle timeout of an open connection.
     Read,
 }
 
@@ -51,20 +50,21 @@ impl TimerKind {
     }
 }
 
-/// The calls of one process on one interface. It owns the connections and timers it makes: its
-/// owner hands it every `Connection` and `Timer` input and then drains [`IpcClient::completed`].
+/// A Hadoop IPC client for one interface.
+///
+/// The owning process passes it every `Connection` and `Timer` input, then drains `completed`.
 #[derive(Clone)]
 pub struct IpcClient<P: RpcInterface> {
     tag_base: u32,
     client: Option<ClientId>,
     calls: u32,
     serials: u64,
-    /// By serial. In an outage there are hundreds, and the oldest end first.
+    /// Sorted by serial. An outage can produce hundreds, of which the oldest end first.
     #[expect(clippy::vec_box, reason = "those behind one that ends move up")]
     connections: Vec<Box<Connection<P>>>,
     completions: VecDeque<Completion<P>>,
-    /// `connectionRetryPolicy` of all its connections, in place of their fixed repeats.
-    pub(in crate::clients) refused: Option<LinearRetry>,
+    /// `connectionRetryPolicy`. If set, it replaces the fixed connect retries on all connections.
+    pub(in crate::clients) connect_retry: Option<LinearRetry>,
 }
 
 impl<P: RpcInterface> IpcClient<P> {
@@ -77,7 +77,7 @@ impl<P: RpcInterface> IpcClient<P> {
             serials: 0,
             connections: Vec::new(),
             completions: VecDeque::new(),
-            refused: None,
+            connect_retry: None,
         }
     }
 
@@ -89,28 +89,27 @@ impl<P: RpcInterface> IpcClient<P> {
         call
     }
 
-    /// Calls a server in each round of the caller: their connection falls idle only when the rounds
-    /// end.
-    pub fn call_each_round(
+    /// Like `call`, from a periodic task. The connection becomes idle only when the task ends.
+    pub fn call_periodic(
         &mut self,
         key: ConnectionKey,
         request: P::Request,
         ctx: &mut Ctx<'_>,
     ) -> CallId {
         let call = self.call(key, request, ctx);
-        let its = self.connections.iter_mut().filter(|connection| connection.key == key);
-        its.for_each(|connection| connection.each_round = true);
+        let matching = self.connections.iter_mut().filter(|connection| connection.key == key);
+        matching.for_each(|connection| connection.is_periodic = true);
         call
     }
 
-    /// The identity of a call that is sent by [`IpcClient::repeat`] only.
+    /// Allocates a call id for use with `repeat`.
     pub fn next_call(&mut self) -> CallId {
         self.calls += 1;
         CallId(self.calls)
     }
 
-    /// Sends a call again, under its old identity, here or elsewhere, with what its caller has
-    /// seen.
+    /// Sends an attempt of an existing call to any server, with the last state id that the caller
+    /// has seen.
     #[inline(always)]
     pub fn repeat(
         &mut self,
@@ -119,16 +118,17 @@ impl<P: RpcInterface> IpcClient<P> {
         request: P::Request,
         ctx: &mut Ctx<'_>,
     ) {
-        let client = self.client.unwrap_or_else(|| self.begin(ctx));
+        let client = self.client.unwrap_or_else(|| self.init_client_id(ctx));
         let index = self.connection_of(&key);
         let step = self.connections[index].add(client, header, request, ctx);
-        self.after(index, step, ctx);
+        self.apply_step(index, step, ctx);
     }
 
-    /// A restarted process is another client: its calls are not repeats of earlier ones.
+    /// Generates a new client id per incarnation, so that its calls are not mistaken for retries of
+    /// earlier ones.
     #[cold]
-    fn begin(&mut self, ctx: &Ctx<'_>) -> ClientId {
-        *self.client.insert(ClientId(ctx.dice(CLIENT_ID, u64::from(ctx.starts())).first()))
+    fn init_client_id(&mut self, ctx: &Ctx<'_>) -> ClientId {
+        *self.client.insert(ClientId(ctx.random(CLIENT_ID, u64::from(ctx.starts())).first()))
     }
 
     #[inline(always)]
@@ -148,30 +148,30 @@ impl<P: RpcInterface> IpcClient<P> {
         self.connections.len() - 1
     }
 
-    /// The caller no longer waits (its thread was interrupted): no completion will come. A call
-    /// under way is executed all the same.
+    /// Drops a call's completion, as if its thread were interrupted. A request already sent still
+    /// executes.
     pub fn abandon(&mut self, call: CallId, ctx: &mut Ctx<'_>) {
         self.completions.retain(|done| done.call != call);
         let mut index = self.connections.len();
         while index > 0 {
             index -= 1;
             let step = self.connections[index].abandon(call, ctx);
-            self.after(index, step, ctx);
+            self.apply_step(index, step, ctx);
         }
     }
 
-    /// Whether it has ever called anybody.
+    /// Whether the client has made any call.
     pub const fn is_used(&self) -> bool {
         self.client.is_some()
     }
 
-    /// `Client#stop`: every connection closes, and no call under way will have a completion.
+    /// `Client#stop`: closes all connections. Calls in flight never complete.
     pub fn stop(&mut self, ctx: &mut Ctx<'_>) {
         self.connections.drain(..).for_each(|connection| connection.stop(ctx));
     }
 
-    /// A connection's input. False: it is none of this client's, or no longer: its owner discards a
-    /// message that nobody takes.
+    /// Handles a connection event. Returns `false` if the connection is not this client's, in which
+    /// case the owner must pass on or discard any message.
     #[inline(always)]
     pub fn on_connection(&mut self, conn: Conn, event: ConnEvent, ctx: &mut Ctx<'_>) -> bool {
         if matches!(event, ConnEvent::Message(slot) if !ctx.is::<P>(slot)) {
@@ -183,18 +183,18 @@ impl<P: RpcInterface> IpcClient<P> {
         if let ConnEvent::Message(slot) = event {
             self.connections[index].on_message(slot, &mut self.completions, ctx);
         } else {
-            let step = self.connections[index].on_event(event, self.refused.as_ref(), ctx);
-            self.after(index, step, ctx);
+            let step = self.connections[index].on_event(event, self.connect_retry.as_ref(), ctx);
+            self.apply_step(index, step, ctx);
         }
         true
     }
 
-    /// A timer's input. False: it is none of this client's.
+    /// Handles a timer. Returns `false` if it is not this client's.
     pub fn on_timer(&mut self, tag: Tag, ctx: &mut Ctx<'_>) -> bool {
         let Some(kind) = self.kind_of(tag) else { return false };
         if let Ok(index) = self.connections.binary_search_by_key(&tag.arg, |c| c.serial) {
             let step = self.connections[index].on_timer(kind, ctx);
-            self.after(index, step, ctx);
+            self.apply_step(index, step, ctx);
         }
         true
     }
@@ -205,7 +205,7 @@ impl<P: RpcInterface> IpcClient<P> {
         !self.completions.is_empty()
     }
 
-    /// The next call that ended, in the order in which they did.
+    /// Pops the oldest completion.
     #[inline]
     pub fn completed(&mut self) -> Option<Completion<P>> {
         self.completions.pop_front()
@@ -222,9 +222,9 @@ impl<P: RpcInterface> IpcClient<P> {
     }
 
     #[inline]
-    fn after(&mut self, index: usize, step: Step, ctx: &mut Ctx<'_>) {
+    fn apply_step(&mut self, index: usize, step: Step, ctx: &mut Ctx<'_>) {
         match step {
-            Step::Goes => {}
+            Step::Continue => {}
             Step::Ended { failure, calls } => self.fail(index, failure, calls, ctx),
             Step::ClosedIdle => {
                 self.connections.remove(index);
@@ -242,10 +242,10 @@ impl<P: RpcInterface> IpcClient<P> {
             state_id: P::StateId::default(),
             outcome: CallOutcome::Failed(failure),
         }));
-        // Callers that queued behind the connect go on alone, one after another.
+        // Callers queued behind the failed connect each try again in turn.
         if !ended.queue.is_empty() {
             self.serials += 1;
-            let next = ended.succeeded_by(self.serials, ctx);
+            let next = ended.successor(self.serials, ctx);
             self.connections.push(Box::new(next));
         }
     }

@@ -1,22 +1,20 @@
-//! Connection: one socket of a client, from the first attempt to its end.
+//! One client connection: connecting under its monitor, read timeouts, pings and idle close.
 //!
-//! Here: connecting under the connection's monitor, the reader's waits, pings, idle close.
-//! Never here: more than one connection (`client`); retries above it.
-//! Modelled on: Hadoop `ipc/Client.Connection` (`setupConnection`, `waitForWork`, `markClosed`).
+//! Follows Hadoop `ipc/Client.Connection` (`setupConnection`, `waitForWork`, `markClosed`).
 
 use std::collections::VecDeque;
 
 use super::client::TimerKind;
-use super::line::Line;
 use super::linear_retry::LinearRetry;
 use super::policy::ConnectionKey;
+use super::reversible_queue::ReversibleQueue;
 use super::wire::{
     Attempt, CallId, CallOutcome, ClientId, Completion, LocalFailure, Rpc, RpcInterface,
 };
-use crate::clients::selector::given_up_after;
+use crate::clients::selector::with_timer_slack;
 use crate::engine::ctx::Ctx;
-use crate::engine::dice::Purpose;
 use crate::engine::process::{Conn, ConnEvent, Port, Slot, Tag, Timer};
+use crate::engine::rng::Purpose;
 use crate::engine::time::{Monotonic, SimDuration};
 use crate::mutation;
 
@@ -31,25 +29,25 @@ pub(super) struct Caller<P: RpcInterface> {
     request: P::Request,
 }
 
-/// A call whose answer is awaited.
+/// A call waiting for its response.
 #[derive(Clone, Copy)]
-struct Open {
+struct PendingCall {
     call: CallId,
     abandoned: bool,
 }
 
-/// What the reader of an open connection waits for.
+/// The state of an open connection's reader thread.
 #[derive(Clone, Copy)]
 struct Reader {
-    /// When it began to wait for the next byte; when the last call was answered, if idle.
+    /// When the current read began or, if idle, when the last response arrived.
     since: Monotonic,
-    /// Silence already counted, in whole socket time-outs.
-    silent: SimDuration,
-    /// One timer serves the reader and the idle close: it is re-armed when it goes off too early,
-    /// so that answers cost no timer, but for those of each round.
+    /// Time waited so far, in whole socket timeouts.
+    waited: SimDuration,
+    /// Serves both the read and idle timeouts. It is rearmed if it fires early, so responses need
+    /// not reset it, except for periodic calls.
     timer: Timer,
     due: Monotonic,
-    /// The peer ended the connection while nobody was reading.
+    /// The peer closed the connection while it was idle.
     ended: Option<LocalFailure>,
 }
 
@@ -62,9 +60,9 @@ impl Reader {
 
 #[derive(Clone, Copy)]
 enum State {
-    /// Nothing asked for yet.
+    /// No call has been made yet.
     New,
-    /// The head of the queue holds the monitor in `connect` or in the sleep between two.
+    /// The first queued caller holds the monitor while connecting or sleeping between attempts.
     Connecting {
         timeouts: u32,
         failures: u32,
@@ -73,13 +71,15 @@ enum State {
     Open(Reader),
 }
 
-/// What becomes of a connection after an input.
+/// A connection's status after an input.
 pub(super) enum Step {
-    /// It goes on.
-    Goes,
-    /// It is gone; these calls failed. Callers that still queue need another one.
-    Ended { failure: LocalFailure, calls: Vec<CallId> },
-    /// It is gone, and nobody cares.
+    Continue,
+    /// The connection failed, along with `calls`. Queued callers need a new one.
+    Ended {
+        failure: LocalFailure,
+        calls: Vec<CallId>,
+    },
+    /// The connection closed with no calls pending.
     ClosedIdle,
 }
 
@@ -88,14 +88,14 @@ pub(super) struct Connection<P: RpcInterface> {
     pub(super) key: ConnectionKey,
     pub(super) serial: u64,
     pub(super) conn: Option<Conn>,
-    pub(super) queue: Line<Caller<P>>,
+    pub(super) queue: ReversibleQueue<Caller<P>>,
     tag_base: u32,
-    /// How long a read waits while calls are open; zero: for ever.
+    /// The read timeout while calls are pending. Zero means none.
     read_timeout: SimDuration,
     state: State,
-    open: VecDeque<Open>,
-    /// Calls come with the rounds of its owner.
-    pub(super) each_round: bool,
+    open: VecDeque<PendingCall>,
+    /// Calls come from a periodic task.
+    pub(super) is_periodic: bool,
 }
 
 impl<P: RpcInterface> Connection<P> {
@@ -104,26 +104,28 @@ impl<P: RpcInterface> Connection<P> {
             key,
             serial,
             conn: None,
-            queue: Line::new(),
+            queue: ReversibleQueue::new(),
             tag_base,
-            read_timeout: given_up_after(key.policy.socket_timeout()),
+            read_timeout: with_timer_slack(key.policy.socket_timeout()),
             state: State::New,
             open: VecDeque::new(),
-            each_round: false,
+            is_periodic: false,
         }
     }
 
-    /// After a failed connect the next caller makes a connection of its own. HotSpot wakes who
-    /// waits for a monitor newest first; each finds the connection closed and queues for the next.
-    /// In the order of arrival, old calls would keep everybody at a dead server for hours.
-    pub(super) fn succeeded_by(self, serial: u64, ctx: &mut Ctx<'_>) -> Connection<P> {
+    /// Creates the next caller's connection after a failed connect.
+    ///
+    /// HotSpot wakes monitor waiters newest first, and each finds the connection closed and queues
+    /// on the next, which reverses the queue. In FIFO order, old calls would hold all callers at a
+    /// dead server for hours.
+    pub(super) fn successor(self, serial: u64, ctx: &mut Ctx<'_>) -> Connection<P> {
         let mut next = Connection::new(self.key, serial, self.tag_base);
-        next.queue = self.queue.turned();
+        next.queue = self.queue.reversed();
         next.connect(0, 0, ctx);
         next
     }
 
-    /// A caller arrives.
+    /// Sends a call, or queues it until the connection is open.
     #[inline(always)]
     pub(super) fn add(
         &mut self,
@@ -137,13 +139,13 @@ impl<P: RpcInterface> Connection<P> {
             State::New => {
                 self.queue.push_back(caller);
                 self.connect(0, 0, ctx);
-                Step::Goes
+                Step::Continue
             }
             State::Connecting { .. } => {
                 self.queue.push_back(caller);
-                Step::Goes
+                Step::Continue
             }
-            // An idle connection learns of its end at its next call: the reader reads it at once.
+            // An idle connection notices that it was closed only at its next call.
             State::Open(Reader { ended: Some(failure), timer, .. }) => {
                 ctx.cancel(timer);
                 Step::Ended { failure, calls: vec![attempt.call] }
@@ -151,25 +153,24 @@ impl<P: RpcInterface> Connection<P> {
             State::Open(_) => {
                 let was_idle = self.open.is_empty();
                 self.send(caller, ctx);
-                self.read_on(was_idle, ctx);
-                Step::Goes
+                self.continue_reading(was_idle, ctx);
+                Step::Continue
             }
         }
     }
 
-    /// A caller gives up.
     pub(super) fn abandon(&mut self, call: CallId, ctx: &mut Ctx<'_>) -> Step {
         for open in self.open.iter_mut().filter(|open| open.call == call) {
             open.abandoned = true;
         }
-        let Some(place) = self.queue.remove(|caller| caller.attempt.call == call) else {
-            return Step::Goes;
+        let Some(position) = self.queue.remove(|caller| caller.attempt.call == call) else {
+            return Step::Continue;
         };
-        let State::Connecting { timer, .. } = self.state else { return Step::Goes };
-        if place > 0 {
-            return Step::Goes;
+        let State::Connecting { timer, .. } = self.state else { return Step::Continue };
+        if position > 0 {
+            return Step::Continue;
         }
-        // The interrupted thread was the one that connects.
+        // The interrupted thread was the one connecting.
         ctx.cancel(timer);
         if let Some(conn) = self.conn.take() {
             ctx.abort(conn);
@@ -177,7 +178,6 @@ impl<P: RpcInterface> Connection<P> {
         Step::Ended { failure: LocalFailure::ConnectTimedOut, calls: Vec::new() }
     }
 
-    /// The client stops.
     pub(super) fn stop(self, ctx: &mut Ctx<'_>) {
         match self.state {
             State::New => {}
@@ -192,7 +192,7 @@ impl<P: RpcInterface> Connection<P> {
         }
     }
 
-    /// All but a message.
+    /// Handles any connection event except a message.
     #[inline(never)]
     pub(super) fn on_event(
         &mut self,
@@ -206,7 +206,7 @@ impl<P: RpcInterface> Connection<P> {
                 let since = ctx.now().monotonic;
                 let reader = Reader {
                     since,
-                    silent: SimDuration::ZERO,
+                    waited: SimDuration::ZERO,
                     timer: Timer::NONE,
                     due: since,
                     ended: None,
@@ -214,8 +214,8 @@ impl<P: RpcInterface> Connection<P> {
                 while let Some(caller) = self.queue.pop_front() {
                     self.send(caller, ctx);
                 }
-                self.watch(reader, ctx);
-                Step::Goes
+                self.arm_read_timer(reader, ctx);
+                Step::Continue
             }
             (State::Connecting { .. }, ConnEvent::Unreachable) => {
                 self.attempt_failed(LocalFailure::NoRoute, retry, ctx)
@@ -228,12 +228,16 @@ impl<P: RpcInterface> Connection<P> {
                 State::Connecting { .. },
                 ConnEvent::Refused | ConnEvent::Reset | ConnEvent::Closed,
             ) => self.attempt_failed(LocalFailure::ConnectRefused, retry, ctx),
-            (State::Open(reader), ConnEvent::Closed) => self.ended(reader, LocalFailure::Eof, ctx),
-            (State::Open(reader), ConnEvent::Reset) => self.ended(reader, LocalFailure::Reset, ctx),
-            (State::Open(reader), ConnEvent::TimedOut | ConnEvent::Unreachable) => {
-                self.ended(reader, LocalFailure::ConnectionTimedOut, ctx)
+            (State::Open(reader), ConnEvent::Closed) => {
+                self.on_closed(reader, LocalFailure::Eof, ctx)
             }
-            (State::Open(_), ConnEvent::Drained) => Step::Goes,
+            (State::Open(reader), ConnEvent::Reset) => {
+                self.on_closed(reader, LocalFailure::Reset, ctx)
+            }
+            (State::Open(reader), ConnEvent::TimedOut | ConnEvent::Unreachable) => {
+                self.on_closed(reader, LocalFailure::ConnectionTimedOut, ctx)
+            }
+            (State::Open(_), ConnEvent::Drained) => Step::Continue,
             (State::New, _)
             | (_, ConnEvent::Accepted { .. } | ConnEvent::Message(_))
             | (State::Connecting { .. }, ConnEvent::Drained)
@@ -253,20 +257,20 @@ impl<P: RpcInterface> Connection<P> {
                     return self.fail_head(LocalFailure::ConnectTimedOut);
                 }
                 self.connect(timeouts + 1, failures, ctx);
-                Step::Goes
+                Step::Continue
             }
             (TimerKind::Pause, State::Connecting { timeouts, failures, .. }) => {
                 self.connect(timeouts, failures, ctx);
-                Step::Goes
+                Step::Continue
             }
             (TimerKind::Read, State::Open(reader)) => self.on_read_timer(reader, ctx),
-            // Cancelled timers do not go off; a state has only its own.
+            // Each state cancels its timer on exit, so these do not occur.
             (TimerKind::Connect | TimerKind::Pause, State::New | State::Open(_))
-            | (TimerKind::Read, State::New | State::Connecting { .. }) => Step::Goes,
+            | (TimerKind::Read, State::New | State::Connecting { .. }) => Step::Continue,
         }
     }
 
-    /// `setupConnection`: one attempt. The counters of time-outs and of failures are separate.
+    /// `setupConnection`: makes one attempt. Timeouts and other failures are counted separately.
     #[cold]
     fn connect(&mut self, timeouts: u32, failures: u32, ctx: &mut Ctx<'_>) {
         let server = self.key.server;
@@ -275,7 +279,7 @@ impl<P: RpcInterface> Connection<P> {
         let timer = if limit.is_zero() {
             Timer::NONE
         } else {
-            self.arm(given_up_after(limit), TimerKind::Connect, ctx)
+            self.arm(with_timer_slack(limit), TimerKind::Connect, ctx)
         };
         self.state = State::Connecting { timeouts, failures, timer };
     }
@@ -295,7 +299,7 @@ impl<P: RpcInterface> Connection<P> {
         let policy = &self.key.policy;
         let pause = match retry {
             Some(retry) => {
-                let word = ctx.dice(PAUSE, self.serial << 32 | u64::from(failures)).first();
+                let word = ctx.random(PAUSE, self.serial << 32 | u64::from(failures)).first();
                 retry.pause(failures, word)
             }
             None => (mutation!("ipc/no-connect-retry", failures < policy.max_retries, false))
@@ -304,7 +308,7 @@ impl<P: RpcInterface> Connection<P> {
         let Some(pause) = pause else { return self.fail_head(failure) };
         let timer = self.arm(pause, TimerKind::Pause, ctx);
         self.state = State::Connecting { timeouts, failures: failures + 1, timer };
-        Step::Goes
+        Step::Continue
     }
 
     fn fail_head(&mut self, failure: LocalFailure) -> Step {
@@ -317,7 +321,7 @@ impl<P: RpcInterface> Connection<P> {
         let Caller { client, attempt, state_id, request } = caller;
         let conn = self.conn.expect("an open connection has a socket");
         ctx.send::<P>(conn, Rpc::Request { client, attempt, state_id, request });
-        self.open.push_back(Open { call: attempt.call, abandoned: false });
+        self.open.push_back(PendingCall { call: attempt.call, abandoned: false });
     }
 
     #[inline]
@@ -342,29 +346,31 @@ impl<P: RpcInterface> Connection<P> {
             let server = self.key.server.process;
             completions.push_back(Completion { call, server, state_id, outcome });
         }
-        self.read_on(true, ctx);
+        self.continue_reading(true, ctx);
     }
 
-    /// The reader goes on waiting, or begins `anew`.
+    /// Keeps the read timer armed. `restart` begins a new wait.
     #[inline(always)]
-    fn read_on(&mut self, anew: bool, ctx: &mut Ctx<'_>) {
-        let patience = self.patience();
+    fn continue_reading(&mut self, restart: bool, ctx: &mut Ctx<'_>) {
+        let timeout = self.timeout();
         let State::Open(reader) = &mut self.state else { unreachable!("it is not open") };
-        if anew {
-            (reader.since, reader.silent) = (ctx.now().monotonic, SimDuration::ZERO);
+        if restart {
+            (reader.since, reader.waited) = (ctx.now().monotonic, SimDuration::ZERO);
         }
-        if self.each_round || patience.is_some_and(|span| !reader.wakes_by(reader.since + span)) {
+        if self.is_periodic
+            || timeout.is_some_and(|duration| !reader.wakes_by(reader.since + duration))
+        {
             let reader = *reader;
-            self.watch(reader, ctx);
+            self.arm_read_timer(reader, ctx);
         }
     }
 
     /// The peer, or the kernel, ended an open connection.
-    fn ended(&mut self, reader: Reader, failure: LocalFailure, ctx: &mut Ctx<'_>) -> Step {
+    fn on_closed(&mut self, reader: Reader, failure: LocalFailure, ctx: &mut Ctx<'_>) -> Step {
         if self.open.is_empty() {
             self.conn = None;
             self.state = State::Open(Reader { ended: Some(failure), ..reader });
-            return Step::Goes;
+            return Step::Continue;
         }
         ctx.cancel(reader.timer);
         self.fail_open(failure)
@@ -375,22 +381,24 @@ impl<P: RpcInterface> Connection<P> {
         Step::Ended { failure, calls: waiting.map(|open| open.call).collect() }
     }
 
-    /// When the reader acts next, if nothing happens before; none: never.
+    /// When the read or idle timeout expires, if there is one.
     fn deadline(&self, reader: Reader) -> Option<Monotonic> {
-        self.patience().map(|span| reader.since + span)
+        self.timeout().map(|duration| reader.since + duration)
     }
 
     #[inline]
-    fn patience(&self) -> Option<SimDuration> {
-        let span = if self.open.is_empty() { self.key.policy.max_idle } else { self.read_timeout };
-        (!span.is_zero() || self.open.is_empty()).then_some(span)
+    fn timeout(&self) -> Option<SimDuration> {
+        let duration =
+            if self.open.is_empty() { self.key.policy.max_idle } else { self.read_timeout };
+        (!duration.is_zero() || self.open.is_empty()).then_some(duration)
     }
 
-    /// Keeps a timer that goes off no later than the deadline; each round puts its own off.
+    /// Ensures that a timer fires by the deadline. Periodic calls always reset it, as
+    /// `Ctx::arm_watch` requires.
     #[inline(never)]
-    fn watch(&mut self, mut reader: Reader, ctx: &mut Ctx<'_>) {
+    fn arm_read_timer(&mut self, mut reader: Reader, ctx: &mut Ctx<'_>) {
         if let Some(deadline) = self.deadline(reader)
-            && (self.each_round || !reader.wakes_by(deadline))
+            && (self.is_periodic || !reader.wakes_by(deadline))
         {
             ctx.cancel(reader.timer);
             reader.timer = self.arm(deadline.since(ctx.now().monotonic), TimerKind::Read, ctx);
@@ -403,8 +411,8 @@ impl<P: RpcInterface> Connection<P> {
         let now = ctx.now().monotonic;
         let mut reader = Reader { timer: Timer::NONE, ..reader };
         if self.deadline(reader).is_none_or(|deadline| now < deadline) {
-            self.watch(reader, ctx);
-            return Step::Goes;
+            self.arm_read_timer(reader, ctx);
+            return Step::Continue;
         }
         if self.open.is_empty() {
             if let Some(conn) = self.conn.take() {
@@ -412,13 +420,13 @@ impl<P: RpcInterface> Connection<P> {
             }
             return Step::ClosedIdle;
         }
-        // After SIGCONT too: the interrupted `epoll_wait` finds its time over and does not look
-        // at the socket.
+        // This also applies after SIGCONT: the interrupted `epoll_wait` times out without checking
+        // the socket.
         let policy = &self.key.policy;
-        reader.silent += policy.socket_timeout();
+        reader.waited += policy.socket_timeout();
         if mutation!(
             "ipc/no-rpc-timeout",
-            !policy.rpc_timeout.is_zero() && policy.rpc_timeout <= reader.silent,
+            !policy.rpc_timeout.is_zero() && policy.rpc_timeout <= reader.waited,
             false
         ) {
             if let Some(conn) = self.conn.take() {
@@ -430,13 +438,13 @@ impl<P: RpcInterface> Connection<P> {
             ctx.send::<P>(conn, Rpc::Ping);
         }
         reader.since = now;
-        self.watch(reader, ctx);
-        Step::Goes
+        self.arm_read_timer(reader, ctx);
+        Step::Continue
     }
 
-    fn arm(&self, span: SimDuration, kind: TimerKind, ctx: &mut Ctx<'_>) -> Timer {
+    fn arm(&self, duration: SimDuration, kind: TimerKind, ctx: &mut Ctx<'_>) -> Timer {
         let tag = Tag::with(self.tag_base + kind.offset(), self.serial);
-        let watches = self.each_round && kind == TimerKind::Read;
-        if watches { ctx.arm_watch(span, tag) } else { ctx.arm(span, tag) }
+        let is_watchdog = self.is_periodic && kind == TimerKind::Read;
+        if is_watchdog { ctx.arm_watch(duration, tag) } else { ctx.arm(duration, tag) }
     }
 }

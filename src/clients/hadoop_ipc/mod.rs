@@ -1,15 +1,13 @@
-//! Hadoop IPC: calls over shared connections, with the time-outs that decide failovers.
+//! Hadoop IPC client and server, including the timeouts that determine failover time.
 //!
-//! Here: the client library embedded in a process, and the accept side of a daemon.
-//! Never here: a system's word; retries above one connection (`clients::retry`).
-//! Modelled on: Hadoop 3.3.6 and 3.4.1 `ipc/Client.java`, `ipc/Server.java`;
+//! Follows `ipc/Client.java` and `ipc/Server.java` in Hadoop 3.3.6 and 3.4.1. See
 //! docs/systems/hdfs-client.md.
 
 pub mod client;
 mod connection;
-mod line;
 mod linear_retry;
 pub mod policy;
+mod reversible_queue;
 pub mod server;
 #[cfg(test)]
 mod tests;

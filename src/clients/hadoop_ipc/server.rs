@@ -1,10 +1,8 @@
-//! Server: the accept side of a daemon that answers calls.
+//! The server side: connections, the call queue and responses.
 //!
-//! Here: connections, the queue in front of the handlers, and answers that find their way back.
-//! Never here: what a call does; the locks it takes.
-//! Modelled on: Hadoop `ipc/Server.java` (Listener, Reader, Handler, Responder).
-//! Left out: back-pressure of a full call queue (callers wait in the queue instead of the socket);
-//! call-queue priorities, which stock configurations do not have.
+//! Follows Hadoop `ipc/Server.java` (Listener, Reader, Handler, Responder). Not modelled:
+//! back-pressure from a full call queue (calls wait in the queue instead of the socket), and
+//! call-queue priorities, which are off by default.
 
 use super::waiting::Waiting;
 use super::wire::{Attempt, CallId, ClientId, RemoteException, Rpc, RpcInterface};
@@ -16,7 +14,7 @@ use crate::engine::id::ProcessId;
 use crate::engine::process::{Conn, ConnEvent, Gate, Port, Resource, Tag};
 use crate::mutation;
 
-/// Where the answer to a call goes. Kept by whoever postpones it.
+/// The destination of a response. Keep it to respond later.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct ReplyTo {
     conn: Conn,
@@ -26,24 +24,21 @@ pub struct ReplyTo {
 /// A call that a handler has taken from the queue.
 #[derive(Clone, Debug)]
 pub struct Incoming<P: RpcInterface> {
-    /// For the answer.
     pub reply_to: ReplyTo,
     /// The caller's process.
     pub from: ProcessId,
-    /// The caller's library: with `attempt.call` the key of a retry cache.
+    /// Together with `attempt.call`, the retry cache key.
     pub client: ClientId,
-    /// Which call and sending.
     pub attempt: Attempt,
-    /// What the caller has seen.
+    /// The last state id that the caller has seen.
     pub state_id: P::StateId,
-    /// What is asked.
     pub request: P::Request,
 }
 
 impl<P: RpcInterface> Incoming<P> {
-    /// `None`: a ping.
+    /// Returns `None` for a ping.
     #[inline(always)]
-    fn of((conn, from): (Conn, ProcessId), message: Rpc<P>) -> Option<Incoming<P>> {
+    fn from_message((conn, from): (Conn, ProcessId), message: Rpc<P>) -> Option<Incoming<P>> {
         let Rpc::Request { client, attempt, state_id, request } = message else { return None };
         let reply_to = ReplyTo { conn, call: attempt.call };
         Some(Incoming { reply_to, from, client, attempt, state_id, request })
@@ -55,11 +50,11 @@ pub fn listen_backlog(config: &Config) -> u32 {
     u32::try_from(config.get(keys::IPC_SERVER_LISTEN_QUEUE_SIZE)).unwrap_or(u32::MAX)
 }
 
-/// One port of a daemon and the calls in front of its handlers.
+/// One IPC port and its call queue.
 ///
-/// The owner makes the pool of handlers (several ports may share one), hands over every
-/// `Connection` and `Granted` input, works on what [`IpcServer::on_granted`] returns, answers, and
-/// calls [`IpcServer::free_handler`] when the handler is done, which may be before the answer.
+/// The owning process creates the handler pool, which ports may share, and passes in every
+/// `Connection` and `Granted` input. It handles the calls that `on_granted` returns and then calls
+/// `free_handler`, possibly before responding.
 #[derive(Clone)]
 pub struct IpcServer<P: RpcInterface> {
     port: Port,
@@ -71,8 +66,7 @@ pub struct IpcServer<P: RpcInterface> {
 }
 
 impl<P: RpcInterface> IpcServer<P> {
-    /// Listens at `port` with `ipc.server.listen.queue.size`; a free handler of the pool is granted
-    /// under tags of kind `granted_tag`.
+    /// Starts listening. Handlers are granted with tags of kind `granted_tag`.
     pub fn listen(
         (port, backlog): (Port, u32),
         handlers: Resource,
@@ -90,16 +84,16 @@ impl<P: RpcInterface> IpcServer<P> {
         }
     }
 
-    /// `Connection#checkDataLength`: it hangs up on whoever sends a longer call than this.
+    /// `Connection#checkDataLength`: drops connections that send a request larger than `bytes`.
     #[must_use]
-    pub const fn reading_up_to(mut self, bytes: u64) -> IpcServer<P> {
+    pub const fn with_max_data_length(mut self, bytes: u64) -> IpcServer<P> {
         self.data_length_max = Some(bytes);
         self
     }
 
-    /// A connection's input. False: it is none of this server's, or no longer: its owner discards a
-    /// message that nobody takes.
-    #[inline(always)] // a daemon asks all its ports
+    /// Handles a connection event. Returns `false` if the connection is not this server's, in which
+    /// case the owner must pass on or discard any message.
+    #[inline(always)] // called once per port of a daemon
     pub fn on_connection(&mut self, conn: Conn, event: ConnEvent, ctx: &mut Ctx<'_>) -> bool {
         let is_foreign = matches!(event, ConnEvent::Message(slot) if !ctx.is::<P>(slot));
         !is_foreign && self.on_event(conn, event, ctx)
@@ -116,10 +110,10 @@ impl<P: RpcInterface> IpcServer<P> {
             }
             ConnEvent::Message(slot) => {
                 let Some(from) = self.connections.get(&conn).copied() else { return false };
-                match Incoming::of((conn, from), ctx.take::<P>(slot)) {
+                match Incoming::from_message((conn, from), ctx.take::<P>(slot)) {
                     Some(call) if self.is_too_long(&call.request) => {
                         self.connections.remove(&conn);
-                        ctx.abort(conn); // the rest of it is unread
+                        ctx.abort(conn); // a reset, because data is unread
                     }
                     Some(call) => self.enqueue(call, ctx),
                     None => {}
@@ -134,8 +128,8 @@ impl<P: RpcInterface> IpcServer<P> {
         }
     }
 
-    /// Spares a call the queue, for an owner who has nothing else to do in this step: a handler has
-    /// taken it. `None`: nothing was done, and the input goes its usual way.
+    /// Fast path that assigns a call to a free handler without queueing. Use it only when the step
+    /// has nothing else to do. On `None`, pass the event to `on_connection`.
     #[inline(always)]
     pub fn take_at_once(
         &mut self,
@@ -150,7 +144,7 @@ impl<P: RpcInterface> IpcServer<P> {
             return None;
         }
         self.queue.skip();
-        Incoming::of((conn, from), ctx.take::<P>(slot))
+        Incoming::from_message((conn, from), ctx.take::<P>(slot))
     }
 
     #[inline(always)]
@@ -160,15 +154,15 @@ impl<P: RpcInterface> IpcServer<P> {
         })
     }
 
-    /// A call waits for a handler; again, if one has put it off.
+    /// Queues a call for a handler, or requeues a postponed one.
     #[inline(always)]
     pub fn enqueue(&mut self, call: Incoming<P>, ctx: &mut Ctx<'_>) {
         let number = self.queue.push(call);
         ctx.acquire(self.handlers, Tag::with(self.granted_tag, number));
     }
 
-    /// A handler is free. None: the tag is not this server's, or the caller is gone and the handler
-    /// skipped the call and has been freed.
+    /// Returns the call for a granted handler. Returns `None` if the tag is not this server's, or
+    /// if the caller has disconnected, in which case the handler is freed.
     #[inline(always)]
     pub fn on_granted(&mut self, tag: Tag, ctx: &mut Ctx<'_>) -> Option<Incoming<P>> {
         if tag.kind != self.granted_tag {
@@ -182,13 +176,13 @@ impl<P: RpcInterface> IpcServer<P> {
         Some(incoming)
     }
 
-    /// The handler takes the next call.
+    /// Returns a handler to the pool.
     #[inline]
     pub fn free_handler(&self, ctx: &mut Ctx<'_>) {
         ctx.release(self.handlers);
     }
 
-    /// Answers a call; nothing, if its caller is gone.
+    /// Sends a response, unless the caller has disconnected.
     #[inline]
     pub fn reply(
         &self,
@@ -202,7 +196,7 @@ impl<P: RpcInterface> IpcServer<P> {
         }
     }
 
-    /// The same with the server's state, naming the gate that decided the answer.
+    /// Like `reply`, with the server's state id and the gate that enabled the response.
     pub fn reply_gated(
         &self,
         to: ReplyTo,

@@ -1,16 +1,13 @@
-//! Waiting: things with numbers that go up, of which most leave before the next one comes.
-//!
-//! Here: the room for them: the newest lies at hand.
-//! Never here: what waits, and for what.
-//! Modelled on: a queue with a bypass.
+//! A table of sequentially numbered items, optimised for the case where each is taken before the
+//! next arrives.
 
 use crate::collections::OrdMap;
 
-/// Things that wait; the first has number 1.
+/// Pending items, numbered from 1.
 #[derive(Clone, Debug)]
 pub struct Waiting<T> {
     number_last: u64,
-    /// The thing of that number.
+    /// The item numbered `number_last`.
     newest: Option<T>,
     older: OrdMap<u64, T>,
 }
@@ -22,29 +19,29 @@ impl<T> Default for Waiting<T> {
 }
 
 impl<T> Waiting<T> {
-    /// Its number.
+    /// Adds an item and returns its number.
     #[inline(always)]
-    pub fn push(&mut self, thing: T) -> u64 {
+    pub fn push(&mut self, item: T) -> u64 {
         self.skip();
-        self.newest.get_or_insert(thing);
+        self.newest.get_or_insert(item);
         self.number_last
     }
 
-    /// Numbers a thing that need not wait.
+    /// Consumes a number without storing an item.
     #[inline(always)]
     pub fn skip(&mut self) {
         if self.newest.is_some() {
-            self.make_room();
+            self.spill_newest();
         }
         self.number_last += 1;
     }
 
     #[cold]
-    fn make_room(&mut self) {
-        self.older.extend(self.newest.take().map(|thing| (self.number_last, thing)));
+    fn spill_newest(&mut self) {
+        self.older.extend(self.newest.take().map(|item| (self.number_last, item)));
     }
 
-    /// Takes the thing of that number. `None`: it has left.
+    /// Removes and returns an item, if it is still present.
     #[inline(always)]
     pub fn take(&mut self, number: u64) -> Option<T> {
         if number == self.number_last { self.newest.take() } else { self.take_older(number) }
@@ -61,9 +58,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn each_leaves_once_in_any_order() {
+    fn waiting_items_are_taken_once_in_any_order() {
         let mut waiting = Waiting::default();
-        assert_eq!(["a", "b", "c"].map(|thing| waiting.push(thing)), [1, 2, 3]);
+        assert_eq!(["a", "b", "c"].map(|item| waiting.push(item)), [1, 2, 3]);
         assert_eq!(waiting.take(2), Some("b"));
         assert_eq!((waiting.take(2), waiting.take(0), waiting.take(4)), (None, None, None));
         assert_eq!((waiting.take(1), waiting.push("d")), (Some("a"), 4));

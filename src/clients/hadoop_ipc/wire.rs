@@ -1,25 +1,20 @@
-//! Wire: the envelope of a call, and how a call can end.
-//!
-//! Here: requests, responses, pings and exceptions as they travel.
-//! Never here: a connection; what an exception makes a caller do (`clients::retry`).
-//! Modelled on: Hadoop `RpcHeader.proto`, `ipc/StandbyException.java`,
+//! RPC messages and call outcomes: Hadoop's `RpcHeader.proto`, `ipc/StandbyException.java` and
 //! `ipc/RetriableException.java`.
 
 use crate::engine::id::ProcessId;
-use crate::engine::process::{Interface, Turn};
+use crate::engine::process::{Interface, RpcRole};
 
-/// A protocol spoken over Hadoop IPC, declared in the `api` of the system that serves it.
+/// A Hadoop IPC protocol, declared by the system that serves it.
 pub trait RpcInterface: Clone + 'static {
-    /// As upstream calls it: `ClientProtocol`.
+    /// The upstream name, such as `ClientProtocol`.
     const PROTOCOL: &'static str;
-    /// What a client asks.
     type Request: Clone + Send + 'static;
-    /// What a server answers with success; failures are [`RemoteException`]s.
+    /// A successful response. Failures are `RemoteException`s.
     type Response: Clone + Send + 'static;
-    /// `stateId` of the headers: how far a server has come, or its caller has seen one come. `()`
-    /// where there is no `AlignmentContext`.
+    /// The headers' `stateId`: the server's position, or the last one that the caller has seen.
+    /// `()` without an `AlignmentContext`.
     type StateId: Copy + Default + std::fmt::Debug + Send + 'static;
-    /// Name of the method, for the census of calls.
+    /// The method name, used in message counts.
     fn method(request: &Self::Request) -> &'static str;
     /// Bytes on the wire.
     fn request_bytes(request: &Self::Request) -> u32;
@@ -27,7 +22,6 @@ pub trait RpcInterface: Clone + 'static {
     fn response_bytes(response: &Self::Response) -> u32;
 }
 
-/// What the engine carries.
 impl<P: RpcInterface> Interface for P {
     const NAME: &'static str = P::PROTOCOL;
     const PINGPONG: bool = true;
@@ -50,10 +44,10 @@ impl<P: RpcInterface> Interface for P {
         }
     }
 
-    fn turn(message: &Rpc<P>) -> Option<Turn> {
+    fn turn(message: &Rpc<P>) -> Option<RpcRole> {
         match message {
-            Rpc::Request { attempt, .. } => Some(Turn::Asks(attempt.call.0)),
-            Rpc::Response { call, .. } => Some(Turn::Answers(call.0)),
+            Rpc::Request { attempt, .. } => Some(RpcRole::Asks(attempt.call.0)),
+            Rpc::Response { call, .. } => Some(RpcRole::Answers(call.0)),
             Rpc::Ping => None,
         }
     }
@@ -64,46 +58,38 @@ const PING_BYTES: u32 = 26;
 /// Bytes of a class name, a message and the top of a stack trace.
 const EXCEPTION_BYTES: u32 = 300;
 
-/// Identity of a client library in one life of a process (`clientId`, there a random UUID).
+/// `clientId`: identifies a client within one process incarnation. Upstream uses a random UUID.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct ClientId(pub u64);
 
-/// A call of one client library; kept when the call is repeated (`callId`).
+/// `callId`: identifies a client's call across retries.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct CallId(pub u32);
 
-/// The n-th sending of a call (`retryCount`).
+/// One attempt of a call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Attempt {
-    /// Which call.
     pub call: CallId,
-    /// 0 at first, one more at each repeat.
+    /// `retryCount`, starting at 0.
     pub retry: u32,
 }
 
-/// What travels on a connection.
+/// An IPC message.
 #[derive(Clone)]
 pub enum Rpc<P: RpcInterface> {
-    /// Client to server.
     Request {
-        /// Who calls.
         client: ClientId,
-        /// Which call and sending.
         attempt: Attempt,
-        /// What the caller has seen.
+        /// The last state id that the caller has seen.
         state_id: P::StateId,
-        /// What is asked.
         request: P::Request,
     },
-    /// Client to server: keeps TCP busy, is never answered.
+    /// A client keep-alive, which gets no response.
     Ping,
-    /// Server to client.
     Response {
-        /// Which call.
         call: CallId,
-        /// How far the server has come.
+        /// The server's state id.
         state_id: P::StateId,
-        /// How it ended at the server.
         result: Result<P::Response, RemoteException>,
     },
 }
@@ -111,11 +97,11 @@ pub enum Rpc<P: RpcInterface> {
 /// An exception that the server threw and the client unwraps.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RemoteException {
-    /// `StandbyException`: not the one that serves.
+    /// `StandbyException`: the server is not active.
     Standby,
-    /// `ObserverRetryOnActiveException`: one of those, of an observer.
+    /// `ObserverRetryOnActiveException`: a `StandbyException` thrown by an observer.
     ObserverRetryOnActive,
-    /// `RetriableException`: come again, here.
+    /// `RetriableException`: retry on the same server.
     Retriable,
     /// `AccessControlException`.
     AccessControl,
@@ -123,12 +109,12 @@ pub enum RemoteException {
     Other(&'static str),
 }
 
-/// Why a call ended without an answer.
+/// Why a call ended without a response.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum LocalFailure {
-    /// `ConnectException`: nobody listens; nothing was sent.
+    /// `ConnectException`; nothing was sent.
     ConnectRefused,
-    /// `ConnectTimeoutException`: no answer to the attempt to connect; nothing was sent.
+    /// `ConnectTimeoutException`; nothing was sent.
     ConnectTimedOut,
     /// `NoRouteToHostException`; nothing was sent.
     NoRoute,
@@ -136,9 +122,9 @@ pub enum LocalFailure {
     Eof,
     /// `SocketException`: connection reset; the call may have been executed.
     Reset,
-    /// `SocketTimeoutException`: silence for the RPC time-out; the call may have been executed.
+    /// `SocketTimeoutException`: the RPC timeout expired; the call may have been executed.
     SocketTimeout,
-    /// `IOException`: the kernel gave the connection up; the call may have been executed.
+    /// `IOException`: TCP timed out; the call may have been executed.
     ConnectionTimedOut,
 }
 
@@ -157,7 +143,7 @@ impl LocalFailure {
     }
 }
 
-/// How a call ended, as its caller hears it.
+/// The result of a call, as seen by its caller.
 #[derive(Clone, Debug)]
 pub enum CallOutcome<R> {
     /// Answered with success.
@@ -171,12 +157,10 @@ pub enum CallOutcome<R> {
 /// A call that ended.
 #[derive(Clone)]
 pub struct Completion<P: RpcInterface> {
-    /// Which call.
     pub call: CallId,
-    /// At which server (a hedged call goes to several).
+    /// The server called. A hedged call goes to several.
     pub server: ProcessId,
-    /// How far that had come, if it answered.
+    /// The server's state id, if it responded.
     pub state_id: P::StateId,
-    /// How.
     pub outcome: CallOutcome<P::Response>,
 }

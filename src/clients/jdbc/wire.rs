@@ -1,26 +1,25 @@
-//! Wire: what a database server, its clients and its replicas say to each other.
+//! Messages between a database, its clients and its replicas.
 //!
-//! Here: statements by what they do to rows, replies, the stream of transactions to a replica.
-//! Never here: SQL texts, plans, types of columns.
-//! Modelled on: the MySQL client/server protocol; `COM_BINLOG_DUMP`, the semi-synchronous ACK.
+//! Based on the MySQL client/server protocol, `COM_BINLOG_DUMP` and the semi-synchronous ACK.
+//! Statements are represented by their effect on rows rather than as SQL.
 
 use std::sync::Arc;
 
 use crate::engine::id::ProcessId;
-use crate::engine::process::{Interface, Turn};
+use crate::engine::process::{Interface, RpcRole};
 use crate::engine::time::SimDuration;
 use crate::mutation;
 
 /// A row of a table.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Row {
-    /// Which table; its numbers are the application's.
+    /// An application-defined table id.
     pub table: u16,
     /// Its primary key.
     pub id: u64,
 }
 
-/// What is asked of the server. Content is a hash of what an application keeps there.
+/// An SQL statement. Row contents are represented by a hash.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Statement {
     /// `isValid`, a connection test.
@@ -29,7 +28,7 @@ pub enum Statement {
     Set,
     /// SELECT of one row.
     Read(Row),
-    /// SELECT of so many rows of a table from a key on.
+    /// SELECT of up to the given number of rows, starting at a key.
     Scan(Row, u32),
     /// SELECT … FOR UPDATE.
     Lock(Row),
@@ -37,39 +36,37 @@ pub enum Statement {
     Insert(Row, u64),
     /// UPDATE of a row, or INSERT if there is none.
     Put(Row, u64),
-    /// The same with the time of the server's clock.
+    /// Like `Put`, storing the server's current time.
     Stamp(Row),
-    /// SELECT of a table's rows that were stamped longer ago than this, by the same clock.
+    /// SELECT of a table's rows whose timestamp is older than this, by the server's clock.
     Stale(u16, SimDuration),
     /// DELETE of a row.
     Delete(Row),
-    /// COMMIT.
     Commit,
-    /// ROLLBACK.
     Rollback,
     /// SHOW SLAVE STATUS, and whether the server is read-only.
     Status,
-    /// STOP SLAVE, and off with `read_only`: of a manager.
+    /// STOP SLAVE and disable `read_only`. Sent by a failover manager.
     Promote,
-    /// RESET SLAVE, CHANGE MASTER: what it has received and not applied is gone.
+    /// RESET SLAVE, CHANGE MASTER: discards transactions received but not applied.
     PurgeRelayLog,
-    /// `primary_conninfo`: whom it copies from now on.
+    /// `primary_conninfo`: sets the replication source.
     Follow(ProcessId),
-    /// SET GLOBAL `read_only` = ON: no write begins any more, and a manager is told to let it be
-    /// (`begin-downtime` of Orchestrator).
+    /// SET GLOBAL `read_only` = ON, and suspend automatic failover (Orchestrator's
+    /// `begin-downtime`).
     StandDown,
-    /// CLONE INSTANCE, or a restored backup of another server: what it has is gone, and it copies
-    /// that server from the first transaction on.
+    /// CLONE INSTANCE, or a restore of another server's backup: discards local data and replicates
+    /// that server from its first transaction.
     Clone(ProcessId),
-    /// `synchronous_standby_names`, by a manager.
-    WaitFor(Names),
+    /// Sets `synchronous_standby_names`. Sent by a failover manager.
+    WaitFor(SyncStandbys),
     /// FLUSH BINARY LOGS: the next transaction begins a new file.
     FlushLogs,
 }
 
 impl Statement {
-    /// Whether it is about the server, not about rows or a session.
-    const fn is_of_manager(self) -> bool {
+    /// Whether the statement administers the server rather than accessing rows or a session.
+    const fn is_admin(self) -> bool {
         matches!(
             self,
             Statement::Status
@@ -84,76 +81,75 @@ impl Statement {
     }
 }
 
-/// Whom commits wait for.
+/// The standbys that a commit waits for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Names {
-    /// Nobody.
+pub enum SyncStandbys {
+    /// None: replication is asynchronous.
     Nobody,
-    /// Whoever copies.
+    /// Any standby.
     Anybody,
-    /// One process.
+    /// The standby with this process id.
     One(u32),
 }
 
 /// Why a statement failed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SqlError {
-    /// 1062.
+    /// Error 1062.
     DuplicateEntry,
-    /// 1205: `innodb_lock_wait_timeout` is over.
+    /// Error 1205: `innodb_lock_wait_timeout` expired.
     LockWaitTimeout,
-    /// 1290: the server is read-only.
+    /// Error 1290.
     ReadOnly,
 }
 
-/// How a statement ended.
+/// The result of a statement.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Reply {
-    /// Done.
     Done,
     /// The row's content, if it is there.
     Found(Option<u64>),
     /// Rows with their contents.
     Rows(Vec<(Row, u64)>),
-    /// What a server is at.
     Status(Status),
-    /// An error; the transaction goes on.
+    /// An error. The transaction stays open.
     Failed(SqlError),
 }
 
-/// What a server is at.
+/// A server's replication status.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Status {
     /// Whether it accepts writes.
     pub writable: bool,
-    /// Whether an operator has had it stand down: a manager lets it be.
+    /// Whether an operator has demoted it, so that the failover manager ignores it.
     pub stands_down: bool,
     /// How many promotions it knows of.
     pub term: u64,
-    /// Whom it copies.
+    /// The replication source.
     pub source: Option<ProcessId>,
-    /// Whether it is connected to that one.
+    /// Whether it is connected to its source.
     pub hears_source: bool,
     /// The last transaction that it has received.
     pub received: u64,
     /// The last one that it has applied.
     pub applied: u64,
-    /// Whether its log was cut back to what its source has: it must start anew.
+    /// Whether its log was truncated to match its source, which requires a restart.
     pub diverged: bool,
-    /// Processes that copy it, as PostgreSQL shows them.
+    /// The process ids of its standbys, as PostgreSQL lists them.
     pub standbys: Vec<u32>,
-    /// Those of them that have all from before its commits began to wait for whom they do now.
+    /// The standbys that have all transactions from before `synchronous_standby_names` last
+    /// changed.
     pub ready: Vec<u32>,
 }
 
 /// One transaction of the log.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Transaction {
-    /// Its place: the sequence number of its GTID.
+    /// The sequence number of its GTID.
     pub position: u64,
-    /// Under whose reign it was written: how many promotions there were before.
+    /// The number of promotions before it was written.
     pub term: u64,
-    /// What it changed.
+    /// The changed rows and their new contents, or `None` if deleted.
     pub changes: Arc<[(Row, Option<u64>)]>,
 }
 
@@ -161,53 +157,52 @@ pub struct Transaction {
 #[derive(Clone, Copy, Debug)]
 pub struct MySql;
 
-/// A packet.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Packet {
     /// The server is ready for statements.
     Handshake,
-    /// A statement, standing for so many of the application's.
+    /// A statement and the number of application statements that it represents.
     Query(Statement, u16),
-    /// Its end.
     Reply(Reply),
     /// A replica asks for all transactions after this one.
     Dump {
-        /// The last one that it has.
+        /// The replica's last transaction.
         after: u64,
-        /// Under whose reign that was written.
+        /// The term of that transaction.
         term: u64,
     },
     /// A transaction for a replica.
     Event(Transaction),
-    /// The replica has another history than this server behind this position.
+    /// The replica's history differs from this server's after this position.
     Diverged(u64),
-    /// A standby of PostgreSQL: who it is; what it has received, on its disk, and shows.
+    /// A PostgreSQL standby's id and its received, flushed and applied positions.
     Standing(ProcessId, [u64; 3]),
-    /// A replica has received all up to here.
+    /// A replica has received everything up to this position.
     Ack(u64),
     /// Between a server and its backup host.
     Backup(Backup),
 }
 
-/// What a backup host asks for, and gets beside transactions.
+/// Messages between a server and its backup host, other than transactions.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Backup {
-    /// `mariadb-binlog --read-from-remote-server`: the log behind this transaction.
+    /// `mariadb-binlog --read-from-remote-server`: requests the log after a transaction.
     Archive {
-        /// The last one that it has.
+        /// The last archived transaction.
         after: u64,
-        /// Under whose reign that was written.
+        /// The term of that transaction.
         term: u64,
-        /// Whether it stays for what comes next: without `BINLOG_DUMP_NON_BLOCK`.
+        /// Whether to keep streaming new transactions (no `BINLOG_DUMP_NON_BLOCK`).
         stays: bool,
     },
-    /// Files of the log up to this transaction, of that reign, are deleted; the next one follows.
+    /// The log has been purged up to this position and term. The stream continues with the next
+    /// transaction.
     Purged(u64, u64),
-    /// The end of the log, for who does not stay.
+    /// The end of the log in a non-blocking dump.
     End,
     /// `mariabackup --backup`
     Copy,
-    /// All files, as they were when the last one had been copied.
+    /// The database's contents at the end of the copy.
     Files(Arc<[Transaction]>),
 }
 
@@ -264,23 +259,23 @@ impl Interface for MySql {
             | Packet::Diverged(_)
             | Packet::Standing(..)
             | Packet::Ack(_)
-            | Packet::Backup(_) => 40, // files flow beside it
+            | Packet::Backup(_) => 40, // file data is a separate flow
         }
     }
 
     fn round_trips_before(packet: &Packet) -> u16 {
         let Packet::Query(statement, count) = packet else { return 0 };
-        if mutation!("hms/single-round-trip", statement.is_of_manager(), true) {
+        if mutation!("hms/single-round-trip", statement.is_admin(), true) {
             0
         } else {
             count.saturating_sub(1)
         }
     }
 
-    fn turn(packet: &Packet) -> Option<Turn> {
+    fn turn(packet: &Packet) -> Option<RpcRole> {
         match packet {
-            Packet::Query(..) => Some(Turn::Asks(0)),
-            Packet::Reply(_) => Some(Turn::Answers(0)),
+            Packet::Query(..) => Some(RpcRole::Asks(0)),
+            Packet::Reply(_) => Some(RpcRole::Answers(0)),
             Packet::Handshake
             | Packet::Dump { .. }
             | Packet::Event(_)

@@ -1,8 +1,6 @@
-//! Locations: what a client remembers of a tablet, and whom it takes for its leader.
+//! A client's cached tablet locations and its choice of leader.
 //!
-//! Here: the choice, and what changes it.
-//! Never here: calls.
-//! Modelled on: Kudu `client/meta_cache.cc`: `RemoteTablet`, `MetaCacheServerPicker::PickLeader`.
+//! Follows `RemoteTablet` and `MetaCacheServerPicker::PickLeader` in Kudu's `client/meta_cache.cc`.
 
 use crate::engine::id::ProcessId;
 use crate::mutation;
@@ -10,48 +8,49 @@ use crate::mutation;
 #[derive(Clone, Copy, Debug)]
 struct Replica {
     server: ProcessId,
-    leads: bool,
+    is_leader: bool,
     has_failed: bool,
 }
 
-/// A tablet as a client knows it.
+/// A tablet's cached replicas.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Locations {
     replicas: Vec<Replica>,
 }
 
 impl Locations {
-    /// As a master says.
-    pub(super) fn of(replicas: &[(ProcessId, bool)]) -> Locations {
-        let replica = |(server, leads): &(ProcessId, bool)| Replica {
+    /// Builds the cache entry from a master's (server, is leader) list.
+    pub(super) fn new(replicas: &[(ProcessId, bool)]) -> Locations {
+        let replica = |(server, is_leader): &(ProcessId, bool)| Replica {
             server: *server,
-            leads: *leads,
+            is_leader: *is_leader,
             has_failed: false,
         };
         Locations { replicas: replicas.iter().map(replica).collect() }
     }
 
-    /// `HasLeader`: only then does an operation begin without a master.
+    /// `HasLeader`. Without a leader, an operation first needs a master lookup.
     pub(super) fn has_leader(&self) -> bool {
-        self.replicas.iter().any(|replica| replica.leads && !replica.has_failed)
+        self.replicas.iter().any(|replica| replica.is_leader && !replica.has_failed)
     }
 
-    /// Its leader, or who might be: nobody who has failed or has said no. None: ask a master.
-    pub(super) fn pick(&mut self, said_no: &[ProcessId]) -> Option<ProcessId> {
-        let may = |replica: &&Replica| {
+    /// Picks the presumed leader, excluding failed replicas and known `followers`. `None` means
+    /// that a master lookup is needed.
+    pub(super) fn pick(&mut self, followers: &[ProcessId]) -> Option<ProcessId> {
+        let is_candidate = |replica: &&Replica| {
             !replica.has_failed
-                && mutation!("kudu/retry-non-leader", !said_no.contains(&replica.server), true)
+                && mutation!("kudu/retry-non-leader", !followers.contains(&replica.server), true)
         };
-        let known = self.replicas.iter().filter(may).find(|replica| replica.leads);
-        let picked = known.or_else(|| self.replicas.iter().find(may))?.server;
+        let known = self.replicas.iter().filter(is_candidate).find(|replica| replica.is_leader);
+        let picked = known.or_else(|| self.replicas.iter().find(is_candidate))?.server;
         for replica in &mut self.replicas {
-            replica.leads = replica.server == picked;
+            replica.is_leader = replica.server == picked;
         }
         Some(picked)
     }
 
-    /// It cannot be reached.
-    pub(super) fn failed(&mut self, server: ProcessId) {
+    /// Marks a replica as unreachable.
+    pub(super) fn mark_failed(&mut self, server: ProcessId) {
         let mut replicas = self.replicas.iter_mut();
         if let Some(replica) = replicas.find(|replica| replica.server == server) {
             replica.has_failed = true;
@@ -64,15 +63,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_leader_is_asked_then_each_other_one_then_a_master() {
+    fn picks_leader_then_other_replicas_then_master() {
         let [one, two, three] = [ProcessId(1), ProcessId(2), ProcessId(3)];
-        let mut tablet = Locations::of(&[(one, false), (two, true), (three, false)]);
+        let mut tablet = Locations::new(&[(one, false), (two, true), (three, false)]);
         assert_eq!(tablet.pick(&[]), Some(two));
-        tablet.failed(two);
+        tablet.mark_failed(two);
         assert!(!tablet.has_leader());
         assert_eq!(tablet.pick(&[]), Some(one));
         assert_eq!(tablet.pick(&[one]), Some(three));
-        assert_eq!(tablet.pick(&[]), Some(three)); // it is taken for the leader from then on
+        assert_eq!(tablet.pick(&[]), Some(three)); // now the presumed leader
         assert_eq!(tablet.pick(&[one, three]), None);
     }
 }

@@ -1,11 +1,9 @@
-//! Kudu client: finds the leader of a tablet and tries until it has an answer or no time left.
+//! The Kudu client: finds a tablet's leader and retries until the operation succeeds or its
+//! deadline expires.
 //!
-//! Here: one limit for a whole operation, repeated calls, the search for the leading master.
-//! Never here: batches; what an operation is for.
-//! Modelled on: Kudu's C++ client: `batcher.cc`, `retriable_rpc.h`, `master_proxy_rpc.cc`,
-//! `master_rpc.cc`. Impala and Python use it.
-//! Left out: locations of other tablets that come with an answer, but for their age; scans of
-//! followers.
+//! Follows the C++ client used by Impala and Python (`batcher.cc`, `retriable_rpc.h`,
+//! `master_proxy_rpc.cc`, `master_rpc.cc`). Batching and follower scans are not modelled. A lookup
+//! refreshes the expiry of other tablets' locations, but not their contents.
 
 mod locations;
 pub mod wire;
@@ -16,10 +14,10 @@ use std::sync::Arc;
 use super::krpc::{Calls, Ended};
 use crate::collections::OrdMap;
 use crate::engine::ctx::Ctx;
-use crate::engine::dice::{Purpose, below};
 use crate::engine::distributions::uniform;
 use crate::engine::id::ProcessId;
 use crate::engine::process::{Conn, ConnEvent, Tag, Timer};
+use crate::engine::rng::{Purpose, below};
 use crate::engine::time::{Monotonic, SimDuration};
 use locations::Locations;
 use wire::{
@@ -31,81 +29,79 @@ const BACK_OFF: Purpose = Purpose::named("kudu-client/back-off");
 const FIRST_EXPIRY: Purpose = Purpose::named("kudu-client/first-expiry");
 
 /// `dns_resolver_cache_ttl_sec`
-const NAMES_LIVE: SimDuration = SimDuration::from_secs(15);
+const DNS_CACHE_TTL: SimDuration = SimDuration::from_secs(15);
 
-const LIMIT: u32 = 0;
+const DEADLINE: u32 = 0;
 const RETRY: u32 = 1;
 const SEARCH: u32 = 2;
 const TSERVERS: u32 = 3;
 const MASTERS: u32 = TSERVERS + Calls::<TabletServerService>::TIMER_KINDS;
 
-/// What a client is made with.
 #[derive(Clone, Debug)]
 pub struct KuduClientOptions {
     /// `kudu_master_hosts`
     pub masters: Vec<ProcessId>,
-    /// `default_rpc_timeout`: of a call to a master.
+    /// `default_rpc_timeout`: applies to each master call.
     pub timeout: SimDuration,
-    /// `KuduSession::SetTimeoutMillis`: of an operation, and of its calls to tablet servers.
+    /// `KuduSession::SetTimeoutMillis`: applies to a whole operation, including its tablet server
+    /// calls.
     pub operation_timeout: SimDuration,
     /// `table_locations_ttl_ms`
     pub locations_live: SimDuration,
-    /// The first of [`KuduClient::TIMER_KINDS`] tag kinds that belong to it.
+    /// The first of the `KuduClient::TIMER_KINDS` tag kinds reserved for the client.
     pub base_kind: u32,
 }
 
 /// How an operation ended.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Done {
-    /// It was answered.
     Answered(TabletResponse),
-    /// There was no time left; whether it may have been carried out.
+    /// The deadline expired. The flag says whether the operation may have executed.
     TimedOut(bool),
 }
 
-/// What an operation waits for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Waits {
+enum WaitingFor {
     /// A call to this server.
     Server(u32, ProcessId),
-    /// A master's answer about the tablet.
+    /// A location lookup at the master.
     Locations(u32),
-    /// Somebody who finds the leading master.
+    /// Discovery of the leader master.
     Master,
-    /// A while.
+    /// The retry backoff.
     Pause,
 }
 
 #[derive(Clone, Debug)]
-struct Doing {
+struct Operation {
     request: TabletRequest,
     deadline: Monotonic,
-    limit: Timer,
-    waits: Waits,
-    /// `LookupTabletByKey` has ended: from then on it guesses who leads.
+    timer: Timer,
+    waiting_for: WaitingFor,
+    /// `LookupTabletByKey` has completed, so the client may guess the leader.
     is_located: bool,
     attempts: u64,
-    /// Who has said that it does not lead.
-    said_no: Vec<ProcessId>,
-    may_be_done: bool,
+    /// Replicas that replied that they are not the leader.
+    followers: Vec<ProcessId>,
+    maybe_executed: bool,
 }
 
-/// A client; the threads of its process share it.
+/// A Kudu client, shared by all threads of a process.
 #[derive(Clone)]
 pub struct KuduClient {
     options: Arc<KuduClientOptions>,
     tservers: Calls<TabletServerService>,
     masters: Calls<MasterService>,
     leader: Option<ProcessId>,
-    /// Who is being asked whether it leads.
-    asked: OrdMap<u32, ProcessId>,
+    /// The `ConnectToMaster` calls in flight.
+    master_probes: OrdMap<u32, ProcessId>,
     searches: u64,
     /// When the masters' names were last looked up.
     resolved: Monotonic,
     tablets: OrdMap<Tablet, Locations>,
-    /// Until when they are believed; none: no master has told of any yet.
+    /// When the cached locations expire, or `None` before the first lookup.
     expiry: Option<Monotonic>,
-    doing: OrdMap<u64, Doing>,
+    operations: OrdMap<u64, Operation>,
     done: VecDeque<(u64, Done)>,
 }
 
@@ -113,44 +109,43 @@ impl KuduClient {
     /// Tag kinds that belong to one client.
     pub const TIMER_KINDS: u32 = MASTERS + Calls::<MasterService>::TIMER_KINDS;
 
-    /// One that knows nothing but its masters' names.
     pub fn new(options: KuduClientOptions) -> KuduClient {
         KuduClient {
             tservers: Calls::new(options.base_kind + TSERVERS),
             masters: Calls::new(options.base_kind + MASTERS),
             options: Arc::new(options),
             leader: None,
-            asked: OrdMap::new(),
+            master_probes: OrdMap::new(),
             searches: 0,
             resolved: Monotonic::default(),
             tablets: OrdMap::new(),
             expiry: None,
-            doing: OrdMap::new(),
+            operations: OrdMap::new(),
             done: VecDeque::new(),
         }
     }
 
-    /// Begins an operation under a number that is not in use.
+    /// Starts an operation. `number` must not be in use.
     pub fn begin(&mut self, number: u64, request: TabletRequest, ctx: &mut Ctx<'_>) {
-        let limit = ctx.arm(self.options.operation_timeout, self.tag(LIMIT, number));
+        let timer = ctx.arm(self.options.operation_timeout, self.tag(DEADLINE, number));
         let is_fresh = self.expiry.is_some_and(|expiry| ctx.now().monotonic < expiry);
         let is_located =
             is_fresh && self.tablets.get(&request.tablet()).is_some_and(Locations::has_leader);
-        let doing = Doing {
+        let operation = Operation {
             request,
             deadline: ctx.now().monotonic.after(self.options.operation_timeout),
-            limit,
-            waits: Waits::Pause,
+            timer,
+            waiting_for: WaitingFor::Pause,
             is_located,
             attempts: 0,
-            said_no: Vec::new(),
-            may_be_done: false,
+            followers: Vec::new(),
+            maybe_executed: false,
         };
-        self.doing.insert(number, doing);
-        self.try_again(number, ctx);
+        self.operations.insert(number, operation);
+        self.attempt(number, ctx);
     }
 
-    /// An operation that has ended.
+    /// Pops the next completed operation.
     pub fn done(&mut self) -> Option<(u64, Done)> {
         self.done.pop_front()
     }
@@ -159,119 +154,130 @@ impl KuduClient {
         Tag::with(self.options.base_kind + kind, arg)
     }
 
-    fn try_again(&mut self, number: u64, ctx: &mut Ctx<'_>) {
-        let Some(doing) = self.doing.get_mut(&number) else { return };
-        let tablet = self.tablets.entry(doing.request.tablet()).or_default();
-        let left = doing.deadline.since(ctx.now().monotonic.min(doing.deadline));
-        let picked = if doing.is_located { tablet.pick(&doing.said_no) } else { None };
-        doing.waits = if let Some(server) = picked {
-            let call = self.tservers.call((server, TSERVER_PORT), doing.request, left, ctx);
-            Waits::Server(call, server)
+    fn attempt(&mut self, number: u64, ctx: &mut Ctx<'_>) {
+        let Some(operation) = self.operations.get_mut(&number) else { return };
+        let tablet = self.tablets.entry(operation.request.tablet()).or_default();
+        let left = operation.deadline.since(ctx.now().monotonic.min(operation.deadline));
+        let picked = if operation.is_located { tablet.pick(&operation.followers) } else { None };
+        operation.waiting_for = if let Some(server) = picked {
+            let call = self.tservers.call((server, TSERVER_PORT), operation.request, left, ctx);
+            WaitingFor::Server(call, server)
         } else if let Some(leader) = self.leader {
-            let locate = MasterRequest::Locate(doing.request.tablet());
-            let patience = left.min(self.options.timeout);
-            Waits::Locations(self.masters.call((leader, MASTER_PORT), locate, patience, ctx))
+            let locate = MasterRequest::Locate(operation.request.tablet());
+            let timeout = left.min(self.options.timeout);
+            WaitingFor::Locations(self.masters.call((leader, MASTER_PORT), locate, timeout, ctx))
         } else {
-            Waits::Master
+            WaitingFor::Master
         };
-        if self.leader.is_none() && doing.waits == Waits::Master {
-            self.search(ctx);
+        if self.leader.is_none() && operation.waiting_for == WaitingFor::Master {
+            self.find_leader_master(ctx);
         }
     }
 
-    /// `DelayedRetry`: a little later each time.
-    fn pause(&mut self, number: u64, ctx: &mut Ctx<'_>) {
-        let Some(doing) = self.doing.get_mut(&number) else { return };
-        (doing.waits, doing.attempts) = (Waits::Pause, doing.attempts + 1);
-        let ordinal = number << 12 | doing.attempts.min(0xfff);
-        let wait = doing.attempts + below(ctx.dice(BACK_OFF, ordinal).first(), 5);
+    /// `DelayedRetry`: linear backoff with jitter.
+    fn back_off(&mut self, number: u64, ctx: &mut Ctx<'_>) {
+        let Some(operation) = self.operations.get_mut(&number) else { return };
+        (operation.waiting_for, operation.attempts) = (WaitingFor::Pause, operation.attempts + 1);
+        let ordinal = number << 12 | operation.attempts.min(0xfff);
+        let wait = operation.attempts + below(ctx.random(BACK_OFF, ordinal).first(), 5);
         ctx.arm(SimDuration::from_millis(wait), self.tag(RETRY, number));
     }
 
-    fn ends(&mut self, number: u64, done: Done, ctx: &mut Ctx<'_>) {
-        if let Some(doing) = self.doing.remove(&number) {
-            ctx.cancel(doing.limit);
+    fn complete(&mut self, number: u64, done: Done, ctx: &mut Ctx<'_>) {
+        if let Some(operation) = self.operations.remove(&number) {
+            ctx.cancel(operation.timer);
             self.done.push_back((number, done));
         }
     }
 
-    /// `ConnectToCluster`: all masters are asked at once, wherever their names lead by now.
-    fn search(&mut self, ctx: &mut Ctx<'_>) {
-        if self.asked.is_empty() {
-            if NAMES_LIVE <= ctx.now().monotonic.since(self.resolved) {
+    /// `ConnectToCluster`: calls all masters in parallel, resolving their names again if the DNS
+    /// cache has expired.
+    fn find_leader_master(&mut self, ctx: &mut Ctx<'_>) {
+        if self.master_probes.is_empty() {
+            if DNS_CACHE_TTL <= ctx.now().monotonic.since(self.resolved) {
                 self.resolved = ctx.now().monotonic;
-                self.masters.leave_idle(ctx);
+                self.masters.close_idle(ctx);
             }
             for master in self.options.masters.clone() {
-                let (to, patience) = ((master, MASTER_PORT), self.options.timeout);
-                let call = self.masters.call(to, MasterRequest::Connect, patience, ctx);
-                self.asked.insert(call, master);
+                let (to, timeout) = ((master, MASTER_PORT), self.options.timeout);
+                let call = self.masters.call(to, MasterRequest::Connect, timeout, ctx);
+                self.master_probes.insert(call, master);
             }
         }
     }
 
     fn on_master(&mut self, call: u32, ended: Ended<MasterResponse>, ctx: &mut Ctx<'_>) {
-        if let Some(master) = self.asked.remove(&call) {
+        if let Some(master) = self.master_probes.remove(&call) {
             if ended == Ended::Answered(MasterResponse::Leads(true)) {
                 (self.leader, self.searches) = (Some(master), 0);
-                self.asked.clear(); // what the others say does not matter any more
-                let waiting = self.doing.iter().filter(|(_, doing)| doing.waits == Waits::Master);
+                self.master_probes.clear(); // ignore the remaining responses
+                let waiting = self
+                    .operations
+                    .iter()
+                    .filter(|(_, operation)| operation.waiting_for == WaitingFor::Master);
                 for number in waiting.map(|(number, _)| *number).collect::<Vec<_>>() {
-                    self.try_again(number, ctx);
+                    self.attempt(number, ctx);
                 }
-            } else if self.asked.is_empty() {
+            } else if self.master_probes.is_empty() {
                 self.searches += 1;
-                let wait = self.searches + below(ctx.dice(BACK_OFF, self.searches).first(), 5);
+                let wait = self.searches + below(ctx.random(BACK_OFF, self.searches).first(), 5);
                 ctx.arm(SimDuration::from_millis(wait), self.tag(SEARCH, 0));
             }
             return;
         }
-        let mut doing = self.doing.iter_mut();
-        let found = doing.find(|(_, doing)| doing.waits == Waits::Locations(call));
-        let Some((number, doing)) = found else { return };
+        let mut operation = self.operations.iter_mut();
+        let found =
+            operation.find(|(_, operation)| operation.waiting_for == WaitingFor::Locations(call));
+        let Some((number, operation)) = found else { return };
         let number = *number;
         match ended {
             Ended::Answered(MasterResponse::Located(replicas)) => {
-                doing.said_no.clear();
-                doing.is_located = true;
-                let mut lives = self.options.locations_live;
+                operation.followers.clear();
+                operation.is_located = true;
+                let mut ttl = self.options.locations_live;
                 if self.expiry.is_none() {
-                    // Clients were not all started with the run.
-                    lives = uniform(SimDuration::ZERO, lives, ctx.dice(FIRST_EXPIRY, 0).first());
+                    // Stagger the first expiry, since real clients start at different times.
+                    ttl = uniform(SimDuration::ZERO, ttl, ctx.random(FIRST_EXPIRY, 0).first());
                 }
-                self.expiry = Some(ctx.now().monotonic.after(lives));
-                let is_made = !replicas.is_empty();
-                self.tablets.insert(doing.request.tablet(), Locations::of(&replicas));
-                if is_made { self.try_again(number, ctx) } else { self.pause(number, ctx) }
+                self.expiry = Some(ctx.now().monotonic.after(ttl));
+                let exists = !replicas.is_empty();
+                self.tablets.insert(operation.request.tablet(), Locations::new(&replicas));
+                if exists { self.attempt(number, ctx) } else { self.back_off(number, ctx) }
             }
             Ended::Answered(_) | Ended::Broken(_) | Ended::TimedOut => {
                 self.leader = None;
-                self.try_again(number, ctx);
+                self.attempt(number, ctx);
             }
         }
     }
 
     fn on_tserver(&mut self, call: u32, ended: Ended<TabletResponse>, ctx: &mut Ctx<'_>) {
-        let is_it = |doing: &Doing| matches!(doing.waits, Waits::Server(it, _) if it == call);
-        let Some((number, doing)) = self.doing.iter_mut().find(|(_, doing)| is_it(doing)) else {
+        let is_match = |operation: &Operation| matches!(operation.waiting_for, WaitingFor::Server(pending, _) if pending == call);
+        let Some((number, operation)) =
+            self.operations.iter_mut().find(|(_, operation)| is_match(operation))
+        else {
             return;
         };
-        let (number, Waits::Server(_, server)) = (*number, doing.waits) else { return };
-        let tablet = self.tablets.entry(doing.request.tablet()).or_default();
+        let (number, WaitingFor::Server(_, server)) = (*number, operation.waiting_for) else {
+            return;
+        };
+        let tablet = self.tablets.entry(operation.request.tablet()).or_default();
         match ended {
-            Ended::Answered(TabletResponse::NotLeader) => doing.said_no.push(server),
+            Ended::Answered(TabletResponse::NotLeader) => operation.followers.push(server),
             Ended::Answered(TabletResponse::NotFound) => *tablet = Locations::default(),
-            Ended::Answered(response) => return self.ends(number, Done::Answered(response), ctx),
-            Ended::Broken(was_sent) => {
-                doing.may_be_done |= was_sent;
-                tablet.failed(server);
+            Ended::Answered(response) => {
+                return self.complete(number, Done::Answered(response), ctx);
             }
-            Ended::TimedOut => return, // the operation has no time left either
+            Ended::Broken(was_sent) => {
+                operation.maybe_executed |= was_sent;
+                tablet.mark_failed(server);
+            }
+            Ended::TimedOut => return, // the operation's deadline has expired too
         }
-        self.pause(number, ctx);
+        self.back_off(number, ctx);
     }
 
-    fn hear(&mut self, ctx: &mut Ctx<'_>) {
+    fn drain_completions(&mut self, ctx: &mut Ctx<'_>) {
         while let Some((call, ended)) = self.tservers.ended() {
             self.on_tserver(call, ended, ctx);
         }
@@ -280,41 +286,41 @@ impl KuduClient {
         }
     }
 
-    /// What happened to a connection. `false`: it is not its own.
+    /// Handles a connection event. Returns `false` if the connection is not this client's.
     pub fn on_connection(&mut self, conn: Conn, event: ConnEvent, ctx: &mut Ctx<'_>) -> bool {
         let is_own = self.tservers.on_connection(conn, event, ctx)
             || self.masters.on_connection(conn, event, ctx);
-        self.hear(ctx);
+        self.drain_completions(ctx);
         is_own
     }
 
-    /// One of its timers went off.
+    /// Handles one of this client's timers.
     pub fn on_timer(&mut self, tag: Tag, ctx: &mut Ctx<'_>) {
         match tag.kind - self.options.base_kind {
-            LIMIT => {
-                if let Some(doing) = self.doing.get(&tag.arg) {
-                    let mut may_be_done = doing.may_be_done;
-                    if let Waits::Server(_, server) = doing.waits {
-                        may_be_done = true;
-                        let tablet = self.tablets.entry(doing.request.tablet()).or_default();
-                        tablet.failed(server);
+            DEADLINE => {
+                if let Some(operation) = self.operations.get(&tag.arg) {
+                    let mut maybe_executed = operation.maybe_executed;
+                    if let WaitingFor::Server(_, server) = operation.waiting_for {
+                        maybe_executed = true;
+                        let tablet = self.tablets.entry(operation.request.tablet()).or_default();
+                        tablet.mark_failed(server);
                     }
-                    self.ends(tag.arg, Done::TimedOut(may_be_done), ctx);
+                    self.complete(tag.arg, Done::TimedOut(maybe_executed), ctx);
                 }
             }
-            RETRY => self.try_again(tag.arg, ctx),
-            SEARCH => self.search(ctx),
+            RETRY => self.attempt(tag.arg, ctx),
+            SEARCH => self.find_leader_master(ctx),
             _ => {
                 let _is_own = self.tservers.on_timer(tag, ctx) || self.masters.on_timer(tag, ctx);
             }
         }
-        self.hear(ctx);
+        self.drain_completions(ctx);
     }
 
-    /// What its timers are called.
+    /// The display name of one of this client's timers.
     pub fn tag_name(&self, tag: Tag) -> Option<&'static str> {
         match tag.kind.checked_sub(self.options.base_kind)? {
-            LIMIT => Some("operation time-out"),
+            DEADLINE => Some("operation time-out"),
             RETRY => Some("client back-off"),
             SEARCH => Some("search for the leading master"),
             _ => self.tservers.tag_name(tag).or_else(|| self.masters.tag_name(tag)),

@@ -1,19 +1,16 @@
-//! Wire: what Kudu's clients ask tablet servers and masters.
-//!
-//! Here: the few calls that writing and reading a table needs.
-//! Never here: what servers say to each other.
-//! Modelled on: Kudu `tserver_service.proto`, `master.proto`.
+//! The client calls needed to read and write a table, from Kudu's `tserver_service.proto` and
+//! `master.proto`.
 
 use crate::clients::krpc::Service;
 use crate::engine::id::ProcessId;
 use crate::engine::process::Port;
 
-/// The stock port of tablet servers.
+/// The default tablet server port.
 pub const TSERVER_PORT: Port = Port(7050);
-/// The stock port of masters.
+/// The default master port.
 pub const MASTER_PORT: Port = Port(7051);
 
-/// Rows in one answer to a scan.
+/// Rows per scan response.
 pub const PAGE: usize = 1_000;
 
 /// A tablet of the table.
@@ -22,11 +19,9 @@ pub type Tablet = u32;
 /// A row: its key, and a hash of the rest.
 pub type Row = (u64, u64);
 
-/// `TabletServerService`
 #[derive(Clone, Copy, Debug)]
 pub struct TabletServerService;
 
-/// What a tablet server is asked.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum TabletRequest {
     /// `Write`: an upsert.
@@ -36,7 +31,6 @@ pub enum TabletRequest {
 }
 
 impl TabletRequest {
-    /// Of which tablet.
     pub const fn tablet(self) -> Tablet {
         match self {
             TabletRequest::Write(tablet, _) | TabletRequest::Scan(tablet, _) => tablet,
@@ -44,14 +38,14 @@ impl TabletRequest {
     }
 }
 
-/// What it answers.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum TabletResponse {
     /// A majority has the row.
     Written,
-    /// Rows; fewer than a page: there are no more.
+    /// A page of rows. A short page is the last.
     Rows(Vec<Row>),
-    /// `IllegalState`, `Aborted`: it does not lead, or did not for long enough.
+    /// `IllegalState` or `Aborted`: the replica is not the leader, or lost leadership during the
+    /// call.
     NotLeader,
     /// `TABLET_NOT_FOUND`
     NotFound,
@@ -85,21 +79,19 @@ impl Service for TabletServerService {
 #[derive(Clone, Copy, Debug)]
 pub struct MasterService;
 
-/// What a master is asked.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum MasterRequest {
-    /// `ConnectToMaster`: does it lead?
+    /// `ConnectToMaster`: checks for leadership.
     Connect,
-    /// `GetTableLocations`: who has a tablet?
+    /// `GetTableLocations`.
     Locate(Tablet),
 }
 
-/// What it answers.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum MasterResponse {
-    /// Whether it leads, and has read the catalog.
+    /// Whether the master is the leader and has loaded the catalog.
     Leads(bool),
-    /// Each replica, and whether it leads; none: there is no such tablet yet.
+    /// Each replica and whether it is the leader. Empty if the tablet does not exist yet.
     Located(Vec<(ProcessId, bool)>),
     /// `NOT_THE_LEADER`
     NotLeader,
@@ -126,8 +118,8 @@ impl Service for MasterService {
     }
 }
 
-/// Every kind of message on the two.
+/// The message kinds of `TabletServerService`.
 pub const TABLET_KINDS: [&str; 4] = ["negotiate", "Write", "Scan", "response"];
-/// Every kind of message on the two.
+/// The message kinds of `MasterService`.
 pub const MASTER_KINDS: [&str; 4] =
     ["negotiate", "ConnectToMaster", "GetTableLocations", "response"];

@@ -1,10 +1,7 @@
-//! Metastore client: one thread's way to whichever Metastore answers.
+//! The Hive Metastore client: URI selection, connect retries and call retries.
 //!
-//! Here: the order of the addresses, rounds of connects, the one repetition of a call.
-//! Never here: what a call means; a Metastore's own patience with its database.
-//! Modelled on: Hive 4.0.1 `RetryingMetaStoreClient`, `HiveMetaStoreClient.open`,
-//! `promoteRandomMetaStoreURI`.
-//! Left out: resolvers, methods that are never repeated.
+//! Follows Hive 4.0.1 `RetryingMetaStoreClient`, `HiveMetaStoreClient.open` and
+//! `promoteRandomMetaStoreURI`. URI resolver hooks and non-retriable methods are not modelled.
 
 pub mod transactions;
 pub mod wire;
@@ -12,11 +9,11 @@ pub mod wire;
 use std::collections::VecDeque;
 
 use super::resolver::Resolver;
-use super::selector::given_up_after;
+use super::selector::with_timer_slack;
 use crate::engine::ctx::Ctx;
-use crate::engine::dice::{Purpose, below};
 use crate::engine::id::ProcessId;
 use crate::engine::process::{Conn, ConnEvent, Port, Tag, Timer};
+use crate::engine::rng::{Purpose, below};
 use crate::engine::time::{Monotonic, SimDuration};
 use crate::mutation;
 use wire::{HmsMessage, HmsRequest, HmsResponse, ThriftHiveMetastore};
@@ -27,18 +24,18 @@ const CONNECT: u32 = 0;
 const SOCKET: u32 = 1;
 const PAUSE: u32 = 2;
 
-/// What a client is made with.
 #[derive(Clone, Debug)]
 pub struct MetaStoreOptions {
     /// `metastore.thrift.uris`
     pub uris: Vec<(ProcessId, Port)>,
     /// `metastore.thrift.uri.selection`: RANDOM, not SEQUENTIAL.
     pub random: bool,
-    /// `metastore.connect.retries`: rounds over the list.
+    /// `metastore.connect.retries`: passes over the URI list.
     pub connect_retries: u32,
-    /// `metastore.client.connect.retry.delay`: between rounds, and before a call is repeated.
+    /// `metastore.client.connect.retry.delay`: the pause between passes and before a call is
+    /// retried.
     pub retry_delay: SimDuration,
-    /// `metastore.failure.retries`: repetitions of a call.
+    /// `metastore.failure.retries`: retries per call.
     pub failure_retries: u32,
     /// `metastore.client.socket.timeout`
     pub socket_timeout: SimDuration,
@@ -46,44 +43,52 @@ pub struct MetaStoreOptions {
     pub socket_lifetime: SimDuration,
     /// `metastore.client.connection.timeout`
     pub connection_timeout: SimDuration,
-    /// The address is a name: who resolves it, and how long an answer is kept (none: for ever).
+    /// If the URI is a DNS name: the DNS server and the cache TTL (`None` caches forever).
     pub name: Option<(ProcessId, Option<SimDuration>)>,
-    /// The first of [`MetaStoreClient::TIMER_KINDS`] tag kinds that belong to it.
+    /// The first of the `MetaStoreClient::TIMER_KINDS` tag kinds reserved for the client.
     pub base_kind: u32,
 }
 
 /// How a call ended.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Called {
-    /// The reply; none: `TTransportException`.
+pub struct CallResult {
+    /// The reply, or `None` for a `TTransportException`.
     pub reply: Option<HmsResponse>,
-    /// Whether an earlier attempt may have been carried out as well, or the last one.
+    /// Whether an attempt that got no reply may have executed.
     pub maybe_executed: bool,
 }
 
 #[derive(Clone, Copy, Debug)]
 enum Phase {
-    /// Nothing under way.
-    Rests,
-    /// Asking where the n-th address is, in this round.
-    Resolves { at: usize, round: u32 },
-    /// Connecting to it.
-    Connects { conn: Conn, at: usize, round: u32, limit: Timer },
-    /// Between two rounds.
-    PausesInRound(u32),
-    /// The connection is made, and says whose it is.
-    Greets { limit: Timer },
-    /// The call was sent.
-    Calls { limit: Timer },
-    /// Before the call is repeated.
-    PausesBeforeRepeat,
+    Idle,
+    /// Resolving the URI at index `at`.
+    Resolving {
+        at: usize,
+        round: u32,
+    },
+    Connecting {
+        conn: Conn,
+        at: usize,
+        round: u32,
+        timer: Timer,
+    },
+    /// Sleeping before the given pass over the URIs.
+    ConnectBackoff(u32),
+    /// Connected and waiting for the reply to `set_ugi`.
+    SettingUgi {
+        timer: Timer,
+    },
+    Calling {
+        timer: Timer,
+    },
+    RetryBackoff,
 }
 
 /// One `RetryingMetaStoreClient`. It makes one call at a time.
 #[derive(Clone, Debug)]
 pub struct MetaStoreClient {
     options: MetaStoreOptions,
-    /// The addresses in the present order.
+    /// Indices into `uris`, in the order to try them.
     order: Vec<usize>,
     conn: Option<Conn>,
     phase: Phase,
@@ -95,7 +100,7 @@ pub struct MetaStoreClient {
     opened: Option<Monotonic>,
     shuffles: u64,
     resolver: Option<Resolver>,
-    ended: VecDeque<Called>,
+    ended: VecDeque<CallResult>,
 }
 
 impl MetaStoreClient {
@@ -107,10 +112,10 @@ impl MetaStoreClient {
         let tag = Tag::new(options.base_kind + CONNECT);
         MetaStoreClient {
             order: (0..options.uris.len()).collect(),
-            resolver: options.name.map(|(server, keeps)| Resolver::new(server, keeps, tag)),
+            resolver: options.name.map(|(server, ttl)| Resolver::new(server, ttl, tag)),
             options,
             conn: None,
-            phase: Phase::Rests,
+            phase: Phase::Idle,
             call: None,
             number: 0,
             failures: 0,
@@ -121,12 +126,12 @@ impl MetaStoreClient {
         }
     }
 
-    /// How the last call ended.
-    pub fn ended(&mut self) -> Option<Called> {
+    /// Takes the result of a completed call.
+    pub fn ended(&mut self) -> Option<CallResult> {
         self.ended.pop_front()
     }
 
-    /// The next call has a new session, as that of a new client would.
+    /// Closes the connection, so that the next call behaves like a new client's.
     pub fn end_session(&mut self, ctx: &mut Ctx<'_>) {
         self.opened = None;
         if let Some(conn) = self.conn.take() {
@@ -149,21 +154,21 @@ impl MetaStoreClient {
             return self.send(ctx);
         }
         if self.opened.is_some() {
-            return self.fails(ctx); // it writes to a closed socket first
+            return self.on_transport_error(ctx); // the first attempt hits the closed socket
         }
         if self.shuffles == 0 && self.options.random {
             for last in (1..self.order.len()).rev() {
-                let other = self.draw(last as u64 + 1, ctx);
+                let other = self.random_index(last as u64 + 1, ctx);
                 self.order.swap(last, other);
             }
         }
         self.connect(0, 0, ctx);
     }
 
-    fn draw(&mut self, bound: u64, ctx: &Ctx<'_>) -> usize {
+    fn random_index(&mut self, bound: u64, ctx: &Ctx<'_>) -> usize {
         self.shuffles += 1;
         let ordinal = u64::from(self.options.base_kind) << 32 | self.shuffles;
-        usize::try_from(below(ctx.dice(ORDER, ordinal).first(), bound)).expect("an address")
+        usize::try_from(below(ctx.random(ORDER, ordinal).first(), bound)).expect("an address")
     }
 
     const fn tag(&self, kind: u32) -> Tag {
@@ -173,15 +178,15 @@ impl MetaStoreClient {
     fn send(&mut self, ctx: &mut Ctx<'_>) {
         let Some(request) = self.call else { return };
         self.sent = true;
-        self.phase = Phase::Calls { limit: self.ask(request, ctx) };
+        self.phase = Phase::Calling { timer: self.send_request(request, ctx) };
     }
 
-    fn ask(&mut self, request: HmsRequest, ctx: &mut Ctx<'_>) -> Timer {
+    fn send_request(&mut self, request: HmsRequest, ctx: &mut Ctx<'_>) -> Timer {
         self.number += 1;
         if let Some(conn) = self.conn {
             ctx.send::<ThriftHiveMetastore>(conn, HmsMessage::Call(self.number, request));
         }
-        ctx.arm(given_up_after(self.options.socket_timeout), self.tag(SOCKET))
+        ctx.arm(with_timer_slack(self.options.socket_timeout), self.tag(SOCKET))
     }
 
     fn reconnect(&mut self, ctx: &mut Ctx<'_>) {
@@ -189,20 +194,20 @@ impl MetaStoreClient {
             ctx.close(conn);
         }
         if self.options.random && 1 < self.order.len() {
-            let other = 1 + self.draw(self.order.len() as u64 - 1, ctx);
+            let other = 1 + self.random_index(self.order.len() as u64 - 1, ctx);
             self.order.swap(0, other); // `promoteRandomMetaStoreURI`
         }
         self.connect(0, 0, ctx);
     }
 
-    /// `open`: every address, and all of them again after a pause.
+    /// `open`: tries each URI in turn, pausing between passes.
     fn connect(&mut self, at: usize, round: u32, ctx: &mut Ctx<'_>) {
         let Some((process, port)) = self.order.get(at).map(|at| self.options.uris[*at]) else {
             if round + 1 < self.options.connect_retries {
-                self.phase = Phase::PausesInRound(round + 1);
+                self.phase = Phase::ConnectBackoff(round + 1);
                 ctx.arm(self.options.retry_delay, self.tag(PAUSE));
             } else {
-                self.fails(ctx);
+                self.on_transport_error(ctx);
             }
             return;
         };
@@ -210,7 +215,7 @@ impl MetaStoreClient {
             None => process,
             Some(resolver) => match resolver.resolve(ctx) {
                 Some(process) => process,
-                None => return self.phase = Phase::Resolves { at, round },
+                None => return self.phase = Phase::Resolving { at, round },
             },
         };
         self.open((process, port), (at, round), ctx);
@@ -223,18 +228,18 @@ impl MetaStoreClient {
         ctx: &mut Ctx<'_>,
     ) {
         let conn = ctx.connect::<ThriftHiveMetastore>(process, port);
-        let limit = ctx.arm(given_up_after(self.options.connection_timeout), self.tag(CONNECT));
-        self.phase = Phase::Connects { conn, at, round, limit };
+        let timer = ctx.arm(with_timer_slack(self.options.connection_timeout), self.tag(CONNECT));
+        self.phase = Phase::Connecting { conn, at, round, timer };
     }
 
     /// A `TTransportException`: reconnects and calls again, or gives up.
-    fn fails(&mut self, ctx: &mut Ctx<'_>) {
+    fn on_transport_error(&mut self, ctx: &mut Ctx<'_>) {
         if let Some(conn) = self.conn.take() {
             ctx.close(conn);
         }
         if mutation!("hms/no-client-retry", self.failures < self.options.failure_retries, false) {
             self.failures += 1;
-            self.phase = Phase::PausesBeforeRepeat;
+            self.phase = Phase::RetryBackoff;
             ctx.arm(self.options.retry_delay, self.tag(PAUSE));
             return;
         }
@@ -243,14 +248,14 @@ impl MetaStoreClient {
 
     fn end(&mut self, reply: Option<HmsResponse>) {
         let maybe_executed = self.sent && (reply.is_none() || 0 < self.failures);
-        self.phase = Phase::Rests;
+        self.phase = Phase::Idle;
         self.call = None;
-        self.ended.push_back(Called { reply, maybe_executed });
+        self.ended.push_back(CallResult { reply, maybe_executed });
     }
 
-    /// What happened to a connection. False: it is not this client's.
+    /// Handles a connection event. Returns `false` if the connection is not this client's.
     pub fn on_connection(&mut self, conn: Conn, event: ConnEvent, ctx: &mut Ctx<'_>) -> bool {
-        if let Phase::Resolves { at, round } = self.phase
+        if let Phase::Resolving { at, round } = self.phase
             && let Some(resolver) = &mut self.resolver
             && let Some(answer) = resolver.on_connection((conn, event), ctx)
         {
@@ -263,21 +268,22 @@ impl MetaStoreClient {
             }
             return true;
         }
-        if let Phase::Connects { conn: new, at, round, limit } = self.phase
+        if let Phase::Connecting { conn: new, at, round, timer } = self.phase
             && new == conn
         {
             match event {
                 ConnEvent::Connected => {
-                    ctx.cancel(limit);
+                    ctx.cancel(timer);
                     (self.conn, self.opened) = (Some(conn), Some(ctx.now().monotonic));
-                    self.phase = Phase::Greets { limit: self.ask(HmsRequest::SetUgi, ctx) };
+                    self.phase =
+                        Phase::SettingUgi { timer: self.send_request(HmsRequest::SetUgi, ctx) };
                 }
                 ConnEvent::Refused
                 | ConnEvent::Unreachable
                 | ConnEvent::TimedOut
                 | ConnEvent::Reset
                 | ConnEvent::Closed => {
-                    ctx.cancel(limit);
+                    ctx.cancel(timer);
                     self.connect(at + 1, round, ctx);
                 }
                 ConnEvent::Accepted { .. } | ConnEvent::Message(_) | ConnEvent::Drained => {}
@@ -291,24 +297,25 @@ impl MetaStoreClient {
             ConnEvent::Message(slot) => {
                 let message = ctx.take::<ThriftHiveMetastore>(slot);
                 match (message, self.phase) {
-                    (HmsMessage::Reply(number, _), Phase::Greets { limit })
+                    (HmsMessage::Reply(number, _), Phase::SettingUgi { timer })
                         if number == self.number =>
                     {
-                        ctx.cancel(limit);
+                        ctx.cancel(timer);
                         self.send(ctx);
                     }
-                    (HmsMessage::Reply(number, reply), Phase::Calls { limit })
+                    (HmsMessage::Reply(number, reply), Phase::Calling { timer })
                         if number == self.number =>
                     {
-                        ctx.cancel(limit);
+                        ctx.cancel(timer);
                         self.end(Some(reply));
                     }
-                    // `BAD_SEQUENCE_ID`: of a call that was given up. What follows is garbage.
+                    // `BAD_SEQUENCE_ID`: a late reply to an abandoned call has desynchronised the
+                    // stream.
                     (_, phase) => {
                         self.conn = None;
                         ctx.close(conn);
-                        if let Phase::Calls { limit } = phase {
-                            ctx.cancel(limit);
+                        if let Phase::Calling { timer } = phase {
+                            ctx.cancel(timer);
                             self.end(None);
                         }
                     }
@@ -320,9 +327,9 @@ impl MetaStoreClient {
             | ConnEvent::Refused
             | ConnEvent::Unreachable => {
                 self.conn = None;
-                if let Phase::Calls { limit } | Phase::Greets { limit } = self.phase {
-                    ctx.cancel(limit);
-                    self.fails(ctx);
+                if let Phase::Calling { timer } | Phase::SettingUgi { timer } = self.phase {
+                    ctx.cancel(timer);
+                    self.on_transport_error(ctx);
                 }
             }
             ConnEvent::Connected | ConnEvent::Accepted { .. } | ConnEvent::Drained => {}
@@ -330,21 +337,21 @@ impl MetaStoreClient {
         true
     }
 
-    /// A timer went off. False: it is not this client's.
+    /// Handles a timer. Returns `false` if it is not this client's.
     pub fn on_timer(&mut self, tag: Tag, ctx: &mut Ctx<'_>) -> bool {
         let Some(kind) = tag.kind.checked_sub(self.options.base_kind) else { return false };
         match (kind, self.phase) {
-            (CONNECT, Phase::Connects { conn, at, round, .. }) => {
+            (CONNECT, Phase::Connecting { conn, at, round, .. }) => {
                 ctx.abort(conn);
                 self.connect(at + 1, round, ctx);
             }
-            (CONNECT, Phase::Resolves { at, round }) => {
+            (CONNECT, Phase::Resolving { at, round }) => {
                 if self.resolver.as_mut().is_none_or(|resolver| resolver.on_timer(ctx)) {
                     self.connect(at + 1, round, ctx);
                 }
             }
             // `RetryingMetaStoreClient` closes a socket only to repeat a call.
-            (SOCKET, Phase::Calls { .. })
+            (SOCKET, Phase::Calling { .. })
                 if mutation!(
                     "hms/close-on-last-timeout",
                     self.options.failure_retries <= self.failures,
@@ -353,15 +360,17 @@ impl MetaStoreClient {
             {
                 self.end(None);
             }
-            (SOCKET, Phase::Calls { .. } | Phase::Greets { .. }) => self.fails(ctx),
-            (PAUSE, Phase::PausesInRound(round)) => self.connect(0, round, ctx),
-            (PAUSE, Phase::PausesBeforeRepeat) => self.reconnect(ctx),
+            (SOCKET, Phase::Calling { .. } | Phase::SettingUgi { .. }) => {
+                self.on_transport_error(ctx)
+            }
+            (PAUSE, Phase::ConnectBackoff(round)) => self.connect(0, round, ctx),
+            (PAUSE, Phase::RetryBackoff) => self.reconnect(ctx),
             _ => return kind < MetaStoreClient::TIMER_KINDS,
         }
         true
     }
 
-    /// What its timers are called.
+    /// The display name of one of this client's timers.
     pub const fn tag_name(&self, tag: Tag) -> Option<&'static str> {
         match tag.kind.checked_sub(self.options.base_kind) {
             Some(CONNECT) => Some("metastore client connect time-out"),

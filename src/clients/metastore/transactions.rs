@@ -1,18 +1,16 @@
-//! Transactions: how a statement of Hive has a table to itself, by way of the Metastore.
+//! Client side of Hive transactions: open, lock a table, send heartbeats, then commit or roll back.
 //!
-//! Here: opening, waiting for the lock, heartbeats beside the statement, its end.
-//! Never here: what a statement does meanwhile; who takes away what is silent.
-//! Modelled on: Hive 4.0.1 `DbTxnManager`, `DbLockManager`, `HeartbeaterThread`.
-//! Left out: several statements in a transaction, `hive.txn.heartbeat.threadpool.size`.
+//! Follows Hive 4.0.1 `DbTxnManager`, `DbLockManager` and `HeartbeaterThread`. Multi-statement
+//! transactions and `hive.txn.heartbeat.threadpool.size` are not modelled.
 
 use std::collections::VecDeque;
 
 use super::wire::{HmsRequest, HmsResponse, TableName, TxnRequest};
-use super::{Called, MetaStoreClient, MetaStoreOptions};
+use super::{CallResult, MetaStoreClient, MetaStoreOptions};
 use crate::engine::ctx::Ctx;
-use crate::engine::dice::Purpose;
 use crate::engine::distributions::uniform;
 use crate::engine::process::{Conn, ConnEvent, Tag, Timer};
+use crate::engine::rng::Purpose;
 use crate::engine::time::SimDuration;
 use crate::mutation;
 
@@ -23,17 +21,16 @@ const PAUSE: u32 = 1;
 const CALLS: u32 = 2;
 const HEARTBEATS: u32 = CALLS + MetaStoreClient::TIMER_KINDS;
 
-/// `DbLockManager.backoff`: slept before a lock is looked at again; twice as much each time.
+/// `DbLockManager.backoff`: the initial sleep between lock checks. It doubles each time.
 const BACKOFF: SimDuration = SimDuration::from_millis(100);
-/// And no less than this at last, whatever `metastore.lock.sleep.between.retries` says.
+/// The lowest backoff cap, whatever `metastore.lock.sleep.between.retries` is.
 const BACKOFF_MAX_MIN: SimDuration = SimDuration::from_secs(15);
 
-/// What a transaction manager is made with.
 #[derive(Clone, Debug)]
 pub struct TxnOptions {
-    /// Its two clients'; their `base_kind` is the first of [`TxnManager::TIMER_KINDS`] tag kinds.
+    /// Options for both clients. `base_kind` is the first of `TxnManager::TIMER_KINDS` tag kinds.
     pub metastore: MetaStoreOptions,
-    /// `metastore.txn.timeout`: a heartbeat each half of it.
+    /// `metastore.txn.timeout`. The heartbeat interval is half of it.
     pub timeout: SimDuration,
     /// `metastore.lock.numretries`
     pub lock_retries: u32,
@@ -41,34 +38,33 @@ pub struct TxnOptions {
     pub lock_pause: SimDuration,
 }
 
-/// What the statement hears.
+/// A notification to the running statement.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Told {
-    /// The table is its own.
+pub enum TxnEvent {
+    /// The table lock was acquired.
     Locked,
-    /// What it did is there.
     Committed,
-    /// What it did is not there, unless the commit alone was not heard of.
+    /// The transaction failed, or its outcome is unknown.
     Failed {
-        /// The answer to the commit was lost.
+        /// The commit response was lost.
         maybe_committed: bool,
     },
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Phase {
-    Rests,
-    Opens(TableName),
-    Locks,
-    /// Before it looks at its lock again; how long, and how often it has.
-    Sleeps(u64, SimDuration, u32),
-    Looks(SimDuration, u32),
-    Holds,
-    Commits,
-    RollsBack,
+    Idle,
+    Opening(TableName),
+    Locking,
+    /// Backing off: the lock id, the current sleep and the attempt count.
+    Sleeping(u64, SimDuration, u32),
+    CheckingLock(SimDuration, u32),
+    Locked,
+    Committing,
+    RollingBack,
 }
 
-/// One session's, for one transaction at a time.
+/// A session's transaction manager. It runs one transaction at a time.
 #[derive(Clone, Debug)]
 pub struct TxnManager {
     options: TxnOptions,
@@ -77,21 +73,19 @@ pub struct TxnManager {
     phase: Phase,
     /// The open transaction; 0: none.
     txn: u64,
-    /// The next heartbeat.
-    beat: Option<Timer>,
-    /// Whose heartbeat is under way.
-    beats: Option<u64>,
-    /// A heartbeat failed: the statement ends as soon as somebody looks.
+    heartbeat_timer: Option<Timer>,
+    /// The transaction whose heartbeat is in flight.
+    heartbeat_txn: Option<u64>,
+    /// A heartbeat failed, so the statement rolls back at its next check.
     is_lost: bool,
     opened: u64,
-    told: VecDeque<Told>,
+    events: VecDeque<TxnEvent>,
 }
 
 impl TxnManager {
     /// Tag kinds that belong to one manager.
     pub const TIMER_KINDS: u32 = HEARTBEATS + MetaStoreClient::TIMER_KINDS;
 
-    /// A manager that has opened nothing yet.
     pub fn new(options: TxnOptions) -> TxnManager {
         let client = |kind| {
             let base_kind = options.metastore.base_kind + kind;
@@ -101,155 +95,159 @@ impl TxnManager {
             calls: client(CALLS),
             heartbeats: client(HEARTBEATS),
             options,
-            phase: Phase::Rests,
+            phase: Phase::Idle,
             txn: 0,
-            beat: None,
-            beats: None,
+            heartbeat_timer: None,
+            heartbeat_txn: None,
             is_lost: false,
             opened: 0,
-            told: VecDeque::new(),
+            events: VecDeque::new(),
         }
     }
 
-    /// What the statement has not heard yet.
-    pub fn told(&mut self) -> Option<Told> {
-        self.told.pop_front()
+    /// Pops the next notification.
+    pub fn next_event(&mut self) -> Option<TxnEvent> {
+        self.events.pop_front()
     }
 
-    fn ask(&mut self, phase: Phase, request: TxnRequest, ctx: &mut Ctx<'_>) {
+    fn call(&mut self, phase: Phase, request: TxnRequest, ctx: &mut Ctx<'_>) {
         self.phase = phase;
         self.calls.call(HmsRequest::Txn(request), ctx);
     }
 
     /// Opens a transaction and locks a table.
     pub fn begin(&mut self, table: TableName, ctx: &mut Ctx<'_>) {
-        self.ask(Phase::Opens(table), TxnRequest::Open, ctx);
-        self.go_on(ctx);
+        self.call(Phase::Opening(table), TxnRequest::Open, ctx);
+        self.drain_completions(ctx);
     }
 
-    /// The statement has done its work.
+    /// Stops heartbeats and commits the transaction.
     pub fn commit(&mut self, ctx: &mut Ctx<'_>) {
         self.stop_heartbeat(ctx);
-        self.ask(Phase::Commits, TxnRequest::Commit(self.txn), ctx);
-        self.go_on(ctx);
+        self.call(Phase::Committing, TxnRequest::Commit(self.txn), ctx);
+        self.drain_completions(ctx);
     }
 
     fn interval(&self) -> SimDuration {
         self.options.timeout.scaled(1, 2)
     }
 
-    fn arm_heartbeat(&mut self, span: SimDuration, ctx: &mut Ctx<'_>) {
-        self.beat = Some(ctx.arm(span, Tag::new(self.options.metastore.base_kind + HEARTBEAT)));
+    fn arm_heartbeat(&mut self, delay: SimDuration, ctx: &mut Ctx<'_>) {
+        self.heartbeat_timer =
+            Some(ctx.arm(delay, Tag::new(self.options.metastore.base_kind + HEARTBEAT)));
     }
 
     fn stop_heartbeat(&mut self, ctx: &mut Ctx<'_>) {
-        if let Some(beat) = self.beat.take() {
-            ctx.cancel(beat);
+        if let Some(heartbeat_timer) = self.heartbeat_timer.take() {
+            ctx.cancel(heartbeat_timer);
         }
     }
 
-    /// `rollbackTxn`; nobody minds if that fails.
+    /// `rollbackTxn`. Its failure is ignored.
     fn roll_back(&mut self, ctx: &mut Ctx<'_>) {
         self.stop_heartbeat(ctx);
-        self.ask(Phase::RollsBack, TxnRequest::Abort(self.txn), ctx);
+        self.call(Phase::RollingBack, TxnRequest::Abort(self.txn), ctx);
     }
 
-    fn ends(&mut self, told: Told) {
-        (self.phase, self.txn, self.is_lost) = (Phase::Rests, 0, false);
-        self.told.push_back(told);
+    fn finish(&mut self, event: TxnEvent) {
+        (self.phase, self.txn, self.is_lost) = (Phase::Idle, 0, false);
+        self.events.push_back(event);
     }
 
-    fn on_called(&mut self, Called { reply, maybe_executed }: Called, ctx: &mut Ctx<'_>) {
+    fn on_result(&mut self, CallResult { reply, maybe_executed }: CallResult, ctx: &mut Ctx<'_>) {
         match (self.phase, reply) {
-            (Phase::Opens(table), Some(HmsResponse::Txn(txn))) => {
+            (Phase::Opening(table), Some(HmsResponse::Txn(txn))) => {
                 (self.txn, self.opened) = (txn, self.opened + 1);
                 let ordinal = u64::from(self.options.metastore.base_kind) << 32 | self.opened;
-                let word = ctx.dice(FIRST_HEARTBEAT, ordinal).first();
+                let word = ctx.random(FIRST_HEARTBEAT, ordinal).first();
                 let first = uniform(SimDuration::ZERO, self.interval().scaled(3, 4), word);
                 self.arm_heartbeat(first, ctx);
-                self.ask(Phase::Locks, TxnRequest::Lock(table, txn), ctx);
+                self.call(Phase::Locking, TxnRequest::Lock(table, txn), ctx);
             }
-            (Phase::Opens(_), _) => self.ends(Told::Failed { maybe_committed: false }),
-            (Phase::Locks | Phase::Looks(..), Some(HmsResponse::Lock(_, true))) => {
-                self.phase = Phase::Holds;
+            (Phase::Opening(_), _) => self.finish(TxnEvent::Failed { maybe_committed: false }),
+            (Phase::Locking | Phase::CheckingLock(..), Some(HmsResponse::Lock(_, true))) => {
+                self.phase = Phase::Locked;
                 if self.is_lost {
                     return self.roll_back(ctx);
                 }
-                self.told.push_back(Told::Locked);
+                self.events.push_back(TxnEvent::Locked);
             }
-            (Phase::Locks, Some(HmsResponse::Lock(lock, _))) => {
+            (Phase::Locking, Some(HmsResponse::Lock(lock, _))) => {
                 mutation!("hms/no-lock-wait", self.sleep(lock, (BACKOFF, 1), ctx), {
-                    self.phase = Phase::Holds;
-                    self.told.push_back(Told::Locked)
+                    self.phase = Phase::Locked;
+                    self.events.push_back(TxnEvent::Locked)
                 });
             }
-            (Phase::Looks(slept, times), Some(HmsResponse::Lock(lock, _)))
+            (Phase::CheckingLock(slept, times), Some(HmsResponse::Lock(lock, _)))
                 if times < self.options.lock_retries =>
             {
                 let longest = self.options.lock_pause.max(BACKOFF_MAX_MIN);
                 self.sleep(lock, (slept.times(2).min(longest), times + 1), ctx);
             }
-            (Phase::Locks | Phase::Looks(..), _) => self.roll_back(ctx),
-            (Phase::Commits, Some(HmsResponse::Done)) => self.ends(Told::Committed),
-            (Phase::Commits, Some(HmsResponse::TxnAborted)) => {
-                self.ends(Told::Failed { maybe_committed: false });
+            (Phase::Locking | Phase::CheckingLock(..), _) => self.roll_back(ctx),
+            (Phase::Committing, Some(HmsResponse::Done)) => self.finish(TxnEvent::Committed),
+            (Phase::Committing, Some(HmsResponse::TxnAborted)) => {
+                self.finish(TxnEvent::Failed { maybe_committed: false });
             }
-            // Nobody rolls it back: the table is locked until heartbeats are missed.
-            (Phase::Commits, _) => self.ends(Told::Failed { maybe_committed: maybe_executed }),
-            (Phase::RollsBack, _) => self.ends(Told::Failed { maybe_committed: false }),
-            (Phase::Rests | Phase::Sleeps(..) | Phase::Holds, _) => {}
+            // No rollback follows, so the table stays locked until the transaction times out.
+            (Phase::Committing, _) => {
+                self.finish(TxnEvent::Failed { maybe_committed: maybe_executed })
+            }
+            (Phase::RollingBack, _) => self.finish(TxnEvent::Failed { maybe_committed: false }),
+            (Phase::Idle | Phase::Sleeping(..) | Phase::Locked, _) => {}
         }
     }
 
-    fn sleep(&mut self, lock: u64, (span, times): (SimDuration, u32), ctx: &mut Ctx<'_>) {
-        self.phase = Phase::Sleeps(lock, span, times);
-        ctx.arm(span, Tag::new(self.options.metastore.base_kind + PAUSE));
+    fn sleep(&mut self, lock: u64, (delay, times): (SimDuration, u32), ctx: &mut Ctx<'_>) {
+        self.phase = Phase::Sleeping(lock, delay, times);
+        ctx.arm(delay, Tag::new(self.options.metastore.base_kind + PAUSE));
     }
 
-    /// What happened to a connection. False: it is not this manager's.
+    /// Handles a connection event. Returns `false` if the connection is not this manager's.
     pub fn on_connection(&mut self, conn: Conn, event: ConnEvent, ctx: &mut Ctx<'_>) -> bool {
         let is_mine = self.calls.on_connection(conn, event, ctx)
             || self.heartbeats.on_connection(conn, event, ctx);
-        self.go_on(ctx);
+        self.drain_completions(ctx);
         is_mine
     }
 
-    /// A timer went off. False: it is not this manager's.
+    /// Handles a timer. Returns `false` if it is not this manager's.
     pub fn on_timer(&mut self, tag: Tag, ctx: &mut Ctx<'_>) -> bool {
         let is_mine = match (tag.kind.checked_sub(self.options.metastore.base_kind), self.phase) {
             (Some(HEARTBEAT), _) => {
                 self.arm_heartbeat(self.interval(), ctx);
-                if self.beats.is_none() {
-                    self.beats = Some(self.txn);
+                if self.heartbeat_txn.is_none() {
+                    self.heartbeat_txn = Some(self.txn);
                     let heartbeat = TxnRequest::Heartbeat(self.txn, 0);
                     self.heartbeats.call(HmsRequest::Txn(heartbeat), ctx);
                 }
                 true
             }
-            (Some(PAUSE), Phase::Sleeps(lock, slept, times)) => {
-                self.ask(Phase::Looks(slept, times), TxnRequest::CheckLock(lock), ctx);
+            (Some(PAUSE), Phase::Sleeping(lock, slept, times)) => {
+                self.call(Phase::CheckingLock(slept, times), TxnRequest::CheckLock(lock), ctx);
                 true
             }
             (_, _) => self.calls.on_timer(tag, ctx) || self.heartbeats.on_timer(tag, ctx),
         };
-        self.go_on(ctx);
+        self.drain_completions(ctx);
         is_mine
     }
 
-    fn go_on(&mut self, ctx: &mut Ctx<'_>) {
-        while let Some(called) = self.heartbeats.ended() {
-            let is_of_this = self.beats.take() == Some(self.txn) && self.beat.is_some();
-            self.is_lost |= is_of_this && called.reply != Some(HmsResponse::Done);
+    fn drain_completions(&mut self, ctx: &mut Ctx<'_>) {
+        while let Some(result) = self.heartbeats.ended() {
+            let is_current =
+                self.heartbeat_txn.take() == Some(self.txn) && self.heartbeat_timer.is_some();
+            self.is_lost |= is_current && result.reply != Some(HmsResponse::Done);
         }
-        if self.is_lost && self.phase == Phase::Holds {
+        if self.is_lost && self.phase == Phase::Locked {
             self.roll_back(ctx);
         }
-        while let Some(called) = self.calls.ended() {
-            self.on_called(called, ctx);
+        while let Some(result) = self.calls.ended() {
+            self.on_result(result, ctx);
         }
     }
 
-    /// What its timers are called.
+    /// The display name of one of this manager's timers.
     pub fn tag_name(&self, tag: Tag) -> Option<&'static str> {
         match tag.kind.checked_sub(self.options.metastore.base_kind) {
             Some(HEARTBEAT) => Some("transaction heartbeat"),

@@ -1,61 +1,52 @@
-//! Wire: what a Metastore and its clients say to each other.
-//!
-//! Here: the few calls that a statement needs, and how they end.
-//! Never here: connections, repeated calls.
-//! Modelled on: `hive_metastore.thrift`: `create_table`, `alter_table`, `get_table`, `get_tables`,
-//! `get_next_notification`, `open_txns`, `lock`, `check_lock`, `heartbeat`, `commit_txn`,
-//! `abort_txn`.
+//! The Metastore calls that statements need, from `hive_metastore.thrift`.
 
 use crate::engine::id::HostId;
-use crate::engine::process::{Interface, Turn};
+use crate::engine::process::{Interface, RpcRole};
 use crate::engine::time::SimDuration;
 
-/// A table, by its database and its number there.
+/// Identifies a table by database id and table id.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct TableName {
-    /// Its database.
     pub database: u32,
-    /// Its own name.
     pub table: u32,
 }
 
 impl TableName {
-    /// Tables of this database and of all above were there before a run, each with a definition of
-    /// zero, and have a row once somebody changes them.
-    pub const STOCK: u32 = u32::MAX - 2;
-    /// What an audit says of a partition without its file, or a file without its partition, in
-    /// place of what it holds.
-    pub const HALF: u64 = 0;
+    /// Databases with this id or higher hold pre-existing tables. Each has definition 0 and gets a
+    /// row only when changed.
+    pub const PREEXISTING: u32 = u32::MAX - 2;
+    /// The content that an audit reports for a partition without its file, or a file without its
+    /// partition.
+    pub const PARTIAL: u64 = 0;
 }
 
-/// What is asked.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum HmsRequest {
-    /// `set_ugi`: who speaks; the first call on each connection.
+    /// `set_ugi`: identifies the user. It is the first call on each connection.
     SetUgi,
     /// `create_table`; its definition is a hash.
     CreateTable(TableName, u64),
-    /// `add_partitions` with `ifNotExists`, as Impala calls it; a partition is kept as a table is.
+    /// `add_partitions` with `ifNotExists`, as Impala calls it. Partitions are stored like tables.
     AddPartition(TableName, u64),
-    /// `alter_table`: another definition.
+    /// `alter_table`, with the new definition's hash.
     AlterTable(TableName, u64),
     /// `get_table`
     GetTable(TableName),
     /// `get_tables`: a page of a database's tables, from this one on.
     GetTables(TableName),
-    /// The same for all databases, one after the other.
+    /// Like `GetTables`, continuing through all databases.
     GetAllTables(TableName),
     /// `get_current_notificationEventId`
     GetEventId,
-    /// `get_next_notification`: a page of the events with greater numbers.
+    /// `get_next_notification`: a page of events with higher ids.
     GetEvents(u64),
     /// A call about Hive's own transactions and locks.
     Txn(TxnRequest),
 }
 
 impl HmsRequest {
-    /// The table or partition that it makes.
-    pub const fn makes(self) -> Option<TableName> {
+    /// The table or partition that the request creates.
+    pub const fn created_table(self) -> Option<TableName> {
         if let HmsRequest::CreateTable(name, _) | HmsRequest::AddPartition(name, _) = self {
             return Some(name);
         }
@@ -63,60 +54,57 @@ impl HmsRequest {
     }
 }
 
-/// What is asked about Hive's own transactions and locks.
+/// A request about Hive transactions and locks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum TxnRequest {
-    /// `open_txns`: one of them.
+    /// `open_txns` for one transaction.
     Open,
-    /// `lock`: an exclusive one on a table, for a transaction; 0: for none.
+    /// `lock`: an exclusive table lock for a transaction, or for none if the id is 0.
     Lock(TableName, u64),
-    /// `check_lock`: whether its turn has come.
+    /// `check_lock`: polls whether a lock is acquired.
     CheckLock(u64),
-    /// `heartbeat`: of a transaction; if that is 0, of a lock that belongs to none.
+    /// `heartbeat` with transaction and lock ids. The lock id applies if the transaction id is 0.
     Heartbeat(u64, u64),
     /// `commit_txn`
     Commit(u64),
     /// `abort_txn`
     Abort(u64),
-    /// `TxnStore.performTimeOuts`, which a Metastore asks of itself alone: whoever has not been
-    /// heard of for so long loses what it has.
+    /// `TxnStore.performTimeOuts`, internal to the Metastore: expires transactions and locks
+    /// without a heartbeat for this long.
     PerformTimeOuts(SimDuration),
-    /// About the queue of compactions.
     Compaction(CompactionRequest),
 }
 
-/// What is asked about the queue of compactions.
+/// A request about the compaction queue.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum CompactionRequest {
     /// `find_next_compact2`, by a worker on this host.
     FindNext(HostId),
     /// `mark_compacted`
     MarkCompacted(u32),
-    /// A round of the `Initiator`, which a Metastore asks of itself alone; who has been at work for
-    /// so long loses it.
+    /// An `Initiator` cycle, internal to the Metastore. Revokes compactions that have run for this
+    /// long.
     Initiate(SimDuration),
-    /// `revokeFromLocalWorkers`, likewise: what workers of this host have is anybody's again.
+    /// `revokeFromLocalWorkers`, internal to the Metastore: requeues this host's compactions.
     Revoke(HostId),
 }
 
-/// How it ended.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum HmsResponse {
-    /// Done.
     Done,
     /// The table's definition.
     Table(u64),
     /// Tables with their definitions; whether there are more.
     Tables(Vec<(TableName, u64)>, bool),
-    /// The number of the last event.
+    /// The id of the latest event.
     EventId(u64),
-    /// Numbers of events, and the tables that were made or changed; whether there are more.
+    /// Event ids with the tables created or changed, and whether more follow.
     Events(Vec<(u64, TableName)>, bool),
-    /// The number of a transaction.
+    /// A transaction id.
     Txn(u64),
-    /// The number of a lock, and whether it is acquired; else it waits.
+    /// A lock id and whether it is acquired rather than waiting.
     Lock(u64, bool),
-    /// The number of a compaction, which is the caller's now.
+    /// The id of the compaction assigned to the caller.
     Compaction(u32),
     /// `NoSuchTxnException`
     NoSuchTxn,
@@ -128,9 +116,9 @@ pub enum HmsResponse {
     AlreadyExists,
     /// `NoSuchObjectException`
     NoSuchObject,
-    /// `InvalidObjectException`: its database is not there, or could not be looked at.
+    /// `InvalidObjectException`: the table's database does not exist or could not be read.
     InvalidObject,
-    /// `MetaException`: the database failed, and all repetitions did.
+    /// `MetaException`: the backing database failed on every retry.
     MetaException,
 }
 
@@ -141,12 +129,10 @@ pub const PAGE: u32 = 1_000;
 #[derive(Clone, Copy, Debug)]
 pub struct ThriftHiveMetastore;
 
-/// A message.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum HmsMessage {
     /// A call, by its sequence number.
     Call(u32, HmsRequest),
-    /// Its reply.
     Reply(u32, HmsResponse),
 }
 
@@ -206,10 +192,10 @@ impl Interface for ThriftHiveMetastore {
         }
     }
 
-    fn turn(message: &HmsMessage) -> Option<Turn> {
+    fn turn(message: &HmsMessage) -> Option<RpcRole> {
         Some(match message {
-            HmsMessage::Call(number, _) => Turn::Asks(*number),
-            HmsMessage::Reply(number, _) => Turn::Answers(*number),
+            HmsMessage::Call(number, _) => RpcRole::Asks(*number),
+            HmsMessage::Reply(number, _) => RpcRole::Answers(*number),
         })
     }
 }

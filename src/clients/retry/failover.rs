@@ -1,11 +1,7 @@
-//! Failover on network exceptions: the policy of every HDFS client.
-//!
-//! Here: the order of the checks, the back-off, and the counters of a call.
-//! Never here: which server comes next (`proxies`); a draw (the caller hands in its word).
-//! Modelled on: Hadoop `RetryPolicies.FailoverOnNetworkExceptionRetry`.
+//! The retry policy of HDFS clients: Hadoop `RetryPolicies.FailoverOnNetworkExceptionRetry`.
 
 use crate::clients::hadoop_ipc::{LocalFailure, RemoteException};
-use crate::engine::dice::below;
+use crate::engine::rng::below;
 use crate::engine::time::SimDuration;
 use crate::mutation;
 
@@ -16,47 +12,40 @@ pub enum MethodClass {
     Idempotent,
     /// `@AtMostOnce`: the server's retry cache answers the second one.
     AtMostOnce,
-    /// Neither: a call whose fate is unknown is not repeated.
+    /// Not annotated: a call with an unknown outcome is not retried.
     Neither,
 }
 
 /// How an attempt failed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Failure {
-    /// In the library.
+    /// A client-side or transport error.
     Local(LocalFailure),
-    /// At the server.
+    /// An exception from the server.
     Remote(RemoteException),
 }
 
-/// What to do. In upstream's order of strength: of several, the strongest counts.
+/// A retry decision. Ordered as upstream: the greatest of several wins.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum RetryAction {
     /// The caller gets the failure.
     Fail,
-    /// Again at the same server.
-    Retry {
-        /// Sleep before it.
-        delay: SimDuration,
-    },
-    /// Again at the next server.
-    FailoverAndRetry {
-        /// Sleep before it.
-        delay: SimDuration,
-    },
+    /// Retry on the same server after `delay`.
+    Retry { delay: SimDuration },
+    /// Retry on the next server after `delay`.
+    FailoverAndRetry { delay: SimDuration },
 }
 
-/// What a call has been through.
+/// A call's retry counts.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct CallCounters {
-    /// Repeats of any kind.
+    /// All retries, including failovers.
     pub retries: u32,
-    /// Those of them that failed over.
     pub failovers: u32,
 }
 
 impl CallCounters {
-    /// The counters after a repeat.
+    /// Returns the counters after `action`.
     #[must_use]
     pub const fn after(self, action: RetryAction) -> CallCounters {
         match action {
@@ -74,16 +63,16 @@ impl CallCounters {
 pub struct FailoverOnNetworkException {
     /// Failovers after which a call fails.
     pub max_failovers: u32,
-    /// Repeats without failover after which a call fails.
+    /// The limit on retries without failover.
     pub max_retries: u32,
-    /// First step of the back-off.
+    /// The base of the exponential backoff.
     pub delay: SimDuration,
-    /// Longest step of the back-off.
+    /// The backoff cap, before jitter.
     pub max_delay: SimDuration,
 }
 
 impl FailoverOnNetworkException {
-    /// All checks, in the original's order. `word` decides the length of a back-off.
+    /// Applies upstream's checks in order. The random `word` sets the backoff jitter.
     pub fn decide(
         &self,
         failure: Failure,
@@ -126,8 +115,8 @@ impl FailoverOnNetworkException {
         }
     }
 
-    /// Several servers failed at once (`MultiException`): the strongest action and the longest
-    /// delay of its kind of all.
+    /// Combines the failures of several servers (`MultiException`): the greatest action, with the
+    /// longest delay.
     pub fn decide_many(
         &self,
         failures: &[Failure],
@@ -161,7 +150,8 @@ pub fn back_off(base: SimDuration, times: u32, cap: SimDuration, word: u64) -> S
     if times == 0 {
         return SimDuration::ZERO;
     }
-    // Java's long overflows, by stock from the 55th failover on, and what is negative is not slept.
+    // With default settings Java's `long` overflows from the 55th failover, and a negative delay is
+    // skipped.
     let doubled = u64::try_from(base.as_millis().wrapping_shl(times).cast_signed()).unwrap_or(0);
     let step = SimDuration::from_millis(doubled.min(cap.as_millis()));
     if mutation!("hdfs-client/no-failover-backoff", step.is_zero(), true) {
@@ -175,7 +165,7 @@ pub fn back_off(base: SimDuration, times: u32, cap: SimDuration, word: u64) -> S
 mod tests {
     use super::*;
 
-    const STOCK: FailoverOnNetworkException = FailoverOnNetworkException {
+    const DEFAULT_POLICY: FailoverOnNetworkException = FailoverOnNetworkException {
         max_failovers: 15,
         max_retries: 10,
         delay: SimDuration::from_millis(500),
@@ -200,9 +190,9 @@ mod tests {
         SimDuration::from_millis(delay)
     }
 
-    /// hdfs-ha.md, 14.6, row by row: F(ail), R(etry), O(ver); then the step of the back-off.
+    /// Each row is F(ail), R(etry) or fail O(ver), and the backoff.
     #[test]
-    fn the_table_of_the_reference() {
+    fn retry_action_per_failure_matches_upstream() {
         let counters = CallCounters { retries: 3, failovers: 1 };
         let by_failovers = Some(ms(1_000)); // d(1)
         let by_retries = Some(ms(4_000)); // d(3)
@@ -220,7 +210,7 @@ mod tests {
             ('F', None),
         ];
         for (failure, (kind, step)) in ALL.into_iter().zip(expected) {
-            let action = STOCK.decide(failure, counters, MethodClass::AtMostOnce, MIDDLE);
+            let action = DEFAULT_POLICY.decide(failure, counters, MethodClass::AtMostOnce, MIDDLE);
             let found = match action {
                 RetryAction::Fail => ('F', None),
                 RetryAction::Retry { delay } => ('R', Some(delay)),
@@ -231,44 +221,57 @@ mod tests {
     }
 
     #[test]
-    fn a_call_of_unknown_fate_is_repeated_only_where_that_is_harmless() {
+    fn retries_unknown_outcome_only_if_safe() {
         let counters = CallCounters::default();
         for failure in ALL {
-            let once = STOCK.decide(failure, counters, MethodClass::Neither, MIDDLE);
+            let once = DEFAULT_POLICY.decide(failure, counters, MethodClass::Neither, MIDDLE);
             let unknown = match failure {
                 Failure::Local(local) => !local.not_sent() && local != LocalFailure::Eof,
                 Failure::Remote(_) => false,
             };
-            let harmless = STOCK.decide(failure, counters, MethodClass::Idempotent, MIDDLE);
+            let harmless =
+                DEFAULT_POLICY.decide(failure, counters, MethodClass::Idempotent, MIDDLE);
             assert_eq!(once == RetryAction::Fail && harmless != RetryAction::Fail, unknown);
         }
     }
 
     #[test]
-    fn the_limits_come_before_everything_else() {
-        let worn = [(15, 15), (11, 0), (20, 9)];
+    fn retry_limits_take_precedence() {
+        let exhausted = [(15, 15), (11, 0), (20, 9)];
         let fresh = [(14, 14), (10, 0), (19, 9)];
-        for (counts, fails) in [(worn, true), (fresh, false)] {
+        for (counts, fails) in [(exhausted, true), (fresh, false)] {
             for (retries, failovers) in counts {
                 let counters = CallCounters { retries, failovers };
-                let action = STOCK.decide(ALL[7], counters, MethodClass::Idempotent, MIDDLE);
+                let action =
+                    DEFAULT_POLICY.decide(ALL[7], counters, MethodClass::Idempotent, MIDDLE);
                 assert_eq!(action == RetryAction::Fail, fails, "{counters:?}");
             }
         }
     }
 
-    /// hdfs-ha.md, 5.2: nominal 0, 1, 2, 4, 8, 15, 15 ... s; over 15 failovers 165 s on average,
-    /// 82 to 247 s.
+    /// Nominal delays are 0, 1, 2, 4, 8, 15, 15 ... s. Fifteen failovers take 82 to 247 s, and 165
+    /// s on average.
     #[test]
-    fn back_off_stays_within_half_and_one_and_a_half_steps() {
+    fn backoff_jitter_is_within_50_percent() {
         let total = |word| -> u64 {
-            (0..15).map(|k| back_off(STOCK.delay, k, STOCK.max_delay, word).as_millis()).sum()
+            (0..15)
+                .map(|k| {
+                    back_off(DEFAULT_POLICY.delay, k, DEFAULT_POLICY.max_delay, word).as_millis()
+                })
+                .sum()
         };
         let nominal = [0, 1_000, 2_000, 4_000, 8_000, 15_000, 15_000];
         for (times, step) in (0..).zip(nominal) {
-            assert_eq!(back_off(STOCK.delay, times, STOCK.max_delay, MIDDLE), ms(step));
-            assert_eq!(back_off(STOCK.delay, times, STOCK.max_delay, 0), ms(step / 2));
-            let longest = back_off(STOCK.delay, times, STOCK.max_delay, u64::MAX).as_millis();
+            assert_eq!(
+                back_off(DEFAULT_POLICY.delay, times, DEFAULT_POLICY.max_delay, MIDDLE),
+                ms(step)
+            );
+            assert_eq!(
+                back_off(DEFAULT_POLICY.delay, times, DEFAULT_POLICY.max_delay, 0),
+                ms(step / 2)
+            );
+            let longest = back_off(DEFAULT_POLICY.delay, times, DEFAULT_POLICY.max_delay, u64::MAX)
+                .as_millis();
             assert_eq!(longest, (step + step / 2).saturating_sub(1));
         }
         assert_eq!(total(MIDDLE), 165_000);
@@ -277,11 +280,11 @@ mod tests {
     }
 
     #[test]
-    fn of_several_failures_the_strongest_action_and_the_longest_delay_count() {
+    fn multi_exception_takes_max_action_and_delay() {
         let counters = CallCounters { retries: 3, failovers: 1 };
         let [timed_out, standby, retriable, other] = [ALL[5], ALL[7], ALL[8], ALL[10]];
         let decide = |failures: &[Failure]| {
-            STOCK.decide_many(failures, counters, MethodClass::Idempotent, MIDDLE)
+            DEFAULT_POLICY.decide_many(failures, counters, MethodClass::Idempotent, MIDDLE)
         };
         assert_eq!(decide(&[other, other]), RetryAction::Fail);
         assert_eq!(decide(&[other, retriable]), RetryAction::Retry { delay: ms(4_000) });
@@ -291,7 +294,7 @@ mod tests {
     }
 
     #[test]
-    fn the_doubling_overflows_as_upstreams_does() {
+    fn backoff_overflows_like_upstream() {
         let ms = SimDuration::from_millis;
         let least = [54, 55, 60, 63, 64].map(|times| back_off(ms(500), times, ms(15_000), 0));
         assert_eq!(least, [7_500, 0, 7_500, 0, 250].map(ms));

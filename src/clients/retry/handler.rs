@@ -1,15 +1,12 @@
-//! Handler: calls that are repeated until they succeed or the policy gives up.
-//!
-//! Here: the proxies of one process, their calls under way, and the sleeps between attempts.
-//! Never here: the decision itself (`failover`), the choice of a server (`proxies`, `observer`).
-//! Modelled on: Hadoop `io/retry/RetryInvocationHandler.java`, `RequestHedgingProxyProvider`.
+//! Retries calls until they succeed or the policy gives up: Hadoop
+//! `io/retry/RetryInvocationHandler.java` and `RequestHedgingProxyProvider`.
 
 use std::collections::VecDeque;
 
 use super::failover::{
     CallCounters, FailoverOnNetworkException, Failure, MethodClass, RetryAction,
 };
-use super::observer::{Ask, Observed, ObserverRead};
+use super::observer::{NextRpc, Observed, ObserverRead};
 use super::proxies::{ProxyProvider, Servers};
 use crate::clients::hadoop_ipc::client::{self, IpcClient};
 use crate::clients::hadoop_ipc::{
@@ -18,13 +15,13 @@ use crate::clients::hadoop_ipc::{
 };
 use crate::collections::OrdMap;
 use crate::engine::ctx::Ctx;
-use crate::engine::dice::Purpose;
 use crate::engine::process::{Conn, ConnEvent, Tag};
+use crate::engine::rng::Purpose;
 use crate::mutation;
 
 const BACK_OFF: Purpose = Purpose::named("retry/back-off");
 
-/// How many values of `Tag::kind` a handler claims, from the base that its owner gives it.
+/// The number of `Tag::kind` values that a handler uses, starting at its `tag_base`.
 pub const TAG_KINDS: u32 = client::TAG_KINDS + 1;
 
 /// One client of a nameservice: upstream's proxy, shared by the threads that use it.
@@ -32,43 +29,41 @@ pub const TAG_KINDS: u32 = client::TAG_KINDS + 1;
 pub struct Proxy {
     /// The servers of the nameservice.
     pub servers: Vec<ServerAddress>,
-    /// Who calls: separate users have separate connections.
+    /// The calling user. Each user has separate connections.
     pub user: u32,
-    /// Time-outs of each connection.
+    /// Connection timeouts and retries.
     pub policy: CallPolicy,
-    /// What a refused connect does, if not what `policy` says; the same for all of one handler.
+    /// Overrides `policy` for refused connects. Must be the same for all proxies of a handler.
     pub refused: Option<LinearRetry>,
-    /// What a failed call does.
+    /// The retry policy for failed calls.
     pub retry: FailoverOnNetworkException,
-    /// Which server is called.
+    /// Selects the server to call.
     pub provider: ProxyProvider,
     /// Where reads go first, with `ObserverReadProxyProvider`.
     pub observers: Option<Box<ObserverRead>>,
 }
 
-/// A proxy of a handler.
+/// Identifies a proxy within its handler.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct ProxyId(pub u32);
 
-/// A call that came to its end.
+/// A completed call.
 #[derive(Clone, Debug)]
 pub struct Finished<R> {
-    /// Which.
     pub call: CallId,
-    /// The answer, or why the policy gave up.
+    /// The response, or the last failure.
     pub result: Result<R, Failure>,
     /// Whether an attempt without an answer may have been executed.
     pub maybe_executed: bool,
-    /// How far the observer had come that answered; if another server did, the most that the proxy
-    /// has seen. 0: nobody tells, or the proxy does not listen.
+    /// The responding observer's state id or, for other servers, the highest that the proxy has
+    /// seen. 0 if state ids are not sent or not tracked.
     pub state_id: u64,
 }
 
-/// Of an attempt.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Is {
+enum AttemptState {
     New,
-    UnderWay,
+    InProgress,
 }
 
 #[derive(Clone)]
@@ -78,25 +73,26 @@ struct Invocation<P: RpcInterface> {
     request: P::Request,
     counters: CallCounters,
     /// The proxy's failover count when this attempt began.
-    remembered: u64,
+    expected_failover_count: u64,
     /// Servers of this attempt that have not answered.
     awaited: u32,
-    /// What this attempt met so far.
+    /// The failures of this attempt so far.
     failures: Vec<Failure>,
-    /// What follows the sleep.
+    /// The action to take after the backoff.
     next: RetryAction,
     maybe_executed: bool,
 }
 
-/// The proxies of one process on one interface. Its owner hands it every `Connection` and `Timer`
-/// input and then drains [`RetryInvocationHandler::finished`].
+/// A process's proxies for one interface.
+///
+/// The process passes it every `Connection` and `Timer` input, then drains `finished`.
 #[derive(Clone)]
 pub struct RetryInvocationHandler<P: RpcInterface> {
     ipc: IpcClient<P>,
     back_off_tag: u32,
     proxies: OrdMap<ProxyId, Proxy>,
-    /// Whether one of them ever had `observers`.
-    observes: bool,
+    /// Whether any proxy has ever had `observers`.
+    has_observers: bool,
     calls: OrdMap<CallId, Invocation<P>>,
     finished: VecDeque<Finished<P::Response>>,
 }
@@ -108,26 +104,26 @@ impl<P: Observed> RetryInvocationHandler<P> {
             ipc: IpcClient::new(tag_base),
             back_off_tag: tag_base + client::TAG_KINDS,
             proxies: OrdMap::new(),
-            observes: false,
+            has_observers: false,
             calls: OrdMap::new(),
             finished: VecDeque::new(),
         }
     }
 
-    /// Makes a proxy; connects to nobody yet.
+    /// Registers a proxy without connecting.
     pub fn open(&mut self, id: ProxyId, proxy: Proxy) {
-        self.ipc.refused.clone_from(&proxy.refused);
-        self.observes |= proxy.observers.is_some();
+        self.ipc.connect_retry.clone_from(&proxy.refused);
+        self.has_observers |= proxy.observers.is_some();
         let before = self.proxies.insert(id, proxy);
         assert!(before.is_none(), "{id:?} is open already");
     }
 
-    /// Forgets a proxy without calls; its connections end when they have idled long enough.
+    /// Removes a proxy that has no pending calls. Its connections close at their idle timeout.
     pub fn close(&mut self, id: ProxyId) {
         self.proxies.remove(&id);
     }
 
-    /// `setObserverReadEnabled(false)`, of all proxies that are open.
+    /// Calls `setObserverReadEnabled(false)` on all open proxies.
     pub fn disable_observer_reads(&mut self) {
         let all = self.proxies.values_mut().filter_map(|proxy| proxy.observers.as_mut());
         all.for_each(|observers| observers.is_enabled = false);
@@ -148,19 +144,19 @@ impl<P: Observed> RetryInvocationHandler<P> {
             class,
             request,
             counters: CallCounters::default(),
-            remembered: 0,
+            expected_failover_count: 0,
             awaited: 0,
             failures: Vec::new(),
             next: RetryAction::Fail,
             maybe_executed: false,
         };
         self.calls.insert(call, invocation);
-        self.send(call, Is::New, ctx);
+        self.send(call, AttemptState::New, ctx);
         self.drain(ctx);
         call
     }
 
-    /// A connection's input. False: it is none of this handler's.
+    /// Handles a connection event. Returns `false` if the connection is not this handler's.
     #[inline]
     pub fn on_connection(&mut self, conn: Conn, event: ConnEvent, ctx: &mut Ctx<'_>) -> bool {
         let mine = self.ipc.on_connection(conn, event, ctx);
@@ -168,11 +164,11 @@ impl<P: Observed> RetryInvocationHandler<P> {
         mine
     }
 
-    /// A timer's input. False: it is none of this handler's.
+    /// Handles a timer. Returns `false` if it is not this handler's.
     #[inline]
     pub fn on_timer(&mut self, tag: Tag, ctx: &mut Ctx<'_>) -> bool {
         let mine = if tag.kind == self.back_off_tag {
-            self.on_slept(tag.arg, ctx);
+            self.on_backoff_elapsed(tag.arg, ctx);
             true
         } else {
             self.ipc.on_timer(tag, ctx)
@@ -181,7 +177,7 @@ impl<P: Observed> RetryInvocationHandler<P> {
         mine
     }
 
-    /// The next call that came to its end, in the order in which they did.
+    /// Pops the oldest completed call.
     pub fn finished(&mut self) -> Option<Finished<P::Response>> {
         self.finished.pop_front()
     }
@@ -194,13 +190,13 @@ impl<P: Observed> RetryInvocationHandler<P> {
         self.ipc.tag_name(tag)
     }
 
-    /// `invokeOnce`: to the current server, or to several at once. A read that seeks an observer
-    /// asks several things in one attempt.
-    fn send(&mut self, call: CallId, attempt: Is, ctx: &mut Ctx<'_>) {
+    /// `invokeOnce`: calls the current server, or several when hedging. An observer read may need
+    /// several RPCs per attempt.
+    fn send(&mut self, call: CallId, attempt: AttemptState, ctx: &mut Ctx<'_>) {
         let invocation = self.calls.get_mut(&call).expect("a call is known until it ends");
         let proxy = self.proxies.get_mut(&invocation.proxy).expect("a proxy outlives its calls");
-        if attempt == Is::New {
-            invocation.remembered = proxy.provider.failover_count();
+        if attempt == AttemptState::New {
+            invocation.expected_failover_count = proxy.provider.failover_count();
             invocation.failures.clear();
             if let Some(observers) = &mut proxy.observers
                 && mutation!(
@@ -212,16 +208,16 @@ impl<P: Observed> RetryInvocationHandler<P> {
                 observers.begin(call, ctx.now().monotonic);
             }
         }
-        let (ask, seen) = match &mut proxy.observers {
+        let (next_call, seen) = match &mut proxy.observers {
             Some(observers) => (observers.next(call, ctx.now().monotonic), observers.last_seen),
-            None => (Ask::Active, None),
+            None => (NextRpc::Active, None),
         };
-        let (targets, request) = match ask {
-            Ask::Active => (proxy.provider.targets(), &invocation.request),
-            Ask::Msync => (proxy.provider.targets(), &P::MSYNC),
-            Ask::State(server) => (Servers::one(server), &P::GET_HA_SERVICE_STATE),
-            Ask::Observer(server) => (Servers::one(server), &invocation.request),
-            Ask::Nothing => return,
+        let (targets, request) = match next_call {
+            NextRpc::Active => (proxy.provider.targets(), &invocation.request),
+            NextRpc::Msync => (proxy.provider.targets(), &P::MSYNC),
+            NextRpc::State(server) => (Servers::one(server), &P::GET_HA_SERVICE_STATE),
+            NextRpc::Observer(server) => (Servers::one(server), &invocation.request),
+            NextRpc::Wait => return,
         };
         invocation.awaited = targets.len();
         if targets.is_empty() {
@@ -231,7 +227,7 @@ impl<P: Observed> RetryInvocationHandler<P> {
         let attempt = Attempt { call, retry: invocation.counters.retries };
         for target in targets.iter() {
             if targets.len() == 1 {
-                proxy.provider.used(target, invocation.remembered);
+                proxy.provider.used(target, invocation.expected_failover_count);
             }
             let (user, policy) = (proxy.user, proxy.policy);
             let key = ConnectionKey { server: proxy.servers[target], user, policy };
@@ -246,22 +242,22 @@ impl<P: Observed> RetryInvocationHandler<P> {
         }
     }
 
-    /// What a proxy with observers makes of a completion. None: the attempt goes on. Else it ends,
-    /// with that state.
+    /// Passes a completion to the observer provider. Returns the state id if the attempt has ended,
+    /// otherwise `None`.
     fn observe(&mut self, completion: &Completion<P>, ctx: &mut Ctx<'_>) -> Option<u64> {
         let Completion { call, state_id, ref outcome, .. } = *completion;
         let id = self.calls.get(&call).expect("a call completes while it is known").proxy;
         let Some(observers) = self.observers_of(id) else { return Some(0) };
-        let was_led = observers.leads(call);
-        let goes_on = observers.heard::<P>(call, (outcome, state_id), ctx.now().monotonic);
-        let told = if was_led { state_id } else { observers.last_seen };
-        if goes_on {
-            self.send(call, Is::UnderWay, ctx);
+        let was_observer_read = observers.is_observer_read(call);
+        let continues = observers.on_outcome::<P>(call, (outcome, state_id), ctx.now().monotonic);
+        let reported = if was_observer_read { state_id } else { observers.last_seen };
+        if continues {
+            self.send(call, AttemptState::InProgress, ctx);
         }
-        while let Some(woken) = self.observers_of(id).and_then(ObserverRead::woken) {
-            self.send(woken, Is::UnderWay, ctx);
+        while let Some(woken) = self.observers_of(id).and_then(ObserverRead::next_waiter) {
+            self.send(woken, AttemptState::InProgress, ctx);
         }
-        (!goes_on).then(|| told.unwrap_or(0))
+        (!continues).then(|| reported.unwrap_or(0))
     }
 
     fn observers_of(&mut self, id: ProxyId) -> Option<&mut ObserverRead> {
@@ -270,15 +266,16 @@ impl<P: Observed> RetryInvocationHandler<P> {
 
     #[inline(never)] // most inputs complete nothing
     fn on_completion(&mut self, completion: Completion<P>, ctx: &mut Ctx<'_>) {
-        let told = if self.observes { self.observe(&completion, ctx) } else { Some(0) };
-        let Some(state_id) = told else { return };
+        let reported = if self.has_observers { self.observe(&completion, ctx) } else { Some(0) };
+        let Some(state_id) = reported else { return };
         let Completion { call, server, outcome, .. } = completion;
         let invocation = self.calls.get_mut(&call).expect("a call completes while it is known");
         let proxy = self.proxies.get_mut(&invocation.proxy).expect("a proxy outlives its calls");
         let at = proxy.servers.iter().position(|address| address.process == server);
-        proxy
-            .provider
-            .used(at.expect("a call goes to a server of its proxy"), invocation.remembered);
+        proxy.provider.used(
+            at.expect("a call goes to a server of its proxy"),
+            invocation.expected_failover_count,
+        );
         invocation.awaited -= 1;
         let failure = match outcome {
             CallOutcome::Reply(response) => {
@@ -298,7 +295,8 @@ impl<P: Observed> RetryInvocationHandler<P> {
             return;
         }
         let counters = invocation.counters;
-        let word = ctx.dice(BACK_OFF, u64::from(call.0) << 8 | u64::from(counters.retries)).first();
+        let word =
+            ctx.random(BACK_OFF, u64::from(call.0) << 8 | u64::from(counters.retries)).first();
         let action =
             proxy.retry.decide_many(&invocation.failures, counters, invocation.class, word);
         let (RetryAction::Retry { delay } | RetryAction::FailoverAndRetry { delay }) = action
@@ -307,22 +305,23 @@ impl<P: Observed> RetryInvocationHandler<P> {
         };
         invocation.next = action;
         if delay.is_zero() {
-            self.on_slept(u64::from(call.0), ctx);
+            self.on_backoff_elapsed(u64::from(call.0), ctx);
         } else {
             ctx.arm(delay, Tag::with(self.back_off_tag, u64::from(call.0)));
         }
     }
 
-    /// The thread has slept and fails over, unless another thread did meanwhile.
-    fn on_slept(&mut self, call: u64, ctx: &mut Ctx<'_>) {
+    /// Retries after the backoff. A requested failover is skipped if another thread has already
+    /// done it.
+    fn on_backoff_elapsed(&mut self, call: u64, ctx: &mut Ctx<'_>) {
         let call = CallId(u32::try_from(call).expect("armed with a call id"));
         let invocation = self.calls.get_mut(&call).expect("a sleeping call is known");
         let proxy = self.proxies.get_mut(&invocation.proxy).expect("a proxy outlives its calls");
         if let RetryAction::FailoverAndRetry { .. } = invocation.next {
-            proxy.provider.fail_over(invocation.remembered);
+            proxy.provider.fail_over(invocation.expected_failover_count);
         }
         invocation.counters = invocation.counters.after(invocation.next);
-        self.send(call, Is::New, ctx);
+        self.send(call, AttemptState::New, ctx);
     }
 
     #[inline]

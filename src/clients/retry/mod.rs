@@ -1,8 +1,5 @@
-//! Retry: what a proxy does with a failed call.
-//!
-//! Here: the policy as a function of the failure and the counters, and the choice of a server.
-//! Never here: connections, timers, dice; a retry that upstream does not make.
-//! Modelled on: Hadoop `io/retry/RetryPolicies.java`, `RetryInvocationHandler.java`.
+//! Hadoop client retries and failover between servers: `io/retry/RetryPolicies.java` and
+//! `RetryInvocationHandler.java`.
 
 pub mod failover;
 pub mod handler;

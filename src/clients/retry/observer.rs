@@ -1,9 +1,7 @@
-//! Observer: the way of a read to a server that follows the active one.
+//! Routes reads to Observer NameNodes: `msync`, observer discovery and state id tracking.
 //!
-//! Here: `msync`, the search for an observer, the provider's monitor, the state that was seen last.
-//! Never here: calls (`handler`); which server is taken for the active one (`proxies`).
-//! Modelled on: Hadoop `ObserverReadProxyProvider`, `ClientGSIContext` (3.4.1).
-//! Left out: a limit on the question for a server's state, which has none by stock.
+//! Follows Hadoop 3.4.1 `ObserverReadProxyProvider` and `ClientGSIContext`. The HA state probe
+//! timeout, off by default, is not modelled.
 
 use std::collections::VecDeque;
 
@@ -13,7 +11,7 @@ use crate::clients::hadoop_ipc::{
 use crate::collections::OrdMap;
 use crate::engine::time::{Monotonic, SimDuration};
 
-/// What the provider knows of `ClientProtocol`.
+/// The parts of `ClientProtocol` that observer reads need.
 pub trait Observed: RpcInterface<StateId = Option<u64>> {
     /// `msync`: only an active server answers.
     const MSYNC: Self::Request;
@@ -21,47 +19,48 @@ pub trait Observed: RpcInterface<StateId = Option<u64>> {
     const GET_HA_SERVICE_STATE: Self::Request;
     /// `@ReadOnly`, and not `activeOnly`.
     fn is_read(request: &Self::Request) -> bool;
-    /// Whether an answer says that its server is an observer.
+    /// Whether a response reports the OBSERVER state.
     fn is_observer(response: &Self::Response) -> bool;
 }
 
-/// What the operator said, and a rule.
+/// Observer read settings.
 #[derive(Clone, Copy, Debug)]
 pub struct ObserverOptions {
     /// `autoMsyncPeriodMs`; zero: before each read.
     pub auto_msync_period: SimDuration,
     /// `observerProbeRetryPeriodMs`.
     pub probe_retry_period: SimDuration,
-    /// Whether a client that has not heard the active server calls `msync` before it reads
-    /// (`initializeMsync`). Upstream's does.
+    /// Whether a client that has not contacted the active server calls `msync` before reading
+    /// (`initializeMsync`). True upstream.
     pub syncs_first: bool,
 }
 
-/// What a call does next. Servers are numbers into the client's list.
+/// A call's next RPC. Servers are indices into the client's list.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Ask {
-    /// It goes to whoever is taken for the active server.
+pub(super) enum NextRpc {
+    /// Send the call to the presumed active server.
     Active,
-    /// `msync` goes there.
+    /// Send `msync` to the presumed active server.
     Msync,
-    /// This server is asked for its state.
+    /// Probe this server's HA state.
     State(usize),
-    /// It goes to this server.
+    /// Send the call to this observer.
     Observer(usize),
     /// Another thread holds the monitor.
-    Nothing,
+    Wait,
 }
 
-/// Where a read stands in `ObserverReadInvocationHandler#invoke`. Numbers are places in the order.
+/// A read's progress through `ObserverReadInvocationHandler#invoke`. Numbers are indices into
+/// `order`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Step {
-    /// Before the monitor of `initializeMsync` or `autoMsyncIfNecessary`.
+    /// About to enter the monitor in `initializeMsync` or `autoMsyncIfNecessary`.
     Sync,
     Syncing,
-    /// Before that of `getCurrentProxy`.
-    Look,
-    /// Before that of `changeProxy`.
-    Leave(usize),
+    /// About to enter the monitor in `getCurrentProxy`.
+    GetProxy,
+    /// About to enter the monitor in `changeProxy`.
+    ChangeProxy(usize),
     Probing(usize),
     Reading(usize),
 }
@@ -69,7 +68,7 @@ enum Step {
 #[derive(Clone, Copy, Debug)]
 struct Read {
     step: Step,
-    /// Rounds of the loop.
+    /// The number of servers tried.
     tried: usize,
     /// `failedObserverCount` is above 0.
     has_failed: bool,
@@ -90,15 +89,15 @@ pub struct ObserverRead {
     current: Option<(usize, bool)>,
     /// `lastObserverProbeTime`.
     none_found: Option<Monotonic>,
-    /// Those that have not gone on to the active server.
+    /// Reads that have not fallen back to the active server.
     reads: OrdMap<CallId, Read>,
-    /// Who is `synchronized`, and who waits to be.
+    /// The call that holds the provider's monitor.
     holder: Option<CallId>,
     waiting: VecDeque<CallId>,
 }
 
 impl ObserverRead {
-    /// A client that looks for observers in that order.
+    /// Creates a provider that probes servers in `order`.
     pub const fn new(options: ObserverOptions, order: Vec<usize>) -> ObserverRead {
         ObserverRead {
             options,
@@ -114,11 +113,11 @@ impl ObserverRead {
         }
     }
 
-    /// An attempt of a read begins: `shouldFindObserver`.
+    /// Starts a read attempt (`shouldFindObserver`).
     pub(super) fn begin(&mut self, call: CallId, now: Monotonic) {
         let pause = self.options.probe_retry_period;
         if self.is_enabled && self.none_found.is_none_or(|at| pause <= now.since(at)) {
-            let step = if self.is_sync_due(now) { Step::Sync } else { Step::Look };
+            let step = if self.is_sync_due(now) { Step::Sync } else { Step::GetProxy };
             self.reads.insert(call, Read { step, tried: 0, has_failed: false });
         }
     }
@@ -128,60 +127,63 @@ impl ObserverRead {
         self.synced.map_or(syncs_first, |at| period.is_zero() || period < now.since(at))
     }
 
-    /// A call goes on until it has to ask somebody, or to wait.
-    pub(super) fn next(&mut self, call: CallId, now: Monotonic) -> Ask {
-        let Some(mut read) = self.reads.remove(&call) else { return Ask::Active };
+    /// Advances a call until it needs an RPC or must wait for the monitor.
+    pub(super) fn next(&mut self, call: CallId, now: Monotonic) -> NextRpc {
+        let Some(mut read) = self.reads.remove(&call) else { return NextRpc::Active };
         let syncs_freely = self.synced.is_some() && self.options.auto_msync_period.is_zero();
-        let ask = loop {
+        let rpc = loop {
             read.step = match (read.step, self.current) {
-                (Step::Look, _) if read.tried == self.order.len() => {
-                    self.give_up(read, now);
-                    return Ask::Active;
+                (Step::GetProxy, _) if read.tried == self.order.len() => {
+                    self.fall_back_to_active(read, now);
+                    return NextRpc::Active;
                 }
                 (Step::Sync, _) if syncs_freely => Step::Syncing,
-                (Step::Sync | Step::Look | Step::Leave(_), _) if self.holder.is_some() => {
+                (Step::Sync | Step::GetProxy | Step::ChangeProxy(_), _)
+                    if self.holder.is_some() =>
+                {
                     self.waiting.push_back(call);
-                    break Ask::Nothing;
+                    break NextRpc::Wait;
                 }
                 (Step::Sync, _) if self.is_sync_due(now) => {
                     self.holder = Some(call);
                     Step::Syncing
                 }
-                (Step::Sync, _) => Step::Look,
-                (Step::Look, None) => Step::Probing(0),
-                (Step::Look, Some((at, true))) => Step::Reading(at),
-                (Step::Look, Some((at, false))) => Step::Leave(at),
-                (Step::Leave(left), current) => {
+                (Step::Sync, _) => Step::GetProxy,
+                (Step::GetProxy, None) => Step::Probing(0),
+                (Step::GetProxy, Some((at, true))) => Step::Reading(at),
+                (Step::GetProxy, Some((at, false))) => Step::ChangeProxy(at),
+                (Step::ChangeProxy(left), current) => {
                     read.tried += 1;
                     match current.is_some_and(|(at, _)| at == left) {
                         true => Step::Probing((left + 1) % self.order.len()),
-                        false => Step::Look, // another thread has moved on
+                        false => Step::GetProxy, // another thread has moved on
                     }
                 }
-                (Step::Syncing, _) => break Ask::Msync,
+                (Step::Syncing, _) => break NextRpc::Msync,
                 (Step::Probing(at), _) => {
                     self.holder = Some(call);
-                    break Ask::State(self.order[at]);
+                    break NextRpc::State(self.order[at]);
                 }
-                (Step::Reading(at), _) => break Ask::Observer(self.order[at]),
+                (Step::Reading(at), _) => break NextRpc::Observer(self.order[at]),
             };
         };
         self.reads.insert(call, read);
-        ask
+        rpc
     }
 
-    /// Unless an observer has failed there seems to be none, and nobody looks for a while.
-    fn give_up(&mut self, read: Read, now: Monotonic) {
+    /// Pauses probing if no observer was found. A failed observer shows that one exists, so probing
+    /// then continues.
+    fn fall_back_to_active(&mut self, read: Read, now: Monotonic) {
         self.none_found = (!read.has_failed).then_some(now);
     }
 
-    /// Whether a call is on its way to an observer, or there.
-    pub(super) fn leads(&self, call: CallId) -> bool {
+    /// Whether a call is looking for or reading from an observer.
+    pub(super) fn is_observer_read(&self, call: CallId) -> bool {
         self.reads.get(&call).is_some()
     }
 
-    /// What a call had asked has ended. True: it goes on; false: its attempt ends so.
-    pub(super) fn heard<P: Observed>(
+    /// Handles the outcome of a call's RPC. Returns `true` if the attempt continues.
+    pub(super) fn on_outcome<P: Observed>(
         &mut self,
         call: CallId,
         (outcome, state_id): (&CallOutcome<P::Response>, Option<u64>),
@@ -198,35 +200,37 @@ impl ObserverRead {
         }
         let Some(mut read) = read else { return false };
         read.step = match (read.step, outcome) {
-            (Step::Syncing, CallOutcome::Reply(_)) => Step::Look,
+            (Step::Syncing, CallOutcome::Reply(_)) => Step::GetProxy,
             (Step::Probing(at), _) => {
                 self.current = Some((at, reply.is_some_and(P::is_observer)));
-                Step::Look
+                Step::GetProxy
             }
             (Step::Reading(_), CallOutcome::Remote(RemoteException::ObserverRetryOnActive)) => {
-                self.give_up(read, now);
+                self.fall_back_to_active(read, now);
                 return true;
             }
-            (Step::Reading(at), _) if is_left_for(outcome) => {
+            (Step::Reading(at), _) if should_change_observer(outcome) => {
                 read.has_failed = true;
-                Step::Leave(at)
+                Step::ChangeProxy(at)
             }
             (Step::Syncing | Step::Reading(_), _) => return false,
-            (Step::Sync | Step::Look | Step::Leave(_), _) => unreachable!("it asked nobody"),
+            (Step::Sync | Step::GetProxy | Step::ChangeProxy(_), _) => {
+                unreachable!("it asked nobody")
+            }
         };
         self.reads.insert(call, read);
         true
     }
 
     /// The next thread that waits for the monitor, if that is free.
-    pub(super) fn woken(&mut self) -> Option<CallId> {
+    pub(super) fn next_waiter(&mut self) -> Option<CallId> {
         if self.holder.is_some() { None } else { self.waiting.pop_front() }
     }
 }
 
-/// `observerRetryPolicy`. A time-out never gets there: it is an `InterruptedIOException`, and
-/// thrown to the handler above, whose next attempt goes to the same observer.
-const fn is_left_for<R>(outcome: &CallOutcome<R>) -> bool {
+/// `observerRetryPolicy`. A timeout bypasses it: as an `InterruptedIOException` it reaches the
+/// outer retry handler, whose next attempt uses the same observer.
+const fn should_change_observer<R>(outcome: &CallOutcome<R>) -> bool {
     match outcome {
         CallOutcome::Reply(_) => false,
         CallOutcome::Remote(thrown) => {
@@ -242,7 +246,7 @@ const fn is_left_for<R>(outcome: &CallOutcome<R>) -> bool {
 mod tests {
     use super::*;
 
-    /// Answers say whether their server is an observer.
+    /// A protocol whose response is whether the server is an observer.
     #[derive(Clone)]
     struct Plain;
 
@@ -291,67 +295,74 @@ mod tests {
         ObserverRead::new(options, vec![0, 1])
     }
 
-    /// Whom one attempt asks, where server 0 is active and server 1 ends all calls alike.
-    fn read(client: &mut ObserverRead, secs: u64, of_observer: &CallOutcome<bool>) -> Vec<Ask> {
-        let (call, now, mut asked) = (CallId(1), at(secs), Vec::new());
+    /// Returns the RPCs of one attempt. Server 0 is active, and every call to server 1 ends with
+    /// `of_observer`.
+    fn read(client: &mut ObserverRead, secs: u64, of_observer: &CallOutcome<bool>) -> Vec<NextRpc> {
+        let (call, now, mut rpcs) = (CallId(1), at(secs), Vec::new());
         client.begin(call, now);
         loop {
-            let ask = client.next(call, now);
-            asked.push(ask);
-            let heard = match ask {
-                Ask::State(1) | Ask::Observer(1) => (of_observer, Some(5)),
-                Ask::Active | Ask::Msync | Ask::State(_) => (&CallOutcome::Reply(false), Some(7)),
-                Ask::Observer(_) | Ask::Nothing => panic!("{asked:?}"),
+            let rpc = client.next(call, now);
+            rpcs.push(rpc);
+            let outcome = match rpc {
+                NextRpc::State(1) | NextRpc::Observer(1) => (of_observer, Some(5)),
+                NextRpc::Active | NextRpc::Msync | NextRpc::State(_) => {
+                    (&CallOutcome::Reply(false), Some(7))
+                }
+                NextRpc::Observer(_) | NextRpc::Wait => panic!("{rpcs:?}"),
             };
-            if !client.heard::<Plain>(call, heard, now) {
-                return asked;
+            if !client.on_outcome::<Plain>(call, outcome, now) {
+                return rpcs;
             }
         }
     }
 
     #[test]
-    fn a_client_syncs_before_its_first_read_and_then_once_a_period() {
+    fn msyncs_before_first_read_and_each_period() {
         let mut rare = client(SimDuration::from_secs(10));
-        let first = [Ask::Msync, Ask::State(0), Ask::State(1), Ask::Observer(1)];
+        let first = [NextRpc::Msync, NextRpc::State(0), NextRpc::State(1), NextRpc::Observer(1)];
         assert_eq!((read(&mut rare, 0, &SERVES), rare.last_seen), (first.to_vec(), Some(7)));
-        assert_eq!(read(&mut rare, 10, &SERVES), [Ask::Observer(1)]);
-        assert_eq!(read(&mut rare, 11, &SERVES), [Ask::Msync, Ask::Observer(1)]);
+        assert_eq!(read(&mut rare, 10, &SERVES), [NextRpc::Observer(1)]);
+        assert_eq!(read(&mut rare, 11, &SERVES), [NextRpc::Msync, NextRpc::Observer(1)]);
         let mut always = client(SimDuration::ZERO);
         assert_eq!(read(&mut always, 0, &SERVES), first);
-        assert_eq!(read(&mut always, 0, &SERVES), [Ask::Msync, Ask::Observer(1)]);
+        assert_eq!(read(&mut always, 0, &SERVES), [NextRpc::Msync, NextRpc::Observer(1)]);
     }
 
     #[test]
-    fn who_finds_no_observer_reads_from_the_active_for_ten_minutes() {
+    fn reads_from_active_until_probe_retry() {
         let mut client = client(SimDuration::MAX);
         read(&mut client, 0, &SERVES);
-        let failed = [Ask::Observer(1), Ask::State(0), Ask::State(1), Ask::Active];
+        let failed = [NextRpc::Observer(1), NextRpc::State(0), NextRpc::State(1), NextRpc::Active];
         assert_eq!(read(&mut client, 1, &REFUSED), failed);
         assert_eq!(read(&mut client, 2, &REFUSED), failed[1..]);
-        assert_eq!(read(&mut client, 601, &SERVES), [Ask::Active]);
-        assert_eq!(read(&mut client, 602, &SERVES).last(), Some(&Ask::Active), "found too late");
-        assert_eq!(read(&mut client, 1_202, &SERVES), [Ask::Observer(1)]);
+        assert_eq!(read(&mut client, 601, &SERVES), [NextRpc::Active]);
+        assert_eq!(
+            read(&mut client, 602, &SERVES).last(),
+            Some(&NextRpc::Active),
+            "found too late"
+        );
+        assert_eq!(read(&mut client, 1_202, &SERVES), [NextRpc::Observer(1)]);
     }
 
     #[test]
-    fn an_observer_that_is_silent_is_not_left() {
+    fn timeout_does_not_change_observer() {
         let mut client = client(SimDuration::MAX);
         read(&mut client, 0, &SERVES);
-        for silent in [LocalFailure::SocketTimeout, LocalFailure::ConnectTimedOut] {
-            assert_eq!(read(&mut client, 1, &CallOutcome::Failed(silent)), [Ask::Observer(1)]);
+        for timeout in [LocalFailure::SocketTimeout, LocalFailure::ConnectTimedOut] {
+            assert_eq!(read(&mut client, 1, &CallOutcome::Failed(timeout)), [NextRpc::Observer(1)]);
         }
     }
 
     #[test]
-    fn threads_wait_for_the_one_that_asks() {
+    fn concurrent_reads_share_one_msync() {
         let (mut client, now) = (client(SimDuration::MAX), at(0));
-        let asks = [1, 2].map(CallId).map(|call| {
+        let rpcs = [1, 2].map(CallId).map(|call| {
             client.begin(call, now);
             client.next(call, now)
         });
-        assert_eq!((asks, client.woken()), ([Ask::Msync, Ask::Nothing], None));
-        assert!(client.heard::<Plain>(CallId(1), (&CallOutcome::Reply(false), Some(7)), now));
-        assert_eq!(client.woken(), Some(CallId(2)));
-        assert_eq!(client.next(CallId(2), now), Ask::State(0), "one msync does for both");
+        assert_eq!((rpcs, client.next_waiter()), ([NextRpc::Msync, NextRpc::Wait], None));
+        assert!(client.on_outcome::<Plain>(CallId(1), (&CallOutcome::Reply(false), Some(7)), now));
+        assert_eq!(client.next_waiter(), Some(CallId(2)));
+        assert_eq!(client.next(CallId(2), now), NextRpc::State(0), "one msync does for both");
     }
 }

@@ -1,12 +1,8 @@
-//! Proxies: which of several servers a client calls next.
-//!
-//! Here: the choice of the configured-failover and the request-hedging provider.
-//! Never here: calls; how a list is shuffled (the owner draws).
-//! Modelled on: Hadoop `ConfiguredFailoverProxyProvider`, `RequestHedgingProxyProvider`,
-//! `RetryInvocationHandler.ProxyDescriptor`.
+//! Chooses the server to call: Hadoop `ConfiguredFailoverProxyProvider`,
+//! `RequestHedgingProxyProvider` and `RetryInvocationHandler.ProxyDescriptor`.
 
 use crate::mutation;
-/// A set of servers: a bit for each number.
+/// A bitset of server indices.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Servers(u64);
 
@@ -23,25 +19,24 @@ impl Servers {
         Servers(u64::MAX >> (Servers::MAX - count))
     }
 
-    /// How many.
     pub const fn len(self) -> u32 {
         self.0.count_ones()
     }
 
-    /// Whether there is none.
     pub const fn is_empty(self) -> bool {
         self.0 == 0
     }
 
-    /// Their numbers, ascending.
+    /// Iterates over the indices in ascending order.
     pub fn iter(self) -> impl Iterator<Item = usize> {
-        let rests = std::iter::successors(Some(self.0), |rest| Some(rest & rest.wrapping_sub(1)));
-        rests.take_while(|rest| *rest != 0).map(|rest| rest.trailing_zeros() as usize)
+        let remainders =
+            std::iter::successors(Some(self.0), |rest| Some(rest & rest.wrapping_sub(1)));
+        remainders.take_while(|rest| *rest != 0).map(|rest| rest.trailing_zeros() as usize)
     }
 }
 
-/// One per client and nameservice, shared by all its threads. Servers are numbers into the
-/// client's list.
+/// One per client and nameservice, shared by all its threads. Servers are indices into the client's
+/// list.
 #[derive(Clone, Debug)]
 pub enum ProxyProvider {
     /// One at a time, in turn.
@@ -50,7 +45,7 @@ pub enum ProxyProvider {
     Hedging(RequestHedging),
 }
 
-/// Servers in turn.
+/// Fails over in round-robin order.
 #[derive(Clone, Debug)]
 pub struct ConfiguredFailover {
     order: Vec<usize>,
@@ -58,7 +53,7 @@ pub struct ConfiguredFailover {
     failover_count: u64,
 }
 
-/// All servers at once at first; after a failover all but the one that failed.
+/// Initially calls all servers in parallel. After a failover, calls all except the one that failed.
 #[derive(Clone, Debug)]
 pub struct RequestHedging {
     servers: usize,
@@ -85,18 +80,20 @@ impl RequestHedging {
 }
 
 impl ProxyProvider {
-    /// The count that a thread remembers when its attempt starts.
+    /// The number of failovers so far. A thread reads it when its attempt starts.
     pub const fn failover_count(&self) -> u64 {
         match self {
-            ProxyProvider::Configured(turn) => turn.failover_count,
+            ProxyProvider::Configured(configured) => configured.failover_count,
             ProxyProvider::Hedging(hedge) => hedge.failover_count,
         }
     }
 
-    /// The servers to call now. Several: the first success wins. None: nothing is left to call.
+    /// The servers to call now. If there are several, the first success wins. May be empty.
     pub fn targets(&self) -> Servers {
         match self {
-            ProxyProvider::Configured(turn) => Servers::one(turn.order[turn.current]),
+            ProxyProvider::Configured(configured) => {
+                Servers::one(configured.order[configured.current])
+            }
             ProxyProvider::Hedging(RequestHedging { current: Some(server), .. }) => {
                 Servers::one(*server)
             }
@@ -107,27 +104,27 @@ impl ProxyProvider {
         }
     }
 
-    /// A hedged call was answered by, or a lone call goes to, this server; of several failures,
-    /// the last one. An attempt from before a failover changes nothing: each failover makes a new
-    /// `RequestHedgingInvocationHandler`.
-    pub const fn used(&mut self, server: usize, remembered: u64) {
+    /// Sets a hedging provider's current server: the one that responded, the only target, or the
+    /// last to fail. Attempts from before a failover are ignored, because each failover creates a
+    /// new `RequestHedgingInvocationHandler`.
+    pub const fn used(&mut self, server: usize, expected_count: u64) {
         if let ProxyProvider::Hedging(hedge) = self
-            && hedge.failover_count == remembered
+            && hedge.failover_count == expected_count
         {
             hedge.current = Some(server);
         }
     }
 
-    /// A thread whose attempt started at `remembered` fails over. Concurrent failures cause one
-    /// failover: the later threads take whatever is current.
-    pub fn fail_over(&mut self, remembered: u64) {
-        if mutation!("ipc/failover-per-thread", self.failover_count() != remembered, false) {
+    /// Fails over if the count still equals `expected_count`, so that concurrent failures cause
+    /// only one failover.
+    pub fn fail_over(&mut self, expected_count: u64) {
+        if mutation!("ipc/failover-per-thread", self.failover_count() != expected_count, false) {
             return;
         }
         match self {
-            ProxyProvider::Configured(turn) => {
-                turn.current = (turn.current + 1) % turn.order.len();
-                turn.failover_count += 1;
+            ProxyProvider::Configured(configured) => {
+                configured.current = (configured.current + 1) % configured.order.len();
+                configured.failover_count += 1;
             }
             ProxyProvider::Hedging(hedge) => {
                 if !mutation!("ipc/hedge-to-failed-server") {
@@ -147,25 +144,22 @@ mod tests {
         proxy.targets().iter().collect()
     }
 
-    /// hdfs-ha.md, 5.2: "a thread toggles the index only if the counter still equals the value
-    /// read when its attempt started".
     #[test]
-    fn threads_that_fail_together_fail_over_once() {
+    fn concurrent_failures_fail_over_once() {
         let mut proxy = ProxyProvider::Configured(ConfiguredFailover::new(vec![1, 0]));
         assert_eq!(targets(&proxy), [1]);
-        let remembered = proxy.failover_count();
+        let expected_count = proxy.failover_count();
         for _thread in 0..4 {
-            proxy.fail_over(remembered);
+            proxy.fail_over(expected_count);
             assert_eq!(targets(&proxy), [0]);
         }
         proxy.fail_over(proxy.failover_count());
         assert_eq!(targets(&proxy), [1], "round robin");
     }
 
-    /// hdfs-ha.md, 5.1: first all in parallel, the first success becomes current, on failover all
-    /// but the failed one; with two that is a plain call to the other.
+    /// With two servers, a failover becomes a plain call to the other one.
     #[test]
-    fn a_hedging_client_asks_all_then_the_winner_then_the_others() {
+    fn hedging_calls_all_then_winner_then_others() {
         let mut proxy = ProxyProvider::Hedging(RequestHedging::new(2));
         assert_eq!(targets(&proxy), [0, 1]);
         proxy.used(1, 0);

@@ -1,85 +1,73 @@
-//! ZooKeeper client library: one handle that keeps a session through broken connections.
+//! The ZooKeeper client library: keeps a session alive across reconnects. Like upstream, it never
+//! retries operations.
 //!
-//! Here: connecting, pinging, read time-outs, reconnects, what the application is told and when.
-//! Never here: retries of operations (the library makes none), what a path means.
-//! Modelled on: ZooKeeper 3.8.4 `ClientCnxn.java` (SendThread), `ClientCnxnSocketNIO.java`.
-//! Left out: authentication, read-only servers, `zookeeper.request.timeout` (stock: none).
+//! Follows ZooKeeper 3.8.4 `ClientCnxn.java` (SendThread) and `ClientCnxnSocketNIO.java`. Not
+//! modelled: authentication, read-only servers and `zookeeper.request.timeout` (off by default).
 
 mod hosts;
-mod interests;
 mod requests;
 mod timers;
+mod watches;
 pub mod wire;
 
 use std::collections::VecDeque;
 
 use crate::engine::ctx::Ctx;
-use crate::engine::dice::{Purpose, below};
 use crate::engine::id::{EventId, ProcessId};
 use crate::engine::process::{Conn, ConnEvent, Port, Tag, Timer};
+use crate::engine::rng::{Purpose, below};
 use crate::engine::time::{Monotonic, SimDuration};
 use crate::mutation;
 
-use hosts::Hosts;
-use interests::Interests;
+use hosts::HostProvider;
 use timers::Wait;
+use watches::WatchManager;
 use wire::{WatchKind, ZkClient, ZkError, ZkMessage, ZkRequest, ZkResult, ZnodePath};
 
 const SHUFFLE: Purpose = Purpose::named("zookeeper-client/shuffle");
 const RECONNECT_SLEEP: Purpose = Purpose::named("zookeeper-client/reconnect-sleep");
 
-/// `ClientCnxnSocketNIO.cleanup`: slept after every lost connection and failed attempt, before the
-/// application hears of it.
+/// `ClientCnxnSocketNIO.cleanup`: the sleep after a lost connection or failed attempt, before the
+/// application is notified.
 const CLEANUP: SimDuration = SimDuration::from_millis(100);
-/// `StaticHostProvider.next(1000)`: slept when a round over the servers is over.
+/// `StaticHostProvider.next(1000)`: the sleep after each pass over the servers.
 const ROUND_PAUSE: SimDuration = SimDuration::from_millis(1_000);
 /// `ClientCnxn.startConnect`: exclusive bound of the sleep before a connect, in ms.
 const RECONNECT_SLEEP_MS_MAX: u64 = 1_000;
 
-/// What a handle is made with.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ZkOptions {
     /// The servers; shuffled by each handle.
     pub servers: Vec<(ProcessId, Port)>,
-    /// Wished session time-out; the server clamps it.
+    /// The requested session timeout. The server clamps it.
     pub session_timeout: SimDuration,
-    /// How long a server may be silent, for applications that say so themselves; none: two thirds
-    /// of the session's time-out.
+    /// Overrides the read timeout, which defaults to two thirds of the session timeout.
     pub silence_max: Option<SimDuration>,
-    /// The first of [`ZkClientLib::TIMER_KINDS`] tag kinds that belong to this library; it also
-    /// tells the libraries of one process apart.
+    /// The first of the `ZkClientLib::TIMER_KINDS` tag kinds reserved for the client. Also
+    /// separates the random streams of clients in one process.
     pub base_kind: u32,
 }
 
-/// A request of the application; counts up over the life of the library.
+/// Identifies an application request. Ids keep increasing across handles.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct RequestId(pub u64);
 
-/// What the application is told, in this order.
+/// A notification to the application.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ZkEvent {
-    /// Connected with a live session. Proves neither a quorum nor that the session lives on.
+    /// Connected with a valid session. This guarantees neither a quorum nor that the session will
+    /// survive.
     SyncConnected,
-    /// The connection was lost, 100 ms ago. Told once, not at each failed attempt.
+    /// The connection was lost 100 ms ago. Not repeated for failed reconnect attempts.
     Disconnected,
-    /// A server said that the session is gone. The handle is dead.
+    /// A server reported that the session has expired. The handle is unusable.
     Expired,
-    /// What [`ZkClientLib::close`] began has ended. The handle is dead.
+    /// `ZkClientLib::close` has completed. The handle is unusable.
     Closed,
-    /// A request ended.
-    Reply {
-        /// Which.
-        id: RequestId,
-        /// How.
-        result: ZkResult,
-    },
-    /// A watch fired; it is gone now.
-    Watch {
-        /// On which node.
-        path: ZnodePath,
-        /// What happened.
-        kind: WatchKind,
-    },
+    /// A request completed.
+    Reply { id: RequestId, result: ZkResult },
+    /// A one-shot watch fired.
+    Watch { path: ZnodePath, kind: WatchKind },
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -88,30 +76,30 @@ enum Phase {
     Ended,
     /// Sleeping before a connect: the loop reads and sends nothing.
     Pausing((ProcessId, Port)),
-    /// TCP connect under way.
+    /// The TCP connect is in progress.
     Connecting(Conn),
     /// ConnectRequest sent.
     Handshake(Conn),
     /// The session is set up.
     Connected(Conn),
-    /// Sleeping after a loss, before the application is told. `last`: the loop has ended.
+    /// In the `CLEANUP` sleep. If `last` is set, the send loop exits afterwards.
     CleaningUp { last: bool },
 }
 
-/// Which state the application was last told of: repetitions are suppressed.
+/// The last state reported to the application, used to suppress duplicates.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Told {
+enum ReportedState {
     Disconnected,
     SyncConnected,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct Packet {
-    /// None: the library's own SetWatches or closeSession.
+    /// `None` for the library's own SetWatches and closeSession.
     id: Option<RequestId>,
     xid: u32,
     request: ZkRequest,
-    /// When it was queued: pings that are made up for late find it not there yet.
+    /// When it was queued. Pings replayed at earlier times must not flush it.
     since: Monotonic,
 }
 
@@ -120,27 +108,27 @@ struct Packet {
 #[derive(Clone, Debug)]
 pub struct ZkClientLib {
     options: ZkOptions,
-    hosts: Hosts,
+    hosts: HostProvider,
     phase: Phase,
-    /// Not CLOSED: neither expired nor closed.
+    /// Neither expired nor closed.
     alive: bool,
     closing: bool,
-    told: Told,
+    reported: ReportedState,
     session: u64,
-    /// Negotiated; before that, as wished.
+    /// The negotiated session timeout, or the requested one before the first connect.
     timeout: SimDuration,
     last_zxid: u64,
     last_send: Monotonic,
     last_heard: Monotonic,
-    /// The step of `last_heard`, from which a time-out counts on a critical path.
-    heard_in: EventId,
+    /// The event that set `last_heard`, where a timeout starts on the critical path.
+    last_heard_event: EventId,
     tcp_connected_once: bool,
     outgoing: VecDeque<Packet>,
     sent: VecDeque<Packet>,
-    interests: Interests,
+    watches: WatchManager,
     xid_next: u32,
     request_next: u64,
-    /// Handles made so far, and connects of this one: what draws are addressed by.
+    /// The number of handles created. With `attempts`, it addresses random values.
     handles: u32,
     attempts: u32,
     timer: Timer,
@@ -151,25 +139,25 @@ impl ZkClientLib {
     /// How many tag kinds from `base_kind` on belong to the library.
     pub const TIMER_KINDS: u32 = 5;
 
-    /// A library without a handle.
+    /// Creates a client without a handle. Call `start` to connect.
     pub fn new(options: ZkOptions) -> ZkClientLib {
         ZkClientLib {
-            hosts: Hosts::shuffled(options.servers.clone(), |_| u64::MAX),
+            hosts: HostProvider::shuffled(options.servers.clone(), |_| u64::MAX),
             timeout: options.session_timeout,
             options,
             phase: Phase::Ended,
             alive: false,
             closing: false,
-            told: Told::Disconnected,
+            reported: ReportedState::Disconnected,
             session: 0,
             last_zxid: 0,
             last_send: Monotonic::default(),
             last_heard: Monotonic::default(),
-            heard_in: EventId::default(),
+            last_heard_event: EventId::default(),
             tcp_connected_once: false,
             outgoing: VecDeque::new(),
             sent: VecDeque::new(),
-            interests: Interests::default(),
+            watches: WatchManager::default(),
             xid_next: 1,
             request_next: 1,
             handles: 0,
@@ -179,25 +167,28 @@ impl ZkClientLib {
         }
     }
 
-    /// `new ZooKeeper(..)`: a handle without a session, which begins to connect. The one before
-    /// must have ended.
+    /// `new ZooKeeper(..)`: creates a handle and starts connecting.
+    ///
+    /// # Panics
+    /// If the previous handle is still alive.
     pub fn start(&mut self, ctx: &mut Ctx<'_>) {
         assert!(!self.alive, "one handle at a time");
         ctx.cancel(self.timer);
-        self.fail_all(); // what was queued on the dead handle since
+        self.fail_all(); // requests left on the old handle
         let (requests, handles) = (self.request_next, self.handles + 1);
         let events = std::mem::take(&mut self.events);
         *self = ZkClientLib::new(self.options.clone());
         (self.request_next, self.handles, self.events) = (requests, handles, events);
         let ordinal = self.ordinal(ctx, 0);
-        self.hosts = Hosts::shuffled(self.options.servers.clone(), |place| {
-            ctx.dice(SHUFFLE, ordinal | place).first()
+        self.hosts = HostProvider::shuffled(self.options.servers.clone(), |index| {
+            ctx.random(SHUFFLE, ordinal | index).first()
         });
         self.alive = true;
         self.next_server(ctx);
     }
 
-    /// Ends the handle: closeSession, if it is or gets connected; [`ZkEvent::Closed`] follows.
+    /// Closes the handle, sending closeSession if it is or becomes connected. `ZkEvent::Closed`
+    /// follows.
     pub fn close(&mut self, ctx: &mut Ctx<'_>) {
         if !self.alive {
             self.events.push_back(ZkEvent::Closed);
@@ -207,9 +198,13 @@ impl ZkClientLib {
         }
     }
 
-    /// `zookeeper_close` of the C library: what another thread asks for meanwhile goes out behind
-    /// closeSession. (Java's fails it.)
-    pub fn close_while_asked(&mut self, request: ZkRequest, ctx: &mut Ctx<'_>) -> RequestId {
+    /// The C library's `zookeeper_close` racing with another thread's request, which is sent after
+    /// closeSession. The Java client would fail it.
+    pub fn close_with_pending_request(
+        &mut self,
+        request: ZkRequest,
+        ctx: &mut Ctx<'_>,
+    ) -> RequestId {
         let id = RequestId(self.request_next);
         self.request_next += 1;
         if self.alive && !self.closing {
@@ -222,7 +217,7 @@ impl ZkClientLib {
         id
     }
 
-    /// How far the state had come that answered last.
+    /// The zxid of the latest reply.
     pub const fn last_zxid(&self) -> u64 {
         self.last_zxid
     }
@@ -243,12 +238,12 @@ impl ZkClientLib {
     fn queue(&mut self, id: Option<RequestId>, request: ZkRequest, ctx: &mut Ctx<'_>) {
         let since = ctx.now().monotonic;
         self.outgoing.push_back(Packet { id, xid: 0, request, since });
-        if !ctx.want_pings(self.tag(Wait::Ping)) {
+        if !ctx.resume_pings(self.tag(Wait::Ping)) {
             self.wake(ctx);
         }
     }
 
-    /// The next thing to tell the application.
+    /// Pops the next event for the application.
     pub fn poll(&mut self) -> Option<ZkEvent> {
         self.events.pop_front()
     }
@@ -258,7 +253,7 @@ impl ZkClientLib {
         self.session
     }
 
-    /// The session time-out granted by the server; before that, as wished.
+    /// The negotiated session timeout, or the requested one before the first connect.
     pub const fn session_timeout(&self) -> SimDuration {
         self.timeout
     }
@@ -273,7 +268,7 @@ impl ZkClientLib {
         matches!(self.phase, Phase::Connected(_))
     }
 
-    /// Takes an event of a connection. False: the connection is not the library's.
+    /// Handles a connection event. Returns `false` if the connection is not this client's.
     pub fn on_connection(&mut self, conn: Conn, event: ConnEvent, ctx: &mut Ctx<'_>) -> bool {
         if self.conn() != Some(conn) {
             return false;
@@ -295,14 +290,14 @@ impl ZkClientLib {
         true
     }
 
-    /// Takes a timer. False: it is not the library's.
+    /// Handles a timer. Returns `false` if it is not this client's.
     pub fn on_timer(&mut self, tag: Tag, ctx: &mut Ctx<'_>) -> bool {
         let Some(wait) = self.wait(tag) else { return false };
-        if ctx.pings_rested(tag) {
-            self.heard(ctx);
+        if ctx.pings_were_skipped(tag) {
+            self.update_last_heard(ctx);
         }
         if matches!(wait, Wait::ConnectTimeout | Wait::ReadTimeout) {
-            ctx.timer_counts_from(self.heard_in);
+            ctx.timer_counts_from(self.last_heard_event);
         }
         match self.phase {
             Phase::Pausing(server) => self.start_connect(server, ctx),
@@ -313,12 +308,12 @@ impl ZkClientLib {
         true
     }
 
-    /// Draws are told apart by library, life of the process, handle and attempt; the low byte is
-    /// the caller's.
+    /// Packs the client, process incarnation, handle and attempt into an RNG ordinal. The low byte
+    /// is left for the caller.
     fn ordinal(&self, ctx: &Ctx<'_>, attempt: u32) -> u64 {
         let low = |word: u32, bits: u32| u64::from(word) & ((1 << bits) - 1);
-        let (library, life) = (low(self.options.base_kind, 12), low(ctx.starts(), 10));
-        library << 52 | life << 42 | low(self.handles, 14) << 28 | low(attempt, 20) << 8
+        let (library, incarnation) = (low(self.options.base_kind, 12), low(ctx.starts(), 10));
+        library << 52 | incarnation << 42 | low(self.handles, 14) << 28 | low(attempt, 20) << 8
     }
 
     const fn conn(&self) -> Option<Conn> {
@@ -328,13 +323,13 @@ impl ZkClientLib {
         }
     }
 
-    /// Head of the loop without a connection: the next server, and how long to sleep before it.
+    /// Picks the next server and connects to it after any backoff.
     fn next_server(&mut self, ctx: &mut Ctx<'_>) {
         let (server, round_over) = self.hosts.next();
         let mut sleep = if round_over { ROUND_PAUSE } else { SimDuration::ZERO };
         self.attempts += 1;
         if self.tcp_connected_once {
-            let word = ctx.dice(RECONNECT_SLEEP, self.ordinal(ctx, self.attempts)).first();
+            let word = ctx.random(RECONNECT_SLEEP, self.ordinal(ctx, self.attempts)).first();
             sleep += SimDuration::from_millis(below(word, RECONNECT_SLEEP_MS_MAX));
         }
         if mutation!("zookeeper-client/no-reconnect-sleep", sleep.is_zero(), true) {
@@ -347,25 +342,25 @@ impl ZkClientLib {
 
     fn start_connect(&mut self, (server, port): (ProcessId, Port), ctx: &mut Ctx<'_>) {
         self.phase = Phase::Connecting(ctx.connect::<ZkClient>(server, port));
-        self.heard_and_sent(ctx);
+        self.update_last_send_and_heard(ctx);
         self.wake(ctx);
     }
 
-    fn heard_and_sent(&mut self, ctx: &Ctx<'_>) {
-        self.heard(ctx);
+    fn update_last_send_and_heard(&mut self, ctx: &Ctx<'_>) {
+        self.update_last_heard(ctx);
         self.last_send = self.last_heard;
     }
 
-    fn heard(&mut self, ctx: &Ctx<'_>) {
-        (self.last_heard, self.heard_in) = (ctx.now().monotonic, ctx.event());
+    fn update_last_heard(&mut self, ctx: &Ctx<'_>) {
+        (self.last_heard, self.last_heard_event) = (ctx.now().monotonic, ctx.event());
     }
 
     /// `primeConnection`: ConnectRequest goes out, SetWatches waits at the head of the queue.
     fn on_tcp_connected(&mut self, conn: Conn, ctx: &mut Ctx<'_>) {
         self.tcp_connected_once = true;
-        self.heard_and_sent(ctx);
+        self.update_last_send_and_heard(ctx);
         self.phase = Phase::Handshake(conn);
-        if let Some(request) = self.interests.rearm(self.last_zxid) {
+        if let Some(request) = self.watches.rearm(self.last_zxid) {
             let since = ctx.now().monotonic;
             self.outgoing.push_front(Packet { id: None, xid: 0, request, since });
         }
@@ -379,7 +374,7 @@ impl ZkClientLib {
     }
 
     fn on_message(&mut self, message: ZkMessage, ctx: &mut Ctx<'_>) {
-        self.heard(ctx);
+        self.update_last_heard(ctx);
         let in_order = match (self.phase, message) {
             (Phase::Handshake(conn), ZkMessage::Connected { timeout, session }) => {
                 return self.on_connect_response(conn, timeout, session, ctx);
@@ -389,12 +384,12 @@ impl ZkClientLib {
             }
             (Phase::Connected(_), ZkMessage::Pong) => true,
             (Phase::Connected(_), ZkMessage::Watch { path, kind }) => {
-                if self.interests.fired(&path, kind) {
+                if self.watches.on_event(&path, kind) {
                     self.events.push_back(ZkEvent::Watch { path, kind });
                 }
                 true
             }
-            // A server that speaks out of turn: upstream fails to parse it and hangs up.
+            // Upstream fails to parse an unexpected message and disconnects.
             (_, _) => false,
         };
         if in_order && self.alive {
@@ -417,16 +412,16 @@ impl ZkClientLib {
             return self.clean_up(ctx);
         }
         (self.timeout, self.session) = (timeout, session);
-        self.hosts.connected();
+        self.hosts.on_connected();
         self.phase = Phase::Connected(conn);
-        if self.told == Told::Disconnected {
-            self.told = Told::SyncConnected;
+        if self.reported == ReportedState::Disconnected {
+            self.reported = ReportedState::SyncConnected;
             self.events.push_back(ZkEvent::SyncConnected);
         }
         self.wake(ctx);
     }
 
-    /// False: not the reply that is due, the connection must go.
+    /// Returns `false` for an out-of-order reply, which requires a disconnect.
     fn on_reply(&mut self, xid: u32, zxid: u64, result: ZkResult) -> bool {
         let Some(packet) = self.sent.pop_front_if(|packet| packet.xid == xid) else {
             return false;
@@ -434,17 +429,18 @@ impl ZkClientLib {
         if 0 < zxid {
             self.last_zxid = zxid;
         }
-        self.interests.answered(&packet.request, &result);
+        self.watches.on_response(&packet.request, &result);
         match packet.id {
             Some(id) => self.events.push_back(ZkEvent::Reply { id, result }),
-            // The application's close() goes on: the state is CLOSED from here.
+            // The application's `close()` resumes and sets the state to CLOSED.
             None if packet.request == ZkRequest::CloseSession => self.alive = false,
             None => {}
         }
         true
     }
 
-    /// One turn of the loop: time-outs, a ping if due, what is queued, and how long to sleep.
+    /// One iteration of the send loop: checks timeouts, sends queued packets and any due ping, and
+    /// arms the next timer.
     fn wake(&mut self, ctx: &mut Ctx<'_>) {
         let now = ctx.now().monotonic;
         match self.phase {
@@ -491,7 +487,7 @@ impl ZkClientLib {
         }
     }
 
-    /// The connection is lost or given up: it is closed, and 100 ms later the application hears.
+    /// Closes the connection. The application is notified after `CLEANUP`.
     fn clean_up(&mut self, ctx: &mut Ctx<'_>) {
         if let Some(conn) = self.conn() {
             ctx.close(conn);
@@ -509,14 +505,14 @@ impl ZkClientLib {
             }
             return;
         }
-        if self.told == Told::SyncConnected {
-            self.told = Told::Disconnected;
+        if self.reported == ReportedState::SyncConnected {
+            self.reported = ReportedState::Disconnected;
             self.events.push_back(ZkEvent::Disconnected);
         }
         if self.closing {
-            self.clean_up(ctx); // close() came during the sleep: the loop ends with another one
+            self.clean_up(ctx); // closed during the sleep, so clean up once more
         } else {
-            self.heard_and_sent(ctx);
+            self.update_last_send_and_heard(ctx);
             self.next_server(ctx);
         }
     }

@@ -1,15 +1,11 @@
-//! Requests: the operations of a handle, by upstream's names.
-//!
-//! Here: one method an operation; each answer comes as `ZkEvent::Reply`.
-//! Never here: when they are sent.
-//! Modelled on: ZooKeeper 3.8.4 `ZooKeeper.java`, the asynchronous calls.
+//! The asynchronous operations of ZooKeeper 3.8.4 `ZooKeeper.java`. Each result arrives as a
+//! `ZkEvent::Reply`.
 
 use super::wire::{ZkRequest, ZnodeData, ZnodeMode, ZnodePath};
 use super::{RequestId, ZkClientLib};
 use crate::engine::ctx::Ctx;
 
 impl ZkClientLib {
-    /// create.
     pub fn create(
         &mut self,
         path: &ZnodePath,
@@ -20,7 +16,7 @@ impl ZkClientLib {
         self.request(ZkRequest::Create { path: path.clone(), data, mode }, ctx)
     }
 
-    /// delete; `version` none: any.
+    /// Deletes a node. A `version` of `None` matches any.
     pub fn delete(
         &mut self,
         path: &ZnodePath,
@@ -30,7 +26,7 @@ impl ZkClientLib {
         self.request(ZkRequest::Delete { path: path.clone(), version }, ctx)
     }
 
-    /// setData; `version` none: any.
+    /// Sets a node's data. A `version` of `None` matches any.
     pub fn set_data(
         &mut self,
         path: &ZnodePath,
@@ -41,17 +37,14 @@ impl ZkClientLib {
         self.request(ZkRequest::SetData { path: path.clone(), data, version }, ctx)
     }
 
-    /// exists.
     pub fn exists(&mut self, path: &ZnodePath, watch: bool, ctx: &mut Ctx<'_>) -> RequestId {
         self.request(ZkRequest::Exists { path: path.clone(), watch }, ctx)
     }
 
-    /// getData.
     pub fn get_data(&mut self, path: &ZnodePath, watch: bool, ctx: &mut Ctx<'_>) -> RequestId {
         self.request(ZkRequest::GetData { path: path.clone(), watch }, ctx)
     }
 
-    /// getChildren.
     pub fn get_children(&mut self, path: &ZnodePath, watch: bool, ctx: &mut Ctx<'_>) -> RequestId {
         self.request(ZkRequest::GetChildren { path: path.clone(), watch }, ctx)
     }

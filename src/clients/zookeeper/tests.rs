@@ -1,14 +1,10 @@
-//! Client tests: the library's timing laws, through the engine.
-//!
-//! Here: an application and stub servers, one law a test, against the reference's figures.
-//! Never here: real servers (tests/it/zookeeper.rs).
-//! Modelled on: the reference, sections 4 and 13.6.
+//! Tests of the client's timing against stub servers.
 
 use super::wire::{ZkAnswer, ZnodePath};
 use super::*;
+use crate::engine::encoded_event::EncodedEvent;
 use crate::engine::id::HostId;
 use crate::engine::net::LinkClasses;
-use crate::engine::note::Note;
 use crate::engine::process::{Input, Process};
 use crate::engine::time::SimTime;
 use crate::engine::world::{HostOptions, ProcessOptions, World};
@@ -18,18 +14,18 @@ const T: SimDuration = SimDuration::from_secs(10);
 const APP_TIMER: u32 = 0;
 const BASE: u32 = 7;
 
-/// What a stub does with a connection.
+/// How a stub server responds.
 #[derive(Clone, Copy, PartialEq)]
-enum Manner {
+enum StubMode {
     Serves,
-    Mute,
-    SaysExpired,
-    HangsUp,
+    Unresponsive,
+    Expires,
+    Disconnects,
 }
 
 #[derive(Clone)]
 struct Stub {
-    manner: Manner,
+    mode: StubMode,
     zxid: u64,
 }
 
@@ -39,7 +35,7 @@ impl Process for Stub {
             Input::Started => ctx.listen::<ZkClient>(PORT),
             Input::Connection(conn, ConnEvent::Message(slot)) => {
                 let message = ctx.take::<ZkClient>(slot);
-                self.answer(conn, message, ctx);
+                self.respond(conn, message, ctx);
             }
             Input::Connection(..)
             | Input::Timer(_)
@@ -52,23 +48,23 @@ impl Process for Stub {
 }
 
 impl Stub {
-    fn answer(&mut self, conn: Conn, message: ZkMessage, ctx: &mut Ctx<'_>) {
-        let reply = match (self.manner, message) {
-            (Manner::Mute, _) => return,
-            (Manner::HangsUp, _) => return ctx.close(conn),
-            (Manner::SaysExpired, _) => {
+    fn respond(&mut self, conn: Conn, message: ZkMessage, ctx: &mut Ctx<'_>) {
+        let reply = match (self.mode, message) {
+            (StubMode::Unresponsive, _) => return,
+            (StubMode::Disconnects, _) => return ctx.close(conn),
+            (StubMode::Expires, _) => {
                 ZkMessage::Connected { timeout: SimDuration::ZERO, session: 0 }
             }
             (_, ZkMessage::Connect { timeout, session, last_zxid_seen }) => {
-                note(ctx, "seen", last_zxid_seen);
+                record(ctx, "seen", last_zxid_seen);
                 ZkMessage::Connected { timeout, session: session.max(77) }
             }
             (_, ZkMessage::Ping) => {
-                note(ctx, "ping", 0);
+                record(ctx, "ping", 0);
                 ZkMessage::Pong
             }
             (_, ZkMessage::Request { xid, request }) => {
-                note(ctx, request.name(), xid.into());
+                record(ctx, request.name(), xid.into());
                 self.zxid += 1;
                 let exists = matches!(request, ZkRequest::Exists { .. });
                 let result = if exists { Err(ZkError::NoNode) } else { Ok(ZkAnswer::Done) };
@@ -80,9 +76,9 @@ impl Stub {
     }
 }
 
-fn note(ctx: &mut Ctx<'_>, name: &'static str, word: u64) {
+fn record(ctx: &mut Ctx<'_>, name: &'static str, value: u64) {
     let at = NAMES.iter().position(|known| *known == name).expect("a known name");
-    ctx.note(Note { kind: u16::try_from(at).unwrap_or(0), fields: [word, 0, 0, 0, 0] });
+    ctx.record(EncodedEvent { kind: u16::try_from(at).unwrap_or(0), fields: [value, 0, 0, 0, 0] });
 }
 
 const NAMES: [&str; 14] = [
@@ -102,18 +98,18 @@ const NAMES: [&str; 14] = [
     "refused",
 ];
 
-/// What the application does beside listening.
+/// What the application does besides receiving events.
 #[derive(Clone, Copy, PartialEq)]
 enum Plan {
     Listen,
-    /// Asks at this moment after its start.
-    AskAt(u64, Asked),
-    /// Always has one request under way.
-    AskAlways,
+    /// Performs the action this many milliseconds after starting.
+    ActAt(u64, AppAction),
+    /// Always keeps one request in flight.
+    RequestContinuously,
 }
 
 #[derive(Clone, Copy, PartialEq)]
-enum Asked {
+enum AppAction {
     Sync,
     Watch,
     Close,
@@ -127,16 +123,16 @@ struct App {
 }
 
 impl App {
-    fn ask(&mut self, asked: Asked, ctx: &mut Ctx<'_>) {
-        match asked {
-            Asked::Sync => {
+    fn perform(&mut self, action: AppAction, ctx: &mut Ctx<'_>) {
+        match action {
+            AppAction::Sync => {
                 self.zk.request(ZkRequest::Sync, ctx);
             }
-            Asked::Watch => {
+            AppAction::Watch => {
                 self.zk.exists(&ZnodePath::from("/lock"), true, ctx);
             }
-            Asked::Close => self.zk.close(ctx),
-            Asked::Restart => self.zk.start(ctx),
+            AppAction::Close => self.zk.close(ctx),
+            AppAction::Restart => self.zk.start(ctx),
         }
     }
 }
@@ -146,10 +142,10 @@ impl Process for App {
         match input {
             Input::Started => {
                 self.zk.start(ctx);
-                if let Plan::AskAt(ms, _) = self.plan {
+                if let Plan::ActAt(ms, _) = self.plan {
                     ctx.arm(SimDuration::from_millis(ms), Tag::new(APP_TIMER));
-                } else if self.plan == Plan::AskAlways {
-                    self.ask(Asked::Sync, ctx);
+                } else if self.plan == Plan::RequestContinuously {
+                    self.perform(AppAction::Sync, ctx);
                 }
             }
             Input::Connection(conn, event) => {
@@ -157,9 +153,9 @@ impl Process for App {
             }
             Input::Timer(tag) => {
                 if !self.zk.on_timer(tag, ctx)
-                    && let Plan::AskAt(_, asked) = self.plan
+                    && let Plan::ActAt(_, action) = self.plan
                 {
-                    self.ask(asked, ctx);
+                    self.perform(action, ctx);
                 }
             }
             Input::Disk(..) | Input::Granted(_) | Input::Flow(..) | Input::Admin(_) => {}
@@ -175,36 +171,36 @@ impl Process for App {
                 ZkEvent::Reply { result: Err(ZkError::SessionExpired), .. } => "dead",
                 ZkEvent::Reply { result: Err(_), .. } | ZkEvent::Watch { .. } => "refused",
             };
-            note(ctx, name, 0);
-            if self.plan == Plan::AskAlways && ["ok", "lost"].contains(&name) {
-                self.ask(Asked::Sync, ctx);
+            record(ctx, name, 0);
+            if self.plan == Plan::RequestContinuously && ["ok", "lost"].contains(&name) {
+                self.perform(AppAction::Sync, ctx);
             }
         }
     }
 }
 
-/// A client and its servers, each on a host of its own.
-struct Stage {
+/// A client and its servers on separate hosts.
+struct Harness {
     world: World,
     app: ProcessId,
     servers: Vec<ProcessId>,
-    heard: Vec<(u64, &'static str, u64)>,
+    events: Vec<(u64, &'static str, u64)>,
 }
 
-impl Stage {
-    fn new(seed: u64, manners: &[Manner], plan: Plan) -> Stage {
+impl Harness {
+    fn new(seed: u64, modes: &[StubMode], plan: Plan) -> Harness {
         let mut world = World::new(seed, LinkClasses::default());
-        world.never_rest(); // the servers tell of each ping
+        world.disable_fast_forward(); // the stubs record every ping
         let site = world.add_site("site");
         let rack = world.add_rack("rack", site);
         let mut host = |name: &str| world.add_host(name, rack, HostOptions::default());
-        let hosts: Vec<HostId> = (0..=manners.len()).map(|n| host(&format!("h{n}"))).collect();
-        let servers: Vec<ProcessId> = manners
+        let hosts: Vec<HostId> = (0..=modes.len()).map(|n| host(&format!("h{n}"))).collect();
+        let servers: Vec<ProcessId> = modes
             .iter()
             .zip(&hosts)
             .enumerate()
-            .map(|(n, (manner, host))| {
-                let stub = Box::new(Stub { manner: *manner, zxid: 100 });
+            .map(|(n, (mode, host))| {
+                let stub = Box::new(Stub { mode: *mode, zxid: 100 });
                 world.add_process(&format!("zk{n}"), *host, ProcessOptions::default(), stub)
             })
             .collect();
@@ -219,58 +215,58 @@ impl Stage {
             ..ProcessOptions::default()
         };
         let app = Box::new(App { zk: ZkClientLib::new(options), plan });
-        let app = world.add_process("app", hosts[manners.len()], later, app);
-        Stage { world, app, servers, heard: Vec::new() }
+        let app = world.add_process("app", hosts[modes.len()], later, app);
+        Harness { world, app, servers, events: Vec::new() }
     }
 
-    /// Runs on to that many milliseconds after the start.
-    fn until(&mut self, ms: u64) -> &mut Stage {
+    /// Runs until `ms` milliseconds after the start.
+    fn until(&mut self, ms: u64) -> &mut Harness {
         self.world.advance(SimTime::START + SimDuration::from_millis(ms));
-        let told = self.world.drain_notes().map(|stamped| {
+        let entries = self.world.drain_history().map(|stamped| {
             let ms = stamped.at.since_start().as_millis();
             (ms, NAMES[usize::from(stamped.note.kind)], stamped.note.fields[0])
         });
-        self.heard.extend(told);
+        self.events.extend(entries);
         self
     }
 
-    fn kill_all(&mut self) -> &mut Stage {
+    fn kill_all(&mut self) -> &mut Harness {
         for server in self.servers.clone() {
             self.world.kill(server);
         }
         self
     }
 
-    fn silence_all(&mut self) -> &mut Stage {
+    fn isolate_all(&mut self) -> &mut Harness {
         for server in self.servers.clone() {
             let host = self.world.host_of(server);
-            self.world.silence(host, true);
+            self.world.set_isolated(host, true);
         }
         self
     }
 
-    /// When it was told of, in ms.
+    /// The times of the named event, in milliseconds.
     fn times(&self, name: &str) -> Vec<u64> {
-        self.heard.iter().filter(|told| told.1 == name).map(|told| told.0).collect()
+        self.events.iter().filter(|entry| entry.1 == name).map(|entry| entry.0).collect()
     }
 
     fn once(&self, name: &str) -> u64 {
         let times = self.times(name);
-        assert_eq!(times.len(), 1, "{name}: {:?}", self.heard);
+        assert_eq!(times.len(), 1, "{name}: {:?}", self.events);
         times[0]
     }
 }
 
-const THREE: [Manner; 3] = [Manner::Serves; 3];
+const THREE: [StubMode; 3] = [StubMode::Serves; 3];
 
 fn near(ms: u64, expected: u64) -> bool {
-    ms.abs_diff(expected) <= 2 // what the wire takes
+    ms.abs_diff(expected) <= 2 // network latency
 }
 
 #[test]
-fn an_idle_client_pings_at_every_third_of_its_session() {
-    let mut stage = Stage::new(1, &THREE, Plan::Listen);
-    let pings = stage.until(100_000).times("ping");
+fn idle_client_pings_every_third_of_timeout() {
+    let mut harness = Harness::new(1, &THREE, Plan::Listen);
+    let pings = harness.until(100_000).times("ping");
     assert_eq!(pings.len(), 30); // 100 s at 3.333 s
     for pair in pings.windows(2) {
         assert!(near(pair[1] - pair[0], 3_333), "{pings:?}");
@@ -278,133 +274,135 @@ fn an_idle_client_pings_at_every_third_of_its_session() {
 }
 
 #[test]
-fn a_loop_that_wakes_after_a_second_of_silence_pings_up_to_a_second_early() {
+fn request_after_idle_second_pings_early() {
     // The last packet went out at about 1 ms; a request at 2.5 s finds 3.333 - 2.5 - 1 < 0.
-    let mut stage = Stage::new(1, &THREE, Plan::AskAt(2_500, Asked::Sync));
-    assert!(near(stage.until(3_000).once("ping"), 2_500));
+    let mut harness = Harness::new(1, &THREE, Plan::ActAt(2_500, AppAction::Sync));
+    assert!(near(harness.until(3_000).once("ping"), 2_500));
     // At 1.5 s the ping is still due in 0.833 s, but the request itself was a packet.
-    let mut stage = Stage::new(1, &THREE, Plan::AskAt(1_500, Asked::Sync));
-    assert!(near(stage.until(6_000).once("ping"), 1_500 + 3_333));
+    let mut harness = Harness::new(1, &THREE, Plan::ActAt(1_500, AppAction::Sync));
+    assert!(near(harness.until(6_000).once("ping"), 1_500 + 3_333));
 }
 
 #[test]
-fn a_killed_server_is_told_of_a_tenth_of_a_second_late() {
-    let mut stage = Stage::new(2, &[Manner::Serves], Plan::Listen);
-    stage.until(5_000).kill_all().until(60_000);
-    assert!(near(stage.once("Disconnected"), 5_100)); // and failed attempts add nothing
+fn reports_disconnect_after_cleanup_sleep() {
+    let mut harness = Harness::new(2, &[StubMode::Serves], Plan::Listen);
+    harness.until(5_000).kill_all().until(60_000);
+    assert!(near(harness.once("Disconnected"), 5_100)); // and failed attempts add nothing
 }
 
 #[test]
-fn silence_is_noticed_after_two_thirds_of_the_session() {
-    let mut stage = Stage::new(3, &THREE, Plan::Listen);
-    stage.until(5_000).silence_all().until(20_000);
+fn read_timeout_is_two_thirds_of_session() {
+    let mut harness = Harness::new(3, &THREE, Plan::Listen);
+    harness.until(5_000).isolate_all().until(20_000);
     // The last pong came at 3.333 s: 3.333 + 6.666 + 0.1.
-    assert!(near(stage.once("Disconnected"), 10_100), "{:?}", stage.heard);
+    assert!(near(harness.once("Disconnected"), 10_100), "{:?}", harness.events);
 }
 
 #[test]
-fn the_first_round_costs_a_tenth_a_server_and_a_second_a_round() {
-    let mut stage = Stage::new(4, &THREE, Plan::AskAlways);
-    stage.until(0).kill_all().until(4_000);
+fn initial_connects_have_no_random_sleep() {
+    let mut harness = Harness::new(4, &THREE, Plan::RequestContinuously);
+    harness.until(0).kill_all().until(4_000);
     // No random sleep before a TCP connect has ever succeeded, no pause before the first attempt.
-    let lost = stage.times("lost");
+    let lost = harness.times("lost");
     let expected = [101, 201, 301, 1_401, 1_501, 1_601, 2_701, 2_801, 2_901];
     assert_eq!(lost.len(), expected.len(), "{lost:?}");
     assert!(lost.iter().zip(expected).all(|(lost, expected)| near(*lost, expected)), "{lost:?}");
-    assert!(stage.times("Disconnected").is_empty()); // it was never connected
+    assert!(harness.times("Disconnected").is_empty()); // it was never connected
 }
 
 #[test]
-fn a_round_over_three_refusing_servers_costs_2_8_seconds_on_average() {
+fn reconnect_pass_averages_2_8_s() {
     let (mut attempts, runs) = (0, 10);
     for seed in 0..runs {
-        let mut stage = Stage::new(seed, &THREE, Plan::AskAlways);
-        stage.until(1_000).kill_all().until(281_000);
-        attempts += stage.times("lost").len();
+        let mut harness = Harness::new(seed, &THREE, Plan::RequestContinuously);
+        harness.until(1_000).kill_all().until(281_000);
+        attempts += harness.times("lost").len();
     }
-    // Each attempt 0.1 + U[0,1) s, each round of three 1 s more: 280 s hold 300 attempts. Their
-    // number has a standard deviation of 0.29 sqrt(300) / 0.933 = 5.4 a run, 17 in ten.
+    // Each attempt takes 0.1 + U[0,1) s, plus 1 s per pass of three, so 280 s hold 300 attempts.
+    // The standard deviation is 0.29 sqrt(300) / 0.933 = 5.4 per run, or 17 over ten.
     assert!(attempts.abs_diff(3_000) < 85, "{attempts}");
 }
 
 #[test]
-fn a_silent_host_costs_the_session_divided_by_the_hosts() {
-    let mut stage = Stage::new(5, &THREE, Plan::AskAlways);
-    stage.silence_all().until(7_500);
-    let lost = stage.times("lost");
+fn connect_timeout_is_session_over_host_count() {
+    let mut harness = Harness::new(5, &THREE, Plan::RequestContinuously);
+    harness.isolate_all().until(7_500);
+    let lost = harness.times("lost");
     assert!(near(lost[0], 1 + 3_333 + 100) && near(lost[1], 1 + 2 * 3_433), "{lost:?}");
 }
 
 #[test]
-fn a_server_that_accepts_and_says_nothing_costs_as_much_after_the_connect() {
-    let mut stage = Stage::new(6, &[Manner::Mute; 3], Plan::AskAlways);
-    let lost = stage.until(3_600).once("lost");
+fn handshake_uses_connect_timeout() {
+    let mut harness = Harness::new(6, &[StubMode::Unresponsive; 3], Plan::RequestContinuously);
+    let lost = harness.until(3_600).once("lost");
     assert!(near(lost, 1 + 3_333 + 100));
 }
 
 #[test]
-fn each_failed_attempt_fails_what_was_queued_and_the_session_lives_on() {
-    let mut stage = Stage::new(7, &[Manner::HangsUp], Plan::AskAlways);
-    stage.until(60_000);
+fn failed_connect_fails_requests_but_not_session() {
+    let mut harness = Harness::new(7, &[StubMode::Disconnects], Plan::RequestContinuously);
+    harness.until(60_000);
     // One server: every attempt but the first pauses 1 s, then U[0,1), then 0.1.
-    let lost = stage.times("lost");
+    let lost = harness.times("lost");
     assert!(lost.windows(2).all(|pair| (1_099..2_105).contains(&(pair[1] - pair[0]))), "{lost:?}");
-    assert!(stage.times("Expired").is_empty());
+    assert!(harness.times("Expired").is_empty());
 }
 
 #[test]
-fn an_expired_handle_is_dead_and_a_new_one_begins_anew() {
-    let mut stage = Stage::new(8, &[Manner::SaysExpired], Plan::AskAlways);
-    stage.until(5_000);
-    let expired = stage.once("Expired");
-    assert!(near(stage.once("dead"), expired + 100)); // what was queued, after the clean-up
-    let mut stage = Stage::new(8, &[Manner::SaysExpired], Plan::AskAt(3_000, Asked::Restart));
-    assert_eq!(stage.until(5_000).times("Expired").len(), 2);
+fn expired_handle_fails_requests_until_restarted() {
+    let mut harness = Harness::new(8, &[StubMode::Expires], Plan::RequestContinuously);
+    harness.until(5_000);
+    let expired = harness.once("Expired");
+    // queued requests fail after cleanup
+    assert!(near(harness.once("dead"), expired + 100));
+    let mut harness = Harness::new(8, &[StubMode::Expires], Plan::ActAt(3_000, AppAction::Restart));
+    assert_eq!(harness.until(5_000).times("Expired").len(), 2);
 }
 
 #[test]
-fn close_ends_with_the_servers_answer_and_a_tenth_of_a_second() {
-    let mut stage = Stage::new(9, &THREE, Plan::AskAt(2_000, Asked::Close));
-    stage.until(5_000);
-    assert!(near(stage.once("closeSession"), 2_000));
-    assert!(near(stage.once("Closed"), 2_101));
-    assert!(stage.times("Disconnected").is_empty());
+fn close_waits_for_reply_and_cleanup() {
+    let mut harness = Harness::new(9, &THREE, Plan::ActAt(2_000, AppAction::Close));
+    harness.until(5_000);
+    assert!(near(harness.once("closeSession"), 2_000));
+    assert!(near(harness.once("Closed"), 2_101));
+    assert!(harness.times("Disconnected").is_empty());
 }
 
 #[test]
-fn close_without_a_server_ends_with_the_attempt_under_way() {
-    let mut stage = Stage::new(10, &[Manner::Mute; 3], Plan::AskAt(1_000, Asked::Close));
-    stage.until(9_000);
-    assert!(near(stage.once("Closed"), 1 + 3_333 + 100));
+fn close_waits_for_pending_connect() {
+    let mut harness =
+        Harness::new(10, &[StubMode::Unresponsive; 3], Plan::ActAt(1_000, AppAction::Close));
+    harness.until(9_000);
+    assert!(near(harness.once("Closed"), 1 + 3_333 + 100));
 }
 
 #[test]
-fn a_new_connection_re_arms_watches_and_names_the_last_zxid() {
-    let mut stage = Stage::new(11, &THREE, Plan::AskAt(1_000, Asked::Watch));
-    stage.until(2_000);
-    assert_eq!(stage.times("exists").len(), 1);
-    stage.kill_all().until(2_001);
-    for server in stage.servers.clone() {
-        stage.world.start(server);
+fn reconnect_sends_watches_and_last_zxid() {
+    let mut harness = Harness::new(11, &THREE, Plan::ActAt(1_000, AppAction::Watch));
+    harness.until(2_000);
+    assert_eq!(harness.times("exists").len(), 1);
+    harness.kill_all().until(2_001);
+    for server in harness.servers.clone() {
+        harness.world.start(server);
     }
-    stage.until(10_000);
+    harness.until(10_000);
     let seen: Vec<u64> =
-        stage.heard.iter().filter(|told| told.1 == "seen").map(|told| told.2).collect();
+        harness.events.iter().filter(|entry| entry.1 == "seen").map(|entry| entry.2).collect();
     assert_eq!(seen, [0, 101]);
-    assert_eq!(stage.times("setWatches").len(), 1);
-    assert_eq!(stage.times("SyncConnected").len(), 2);
+    assert_eq!(harness.times("setWatches").len(), 1);
+    assert_eq!(harness.times("SyncConnected").len(), 2);
 }
 
-/// Measured 13 times: "have not heard from server" comes first, though the server's FIN is there:
-/// SIGCONT interrupts `epoll_wait`, whose time is over.
+/// Measured 13 times: the client logs "have not heard from server" even though the server's FIN has
+/// arrived, because SIGCONT interrupts an `epoll_wait` whose timeout has expired.
 #[test]
-fn a_paused_client_hears_of_its_loss_when_it_goes_on() {
-    let mut stage = Stage::new(12, &THREE, Plan::Listen);
-    stage.until(4_000);
-    let app = stage.app;
-    stage.world.stop(app);
-    stage.until(14_000).world.resume(app);
-    stage.until(20_000);
-    assert!(near(stage.once("Disconnected"), 14_100));
-    assert_eq!(stage.times("SyncConnected").len(), 2);
+fn paused_client_disconnects_on_resume() {
+    let mut harness = Harness::new(12, &THREE, Plan::Listen);
+    harness.until(4_000);
+    let app = harness.app;
+    harness.world.stop(app);
+    harness.until(14_000).world.resume(app);
+    harness.until(20_000);
+    assert!(near(harness.once("Disconnected"), 14_100));
+    assert_eq!(harness.times("SyncConnected").len(), 2);
 }

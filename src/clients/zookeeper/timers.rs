@@ -1,8 +1,4 @@
-//! Timers: what the loop of a handle sleeps for, and how long.
-//!
-//! Here: its one timer and that one's names; the spans of time-outs and pings.
-//! Never here: what is done on waking.
-//! Modelled on: ZooKeeper 3.8.4 `ClientCnxn.SendThread.run`.
+//! The send loop's timeouts and ping schedule: ZooKeeper 3.8.4 `ClientCnxn.SendThread.run`.
 
 use super::{Phase, ZkClientLib};
 use crate::engine::Pings;
@@ -48,14 +44,14 @@ impl ZkClientLib {
         }
     }
 
-    pub(super) fn arm(&mut self, span: SimDuration, wait: Wait, ctx: &mut Ctx<'_>) {
+    pub(super) fn arm(&mut self, delay: SimDuration, wait: Wait, ctx: &mut Ctx<'_>) {
         ctx.cancel(self.timer);
         let tag = self.tag(wait);
         self.timer = if let (Phase::Connected(conn), Wait::Ping) = (self.phase, wait) {
             let pings = Pings { on: &[conn], remembered: self.timeout, apart: true };
-            ctx.arm_pings(span, tag, pings)
+            ctx.arm_pings(delay, tag, pings)
         } else {
-            ctx.arm(span, tag)
+            ctx.arm(delay, tag)
         };
     }
 
@@ -68,11 +64,11 @@ impl ZkClientLib {
     }
 
     pub(super) fn read_timeout(&self) -> SimDuration {
-        let stock = SimDuration::from_millis(self.timeout.as_millis() * 2 / 3);
-        self.options.silence_max.unwrap_or(stock)
+        let default = SimDuration::from_millis(self.timeout.as_millis() * 2 / 3);
+        self.options.silence_max.unwrap_or(default)
     }
 
-    /// Zero: a ping is due. Looked at only when the loop wakes.
+    /// The time until the next ping, or zero if one is due. Evaluated only when the loop wakes.
     pub(super) fn until_ping(&self, now: Monotonic) -> SimDuration {
         let idle = now.since(self.last_send);
         let half = SimDuration::from_millis(self.read_timeout().as_millis() / 2);

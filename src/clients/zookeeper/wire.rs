@@ -1,27 +1,25 @@
-//! Wire: the client protocol of ZooKeeper, as both ends see it.
+//! The ZooKeeper client protocol: 3.8.4 `zookeeper.jute`, `ZooDefs.OpCode` and
+//! `KeeperException.Code`.
 //!
-//! Here: the interface `ZkClient`, its messages, requests, answers and error codes.
-//! Never here: time-outs; what a server does with a request.
-//! Modelled on: ZooKeeper 3.8.4 `zookeeper.jute`, `ZooDefs.OpCode`, `KeeperException.Code`.
-//! Left out: authentication, ACLs, passwords, read-only mode, persistent watches.
+//! Not modelled: authentication, ACLs, passwords, read-only mode and persistent watches.
 
 use std::sync::Arc;
 
-use crate::engine::process::{Interface, Turn};
+use crate::engine::process::{Interface, RpcRole};
 use crate::engine::time::SimDuration;
 
-/// What clients and servers of ZooKeeper say to each other.
+/// The interface between ZooKeeper clients and servers.
 pub struct ZkClient;
 
 /// An absolute path: `/hadoop-ha/ns1`.
 pub type ZnodePath = Arc<str>;
 
-/// A node's payload: one word in the client's own coding, and the real payload's size.
+/// A stand-in for a node's payload.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct ZnodeData {
-    /// What it says.
+    /// The contents, in an application-defined encoding.
     pub word: u64,
-    /// Bytes.
+    /// The size of the real payload.
     pub bytes: u32,
 }
 
@@ -35,9 +33,7 @@ pub struct ZnodeMode {
 }
 
 impl ZnodeMode {
-    /// Stays.
     pub const PERSISTENT: ZnodeMode = ZnodeMode { ephemeral: false, sequential: false };
-    /// Goes with its session.
     pub const EPHEMERAL: ZnodeMode = ZnodeMode { ephemeral: true, sequential: false };
 }
 
@@ -50,83 +46,63 @@ pub struct ZnodeStat {
     pub mzxid: u64,
     /// Zxid that last changed its children.
     pub pzxid: u64,
-    /// Changes of its payload.
+    /// The number of payload changes.
     pub version: u32,
-    /// Changes of its children.
+    /// The number of changes to its children.
     pub cversion: u32,
-    /// Session whose end deletes it; 0: none.
+    /// The owning session, or 0 for a persistent node.
     pub ephemeral_owner: u64,
-    /// How many children it has.
     pub num_children: u32,
 }
 
-/// What a client asks. A `version` of `None` is upstream's -1: any.
+/// A client request. A `version` of `None` matches any, like upstream's -1.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ZkRequest {
-    /// create.
     Create {
-        /// Where; the prefix of the name if sequential.
+        /// The path, or its prefix for a sequential node.
         path: ZnodePath,
-        /// Payload.
         data: ZnodeData,
-        /// Kind of node.
         mode: ZnodeMode,
     },
-    /// delete.
     Delete {
-        /// Which.
         path: ZnodePath,
         /// Expected version of the payload.
         version: Option<u32>,
     },
-    /// setData.
     SetData {
-        /// Which.
         path: ZnodePath,
-        /// Payload.
         data: ZnodeData,
         /// Expected version of the payload.
         version: Option<u32>,
     },
-    /// check; only inside `Multi`.
+    /// Checks a node's version. Valid only inside `Multi`.
     Check {
-        /// Which.
         path: ZnodePath,
         /// Expected version of the payload.
         version: Option<u32>,
     },
-    /// multi: all or nothing.
+    /// An atomic batch of operations.
     Multi(Arc<[ZkRequest]>),
-    /// exists.
     Exists {
-        /// Which.
         path: ZnodePath,
-        /// Whether to leave a watch.
         watch: bool,
     },
-    /// getData.
     GetData {
-        /// Which.
         path: ZnodePath,
-        /// Whether to leave a watch.
         watch: bool,
     },
     /// getChildren2.
     GetChildren {
-        /// Of which.
         path: ZnodePath,
-        /// Whether to leave a watch.
         watch: bool,
     },
-    /// sync.
     Sync,
-    /// closeSession.
     CloseSession,
-    /// reconfig, the incremental form: a bit for each server, the lowest for server 1.
+    /// An incremental reconfig. Servers are bitmasks, with bit 0 for server 1.
     Reconfig {
-        /// Who is to vote.
+        /// The voters to add.
         joining: u64,
-        /// Who is not.
+        /// The voters to remove.
         leaving: u64,
     },
     /// setWatches: sent by the library after a reconnect.
@@ -135,7 +111,7 @@ pub enum ZkRequest {
         relative_zxid: u64,
         /// Data watches.
         data: Vec<ZnodePath>,
-        /// Watches for a node's coming into being.
+        /// Watches for the creation of a node.
         exist: Vec<ZnodePath>,
         /// Child watches.
         child: Vec<ZnodePath>,
@@ -145,9 +121,9 @@ pub enum ZkRequest {
 /// Why a request failed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum ZkError {
-    /// -4: the connection broke; what became of the request is unknown. Made by the library.
+    /// -4: the connection broke and the outcome is unknown. Generated by the client.
     ConnectionLoss,
-    /// -112: refused by the leader, or (made by the library) the handle is dead.
+    /// -112: rejected by the leader, or by the client if its handle is dead.
     SessionExpired,
     /// -2: another part of the multi failed.
     RuntimeInconsistency,
@@ -173,10 +149,10 @@ pub enum ZkError {
     ReconfigDisabled,
 }
 
-/// What a granted request is told.
+/// The response to a successful request.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ZkAnswer {
-    /// It is done: delete, check, sync, closeSession, setWatches.
+    /// The empty response to delete, check, sync, closeSession and setWatches.
     Done,
     /// create: the final path.
     Created(ZnodePath),
@@ -186,50 +162,44 @@ pub enum ZkAnswer {
     Data(ZnodeData, ZnodeStat),
     /// getChildren2: names in order.
     Children(Vec<Arc<str>>, ZnodeStat),
-    /// multi: one a part.
+    /// multi: one result per operation.
     Multi(Vec<ZkResult>),
 }
 
-/// How a request ended.
 pub type ZkResult = Result<ZkAnswer, ZkError>;
 
-/// What a watch event says of a node.
+/// The type of a watch event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum WatchKind {
-    /// NodeCreated.
     Created,
-    /// NodeDeleted.
     Deleted,
-    /// NodeDataChanged.
     DataChanged,
-    /// NodeChildrenChanged.
     ChildrenChanged,
 }
 
-/// What travels.
+/// A message between a client and a server.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ZkMessage {
     /// Client: ConnectRequest, the first message of a connection.
     Connect {
-        /// The last zxid that the client has seen: a server behind it hangs up.
+        /// The last zxid that the client has seen. A server that is behind it closes the
+        /// connection.
         last_zxid_seen: u64,
-        /// Wished session time-out.
+        /// The requested session timeout.
         timeout: SimDuration,
         /// The session to resume; 0: a new one.
         session: u64,
     },
-    /// Server: ConnectResponse. A time-out of zero: the session is gone.
+    /// Server: ConnectResponse. A zero timeout means that the session has expired.
     Connected {
-        /// Granted session time-out.
+        /// The negotiated session timeout.
         timeout: SimDuration,
-        /// The session.
         session: u64,
     },
     /// Client: a numbered request.
     Request {
-        /// Counts up; replies come in this order.
+        /// The request number. Replies arrive in the same order.
         xid: u32,
-        /// What is asked.
         request: ZkRequest,
     },
     /// Client: ping.
@@ -238,20 +208,13 @@ pub enum ZkMessage {
     Pong,
     /// Server: the answer to a request.
     Reply {
-        /// Of which request.
         xid: u32,
-        /// The write's zxid, or the last one applied where a read was answered.
+        /// The write's zxid or, for a read, the server's last applied zxid.
         zxid: u64,
-        /// How it ended.
         result: ZkResult,
     },
     /// Server: a watch fired.
-    Watch {
-        /// On which node.
-        path: ZnodePath,
-        /// What happened.
-        kind: WatchKind,
-    },
+    Watch { path: ZnodePath, kind: WatchKind },
 }
 
 impl Interface for ZkClient {
@@ -274,10 +237,10 @@ impl Interface for ZkClient {
         matches!(message, ZkMessage::Ping | ZkMessage::Pong)
     }
 
-    fn turn(message: &ZkMessage) -> Option<Turn> {
+    fn turn(message: &ZkMessage) -> Option<RpcRole> {
         match message {
-            ZkMessage::Request { xid, .. } => Some(Turn::Asks(*xid)),
-            ZkMessage::Reply { xid, .. } => Some(Turn::Answers(*xid)),
+            ZkMessage::Request { xid, .. } => Some(RpcRole::Asks(*xid)),
+            ZkMessage::Reply { xid, .. } => Some(RpcRole::Answers(*xid)),
             ZkMessage::Connect { .. }
             | ZkMessage::Connected { .. }
             | ZkMessage::Ping

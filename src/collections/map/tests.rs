@@ -1,19 +1,15 @@
-//! Tests: the map beside a tree, under drawn operations.
-//!
-//! Here: every way to an entry, the short ones and the search.
-//! Never here: timings.
-//! Modelled on: -
+//! Compares `OrdMap` with `BTreeMap` under random operations.
 
 use super::*;
 use std::collections::BTreeMap;
 
-/// Eight fill a chunk.
+/// A value large enough that eight entries fill a chunk.
 type Large = [u64; 31];
 
 #[test]
-fn it_answers_as_a_tree_does() {
+fn ord_map_matches_btree_map() {
     let (mut map, mut tree) = (OrdMap::<u64, Large>::new(), BTreeMap::new());
-    let mut forms = Vec::new();
+    let mut chunk_counts = Vec::new();
     for nth in 0..30_000_u64 {
         let mixed = |word: u64| (word ^ word >> 31).wrapping_mul(0x9E37_79B9_7F4A_7C15);
         let draw = |what: u64, below: u64| (mixed(mixed(8 * nth + what)) >> 32) % below;
@@ -56,7 +52,7 @@ fn it_answers_as_a_tree_does() {
             assert_eq!((ours.next(), ours.next_back()), (theirs.next(), theirs.next_back()));
         }
         assert!(ours.eq(theirs));
-        forms.push(map.lower.len());
+        chunk_counts.push(map.lower.len());
     }
-    assert!((0..12).all(|chunks| forms.contains(&chunks)));
+    assert!((0..12).all(|chunks| chunk_counts.contains(&chunks)));
 }

@@ -1,12 +1,8 @@
-//! Tests: the walk, on causes that are written by hand.
-//!
-//! Here: gates, questions, marks, a ring that overflows.
-//! Never here: a world.
-//! Modelled on: DESIGN 3.6.
+//! Tests of the critical-path walk on synthetic events.
 
 use super::*;
 
-fn event(at_s: u64, cause: u64, gate: u64, what: What) -> Cause {
+fn event(at_s: u64, cause: u64, gate: u64, what: EventKind) -> Cause {
     Cause {
         at: SimTime::START + SimDuration::from_secs(at_s),
         process: ProcessId(0),
@@ -16,120 +12,121 @@ fn event(at_s: u64, cause: u64, gate: u64, what: What) -> Cause {
     }
 }
 
-/// 1 fault at 10; 2 a timer armed long ago detects at 12; 3 opens the gate at 15; 4 a client's
-/// back-off, armed before the fault, ends at 20; 5 its answer at 21 names the gate.
+/// Event 1 is a fault at 10 s. Event 2, an old timer, detects it at 12 s. Event 3 opens the gate at
+/// 15 s. Event 4 ends a client backoff, begun before the fault, at 20 s. Event 5 is the response at
+/// 21 s, which names the gate.
 #[test]
-fn the_path_leaves_a_blind_wait_at_the_gate_that_had_opened() {
+fn path_leaves_backoff_at_opened_gate() {
     let (interface, from) = (InterfaceId(0), ProcessId(1));
-    let message = What::Message { interface, kind: "ok", from, place: 0, conn: 0, turn: None };
+    let message = EventKind::Message { interface, kind: "ok", from, place: 0, conn: 0, turn: None };
     let mut causes = Causes::default();
     causes.start(EventId(1), SimTime::START, 5);
     for cause in [
-        event(10, 0, 0, What::Fault),
-        event(12, 0, 0, What::Timer(Tag::new(1))),
-        event(15, 2, 0, What::Disk(Tag::new(2))),
-        event(20, 0, 0, What::Timer(Tag::new(3))),
+        event(10, 0, 0, EventKind::Fault),
+        event(12, 0, 0, EventKind::Timer(Tag::new(1))),
+        event(15, 2, 0, EventKind::Disk(Tag::new(2))),
+        event(20, 0, 0, EventKind::Timer(Tag::new(3))),
         event(21, 4, 3, message),
     ] {
         causes.record(cause);
     }
-    let mark = Mark::named("detected");
-    causes.mark(EventId(2), mark);
+    let tracepoint = Tracepoint::named("detected");
+    causes.tracepoint(EventId(2), tracepoint);
     let onset = SimTime::START + SimDuration::from_secs(10);
     let path = causes.critical_path(EventId(5), onset);
     let events: Vec<u64> = path.stretches.iter().map(|stretch| stretch.event.0).collect();
     assert_eq!(events, [2, 3, 4, 5]);
     assert!(path.stretches[2].after_gate && path.gap.is_none());
-    let ends = |found: Mark| (found == mark).then_some("detection");
+    let ends = |found: Tracepoint| (found == tracepoint).then_some("detection");
     let s = SimDuration::from_secs;
     assert_eq!(spans(&path, ends), [("detection", s(2)), ("rest", s(9))]);
 }
 
-/// 2 asks two others and goes on at 4 with the first answer, where the mark is; but its next
-/// question waits behind the slower one, whose answer at 6 decides.
+/// Event 2 sends two requests. The first response hits the tracepoint at 4 s, but the next request
+/// queues behind the slower response, which determines the path at 6 s.
 #[test]
-fn a_phase_ends_beside_the_path_where_a_slower_answer_decides() {
+fn off_path_tracepoint_ends_phase() {
     let mut causes = Causes::default();
     causes.start(EventId(1), SimTime::START, 5);
     for cause in [
-        event(1, 0, 0, What::Fault),
-        event(2, 1, 0, What::Worked),
-        event(4, 2, 0, What::Worked),
-        at_server(event(5, 2, 0, What::Worked)),
-        event(6, 4, 0, What::Worked),
+        event(1, 0, 0, EventKind::Fault),
+        event(2, 1, 0, EventKind::Worked),
+        event(4, 2, 0, EventKind::Worked),
+        at_server(event(5, 2, 0, EventKind::Worked)),
+        event(6, 4, 0, EventKind::Worked),
     ] {
         causes.record(cause);
     }
-    let mark = Mark::named("recovered");
-    causes.mark(EventId(3), mark);
+    let tracepoint = Tracepoint::named("recovered");
+    causes.tracepoint(EventId(3), tracepoint);
     let onset = SimTime::START + SimDuration::from_secs(1);
     let path = causes.critical_path(EventId(5), onset);
     let events: Vec<u64> = path.stretches.iter().map(|stretch| stretch.event.0).collect();
     assert_eq!(events, [2, 4, 5]);
-    let ends = |found: Mark| (found == mark).then_some("recovery");
+    let ends = |found: Tracepoint| (found == tracepoint).then_some("recovery");
     let s = SimDuration::from_secs;
     assert_eq!(spans(&path, ends), [("recovery", s(3)), ("rest", s(2))]);
 }
 
-/// 2 is asked at 6, while it is at work on something that it began at 2 for somebody else; the
-/// answer waits for the end of that, but not even its beginning would have helped.
+/// A request arrives at 6 s and waits for unrelated work that began at 2 s. The start of that work
+/// is not on the path.
 #[test]
-fn before_its_question_nothing_explains_an_answer() {
+fn path_ignores_work_before_request() {
     let events = walk(&[
-        event(1, 0, 0, What::Fault),
-        at_server(event(2, 0, 0, What::Started)),
-        event(5, 1, 0, What::Timer(Tag::new(1))),
-        at_server(event(6, 3, 0, message(0, Turn::Asks(7)))),
-        event(9, 2, 0, message(0, Turn::Answers(7))),
+        event(1, 0, 0, EventKind::Fault),
+        at_server(event(2, 0, 0, EventKind::Started)),
+        event(5, 1, 0, EventKind::Timer(Tag::new(1))),
+        at_server(event(6, 3, 0, message(0, RpcRole::Asks(7)))),
+        event(9, 2, 0, message(0, RpcRole::Answers(7))),
     ]);
     assert_eq!(events, [3, 4, 5]);
 }
 
-/// The server gets ready from 2 to 8, and holds a question of 6 so long.
+/// The server starts up from 2 s to 8 s and holds a request from 6 s until then.
 #[test]
-fn a_question_that_waits_at_a_gate_does_not_explain_its_opening() {
+fn path_skips_request_waiting_at_gate() {
     let events = walk(&[
-        event(1, 0, 0, What::Fault),
-        at_server(event(2, 0, 0, What::Started)),
-        event(5, 1, 0, What::Timer(Tag::new(1))),
-        at_server(event(6, 3, 0, message(0, Turn::Asks(7)))),
-        at_server(event(8, 2, 0, What::Timer(Tag::new(2)))),
-        event(9, 5, 5, message(0, Turn::Answers(7))),
+        event(1, 0, 0, EventKind::Fault),
+        at_server(event(2, 0, 0, EventKind::Started)),
+        event(5, 1, 0, EventKind::Timer(Tag::new(1))),
+        at_server(event(6, 3, 0, message(0, RpcRole::Asks(7)))),
+        at_server(event(8, 2, 0, EventKind::Timer(Tag::new(2)))),
+        event(9, 5, 5, message(0, RpcRole::Answers(7))),
     ]);
     assert_eq!(events, [2, 5, 6]);
 }
 
-/// Two threads ask, at 2 and at 6, and each calls its question 7.
+/// Two threads send requests at 2 s and 6 s, both numbered 7.
 #[test]
-fn an_answer_is_to_the_question_of_its_own_connection() {
-    let answered = |answer| {
+fn matches_response_to_request_by_connection() {
+    let answered = |response| {
         walk(&[
-            event(1, 0, 0, What::Fault),
-            at_server(event(2, 1, 0, message(0, Turn::Asks(7)))),
-            event(5, 1, 0, What::Timer(Tag::new(1))),
-            at_server(event(6, 3, 0, message(1, Turn::Asks(7)))),
-            event(9, 2, 0, answer),
+            event(1, 0, 0, EventKind::Fault),
+            at_server(event(2, 1, 0, message(0, RpcRole::Asks(7)))),
+            event(5, 1, 0, EventKind::Timer(Tag::new(1))),
+            at_server(event(6, 3, 0, message(1, RpcRole::Asks(7)))),
+            event(9, 2, 0, response),
         ])
     };
-    assert_eq!(answered(message(0, Turn::Answers(7))), [2, 5]);
-    assert_eq!(answered(message(1, Turn::Answers(7))), [3, 4, 5]);
-    assert_eq!(answered(message(2, Turn::CallsBack(7))), [3, 4, 5]);
+    assert_eq!(answered(message(0, RpcRole::Answers(7))), [2, 5]);
+    assert_eq!(answered(message(1, RpcRole::Answers(7))), [3, 4, 5]);
+    assert_eq!(answered(message(2, RpcRole::CallsBack(7))), [3, 4, 5]);
 }
 
-/// A server's port opens at 5. A wait ends at 6, the server is reached, a third one is heard,
-/// and the server is asked.
+/// A server's port opens at 5 s and a wait ends at 6 s. The client then connects, receives a
+/// message from a third process and sends its request.
 #[test]
-fn a_port_that_opens_explains_only_the_wait_of_who_then_reaches_and_asks_it() {
+fn opened_port_gates_only_its_clients() {
     let (interface, from) = (InterfaceId(0), ProcessId(2));
-    let third = What::Message { interface, kind: "", from, place: 0, conn: 1, turn: None };
-    let walked = |waits, asked| {
+    let third = EventKind::Message { interface, kind: "", from, place: 0, conn: 1, turn: None };
+    let walked = |waiter, recipient| {
         walk(&[
-            event(1, 0, 0, What::Fault),
-            at_server(event(5, 0, 0, What::Started)),
-            Cause { process: ProcessId(waits), ..event(6, 1, 0, What::Timer(Tag::new(1))) },
-            event(7, 3, 2, What::Connected(ProcessId(1))),
+            event(1, 0, 0, EventKind::Fault),
+            at_server(event(5, 0, 0, EventKind::Started)),
+            Cause { process: ProcessId(waiter), ..event(6, 1, 0, EventKind::Timer(Tag::new(1))) },
+            event(7, 3, 2, EventKind::Connected(ProcessId(1))),
             event(8, 4, 0, third),
-            Cause { process: ProcessId(asked), ..event(9, 5, 0, message(0, Turn::Asks(7))) },
+            Cause { process: ProcessId(recipient), ..event(9, 5, 0, message(0, RpcRole::Asks(7))) },
         ])
     };
     assert_eq!(walked(0, 1), [2, 3, 4, 5, 6]);
@@ -138,15 +135,17 @@ fn a_port_that_opens_explains_only_the_wait_of_who_then_reaches_and_asks_it() {
 }
 
 #[test]
-fn a_path_that_is_cut_short_ends_in_the_phase_that_was_under_way() {
+fn truncated_path_ends_in_current_phase() {
     let mut causes = Causes::default();
     causes.start(EventId(1), SimTime::START, 4);
     for (cause, at_s) in (0..).zip([2, 5, 6, 10]) {
-        causes.record(event(at_s, cause, 0, What::Worked));
+        causes.record(event(at_s, cause, 0, EventKind::Worked));
     }
-    causes.mark(EventId(1), Mark::named("first"));
-    causes.milestone(EventId(3), Mark::named("second"));
-    let ends = |mark| ["first", "second"].into_iter().find(|name| Mark::named(name) == mark);
+    causes.tracepoint(EventId(1), Tracepoint::named("first"));
+    causes.milestone(EventId(3), Tracepoint::named("second"));
+    let ends = |tracepoint| {
+        ["first", "second"].into_iter().find(|name| Tracepoint::named(name) == tracepoint)
+    };
     let mut path = causes.critical_path(EventId(4), SimTime::START);
     let s = SimDuration::from_secs;
     assert_eq!(spans(&path, ends), [("first", s(2)), ("second", s(4)), ("rest", s(4))]);
@@ -154,18 +153,18 @@ fn a_path_that_is_cut_short_ends_in_the_phase_that_was_under_way() {
     assert_eq!(spans(&path, ends), [("first", s(2)), ("second", s(3))]);
 }
 
-/// The port of one of a quorum opens at 5; to the last question another one's answer comes first.
+/// One quorum member's port opens at 5 s, but another responds first to the last request.
 #[test]
-fn who_is_asked_beside_the_one_that_answers_was_waited_for() {
+fn path_includes_slower_quorum_member() {
     let events = walk(&[
-        event(1, 0, 0, What::Fault),
-        Cause { process: ProcessId(2), ..event(5, 0, 0, What::Started) },
-        event(6, 1, 0, What::Timer(Tag::new(1))),
-        event(7, 3, 2, What::Connected(ProcessId(2))),
-        event(8, 4, 0, What::Worked),
-        at_server(event(9, 5, 0, message(0, Turn::Asks(7)))),
-        Cause { process: ProcessId(2), ..event(10, 5, 0, message(1, Turn::Asks(7))) },
-        event(11, 6, 0, message(0, Turn::Answers(7))),
+        event(1, 0, 0, EventKind::Fault),
+        Cause { process: ProcessId(2), ..event(5, 0, 0, EventKind::Started) },
+        event(6, 1, 0, EventKind::Timer(Tag::new(1))),
+        event(7, 3, 2, EventKind::Connected(ProcessId(2))),
+        event(8, 4, 0, EventKind::Worked),
+        at_server(event(9, 5, 0, message(0, RpcRole::Asks(7)))),
+        Cause { process: ProcessId(2), ..event(10, 5, 0, message(1, RpcRole::Asks(7))) },
+        event(11, 6, 0, message(0, RpcRole::Answers(7))),
     ]);
     assert_eq!(events, [2, 3, 4, 5, 6, 8]);
 }
@@ -174,13 +173,13 @@ fn at_server(event: Cause) -> Cause {
     Cause { process: ProcessId(1), ..event }
 }
 
-fn message(conn: u32, turn: Turn) -> What {
-    let from = ProcessId(u32::from(!matches!(turn, Turn::Asks(_))));
+fn message(conn: u32, turn: RpcRole) -> EventKind {
+    let from = ProcessId(u32::from(!matches!(turn, RpcRole::Asks(_))));
     let (interface, turn) = (InterfaceId(0), Some(turn));
-    What::Message { interface, kind: "", from, place: 0, conn, turn }
+    EventKind::Message { interface, kind: "", from, place: 0, conn, turn }
 }
 
-/// The path from the first of these to the last.
+/// Returns the critical path from the first event to the last.
 fn walk(events: &[Cause]) -> Vec<u64> {
     let mut causes = Causes::default();
     causes.start(EventId(1), SimTime::START, events.len());
@@ -190,20 +189,20 @@ fn walk(events: &[Cause]) -> Vec<u64> {
 }
 
 #[test]
-fn a_ring_that_overflows_still_has_the_paths_that_ended_before() {
+fn overflow_keeps_earlier_paths() {
     let mut causes = Causes::default();
     causes.start(EventId(1), SimTime::START, 2);
     for second in 1..=3 {
-        causes.record(event(second, second - 1, 0, What::Worked));
+        causes.record(event(second, second - 1, 0, EventKind::Worked));
     }
     let [kept, lost] = [2, 3].map(|end| causes.critical_path(EventId(end), SimTime::START));
     assert_eq!((kept.gap, kept.stretches.len()), (None, 2));
-    assert_eq!((lost.gap, lost.stretches.len()), (Some(Unkept::End), 0));
+    assert_eq!((lost.gap, lost.stretches.len()), (Some(RecordingGap::End), 0));
 }
 
 fn spans(
     path: &CriticalPath,
-    ends: impl Fn(Mark) -> Option<&'static str>,
+    ends: impl Fn(Tracepoint) -> Option<&'static str>,
 ) -> Vec<(&'static str, SimDuration)> {
     path.phases(ends, "rest").iter().map(|phase| (phase.name, phase.span)).collect()
 }

@@ -1,8 +1,5 @@
-//! Agent: what sshd, a supervisor or a management controller may do beside its own work.
-//!
-//! Here: who listens on this host; to kill, to start, to cut power.
-//! Never here: what every process may ask for (`ctx`).
-//! Modelled on: `fuser -k`, `systemctl start`, IPMI.
+//! Privileged operations for sshd, supervisors and management controllers: the equivalents of
+//! `fuser -k`, `systemctl start` and IPMI power-off.
 
 use super::Ctx;
 use crate::engine::event::Event;
@@ -23,7 +20,8 @@ impl Ctx<'_> {
         found.map(|(index, _)| ProcessId(u32::try_from(index).expect("ids are u32")))
     }
 
-    /// For agents: kills the process of this host that listens on the port. `false`: nobody does.
+    /// Agents only: kills the local process that listens on the port. Returns `false` if there is
+    /// none.
     pub fn kill_listener(&mut self, port: Port) -> bool {
         assert!(
             self.core.processes[self.me.index()].agent,
@@ -33,18 +31,18 @@ impl Ctx<'_> {
         if let Some(process) = found {
             self.core.kill_process(process);
             if process == self.me {
-                self.ends();
+                self.mark_dead();
             }
         }
         found.is_some()
     }
 
-    /// Another process's host loses power, by its management controller, and stays without.
+    /// Powers off a process's host through its management controller. The host stays off.
     pub fn cut_power(&mut self, process: ProcessId) {
         let host = self.core.processes[process.index()].host;
         self.core.lose_power(host);
         if host == self.host() {
-            self.ends();
+            self.mark_dead();
         }
     }
 
@@ -63,31 +61,31 @@ impl Ctx<'_> {
 
 #[cfg(test)]
 mod tests {
+    use crate::engine::encoded_event::EncodedEvent;
     use crate::engine::net::LinkClasses;
-    use crate::engine::note::Note;
     use crate::engine::time::{SimDuration, SimTime};
     use crate::engine::{Ctx, HostOptions, Input, Process, ProcessOptions, Tag, Timer, World};
 
     #[derive(Clone)]
-    struct Careless;
+    struct SelfFencer;
 
-    impl Process for Careless {
+    impl Process for SelfFencer {
         fn step(&mut self, _: Input, ctx: &mut Ctx<'_>) {
             ctx.cut_power(ctx.me());
-            ctx.note(Note::default());
+            ctx.record(EncodedEvent::default());
             assert_eq!(ctx.arm(SimDuration::ZERO, Tag::new(0)), Timer::NONE);
         }
     }
 
     #[test]
-    fn who_cuts_his_own_power_does_nothing_more() {
+    fn drops_effects_after_own_power_off() {
         let mut world = World::new(7, LinkClasses::default());
         let site = world.add_site("lab");
         let rack = world.add_rack("r1", site);
         let host = world.add_host("h1", rack, HostOptions::default());
         let agent = ProcessOptions { agent: true, ..ProcessOptions::default() };
-        world.add_process("manager", host, agent, Box::new(Careless));
+        world.add_process("manager", host, agent, Box::new(SelfFencer));
         world.advance(SimTime::START);
-        assert_eq!((world.events(), world.drain_notes().count()), (1, 0));
+        assert_eq!((world.events(), world.drain_history().count()), (1, 0));
     }
 }

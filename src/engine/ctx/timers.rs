@@ -1,122 +1,123 @@
-//! Timers: what a process arms and disarms, by the clock of its host.
+//! Timers on the host's clock, like Linux's `add_timer`, `mod_timer` and `del_timer`.
 //!
-//! Here: plain timers, and those that declare rounds and pings or watch them.
-//! Never here: when these rest (`rest`).
-//! Modelled on: Linux's `add_timer`, `mod_timer` and `del_timer`.
+//! The periodic, ping and watchdog variants declare what `fast_forward` may skip.
 
 use super::Ctx;
 use crate::engine::event::{Event, Watch};
+use crate::engine::fast_forward::Pings;
 use crate::engine::id::{EventId, ProcessId};
 use crate::engine::process::{Tag, Timer};
-use crate::engine::rest::Pings;
 use crate::engine::time::{SimDuration, SimTime};
 
 impl Ctx<'_> {
-    /// Arms a timer: a span of the host's own clock.
+    /// Arms a timer that fires after `delay` on the host's clock.
     #[inline]
-    pub fn arm(&mut self, span: SimDuration, tag: Tag) -> Timer {
-        if !self.is_plain() || self.core.has_drift {
-            return self.arm_otherwise(span, tag);
+    pub fn arm(&mut self, delay: SimDuration, tag: Tag) -> Timer {
+        if !self.is_immediate() || self.core.has_drift {
+            return self.arm_slow(delay, tag);
         }
-        Timer(self.core.arm(self.core.now + span, tag, self.me))
+        Timer(self.core.arm(self.core.now + delay, tag, self.me))
     }
 
     #[inline(never)]
-    fn arm_otherwise(&mut self, span: SimDuration, tag: Tag) -> Timer {
-        let Some(due) = self.due_in(span) else { return Timer::NONE };
+    fn arm_slow(&mut self, delay: SimDuration, tag: Tag) -> Timer {
+        let Some(due) = self.due_in(delay) else { return Timer::NONE };
         Timer(self.core.arm(due, tag, self.me))
     }
 
-    /// Disarms a timer and arms one in its place: quicker than the two, for a time-out that is put
-    /// off again and again.
+    /// Cancels a timer and arms a replacement. Faster than two calls, for a timeout that is reset
+    /// often.
     #[inline(never)]
-    pub fn rearm(&mut self, timer: &mut Timer, span: SimDuration, tag: Tag) {
-        let (due, event) = (self.core.now + span, || Event::timer(self.me, tag));
-        if self.is_plain()
-            && !(self.core.has_drift || span.is_zero())
-            && let Some(handle) = self.core.list.put_off(timer.0, due, self.core.event, event)
+    pub fn rearm(&mut self, timer: &mut Timer, delay: SimDuration, tag: Tag) {
+        let (due, event) = (self.core.now + delay, || Event::timer(self.me, tag));
+        if self.is_immediate()
+            && !(self.core.has_drift || delay.is_zero())
+            && let Some(handle) = self.core.list.postpone(timer.0, due, self.core.event, event)
         {
             *timer = Timer(handle);
         } else {
             self.cancel(*timer);
-            *timer = self.arm(span, tag);
+            *timer = self.arm(delay, tag);
         }
     }
 
-    /// When a timer goes off that is armed now; `None`: the process does not come so far.
+    /// Returns when a timer armed now would fire, or `None` if the process crashes first.
     #[inline(always)]
-    fn due_in(&mut self, span: SimDuration) -> Option<SimTime> {
-        self.spend().then(|| self.work_done() + self.to_sim(span))
+    fn due_in(&mut self, delay: SimDuration) -> Option<SimTime> {
+        self.consume_effect().then(|| self.work_done() + self.to_sim(delay))
     }
 
-    /// Arms the timer of a round that this process repeats, with others or alone, and that left
-    /// everything as it had found it. It is not carried out while nothing happens to those who take
-    /// part. Who cancels it ends the rounds, and what only watches them (`arm_watch`) may wait for
-    /// ever.
-    pub fn arm_round(&mut self, span: SimDuration, tag: Tag, with: &[ProcessId]) -> Timer {
+    /// Arms the timer of a periodic task whose last iteration changed nothing. `with` lists the
+    /// other participants.
+    ///
+    /// Iterations are skipped while nothing happens to any participant. Cancelling the timer ends
+    /// the task, after which its watchdogs (`arm_watch`) may never fire.
+    pub fn arm_periodic(&mut self, delay: SimDuration, tag: Tag, with: &[ProcessId]) -> Timer {
         assert!(
-            self.held.is_none(),
+            self.deferred.is_none(),
             "a periodic timer must be armed before any simulated work in the same step"
         );
-        let Some(due) = self.due_in(span) else { return Timer::NONE };
-        Timer(self.core.arm_round((self.me, tag), with, due))
+        let Some(due) = self.due_in(delay) else { return Timer::NONE };
+        Timer(self.core.arm_periodic((self.me, tag), with, due))
     }
 
-    /// Arms a timer that disturbs nothing at rest: no round of anybody will go otherwise because of
-    /// what the process does then. What it finds out is told by a timer of its own.
-    pub fn arm_quietly(&mut self, span: SimDuration, tag: Tag) -> Timer {
-        self.arm_beside(span, tag, Watch::Nothing)
+    /// Arms a timer that does not interrupt fast-forwarding. Its handler must not affect any
+    /// periodic task; to act on a result, it arms an ordinary timer.
+    pub fn arm_quietly(&mut self, delay: SimDuration, tag: Tag) -> Timer {
+        self.arm_passive(delay, tag, Watch::Nothing)
     }
 
-    /// Arms a timer that only looks whether the rounds of this process go on. While they rest there
-    /// is nothing to see, and it waits. Each round must put it off: then it is where it would have
-    /// been, however long they rested.
-    pub fn arm_watch(&mut self, span: SimDuration, tag: Tag) -> Timer {
-        self.arm_beside(span, tag, Watch::Rounds)
+    /// Arms a watchdog for this process's periodic tasks, which is suspended while they are
+    /// fast-forwarded.
+    ///
+    /// Every iteration must reset the watchdog, so that its deadline does not depend on how many
+    /// were skipped.
+    pub fn arm_watch(&mut self, delay: SimDuration, tag: Tag) -> Timer {
+        self.arm_passive(delay, tag, Watch::PeriodicTasks)
     }
 
-    /// Arms a timer that only looks whether somebody's pings go on, and waits while pings rest.
-    pub fn arm_watch_of_pings(&mut self, span: SimDuration, tag: Tag) -> Timer {
-        self.arm_beside(span, tag, Watch::Pings)
+    /// Arms a watchdog for incoming pings, which is suspended while pings are fast-forwarded.
+    pub fn arm_watch_of_pings(&mut self, delay: SimDuration, tag: Tag) -> Timer {
+        self.arm_passive(delay, tag, Watch::Pings)
     }
 
-    /// Arms the timer of pings that this process sends, and that do no more than keep connections
-    /// and sessions alive. They are not carried out while nobody hears anything else.
-    pub fn arm_pings(&mut self, span: SimDuration, tag: Tag, pings: Pings<'_>) -> Timer {
-        let Some(due) = self.due_in(span) else { return Timer::NONE };
+    /// Arms the timer of pings that only keep connections and sessions alive. They are skipped
+    /// while the participants receive nothing else.
+    pub fn arm_pings(&mut self, delay: SimDuration, tag: Tag, pings: Pings<'_>) -> Timer {
+        let Some(due) = self.due_in(delay) else { return Timer::NONE };
         Timer(self.core.arm_pings((self.me, tag), pings, due))
     }
 
-    /// Whether pings were left out before those whose timer went off: nobody was silent meanwhile.
-    pub fn pings_rested(&mut self, tag: Tag) -> bool {
+    /// Whether pings were skipped before this timer fired. If so, all peers were responsive in the
+    /// meantime.
+    pub fn pings_were_skipped(&mut self, tag: Tag) -> bool {
         self.core.pinging.were_skipped(self.me, tag)
     }
 
-    /// Asks for pings of this process, if they rest: their timer goes off at once, and what would
-    /// have happened until then has happened. `false`: it has.
-    pub fn want_pings(&mut self, tag: Tag) -> bool {
+    /// Resumes this process's fast-forwarded pings: catches up and fires their timer immediately.
+    /// Returns `false` if they are already up to date.
+    pub fn resume_pings(&mut self, tag: Tag) -> bool {
         assert!(
-            self.held.is_none(),
+            self.deferred.is_none(),
             "pings must be requested before any simulated work in the same step"
         );
-        self.core.want_pings(self.me, tag)
+        self.core.resume_pings(self.me, tag)
     }
 
-    fn arm_beside(&mut self, span: SimDuration, tag: Tag, watch: Watch) -> Timer {
-        let Some(due) = self.due_in(span) else { return Timer::NONE };
+    fn arm_passive(&mut self, delay: SimDuration, tag: Tag, watch: Watch) -> Timer {
+        let Some(due) = self.due_in(delay) else { return Timer::NONE };
         let Tag { kind, arg } = tag;
         let event = Event::Quiet { process: self.me, watch, kind, arg };
         Timer(self.core.schedule(due, event))
     }
 
-    /// Says that the timer of this step ends a wait that began in an earlier step
-    /// ([`Ctx::event`]), however often a loop has armed it anew for what was left. Only the
-    /// critical path reads it.
+    /// Declares that this step's timer ends a wait begun at event `began` (see `Ctx::event`), even
+    /// if it was rearmed for the remainder since. Affects only the critical path.
     pub fn timer_counts_from(&mut self, began: EventId) {
         self.core.causes.deadline(self.core.event, began);
     }
 
-    /// Disarms a timer. `false`: it had gone off or was never armed.
+    /// Cancels a timer. Returns `false` if it has fired or was never armed.
     #[inline]
     pub fn cancel(&mut self, timer: Timer) -> bool {
         self.core.list.cancel_fresh(timer.0) || self.cancel_anywhere(timer)
@@ -125,27 +126,27 @@ impl Ctx<'_> {
     #[inline(never)]
     fn cancel_anywhere(&mut self, timer: Timer) -> bool {
         self.core.list.cancel(timer.0)
-            || timer != Timer::NONE && self.core.parks(self.me) && self.cancel_parked(timer)
+            || timer != Timer::NONE && self.core.should_park(self.me) && self.cancel_parked(timer)
     }
 
-    /// Due while the process was stopped: it waits among the parked inputs.
+    /// Cancels a timer that became due while the process was stopped.
     #[cold]
     fn cancel_parked(&mut self, timer: Timer) -> bool {
         let parked = &mut self.core.processes[self.me.index()].parked;
         let at = parked.iter().position(|waiting| waiting.handle == timer.0);
         let removed = at.is_some_and(|at| parked.remove(at).is_some());
-        self.core.refresh_waits(self.me);
+        self.core.refresh_must_park(self.me);
         removed
     }
 
-    /// A span of the host's clock in the engine's time.
+    /// Converts a duration on the host's clock to simulated time.
     #[inline]
-    fn to_sim(&self, span: SimDuration) -> SimDuration {
+    fn to_sim(&self, delay: SimDuration) -> SimDuration {
         if self.core.has_drift {
             std::hint::cold_path();
-            self.core.hosts[self.host().index()].clock.to_sim(span)
+            self.core.hosts[self.host().index()].clock.to_sim(delay)
         } else {
-            span
+            delay
         }
     }
 }

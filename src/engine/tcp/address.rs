@@ -1,9 +1,8 @@
-//! Address: a virtual one, which goes from host to host.
+//! Virtual IP addresses that move between hosts, as with keepalived's `ip addr add` and gratuitous
+//! ARP.
 //!
-//! Here: who has it, and what becomes of connections when it moves.
-//! Never here: who decides that it moves.
-//! Modelled on: `ip addr add` and a gratuitous ARP, as keepalived does it; the new holder's kernel
-//! resets what it does not know. Who has nothing to send again is told nothing.
+//! The new holder's kernel resets unknown connections. A client notices the move only when it sends
+//! or retransmits.
 
 use super::Core;
 use crate::engine::id::ProcessId;
@@ -12,77 +11,82 @@ use crate::mutation;
 
 /// A connection that was made to a virtual address.
 #[derive(Clone, Copy, Debug)]
-pub(in crate::engine) struct Through {
+pub(in crate::engine) struct VirtualConn {
     address: ProcessId,
     slot: usize,
     generation: u32,
 }
 
-/// What a host does about an address. Of two that have it, the one that more processes hear is
-/// reached by all: a gratuitous ARP from behind a cut moves nobody.
+/// A host's action on a virtual address.
+///
+/// If two hosts hold it, all traffic goes to the one that reaches more processes, so a gratuitous
+/// ARP from the minority side of a partition has no effect.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Claim {
-    /// It has it, and no other does.
+    /// Takes the address exclusively.
     Takes,
-    /// The same by `ip addr del` there and `add` here: for so long nobody hears who connects.
+    /// Moves the address with `ip addr del` and `add`. New connections go unanswered for the given
+    /// time.
     Fetches(SimDuration),
-    /// It sends a gratuitous ARP.
+    /// Sends a gratuitous ARP.
     Announces,
-    /// It has it still, and answers who asks.
+    /// Keeps the address and answers ARP requests.
     Keeps,
-    /// It has it no more; nobody is told.
+    /// Releases the address without an announcement.
     Leaves,
 }
 
-/// Whom an address leads to.
+/// The process that a virtual address routes to.
 #[derive(Clone, Copy, Debug)]
 pub(in crate::engine) struct Holder {
     process: ProcessId,
-    /// Who has claimed it last, in which of its lives; `None` once it has left the address.
+    /// The last claimant and its incarnation, or `None` after it released the address.
     claimant: Option<(ProcessId, u32)>,
-    heard_from: SimTime,
+    reachable_from: SimTime,
 }
 
 impl Core {
-    /// Whom a connect to `address` reaches.
+    /// Resolves a virtual address to its holder. Other addresses resolve to themselves.
     pub(super) fn holder(&self, address: ProcessId) -> ProcessId {
         self.holders.get(&address).map_or(address, |holder| holder.process)
     }
 
-    pub(super) fn went_through(&mut self, address: ProcessId, slot: usize) {
+    pub(super) fn track_virtual_conn(&mut self, address: ProcessId, slot: usize) {
         let generation = self.conns[slot].generation;
         let conns = &self.conns;
-        self.through.retain(|known| conns[known.slot].generation == known.generation);
-        self.through.push(Through { address, slot, generation });
+        self.virtual_conns.retain(|known| conns[known.slot].generation == known.generation);
+        self.virtual_conns.push(VirtualConn { address, slot, generation });
     }
 
     /// The virtual address that a connection was made to.
     pub(super) fn address_of(&self, slot: usize) -> Option<ProcessId> {
         let generation = self.conns[slot].generation;
-        let mut through = self.through.iter();
-        let known = through.find(|known| (known.slot, known.generation) == (slot, generation));
+        let mut conns = self.virtual_conns.iter();
+        let known = conns.find(|known| (known.slot, known.generation) == (slot, generation));
         known.map(|known| known.address)
     }
 
-    /// Whether a connection is asked of an address that is between two hosts.
-    pub(super) fn is_address_away(&self, slot: usize) -> bool {
+    /// Whether a connection targets an address that is being moved between hosts.
+    pub(super) fn is_address_moving(&self, slot: usize) -> bool {
         let holder = self.address_of(slot).and_then(|address| self.holders.get(&address));
         holder.is_some_and(|holder| {
-            mutation!("engine/instant-address-move", self.now < holder.heard_from, false)
+            mutation!("engine/instant-address-move", self.now < holder.reachable_from, false)
         })
     }
 
-    /// `claimant` wants the address for `by`. Who is dead or stopped contests nothing.
+    /// Applies `claimant`'s claim on behalf of process `by`. A dead or stopped rival does not
+    /// contest it.
     pub(in crate::engine) fn claim(
         &mut self,
         address: ProcessId,
         (claimant, by): (ProcessId, ProcessId),
         claim: Claim,
     ) {
-        let life = (claimant, self.processes[claimant.index()].starts);
-        let heard_from = if let Claim::Fetches(span) = claim { self.now + span } else { self.now };
-        let claimant = (claim != Claim::Leaves).then_some(life);
-        let new = Holder { process: by, claimant, heard_from };
+        let incarnation = (claimant, self.processes[claimant.index()].starts);
+        let reachable_from =
+            if let Claim::Fetches(gap) = claim { self.now + gap } else { self.now };
+        let claimant = (claim != Claim::Leaves).then_some(incarnation);
+        let new = Holder { process: by, claimant, reachable_from };
         let runs = |(claimant, starts): (ProcessId, u32)| {
             let state = &self.processes[claimant.index()];
             state.alive && !state.stopped && state.starts == starts
@@ -95,61 +99,61 @@ impl Core {
             Some(holder) if holder.claimant.is_some_and(runs) => Some(holder.process),
             Some(_) | None => None,
         };
-        let theirs = || rival.map_or(0, |rival| self.audience(rival));
+        let theirs = || rival.map_or(0, |rival| self.reachable_count(rival));
         let wins = match claim {
             Claim::Takes | Claim::Fetches(_) => true,
-            Claim::Announces => theirs() <= self.audience(by),
-            Claim::Keeps => theirs() < self.audience(by),
+            Claim::Announces => theirs() <= self.reachable_count(by),
+            Claim::Keeps => theirs() < self.reachable_count(by),
             Claim::Leaves => false,
         };
         if wins {
-            self.move_to(address, new);
+            self.move_address_to(address, new);
         }
     }
 
-    /// How many processes hear what the host of this one says.
-    fn audience(&self, of: ProcessId) -> usize {
+    /// The number of processes reachable from this process's host.
+    fn reachable_count(&self, of: ProcessId) -> usize {
         let host = self.processes[of.index()].host;
-        self.processes.iter().filter(|other| self.net.open(host, other.host)).count()
+        self.processes.iter().filter(|other| self.net.is_open(host, other.host)).count()
     }
 
-    /// `holder` has the address from now on.
-    fn move_to(&mut self, address: ProcessId, holder: Holder) {
+    /// Moves an address and its connections to a new holder.
+    fn move_address_to(&mut self, address: ProcessId, holder: Holder) {
         self.holders.insert(address, holder);
-        let through = std::mem::take(&mut self.through);
-        let (moved, others): (Vec<Through>, Vec<Through>) =
-            through.into_iter().partition(|known| known.address == address);
-        self.through = others;
-        for Through { slot, generation, .. } in moved {
-            if self.conns[slot].generation != generation || self.is_led(slot) {
+        let conns = std::mem::take(&mut self.virtual_conns);
+        let (moved, others): (Vec<VirtualConn>, Vec<VirtualConn>) =
+            conns.into_iter().partition(|known| known.address == address);
+        self.virtual_conns = others;
+        for VirtualConn { slot, generation, .. } in moved {
+            if self.conns[slot].generation != generation || self.is_forwarded(slot) {
                 continue;
             }
             if !self.conns[slot].established {
-                self.through.push(Through { address, slot, generation }); // it may move again
+                self.virtual_conns.push(VirtualConn { address, slot, generation }); // it may move again
             }
-            let [asks, answers] = &self.conns[slot].streams;
-            if self.awaits_acknowledgement(slot) && answers.last_arrival <= self.now {
-                self.goes_unacknowledged(slot, 0, asks.sent);
+            let [requests, responses] = &self.conns[slot].streams;
+            if self.awaits_acknowledgement(slot) && responses.last_arrival <= self.now {
+                self.on_ack_lost(slot, 0, requests.sent);
             }
-            // The old holder's end stays where it is, and nobody hears it any more.
+            // The old holder is not notified, and its data no longer reaches the client.
             self.drop_stalled(slot, 1);
-            self.was_led(slot, self.published(address));
+            self.record_resolution(slot, self.published(address));
             let connection = &mut self.conns[slot];
             (connection.processes[1], connection.open[1]) =
                 (holder.process, mutation!("engine/connections-survive-move", false, true));
-            connection.streams[1].gone = false;
+            connection.streams[1].sender_lost = false;
             self.free_if_done(slot);
         }
-        self.judge_led();
+        self.refresh_forwarding();
     }
 }
 
 #[cfg(test)]
 #[expect(clippy::wildcard_enum_match_arm, reason = "a test names what it is about")]
 mod tests {
+    use crate::engine::encoded_event::EncodedEvent;
     use crate::engine::id::ProcessId;
     use crate::engine::net::LinkClasses;
-    use crate::engine::note::Note;
     use crate::engine::process::{Conn, ConnEvent, Input, Interface, Port, Process, Tag};
     use crate::engine::time::{SimDuration, SimTime};
     use crate::engine::world::{HostOptions, ProcessOptions, World};
@@ -168,7 +172,7 @@ mod tests {
         }
     }
 
-    /// Claims the address at these seconds, and says its name to whoever connects.
+    /// Claims the address at the given seconds and sends its id to each new client.
     #[derive(Clone)]
     struct Holder(ProcessId, Vec<(u64, Claim)>);
 
@@ -191,7 +195,7 @@ mod tests {
         }
     }
 
-    /// Connects to the address, says something every second, and connects again after a reset.
+    /// Sends to the address every second and reconnects after a reset.
     #[derive(Clone)]
     struct Caller(ProcessId, Option<Conn>);
 
@@ -203,7 +207,7 @@ mod tests {
                 }
                 Input::Connection(_, ConnEvent::Message(slot)) => {
                     let name = ctx.take::<Name>(slot);
-                    ctx.note(Note { kind: 1, fields: [name.into(), 0, 0, 0, 0] });
+                    ctx.record(EncodedEvent { kind: 1, fields: [name.into(), 0, 0, 0, 0] });
                 }
                 Input::Connection(_, ConnEvent::Reset) => {
                     self.1 = Some(ctx.connect::<Name>(self.0, Port(1)));
@@ -220,8 +224,8 @@ mod tests {
         }
     }
 
-    /// Which of two holders a caller hears, in turn.
-    fn heard(first: &[(u64, Claim)], second: &[(u64, Claim)]) -> Vec<&'static str> {
+    /// Returns the holders that a client reaches, in order.
+    fn holders_reached(first: &[(u64, Claim)], second: &[(u64, Claim)]) -> Vec<&'static str> {
         let mut world = World::new(1, LinkClasses::default());
         let site = world.add_site("lab");
         let rack = world.add_rack("r1", site);
@@ -234,25 +238,25 @@ mod tests {
         world.install(caller, Box::new(Caller(address, None)));
         world.advance(SimTime::START + SimDuration::from_secs(20));
         let name = |id| if id == u64::from(one.0) { "one" } else { "two" };
-        world.drain_notes().map(|note| name(note.note.fields[0])).collect()
+        world.drain_history().map(|entry| name(entry.note.fields[0])).collect()
     }
 
     #[test]
-    fn an_address_that_moves_resets_what_went_through_it_and_leads_to_its_new_holder() {
-        assert_eq!(heard(&[(1, Claim::Takes)], &[(5, Claim::Takes)]), ["one", "two"]);
+    fn vip_move_resets_and_redirects_clients() {
+        assert_eq!(holders_reached(&[(1, Claim::Takes)], &[(5, Claim::Takes)]), ["one", "two"]);
     }
 
     #[test]
-    fn a_connection_that_was_asked_for_before_one_move_is_reset_by_the_next() {
+    fn connection_pending_across_vip_move_resets_on_next() {
         let first = [(1, Claim::Fetches(SimDuration::from_secs(9))), (12, Claim::Takes)];
-        assert_eq!(heard(&first, &[(4, Claim::Takes)]), ["two", "one"]);
+        assert_eq!(holders_reached(&first, &[(4, Claim::Takes)]), ["two", "one"]);
     }
 
     #[test]
-    fn an_address_that_is_left_is_back_with_who_has_kept_it() {
+    fn released_vip_returns_to_remaining_holder() {
         let keeps = [(1, Claim::Announces), (12, Claim::Keeps)];
-        assert_eq!(heard(&keeps, &[(5, Claim::Announces)]), ["one", "two"]);
+        assert_eq!(holders_reached(&keeps, &[(5, Claim::Announces)]), ["one", "two"]);
         let leaves = [(5, Claim::Announces), (9, Claim::Leaves)];
-        assert_eq!(heard(&keeps, &leaves), ["one", "two", "one"]);
+        assert_eq!(holders_reached(&keeps, &leaves), ["one", "two", "one"]);
     }
 }

@@ -1,44 +1,40 @@
-//! Connection: the state of its two ends, and of the stream from each to the other.
-//!
-//! Here: how it lies in memory, and what waits on a stream.
-//! Never here: what happens to it (`tcp`, `retransmit`).
-//! Modelled on: -
+//! The state and memory layout of a connection and its two streams.
 
 use std::collections::VecDeque;
 use std::mem::offset_of;
 
-use crate::engine::dice::{Noise, Words};
 use crate::engine::distributions::Latency;
 use crate::engine::event::Segment;
 use crate::engine::event_list::Handle;
 use crate::engine::id::{InterfaceId, ProcessId};
 use crate::engine::net::LinkOptions;
 use crate::engine::process::{Conn, Port};
+use crate::engine::rng::{CounterRng, RandomSource};
 use crate::engine::time::{SimDuration, SimTime};
 
 /// `TCP_RTO_MIN`.
 pub(super) const RTO_MIN: SimDuration = SimDuration::from_millis(200);
 
-/// A stream from one end to the other. What a healthy stream does not need lies apart.
+/// One direction of a connection. State that a healthy stream does not need is boxed in `waiting`.
 #[repr(C)]
 #[derive(Clone, Default)]
 pub(super) struct Stream {
-    /// How long the next message takes: drawn before anybody waits for it. Zero: not yet.
+    /// The next message's latency, sampled in advance, or 0 if not yet sampled.
     next_ns: u32,
     pub(super) sent: u32,
     pub(super) last_arrival: SimTime,
     pub(super) link: u16,
-    /// `false`: there is no `waiting`.
+    /// `false` implies that `waiting` is `None`.
     pub(super) may_wait: bool,
-    /// The kernel that sends it lost power: nothing of it will be sent again.
-    pub(super) gone: bool,
-    /// It begins or ends at an address that the host there does not have (any more).
-    pub(super) stray: bool,
-    pub(super) noise: Noise,
+    /// The sending host lost power, so nothing will be retransmitted.
+    pub(super) sender_lost: bool,
+    /// One end uses an address that its host no longer has.
+    pub(super) stale_address: bool,
+    pub(super) rng: CounterRng,
     pub(super) waiting: Option<Box<Waiting>>,
 }
 
-/// What waits on a stream: for the path, or for a peer that does not read.
+/// Data held up by a broken path or by a peer that is not reading.
 #[derive(Clone, Default)]
 pub(super) struct Waiting {
     pub(super) stalled: VecDeque<Segment>,
@@ -51,72 +47,71 @@ pub(super) struct Waiting {
 }
 
 impl Stream {
-    pub(super) fn new(noise: Noise, link: u16, now: SimTime) -> Stream {
-        Stream { noise, link, last_arrival: now, ..Stream::default() }
+    pub(super) fn new(rng: CounterRng, link: u16, now: SimTime) -> Stream {
+        Stream { rng, link, last_arrival: now, ..Stream::default() }
     }
 
-    /// Numbers a message, and draws how long it takes.
+    /// Assigns the next sequence number and returns that message's latency.
     pub(super) fn latency(&mut self, link: &LinkOptions) -> SimDuration {
-        let latency = if self.next_ns == 0 { self.draw_anyhow(link) } else { self.next() };
-        self.number(link);
+        let latency =
+            if self.next_ns == 0 { self.sample_with_loss(link) } else { self.next_latency() };
+        self.advance_sequence(link);
         latency
     }
 
-    /// Whether the next message waits for nothing, not even for its draw.
+    /// Whether nothing is queued and the next latency is already sampled.
     #[inline(always)]
     pub(super) const fn is_ready(&self) -> bool {
         !self.may_wait && self.next_ns != 0
     }
 
-    /// How long the next message takes, if the stream is ready.
+    /// The next message's latency. Valid only if `is_ready`.
     #[inline(always)]
-    pub(super) fn next(&self) -> SimDuration {
+    pub(super) fn next_latency(&self) -> SimDuration {
         SimDuration::from_nanos(self.next_ns.into())
     }
 
-    /// Numbers a message, and draws for the one behind it. What may be lost, or takes seconds, is
-    /// drawn when it is sent.
+    /// Advances the sequence number and samples the following latency. Lossy links and latencies of
+    /// several seconds are sampled at send time instead.
     #[inline(always)]
-    pub(super) fn number(&mut self, link: &LinkOptions) {
+    pub(super) fn advance_sequence(&mut self, link: &LinkOptions) {
         self.sent = self.sent.wrapping_add(1);
-        let next = if link.loss.is_zero() { self.draw(link) } else { SimDuration::ZERO };
+        let next = if link.loss.is_zero() { self.sample(link) } else { SimDuration::ZERO };
         self.next_ns = next.as_nanos().try_into().unwrap_or(0);
     }
 
     #[inline(always)]
-    fn draw(&self, link: &LinkOptions) -> SimDuration {
-        if let Latency::Fixed(span) = link.latency {
-            return span;
+    fn sample(&self, link: &LinkOptions) -> SimDuration {
+        if let Latency::Fixed(latency) = link.latency {
+            return latency;
         }
-        link.latency.of(self.words().first())
+        link.latency.of(self.random().first())
     }
 
     #[inline(never)]
-    fn draw_anyhow(&self, link: &LinkOptions) -> SimDuration {
-        let words = self.words();
-        let latency = link.latency.of(words.first());
-        if link.loss.hits(words.second()) { latency + RTO_MIN } else { latency }
+    fn sample_with_loss(&self, link: &LinkOptions) -> SimDuration {
+        let random = self.random();
+        let latency = link.latency.of(random.first());
+        if link.loss.hits(random.second()) { latency + RTO_MIN } else { latency }
     }
 
-    /// Of the next message.
+    /// The random words for the next message.
     #[inline(always)]
-    fn words(&self) -> Words {
-        self.noise.at(u64::from(self.sent.wrapping_add(1)))
+    fn random(&self) -> RandomSource {
+        self.rng.at(u64::from(self.sent.wrapping_add(1)))
     }
 
-    /// Numbers so many messages that are not sent.
+    /// Skips `count` sequence numbers.
     #[inline]
     pub(super) fn skip(&mut self, count: u32) {
         self.sent = self.sent.wrapping_add(count);
         self.next_ns = 0;
     }
 
-    /// Draws anew from now on.
-    pub(super) fn rekey(&mut self, noise: Noise) {
-        (self.noise, self.next_ns) = (noise, 0);
+    pub(super) fn rekey(&mut self, rng: CounterRng) {
+        (self.rng, self.next_ns) = (rng, 0);
     }
 
-    /// Goes over another link from now on.
     pub(super) fn reroute(&mut self, link: u16) {
         (self.link, self.next_ns) = (link, 0);
     }
@@ -131,7 +126,6 @@ impl Stream {
         self.waiting.get_or_insert_default()
     }
 
-    /// Takes all that was stalled.
     pub(super) fn take_stalled(&mut self) -> VecDeque<Segment> {
         self.waiting
             .as_mut()
@@ -139,8 +133,8 @@ impl Stream {
             .unwrap_or_default()
     }
 
-    /// A stream that flows again needs nothing of this.
-    pub(super) fn tidy(&mut self) {
+    /// Frees `waiting` once it is unused.
+    pub(super) fn release_if_idle(&mut self) {
         if self.waiting.as_ref().is_some_and(|waiting| {
             waiting.stalled.is_empty()
                 && waiting.buffered_bytes == 0
@@ -152,18 +146,19 @@ impl Stream {
     }
 }
 
-/// In pairs the client's comes first. Two lines of the cache: a message from the client, on its way
-/// and at its end, needs only the first.
+/// A connection. Index 0 of each pair is the client.
+///
+/// It occupies two cache lines. Sending and delivering a client's message touches only the first.
 #[repr(C, align(64))]
 #[derive(Clone)]
 pub(in crate::engine) struct Connection {
     pub(super) generation: u32,
-    /// Events under way that name this connection.
+    /// The number of scheduled events that refer to this connection.
     pub(super) pending: u32,
     pub(super) processes: [ProcessId; 2],
     pub(super) interface: InterfaceId,
     pub(super) port: Port,
-    /// Whether the end can send and hear.
+    /// Whether each end can send and receive.
     pub(super) open: [bool; 2],
     pub(super) established: bool,
     pub(super) freed: bool,
@@ -172,21 +167,21 @@ pub(in crate::engine) struct Connection {
 }
 
 impl Connection {
-    /// A segment leaves for the other end; returns when it arrives there: behind those before it.
+    /// Registers a segment in flight and returns its arrival time, preserving stream order.
     #[inline]
     pub(super) fn depart(&mut self, from: usize, at: SimTime) -> SimTime {
-        self.pending = self.pending.wrapping_add(1); // EVENTS_PENDING_MAX comes first
+        self.pending = self.pending.wrapping_add(1); // bounded by EVENTS_PENDING_MAX
         let stream = &mut self.streams[from];
         stream.last_arrival = stream.last_arrival.max(at);
         stream.last_arrival
     }
 
-    /// How many messages have been numbered on the stream from one end.
-    pub(in crate::engine) fn numbered(&self, conn: Conn) -> u32 {
+    /// The sequence numbers used so far by one end.
+    pub(in crate::engine) fn sent_count(&self, conn: Conn) -> u32 {
         if self.generation == conn.generation { self.streams[conn.side()].sent } else { 0 }
     }
 
-    /// Messages that were not sent keep their numbers.
+    /// Skips the sequence numbers of fast-forwarded messages.
     pub(in crate::engine) fn skip_numbers(&mut self, conn: Conn, count: u64) {
         if self.generation == conn.generation {
             self.streams[conn.side()].skip(count as u32);

@@ -1,15 +1,14 @@
-//! Impaired: what an impaired path does to a connection.
+//! The effect of packet loss, delay and duplication on a Linux TCP connection.
 //!
-//! Here: what is lost is sent again when its `timer` says; a narrow link is queued for.
-//! Never here: what ails a path (`impair`), what waits for one that is cut (`retransmit`).
-//! Modelled on: Linux TCP as `retransmit`. A process hears nothing of a packet that came twice.
-//! Left out: fast retransmission (a loss always costs a time-out), the congestion window.
+//! Lost segments are retransmitted on the schedule in `timer`. Duplicates use bandwidth but never
+//! reach the process. Fast retransmit and the congestion window are not modelled, so every loss
+//! costs a timeout.
 
 use super::other;
 use crate::engine::core::Core;
-use crate::engine::dice::Purpose;
-use crate::engine::event::{Kind, Segment};
+use crate::engine::event::{Segment, SegmentKind};
 use crate::engine::id::HostId;
+use crate::engine::rng::Purpose;
 use crate::engine::time::SimDuration;
 
 const LOSS: Purpose = Purpose::named("engine/impaired-loss");
@@ -21,7 +20,7 @@ const HANDSHAKE: Purpose = Purpose::named("engine/impaired-handshake");
 const RETRIES: u64 = 15;
 
 impl Core {
-    /// The hosts of a stream: the sender's first.
+    /// Returns a stream's sending and receiving hosts.
     #[inline]
     pub(super) fn path_of(&self, slot: usize, from: usize) -> [HostId; 2] {
         let processes = self.conns[slot].processes;
@@ -29,30 +28,34 @@ impl Core {
         [host(from), host(other(from))]
     }
 
-    /// How much longer a segment takes because of what ails its path.
-    pub(super) fn hindrance(&self, (slot, from): (usize, usize), segment: Segment) -> SimDuration {
+    /// The latency that impairments add to a segment, including retransmissions.
+    pub(super) fn impairment_delay(
+        &self,
+        (slot, from): (usize, usize),
+        segment: Segment,
+    ) -> SimDuration {
         if self.net.impaired.is_empty() {
             return SimDuration::ZERO;
         }
-        let (path, noise) = (self.path_of(slot, from), self.conns[slot].streams[from].noise);
+        let (path, rng) = (self.path_of(slot, from), self.conns[slot].streams[from].rng);
         let number = u64::from(segment.sequence);
-        let mut late = self.net.delay(path, noise.decide(DELAY, number).first());
-        if matches!(segment.kind, Kind::Connected | Kind::Refused) {
-            return late; // lost with the request that it answers: `loses_handshake`
+        let mut delay = self.net.delay(path, rng.decide(DELAY, number).first());
+        if matches!(segment.kind, SegmentKind::Connected | SegmentKind::Refused) {
+            return delay; // `loses_handshake` covers their loss
         }
         let mut timer = None;
         for retry in 0..RETRIES {
-            let word = noise.decide(LOSS, number * (RETRIES + 1) + retry).first();
-            if !self.net.loses(path, self.now + late, word) {
+            let word = rng.decide(LOSS, number * (RETRIES + 1) + retry).first();
+            if !self.net.loses(path, self.now + delay, word) {
                 break;
             }
-            let timer = timer.get_or_insert_with(|| self.backoff((slot, from), self.now + late));
-            late = timer.advance().since(self.now);
+            let timer = timer.get_or_insert_with(|| self.backoff((slot, from), self.now + delay));
+            delay = timer.advance().since(self.now);
         }
-        late
+        delay
     }
 
-    /// The mean latency from one end, with what delays it now.
+    /// The mean one-way latency, including current delay impairments.
     pub(super) fn one_way(&self, slot: usize, from: usize) -> SimDuration {
         let link = self.net.link(self.conns[slot].streams[from].link);
         link.latency.mean() + self.net.delay(self.path_of(slot, from), u64::MAX / 2)
@@ -62,32 +65,32 @@ impl Core {
         self.one_way(slot, 0) + self.one_way(slot, 1)
     }
 
-    /// How much longer the n-th request to connect takes.
+    /// The latency that impairments add to a SYN.
     pub(super) fn syn_delay(&self, slot: usize, attempt: u8) -> SimDuration {
         if self.net.impaired.is_empty() {
             return SimDuration::ZERO;
         }
-        let word = self.conns[slot].streams[0].noise.decide(HANDSHAKE, attempt.into()).second();
+        let word = self.conns[slot].streams[0].rng.decide(HANDSHAKE, attempt.into()).second();
         self.net.delay(self.path_of(slot, 0), word)
     }
 
-    /// Whether the n-th request to connect is lost, or its answer.
+    /// Whether a SYN or its response is lost.
     pub(super) fn loses_handshake(&self, slot: usize, attempt: u8) -> bool {
         !self.net.impaired.is_empty()
             && [0, 1].into_iter().any(|from| {
-                let noise = self.conns[slot].streams[from].noise;
-                let word = noise.decide(HANDSHAKE, attempt.into()).first();
+                let rng = self.conns[slot].streams[from].rng;
+                let word = rng.decide(HANDSHAKE, attempt.into()).first();
                 self.net.loses(self.path_of(slot, from), self.now, word)
             })
     }
 
-    /// How often a message goes over the wire.
+    /// How many copies of a segment are transmitted.
     pub(super) fn copies(&self, (slot, from): (usize, usize), segment: &Segment) -> u64 {
         if self.net.impaired.is_empty() {
             return 1;
         }
-        let noise = self.conns[slot].streams[from].noise;
-        let word = noise.decide(DUPLICATION, segment.sequence.into()).first();
+        let rng = self.conns[slot].streams[from].rng;
+        let word = rng.decide(DUPLICATION, segment.sequence.into()).first();
         self.net.copies(self.path_of(slot, from), word)
     }
 }

@@ -1,44 +1,40 @@
-//! Impaired tests: paths and single messages that suffer, as two processes see them.
-//!
-//! Here: a caller and a server that tell what they hear.
-//! Never here: which faults there are.
-//! Modelled on: -
+//! Tests of TCP under impairments, partitions and interceptions, as seen by a client and a server.
 
 use crate::engine::Ctx;
+use crate::engine::encoded_event::EncodedEvent;
 use crate::engine::id::{HostId, ProcessId};
 use crate::engine::impair::Impairment;
-use crate::engine::intercept::{Interception, Mishap};
+use crate::engine::intercept::{Interception, MessageFault};
 use crate::engine::net::{Between, LinkClasses, LinkOptions};
-use crate::engine::note::Note;
-use crate::engine::process::{Conn, ConnEvent, Input, Interface, Port, Process, Tag, Turn};
+use crate::engine::process::{Conn, ConnEvent, Input, Interface, Port, Process, RpcRole, Tag};
 use crate::engine::time::{SimDuration, SimTime};
 use crate::engine::world::{HostOptions, ProcessOptions, World};
 
 #[derive(Clone, Copy)]
-enum Word {
-    Ask(u32),
-    Answer(u32),
+enum TestMessage {
+    Request(u32),
+    Response(u32),
 }
 
-struct Talk;
+struct TestProtocol;
 
-impl Interface for Talk {
+impl Interface for TestProtocol {
     const NAME: &'static str = "Talk";
     const PINGPONG: bool = true;
-    type Message = Word;
-    fn kind(word: &Word) -> &'static str {
-        match word {
-            Word::Ask(_) => "ask",
-            Word::Answer(_) => "answer",
+    type Message = TestMessage;
+    fn kind(message: &TestMessage) -> &'static str {
+        match message {
+            TestMessage::Request(_) => "ask",
+            TestMessage::Response(_) => "answer",
         }
     }
-    fn bytes(_: &Word) -> u32 {
+    fn bytes(_: &TestMessage) -> u32 {
         1_000
     }
-    fn turn(word: &Word) -> Option<Turn> {
-        Some(match word {
-            Word::Ask(number) => Turn::Asks(*number),
-            Word::Answer(number) => Turn::Answers(*number),
+    fn turn(message: &TestMessage) -> Option<RpcRole> {
+        Some(match message {
+            TestMessage::Request(number) => RpcRole::Asks(*number),
+            TestMessage::Response(number) => RpcRole::Answers(*number),
         })
     }
 }
@@ -48,11 +44,11 @@ const SERVED: u64 = 1;
 const ANSWERED: u64 = 2;
 const RESET: u64 = 3;
 const CONNECTED: u64 = 4;
-const GIVEN_UP: u64 = 5;
+const TIMED_OUT: u64 = 5;
 const CLOSED: u64 = 6;
 
-fn tell(ctx: &mut Ctx<'_>, what: u64, number: u32) {
-    ctx.note(Note { kind: 99, fields: [what, number.into(), 0, 0, 0] });
+fn record(ctx: &mut Ctx<'_>, outcome: u64, number: u32) {
+    ctx.record(EncodedEvent { kind: 99, fields: [outcome, number.into(), 0, 0, 0] });
 }
 
 #[derive(Clone)]
@@ -61,17 +57,17 @@ struct Server;
 impl Process for Server {
     fn step(&mut self, input: Input, ctx: &mut Ctx<'_>) {
         if input == Input::Started {
-            ctx.listen::<Talk>(PORT);
+            ctx.listen::<TestProtocol>(PORT);
         } else if let Input::Connection(conn, ConnEvent::Message(slot)) = input
-            && let Word::Ask(number) = ctx.take::<Talk>(slot)
+            && let TestMessage::Request(number) = ctx.take::<TestProtocol>(slot)
         {
-            tell(ctx, SERVED, number);
-            ctx.send::<Talk>(conn, Word::Answer(number));
+            record(ctx, SERVED, number);
+            ctx.send::<TestProtocol>(conn, TestMessage::Response(number));
         }
     }
 }
 
-/// Asks so many times at once, a second after its start.
+/// Connects after one second and sends the given number of requests at once.
 #[derive(Clone)]
 struct Caller(ProcessId, u32);
 
@@ -80,46 +76,48 @@ impl Process for Caller {
         if input == Input::Started {
             ctx.arm(SimDuration::from_secs(1), Tag::new(0));
         } else if let Input::Timer(_) = input {
-            ctx.connect::<Talk>(self.0, PORT);
+            ctx.connect::<TestProtocol>(self.0, PORT);
         } else if let Input::Connection(conn, event) = input {
             if event == ConnEvent::Connected {
-                tell(ctx, CONNECTED, 0);
-                (1..=self.1).for_each(|number| ctx.send::<Talk>(conn, Word::Ask(number)));
+                record(ctx, CONNECTED, 0);
+                (1..=self.1).for_each(|number| {
+                    ctx.send::<TestProtocol>(conn, TestMessage::Request(number))
+                });
             } else if event == ConnEvent::Reset {
-                tell(ctx, RESET, 0);
+                record(ctx, RESET, 0);
             } else if event == ConnEvent::TimedOut {
-                tell(ctx, GIVEN_UP, 0);
+                record(ctx, TIMED_OUT, 0);
             } else if let ConnEvent::Message(slot) = event
-                && let Word::Answer(number) = ctx.take::<Talk>(slot)
+                && let TestMessage::Response(number) = ctx.take::<TestProtocol>(slot)
             {
-                tell(ctx, ANSWERED, number);
+                record(ctx, ANSWERED, number);
             }
         }
     }
 }
 
-/// Asks twice, 300 ms apart.
+/// Sends two requests, 300 ms apart.
 #[derive(Clone)]
-struct Slow(ProcessId, Option<Conn>);
+struct TwoRequestClient(ProcessId, Option<Conn>);
 
-impl Process for Slow {
+impl Process for TwoRequestClient {
     fn step(&mut self, input: Input, ctx: &mut Ctx<'_>) {
         if input == Input::Started {
-            self.1 = Some(ctx.connect::<Talk>(self.0, PORT));
+            self.1 = Some(ctx.connect::<TestProtocol>(self.0, PORT));
         } else if let Input::Connection(conn, ConnEvent::Connected) = input {
-            ctx.send::<Talk>(conn, Word::Ask(1));
+            ctx.send::<TestProtocol>(conn, TestMessage::Request(1));
             ctx.arm(SimDuration::from_millis(300), Tag::new(0));
         } else if let (Input::Timer(_), Some(conn)) = (input, self.1) {
-            ctx.send::<Talk>(conn, Word::Ask(2));
+            ctx.send::<TestProtocol>(conn, TestMessage::Request(2));
         } else if let Input::Connection(_, ConnEvent::Reset) = input {
-            tell(ctx, RESET, 0);
+            record(ctx, RESET, 0);
         } else if let Input::Connection(_, ConnEvent::TimedOut) = input {
-            tell(ctx, GIVEN_UP, 0);
+            record(ctx, TIMED_OUT, 0);
         }
     }
 }
 
-/// A server that takes this address so many milliseconds after its start.
+/// A server that takes the virtual address after the given number of milliseconds.
 #[derive(Clone)]
 struct Holder(ProcessId, u64);
 
@@ -134,53 +132,58 @@ impl Process for Holder {
     }
 }
 
-/// Asks each 50 ms, whatever it hears.
+/// Sends a request every 50 ms regardless of responses.
 #[derive(Clone)]
-struct Steady(Caller, Option<Conn>);
+struct PeriodicClient(Caller, Option<Conn>);
 
-impl Process for Steady {
+impl Process for PeriodicClient {
     fn step(&mut self, input: Input, ctx: &mut Ctx<'_>) {
         match (input, &mut self.1) {
             (Input::Connection(conn, ConnEvent::Connected), kept) => *kept = Some(conn),
-            (Input::Timer(_), Some(conn)) => ctx.send::<Talk>(*conn, Word::Ask(0)),
+            (Input::Timer(_), Some(conn)) => {
+                ctx.send::<TestProtocol>(*conn, TestMessage::Request(0))
+            }
             _ => return self.0.step(input, ctx),
         }
         ctx.arm(SimDuration::from_millis(50), Tag::new(0));
     }
 }
 
-/// Asks twice, and hangs up at the first answer.
+/// Closes the connection on the first response.
 #[derive(Clone)]
-struct Hasty(Caller);
+struct ClosingClient(Caller);
 
-impl Process for Hasty {
+impl Process for ClosingClient {
     fn step(&mut self, input: Input, ctx: &mut Ctx<'_>) {
         self.0.step(input, ctx);
         if let Input::Connection(conn, ConnEvent::Message(_)) = input {
             ctx.close(conn);
         } else if let Input::Connection(_, ConnEvent::Closed) = input {
-            tell(ctx, CLOSED, 0);
+            record(ctx, CLOSED, 0);
         }
     }
 }
 
-struct Stage {
+struct Harness {
     world: World,
     hosts: [HostId; 2],
     processes: [ProcessId; 2],
 }
 
-/// A caller on the first host, a server on the second; each way takes a millisecond.
-fn stage(asks: u32) -> Stage {
-    stage_of(1, |server| Box::new(Caller(server, asks)))
+/// A client on the first host and a server on the second, with 1 ms one-way latency.
+fn harness(requests: u32) -> Harness {
+    harness_with_latency(1, |server| Box::new(Caller(server, requests)))
 }
 
-fn stage_of(latency_ms: u64, caller: impl Fn(ProcessId) -> Box<dyn Process>) -> Stage {
+fn harness_with_latency(
+    latency_ms: u64,
+    caller: impl Fn(ProcessId) -> Box<dyn Process>,
+) -> Harness {
     let latency = SimDuration::from_millis(latency_ms);
-    stage_over(LinkOptions::of(crate::engine::Latency::Fixed(latency)), caller)
+    harness_with_link(LinkOptions::of(crate::engine::Latency::Fixed(latency)), caller)
 }
 
-fn stage_over(rack: LinkOptions, caller: impl Fn(ProcessId) -> Box<dyn Process>) -> Stage {
+fn harness_with_link(rack: LinkOptions, caller: impl Fn(ProcessId) -> Box<dyn Process>) -> Harness {
     let mut world = World::new(7, LinkClasses { rack, ..LinkClasses::default() });
     let site = world.add_site("dc1");
     let rack = world.add_rack("a", site);
@@ -188,17 +191,17 @@ fn stage_over(rack: LinkOptions, caller: impl Fn(ProcessId) -> Box<dyn Process>)
     let options = ProcessOptions::default();
     let server = world.add_process("server", hosts[1], options, Box::new(Server));
     let caller = world.add_process("caller", hosts[0], options, caller(server));
-    Stage { world, hosts, processes: [caller, server] }
+    Harness { world, hosts, processes: [caller, server] }
 }
 
-impl Stage {
-    fn impaired(mut self, by: Impairment) -> Stage {
+impl Harness {
+    fn impaired(mut self, by: Impairment) -> Harness {
         let [one, other] = self.hosts;
         self.world.impair(Between::new(&[one], &[other], true), by, None);
         self
     }
 
-    fn intercepted(mut self, answer: bool, nth: Option<u32>, mishap: Mishap) -> Stage {
+    fn intercepted(mut self, answer: bool, nth: Option<u32>, mishap: MessageFault) -> Harness {
         let [caller, server] = self.processes;
         let between = Between::new(&[caller], &[server], true);
         let message = "Talk.ask".to_string();
@@ -206,173 +209,191 @@ impl Stage {
         self
     }
 
-    /// What was told within ten minutes: what, its number, and when, in milliseconds after the
-    /// caller began to connect.
-    fn told(mut self) -> Vec<(u64, u64, u64)> {
+    /// Runs for ten minutes and returns (outcome, request number, milliseconds since the client
+    /// began to connect).
+    fn history(mut self) -> Vec<(u64, u64, u64)> {
         self.world.advance(self.world.now() + SimDuration::from_secs(600));
-        let told = self.world.drain_notes();
-        told.map(|told| {
-            let [what, number, ..] = told.note.fields;
-            (what, number, (told.at.as_nanos() / 1_000_000).saturating_sub(1_000))
-        })
-        .collect()
+        let history = self.world.drain_history();
+        history
+            .map(|history| {
+                let [outcome, number, ..] = history.note.fields;
+                (outcome, number, (history.at.as_nanos() / 1_000_000).saturating_sub(1_000))
+            })
+            .collect()
     }
 }
 
-fn of(what: u64, told: &[(u64, u64, u64)]) -> Vec<(u64, u64)> {
-    told.iter().filter(|told| told.0 == what).map(|(_, number, at)| (*number, *at)).collect()
+fn filter_by(outcome: u64, history: &[(u64, u64, u64)]) -> Vec<(u64, u64)> {
+    history
+        .iter()
+        .filter(|history| history.0 == outcome)
+        .map(|(_, number, at)| (*number, *at))
+        .collect()
 }
 
 #[test]
-fn what_came_during_a_pause_is_not_told_of_a_socket_that_is_closed_since() {
-    let mut stage = stage_of(1, |server| Box::new(Hasty(Caller(server, 2))));
-    let [caller, server] = stage.processes;
+fn close_discards_parked_socket_events() {
+    let mut harness = harness_with_latency(1, |server| Box::new(ClosingClient(Caller(server, 2))));
+    let [caller, server] = harness.processes;
     let at = |us| SimTime::START + SimDuration::from_micros(us);
-    stage.world.advance(at(1_002_500));
-    stage.world.stop(caller);
-    stage.world.advance(at(2_000_000));
-    stage.world.kill(server);
-    stage.world.advance(at(3_000_000));
-    stage.world.resume(caller);
-    let told = stage.told();
-    assert_eq!(of(SERVED, &told).len(), 2);
-    assert_eq!((of(ANSWERED, &told), of(CLOSED, &told)), (vec![(1, 2_000)], vec![]));
+    harness.world.advance(at(1_002_500));
+    harness.world.stop(caller);
+    harness.world.advance(at(2_000_000));
+    harness.world.kill(server);
+    harness.world.advance(at(3_000_000));
+    harness.world.resume(caller);
+    let history = harness.history();
+    assert_eq!(filter_by(SERVED, &history).len(), 2);
+    assert_eq!(
+        (filter_by(ANSWERED, &history), filter_by(CLOSED, &history)),
+        (vec![(1, 2_000)], vec![])
+    );
 }
 
-/// Linux, ip-sysctl: 127 s with six retries, 131 s since four more come a second apart.
+/// Linux ip-sysctl: 127 s with six retries, or 131 s with four more at one-second intervals.
 #[test]
-fn a_connect_that_nobody_answers_is_given_up_after_the_last_wait() {
-    let given_up = |linear| {
-        let mut stage = stage(1);
-        stage.world.repeat_syns_linearly(linear);
-        stage.world.silence(stage.hosts[1], true);
-        of(GIVEN_UP, &stage.told())
+fn connect_times_out_after_syn_retries() {
+    let timed_out = |linear| {
+        let mut harness = harness(1);
+        harness.world.repeat_syns_linearly(linear);
+        harness.world.set_isolated(harness.hosts[1], true);
+        filter_by(TIMED_OUT, &harness.history())
     };
-    assert_eq!([given_up(0), given_up(4)], [[(0, 127_000)], [(0, 131_000)]]);
+    assert_eq!([timed_out(0), timed_out(4)], [[(0, 127_000)], [(0, 131_000)]]);
 }
 
-/// The first arrives in a short cut and is sent again while the second is still under way.
+/// The first request is lost in a short partition and retransmitted while the second is in flight.
 #[test]
-fn what_was_cut_off_arrives_before_what_was_said_later() {
-    let mut stage = stage_of(500, |server| Box::new(Slow(server, None)));
+fn retransmission_preserves_order() {
+    let mut harness = harness_with_latency(500, |server| Box::new(TwoRequestClient(server, None)));
     let at = |ms| SimTime::START + SimDuration::from_millis(ms);
-    stage.world.advance(at(1_490));
-    let [one, other] = stage.hosts;
-    let cut = stage.world.cut(&[one], &[other], true);
-    stage.world.advance(at(1_510));
-    stage.world.heal(cut);
-    let served: Vec<u64> = of(SERVED, &stage.told()).iter().map(|(number, _)| *number).collect();
+    harness.world.advance(at(1_490));
+    let [one, other] = harness.hosts;
+    let partition = harness.world.partition(&[one], &[other], true);
+    harness.world.advance(at(1_510));
+    harness.world.heal(partition);
+    let served: Vec<u64> =
+        filter_by(SERVED, &harness.history()).iter().map(|(number, _)| *number).collect();
     assert_eq!(served, [1, 2]);
 }
 
 #[test]
-fn a_lossy_path_is_late_and_loses_nothing() {
-    let calm = stage(200).told();
-    assert_eq!(of(ANSWERED, &calm).last(), Some(&(200, 4)));
-    let lossy = stage(200).impaired(Impairment::Loss { ppm: 500_000 }).told();
-    let answers = of(ANSWERED, &lossy);
+fn packet_loss_delays_but_delivers_all() {
+    let baseline = harness(200).history();
+    assert_eq!(filter_by(ANSWERED, &baseline).last(), Some(&(200, 4)));
+    let lossy = harness(200).impaired(Impairment::Loss { ppm: 500_000 }).history();
+    let answers = filter_by(ANSWERED, &lossy);
     let numbers: Vec<u64> = answers.iter().map(|(number, _)| *number).collect();
     assert_eq!(numbers, (1..=200).collect::<Vec<_>>(), "in order, each once");
     // Of 200 packets about one is lost seven times in a row: 0.2 s x (2^7 - 1).
     let last = answers[199].1;
     assert!((5_000..300_000).contains(&last), "{last}");
-    let connected = of(CONNECTED, &lossy)[0].1;
+    let connected = filter_by(CONNECTED, &lossy)[0].1;
     assert!([0, 1, 3, 7, 15].contains(&(connected / 1_000)), "as SYNs are: {connected}");
 }
 
-/// Sent again after 0.2, 0.4, 0.8, 1.7, 3.3 and 6.7 s.
+/// Retransmissions occur after 0.2, 0.4, 0.8, 1.7, 3.3 and 6.7 s.
 #[test]
-fn what_is_sent_again_after_a_loss_has_ended_arrives() {
+fn retransmission_succeeds_after_loss_ends() {
     let at = |ms| SimTime::START + SimDuration::from_millis(ms);
-    let mut stage = stage_of(1, |server| Box::new(Slow(server, None)));
-    stage.world.advance(at(100));
-    let [one, other] = stage.hosts;
+    let mut harness = harness_with_latency(1, |server| Box::new(TwoRequestClient(server, None)));
+    harness.world.advance(at(100));
+    let [one, other] = harness.hosts;
     let between = Between::new(&[one], &[other], true);
-    stage.world.impair(between, Impairment::Loss { ppm: 999_999 }, Some(at(5_000)));
-    stage.world.advance(at(6_000));
-    assert_eq!(stage.world.drain_notes().count(), 1);
-    stage.world.advance(at(7_300));
-    assert_eq!(stage.world.drain_notes().count(), 1);
+    harness.world.impair(between, Impairment::Loss { ppm: 999_999 }, Some(at(5_000)));
+    harness.world.advance(at(6_000));
+    assert_eq!(harness.world.drain_history().count(), 1);
+    harness.world.advance(at(7_300));
+    assert_eq!(harness.world.drain_history().count(), 1);
 }
 
-/// As `docs/findings/one_way_cut.py` finds it: five arrive in 0.2 s; after a cut of 8 s the next
-/// comes 13.2 s behind the first; TCP gives up after a quarter of an hour.
+/// Matches `docs/findings/one_way_cut.py`: five messages arrive within 0.2 s. After an 8 s
+/// partition the next arrives 13.2 s after the first. TCP times out after about 15 minutes.
 #[test]
-fn who_is_not_acknowledged_falls_silent_and_at_last_gives_up() {
-    let cut_for = |span_s: u64| {
-        let mut stage = stage_of(1, |server| Box::new(Steady(Caller(server, 0), None)));
-        let [caller, server] = stage.hosts;
-        stage.world.advance(SimTime::START + SimDuration::from_secs(3));
-        let cut = stage.world.cut(&[server], &[caller], false);
-        stage.world.advance(stage.world.now() + SimDuration::from_secs(span_s));
-        stage.world.heal(cut);
-        let told = stage.told();
-        let served = of(SERVED, &told).into_iter().filter_map(|(_, at)| at.checked_sub(2_003));
-        (served.take(6).collect::<Vec<_>>(), of(GIVEN_UP, &told))
+fn one_way_partition_stalls_then_times_out() {
+    let partition_for = |duration_s: u64| {
+        let mut harness =
+            harness_with_latency(1, |server| Box::new(PeriodicClient(Caller(server, 0), None)));
+        let [caller, server] = harness.hosts;
+        harness.world.advance(SimTime::START + SimDuration::from_secs(3));
+        let partition = harness.world.partition(&[server], &[caller], false);
+        harness.world.advance(harness.world.now() + SimDuration::from_secs(duration_s));
+        harness.world.heal(partition);
+        let history = harness.history();
+        let served =
+            filter_by(SERVED, &history).into_iter().filter_map(|(_, at)| at.checked_sub(2_003));
+        (served.take(6).collect::<Vec<_>>(), filter_by(TIMED_OUT, &history))
     };
-    let (served, given_up) = cut_for(8);
+    let (served, timed_out) = partition_for(8);
     let (through, later) = served.split_at(served.partition_point(|at| *at < 8_000));
     assert!((4..=5).contains(&through.len()) && through.iter().all(|at| *at <= 200), "{served:?}");
-    assert!((13_200..13_800).contains(&later[0]) && given_up.is_empty(), "{served:?}");
-    assert!(matches!(cut_for(1_000).1[..], [(0, 940_000..944_000)]));
+    assert!((13_200..13_800).contains(&later[0]) && timed_out.is_empty(), "{served:?}");
+    assert!(matches!(partition_for(1_000).1[..], [(0, 940_000..944_000)]));
 }
 
-impl Stage {
+impl Harness {
     fn until(&mut self, ms: u64) -> &mut World {
         self.world.advance(SimTime::START + SimDuration::from_millis(ms));
         &mut self.world
     }
 
     fn served(self) -> Vec<u64> {
-        of(SERVED, &self.told()).iter().map(|(number, _)| *number).collect()
+        filter_by(SERVED, &self.history()).iter().map(|(number, _)| *number).collect()
     }
 }
 
-/// As `docs/findings/retransmission.py` finds it. The server stops just before a question arrives;
-/// later its host loses power, and boots.
+/// Matches `docs/findings/retransmission.py`. The server stops just before a request arrives, then
+/// its host loses power and reboots.
 #[test]
-fn who_has_asked_within_40_ms_of_a_power_loss_asks_again_and_is_reset() {
-    let is_reset = |mut stage: Stage, arrives_ms: u64, later_ms: u64| {
-        let ([_, host], [_, server]) = (stage.hosts, stage.processes);
-        stage.until(arrives_ms - 1).stop(server);
-        stage.until(arrives_ms + later_ms).power_off(host);
-        stage.until(2_000).power_on(host, SimDuration::from_secs(1), false);
-        !of(RESET, &stage.told()).is_empty()
+fn unacknowledged_request_is_reset_after_reboot() {
+    let is_reset = |mut harness: Harness, arrives_ms: u64, later_ms: u64| {
+        let ([_, host], [_, server]) = (harness.hosts, harness.processes);
+        harness.until(arrives_ms - 1).stop(server);
+        harness.until(arrives_ms + later_ms).power_off(host);
+        harness.until(2_000).power_on(host, SimDuration::from_secs(1), false);
+        !filter_by(RESET, &harness.history()).is_empty()
     };
-    let twice = || stage_of(1, |server| Box::new(Slow(server, None)));
+    let twice = || harness_with_latency(1, |server| Box::new(TwoRequestClient(server, None)));
     assert!(is_reset(twice(), 303, 35));
     assert!(!is_reset(twice(), 303, 50), "it was acknowledged without an answer");
     assert!(!is_reset(twice(), 310, 5), "it was answered");
-    assert!(!is_reset(stage(1), 1_003, 35), "a first question is acknowledged at once");
+    assert!(!is_reset(harness(1), 1_003, 35), "a first question is acknowledged at once");
 }
 
-/// Who was acknowledged has nothing to send, and waits for ever.
+/// A client whose request was acknowledged has nothing to retransmit, so it never times out.
 #[test]
-fn whatever_keeps_an_acknowledgement_away_lets_the_asker_give_up() {
-    type Blow = fn(&mut World, HostId, HostId);
-    let blows: [(&str, bool, Blow); 6] = [
-        ("cut", true, |world, asks, serves| _ = world.cut(&[asks], &[serves], true)),
-        ("way back", true, |world, asks, serves| _ = world.cut(&[serves], &[asks], false)),
-        ("way there", false, |world, asks, serves| _ = world.cut(&[asks], &[serves], false)),
-        ("freeze", true, |world, _, serves| world.freeze(serves)),
-        ("silence", true, |world, _, serves| world.silence(serves, true)),
-        ("new address", true, |world, _, serves| world.move_address(serves)),
+fn any_lost_ack_times_out_client() {
+    type FaultAction = fn(&mut World, HostId, HostId);
+    let faults: [(&str, bool, FaultAction); 6] = [
+        ("cut", true, |world, client_host, server_host| {
+            _ = world.partition(&[client_host], &[server_host], true)
+        }),
+        ("way back", true, |world, client_host, server_host| {
+            _ = world.partition(&[server_host], &[client_host], false)
+        }),
+        ("way there", false, |world, client_host, server_host| {
+            _ = world.partition(&[client_host], &[server_host], false)
+        }),
+        ("freeze", true, |world, _, server_host| world.freeze(server_host)),
+        ("silence", true, |world, _, server_host| world.set_isolated(server_host, true)),
+        ("new address", true, |world, _, server_host| world.move_address(server_host)),
     ];
-    for (name, keeps_it_away, blow) in blows {
-        let gives_up = [35, 50].map(|later_ms| {
-            let mut stage = stage_of(1, |server| Box::new(Slow(server, None)));
-            let ([asks, serves], [_, server]) = (stage.hosts, stage.processes);
-            stage.until(302).stop(server);
-            blow(stage.until(303 + later_ms), asks, serves);
-            stage.until(400_000);
-            !of(GIVEN_UP, &stage.told()).is_empty()
+    for (name, blocks_ack, inject) in faults {
+        let times_out = [35, 50].map(|later_ms| {
+            let mut harness =
+                harness_with_latency(1, |server| Box::new(TwoRequestClient(server, None)));
+            let ([client_host, server_host], [_, server]) = (harness.hosts, harness.processes);
+            harness.until(302).stop(server);
+            inject(harness.until(303 + later_ms), client_host, server_host);
+            harness.until(400_000);
+            !filter_by(TIMED_OUT, &harness.history()).is_empty()
         });
-        assert_eq!(gives_up, [keeps_it_away, false], "{name}");
+        assert_eq!(times_out, [blocks_ack, false], "{name}");
     }
 }
 
 #[test]
-fn who_has_just_asked_a_living_holder_is_reset_by_the_next_one() {
+fn unacknowledged_request_is_reset_after_vip_move() {
     let is_reset = [335, 350].map(|taken_ms| {
         let mut world = World::new(7, LinkClasses::default());
         let site = world.add_site("dc1");
@@ -383,26 +404,29 @@ fn who_has_just_asked_a_living_holder_is_reset_by_the_next_one() {
         });
         world.install(one, Box::new(Holder(address, 0)));
         world.install(two, Box::new(Holder(address, taken_ms)));
-        world.install(caller, Box::new(Slow(address, None)));
+        world.install(caller, Box::new(TwoRequestClient(address, None)));
         let processes = [caller, one];
-        let mut stage = Stage { hosts: processes.map(|one| world.host_of(one)), world, processes };
-        stage.until(299).stop(one);
-        !of(RESET, &stage.told()).is_empty()
+        let mut harness =
+            Harness { hosts: processes.map(|process| world.host_of(process)), world, processes };
+        harness.until(299).stop(one);
+        !filter_by(RESET, &harness.history()).is_empty()
     });
     assert_eq!(is_reset, [true, false]);
 }
 
-/// As `docs/findings/silent_neighbour.py` finds it: behind 107 s come 134 or 160 s, not 214.
+/// Matches `docs/findings/silent_neighbour.py`: the retransmission after 107 s is at 134 or 160 s,
+/// not 214 s.
 #[test]
-fn a_neighbour_that_answers_nobody_is_asked_again_each_27_or_53_s() {
+fn unreachable_neighbour_stops_rto_doubling() {
     let again_s = |silent_ms: u64| {
         let mut link = LinkClasses::default().rack;
         link.unreachable_after = Some(SimDuration::from_secs(3));
-        let mut stage = stage_over(link, |server| Box::new(Steady(Caller(server, 0), None)));
-        let [_, host] = stage.hosts;
-        stage.until(silent_ms).silence(host, true);
-        stage.until(silent_ms + 115_000).silence(host, false);
-        let served = of(SERVED, &stage.told());
+        let mut harness =
+            harness_with_link(link, |server| Box::new(PeriodicClient(Caller(server, 0), None)));
+        let [_, host] = harness.hosts;
+        harness.until(silent_ms).set_isolated(host, true);
+        harness.until(silent_ms + 115_000).set_isolated(host, false);
+        let served = filter_by(SERVED, &harness.history());
         let (_, at) = served.iter().find(|(_, at)| 100_000 < *at).expect("it is back");
         (at + 1_000 - silent_ms) / 1_000
     };
@@ -412,18 +436,19 @@ fn a_neighbour_that_answers_nobody_is_asked_again_each_27_or_53_s() {
     assert!(late.iter().all(|at| (159..=161).contains(at)), "{late:?}");
 }
 
-/// As `docs/findings/closed_socket.py` finds it. The second question is asked into the cut.
+/// Matches `docs/findings/closed_socket.py`. The second request is sent during the partition.
 #[test]
-fn a_closed_socket_sends_for_the_last_time_after_54_s() {
+fn orphan_socket_stops_retransmitting_after_54_s() {
     let served = |is_killed: bool, healed_ms| {
-        let mut stage = stage_of(1, |server| Box::new(Slow(server, None)));
-        let ([one, other], [caller, _]) = (stage.hosts, stage.processes);
-        let cut = stage.until(100).cut(&[one], &[other], true);
+        let mut harness =
+            harness_with_latency(1, |server| Box::new(TwoRequestClient(server, None)));
+        let ([one, other], [caller, _]) = (harness.hosts, harness.processes);
+        let partition = harness.until(100).partition(&[one], &[other], true);
         if is_killed {
-            stage.until(1_000).kill(caller);
+            harness.until(1_000).kill(caller);
         }
-        stage.until(healed_ms).heal(cut);
-        stage.served()
+        harness.until(healed_ms).heal(partition);
+        harness.served()
     };
     assert_eq!(served(true, 45_000), [1, 2]);
     assert_eq!(served(true, 60_000), [1]);
@@ -431,103 +456,105 @@ fn a_closed_socket_sends_for_the_last_time_after_54_s() {
 }
 
 #[test]
-fn a_closed_socket_that_is_spoken_to_forgets_what_it_had_to_send() {
-    let mut stage = stage_of(1, |server| Box::new(Slow(server, None)));
-    let ([one, other], [caller, server]) = (stage.hosts, stage.processes);
-    stage.until(2).stop(server);
-    let cut = stage.until(100).cut(&[one], &[other], true);
-    stage.until(1_000).kill(caller);
-    stage.until(30_000).heal(cut);
-    stage.until(32_000).resume(server);
-    assert_eq!(stage.served(), [1]);
+fn orphan_socket_aborts_on_data() {
+    let mut harness = harness_with_latency(1, |server| Box::new(TwoRequestClient(server, None)));
+    let ([one, other], [caller, server]) = (harness.hosts, harness.processes);
+    harness.until(2).stop(server);
+    let partition = harness.until(100).partition(&[one], &[other], true);
+    harness.until(1_000).kill(caller);
+    harness.until(30_000).heal(partition);
+    harness.until(32_000).resume(server);
+    assert_eq!(harness.served(), [1]);
 }
 
 #[test]
-fn a_closed_socket_does_not_outlive_its_kernel() {
-    let mut stage = stage_of(1, |server| Box::new(Slow(server, None)));
-    let ([one, other], [caller, _]) = (stage.hosts, stage.processes);
-    let cut = stage.until(100).cut(&[one], &[other], true);
-    stage.until(1_000).kill(caller);
-    stage.until(2_000).power_off(one);
-    stage.until(3_000).power_on(one, SimDuration::from_secs(1), false);
-    stage.until(20_000).heal(cut);
-    assert_eq!(stage.served(), [1]);
+fn power_loss_drops_orphan_socket() {
+    let mut harness = harness_with_latency(1, |server| Box::new(TwoRequestClient(server, None)));
+    let ([one, other], [caller, _]) = (harness.hosts, harness.processes);
+    let partition = harness.until(100).partition(&[one], &[other], true);
+    harness.until(1_000).kill(caller);
+    harness.until(2_000).power_off(one);
+    harness.until(3_000).power_on(one, SimDuration::from_secs(1), false);
+    harness.until(20_000).heal(partition);
+    assert_eq!(harness.served(), [1]);
 }
 
 #[test]
-fn who_misses_a_refusal_asks_again() {
-    let mut stage = stage(1);
-    let ([one, other], [_, server]) = (stage.hosts, stage.processes);
-    stage.until(500).kill(server);
-    stage.world.advance(SimTime::START + SimDuration::from_micros(1_001_500));
-    let cut = stage.world.cut(&[one], &[other], true);
-    stage.until(1_500).heal(cut);
-    stage.world.start(server);
-    assert_eq!(stage.served(), [1]);
+fn retries_syn_after_lost_refusal() {
+    let mut harness = harness(1);
+    let ([one, other], [_, server]) = (harness.hosts, harness.processes);
+    harness.until(500).kill(server);
+    harness.world.advance(SimTime::START + SimDuration::from_micros(1_001_500));
+    let partition = harness.world.partition(&[one], &[other], true);
+    harness.until(1_500).heal(partition);
+    harness.world.start(server);
+    assert_eq!(harness.served(), [1]);
 }
 
 #[test]
-fn a_delayed_path_takes_longer_each_way() {
+fn delay_applies_in_both_directions() {
     let (by, jitter) = (SimDuration::from_millis(50), SimDuration::from_millis(10));
-    let told = stage(1).impaired(Impairment::Delay { by, jitter }).told();
-    let answered = of(ANSWERED, &told)[0].1;
+    let history = harness(1).impaired(Impairment::Delay { by, jitter }).history();
+    let answered = filter_by(ANSWERED, &history)[0].1;
     assert!((204..=244).contains(&answered), "{answered}");
 }
 
 #[test]
-fn a_narrow_link_is_shared_by_all_that_cross_it() {
-    let narrow = || stage(100).impaired(Impairment::Narrow { bytes_s: 10_000 });
-    let told = narrow().told();
-    let last = |what| of(what, &told)[99].1;
+fn bandwidth_limit_is_shared() {
+    let narrow = || harness(100).impaired(Impairment::Narrow { bytes_s: 10_000 });
+    let history = narrow().history();
+    let last = |outcome| filter_by(outcome, &history)[99].1;
     assert!((10_000..10_010).contains(&last(SERVED)), "{}", last(SERVED));
-    assert!((10_100..10_110).contains(&last(ANSWERED)), "its way back is free: {told:?}");
-    let twice = narrow().impaired(Impairment::Duplication { ppm: 1_000_000 }).told();
-    let last = of(SERVED, &twice)[99].1;
+    assert!((10_100..10_110).contains(&last(ANSWERED)), "its way back is free: {history:?}");
+    let twice = narrow().impaired(Impairment::Duplication { ppm: 1_000_000 }).history();
+    let last = filter_by(SERVED, &twice)[99].1;
     assert!((20_000..20_010).contains(&last), "{last}");
 }
 
 #[test]
-fn a_late_message_keeps_what_is_said_behind_it_waiting() {
-    let late = Mishap::Late(SimDuration::from_secs(30));
-    let told = stage(3).intercepted(false, Some(2), late).told();
-    assert_eq!(of(SERVED, &told), [(1, 3), (2, 30_002), (3, 30_002)]);
+fn delayed_message_blocks_later_ones() {
+    let late = MessageFault::Late(SimDuration::from_secs(30));
+    let history = harness(3).intercepted(false, Some(2), late).history();
+    assert_eq!(filter_by(SERVED, &history), [(1, 3), (2, 30_002), (3, 30_002)]);
 }
 
 #[test]
-fn a_lost_reply_is_a_reset_after_the_call_was_carried_out() {
-    let numbers = |what, told: &[_]| -> Vec<u64> { of(what, told).iter().map(|t| t.0).collect() };
-    let lost = |answer| stage(3).intercepted(answer, Some(2), Mishap::Reset).told();
+fn dropped_response_resets_after_execution() {
+    let numbers = |outcome, history: &[_]| -> Vec<u64> {
+        filter_by(outcome, history).iter().map(|t| t.0).collect()
+    };
+    let lost = |answer| harness(3).intercepted(answer, Some(2), MessageFault::Reset).history();
     let reply = lost(true);
     assert_eq!((numbers(SERVED, &reply), numbers(ANSWERED, &reply)), (vec![1, 2, 3], vec![1]));
-    assert_eq!(of(RESET, &reply).len(), 1);
+    assert_eq!(filter_by(RESET, &reply).len(), 1);
     let request = lost(false);
     assert_eq!((numbers(SERVED, &request), numbers(ANSWERED, &request)), (vec![1], vec![]));
-    assert_eq!(of(RESET, &request).len(), 1);
+    assert_eq!(filter_by(RESET, &request).len(), 1);
 }
 
 #[test]
-fn who_lies_in_wait_tells_of_the_first_that_it_catches() {
-    let late = Mishap::Late(SimDuration::from_millis(5));
-    let mut stage = stage(3).intercepted(true, None, late);
-    stage.world.advance(SimTime::START + SimDuration::from_secs(5));
-    let hits: Vec<ProcessId> = stage.world.take_hits().iter().map(|hit| hit.process).collect();
-    assert_eq!(hits, [stage.processes[1]]);
+fn interception_reports_first_match_only() {
+    let late = MessageFault::Late(SimDuration::from_millis(5));
+    let mut harness = harness(3).intercepted(true, None, late);
+    harness.world.advance(SimTime::START + SimDuration::from_secs(5));
+    let hits: Vec<ProcessId> = harness.world.take_hits().iter().map(|hit| hit.process).collect();
+    assert_eq!(hits, [harness.processes[1]]);
 }
 
 #[test]
-fn clocks_that_drift_are_steady_when_the_drift_changes() {
+fn clock_is_continuous_across_drift_change() {
     let mut clock = crate::engine::clock::Clock::default();
     let at = |s| SimTime::START + SimDuration::from_secs(s);
-    clock.drift(at(100), 100_000);
+    clock.set_drift(at(100), 100_000);
     let ms = |now| clock.read(now, true).monotonic.as_nanos() / 1_000_000;
     assert_eq!([100, 110].map(|s| ms(at(s))), [100_000, 111_000]);
-    clock.drift(at(110), -100_000);
+    clock.set_drift(at(110), -100_000);
     let ms = |now| clock.read(now, true).monotonic.as_nanos() / 1_000_000;
     assert_eq!([110, 120].map(|s| ms(at(s))), [111_000, 120_000]);
-    // Whoever looks at its clock when a timer goes off finds that its time has come.
+    // A timer must not fire early by the host's own clock.
     let now = SimTime::from_nanos(123_456_789_012);
-    let span = SimDuration::from_nanos(1_000_000_007);
+    let delay = SimDuration::from_nanos(1_000_000_007);
     let before = clock.read(now, true).monotonic.as_nanos();
-    let after = clock.read(now + clock.to_sim(span), true).monotonic.as_nanos();
-    assert!((0..=1).contains(&(after - before - span.as_nanos())));
+    let after = clock.read(now + clock.to_sim(delay), true).monotonic.as_nanos();
+    assert!((0..=1).contains(&(after - before - delay.as_nanos())));
 }

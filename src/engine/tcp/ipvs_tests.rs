@@ -1,14 +1,10 @@
-//! Ipvs tests: one caller, two directors, two servers, of which one refuses.
-//!
-//! Here: what the caller hears when tables and addresses change.
-//! Never here: why they change.
-//! Modelled on: -
+//! IPVS tests with one client, two directors and two servers, one of which refuses connections.
 
-use super::{Scheduler, Standing, VirtualServer};
+use super::{BackendStatus, Scheduler, VirtualServer};
 use crate::engine::Ctx;
+use crate::engine::encoded_event::EncodedEvent;
 use crate::engine::id::ProcessId;
 use crate::engine::net::LinkClasses;
-use crate::engine::note::Note;
 use crate::engine::process::{Conn, ConnEvent, Input, Interface, Port, Process, Tag};
 use crate::engine::time::{SimDuration, SimTime};
 use crate::engine::world::{HostOptions, ProcessOptions, World};
@@ -38,7 +34,7 @@ enum Step {
     Take(ProcessId),
 }
 
-/// Does one thing after the other, each at its time.
+/// Runs each step at its time in milliseconds.
 #[derive(Clone)]
 struct Director(Vec<(u64, Step)>);
 
@@ -61,7 +57,7 @@ impl Process for Director {
     }
 }
 
-/// Says an `e` for whatever it hears, and a `g` 5.5 seconds after somebody came.
+/// Replies `e` to every message, and sends `g` 5.5 s after accepting a connection.
 #[derive(Clone)]
 struct Server(Option<Conn>);
 
@@ -83,21 +79,21 @@ impl Process for Server {
     }
 }
 
-/// Each second connects anew, or says something on its connection; notes what comes of it.
+/// Every second, opens a new connection or sends on the current one. Records each outcome.
 #[derive(Clone)]
 struct Caller {
     address: ProcessId,
-    anew: bool,
+    reconnects: bool,
     conn: Option<Conn>,
 }
 
 impl Process for Caller {
     fn step(&mut self, input: Input, ctx: &mut Ctx<'_>) {
-        let said = match input {
+        let outcome = match input {
             Input::Started | Input::Timer(_) => {
                 ctx.arm(ms(1_000), Tag::new(0));
                 if matches!(input, Input::Timer(_)) {
-                    match self.conn.filter(|_| !self.anew) {
+                    match self.conn.filter(|_| !self.reconnects) {
                         Some(conn) => ctx.send::<Echo>(conn, 'e'),
                         None => self.conn = Some(ctx.connect::<Echo>(self.address, PORT)),
                     }
@@ -112,14 +108,14 @@ impl Process for Caller {
             }
             _ => return,
         };
-        ctx.note(Note { kind: 1, fields: [u64::from(u32::from(said)), 0, 0, 0, 0] });
+        ctx.record(EncodedEvent { kind: 1, fields: [u64::from(u32::from(outcome)), 0, 0, 0, 0] });
     }
 }
 
 struct Lab {
     world: World,
     directors: [ProcessId; 2],
-    /// The one that answers, and one that refuses.
+    /// The live server and the refusing one.
     servers: [ProcessId; 2],
     address: ProcessId,
     caller: ProcessId,
@@ -140,67 +136,68 @@ fn lab() -> Lab {
 }
 
 impl Lab {
-    fn table(&self, standings: [Standing; 2]) -> VirtualServer {
+    fn table(&self, statuses: [BackendStatus; 2]) -> VirtualServer {
         VirtualServer {
             port: PORT,
             scheduler: Scheduler::LeastConnections,
-            servers: self.servers.into_iter().zip(standings).collect(),
+            servers: self.servers.into_iter().zip(statuses).collect(),
             expires: false,
             synced: false,
         }
     }
 
-    /// What the caller noted, a word for each second that has something to say.
-    fn hears(mut self, steps: [Vec<(u64, Step)>; 2], anew: bool, until: u64) -> String {
+    /// Runs the steps and returns the client's outcomes, grouped by second.
+    fn run(mut self, steps: [Vec<(u64, Step)>; 2], reconnects: bool, until: u64) -> String {
         for (director, steps) in self.directors.into_iter().zip(steps) {
             self.world.install(director, Box::new(Director(steps)));
         }
-        let caller = Caller { address: self.address, anew, conn: None };
+        let caller = Caller { address: self.address, reconnects, conn: None };
         self.world.install(self.caller, Box::new(caller));
         self.world.advance(SimTime::START + ms(until));
-        let mut words: Vec<(u64, String)> = Vec::new();
-        for told in self.world.drain_notes() {
-            let second = told.at.as_nanos() / 1_000_000_000;
-            let said = u8::try_from(told.note.fields[0]).map(char::from).expect("a letter");
-            match words.last_mut() {
-                Some((last, word)) if *last == second => word.push(said),
-                _ => words.push((second, said.to_string())),
+        let mut groups: Vec<(u64, String)> = Vec::new();
+        for entry in self.world.drain_history() {
+            let second = entry.at.as_nanos() / 1_000_000_000;
+            let outcome = u8::try_from(entry.note.fields[0]).map(char::from).expect("a letter");
+            match groups.last_mut() {
+                Some((last, group)) if *last == second => group.push(outcome),
+                _ => groups.push((second, outcome.to_string())),
             }
         }
-        let words = words.into_iter().map(|(second, word)| format!("{second}{word}"));
-        words.collect::<Vec<_>>().join(" ")
+        let groups = groups.into_iter().map(|(second, group)| format!("{second}{group}"));
+        groups.collect::<Vec<_>>().join(" ")
     }
 }
 
-use Standing::{Out, Quiescent, Serves};
+use BackendStatus::{Out, Quiescent, Serves};
 
-/// Its refusals count as connections for a minute: it gets clients until it has as many as others.
+/// Refused connections count as active for a minute, so a dead server attracts clients until its
+/// count matches the others'.
 #[test]
-fn a_dead_server_draws_clients_until_it_seems_as_busy_as_the_others() {
+fn least_connections_counts_refused_attempts() {
     let lab = lab();
     let steps = vec![
         (0, Step::Take(lab.address)),
         (0, Step::Table(lab.table([Serves, Out]))),
         (3_500, Step::Table(lab.table([Serves, Serves]))),
     ];
-    let heard = lab.hears([steps, Vec::new()], true, 9_500);
-    assert_eq!(heard, "1c 2c 3c 4r 5r 6rg 7cg 8rg 9c");
+    let outcomes = lab.run([steps, Vec::new()], true, 9_500);
+    assert_eq!(outcomes, "1c 2c 3c 4r 5r 6rg 7cg 8rg 9c");
 }
 
-/// 0.2 s doubling: what was said at 4 s is sent again at 4.2, 4.6, 5.4, 7.0 and 10.2 s. What the
-/// server says arrives all the time.
+/// Data sent at 4 s is retransmitted with backoff until the server is back in the table. The
+/// server's own messages always arrive.
 #[test]
-fn who_is_connected_to_a_server_that_was_taken_out_hears_nothing_or_a_reset() {
-    let out = |expires: bool, gone: Standing| {
+fn removed_backend_stalls_or_resets_clients() {
+    let out = |expires: bool, gone: BackendStatus| {
         let lab = lab();
-        let table = |standing| VirtualServer { expires, ..lab.table([standing, Out]) };
+        let table = |status| VirtualServer { expires, ..lab.table([status, Out]) };
         let steps = vec![
             (0, Step::Take(lab.address)),
             (0, Step::Table(table(Serves))),
             (3_500, Step::Table(table(gone))),
             (8_500, Step::Table(table(Serves))),
         ];
-        lab.hears([steps, Vec::new()], false, 11_500)
+        lab.run([steps, Vec::new()], false, 11_500)
     };
     assert_eq!(out(false, Out), "1c 2e 3e 6g 10eeeeeee 11e");
     assert_eq!(out(true, Out), "1c 2e 3e 4x 5r 6r 7r 8r 9c 10e 11e");
@@ -208,13 +205,13 @@ fn who_is_connected_to_a_server_that_was_taken_out_hears_nothing_or_a_reset() {
 }
 
 #[test]
-fn another_director_knows_connections_only_from_the_sync_daemon() {
+fn director_failover_needs_sync_daemon() {
     let moved = |synced: bool| {
         let lab = lab();
         let table = Step::Table(VirtualServer { synced, ..lab.table([Serves, Out]) });
         let first = vec![(0, Step::Take(lab.address)), (0, table.clone())];
         let second = vec![(0, table), (3_500, Step::Take(lab.address))];
-        lab.hears([first, second], false, 5_500)
+        lab.run([first, second], false, 5_500)
     };
     assert_eq!(moved(true), "1c 2e 3e 4e 5e");
     assert_eq!(moved(false), "1c 2e 3e 4x 5c");

@@ -1,65 +1,70 @@
-//! Neighbour: how a host finds out that another one on its segment answers nobody.
+//! Detection of unreachable hosts on the same segment, following Linux `net/core/neighbour.c`.
 //!
-//! Here: the entry that a host has of a silent one, as requests for connections find it.
-//! Never here: what the socket does then (`tcp`).
-//! Modelled on: Linux `net/core/neighbour.c`: an address counts as known until 15 to 45 s after the
-//! last answer (`base_reachable_time`). What is sent later is followed, after 5 s, by three probes;
-//! then the address is asked for anew, and sockets that wait hear that nobody has it.
-//! Left out: what established connections send again moves an entry too.
+//! An ARP entry stays reachable for 15 to 45 s after the last response (`base_reachable_time`).
+//! Later traffic triggers three probes after 5 s. The address is then resolved again, and if that
+//! fails, connecting sockets get "host unreachable". Unlike in Linux, retransmissions on
+//! established connections do not advance an entry.
 
 use crate::engine::core::Core;
-use crate::engine::dice::{Noise, Purpose, below, entity};
 use crate::engine::event::Event;
 use crate::engine::id::HostId;
+use crate::engine::rng::{CounterRng, Purpose, below, entity};
 use crate::engine::time::{SimDuration, SimTime};
 
 const REACHABLE: Purpose = Purpose::named("engine/neighbour-reachable");
 const REACHABLE_MIN: SimDuration = SimDuration::from_secs(15);
 const REACHABLE_SPREAD: SimDuration = SimDuration::from_secs(30);
 /// `delay_first_probe_time` and three probes, a second apart.
-const PROBED: SimDuration = SimDuration::from_secs(8);
+const PROBE_DURATION: SimDuration = SimDuration::from_secs(8);
 
-/// The entry of a host that is silent since `heard`.
+/// The ARP entry of a host that has not responded since `confirmed_at`.
 #[derive(Clone, Copy)]
 pub(in crate::engine) struct Neighbour {
-    heard: SimTime,
-    /// The probes remain unanswered until then.
-    failed: SimTime,
-    /// The request for its address is given up then.
-    asked_until: SimTime,
+    confirmed_at: SimTime,
+    /// When the probes time out.
+    failed_at: SimTime,
+    /// When the current ARP request times out.
+    resolve_deadline: SimTime,
 }
 
 impl Core {
-    /// A request for a connection got lost: the socket may hear that nobody has the address.
-    pub(super) fn look_for_neighbour(&mut self, slot: usize) {
+    /// Advances the ARP entry after a lost SYN, and schedules `Unreachable` if resolution will
+    /// fail.
+    pub(super) fn probe_neighbour(&mut self, slot: usize) {
         let [client, server] = self.conns[slot].processes;
         let link = self.net.link(self.conns[slot].streams[0].link);
-        let Some(span) = link.unreachable_after else { return };
+        let Some(timeout) = link.unreachable_after else { return };
         if self.has_path(slot) {
             return; // the server's backlog is full
         }
         let [from, to] = [client, server].map(|end| self.processes[end.index()].host);
-        let from = self.director_of(slot).unwrap_or(from); // who asks for the server's address
-        let heard = self.last_heard(from, to);
+        // the director sends the ARP request
+        let from = self.director_of(slot).unwrap_or(from);
+        let confirmed_at = self.last_confirmed(from, to);
         let now = self.now;
-        let known = self.neighbours.get(&(from, to)).filter(|entry| entry.heard == heard);
+        let known =
+            self.neighbours.get(&(from, to)).filter(|entry| entry.confirmed_at == confirmed_at);
         let mut entry = match known {
             Some(entry) => *entry,
-            None if now < heard + self.reachable(from, to, heard) => return,
-            None => Neighbour { heard, failed: now + PROBED, asked_until: SimTime::START },
+            None if now < confirmed_at + self.reachable_time(from, to, confirmed_at) => return,
+            None => Neighbour {
+                confirmed_at,
+                failed_at: now + PROBE_DURATION,
+                resolve_deadline: SimTime::START,
+            },
         };
-        if entry.failed <= now {
-            if entry.asked_until <= now {
-                entry.asked_until = now + span;
+        if entry.failed_at <= now {
+            if entry.resolve_deadline <= now {
+                entry.resolve_deadline = now + timeout;
             }
             self.conns[slot].pending += 1;
-            self.schedule(entry.asked_until, Event::Unreachable { slot: slot as u32 });
+            self.schedule(entry.resolve_deadline, Event::Unreachable { slot: slot as u32 });
         }
         self.neighbours.insert((from, to), entry);
     }
 
-    /// When anything of a host, or a receipt by it, reached another one last.
-    fn last_heard(&self, by: HostId, of: HostId) -> SimTime {
+    /// The time of the last data or acknowledgement between two hosts.
+    fn last_confirmed(&self, by: HostId, of: HostId) -> SimTime {
         let between = self.conns.iter().filter(|connection| {
             let hosts = connection.processes.map(|end| self.processes[end.index()].host);
             connection.established && (hosts == [by, of] || hosts == [of, by])
@@ -68,11 +73,16 @@ impl Core {
         arrivals.map(|stream| stream.last_arrival).max().unwrap_or(SimTime::START)
     }
 
-    /// How long an address counts as known.
-    pub(super) fn reachable(&self, by: HostId, of: HostId, heard: SimTime) -> SimDuration {
+    /// Samples how long an ARP entry stays reachable.
+    pub(super) fn reachable_time(
+        &self,
+        by: HostId,
+        of: HostId,
+        confirmed_at: SimTime,
+    ) -> SimDuration {
         let [by, of] = [by, of].map(|host| &self.hosts[host.index()].name);
-        let noise = Noise::of(self.address(&format!("host:{by}")), REACHABLE, entity(of));
-        let word = noise.at(heard.as_nanos()).first();
+        let rng = CounterRng::of(self.address(&format!("host:{by}")), REACHABLE, entity(of));
+        let word = rng.at(confirmed_at.as_nanos()).first();
         REACHABLE_MIN + SimDuration::from_nanos(below(word, REACHABLE_SPREAD.as_nanos()))
     }
 }
@@ -81,9 +91,9 @@ impl Core {
 mod tests {
     use super::*;
     use crate::engine::Ctx;
+    use crate::engine::encoded_event::EncodedEvent;
     use crate::engine::id::ProcessId;
     use crate::engine::net::LinkClasses;
-    use crate::engine::note::Note;
     use crate::engine::process::{ConnEvent, Input, Interface, Port, Process, Tag};
     use crate::engine::world::{HostOptions, ProcessOptions, World};
 
@@ -100,7 +110,8 @@ mod tests {
         }
     }
 
-    /// Connects after a minute, and a second after each failure; notes how long it took.
+    /// Connects after a minute and one second after each failure. Records how long each attempt
+    /// took.
     #[derive(Clone)]
     struct Caller(ProcessId, SimTime);
 
@@ -116,7 +127,7 @@ mod tests {
                 Input::Connection(_, event) => {
                     assert_eq!(event, ConnEvent::Unreachable);
                     let seconds = now.since(self.1).as_nanos() / 1_000_000_000;
-                    ctx.note(Note { kind: 99, fields: [seconds, 0, 0, 0, 0] });
+                    ctx.record(EncodedEvent { kind: 99, fields: [seconds, 0, 0, 0, 0] });
                     ctx.arm(SimDuration::from_secs(1), Tag::new(0));
                 }
                 Input::Disk(..) | Input::Granted(_) | Input::Flow(..) | Input::Admin(_) => {}
@@ -124,7 +135,7 @@ mod tests {
         }
     }
 
-    /// How long attempts took after the other host fell silent.
+    /// Returns the seconds taken by successive attempts to connect to a powered-off host.
     fn attempts(linear: u8) -> Vec<u64> {
         let mut classes = LinkClasses::default();
         classes.rack.unreachable_after = Some(SimDuration::from_secs(3));
@@ -138,13 +149,13 @@ mod tests {
         world.add_process("caller", hosts[1], ProcessOptions::default(), caller);
         world.power_off(hosts[0]);
         world.advance(SimTime::START + SimDuration::from_secs(90));
-        world.drain_notes().map(|told| told.note.fields[0]).collect()
+        world.drain_history().map(|entry| entry.note.fields[0]).collect()
     }
 
-    /// As measured on Linux 6.18, where a controller gave a host without power up after 18.3 s:
-    /// twice, with a second between.
+    /// Matches Linux 6.18, where a controller gave up on a powered-off host after 18.3 s: two
+    /// attempts, one second apart.
     #[test]
-    fn a_known_address_is_given_up_late_and_an_unknown_one_after_three_seconds() {
+    fn cached_arp_entry_delays_unreachable() {
         assert_eq!(attempts(4)[..3], [14, 3, 3]);
         assert_eq!(attempts(0)[..3], [18, 3, 3]);
     }

@@ -1,28 +1,26 @@
-//! Retransmission: what cannot arrive waits, and is sent again when the path is open.
+//! Stalled streams: queueing while a path is down, retransmission after it heals, and timeout.
 //!
-//! Here: stalled streams, the backed-off retransmission after a heal, a thaw, giving up.
-//! Never here: connecting, closing, what is delivered in order (`tcp`); when it is due (`timer`).
-//! Modelled on: Linux TCP: `tcp_retries2` 15; `docs/findings/closed_socket.py`.
+//! Follows Linux with `tcp_retries2` = 15. See also `docs/findings/closed_socket.py`.
 
 use super::{end_of, split};
 use crate::engine::core::Core;
-use crate::engine::event::{Event, Kind, Segment};
+use crate::engine::event::{Event, Segment, SegmentKind};
 use crate::engine::id::HostId;
 use crate::engine::process::{ConnEvent, Slot};
 use crate::engine::time::{SimDuration, SimTime};
 use crate::mutation;
 
-/// `tcp_retries2` 15: the hypothetical 924.6 s of ip-sysctl. The next time-out sees it.
+/// `tcp_retries2` = 15: the hypothetical 924.6 s of ip-sysctl. It takes effect at the next RTO.
 const GIVE_UP_AFTER: SimDuration = SimDuration::from_millis(924_600);
-/// `tcp_orphan_retries` 0, which means 8: a closed socket sends for the last time after 54 s, and
-/// is gone when the next time would come.
-const FORGOTTEN_AFTER: SimDuration = SimDuration::from_secs(102);
+/// `tcp_orphan_retries` = 0, which means 8. A closed socket last retransmits after 54 s and is
+/// dropped at the next RTO.
+const ORPHAN_TIMEOUT: SimDuration = SimDuration::from_secs(102);
 
 impl Core {
-    /// What cannot arrive waits for TCP to send it again, in order.
+    /// Queues an undeliverable segment for retransmission in sequence order.
     pub(super) fn stall(&mut self, slot: usize, from: usize, segment: Segment) {
-        if self.conns[slot].streams[from].gone {
-            if segment.kind == Kind::Data {
+        if self.conns[slot].streams[from].sender_lost {
+            if segment.kind == SegmentKind::Data {
                 let interface = self.conns[slot].interface;
                 self.slabs.discard(Slot { interface, index: segment.index });
             }
@@ -40,26 +38,26 @@ impl Core {
         if first {
             waiting.since = now;
         }
-        if segment.kind == Kind::Data {
+        if segment.kind == SegmentKind::Data {
             self.buffer(slot, from, segment.index);
         }
         if first {
             let end = end_of(slot, from);
-            self.plan_giving_up(slot, from);
+            self.schedule_stall_timeout(slot, from);
             self.stalled.push(end);
             self.plan_retransmission(end);
         }
     }
 
-    /// A stream has stalled, or its socket has been closed since. What a frozen machine was sent
-    /// waits at its hypervisor, whatever becomes of the socket.
-    pub(super) fn plan_giving_up(&mut self, slot: usize, side: usize) {
-        let is_kept = self.net.hosts[self.path_of(slot, side)[1].index()].frozen;
+    /// Sets the timeout of a stream that has stalled or has since been closed. Data for a frozen
+    /// host waits at its hypervisor, so closing does not shorten it.
+    pub(super) fn schedule_stall_timeout(&mut self, slot: usize, side: usize) {
+        let is_peer_frozen = self.net.hosts[self.path_of(slot, side)[1].index()].frozen;
         let waiting = self.conns[slot].streams[side].waiting();
         let (since, planned) = (waiting.since, waiting.give_up.take());
-        let at = match self.conns[slot].open[side] || is_kept {
+        let at = match self.conns[slot].open[side] || is_peer_frozen {
             true => self.backoff((slot, side), since).first_from(since + GIVE_UP_AFTER),
-            false => since + FORGOTTEN_AFTER,
+            false => since + ORPHAN_TIMEOUT,
         };
         if planned.is_none_or(|handle| !self.list.cancel(handle)) {
             self.conns[slot].pending += 1;
@@ -68,12 +66,12 @@ impl Core {
         self.conns[slot].streams[side].waiting().give_up = Some(handle);
     }
 
-    /// A host has lost its power, and with it what its closed sockets had still to send.
+    /// Drops the unsent data of a host's closed sockets on power loss.
     pub(in crate::engine) fn forget_unsent(&mut self, host: HostId) {
         for (slot, side) in self.stalled.clone().into_iter().map(split) {
             if self.path_of(slot, side)[0] == host {
                 self.drop_stalled(slot, side);
-                self.left_unheard(slot, side);
+                self.on_silent_close(slot, side);
                 self.free_if_done(slot);
             }
         }
@@ -86,9 +84,9 @@ impl Core {
         }
     }
 
-    /// A virtual machine goes on: its hypervisor kept what came for it (a tap holds hundreds of
-    /// packets), and its own kernel's timers are overdue. What is stalled arrives now.
-    pub(in crate::engine) fn thawed(&mut self, host: HostId) {
+    /// Delivers stalled data as soon as a VM resumes: the hypervisor has queued its incoming
+    /// packets (a tap holds hundreds), and its own timers are overdue.
+    pub(in crate::engine) fn on_thaw(&mut self, host: HostId) {
         for index in 0..self.stalled.len() {
             let end = self.stalled[index];
             let (slot, side) = split(end);
@@ -131,7 +129,7 @@ impl Core {
         self.conns[slot].streams[side].waiting().retransmit = None;
         let last_arrival = self.conns[slot].streams[side].last_arrival;
         if self.now < last_arrival {
-            // What is still under way is younger: it waits with the rest, and all go in order.
+            // Newer segments are still in flight. Let them join the queue, to preserve order.
             return self.retransmit_at(last_arrival, end);
         }
         if self.has_path(slot) {
@@ -144,18 +142,18 @@ impl Core {
         self.unstall(slot, side);
         let waiting = self.conns[slot].streams[side].take_stalled();
         for segment in waiting {
-            if segment.kind == Kind::Data {
+            if segment.kind == SegmentKind::Data {
                 self.unbuffer(slot, side, segment.index);
             }
             let stream = &mut self.conns[slot].streams[side];
             let latency = stream.latency(self.net.link(stream.link));
             let segment = Segment { sequence: stream.sent, ..segment };
-            self.transmit_through((slot, side), segment, latency);
+            self.transmit_slow((slot, side), segment, latency);
         }
-        self.conns[slot].streams[side].tidy();
+        self.conns[slot].streams[side].release_if_idle();
     }
 
-    /// Forgets the timers of a stalled stream; what was stalled stays with the caller.
+    /// Cancels a stalled stream's timers. The caller handles its queued segments.
     fn unstall(&mut self, slot: usize, side: usize) {
         let end = end_of(slot, side);
         self.stalled.retain(|stalled| *stalled != end);
@@ -172,13 +170,13 @@ impl Core {
         self.conns[slot].pending -= 1;
         self.conns[slot].streams[side].waiting().give_up = None;
         self.drop_stalled(slot, side);
-        self.left_unheard(slot, side);
+        self.on_silent_close(slot, side);
         if mutation!(
             "engine/no-tcp-timeout",
             std::mem::replace(&mut self.conns[slot].open[side], false),
             false
         ) {
-            self.tell_end(slot, side, ConnEvent::TimedOut);
+            self.notify_end(slot, side, ConnEvent::TimedOut);
         }
         self.free_if_done(slot);
     }
@@ -188,7 +186,7 @@ impl Core {
         let interface = self.conns[slot].interface;
         let waiting = self.conns[slot].streams[side].take_stalled();
         for segment in waiting {
-            if segment.kind == Kind::Data {
+            if segment.kind == SegmentKind::Data {
                 self.slabs.discard(Slot { interface, index: segment.index });
             }
         }

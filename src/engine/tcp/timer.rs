@@ -1,14 +1,14 @@
-//! Timer: when a kernel sends again what nobody acknowledges.
+//! The TCP retransmission timer: a tail loss probe, then a doubling RTO, each rounded up by the
+//! kernel's timer wheel.
 //!
-//! Here: the tail loss probe, the time-out that doubles, the wheel that rounds each of them up.
-//! Never here: what is sent, and whether it arrives (`retransmit`, `impaired`).
-//! Modelled on: Linux at 250 Hz: `tcp_schedule_loss_probe`, `__tcp_set_rto`, `calc_wheel_index`;
-//! `tcp_ld_RTO_revert`; `retransmission.py` and `silent_neighbour.py` of `docs/findings`.
-//! Left out: the variance of round trips; the probe that follows several segments at once.
+//! Follows Linux at 250 Hz (`tcp_schedule_loss_probe`, `__tcp_set_rto`, `calc_wheel_index`,
+//! `tcp_ld_RTO_revert`), as measured by `retransmission.py` and `silent_neighbour.py` in
+//! `docs/findings`. Not modelled: RTT variance, and the early probe when several segments are
+//! outstanding.
 
 use super::connection::RTO_MIN;
 use crate::engine::core::Core;
-use crate::engine::dice::{Noise, Purpose, below};
+use crate::engine::rng::{CounterRng, Purpose, below};
 use crate::engine::time::{SimDuration, SimTime};
 use crate::mutation;
 
@@ -17,7 +17,7 @@ const UPTIME: Purpose = Purpose::named("engine/uptime");
 /// `TCP_RTO_MAX`.
 const RTO_MAX: SimDuration = SimDuration::from_secs(120);
 const JIFFY_NS: u64 = 4_000_000;
-/// The step of the wheel's level for [`RTO_MAX`]: no more of a host's uptime matters.
+/// The wheel's granularity at `RTO_MAX`. A host's uptime matters only modulo this.
 const STEP_MAX_NS: u64 = 512 * JIFFY_NS;
 
 /// The retransmission timer of a segment that is not acknowledged.
@@ -26,8 +26,8 @@ pub(super) struct Backoff {
     jiffies: u64,
     rto_jiffies: u64,
     has_probed: bool,
-    /// The first copy from then on has the neighbour probed in vain. Of each later one the kernel
-    /// hears that nobody has the address, and takes its doubling back (RFC 6069).
+    /// When the peer's ARP entry goes stale. The next retransmission triggers a failing probe, and
+    /// each later one gets "host unreachable", which reverts the backoff (RFC 6069).
     stale_from: SimTime,
 }
 
@@ -42,10 +42,10 @@ impl Backoff {
         SimTime::from_nanos(self.jiffies * JIFFY_NS - self.uptime_ns)
     }
 
-    /// When it goes off next.
+    /// Advances to the next expiry and returns its time.
     pub(super) fn advance(&mut self) -> SimTime {
         let timeout = self.rto_jiffies.min(RTO_MAX.as_nanos() / JIFFY_NS);
-        // A level of the wheel takes 63 of its steps; those of the next are eight times as long.
+        // Each wheel level covers 63 steps, and the next level's steps are eight times as long.
         let mut step = 1;
         while mutation!("engine/no-timer-rounding", 63 * step <= timeout, false) {
             step *= 8;
@@ -59,7 +59,7 @@ impl Backoff {
         self.last()
     }
 
-    /// When it first goes off, from `earliest` on.
+    /// Returns the first expiry at or after `earliest`.
     pub(super) fn first_from(mut self, earliest: SimTime) -> SimTime {
         loop {
             let at = self.advance();
@@ -71,13 +71,14 @@ impl Backoff {
 }
 
 impl Core {
-    /// Of what one end has sent then. All sockets of a host share its wheel.
+    /// Returns the timer for a segment sent at `sent`. All sockets on a host share its wheel.
     pub(super) fn backoff(&self, (slot, from): (usize, usize), sent: SimTime) -> Backoff {
         let [by, to] = self.path_of(slot, from);
-        let word = Noise::of(self.address(&self.hosts[by.index()].name), UPTIME, 0).at(0).first();
+        let word =
+            CounterRng::of(self.address(&self.hosts[by.index()].name), UPTIME, 0).at(0).first();
         let mut timer = Backoff::new(sent, self.round_trip(slot), below(word, STEP_MAX_NS));
         if self.net.link(self.conns[slot].streams[from].link).unreachable_after.is_some() {
-            timer.stale_from = sent + self.reachable(by, to, sent);
+            timer.stale_from = sent + self.reachable_time(by, to, sent);
         }
         timer
     }
@@ -87,9 +88,10 @@ impl Core {
 mod tests {
     use super::*;
 
-    /// Milliseconds behind the first copy, the least and the most of 40 connections, as
-    /// `docs/findings/retransmission.py` has printed them. At the last one they were given up.
-    const SEEN: [[u64; 17]; 2] = [
+    /// Minimum and maximum retransmission times over 40 connections, in milliseconds after the
+    /// first send, from `docs/findings/retransmission.py`. The last value is the connection
+    /// timeout.
+    const MEASURED_MS: [[u64; 17]; 2] = [
         [
             204, 412, 824, 1_656, 3_321, 6_624, 13_280, 26_592, 52_986, 106_239, 212_731, 333_563,
             454_395, 575_227, 696_058, 816_891, 937_723,
@@ -101,17 +103,17 @@ mod tests {
     ];
 
     #[test]
-    fn segments_are_sent_again_when_linux_was_seen_to() {
+    fn retransmission_times_match_linux() {
         let timer =
             |ms: u64| Backoff::new(SimTime::START, SimDuration::from_micros(50), ms * 1_000_000);
         let mut timers: Vec<Backoff> = (0..2_048).map(timer).collect();
-        for (least, most) in SEEN[0].into_iter().zip(SEEN[1]) {
+        for (min, max) in MEASURED_MS[0].into_iter().zip(MEASURED_MS[1]) {
             let due = timers.iter_mut().map(|timer| timer.advance().as_nanos() / 1_000_000);
             let (first, last) = due.fold((u64::MAX, 0), |(a, b), ms| (a.min(ms), b.max(ms)));
-            // Forty do not reach the ends of a range, and whoever watches is late at times.
-            let slack = (most - least) / 10 + 5;
-            assert!(first.abs_diff(least) <= slack, "{first} ms for {least}");
-            assert!(last.abs_diff(most) <= slack, "{last} ms for {most}");
+            // Forty samples miss the extremes, and the measurement has some lag.
+            let slack = (max - min) / 10 + 5;
+            assert!(first.abs_diff(min) <= slack, "{first} ms for {min}");
+            assert!(last.abs_diff(max) <= slack, "{last} ms for {max}");
         }
     }
 }

@@ -1,16 +1,13 @@
-//! Families: what a drawn fault does.
-//!
-//! Here: which kinds a plan is made of, how often each is taken, what each needs to know.
-//! Never here: when a fault strikes.
-//! Modelled on: Groce et al., "Swarm testing" (ISSTA'12).
+//! Chooses the kinds and parameters of generated faults. See Groce et al., "Swarm testing"
+//! (ISSTA'12).
 
-use super::{Drawer, Rare};
+use super::{PlanGenerator, Rare};
 use crate::engine::impair::Impairment;
-use crate::engine::intercept::Mishap;
+use crate::engine::intercept::MessageFault;
 use crate::engine::time::SimDuration;
 use crate::faults::{Device, Direction, Group, Kind, Part, Reach, Shape};
 
-/// What a plan may contain, drawn once for it.
+/// A family of faults. Each plan uses a random subset.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Family {
     Kill,
@@ -39,15 +36,15 @@ pub(super) enum Family {
 }
 
 impl Family {
-    pub(super) fn spoils_a_disk(self) -> bool {
-        self == Family::DiskWipe || matches!(self, Family::Rare(rare) if rare.spoils_a_disk())
+    pub(super) fn damages_disk(self) -> bool {
+        self == Family::DiskWipe || matches!(self, Family::Rare(rare) if rare.damages_disk())
     }
 }
 
-/// Who asks for a kind wants to see it.
-const TICKETS_OF_RARE: u64 = 6;
+/// Kinds that the user requested get a high weight.
+const RARE_WEIGHT: u64 = 6;
 
-/// With how many tickets each takes part; the first is the one that others need.
+/// Families and their weights. `Kill` must be first, because `swarm` enables it by index.
 const FAMILIES: [(Family, u64); 22] = [
     (Family::Kill, 6),
     (Family::Stop, 3),
@@ -73,30 +70,33 @@ const FAMILIES: [(Family, u64); 22] = [
     (Family::Admin, 4),
 ];
 
-impl Drawer<'_> {
-    /// A few families, a half or an eighth and one at least; in every other plan, a few targets.
+impl PlanGenerator<'_> {
+    /// Selects about a half or an eighth of the families, and at least one. Half of all plans also
+    /// focus on a few targets.
     pub(super) fn swarm(&mut self) -> Vec<(Family, u64)> {
-        let few = if self.below(2) == 0 { 2 + self.below(2) } else { 0 };
-        self.focus = (0..few).map(|_| self.pick(&self.palette.targets)).collect();
-        let mut chosen = self.weather.word();
+        let focus_count = if self.below(2) == 0 { 2 + self.below(2) } else { 0 };
+        self.focus = (0..focus_count).map(|_| self.pick(&self.space.targets)).collect();
+        let mut chosen = self.rng.word();
         if self.below(2) == 0 {
-            // Whatever else goes wrong shows best when somebody has to start again.
-            chosen = chosen & self.weather.word() & self.weather.word() | 1;
+            // Always include `Kill`: a restart best exposes the effects of other faults.
+            chosen = chosen & self.rng.word() & self.rng.word() | 1;
         }
-        let also = &self.palette.also;
-        let rare = also.iter().map(|rare| (Family::Rare(*rare), TICKETS_OF_RARE));
-        let one = self.index(FAMILIES.len() + also.len());
-        let in_it = |nth: usize| nth == one || chosen >> nth & 1 == 1;
+        let also = &self.space.also;
+        let rare = also.iter().map(|rare| (Family::Rare(*rare), RARE_WEIGHT));
+        let forced = self.index(FAMILIES.len() + also.len());
+        let is_selected = |nth: usize| nth == forced || chosen >> nth & 1 == 1;
         let all = FAMILIES.into_iter().chain(rare).enumerate();
-        all.filter(|(nth, _)| in_it(*nth)).map(|(_, family)| family).collect()
+        all.filter(|(nth, _)| is_selected(*nth)).map(|(_, family)| family).collect()
     }
 
-    /// What a fault that strikes `from` a moment on does, and to whom.
+    /// Samples the kind and target of a fault injected at or after `from`.
     pub(super) fn kind(&mut self, family: Family, from: SimDuration) -> (Kind, Group) {
-        let takes_many = matches!(family, Family::Kill | Family::PowerLoss | Family::DiskFull);
+        let can_be_correlated =
+            matches!(family, Family::Kill | Family::PowerLoss | Family::DiskFull);
         let of = match self.below(6) {
-            // One switch, one power line, one full volume: what a quorum does not help against.
-            0 if takes_many => self.role(),
+            // Correlated failures (a shared switch, power supply or volume), which a quorum cannot
+            // mask.
+            0 if can_be_correlated => self.role(),
             1 if family == Family::PowerLoss => Group::Servers,
             _ => self.target(),
         };
@@ -115,24 +115,24 @@ impl Drawer<'_> {
             }
             Family::Flap => Kind::Flap {
                 reach: self.reach(Direction::Both),
-                down: self.span(ms(100), ms(10_000)),
-                up: self.span(ms(100), ms(10_000)),
+                down: self.duration(ms(100), ms(10_000)),
+                up: self.duration(ms(100), ms(10_000)),
             },
             Family::DiskStall => Kind::DiskStall,
             Family::DiskFull => Kind::DiskFull,
-            Family::DiskWipe => match self.palette.wiped.is_empty() {
+            Family::DiskWipe => match self.space.wiped.is_empty() {
                 true => Kind::Kill,
                 false => {
-                    let (of, files) = self.pick(&self.palette.wiped);
+                    let (of, files) = self.pick(&self.space.wiped);
                     return (Kind::DiskWipe { files }, of);
                 }
             },
             Family::Restart => Kind::Restart {
-                down: self.span(ms(100), ms(10_000)),
-                pause: self.span(ms(100), ms(10_000)),
+                down: self.duration(ms(100), ms(10_000)),
+                pause: self.duration(ms(100), ms(10_000)),
             },
             Family::Swizzle => {
-                let pause = self.span(ms(100), ms(5_000));
+                let pause = self.duration(ms(100), ms(5_000));
                 return (Kind::Swizzle { reach: self.reach(Direction::Both), pause }, self.role());
             }
             Family::Partition => {
@@ -144,30 +144,31 @@ impl Drawer<'_> {
                 Kind::Impair { reach: self.reach(Direction::Both), by: Impairment::Loss { ppm } }
             }
             Family::Delay => {
-                let (by, jitter) = (self.span(ms(10), ms(5_000)), self.span(ms(1), ms(1_000)));
+                let (by, jitter) =
+                    (self.duration(ms(10), ms(5_000)), self.duration(ms(1), ms(1_000)));
                 let by = Impairment::Delay { by, jitter };
                 Kind::Impair { reach: self.reach(Direction::Both), by }
             }
-            Family::MessageLost => return self.mishap(Mishap::Reset),
+            Family::MessageLost => return self.mishap(MessageFault::Reset),
             Family::MessageLate => {
-                let by = self.span(ms(10), ms(30_000));
-                return self.mishap(Mishap::Late(by));
+                let by = self.duration(ms(10), ms(30_000));
+                return self.mishap(MessageFault::Late(by));
             }
-            Family::Admin => match self.palette.commands.is_empty() {
+            Family::Admin => match self.space.commands.is_empty() {
                 true => Kind::Kill,
                 false => {
-                    let (command, arguments) = self.pick(&self.palette.commands);
+                    let (command, arguments) = self.pick(&self.space.commands);
                     Kind::Admin { command, arguments }
                 }
             },
             Family::Rare(rare) => return self.rare(rare, from).unwrap_or((Kind::Kill, of)),
             Family::Slow => {
                 let device = self.pick(&[Device::Cpu, Device::Disk]);
-                // Work that has begun keeps its pace: what is much slower would outlast the fault.
-                Kind::Slow { device, times: 2 + self.short(32) }
+                // Work in progress keeps its speed, so a larger factor would outlast the fault.
+                Kind::Slow { device, times: 2 + self.small_number(32) }
             }
             Family::ClockJump => {
-                let by = self.span(ms(100), ms(600_000)).as_nanos();
+                let by = self.duration(ms(100), ms(600_000)).as_nanos();
                 let by = i64::try_from(by).expect("ten minutes");
                 Kind::ClockJump { by_ns: if self.below(2) == 0 { by } else { -by } }
             }
@@ -175,23 +176,24 @@ impl Drawer<'_> {
         (kind, of)
     }
 
-    /// One message, whoever says it to whom: the next or one of the next; without words for any, a
-    /// cut. Two processes drawn for it would seldom be those that say such things.
-    fn mishap(&mut self, mishap: Mishap) -> (Kind, Group) {
-        if self.palette.messages.is_empty() {
-            return (Kind::Cut(self.reach(Direction::Both)), self.pick(&self.palette.targets));
+    /// Intercepts one of the next messages of a random kind, between any processes, since a random
+    /// pair would rarely exchange that kind. Falls back to a partition if no kinds are known.
+    fn mishap(&mut self, mishap: MessageFault) -> (Kind, Group) {
+        if self.space.messages.is_empty() {
+            return (Kind::Cut(self.reach(Direction::Both)), self.pick(&self.space.targets));
         }
         let (direction, except) = (Direction::Both, Vec::new());
         let reach = Reach { from: vec![Group::Everything], except, direction };
-        let message = self.pick(&self.palette.messages);
+        let message = self.pick(&self.space.messages);
         let part = self.pick(&[Part::Request, Part::Reply]);
         let nth = Some(self.nth(16));
-        let more = self.more(mishap);
+        let more = self.extra_losses(mishap);
         (Kind::Intercept { message, part, reach, nth, more, mishap }, Group::Everything)
     }
 
-    /// Who misses one step of a protocol catches up with the next; not so who misses both.
-    pub(super) fn more(&mut self, mishap: Mishap) -> u32 {
-        if mishap == Mishap::Reset { self.pick(&[0, 0, 1, 1, 2]) } else { 0 }
+    /// Samples how many following messages are also lost. A peer can often recover from one missed
+    /// protocol step but not from two.
+    pub(super) fn extra_losses(&mut self, mishap: MessageFault) -> u32 {
+        if mishap == MessageFault::Reset { self.pick(&[0, 0, 1, 1, 2]) } else { 0 }
     }
 }

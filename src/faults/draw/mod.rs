@@ -1,166 +1,164 @@
-//! Draw: plans of faults out of a seed.
+//! Generates and mutates fault plans from a seed.
 //!
-//! Swarm testing: each plan is made of a few kinds only, so that no kind drowns what another would
-//! have shown. Half of the faults strike at a protocol's own step rather than at a time.
-//!
-//! Here: which faults go together, when, whom, until when; how a plan is changed a little.
-//! Never here: whether a plan was worth it; who answers to a name.
-//! Modelled on: Groce et al., "Swarm testing" (ISSTA'12); TigerBeetle's VOPR; FoundationDB.
+//! Each plan uses only a few fault kinds, so that one kind does not mask what another would expose.
+//! About half of the faults are triggered by a protocol step rather than a time. See Groce et al.,
+//! "Swarm testing" (ISSTA'12), TigerBeetle's VOPR and FoundationDB.
 
-mod each;
+mod background;
+mod correlated;
+mod enumerate;
 mod families;
-mod lasting;
-mod moved;
 mod rare;
-mod related;
+mod retime;
 
-pub use self::each::{each_kind, each_other_kind};
-pub use self::rare::{Rare, Typos};
-pub use self::related::Moment;
+pub use self::correlated::InjectionPoint;
+pub use self::enumerate::{pairwise_faults, single_faults};
+pub use self::rare::{Misconfigurations, Rare};
 
 use self::families::Family;
 use super::{Direction, End, Fault, Group, Kind, Pick, Reach, Target, Trigger, When, Window};
-use crate::engine::dice::{Address, Purpose, Weather, below, entity, weather};
+use crate::engine::rng::{Address, EnvironmentRng, Purpose, below, entity, environment_rng};
 use crate::engine::time::SimDuration;
 use crate::engine::trigger::DISK_WRITE;
 
-/// What a scenario offers to a plan.
+/// The targets, triggers and parameters that a scenario makes available to generated faults.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Palette {
-    /// Whom a fault may strike: one or a few processes each.
+pub struct FaultSpace {
+    /// Fault targets, each one or a few processes.
     pub targets: Vec<Group>,
-    /// Whom a cut may part them from.
+    /// Groups from which a target may be partitioned.
     pub others: Vec<Group>,
-    /// Steps at which a fault may strike, each as its first occurrence by anybody.
+    /// Triggers, each set to its first occurrence in any process.
     pub steps: Vec<Trigger>,
-    /// Marks, beside each write to a disk, in whose step a process may die.
+    /// Tracepoints at which a process may crash mid-step, in addition to disk writes.
     pub crash_points: Vec<String>,
-    /// What an operator may command at any moment, with arguments.
+    /// Operator commands, with arguments, that may be issued at any time.
     pub commands: Vec<(String, Vec<String>)>,
-    /// Kinds of message that may be lost or late.
+    /// Message kinds that may be dropped or delayed.
     pub messages: Vec<String>,
-    /// Roles that can fall apart.
+    /// Roles whose members may be partitioned from each other.
     pub roles: Vec<Group>,
-    /// Who may lose its disk, or its files of a kind: one process of each quorum.
+    /// Processes that may lose their disk or one kind of file. One per quorum.
     pub wiped: Vec<(Group, Option<String>)>,
-    /// Whom the design is meant to do without: of each of these one may be gone for good.
+    /// Sets of targets. The design must tolerate the permanent loss of one from each set.
     pub expendable: Vec<Vec<Group>>,
-    /// What is drawn beside the usual kinds.
+    /// Opt-in fault kinds to generate as well.
     pub also: Vec<Rare>,
-    /// What may be mistyped, for each family of files.
-    pub typos: Vec<Typos>,
+    /// Possible misconfigurations, per family of configuration files.
+    pub typos: Vec<Misconfigurations>,
 }
 
 const PLANS: Purpose = Purpose::named("faults/draw");
-/// A drawn plan has at most so many faults.
+/// Maximum number of faults per plan, excluding background and permanent faults.
 const FAULTS_MAX: u64 = 6;
-/// Faults begin within so long.
+/// Possible lengths of the window in which faults start.
 const WINDOWS_S: [u64; 6] = [1, 2, 5, 10, 20, 40];
-/// A command at zero would be one that brings the design up.
-const SOONEST: SimDuration = SimDuration::from_micros(1);
-/// Somebody looks after the daemons so long after the last fault.
-const LOOKED_AFTER: SimDuration = SimDuration::from_secs(5);
+/// A command at time zero would count as cluster setup.
+const EARLIEST: SimDuration = SimDuration::from_micros(1);
+/// Delay between the end of the last fault and the final supervision.
+const SUPERVISION_DELAY: SimDuration = SimDuration::from_secs(5);
 
-/// Draws plans, one after another.
-pub struct Drawer<'a> {
-    palette: &'a Palette,
-    weather: Weather,
-    /// Whom the plan that is being drawn is about; none: anybody.
+/// Generates fault plans.
+pub struct PlanGenerator<'a> {
+    space: &'a FaultSpace,
+    rng: EnvironmentRng,
+    /// The preferred targets of the current plan, if any.
     focus: Vec<Group>,
 }
 
-impl<'a> Drawer<'a> {
-    /// The draws of this number under this root.
-    pub fn new(palette: &'a Palette, root: u64, ordinal: u64) -> Drawer<'a> {
-        let address = Address { seed: root, lineage: 0, entity: entity("drawn plans") };
-        Drawer { palette, weather: weather(address, PLANS, ordinal), focus: Vec::new() }
+impl<'a> PlanGenerator<'a> {
+    /// Creates the generator for plan number `ordinal` of `base_seed`.
+    pub fn new(space: &'a FaultSpace, base_seed: u64, ordinal: u64) -> PlanGenerator<'a> {
+        let address = Address { seed: base_seed, lineage: 0, entity: entity("drawn plans") };
+        PlanGenerator { space, rng: environment_rng(address, PLANS, ordinal), focus: Vec::new() }
     }
 
     /// Uniform in `0..bound`.
     pub fn below(&mut self, bound: u64) -> u64 {
-        below(self.weather.word(), bound)
+        below(self.rng.word(), bound)
     }
 
     fn index(&mut self, bound: usize) -> usize {
         usize::try_from(self.below(bound as u64)).expect("below an index")
     }
 
-    /// One of these.
+    /// Returns a random element.
     pub fn pick<T: Clone>(&mut self, of: &[T]) -> T {
         of[self.index(of.len())].clone()
     }
 
     fn target(&mut self) -> Group {
-        // Whose loss the design is made for sets most in motion.
-        if !self.palette.expendable.is_empty() && self.below(3) == 0 {
-            let one_of = self.pick(&self.palette.expendable);
-            return self.pick(&one_of);
+        // Favour targets whose loss the design handles, since they trigger the most recovery logic.
+        if !self.space.expendable.is_empty() && self.below(3) == 0 {
+            let candidates = self.pick(&self.space.expendable);
+            return self.pick(&candidates);
         }
         if self.focus.is_empty() || self.below(4) == 0 {
-            return self.pick(&self.palette.targets);
+            return self.pick(&self.space.targets);
         }
         let nth = self.index(self.focus.len());
         self.focus[nth].clone()
     }
 
-    /// Log-uniform between the two: short and long ones alike.
-    fn span(&mut self, from: SimDuration, to: SimDuration) -> SimDuration {
+    /// Samples a log-uniform duration between `from` and `to`.
+    fn duration(&mut self, from: SimDuration, to: SimDuration) -> SimDuration {
         let octaves = u64::from((to.as_nanos() / from.as_nanos()).ilog2()) + 1;
         let low = from.as_nanos() << self.below(octaves);
-        let span = low + self.below(low);
-        SimDuration::from_micros(span.min(to.as_nanos()) / 1_000)
+        let duration = low + self.below(low);
+        SimDuration::from_micros(duration.min(to.as_nanos()) / 1_000)
     }
 
-    /// That moment, or one before it: what led there was under way then.
-    pub fn about(&mut self, moment: SimDuration) -> SimDuration {
+    /// Returns `moment` or a slightly earlier time, when its causes were in progress.
+    pub fn at_or_before(&mut self, moment: SimDuration) -> SimDuration {
         let ms = SimDuration::from_millis;
         let before = match self.below(4) {
-            0 => self.span(ms(1), ms(5_000)),
-            1 => SimDuration::from_micros(1), // the step itself meets the fault
+            0 => self.duration(ms(1), ms(5_000)),
+            1 => SimDuration::from_micros(1), // Affects the step itself.
             _ => SimDuration::ZERO,
         };
-        moment.saturating_sub(before).max(SOONEST)
+        moment.saturating_sub(before).max(EARLIEST)
     }
 
-    /// More faults beside those of a plan, beginning at `from` on the scenario's clock at the
-    /// earliest.
-    pub fn plan(&mut self, beside: &[Fault], from: SimDuration) -> Vec<Fault> {
-        self.plan_from(beside, from, None)
+    /// Generates faults to add to `existing`, starting no earlier than `from` on the scenario's
+    /// clock.
+    pub fn plan(&mut self, existing: &[Fault], from: SimDuration) -> Vec<Fault> {
+        self.plan_from(existing, from, None)
     }
 
-    /// The same, with the first of them aimed at a moment.
-    pub fn plan_at(&mut self, beside: &[Fault], moment: &Moment) -> Vec<Fault> {
-        self.plan_from(beside, moment.at, Some(moment))
+    /// Like [`Self::plan`], with the first fault aimed at `moment`.
+    pub fn plan_at(&mut self, existing: &[Fault], moment: &InjectionPoint) -> Vec<Fault> {
+        self.plan_from(existing, moment.at, Some(moment))
     }
 
     fn plan_from(
         &mut self,
-        beside: &[Fault],
+        existing: &[Fault],
         from: SimDuration,
-        aim: Option<&Moment>,
+        aim: Option<&InjectionPoint>,
     ) -> Vec<Fault> {
         let families = self.swarm();
         let window = SimDuration::from_secs(self.pick(&WINDOWS_S));
-        let count = 1 + self.below(if beside.is_empty() { FAULTS_MAX } else { FAULTS_MAX / 2 });
-        let mut all = beside.to_vec();
+        let count = 1 + self.below(if existing.is_empty() { FAULTS_MAX } else { FAULTS_MAX / 2 });
+        let mut all = existing.to_vec();
         for _ in 0..count {
             let fault = self.fault(&families, (from, window), &all);
-            let fault = match (all[beside.len()..].last(), aim) {
+            let fault = match (all[existing.len()..].last(), aim) {
                 (None, Some(moment)) => self.aim(fault, moment),
                 (Some(last), _) if self.below(3) != 0 => self.relate(fault, last, &all),
                 _ => fault,
             };
             all.push(fault);
         }
-        let exposure = all[beside.len()..].iter().find_map(|lie| rare::exposure(lie, &all));
+        let exposure =
+            all[existing.len()..].iter().find_map(|lie| rare::exposing_power_loss(lie, &all));
         all.extend(exposure);
-        all.extend(self.climate(&all, (from, window)));
-        self.take_away(&mut all, from);
-        all.split_off(beside.len())
+        all.extend(self.background_fault(&all, (from, window)));
+        self.add_permanent_failures(&mut all, from);
+        all.split_off(existing.len())
     }
 
-    /// The plan with one fault dropped, moved, or put in.
-    pub fn changed(&mut self, plan: &[Fault], from: SimDuration) -> Vec<Fault> {
+    /// Returns the plan with one fault removed, modified or added.
+    pub fn mutated(&mut self, plan: &[Fault], from: SimDuration) -> Vec<Fault> {
         let mut plan = plan.to_vec();
         let window = SimDuration::from_secs(self.pick(&WINDOWS_S));
         let families = self.swarm();
@@ -172,7 +170,7 @@ impl<'a> Drawer<'a> {
         match self.below(5) {
             0 if 1 < plan.len() => drop(plan.remove(at)),
             0 | 1 => plan.push(self.relate(fresh, &plan[at], &plan)),
-            // Whoever sets it off, or passes a mark, is no target for another trigger.
+            // These targets depend on the trigger, so replace the whole fault.
             2 if matches!(
                 plan[at].target.of,
                 Group::Actor | Group::Everything | Group::Servers
@@ -185,11 +183,12 @@ impl<'a> Drawer<'a> {
                 plan[at].until = self.end(&plan[at].kind.clone(), (from, window));
             }
             3 | 4 => {
-                let strikes_alike = fresh.kind.strikes_hosts() == plan[at].kind.strikes_hosts();
+                let same_scope = fresh.kind.targets_hosts() == plan[at].kind.targets_hosts();
                 let is_named = fresh.target.of != Group::Actor || has_actor(&plan[at].when);
-                let is_mild = ![&fresh, &plan[at]].into_iter().any(takes_from_all);
-                match strikes_alike && is_named && is_mild {
-                    // A message is awaited anywhere; a blow spares the clients, for the audit.
+                let is_recoverable = ![&fresh, &plan[at]].into_iter().any(does_permanent_damage);
+                match same_scope && is_named && is_recoverable {
+                    // Intercepts apply everywhere, but other faults must spare the clients for the
+                    // audit.
                     true if fresh.target.of == Group::Everything => {
                         plan[at].target.of = Group::Servers;
                     }
@@ -202,49 +201,50 @@ impl<'a> Drawer<'a> {
         plan
     }
 
-    /// The beginning of one plan and the end of another.
-    pub fn spliced(&mut self, one: &[Fault], other: &[Fault]) -> Vec<Fault> {
-        let (head, tail) = (self.index(one.len() + 1), self.index(other.len() + 1));
-        let mut plan = one[..head].to_vec();
-        for fault in &other[tail..] {
-            let is_too_much = takes_from_all(fault) && plan.iter().any(takes_from_all);
+    /// Joins a random prefix of `first` to a random suffix of `second`.
+    pub fn spliced(&mut self, first: &[Fault], second: &[Fault]) -> Vec<Fault> {
+        let (head, tail) = (self.index(first.len() + 1), self.index(second.len() + 1));
+        let mut plan = first[..head].to_vec();
+        for fault in &second[tail..] {
+            let is_too_much =
+                does_permanent_damage(fault) && plan.iter().any(does_permanent_damage);
             if !is_too_much && !plan.iter().any(|taken| taken.name == fault.name) {
                 plan.push(fault.clone());
             }
         }
-        if plan.is_empty() { self.changed(one, SimDuration::ZERO) } else { plan }
+        if plan.is_empty() { self.mutated(first, SimDuration::ZERO) } else { plan }
     }
 
     fn fault(
         &mut self,
         families: &[(Family, u64)],
         between: (SimDuration, SimDuration),
-        beside: &[Fault],
+        existing: &[Fault],
     ) -> Fault {
-        let mut ticket = self.below(families.iter().map(|family| family.1).sum());
-        let holds = |(family, tickets): &(Family, u64)| match ticket.checked_sub(*tickets) {
+        let mut roll = self.below(families.iter().map(|family| family.1).sum());
+        let holds = |(family, weight): &(Family, u64)| match roll.checked_sub(*weight) {
             Some(rest) => {
-                ticket = rest;
+                roll = rest;
                 None
             }
             None => Some(*family),
         };
         let mut family = families.iter().find_map(holds).expect("a ticket is somebody's");
-        if family.spoils_a_disk() && beside.iter().any(takes_from_all) {
+        if family.damages_disk() && existing.iter().any(does_permanent_damage) {
             family = Family::Kill;
         }
         let (kind, of) = self.kind(family, between.0);
         let when = self.when(&kind, between);
-        // Every process writes to a disk; who passes any other mark, the mark knows best.
+        // Every process writes to disk. Any other tracepoint already implies its process.
         let is_own = |mark: &String| mark != DISK_WRITE;
         let is_own = matches!(&when.trigger, Trigger::Step { mark, .. } if is_own(mark));
         let of = if is_own { Group::Everything } else { of };
-        // Who takes a step of a protocol is in the middle of something: worth a fault of its own.
-        let hits_actor = has_actor(&when) && kind.strikes_one() && self.below(2) == 0;
+        // The process that fires the trigger is mid-protocol, which makes it a good target.
+        let hits_actor = has_actor(&when) && kind.suits_any_target() && self.below(2) == 0;
         let of = if hits_actor { Group::Actor } else { of };
         let until = self.end(&kind, between);
         Fault {
-            name: free_name(kind.name(), beside),
+            name: unique_name(kind.name(), existing),
             kind,
             target: Target { of, pick: Pick::Newest },
             when,
@@ -254,66 +254,63 @@ impl<'a> Drawer<'a> {
     }
 
     fn role(&mut self) -> Group {
-        if self.palette.roles.is_empty() {
-            Group::Everything
-        } else {
-            self.pick(&self.palette.roles)
-        }
+        if self.space.roles.is_empty() { Group::Everything } else { self.pick(&self.space.roles) }
     }
 
     fn reach(&mut self, direction: Direction) -> Reach {
-        let mut from = vec![self.pick(&self.palette.others)];
+        let mut from = vec![self.pick(&self.space.others)];
         if self.below(2) == 0 {
-            // Who has lost its peers and its judges may still hear its clients.
-            for role in &self.palette.roles {
+            // A node cut off from its peers and monitors may still be reachable by clients.
+            for role in &self.space.roles {
                 from.extend((self.below(2) == 0 && !from.contains(role)).then(|| role.clone()));
             }
         }
         Reach { from, except: Vec::new(), direction }
     }
 
-    /// A plan has a pace: what begins soon ends soon, mostly. Or it ends when others have gone on
-    /// without whom it struck.
+    /// Samples the fault's end: usually a duration that scales with the plan's window, sometimes a
+    /// later protocol step.
     fn end(&mut self, kind: &Kind, (from, window): (SimDuration, SimDuration)) -> End {
-        if kind.is_act() {
+        if kind.is_one_shot() {
             return End::Act;
         }
-        // How long packets suffer must be known when they leave.
-        // A disk that lies loses power before its end.
+        // An impairment's end must be known when packets are sent. `DiskLie` needs a known end to
+        // schedule the power loss before it.
         let may_wait =
-            !matches!(kind, Kind::Impair { .. } | Kind::DiskLie) && !self.palette.steps.is_empty();
+            !matches!(kind, Kind::Impair { .. } | Kind::DiskLie) && !self.space.steps.is_empty();
         if may_wait && self.below(4) == 0 {
             let trigger = self.step();
             let before = Some(from + window.scaled(3, 1));
             let window = Window { since: SimDuration::ZERO, before };
-            return End::On(When { trigger, window, ..When::at(self.late()) });
+            return End::On(When { trigger, window, ..When::at(self.trigger_delay()) });
         }
         End::After(match self.below(4) {
-            // Long enough for others to give it up.
-            0 => self.span(SimDuration::from_secs(8), SimDuration::from_secs(60)),
-            _ => self.span(SimDuration::from_millis(50), window),
+            // Long enough for peers to time out.
+            0 => self.duration(SimDuration::from_secs(8), SimDuration::from_secs(60)),
+            _ => self.duration(SimDuration::from_millis(50), window),
         })
     }
 
-    /// A step of a protocol; often one by which somebody takes or loses a role.
+    /// Picks a protocol step, favouring role changes.
     fn step(&mut self) -> Trigger {
-        let turns = |step: &&Trigger| {
+        let role_changes = |step: &&Trigger| {
             matches!(step, Trigger::RoleClaimed { .. } | Trigger::RoleLost { .. })
         };
-        let turns: Vec<Trigger> = self.palette.steps.iter().filter(turns).cloned().collect();
-        if !turns.is_empty() && self.below(3) == 0 {
-            return self.pick(&turns);
+        let role_changes: Vec<Trigger> =
+            self.space.steps.iter().filter(role_changes).cloned().collect();
+        if !role_changes.is_empty() && self.below(3) == 0 {
+            return self.pick(&role_changes);
         }
-        self.pick(&self.palette.steps)
+        self.pick(&self.space.steps)
     }
 
-    /// At once as a rule, or some time later.
-    fn late(&mut self) -> SimDuration {
+    /// Samples the delay after a trigger, which is usually zero.
+    fn trigger_delay(&mut self) -> SimDuration {
         let (soon, later) = (SimDuration::from_micros(100), SimDuration::from_secs(5));
-        if self.below(3) == 0 { self.span(soon, later) } else { SimDuration::ZERO }
+        if self.below(3) == 0 { self.duration(soon, later) } else { SimDuration::ZERO }
     }
 
-    /// At a time, at a step of the protocol, or in the middle of one.
+    /// Samples a start: a time, a protocol step, or a crash point within a step.
     fn when(&mut self, kind: &Kind, between: (SimDuration, SimDuration)) -> When {
         let (from, window) = between;
         let at = from + SimDuration::from_micros(self.below(window.as_nanos() / 1_000));
@@ -321,43 +318,43 @@ impl<'a> Drawer<'a> {
         let may_crash = matches!(kind, Kind::Kill | Kind::PowerLoss);
         match self.below(4) {
             0 if may_crash => {
-                let own = !self.palette.crash_points.is_empty() && self.below(2) == 0;
+                let own = !self.space.crash_points.is_empty() && self.below(2) == 0;
                 let mark = match own {
-                    true => self.pick(&self.palette.crash_points),
+                    true => self.pick(&self.space.crash_points),
                     false => DISK_WRITE.to_string(),
                 };
-                let (nth, effects) = (1 + self.short(64), self.short(8));
+                let (nth, effects) = (1 + self.small_number(64), self.small_number(8));
                 let trigger = Trigger::Step { mark, nth, effects };
                 When { trigger, window, ..When::at(SimDuration::ZERO) }
             }
-            0 | 1 if !self.palette.steps.is_empty() => {
+            0 | 1 if !self.space.steps.is_empty() => {
                 let trigger = self.step().nth(self.nth(8));
-                When { trigger, window, ..When::at(self.late()) }
+                When { trigger, window, ..When::at(self.trigger_delay()) }
             }
-            _ => When::at(at.max(SOONEST)),
+            _ => When::at(at.max(EARLIEST)),
         }
     }
 
-    /// What seldom happens seldom happens twice: the first as often as all others.
+    /// Samples an occurrence number. Half are 1, because rare steps seldom happen twice.
     fn nth(&mut self, most: u64) -> u32 {
-        if self.below(2) == 0 { 1 } else { 2 + self.short(most) }
+        if self.below(2) == 0 { 1 } else { 2 + self.small_number(most) }
     }
 
-    /// Below `2 * most`, and rather small.
-    fn short(&mut self, most: u64) -> u32 {
+    /// Samples a number below `2 * most`, biased towards small values.
+    fn small_number(&mut self, most: u64) -> u32 {
         let octave = self.below(u64::from(most.ilog2()) + 2);
         let low = (1u64 << octave) >> 1;
         u32::try_from(low + self.below(low.max(1))).expect("it is small")
     }
 }
 
-/// Whether it takes something away that no heal gives back. Two of the kind may be more than a
-/// design can bear.
-pub fn takes_from_all(fault: &Fault) -> bool {
-    fault.kind.spoils_a_disk() || fault.until == End::Tolerated
+/// Whether the fault does damage that healing cannot undo. Two such faults may exceed what a design
+/// tolerates.
+pub fn does_permanent_damage(fault: &Fault) -> bool {
+    fault.kind.damages_disk() || fault.until == End::Tolerated
 }
 
-/// Whether somebody sets it off, who may be its target.
+/// Whether a process fires the trigger, so that `Group::Actor` is defined.
 const fn has_actor(when: &When) -> bool {
     matches!(
         when.trigger,
@@ -365,15 +362,15 @@ const fn has_actor(when: &When) -> bool {
     )
 }
 
-fn free_name(name: &str, beside: &[Fault]) -> String {
-    let free = |name: &String| beside.iter().all(|taken| taken.name != *name);
+fn unique_name(name: &str, existing: &[Fault]) -> String {
+    let free = |name: &String| existing.iter().all(|taken| taken.name != *name);
     (1..).map(|nth| format!("{name} {nth}")).find(free).expect("some number is free")
 }
 
-/// What ends every drawn plan: once all is over, somebody looks after the daemons. From there a
-/// service has to come back.
-pub fn looked_after() -> Fault {
-    let when = When { trigger: Trigger::OthersOver, ..When::at(LOOKED_AFTER) };
+/// Returns the last fault of every generated plan, which restarts stopped daemons after all other
+/// faults end. Services must then recover.
+pub fn final_supervision() -> Fault {
+    let when = When { trigger: Trigger::OthersOver, ..When::at(SUPERVISION_DELAY) };
     Fault {
         name: "looked after".to_string(),
         kind: Kind::Supervise,
@@ -390,9 +387,9 @@ mod tests {
     use crate::history::Role;
     use std::collections::BTreeSet;
 
-    fn palette() -> Palette {
+    fn space() -> FaultSpace {
         let process = |name: &str| Group::Process(name.to_string());
-        Palette {
+        FaultSpace {
             targets: vec![process("zk1"), process("zk2")],
             others: vec![Group::Everything, process("zk3")],
             steps: vec![Trigger::RoleClaimed { role: Role::Leader, nth: 1, by: None }],
@@ -402,19 +399,19 @@ mod tests {
             roles: vec![Group::Role("zookeeper".to_string())],
             wiped: Vec::new(),
             expendable: vec![vec![process("zk1")]],
-            ..Palette::default()
+            ..FaultSpace::default()
         }
     }
 
     #[test]
-    fn plans_are_drawn_alike_again_begin_in_time_and_use_every_kind_and_trigger() {
-        let palette = palette();
+    fn plans_are_deterministic_and_cover_all_kinds() {
+        let space = space();
         let from = SimDuration::from_secs(30);
         let (mut kinds, mut triggers) = (BTreeSet::new(), BTreeSet::new());
         for ordinal in 0..500 {
-            let plan = Drawer::new(&palette, 7, ordinal).plan(&[], from);
-            assert_eq!(plan, Drawer::new(&palette, 7, ordinal).plan(&[], from));
-            // And a climate, and one who is gone for good.
+            let plan = PlanGenerator::new(&space, 7, ordinal).plan(&[], from);
+            assert_eq!(plan, PlanGenerator::new(&space, 7, ordinal).plan(&[], from));
+            // Allow for a background fault and a permanent failure.
             assert!((1..=FAULTS_MAX + 2).contains(&(plan.len() as u64)));
             let names: BTreeSet<_> = plan.iter().map(|fault| &fault.name).collect();
             assert_eq!(names.len(), plan.len(), "draws are addressed by names");
@@ -428,63 +425,73 @@ mod tests {
                 assert!(window.before.is_none_or(|before| window.since < before));
             }
         }
-        // A one-way cut is a cut, nobody is wiped, two devices can be slow, some are supervised.
+        // One-way cuts count as `cut`, there are no wipe targets, `Slow` has two names, and
+        // `supervise` is added.
         assert_eq!(kinds.len(), 22, "{kinds:?}");
         assert_eq!(triggers.len(), 3);
     }
 
     #[test]
-    fn rare_kinds_are_drawn_on_request_and_spoil_one_disk_at_most() {
+    fn rare_kinds_are_opt_in_and_damage_one_disk() {
         let zk = |name: &str| Group::Process(name.to_string());
         let lines = vec![("tickTime".to_string(), "10".to_string())];
-        let (wiped, typos) = (vec![(zk("zk3"), None)], vec![Typos { of: vec![zk("zk1")], lines }]);
-        let offered = Palette { wiped, typos, ..palette() };
-        let asked = Palette { also: Rare::ALL.to_vec(), ..offered.clone() };
-        let plans = |palette| {
-            (0..500).map(move |nth| Drawer::new(palette, 7, nth).plan(&[], SimDuration::ZERO))
+        let (wiped, typos) =
+            (vec![(zk("zk3"), None)], vec![Misconfigurations { of: vec![zk("zk1")], lines }]);
+        let offered = FaultSpace { wiped, typos, ..space() };
+        let requested = FaultSpace { also: Rare::ALL.to_vec(), ..offered.clone() };
+        let plans = |space| {
+            (0..500).map(move |nth| PlanGenerator::new(space, 7, nth).plan(&[], SimDuration::ZERO))
         };
         let kinds = |of| BTreeSet::from_iter(plans(of).flatten().map(|fault| fault.kind.name()));
-        assert_eq!(&kinds(&asked) - &kinds(&offered), Rare::ALL.map(Rare::name).into());
-        for plan in plans(&asked) {
-            let spoilt = Vec::from_iter(plan.iter().filter(|fault| fault.kind.spoils_a_disk()));
-            assert!(spoilt.len() <= 1 && spoilt.iter().all(|one| one.target.of == zk("zk3")));
-            let lies = spoilt.iter().any(|fault| fault.kind == Kind::DiskLie);
-            let is_cut = |one: &Fault| one.kind == Kind::PowerLoss && one.target.of == zk("zk3");
+        assert_eq!(&kinds(&requested) - &kinds(&offered), Rare::ALL.map(Rare::name).into());
+        for plan in plans(&requested) {
+            let damaging = Vec::from_iter(plan.iter().filter(|fault| fault.kind.damages_disk()));
+            assert!(
+                damaging.len() <= 1 && damaging.iter().all(|fault| fault.target.of == zk("zk3"))
+            );
+            let lies = damaging.iter().any(|fault| fault.kind == Kind::DiskLie);
+            let is_cut =
+                |fault: &Fault| fault.kind == Kind::PowerLoss && fault.target.of == zk("zk3");
             assert!(!lies || plan.iter().any(is_cut), "{plan:?}");
         }
     }
 
     #[test]
-    fn no_drawn_command_is_taken_for_one_that_brings_a_design_up() {
-        let palette = palette();
+    fn generated_commands_are_never_setup() {
+        let space = space();
         for ordinal in 0..20_000 {
-            let mut draws = Drawer::new(&palette, 7, ordinal);
-            let plan = draws.plan(&[], SimDuration::ZERO);
-            let moment = Moment { at: draws.about(SimDuration::ZERO), by: Group::Everything };
-            let more = [draws.changed(&plan, SimDuration::ZERO), draws.plan_at(&plan, &moment)];
-            assert!(!more.iter().flatten().any(Fault::brings_up), "{more:?}");
+            let mut generator = PlanGenerator::new(&space, 7, ordinal);
+            let plan = generator.plan(&[], SimDuration::ZERO);
+            let moment = InjectionPoint {
+                at: generator.at_or_before(SimDuration::ZERO),
+                by: Group::Everything,
+            };
+            let more =
+                [generator.mutated(&plan, SimDuration::ZERO), generator.plan_at(&plan, &moment)];
+            assert!(!more.iter().flatten().any(Fault::is_setup), "{more:?}");
         }
     }
 
-    /// Independent moments would never fall so.
+    /// Independently sampled times would almost never coincide.
     #[test]
-    fn in_many_plans_one_goes_as_another_comes_back() {
-        let palette = palette();
+    fn generates_back_to_back_faults() {
+        let space = space();
         let is_relay = |two: &[Fault]| {
             two[0].until == End::After(two[1].when.after.saturating_sub(two[0].when.after))
         };
-        let plans = (0..500).map(|nth| Drawer::new(&palette, 7, nth).plan(&[], SimDuration::ZERO));
+        let plans =
+            (0..500).map(|nth| PlanGenerator::new(&space, 7, nth).plan(&[], SimDuration::ZERO));
         assert!(25 < plans.filter(|plan| plan.windows(2).any(is_relay)).count());
     }
 
     #[test]
-    fn a_changed_plan_differs_in_one_fault() {
-        let palette = palette();
-        let plan = Drawer::new(&palette, 7, 1).plan(&[], SimDuration::ZERO);
+    fn mutation_changes_one_fault() {
+        let space = space();
+        let plan = PlanGenerator::new(&space, 7, 1).plan(&[], SimDuration::ZERO);
         for ordinal in 0..100 {
-            let changed = Drawer::new(&palette, 7, ordinal).changed(&plan, SimDuration::ZERO);
-            let kept = changed.iter().filter(|fault| plan.contains(fault)).count();
-            assert!(plan.len() - 1 <= kept && changed.len() <= plan.len() + 1);
+            let mutated = PlanGenerator::new(&space, 7, ordinal).mutated(&plan, SimDuration::ZERO);
+            let kept = mutated.iter().filter(|fault| plan.contains(fault)).count();
+            assert!(plan.len() - 1 <= kept && mutated.len() <= plan.len() + 1);
         }
     }
 }

@@ -1,30 +1,28 @@
-//! Rare: kinds that are drawn only on request, since few systems promise to bear them.
+//! Fault kinds that are generated only on request, because few systems claim to tolerate them.
 //!
-//! Here: these kinds, how much of each, and the power cut that shows a disk to have lied.
-//! Never here: whose disks may be spoilt, which lines mistyped (a scenario's palette).
-//! Modelled on: Ganesan et al., "Redundancy does not imply fault tolerance" (FAST'17); ConfErr.
+//! See Ganesan et al., "Redundancy does not imply fault tolerance" (FAST'17), and ConfErr.
 
-use super::{Drawer, free_name};
+use super::{PlanGenerator, unique_name};
 use crate::engine::impair::Impairment;
 use crate::engine::time::SimDuration;
 use crate::faults::{Backup, Direction, End, Fault, Group, Kind, When};
 
-/// A kind that a search can be asked to draw as well.
+/// An opt-in fault kind for fuzzing.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Rare {
-    /// Clocks are off by 0.02 to 10 %.
+    /// Clocks drift by 0.02 to 10 %.
     ClockDrift,
     /// The last records of a log are unreadable, at one member of a quorum.
     DiskCorrupt,
-    /// The disks of one member of a quorum do not sync, and then lose power.
+    /// One quorum member's disks acknowledge fsync without persisting, and then lose power.
     DiskLie,
-    /// Packets come twice.
+    /// Packets are duplicated.
     Duplication,
-    /// One member of a quorum gets its volume back as it was some seconds before.
+    /// One quorum member's volume is restored to its state a few seconds earlier.
     Restore,
-    /// Users call 2 to 17 times as often.
+    /// The request rate rises by a factor of 2 to 17.
     Surge,
-    /// One daemon has one key at an end of its range.
+    /// Misconfiguration: one key of one daemon is set to an extreme of its range.
     Typo,
 }
 
@@ -40,7 +38,7 @@ impl Rare {
         Rare::Typo,
     ];
 
-    /// That of its kind of fault.
+    /// Returns the name of the fault kind.
     pub const fn name(self) -> &'static str {
         match self {
             Rare::ClockDrift => "clock-drift",
@@ -53,34 +51,35 @@ impl Rare {
         }
     }
 
-    pub(super) const fn spoils_a_disk(self) -> bool {
+    pub(super) const fn damages_disk(self) -> bool {
         matches!(self, Rare::DiskCorrupt | Rare::DiskLie | Rare::Restore)
     }
 }
 
-/// Daemons that read the same files, and lines that these may come to have.
+/// Possible misconfigurations of daemons that read the same files.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Typos {
-    /// One at least.
+pub struct Misconfigurations {
+    /// The daemons. Never empty.
     pub of: Vec<Group>,
-    /// Keys and values, one at least.
+    /// Key-value pairs. Never empty.
     pub lines: Vec<(String, String)>,
 }
 
-impl Drawer<'_> {
-    /// What it does to whom, from a moment on; none: the design has nobody for it.
+impl PlanGenerator<'_> {
+    /// Samples the kind and target of a fault at or after `from`. Returns `None` if the design has
+    /// no suitable target.
     pub(super) fn rare(&mut self, rare: Rare, from: SimDuration) -> Option<(Kind, Group)> {
-        let (wiped, typos) = (&self.palette.wiped, &self.palette.typos);
-        let of = match rare.spoils_a_disk() {
+        let (wiped, typos) = (&self.space.wiped, &self.space.typos);
+        let of = match rare.damages_disk() {
             true => wiped.get(self.index(wiped.len().max(1)))?.0.clone(),
             false => self.target(),
         };
         let kind = match rare {
             Rare::ClockDrift => {
-                let ppm = 195 * (1 + self.short(256)).cast_signed();
+                let ppm = 195 * (1 + self.small_number(256)).cast_signed();
                 Kind::ClockDrift { ppm: self.pick(&[ppm, -ppm]) }
             }
-            Rare::DiskCorrupt => Kind::DiskCorrupt { records: 1 + self.short(8) },
+            Rare::DiskCorrupt => Kind::DiskCorrupt { records: 1 + self.small_number(8) },
             Rare::DiskLie => Kind::DiskLie,
             Rare::Duplication => {
                 let by = Impairment::Duplication { ppm: self.pick(&[10_000, 100_000, 1_000_000]) };
@@ -88,10 +87,10 @@ impl Drawer<'_> {
             }
             Rare::Restore => Kind::Restore(Backup::Taken(from)),
             Rare::Surge => {
-                return Some((Kind::Surge { times: 2 + self.short(8) }, Group::Everything));
+                return Some((Kind::Surge { times: 2 + self.small_number(8) }, Group::Everything));
             }
             Rare::Typo => {
-                let Typos { of, lines } = typos.get(self.index(typos.len().max(1)))?;
+                let Misconfigurations { of, lines } = typos.get(self.index(typos.len().max(1)))?;
                 let (key, value) = self.pick(lines);
                 return Some((Kind::Typo { key, value }, self.pick(of)));
             }
@@ -100,13 +99,14 @@ impl Drawer<'_> {
     }
 }
 
-/// Nobody notices what a disk has not synced until its power fails: just before it is good again.
-pub(super) fn exposure(lie: &Fault, beside: &[Fault]) -> Option<Fault> {
-    let (Kind::DiskLie, End::After(span)) = (&lie.kind, &lie.until) else { return None };
+/// Returns a power loss just before a `DiskLie` ends. Without one, the skipped syncs would have no
+/// effect.
+pub(super) fn exposing_power_loss(lie: &Fault, existing: &[Fault]) -> Option<Fault> {
+    let (Kind::DiskLie, End::After(duration)) = (&lie.kind, &lie.until) else { return None };
     Some(Fault {
-        name: free_name("exposure", beside),
+        name: unique_name("exposure", existing),
         kind: Kind::PowerLoss,
-        when: When { after: lie.when.after + span.scaled(9, 10), ..lie.when.clone() },
+        when: When { after: lie.when.after + duration.scaled(9, 10), ..lie.when.clone() },
         until: End::After(SimDuration::from_secs(1)),
         ..lie.clone()
     })

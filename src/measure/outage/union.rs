@@ -1,18 +1,16 @@
-//! Union: for how long at least one of many intervals lasted.
+//! Computes the length of a union of intervals online (Klee's measure in one dimension).
 //!
-//! Here: intervals that a later one may overlap, and the sum of those that none can.
-//! Never here: which intervals are bad, gaps that are bridged (`outage`).
-//! Modelled on: Klee's measure in one dimension, online.
+//! Intervals that can no longer be overlapped are folded into a running sum.
 
 use crate::engine::time::{SimDuration, SimTime};
 
-/// So many intervals may come on top of twice those that could not be summed the last time.
+/// Compaction is due at this many intervals plus twice the number left by the last compaction.
 const UNSUMMED_MAX: usize = 1_024;
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Union {
-    /// In order; no two touch.
-    parted: Vec<(SimTime, SimTime)>,
+    /// Sorted and disjoint.
+    intervals: Vec<(SimTime, SimTime)>,
     summed: SimDuration,
     left_over: usize,
 }
@@ -22,23 +20,24 @@ impl Union {
         if to <= from {
             return;
         }
-        let first = self.parted.partition_point(|other| other.1 < from);
-        let after = self.parted.partition_point(|other| other.0 <= to);
-        let touched = self.parted.drain(first..after);
-        let hull = touched.fold((from, to), |hull, one| (hull.0.min(one.0), hull.1.max(one.1)));
-        self.parted.insert(first, hull);
+        let first = self.intervals.partition_point(|other| other.1 < from);
+        let after = self.intervals.partition_point(|other| other.0 <= to);
+        let touched = self.intervals.drain(first..after);
+        let hull = touched
+            .fold((from, to), |hull, interval| (hull.0.min(interval.0), hull.1.max(interval.1)));
+        self.intervals.insert(first, hull);
     }
 
     /// Whether it is time for [`Union::sum_up_to`].
-    pub(super) const fn is_crowded(&self) -> bool {
-        2 * self.left_over + UNSUMMED_MAX <= self.parted.len()
+    pub(super) const fn needs_compaction(&self) -> bool {
+        2 * self.left_over + UNSUMMED_MAX <= self.intervals.len()
     }
 
-    /// No interval that is still to come begins before this moment.
-    pub(super) fn sum_up_to(&mut self, moment: SimTime) {
-        let done = self.parted.partition_point(|(_, to)| *to <= moment);
-        self.parted.drain(..done).for_each(|(from, to)| self.summed += to.since(from));
-        self.left_over = self.parted.len();
+    /// Sums and drops the intervals that end by `cutoff`. No future interval may start before it.
+    pub(super) fn sum_up_to(&mut self, cutoff: SimTime) {
+        let done = self.intervals.partition_point(|(_, to)| *to <= cutoff);
+        self.intervals.drain(..done).for_each(|(from, to)| self.summed += to.since(from));
+        self.left_over = self.intervals.len();
     }
 
     pub(super) fn length(mut self) -> SimDuration {

@@ -1,22 +1,19 @@
-//! Committed survives: an acknowledged entry stands in the log of its term and of every later one.
+//! Checks that an acknowledged entry stays in the log in its own term and all later terms.
 //!
-//! No copy may store, and no replica apply, other content at its position under the same or a
-//! later term; no writer of any term may acknowledge other content there; and the holder of the
-//! active or leading role may not drop it. A copy may still store what an *older* writer had sent
-//! before it was deposed: that is an entry nobody acknowledged.
+//! No replica may store or apply different content at its position in the same or a later term, no
+//! writer may acknowledge different content there, and the leader may not truncate it. A replica
+//! may still store an unacknowledged entry that an *older* writer sent before it was deposed.
 //!
-//! Here: the acknowledged contents; bounded, and a gap where the bound was met.
-//! Never here: how many copies make an entry safe.
-//! Modelled on: Raft, leader completeness (Ongaro 2014, 3.6); ZAB, agreement.
+//! This is Raft's leader completeness (Ongaro 2014, 3.6) and ZAB's agreement. The result is
+//! inconclusive if a position has left the checker's bounded window.
 
-use super::positions::{Forgotten, Positions};
+use super::positions::{Evicted, Positions};
 use crate::collections::OrdMap;
+use crate::engine::encoded_event::Stamped;
 use crate::engine::id::{EventId, ProcessId};
-use crate::engine::note::Stamped;
-use crate::history::{ContentHash, Fact, Position, ResourceName, Role, Term, kind};
+use crate::history::{ContentHash, HistoryEvent, Position, ResourceName, Role, Term, kind};
 use crate::oracle::{Checker, Evidence, Findings, Property};
 
-/// See the file's first line.
 pub const PROPERTY: Property = Property {
     name: "log/committed-survives",
     meaning: "an acknowledged entry stays in the log in its own term and in every later term",
@@ -36,7 +33,7 @@ struct Resource {
     acked: Positions<Acked>,
     last: Option<(Position, EventId)>,
     holder: Option<ProcessId>,
-    /// Who claims the role under an older one comes too late to serve.
+    /// The highest term claimed. Claims with an older term are stale.
     newest: Term,
 }
 
@@ -56,41 +53,44 @@ impl Checker for CommittedSurvives {
         kind::ROLE_LOST,
     ];
 
-    fn observe(&mut self, entry: &Stamped, fact: &Fact, findings: &mut Findings) {
-        if let Fact::Acknowledged { resource, term, position, content } = *fact {
+    fn observe(&mut self, entry: &Stamped, decoded: &HistoryEvent, findings: &mut Findings) {
+        if let HistoryEvent::Acknowledged { resource, term, position, content } = *decoded {
             let state = self.resources.entry(resource).or_default();
             let acked = Acked { term, content, event: entry.event };
             match state.acked.get_or_insert(position, acked) {
-                Ok(there) if there.content != content => {
-                    self.contradicted(entry, (resource, position, there), findings);
+                Ok(existing) if existing.content != content => {
+                    self.report_conflict(entry, (resource, position, existing), findings);
                 }
                 Ok(_) => {
                     let last = Some((position, entry.event));
                     state.last = state.last.max(last);
                 }
-                Err(Forgotten) => findings.gave_up(PROPERTY.name),
+                Err(Evicted) => findings.report_inconclusive(PROPERTY.name),
             }
-        } else if let Fact::Durable { resource, term, position, content }
-        | Fact::Applied { resource, term, position, content } = *fact
+        } else if let HistoryEvent::Durable { resource, term, position, content }
+        | HistoryEvent::Applied { resource, term, position, content } = *decoded
         {
             let Some(state) = self.resources.get(&resource) else { return };
             match state.acked.get(position) {
-                Ok(Some(there)) if there.content != content && there.term <= term => {
-                    self.contradicted(entry, (resource, position, there), findings);
+                Ok(Some(existing)) if existing.content != content && existing.term <= term => {
+                    self.report_conflict(entry, (resource, position, existing), findings);
                 }
                 Ok(_) => {}
-                Err(Forgotten) => findings.gave_up(PROPERTY.name),
+                Err(Evicted) => findings.report_inconclusive(PROPERTY.name),
             }
-        } else if let Fact::Truncated { resource, position } = *fact {
-            self.truncated(entry, resource, position, findings);
-        } else if let Fact::RoleClaimed { resource, role, term } = *fact
+        } else if let HistoryEvent::Truncated { resource, position } = *decoded {
+            self.on_truncated(entry, resource, position, findings);
+        } else if let HistoryEvent::RoleClaimed { resource, role, term } = *decoded
             && matches!(role, Role::Active | Role::Leader)
         {
             let state = self.resources.entry(resource).or_default();
             if state.newest <= term {
                 (state.holder, state.newest) = (Some(entry.by), term);
             }
-        } else if let Fact::RoleLost { resource, role: Role::Active | Role::Leader, .. } = *fact {
+        } else if let HistoryEvent::RoleLost {
+            resource, role: Role::Active | Role::Leader, ..
+        } = *decoded
+        {
             let state = self.resources.entry(resource).or_default();
             state.holder = state.holder.filter(|holder| *holder != entry.by);
         }
@@ -98,10 +98,10 @@ impl Checker for CommittedSurvives {
 }
 
 impl CommittedSurvives {
-    fn contradicted(
+    fn report_conflict(
         &self,
         entry: &Stamped,
-        (resource, position, there): (ResourceName, Position, Acked),
+        (resource, position, existing): (ResourceName, Position, Acked),
         findings: &mut Findings,
     ) {
         let claim = format!(
@@ -109,13 +109,13 @@ impl CommittedSurvives {
             findings.process(entry.by),
             findings.position(resource, position),
             findings.resource(resource),
-            findings.term(resource, there.term)
+            findings.term(resource, existing.term)
         );
-        let events = vec![there.event, entry.event];
-        findings.violated(entry.at, PROPERTY.name, Evidence { claim, events });
+        let events = vec![existing.event, entry.event];
+        findings.report(entry.at, PROPERTY.name, Evidence { claim, events });
     }
 
-    fn truncated(
+    fn on_truncated(
         &self,
         entry: &Stamped,
         resource: ResourceName,
@@ -125,7 +125,7 @@ impl CommittedSurvives {
         let Some(state) = self.resources.get(&resource) else { return };
         let Some((last, event)) = state.last.filter(|(last, _)| keep < *last) else { return };
         if state.holder != Some(entry.by) {
-            return; // one copy of several: what it lost it may fetch again
+            return; // A follower can fetch the truncated entries again.
         }
         let claim = format!(
             "{}, the leader of {}, truncated its log after {}, but writes up to {} were \
@@ -136,64 +136,67 @@ impl CommittedSurvives {
             findings.position(resource, last)
         );
         let events = vec![event, entry.event];
-        findings.violated(entry.at, PROPERTY.name, Evidence { claim, events });
+        findings.report(entry.at, PROPERTY.name, Evidence { claim, events });
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::oracle::judge;
+    use crate::oracle::run_checker;
 
     const LOG: ResourceName = ResourceName(0);
 
-    fn acked(by: u32, term: u64, content: u64) -> (ProcessId, Fact) {
+    fn acked(by: u32, term: u64, content: u64) -> (ProcessId, HistoryEvent) {
         let (term, position, content) = (Term(term), Position(7), ContentHash(content));
-        (ProcessId(by), Fact::Acknowledged { resource: LOG, term, position, content })
+        (ProcessId(by), HistoryEvent::Acknowledged { resource: LOG, term, position, content })
     }
 
-    fn stored(by: u32, term: u64, content: u64) -> (ProcessId, Fact) {
+    fn stored(by: u32, term: u64, content: u64) -> (ProcessId, HistoryEvent) {
         let (term, position, content) = (Term(term), Position(7), ContentHash(content));
-        (ProcessId(by), Fact::Durable { resource: LOG, term, position, content })
+        (ProcessId(by), HistoryEvent::Durable { resource: LOG, term, position, content })
     }
 
-    fn leads(by: u32) -> (ProcessId, Fact) {
-        leads_under(by, 1)
+    fn leads(by: u32) -> (ProcessId, HistoryEvent) {
+        leads_in_term(by, 1)
     }
 
-    fn leads_under(by: u32, term: u64) -> (ProcessId, Fact) {
-        let fact = Fact::RoleClaimed { resource: LOG, role: Role::Leader, term: Term(term) };
-        (ProcessId(by), fact)
+    fn leads_in_term(by: u32, term: u64) -> (ProcessId, HistoryEvent) {
+        let decoded =
+            HistoryEvent::RoleClaimed { resource: LOG, role: Role::Leader, term: Term(term) };
+        (ProcessId(by), decoded)
     }
 
-    fn truncates(by: u32, keep: u64) -> (ProcessId, Fact) {
-        (ProcessId(by), Fact::Truncated { resource: LOG, position: Position(keep) })
+    fn truncates(by: u32, keep: u64) -> (ProcessId, HistoryEvent) {
+        (ProcessId(by), HistoryEvent::Truncated { resource: LOG, position: Position(keep) })
     }
 
     #[test]
-    fn catches_a_later_term_that_overwrites_and_spares_an_older_writer_under_way() {
-        let spared = [stored(1, 1, 9), acked(8, 2, 10), stored(2, 2, 10), stored(3, 1, 9)];
-        assert_eq!(judge(CommittedSurvives::default(), &spared), (vec![], vec![]));
-        let (found, _) = judge(CommittedSurvives::default(), &[acked(8, 1, 10), stored(3, 2, 11)]);
+    fn catches_overwrite_in_later_term_and_ignores_stale_write() {
+        let valid = [stored(1, 1, 9), acked(8, 2, 10), stored(2, 2, 10), stored(3, 1, 9)];
+        assert_eq!(run_checker(CommittedSurvives::default(), &valid), (vec![], vec![]));
+        let (found, _) =
+            run_checker(CommittedSurvives::default(), &[acked(8, 1, 10), stored(3, 2, 11)]);
         assert_eq!(found[0].evidence, [EventId(1), EventId(2)]);
     }
 
     #[test]
-    fn catches_two_acknowledgements_whatever_their_terms_and_spares_a_repeated_one() {
-        let spared = [acked(8, 1, 10), acked(9, 2, 10)];
-        assert_eq!(judge(CommittedSurvives::default(), &spared), (vec![], vec![]));
-        let (found, _) = judge(CommittedSurvives::default(), &[acked(9, 2, 10), acked(8, 1, 11)]);
+    fn catches_conflicting_acks_and_ignores_repeated_ack() {
+        let valid = [acked(8, 1, 10), acked(9, 2, 10)];
+        assert_eq!(run_checker(CommittedSurvives::default(), &valid), (vec![], vec![]));
+        let (found, _) =
+            run_checker(CommittedSurvives::default(), &[acked(9, 2, 10), acked(8, 1, 11)]);
         assert_eq!(found[0].evidence, [EventId(1), EventId(2)]);
     }
 
     #[test]
-    fn catches_a_leader_that_drops_what_it_acknowledged_and_spares_a_follower_in_resync() {
-        let spared = [leads(8), acked(8, 1, 10), truncates(3, 6), truncates(8, 7)];
-        assert_eq!(judge(CommittedSurvives::default(), &spared), (vec![], vec![]));
-        let late = [leads_under(8, 2), acked(8, 2, 10), leads_under(3, 1), truncates(3, 6)];
-        assert_eq!(judge(CommittedSurvives::default(), &late), (vec![], vec![]));
+    fn catches_leader_truncation_and_ignores_follower_resync() {
+        let valid = [leads(8), acked(8, 1, 10), truncates(3, 6), truncates(8, 7)];
+        assert_eq!(run_checker(CommittedSurvives::default(), &valid), (vec![], vec![]));
+        let late = [leads_in_term(8, 2), acked(8, 2, 10), leads_in_term(3, 1), truncates(3, 6)];
+        assert_eq!(run_checker(CommittedSurvives::default(), &late), (vec![], vec![]));
         let dropped = [leads(8), acked(8, 1, 10), truncates(8, 6)];
-        let (found, _) = judge(CommittedSurvives::default(), &dropped);
+        let (found, _) = run_checker(CommittedSurvives::default(), &dropped);
         assert_eq!(found[0].evidence, [EventId(2), EventId(3)]);
     }
 }

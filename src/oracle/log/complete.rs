@@ -1,21 +1,19 @@
-//! Complete: who stands beyond an acknowledged entry has it.
+//! Checks that a replica has every acknowledged entry up to its current position.
 //!
-//! Three ways to be without one: a replica applies entries out of order or leaves one out; who
-//! begins to lead has not applied all of them; an older leader has one acknowledged that the log
-//! of a newer one does not hold.
+//! There are three kinds of violation: a replica skips or reorders entries, a new leader has not
+//! applied all acknowledged entries, or an old leader acknowledges an entry that is missing from a
+//! newer leader's log. A replica restored from a snapshot is not checked until it applies its next
+//! entry.
 //!
-//! Here: how far each replica has applied, and which positions were acknowledged.
-//! Never here: what an entry says; a replica whose state came whole, until it applies the next.
-//! Modelled on: ZAB, primary integrity; Raft, leader completeness (Ongaro 2014, 3.6).
+//! This is ZAB's primary integrity and Raft's leader completeness (Ongaro 2014, 3.6).
 
-use super::positions::{Forgotten, Positions};
+use super::positions::{Evicted, Positions};
 use crate::collections::OrdMap;
+use crate::engine::encoded_event::Stamped;
 use crate::engine::id::{EventId, ProcessId};
-use crate::engine::note::Stamped;
-use crate::history::{Fact, Position, ResourceName, Role, Term, kind};
+use crate::history::{HistoryEvent, Position, ResourceName, Role, Term, kind};
 use crate::oracle::{Checker, Findings, Property};
 
-/// See the file's first line.
 pub const PROPERTY: Property = Property {
     name: "log/complete",
     meaning: "a replica has all earlier acknowledged entries when it applies an entry or becomes \
@@ -23,32 +21,33 @@ pub const PROPERTY: Property = Property {
     source: "ZAB's primary integrity; Raft's leader completeness",
 };
 
-/// Who leads, and where the log stood when it began to.
+/// A leader and its log position when it took over.
 #[derive(Clone, Copy, Debug)]
 struct Leader {
     process: ProcessId,
     term: Term,
     from: Position,
     event: EventId,
-    /// It has said what it keeps of earlier terms; later cuts are those of a follower.
-    has_cut: bool,
+    /// Whether it has reported how much of the earlier terms it keeps. Later truncations are made
+    /// as a follower.
+    has_truncated: bool,
 }
 
-/// How far a replica has come.
 #[derive(Clone, Copy, Debug)]
-struct Reached {
+struct Progress {
     position: Position,
     event: EventId,
-    /// It holds that as a writer, or its state came whole: it may apply what it has.
-    whole: bool,
+    /// The position was reached by writing or from a snapshot, so earlier entries may still be
+    /// applied.
+    may_replay: bool,
 }
 
 #[derive(Clone, Debug, Default)]
 struct Resource {
     acked: Positions<EventId>,
     last: Option<(Position, EventId)>,
-    replicas: OrdMap<ProcessId, Reached>,
-    /// That of the newest term.
+    replicas: OrdMap<ProcessId, Progress>,
+    /// The leader of the highest term.
     leader: Option<Leader>,
 }
 
@@ -62,45 +61,49 @@ impl Checker for Complete {
     const HEARS: &[u16] =
         &[kind::ACKNOWLEDGED, kind::APPLIED, kind::RESTORED, kind::ROLE_CLAIMED, kind::TRUNCATED];
 
-    fn observe(&mut self, entry: &Stamped, fact: &Fact, findings: &mut Findings) {
-        if let Fact::Acknowledged { resource, term, position, .. } = *fact {
-            let at = self.resources.entry(resource).or_default();
-            at.acknowledged(entry, resource, (term, position), findings);
-        } else if let Fact::Applied { resource, position, .. } = *fact {
+    fn observe(&mut self, entry: &Stamped, decoded: &HistoryEvent, findings: &mut Findings) {
+        if let HistoryEvent::Acknowledged { resource, term, position, .. } = *decoded {
+            let state = self.resources.entry(resource).or_default();
+            state.on_acknowledged(entry, resource, (term, position), findings);
+        } else if let HistoryEvent::Applied { resource, position, .. } = *decoded {
             self.resources
                 .entry(resource)
                 .or_default()
-                .applied(entry, resource, position, findings);
-        } else if let Fact::Restored { resource, position } = *fact {
-            let reached = Reached { position, event: entry.event, whole: true };
+                .on_applied(entry, resource, position, findings);
+        } else if let HistoryEvent::Restored { resource, position } = *decoded {
+            let reached = Progress { position, event: entry.event, may_replay: true };
             self.resources.entry(resource).or_default().replicas.insert(entry.by, reached);
-        } else if let Fact::RoleClaimed { resource, role, term } = *fact
+        } else if let HistoryEvent::RoleClaimed { resource, role, term } = *decoded
             && matches!(role, Role::Active | Role::Leader)
         {
-            self.resources.entry(resource).or_default().led(entry, resource, term, findings);
-        } else if let Fact::Truncated { resource, position } = *fact
+            self.resources
+                .entry(resource)
+                .or_default()
+                .on_leader_claimed(entry, resource, term, findings);
+        } else if let HistoryEvent::Truncated { resource, position } = *decoded
             && let Some(leader) = &mut self.resources.entry(resource).or_default().leader
             && leader.process == entry.by
-            && !std::mem::replace(&mut leader.has_cut, true)
+            && !std::mem::replace(&mut leader.has_truncated, true)
         {
-            leader.from = position; // its own positions may begin far beyond, as zxids do
+            // Its own positions may start much higher, as zxids do.
+            leader.from = position;
         }
     }
 }
 
 impl Resource {
-    fn acknowledged(
+    fn on_acknowledged(
         &mut self,
         entry: &Stamped,
         resource: ResourceName,
         (term, position): (Term, Position),
         findings: &mut Findings,
     ) {
-        if self.acked.get_or_insert(position, entry.event) == Err(Forgotten) {
-            return findings.gave_up(PROPERTY.name);
+        if self.acked.get_or_insert(position, entry.event) == Err(Evicted) {
+            return findings.report_inconclusive(PROPERTY.name);
         }
         self.last = self.last.max(Some((position, entry.event)));
-        let reached = Reached { position, event: entry.event, whole: true };
+        let reached = Progress { position, event: entry.event, may_replay: true };
         self.replicas.insert(entry.by, reached);
         if let Some(leader) = self.leader
             && leader.process != entry.by
@@ -114,41 +117,41 @@ impl Resource {
                  {from}",
                 findings.position(resource, position)
             );
-            findings.against(&PROPERTY, entry, leader.event, claim);
+            findings.report_conflict(&PROPERTY, entry, leader.event, claim);
         }
     }
 
-    fn applied(
+    fn on_applied(
         &mut self,
         entry: &Stamped,
         resource: ResourceName,
         position: Position,
         findings: &mut Findings,
     ) {
-        let now = Reached { position, event: entry.event, whole: false };
+        let now = Progress { position, event: entry.event, may_replay: false };
         let Some(before) = self.replicas.insert(entry.by, now) else { return };
         if position <= before.position {
-            if !before.whole {
-                let who = findings.process(entry.by);
+            if !before.may_replay {
+                let process = findings.process(entry.by);
                 let claim = format!(
-                    "{who} applied {} out of order, after {}",
+                    "{process} applied {} out of order, after {}",
                     findings.position(resource, position),
                     findings.position(resource, before.position)
                 );
-                findings.against(&PROPERTY, entry, before.event, claim);
+                findings.report_conflict(&PROPERTY, entry, before.event, claim);
             }
         } else if let Some((missed, event)) = self.acked.first_between(before.position, position) {
-            let who = findings.process(entry.by);
+            let process = findings.process(entry.by);
             let claim = format!(
-                "{who} applied {} but skipped {}, which was acknowledged",
+                "{process} applied {} but skipped {}, which was acknowledged",
                 findings.position(resource, position),
                 findings.position(resource, missed)
             );
-            findings.against(&PROPERTY, entry, event, claim);
+            findings.report_conflict(&PROPERTY, entry, event, claim);
         }
     }
 
-    fn led(
+    fn on_leader_claimed(
         &mut self,
         entry: &Stamped,
         resource: ResourceName,
@@ -156,21 +159,21 @@ impl Resource {
         findings: &mut Findings,
     ) {
         if self.leader.is_some_and(|leader| term < leader.term) {
-            return; // it comes too late, and will be refused
+            return; // A stale claim, whose writes will be rejected.
         }
         let Some(reached) = self.replicas.get(&entry.by) else { return };
         if let Some((last, event)) = self.last.filter(|(last, _)| reached.position < *last) {
-            let who = findings.process(entry.by);
+            let process = findings.process(entry.by);
             let claim = format!(
-                "{who} took over with entries applied up to {}, but writes up to {} were \
+                "{process} took over with entries applied up to {}, but writes up to {} were \
                  acknowledged",
                 findings.position(resource, reached.position),
                 findings.position(resource, last)
             );
-            findings.against(&PROPERTY, entry, event, claim);
+            findings.report_conflict(&PROPERTY, entry, event, claim);
         }
         let (from, event) = (reached.position, entry.event);
-        self.leader = Some(Leader { process: entry.by, term, from, event, has_cut: false });
+        self.leader = Some(Leader { process: entry.by, term, from, event, has_truncated: false });
     }
 }
 
@@ -178,69 +181,73 @@ impl Resource {
 mod tests {
     use super::*;
     use crate::history::{ContentHash, Term};
-    use crate::oracle::judge;
+    use crate::oracle::run_checker;
 
     const LOG: ResourceName = ResourceName(0);
     const NN1: ProcessId = ProcessId(1);
     const NN2: ProcessId = ProcessId(2);
 
-    fn acked(by: ProcessId, position: u64) -> (ProcessId, Fact) {
+    fn acked(by: ProcessId, position: u64) -> (ProcessId, HistoryEvent) {
         let (term, position, content) = (Term(1), Position(position), ContentHash(1));
-        (by, Fact::Acknowledged { resource: LOG, term, position, content })
+        (by, HistoryEvent::Acknowledged { resource: LOG, term, position, content })
     }
 
-    fn applied(by: ProcessId, position: u64) -> (ProcessId, Fact) {
+    fn applied(by: ProcessId, position: u64) -> (ProcessId, HistoryEvent) {
         let (term, position, content) = (Term(1), Position(position), ContentHash(1));
-        (by, Fact::Applied { resource: LOG, term, position, content })
+        (by, HistoryEvent::Applied { resource: LOG, term, position, content })
     }
 
-    fn leads(by: ProcessId) -> (ProcessId, Fact) {
-        (by, Fact::RoleClaimed { resource: LOG, role: Role::Active, term: Term(2) })
+    fn leads(by: ProcessId) -> (ProcessId, HistoryEvent) {
+        (by, HistoryEvent::RoleClaimed { resource: LOG, role: Role::Active, term: Term(2) })
     }
 
-    fn found(facts: &[(ProcessId, Fact)]) -> Vec<Vec<EventId>> {
-        let (found, gaps) = judge(Complete::default(), facts);
+    fn violations(events: &[(ProcessId, HistoryEvent)]) -> Vec<Vec<EventId>> {
+        let (violations, gaps) = run_checker(Complete::default(), events);
         assert_eq!(gaps, []);
-        found.into_iter().map(|violation| violation.evidence).collect()
+        violations.into_iter().map(|violation| violation.evidence).collect()
     }
 
     #[test]
-    fn catches_an_entry_left_out_and_spares_places_that_nobody_acknowledged() {
+    fn catches_skipped_entry_and_ignores_unacknowledged_gaps() {
         let log = [acked(NN1, 1), acked(NN1, 2), acked(NN1, 9)];
-        let spared = [applied(NN2, 1), applied(NN2, 2), applied(NN2, 9)];
-        assert_eq!(found(&[&log[..], &spared[..]].concat()), [[]; 0]);
+        let valid = [applied(NN2, 1), applied(NN2, 2), applied(NN2, 9)];
+        assert_eq!(violations(&[&log[..], &valid[..]].concat()), [[]; 0]);
         let hole = [applied(NN2, 1), applied(NN2, 9)];
-        assert_eq!(found(&[&log[..], &hole[..]].concat()), [[EventId(2), EventId(5)]]);
+        assert_eq!(violations(&[&log[..], &hole[..]].concat()), [[EventId(2), EventId(5)]]);
         let back = [applied(NN2, 2), applied(NN2, 1)];
-        assert_eq!(found(&back), [[EventId(1), EventId(2)]]);
+        assert_eq!(violations(&back), [[EventId(1), EventId(2)]]);
     }
 
     #[test]
-    fn catches_a_leader_without_the_tail_and_spares_one_that_has_it_from_an_image() {
+    fn catches_leader_missing_tail_and_ignores_snapshot_restore() {
         let log = [acked(NN1, 1), acked(NN1, 2)];
-        let image = (NN2, Fact::Restored { resource: LOG, position: Position(2) });
-        assert_eq!(found(&[&log[..], &[image, leads(NN2)]].concat()), [[]; 0]);
+        let image = (NN2, HistoryEvent::Restored { resource: LOG, position: Position(2) });
+        assert_eq!(violations(&[&log[..], &[image, leads(NN2)]].concat()), [[]; 0]);
         let short = [applied(NN2, 1), leads(NN2)];
-        assert_eq!(found(&[&log[..], &short[..]].concat()), [[EventId(2), EventId(4)]]);
+        assert_eq!(violations(&[&log[..], &short[..]].concat()), [[EventId(2), EventId(4)]]);
     }
 
     #[test]
-    fn catches_a_deposed_leader_that_goes_on_and_spares_answers_that_come_late() {
+    fn catches_deposed_leader_write_and_ignores_late_ack() {
         let log = [acked(NN1, 1), applied(NN2, 1), applied(NN2, 2), leads(NN2)];
-        assert_eq!(found(&[&log[..], &[acked(NN1, 2)]].concat()), [[]; 0]);
-        assert_eq!(found(&[&log[..], &[acked(NN1, 3)]].concat()), [[EventId(4), EventId(5)]]);
-        // Its promotion took so long that another leads meanwhile: that one may go on.
-        let late = (NN1, Fact::RoleClaimed { resource: LOG, role: Role::Active, term: Term(1) });
+        assert_eq!(violations(&[&log[..], &[acked(NN1, 2)]].concat()), [[]; 0]);
+        assert_eq!(violations(&[&log[..], &[acked(NN1, 3)]].concat()), [[EventId(4), EventId(5)]]);
+        // NN1's promotion was so slow that NN2 took over first. NN2 may continue.
+        let late =
+            (NN1, HistoryEvent::RoleClaimed { resource: LOG, role: Role::Active, term: Term(1) });
         let two = [applied(NN1, 1), applied(NN2, 1), leads(NN2), late, acked(NN2, 2)];
-        assert_eq!(found(&two), [[]; 0]);
+        assert_eq!(violations(&two), [[]; 0]);
     }
 
     #[test]
-    fn catches_a_deposed_leader_where_positions_leap_with_the_term() {
-        let leaps = (NN2, Fact::Restored { resource: LOG, position: Position(200) });
-        let keeps = (NN2, Fact::Truncated { resource: LOG, position: Position(102) });
-        let log = [acked(NN1, 101), leaps, leads(NN2), keeps];
-        assert_eq!(found(&[&log[..], &[acked(NN1, 102)]].concat()), [[]; 0]);
-        assert_eq!(found(&[&log[..], &[acked(NN1, 103)]].concat()), [[EventId(3), EventId(5)]]);
+    fn catches_deposed_leader_when_positions_jump() {
+        let jumps = (NN2, HistoryEvent::Restored { resource: LOG, position: Position(200) });
+        let keeps = (NN2, HistoryEvent::Truncated { resource: LOG, position: Position(102) });
+        let log = [acked(NN1, 101), jumps, leads(NN2), keeps];
+        assert_eq!(violations(&[&log[..], &[acked(NN1, 102)]].concat()), [[]; 0]);
+        assert_eq!(
+            violations(&[&log[..], &[acked(NN1, 103)]].concat()),
+            [[EventId(3), EventId(5)]]
+        );
     }
 }

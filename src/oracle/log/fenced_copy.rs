@@ -1,23 +1,22 @@
-//! Fenced copy: a copy that stored an entry for one term's writer stores none for an older term's.
+//! Checks that a replica stores nothing from an older term once it has stored an entry from a newer
+//! one.
 //!
-//! Here: terms per copy. Across copies an older term may come later: an old write under way.
-//! Never here: what an entry says.
-//! Modelled on: epoch fencing of the quorum journal, HDFS-3077.
+//! Terms are tracked per replica, because an old write may still be in flight to another. This is
+//! the quorum journal's epoch fencing (HDFS-3077).
 
 use crate::collections::OrdMap;
+use crate::engine::encoded_event::Stamped;
 use crate::engine::id::{EventId, ProcessId};
-use crate::engine::note::Stamped;
-use crate::history::{Fact, ResourceName, Term, kind};
+use crate::history::{HistoryEvent, ResourceName, Term, kind};
 use crate::oracle::{Checker, Evidence, Findings, Property};
 
-/// See the file's first line.
 pub const PROPERTY: Property = Property {
     name: "log/fenced-copy",
     meaning: "after storing an entry from one term, a replica rejects writers of older terms",
     source: "HDFS-3077, epoch fencing",
 };
 
-/// Bounded by the copies.
+/// The highest term stored by each replica.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct FencedCopy {
     newest: OrdMap<(ResourceName, ProcessId), (Term, EventId)>,
@@ -26,8 +25,8 @@ pub(crate) struct FencedCopy {
 impl Checker for FencedCopy {
     const HEARS: &[u16] = &[kind::DURABLE];
 
-    fn observe(&mut self, entry: &Stamped, fact: &Fact, findings: &mut Findings) {
-        let Fact::Durable { resource, term, position, .. } = *fact else { return };
+    fn observe(&mut self, entry: &Stamped, decoded: &HistoryEvent, findings: &mut Findings) {
+        let HistoryEvent::Durable { resource, term, position, .. } = *decoded else { return };
         let newest = self.newest.entry((resource, entry.by)).or_insert((term, entry.event));
         if newest.0 <= term {
             *newest = (term, entry.event);
@@ -42,7 +41,7 @@ impl Checker for FencedCopy {
             findings.term(resource, newest.0)
         );
         let events = vec![newest.1, entry.event];
-        findings.violated(entry.at, PROPERTY.name, Evidence { claim, events });
+        findings.report(entry.at, PROPERTY.name, Evidence { claim, events });
     }
 }
 
@@ -50,18 +49,19 @@ impl Checker for FencedCopy {
 mod tests {
     use super::*;
     use crate::history::{ContentHash, Position};
-    use crate::oracle::judge;
+    use crate::oracle::run_checker;
 
-    fn stored(by: u32, term: u64) -> (ProcessId, Fact) {
+    fn stored(by: u32, term: u64) -> (ProcessId, HistoryEvent) {
         let (resource, position, content) = (ResourceName(0), Position(7), ContentHash(1));
-        (ProcessId(by), Fact::Durable { resource, term: Term(term), position, content })
+        (ProcessId(by), HistoryEvent::Durable { resource, term: Term(term), position, content })
     }
 
     #[test]
-    fn catches_a_forgotten_promise_and_spares_a_write_under_way() {
-        let spared = [stored(1, 1), stored(1, 2), stored(2, 1), stored(1, 2)];
-        assert_eq!(judge(FencedCopy::default(), &spared), (vec![], vec![]));
-        let (found, _) = judge(FencedCopy::default(), &[stored(1, 1), stored(1, 2), stored(1, 1)]);
+    fn catches_forgotten_promise_and_ignores_write_in_flight() {
+        let valid = [stored(1, 1), stored(1, 2), stored(2, 1), stored(1, 2)];
+        assert_eq!(run_checker(FencedCopy::default(), &valid), (vec![], vec![]));
+        let (found, _) =
+            run_checker(FencedCopy::default(), &[stored(1, 1), stored(1, 2), stored(1, 1)]);
         assert_eq!(found[0].evidence, [EventId(2), EventId(3)]);
     }
 }

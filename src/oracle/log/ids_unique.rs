@@ -1,16 +1,11 @@
-//! Unique ids: a number that was given to one thing is not given to another.
-//!
-//! Here: all numbers given out; compared when the run is over.
-//! Never here: terms, which have their own properties.
-//! Modelled on: ZooKeeper's session ids and sequential nodes.
+//! Checks that no ID, such as a ZooKeeper session ID or sequential node number, is issued twice.
 
+use crate::engine::encoded_event::Stamped;
 use crate::engine::id::EventId;
-use crate::engine::note::Stamped;
 use crate::engine::time::SimTime;
-use crate::history::{Fact, ResourceName, SharedLog, kind};
+use crate::history::{HistoryEvent, ResourceName, SharedLog, kind};
 use crate::oracle::{Checker, Evidence, Findings, Property};
 
-/// See the file's first line.
 pub const PROPERTY: Property = Property {
     name: "log/ids-unique",
     meaning: "an ID is never issued twice",
@@ -20,13 +15,13 @@ pub const PROPERTY: Property = Property {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct Issued {
     resource: ResourceName,
-    among: u64,
+    scope: u64,
     number: u64,
     event: EventId,
     at: SimTime,
 }
 
-/// All that were given out.
+/// Collects all issued IDs and compares them at the end of the run.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct IdsUnique {
     issued: SharedLog<Issued>,
@@ -35,23 +30,23 @@ pub(crate) struct IdsUnique {
 impl Checker for IdsUnique {
     const HEARS: &[u16] = &[kind::ISSUED];
 
-    fn observe(&mut self, entry: &Stamped, fact: &Fact, _findings: &mut Findings) {
-        let Fact::Issued { resource, among, number } = *fact else { return };
+    fn observe(&mut self, entry: &Stamped, decoded: &HistoryEvent, _findings: &mut Findings) {
+        let HistoryEvent::Issued { resource, among: scope, number } = *decoded else { return };
         let (event, at) = (entry.event, entry.at);
-        self.issued.push(Issued { resource, among, number, event, at });
+        self.issued.push(Issued { resource, scope, number, event, at });
     }
 
     fn finish(&mut self, _end: SimTime, findings: &mut Findings) {
         let mut all: Vec<Issued> = self.issued.iter().copied().collect();
         all.sort_unstable();
         for pair in all.windows(2) {
-            let [one, other] = [pair[0], pair[1]];
-            let same = (one.resource, one.among, one.number);
-            if same == (other.resource, other.among, other.number) {
-                let what = findings.resource(one.resource);
-                let claim = format!("{what} issued the ID {:#x} twice", one.number);
-                let events = vec![one.event, other.event];
-                findings.violated(other.at, PROPERTY.name, Evidence { claim, events });
+            let [first, second] = [pair[0], pair[1]];
+            let key = (first.resource, first.scope, first.number);
+            if key == (second.resource, second.scope, second.number) {
+                let issuer = findings.resource(first.resource);
+                let claim = format!("{issuer} issued the ID {:#x} twice", first.number);
+                let events = vec![first.event, second.event];
+                findings.report(second.at, PROPERTY.name, Evidence { claim, events });
             }
         }
     }
@@ -61,17 +56,17 @@ impl Checker for IdsUnique {
 mod tests {
     use super::*;
     use crate::engine::id::ProcessId;
-    use crate::oracle::judge;
+    use crate::oracle::run_checker;
 
     #[test]
-    fn catches_a_number_given_out_twice_and_spares_one_among_others() {
-        let issued = |among, number| {
-            (ProcessId(1), Fact::Issued { resource: ResourceName(0), among, number })
+    fn catches_duplicate_id_and_ignores_other_scopes() {
+        let issued = |scope, number| {
+            (ProcessId(1), HistoryEvent::Issued { resource: ResourceName(0), among: scope, number })
         };
-        let spared = [issued(1, 7), issued(2, 7), issued(1, 8)];
-        assert_eq!(judge(IdsUnique::default(), &spared), (vec![], vec![]));
+        let valid = [issued(1, 7), issued(2, 7), issued(1, 8)];
+        assert_eq!(run_checker(IdsUnique::default(), &valid), (vec![], vec![]));
         let twice = [issued(1, 7), issued(1, 8), issued(1, 7)];
-        let (found, _) = judge(IdsUnique::default(), &twice);
+        let (found, _) = run_checker(IdsUnique::default(), &twice);
         assert_eq!(found[0].evidence, [EventId(1), EventId(3)]);
     }
 }

@@ -1,25 +1,23 @@
-//! Log matching: under one term one position holds one content, wherever it is stored or applied.
+//! Checks that a term and position identify the same content on every replica.
 //!
-//! Here: contents per resource, term and position; bounded, and a gap where the bound was met.
-//! Never here: whether an entry is committed; entries without a term.
-//! Modelled on: Raft, log matching (Ongaro 2014, 3.5); ZAB, total order.
+//! This is Raft's log matching (Ongaro 2014, 3.5) and ZAB's total order. Entries without a term are
+//! ignored. The result is inconclusive if an entry has left the checker's bounded window.
 
-use super::positions::{Forgotten, Positions};
+use super::positions::{Evicted, Positions};
 use crate::collections::OrdMap;
+use crate::engine::encoded_event::Stamped;
 use crate::engine::id::{EventId, ProcessId};
-use crate::engine::note::Stamped;
-use crate::history::{ContentHash, Fact, ResourceName, Term, kind};
+use crate::history::{ContentHash, HistoryEvent, ResourceName, Term, kind};
 use crate::mutation;
 use crate::oracle::{Checker, Evidence, Findings, Property};
 
-/// See the file's first line.
 pub const PROPERTY: Property = Property {
     name: "log/matching",
     meaning: "all replicas store and apply the same entry for a given term and log position",
     source: "Raft's log matching; ZAB's total order",
 };
 
-/// Terms kept per resource; copies of older ones are not compared any more.
+/// Number of terms kept per resource. Entries of older terms cannot be compared.
 const TERMS_MAX: usize = 64;
 
 /// One log's contents.
@@ -34,10 +32,10 @@ pub(crate) struct LogMatching {
 impl Checker for LogMatching {
     const HEARS: &[u16] = &[kind::DURABLE, kind::APPLIED, kind::ACKNOWLEDGED];
 
-    fn observe(&mut self, entry: &Stamped, fact: &Fact, findings: &mut Findings) {
-        let (Fact::Durable { resource, term, position, content }
-        | Fact::Applied { resource, term, position, content }
-        | Fact::Acknowledged { resource, term, position, content }) = *fact
+    fn observe(&mut self, entry: &Stamped, decoded: &HistoryEvent, findings: &mut Findings) {
+        let (HistoryEvent::Durable { resource, term, position, content }
+        | HistoryEvent::Applied { resource, term, position, content }
+        | HistoryEvent::Acknowledged { resource, term, position, content }) = *decoded
         else {
             return;
         };
@@ -47,17 +45,17 @@ impl Checker for LogMatching {
         let terms = self.seen.entry(resource).or_default();
         if terms.len() == TERMS_MAX && !terms.contains_key(&term) {
             if terms.first_key_value().is_some_and(|(oldest, _)| term < *oldest) {
-                return findings.gave_up(PROPERTY.name);
+                return findings.report_inconclusive(PROPERTY.name);
             }
             terms.pop_first();
         }
         let seen = (content, entry.event, entry.by);
-        let (there, event, first) =
+        let (existing, event, first) =
             match terms.entry(term).or_default().get_or_insert(position, seen) {
-                Ok(there) => there,
-                Err(Forgotten) => return findings.gave_up(PROPERTY.name),
+                Ok(existing) => existing,
+                Err(Evicted) => return findings.report_inconclusive(PROPERTY.name),
             };
-        if there != content {
+        if existing != content {
             let claim = format!(
                 "{} has a different entry at {} of {} in {} than {} had (hashes {:#x} and {:#x})",
                 findings.process(entry.by),
@@ -66,10 +64,10 @@ impl Checker for LogMatching {
                 findings.term(resource, term),
                 findings.process(first),
                 content.0,
-                there.0
+                existing.0
             );
             let events = vec![event, entry.event];
-            findings.violated(entry.at, PROPERTY.name, Evidence { claim, events });
+            findings.report(entry.at, PROPERTY.name, Evidence { claim, events });
         }
     }
 }
@@ -79,25 +77,25 @@ mod tests {
     use super::*;
     use crate::engine::id::ProcessId;
     use crate::history::Position;
-    use crate::oracle::judge;
+    use crate::oracle::run_checker;
 
-    fn stored(by: u32, term: u64, content: u64) -> (ProcessId, Fact) {
+    fn stored(by: u32, term: u64, content: u64) -> (ProcessId, HistoryEvent) {
         let (resource, position) = (ResourceName(0), Position(7));
         let (term, content) = (Term(term), ContentHash(content));
-        (ProcessId(by), Fact::Durable { resource, term, position, content })
+        (ProcessId(by), HistoryEvent::Durable { resource, term, position, content })
     }
 
     #[test]
-    fn catches_two_contents_of_one_term_and_spares_an_overwrite_by_the_next() {
-        let spared = [stored(1, 1, 10), stored(2, 1, 10), stored(1, 2, 20), stored(2, 2, 20)];
-        assert_eq!(judge(LogMatching::default(), &spared), (vec![], vec![]));
-        let (found, _) = judge(LogMatching::default(), &[stored(1, 1, 10), stored(2, 1, 20)]);
+    fn catches_conflict_within_term_and_ignores_later_overwrite() {
+        let valid = [stored(1, 1, 10), stored(2, 1, 10), stored(1, 2, 20), stored(2, 2, 20)];
+        assert_eq!(run_checker(LogMatching::default(), &valid), (vec![], vec![]));
+        let (found, _) = run_checker(LogMatching::default(), &[stored(1, 1, 10), stored(2, 1, 20)]);
         assert_eq!(found[0].evidence, [EventId(1), EventId(2)]);
     }
 
     #[test]
-    fn without_terms_nothing_can_be_compared() {
+    fn skips_entries_without_term() {
         let nfs = [stored(1, 0, 10), stored(2, 0, 20)];
-        assert_eq!(judge(LogMatching::default(), &nfs), (vec![], vec![]));
+        assert_eq!(run_checker(LogMatching::default(), &nfs), (vec![], vec![]));
     }
 }

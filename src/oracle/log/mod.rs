@@ -1,8 +1,5 @@
-//! Log: what must hold of the copies of a replicated log, of its writers and of its readers.
-//!
-//! Here: one property per file.
-//! Never here: operations of clients.
-//! Modelled on: the invariants of Raft, ZAB and the quorum journal.
+//! Safety properties of replicated logs, from Raft, ZAB and the quorum journal. One property per
+//! module.
 
 pub mod applied_survives;
 pub mod committed_survives;

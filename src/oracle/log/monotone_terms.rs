@@ -1,23 +1,20 @@
-//! Monotone terms: a process that began or held a term never begins or claims an older one.
+//! Checks that a process never begins or claims a term older than one it has held.
 //!
-//! Here: terms per process and resource.
-//! Never here: who else holds the term.
-//! Modelled on: ZAB's accepted epoch, QJM's last writer epoch, Raft's current term.
+//! See ZAB's accepted epoch, QJM's last writer epoch and Raft's current term.
 
 use crate::collections::OrdMap;
+use crate::engine::encoded_event::Stamped;
 use crate::engine::id::{EventId, ProcessId};
-use crate::engine::note::Stamped;
-use crate::history::{Fact, ResourceName, Role, Term, kind};
+use crate::history::{HistoryEvent, ResourceName, Role, Term, kind};
 use crate::oracle::{Checker, Evidence, Findings, Property};
 
-/// See the file's first line.
 pub const PROPERTY: Property = Property {
     name: "log/monotone-terms",
     meaning: "a process never starts or claims a term older than one it has already held",
     source: "ZAB's accepted epoch; QJM's last writer epoch; Raft's current term",
 };
 
-/// Bounded by the processes.
+/// The highest term of each process, by resource.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct MonotoneTerms {
     newest: OrdMap<(ResourceName, ProcessId), (Term, EventId)>,
@@ -26,9 +23,10 @@ pub(crate) struct MonotoneTerms {
 impl Checker for MonotoneTerms {
     const HEARS: &[u16] = &[kind::TERM_BEGUN, kind::ROLE_CLAIMED];
 
-    fn observe(&mut self, entry: &Stamped, fact: &Fact, findings: &mut Findings) {
-        let (Fact::TermBegun { resource, term }
-        | Fact::RoleClaimed { resource, role: Role::Active | Role::Leader, term }) = *fact
+    fn observe(&mut self, entry: &Stamped, decoded: &HistoryEvent, findings: &mut Findings) {
+        let (HistoryEvent::TermBegun { resource, term }
+        | HistoryEvent::RoleClaimed { resource, role: Role::Active | Role::Leader, term }) =
+            *decoded
         else {
             return;
         };
@@ -45,31 +43,31 @@ impl Checker for MonotoneTerms {
             findings.resource(resource)
         );
         let events = vec![newest.1, entry.event];
-        findings.violated(entry.at, PROPERTY.name, Evidence { claim, events });
+        findings.report(entry.at, PROPERTY.name, Evidence { claim, events });
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::oracle::judge;
+    use crate::oracle::run_checker;
 
-    fn claims(by: u32, role: Role, term: u64) -> (ProcessId, Fact) {
+    fn claims(by: u32, role: Role, term: u64) -> (ProcessId, HistoryEvent) {
         let (resource, term) = (ResourceName(0), Term(term));
-        (ProcessId(by), Fact::RoleClaimed { resource, role, term })
+        (ProcessId(by), HistoryEvent::RoleClaimed { resource, role, term })
     }
 
     #[test]
-    fn catches_a_step_back_and_spares_a_slower_process_and_a_standby() {
-        let spared = [
+    fn catches_term_regression_and_ignores_lagging_peer_or_standby() {
+        let valid = [
             claims(1, Role::Leader, 5),
             claims(2, Role::Leader, 4),
             claims(1, Role::Standby, 0),
             claims(1, Role::Leader, 5),
         ];
-        assert_eq!(judge(MonotoneTerms::default(), &spared), (vec![], vec![]));
+        assert_eq!(run_checker(MonotoneTerms::default(), &valid), (vec![], vec![]));
         let back = [claims(1, Role::Leader, 5), claims(1, Role::Leader, 4)];
-        let (found, _) = judge(MonotoneTerms::default(), &back);
+        let (found, _) = run_checker(MonotoneTerms::default(), &back);
         assert_eq!(found[0].evidence, [EventId(1), EventId(2)]);
     }
 }

@@ -1,26 +1,23 @@
-//! A term has one writer: no two processes begin the same one.
+//! Checks that no two processes begin the same term.
 //!
-//! Here: who began each term that is still young.
-//! Never here: whether an older writer still writes (that is `log/fenced-copy`).
-//! Modelled on: Raft, election safety (Ongaro 2014, 3.4); QJM's unique epochs.
+//! This is Raft's election safety (Ongaro 2014, 3.4) and QJM's epoch uniqueness.
 
 use crate::collections::OrdMap;
+use crate::engine::encoded_event::Stamped;
 use crate::engine::id::{EventId, ProcessId};
-use crate::engine::note::Stamped;
-use crate::history::{Fact, ResourceName, Term, kind};
+use crate::history::{HistoryEvent, ResourceName, Term, kind};
 use crate::oracle::{Checker, Evidence, Findings, Property};
 
-/// See the file's first line.
 pub const PROPERTY: Property = Property {
     name: "log/one-writer-per-term",
     meaning: "at most one process becomes the writer of a log in each term",
     source: "Raft's election safety; QJM's newEpoch",
 };
 
-/// So many young terms are kept per resource.
+/// Number of recent terms kept per resource.
 const TERMS_MAX: usize = 1_024;
 
-/// Who began which term.
+/// The writer of each recent term.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct OneWriter {
     writers: OrdMap<ResourceName, OrdMap<Term, (ProcessId, EventId)>>,
@@ -29,8 +26,8 @@ pub(crate) struct OneWriter {
 impl Checker for OneWriter {
     const HEARS: &[u16] = &[kind::TERM_BEGUN];
 
-    fn observe(&mut self, entry: &Stamped, fact: &Fact, findings: &mut Findings) {
-        let Fact::TermBegun { resource, term } = *fact else { return };
+    fn observe(&mut self, entry: &Stamped, decoded: &HistoryEvent, findings: &mut Findings) {
+        let HistoryEvent::TermBegun { resource, term } = *decoded else { return };
         let terms = self.writers.entry(resource).or_default();
         let (by, event) = *terms.entry(term).or_insert((entry.by, entry.event));
         if by != entry.by {
@@ -43,7 +40,7 @@ impl Checker for OneWriter {
                 findings.term(resource, term)
             );
             let events = vec![event, entry.event];
-            findings.violated(entry.at, PROPERTY.name, Evidence { claim, events });
+            findings.report(entry.at, PROPERTY.name, Evidence { claim, events });
         }
         if TERMS_MAX < terms.len() {
             terms.pop_first();
@@ -54,18 +51,18 @@ impl Checker for OneWriter {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::oracle::judge;
+    use crate::oracle::run_checker;
 
-    fn begins(by: u32, resource: u32, term: u64) -> (ProcessId, Fact) {
+    fn begins(by: u32, resource: u32, term: u64) -> (ProcessId, HistoryEvent) {
         let (resource, term) = (ResourceName(resource), Term(term));
-        (ProcessId(by), Fact::TermBegun { resource, term })
+        (ProcessId(by), HistoryEvent::TermBegun { resource, term })
     }
 
     #[test]
-    fn catches_two_writers_of_one_term_and_spares_terms_of_other_resources() {
-        let spared = [begins(1, 0, 1), begins(2, 0, 2), begins(2, 1, 1), begins(1, 0, 1)];
-        assert_eq!(judge(OneWriter::default(), &spared), (vec![], vec![]));
-        let (found, _) = judge(OneWriter::default(), &[begins(1, 0, 1), begins(2, 0, 1)]);
+    fn catches_two_writers_in_term_and_ignores_other_resources() {
+        let valid = [begins(1, 0, 1), begins(2, 0, 2), begins(2, 1, 1), begins(1, 0, 1)];
+        assert_eq!(run_checker(OneWriter::default(), &valid), (vec![], vec![]));
+        let (found, _) = run_checker(OneWriter::default(), &[begins(1, 0, 1), begins(2, 0, 1)]);
         assert_eq!(found[0].evidence, [EventId(1), EventId(2)]);
     }
 }

@@ -1,8 +1,6 @@
-//! Positions: a log's entries by position, in chunks that clones share.
+//! A bounded sparse array indexed by log position, stored in copy-on-write chunks.
 //!
-//! Here: a sparse array with a limit; what falls off its lower end is remembered as unknown.
-//! Never here: what an entry means.
-//! Modelled on: paged arrays.
+//! The lowest chunks are evicted at the limit, and lookups in them return `Evicted`.
 
 use std::sync::Arc;
 
@@ -16,45 +14,45 @@ const CHUNKS_MAX: usize = 2_048;
 #[derive(Clone, Debug)]
 pub(super) struct Positions<T> {
     chunks: OrdMap<u64, Arc<[Option<T>; CHUNK]>>,
-    forgotten_below: u64,
+    evicted_below: u64,
 }
 
 impl<T> Default for Positions<T> {
     fn default() -> Positions<T> {
-        Positions { chunks: OrdMap::new(), forgotten_below: 0 }
+        Positions { chunks: OrdMap::new(), evicted_below: 0 }
     }
 }
 
 impl<T: Copy> Positions<T> {
-    /// What stands there, or puts `value` there. `Err`: it was too long ago to know.
+    /// Returns the value at `at`, inserting `value` if there is none.
     #[inline]
-    pub(super) fn get_or_insert(&mut self, at: Position, value: T) -> Result<T, Forgotten> {
-        let (chunk, place) = place(at);
-        if chunk < self.forgotten_below {
-            return Err(Forgotten);
+    pub(super) fn get_or_insert(&mut self, at: Position, value: T) -> Result<T, Evicted> {
+        let (chunk, offset) = locate(at);
+        if chunk < self.evicted_below {
+            return Err(Evicted);
         }
         let entries = self.chunks.entry(chunk).or_insert_with(empty);
-        if let Some(there) = entries[place] {
-            return Ok(there);
+        if let Some(existing) = entries[offset] {
+            return Ok(existing);
         }
-        Arc::make_mut(entries)[place] = Some(value);
+        Arc::make_mut(entries)[offset] = Some(value);
         if CHUNKS_MAX < self.chunks.len()
             && let Some((oldest, _)) = self.chunks.pop_first()
         {
-            self.forgotten_below = oldest + 1;
+            self.evicted_below = oldest + 1;
         }
         Ok(value)
     }
 
-    /// The first one that something stands at between two others, both excluded.
+    /// Returns the first entry strictly between `after` and `before`.
     pub(super) fn first_between(&self, after: Position, before: Position) -> Option<(Position, T)> {
         let next = after.0 + 1;
         if next == before.0 {
-            return None; // nearly always
+            return None; // The common case.
         }
         for (chunk, entries) in self.chunks.range(next / CHUNK as u64..=before.0 / CHUNK as u64) {
-            let places = (chunk * CHUNK as u64..).zip(entries.iter());
-            let mut found = places.filter(|(at, _)| (next..before.0).contains(at));
+            let slots = (chunk * CHUNK as u64..).zip(entries.iter());
+            let mut found = slots.filter(|(at, _)| (next..before.0).contains(at));
             if let Some((at, value)) = found.find_map(|(at, entry)| Some((at, (*entry)?))) {
                 return Some((Position(at), value));
             }
@@ -62,14 +60,13 @@ impl<T: Copy> Positions<T> {
         None
     }
 
-    /// What stands there.
     #[inline]
-    pub(super) fn get(&self, at: Position) -> Result<Option<T>, Forgotten> {
-        let (chunk, place) = place(at);
+    pub(super) fn get(&self, at: Position) -> Result<Option<T>, Evicted> {
+        let (chunk, offset) = locate(at);
         let last = self.chunks.last_key_value().filter(|(last, _)| **last == chunk);
         match last.map(|(_, entries)| entries).or_else(|| self.chunks.get(&chunk)) {
-            Some(entries) => Ok(entries[place]),
-            None if chunk < self.forgotten_below => Err(Forgotten),
+            Some(entries) => Ok(entries[offset]),
+            None if chunk < self.evicted_below => Err(Evicted),
             None => Ok(None),
         }
     }
@@ -80,12 +77,12 @@ fn empty<T: Copy>() -> Arc<[Option<T>; CHUNK]> {
     Arc::new([None; CHUNK])
 }
 
-/// Fell off the lower end.
+/// The position was evicted, so its value is unknown.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Forgotten;
+pub(super) struct Evicted;
 
 #[expect(clippy::cast_possible_truncation, reason = "a remainder below 256")]
-fn place(at: Position) -> (u64, usize) {
+fn locate(at: Position) -> (u64, usize) {
     (at.0 / CHUNK as u64, (at.0 % CHUNK as u64) as usize)
 }
 
@@ -94,7 +91,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_first_stays_and_the_oldest_are_forgotten_as_such() {
+    fn keeps_first_value_and_reports_evicted_positions() {
         let mut positions = Positions::default();
         assert_eq!(positions.get_or_insert(Position(3), 'a'), Ok('a'));
         assert_eq!(positions.get_or_insert(Position(3), 'b'), Ok('a'));
@@ -102,7 +99,7 @@ mod tests {
         for chunk in 1..=CHUNKS_MAX as u64 {
             assert_eq!(positions.get_or_insert(Position(chunk * 256), 'c'), Ok('c'));
         }
-        assert_eq!(positions.get(Position(3)), Err(Forgotten));
+        assert_eq!(positions.get(Position(3)), Err(Evicted));
         assert_eq!(
             positions.first_between(Position(512), Position(900)),
             Some((Position(768), 'c'))

@@ -1,23 +1,20 @@
-//! Promises: a copy promises each term once, and none older than its last.
+//! Checks that the terms a replica promises strictly increase while its volume is intact.
 //!
-//! Here: the last promise of each copy whose volume is whole.
-//! Never here: who won the term (`one_writer`).
-//! Modelled on: ZAB's `acceptedEpoch`; QJM's last promised epoch; a vote of Raft.
+//! See ZAB's `acceptedEpoch`, QJM's last promised epoch and Raft's vote.
 
 use crate::collections::OrdMap;
+use crate::engine::encoded_event::Stamped;
 use crate::engine::id::{EventId, ProcessId};
-use crate::engine::note::Stamped;
-use crate::history::{Fact, ResourceName, Term, kind};
+use crate::history::{HistoryEvent, ResourceName, Term, kind};
 use crate::oracle::{Checker, Findings, Property};
 
-/// See the file's first line.
 pub const PROPERTY: Property = Property {
     name: "log/promises-once",
     meaning: "each term that a replica promises is higher than the last one it promised",
     source: "ZAB's acceptedEpoch; QJM's last promised epoch; Raft's votedFor",
 };
 
-/// Bounded by the copies.
+/// The last promise of each replica.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Promises {
     last: OrdMap<(ProcessId, ResourceName), (Term, EventId)>,
@@ -26,21 +23,22 @@ pub(crate) struct Promises {
 impl Checker for Promises {
     const HEARS: &[u16] = &[kind::PROMISED, kind::STARTED];
 
-    fn observe(&mut self, entry: &Stamped, fact: &Fact, findings: &mut Findings) {
-        if *fact == (Fact::Started { intact: false }) {
-            self.last.retain(|(copy, _), _| *copy != entry.by); // a disk took them along
+    fn observe(&mut self, entry: &Stamped, decoded: &HistoryEvent, findings: &mut Findings) {
+        if *decoded == (HistoryEvent::Started { intact: false }) {
+            // Its promises were lost with the disk.
+            self.last.retain(|(replica, _), _| *replica != entry.by);
         }
-        let Fact::Promised { resource, term } = *fact else { return };
+        let HistoryEvent::Promised { resource, term } = *decoded else { return };
         let before = self.last.insert((entry.by, resource), (term, entry.event));
         if let Some((last, event)) = before.filter(|(last, _)| term <= *last) {
-            let who = findings.process(entry.by);
+            let process = findings.process(entry.by);
             let claim = format!(
-                "{who} promised {} of {} although it had already promised {}",
+                "{process} promised {} of {} although it had already promised {}",
                 findings.term(resource, term),
                 findings.resource(resource),
                 findings.term(resource, last)
             );
-            findings.against(&PROPERTY, entry, event, claim);
+            findings.report_conflict(&PROPERTY, entry, event, claim);
         }
     }
 }
@@ -48,20 +46,20 @@ impl Checker for Promises {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::oracle::judge;
+    use crate::oracle::run_checker;
 
-    fn promises(by: u32, term: u64) -> (ProcessId, Fact) {
-        let fact = Fact::Promised { resource: ResourceName(0), term: Term(term) };
-        (ProcessId(by), fact)
+    fn promises(by: u32, term: u64) -> (ProcessId, HistoryEvent) {
+        let decoded = HistoryEvent::Promised { resource: ResourceName(0), term: Term(term) };
+        (ProcessId(by), decoded)
     }
 
     #[test]
-    fn catches_a_term_promised_twice_and_spares_a_copy_that_lost_its_disk() {
-        let started = |intact| (ProcessId(1), Fact::Started { intact });
-        let spared = [promises(1, 4), promises(2, 4), started(false), promises(1, 4)];
-        assert_eq!(judge(Promises::default(), &spared), (vec![], vec![]));
+    fn catches_repeated_promise_and_ignores_disk_loss() {
+        let started = |intact| (ProcessId(1), HistoryEvent::Started { intact });
+        let valid = [promises(1, 4), promises(2, 4), started(false), promises(1, 4)];
+        assert_eq!(run_checker(Promises::default(), &valid), (vec![], vec![]));
         let twice = [promises(1, 4), started(true), promises(1, 4)];
-        let (found, _) = judge(Promises::default(), &twice);
+        let (found, _) = run_checker(Promises::default(), &twice);
         assert_eq!(found[0].evidence, [EventId(1), EventId(3)]);
     }
 }

@@ -1,8 +1,5 @@
-//! Process: what must hold of the lives of daemons.
-//!
-//! Here: one property per file.
-//! Never here: clients; services (`service/returns`).
-//! Modelled on: ZOOKEEPER-1653 and others: servers that cannot start again.
+//! Properties of daemon lifecycles, prompted by bugs such as ZOOKEEPER-1653, in which a server
+//! cannot restart.
 
 pub mod patient;
 pub mod rejoins;

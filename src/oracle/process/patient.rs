@@ -1,46 +1,44 @@
-//! Patient: nobody is given up for a silence that was not listened to.
+//! Checks that a process declares a peer dead only after monitoring it for the full timeout, by its
+//! own (possibly drifting) clock.
 //!
-//! Here: since when each process hears signs of life, by its own clock, which may drift.
-//! Never here: whether any came; how soon the silent are given up.
-//! Modelled on: leases after a server's recovery (Gray and Cheriton 1989); HDFS-2812, IMPALA-13159.
+//! See leases after server recovery (Gray and Cheriton 1989), HDFS-2812 and IMPALA-13159.
 
 use crate::collections::OrdMap;
+use crate::engine::encoded_event::Stamped;
 use crate::engine::id::{EventId, ProcessId};
-use crate::engine::note::Stamped;
 use crate::engine::time::{Monotonic, SimDuration};
-use crate::history::{Fact, kind};
+use crate::history::{HistoryEvent, kind};
 use crate::oracle::{Checker, Findings, Property};
 
-/// See the file's first line.
 pub const PROPERTY: Property = Property {
     name: "process/patient",
     meaning: "a process declares a peer dead only after monitoring it for the full timeout",
     source: "HDFS-2812, IMPALA-13159",
 };
 
-/// When each last began to listen, in this life of it.
+/// When each process last started monitoring in its current incarnation.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Patient(OrdMap<ProcessId, (Monotonic, EventId)>);
+pub(crate) struct FullTimeout(OrdMap<ProcessId, (Monotonic, EventId)>);
 
-impl Checker for Patient {
+impl Checker for FullTimeout {
     const HEARS: &[u16] = &[kind::LISTENING, kind::GAVE_UP, kind::DIED];
 
-    fn observe(&mut self, entry: &Stamped, fact: &Fact, findings: &mut Findings) {
-        if let Fact::Listening { clock } = *fact {
+    fn observe(&mut self, entry: &Stamped, decoded: &HistoryEvent, findings: &mut Findings) {
+        if let HistoryEvent::Listening { clock } = *decoded {
             self.0.insert(entry.by, (clock, entry.event));
-        } else if let Fact::Died { .. } = fact {
+        } else if let HistoryEvent::Died { .. } = decoded {
             self.0.remove(&entry.by);
-        } else if let Fact::GaveUp { clock, patience } = *fact
+        } else if let HistoryEvent::GaveUp { clock, patience } = *decoded
             && let Some((since, began)) = self.0.get(&entry.by)
             && clock.since(*since) < patience
         {
-            let listened = SimDuration::from_millis(clock.since(*since).as_millis());
+            let monitored = SimDuration::from_millis(clock.since(*since).as_millis());
             let claim = format!(
-                "{} declared a peer dead after monitoring it for only {listened} s (the timeout \
+                "{} declared a peer dead after monitoring it for only {monitored} s (the timeout \
                  is {patience} s)",
                 findings.process(entry.by)
             );
-            findings.against(&PROPERTY, entry, *began, claim);
+            findings.report_conflict(&PROPERTY, entry, *began, claim);
         }
     }
 }
@@ -48,19 +46,19 @@ impl Checker for Patient {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::oracle::judge;
+    use crate::oracle::run_checker;
 
     #[test]
-    fn catches_who_has_just_begun_to_listen_and_spares_who_has_waited() {
+    fn catches_premature_timeout_and_ignores_full_wait() {
         let at = |secs| Monotonic::default() + SimDuration::from_secs(secs);
         let patience = SimDuration::from_secs(60);
-        let listens = |by, secs| (ProcessId(by), Fact::Listening { clock: at(secs) });
-        let gives_up = |secs| (ProcessId(1), Fact::GaveUp { clock: at(secs), patience });
-        let found = |facts: &[_]| judge(Patient::default(), facts).0;
-        let hasty = found(&[listens(1, 0), listens(1, 100), gives_up(159)]);
-        assert_eq!(hasty[0].evidence, [EventId(2), EventId(3)]);
+        let listens = |by, secs| (ProcessId(by), HistoryEvent::Listening { clock: at(secs) });
+        let gives_up = |secs| (ProcessId(1), HistoryEvent::GaveUp { clock: at(secs), patience });
+        let found = |events: &[_]| run_checker(FullTimeout::default(), events).0;
+        let premature = found(&[listens(1, 0), listens(1, 100), gives_up(159)]);
+        assert_eq!(premature[0].evidence, [EventId(2), EventId(3)]);
         assert_eq!(found(&[listens(1, 100), listens(2, 150), gives_up(160)]), []);
-        let dies = (ProcessId(1), Fact::Died { by_itself: false });
+        let dies = (ProcessId(1), HistoryEvent::Died { by_itself: false });
         assert_eq!(found(&[listens(1, 100), dies, gives_up(110)]), []);
     }
 }

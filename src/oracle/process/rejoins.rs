@@ -1,60 +1,62 @@
-//! Rejoins: who took part in something and lives takes part again after the last heal.
+//! Checks that every live member rejoins its group after all faults heal.
 //!
-//! Here: which living members hold no role, and when that has lasted too long.
-//! Never here: members that ended themselves; a resource that nobody leads, which has nothing to
-//! rejoin (`role/led-again`).
-//! Modelled on: ZOOKEEPER-1732, ZOOKEEPER-2164: a server outside a healthy ensemble.
+//! In ZOOKEEPER-1732 and ZOOKEEPER-2164, a server stayed outside a healthy ensemble. Groups without
+//! a leader are covered by `role/led-again`.
 
+use crate::engine::encoded_event::Stamped;
 use crate::engine::id::ProcessId;
-use crate::engine::note::Stamped;
 use crate::engine::time::SimTime;
-use crate::history::{Fact, ResourceName};
-use crate::oracle::members::{GRACE, HEARD, Member, Members};
-use crate::oracle::{Checker, Findings, Overdue, Property};
+use crate::history::{HistoryEvent, ResourceName};
+use crate::oracle::members::{EVENT_KINDS, GRACE, Member, Members};
+use crate::oracle::{Checker, Deadline, Findings, Property};
 
-/// See the file's first line.
 pub const PROPERTY: Property = Property {
     name: "process/rejoins",
     meaning: "every running member of a group that has a leader rejoins after all faults heal",
     source: "ZOOKEEPER-1732, ZOOKEEPER-2164",
 };
 
-/// Who takes part in what.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Rejoins(Members);
 
 impl Rejoins {
-    /// Living members without a role of what somebody leads.
-    fn out(&self) -> impl Iterator<Item = (ResourceName, ProcessId, Overdue)> {
-        let led = self.0.of.iter().filter(|(_, members)| members.values().any(Member::leads));
+    /// Returns the rejoin deadline of each member of a group that has a leader.
+    fn deadlines(&self) -> impl Iterator<Item = (ResourceName, ProcessId, Deadline)> {
+        let led = self
+            .0
+            .by_resource
+            .iter()
+            .filter(|(_, members)| members.values().any(Member::is_leader));
         led.flat_map(|(resource, members)| {
             members.iter().map(|(process, member)| {
-                let overdue = Overdue { healed: self.0.healed, since: member.out, grace: GRACE };
-                (*resource, *process, overdue)
+                let deadline =
+                    Deadline { healed: self.0.healed, since: member.roleless_since, grace: GRACE };
+                (*resource, *process, deadline)
             })
         })
     }
 }
 
 impl Checker for Rejoins {
-    const HEARS: &[u16] = HEARD;
+    const HEARS: &[u16] = EVENT_KINDS;
 
-    fn observe(&mut self, entry: &Stamped, fact: &Fact, _findings: &mut Findings) {
-        self.0.observe(entry, fact);
+    fn observe(&mut self, entry: &Stamped, decoded: &HistoryEvent, _findings: &mut Findings) {
+        self.0.observe(entry, decoded);
     }
 
     fn awaits(&self, now: SimTime) -> Option<&'static Property> {
-        self.out().any(|(.., overdue)| overdue.is_awaited(now)).then_some(&PROPERTY)
+        self.deadlines().any(|(.., deadline)| deadline.is_pending(now)).then_some(&PROPERTY)
     }
 
     fn finish(&mut self, end: SimTime, findings: &mut Findings) {
-        let out = self
-            .out()
-            .filter_map(|(resource, process, overdue)| Some((resource, process, overdue.at(end)?)));
-        for (resource, process, (due, event)) in out {
-            let (who, what) = (findings.process(process), findings.resource(resource));
-            let claim = format!("{who} had not rejoined {what} {GRACE} s after all faults healed");
-            findings.late(&PROPERTY, due, event, claim);
+        let missed = self.deadlines().filter_map(|(resource, process, deadline)| {
+            Some((resource, process, deadline.missed_by(end)?))
+        });
+        for (resource, process, (due, event)) in missed {
+            let (name, group) = (findings.process(process), findings.resource(resource));
+            let claim =
+                format!("{name} had not rejoined {group} {GRACE} s after all faults healed");
+            findings.report_overdue(&PROPERTY, due, event, claim);
         }
     }
 }
@@ -64,45 +66,47 @@ mod tests {
     use super::*;
     use crate::engine::id::EventId;
     use crate::history::{Role, Term};
-    use crate::oracle::members::after_the_grace;
+    use crate::oracle::members::violations_after_grace;
     use crate::oracle::{Gap, Names, Oracle};
 
     const ZK1: ProcessId = ProcessId(1);
     const ZK2: ProcessId = ProcessId(2);
 
-    fn after_a_while(facts: &[(ProcessId, Fact)]) -> usize {
-        after_the_grace(Rejoins::default(), facts)
+    fn violation_count(events: &[(ProcessId, HistoryEvent)]) -> usize {
+        violations_after_grace(Rejoins::default(), events)
     }
 
     #[test]
-    fn a_run_that_ends_within_the_grace_says_so() {
+    fn inconclusive_if_run_ends_within_grace_period() {
         let (resource, term) = (ResourceName(0), Term(1));
         let mut oracle = Oracle::new(Names::default());
-        for (by, fact) in [
-            (ZK1, Fact::RoleClaimed { resource, role: Role::Leader, term }),
-            (ZK2, Fact::RoleClaimed { resource, role: Role::Follower, term }),
-            (ZK2, Fact::RoleLost { resource, role: Role::Follower, term }),
-            (ProcessId::NOBODY, Fact::Healed),
+        for (by, decoded) in [
+            (ZK1, HistoryEvent::RoleClaimed { resource, role: Role::Leader, term }),
+            (ZK2, HistoryEvent::RoleClaimed { resource, role: Role::Follower, term }),
+            (ZK2, HistoryEvent::RoleLost { resource, role: Role::Follower, term }),
+            (ProcessId::NONE, HistoryEvent::Healed),
         ] {
             let (at, event) = (SimTime::START + GRACE, EventId(1));
-            oracle.observe(&Stamped { at, by, event, note: fact.into() }, &fact);
+            oracle.observe(&Stamped { at, by, event, note: decoded.into() }, &decoded);
         }
         assert_eq!(oracle.clone().finish(SimTime::START), (vec![], vec![]), "it was in the audit");
         let (found, gaps) = oracle.finish(SimTime::START + GRACE.scaled(3, 2));
         assert_eq!(found, []);
-        assert!(matches!(&gaps[..], [Gap::Unseen { what }] if what.starts_with(PROPERTY.name)));
+        assert!(
+            matches!(&gaps[..], [Gap::Unseen { what: group }] if group.starts_with(PROPERTY.name))
+        );
     }
 
     #[test]
-    fn catches_a_member_that_stays_out_and_spares_the_dead_and_the_leaderless() {
+    fn catches_excluded_member_and_ignores_dead_or_leaderless() {
         let resource = ResourceName(0);
-        let claims = |by, role| (by, Fact::RoleClaimed { resource, role, term: Term(1) });
-        let loses = |by, role| (by, Fact::RoleLost { resource, role, term: Term(1) });
+        let claims = |by, role| (by, HistoryEvent::RoleClaimed { resource, role, term: Term(1) });
+        let loses = |by, role| (by, HistoryEvent::RoleLost { resource, role, term: Term(1) });
         let both = [claims(ZK1, Role::Leader), claims(ZK2, Role::Follower)];
-        let out = [&both[..], &[loses(ZK2, Role::Follower)]].concat();
-        assert_eq!((after_a_while(&both), after_a_while(&out)), (0, 1));
-        let dead = [&out[..], &[(ZK2, Fact::Died { by_itself: true })]].concat();
-        let leaderless = [&out[..], &[loses(ZK1, Role::Leader)]].concat();
-        assert_eq!((after_a_while(&dead), after_a_while(&leaderless)), (0, 0));
+        let excluded = [&both[..], &[loses(ZK2, Role::Follower)]].concat();
+        assert_eq!((violation_count(&both), violation_count(&excluded)), (0, 1));
+        let dead = [&excluded[..], &[(ZK2, HistoryEvent::Died { by_itself: true })]].concat();
+        let leaderless = [&excluded[..], &[loses(ZK1, Role::Leader)]].concat();
+        assert_eq!((violation_count(&dead), violation_count(&leaderless)), (0, 0));
     }
 }

@@ -1,42 +1,41 @@
-//! Calm: some time after the last heal, roles stay where they are.
+//! Checks that leadership stops changing some time after all faults heal.
 //!
-//! Here: how often the active or leading role of a resource was taken since.
-//! Never here: the failovers that faults cause.
-//! Modelled on: HDFS-3906, HADOOP-9220: clusters that fail over for ever.
+//! In HDFS-3906 and HADOOP-9220, clusters failed over indefinitely.
 
 use crate::collections::OrdMap;
+use crate::engine::encoded_event::Stamped;
 use crate::engine::id::EventId;
-use crate::engine::note::Stamped;
 use crate::engine::time::{SimDuration, SimTime};
-use crate::history::{Fact, ResourceName, Role, kind};
+use crate::history::{HistoryEvent, ResourceName, Role, kind};
 use crate::oracle::{Checker, Findings, Property};
 
-/// See the file's first line.
 pub const PROPERTY: Property = Property {
     name: "role/calm",
     meaning: "from five minutes after all faults heal, leadership changes at most twice",
     source: "HDFS-3906, HADOOP-9220",
 };
 
-/// What a heal sets off is over by then.
+/// Time allowed for failovers caused by the heal itself.
 const SETTLING: SimDuration = SimDuration::from_secs(300);
 const CHANGES_MAX: u32 = 2;
 
-/// Changes since all has settled.
+/// Counts leadership changes after the settling period.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Calm {
+pub(crate) struct NoFlapping {
     healed: Option<SimTime>,
     changes: OrdMap<ResourceName, (u32, EventId)>,
 }
 
-impl Checker for Calm {
+impl Checker for NoFlapping {
     const HEARS: &[u16] = &[kind::HEALED, kind::ROLE_CLAIMED];
 
-    fn observe(&mut self, entry: &Stamped, fact: &Fact, findings: &mut Findings) {
-        if *fact == Fact::Healed {
+    fn observe(&mut self, entry: &Stamped, decoded: &HistoryEvent, findings: &mut Findings) {
+        if *decoded == HistoryEvent::Healed {
             self.healed = Some(entry.at);
         }
-        let Fact::RoleClaimed { resource, role: Role::Active | Role::Leader, .. } = *fact else {
+        let HistoryEvent::RoleClaimed { resource, role: Role::Active | Role::Leader, .. } =
+            *decoded
+        else {
             return;
         };
         if self.healed.is_none_or(|healed| entry.at <= healed + SETTLING) {
@@ -46,12 +45,12 @@ impl Checker for Calm {
         *changes += 1;
         let (changes, first) = (*changes, *first);
         if CHANGES_MAX < changes {
-            let what = findings.resource(resource);
+            let group = findings.resource(resource);
             let claim = format!(
-                "{what} changed its leader {changes} times more than {SETTLING} s after all \
+                "{group} changed its leader {changes} times more than {SETTLING} s after all \
                  faults healed"
             );
-            findings.against(&PROPERTY, entry, first, claim);
+            findings.report_conflict(&PROPERTY, entry, first, claim);
         }
     }
 }
@@ -61,17 +60,18 @@ mod tests {
     use super::*;
     use crate::engine::id::ProcessId;
     use crate::history::Term;
-    use crate::oracle::judge;
+    use crate::oracle::run_checker;
 
     #[test]
-    fn catches_a_cluster_that_fails_over_for_ever_and_spares_the_failover_of_a_heal() {
+    fn catches_flapping_and_ignores_failovers_while_settling() {
         let (resource, role) = (ResourceName(0), Role::Active);
-        let claim = |term| (ProcessId(1), Fact::RoleClaimed { resource, role, term: Term(term) });
+        let claim =
+            |term| (ProcessId(1), HistoryEvent::RoleClaimed { resource, role, term: Term(term) });
         let run = |seconds: usize, claims: u64| {
-            let mut facts = vec![(ProcessId::NOBODY, Fact::Healed)];
-            facts.extend(vec![(ProcessId(9), Fact::Started { intact: true }); seconds]);
-            facts.extend((0..claims).map(claim));
-            judge(Calm::default(), &facts).0
+            let mut events = vec![(ProcessId::NONE, HistoryEvent::Healed)];
+            events.extend(vec![(ProcessId(9), HistoryEvent::Started { intact: true }); seconds]);
+            events.extend((0..claims).map(claim));
+            run_checker(NoFlapping::default(), &events).0
         };
         assert_eq!(run(0, 9), []);
         assert_eq!(run(301, 2), []);

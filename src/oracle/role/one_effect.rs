@@ -1,26 +1,21 @@
-//! One effect: who tells a client that a write is safe holds the role that lets it.
+//! Checks that a process acknowledges no write after stepping down.
 //!
-//! Two may hold themselves active while they cannot hear of each other; but what a process does
-//! after it gave the role up must not take effect any more.
-//!
-//! Here: the holders of active and leading roles.
-//! Never here: what is acknowledged (`log/complete` compares that); stale reads.
-//! Modelled on: HDFS-2693; fencing tokens.
+//! Two partitioned nodes may both consider themselves active, which this property allows. See
+//! HDFS-2693 and fencing tokens.
 
 use crate::collections::OrdMap;
+use crate::engine::encoded_event::Stamped;
 use crate::engine::id::{EventId, ProcessId};
-use crate::engine::note::Stamped;
-use crate::history::{Fact, ResourceName, Role, kind};
+use crate::history::{HistoryEvent, ResourceName, Role, kind};
 use crate::oracle::{Checker, Findings, Property};
 
-/// See the file's first line.
 pub const PROPERTY: Property = Property {
     name: "role/one-effect",
     meaning: "only the active node or leader acknowledges writes to clients",
     source: "HDFS-2693; fencing tokens",
 };
 
-/// Who gave a role up, and when.
+/// The event at which each former leader stepped down.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct OneEffect {
     lost: OrdMap<(ResourceName, ProcessId), EventId>,
@@ -29,21 +24,26 @@ pub(crate) struct OneEffect {
 impl Checker for OneEffect {
     const HEARS: &[u16] = &[kind::ACKNOWLEDGED, kind::ROLE_CLAIMED, kind::ROLE_LOST];
 
-    fn observe(&mut self, entry: &Stamped, fact: &Fact, findings: &mut Findings) {
-        if let Fact::RoleClaimed { resource, role: Role::Active | Role::Leader, .. } = *fact {
+    fn observe(&mut self, entry: &Stamped, decoded: &HistoryEvent, findings: &mut Findings) {
+        if let HistoryEvent::RoleClaimed { resource, role: Role::Active | Role::Leader, .. } =
+            *decoded
+        {
             self.lost.remove(&(resource, entry.by));
-        } else if let Fact::RoleLost { resource, role: Role::Active | Role::Leader, .. } = *fact {
+        } else if let HistoryEvent::RoleLost {
+            resource, role: Role::Active | Role::Leader, ..
+        } = *decoded
+        {
             self.lost.insert((resource, entry.by), entry.event);
-        } else if let Fact::Acknowledged { resource, position, .. } = *fact
+        } else if let HistoryEvent::Acknowledged { resource, position, .. } = *decoded
             && let Some(event) = self.lost.get(&(resource, entry.by)).copied()
         {
-            let who = findings.process(entry.by);
+            let process = findings.process(entry.by);
             let claim = format!(
-                "{who} acknowledged {} of {} after stepping down",
+                "{process} acknowledged {} of {} after stepping down",
                 findings.position(resource, position),
                 findings.resource(resource)
             );
-            findings.against(&PROPERTY, entry, event, claim);
+            findings.report_conflict(&PROPERTY, entry, event, claim);
         }
     }
 }
@@ -52,21 +52,21 @@ impl Checker for OneEffect {
 mod tests {
     use super::*;
     use crate::history::{ContentHash, Position, Term};
-    use crate::oracle::judge;
+    use crate::oracle::run_checker;
 
     const NS: ResourceName = ResourceName(0);
     const NN1: ProcessId = ProcessId(1);
 
     #[test]
-    fn catches_an_answer_after_the_role_and_spares_one_in_it() {
+    fn catches_ack_after_step_down_and_ignores_ack_while_active() {
         let (role, term) = (Role::Active, Term(1));
-        let claimed = (NN1, Fact::RoleClaimed { resource: NS, role, term });
-        let lost = (NN1, Fact::RoleLost { resource: NS, role, term });
+        let claimed = (NN1, HistoryEvent::RoleClaimed { resource: NS, role, term });
+        let lost = (NN1, HistoryEvent::RoleLost { resource: NS, role, term });
         let (position, content) = (Position(7), ContentHash(1));
-        let acked = (NN1, Fact::Acknowledged { resource: NS, term, position, content });
-        let spared = [claimed, acked, lost, claimed, acked];
-        assert_eq!(judge(OneEffect::default(), &spared), (vec![], vec![]));
-        let (found, _) = judge(OneEffect::default(), &[claimed, lost, acked]);
+        let acked = (NN1, HistoryEvent::Acknowledged { resource: NS, term, position, content });
+        let valid = [claimed, acked, lost, claimed, acked];
+        assert_eq!(run_checker(OneEffect::default(), &valid), (vec![], vec![]));
+        let (found, _) = run_checker(OneEffect::default(), &[claimed, lost, acked]);
         assert_eq!(found[0].evidence, [EventId(2), EventId(3)]);
     }
 }

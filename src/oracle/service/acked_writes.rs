@@ -1,17 +1,15 @@
-//! Acknowledged writes: a write that its client heard acknowledged is found by the audit.
+//! Checks that the audit finds every acknowledged write, like Jepsen's set checker.
 //!
-//! Here: audits that did not find one; a later audit that does clears it.
-//! Never here: writes of unknown outcome; how much is lost (that is `measure::loss`).
-//! Modelled on: Jepsen's set checker.
+//! A later audit that finds the write clears an earlier miss. Writes with an unknown outcome are
+//! ignored. `measure::loss` quantifies the loss.
 
 use crate::collections::OrdMap;
+use crate::engine::encoded_event::Stamped;
 use crate::engine::id::EventId;
-use crate::engine::note::Stamped;
 use crate::engine::time::SimTime;
-use crate::history::{Fact, OpId, Outcome, ServiceName, SharedLog, kind};
+use crate::history::{HistoryEvent, OpId, Outcome, ServiceName, SharedLog, kind};
 use crate::oracle::{Checker, Evidence, Findings, Property};
 
-/// See the file's first line.
 pub const PROPERTY: Property = Property {
     name: "audit/acked-writes-survive",
     meaning: "every acknowledged write can be read back at the end of the run",
@@ -29,15 +27,15 @@ pub(crate) struct AckedWrites {
 impl Checker for AckedWrites {
     const HEARS: &[u16] = &[kind::INVOKED, kind::ENDED, kind::AUDITED];
 
-    fn observe(&mut self, entry: &Stamped, fact: &Fact, _findings: &mut Findings) {
-        if let Fact::Invoked { service, op, write: true, .. } = *fact {
+    fn observe(&mut self, entry: &Stamped, decoded: &HistoryEvent, _findings: &mut Findings) {
+        if let HistoryEvent::Invoked { service, op, write: true, .. } = *decoded {
             self.writing.insert(op, service);
-        } else if let Fact::Ended { op, outcome, .. } = *fact {
+        } else if let HistoryEvent::Ended { op, outcome, .. } = *decoded {
             let wrote = self.writing.remove(&op).is_some();
             if wrote && outcome == Outcome::Served {
                 self.acknowledged.push((op, entry.event));
             }
-        } else if let Fact::Audited { service, op, present } = *fact {
+        } else if let HistoryEvent::Audited { service, op, present } = *decoded {
             if present {
                 self.missing.remove(&(service, op));
             } else {
@@ -62,7 +60,7 @@ impl Checker for AckedWrites {
             let service = findings.names.service(service);
             let writes = if count == 1 { "write" } else { "writes" };
             let claim = format!("{service} lost {count} acknowledged {writes}");
-            findings.violated(at, PROPERTY.name, Evidence { claim, events });
+            findings.report(at, PROPERTY.name, Evidence { claim, events });
         }
     }
 }
@@ -72,28 +70,29 @@ mod tests {
     use super::*;
     use crate::engine::id::ProcessId;
     use crate::history::ContentHash;
-    use crate::oracle::judge;
+    use crate::oracle::run_checker;
 
     const SERVICE: ServiceName = ServiceName(0);
 
-    fn wrote(op: u64, outcome: Outcome) -> [(ProcessId, Fact); 2] {
+    fn wrote(op: u64, outcome: Outcome) -> [(ProcessId, HistoryEvent); 2] {
         let (op, content) = (OpId(op), ContentHash(op));
-        let invoked = Fact::Invoked { service: SERVICE, op, write: true, bytes: 1, content };
-        let ended = Fact::Ended { service: SERVICE, op, outcome };
+        let invoked =
+            HistoryEvent::Invoked { service: SERVICE, op, write: true, bytes: 1, content };
+        let ended = HistoryEvent::Ended { service: SERVICE, op, outcome };
         [(ProcessId(1), invoked), (ProcessId(1), ended)]
     }
 
-    fn audited(op: u64, present: bool) -> (ProcessId, Fact) {
-        (ProcessId(2), Fact::Audited { service: SERVICE, op: OpId(op), present })
+    fn audited(op: u64, present: bool) -> (ProcessId, HistoryEvent) {
+        (ProcessId(2), HistoryEvent::Audited { service: SERVICE, op: OpId(op), present })
     }
 
     #[test]
-    fn catches_a_lost_write_and_spares_the_unknown_and_the_found_again() {
-        let mut facts = [wrote(1, Outcome::Served), wrote(2, Outcome::Unknown)].concat();
-        facts.extend([audited(1, false), audited(2, false), audited(1, true)]);
-        assert_eq!(judge(AckedWrites::default(), &facts), (vec![], vec![]));
-        facts.truncate(6);
-        let (found, _) = judge(AckedWrites::default(), &facts);
+    fn catches_lost_write_and_ignores_unknown_or_recovered_write() {
+        let mut events = [wrote(1, Outcome::Served), wrote(2, Outcome::Unknown)].concat();
+        events.extend([audited(1, false), audited(2, false), audited(1, true)]);
+        assert_eq!(run_checker(AckedWrites::default(), &events), (vec![], vec![]));
+        events.truncate(6);
+        let (found, _) = run_checker(AckedWrites::default(), &events);
         assert_eq!(found.len(), 1);
         assert_eq!(found[0].evidence, [EventId(2), EventId(5)]);
     }

@@ -1,8 +1,4 @@
-//! Service: what clients may rely on, as they themselves saw it.
-//!
-//! Here: one property per file.
-//! Never here: what servers say of themselves.
-//! Modelled on: Jepsen's checkers.
+//! Properties that clients can observe, in the style of Jepsen's checkers.
 
 pub mod acked_writes;
 pub mod linearizable;

@@ -1,16 +1,12 @@
-//! Once: a request that must not be repeated stands at one place of the log.
-//!
-//! Here: which requests were carried out where; compared when the run is over.
-//! Never here: requests that may be repeated.
-//! Modelled on: Hadoop's `@AtMostOnce` and its retry cache.
+//! Checks that a non-idempotent request is executed at only one log position. See Hadoop's
+//! `@AtMostOnce` and its retry cache.
 
+use crate::engine::encoded_event::Stamped;
 use crate::engine::id::{EventId, ProcessId};
-use crate::engine::note::Stamped;
 use crate::engine::time::SimTime;
-use crate::history::{Fact, Position, ResourceName, SharedLog, kind};
+use crate::history::{HistoryEvent, Position, ResourceName, SharedLog, kind};
 use crate::oracle::{Checker, Evidence, Findings, Property};
 
-/// See the file's first line.
 pub const PROPERTY: Property = Property {
     name: "service/once",
     meaning: "a non-idempotent request is executed at most once",
@@ -28,45 +24,47 @@ struct Executed {
     by: ProcessId,
 }
 
-/// All that were executed.
+/// Collects all executions and compares them at the end of the run.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Once {
+pub(crate) struct AtMostOnce {
     executed: SharedLog<Executed>,
 }
 
-impl Checker for Once {
+impl Checker for AtMostOnce {
     const HEARS: &[u16] = &[kind::EXECUTED];
 
-    fn observe(&mut self, entry: &Stamped, fact: &Fact, _findings: &mut Findings) {
-        let Fact::Executed { resource, position, client, request } = *fact else { return };
+    fn observe(&mut self, entry: &Stamped, decoded: &HistoryEvent, _findings: &mut Findings) {
+        let HistoryEvent::Executed { resource, position, client, request } = *decoded else {
+            return;
+        };
         let (event, at, by) = (entry.event, entry.at, entry.by);
         self.executed.push(Executed { resource, client, request, position, event, at, by });
     }
 
     fn finish(&mut self, _end: SimTime, findings: &mut Findings) {
         let mut all: Vec<Executed> = self.executed.iter().copied().collect();
-        all.sort_unstable(); // a replica's replay lies beside the original
+        all.sort_unstable(); // Makes executions of the same request adjacent.
         for pair in all.windows(2) {
-            let [one, other] = [pair[0], pair[1]];
-            let same = (one.resource, one.client, one.request);
-            if same == (other.resource, other.client, other.request)
-                && one.position != other.position
+            let [first, second] = [pair[0], pair[1]];
+            let key = (first.resource, first.client, first.request);
+            if key == (second.resource, second.client, second.request)
+                && first.position != second.position
             {
-                let client = match one.client {
+                let client = match first.client {
                     0 => String::new(),
                     id => format!(" of client {id:#x}"),
                 };
                 let claim = format!(
                     "request {}{client} was executed twice in {}: by {} at {} and by {} at {}",
-                    one.request,
-                    findings.resource(one.resource),
-                    findings.process(one.by),
-                    findings.position(one.resource, one.position),
-                    findings.process(other.by),
-                    findings.position(one.resource, other.position)
+                    first.request,
+                    findings.resource(first.resource),
+                    findings.process(first.by),
+                    findings.position(first.resource, first.position),
+                    findings.process(second.by),
+                    findings.position(first.resource, second.position)
                 );
-                let events = vec![one.event, other.event];
-                findings.violated(other.at, PROPERTY.name, Evidence { claim, events });
+                let events = vec![first.event, second.event];
+                findings.report(second.at, PROPERTY.name, Evidence { claim, events });
             }
         }
     }
@@ -76,18 +74,19 @@ impl Checker for Once {
 mod tests {
     use super::*;
     use crate::engine::id::ProcessId;
-    use crate::oracle::judge;
+    use crate::oracle::run_checker;
 
-    fn executed(by: u32, position: u64, request: u64) -> (ProcessId, Fact) {
+    fn executed(by: u32, position: u64, request: u64) -> (ProcessId, HistoryEvent) {
         let (resource, position) = (ResourceName(0), Position(position));
-        (ProcessId(by), Fact::Executed { resource, position, client: 5, request })
+        (ProcessId(by), HistoryEvent::Executed { resource, position, client: 5, request })
     }
 
     #[test]
-    fn catches_a_repeated_request_and_spares_its_replay() {
-        let spared = [executed(1, 7, 1), executed(1, 8, 2), executed(2, 7, 1)];
-        assert_eq!(judge(Once::default(), &spared), (vec![], vec![]));
-        let (found, _) = judge(Once::default(), &[executed(1, 7, 1), executed(2, 9, 1)]);
+    fn catches_duplicate_execution_and_ignores_replay() {
+        let valid = [executed(1, 7, 1), executed(1, 8, 2), executed(2, 7, 1)];
+        assert_eq!(run_checker(AtMostOnce::default(), &valid), (vec![], vec![]));
+        let (found, _) =
+            run_checker(AtMostOnce::default(), &[executed(1, 7, 1), executed(2, 9, 1)]);
         assert_eq!(found[0].evidence, [EventId(1), EventId(2)]);
     }
 }

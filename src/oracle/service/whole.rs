@@ -1,29 +1,24 @@
-//! Whole: what an operation makes together is there together, or not at all.
-//!
-//! Here: parts that an audit has found without the others.
-//! Never here: whether the operation was acknowledged (`acked_writes`).
-//! Modelled on: atomicity, the A of ACID; Hive's table and its notification in one transaction.
+//! Checks atomicity (as in ACID): the audit finds all parts of an operation or none. For example,
+//! Hive writes a table and its notification in one transaction.
 
-use crate::engine::note::Stamped;
-use crate::history::{Fact, kind};
+use crate::engine::encoded_event::Stamped;
+use crate::history::{HistoryEvent, kind};
 use crate::oracle::{Checker, Evidence, Findings, Property};
 
-/// See the file's first line.
 pub const PROPERTY: Property = Property {
     name: "service/whole",
     meaning: "an operation is atomic: either all of its parts are present or none is",
     source: "ACID, atomicity",
 };
 
-/// Nothing to remember: an audit looks when all is over.
 #[derive(Clone, Copy, Debug, Default)]
-pub(crate) struct Whole;
+pub(crate) struct Atomicity;
 
-impl Checker for Whole {
+impl Checker for Atomicity {
     const HEARS: &[u16] = &[kind::FOUND];
 
-    fn observe(&mut self, entry: &Stamped, fact: &Fact, findings: &mut Findings) {
-        let Fact::Found { service, op, parts, of } = *fact else { return };
+    fn observe(&mut self, entry: &Stamped, decoded: &HistoryEvent, findings: &mut Findings) {
+        let HistoryEvent::Found { service, op, parts, of } = *decoded else { return };
         if parts != 0 && parts < of {
             let service = findings.names.service(service);
             let claim = format!(
@@ -31,7 +26,7 @@ impl Checker for Whole {
                 op.0
             );
             let events = vec![entry.event];
-            findings.violated(entry.at, PROPERTY.name, Evidence { claim, events });
+            findings.report(entry.at, PROPERTY.name, Evidence { claim, events });
         }
     }
 }
@@ -41,16 +36,16 @@ mod tests {
     use super::*;
     use crate::engine::id::{EventId, ProcessId};
     use crate::history::{OpId, ServiceName};
-    use crate::oracle::judge;
+    use crate::oracle::run_checker;
 
     #[test]
-    fn catches_a_half_and_spares_what_is_whole_or_absent() {
+    fn catches_partial_write_and_ignores_complete_or_absent() {
         let found = |parts| {
             let (service, op) = (ServiceName(0), OpId(7));
-            (ProcessId(1), Fact::Found { service, op, parts, of: 2 })
+            (ProcessId(1), HistoryEvent::Found { service, op, parts, of: 2 })
         };
-        assert_eq!(judge(Whole, &[found(0), found(2)]), (vec![], vec![]));
-        let (violations, _) = judge(Whole, &[found(2), found(1)]);
+        assert_eq!(run_checker(Atomicity, &[found(0), found(2)]), (vec![], vec![]));
+        let (violations, _) = run_checker(Atomicity, &[found(2), found(1)]);
         assert_eq!(violations[0].evidence, [EventId(2)]);
     }
 }

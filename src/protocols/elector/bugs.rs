@@ -1,14 +1,9 @@
-//! Bugs: what failover controllers and operators once got wrong, each as the rules that bring it
-//! back.
-//!
-//! Here: names and rules.
-//! Never here: who plants one.
-//! Modelled on: Hadoop's HDFS-3042 branch of 2012, and issues since.
+//! Historic ZKFC and haadmin bugs, from Hadoop's HDFS-3042 branch (2012) and later issues.
 
 use super::rules::Rules;
 use crate::protocols::{Bug, Difficulty};
 
-/// Those that are one changed rule, or two that were changed together.
+/// The bugs that can be injected. Each changes one rule, or two that were fixed together.
 pub const BUGS: [Bug<Rules>; 6] = [
     Bug {
         name: "HADOOP-8212",

@@ -1,19 +1,18 @@
-//! Controller: what a failover controller decides from its node's health and state.
+//! Decides whether a failover controller takes part in the election, from its node's health and
+//! state.
 //!
-//! Here: electability, the state check of each round, the delay after ceding.
-//! Never here: the election, calls, locks, clocks (readings come as arguments).
-//! Modelled on: `ZKFailoverController.java`: `recheckElectability`, `verifyChangedServiceState`,
-//! `doCedeActive`. The caller holds the elector's lock and the controller's.
+//! Follows `recheckElectability`, `verifyChangedServiceState` and `doCedeActive` in
+//! `ZKFailoverController.java`. The caller holds both the elector's lock and the controller's.
 
 use super::health::{Health, ServiceState};
 use super::rules::Rules;
 use crate::engine::time::{Monotonic, SimDuration};
 use crate::mutation;
 
-/// A node whose state was wrong twice stays out of the election for so long.
+/// How long a node stays out of the election after two consecutive state mismatches.
 pub const DELAY_AFTER_MISMATCH: SimDuration = SimDuration::from_millis(1_000);
 
-/// What `recheckElectability` calls for.
+/// The action that `recheckElectability` chooses.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Recheck {
     /// `joinElection`.
@@ -23,18 +22,18 @@ pub enum Recheck {
         /// Whether the next active has to fence this node.
         need_fence: bool,
     },
-    /// Not before the delay ends: look again then.
+    /// Check again after this delay.
     Later(SimDuration),
     /// An observer takes no part.
     Nothing,
 }
 
-/// What `verifyChangedServiceState` calls for.
+/// The action that `verifyChangedServiceState` chooses.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Verdict {
     /// As expected, or the first mismatch.
     Nothing,
-    /// Expected nothing, but it had quit for a mismatch: `recheckElectability`.
+    /// The controller previously quit because of a mismatch: call `recheckElectability`.
     Recheck,
     /// The node became an observer: quit, fencing necessary.
     QuitAsObserver,
@@ -42,7 +41,7 @@ pub enum Verdict {
     QuitAsChanged,
 }
 
-/// The controller's own fields.
+/// The state of a failover controller.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Controller {
     last_health: Health,
@@ -61,13 +60,13 @@ impl Default for Controller {
             delay_joining_until: Monotonic::default(),
             mismatches: 0,
             quit_on_bad_state: false,
-            verifies_role: Rules::HONEST.verifies_role,
+            verifies_role: Rules::CORRECT.verifies_role,
         }
     }
 }
 
 impl Controller {
-    /// One that has heard nothing.
+    /// Creates a controller that has no health report yet.
     pub fn new(rules: &Rules) -> Controller {
         Controller { verifies_role: rules.verifies_role, ..Controller::default() }
     }
@@ -77,7 +76,7 @@ impl Controller {
         self.last_health
     }
 
-    /// What the controller holds its node for.
+    /// The state that the controller expects its node to be in.
     pub const fn service_state(&self) -> ServiceState {
         self.service_state
     }
@@ -123,7 +122,7 @@ impl Controller {
         }
     }
 
-    /// `verifyChangedServiceState`, after each round that heard a status.
+    /// `verifyChangedServiceState`, called after each health check that returned a status.
     pub fn verify(&mut self, reported: ServiceState, now: Monotonic) -> Verdict {
         if !self.verifies_role {
             return Verdict::Nothing;
@@ -132,7 +131,7 @@ impl Controller {
             return if self.quit_on_bad_state { Verdict::Recheck } else { Verdict::Nothing };
         }
         if reported == ServiceState::Observer {
-            // Upstream quits in every round; from the second on there is nothing to leave.
+            // Upstream quits on every check, but only the first quit has an effect.
             let is_known = std::mem::replace(&mut self.service_state, reported) == reported;
             return if is_known { Verdict::Nothing } else { Verdict::QuitAsObserver };
         }
@@ -151,13 +150,13 @@ impl Controller {
         Verdict::QuitAsChanged
     }
 
-    /// `doCedeActive` with a span, after the demotion of the local node ended: no join until then.
-    pub fn cede(&mut self, span: SimDuration, now: Monotonic) {
-        self.delay_joining_until = now + span;
+    /// `doCedeActive`, after demoting the local node: stays out of the election for `delay`.
+    pub fn cede(&mut self, delay: SimDuration, now: Monotonic) {
+        self.delay_joining_until = now + delay;
         self.service_state = ServiceState::Initializing;
     }
 
-    /// `doCedeActive` without a span: the delay is over.
+    /// `doCedeActive` without a delay: allows joining again.
     pub fn end_cede(&mut self) {
         self.delay_joining_until = Monotonic::default();
     }
@@ -167,7 +166,7 @@ impl Controller {
 mod tests {
     use super::*;
     use crate::protocols::elector::bugs::BUGS;
-    use crate::protocols::with_planted;
+    use crate::protocols::with_injected_bugs;
 
     const S: SimDuration = SimDuration::from_secs(1);
 
@@ -197,7 +196,7 @@ mod tests {
     }
 
     #[test]
-    fn quitting_forgets_what_the_node_was_and_a_join_does_not() {
+    fn only_quit_resets_service_state() {
         let mut quitter = controller(Health::NotResponding, ServiceState::Active);
         quitter.recheck(at(1));
         assert_eq!(quitter.service_state(), ServiceState::Initializing);
@@ -220,11 +219,11 @@ mod tests {
         assert_eq!(zkfc.verify(ServiceState::Standby, at(6)), Verdict::Nothing);
     }
 
-    /// HADOOP-10251: a demotion that was on its way for long arrives at the new active.
+    /// HADOOP-10251: a long-delayed demotion reaches the new active.
     #[test]
-    fn who_holds_the_lock_notices_that_its_node_was_demoted() {
+    fn lock_holder_detects_demoted_node() {
         let after_ten_rounds = |bug| {
-            let rules = with_planted(Rules::HONEST, &BUGS, |name| name == bug);
+            let rules = with_injected_bugs(Rules::CORRECT, &BUGS, |name| name == bug);
             let mut zkfc = Controller::new(&rules);
             zkfc.set_service_state(ServiceState::Active);
             (1..10).any(|second| {
@@ -236,7 +235,7 @@ mod tests {
     }
 
     #[test]
-    fn a_controller_that_expects_nothing_checks_nothing() {
+    fn initializing_controller_skips_state_check() {
         let mut zkfc = controller(Health::Healthy, ServiceState::Initializing);
         for second in 0..3 {
             assert_eq!(zkfc.verify(ServiceState::Active, at(second)), Verdict::Nothing);
@@ -244,14 +243,14 @@ mod tests {
     }
 
     #[test]
-    fn an_observer_leaves_at_once() {
+    fn observer_quits_election_immediately() {
         let mut zkfc = controller(Health::Healthy, ServiceState::Standby);
         assert_eq!(zkfc.verify(ServiceState::Observer, at(1)), Verdict::QuitAsObserver);
         assert_eq!(zkfc.recheck(at(2)), Recheck::Nothing);
     }
 
     #[test]
-    fn who_ceded_stays_out_until_the_delay_ends_or_is_lifted() {
+    fn cede_delays_joining_until_expired_or_cleared() {
         let mut zkfc = controller(Health::Healthy, ServiceState::Active);
         zkfc.cede(S.times(10), at(5));
         assert_eq!(zkfc.recheck(at(6)), Recheck::Later(S.times(9)));
@@ -261,7 +260,7 @@ mod tests {
     }
 
     #[test]
-    fn a_delay_also_holds_back_a_quit() {
+    fn cede_delay_defers_quit() {
         let mut zkfc = controller(Health::NotResponding, ServiceState::Active);
         zkfc.cede(S.times(10), at(5));
         assert_eq!(zkfc.recheck(at(5)), Recheck::Later(S.times(10)));

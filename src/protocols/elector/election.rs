@@ -1,22 +1,20 @@
-//! Election: who may be active, by an ephemeral lock node and a persistent breadcrumb.
+//! Active/standby election with an ephemeral lock znode and a persistent breadcrumb.
 //!
-//! Here: joining, winning, losing, quitting; which ZooKeeper operation follows which answer.
-//! Never here: the ZooKeeper client, the fencing itself, the threads and locks around it.
-//! Modelled on: `ActiveStandbyElector.java`. Every method of the original is synchronized: one
-//! operation runs from its start to [`Effect::Returned`], and what it waits for is a `Step`.
+//! Follows `ActiveStandbyElector.java`, whose methods are all `synchronized`. One operation runs at
+//! a time, until `Effect::Returned`, and `Step` records what it is waiting for.
 
-use super::ballot::{
-    Code, Contents, Crumb, Effect, Input, LockNode, NodeEvent, SessionEvent, State,
-};
 use super::rules::Rules;
-use super::steps::{After, Closing, Origin, Reading, Sleeping, Step, Why, Writing};
+use super::steps::{AfterClose, Closing, ConnectReason, Origin, Reading, Sleeping, Step, Writing};
+use super::types::{
+    Breadcrumb, Code, Contents, Effect, Input, LockNode, NodeEvent, SessionEvent, State,
+};
 use crate::engine::time::SimDuration;
 use crate::mutation;
 use crate::protocols::Outbox;
 
 /// `SLEEP_AFTER_FAILURE_TO_BECOME_ACTIVE`, before a failed winner tries again.
 pub const SLEEP_AFTER_FAILURE_TO_BECOME_ACTIVE: SimDuration = SimDuration::from_millis(1_000);
-/// `reEstablishSession` sleeps so long after each attempt that met no server.
+/// How long `reEstablishSession` sleeps after each failed attempt.
 pub const SLEEP_AFTER_FAILURE_TO_CONNECT: SimDuration = SimDuration::from_millis(5_000);
 
 /// `ActiveStandbyElector.ConnectionState`.
@@ -27,7 +25,7 @@ enum Connection {
     Terminated,
 }
 
-/// Why the controller ends after `reEstablishSession` gave up.
+/// The fatal error when `reEstablishSession` runs out of attempts.
 const NO_CONNECTION: &str = "no connection to ZooKeeper";
 
 /// The elector of one controller.
@@ -40,12 +38,12 @@ pub struct Election {
     state: State,
     connection: Connection,
     /// Whether `zkClient` is not null.
-    client: bool,
+    has_client: bool,
     /// `wantToBeInElection`.
-    wants: bool,
+    wants_election: bool,
     create_retries: u32,
     check_retries: u32,
-    /// The lock node was asked for, by the present client.
+    /// Whether the current client has a lock create in flight.
     create_pending: bool,
     /// `monitorLockNodePending`, of the present client.
     check_pending: bool,
@@ -53,7 +51,7 @@ pub struct Election {
 }
 
 impl Election {
-    /// Out of the election, without a client.
+    /// Creates an elector that has not joined and has no client.
     pub const fn new(op_retries: u32, rules: Rules) -> Election {
         Election {
             op_retries,
@@ -61,8 +59,8 @@ impl Election {
             app_data: None,
             state: State::Init,
             connection: Connection::Terminated,
-            client: false,
-            wants: false,
+            has_client: false,
+            wants_election: false,
             create_retries: 0,
             check_retries: 0,
             create_pending: false,
@@ -81,39 +79,45 @@ impl Election {
         self.step != Step::Idle
     }
 
-    /// One input, to be followed by its effects in order.
+    /// Processes one input. The caller performs the effects in order.
     pub fn step(&mut self, input: Input, out: &mut Outbox<Effect>) {
         let step = std::mem::replace(&mut self.step, Step::Idle);
         match input {
-            Input::Start => self.begin(&step, out, |it, out| it.connect(Why::Start, out)),
-            Input::Join(data) => self.begin(&step, out, |it, out| it.on_join(data, out)),
+            Input::Start => {
+                self.begin(&step, out, |election, out| election.connect(ConnectReason::Start, out))
+            }
+            Input::Join(data) => {
+                self.begin(&step, out, |election, out| election.on_join(data, out))
+            }
             Input::Quit { need_fence } => {
-                self.begin(&step, out, |it, out| it.on_quit(need_fence, out));
+                self.begin(&step, out, |election, out| election.on_quit(need_fence, out));
             }
             Input::GetActive => self.begin(&step, out, Election::on_get_active),
             Input::LockCreated(result) => {
-                self.begin(&step, out, |it, out| it.on_lock_created(result, out));
+                self.begin(&step, out, |election, out| election.on_lock_created(result, out));
             }
             Input::LockChecked(result) => {
-                self.begin(&step, out, |it, out| it.on_lock_checked(result, out));
+                self.begin(&step, out, |election, out| election.on_lock_checked(result, out));
             }
             Input::Session(event) => {
-                self.begin(&step, out, |it, out| it.on_session(event, out));
+                self.begin(&step, out, |election, out| election.on_session(event, out));
             }
-            Input::Node(event) => self.begin(&step, out, |it, out| it.on_node(event, out)),
+            Input::Node(event) => {
+                self.begin(&step, out, |election, out| election.on_node(event, out))
+            }
 
-            Input::Connected(heard) => self.on_connected(&step, heard, out),
+            Input::Connected(connected) => self.on_connected(&step, connected, out),
             Input::Closed => self.on_closed(&step, out),
             Input::Slept => self.on_slept(&step, out),
             Input::Read(result) => self.on_read(&step, result, out),
             Input::Written(result) => self.on_written(&step, result, out),
-            Input::Fenced(worked) => self.on_fenced(&step, worked, out),
-            Input::BecameActive(worked) => self.on_became_active(&step, worked, out),
+            Input::Fenced(succeeded) => self.on_fenced(&step, succeeded, out),
+            Input::BecameActive(succeeded) => self.on_became_active(&step, succeeded, out),
             Input::BecameStandby => self.on_became_standby(&step, out),
         }
     }
 
-    /// An operation starts only when no other runs: the original is synchronized.
+    /// Starts an operation. No other may be running, because upstream's methods are `synchronized`.
     fn begin(
         &mut self,
         step: &Step,
@@ -124,17 +128,17 @@ impl Election {
         operation(self, out);
     }
 
-    /// An answer nobody waits for means that the process around lost its place.
-    fn misplaced(step: &Step, answer: &str) -> ! {
-        panic!("{answer} answers nothing that the elector asked for in {step:?}")
+    /// Panics on a completion that does not match the current step, which is a bug in the caller.
+    fn unexpected_completion(step: &Step, completion: &str) -> ! {
+        panic!("{completion} answers nothing that the elector asked for in {step:?}")
     }
 }
 
 /// Operations.
 impl Election {
     fn on_join(&mut self, data: Contents, out: &mut Outbox<Effect>) {
-        if self.wants && self.rules.joins_once {
-            return out.ask(Effect::Returned);
+        if self.wants_election && self.rules.joins_once {
+            return out.emit(Effect::Returned);
         }
         self.app_data = Some(data);
         self.join(out);
@@ -142,42 +146,44 @@ impl Election {
 
     fn on_quit(&mut self, need_fence: bool, out: &mut Outbox<Effect>) {
         if !need_fence && self.state == State::Active {
-            self.step = Step::Reading(Reading::OwnCrumb);
-            return out.ask(Effect::ReadBreadcrumb);
+            self.step = Step::Reading(Reading::OwnBreadcrumb);
+            return out.emit(Effect::ReadBreadcrumb);
         }
-        self.close(After::Quit, out);
+        self.close(AfterClose::Quit, out);
     }
 
     fn on_get_active(&mut self, out: &mut Outbox<Effect>) {
-        if self.client {
+        if self.has_client {
             self.step = Step::Reading(Reading::Lock { tries: 1 });
-            return out.ask(Effect::ReadLock);
+            return out.emit(Effect::ReadLock);
         }
-        self.connect(Why::GetActive, out);
+        self.connect(ConnectReason::GetActive, out);
     }
 
     fn on_lock_created(&mut self, result: Result<(), Code>, out: &mut Outbox<Effect>) {
         self.create_pending = false;
         match result {
             Ok(()) => self.become_active(Origin::Created, out),
-            // A repeated create may have met its own first attempt: only `exists` can tell.
+            // A retried create may conflict with its own first attempt, which only `exists` can
+            // detect.
             Err(Code::NodeExists) if self.create_retries == 0 => {
-                // Who is active meets his own: releases as they are do so after a lost connection.
+                // An active node has hit its own lock. Released versions do this after a connection
+                // loss.
                 let is_own = self.state == State::Active;
                 out.invariant("model/elector-joins-once", !(is_own && self.rules.asks_once));
                 self.become_standby(true, out);
             }
             Err(Code::NodeExists) => {
                 self.watch_lock(out);
-                out.ask(Effect::Returned);
+                out.emit(Effect::Returned);
             }
-            Err(code) if code.is_retried() && self.create_retries < self.op_retries => {
+            Err(code) if code.should_retry() && self.create_retries < self.op_retries => {
                 self.create_retries += 1;
                 self.create_lock(out);
-                out.ask(Effect::Returned);
+                out.emit(Effect::Returned);
             }
             Err(Code::SessionExpired) if self.rules.outlives_sessions => {
-                out.ask(Effect::Returned); // the watcher deals with it
+                out.emit(Effect::Returned); // handled by the Expired event
             }
             Err(
                 code @ (Code::NoNode
@@ -186,7 +192,7 @@ impl Election {
                 | Code::OperationTimeout
                 | Code::SessionExpired
                 | Code::Other),
-            ) => self.give_up("could not create the lock znode", code, out),
+            ) => self.fatal_error("could not create the lock znode", code, out),
         }
     }
 
@@ -199,13 +205,13 @@ impl Election {
                 self.enter_neutral(out);
                 self.join(out);
             }
-            Err(code) if code.is_retried() && self.check_retries < self.op_retries => {
+            Err(code) if code.should_retry() && self.check_retries < self.op_retries => {
                 self.check_retries += 1;
-                self.ask_watch(out);
-                out.ask(Effect::Returned);
+                self.emit_watch(out);
+                out.emit(Effect::Returned);
             }
             Err(Code::SessionExpired) if self.rules.outlives_sessions => {
-                out.ask(Effect::Returned);
+                out.emit(Effect::Returned);
             }
             Err(
                 code @ (Code::NodeExists
@@ -214,7 +220,7 @@ impl Election {
                 | Code::OperationTimeout
                 | Code::SessionExpired
                 | Code::Other),
-            ) => self.give_up("could not check whether the lock znode exists", code, out),
+            ) => self.fatal_error("could not check whether the lock znode exists", code, out),
         }
     }
 
@@ -222,22 +228,22 @@ impl Election {
         match event {
             SessionEvent::SyncConnected => {
                 let before = std::mem::replace(&mut self.connection, Connection::Connected);
-                if before == Connection::Disconnected && self.wants {
+                if before == Connection::Disconnected && self.wants_election {
                     self.watch_lock(out);
                 }
-                out.ask(Effect::Returned);
+                out.emit(Effect::Returned);
             }
             SessionEvent::Disconnected => {
                 self.connection = Connection::Disconnected;
                 self.enter_neutral(out);
-                out.ask(Effect::Returned);
+                out.emit(Effect::Returned);
             }
             SessionEvent::Expired => {
                 self.enter_neutral(out);
-                self.close(After::Rejoin { sleep: SimDuration::ZERO }, out);
+                self.close(AfterClose::Rejoin { sleep: SimDuration::ZERO }, out);
             }
             SessionEvent::Unexpected => {
-                self.close(After::Fatal("unexpected ZooKeeper session state"), out);
+                self.close(AfterClose::Fatal("unexpected ZooKeeper session state"), out);
             }
         }
     }
@@ -252,222 +258,235 @@ impl Election {
             }
             NodeEvent::Changed => {
                 self.watch_lock(out);
-                out.ask(Effect::Returned);
+                out.emit(Effect::Returned);
             }
         }
     }
 }
 
-/// Answers.
+/// Completions of blocking effects.
 impl Election {
-    fn on_connected(&mut self, step: &Step, heard: bool, out: &mut Outbox<Effect>) {
-        let Step::Connecting(why) = *step else { Election::misplaced(step, "Connected") };
-        if !heard {
-            self.step = Step::Closing(Closing::Unconnected(why));
-            return out.ask(Effect::Close);
+    fn on_connected(&mut self, step: &Step, connected: bool, out: &mut Outbox<Effect>) {
+        let Step::Connecting(reason) = *step else {
+            Election::unexpected_completion(step, "Connected")
+        };
+        if !connected {
+            self.step = Step::Closing(Closing::Unconnected(reason));
+            return out.emit(Effect::Close);
         }
-        self.client = true;
+        self.has_client = true;
         (self.create_pending, self.check_pending) = (false, false);
-        match why {
-            Why::Start => {
-                out.ask(Effect::Started(true));
-                out.ask(Effect::Returned);
+        match reason {
+            ConnectReason::Start => {
+                out.emit(Effect::Started(true));
+                out.emit(Effect::Returned);
             }
-            Why::Join { .. } => self.join(out),
-            Why::GetActive => self.on_get_active(out),
+            ConnectReason::Join { .. } => self.join(out),
+            ConnectReason::GetActive => self.on_get_active(out),
         }
     }
 
     fn on_closed(&mut self, step: &Step, out: &mut Outbox<Effect>) {
-        let Step::Closing(closing) = step else { Election::misplaced(step, "Closed") };
+        let Step::Closing(closing) = step else { Election::unexpected_completion(step, "Closed") };
         match *closing {
-            Closing::Unconnected(Why::Start) => {
-                out.ask(Effect::Started(false));
-                out.ask(Effect::Returned);
+            Closing::Unconnected(ConnectReason::Start) => {
+                out.emit(Effect::Started(false));
+                out.emit(Effect::Returned);
             }
-            Closing::Unconnected(Why::Join { attempt }) => {
+            Closing::Unconnected(ConnectReason::Join { attempt }) => {
                 self.step = Step::Sleeping(Sleeping::Unconnected { attempt });
-                out.ask(Effect::Sleep(SLEEP_AFTER_FAILURE_TO_CONNECT));
+                out.emit(Effect::Sleep(SLEEP_AFTER_FAILURE_TO_CONNECT));
             }
-            Closing::Unconnected(Why::GetActive) => {
-                out.ask(Effect::ActiveIs(Err(Code::ConnectionLoss)));
-                out.ask(Effect::Returned);
+            Closing::Unconnected(ConnectReason::GetActive) => {
+                out.emit(Effect::ActiveIs(Err(Code::ConnectionLoss)));
+                out.emit(Effect::Returned);
             }
             Closing::Session(after) => {
                 self.connection = Connection::Terminated;
-                self.wants = false;
-                self.closed(after, out);
+                self.wants_election = false;
+                self.after_close(after, out);
             }
         }
     }
 
     fn on_slept(&mut self, step: &Step, out: &mut Outbox<Effect>) {
-        let Step::Sleeping(sleeping) = step else { Election::misplaced(step, "Slept") };
+        let Step::Sleeping(sleeping) = step else { Election::unexpected_completion(step, "Slept") };
         match *sleeping {
             Sleeping::Unconnected { attempt } if attempt < self.op_retries => {
-                self.connect(Why::Join { attempt: attempt + 1 }, out);
+                self.connect(ConnectReason::Join { attempt: attempt + 1 }, out);
             }
             Sleeping::Unconnected { .. } => {
-                self.close(After::Fatal(NO_CONNECTION), out);
+                self.close(AfterClose::Fatal(NO_CONNECTION), out);
             }
             Sleeping::ToRejoin => self.rejoin(out),
         }
     }
 
-    fn on_read(&mut self, step: &Step, result: Result<Crumb, Code>, out: &mut Outbox<Effect>) {
-        let Step::Reading(reading) = step else { Election::misplaced(step, "Read") };
+    fn on_read(&mut self, step: &Step, result: Result<Breadcrumb, Code>, out: &mut Outbox<Effect>) {
+        let Step::Reading(reading) = step else { Election::unexpected_completion(step, "Read") };
         match *reading {
-            Reading::Crumb { origin, tries } => match result {
-                Ok(crumb) if crumb.data == self.own_data() => {
-                    self.write_crumb(origin, Some(crumb.version), out);
+            Reading::Breadcrumb { origin, tries } => match result {
+                Ok(breadcrumb) if breadcrumb.data == self.own_data() => {
+                    self.write_breadcrumb(origin, Some(breadcrumb.version), out);
                 }
-                Ok(crumb) => {
-                    self.step = Step::Fencing { origin, version: crumb.version };
-                    out.ask(Effect::FenceOldActive(crumb.data));
+                Ok(breadcrumb) => {
+                    self.step = Step::Fencing { origin, version: breadcrumb.version };
+                    out.emit(Effect::FenceOldActive(breadcrumb.data));
                 }
-                Err(Code::NoNode) => self.write_crumb(origin, None, out),
-                Err(code) if self.is_repeated(code, tries) => {
-                    self.step = Step::Reading(Reading::Crumb { origin, tries: tries + 1 });
-                    out.ask(Effect::ReadBreadcrumb);
+                Err(Code::NoNode) => self.write_breadcrumb(origin, None, out),
+                Err(code) if self.should_retry(code, tries) => {
+                    self.step = Step::Reading(Reading::Breadcrumb { origin, tries: tries + 1 });
+                    out.emit(Effect::ReadBreadcrumb);
                 }
                 Err(_) => self.rejoin_after_failure(out),
             },
-            // Read once, without repetition; whatever fails leaves the crumb to the next active.
-            Reading::OwnCrumb => match result {
-                Ok(crumb) if crumb.data == self.own_data() => {
-                    self.step =
-                        Step::Writing(Writing::OwnCrumbsEnd { version: crumb.version, tries: 1 });
-                    out.ask(Effect::DeleteBreadcrumb { version: crumb.version });
+            // No retries. On any failure the breadcrumb stays, for the next active to handle.
+            Reading::OwnBreadcrumb => match result {
+                Ok(breadcrumb) if breadcrumb.data == self.own_data() => {
+                    self.step = Step::Writing(Writing::DeleteOwnBreadcrumb {
+                        version: breadcrumb.version,
+                        tries: 1,
+                    });
+                    out.emit(Effect::DeleteBreadcrumb { version: breadcrumb.version });
                 }
-                Ok(_) | Err(_) => self.close(After::Quit, out),
+                Ok(_) | Err(_) => self.close(AfterClose::Quit, out),
             },
             Reading::Lock { tries } => match result {
-                Err(code) if self.is_repeated(code, tries) => {
+                Err(code) if self.should_retry(code, tries) => {
                     self.step = Step::Reading(Reading::Lock { tries: tries + 1 });
-                    out.ask(Effect::ReadLock);
+                    out.emit(Effect::ReadLock);
                 }
                 Ok(_) | Err(_) => {
-                    out.ask(Effect::ActiveIs(match result {
+                    out.emit(Effect::ActiveIs(match result {
                         Ok(lock) => Ok(Some(lock.data)),
                         Err(Code::NoNode) => Ok(None),
                         Err(code) => Err(code),
                     }));
-                    out.ask(Effect::Returned);
+                    out.emit(Effect::Returned);
                 }
             },
         }
     }
 
     fn on_written(&mut self, step: &Step, result: Result<(), Code>, out: &mut Outbox<Effect>) {
-        let Step::Writing(writing) = step else { Election::misplaced(step, "Written") };
+        let Step::Writing(writing) = step else { Election::unexpected_completion(step, "Written") };
         match *writing {
-            Writing::Crumb { origin, over, tries } => match result {
+            Writing::Breadcrumb { origin, expected_version, tries } => match result {
                 Ok(()) => {
                     self.step = Step::Promoting(origin);
-                    out.ask(Effect::BecomeActive);
+                    out.emit(Effect::BecomeActive);
                 }
-                Err(code) if self.is_repeated(code, tries) => {
-                    self.step = Step::Writing(Writing::Crumb { origin, over, tries: tries + 1 });
-                    self.ask_crumb_write(over, out);
+                Err(code) if self.should_retry(code, tries) => {
+                    self.step = Step::Writing(Writing::Breadcrumb {
+                        origin,
+                        expected_version,
+                        tries: tries + 1,
+                    });
+                    self.emit_breadcrumb_write(expected_version, out);
                 }
                 Err(_) => self.rejoin_after_failure(out),
             },
-            Writing::OwnCrumbsEnd { version, tries } => match result {
-                Err(code) if self.is_repeated(code, tries) => {
-                    self.step = Step::Writing(Writing::OwnCrumbsEnd { version, tries: tries + 1 });
-                    out.ask(Effect::DeleteBreadcrumb { version });
+            Writing::DeleteOwnBreadcrumb { version, tries } => match result {
+                Err(code) if self.should_retry(code, tries) => {
+                    self.step =
+                        Step::Writing(Writing::DeleteOwnBreadcrumb { version, tries: tries + 1 });
+                    out.emit(Effect::DeleteBreadcrumb { version });
                 }
-                Ok(()) | Err(_) => self.close(After::Quit, out),
+                Ok(()) | Err(_) => self.close(AfterClose::Quit, out),
             },
         }
     }
 
-    fn on_fenced(&mut self, step: &Step, worked: bool, out: &mut Outbox<Effect>) {
-        let Step::Fencing { origin, version } = *step else { Election::misplaced(step, "Fenced") };
-        if mutation!("zkfc/no-promotion", worked, false) {
-            self.write_crumb(origin, Some(version), out);
+    fn on_fenced(&mut self, step: &Step, succeeded: bool, out: &mut Outbox<Effect>) {
+        let Step::Fencing { origin, version } = *step else {
+            Election::unexpected_completion(step, "Fenced")
+        };
+        if mutation!("zkfc/no-promotion", succeeded, false) {
+            self.write_breadcrumb(origin, Some(version), out);
         } else {
             self.rejoin_after_failure(out);
         }
     }
 
-    fn on_became_active(&mut self, step: &Step, worked: bool, out: &mut Outbox<Effect>) {
-        let Step::Promoting(origin) = *step else { Election::misplaced(step, "BecameActive") };
-        if !worked {
+    fn on_became_active(&mut self, step: &Step, succeeded: bool, out: &mut Outbox<Effect>) {
+        let Step::Promoting(origin) = *step else {
+            Election::unexpected_completion(step, "BecameActive")
+        };
+        if !succeeded {
             return self.rejoin_after_failure(out);
         }
         self.state = State::Active;
-        self.is_active(origin, out);
+        self.finish_become_active(origin, out);
     }
 
     fn on_became_standby(&mut self, step: &Step, out: &mut Outbox<Effect>) {
         let Step::Demoting { then_watch } = *step else {
-            Election::misplaced(step, "BecameStandby")
+            Election::unexpected_completion(step, "BecameStandby")
         };
         if then_watch {
             self.watch_lock(out);
         }
-        out.ask(Effect::Returned);
+        out.emit(Effect::Returned);
     }
 }
 
-/// The private methods of the original.
+/// Upstream's private methods.
 impl Election {
     /// `joinElectionInternal`.
     fn join(&mut self, out: &mut Outbox<Effect>) {
-        if !self.client {
+        if !self.has_client {
             return match self.op_retries {
-                0 => self.close(After::Fatal(NO_CONNECTION), out),
-                _ => self.connect(Why::Join { attempt: 1 }, out),
+                0 => self.close(AfterClose::Fatal(NO_CONNECTION), out),
+                _ => self.connect(ConnectReason::Join { attempt: 1 }, out),
             };
         }
-        self.wants = true;
+        self.wants_election = true;
         if !(self.create_pending && self.rules.asks_once) {
             self.create_retries = 0;
             self.create_lock(out);
         }
-        out.ask(Effect::Returned);
+        out.emit(Effect::Returned);
     }
 
-    fn connect(&mut self, why: Why, out: &mut Outbox<Effect>) {
-        assert!(!self.client, "a client is closed before the next is made");
-        self.step = Step::Connecting(why);
-        out.ask(Effect::Connect);
+    fn connect(&mut self, reason: ConnectReason, out: &mut Outbox<Effect>) {
+        assert!(!self.has_client, "a client is closed before the next is made");
+        self.step = Step::Connecting(reason);
+        out.emit(Effect::Connect);
     }
 
-    /// `fatalError`. A session that is over is no reason: the next one begins.
-    fn give_up(&mut self, why: &'static str, code: Code, out: &mut Outbox<Effect>) {
+    /// `fatalError`. Session expiry must not lead here, since it should start a new session.
+    fn fatal_error(&mut self, reason: &'static str, code: Code, out: &mut Outbox<Effect>) {
         out.invariant("model/elector-outlives-its-session", code != Code::SessionExpired);
-        self.close(After::Fatal(why), out);
+        self.close(AfterClose::Fatal(reason), out);
     }
 
-    /// `terminateConnection`, and `reset` where the original resets.
-    fn close(&mut self, after: After, out: &mut Outbox<Effect>) {
+    /// `terminateConnection`, plus `reset` where upstream calls it.
+    fn close(&mut self, after: AfterClose, out: &mut Outbox<Effect>) {
         match after {
-            After::Quit | After::Fatal(_) => self.state = State::Init,
-            After::Rejoin { .. } => {}
+            AfterClose::Quit | AfterClose::Fatal(_) => self.state = State::Init,
+            AfterClose::Rejoin { .. } => {}
         }
-        if !std::mem::replace(&mut self.client, false) {
-            return self.closed(after, out);
+        if !std::mem::replace(&mut self.has_client, false) {
+            return self.after_close(after, out);
         }
         self.step = Step::Closing(Closing::Session(after));
-        out.ask(Effect::Close);
+        out.emit(Effect::Close);
     }
 
-    fn closed(&mut self, after: After, out: &mut Outbox<Effect>) {
+    fn after_close(&mut self, after: AfterClose, out: &mut Outbox<Effect>) {
         match after {
-            After::Quit => {
-                self.wants = false;
-                out.ask(Effect::Returned);
+            AfterClose::Quit => {
+                self.wants_election = false;
+                out.emit(Effect::Returned);
             }
-            After::Rejoin { sleep } if sleep.is_zero() => self.rejoin(out),
-            After::Rejoin { sleep } => {
+            AfterClose::Rejoin { sleep } if sleep.is_zero() => self.rejoin(out),
+            AfterClose::Rejoin { sleep } => {
                 self.step = Step::Sleeping(Sleeping::ToRejoin);
-                out.ask(Effect::Sleep(sleep));
+                out.emit(Effect::Sleep(sleep));
             }
-            After::Fatal(why) => {
-                out.ask(Effect::Fatal(why));
-                out.ask(Effect::Returned);
+            AfterClose::Fatal(reason) => {
+                out.emit(Effect::Fatal(reason));
+                out.emit(Effect::Returned);
             }
         }
     }
@@ -477,59 +496,64 @@ impl Election {
         if self.app_data.is_some() || !self.rules.joins_with_data {
             self.join(out);
         } else {
-            out.ask(Effect::Returned);
+            out.emit(Effect::Returned);
         }
     }
 
     /// `reJoinElectionAfterFailureToBecomeActive`. The state stays as it was.
     fn rejoin_after_failure(&mut self, out: &mut Outbox<Effect>) {
-        self.close(After::Rejoin { sleep: SLEEP_AFTER_FAILURE_TO_BECOME_ACTIVE }, out);
+        self.close(AfterClose::Rejoin { sleep: SLEEP_AFTER_FAILURE_TO_BECOME_ACTIVE }, out);
     }
 
     /// `becomeActive`: read the breadcrumb, fence, write the breadcrumb, promote.
     fn become_active(&mut self, origin: Origin, out: &mut Outbox<Effect>) {
         if self.state == State::Active {
-            return self.is_active(origin, out);
+            return self.finish_become_active(origin, out);
         }
-        self.step = Step::Reading(Reading::Crumb { origin, tries: 1 });
-        out.ask(Effect::ReadBreadcrumb);
+        self.step = Step::Reading(Reading::Breadcrumb { origin, tries: 1 });
+        out.emit(Effect::ReadBreadcrumb);
     }
 
-    fn is_active(&mut self, origin: Origin, out: &mut Outbox<Effect>) {
+    fn finish_become_active(&mut self, origin: Origin, out: &mut Outbox<Effect>) {
         match origin {
             Origin::Created => self.watch_lock(out),
             Origin::Checked => {}
         }
-        out.ask(Effect::Returned);
+        out.emit(Effect::Returned);
     }
 
     fn become_standby(&mut self, then_watch: bool, out: &mut Outbox<Effect>) {
         if self.state != State::Standby {
             self.state = State::Standby;
             self.step = Step::Demoting { then_watch };
-            return out.ask(Effect::BecomeStandby);
+            return out.emit(Effect::BecomeStandby);
         }
         if then_watch {
             self.watch_lock(out);
         }
-        out.ask(Effect::Returned);
+        out.emit(Effect::Returned);
     }
 
     fn enter_neutral(&mut self, out: &mut Outbox<Effect>) {
         if self.state != State::Neutral {
             self.state = State::Neutral;
-            out.ask(Effect::EnterNeutral);
+            out.emit(Effect::EnterNeutral);
         }
     }
 
-    fn write_crumb(&mut self, origin: Origin, over: Option<u32>, out: &mut Outbox<Effect>) {
-        self.step = Step::Writing(Writing::Crumb { origin, over, tries: 1 });
-        self.ask_crumb_write(over, out);
+    fn write_breadcrumb(
+        &mut self,
+        origin: Origin,
+        expected_version: Option<u32>,
+        out: &mut Outbox<Effect>,
+    ) {
+        self.step = Step::Writing(Writing::Breadcrumb { origin, expected_version, tries: 1 });
+        self.emit_breadcrumb_write(expected_version, out);
     }
 
-    fn ask_crumb_write(&self, over: Option<u32>, out: &mut Outbox<Effect>) {
+    fn emit_breadcrumb_write(&self, expected_version: Option<u32>, out: &mut Outbox<Effect>) {
         let data = self.own_data();
-        out.ask(match over {
+        out.emit(match expected_version {
             Some(version) => Effect::SetBreadcrumb { data, version },
             None => Effect::CreateBreadcrumb(data),
         });
@@ -537,28 +561,28 @@ impl Election {
 
     fn create_lock(&mut self, out: &mut Outbox<Effect>) {
         self.create_pending = true;
-        out.ask(Effect::CreateLock(self.own_data()));
+        out.emit(Effect::CreateLock(self.own_data()));
     }
 
     /// `monitorActiveStatus`.
     fn watch_lock(&mut self, out: &mut Outbox<Effect>) {
         self.check_retries = 0;
-        self.ask_watch(out);
+        self.emit_watch(out);
     }
 
-    fn ask_watch(&mut self, out: &mut Outbox<Effect>) {
+    fn emit_watch(&mut self, out: &mut Outbox<Effect>) {
         if !std::mem::replace(&mut self.check_pending, true) {
-            out.ask(Effect::WatchLock);
+            out.emit(Effect::WatchLock);
         }
     }
 
     fn own_data(&self) -> Contents {
-        self.app_data.unwrap_or(Contents::NOBODY)
+        self.app_data.unwrap_or(Contents::NULL)
     }
 
     /// `zkDoWithRetries`: `op_retries` attempts in all.
-    const fn is_repeated(&self, code: Code, tries: u32) -> bool {
-        code.is_retried() && tries < self.op_retries
+    const fn should_retry(&self, code: Code, tries: u32) -> bool {
+        code.should_retry() && tries < self.op_retries
     }
 }
 

@@ -1,12 +1,9 @@
-//! Election tests: one row of the reference's state table (4.5, 14.4) after the other.
-//!
-//! Here: the table as transcripts of inputs and effects.
-//! Never here: the process around the elector.
-//! Modelled on: etcd/raft's transcripts.
+//! Tests each elector state transition as a transcript of inputs and effects, in the style of
+//! etcd/raft.
 
 use super::*;
 use crate::protocols::elector::bugs::BUGS;
-use crate::protocols::with_planted;
+use crate::protocols::with_injected_bugs;
 
 const RETRIES: u32 = 3;
 
@@ -18,8 +15,8 @@ fn other() -> Contents {
     Contents(2)
 }
 
-fn crumb(data: Contents) -> Result<Crumb, Code> {
-    Ok(Crumb { data, version: 7 })
+fn breadcrumb(data: Contents) -> Result<Breadcrumb, Code> {
+    Ok(Breadcrumb { data, version: 7 })
 }
 
 /// Feeds inputs and returns the effects of the last.
@@ -38,9 +35,9 @@ fn started() -> Election {
     started_with("")
 }
 
-/// One with a historic bug.
+/// A started elector with the named bug injected.
 fn started_with(bug: &str) -> Election {
-    let rules = with_planted(Rules::HONEST, &BUGS, |name| name == bug);
+    let rules = with_injected_bugs(Rules::CORRECT, &BUGS, |name| name == bug);
     let mut elector = Election::new(RETRIES, rules);
     assert_eq!(feed(&mut elector, [Input::Start]), [Effect::Connect]);
     let effects = feed(&mut elector, [Input::Connected(true)]);
@@ -88,8 +85,8 @@ fn standby() -> Election {
 }
 
 #[test]
-fn the_first_attempt_to_connect_is_the_only_one() {
-    let mut elector = Election::new(RETRIES, Rules::HONEST);
+fn initial_connect_is_not_retried() {
+    let mut elector = Election::new(RETRIES, Rules::CORRECT);
     feed(&mut elector, [Input::Start]);
     assert_eq!(feed(&mut elector, [Input::Connected(false)]), [Effect::Close]);
     assert_eq!(feed(&mut elector, [Input::Closed]), [Effect::Started(false), Effect::Returned]);
@@ -99,7 +96,7 @@ fn the_first_attempt_to_connect_is_the_only_one() {
 fn the_winner_reads_fences_writes_and_then_promotes() {
     let mut elector = joined();
     assert_eq!(feed(&mut elector, [Input::LockCreated(Ok(()))]), [Effect::ReadBreadcrumb]);
-    let effects = feed(&mut elector, [Input::Read(crumb(other()))]);
+    let effects = feed(&mut elector, [Input::Read(breadcrumb(other()))]);
     assert_eq!(effects, [Effect::FenceOldActive(other())]);
     let effects = feed(&mut elector, [Input::Fenced(true)]);
     assert_eq!(effects, [Effect::SetBreadcrumb { data: me(), version: 7 }]);
@@ -110,7 +107,7 @@ fn the_winner_reads_fences_writes_and_then_promotes() {
 }
 
 #[test]
-fn nobody_is_fenced_without_a_breadcrumb_or_with_the_own_one() {
+fn skips_fencing_for_missing_or_own_breadcrumb() {
     let mut elector = joined();
     feed(&mut elector, [Input::LockCreated(Ok(()))]);
     let effects = feed(&mut elector, [Input::Read(Err(Code::NoNode))]);
@@ -118,13 +115,13 @@ fn nobody_is_fenced_without_a_breadcrumb_or_with_the_own_one() {
 
     let mut elector = joined();
     feed(&mut elector, [Input::LockCreated(Ok(()))]);
-    let effects = feed(&mut elector, [Input::Read(crumb(me()))]);
+    let effects = feed(&mut elector, [Input::Read(breadcrumb(me()))]);
     assert_eq!(effects, [Effect::SetBreadcrumb { data: me(), version: 7 }]);
 }
 
 #[test]
-fn a_failed_winner_closes_its_session_sleeps_a_second_and_tries_again() {
-    let won = [Input::LockCreated(Ok(())), Input::Read(crumb(other()))];
+fn failed_winner_rejoins_after_one_second() {
+    let won = [Input::LockCreated(Ok(())), Input::Read(breadcrumb(other()))];
     let failures: [&[Input]; 3] = [
         &[Input::Fenced(false)],
         &[Input::Fenced(true), Input::Written(Err(Code::BadVersion))],
@@ -150,7 +147,7 @@ fn a_standby_that_failed_to_win_is_not_demoted_again() {
         [
             Input::Node(NodeEvent::Deleted),
             Input::LockCreated(Ok(())),
-            Input::Read(crumb(other())),
+            Input::Read(breadcrumb(other())),
             Input::Fenced(false),
             Input::Closed,
             Input::Slept,
@@ -163,7 +160,7 @@ fn a_standby_that_failed_to_win_is_not_demoted_again() {
 }
 
 #[test]
-fn a_lost_create_is_repeated_three_times_and_the_fourth_loss_is_fatal() {
+fn lock_create_is_fatal_after_three_retries() {
     let mut elector = joined();
     for _repeat in 0..RETRIES {
         let effects = feed(&mut elector, [Input::LockCreated(Err(Code::ConnectionLoss))]);
@@ -176,7 +173,7 @@ fn a_lost_create_is_repeated_three_times_and_the_fourth_loss_is_fatal() {
 }
 
 #[test]
-fn a_repeated_create_that_meets_a_node_asks_whose_it_is() {
+fn retried_create_checks_lock_owner() {
     let mut elector = joined();
     feed(&mut elector, [Input::LockCreated(Err(Code::ConnectionLoss))]);
     let effects = feed(&mut elector, [Input::LockCreated(Err(Code::NodeExists))]);
@@ -186,7 +183,7 @@ fn a_repeated_create_that_meets_a_node_asks_whose_it_is() {
 }
 
 #[test]
-fn a_lost_check_is_repeated_three_times_and_the_fourth_loss_is_fatal() {
+fn lock_check_is_fatal_after_three_retries() {
     let mut elector = standby();
     feed(&mut elector, [Input::Node(NodeEvent::Changed)]);
     for _repeat in 0..RETRIES {
@@ -216,7 +213,7 @@ fn an_expiry_before_the_first_join_does_not_join() {
 }
 
 #[test]
-fn a_reconnected_active_writes_its_breadcrumb_again_and_promotes_again() {
+fn reconnected_active_rewrites_breadcrumb_and_promotes() {
     let mut elector = active();
     let effects = feed(&mut elector, [Input::Session(SessionEvent::Disconnected)]);
     assert_eq!(effects, [Effect::EnterNeutral, Effect::Returned]);
@@ -224,14 +221,14 @@ fn a_reconnected_active_writes_its_breadcrumb_again_and_promotes_again() {
     assert_eq!(effects, [Effect::WatchLock, Effect::Returned]);
     let effects = feed(&mut elector, [Input::LockChecked(Ok(LockNode::Mine))]);
     assert_eq!(effects, [Effect::ReadBreadcrumb]);
-    let effects = feed(&mut elector, [Input::Read(crumb(me()))]);
+    let effects = feed(&mut elector, [Input::Read(breadcrumb(me()))]);
     assert_eq!(effects, [Effect::SetBreadcrumb { data: me(), version: 7 }]);
     assert_eq!(feed(&mut elector, [Input::Written(Ok(()))]), [Effect::BecomeActive]);
     assert_eq!(feed(&mut elector, [Input::BecameActive(true)]), [Effect::Returned]);
 }
 
 #[test]
-fn a_reconnected_active_that_loses_the_connection_three_times_gives_its_session_up() {
+fn closes_session_after_three_failed_breadcrumb_writes() {
     let mut elector = active();
     feed(
         &mut elector,
@@ -239,7 +236,7 @@ fn a_reconnected_active_that_loses_the_connection_three_times_gives_its_session_
             Input::Session(SessionEvent::Disconnected),
             Input::Session(SessionEvent::SyncConnected),
             Input::LockChecked(Ok(LockNode::Mine)),
-            Input::Read(crumb(me())),
+            Input::Read(breadcrumb(me())),
         ],
     );
     for _try in 1..RETRIES {
@@ -262,7 +259,7 @@ fn a_deposed_elector_that_reconnects_becomes_standby() {
 }
 
 #[test]
-fn without_a_server_three_attempts_and_three_sleeps_end_the_controller() {
+fn three_failed_reconnects_are_fatal() {
     let mut elector = standby();
     feed(&mut elector, [Input::Quit { need_fence: true }, Input::Closed]);
     assert_eq!(feed(&mut elector, [Input::Join(me())]), [Effect::Connect]);
@@ -280,14 +277,14 @@ fn without_a_server_three_attempts_and_three_sleeps_end_the_controller() {
 }
 
 #[test]
-fn with_no_attempts_allowed_the_first_join_without_a_client_is_the_end() {
-    let mut elector = Election::new(0, Rules::HONEST);
+fn join_without_client_or_retries_is_fatal() {
+    let mut elector = Election::new(0, Rules::CORRECT);
     let effects = feed(&mut elector, [Input::Join(me())]);
     assert_eq!(effects, [Effect::Fatal("no connection to ZooKeeper"), Effect::Returned]);
 }
 
 #[test]
-fn a_quitter_that_needs_fencing_leaves_its_breadcrumb() {
+fn quit_with_fencing_keeps_breadcrumb() {
     let mut elector = active();
     assert_eq!(feed(&mut elector, [Input::Quit { need_fence: true }]), [Effect::Close]);
     assert_eq!(feed(&mut elector, [Input::Closed]), [Effect::Returned]);
@@ -295,24 +292,24 @@ fn a_quitter_that_needs_fencing_leaves_its_breadcrumb() {
 }
 
 #[test]
-fn a_clean_quitter_deletes_its_own_breadcrumb_and_no_other() {
+fn clean_quit_deletes_only_own_breadcrumb() {
     let mut elector = active();
     let effects = feed(&mut elector, [Input::Quit { need_fence: false }]);
     assert_eq!(effects, [Effect::ReadBreadcrumb]);
-    let effects = feed(&mut elector, [Input::Read(crumb(me()))]);
+    let effects = feed(&mut elector, [Input::Read(breadcrumb(me()))]);
     assert_eq!(effects, [Effect::DeleteBreadcrumb { version: 7 }]);
     assert_eq!(feed(&mut elector, [Input::Written(Ok(()))]), [Effect::Close]);
 
     let mut elector = active();
     feed(&mut elector, [Input::Quit { need_fence: false }]);
-    assert_eq!(feed(&mut elector, [Input::Read(crumb(other()))]), [Effect::Close]);
+    assert_eq!(feed(&mut elector, [Input::Read(breadcrumb(other()))]), [Effect::Close]);
 
     let mut elector = standby();
     assert_eq!(feed(&mut elector, [Input::Quit { need_fence: false }]), [Effect::Close]);
 }
 
 #[test]
-fn a_deleted_lock_calls_for_a_create_and_takes_activity_from_the_active() {
+fn deleted_lock_triggers_create_and_neutral_mode() {
     let mut elector = standby();
     let effects = feed(&mut elector, [Input::Node(NodeEvent::Deleted)]);
     assert_eq!(effects, [Effect::CreateLock(me()), Effect::Returned]);
@@ -322,7 +319,7 @@ fn a_deleted_lock_calls_for_a_create_and_takes_activity_from_the_active() {
 }
 
 #[test]
-fn a_check_that_finds_no_lock_calls_for_a_create() {
+fn absent_lock_triggers_create() {
     let mut elector = standby();
     feed(&mut elector, [Input::Node(NodeEvent::Changed)]);
     let effects = feed(&mut elector, [Input::LockChecked(Ok(LockNode::Absent))]);
@@ -330,10 +327,10 @@ fn a_check_that_finds_no_lock_calls_for_a_create() {
 }
 
 #[test]
-fn the_holder_is_read_through_the_lock_with_three_tries() {
+fn get_active_tries_three_times() {
     let mut elector = standby();
     assert_eq!(feed(&mut elector, [Input::GetActive]), [Effect::ReadLock]);
-    let effects = feed(&mut elector, [Input::Read(crumb(other()))]);
+    let effects = feed(&mut elector, [Input::Read(breadcrumb(other()))]);
     assert_eq!(effects, [Effect::ActiveIs(Ok(Some(other()))), Effect::Returned]);
 
     feed(&mut elector, [Input::GetActive]);
@@ -352,9 +349,9 @@ fn an_unexpected_session_state_is_fatal() {
     assert_eq!(effects, [Effect::Fatal("unexpected ZooKeeper session state"), Effect::Returned]);
 }
 
-/// HADOOP-9220: after a graceful failover the winner is told to join once more.
+/// HADOOP-9220: after a graceful failover, `joinElection` is called on the winner again.
 #[test]
-fn an_active_that_is_told_to_join_again_stays_active() {
+fn repeated_join_keeps_active() {
     let mut elector = active();
     assert_eq!(feed(&mut elector, [Input::Join(me())]), [Effect::Returned]);
     let mut elector = active_with("HADOOP-9220");
@@ -364,27 +361,27 @@ fn an_active_that_is_told_to_join_again_stays_active() {
     assert_eq!(effects, [Effect::BecomeStandby], "its own lock");
 }
 
-/// HADOOP-9459: the session expires while the NameNode still starts.
+/// HADOOP-9459: the session expires while the NameNode is still starting.
 #[test]
-fn who_was_never_healthy_leaves_no_nameless_lock() {
+fn never_healthy_node_creates_no_empty_lock() {
     let expired = [Input::Session(SessionEvent::Expired), Input::Closed];
     assert_eq!(feed(&mut started(), expired), [Effect::Returned]);
     let mut elector = started_with("HADOOP-9459");
     assert_eq!(feed(&mut elector, expired), [Effect::Connect]);
     let effects = feed(&mut elector, [Input::Connected(true)]);
-    assert_eq!(effects, [Effect::CreateLock(Contents::NOBODY), Effect::Returned]);
+    assert_eq!(effects, [Effect::CreateLock(Contents::NULL), Effect::Returned]);
     let effects = feed(&mut elector, [Input::LockCreated(Ok(())), Input::Read(Err(Code::NoNode))]);
-    assert_eq!(effects, [Effect::CreateBreadcrumb(Contents::NOBODY)]);
-    // And whoever wins next is asked to fence nobody.
+    assert_eq!(effects, [Effect::CreateBreadcrumb(Contents::NULL)]);
+    // The next winner then tries to fence a null address.
     let mut next = joined();
     let effects =
-        feed(&mut next, [Input::LockCreated(Ok(())), Input::Read(crumb(Contents::NOBODY))]);
-    assert_eq!(effects, [Effect::FenceOldActive(Contents::NOBODY)]);
+        feed(&mut next, [Input::LockCreated(Ok(())), Input::Read(breadcrumb(Contents::NULL))]);
+    assert_eq!(effects, [Effect::FenceOldActive(Contents::NULL)]);
 }
 
 /// HADOOP-8212: a request of the old session fails after the new one has begun.
 #[test]
-fn a_request_that_failed_with_its_session_does_not_end_the_controller() {
+fn session_expired_result_is_not_fatal() {
     let late = [Input::LockChecked(Err(Code::SessionExpired))];
     assert_eq!(feed(&mut active(), late), [Effect::Returned]);
     let mut elector = active_with("HADOOP-8212");
@@ -399,10 +396,10 @@ fn a_request_that_failed_with_its_session_does_not_end_the_controller() {
     );
 }
 
-/// The lock vanishes while the connection is away: the watch says so, and the look that follows
-/// each reconnect (docs/upstream-bugs/README.md).
+/// The lock is deleted during a disconnection. Both the watch and the check after reconnecting
+/// report it (docs/upstream-bugs/README.md).
 #[test]
-fn who_hears_twice_that_the_lock_is_gone_asks_twice_and_meets_his_own() {
+fn duplicate_lock_create_demotes_winner() {
     let gone = [
         Input::Session(SessionEvent::Disconnected),
         Input::Session(SessionEvent::SyncConnected),
@@ -422,6 +419,6 @@ fn who_hears_twice_that_the_lock_is_gone_asks_twice_and_meets_his_own() {
     assert_eq!(effects, [Effect::BecomeStandby]);
 
     let mut elector = standby();
-    elector.rules = Rules::HONEST.mended();
+    elector.rules = Rules::CORRECT.patched();
     assert_eq!(feed(&mut elector, gone), [Effect::Returned]);
 }

@@ -1,14 +1,12 @@
-//! Fencing: in which order an old active is made harmless, and when that has succeeded.
+//! Fences the old active: first a graceful demotion, then each configured method in turn.
 //!
-//! Here: the graceful attempt, the configured methods in turn, what an ssh exit status means.
-//! Never here: calls, ssh connections, shells and their time-outs.
-//! Modelled on: `ZKFailoverController.doFence`, `FailoverController.java`, `NodeFencer.java`,
+//! Follows `ZKFailoverController.doFence`, `FailoverController.java`, `NodeFencer.java` and
 //! `SshFenceByTcpPort.java`.
 
 use crate::mutation;
 use crate::protocols::Outbox;
 
-/// How a fencing ended.
+/// The outcome of fencing.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Fenced {
     /// The old active became standby when asked.
@@ -22,7 +20,7 @@ pub enum Fenced {
 }
 
 impl Fenced {
-    /// Whether the old active is out of the way.
+    /// Whether fencing succeeded.
     pub const fn worked(self) -> bool {
         match self {
             Fenced::Gracefully | Fenced::ByMethod(_) => true,
@@ -40,18 +38,18 @@ pub enum Side {
     Target,
 }
 
-/// What the fencing hears.
+/// An input to the fencing state machine.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Input {
     /// Begin with the graceful attempt.
     Start,
-    /// To [`Effect::AskGracefully`]: whether the old active became standby.
+    /// Completes [`Effect::AskGracefully`]. True if the old active became standby.
     Graceful(bool),
-    /// To [`Effect::Try`]: whether the method succeeded.
+    /// Completes [`Effect::Try`]. True if the method succeeded.
     Tried(bool),
 }
 
-/// What the fencing asks for, one at a time.
+/// The next fencing action.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Effect {
     /// Call `transitionToStandby` on the old active.
@@ -60,16 +58,16 @@ pub enum Effect {
     Try {
         /// Index in the configured list.
         method: usize,
-        /// On whom.
+        /// The node to run it against.
         side: Side,
     },
-    /// It is over.
+    /// Fencing has finished.
     Ended(Fenced),
 }
 
-/// What a caller wants beyond the graceful attempt.
+/// Options for the steps after the graceful attempt.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Manner {
+pub struct FencingOptions {
     /// Number of configured methods.
     pub methods: usize,
     /// `-forcefence`: the methods run although the graceful attempt worked.
@@ -78,57 +76,56 @@ pub struct Manner {
     pub target_first: bool,
 }
 
-/// One fencing.
+/// The state of one fencing attempt.
 #[derive(Clone, Debug)]
 pub struct Fencing {
-    manner: Manner,
+    options: FencingOptions,
     method: usize,
     side: Side,
 }
 
 impl Fencing {
-    /// A fencing that has not begun.
-    pub const fn new(manner: Manner) -> Fencing {
-        Fencing { manner, method: 0, side: Side::Source }
+    pub const fn new(options: FencingOptions) -> Fencing {
+        Fencing { options, method: 0, side: Side::Source }
     }
 
-    /// One input, to be followed by its effect.
+    /// Processes one input and emits the next effect.
     pub fn step(&mut self, input: Input, out: &mut Outbox<Effect>) {
         match input {
-            Input::Start => out.ask(Effect::AskGracefully),
-            Input::Graceful(true) if !self.manner.force => {
-                out.ask(Effect::Ended(Fenced::Gracefully));
+            Input::Start => out.emit(Effect::AskGracefully),
+            Input::Graceful(true) if !self.options.force => {
+                out.emit(Effect::Ended(Fenced::Gracefully));
             }
-            Input::Graceful(_) if self.manner.methods == 0 => {
-                out.ask(Effect::Ended(Fenced::NotConfigured));
+            Input::Graceful(_) if self.options.methods == 0 => {
+                out.emit(Effect::Ended(Fenced::NotConfigured));
             }
             Input::Graceful(_) => self.try_method(0, out),
             Input::Tried(true) => match self.side {
                 Side::Target => self.try_on(Side::Source, out),
-                Side::Source => out.ask(Effect::Ended(Fenced::ByMethod(self.method))),
+                Side::Source => out.emit(Effect::Ended(Fenced::ByMethod(self.method))),
             },
             Input::Tried(false)
                 if mutation!(
                     "zkfc/first-fence-method-only",
-                    self.method + 1 < self.manner.methods,
+                    self.method + 1 < self.options.methods,
                     false
                 ) =>
             {
                 self.try_method(self.method + 1, out);
             }
-            Input::Tried(false) => out.ask(Effect::Ended(Fenced::Failed)),
+            Input::Tried(false) => out.emit(Effect::Ended(Fenced::Failed)),
         }
     }
 
     fn try_method(&mut self, method: usize, out: &mut Outbox<Effect>) {
         self.method = method;
-        let side = if self.manner.target_first { Side::Target } else { Side::Source };
+        let side = if self.options.target_first { Side::Target } else { Side::Source };
         self.try_on(side, out);
     }
 
     fn try_on(&mut self, side: Side, out: &mut Outbox<Effect>) {
         self.side = side;
-        out.ask(Effect::Try { method: self.method, side });
+        out.emit(Effect::Try { method: self.method, side });
     }
 }
 
@@ -137,13 +134,13 @@ impl Fencing {
 pub enum AfterCommand {
     /// The old active is dead.
     Fenced,
-    /// `fuser` killed nobody: ask `nc -z` whether the port still listens.
+    /// `fuser` killed no process: check with `nc -z` whether the port is still open.
     AskNc,
-    /// It lives, or nobody can tell.
+    /// The old active is still running, or its state is unknown.
     NotFenced,
 }
 
-/// The exit status of `fuser -v -k -n tcp <port>`.
+/// Interprets the exit status of `fuser -v -k -n tcp <port>`.
 pub const fn after_fuser(exit_status: i32) -> AfterCommand {
     match exit_status {
         0 => AfterCommand::Fenced,
@@ -152,7 +149,7 @@ pub const fn after_fuser(exit_status: i32) -> AfterCommand {
     }
 }
 
-/// The exit status of `nc -z host port`: 0 is a port that still listens.
+/// Interprets the exit status of `nc -z host port`, where 0 means that the port is still open.
 pub const fn after_nc(exit_status: i32) -> AfterCommand {
     if exit_status == 0 { AfterCommand::NotFenced } else { AfterCommand::Fenced }
 }
@@ -161,10 +158,10 @@ pub const fn after_nc(exit_status: i32) -> AfterCommand {
 mod tests {
     use super::*;
 
-    const TWO: Manner = Manner { methods: 2, force: false, target_first: false };
+    const TWO: FencingOptions = FencingOptions { methods: 2, force: false, target_first: false };
 
-    fn run(manner: Manner, inputs: &[Input]) -> Vec<Effect> {
-        let (mut fencing, mut out) = (Fencing::new(manner), Outbox::default());
+    fn run(options: FencingOptions, inputs: &[Input]) -> Vec<Effect> {
+        let (mut fencing, mut out) = (Fencing::new(options), Outbox::default());
         for input in inputs {
             fencing.step(*input, &mut out);
         }
@@ -176,16 +173,16 @@ mod tests {
     }
 
     #[test]
-    fn an_obedient_node_is_not_shot() {
+    fn graceful_demotion_skips_methods_unless_forced() {
         let effects = run(TWO, &[Input::Start, Input::Graceful(true)]);
         assert_eq!(effects, [Effect::AskGracefully, Effect::Ended(Fenced::Gracefully)]);
-        let forced = Manner { force: true, ..TWO };
+        let forced = FencingOptions { force: true, ..TWO };
         let effects = run(forced, &[Input::Start, Input::Graceful(true), Input::Tried(true)]);
         assert_eq!(effects[1..], [on(0, Side::Source), Effect::Ended(Fenced::ByMethod(0))]);
     }
 
     #[test]
-    fn the_first_success_wins_and_the_last_failure_loses() {
+    fn tries_fencing_methods_until_one_succeeds() {
         let begin = [Input::Start, Input::Graceful(false), Input::Tried(false)];
         let won = run(TWO, &[&begin[..], &[Input::Tried(true)]].concat());
         let tries = [on(0, Side::Source), on(1, Side::Source)];
@@ -193,14 +190,14 @@ mod tests {
         assert_eq!(won[3], Effect::Ended(Fenced::ByMethod(1)));
         let lost = run(TWO, &[&begin[..], &[Input::Tried(false)]].concat());
         assert_eq!(lost[3], Effect::Ended(Fenced::Failed));
-        let none = Manner { methods: 0, ..TWO };
+        let none = FencingOptions { methods: 0, ..TWO };
         let effects = run(none, &[Input::Start, Input::Graceful(false)]);
         assert_eq!(effects[1], Effect::Ended(Fenced::NotConfigured));
     }
 
     #[test]
-    fn a_manual_failover_spares_the_source_when_the_target_cannot_be_fenced() {
-        let manual = Manner { target_first: true, ..TWO };
+    fn manual_fencing_runs_on_target_first() {
+        let manual = FencingOptions { target_first: true, ..TWO };
         let inputs = [
             Input::Start,
             Input::Graceful(false),

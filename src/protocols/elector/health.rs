@@ -1,11 +1,10 @@
-//! Health: the loop that asks the local node, round after round, how it is.
+//! The loop that checks the local node's health and reports to the controller.
 //!
-//! Here: the two calls of a round, what their failure means, when the controller is told.
-//! Never here: the calls themselves, their time-outs, the locks that a callback needs.
-//! Modelled on: `HealthMonitor.java`.
-//! Left out: `HEALTH_MONITOR_FAILED`, which needs an unchecked exception in a callback; the loop
-//! around creating a proxy, which never fails because it does not connect; stopping the proxy,
-//! which closes no connection that still works, because the controller's proxies share a client.
+//! Follows `HealthMonitor.java`. Not modelled:
+//!
+//! - `HEALTH_MONITOR_FAILED`, which needs an unchecked exception in a callback.
+//! - Retrying proxy creation, which never fails because it does not connect.
+//! - Stopping the proxy, which closes no working connection as the proxies share a client.
 
 use crate::engine::time::SimDuration;
 use crate::mutation;
@@ -13,13 +12,13 @@ use crate::mutation;
 /// `HealthMonitor.State`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Health {
-    /// Nothing was heard yet.
+    /// No check has completed yet.
     Initializing,
     /// `SERVICE_NOT_RESPONDING`: a call failed in transport, or was not answered in time.
     NotResponding,
     /// `SERVICE_HEALTHY`.
     Healthy,
-    /// `SERVICE_UNHEALTHY`: the node says so itself.
+    /// `SERVICE_UNHEALTHY`: the node reported a failed health check.
     Unhealthy,
 }
 
@@ -30,13 +29,13 @@ pub enum ServiceState {
     Initializing,
     /// Serves and writes.
     Active,
-    /// Follows.
+    /// Follows the active node.
     Standby,
     /// Serves reads, never takes over.
     Observer,
 }
 
-/// How a call of a round failed.
+/// How a health check call failed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Failure {
     /// `HealthCheckFailedException`.
@@ -45,52 +44,53 @@ pub enum Failure {
     Transport,
 }
 
-/// What the monitor hears. One outstanding request at a time, as in the original's one thread.
+/// An input to the monitor. Like upstream's single thread, it has one request outstanding at a
+/// time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Input {
     /// The thread starts, or its sleep is over.
     Round,
-    /// To [`Effect::GetServiceStatus`].
+    /// Completes [`Effect::GetServiceStatus`].
     Status(Result<ServiceState, Failure>),
-    /// To [`Effect::MonitorHealth`].
+    /// Completes [`Effect::MonitorHealth`].
     Checked(Result<(), Failure>),
-    /// To [`Effect::Report`].
+    /// Completes [`Effect::Report`].
     Reported,
-    /// To [`Effect::Enter`].
+    /// Completes [`Effect::Enter`].
     Entered,
 }
 
-/// What the monitor asks for, one at a time.
+/// The monitor's next action.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Effect {
     /// Call `getServiceStatus`.
     GetServiceStatus,
     /// Call `monitorHealth`.
     MonitorHealth,
-    /// Tell the controller what the node says it is (`reportServiceStatus`).
+    /// Report the node's state to the controller (`reportServiceStatus`).
     Report(ServiceState),
     /// Tell the controller that the health changed (`enteredState`).
     Enter(Health),
-    /// Sleep until the next round.
+    /// Sleep until the next check.
     Sleep(SimDuration),
 }
 
-/// The two sleeps of the loop.
+/// The intervals between health checks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Pace {
-    /// `ha.health-monitor.check-interval.ms`, after the end of a round.
+    /// `ha.health-monitor.check-interval.ms`, counted from the end of a check.
     pub check_interval: SimDuration,
-    /// `ha.health-monitor.sleep-after-disconnect.ms`, after a failed round.
+    /// `ha.health-monitor.sleep-after-disconnect.ms`, used after a transport failure.
     pub sleep_after_disconnect: SimDuration,
 }
 
-/// What a round has still to do once the controller took what it was told.
+/// The monitor's position within a check.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Step {
     Asleep,
-    AskingStatus,
+    GettingStatus,
     Checking,
-    /// Reporting the status; healthy rounds then enter the state.
+    /// Reporting the status. If `healthy`, the state is entered afterwards.
     Reporting {
         healthy: bool,
     },
@@ -110,7 +110,7 @@ pub struct HealthMonitor {
 }
 
 impl HealthMonitor {
-    /// A monitor that has heard nothing.
+    /// Creates a monitor in the `Initializing` state.
     pub const fn new(pace: Pace) -> HealthMonitor {
         HealthMonitor {
             pace,
@@ -120,18 +120,18 @@ impl HealthMonitor {
         }
     }
 
-    /// One input, to be followed by what the monitor does next.
+    /// Processes one input and returns the next action.
     pub fn step(&mut self, input: Input) -> Effect {
         let step = std::mem::replace(&mut self.step, Step::Asleep);
         match input {
             Input::Round => {
                 assert!(step == Step::Asleep, "a round starts after the last, found {step:?}");
-                self.step = Step::AskingStatus;
+                self.step = Step::GettingStatus;
                 Effect::GetServiceStatus
             }
-            Input::Status(answer) => {
-                assert!(step == Step::AskingStatus, "no status was asked for in {step:?}");
-                match answer {
+            Input::Status(result) => {
+                assert!(step == Step::GettingStatus, "no status was asked for in {step:?}");
+                match result {
                     Ok(status) => {
                         self.status = status;
                         self.step = Step::Checking;
@@ -139,12 +139,12 @@ impl HealthMonitor {
                     }
                     // Without a status there is nothing to report after the change.
                     Err(Failure::HealthCheck) => self.enter(Health::Unhealthy, Step::Asleep),
-                    Err(Failure::Transport) => self.lose(),
+                    Err(Failure::Transport) => self.on_transport_failure(),
                 }
             }
-            Input::Checked(answer) => {
+            Input::Checked(result) => {
                 assert!(step == Step::Checking, "no check was asked for in {step:?}");
-                match answer {
+                match result {
                     Ok(()) => {
                         self.step = Step::Reporting { healthy: true };
                         Effect::Report(self.status)
@@ -152,7 +152,7 @@ impl HealthMonitor {
                     Err(Failure::HealthCheck) => {
                         self.enter(Health::Unhealthy, Step::EnteringUnhealthy)
                     }
-                    Err(Failure::Transport) => self.lose(),
+                    Err(Failure::Transport) => self.on_transport_failure(),
                 }
             }
             Input::Reported => match step {
@@ -161,7 +161,7 @@ impl HealthMonitor {
                 }
                 Step::Reporting { healthy: false } => self.sleep(self.pace.check_interval),
                 Step::Asleep
-                | Step::AskingStatus
+                | Step::GettingStatus
                 | Step::Checking
                 | Step::EnteringUnhealthy
                 | Step::EnteringHealthy
@@ -171,7 +171,7 @@ impl HealthMonitor {
         }
     }
 
-    /// `enterState`: the controller hears of changes only.
+    /// `enterState`: notifies the controller only if the state changed.
     fn enter(&mut self, state: Health, step: Step) -> Effect {
         if mutation!("zkfc/no-health-change", std::mem::replace(&mut self.state, state) == state, {
             {
@@ -194,19 +194,19 @@ impl HealthMonitor {
             }
             Step::EnteringNotResponding => self.sleep(self.pace.sleep_after_disconnect),
             Step::EnteringHealthy | Step::Asleep => self.sleep(self.pace.check_interval),
-            Step::AskingStatus | Step::Checking | Step::Reporting { .. } => {
+            Step::GettingStatus | Step::Checking | Step::Reporting { .. } => {
                 panic!("no state was entered in {step:?}")
             }
         }
     }
 
-    fn lose(&mut self) -> Effect {
+    fn on_transport_failure(&mut self) -> Effect {
         self.enter(Health::NotResponding, Step::EnteringNotResponding)
     }
 
-    fn sleep(&mut self, span: SimDuration) -> Effect {
+    fn sleep(&mut self, delay: SimDuration) -> Effect {
         self.step = Step::Asleep;
-        Effect::Sleep(span)
+        Effect::Sleep(delay)
     }
 }
 
@@ -233,7 +233,7 @@ mod tests {
     ];
 
     #[test]
-    fn a_good_round_reports_the_status_before_it_enters_healthy() {
+    fn reports_status_before_entering_healthy() {
         let mut monitor = HealthMonitor::new(PACE);
         let effects = feed(&mut monitor, &HEALTHY_ROUND);
         let report = Effect::Report(ServiceState::Standby);
@@ -259,7 +259,7 @@ mod tests {
     }
 
     #[test]
-    fn a_lost_call_is_told_once() {
+    fn reports_not_responding_once() {
         let mut monitor = HealthMonitor::new(PACE);
         let lost = Input::Status(Err(Failure::Transport));
         let effects = feed(&mut monitor, &[Input::Round, lost]);

@@ -1,8 +1,6 @@
-//! Manual: a failover by hand, without ZooKeeper.
+//! Manual failover without ZooKeeper: pre-checks, fencing, promotion and failback.
 //!
-//! Here: the checks before it, the order of fencing and promotion, the failback.
-//! Never here: calls and their time-outs; how a node is fenced.
-//! Modelled on: `FailoverController.failover`, `preFailoverChecks`.
+//! Follows `FailoverController.failover` and `preFailoverChecks`.
 
 use super::fencing::Fenced;
 use super::health::ServiceState;
@@ -26,27 +24,27 @@ impl Node {
     }
 }
 
-/// What the failover hears.
+/// An input to a manual failover.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Input {
-    /// Begin.
     Start,
-    /// To [`Effect::GetStatus`]: its state and whether it is ready; none: no answer.
+    /// Completes [`Effect::GetStatus`] with the node's state and readiness, or `None` if the call
+    /// failed.
     Status(Option<(ServiceState, bool)>),
-    /// To [`Effect::CheckHealth`].
+    /// Completes [`Effect::CheckHealth`].
     Healthy(bool),
-    /// To [`Effect::Fence`].
+    /// Completes [`Effect::Fence`].
     Fenced(Fenced),
-    /// To [`Effect::Promote`].
+    /// Completes [`Effect::Promote`].
     Promoted(bool),
 }
 
-/// What the failover asks for, one at a time.
+/// The failover's next action.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Effect {
     /// `getServiceStatus` of the node to become active.
     GetStatus(Node),
-    /// `monitorHealth` of it.
+    /// `monitorHealth` of the node to become active.
     CheckHealth(Node),
     /// Ask `source` to step down, and fence it if that fails or `force` is set.
     Fence {
@@ -57,7 +55,7 @@ pub enum Effect {
     },
     /// `transitionToActive`.
     Promote(Node),
-    /// It is over; true: the node that was asked for is active.
+    /// The failover has finished. True if the requested node is active.
     Ended(bool),
 }
 
@@ -71,38 +69,37 @@ pub struct ManualFailover {
 }
 
 impl ManualFailover {
-    /// A failover that has not begun.
     pub const fn new(force_fence: bool, force_active: bool) -> ManualFailover {
         ManualFailover { target: Node::To, force_fence, force_active, fenced: false }
     }
 
-    /// One input, to be followed by its effect.
+    /// Processes one input and emits the next effect.
     pub fn step(&mut self, input: Input, out: &mut Outbox<Effect>) {
         match input {
-            Input::Start => out.ask(Effect::GetStatus(self.target)),
+            Input::Start => out.emit(Effect::GetStatus(self.target)),
             Input::Status(Some((ServiceState::Standby, ready))) if ready || self.force_active => {
-                out.ask(Effect::CheckHealth(self.target));
+                out.emit(Effect::CheckHealth(self.target));
             }
             Input::Healthy(true) => {
                 let source = self.target.other();
-                out.ask(Effect::Fence { source, force: self.force_fence });
+                out.emit(Effect::Fence { source, force: self.force_fence });
             }
             Input::Fenced(fenced) if fenced.worked() => {
                 self.fenced = fenced != Fenced::Gracefully;
-                out.ask(Effect::Promote(self.target));
+                out.emit(Effect::Promote(self.target));
             }
-            Input::Promoted(true) => out.ask(Effect::Ended(self.target == Node::To)),
-            // The old active is not dead: give its role back to it, fencing the failed one.
+            Input::Promoted(true) => out.emit(Effect::Ended(self.target == Node::To)),
+            // The old active was only demoted, so fail back to it and fence the failed target.
             Input::Promoted(false) if !self.fenced => {
                 (self.target, self.force_fence, self.force_active) =
                     (self.target.other(), true, true);
-                out.ask(Effect::GetStatus(self.target));
+                out.emit(Effect::GetStatus(self.target));
             }
             Input::Status(_)
             | Input::Healthy(false)
             | Input::Fenced(_)
             | Input::Promoted(false) => {
-                out.ask(Effect::Ended(false));
+                out.emit(Effect::Ended(false));
             }
         }
     }
@@ -120,13 +117,13 @@ mod tests {
         *out.effects.last().expect("each input has an effect")
     }
 
-    const FIT: Input = Input::Status(Some((ServiceState::Standby, true)));
+    const READY: Input = Input::Status(Some((ServiceState::Standby, true)));
 
     #[test]
-    fn a_fit_target_is_promoted_after_the_source_stepped_down() {
+    fn promotes_ready_target_after_demotion() {
         let mut failover = ManualFailover::new(false, false);
         assert_eq!(last(&mut failover, &[Input::Start]), Effect::GetStatus(Node::To));
-        assert_eq!(last(&mut failover, &[FIT]), Effect::CheckHealth(Node::To));
+        assert_eq!(last(&mut failover, &[READY]), Effect::CheckHealth(Node::To));
         let fence = Effect::Fence { source: Node::From, force: false };
         assert_eq!(last(&mut failover, &[Input::Healthy(true)]), fence);
         let graceful = Input::Fenced(Fenced::Gracefully);
@@ -135,13 +132,13 @@ mod tests {
     }
 
     #[test]
-    fn an_unfit_target_stops_it_before_anybody_is_fenced() {
-        let unfit = [
+    fn unready_target_aborts_before_fencing() {
+        let ineligible = [
             Input::Status(None),
             Input::Status(Some((ServiceState::Active, true))),
             Input::Status(Some((ServiceState::Standby, false))),
         ];
-        for status in unfit {
+        for status in ineligible {
             let mut failover = ManualFailover::new(false, false);
             assert_eq!(last(&mut failover, &[Input::Start, status]), Effect::Ended(false));
         }
@@ -153,26 +150,26 @@ mod tests {
 
     #[test]
     fn a_failed_promotion_fails_back_unless_the_old_active_was_fenced() {
-        let begun = |fenced| [Input::Start, FIT, Input::Healthy(true), Input::Fenced(fenced)];
-        let mut shot = ManualFailover::new(false, false);
-        last(&mut shot, &begun(Fenced::ByMethod(0)));
-        assert_eq!(last(&mut shot, &[Input::Promoted(false)]), Effect::Ended(false));
+        let begun = |fenced| [Input::Start, READY, Input::Healthy(true), Input::Fenced(fenced)];
+        let mut killed = ManualFailover::new(false, false);
+        last(&mut killed, &begun(Fenced::ByMethod(0)));
+        assert_eq!(last(&mut killed, &[Input::Promoted(false)]), Effect::Ended(false));
 
         let mut alive = ManualFailover::new(false, false);
         last(&mut alive, &begun(Fenced::Gracefully));
         assert_eq!(last(&mut alive, &[Input::Promoted(false)]), Effect::GetStatus(Node::From));
         let fence = Effect::Fence { source: Node::To, force: true };
-        assert_eq!(last(&mut alive, &[FIT, Input::Healthy(true)]), fence);
+        assert_eq!(last(&mut alive, &[READY, Input::Healthy(true)]), fence);
         let fenced = Input::Fenced(Fenced::ByMethod(0));
         assert_eq!(last(&mut alive, &[fenced]), Effect::Promote(Node::From));
         assert_eq!(last(&mut alive, &[Input::Promoted(true)]), Effect::Ended(false));
     }
 
     #[test]
-    fn an_old_active_that_cannot_be_fenced_stops_it() {
+    fn failed_fencing_aborts_manual_failover() {
         let mut failover = ManualFailover::new(false, false);
         let failed = Input::Fenced(Fenced::Failed);
-        let inputs = [Input::Start, FIT, Input::Healthy(true), failed];
+        let inputs = [Input::Start, READY, Input::Healthy(true), failed];
         assert_eq!(last(&mut failover, &inputs), Effect::Ended(false));
     }
 }

@@ -1,10 +1,8 @@
-//! Elector: the pure state machines of a ZooKeeper failover controller.
+//! The pure state machines of a ZooKeeper failover controller: election, health monitoring and
+//! fencing.
 //!
-//! Here: the election, the health monitor, the controller's decisions, the order of fencing.
-//! Never here: sockets, locks, dice, clocks, names of hosts, any word about faults.
-//! Modelled on: Hadoop 3.4.1 `org.apache.hadoop.ha`: the classes that each file names.
+//! Follows the Hadoop 3.4.1 `org.apache.hadoop.ha` classes named in each module.
 
-pub mod ballot;
 pub mod bugs;
 pub mod controller;
 pub mod election;
@@ -13,10 +11,13 @@ pub mod health;
 pub mod manual;
 pub mod rules;
 mod steps;
+pub mod types;
 
-pub use ballot::{Code, Contents, Crumb, Effect, Input, LockNode, NodeEvent, SessionEvent, State};
 pub use controller::{Controller, Recheck, Verdict};
 pub use election::Election;
 pub use fencing::{Fenced, Fencing};
 pub use health::{Failure, Health, HealthMonitor, ServiceState};
 pub use rules::Rules;
+pub use types::{
+    Breadcrumb, Code, Contents, Effect, Input, LockNode, NodeEvent, SessionEvent, State,
+};

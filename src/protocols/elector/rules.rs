@@ -1,35 +1,33 @@
-//! Rules: the decisions about who is active that a planted bug replaces.
+//! The failover decisions that an injected bug can replace.
 //!
-//! Here: their names and upstream's values.
-//! Never here: what a plant makes of them (`bugs`).
-//! Modelled on: Hadoop `ActiveStandbyElector`, `ZKFailoverController`, `FailoverController`,
-//! `HAAdmin` (3.4.1).
+//! Follows Hadoop 3.4.1 `ActiveStandbyElector`, `ZKFailoverController`, `FailoverController` and
+//! `HAAdmin`.
 
-/// The decisions.
+/// The switchable decisions of the elector and its callers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Rules {
-    /// Whether whoever is in the election stays as he is when told to join.
+    /// Whether `joinElection` does nothing if the elector has already joined.
     pub joins_once: bool,
-    /// Whether nobody asks for the lock a second time before he has heard of the first. No release
-    /// does so yet (docs/upstream-bugs/README.md).
+    /// Whether a second lock create is suppressed while one is in flight. No release does this yet
+    /// (docs/upstream-bugs/README.md).
     pub asks_once: bool,
     /// Whether a controller whose node was never healthy stays out of the election.
     pub joins_with_data: bool,
-    /// Whether what an older ZooKeeper client says is dropped.
+    /// Whether callbacks from a stale ZooKeeper client are dropped.
     pub knows_clients_apart: bool,
-    /// Whether a request that fails with its session is left to the session's end.
+    /// Whether a SESSIONEXPIRED result is left to the expiry handler instead of being fatal.
     pub outlives_sessions: bool,
-    /// Whether a controller compares what its node is with what it made of it.
+    /// Whether the controller compares its node's reported state with the expected one.
     pub verifies_role: bool,
-    /// Whether the graceful attempt of a fencing soon gives up to connect.
+    /// Whether graceful fencing makes only a few connection attempts.
     pub asks_briefly: bool,
-    /// Whether the operator's tool asks the other nodes before it makes one active.
+    /// Whether haadmin checks that no other node is active before promoting one.
     pub asks_others: bool,
 }
 
 impl Rules {
     /// As upstream.
-    pub const HONEST: Rules = Rules {
+    pub const CORRECT: Rules = Rules {
         joins_once: true,
         asks_once: false,
         joins_with_data: true,
@@ -40,9 +38,9 @@ impl Rules {
         asks_others: true,
     };
 
-    /// Without what releases get wrong by themselves.
+    /// These rules with the known upstream bugs fixed.
     #[must_use]
-    pub const fn mended(self) -> Rules {
+    pub const fn patched(self) -> Rules {
         Rules { asks_once: true, ..self }
     }
 }

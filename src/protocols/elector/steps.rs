@@ -1,14 +1,10 @@
-//! Steps: what a running operation of the elector waits for.
-//!
-//! Here: the places in the original's methods at which their thread blocks.
-//! Never here: what happens there (`election`).
-//! Modelled on: `ActiveStandbyElector.java`.
+//! The points at which the methods of `ActiveStandbyElector.java` block.
 
 use crate::engine::time::SimDuration;
 
 /// Why a connection is being made.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Why {
+pub(super) enum ConnectReason {
     Start,
     /// `reEstablishSession`, the n-th of at most `op_retries` attempts.
     Join {
@@ -17,20 +13,20 @@ pub(super) enum Why {
     GetActive,
 }
 
-/// What follows the end of a client.
+/// What to do after closing the client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum After {
+pub(super) enum AfterClose {
     Quit,
     Rejoin { sleep: SimDuration },
     Fatal(&'static str),
 }
 
-/// Which answer asked for the promotion.
+/// The result that triggered a promotion.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Origin {
     /// The create succeeded: the lock is watched once active.
     Created,
-    /// The `exists` found the own session: it left a watch already.
+    /// `exists` found that this session owns the lock, and has already set a watch.
     Checked,
 }
 
@@ -38,7 +34,7 @@ pub(super) enum Origin {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Step {
     Idle,
-    Connecting(Why),
+    Connecting(ConnectReason),
     Closing(Closing),
     Sleeping(Sleeping),
     Reading(Reading),
@@ -50,8 +46,8 @@ pub(super) enum Step {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Closing {
-    Unconnected(Why),
-    Session(After),
+    Unconnected(ConnectReason),
+    Session(AfterClose),
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -62,13 +58,13 @@ pub(super) enum Sleeping {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Reading {
-    Crumb { origin: Origin, tries: u32 },
-    OwnCrumb,
+    Breadcrumb { origin: Origin, tries: u32 },
+    OwnBreadcrumb,
     Lock { tries: u32 },
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Writing {
-    Crumb { origin: Origin, over: Option<u32>, tries: u32 },
-    OwnCrumbsEnd { version: u32, tries: u32 },
+    Breadcrumb { origin: Origin, expected_version: Option<u32>, tries: u32 },
+    DeleteOwnBreadcrumb { version: u32, tries: u32 },
 }

@@ -1,18 +1,16 @@
-//! Phi: members exchange how often each has beaten, and miss whoever falls silent for too long.
+//! Heartbeat gossip with a phi accrual failure detector.
 //!
-//! Here: rounds of three messages, the failure detector, who counts as alive.
-//! Never here: sockets; ring, tokens, other application states.
-//! Modelled on: Cassandra `gms/Gossiper.java`, `gms/FailureDetector.java`.
-//! Left out: leaving on purpose, quarantine of those who did, the shadow round.
+//! Follows Cassandra `gms/Gossiper.java` and `gms/FailureDetector.java`. Application state,
+//! graceful leave, quarantine and the shadow round are not modelled.
 
 use super::window::Window;
-use super::{Draw, Life, Post, some_of};
+use super::{MemberInstance, Outgoing, RandomIndex, sample};
 use crate::collections::OrdMap;
 use crate::engine::id::ProcessId;
 use crate::engine::time::{Monotonic, SimDuration};
 use crate::mutation;
 
-/// What members are told at their start.
+/// Gossip and failure detector settings.
 #[derive(Clone, Copy, Debug)]
 pub struct Settings {
     /// `intervalInMillis`
@@ -22,65 +20,64 @@ pub struct Settings {
 }
 
 impl Settings {
-    /// As Cassandra's.
-    pub const STOCK: Settings = Settings { interval: SimDuration::from_secs(1), threshold: 8 };
+    /// Cassandra's defaults.
+    pub const DEFAULT: Settings = Settings { interval: SimDuration::from_secs(1), threshold: 8 };
 }
 
-/// `MAX_LOCAL_PAUSE_IN_NANOS`: who has slept for longer does not blame others for its own silence.
+/// `MAX_LOCAL_PAUSE_IN_NANOS`: after a longer local pause, a member briefly convicts no others.
 const PAUSE_MAX: SimDuration = SimDuration::from_secs(5);
 
-/// `HeartBeatState`: when a member started, and how often it has beaten since.
+/// `HeartBeatState`: a member's generation and heartbeat counter.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Beat {
+pub struct HeartbeatState {
     /// `generation`
     pub generation: u64,
     /// `version`
     pub version: u64,
 }
 
-/// Members, and what is known of them.
-pub type Beats = Vec<(ProcessId, Beat)>;
+/// Heartbeat states by member.
+pub type HeartbeatStates = Vec<(ProcessId, HeartbeatState)>;
 
-/// What they send each other.
+/// A gossip message.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Message {
-    /// `GossipDigestSyn`: how much I know of everybody.
-    Syn(Beats),
-    /// `GossipDigestAck`: what you did not know, and of whom you know more.
-    Ack(Beats, Vec<ProcessId>),
-    /// `GossipDigestAck2`: that is this.
-    Ack2(Beats),
-    /// `ECHO_REQ`: somebody says that you live.
+    /// `GossipDigestSyn`: the sender's version of every member.
+    Syn(HeartbeatStates),
+    /// `GossipDigestAck`: newer states, and the members whose state the sender requests.
+    Ack(HeartbeatStates, Vec<ProcessId>),
+    /// `GossipDigestAck2`: the requested states.
+    Ack2(HeartbeatStates),
+    /// `ECHO_REQ`: checks a member directly before marking it alive.
     Echo,
-    /// `ECHO_RSP`: I do.
+    /// `ECHO_RSP`
     Echoed,
 }
 
 #[derive(Clone, Debug)]
 struct Member {
-    beat: Beat,
+    heartbeat: HeartbeatState,
     window: Window,
     is_alive: bool,
 }
 
-/// A member, with what it knows of the others.
+/// One member's gossip state.
 #[derive(Clone, Debug)]
 pub struct Phi {
     me: ProcessId,
     settings: Settings,
-    /// Whom a member asks that knows nobody.
+    /// Initial contacts.
     seeds: Vec<ProcessId>,
-    beat: Beat,
+    heartbeat: HeartbeatState,
     members: OrdMap<ProcessId, Member>,
     next: Monotonic,
-    looked: Monotonic,
+    last_check: Monotonic,
     paused: Option<Monotonic>,
 }
 
 impl Phi {
-    /// A member that has just started.
     pub fn new(
-        (me, generation): Life,
+        (me, generation): MemberInstance,
         settings: Settings,
         seeds: &[ProcessId],
         now: Monotonic,
@@ -89,114 +86,119 @@ impl Phi {
             me,
             settings,
             seeds: seeds.iter().copied().filter(|seed| *seed != me).collect(),
-            beat: Beat { generation, version: 0 },
+            heartbeat: HeartbeatState { generation, version: 0 },
             members: OrdMap::new(),
             next: now + settings.interval,
-            looked: now,
+            last_check: now,
             paused: None,
         }
     }
 
     fn split(&self) -> (Vec<ProcessId>, Vec<ProcessId>) {
         let members = self.members.iter();
-        let (live, gone): (Vec<_>, Vec<_>) = members.partition(|(_, member)| member.is_alive);
+        let (live, unreachable): (Vec<_>, Vec<_>) =
+            members.partition(|(_, member)| member.is_alive);
         (
             live.into_iter().map(|(id, _)| *id).collect(),
-            gone.into_iter().map(|(id, _)| *id).collect(),
+            unreachable.into_iter().map(|(id, _)| *id).collect(),
         )
     }
 
-    /// Who lives, this one included.
-    pub fn live(&self) -> Vec<Life> {
+    /// The live members, including this one.
+    pub fn live(&self) -> Vec<MemberInstance> {
         let live = self.members.iter().filter(|(_, member)| member.is_alive);
-        let mut live: Vec<Life> = live.map(|(id, one)| (*id, one.beat.generation)).collect();
-        live.push((self.me, self.beat.generation));
+        let mut live: Vec<MemberInstance> =
+            live.map(|(id, member)| (*id, member.heartbeat.generation)).collect();
+        live.push((self.me, self.heartbeat.generation));
         live.sort_unstable();
         live
     }
 
-    /// When [`Phi::wake`] has something to do.
+    /// When [`Phi::wake`] must next be called.
     pub const fn due(&self) -> Monotonic {
         self.next
     }
 
     /// `GossipTask`
-    pub fn wake(&mut self, now: Monotonic, draw: Draw<'_>, post: &mut Post<Message>) {
+    pub fn wake(&mut self, now: Monotonic, random: RandomIndex<'_>, out: &mut Outgoing<Message>) {
         if now < self.next {
             return;
         }
         self.next = now + self.settings.interval;
-        self.beat.version += 1;
-        let (live, gone) = self.split();
-        let mut to = some_of(live.clone(), 1, draw);
-        if draw(live.len() + 1) < gone.len() {
-            to.extend(some_of(gone, 1, draw));
+        self.heartbeat.version += 1;
+        let (live, unreachable) = self.split();
+        let mut to = sample(live.clone(), 1, random);
+        if random(live.len() + 1) < unreachable.len() {
+            to.extend(sample(unreachable, 1, random));
         }
-        let asks_seed = to.first().is_some_and(|one| self.seeds.contains(one));
-        if !asks_seed || live.len() < self.seeds.len() {
-            // `doGossipToSeed`: always if nobody lives, else as often as it is one of so many.
-            if live.is_empty() || draw(self.members.len()) < self.seeds.len() {
-                to.extend(some_of(self.seeds.clone(), 1, draw));
+        let targets_seed = to.first().is_some_and(|process| self.seeds.contains(process));
+        if !targets_seed || live.len() < self.seeds.len() {
+            // `doGossipToSeed`: always if no peer is alive, otherwise with probability seeds /
+            // members.
+            if live.is_empty() || random(self.members.len()) < self.seeds.len() {
+                to.extend(sample(self.seeds.clone(), 1, random));
             }
         }
         to.sort_unstable();
         to.dedup();
-        let digests = self.beats(|_| true);
-        post.extend(to.into_iter().map(|one| (one, Message::Syn(digests.clone()))));
-        self.look(now);
+        let digests = self.heartbeats(|_| true);
+        out.extend(to.into_iter().map(|process| (process, Message::Syn(digests.clone()))));
+        self.check_status(now);
     }
 
     /// `doStatusCheck`
-    fn look(&mut self, now: Monotonic) {
-        let slept = now.since(self.looked);
-        self.looked = now;
-        if PAUSE_MAX < slept {
+    fn check_status(&mut self, now: Monotonic) {
+        let elapsed = now.since(self.last_check);
+        self.last_check = now;
+        if PAUSE_MAX < elapsed {
             self.paused = Some(now);
         }
         if self.paused.is_some_and(|paused| now.since(paused) < PAUSE_MAX) {
             return;
         }
         for member in self.members.values_mut() {
-            if member.window.is_over(self.settings.threshold, now) {
+            if member.window.exceeds(self.settings.threshold, now) {
                 member.is_alive = false;
             }
         }
     }
 
-    fn beats(&self, of: impl Fn(ProcessId) -> bool) -> Beats {
-        let others = self.members.iter().map(|(id, member)| (*id, member.beat));
-        others.chain([(self.me, self.beat)]).filter(|(id, _)| of(*id)).collect()
+    fn heartbeats(&self, include: impl Fn(ProcessId) -> bool) -> HeartbeatStates {
+        let others = self.members.iter().map(|(id, member)| (*id, member.heartbeat));
+        others.chain([(self.me, self.heartbeat)]).filter(|(id, _)| include(*id)).collect()
     }
 
-    fn known(&self, member: ProcessId) -> Option<Beat> {
-        let known = || self.members.get(&member).map(|known| known.beat);
-        if member == self.me { Some(self.beat) } else { known() }
+    fn known(&self, member: ProcessId) -> Option<HeartbeatState> {
+        let known = || self.members.get(&member).map(|known| known.heartbeat);
+        if member == self.me { Some(self.heartbeat) } else { known() }
     }
 
-    /// A message has come.
+    /// Handles an incoming message.
     pub fn hear(
         &mut self,
         (from, message): (ProcessId, Message),
         now: Monotonic,
-        post: &mut Post<Message>,
+        out: &mut Outgoing<Message>,
     ) {
-        let answer = match message {
+        let response = match message {
             Message::Syn(digests) => {
                 // `examineGossiper`
-                let theirs: OrdMap<ProcessId, Beat> = digests.into_iter().collect();
-                let newer = self.beats(|id| theirs.get(&id).copied() < self.known(id));
-                let is_older = |(id, beat): &(&ProcessId, &Beat)| self.known(**id) < Some(**beat);
+                let theirs: OrdMap<ProcessId, HeartbeatState> = digests.into_iter().collect();
+                let newer = self.heartbeats(|id| theirs.get(&id).copied() < self.known(id));
+                let is_older = |(id, heartbeat): &(&ProcessId, &HeartbeatState)| {
+                    self.known(**id) < Some(**heartbeat)
+                };
                 let older = theirs.iter().filter(is_older).map(|(id, _)| *id).collect();
                 Message::Ack(newer, older)
             }
             Message::Ack(newer, wanted) => {
-                self.apply(newer, now, post);
+                self.apply(newer, now, out);
                 if wanted.is_empty() {
                     return;
                 }
-                Message::Ack2(self.beats(|id| wanted.contains(&id)))
+                Message::Ack2(self.heartbeats(|id| wanted.contains(&id)))
             }
-            Message::Ack2(newer) => return self.apply(newer, now, post),
+            Message::Ack2(newer) => return self.apply(newer, now, out),
             Message::Echo => Message::Echoed,
             Message::Echoed => {
                 // `realMarkAlive`
@@ -206,23 +208,24 @@ impl Phi {
                 return;
             }
         };
-        post.push((from, answer));
+        out.push((from, response));
     }
 
-    /// `notifyFailureDetector`, `applyStateLocally`. Who is not held for alive is asked first.
-    fn apply(&mut self, newer: Beats, now: Monotonic, post: &mut Post<Message>) {
+    /// `notifyFailureDetector`, `applyStateLocally`. A member marked down must answer an echo
+    /// before it counts as alive.
+    fn apply(&mut self, newer: HeartbeatStates, now: Monotonic, out: &mut Outgoing<Message>) {
         let longest = self.settings.interval.times(2);
-        for (id, beat) in newer.into_iter().filter(|(id, _)| *id != self.me) {
-            let new = || Member { beat, window: Window::new(longest, now), is_alive: false };
+        for (id, heartbeat) in newer.into_iter().filter(|(id, _)| *id != self.me) {
+            let new = || Member { heartbeat, window: Window::new(longest, now), is_alive: false };
             let known = self.members.entry(id).or_insert_with(new);
-            if known.beat.generation < beat.generation {
+            if known.heartbeat.generation < heartbeat.generation {
                 *known = new();
-            } else if known.beat < beat {
-                known.beat = beat;
+            } else if known.heartbeat < heartbeat {
+                known.heartbeat = heartbeat;
                 known.window.add(now);
             }
             if mutation!("impala/no-liveness-probe", !known.is_alive, false) {
-                post.push((id, Message::Echo));
+                out.push((id, Message::Echo));
             }
         }
     }

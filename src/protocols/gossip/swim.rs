@@ -1,19 +1,17 @@
-//! SWIM: each member asks one other a second whether it lives, and others for help if it is silent.
+//! SWIM membership: direct and indirect probes, suspicion, refutation and piggybacked updates.
 //!
-//! Here: probes, direct and by way of others; suspicion and its refutation; what is passed on.
-//! Never here: sockets. A packet that is lost is lost.
-//! Modelled on: hashicorp/memberlist at `1b4c746c` (`state.go`, `queue.go`, `awareness.go`), after
-//! Das, Gupta and Motivala (2002) and Lifeguard; who was away long is asked again as Serf does it.
-//! Left out: leaving on purpose; the probe over TCP that goes beside the indirect ones.
+//! Follows hashicorp/memberlist at `1b4c746c` (`state.go`, `queue.go`, `awareness.go`), after Das,
+//! Gupta and Motivala (2002) and Lifeguard. Long-dead members are contacted again as in Serf.
+//! Graceful leave and the TCP fallback probe are not modelled.
 
 use super::suspicion::{Suspicion, timeout_of};
-use super::{Draw, Life, Post, some_of};
+use super::{MemberInstance, Outgoing, RandomIndex, sample};
 use crate::collections::OrdMap;
 use crate::engine::id::ProcessId;
 use crate::engine::time::{Monotonic, SimDuration};
 use crate::mutation;
 
-/// What members are told at their start; `DefaultLANConfig`.
+/// The memberlist configuration.
 #[derive(Clone, Copy, Debug)]
 pub struct Settings {
     /// `ProbeInterval`
@@ -57,62 +55,57 @@ impl Settings {
     };
 }
 
-/// What a member is held for.
+/// A member's state, as another member sees it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum State {
-    /// It answers.
     Alive,
-    /// Somebody could not reach it.
+    /// A probe of the member failed.
     Suspect,
-    /// It has not refuted that in time.
+    /// The member did not refute a suspicion in time.
     Dead,
 }
 
-/// What somebody says of a member. Of two that differ the higher incarnation counts, and only the
-/// member itself raises it; each of its lives begins with a higher one, for which upstream would
-/// use the node's `Meta`.
+/// A claim about a member's state. The higher incarnation wins, and only the member itself raises
+/// it. Each restart begins at a higher incarnation, where upstream would use the node's `Meta`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct News {
-    /// Of whom.
+pub struct MemberUpdate {
+    /// The member described.
     pub member: ProcessId,
-    /// Of which of its incarnations.
     pub incarnation: u64,
-    /// What it is held for.
     pub state: State,
-    /// By whom.
+    /// The member that made the claim.
     pub from: ProcessId,
 }
 
-/// What a packet is for, beside its news.
+/// A packet's message type.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Purpose {
-    /// `compound`: nothing else.
+    /// `compound`: updates only.
     Gossip,
-    /// `ping`: do you live?
+    /// `ping`, with a sequence number.
     Ping(u64),
-    /// `indirectPing`: does this one live?
+    /// `indirectPing`: asks the receiver to probe this member.
     IndirectPing(u64, ProcessId),
-    /// `ackResp`: I do, or it does.
+    /// `ackResp`: the probed member responded.
     Ack(u64),
-    /// `nackResp`: it says nothing, but I do.
+    /// `nackResp`: the relay is alive, but the target did not respond.
     Nack(u64),
-    /// `pushPull`: all that I know; what do you?
+    /// `pushPull`: carries the sender's full state and requests the receiver's.
     Push,
-    /// Its answer.
+    /// The response to `Push`.
     Pull,
 }
 
-/// What members send each other.
+/// A datagram between members.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Packet {
-    /// What for.
     pub purpose: Purpose,
-    /// What is passed on with it.
-    pub news: Vec<News>,
+    /// Piggybacked membership updates.
+    pub news: Vec<MemberUpdate>,
 }
 
-/// What fits into a packet of 1,400 bytes.
-const NEWS_MAX: usize = 20;
+/// The number of updates that fit in a 1,400-byte packet.
+const UPDATES_MAX: usize = 20;
 
 #[derive(Clone, Debug)]
 struct Member {
@@ -122,69 +115,68 @@ struct Member {
     suspicion: Option<Suspicion>,
 }
 
-/// A probe under way.
 #[derive(Clone, Copy, Debug)]
 struct Probe {
     number: u64,
     target: ProcessId,
-    /// When others are asked for help; none: they have been.
-    help: Option<Monotonic>,
+    /// When to send indirect probes. `None` once they are sent.
+    indirect_at: Option<Monotonic>,
     end: Monotonic,
-    /// So many who were asked have said nothing yet.
-    owed: u64,
+    /// Relays that have not responded.
+    missing_nacks: u64,
 }
 
-/// A probe for somebody else.
+/// A probe made on behalf of another member.
 #[derive(Clone, Copy, Debug)]
-struct Errand {
-    asked: (ProcessId, u64),
+struct RelayedProbe {
+    requester: (ProcessId, u64),
     end: Monotonic,
 }
 
-/// A member, with what it knows of the others.
+/// One member's SWIM state.
 #[derive(Clone, Debug)]
 pub struct Swim {
     me: ProcessId,
     settings: Settings,
-    /// Addresses to join by.
+    /// Addresses to contact when joining.
     addresses: Vec<ProcessId>,
     incarnation: u64,
-    /// `awareness`: how much this member has reason to doubt itself.
-    doubt: u64,
+    /// Lifeguard's local health score. Higher values lengthen probes.
+    awareness: u64,
     members: OrdMap<ProcessId, Member>,
-    /// Whom it asks next, from behind.
-    round: Vec<ProcessId>,
+    /// Remaining probe targets, taken from the end.
+    probe_order: Vec<ProcessId>,
     probe: Option<Probe>,
-    errands: OrdMap<u64, Errand>,
+    relayed_probes: OrdMap<u64, RelayedProbe>,
     last: u64,
-    /// What is passed on, and how often each was already.
-    queue: Vec<(News, u64)>,
+    /// Updates to broadcast, with their transmission counts.
+    queue: Vec<(MemberUpdate, u64)>,
     next_probe: Monotonic,
     next_gossip: Monotonic,
     next_push: Monotonic,
 }
 
 impl Swim {
-    /// A member that has just started, and joins at its first [`Swim::wake`]. Its periods begin at
-    /// moments that are drawn.
+    /// Creates a member that joins at its first [`Swim::wake`]. Its periodic tasks start at random
+    /// phases.
     pub fn new(
-        (me, life): Life,
+        (me, generation): MemberInstance,
         settings: Settings,
         others: &[ProcessId],
         now: Monotonic,
-        draw: Draw<'_>,
+        random: RandomIndex<'_>,
     ) -> Swim {
-        let mut within = |span: SimDuration| now + span.scaled(draw(1_000) as u64, 1_000);
+        let mut within = |period: SimDuration| now + period.scaled(random(1_000) as u64, 1_000);
         Swim {
             me,
             settings,
             addresses: others.to_vec(),
-            incarnation: life << 32,
-            doubt: 0,
+            incarnation: generation << 32,
+            awareness: 0,
             members: OrdMap::new(),
-            round: Vec::new(),
+            probe_order: Vec::new(),
             probe: None,
-            errands: OrdMap::new(),
+            relayed_probes: OrdMap::new(),
             last: 0,
             queue: Vec::new(),
             next_probe: within(settings.probe_interval),
@@ -193,51 +185,52 @@ impl Swim {
         }
     }
 
-    fn in_state(&self, is: impl Fn(&Member) -> bool) -> Vec<ProcessId> {
-        self.members.iter().filter(|(_, member)| is(member)).map(|(id, _)| *id).collect()
+    fn in_state(&self, predicate: impl Fn(&Member) -> bool) -> Vec<ProcessId> {
+        self.members.iter().filter(|(_, member)| predicate(member)).map(|(id, _)| *id).collect()
     }
 
-    /// Who lives, this one included. A suspect does.
-    pub fn live(&self) -> Vec<Life> {
+    /// The live members, including suspects and this member.
+    pub fn live(&self) -> Vec<MemberInstance> {
         let live = self.members.iter().filter(|(_, member)| member.state != State::Dead);
-        let mut live: Vec<Life> =
+        let mut live: Vec<MemberInstance> =
             live.map(|(id, member)| (*id, member.incarnation >> 32)).collect();
         live.push((self.me, self.incarnation >> 32));
         live.sort_unstable();
         live
     }
 
-    /// What a member is held for.
+    /// A member's state, or `None` if it is unknown.
     pub fn state(&self, member: ProcessId) -> Option<State> {
         self.members.get(&member).map(|known| known.state)
     }
 
-    /// When [`Swim::wake`] has something to do.
+    /// When [`Swim::wake`] must next be called.
     pub fn due(&self) -> Monotonic {
-        let probe = self.probe.map_or(self.next_probe, |probe| probe.help.unwrap_or(probe.end));
-        let errands = self.errands.values().map(|errand| errand.end);
+        let probe =
+            self.probe.map_or(self.next_probe, |probe| probe.indirect_at.unwrap_or(probe.end));
+        let relayed_probes = self.relayed_probes.values().map(|relayed| relayed.end);
         let suspicions =
-            self.members.values().filter_map(|one| Some(one.suspicion.as_ref()?.end()));
+            self.members.values().filter_map(|member| Some(member.suspicion.as_ref()?.deadline()));
         let periods = [probe, self.next_gossip, self.next_push];
-        errands.chain(suspicions).chain(periods).fold(probe, Monotonic::min)
+        relayed_probes.chain(suspicions).chain(periods).fold(probe, Monotonic::min)
     }
 
-    /// Does what is due.
-    pub fn wake(&mut self, now: Monotonic, draw: Draw<'_>, post: &mut Post<Packet>) {
-        self.end_errands(now, post);
-        self.end_suspicions(now);
-        self.go_on_with_probe(now, draw, post);
+    /// Runs the timeouts and periodic tasks that are due.
+    pub fn wake(&mut self, now: Monotonic, random: RandomIndex<'_>, out: &mut Outgoing<Packet>) {
+        self.expire_relayed_probes(now, out);
+        self.expire_suspicions(now);
+        self.advance_probe(now, random, out);
         if self.probe.is_none() && self.next_probe <= now {
             self.next_probe = now + self.settings.probe_interval;
-            self.begin_probe(now, draw, post);
+            self.begin_probe(now, random, out);
         }
         if self.next_push <= now {
             self.next_push = now + self.settings.push_pull_interval;
-            self.push(draw, post);
+            self.push(random, out);
         }
         if self.next_gossip <= now {
             self.next_gossip = now + self.settings.gossip_interval;
-            self.gossip(now, draw, post);
+            self.gossip(now, random, out);
         }
     }
 
@@ -246,182 +239,207 @@ impl Swim {
         self.last
     }
 
-    /// `getBroadcasts`: what was passed on least often first.
+    /// `getBroadcasts`: attaches the least-transmitted updates first.
     fn packet(&mut self, purpose: Purpose) -> Packet {
-        self.queue.sort_by_key(|(_, times)| *times);
-        let told = self.queue.len().min(NEWS_MAX);
-        let news = self.queue[..told].iter().map(|(news, _)| *news).collect();
-        self.queue[..told].iter_mut().for_each(|(_, times)| *times += 1);
-        // `retransmitLimit`: the number of digits of the number of members, so many times.
+        self.queue.sort_by_key(|(_, transmits)| *transmits);
+        let count = self.queue.len().min(UPDATES_MAX);
+        let news = self.queue[..count].iter().map(|(news, _)| *news).collect();
+        self.queue[..count].iter_mut().for_each(|(_, transmits)| *transmits += 1);
+        // `retransmitLimit`: the multiplier times the number of digits in the cluster size.
         let digits = u64::from((self.members.len() + 1).ilog10()) + 1;
         let limit = self.settings.retransmit_mult * digits;
-        self.queue.retain(|(_, times)| *times < limit);
+        self.queue.retain(|(_, transmits)| *transmits < limit);
         Packet { purpose, news }
     }
 
-    fn pass_on(&mut self, news: News) {
-        self.queue.retain(|(older, _)| older.member != news.member);
-        self.queue.insert(0, (news, 0));
+    fn queue_broadcast(&mut self, update: MemberUpdate) {
+        self.queue.retain(|(older, _)| older.member != update.member);
+        self.queue.insert(0, (update, 0));
     }
 
-    fn gossip(&mut self, now: Monotonic, draw: Draw<'_>, post: &mut Post<Packet>) {
-        let recent = |one: &Member| now.since(one.since) <= self.settings.gossip_to_the_dead;
+    fn gossip(&mut self, now: Monotonic, random: RandomIndex<'_>, out: &mut Outgoing<Packet>) {
+        let recent = |peer: &Member| now.since(peer.since) <= self.settings.gossip_to_the_dead;
         let to = self.in_state(|member| member.state != State::Dead || recent(member));
-        for one in some_of(to, self.settings.gossip_nodes, draw) {
+        for peer in sample(to, self.settings.gossip_nodes, random) {
             if !self.queue.is_empty() {
-                post.push((one, self.packet(Purpose::Gossip)));
+                out.push((peer, self.packet(Purpose::Gossip)));
             }
         }
     }
 
-    /// All that is known, to a member that lives; and to an address where none does. Whoever is
-    /// alone tries them all.
-    fn push(&mut self, draw: Draw<'_>, post: &mut Post<Packet>) {
+    /// Sends the full state to a live member, and sometimes to a failed address. A member without
+    /// live peers tries all addresses.
+    fn push(&mut self, random: RandomIndex<'_>, out: &mut Outgoing<Packet>) {
         let live = self.in_state(|member| member.state != State::Dead);
-        let gone: Vec<ProcessId> =
-            self.addresses.iter().copied().filter(|one| !live.contains(one)).collect();
-        let tries =
-            if live.is_empty() { gone.len() } else { usize::from(draw(live.len()) < gone.len()) };
-        let mut to = some_of(gone, tries, draw);
-        to.extend(some_of(live, 1, draw));
-        post.extend(to.into_iter().map(|one| (one, self.all(Purpose::Push))));
+        let failed: Vec<ProcessId> =
+            self.addresses.iter().copied().filter(|process| !live.contains(process)).collect();
+        let tries = if live.is_empty() {
+            failed.len()
+        } else {
+            usize::from(random(live.len()) < failed.len())
+        };
+        let mut to = sample(failed, tries, random);
+        to.extend(sample(live, 1, random));
+        out.extend(to.into_iter().map(|process| (process, self.full_state(Purpose::Push))));
     }
 
-    fn all(&self, purpose: Purpose) -> Packet {
+    fn full_state(&self, purpose: Purpose) -> Packet {
         let (me, from) = (self.me, self.me);
-        let mine = News { member: me, incarnation: self.incarnation, state: State::Alive, from };
+        let mine =
+            MemberUpdate { member: me, incarnation: self.incarnation, state: State::Alive, from };
         let news = self.members.iter().map(|(member, known)| {
             let Member { incarnation, state, .. } = *known;
-            News { member: *member, incarnation, state, from }
+            MemberUpdate { member: *member, incarnation, state, from }
         });
         Packet { purpose, news: news.chain([mine]).collect() }
     }
 
-    /// `probe`: each member once in a round, in an order that is drawn for each.
-    fn begin_probe(&mut self, now: Monotonic, draw: Draw<'_>, post: &mut Post<Packet>) {
+    /// `probe`: visits each member once per round, reshuffling between rounds.
+    fn begin_probe(&mut self, now: Monotonic, random: RandomIndex<'_>, out: &mut Outgoing<Packet>) {
         for _ in 0..2 {
-            while let Some(target) = self.round.pop() {
+            while let Some(target) = self.probe_order.pop() {
                 let Some(member) = self.members.get(&target) else { continue };
                 let Member { incarnation, state, .. } = *member;
                 if state == State::Dead {
                     continue;
                 }
                 let number = self.number();
-                let help = Some(now + self.settings.probe_timeout);
-                let end = now + self.settings.probe_interval.times(self.doubt + 1);
-                self.probe = Some(Probe { number, target, help, end, owed: 0 });
+                let indirect_at = Some(now + self.settings.probe_timeout);
+                let end = now + self.settings.probe_interval.times(self.awareness + 1);
+                self.probe = Some(Probe { number, target, indirect_at, end, missing_nacks: 0 });
                 let mut ping = self.packet(Purpose::Ping(number));
                 if state == State::Suspect {
-                    // Whoever is suspected hears of it, and can refute it.
-                    ping.news.push(News { member: target, incarnation, state, from: self.me });
+                    // Notify the suspect so that it can refute.
+                    ping.news.push(MemberUpdate {
+                        member: target,
+                        incarnation,
+                        state,
+                        from: self.me,
+                    });
                 }
-                return post.push((target, ping));
+                return out.push((target, ping));
             }
             // `resetNodes`
-            let lasts = |one: &Member| now.since(one.since) <= self.settings.gossip_to_the_dead;
-            self.members.retain(|_, member| member.state != State::Dead || lasts(member));
+            let is_recent =
+                |member: &Member| now.since(member.since) <= self.settings.gossip_to_the_dead;
+            self.members.retain(|_, member| member.state != State::Dead || is_recent(member));
             let members = self.in_state(|_| true);
-            self.round = some_of(members, usize::MAX, draw);
+            self.probe_order = sample(members, usize::MAX, random);
         }
     }
 
-    fn go_on_with_probe(&mut self, now: Monotonic, draw: Draw<'_>, post: &mut Post<Packet>) {
+    fn advance_probe(
+        &mut self,
+        now: Monotonic,
+        random: RandomIndex<'_>,
+        out: &mut Outgoing<Packet>,
+    ) {
         let Some(mut probe) = self.probe else { return };
-        if probe.help.is_some_and(|at| at <= now) {
+        if probe.indirect_at.is_some_and(|at| at <= now) {
             let others = self.in_state(|member| member.state == State::Alive);
-            let others = others.into_iter().filter(|one| *one != probe.target).collect();
-            let asked = some_of(others, self.settings.indirect_checks, draw);
-            (probe.help, probe.owed) = (None, asked.len() as u64);
+            let others = others.into_iter().filter(|peer| *peer != probe.target).collect();
+            let relays = sample(others, self.settings.indirect_checks, random);
+            (probe.indirect_at, probe.missing_nacks) = (None, relays.len() as u64);
             self.probe = Some(probe);
-            for one in asked {
+            for peer in relays {
                 let purpose = Purpose::IndirectPing(probe.number, probe.target);
-                post.push((one, self.packet(purpose)));
+                out.push((peer, self.packet(purpose)));
             }
         }
         if probe.end <= now {
             self.probe = None;
-            // Who gets no word from those either has to doubt itself.
+            // Missing nacks suggest that the problem is local.
             let is_alone = self.members.len() < 2;
-            self.doubts(probe.owed + u64::from(is_alone));
+            self.raise_awareness(probe.missing_nacks + u64::from(is_alone));
             if let Some(member) = self.members.get(&probe.target) {
                 let (incarnation, from) = (member.incarnation, self.me);
                 let state = State::Suspect;
-                self.learn(News { member: probe.target, incarnation, state, from }, now);
+                self.apply_update(
+                    MemberUpdate { member: probe.target, incarnation, state, from },
+                    now,
+                );
             }
         }
     }
 
-    fn doubts(&mut self, more: u64) {
-        self.doubt = (self.doubt + more).min(self.settings.awareness_max - 1);
+    fn raise_awareness(&mut self, more: u64) {
+        self.awareness = (self.awareness + more).min(self.settings.awareness_max - 1);
     }
 
-    fn end_errands(&mut self, now: Monotonic, post: &mut Post<Packet>) {
-        let is_over = |_: &u64, errand: &mut Errand| errand.end <= now;
-        for (_, Errand { asked: (from, number), .. }) in self.errands.extract(is_over) {
-            post.push((from, self.packet(Purpose::Nack(number))));
+    fn expire_relayed_probes(&mut self, now: Monotonic, out: &mut Outgoing<Packet>) {
+        let is_expired = |_: &u64, relayed: &mut RelayedProbe| relayed.end <= now;
+        for (_, RelayedProbe { requester: (from, number), .. }) in
+            self.relayed_probes.extract(is_expired)
+        {
+            out.push((from, self.packet(Purpose::Nack(number))));
         }
     }
 
-    fn end_suspicions(&mut self, now: Monotonic) {
-        let is_over = |one: &Member| one.suspicion.as_ref().is_some_and(|one| one.end() <= now);
-        for member in self.in_state(is_over) {
+    fn expire_suspicions(&mut self, now: Monotonic) {
+        let is_expired = |member: &Member| {
+            member.suspicion.as_ref().is_some_and(|suspicion| suspicion.deadline() <= now)
+        };
+        for member in self.in_state(is_expired) {
             let (incarnation, from) = (self.members[&member].incarnation, self.me);
-            self.learn(News { member, incarnation, state: State::Dead, from }, now);
+            self.apply_update(MemberUpdate { member, incarnation, state: State::Dead, from }, now);
         }
     }
 
-    /// A packet has come.
+    /// Handles an incoming packet.
     pub fn hear(
         &mut self,
         (from, packet): (ProcessId, Packet),
         now: Monotonic,
-        post: &mut Post<Packet>,
+        out: &mut Outgoing<Packet>,
     ) {
-        let is_whole = matches!(packet.purpose, Purpose::Push | Purpose::Pull);
-        for mut news in packet.news {
-            if is_whole && news.state != State::Alive {
-                // `mergeState`: who is dead to others may defend itself.
-                (news.state, news.from) = (State::Suspect, self.me);
+        let is_full_state = matches!(packet.purpose, Purpose::Push | Purpose::Pull);
+        for mut update in packet.news {
+            if is_full_state && update.state != State::Alive {
+                // `mergeState`: downgrade dead to suspect, so that the member can refute.
+                (update.state, update.from) = (State::Suspect, self.me);
             }
-            self.learn(news, now);
+            self.apply_update(update, now);
         }
-        let answer = match packet.purpose {
+        let response = match packet.purpose {
             Purpose::Gossip | Purpose::Pull => return,
             Purpose::Ping(number) => self.packet(Purpose::Ack(number)),
-            Purpose::Push => self.all(Purpose::Pull),
-            Purpose::IndirectPing(asked, target) => {
+            Purpose::Push => self.full_state(Purpose::Pull),
+            Purpose::IndirectPing(requester_number, target) => {
                 let number = self.number();
                 let end = now + self.settings.probe_timeout;
-                self.errands.insert(number, Errand { asked: (from, asked), end });
-                return post.push((target, self.packet(Purpose::Ping(number))));
+                self.relayed_probes
+                    .insert(number, RelayedProbe { requester: (from, requester_number), end });
+                return out.push((target, self.packet(Purpose::Ping(number))));
             }
             Purpose::Ack(number) => {
                 if self.probe.is_some_and(|probe| probe.number == number) {
                     self.probe = None;
-                    self.doubt = self.doubt.saturating_sub(1);
+                    self.awareness = self.awareness.saturating_sub(1);
                 }
-                let Some(errand) = self.errands.remove(&number) else { return };
-                let (from, number) = errand.asked;
-                return post.push((from, self.packet(Purpose::Ack(number))));
+                let Some(relayed) = self.relayed_probes.remove(&number) else { return };
+                let (from, number) = relayed.requester;
+                return out.push((from, self.packet(Purpose::Ack(number))));
             }
             Purpose::Nack(number) => {
                 let probe = self.probe.as_mut().filter(|probe| probe.number == number);
-                probe.into_iter().for_each(|probe| probe.owed = probe.owed.saturating_sub(1));
+                probe
+                    .into_iter()
+                    .for_each(|probe| probe.missing_nacks = probe.missing_nacks.saturating_sub(1));
                 return;
             }
         };
-        post.push((from, answer));
+        out.push((from, response));
     }
 
     /// `aliveNode`, `suspectNode`, `deadNode`
-    fn learn(&mut self, news: News, now: Monotonic) {
-        let News { member, incarnation, state, from } = news;
+    fn apply_update(&mut self, update: MemberUpdate, now: Monotonic) {
+        let MemberUpdate { member, incarnation, state, from } = update;
         if member == self.me {
-            let is_wrong = match state {
+            let must_refute = match state {
                 State::Alive => self.incarnation < incarnation,
                 State::Suspect | State::Dead => self.incarnation <= incarnation,
             };
-            if is_wrong {
+            if must_refute {
                 if !mutation!("impala/no-refutation") {
                     self.refute(incarnation);
                 }
@@ -433,17 +451,17 @@ impl Swim {
             if state == State::Alive {
                 let known = Member { incarnation, state, since: now, suspicion: None };
                 self.members.insert(member, known);
-                self.pass_on(news);
+                self.queue_broadcast(update);
             }
             return;
         };
-        let is_news = match (state, known.state) {
+        let is_newer = match (state, known.state) {
             (State::Alive, _) => known.incarnation < incarnation,
             _ if incarnation < known.incarnation => false,
             (State::Suspect, State::Suspect) => {
                 let suspicion = known.suspicion.as_mut().expect("who is suspected");
                 if suspicion.confirm(from) {
-                    self.pass_on(news);
+                    self.queue_broadcast(update);
                 }
                 return;
             }
@@ -451,7 +469,7 @@ impl Swim {
             (State::Suspect, State::Dead) => false,
             (State::Dead, was) => was != State::Dead,
         };
-        if !is_news {
+        if !is_newer {
             return;
         }
         if known.state != state {
@@ -460,25 +478,25 @@ impl Swim {
         (known.incarnation, known.state) = (incarnation, state);
         known.suspicion =
             (state == State::Suspect).then(|| self.settings.suspicion(from, members, now));
-        self.pass_on(news);
+        self.queue_broadcast(update);
     }
 
-    /// It lives, whatever somebody says.
+    /// Announces that this member is alive, with a higher incarnation.
     fn refute(&mut self, accused: u64) {
         self.incarnation = accused + 1;
-        self.doubts(1);
+        self.raise_awareness(1);
         let (member, from) = (self.me, self.me);
         let incarnation = self.incarnation;
-        self.pass_on(News { member, incarnation, state: State::Alive, from });
+        self.queue_broadcast(MemberUpdate { member, incarnation, state: State::Alive, from });
     }
 }
 
 impl Settings {
     fn suspicion(&self, from: ProcessId, members: usize, now: Monotonic) -> Suspicion {
-        let wanted = self.suspicion_mult.saturating_sub(2);
-        // The suspect and this member cannot be among those who agree.
-        let wanted = if (members as u64) < wanted + 2 { 0 } else { wanted };
+        let expected = self.suspicion_mult.saturating_sub(2);
+        // Neither the suspect nor this member can confirm.
+        let expected = if (members as u64) < expected + 2 { 0 } else { expected };
         let min = timeout_of(members, self.suspicion_mult, self.probe_interval);
-        Suspicion::new(from, wanted, (min, min.times(self.suspicion_max_mult)), now)
+        Suspicion::new(from, expected, (min, min.times(self.suspicion_max_mult)), now)
     }
 }

@@ -1,12 +1,12 @@
-//! Tests of SWIM: detection, false suspicions and dissemination beside their closed forms.
+//! Checks SWIM's detection time, false suspicions and dissemination against closed forms, requiring
+//! |z| < 5.
 //!
-//! Here: what the papers derive, as it follows from how members are probed here; |z| < 5.
-//! Never here: Impala.
-//! Modelled on: Das, Gupta and Motivala (2002), sections 3 and 4; Pittel (1987).
+//! The formulas are adapted from Das, Gupta and Motivala (2002), sections 3 and 4, and Pittel
+//! (1987).
 #![expect(clippy::float_arithmetic, reason = "statistics")]
 
-use super::net::Net;
-use super::swim::{News, Packet, Purpose, Settings, State, Swim};
+use super::swim::{MemberUpdate, Packet, Purpose, Settings, State, Swim};
+use super::test_network::Net;
 use crate::engine::id::ProcessId;
 use crate::engine::time::{Monotonic, SimDuration};
 
@@ -15,12 +15,12 @@ const fn s(secs: u64) -> SimDuration {
 }
 
 fn net(count: usize, seed: u64, settings: Settings) -> Net<Swim> {
-    Net::new(count, seed, |me, others, dice| {
-        Swim::new((me, 1), settings, others, Monotonic::from_nanos(0), &mut |n| dice.below(n))
+    Net::new(count, seed, |me, others, rng| {
+        Swim::new((me, 1), settings, others, Monotonic::from_nanos(0), &mut |n| rng.below(n))
     })
 }
 
-/// How many deviations of their mean the values lie from what is expected.
+/// The z-score of the sample mean.
 fn z(values: &[f64], mean: f64, deviation: f64) -> f64 {
     let count = values.len() as f64;
     let found = values.iter().sum::<f64>() / count;
@@ -28,13 +28,13 @@ fn z(values: &[f64], mean: f64, deviation: f64) -> f64 {
     (found - mean) / (deviation / count.sqrt())
 }
 
-fn states(net: &Net<Swim>, of: ProcessId) -> Vec<Option<State>> {
-    net.members.iter().flatten().map(|member| member.state(of)).collect()
+fn states(net: &Net<Swim>, target: ProcessId) -> Vec<Option<State>> {
+    net.members.iter().flatten().map(|member| member.state(target)).collect()
 }
 
-/// The chance that one of `others` members, each of which is asked once in a round in any order, is
-/// not among the next `probes` of somebody who is anywhere in a round.
-fn is_spared(others: usize, probes: usize) -> f64 {
+/// The probability that a given one of `others` members is not among the next `probes` targets of a
+/// prober at a random point in its round.
+fn unprobed_probability(others: usize, probes: usize) -> f64 {
     let share = |probes: usize| 1.0 - probes.min(others) as f64 / others as f64;
     let rest = |left: usize| share(probes.min(left)) * share(probes.saturating_sub(left));
     (1..=others).map(rest).sum::<f64>() / others as f64
@@ -47,7 +47,8 @@ fn first_probe(others: usize) -> (f64, f64) {
     let (mut mean, mut square) = (0.0, 0.0);
     for step in 0..20 * STEPS {
         let (whole, part) = (step / STEPS, (step % STEPS) as f64 / STEPS as f64);
-        let one = is_spared(others, whole) * (1.0 - part) + is_spared(others, whole + 1) * part;
+        let one = unprobed_probability(others, whole) * (1.0 - part)
+            + unprobed_probability(others, whole + 1) * part;
         let all = (0..others).fold(1.0, |all, _| all * one);
         let time = step as f64 / STEPS as f64;
         mean += all / STEPS as f64;
@@ -56,13 +57,13 @@ fn first_probe(others: usize) -> (f64, f64) {
     (mean, (square - mean * mean).sqrt())
 }
 
-/// The paper has e / (e - 1) periods, for members that probe in step; here they do not, and it is
-/// one. The verdict comes at the end of the probe's period.
+/// The paper gives e / (e - 1) periods for synchronised probes; with random phases it is one
+/// period. Suspicion starts at the end of the probe's period.
 #[test]
 #[ignore = "long: `.ci/long` runs it"]
-fn a_death_is_noticed_after_a_period_whatever_the_number_of_members() {
+fn detection_time_is_independent_of_cluster_size() {
     for count in [5, 12] {
-        let noticed = |seed| {
+        let detection_time = |seed| {
             let mut net = net(count, seed, Settings::LAN);
             let wait = net.dice.below(10_000) as u64;
             net.run_for(s(10) + SimDuration::from_millis(wait));
@@ -73,34 +74,36 @@ fn a_death_is_noticed_after_a_period_whatever_the_number_of_members() {
             }
             net.now.since(death).as_millis() as f64 / 1e3 - 1.005
         };
-        let found: Vec<f64> = (0..200).map(noticed).collect();
+        let found: Vec<f64> = (0..200).map(detection_time).collect();
         let (mean, deviation) = first_probe(count - 1);
         let z = z(&found, mean, deviation);
         assert!(z.abs() < 5.0, "{z}");
     }
 }
 
-/// Where a share q of packets arrives, a probe fails if the ping or its answer is lost, and one of
-/// four packets on each of k ways round: (1 - q^2) (1 - q^4)^k.
+/// With delivery probability q, a probe fails if the ping or ack is lost and each of k indirect
+/// paths loses one of four packets: (1 - q^2) (1 - q^4)^k.
 #[test]
-fn a_living_member_is_suspected_as_often_as_losses_say() {
+fn false_suspicion_rate_matches_packet_loss() {
     let settings = Settings { awareness_max: 1, push_pull_interval: s(100_000), ..Settings::LAN };
     let mut net = net(5, 7, settings);
     net.run_for(s(20));
     net.loss = 20;
-    net.strip = |packet| packet.news.clear(); // nobody hears of it from others
+    net.strip = |packet| packet.news.clear(); // suspicions do not spread
     const PERIODS: u64 = 4_000;
     let (mut suspicions, mut incarnation) = (0, 1 << 32);
     for _ in 0..PERIODS {
         net.run_for(s(1));
         incarnation += 1;
-        for (at, of) in (0..5).flat_map(|at| (0..5).map(move |of| (at, ProcessId(of)))) {
+        for (at, target) in (0..5).flat_map(|at| (0..5).map(move |target| (at, ProcessId(target))))
+        {
             let member = net.members[at].as_mut().expect("all live");
-            if member.state(of) == Some(State::Suspect) {
+            if member.state(target) == Some(State::Suspect) {
                 suspicions += 1;
-                let alive = News { member: of, incarnation, state: State::Alive, from: of };
+                let alive =
+                    MemberUpdate { member: target, incarnation, state: State::Alive, from: target };
                 let packet = Packet { purpose: Purpose::Gossip, news: vec![alive] };
-                member.hear((of, packet), net.now, &mut Vec::new());
+                member.hear((target, packet), net.now, &mut Vec::new());
             }
         }
     }
@@ -114,10 +117,10 @@ fn a_living_member_is_suspected_as_often_as_losses_say() {
     assert!(z.abs() < 5.0, "{z}");
 }
 
-/// How many rounds it takes until all of `live` members know what one knows, if each who knows it
-/// tells `fanout` of `others` (one of them dead): the distribution, sender by sender.
+/// Mean and deviation of the rounds until an update reaches all `live` members, if each informed
+/// member sends to `fanout` of `others` (one of them dead).
 fn rounds(live: usize, others: usize, fanout: usize) -> (f64, f64) {
-    // knows[i]: the chance that i members know it.
+    // knows[i] is the probability that i members are informed.
     let mut knows = vec![0.0; live + 1];
     knows[1] = 1.0;
     let (mut mean, mut square) = (0.0, 0.0);
@@ -127,21 +130,21 @@ fn rounds(live: usize, others: usize, fanout: usize) -> (f64, f64) {
         square += open * (2 * round + 1) as f64;
         let mut next = vec![0.0; live + 1];
         for (senders, chance) in knows.iter().enumerate().filter(|(_, chance)| 0.0 < **chance) {
-            let mut told = vec![0.0; live + 1];
-            told[senders] = *chance;
+            let mut informed = vec![0.0; live + 1];
+            informed[senders] = *chance;
             for _ in 0..senders * fanout {
-                // One target after another; that a sender's targets differ is accounted for below.
+                // Treats targets as independent, which is exact for the fanout of 1 used below.
                 let mut after = vec![0.0; live + 1];
-                for (known, chance) in told.iter().enumerate() {
+                for (known, chance) in informed.iter().enumerate() {
                     let new = (live - known) as f64 / others as f64;
                     after[known] += chance * (1.0 - new);
                     if known < live {
                         after[known + 1] += chance * new;
                     }
                 }
-                told = after;
+                informed = after;
             }
-            next.iter_mut().zip(told).for_each(|(next, told)| *next += told);
+            next.iter_mut().zip(informed).for_each(|(next, informed)| *next += informed);
         }
         knows = next;
     }
@@ -150,8 +153,8 @@ fn rounds(live: usize, others: usize, fanout: usize) -> (f64, f64) {
 
 #[test]
 #[ignore = "long: `.ci/long` runs it"]
-fn news_reach_everybody_in_a_number_of_rounds_that_grows_with_the_logarithm() {
-    // One target a round: then it does not matter that a sender's targets differ.
+fn dissemination_takes_logarithmic_rounds() {
+    // With one target per round, sampling without replacement makes no difference.
     let never = s(1_000_000);
     let settings = Settings {
         probe_interval: never,
@@ -165,12 +168,12 @@ fn news_reach_everybody_in_a_number_of_rounds_that_grows_with_the_logarithm() {
             let mut net: Net<Swim> = Net::new(count as usize, seed, |me, others, _| {
                 Swim::new((me, 1), settings, others, Monotonic::from_nanos(0), &mut |_| 0)
             });
-            // All join at once. What is newest is then told first.
+            // All members join at once. After that, the newest update is sent first.
             net.run_for(s(8) + SimDuration::from_millis(100));
             let victim = ProcessId(count - 1);
             net.members[victim.index()] = None;
             let (incarnation, from) = (1 << 32, ProcessId(0));
-            let news = vec![News { member: victim, incarnation, state: State::Dead, from }];
+            let news = vec![MemberUpdate { member: victim, incarnation, state: State::Dead, from }];
             let packet = Packet { purpose: Purpose::Gossip, news };
             let first = net.members[0].as_mut().expect("it lives");
             first.hear((from, packet), net.now, &mut Vec::new());
@@ -192,9 +195,9 @@ fn news_reach_everybody_in_a_number_of_rounds_that_grows_with_the_logarithm() {
     assert!((more - 3.386).abs() < 0.3, "{more}");
 }
 
-/// Five members: a suspicion lasts 4 s if two others agree, 24 s if nobody does.
+/// With five members, a suspicion lasts 4 s with two confirmations and 24 s with none.
 #[test]
-fn who_is_dead_is_given_up_by_all_and_who_was_cut_off_comes_back() {
+fn partitioned_member_is_declared_dead_then_rejoins() {
     let mut net = net(5, 3, Settings::LAN);
     net.run_for(s(20));
     net.cut = 1;
@@ -202,19 +205,18 @@ fn who_is_dead_is_given_up_by_all_and_who_was_cut_off_comes_back() {
     assert!(states(&net, ProcessId(0)).iter().all(|state| *state != Some(State::Dead)));
     net.run_for(s(20));
     assert_eq!(states(&net, ProcessId(0))[1..], [Some(State::Dead); 4]);
-    // Who hears nobody doubts itself: it asks up to eight times less often, and nobody agrees.
+    // The isolated member probes up to eight times more slowly and gets no confirmations.
     net.run_for(s(60));
     assert_eq!(net.members[0].as_ref().map(|alone| alone.live().len()), Some(1));
-    net.run_for(s(60)); // they have forgotten it
+    net.run_for(s(60)); // the others have removed it
     net.cut = 0;
-    net.run_for(s(65)); // whoever is alone tries all addresses every 30 s
+    net.run_for(s(65)); // a member without peers tries all addresses every 30 s
     let all = |member: &Swim| member.live().len() == 5;
     assert!(net.members.iter().flatten().all(all));
 }
 
-/// Somebody who hears that it is suspected says that it lives, and nobody gives it up.
 #[test]
-fn who_is_suspected_refutes_it() {
+fn suspected_member_refutes() {
     let mut net = net(5, 4, Settings::LAN);
     net.run_for(s(20));
     net.loss = 30;

@@ -1,9 +1,7 @@
-//! Window: how often a member was heard of lately, and how surprising its silence is.
+//! A sliding window of heartbeat intervals, from which phi is computed.
 //!
-//! Here: intervals, their mean, phi.
-//! Never here: what follows from it.
-//! Modelled on: Cassandra `FailureDetector.java`, `ArrivalWindow`: phi as if intervals were
-//! exponential, not normal as in the paper of Hayashibara and others (2004).
+//! Follows `ArrivalWindow` in Cassandra's `FailureDetector.java`, which assumes exponential
+//! intervals rather than the normal distribution of Hayashibara et al. (2004).
 
 use std::collections::VecDeque;
 
@@ -11,7 +9,7 @@ use crate::engine::time::{Monotonic, SimDuration};
 
 /// `SAMPLE_SIZE`
 const SAMPLES_MAX: usize = 1_000;
-/// ln 10, in millionths: `PHI_FACTOR` is one over it.
+/// ln 10 in millionths. `PHI_FACTOR` is its reciprocal.
 const LN_10: u64 = 2_302_585;
 
 /// `ArrivalWindow`
@@ -20,21 +18,26 @@ pub(super) struct Window {
     last: Monotonic,
     intervals: VecDeque<SimDuration>,
     sum: SimDuration,
-    /// `MAX_INTERVAL_IN_NANO`: longer ones were a failure, and say nothing of what is normal.
-    longest: SimDuration,
+    /// `MAX_INTERVAL_IN_NANO`: longer intervals indicate a failure and are not sampled.
+    max_interval: SimDuration,
 }
 
 impl Window {
-    /// The first sign of a member. `getInitialValue`: as if the longest interval had been seen.
-    pub(super) fn new(longest: SimDuration, now: Monotonic) -> Window {
-        Window { last: now, intervals: VecDeque::from([longest]), sum: longest, longest }
+    /// Starts with one sample of the maximum interval (`getInitialValue`).
+    pub(super) fn new(max_interval: SimDuration, now: Monotonic) -> Window {
+        Window {
+            last: now,
+            intervals: VecDeque::from([max_interval]),
+            sum: max_interval,
+            max_interval,
+        }
     }
 
-    /// Another sign.
+    /// Records a heartbeat's arrival.
     pub(super) fn add(&mut self, now: Monotonic) {
         let interval = now.since(self.last);
         self.last = now;
-        if self.longest < interval {
+        if self.max_interval < interval {
             return;
         }
         if SAMPLES_MAX <= self.intervals.len() {
@@ -45,9 +48,10 @@ impl Window {
         self.sum = self.sum.saturating_add(interval);
     }
 
-    /// Whether the silence is longer than one in ten to the `threshold`.
-    pub(super) fn is_over(&self, threshold: u64, now: Monotonic) -> bool {
-        let silence = u128::from(now.since(self.last).as_nanos()) * self.intervals.len() as u128;
-        u128::from(threshold * LN_10) * u128::from(self.sum.as_nanos()) < silence * 1_000_000
+    /// Whether phi exceeds `threshold`, meaning that a gap this long has probability below
+    /// 10^-threshold.
+    pub(super) fn exceeds(&self, threshold: u64, now: Monotonic) -> bool {
+        let elapsed = u128::from(now.since(self.last).as_nanos()) * self.intervals.len() as u128;
+        u128::from(threshold * LN_10) * u128::from(self.sum.as_nanos()) < elapsed * 1_000_000
     }
 }

@@ -1,12 +1,10 @@
-//! Placement: which tablet servers get the replicas of a tablet.
+//! Chooses the tablet servers for a tablet's replicas.
 //!
-//! First a location for each, so that none has a majority if that can be; then a server there.
+//! Each replica first gets a location, avoiding a majority in one location where possible, and then
+//! a server there.
 //!
-//! Here: both choices.
-//! Never here: who is alive.
-//! Modelled on: Kudu `master/placement_policy.cc`: `SelectLocation`, `PlaceExtraTabletReplica`,
-//! `PickTabletServer`.
-//! Left out: several tables and ranges, whose replicas are spread each for itself.
+//! Follows Kudu `master/placement_policy.cc` (`SelectLocation`, `PlaceExtraTabletReplica`,
+//! `PickTabletServer`). Per-table and per-range balancing are not modelled.
 
 use crate::collections::OrdMap;
 use crate::mutation;
@@ -15,43 +13,42 @@ use crate::protocols::raft::Server;
 /// A tablet server that may get a replica.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Candidate {
-    /// Which.
     pub server: Server,
-    /// Where it stands.
+    /// The server's failure domain.
     pub location: u32,
-    /// Replicas that it has, and will soon have.
+    /// The number of existing and pending replicas.
     pub replicas: u64,
 }
 
-/// One of so many, drawn.
-pub type Draw<'a> = &'a mut dyn FnMut(u64) -> u64;
+/// Returns a uniformly random integer below its argument.
+pub type RandomIndex<'a> = &'a mut dyn FnMut(u64) -> u64;
 
-fn drawn<T: Copy>(among: &[T], draw: Draw<'_>) -> Option<T> {
-    let at = if among.len() < 2 { 0 } else { draw(among.len() as u64) };
-    among.get(usize::try_from(at).expect("few")).copied()
+fn choose<T: Copy>(items: &[T], random: RandomIndex<'_>) -> Option<T> {
+    let at = if items.len() < 2 { 0 } else { random(items.len() as u64) };
+    items.get(usize::try_from(at).expect("few")).copied()
 }
 
-/// `SelectLocation`, for one of `count` replicas; some have their place.
-fn location(
+/// `SelectLocation` for the next of `count` replicas.
+fn select_location(
     candidates: &[Candidate],
     placed: &[Candidate],
     count: usize,
-    draw: Draw<'_>,
+    random: RandomIndex<'_>,
 ) -> Option<u32> {
     let mut locations: OrdMap<u32, (u64, u64)> = OrdMap::new();
     for candidate in candidates {
         let (servers, load) = locations.entry(candidate.location).or_default();
         (*servers, *load) = (*servers + 1, *load + candidate.replicas);
     }
-    let several = locations.len();
-    let (mut fine, mut crowded) = (Vec::new(), Vec::new());
+    let location_count = locations.len();
+    let (mut preferred, mut crowded) = (Vec::new(), Vec::new());
     for (at, (servers, load)) in locations {
-        let here = placed.iter().filter(|one| one.location == at).count();
+        let here = placed.iter().filter(|candidate| candidate.location == at).count();
         if here as u64 == servers {
             continue;
         }
         let is_crowded = 0 < here
-            && match several {
+            && match location_count {
                 1 => false,
                 2 => count / 2 < here + 1,
                 _ => count.div_ceil(2) <= here + 1,
@@ -59,59 +56,68 @@ fn location(
         let group = if mutation!("kudu/ignore-locations", is_crowded, false) {
             &mut crowded
         } else {
-            &mut fine
+            &mut preferred
         };
         group.push((at, load + here as u64, servers));
     }
-    let group = if fine.is_empty() { crowded } else { fine };
-    // Loads a server, compared without a fraction.
-    let is_less =
+    let group = if preferred.is_empty() { crowded } else { preferred };
+    // Compares load per server by cross-multiplying.
+    let compare_load =
         |one: &(u32, u64, u64), other: &(u32, u64, u64)| (one.1 * other.2).cmp(&(other.1 * one.2));
-    let least = group.iter().copied().min_by(is_less)?;
-    let equal = group.iter().filter(|one| is_less(one, &least).is_eq());
-    drawn(&equal.map(|(at, ..)| *at).collect::<Vec<_>>(), draw)
+    let least = group.iter().copied().min_by(compare_load)?;
+    let equal = group.iter().filter(|one| compare_load(one, &least).is_eq());
+    choose(&equal.map(|(at, ..)| *at).collect::<Vec<_>>(), random)
 }
 
-/// `PickTabletServer`: whoever has fewest replicas.
-fn server(
+/// `PickTabletServer`: picks a server with the fewest replicas.
+fn pick_server(
     candidates: &[Candidate],
     placed: &[Candidate],
     location: u32,
-    draw: Draw<'_>,
+    random: RandomIndex<'_>,
 ) -> Option<Candidate> {
-    let is_free = |one: &&Candidate| placed.iter().all(|other| other.server != one.server);
-    let here = candidates.iter().filter(|one| one.location == location).filter(is_free);
-    let least = here.clone().map(|one| one.replicas).min()?;
-    drawn(&here.filter(|one| one.replicas == least).copied().collect::<Vec<_>>(), draw)
+    let is_free =
+        |candidate: &&Candidate| placed.iter().all(|other| other.server != candidate.server);
+    let here = candidates.iter().filter(|candidate| candidate.location == location).filter(is_free);
+    let least = here.clone().map(|candidate| candidate.replicas).min()?;
+    choose(
+        &here.filter(|candidate| candidate.replicas == least).copied().collect::<Vec<_>>(),
+        random,
+    )
 }
 
-/// `PlaceTabletReplicas`. None: there are not enough servers.
-pub fn place(candidates: &[Candidate], count: usize, draw: Draw<'_>) -> Option<Vec<Server>> {
+/// `PlaceTabletReplicas`. Returns `None` if there are too few servers.
+pub fn place(
+    candidates: &[Candidate],
+    count: usize,
+    random: RandomIndex<'_>,
+) -> Option<Vec<Server>> {
     let mut placed: Vec<Candidate> = Vec::new();
     while placed.len() < count {
-        let at = location(candidates, &placed, count, draw)?;
-        placed.push(server(candidates, &placed, at, draw)?);
+        let at = select_location(candidates, &placed, count, random)?;
+        placed.push(pick_server(candidates, &placed, at, random)?);
     }
-    Some(placed.iter().map(|one| one.server).collect())
+    Some(placed.iter().map(|candidate| candidate.server).collect())
 }
 
-/// `PlaceExtraTabletReplica`: one more, beside those whose servers are alive.
+/// `PlaceExtraTabletReplica`: places one more replica, considering the existing ones on live
+/// servers.
 pub fn place_extra(
     candidates: &[Candidate],
     existing: &[Server],
-    draw: Draw<'_>,
+    random: RandomIndex<'_>,
 ) -> Option<Server> {
-    let alive = candidates.iter().filter(|one| existing.contains(&one.server));
+    let alive = candidates.iter().filter(|candidate| existing.contains(&candidate.server));
     let placed: Vec<Candidate> = alive.copied().collect();
-    let at = location(candidates, &placed, existing.len(), draw)?;
-    server(candidates, &placed, at, draw).map(|one| one.server)
+    let at = select_location(candidates, &placed, existing.len(), random)?;
+    pick_server(candidates, &placed, at, random).map(|candidate| candidate.server)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    /// Those at the first location have nothing yet, and would all be taken.
+    /// Servers in the first location are empty, so load alone would always choose them.
     fn servers(locations: &[u32]) -> Vec<Candidate> {
         let candidate = |(at, location): (u32, &u32)| Candidate {
             server: Server(at),
@@ -134,7 +140,7 @@ mod tests {
     }
 
     #[test]
-    fn no_location_has_a_majority_if_there_are_three() {
+    fn three_locations_prevent_local_majority() {
         assert_eq!(spread(&[0, 0, 0, 1, 2], 3), [1, 1, 1]);
         assert_eq!(spread(&[0, 0, 0, 1, 1, 1, 2, 2], 5), [1, 2, 2]);
         assert_eq!(spread(&[0, 0, 0, 1, 1, 1], 3), [0, 1, 2]);
@@ -143,7 +149,7 @@ mod tests {
     }
 
     #[test]
-    fn who_takes_the_place_of_a_dead_one_stands_where_that_stood() {
+    fn replacement_uses_failed_replicas_location() {
         let mut alive = servers(&[0, 0, 1, 1, 2, 2]);
         alive.remove(4);
         let extra = place_extra(&alive, &[Server(0), Server(2), Server(4)], &mut |_| 0);

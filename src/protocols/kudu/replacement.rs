@@ -1,29 +1,32 @@
-//! Replacement: when a tablet gets one more replica, and when it loses one.
+//! Decides when a tablet gains or loses a replica (the 3-4-3 scheme).
 //!
-//! Of three replicas one fails: a fourth is added, counts once it has caught up, and only then the
-//! failed one goes.
+//! When one of three replicas fails, a fourth is added as a non-voter. The failed one is evicted
+//! only after the new one has caught up and become a voter.
 //!
-//! Here: the decision, out of what a tablet's leader reports.
-//! Never here: where the new one stands (`placement`).
-//! Modelled on: Kudu `consensus/quorum_util.cc`: `ShouldAddReplica`, `ShouldEvictReplica`.
-//! Left out: replicas marked to be replaced, failures that no waiting mends.
+//! Follows Kudu `consensus/quorum_util.cc` (`ShouldAddReplica`, `ShouldEvictReplica`). Replicas
+//! marked for replacement and unrecoverable failures are not modelled.
 
 use crate::mutation;
 use crate::protocols::raft::{Health, Member, Server};
 
-/// What the leading master does about a tablet.
+/// A membership change that the leader master makes to a tablet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Remedy {
+pub enum ReplicaAction {
     /// Adds a replica.
     Add,
     /// Removes this one.
     Evict(Server),
 }
 
-/// A group's members as their leader, one of them, sees them.
-pub fn remedy(members: &[(Member, Health)], leader: Server, count: usize) -> Option<Remedy> {
+/// Chooses a change from the health that the tablet's leader reports. `count` is the replication
+/// factor.
+pub fn next_action(
+    members: &[(Member, Health)],
+    leader: Server,
+    count: usize,
+) -> Option<ReplicaAction> {
     let voters = members.iter().filter(|(member, _)| member.is_voter);
-    let others = members.iter().filter(|(member, _)| !member.is_voter);
+    let non_voters = members.iter().filter(|(member, _)| !member.is_voter);
     let with = |health| voters.clone().filter(|(_, it)| *it == health).count();
     let (total, healthy, failed) =
         (voters.clone().count(), with(Health::Healthy), with(Health::Failed));
@@ -36,21 +39,21 @@ pub fn remedy(members: &[(Member, Health)], leader: Server, count: usize) -> Opt
         let evictable = among.into_iter().filter(|(member, _)| member.server != leader);
         evictable.max_by_key(|(_, health)| rank(*health)).map(|(member, _)| member.server)
     };
-    let a_newcomer_failed = others.clone().any(|(_, health)| *health == Health::Failed);
-    let has_excess = a_newcomer_failed || (count <= healthy && 0 < others.clone().count());
+    let non_voter_failed = non_voters.clone().any(|(_, health)| *health == Health::Failed);
+    let has_excess = non_voter_failed || (count <= healthy && 0 < non_voters.clone().count());
     if has_excess && total / 2 < healthy {
-        return worst(others.collect()).map(Remedy::Evict);
+        return worst(non_voters.collect()).map(ReplicaAction::Evict);
     }
-    let may_go = count < healthy || 0 < failed || (count <= healthy && healthy < total);
-    if may_go
+    let may_evict = count < healthy || 0 < failed || (count <= healthy && healthy < total);
+    if may_evict
         && mutation!("kudu/evict-before-replace", count < total, true)
         && (total - 1) / 2 < healthy
     {
-        return worst(voters.collect()).map(Remedy::Evict);
+        return worst(voters.collect()).map(ReplicaAction::Evict);
     }
-    let coming = others.filter(|(_, health)| *health != Health::Failed).count();
-    let is_short = total - failed + coming < count;
-    (is_short && total / 2 < healthy).then_some(Remedy::Add)
+    let catching_up = non_voters.filter(|(_, health)| *health != Health::Failed).count();
+    let is_under_replicated = total - failed + catching_up < count;
+    (is_under_replicated && total / 2 < healthy).then_some(ReplicaAction::Add)
 }
 
 #[cfg(test)]
@@ -58,28 +61,29 @@ mod tests {
     use super::*;
     use Health::{Failed, Healthy, Unknown};
 
-    fn decide(voters: &[Health], others: &[Health]) -> Option<Remedy> {
+    fn decide(voters: &[Health], non_voters: &[Health]) -> Option<ReplicaAction> {
         let member = |is_voter| {
             move |(at, health): (u32, &Health)| (Member { server: Server(at), is_voter }, *health)
         };
         let first = (0..).zip(voters).map(member(true));
-        let members: Vec<_> = first.chain((10..).zip(others).map(member(false))).collect();
-        remedy(&members, Server(0), 3)
+        let members: Vec<_> = first.chain((10..).zip(non_voters).map(member(false))).collect();
+        next_action(&members, Server(0), 3)
     }
 
     #[test]
-    fn three_become_four_and_three_again() {
+    fn adds_replica_before_evicting() {
         assert_eq!(decide(&[Healthy, Healthy, Unknown], &[]), None);
-        assert_eq!(decide(&[Healthy, Healthy, Failed], &[]), Some(Remedy::Add));
+        assert_eq!(decide(&[Healthy, Healthy, Failed], &[]), Some(ReplicaAction::Add));
         assert_eq!(decide(&[Healthy, Healthy, Failed], &[Unknown]), None);
         let four = [Healthy, Healthy, Failed, Healthy];
-        assert_eq!(decide(&four, &[]), Some(Remedy::Evict(Server(2))));
+        assert_eq!(decide(&four, &[]), Some(ReplicaAction::Evict(Server(2))));
     }
 
     #[test]
-    fn nothing_is_tried_that_no_majority_could_confirm() {
+    fn makes_no_change_without_majority() {
         assert_eq!(decide(&[Healthy, Failed, Failed], &[]), None);
         let late = decide(&[Healthy, Healthy, Healthy], &[Unknown]);
-        assert_eq!(late, Some(Remedy::Evict(Server(10)))); // the lost one is back
+        // the failed replica has recovered
+        assert_eq!(late, Some(ReplicaAction::Evict(Server(10))));
     }
 }

@@ -1,14 +1,10 @@
-//! Bugs: what NameNodes once got wrong about being two, each as the rules that bring it back.
-//!
-//! Here: names and rules.
-//! Never here: who plants one, what it costs (`systems::hdfs::namenode`, planted stories).
-//! Modelled on: Hadoop's HDFS-1623 branch of 2011 and 2012, and issues since.
+//! Historic NameNode HA bugs, from Hadoop's HDFS-1623 branch (2011-2012) and later issues.
 
 use super::rules::{CatchUp, LongCall, Rules};
 use super::transition::Step;
 use crate::protocols::{Bug, Difficulty};
 
-/// Those that are one changed rule, or two where each guards what the other misses.
+/// The bugs that can be injected. Each changes one rule, or two where either would mask the other.
 pub const BUGS: [Bug<Rules>; 15] = [
     Bug {
         name: "HDFS-2634",
@@ -17,7 +13,7 @@ pub const BUGS: [Bug<Rules>; 15] = [
         meaning: "a standby NameNode becomes active without reading the old active's last edits",
         plant: |rules| {
             rules.promotion = &WITHOUT_CATCH_UP;
-            rules.is_fatal = but_what_reads;
+            rules.is_fatal = is_fatal_except_reads;
         },
     },
     Bug {
@@ -45,7 +41,7 @@ pub const BUGS: [Bug<Rules>; 15] = [
         difficulty: Difficulty::F2,
         meaning: "a NameNode ignores a read error in its final catch-up and becomes active \
                   without the last edits",
-        plant: |rules| rules.is_fatal = but_what_reads,
+        plant: |rules| rules.is_fatal = is_fatal_except_reads,
     },
     Bug {
         name: "HDFS-2794",
@@ -141,12 +137,12 @@ pub const BUGS: [Bug<Rules>; 15] = [
     },
 ];
 
-/// Neither an edit that cannot be read nor one that was left unread stops a promotion.
-fn but_what_reads(step: Step) -> bool {
+/// Lets a promotion continue despite unreadable or unread edits.
+fn is_fatal_except_reads(step: Step) -> bool {
     step != Step::CatchUp && step != Step::CheckStreams
 }
 
-/// The promotion of old: the log was recovered and opened, and nobody read it.
+/// The promotion before HDFS-2634, which recovered and opened the log without reading it.
 const WITHOUT_CATCH_UP: [Step; 12] = [
     Step::CancelCheckpoint,
     Step::TakeLocks,

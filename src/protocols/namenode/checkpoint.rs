@@ -1,21 +1,20 @@
-//! Checkpoints: when a standby saves its namespace, to whom it sends it, who takes it, what is
-//! kept.
+//! Checkpoint decisions: when a standby saves and uploads an fsimage, whether it is accepted, and
+//! what is retained.
 //!
-//! Here: the decisions.
-//! Never here: saving, transferring, timers, locks.
-//! Modelled on: Hadoop `StandbyCheckpointer`, `ImageServlet.doPut`, `NNStorageRetentionManager`
-//! (3.4.1).
+//! Follows Hadoop 3.4.1 `StandbyCheckpointer`, `ImageServlet.doPut` and
+//! `NNStorageRetentionManager`.
 
 use crate::engine::time::{Monotonic, SimDuration};
 use crate::mutation;
 
-/// `StandbyCheckpointer.PREVENT_AFTER_CANCEL_MS`: after a cancel no checkpoint begins so long.
+/// `StandbyCheckpointer.PREVENT_AFTER_CANCEL_MS`: how long checkpoints are suppressed after a
+/// cancellation.
 pub const PREVENT_AFTER_CANCEL: SimDuration = SimDuration::from_secs(120);
 
 /// `ImageServlet.RECENT_IMAGE_CHECK_TIME_PRECISION_DEFAULT` (0.75), as numerator and denominator.
 const RECENT_IMAGE_SHARE: (u64, u64) = (3, 4);
 
-/// What the operator said.
+/// The checkpoint configuration.
 #[derive(Clone, Copy, Debug)]
 pub struct CheckpointOptions {
     /// `dfs.namenode.checkpoint.period`.
@@ -28,25 +27,25 @@ pub struct CheckpointOptions {
     pub quiet_period: SimDuration,
 }
 
-/// What the standby's checkpointer finds when it wakes.
+/// The result of the checkpointer's periodic check.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Decision {
-    /// Neither transactions nor time ask for one.
+    /// Neither the transaction threshold nor the period has been reached.
     NotDue,
     /// Due, but cancelled less than two minutes ago.
     Prevented,
-    /// Due, but nothing was applied since the last one; the period starts anew.
+    /// Due, but no edits were applied since the last checkpoint. The period restarts.
     NothingNew,
     /// Save the namespace.
     Save,
 }
 
-/// One other NameNode that images go to.
+/// Another NameNode to which images are uploaded.
 #[derive(Clone, Copy, Debug)]
 struct Receiver {
-    /// When it last took one; at first the host's boot.
+    /// When it last accepted an image. Initially this host's boot time.
     last_upload: Monotonic,
-    /// Whether its last image came from here.
+    /// Whether it accepted the last upload.
     primary: bool,
 }
 
@@ -77,7 +76,8 @@ impl Checkpointer {
         self.prevented_until = Monotonic::from_nanos(until);
     }
 
-    /// Awake: `applied` is the last transaction applied, `saved` that of the newest image.
+    /// Decides whether to checkpoint. `applied` is the last applied txid, and `saved` is that of
+    /// the newest image.
     pub fn decide(&mut self, now: Monotonic, applied: u64, saved: u64) -> Decision {
         let due_by_count = self.options.txns <= applied.saturating_sub(saved);
         let due_by_time = self.options.period <= now.since(self.last_checkpoint);
@@ -94,20 +94,20 @@ impl Checkpointer {
         Decision::Save
     }
 
-    /// The checkpoint that began at `began` is on disk, and nobody failed to answer an upload of
-    /// it. (Else the next round saves and sends again.)
-    pub const fn done(&mut self, began: Monotonic) {
-        self.last_checkpoint = began;
+    /// Records that the checkpoint begun at `started_at` is saved and every upload got a response.
+    /// Without this call, the next check saves and uploads again.
+    pub const fn done(&mut self, started_at: Monotonic) {
+        self.last_checkpoint = started_at;
     }
 
-    /// Whether an image is sent to this receiver: it took the last one that it was offered, or has
-    /// taken none for the quiet period.
+    /// Whether to upload to this receiver: it accepted the last upload, or has accepted none for
+    /// the quiet period.
     pub fn sends_to(&self, receiver: usize, now: Monotonic) -> bool {
         let to = self.receivers[receiver];
         to.primary || self.options.quiet_period <= now.since(to.last_upload)
     }
 
-    /// How the receiver answered.
+    /// Records whether the receiver accepted an upload.
     pub fn sent(&mut self, receiver: usize, accepted: bool, now: Monotonic) {
         let to = &mut self.receivers[receiver];
         to.primary = accepted;
@@ -117,16 +117,16 @@ impl Checkpointer {
     }
 }
 
-/// What the receiver of an image knows when it is offered one.
+/// The inputs to a receiver's decision about an uploaded image.
 #[derive(Clone, Copy, Debug)]
 pub struct Offer {
     /// Whether the receiver is ACTIVE (or OBSERVER).
     pub receiver_may_take: bool,
-    /// Transaction of the offered image.
+    /// The txid of the offered image.
     pub txid: u64,
-    /// Transaction of the largest image that is just being received.
+    /// The highest txid among uploads in progress.
     pub receiving: Option<u64>,
-    /// Transaction of the receiver's newest image.
+    /// The txid of the receiver's newest image.
     pub newest: Option<u64>,
     /// How old the receiver's newest image is.
     pub newest_age: SimDuration,
@@ -137,9 +137,9 @@ pub struct Offer {
 pub enum OfferAnswer {
     /// 200: send it.
     Take,
-    /// 417 `SC_EXPECTATION_FAILED`: this is no active NameNode.
+    /// 417 `SC_EXPECTATION_FAILED`: the receiver is not active.
     NotActive,
-    /// 409 `SC_CONFLICT`: this image, or a newer one, is here or on its way.
+    /// 409 `SC_CONFLICT`: the image already exists, or one at least as new is being uploaded.
     Conflict,
     /// 409 `SC_CONFLICT`: the last image is too recent.
     TooRecent,
@@ -158,8 +158,8 @@ impl CheckpointOptions {
             return OfferAnswer::Conflict;
         }
         if let Some(newest) = offer.newest {
-            let (share, of) = RECENT_IMAGE_SHARE;
-            let recent = offer.newest_age < self.period.scaled(share, of);
+            let (numerator, denominator) = RECENT_IMAGE_SHARE;
+            let recent = offer.newest_age < self.period.scaled(numerator, denominator);
             if recent && offer.txid.saturating_sub(newest) < self.txns {
                 return OfferAnswer::TooRecent;
             }
@@ -168,8 +168,7 @@ impl CheckpointOptions {
     }
 }
 
-/// `NNStorageRetentionManager.purgeOldStorage`: which images go, and the first transaction whose
-/// edits are kept.
+/// The retention policy for images and edits (`NNStorageRetentionManager.purgeOldStorage`).
 #[derive(Clone, Copy, Debug)]
 pub struct Retention {
     /// `dfs.namenode.num.checkpoints.retained`.
@@ -181,18 +180,19 @@ pub struct Retention {
 }
 
 impl Retention {
-    /// The oldest image that is kept, of the transactions of all images.
+    /// The txid of the oldest image to keep, given those of all images.
     pub fn oldest_image_kept(&self, mut images: Vec<u64>) -> Option<u64> {
         images.sort_unstable();
         let keep = self.images.max(1).min(images.len());
         images.get(images.len() - keep).copied()
     }
 
-    /// Edits from here on are kept, for an oldest kept image and the finalized segments' starts.
+    /// The first txid to keep, given the oldest retained image and the starts of the finalised
+    /// segments.
     pub fn oldest_edit_kept(&self, oldest_image: u64, segments: &[u64]) -> u64 {
         let required = oldest_image + 1;
         let wanted = required.saturating_sub(self.extra_edits);
-        // Too many segments would be kept: those of the oldest edits go first.
+        // Above the segment limit, the oldest segments are purged first.
         let mut extra: Vec<u64> =
             segments.iter().copied().filter(|at| wanted <= *at && *at < required).collect();
         extra.sort_unstable();
@@ -207,7 +207,7 @@ impl Retention {
 mod tests {
     use super::*;
 
-    const STOCK: CheckpointOptions = CheckpointOptions {
+    const DEFAULTS: CheckpointOptions = CheckpointOptions {
         period: SimDuration::from_secs(3_600),
         txns: 1_000_000,
         check_period: SimDuration::from_secs(60),
@@ -220,7 +220,7 @@ mod tests {
 
     #[test]
     fn a_checkpoint_is_due_by_count_or_by_time() {
-        let mut checkpointer = Checkpointer::new(STOCK, 1, at(0));
+        let mut checkpointer = Checkpointer::new(DEFAULTS, 1, at(0));
         assert_eq!(checkpointer.decide(at(60), 999_999, 0), Decision::NotDue);
         assert_eq!(checkpointer.decide(at(120), 1_000_000, 0), Decision::Save);
         checkpointer.done(at(120));
@@ -229,8 +229,8 @@ mod tests {
     }
 
     #[test]
-    fn none_begins_within_two_minutes_of_a_cancel_and_none_without_news() {
-        let mut checkpointer = Checkpointer::new(STOCK, 1, at(0));
+    fn skips_checkpoint_after_cancel_or_without_edits() {
+        let mut checkpointer = Checkpointer::new(DEFAULTS, 1, at(0));
         checkpointer.cancel(at(3_590));
         assert_eq!(checkpointer.decide(at(3_600), 5, 0), Decision::Prevented);
         assert_eq!(checkpointer.decide(at(3_709), 5, 0), Decision::Prevented);
@@ -239,8 +239,8 @@ mod tests {
     }
 
     #[test]
-    fn a_standby_that_was_refused_is_quiet_until_one_and_a_half_periods_after_its_last_success() {
-        let mut checkpointer = Checkpointer::new(STOCK, 2, at(0));
+    fn rejected_standby_waits_for_quiet_period() {
+        let mut checkpointer = Checkpointer::new(DEFAULTS, 2, at(0));
         assert!(checkpointer.sends_to(0, at(100)));
         checkpointer.sent(0, true, at(100));
         checkpointer.sent(0, false, at(3_700));
@@ -251,7 +251,7 @@ mod tests {
     }
 
     #[test]
-    fn the_receiver_takes_only_what_an_active_has_not_and_what_is_not_too_fresh() {
+    fn rejects_image_if_standby_duplicate_or_too_recent() {
         let offer = Offer {
             receiver_may_take: true,
             txid: 2_000,
@@ -259,26 +259,26 @@ mod tests {
             newest: Some(1_000),
             newest_age: SimDuration::from_secs(2_700),
         };
-        assert_eq!(STOCK.answer(&offer), OfferAnswer::Take);
+        assert_eq!(DEFAULTS.answer(&offer), OfferAnswer::Take);
         let standby = Offer { receiver_may_take: false, ..offer };
-        assert_eq!(STOCK.answer(&standby), OfferAnswer::NotActive);
+        assert_eq!(DEFAULTS.answer(&standby), OfferAnswer::NotActive);
         let older = Offer { receiving: Some(2_000), ..offer };
-        assert_eq!(STOCK.answer(&older), OfferAnswer::Conflict);
-        assert_eq!(STOCK.answer(&Offer { newest: Some(2_000), ..offer }), OfferAnswer::Conflict);
+        assert_eq!(DEFAULTS.answer(&older), OfferAnswer::Conflict);
+        assert_eq!(DEFAULTS.answer(&Offer { newest: Some(2_000), ..offer }), OfferAnswer::Conflict);
         let fresh = Offer { newest_age: SimDuration::from_secs(2_699), ..offer };
-        assert_eq!(STOCK.answer(&fresh), OfferAnswer::TooRecent);
+        assert_eq!(DEFAULTS.answer(&fresh), OfferAnswer::TooRecent);
         let large = Offer { txid: 1_001_000, ..fresh };
-        assert_eq!(STOCK.answer(&large), OfferAnswer::Take);
+        assert_eq!(DEFAULTS.answer(&large), OfferAnswer::Take);
     }
 
     #[test]
     fn two_images_and_a_million_extra_edits_are_kept() {
-        let stock = Retention { images: 2, extra_edits: 1_000_000, extra_segments_max: 10_000 };
-        assert_eq!(stock.oldest_image_kept(vec![30, 10, 20]), Some(20));
-        assert_eq!(stock.oldest_image_kept(vec![10]), Some(10));
-        assert_eq!(stock.oldest_image_kept(vec![]), None);
-        assert_eq!(stock.oldest_edit_kept(5_000_000, &[]), 4_000_001);
-        let few = Retention { extra_segments_max: 2, ..stock };
+        let defaults = Retention { images: 2, extra_edits: 1_000_000, extra_segments_max: 10_000 };
+        assert_eq!(defaults.oldest_image_kept(vec![30, 10, 20]), Some(20));
+        assert_eq!(defaults.oldest_image_kept(vec![10]), Some(10));
+        assert_eq!(defaults.oldest_image_kept(vec![]), None);
+        assert_eq!(defaults.oldest_edit_kept(5_000_000, &[]), 4_000_001);
+        let few = Retention { extra_segments_max: 2, ..defaults };
         let starts = [4_100_000, 4_200_000, 4_300_000, 4_400_000, 5_000_001];
         assert_eq!(few.oldest_edit_kept(5_000_000, &starts), 4_300_000);
     }

@@ -1,18 +1,16 @@
-//! Edit: one transaction of a nameservice's log.
+//! One transaction of the edit log, with its size and content hash.
 //!
-//! Here: what an edit says, its size and its identity.
-//! Never here: where edits are kept.
-//! Modelled on: Hadoop `FSEditLogOp` and its operation codes (3.4.1).
+//! Follows Hadoop 3.4.1 `FSEditLogOp` and its operation codes.
 
 use super::namespace::Change;
 use super::retry_cache::CallKey;
 
-/// What one edit says.
+/// The operation that an edit records.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum EditOp {
     /// `OP_START_LOG_SEGMENT`: the first edit of every segment.
     StartLogSegment,
-    /// `OP_END_LOG_SEGMENT`: the last edit of a segment that was ended in order.
+    /// `OP_END_LOG_SEGMENT`: the last edit of a cleanly closed segment.
     EndLogSegment,
     /// A change of the namespace.
     Change(Change),
@@ -21,13 +19,11 @@ pub enum EditOp {
 /// One transaction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Edit {
-    /// Its place in the log.
     pub txid: u64,
-    /// What it says.
     pub op: EditOp,
     /// The call that caused it, if that call may be executed at most once.
     pub call: Option<CallKey>,
-    /// Of the three, which never change.
+    /// A cached hash of the other fields, which never change.
     content: u64,
 }
 
@@ -40,20 +36,20 @@ const CHANGE_BYTES: u32 = 160;
 const CALL_BYTES: u32 = 20;
 
 impl Edit {
-    /// The transaction at this place.
+    /// Creates an edit and computes its content hash.
     #[inline]
     pub fn new(txid: u64, op: EditOp, call: Option<CallKey>) -> Edit {
-        let mut words = Mixer(txid);
+        let mut mixer = Mixer(txid);
         match op {
-            EditOp::StartLogSegment => words.add(1),
-            EditOp::EndLogSegment => words.add(2),
-            EditOp::Change(change) => words.change(change),
+            EditOp::StartLogSegment => mixer.add(1),
+            EditOp::EndLogSegment => mixer.add(2),
+            EditOp::Change(change) => mixer.change(change),
         }
         if let Some(call) = call {
-            words.add(call.client);
-            words.add(call.call);
+            mixer.add(call.client);
+            mixer.add(call.call);
         }
-        Edit { txid, op, call, content: words.0 }
+        Edit { txid, op, call, content: mixer.0 }
     }
 
     /// Serialized size in bytes.
@@ -65,13 +61,13 @@ impl Edit {
         FRAME_BYTES + op + if self.call.is_some() { CALL_BYTES } else { 0 }
     }
 
-    /// What it says, hashed: equal for equal edits, on every copy.
+    /// A hash of the edit, for comparing replicas.
     pub const fn content(&self) -> u64 {
         self.content
     }
 }
 
-/// The finalizer of SplitMix64, word after word.
+/// A hasher that applies the SplitMix64 finaliser to each 64-bit word.
 pub(super) struct Mixer(pub(super) u64);
 
 impl Mixer {
@@ -115,7 +111,7 @@ mod tests {
     use crate::protocols::namenode::namespace::{InodeId, Name};
 
     #[test]
-    fn an_edit_is_known_by_its_place_what_it_says_and_who_asked() {
+    fn edit_hash_covers_txid_op_and_call() {
         let change = Change::Close { parent: InodeId(1), name: Name(2), last: None };
         let edit = Edit::new(5, EditOp::Change(change), None);
         assert_eq!(edit.content(), Edit::new(5, edit.op, None).content());

@@ -1,11 +1,9 @@
-//! Edit log: transaction ids, the pending queue and the group commit of the sync thread.
+//! Assigns transaction ids, queues edits and batches them for group commit.
 //!
-//! Here: the order of edits, what one flush takes, who is answered after it, the queue's limit.
-//! Never here: journals, the network, what an edit says.
-//! Modelled on: Hadoop `FSEditLogAsync`, `FSEditLog.beginTransaction/logSync`,
-//! `EditsDoubleBuffer` (3.4.1).
-//! Left out: the 8-permit semaphore of callers without the monitor: in 3.4.1 every caller of
-//! `logEdit` holds it, and the namespace lock with it, so that one caller at a time waits.
+//! Follows Hadoop 3.4.1 `FSEditLogAsync`, `FSEditLog.beginTransaction`, `logSync` and
+//! `EditsDoubleBuffer`. The 8-permit semaphore for callers without the monitor is not modelled: in
+//! 3.4.1 every caller of `logEdit` holds the monitor and the namespace lock, so only one waits at a
+//! time.
 
 use crate::mutation;
 use std::collections::VecDeque;
@@ -22,7 +20,7 @@ enum Entry<E, W> {
         bytes: u32,
         waiter: Option<W>,
     },
-    /// `logSyncAll`: all that lies before it is durable when its caller goes on.
+    /// `logSyncAll`: its caller resumes once all earlier edits are durable.
     Barrier {
         waiter: W,
     },
@@ -35,20 +33,21 @@ pub struct Batch<E> {
     pub first: u64,
     /// In order; empty when only a barrier asked for the flush.
     pub edits: Arc<[E]>,
-    /// Together.
+    /// The total size of the edits.
     pub bytes: u64,
 }
 
-/// The log of a NameNode that may write. `E` is an edit, `W` whom to tell when it is durable.
+/// The edit log of an active NameNode. `E` is an edit, and `W` is a waiter to notify once it is
+/// durable.
 #[derive(Clone, Debug)]
 pub struct EditLog<E, W> {
     queue_limit: usize,
     queue: VecDeque<Entry<E, W>>,
-    /// `txid`: the last one given out.
+    /// `txid`: the last assigned transaction id.
     last: u64,
-    /// `synctxid`: the last one that is durable.
+    /// `synctxid`: the last durable transaction id.
     synced: u64,
-    /// Of the batch under way, in order; none while the sync thread is idle.
+    /// The last txid and the waiters of the batch in flight. `None` while the sync thread is idle.
     flushing: Option<(u64, Vec<W>)>,
     /// First transaction of the open segment.
     segment_first: Option<u64>,
@@ -68,7 +67,7 @@ impl<E: Clone, W: Clone> EditLog<E, W> {
         }
     }
 
-    /// The last transaction id given out.
+    /// The last assigned transaction id.
     pub const fn last(&self) -> u64 {
         self.last
     }
@@ -83,7 +82,7 @@ impl<E: Clone, W: Clone> EditLog<E, W> {
         self.queue.len()
     }
 
-    /// Whether the sync thread is at work.
+    /// Whether a flush is in flight.
     pub const fn is_flushing(&self) -> bool {
         self.flushing.is_some()
     }
@@ -110,11 +109,11 @@ impl<E: Clone, W: Clone> EditLog<E, W> {
         (first, self.last)
     }
 
-    /// `logEdit`: gives the next transaction id and queues the edit made for it, both under the
-    /// monitor of the log.
+    /// `logEdit`: assigns the next transaction id and queues the edit, both under the log's
+    /// monitor.
     ///
     /// # Errors
-    /// So many edits are pending that the caller must wait.
+    /// The queue is full, so the caller must wait.
     #[inline(always)]
     pub fn enqueue(
         &mut self,
@@ -131,8 +130,8 @@ impl<E: Clone, W: Clone> EditLog<E, W> {
         Ok(self.last)
     }
 
-    /// An edit of the log itself, the start or end of a segment: its writer holds the namespace
-    /// lock, so that it may exceed the limit by one.
+    /// Queues a segment start or end marker. The caller holds the namespace lock, so the limit is
+    /// exceeded by at most one.
     pub fn force(&mut self, edit: E, bytes: u32) -> u64 {
         self.last += 1;
         self.queue.push_back(Entry::Edit { edit, bytes, waiter: None });
@@ -144,15 +143,14 @@ impl<E: Clone, W: Clone> EditLog<E, W> {
         self.queue.len() + edits <= self.queue_limit
     }
 
-    /// `logSyncAll`: `waiter` hears when all that was queued before is durable. (One caller at a
-    /// time, under the namespace lock: it may exceed the limit by one.)
+    /// `logSyncAll`: notifies `waiter` once all earlier edits are durable. The caller holds the
+    /// namespace lock, so the limit is exceeded by at most one.
     pub fn barrier(&mut self, waiter: W) {
         self.queue.push_back(Entry::Barrier { waiter });
     }
 
-    /// The sync thread's round: takes edits until the queue is empty, the buffer holds
-    /// `capacity` bytes (`shouldForceSync`) or a barrier comes. `None`: a flush is under way, or
-    /// there is nothing to do.
+    /// Takes edits until the queue is empty, the batch reaches `capacity` bytes (`shouldForceSync`)
+    /// or a barrier is next. Returns `None` if a flush is in flight or nothing is queued.
     #[inline(always)]
     pub fn take_batch(&mut self, capacity: u64) -> Option<Batch<E>> {
         if self.flushing.is_some() || self.queue.is_empty() {
@@ -182,7 +180,7 @@ impl<E: Clone, W: Clone> EditLog<E, W> {
         Some(batch)
     }
 
-    /// The flush has reached every required journal: whom to tell, in order.
+    /// Completes a flush that has reached every required journal. Returns its waiters in order.
     #[inline]
     pub fn flushed(&mut self) -> Vec<W> {
         let (last, waiters) = self.flushing.take().expect("a flush was under way");
@@ -200,7 +198,7 @@ mod tests {
     const CAPACITY: u64 = 512 * 1024;
 
     #[test]
-    fn txid_order_is_queue_order_and_answers_come_after_the_flush() {
+    fn releases_waiters_in_txid_order_after_flush() {
         let mut log = EditLog::open_after(100, 4_096);
         assert_eq!(log.enqueue(200, Some('a'), |txid| txid), Ok(101));
         let batch = log.take_batch(CAPACITY).unwrap();
@@ -217,7 +215,7 @@ mod tests {
     }
 
     #[test]
-    fn a_full_queue_turns_callers_away_until_a_batch_is_taken() {
+    fn full_edit_queue_rejects_until_drained() {
         let mut log: EditLog<u64, ()> = EditLog::open_after(0, 3);
         for _ in 0..3 {
             log.enqueue(1, None, |txid| txid).unwrap();
@@ -267,9 +265,9 @@ mod tests {
         assert_eq!((log.segment_transactions(), log.segment_ended()), (2, (41, 42)));
     }
 
-    /// The closed form: flush k starts when flush k-1 has ended and something is there; it takes
-    /// exactly what arrived after the start of flush k-1 and not after its own.
-    fn batches_by_hand(arrivals: &[u64], flush: u64) -> Vec<(u64, usize)> {
+    /// The closed form: flush k starts once flush k-1 has ended and an edit is queued. It takes
+    /// exactly the edits that arrived between the two starts.
+    fn expected_batches(arrivals: &[u64], flush: u64) -> Vec<(u64, usize)> {
         let (mut batches, mut taken, mut free) = (Vec::new(), 0, 0);
         while taken < arrivals.len() {
             let start = free.max(arrivals[taken]);
@@ -282,7 +280,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn a_batch_is_what_arrived_during_the_flush_before(
+        fn group_commit_matches_closed_form(
             mut arrivals in prop::collection::vec(0..2_000_u64, 0..200),
             flush in 1..60_u64,
         ) {
@@ -303,7 +301,7 @@ mod tests {
                     ends = Some(now + flush);
                 }
             }
-            prop_assert_eq!(batches, batches_by_hand(&arrivals, flush));
+            prop_assert_eq!(batches, expected_batches(&arrivals, flush));
         }
     }
 }

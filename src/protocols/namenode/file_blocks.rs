@@ -1,47 +1,42 @@
-//! File blocks: how an open file gets its blocks, and what the edits say of it.
+//! Block operations on open files: allocation, abandonment and generation stamp updates. The caller
+//! checks the lease.
 //!
-//! Here: allocation, a new generation stamp after a failure, giving a block up.
-//! Never here: DataNodes; who may write to a file (its lease).
-//! Modelled on: Hadoop `FSDirWriteFileOp`, `FSNamesystem.bumpBlockGenerationStamp/updatePipeline`
+//! Upstream: Hadoop `FSDirWriteFileOp`, `FSNamesystem.bumpBlockGenerationStamp/updatePipeline`
 //! (3.4.1).
 
 use super::blocks::stored::{BlockId, StoredBlock, StoredBlocks};
 use super::namespace::{Change, Inode, InodeId, Kind, Name, Namespace, ROOT, Refusal};
 use crate::mutation;
 
-/// A block as a writer gets it, or a copy as a DataNode has it.
+/// A block id and generation stamp, identifying an allocated block or a replica.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Allocated {
-    /// Its number.
     pub block: BlockId,
-    /// Its generation stamp.
     pub generation: u64,
 }
 
 impl Namespace {
-    /// The same with so many blocks that no operation names.
+    /// Sets the number of pre-existing blocks, which no operation refers to.
     #[must_use]
     pub fn with_blocks(mut self, blocks: u64) -> Namespace {
         self.blocks = StoredBlocks::with_base(blocks, ROOT);
         self
     }
 
-    /// What the edits say of blocks.
     pub const fn blocks(&self) -> &StoredBlocks {
         &self.blocks
     }
 
-    /// Blocks whose file is gone since the last call.
+    /// Drains the blocks removed from the namespace since the last call.
     pub fn take_dropped(&mut self) -> Vec<Allocated> {
         self.blocks.take_dropped()
     }
 
-    /// What lies in a directory under a name.
     pub fn child(&self, parent: InodeId, name: Name) -> Option<Inode> {
         self.children.get((parent, name)).copied()
     }
 
-    /// A file that its writer holds open.
+    /// Resolves `path` to a file under construction.
     fn open_file(&self, path: &[Name]) -> Result<InodeId, Refusal> {
         let inode = self.lookup(path).ok_or(Refusal::NotFound)?;
         match inode.kind {
@@ -50,7 +45,8 @@ impl Namespace {
         }
     }
 
-    /// Whether a file is closed and ends with that block. A recovery would have stamped it anew.
+    /// Whether the file is closed and ends with `last`. False after a block recovery, which changes
+    /// the generation stamp.
     pub fn is_closed_at(&self, path: &[Name], last: Allocated) -> bool {
         self.lookup(path).is_some_and(|file| {
             file.kind == (Kind::File { complete: true })
@@ -62,10 +58,11 @@ impl Namespace {
         })
     }
 
-    /// `addBlock`: the block behind `previous`. Who asks again gets the one that is there.
+    /// `addBlock`: allocates the block after `previous`. A retry returns the block already
+    /// allocated.
     ///
     /// # Errors
-    /// Nobody holds such a file open.
+    /// The file does not exist or is not under construction.
     pub fn add_block(
         &mut self,
         path: &[Name],
@@ -87,10 +84,10 @@ impl Namespace {
         Ok(Allocated { block, generation })
     }
 
-    /// `abandonBlock`: its writer found no DataNode that takes it.
+    /// `abandonBlock`: drops the last block, for which the writer could not set up a pipeline.
     ///
     /// # Errors
-    /// Nobody holds such a file open.
+    /// The file does not exist or is not under construction.
     pub fn abandon_block(
         &mut self,
         path: &[Name],
@@ -106,10 +103,10 @@ impl Namespace {
         Ok(())
     }
 
-    /// `updateBlockForPipeline`: a generation stamp that no block has had.
+    /// `updateBlockForPipeline`: allocates a new generation stamp.
     ///
     /// # Errors
-    /// Nobody holds such a file open.
+    /// The file does not exist or is not under construction.
     pub fn next_generation(
         &mut self,
         path: &[Name],
@@ -123,10 +120,11 @@ impl Namespace {
         Ok(generation)
     }
 
-    /// `updatePipeline`: from here on only copies with this generation stamp are good.
+    /// `updatePipeline`: sets the block's generation stamp, invalidating replicas with an older
+    /// one.
     ///
     /// # Errors
-    /// Nobody holds such a file open, or it has no such block.
+    /// The file is not under construction, or the block does not belong to it.
     pub fn update_block(
         &mut self,
         path: &[Name],
@@ -143,7 +141,7 @@ impl Namespace {
         Ok(())
     }
 
-    /// `setReplication`. False: there is no such file.
+    /// `setReplication`. Returns false if the file does not exist.
     pub fn set_replication(
         &mut self,
         path: &[Name],
@@ -169,7 +167,7 @@ impl Namespace {
             Change::UpdateBlock { block, generation, .. } => self.blocks.restamp(block, generation),
             Change::AbandonBlock { block, .. } => self.blocks.abandon(block),
             Change::SetReplication { file, replication } => {
-                self.blocks.replicate(file, replication);
+                self.blocks.set_replication(file, replication);
                 true
             }
             Change::SetGenerationStamp(generation) => {
@@ -193,7 +191,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_writer_that_asks_again_gets_the_same_block() {
+    fn retried_add_block_returns_same_block() {
         let mut tree = Namespace::formatted(0).with_blocks(100);
         let path = [Name(1), Name(2)];
         tree.create(&path, 7, false, |_| ()).unwrap();

@@ -1,17 +1,17 @@
-//! Journal set: one operation on the shared journal first, then on each local one, in order.
+//! Runs an operation on the shared journal and then on each local journal in turn.
 //!
-//! Here: which journal is asked next, which failure is fatal, which journal is left out.
-//! Never here: how a journal does it.
-//! Modelled on: Hadoop `JournalSet.mapJournalsAndReportErrors`, `NameNodeResourcePolicy`,
+//! A failure of a required journal is fatal. A failed optional journal is disabled until the next
+//! segment.
+//!
+//! Upstream: Hadoop `JournalSet.mapJournalsAndReportErrors`, `NameNodeResourcePolicy`,
 //! `FSNamesystem.getNamespaceEditsDirs/getRequiredNamespaceEditsDirs` (3.4.1).
 
 use crate::mutation;
-/// What is done to every journal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Operation {
     /// `recoverUnfinalizedSegments`: all journals.
     Recover,
-    /// `startLogSegment`: all journals; one that was left out comes back.
+    /// `startLogSegment`: all journals. Success re-enables a disabled journal.
     StartSegment,
     /// `flush`: those with an open stream.
     Flush,
@@ -19,12 +19,12 @@ pub enum Operation {
     Finalize,
 }
 
-/// What the process shall do now.
+/// The caller's next action.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Next {
-    /// Ask the journal with this index.
+    /// Run the operation on the journal with this index.
     Ask(usize),
-    /// Every journal that counts has done it.
+    /// The operation succeeded on enough journals.
     Done,
     /// `terminate(1)`.
     Exit(&'static str),
@@ -40,13 +40,13 @@ struct Journal {
 #[derive(Clone, Debug)]
 pub struct JournalSet {
     journals: Vec<Journal>,
-    /// `dfs.namenode.edits.dir.minimum`: optional journals that must be left.
+    /// `dfs.namenode.edits.dir.minimum`: minimum number of working optional journals.
     optional_min: usize,
     running: Option<(Operation, usize)>,
 }
 
 impl JournalSet {
-    /// Journals in writing order: true for a required one (shared directories always are).
+    /// `required` has one flag per journal, in write order. Shared directories are always required.
     pub fn new(required: &[bool], optional_min: usize) -> JournalSet {
         let journal = |required: &bool| Journal { required: *required, disabled: false };
         JournalSet { journals: required.iter().map(journal).collect(), optional_min, running: None }
@@ -62,12 +62,12 @@ impl JournalSet {
     pub fn begin(&mut self, operation: Operation) -> Next {
         assert!(self.running.is_none(), "one operation at a time");
         self.running = Some((operation, 0));
-        self.ask_from(operation, 0)
+        self.advance_from(operation, 0)
     }
 
-    /// The journal that was asked has answered.
+    /// Records the current journal's result and advances to the next journal.
     #[inline]
-    pub fn answered(&mut self, ok: bool) -> Next {
+    pub fn on_result(&mut self, ok: bool) -> Next {
         let (operation, at) = self.running.take().expect("a journal was asked");
         let journal = &mut self.journals[at];
         if mutation!("namenode/shared-journal-optional", !ok && journal.required, false) {
@@ -85,11 +85,11 @@ impl JournalSet {
             }
             Operation::Recover | Operation::Flush | Operation::Finalize => {}
         }
-        self.ask_from(operation, at + 1)
+        self.advance_from(operation, at + 1)
     }
 
     #[inline]
-    fn ask_from(&mut self, operation: Operation, from: usize) -> Next {
+    fn advance_from(&mut self, operation: Operation, from: usize) -> Next {
         let wanted = |journal: &Journal| match operation {
             Operation::Recover | Operation::StartSegment => true,
             Operation::Flush | Operation::Finalize => !journal.disabled,
@@ -100,11 +100,15 @@ impl JournalSet {
             return Next::Ask(at);
         }
         self.running = None;
-        if self.enough_left() { Next::Done } else { Next::Exit("too many journals failed") }
+        if self.are_resources_available() {
+            Next::Done
+        } else {
+            Next::Exit("too many journals failed")
+        }
     }
 
     /// `NameNodeResourcePolicy.areResourcesAvailable`.
-    fn enough_left(&self) -> bool {
+    fn are_resources_available(&self) -> bool {
         let optional = self.journals.iter().filter(|journal| !journal.required);
         let left = optional.clone().filter(|journal| !journal.disabled).count();
         if self.journals.iter().any(|journal| journal.required && journal.disabled) {
@@ -119,46 +123,46 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_shared_journal_is_flushed_first_and_the_local_ones_one_after_the_other() {
+    fn flushes_shared_then_local_journals() {
         let mut set = JournalSet::new(&[true, false, false], 1);
         assert_eq!(set.begin(Operation::Flush), Next::Ask(0));
-        assert_eq!(set.answered(true), Next::Ask(1));
-        assert_eq!(set.answered(true), Next::Ask(2));
-        assert_eq!(set.answered(true), Next::Done);
+        assert_eq!(set.on_result(true), Next::Ask(1));
+        assert_eq!(set.on_result(true), Next::Ask(2));
+        assert_eq!(set.on_result(true), Next::Done);
     }
 
     #[test]
-    fn a_required_journal_that_fails_is_fatal_at_once() {
+    fn required_journal_failure_is_fatal() {
         let mut set = JournalSet::new(&[true, false], 1);
         set.begin(Operation::Flush);
-        assert_eq!(set.answered(false), Next::Exit("flush failed for required journal"));
+        assert_eq!(set.on_result(false), Next::Exit("flush failed for required journal"));
     }
 
     #[test]
-    fn an_optional_journal_is_left_out_until_the_next_segment_while_enough_remain() {
+    fn disables_failed_optional_journal_until_next_segment() {
         let mut set = JournalSet::new(&[true, false, false], 1);
         set.begin(Operation::Flush);
-        set.answered(true);
-        assert_eq!(set.answered(false), Next::Ask(2));
-        assert_eq!(set.answered(true), Next::Done);
+        set.on_result(true);
+        assert_eq!(set.on_result(false), Next::Ask(2));
+        assert_eq!(set.on_result(true), Next::Done);
         assert_eq!(set.begin(Operation::Flush), Next::Ask(0));
-        assert_eq!(set.answered(true), Next::Ask(2));
-        assert_eq!(set.answered(true), Next::Done);
+        assert_eq!(set.on_result(true), Next::Ask(2));
+        assert_eq!(set.on_result(true), Next::Done);
         assert_eq!(set.begin(Operation::StartSegment), Next::Ask(0));
-        assert_eq!(set.answered(true), Next::Ask(1));
-        assert_eq!(set.answered(true), Next::Ask(2));
-        assert_eq!(set.answered(true), Next::Done);
+        assert_eq!(set.on_result(true), Next::Ask(1));
+        assert_eq!(set.on_result(true), Next::Ask(2));
+        assert_eq!(set.on_result(true), Next::Done);
         assert!(set.is_active(1));
     }
 
     #[test]
-    fn the_last_optional_journal_is_as_good_as_required() {
+    fn last_optional_journal_failure_is_fatal() {
         let mut set = JournalSet::new(&[true, false], 1);
         set.begin(Operation::Flush);
-        set.answered(true);
-        assert_eq!(set.answered(false), Next::Exit("too many journals failed"));
+        set.on_result(true);
+        assert_eq!(set.on_result(false), Next::Exit("too many journals failed"));
         let mut alone = JournalSet::new(&[true], 1);
         alone.begin(Operation::Flush);
-        assert_eq!(alone.answered(true), Next::Done);
+        assert_eq!(alone.on_result(true), Next::Done);
     }
 }

@@ -1,9 +1,6 @@
-//! NameNode: the decisions of an HDFS master, as pure functions.
+//! HDFS NameNode logic as pure state machines, without I/O, locks, timers or randomness.
 //!
-//! Here: namespace, blocks, leases, edit log, journal set, retry cache, safe mode, tailing,
-//! checkpoints, transitions.
-//! Never here: sockets, locks, timers, dice; how edits reach a journal.
-//! Modelled on: Hadoop `namenode` (3.4.1) — fidelity notes in docs/systems/hdfs-namenode.md.
+//! Upstream: Hadoop `namenode` (3.4.1). See docs/systems/hdfs-namenode.md for fidelity notes.
 
 pub mod blocks;
 pub mod bugs;

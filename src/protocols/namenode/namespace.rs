@@ -1,8 +1,6 @@
-//! Namespace: the tree of directories and files that one NameNode keeps in memory.
+//! The NameNode's in-memory directory tree. Each mutation produces replayable [`Change`] records.
 //!
-//! Here: what each operation finds, refuses and changes; the changes as replayable records.
-//! Never here: edits' transaction ids, locks, permissions; what becomes of blocks (`file_blocks`).
-//! Modelled on: Hadoop `FSDirectory`, `FSDirMkdirOp`, `FSDirWriteFileOp`, `FSDirDeleteOp`,
+//! Upstream: Hadoop `FSDirectory`, `FSDirMkdirOp`, `FSDirWriteFileOp`, `FSDirDeleteOp`,
 //! `FSDirRenameOp`, `FSEditLogLoader.applyEditLogOpInternal` (3.4.1).
 
 use super::blocks::stored::{BlockId, StoredBlocks};
@@ -11,139 +9,86 @@ use super::file_blocks::Allocated;
 use super::shared_map::SharedMap;
 use super::snapshots::Snapshots;
 
-/// `INodeId`: counted up, never used twice.
+/// `INodeId`: sequential and never reused.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct InodeId(pub u64);
 
 /// `INodeId.ROOT_INODE_ID`.
 pub const ROOT: InodeId = InodeId(16_385);
-/// The content of a file that a recovery has closed: not what its writer meant it to hold.
-pub(super) const STUMP: u64 = u64::MAX;
+/// Content hash of a file closed by lease recovery, which does not hold what the writer intended.
+pub(super) const TRUNCATED_CONTENT: u64 = u64::MAX;
 
 /// One component of a path, hashed.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Name(pub u64);
 
-/// What an inode is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Kind {
-    /// Has children.
     Directory,
-    /// Has data; a writer holds it open until it is complete.
     File {
         /// Whether the writer has closed it.
         complete: bool,
     },
 }
 
-/// What the tree knows of one inode.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Inode {
-    /// Its number.
     pub id: InodeId,
-    /// What it is.
     pub kind: Kind,
-    /// What was written, hashed: the key of a later audit.
+    /// Hash of the content, checked by the audit.
     pub content: u64,
 }
 
-/// One change of the tree: what an edit says.
+/// A namespace mutation, as recorded in the edit log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Change {
     /// `OP_MKDIR`.
     Mkdir {
-        /// Where.
         parent: InodeId,
-        /// Under which name.
         name: Name,
-        /// The new inode.
         inode: InodeId,
-        /// What is written, hashed.
+        /// Hash of the content.
         content: u64,
     },
-    /// `OP_ADD`: the file exists and its writer holds it open.
+    /// `OP_ADD`: creates a file under construction.
     Add {
-        /// Where.
         parent: InodeId,
-        /// Under which name.
         name: Name,
-        /// The new inode.
         inode: InodeId,
-        /// What is written, hashed.
+        /// Hash of the content.
         content: u64,
     },
-    /// `OP_CLOSE`: the writer is done.
+    /// `OP_CLOSE`.
     Close {
-        /// Where.
         parent: InodeId,
-        /// Under which name.
         name: Name,
-        /// If a recovery closes it: where its list of blocks ends; block 0: it is empty.
+        /// The final block, if lease recovery closes the file. Block 0 means that the file is
+        /// empty.
         last: Option<Allocated>,
     },
-    /// `OP_DELETE`, with all that lies below.
-    Delete {
-        /// Where.
-        parent: InodeId,
-        /// Under which name.
-        name: Name,
-    },
+    /// `OP_DELETE`, including all descendants.
+    Delete { parent: InodeId, name: Name },
     /// `OP_RENAME`.
-    Rename {
-        /// From where.
-        from: (InodeId, Name),
-        /// To where.
-        to: (InodeId, Name),
-    },
-    /// `OP_ADD_BLOCK`, with what upstream logs beside it: `OP_ALLOCATE_BLOCK_ID`,
-    /// `OP_SET_GENSTAMP_V2`.
-    AddBlock {
-        /// Whose.
-        file: InodeId,
-        /// The new block.
-        block: BlockId,
-        /// Its generation stamp.
-        generation: u64,
-        /// How many copies it is to have.
-        replication: u8,
-    },
-    /// `OP_UPDATE_BLOCKS`: a block goes on under another generation stamp.
-    UpdateBlock {
-        /// Whose.
-        file: InodeId,
-        /// Which block.
-        block: BlockId,
-        /// The new generation stamp.
-        generation: u64,
-    },
-    /// `OP_UPDATE_BLOCKS`: the writer has given its last block up.
-    AbandonBlock {
-        /// Whose.
-        file: InodeId,
-        /// Which block.
-        block: BlockId,
-    },
+    Rename { from: (InodeId, Name), to: (InodeId, Name) },
+    /// `OP_ADD_BLOCK`, combined with `OP_ALLOCATE_BLOCK_ID` and `OP_SET_GENSTAMP_V2`.
+    AddBlock { file: InodeId, block: BlockId, generation: u64, replication: u8 },
+    /// `OP_UPDATE_BLOCKS`: sets a new generation stamp.
+    UpdateBlock { file: InodeId, block: BlockId, generation: u64 },
+    /// `OP_UPDATE_BLOCKS`: removes the file's last block.
+    AbandonBlock { file: InodeId, block: BlockId },
     /// `OP_SET_REPLICATION`.
-    SetReplication {
-        /// Of which file.
-        file: InodeId,
-        /// How many copies its blocks are to have.
-        replication: u8,
-    },
-    /// `OP_REASSIGN_LEASE`: the NameNode takes an open file from its writer.
-    ReassignLease {
-        /// Which.
-        file: InodeId,
-    },
+    SetReplication { file: InodeId, replication: u8 },
+    /// `OP_REASSIGN_LEASE`: the NameNode takes over the lease.
+    ReassignLease { file: InodeId },
     /// `OP_SET_GENSTAMP_V2`.
     SetGenerationStamp(u64),
-    /// `OP_CREATE_SNAPSHOT`, of the whole tree, under this name.
+    /// `OP_CREATE_SNAPSHOT` of the whole tree, with the snapshot name.
     CreateSnapshot(u64),
     /// `OP_DELETE_SNAPSHOT`.
     DeleteSnapshot(u64),
 }
 
-/// Why an operation changes nothing.
+/// An error from a namespace operation. The namespace is unchanged.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Refusal {
     /// `FileNotFoundException`.
@@ -160,40 +105,38 @@ pub enum Refusal {
     IntoItself,
 }
 
-/// A file system's tree.
 #[derive(Clone, Debug)]
 pub struct Namespace {
-    /// Inodes that a scenario says are there and that no operation names: they cost time and
-    /// bytes (image, quota walk), nothing else.
+    /// Number of pre-existing inodes. No operation refers to them: they only add to image size and
+    /// quota computation time.
     base_inodes: u64,
     pub(super) children: SharedMap<(InodeId, Name), Inode>,
-    inode_last: InodeId,
-    /// Of each child's place and what it is, hashed, the exclusive or.
+    last_inode_id: InodeId,
+    /// XOR of the hashes of all entries in `children`.
     digest: u64,
-    /// Of all files.
     pub(super) blocks: StoredBlocks,
     pub(super) snapshots: Snapshots,
 }
 
 impl Namespace {
-    /// A freshly formatted tree beside `base_inodes` inodes of ballast.
+    /// A newly formatted tree with `base_inodes` pre-existing inodes.
     pub fn formatted(base_inodes: u64) -> Namespace {
         Namespace {
             base_inodes,
             children: SharedMap::default(),
-            inode_last: ROOT,
+            last_inode_id: ROOT,
             digest: 0,
             blocks: StoredBlocks::with_base(0, ROOT),
             snapshots: Snapshots::default(),
         }
     }
 
-    /// All of it, hashed: equal for replicas that agree.
+    /// A hash of the tree, for comparing NameNodes.
     pub const fn digest(&self) -> u64 {
-        self.digest ^ self.inode_last.0
+        self.digest ^ self.last_inode_id.0
     }
 
-    /// All inodes: what an image holds and a quota walk visits.
+    /// Total inode count, including pre-existing inodes.
     pub const fn inodes(&self) -> u64 {
         self.base_inodes + 1 + self.children.len() as u64
     }
@@ -204,21 +147,22 @@ impl Namespace {
     }
 
     /// How many children a directory has.
-    pub fn children(&self, of: InodeId) -> usize {
-        self.children_of(of).count()
+    pub fn children(&self, directory: InodeId) -> usize {
+        self.children_of(directory).count()
     }
 
-    /// `getListing`: at most `limit` children of a directory, in order of names, after `after`;
-    /// and whether there are more.
+    /// `getListing`: returns up to `limit` children following `after` in name order, and whether
+    /// more remain.
     pub fn list(
         &self,
-        of: InodeId,
+        directory: InodeId,
         after: Option<Name>,
         limit: usize,
     ) -> (Vec<(Name, Inode)>, bool) {
         let from = after.map_or(Some(Name(0)), |name| name.0.checked_add(1).map(Name));
         let Some(from) = from else { return (Vec::new(), false) };
-        let below = self.children.range_from((of, from)).take_while(|(key, _)| key.0 == of);
+        let below =
+            self.children.range_from((directory, from)).take_while(|(key, _)| key.0 == directory);
         let mut entries: Vec<_> =
             below.take(limit + 1).map(|(key, inode)| (key.1, *inode)).collect();
         let more = limit < entries.len();
@@ -226,12 +170,12 @@ impl Namespace {
         (entries, more)
     }
 
-    fn children_of(&self, of: InodeId) -> impl Iterator<Item = ((InodeId, Name), Inode)> {
-        let all = self.children.range_from((of, Name(0)));
-        all.take_while(move |(key, _)| key.0 == of).map(|(key, inode)| (key, *inode))
+    fn children_of(&self, directory: InodeId) -> impl Iterator<Item = ((InodeId, Name), Inode)> {
+        let all = self.children.range_from((directory, Name(0)));
+        all.take_while(move |(key, _)| key.0 == directory).map(|(key, inode)| (key, *inode))
     }
 
-    /// `mkdirs`: makes what is missing of `path`; nothing is an error if it is all there.
+    /// `mkdirs`: creates the missing components of `path`. Succeeds if all exist.
     ///
     /// # Errors
     /// A component is a file.
@@ -241,9 +185,9 @@ impl Namespace {
         content: u64,
         mut log: impl FnMut(Change),
     ) -> Result<InodeId, Refusal> {
-        let (mut parent, missing) = self.admit_mkdirs(path)?;
+        let (mut parent, missing) = self.resolve_existing_prefix(path)?;
         for name in missing {
-            let inode = self.inode_next();
+            let inode = self.next_inode_id();
             let change = Change::Mkdir { parent, name: *name, inode, content };
             self.apply(change);
             log(change);
@@ -252,8 +196,11 @@ impl Namespace {
         Ok(parent)
     }
 
-    /// The last directory of a path that is there, and the names behind it.
-    fn admit_mkdirs<'a>(&self, path: &'a [Name]) -> Result<(InodeId, &'a [Name]), Refusal> {
+    /// Returns the deepest existing directory in `path` and the remaining components.
+    fn resolve_existing_prefix<'a>(
+        &self,
+        path: &'a [Name],
+    ) -> Result<(InodeId, &'a [Name]), Refusal> {
         let mut parent = ROOT;
         for (depth, name) in path.iter().enumerate() {
             let Some(inode) = self.children.get((parent, *name)) else {
@@ -270,11 +217,10 @@ impl Namespace {
         Ok((parent, &[]))
     }
 
-    /// `create`: a new, open file; missing parents are made, an old file is replaced only if
-    /// `overwrite` is asked for.
+    /// `create`: creates an open file and any missing parents.
     ///
     /// # Errors
-    /// There is a directory, or a file that may not be replaced, or a parent is a file.
+    /// The path is a directory, the file exists and `overwrite` is false, or a parent is a file.
     pub fn create(
         &mut self,
         path: &[Name],
@@ -297,17 +243,17 @@ impl Namespace {
             self.apply(change);
             log(change);
         }
-        let inode = self.inode_next();
+        let inode = self.next_inode_id();
         let change = Change::Add { parent, name: *name, inode, content };
         self.apply(change);
         log(change);
         Ok(inode)
     }
 
-    /// `complete`: the writer closes its file.
+    /// `complete`: closes a file.
     ///
     /// # Errors
-    /// There is no such file, or no writer holds it open.
+    /// The file does not exist or is not under construction.
     pub fn complete(&mut self, path: &[Name], mut log: impl FnMut(Change)) -> Result<(), Refusal> {
         let (parent, name) = self.parent_of(path)?;
         let inode = self.children.get((parent, name)).ok_or(Refusal::NotFound)?;
@@ -321,10 +267,10 @@ impl Namespace {
         Ok(())
     }
 
-    /// `delete`: true if something was there.
+    /// `delete`. Returns whether the path existed.
     ///
     /// # Errors
-    /// A directory has children and `recursive` is not asked for.
+    /// The directory is not empty and `recursive` is false.
     pub fn delete(
         &mut self,
         path: &[Name],
@@ -346,7 +292,7 @@ impl Namespace {
     /// `rename`, without overwriting.
     ///
     /// # Errors
-    /// The source or the destination's parent is missing, the destination exists, or lies below
+    /// The source or the destination's parent is missing, or the destination exists or is inside
     /// the source.
     pub fn rename(
         &mut self,
@@ -379,11 +325,12 @@ impl Namespace {
         }
     }
 
-    const fn inode_next(&self) -> InodeId {
-        InodeId(self.inode_last.0 + 1)
+    const fn next_inode_id(&self) -> InodeId {
+        InodeId(self.last_inode_id.0 + 1)
     }
 
-    /// Does what an edit says. False: it does not fit this tree, so that a replay must stop.
+    /// Applies an edit. Returns false if it is inconsistent with this tree, in which case replay
+    /// must stop.
     pub fn apply(&mut self, change: Change) -> bool {
         match change {
             Change::Mkdir { parent, name, inode, content } => {
@@ -394,18 +341,20 @@ impl Namespace {
                 self.add((parent, name), Inode { id: inode, kind, content })
             }
             Change::Close { parent, name, last } => match self.child(parent, name) {
-                Some(inode) if last.is_none_or(|last| self.blocks.end_with(inode.id, last)) => {
+                Some(inode)
+                    if last.is_none_or(|last| self.blocks.update_blocks(inode.id, last)) =>
+                {
                     self.blocks.complete(inode.id);
                     let kind = Kind::File { complete: true };
-                    let content = if last.is_some() { STUMP } else { inode.content };
+                    let content = if last.is_some() { TRUNCATED_CONTENT } else { inode.content };
                     self.put((parent, name), Inode { kind, content, ..inode }).is_some()
                 }
                 Some(_) | None => false,
             },
             Change::Delete { parent, name } => match self.take((parent, name)) {
                 Some(inode) => {
-                    self.forget(inode);
-                    self.drop_below(inode.id);
+                    self.release_blocks(inode);
+                    self.remove_descendants(inode.id);
                     true
                 }
                 None => false,
@@ -419,13 +368,13 @@ impl Namespace {
             | Change::AbandonBlock { .. }
             | Change::SetReplication { .. }
             | Change::SetGenerationStamp(_) => self.apply_to_blocks(change),
-            Change::ReassignLease { .. } => true, // the tree does not know who writes
+            Change::ReassignLease { .. } => true, // leases are tracked separately
             Change::CreateSnapshot(name) => {
-                self.snapshots.take(name, &self.children, self.inode_last)
+                self.snapshots.take(name, &self.children, self.last_inode_id)
             }
             Change::DeleteSnapshot(name) => match self.snapshots.remove(name) {
-                Some(gone) => {
-                    gone.into_iter().for_each(|file| self.blocks.forget(file));
+                Some(released) => {
+                    released.into_iter().for_each(|file| self.blocks.remove_file(file));
                     true
                 }
                 None => false,
@@ -433,45 +382,43 @@ impl Namespace {
         }
     }
 
-    fn add(&mut self, place: (InodeId, Name), inode: Inode) -> bool {
-        self.inode_last = self.inode_last.max(inode.id);
-        self.put(place, inode).is_none()
+    fn add(&mut self, key: (InodeId, Name), inode: Inode) -> bool {
+        self.last_inode_id = self.last_inode_id.max(inode.id);
+        self.put(key, inode).is_none()
     }
 
-    fn put(&mut self, place: (InodeId, Name), inode: Inode) -> Option<Inode> {
-        let replaced = self.children.insert(place, inode);
-        self.digest ^= hash(place, inode) ^ replaced.map_or(0, |inode| hash(place, inode));
+    fn put(&mut self, key: (InodeId, Name), inode: Inode) -> Option<Inode> {
+        let replaced = self.children.insert(key, inode);
+        self.digest ^= hash(key, inode) ^ replaced.map_or(0, |inode| hash(key, inode));
         replaced
     }
 
-    fn take(&mut self, place: (InodeId, Name)) -> Option<Inode> {
-        let taken = self.children.remove(place);
-        self.digest ^= taken.map_or(0, |inode| hash(place, inode));
+    fn take(&mut self, key: (InodeId, Name)) -> Option<Inode> {
+        let taken = self.children.remove(key);
+        self.digest ^= taken.map_or(0, |inode| hash(key, inode));
         taken
     }
 
-    /// The blocks of a deleted file go, unless a snapshot has it.
-    fn forget(&mut self, inode: Inode) {
-        if inode.kind != Kind::Directory && !self.snapshots.keep(inode.id) {
-            self.blocks.forget(inode.id);
+    /// Releases a deleted file's blocks unless a snapshot references it.
+    fn release_blocks(&mut self, inode: Inode) {
+        if inode.kind != Kind::Directory && !self.snapshots.retain_if_referenced(inode.id) {
+            self.blocks.remove_file(inode.id);
         }
     }
 
-    /// Takes out all that lies below a removed directory.
-    fn drop_below(&mut self, top: InodeId) {
+    fn remove_descendants(&mut self, top: InodeId) {
         let mut open = vec![top];
         while let Some(directory) = open.pop() {
             let below: Vec<_> = self.children_of(directory).collect();
             for (key, inode) in below {
                 self.take(key);
-                self.forget(inode);
+                self.release_blocks(inode);
                 open.push(inode.id);
             }
         }
     }
 }
 
-/// What lies at a path of a tree.
 pub(super) fn find(tree: &SharedMap<(InodeId, Name), Inode>, path: &[Name]) -> Option<Inode> {
     let root = Inode { id: ROOT, kind: Kind::Directory, content: 0 };
     path.iter().try_fold(root, |at, name| tree.get((at.id, *name)).copied())
@@ -482,9 +429,9 @@ fn hash((parent, name): (InodeId, Name), inode: Inode) -> u64 {
         Kind::Directory => 0,
         Kind::File { complete } => 1 + u64::from(complete),
     };
-    let mut words = Mixer(kind);
-    [parent.0, name.0, inode.id.0, inode.content].into_iter().for_each(|word| words.add(word));
-    words.0
+    let mut hasher = Mixer(kind);
+    [parent.0, name.0, inode.id.0, inode.content].into_iter().for_each(|word| hasher.add(word));
+    hasher.0
 }
 
 #[cfg(test)]
@@ -497,7 +444,7 @@ mod tests {
     }
 
     #[test]
-    fn mkdirs_logs_one_edit_for_each_missing_component_and_none_when_all_is_there() {
+    fn mkdirs_logs_one_edit_per_missing_component() {
         let (mut tree, mut edits) = (Namespace::formatted(0), 0);
         tree.mkdirs(&path(&[1, 2, 3]), 9, |_| edits += 1).unwrap();
         assert_eq!(edits, 3);
@@ -509,7 +456,7 @@ mod tests {
     }
 
     #[test]
-    fn a_file_is_open_until_it_is_completed_and_goes_with_its_directory() {
+    fn creates_completes_and_recursively_deletes_file() {
         let mut tree = Namespace::formatted(100);
         tree.create(&path(&[1, 2]), 8, false, |_| ()).unwrap();
         assert_eq!(tree.create(&path(&[1, 2]), 8, false, |_| ()), Err(Refusal::AlreadyExists));
@@ -522,7 +469,7 @@ mod tests {
     }
 
     #[test]
-    fn a_listing_goes_on_after_its_last_name() {
+    fn listing_resumes_after_last_name() {
         let mut tree = Namespace::formatted(0);
         for name in [5, 1, 9, u64::MAX] {
             tree.mkdirs(&path(&[7, name]), name, |_| ()).unwrap();
@@ -537,7 +484,7 @@ mod tests {
     }
 
     #[test]
-    fn a_renamed_directory_keeps_what_lies_below() {
+    fn rename_preserves_descendants() {
         let mut tree = Namespace::formatted(0);
         tree.mkdirs(&path(&[1, 2]), 7, |_| ()).unwrap();
         assert_eq!(tree.rename(&path(&[1]), &path(&[1, 3]), |_| ()), Err(Refusal::IntoItself));
@@ -547,7 +494,7 @@ mod tests {
     }
 
     proptest! {
-        /// A standby that replays the edits has the same tree: the law behind tailing.
+        /// Tailing relies on this property.
         #[test]
         fn replay_gives_the_same_tree(
             steps in prop::collection::vec((0..5_u8, 0..4_u64, 0..4_u64, 0..4_u64), 1..120),

@@ -1,23 +1,20 @@
-//! Retry cache: a call that is repeated is executed at most once.
+//! The retry cache, which gives retried RPCs at-most-once semantics.
 //!
-//! Here: outcomes by (client, call), their expiry, the rule for a call that is still running.
-//! Never here: clocks (the caller passes the time), connections.
-//! Modelled on: Hadoop `RetryCache`, `LightWeightCache`, `FSNamesystem.addCacheEntry` (3.4.1).
+//! Upstream: Hadoop `RetryCache`, `LightWeightCache`, `FSNamesystem.addCacheEntry` (3.4.1).
 
 use super::shared_map::SharedMap;
 use crate::engine::time::{Monotonic, SimDuration};
 use crate::mutation;
 
-/// Who asked, and for which of its calls: the same in every repetition.
+/// Identifies a call across retries.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct CallKey {
     /// `clientId`: one per client object, 16 bytes upstream.
     pub client: u64,
-    /// `callId`: counted by the client.
+    /// `callId`: the client's sequence number.
     pub call: u64,
 }
 
-/// What became of the first execution.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum State {
     InProgress,
@@ -25,17 +22,14 @@ enum State {
     Failed,
 }
 
-/// What a handler shall do with a call.
+/// How a handler should treat a call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Admission {
     /// Execute it and report the outcome with [`RetryCache::finish`].
     Execute,
-    /// It was done before: give this answer again.
-    Answer {
-        /// What the first execution returned.
-        payload: u64,
-    },
-    /// An earlier copy is being executed: wait for its end.
+    /// The call already succeeded: return the cached result.
+    Answer { payload: u64 },
+    /// An earlier attempt is in progress: wait for it.
     Wait,
 }
 
@@ -45,7 +39,7 @@ struct Entry {
     expires: Monotonic,
 }
 
-/// Outcomes of calls that may not be executed twice.
+/// Outcomes of non-idempotent calls.
 #[derive(Clone, Debug)]
 pub struct RetryCache {
     expiry: SimDuration,
@@ -60,17 +54,15 @@ impl RetryCache {
         RetryCache { expiry, entries: SharedMap::default(), by_expiry: SharedMap::default() }
     }
 
-    /// How many calls are remembered.
     pub const fn len(&self) -> usize {
         self.entries.len()
     }
 
-    /// Whether nothing is remembered.
     pub const fn is_empty(&self) -> bool {
         self.entries.is_empty()
     }
 
-    /// `waitForCompletion`: asked before the operation takes any lock.
+    /// `waitForCompletion`: call before taking any lock.
     pub fn admit(&mut self, key: CallKey, now: Monotonic) -> Admission {
         self.evict(now);
         match mutation!(
@@ -87,15 +79,15 @@ impl RetryCache {
         }
     }
 
-    /// What a call was answered that is over; an edit replayed meanwhile tells it too.
-    pub fn answered(&self, key: CallKey) -> Option<u64> {
+    /// The result of a successful call, including one known only from a replayed edit.
+    pub fn cached_result(&self, key: CallKey) -> Option<u64> {
         match self.entries.get(key)?.state {
             State::Success { payload } => Some(payload),
             State::InProgress | State::Failed => None,
         }
     }
 
-    /// `setState`: the operation is over (its edit need not be durable yet).
+    /// `setState`: records the outcome. The edit need not be durable yet.
     pub fn finish(&mut self, key: CallKey, success: Option<u64>) {
         if let Some(entry) = self.entries.get_mut(key) {
             entry.state = match success {
@@ -105,14 +97,15 @@ impl RetryCache {
         }
     }
 
-    /// `addCacheEntryWithPayload`: an edit that was replayed names the call that caused it.
+    /// `addCacheEntryWithPayload`: records the call that produced a replayed edit.
     pub fn replayed(&mut self, key: CallKey, payload: u64, now: Monotonic) {
         self.evict(now);
         self.put(key, State::Success { payload }, now);
     }
 
-    /// What an image says of calls that succeeded, whatever clock it was saved by.
-    pub fn recall(&mut self, saved: &RetryCache, now: Monotonic) {
+    /// Restores successful calls from an image. Expiry restarts at `now`, since the image may have
+    /// been saved with another clock.
+    pub fn restore(&mut self, saved: &RetryCache, now: Monotonic) {
         let Some((first, _)) = saved.entries.first() else { return };
         for (key, entry) in saved.entries.range_from(first) {
             if let State::Success { payload } = entry.state {
@@ -152,7 +145,7 @@ mod tests {
     }
 
     #[test]
-    fn a_repeated_call_hears_the_first_answer_and_a_failed_one_is_tried_again() {
+    fn caches_success_and_reexecutes_failure() {
         let mut cache = RetryCache::new(EXPIRY);
         let key = CallKey { client: 1, call: 7 };
         assert_eq!(cache.admit(key, at(0)), Admission::Execute);
@@ -165,20 +158,20 @@ mod tests {
     }
 
     #[test]
-    fn an_image_recalls_what_succeeded() {
+    fn restores_successful_calls_from_image() {
         let key = |call| CallKey { client: 1, call };
         let mut saved = RetryCache::new(EXPIRY);
         saved.replayed(key(1), 5, at(9_000)); // another host, up for longer
         saved.admit(key(2), at(9_000));
         let mut cache = RetryCache::new(EXPIRY);
-        cache.recall(&saved, at(1));
+        cache.restore(&saved, at(1));
         assert_eq!(cache.admit(key(1), at(600)), Admission::Answer { payload: 5 });
         assert_eq!(cache.admit(key(2), at(600)), Admission::Execute);
         assert_eq!(cache.admit(key(1), at(601)), Admission::Execute);
     }
 
     #[test]
-    fn an_entry_lives_for_its_expiry_and_not_longer() {
+    fn retry_cache_entry_expires_on_time() {
         let mut cache = RetryCache::new(EXPIRY);
         let key = CallKey { client: 1, call: 1 };
         cache.replayed(key, 5, at(0));

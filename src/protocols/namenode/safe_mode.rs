@@ -1,14 +1,11 @@
-//! Safe mode: a NameNode that has not seen enough blocks refuses to change anything.
+//! Safe mode: the NameNode rejects writes until enough blocks have been reported.
 //!
-//! Here: the thresholds, the extension, and when safe mode is left.
-//! Never here: where blocks are, timers.
-//! Modelled on: Hadoop `BlockManagerSafeMode` (3.4.1).
-//! Left out: blocks with generation stamps from the future.
+//! Upstream: Hadoop `BlockManagerSafeMode` (3.4.1). Blocks with future generation stamps are not
+//! modelled.
 
 use crate::engine::time::{Monotonic, SimDuration};
 use crate::mutation;
 
-/// What the operator said.
 #[derive(Clone, Copy, Debug)]
 pub struct SafeModeOptions {
     /// `dfs.namenode.safemode.threshold-pct`, in parts per million.
@@ -19,12 +16,11 @@ pub struct SafeModeOptions {
     pub extension: SimDuration,
 }
 
-/// How far it is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SafeModeStatus {
     /// Waits for blocks or DataNodes.
     PendingThreshold,
-    /// Has seen enough; leaves when the extension has passed.
+    /// Thresholds are met; waiting for the extension to elapse.
     Extension {
         /// When the thresholds were reached.
         reached: Monotonic,
@@ -33,7 +29,7 @@ pub enum SafeModeStatus {
     Off,
 }
 
-/// The block part of safe mode.
+/// Tracks the block and DataNode thresholds.
 #[derive(Clone, Copy, Debug)]
 pub struct SafeMode {
     options: SafeModeOptions,
@@ -44,8 +40,7 @@ pub struct SafeMode {
 }
 
 impl SafeMode {
-    /// `activate`: entered at start-up with the blocks of the loaded namespace, left at once
-    /// when the thresholds are met already.
+    /// `activate`: enters safe mode at startup, unless the thresholds are already met.
     pub fn activate(options: SafeModeOptions, blocks_total: u64) -> SafeMode {
         let status = SafeModeStatus::PendingThreshold;
         let (blocks_safe, datanodes_live) = (0, 0);
@@ -56,12 +51,10 @@ impl SafeMode {
         mode
     }
 
-    /// Whether changes are refused.
     pub fn is_on(&self) -> bool {
         self.status != SafeModeStatus::Off
     }
 
-    /// How far it is.
     pub const fn status(&self) -> SafeModeStatus {
         self.status
     }
@@ -71,7 +64,8 @@ impl SafeMode {
         self.status = SafeModeStatus::Off;
     }
 
-    /// `setBlockTotal`, `incrementSafeBlockCount`, a DataNode registered or died.
+    /// Updates the counts (`setBlockTotal`, `incrementSafeBlockCount`, DataNode registration or
+    /// death).
     pub fn reported(&mut self, blocks_total: u64, blocks_safe: u64, datanodes_live: u64) {
         assert!(blocks_safe <= blocks_total);
         self.blocks_total = blocks_total;
@@ -115,7 +109,7 @@ impl SafeMode {
 mod tests {
     use super::*;
 
-    const STOCK: SafeModeOptions = SafeModeOptions {
+    const DEFAULTS: SafeModeOptions = SafeModeOptions {
         threshold_millionths: 999_000,
         datanodes_min: 0,
         extension: SimDuration::from_secs(30),
@@ -127,8 +121,8 @@ mod tests {
 
     #[test]
     fn no_blocks_no_safe_mode() {
-        assert!(!SafeMode::activate(STOCK, 0).is_on());
-        let waits_for_a_datanode = SafeModeOptions { datanodes_min: 1, ..STOCK };
+        assert!(!SafeMode::activate(DEFAULTS, 0).is_on());
+        let waits_for_a_datanode = SafeModeOptions { datanodes_min: 1, ..DEFAULTS };
         let mut mode = SafeMode::activate(waits_for_a_datanode, 0);
         assert!(mode.is_on());
         mode.reported(0, 0, 1);
@@ -136,9 +130,9 @@ mod tests {
     }
 
     #[test]
-    fn the_threshold_is_rounded_down_and_the_extension_runs_from_there() {
-        let mut mode = SafeMode::activate(STOCK, 1_500);
-        mode.reported(1_500, 1_497, 3); // 1,498.5 are asked for
+    fn extension_starts_at_rounded_down_threshold() {
+        let mut mode = SafeMode::activate(DEFAULTS, 1_500);
+        mode.reported(1_500, 1_497, 3); // the threshold is 1,498.5
         assert!(!mode.check(at(10)));
         assert_eq!(mode.status(), SafeModeStatus::PendingThreshold);
         mode.reported(1_500, 1_498, 3);
@@ -150,8 +144,8 @@ mod tests {
     }
 
     #[test]
-    fn it_stays_when_blocks_are_lost_again_during_the_extension() {
-        let mut mode = SafeMode::activate(STOCK, 1_000);
+    fn stays_in_safe_mode_if_blocks_lost_during_extension() {
+        let mut mode = SafeMode::activate(DEFAULTS, 1_000);
         mode.reported(1_000, 999, 3);
         mode.check(at(0));
         mode.reported(1_000, 900, 2);

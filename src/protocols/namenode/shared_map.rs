@@ -1,23 +1,22 @@
-//! Shared map: an ordered map whose clone costs one small vector, not its contents.
+//! A copy-on-write ordered map, which keeps forking a `World` cheap.
 //!
-//! Here: sorted chunks behind counted references, copied only where a clone writes.
-//! Never here: what keys and values mean.
-//! Modelled on: copy-on-write B-tree leaves (LMDB, Btrfs); needed because a world is forked.
+//! Entries are stored in sorted, reference-counted chunks, like copy-on-write B-tree leaves (LMDB,
+//! Btrfs). A write copies only its chunk.
 
 use std::sync::Arc;
 
-/// Entries of one chunk; a full one is split behind the new entry.
+/// A chunk that exceeds this size is split after the new entry.
 const CHUNK_ENTRIES_MAX: usize = 256;
-/// So many at the beginning of a chunk are looked at before the others.
-const FEW: usize = 8;
+/// Length of the chunk prefix that is searched first.
+const HOT_PREFIX_LEN: usize = 8;
 
-/// Its first key, so that a search looks into one chunk only, and its entries.
+/// The first key and the entries. The key is inline so that a lookup dereferences only one chunk.
 type Chunk<K, V> = (K, Arc<Vec<(K, V)>>);
 
 /// An ordered map that clones share until one of them writes.
 #[derive(Clone, Debug)]
 pub struct SharedMap<K, V> {
-    /// Sorted, none empty; all keys of a chunk lie below those of the next.
+    /// Sorted, non-empty and non-overlapping.
     chunks: Vec<Chunk<K, V>>,
     len: usize,
 }
@@ -29,12 +28,10 @@ impl<K, V> Default for SharedMap<K, V> {
 }
 
 impl<K: Ord + Copy, V: Clone> SharedMap<K, V> {
-    /// How many entries there are.
     pub const fn len(&self) -> usize {
         self.len
     }
 
-    /// Whether there is no entry.
     pub const fn is_empty(&self) -> bool {
         self.len == 0
     }
@@ -42,7 +39,8 @@ impl<K: Ord + Copy, V: Clone> SharedMap<K, V> {
     /// The chunk that holds `key`, or would.
     fn chunk_of(&self, key: K) -> usize {
         if self.chunks.last().is_some_and(|(first, _)| *first <= key) {
-            return self.chunks.len() - 1; // most keys count up, and the newest are asked for
+            // most keys are sequential, and recent ones are hot
+            return self.chunks.len() - 1;
         }
         if self.chunks.get(1).is_some_and(|(first, _)| key < *first) {
             return 0; // each path begins with one of the root's children, which come first
@@ -50,29 +48,28 @@ impl<K: Ord + Copy, V: Clone> SharedMap<K, V> {
         self.chunks.partition_point(|(first, _)| *first <= key).saturating_sub(1)
     }
 
-    fn place_in(chunk: &[(K, V)], key: K) -> Result<usize, usize> {
+    fn search_chunk(chunk: &[(K, V)], key: K) -> Result<usize, usize> {
         if chunk.last().is_some_and(|last| last.0 < key) {
             return Err(chunk.len());
         }
-        let few = chunk.get(..FEW).filter(|few| key <= few[FEW - 1].0);
-        few.unwrap_or(chunk).binary_search_by(|entry| entry.0.cmp(&key))
+        let prefix =
+            chunk.get(..HOT_PREFIX_LEN).filter(|prefix| key <= prefix[HOT_PREFIX_LEN - 1].0);
+        prefix.unwrap_or(chunk).binary_search_by(|entry| entry.0.cmp(&key))
     }
 
-    /// The value under `key`.
     pub fn get(&self, key: K) -> Option<&V> {
         let (_, chunk) = self.chunks.get(self.chunk_of(key))?;
-        Self::place_in(chunk, key).ok().map(|place| &chunk[place].1)
+        Self::search_chunk(chunk, key).ok().map(|index| &chunk[index].1)
     }
 
-    /// The value under `key`, to be changed.
     pub fn get_mut(&mut self, key: K) -> Option<&mut V> {
         let at = self.chunk_of(key);
         let (_, chunk) = self.chunks.get_mut(at)?;
-        let place = Self::place_in(chunk, key).ok()?;
-        Some(&mut Arc::make_mut(chunk)[place].1)
+        let index = Self::search_chunk(chunk, key).ok()?;
+        Some(&mut Arc::make_mut(chunk)[index].1)
     }
 
-    /// Puts `value` under `key`; gives back what was there.
+    /// Inserts an entry and returns the previous value.
     pub fn insert(&mut self, key: K, value: V) -> Option<V> {
         let at = self.chunk_of(key);
         let Some((first, chunk)) = self.chunks.get_mut(at) else {
@@ -80,33 +77,32 @@ impl<K: Ord + Copy, V: Clone> SharedMap<K, V> {
             self.len = 1;
             return None;
         };
-        let place = match Self::place_in(chunk, key) {
-            Ok(place) => {
-                let entry = &mut Arc::make_mut(chunk)[place];
+        let index = match Self::search_chunk(chunk, key) {
+            Ok(index) => {
+                let entry = &mut Arc::make_mut(chunk)[index];
                 return Some(std::mem::replace(&mut entry.1, value));
             }
-            Err(place) => place,
+            Err(index) => index,
         };
         let entries = Arc::make_mut(chunk);
-        entries.insert(place, (key, value));
+        entries.insert(index, (key, value));
         *first = entries[0].0;
         self.len += 1;
         if CHUNK_ENTRIES_MAX < entries.len() {
-            // Keys count up, in each directory by itself: the next one will land at a chunk's end.
-            let keep = (place + 1).min(entries.len() - 1);
+            // Keys ascend within each directory, so splitting here makes the next insert an append.
+            let keep = (index + 1).min(entries.len() - 1);
             let upper = entries.split_off(keep);
             self.chunks.insert(at + 1, (upper[0].0, Arc::new(upper)));
         }
         None
     }
 
-    /// Takes `key` out.
     pub fn remove(&mut self, key: K) -> Option<V> {
         let at = self.chunk_of(key);
         let (first, chunk) = self.chunks.get_mut(at)?;
-        let place = Self::place_in(chunk, key).ok()?;
+        let index = Self::search_chunk(chunk, key).ok()?;
         let entries = Arc::make_mut(chunk);
-        let (_, value) = entries.remove(place);
+        let (_, value) = entries.remove(index);
         match entries.first() {
             Some(entry) => *first = entry.0,
             None => drop(self.chunks.remove(at)),
@@ -123,9 +119,10 @@ impl<K: Ord + Copy, V: Clone> SharedMap<K, V> {
     /// All entries from `key` on, in order.
     pub fn range_from(&self, key: K) -> impl Iterator<Item = (K, &V)> {
         let at = self.chunk_of(key);
-        let skip = self.chunks.get(at).map_or(0, |(_, chunk)| match Self::place_in(chunk, key) {
-            Ok(place) | Err(place) => place,
-        });
+        let skip =
+            self.chunks.get(at).map_or(0, |(_, chunk)| match Self::search_chunk(chunk, key) {
+                Ok(index) | Err(index) => index,
+            });
         let entries = self.chunks[at.min(self.chunks.len())..].iter();
         entries.flat_map(|(_, chunk)| chunk.iter()).skip(skip).map(|(key, value)| (*key, value))
     }
@@ -139,7 +136,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn it_agrees_with_the_standard_map(
+        fn shared_map_matches_btree_map(
             steps in prop::collection::vec((0..3_u8, 0..900_u32), 0..3_000),
         ) {
             let (mut shared, mut plain) = (SharedMap::default(), BTreeMap::new());
@@ -167,7 +164,7 @@ mod tests {
     }
 
     #[test]
-    fn a_clone_of_many_entries_is_a_short_vector() {
+    fn write_to_clone_copies_one_chunk() {
         let mut map = SharedMap::default();
         for key in 0..100_000_u64 {
             map.insert(key, key);

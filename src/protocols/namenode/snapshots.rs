@@ -1,35 +1,34 @@
-//! Snapshots: the tree as it was, and what has changed from one to another.
+//! Whole-tree snapshots, snapshot diffs and retention of deleted files.
 //!
-//! Here: snapshots of the whole tree, their difference file by file, which deleted files they hold.
-//! Never here: who copies what has changed, or takes a file back.
-//! Modelled on: Hadoop `SnapshotManager`, `SnapshotDiffInfo`, `INodeFile.cleanSubtree`,
-//! `OP_CREATE_SNAPSHOT` (3.4.1).
-//! Left out: snapshots of one directory, open files (of which upstream takes the length of that
-//! moment).
+//! Upstream: Hadoop `SnapshotManager`, `SnapshotDiffInfo`, `INodeFile.cleanSubtree`,
+//! `OP_CREATE_SNAPSHOT` (3.4.1). Not modelled: per-directory snapshots, and open files (upstream
+//! captures their current length).
 
-use super::namespace::{Change, Inode, InodeId, Kind, Name, Namespace, ROOT, Refusal, STUMP, find};
+use super::namespace::{
+    Change, Inode, InodeId, Kind, Name, Namespace, ROOT, Refusal, TRUNCATED_CONTENT, find,
+};
 use super::shared_map::SharedMap;
 use crate::collections::OrdMap;
 use crate::mutation;
 
 type Tree = SharedMap<(InodeId, Name), Inode>;
 
-/// The tree as it was.
 #[derive(Clone, Debug)]
 struct Snapshot {
     tree: Tree,
-    /// `Snapshot.id`: counted up.
+    /// `Snapshot.id`: sequential.
     id: u64,
-    /// The newest inode of then. Whatever is older and was not deleted until then is in it.
-    inode_last: InodeId,
+    /// The highest inode id at creation. The snapshot contains every inode up to it that was not
+    /// yet deleted.
+    last_inode_id: InodeId,
 }
 
-/// All snapshots of a tree, and the files that nothing but a snapshot has.
+/// All snapshots, and the deleted files that they retain.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Snapshots {
     by_name: OrdMap<u64, Snapshot>,
-    id_last: u64,
-    /// Deleted files whose blocks stay, and the newest snapshot of when they were deleted.
+    last_snapshot_id: u64,
+    /// Maps each retained file to the latest snapshot id at its deletion.
     deleted: OrdMap<InodeId, u64>,
 }
 
@@ -38,44 +37,48 @@ impl Snapshots {
         self.by_name.get(&name).map(|snapshot| &snapshot.tree)
     }
 
-    fn holds(&self, file: InodeId, id_last: u64) -> bool {
+    fn holds(&self, file: InodeId, last_snapshot_id: u64) -> bool {
         let mut all = self.by_name.values();
-        all.any(|snapshot| file <= snapshot.inode_last && snapshot.id <= id_last)
+        all.any(|snapshot| file <= snapshot.last_inode_id && snapshot.id <= last_snapshot_id)
     }
 
-    /// False: there is one of that name.
-    pub(super) fn take(&mut self, name: u64, tree: &Tree, inode_last: InodeId) -> bool {
-        self.id_last += 1;
-        let snapshot = Snapshot { tree: tree.clone(), id: self.id_last, inode_last };
+    /// Returns false if the name was already in use.
+    pub(super) fn take(&mut self, name: u64, tree: &Tree, last_inode_id: InodeId) -> bool {
+        self.last_snapshot_id += 1;
+        let snapshot = Snapshot { tree: tree.clone(), id: self.last_snapshot_id, last_inode_id };
         self.by_name.insert(name, snapshot).is_none()
     }
 
-    /// A file is deleted. True: a snapshot has it, so that its blocks stay.
-    pub(super) fn keep(&mut self, file: InodeId) -> bool {
-        let is_held =
-            mutation!("sites/snapshot-loses-blocks", self.holds(file, self.id_last), false);
+    /// Handles a file deletion. Returns true if a snapshot still needs the file's blocks.
+    pub(super) fn retain_if_referenced(&mut self, file: InodeId) -> bool {
+        let is_held = mutation!(
+            "sites/snapshot-loses-blocks",
+            self.holds(file, self.last_snapshot_id),
+            false
+        );
         if is_held {
-            self.deleted.insert(file, self.id_last);
+            self.deleted.insert(file, self.last_snapshot_id);
         }
         is_held
     }
 
-    /// Deleted files that only this snapshot had; none: there is no such snapshot.
+    /// Removes a snapshot and returns the deleted files that only it retained, or `None` if it does
+    /// not exist.
     pub(super) fn remove(&mut self, name: u64) -> Option<Vec<InodeId>> {
         self.by_name.remove(&name)?;
         let deleted = std::mem::take(&mut self.deleted);
-        let (held, gone) = deleted.into_iter().partition(|(file, id)| self.holds(*file, *id));
+        let (held, released) = deleted.into_iter().partition(|(file, id)| self.holds(*file, *id));
         self.deleted = held;
-        Some(gone.into_keys().collect())
+        Some(released.into_keys().collect())
     }
 }
 
-/// A path of two levels, and what lies there now; none: nothing any more.
+/// An entry of a snapshot diff.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Changed {
     /// Directory and name.
     pub path: [Name; 2],
-    /// A directory, or a file that is complete.
+    /// The directory or complete file now at the path, or `None` if deleted.
     pub now: Option<Inode>,
 }
 
@@ -83,7 +86,7 @@ impl Namespace {
     /// `createSnapshot`.
     ///
     /// # Errors
-    /// There is one of that name.
+    /// The name is already in use.
     pub fn create_snapshot(
         &mut self,
         name: u64,
@@ -100,7 +103,7 @@ impl Namespace {
     /// `deleteSnapshot`.
     ///
     /// # Errors
-    /// There is none of that name.
+    /// The snapshot does not exist.
     pub fn delete_snapshot(
         &mut self,
         name: u64,
@@ -113,7 +116,7 @@ impl Namespace {
         Ok(())
     }
 
-    /// `getSnapshotListing`: their names, the oldest first.
+    /// `getSnapshotListing`: snapshot names, oldest first.
     pub fn snapshots(&self) -> Vec<u64> {
         let mut all: Vec<(u64, u64)> =
             self.snapshots.by_name.iter().map(|(name, snapshot)| (snapshot.id, *name)).collect();
@@ -121,15 +124,17 @@ impl Namespace {
         all.into_iter().map(|(_, name)| name).collect()
     }
 
-    /// `.snapshot/NAME/path`: what lay there, if it was complete.
+    /// Resolves `.snapshot/NAME/path`, ignoring open files.
     pub fn lookup_in(&self, snapshot: u64, path: &[Name]) -> Option<Inode> {
         let found = find(self.snapshots.tree(snapshot)?, path);
         found.filter(|inode| inode.kind != Kind::File { complete: false })
     }
 
-    /// `getSnapshotDiffReport`, in order of paths' inodes; from nothing: all that there was; to
-    /// nothing: up to now. Files that their writers have not closed are left out. None:
-    /// one of the snapshots is missing.
+    /// `getSnapshotDiffReport`, ordered by parent inode and omitting files not closed by their
+    /// writer.
+    ///
+    /// `from` defaults to the empty tree and `to` to the current tree. Returns `None` if either
+    /// snapshot is missing.
     pub fn changed_between(&self, from: Option<u64>, to: Option<u64>) -> Option<Vec<Changed>> {
         let none = SharedMap::default();
         let old = from.map_or(Some(&none), |from| self.snapshots.tree(from))?;
@@ -147,8 +152,9 @@ impl Namespace {
         };
         let mut changed = Vec::new();
         for (key, inode) in below(new) {
-            let is_whole = inode.kind != Kind::File { complete: false } && inode.content != STUMP;
-            if is_whole
+            let is_intact =
+                inode.kind != Kind::File { complete: false } && inode.content != TRUNCATED_CONTENT;
+            if is_intact
                 && mutation!("sites/diff-ignores-new-files", old.get(key) != Some(&inode), false)
             {
                 let directory = new_names.get(&key.0).copied();
@@ -170,7 +176,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_file_that_a_recovery_has_closed_is_neither_whole_nor_copied() {
+    fn diff_omits_lease_recovered_file() {
         let mut tree = Namespace::formatted(0);
         let path = [Name(1), Name(2)];
         tree.create(&path, 7, false, |_| ()).unwrap();
@@ -185,7 +191,7 @@ mod tests {
     }
 
     #[test]
-    fn a_difference_tells_what_came_and_what_went() {
+    fn diff_lists_added_and_deleted_files() {
         let mut tree = Namespace::formatted(0);
         let path = |directory, name| [Name(directory), Name(name)];
         let make = |tree: &mut Namespace, at: [Name; 2], content| {
@@ -197,29 +203,31 @@ mod tests {
         tree.create_snapshot(1, |_| ()).unwrap();
         make(&mut tree, path(1, 2), 22);
         make(&mut tree, path(2, 3), 13);
-        tree.create(&path(2, 4), 14, false, |_| ()).unwrap(); // open: the next one has it
+        // still open, so it appears in the next diff
+        tree.create(&path(2, 4), 14, false, |_| ()).unwrap();
         tree.delete(&path(1, 1), false, |_| ()).unwrap();
         tree.create_snapshot(2, |_| ()).unwrap();
         tree.complete(&path(2, 4), |_| ()).unwrap();
         tree.create_snapshot(3, |_| ()).unwrap();
 
-        let told = |from, to| -> Option<Vec<([u64; 2], Option<u64>)>> {
+        let diff = |from, to| -> Option<Vec<([u64; 2], Option<u64>)>> {
             let all = tree.changed_between(from, to)?.into_iter();
-            let told =
-                |one: Changed| (one.path.map(|name| name.0), one.now.map(|inode| inode.content));
-            Some(all.map(told).collect())
+            let diff = |changed: Changed| {
+                (changed.path.map(|name| name.0), changed.now.map(|inode| inode.content))
+            };
+            Some(all.map(diff).collect())
         };
-        assert_eq!(told(None, Some(1)), Some(vec![([1, 1], Some(11)), ([1, 2], Some(12))]));
+        assert_eq!(diff(None, Some(1)), Some(vec![([1, 1], Some(11)), ([1, 2], Some(12))]));
         let second = vec![([1, 2], Some(22)), ([2, 3], Some(13)), ([1, 1], None)];
-        assert_eq!(told(Some(1), Some(2)), Some(second));
-        assert_eq!(told(Some(2), Some(3)), Some(vec![([2, 4], Some(14))]));
-        assert_eq!(told(Some(2), None), told(Some(2), Some(3)));
-        assert_eq!(told(Some(3), None), Some(Vec::new()));
-        assert_eq!(told(Some(1), Some(9)), None);
+        assert_eq!(diff(Some(1), Some(2)), Some(second));
+        assert_eq!(diff(Some(2), Some(3)), Some(vec![([2, 4], Some(14))]));
+        assert_eq!(diff(Some(2), None), diff(Some(2), Some(3)));
+        assert_eq!(diff(Some(3), None), Some(Vec::new()));
+        assert_eq!(diff(Some(1), Some(9)), None);
     }
 
     #[test]
-    fn a_deleted_file_keeps_its_blocks_as_long_as_a_snapshot_has_it() {
+    fn snapshot_retains_blocks_of_deleted_file() {
         let mut tree = Namespace::formatted(0);
         let write = |tree: &mut Namespace, name| {
             let path = [Name(1), Name(name)];
@@ -235,7 +243,7 @@ mod tests {
         assert_eq!(tree.delete(&new, false, |_| ()), Ok(true));
         assert_eq!(tree.take_dropped(), [unheld], "no snapshot has it");
         assert_eq!(tree.delete(&old, false, |_| ()), Ok(true));
-        tree.create_snapshot(9, |_| ()).unwrap(); // too late for both
+        tree.create_snapshot(9, |_| ()).unwrap(); // contains neither file
         assert_eq!((tree.take_dropped(), tree.lookup(&old)), (vec![], None));
         assert_eq!(tree.snapshots(), [7, 3, 9]);
         let held = [7, 3, 9].map(|snapshot| tree.lookup_in(snapshot, &old));

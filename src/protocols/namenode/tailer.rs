@@ -1,37 +1,32 @@
-//! Edit log tailer: when a standby asks the active to roll, and how long it sleeps.
+//! Edit log tailer policy: when a standby triggers a log roll and how long it sleeps between polls.
 //!
-//! Here: the rules of one round.
-//! Never here: reading edits, RPCs, timers.
-//! Modelled on: Hadoop `EditLogTailer.EditLogTailerThread.doWork` (3.4.1).
+//! Upstream: Hadoop `EditLogTailer.EditLogTailerThread.doWork` (3.4.1).
 
 use crate::engine::time::{Monotonic, SimDuration};
 use crate::mutation;
 
-/// What the operator said.
 #[derive(Clone, Copy, Debug)]
 pub struct TailerOptions {
     /// `dfs.ha.tail-edits.period`.
     pub period: SimDuration,
-    /// `dfs.ha.tail-edits.period.backoff-max`; zero: no back-off.
+    /// `dfs.ha.tail-edits.period.backoff-max`. Zero disables backoff.
     pub backoff_max: SimDuration,
-    /// `dfs.ha.log-roll.period`; zero: in every round.
+    /// `dfs.ha.log-roll.period`. Zero rolls on every poll.
     pub roll_period: SimDuration,
 }
 
-/// What one tailer remembers.
 #[derive(Clone, Copy, Debug)]
 pub struct Tailer {
     options: TailerOptions,
     last_roll: Monotonic,
-    /// `lastLoadedTxnId` when a roll was last asked for with success.
+    /// `lastLoadedTxnId` at the last successful roll.
     last_roll_trigger: Option<u64>,
-    /// `lastLoadedTxnId`: none before the first round.
+    /// `lastLoadedTxnId`, or `None` before the first poll.
     last_loaded: Option<u64>,
     sleep: SimDuration,
 }
 
 impl Tailer {
-    /// A tailer as it enters the standby state.
     pub const fn new(options: TailerOptions, now: Monotonic) -> Tailer {
         Tailer {
             options,
@@ -42,8 +37,7 @@ impl Tailer {
         }
     }
 
-    /// Whether this round asks the active to roll: long since the last roll, and something was
-    /// read since then.
+    /// Whether the roll period has elapsed and edits have been loaded since the last roll.
     pub fn wants_roll(&self, now: Monotonic) -> bool {
         mutation!(
             "namenode/no-log-roll",
@@ -52,24 +46,25 @@ impl Tailer {
         ) && self.last_roll_trigger < self.last_loaded
     }
 
-    /// The active has rolled. (A failure is tried again in the next round.)
+    /// Records a successful roll. A failed roll is retried on the next poll.
     pub const fn rolled(&mut self, now: Monotonic) {
         self.last_roll = now;
         self.last_roll_trigger = self.last_loaded;
     }
 
-    /// The round has read `edits` edits, up to `last`: how long to sleep.
+    /// Records that `edits` edits were loaded, up to txid `last`. Returns the sleep time.
     pub fn tailed(&mut self, edits: u64, last: u64) -> SimDuration {
         self.last_loaded = Some(last);
-        self.sleeps(edits)
+        self.next_sleep(edits)
     }
 
-    /// A stream broke off, perhaps behind some edits: nothing counts as loaded.
-    pub fn broke_off(&mut self) -> SimDuration {
-        self.sleeps(0)
+    /// Returns the sleep time after a stream error. Edits read before the error do not count as
+    /// loaded.
+    pub fn on_stream_error(&mut self) -> SimDuration {
+        self.next_sleep(0)
     }
 
-    fn sleeps(&mut self, edits: u64) -> SimDuration {
+    fn next_sleep(&mut self, edits: u64) -> SimDuration {
         self.sleep = if 0 < edits || self.options.backoff_max <= self.options.period {
             self.options.period
         } else {
@@ -83,7 +78,7 @@ impl Tailer {
 mod tests {
     use super::*;
 
-    const STOCK: TailerOptions = TailerOptions {
+    const DEFAULTS: TailerOptions = TailerOptions {
         period: SimDuration::from_secs(60),
         backoff_max: SimDuration::ZERO,
         roll_period: SimDuration::from_secs(120),
@@ -94,16 +89,16 @@ mod tests {
     }
 
     #[test]
-    fn the_roll_comes_in_every_second_round() {
-        let mut tailer = Tailer::new(STOCK, at(0));
+    fn rolls_on_every_second_poll() {
+        let mut tailer = Tailer::new(DEFAULTS, at(0));
         let mut rolls = Vec::new();
         let mut last = 0;
         for round in 0..7_u64 {
-            let now = at(round * 60_010); // a round's own work is not subtracted
+            let now = at(round * 60_010); // processing time adds to the period
             if tailer.wants_roll(now) {
                 rolls.push(round);
                 tailer.rolled(now);
-                last += 2; // what the roll itself writes
+                last += 2; // the segment's end and start markers
             }
             assert_eq!(tailer.tailed(1, last), SimDuration::from_secs(60));
         }
@@ -111,16 +106,16 @@ mod tests {
     }
 
     #[test]
-    fn exactly_the_period_is_not_yet_longer_than_it() {
-        let mut tailer = Tailer::new(STOCK, at(0));
+    fn roll_period_must_be_strictly_exceeded() {
+        let mut tailer = Tailer::new(DEFAULTS, at(0));
         tailer.tailed(1, 10);
         assert!(!tailer.wants_roll(at(120_000)));
         assert!(tailer.wants_roll(at(120_001)));
     }
 
     #[test]
-    fn nothing_read_since_the_last_roll_no_roll() {
-        let mut tailer = Tailer::new(STOCK, at(0));
+    fn no_roll_without_new_edits() {
+        let mut tailer = Tailer::new(DEFAULTS, at(0));
         assert!(!tailer.wants_roll(at(500_000)), "nothing read at all");
         tailer.tailed(5, 10);
         assert!(tailer.wants_roll(at(500_000)));
@@ -132,22 +127,23 @@ mod tests {
     }
 
     #[test]
-    fn what_a_broken_stream_gave_is_no_reason_to_roll() {
-        let mut tailer = Tailer::new(STOCK, at(0));
-        assert_eq!(tailer.broke_off(), SimDuration::from_secs(60));
+    fn stream_error_does_not_trigger_roll() {
+        let mut tailer = Tailer::new(DEFAULTS, at(0));
+        assert_eq!(tailer.on_stream_error(), SimDuration::from_secs(60));
         assert!(!tailer.wants_roll(at(500_000)));
     }
 
     #[test]
-    fn a_maximum_below_the_period_does_not_shorten_it() {
-        let options = TailerOptions { backoff_max: SimDuration::from_secs(10), ..STOCK };
-        assert_eq!(Tailer::new(options, at(0)).tailed(0, 1), STOCK.period);
+    fn ignores_backoff_max_below_period() {
+        let options = TailerOptions { backoff_max: SimDuration::from_secs(10), ..DEFAULTS };
+        assert_eq!(Tailer::new(options, at(0)).tailed(0, 1), DEFAULTS.period);
     }
 
     #[test]
     fn empty_polls_double_the_sleep_up_to_the_maximum() {
         let period = SimDuration::ZERO;
-        let options = TailerOptions { period, backoff_max: SimDuration::from_millis(10), ..STOCK };
+        let options =
+            TailerOptions { period, backoff_max: SimDuration::from_millis(10), ..DEFAULTS };
         let mut tailer = Tailer::new(options, at(0));
         let sleeps: Vec<_> = (0..4).map(|_| tailer.tailed(0, 1).as_millis()).collect();
         assert_eq!(sleeps, [2, 4, 8, 10]);

@@ -1,22 +1,19 @@
-//! Transitions: the steps of promotion, demotion and log roll, in order, and what a failure of
-//! each means.
+//! Preconditions and step sequences for HA state transitions and log rolls.
 //!
-//! Here: who may ask, which step is next, which failure ends the process.
-//! Never here: how a step is done, locks, timers.
-//! Modelled on: Hadoop `NameNode.transitionToActive/checkHaStateChange`, `HAState`,
+//! Upstream: Hadoop `NameNode.transitionToActive/checkHaStateChange`, `HAState`,
 //! `FSNamesystem.startActiveServices/stopActiveServices`, `FSImage.rollEditLog` (3.4.1).
 
 use crate::mutation;
 /// `HAServiceState`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum HaState {
-    /// The constructor runs: HA calls are answered with a RetriableException.
+    /// Starting up. HA calls fail with `RetriableException`.
     Initializing,
-    /// Serves and writes.
+    /// Serves clients and writes the edit log.
     Active,
-    /// Follows.
+    /// Tails the edit log.
     Standby,
-    /// Follows, and answers reads.
+    /// Tails the edit log and serves reads.
     Observer,
 }
 
@@ -31,43 +28,42 @@ pub enum RequestSource {
     Zkfc,
 }
 
-/// Why a transition does not begin; the process lives on.
+/// Why a transition request was rejected. None of these is fatal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum TransitionRefusal {
     /// `RetriableException`: still starting.
     Starting,
     /// `ServiceFailedException`: HA is not set up.
     HaNotEnabled,
-    /// `AccessControlException`: automatic failover is on and a person asks without force.
+    /// `AccessControlException`: an unforced manual request while automatic failover is enabled.
     ManualWhileAutomatic,
-    /// `AccessControlException`: automatic failover is off and a controller asks.
+    /// `AccessControlException`: a ZKFC request while automatic failover is disabled.
     AutomaticIsOff,
     /// `ServiceFailedException`: in safe mode, with `not-become-active-in-safemode`.
     InSafeMode,
-    /// `ServiceFailedException`: between active and observer lies the standby state.
+    /// `ServiceFailedException`: transitions between active and observer must go through standby.
     NotThroughStandby,
-    /// `AccessControlException`: a controller tells an observer to stand by (HDFS-14961).
+    /// `AccessControlException`: a ZKFC may not move an observer to standby (HDFS-14961).
     ControllerOfObserver,
 }
 
-/// What a transition call finds.
+/// The state against which a transition request is validated.
 #[derive(Clone, Copy, Debug)]
 pub struct TransitionCheck {
-    /// Where the NameNode stands.
     pub state: HaState,
     /// More than one NameNode in the nameservice.
     pub ha_enabled: bool,
     /// `dfs.ha.automatic-failover.enabled`.
     pub automatic_failover: bool,
-    /// In safe mode, and the key forbids to become active or an observer there.
+    /// In safe mode with `not-become-active-in-safemode`, which also blocks becoming an observer.
     pub safe_mode_forbids: bool,
 }
 
 impl TransitionCheck {
-    /// Whether work is to be done: false if the NameNode is in `target` already.
+    /// Validates a request. Returns false if the NameNode is already in `target`.
     ///
     /// # Errors
-    /// The call is refused.
+    /// The transition is not allowed.
     pub fn admit(&self, target: HaState, source: RequestSource) -> Result<bool, TransitionRefusal> {
         if self.state == HaState::Initializing {
             return Err(TransitionRefusal::Starting);
@@ -107,18 +103,19 @@ pub enum Step {
     CancelCheckpoint,
     /// Take the namesystem's write lock and that of the retry cache.
     TakeLocks,
-    /// `stopStandbyServices`: end and join checkpointer and tailer, close the log for reading;
-    /// then the state is the new one.
+    /// `stopStandbyServices`: stop and join the checkpointer and tailer, close the log, then set
+    /// the new state.
     StopStandby,
     /// `initJournalsForWrite`: a new writer with new channels.
     InitJournals,
     /// `recoverUnclosedStreams`: the shared journal, then each local one.
     RecoverJournals,
-    /// `catchupDuringFailover`: one round of tailing, again until one loads nothing.
+    /// `catchupDuringFailover`: tail repeatedly until no edits are loaded.
     CatchUp,
-    /// Stale marks on all storages, pending DataNode messages, replication queues.
+    /// Mark all storages stale, process pending DataNode messages and rebuild the replication
+    /// queues.
     ReprocessDatanodes,
-    /// `openForWrite`: no readable stream may lie at or beyond the next transaction.
+    /// `openForWrite`: verify that no readable stream exists at or beyond the next txid.
     CheckStreams,
     /// `startLogSegment` on every journal.
     StartSegment,
@@ -126,41 +123,36 @@ pub enum Step {
     SyncHeader,
     /// `updateCountForQuota`.
     WalkQuota,
-    /// Lease, resource, roller monitors; a promoted NameNode serves from here on.
+    /// Start the lease monitor, resource monitor and log roller, and begin serving.
     StartActive,
-    /// `stopActiveServices`: end the monitors.
+    /// `stopActiveServices`: stop the monitors.
     StopActive,
-    /// OP_END_LOG_SEGMENT and all before it, flushed.
+    /// Write `OP_END_LOG_SEGMENT` and flush all edits.
     SyncTrailer,
     /// `finalizeLogSegment` on every journal.
     FinalizeSegment,
-    /// The state is STANDBY: a client's call is refused at once from here on.
+    /// Set the state to standby, so that client calls are rejected immediately.
     EnterStandby,
     /// `initSharedJournalsForRead`: a new reader with new channels.
     InitJournalsForRead,
-    /// The rest of `startStandbyServices`: tailer and checkpointer run.
+    /// The rest of `startStandbyServices`: start the tailer and checkpointer.
     StartStandby,
-    /// Give the locks back, answer the caller.
+    /// Release the locks and respond to the caller.
     Unlock,
 }
 
-/// How a step went.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum StepOutcome {
-    /// Well.
     Done,
-    /// Well, and so many edits were applied (catch-up only).
+    /// Succeeded after applying this many edits (catch-up only).
     Applied(u64),
     /// Any Throwable, with its message.
     Failed(&'static str),
 }
 
-/// What to do next.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum NextStep {
-    /// This step.
     Do(Step),
-    /// Nothing: it is over.
     Finished,
     /// `doImmediateShutdown` / `terminate(1)`.
     Exit(&'static str),
@@ -196,7 +188,7 @@ pub const DEMOTION: &[Step] = &[
 ];
 
 /// The steps from standby to observer, and back.
-pub const CHANGE_OF_FOLLOWER: &[Step] = &[
+pub const OBSERVER_TRANSITION: &[Step] = &[
     Step::CancelCheckpoint,
     Step::TakeLocks,
     Step::StopStandby,
@@ -215,8 +207,8 @@ pub const ROLL: &[Step] = &[
     Step::Unlock,
 ];
 
-/// The steps of a start without HA: the NameNode writes as soon as it has loaded its image.
-pub const START_ALONE: &[Step] = &[
+/// The steps of a non-HA startup, which opens the log for writing once the image is loaded.
+pub const NON_HA_START: &[Step] = &[
     Step::TakeLocks,
     Step::InitJournals,
     Step::RecoverJournals,
@@ -228,30 +220,30 @@ pub const START_ALONE: &[Step] = &[
     Step::Unlock,
 ];
 
-/// A run through one of the lists.
+/// Tracks progress through a step sequence.
 #[derive(Clone, Copy, Debug)]
 pub struct Procedure {
     steps: &'static [Step],
     is_fatal: fn(Step) -> bool,
-    at: usize,
+    step_index: usize,
 }
 
 impl Procedure {
-    /// Begins with the first step; `is_fatal` tells whose failure ends the process.
+    /// Starts at the first step. `is_fatal` selects the steps whose failure terminates the process.
     pub const fn begin(steps: &'static [Step], is_fatal: fn(Step) -> bool) -> Procedure {
         assert!(!steps.is_empty());
-        Procedure { steps, is_fatal, at: 0 }
+        Procedure { steps, is_fatal, step_index: 0 }
     }
 
-    /// The step that runs now.
+    /// The current step.
     pub const fn step(&self) -> Step {
-        self.steps[self.at]
+        self.steps[self.step_index]
     }
 
-    /// The step that ran has ended: which is next. There is no way back from any of them.
+    /// Records the current step's outcome and returns the next action. Steps are never rolled back.
     pub fn ended(&mut self, outcome: StepOutcome) -> NextStep {
         match outcome {
-            StepOutcome::Failed(why) if (self.is_fatal)(self.step()) => NextStep::Exit(why),
+            StepOutcome::Failed(reason) if (self.is_fatal)(self.step()) => NextStep::Exit(reason),
             StepOutcome::Applied(edits)
                 if mutation!(
                     "namenode/single-catch-up",
@@ -262,8 +254,8 @@ impl Procedure {
                 NextStep::Do(Step::CatchUp)
             }
             StepOutcome::Applied(_) | StepOutcome::Done | StepOutcome::Failed(_) => {
-                self.at += 1;
-                match self.steps.get(self.at) {
+                self.step_index += 1;
+                match self.steps.get(self.step_index) {
                     Some(step) => NextStep::Do(*step),
                     None => NextStep::Finished,
                 }
@@ -277,7 +269,7 @@ mod tests {
     use super::*;
     use crate::protocols::namenode::bugs::BUGS;
     use crate::protocols::namenode::rules::Rules;
-    use crate::protocols::with_planted;
+    use crate::protocols::with_injected_bugs;
 
     const STANDBY: TransitionCheck = TransitionCheck {
         state: HaState::Standby,
@@ -287,8 +279,8 @@ mod tests {
     };
 
     #[test]
-    fn the_steps_of_a_promotion_come_in_the_order_of_the_sheet() {
-        let mut promotion = Procedure::begin(PROMOTION, Rules::HONEST.is_fatal);
+    fn promotion_runs_steps_in_order() {
+        let mut promotion = Procedure::begin(PROMOTION, Rules::CORRECT.is_fatal);
         let mut seen = vec![promotion.step()];
         let mut catch_ups = [1_500, 20, 0].into_iter();
         loop {
@@ -300,7 +292,7 @@ mod tests {
             match promotion.ended(outcome) {
                 NextStep::Do(step) => seen.push(step),
                 NextStep::Finished => break,
-                NextStep::Exit(why) => panic!("{why}"),
+                NextStep::Exit(reason) => panic!("{reason}"),
             }
         }
         let catch_up = seen.iter().filter(|step| **step == Step::CatchUp).count();
@@ -310,10 +302,10 @@ mod tests {
     }
 
     #[test]
-    fn every_step_that_fails_ends_the_process() {
-        for list in [PROMOTION, DEMOTION, ROLL, START_ALONE] {
+    fn any_failed_transition_step_is_fatal() {
+        for list in [PROMOTION, DEMOTION, ROLL, NON_HA_START] {
             for failing in 0..list.len() {
-                let mut procedure = Procedure::begin(list, Rules::HONEST.is_fatal);
+                let mut procedure = Procedure::begin(list, Rules::CORRECT.is_fatal);
                 for _ in 0..failing {
                     assert!(matches!(procedure.ended(StepOutcome::Done), NextStep::Do(_)));
                 }
@@ -322,9 +314,9 @@ mod tests {
         }
     }
 
-    /// HDFS-2772: an error in the last catch-up was left to a later round.
+    /// HDFS-2772: an error in the final catch-up was deferred to a later poll.
     #[test]
-    fn a_promotion_that_cannot_read_the_last_edits_does_not_write() {
+    fn failed_catch_up_aborts_promotion() {
         let after_an_error = |rules: Rules| {
             let mut promotion = Procedure::begin(rules.promotion, rules.is_fatal);
             while promotion.step() != Step::CatchUp {
@@ -332,37 +324,37 @@ mod tests {
             }
             promotion.ended(StepOutcome::Failed("cannot read"))
         };
-        assert_eq!(after_an_error(Rules::HONEST), NextStep::Exit("cannot read"));
-        let planted = with_planted(Rules::HONEST, &BUGS, |name| name == "HDFS-2772");
-        assert_eq!(after_an_error(planted), NextStep::Do(Step::ReprocessDatanodes));
+        assert_eq!(after_an_error(Rules::CORRECT), NextStep::Exit("cannot read"));
+        let buggy = with_injected_bugs(Rules::CORRECT, &BUGS, |name| name == "HDFS-2772");
+        assert_eq!(after_an_error(buggy), NextStep::Do(Step::ReprocessDatanodes));
     }
 
     #[test]
-    fn a_request_for_the_same_state_is_a_success_without_effect() {
+    fn transition_to_current_state_is_noop() {
         assert_eq!(STANDBY.admit(HaState::Standby, RequestSource::Zkfc), Ok(false));
         assert_eq!(STANDBY.admit(HaState::Active, RequestSource::Zkfc), Ok(true));
     }
 
     #[test]
-    fn an_observer_is_made_of_a_standby_and_only_people_make_it_one_again() {
+    fn observer_transitions_are_manual_and_via_standby() {
         let admit =
             |state, target, source| TransitionCheck { state, ..STANDBY }.admit(target, source);
-        let (person, zkfc) = (RequestSource::UserForced, RequestSource::Zkfc);
-        assert_eq!(admit(HaState::Standby, HaState::Observer, person), Ok(true));
-        assert_eq!(admit(HaState::Observer, HaState::Standby, person), Ok(true));
-        let why = Err(TransitionRefusal::ControllerOfObserver);
-        assert_eq!(admit(HaState::Observer, HaState::Standby, zkfc), why);
-        let why = Err(TransitionRefusal::NotThroughStandby);
-        assert_eq!(admit(HaState::Observer, HaState::Active, zkfc), why);
-        assert_eq!(admit(HaState::Active, HaState::Observer, person), why);
+        let (operator, zkfc) = (RequestSource::UserForced, RequestSource::Zkfc);
+        assert_eq!(admit(HaState::Standby, HaState::Observer, operator), Ok(true));
+        assert_eq!(admit(HaState::Observer, HaState::Standby, operator), Ok(true));
+        let reason = Err(TransitionRefusal::ControllerOfObserver);
+        assert_eq!(admit(HaState::Observer, HaState::Standby, zkfc), reason);
+        let reason = Err(TransitionRefusal::NotThroughStandby);
+        assert_eq!(admit(HaState::Observer, HaState::Active, zkfc), reason);
+        assert_eq!(admit(HaState::Active, HaState::Observer, operator), reason);
     }
 
     #[test]
-    fn who_may_ask() {
+    fn validates_transition_source_and_state() {
         let refused = |check: TransitionCheck, source| check.admit(HaState::Active, source).err();
         let manual = TransitionCheck { automatic_failover: false, ..STANDBY };
-        let why = TransitionRefusal::ManualWhileAutomatic;
-        assert_eq!(refused(STANDBY, RequestSource::User), Some(why));
+        let reason = TransitionRefusal::ManualWhileAutomatic;
+        assert_eq!(refused(STANDBY, RequestSource::User), Some(reason));
         assert_eq!(refused(STANDBY, RequestSource::UserForced), None);
         assert_eq!(refused(manual, RequestSource::Zkfc), Some(TransitionRefusal::AutomaticIsOff));
         assert_eq!(refused(manual, RequestSource::User), None);

@@ -1,27 +1,24 @@
-//! Trash: where `hdfs dfs -rm` puts a file, and when it is gone for good.
+//! The HDFS trash: naming, `hdfs dfs -rm` and the emptier's policy.
 //!
-//! Here: names in the trash, a file's way there, what the emptier does in each of its rounds.
-//! Never here: who removes files without it; the thread that empties it.
-//! Modelled on: Hadoop `TrashPolicyDefault`, `Trash.moveToAppropriateTrash` (3.4.1).
-//! Left out: users: each directory has a trash of its own.
+//! Upstream: Hadoop `TrashPolicyDefault`, `Trash.moveToAppropriateTrash` (3.4.1). Users are not
+//! modelled: each directory has its own trash.
 
 use super::namespace::{Change, Inode, Name, Namespace, ROOT, Refusal};
 use crate::mutation;
 
-/// Directories of the trash are known by their first bit.
+/// The top bit of a name marks a trash directory.
 const TRASH: u64 = 1 << 63;
-/// Then comes the second of their checkpoint (`yyMMddHHmmss`), zero for `Current`; then the
-/// directory that the files were in.
+/// The low bits hold the original directory. The bits above hold the checkpoint time in seconds
+/// (upstream: `yyMMddHHmmss`), or zero for `Current`.
 const DIRECTORY_BITS: u32 = 32;
-/// A name that is taken gets the time behind it; here it is counted.
-const TWIN_BITS: u32 = 48;
+/// Bit offset of the counter that disambiguates duplicate names. Upstream appends a timestamp.
+const DUPLICATE_SHIFT: u32 = 48;
 
-/// `/user/SOMEBODY/.Trash/CHECKPOINT/DIRECTORY`.
+/// `/user/USER/.Trash/CHECKPOINT/DIRECTORY`.
 const fn trashed(directory: Name, checkpoint: u64) -> Name {
     Name(TRASH | checkpoint << DIRECTORY_BITS | directory.0 & ((1 << DIRECTORY_BITS) - 1))
 }
 
-/// Whether a directory is one of the trash.
 pub const fn is_trash(directory: Name) -> bool {
     directory.0 & TRASH != 0
 }
@@ -31,10 +28,10 @@ const fn checkpoint_of(trash: Name) -> u64 {
 }
 
 impl Namespace {
-    /// `moveToTrash`. False: nothing lies there.
+    /// `moveToTrash`. Returns false if the path does not exist.
     ///
     /// # Errors
-    /// As `rename`.
+    /// Same as `rename`.
     pub fn move_to_trash(
         &mut self,
         [directory, name]: [Name; 2],
@@ -45,16 +42,17 @@ impl Namespace {
         }
         let current = trashed(directory, 0);
         self.mkdirs(&[current], 0, &mut log)?;
-        let mut twins = (0..).map(|nth: u64| Name(name.0 | nth << TWIN_BITS));
-        let free = twins.find(|name| self.lookup(&[current, *name]).is_none());
+        let mut candidates = (0..).map(|nth: u64| Name(name.0 | nth << DUPLICATE_SHIFT));
+        let free = candidates.find(|name| self.lookup(&[current, *name]).is_none());
         self.rename(&[directory, name], &[current, free.unwrap_or(name)], log)?;
         Ok(true)
     }
 
-    /// `hdfs dfs -ls .Trash`: where files of a directory may be, the newest first.
+    /// `hdfs dfs -ls .Trash`: the trash checkpoints of `directory`, newest first.
     pub fn trash_of(&self, directory: Name) -> Vec<(Name, Inode)> {
-        let is_its = |(name, _): &(Name, Inode)| trashed(directory, checkpoint_of(*name)) == *name;
-        let mut all: Vec<(Name, Inode)> = self.trash().filter(is_its).collect();
+        let matches_directory =
+            |(name, _): &(Name, Inode)| trashed(directory, checkpoint_of(*name)) == *name;
+        let mut all: Vec<(Name, Inode)> = self.trash().filter(matches_directory).collect();
         all.sort_unstable_by_key(|(name, _)| checkpoint_of(*name).wrapping_sub(1));
         all.reverse();
         all
@@ -65,8 +63,11 @@ impl Namespace {
         all.take_while(|(key, _)| key.0 == ROOT).map(|(key, inode)| (key.1, *inode))
     }
 
-    /// `Trash.Emptier`: what it deletes and renames at a second of the clock, if files stay for so
-    /// many. The thread is always a little late, so whatever is that old to the second is older.
+    /// `Trash.Emptier`: returns the edits that checkpoint `Current` and delete expired checkpoints.
+    /// Both arguments are in seconds.
+    ///
+    /// The upstream thread always wakes slightly late, so a checkpoint aged exactly `interval` has
+    /// expired.
     pub fn empty_trash(&self, now: u64, interval: u64) -> Vec<Change> {
         let is_old = |checkpoint: u64| checkpoint.saturating_add(interval) <= now;
         let act = |(name, _): (Name, Inode)| match checkpoint_of(name) {
@@ -87,10 +88,10 @@ impl Namespace {
 mod tests {
     use super::*;
 
-    /// With `fs.trash.interval` 60 and a checkpoint each 30 minutes a file of minute 10 is renamed
-    /// at 30, and is an hour old there at 90.
+    /// With `fs.trash.interval` 60 and checkpoints every 30 minutes, a file removed at minute 10 is
+    /// checkpointed at 30 and deleted at 90.
     #[test]
-    fn a_removed_file_lies_in_the_trash_until_its_checkpoint_is_old() {
+    fn trash_keeps_file_until_checkpoint_expires() {
         const MINUTE: u64 = 60;
         let mut tree = Namespace::formatted(0);
         let path = [Name(5), Name(1)];
@@ -117,7 +118,7 @@ mod tests {
     }
 
     #[test]
-    fn the_newest_trash_comes_first_and_files_go_back_from_there() {
+    fn trash_lists_newest_first_and_allows_restore() {
         let mut tree = Namespace::formatted(0);
         let files = [1, 2, 3].map(|name| [Name(5), Name(name)]);
         for (round, path) in (1..).zip(files) {

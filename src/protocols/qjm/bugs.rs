@@ -1,9 +1,7 @@
-//! Bugs: what the quorum journal once got wrong, each as the rules that bring it back.
+//! Historic Quorum Journal Manager bugs, as switchable rules.
 //!
-//! Here: names and rules.
-//! Never here: who plants one, what it costs (`exhaustive::ablations` shows it).
-//! Modelled on: Hadoop's HDFS-3077 branch of 2012, where randomised tests found most of them, and
-//! the issues of in-progress tailing since.
+//! Most were found by randomised tests on Hadoop's HDFS-3077 branch in 2012. Later ones include
+//! issues with in-progress tailing.
 
 use std::cmp::Ordering;
 
@@ -15,27 +13,24 @@ use super::writer::{Timeouts, WriterRules};
 use crate::engine::time::SimDuration;
 use crate::protocols::{Bug, Difficulty};
 
-/// All rules of a shared log.
+/// The rules of a shared log's journals, writer and readers.
 #[derive(Clone, Copy, Debug)]
 pub struct Rules {
-    /// Of its journals.
     pub journals: JournalRules,
-    /// Of whoever writes it.
     pub writer: WriterRules,
-    /// Of whoever reads it.
     pub reader: ReaderRules,
 }
 
 impl Rules {
     /// As upstream.
-    pub const HONEST: Rules = Rules {
-        journals: JournalRules::HONEST,
-        writer: WriterRules::HONEST,
-        reader: ReaderRules::HONEST,
+    pub const CORRECT: Rules = Rules {
+        journals: JournalRules::CORRECT,
+        writer: WriterRules::CORRECT,
+        reader: ReaderRules::CORRECT,
     };
 }
 
-/// Those that are one changed rule, or two where each guards what the other misses.
+/// The bugs that can be injected. Each changes one rule, or two where either would mask the other.
 pub const BUGS: [Bug<Rules>; 14] = [
     Bug {
         name: "HDFS-2824",
@@ -111,7 +106,7 @@ pub const BUGS: [Bug<Rules>; 14] = [
         entry: "H19",
         difficulty: Difficulty::F1,
         meaning: "recovery steps time out after 10 or 20 s, regardless of the segment's size",
-        plant: |rules| rules.writer.limits = first_limits,
+        plant: |rules| rules.writer.limits = original_timeouts,
     },
     Bug {
         name: "HDFS-3914",
@@ -155,16 +150,16 @@ pub const BUGS: [Bug<Rules>; 14] = [
     },
 ];
 
-/// Whether and in which epoch a decision was accepted, then the length.
-fn decisions_first(one: &Prepared, other: &Prepared) -> Result<Ordering, Assertion> {
-    let (Some(a), Some(b)) = (one.segment, other.segment) else {
-        return recovery::rank(one, other);
+/// Ranks by the epoch of the accepted recovery decision, if any, then by length.
+fn decisions_first(left: &Prepared, right: &Prepared) -> Result<Ordering, Assertion> {
+    let (Some(a), Some(b)) = (left.segment, right.segment) else {
+        return recovery::rank(left, right);
     };
-    Ok(one.accepted_in.cmp(&other.accepted_in).then(a.end.cmp(&b.end)))
+    Ok(left.accepted_in.cmp(&right.accepted_in).then(a.end.cmp(&b.end)))
 }
 
 /// `NEWEPOCH_TIMEOUT_MS` and the defaults beside it before HDFS-3906.
-fn first_limits(configured: Timeouts) -> Timeouts {
+fn original_timeouts(configured: Timeouts) -> Timeouts {
     Timeouts {
         get_journal_state: SimDuration::from_secs(10),
         new_epoch: SimDuration::from_secs(10),

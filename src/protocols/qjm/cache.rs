@@ -1,9 +1,7 @@
-//! Cache: the newest edits of one journal in memory, for standbys that tail over RPC.
+//! A journal's in-memory cache of recent edits, for standbys that tail over RPC.
 //!
-//! Here: what is kept, what is evicted, what a reader gets.
-//! Never here: the disk, what an edit means.
-//! Modelled on: Hadoop `qjournal/server/JournaledEditsCache.java` (3.4.1).
-//! Left out: layout versions; the search for a batch's middle is by count, not by byte.
+//! Follows Hadoop 3.4.1 `qjournal/server/JournaledEditsCache.java`. Layout versions are not
+//! modelled, and offsets within a batch count edits rather than bytes.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -37,7 +35,7 @@ impl<E: Clone> Cache<E> {
         self.batches.back().map(|last| last.first.plus(last.edits.len() as u64))
     }
 
-    /// `storeEdits`: a batch that does not follow on the last one starts the cache anew.
+    /// `storeEdits`: a batch that is not contiguous with the previous one resets the cache.
     pub fn store(&mut self, first: TxId, edits: Arc<[E]>, bytes: u64) {
         if self.next().is_some_and(|next| next != first) {
             self.batches.clear();
@@ -65,9 +63,9 @@ impl<E: Clone> Cache<E> {
             return Err(Refusal::CacheMiss);
         }
         let start = self.batches.partition_point(|batch| batch.first <= since) - 1;
-        let behind = since.0 - self.batches[start].first.0;
+        let offset = since.0 - self.batches[start].first.0;
         let edits = self.batches.range(start..).flat_map(|batch| batch.edits.iter());
-        let wanted = edits.skip(usize::try_from(behind).expect("a batch fits in memory"));
+        let wanted = edits.skip(usize::try_from(offset).expect("a batch fits in memory"));
         Ok(wanted.take(usize::try_from(max).unwrap_or(usize::MAX)).cloned().collect())
     }
 }
@@ -85,7 +83,7 @@ mod tests {
     }
 
     #[test]
-    fn readers_get_a_run_across_batches_and_the_oldest_batch_leaves_first() {
+    fn cache_reads_across_batches_and_evicts_oldest() {
         let cache = filled(40, &[(1, &[11, 12]), (3, &[13]), (4, &[14, 15])]);
         assert_eq!(cache.retrieve(TxId(1), 9), Err(Refusal::CacheMiss));
         assert_eq!(cache.retrieve(TxId(3), 9), Ok(vec![13, 14, 15]));
@@ -95,7 +93,7 @@ mod tests {
     }
 
     #[test]
-    fn a_gap_or_a_step_back_starts_anew_and_a_giant_is_not_held() {
+    fn cache_resets_on_gap_and_skips_oversized_batch() {
         let cache = filled(100, &[(1, &[11, 12]), (2, &[22])]);
         assert_eq!(cache.retrieve(TxId(1), 9), Err(Refusal::CacheMiss));
         assert_eq!(cache.retrieve(TxId(2), 9), Ok(vec![22]));

@@ -1,9 +1,10 @@
-//! Channel: how a writer talks to one journal.
+//! A writer's bounded request queue for one journal.
 //!
-//! Here: one request at a time in order, the queue's limit, out of sync until the next segment.
-//! Never here: connections and their time-outs (the IPC library's), quorums, timers.
-//! Modelled on: Hadoop `qjournal/client/IPCLoggerChannel.java` (3.4.1).
-//! Left out: lag metrics, security, the HTTP address (a journal is one process id).
+//! Requests run one at a time, in order. After a failed batch the journal is out of sync until the
+//! next segment starts.
+//!
+//! Follows Hadoop 3.4.1 `qjournal/client/IPCLoggerChannel.java`. Lag metrics and security are not
+//! modelled, and a process id stands for the HTTP address.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -13,37 +14,37 @@ use crate::engine::id::ProcessId;
 use crate::engine::time::{Monotonic, SimDuration};
 use crate::mutation;
 
-/// `HEARTBEAT_INTERVAL_MILLIS`: an out-of-sync journal hears no more often, counted from the end
-/// of the last heartbeat.
+/// `HEARTBEAT_INTERVAL_MILLIS`: the minimum time from the end of one heartbeat to an out-of-sync
+/// journal to the start of the next.
 const HEARTBEAT_INTERVAL: SimDuration = SimDuration::from_millis(1_000);
 
 /// How a call failed below the protocol.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum IpcFailure {
-    /// No connection: the journal heard nothing.
+    /// No connection was made, so the journal did not receive the request.
     NotSent,
     /// The connection broke after the request: it may or may not have been done.
     SentAndLost,
-    /// The connection was silent for too long.
+    /// No response arrived in time.
     TimedOut,
 }
 
 /// Why a journal counts as failed in a quorum call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Failure {
-    /// The journal said no.
+    /// The journal rejected the request.
     Refused(Refusal),
-    /// It answered with an exception that is none of the protocol's.
+    /// The journal threw an exception outside the QJM protocol.
     Remote,
-    /// It could not be asked, or did not answer.
+    /// The RPC failed.
     Ipc(IpcFailure),
-    /// `LoggerTooFarBehindException`: too much waits for it already.
+    /// `LoggerTooFarBehindException`: the queue is full.
     TooFarBehind,
     /// `JournalOutOfSyncException`: disabled until the next roll.
     Disabled,
 }
 
-/// What a channel may be told to do.
+/// An operation queued on a channel.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Task<E> {
     /// `getJournalState`.
@@ -52,7 +53,7 @@ pub enum Task<E> {
     NewEpoch {
         /// The writer's namespace id.
         namespace: u64,
-        /// Proposed.
+        /// The proposed epoch.
         epoch: Epoch,
     },
     /// `startLogSegment`.
@@ -62,13 +63,11 @@ pub enum Task<E> {
     },
     /// `sendEdits`.
     SendEdits {
-        /// The segment they belong to.
+        /// The first txid of the segment.
         segment: TxId,
-        /// Place of the first edit.
+        /// The txid of the first edit.
         first: TxId,
-        /// The edits.
         edits: Arc<[E]>,
-        /// Their size.
         bytes: u64,
     },
     /// `finalizeLogSegment`.
@@ -85,9 +84,9 @@ pub enum Task<E> {
     },
     /// `acceptRecovery`.
     AcceptRecovery {
-        /// The decision.
+        /// The segment state that recovery chose.
         segment: SegmentState,
-        /// Where it lies.
+        /// The journal to download it from.
         from: ProcessId,
     },
     /// `purgeLogsOlderThan`.
@@ -98,10 +97,7 @@ pub enum Task<E> {
     /// `isFormatted`.
     IsFormatted,
     /// `format`.
-    Format {
-        /// The namespace id.
-        namespace: u64,
-    },
+    Format { namespace: u64 },
 }
 
 impl<E> Task<E> {
@@ -136,24 +132,22 @@ impl<E> Task<E> {
     }
 }
 
-/// What becomes of a task.
+/// An output of a channel.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Event<E> {
     /// Send this call now.
     Send(Call<E>),
-    /// A task is over.
+    /// A task has completed.
     Ended {
         /// The quorum call that it belongs to.
         number: u64,
-        /// How.
         result: Result<Answer<E>, Failure>,
     },
 }
 
-/// What the one request under way is for.
+/// The kind of request in flight.
 #[derive(Clone, Debug)]
-enum Running {
-    /// The task itself: an edit batch, the start of a segment, or anything else.
+enum InFlight {
     Edits {
         number: u64,
         bytes: u64,
@@ -164,20 +158,20 @@ enum Running {
     Other {
         number: u64,
     },
-    /// A heartbeat, after which a task of so many bytes fails.
+    /// A heartbeat sent in place of a task of size `bytes`. The task fails afterwards.
     Heartbeat {
         number: u64,
         bytes: u64,
     },
 }
 
-/// The writer's end of one journal.
+/// The writer's channel to one journal.
 #[derive(Clone, Debug)]
 pub struct Channel<E> {
     queue: VecDeque<(u64, Task<E>)>,
     queue_limit_bytes: u64,
     queued_bytes: u64,
-    running: Option<Running>,
+    in_flight: Option<InFlight>,
     epoch: Epoch,
     serial_next: u64,
     committed: Option<TxId>,
@@ -187,13 +181,13 @@ pub struct Channel<E> {
 }
 
 impl<E> Channel<E> {
-    /// A channel that has said nothing yet; a batch that fails disables it if so told.
+    /// Creates an idle channel. With `disables_lagging`, a failed batch marks it out of sync.
     pub const fn new(queue_limit_bytes: u64, disables_lagging: bool) -> Channel<E> {
         Channel {
             queue: VecDeque::new(),
             queue_limit_bytes,
             queued_bytes: 0,
-            running: None,
+            in_flight: None,
             epoch: Epoch::NONE,
             serial_next: 0,
             committed: None,
@@ -208,7 +202,7 @@ impl<E> Channel<E> {
         self.epoch = epoch;
     }
 
-    /// `setCommittedTxId`: travels with the next request.
+    /// `setCommittedTxId`. The value is sent with the next request.
     pub fn set_committed(&mut self, txid: TxId) {
         assert!(self.committed.is_none_or(|before| before <= txid), "commits only advance");
         self.committed = Some(txid);
@@ -219,83 +213,83 @@ impl<E> Channel<E> {
         self.out_of_sync
     }
 
-    /// Whether nothing waits or is under way.
+    /// Whether no request is queued or in flight.
     pub fn is_idle(&self) -> bool {
-        self.running.is_none() && self.queue.is_empty()
+        self.in_flight.is_none() && self.queue.is_empty()
     }
 
-    /// Bytes of edits that wait or are under way.
+    /// The bytes of edits queued or in flight.
     pub const fn queued_bytes(&self) -> u64 {
         self.queued_bytes
     }
 
-    /// Takes a task into the queue, or fails it at once if too much waits already.
+    /// Queues a task, or fails it immediately if the queue is full.
     #[inline(always)]
     pub fn submit(
         &mut self,
         number: u64,
         task: Task<E>,
         now: Monotonic,
-        mut tell: impl FnMut(Event<E>),
+        mut emit: impl FnMut(Event<E>),
     ) {
         let bytes = task.bytes();
         if 0 < self.queued_bytes && self.queue_limit_bytes < self.queued_bytes + bytes {
-            return tell(Event::Ended { number, result: Err(Failure::TooFarBehind) });
+            return emit(Event::Ended { number, result: Err(Failure::TooFarBehind) });
         }
         self.queued_bytes += bytes;
         if self.is_idle() && !self.out_of_sync {
-            return self.run(number, task, &mut tell);
+            return self.run(number, task, &mut emit);
         }
         self.queue.push_back((number, task));
-        self.run_next(now, &mut tell);
+        self.run_next(now, &mut emit);
     }
 
-    /// The request under way is over.
+    /// Completes the request in flight and starts the next.
     #[inline(always)]
     pub fn ended(
         &mut self,
         result: Result<Answer<E>, Failure>,
         now: Monotonic,
-        mut tell: impl FnMut(Event<E>),
+        mut emit: impl FnMut(Event<E>),
     ) {
-        let running = self.running.take().expect("a request that ends was under way");
-        let (number, result) = match running {
-            Running::Edits { number, bytes } => {
+        let in_flight = self.in_flight.take().expect("a request that ends was under way");
+        let (number, result) = match in_flight {
+            InFlight::Edits { number, bytes } => {
                 self.queued_bytes -= bytes;
                 self.out_of_sync |= result.is_err() && self.disables_lagging;
                 (number, result)
             }
-            Running::Start { number } => {
+            InFlight::Start { number } => {
                 self.out_of_sync &= result.is_err();
                 (number, result)
             }
-            Running::Other { number } => (number, result),
-            Running::Heartbeat { number, bytes } => {
+            InFlight::Other { number } => (number, result),
+            InFlight::Heartbeat { number, bytes } => {
                 self.queued_bytes -= bytes;
                 self.heartbeat_ended = Some(now);
                 (number, Err(result.err().unwrap_or(Failure::Disabled)))
             }
         };
-        tell(Event::Ended { number, result });
+        emit(Event::Ended { number, result });
         if !self.queue.is_empty() {
-            self.run_next(now, &mut tell);
+            self.run_next(now, &mut emit);
         }
     }
 
     #[inline(never)]
-    fn run_next(&mut self, now: Monotonic, tell: &mut impl FnMut(Event<E>)) {
-        while self.running.is_none() {
+    fn run_next(&mut self, now: Monotonic, emit: &mut impl FnMut(Event<E>)) {
+        while self.in_flight.is_none() {
             let Some((number, task)) = self.queue.pop_front() else { return };
             if !(mutation!("qjm/ignore-out-of-sync", self.out_of_sync, false) && task.needs_sync())
             {
-                self.run(number, task, tell);
+                self.run(number, task, emit);
             } else if self.heartbeat_is_due(now) {
-                self.running = Some(Running::Heartbeat { number, bytes: task.bytes() });
+                self.in_flight = Some(InFlight::Heartbeat { number, bytes: task.bytes() });
                 let info = self.request_info();
-                tell(Event::Send(Call::Heartbeat { info }));
+                emit(Event::Send(Call::Heartbeat { info }));
             } else {
                 self.queued_bytes -= task.bytes();
-                tell(Event::Ended { number, result: Err(Failure::Disabled) });
+                emit(Event::Ended { number, result: Err(Failure::Disabled) });
             }
         }
     }
@@ -305,10 +299,10 @@ impl<E> Channel<E> {
     }
 
     #[inline(always)]
-    fn run(&mut self, number: u64, task: Task<E>, tell: &mut impl FnMut(Event<E>)) {
-        self.running = Some(match &task {
-            Task::SendEdits { bytes, .. } => Running::Edits { number, bytes: *bytes },
-            Task::StartLogSegment { .. } => Running::Start { number },
+    fn run(&mut self, number: u64, task: Task<E>, emit: &mut impl FnMut(Event<E>)) {
+        self.in_flight = Some(match &task {
+            Task::SendEdits { bytes, .. } => InFlight::Edits { number, bytes: *bytes },
+            Task::StartLogSegment { .. } => InFlight::Start { number },
             Task::JournalState
             | Task::NewEpoch { .. }
             | Task::FinalizeLogSegment { .. }
@@ -316,7 +310,7 @@ impl<E> Channel<E> {
             | Task::AcceptRecovery { .. }
             | Task::PurgeLogsOlderThan { .. }
             | Task::IsFormatted
-            | Task::Format { .. } => Running::Other { number },
+            | Task::Format { .. } => InFlight::Other { number },
         });
         let call = match task {
             Task::JournalState => Call::JournalState,
@@ -342,10 +336,10 @@ impl<E> Channel<E> {
             Task::IsFormatted => Call::IsFormatted,
             Task::Format { namespace } => Call::Format { namespace },
         };
-        tell(Event::Send(call));
+        emit(Event::Send(call));
     }
 
-    /// `createReqInfo`: built when the request leaves, so it carries the newest commit.
+    /// `createReqInfo`. Built at send time, so that it carries the latest committed txid.
     fn request_info(&mut self) -> RequestInfo {
         assert!(self.epoch != Epoch::NONE, "a write before its epoch");
         let serial = self.serial_next;
@@ -358,22 +352,22 @@ impl<E> Channel<E> {
 mod tests {
     use super::*;
 
-    struct Stage {
+    struct Harness {
         channel: Channel<u8>,
         now_ms: u64,
     }
 
-    const NO: Result<Answer<u8>, Failure> = Err(Failure::Refused(Refusal::NoSegmentOpen));
-    const YES: Result<Answer<u8>, Failure> = Ok(Answer::Done);
+    const REFUSED: Result<Answer<u8>, Failure> = Err(Failure::Refused(Refusal::NoSegmentOpen));
+    const ACCEPTED: Result<Answer<u8>, Failure> = Ok(Answer::Done);
 
-    impl Stage {
-        fn new() -> Stage {
+    impl Harness {
+        fn new() -> Harness {
             let mut channel = Channel::new(100, true);
             channel.set_epoch(Epoch(1));
-            Stage { channel, now_ms: 0 }
+            Harness { channel, now_ms: 0 }
         }
 
-        fn heard(&mut self, events: Vec<Event<u8>>) -> Vec<String> {
+        fn describe(&mut self, events: Vec<Event<u8>>) -> Vec<String> {
             let name = |event| match event {
                 Event::Send(Call::Journal { first, .. }) => format!("journal {}", first.0),
                 Event::Send(Call::Heartbeat { .. }) => "heartbeat".to_string(),
@@ -400,68 +394,68 @@ mod tests {
             let mut events = Vec::new();
             let now = Monotonic::from_nanos(self.now_ms * 1_000_000);
             self.channel.submit(number, task, now, &mut |event| events.push(event));
-            self.heard(events)
+            self.describe(events)
         }
 
         fn ended(&mut self, result: Result<Answer<u8>, Failure>) -> Vec<String> {
             let mut events = Vec::new();
             let now = Monotonic::from_nanos(self.now_ms * 1_000_000);
             self.channel.ended(result, now, &mut |event| events.push(event));
-            self.heard(events)
+            self.describe(events)
         }
     }
 
     #[test]
     fn one_request_at_a_time_in_order() {
-        let mut stage = Stage::new();
-        assert_eq!(stage.edits(1, 10), ["journal 1"]);
-        assert_eq!(stage.edits(2, 10), [""; 0]);
-        assert_eq!(stage.edits(3, 10), [""; 0]);
-        assert_eq!(stage.ended(YES), ["1 ok", "journal 2"]);
-        assert_eq!(stage.channel.queued_bytes(), 20);
+        let mut harness = Harness::new();
+        assert_eq!(harness.edits(1, 10), ["journal 1"]);
+        assert_eq!(harness.edits(2, 10), [""; 0]);
+        assert_eq!(harness.edits(3, 10), [""; 0]);
+        assert_eq!(harness.ended(ACCEPTED), ["1 ok", "journal 2"]);
+        assert_eq!(harness.channel.queued_bytes(), 20);
     }
 
-    /// hdfs-ha.md 1.5, S7, S28: the first failed batch disables the journal; what is queued
-    /// behind it fails after one heartbeat; a heartbeat at most every second from its end.
+    /// The first failed batch disables the journal. Queued batches fail after one heartbeat, and
+    /// heartbeats are more than a second apart.
     #[test]
-    fn a_lost_batch_disables_until_the_next_segment_starts() {
-        let mut stage = Stage::new();
-        stage.edits(1, 10);
-        stage.edits(2, 10);
-        stage.edits(3, 10);
-        assert_eq!(stage.ended(NO), ["1 failed", "heartbeat"]);
-        stage.now_ms = 10_000; // ten refused connects
-        assert_eq!(stage.ended(NO), ["2 failed", "3 disabled"]);
-        stage.now_ms = 11_000;
-        assert_eq!(stage.edits(4, 10), ["4 disabled"]); // not *more* than a second
-        stage.now_ms = 11_001;
-        assert_eq!(stage.edits(5, 10), ["heartbeat"]);
-        assert_eq!(stage.ended(YES), ["5 disabled"]);
+    fn failed_batch_disables_journal_until_roll() {
+        let mut harness = Harness::new();
+        harness.edits(1, 10);
+        harness.edits(2, 10);
+        harness.edits(3, 10);
+        assert_eq!(harness.ended(REFUSED), ["1 failed", "heartbeat"]);
+        harness.now_ms = 10_000; // ten refused connects
+        assert_eq!(harness.ended(REFUSED), ["2 failed", "3 disabled"]);
+        harness.now_ms = 11_000;
+        assert_eq!(harness.edits(4, 10), ["4 disabled"]); // not *more* than a second
+        harness.now_ms = 11_001;
+        assert_eq!(harness.edits(5, 10), ["heartbeat"]);
+        assert_eq!(harness.ended(ACCEPTED), ["5 disabled"]);
         let finalize = Task::FinalizeLogSegment { start: TxId(1), end: TxId(5) };
-        assert_eq!(stage.submit(6, finalize), ["6 disabled"]);
+        assert_eq!(harness.submit(6, finalize), ["6 disabled"]);
         let start = Task::StartLogSegment { txid: TxId(6) };
-        assert_eq!(stage.submit(7, start.clone()), ["StartLogSegment"]);
-        stage.ended(NO);
-        assert!(stage.channel.is_out_of_sync()); // a failed start changes nothing
-        stage.submit(8, start);
-        stage.ended(YES);
-        assert_eq!(stage.edits(9, 10), ["journal 9"]);
-        assert_eq!(stage.channel.queued_bytes(), 10);
+        assert_eq!(harness.submit(7, start.clone()), ["StartLogSegment"]);
+        harness.ended(REFUSED);
+        assert!(harness.channel.is_out_of_sync()); // a failed start changes nothing
+        harness.submit(8, start);
+        harness.ended(ACCEPTED);
+        assert_eq!(harness.edits(9, 10), ["journal 9"]);
+        assert_eq!(harness.channel.queued_bytes(), 10);
     }
 
     #[test]
     fn a_full_queue_fails_the_batch_without_marking_the_journal() {
-        let mut stage = Stage::new();
-        assert_eq!(stage.edits(1, 500), ["journal 1"]); // an empty queue takes any size
-        assert_eq!(stage.edits(2, 1), ["2 too far behind"]);
-        assert_eq!(stage.ended(YES), ["1 ok"]);
-        assert!(!stage.channel.is_out_of_sync());
-        assert_eq!(stage.edits(3, 1), ["journal 3"]); // with a gap: the journal will refuse it
+        let mut harness = Harness::new();
+        assert_eq!(harness.edits(1, 500), ["journal 1"]); // an empty queue takes any size
+        assert_eq!(harness.edits(2, 1), ["2 too far behind"]);
+        assert_eq!(harness.ended(ACCEPTED), ["1 ok"]);
+        assert!(!harness.channel.is_out_of_sync());
+        assert_eq!(harness.edits(3, 1), ["journal 3"]); // with a gap: the journal will refuse it
     }
 
     #[test]
-    fn the_commit_travels_with_the_next_request_and_serials_count_requests() {
-        let mut stage = Stage::new();
+    fn requests_carry_latest_commit_and_serial() {
+        let mut harness = Harness::new();
         let mut events = Vec::new();
         let edits = |first| Task::SendEdits {
             segment: TxId(1),
@@ -470,10 +464,10 @@ mod tests {
             bytes: 1,
         };
         let now = Monotonic::from_nanos(0);
-        stage.channel.submit(1, edits(1), now, &mut |event| events.push(event));
-        stage.channel.submit(2, edits(2), now, &mut |event| events.push(event));
-        stage.channel.set_committed(TxId(1)); // while the second waits
-        stage.channel.ended(YES, now, &mut |event| events.push(event));
+        harness.channel.submit(1, edits(1), now, &mut |event| events.push(event));
+        harness.channel.submit(2, edits(2), now, &mut |event| events.push(event));
+        harness.channel.set_committed(TxId(1)); // while the second waits
+        harness.channel.ended(ACCEPTED, now, &mut |event| events.push(event));
         let infos: Vec<RequestInfo> = events
             .iter()
             .filter_map(|event| match event {

@@ -1,15 +1,14 @@
-//! Journal: one copy of the shared edit log, on one JournalNode.
+//! One JournalNode's replica of the shared edit log: epoch promises, request checks and the order
+//! of disk writes.
 //!
-//! Here: promises, the open segment, the guards of a write, the order in which the disk is asked.
-//! Never here: sockets, the monitor around it, dice, clocks, names of NameNodes, faults.
-//! Modelled on: Hadoop `qjournal/server/Journal.java` (3.4.1) — docs/systems/hdfs-journal.md.
-//! Left out: upgrade and rollback of the storage layout; Java `assert` (off in production).
+//! Follows Hadoop 3.4.1 `qjournal/server/Journal.java`; see docs/systems/hdfs-journal.md. Storage
+//! upgrade and rollback are not modelled, nor is Java `assert`, which is off in production.
 
 use std::sync::Arc;
 
-pub use super::journal_words::{
-    Accepted, Ask, Fence, Input, JournalRules, JournalSettings, Open, Place, Stored, in_order,
-    in_segment,
+pub use super::journal_types::{
+    Accepted, BatchPosition, Effect, Fence, Input, JournalRules, JournalSettings, Open, Stored,
+    in_order, in_segment,
 };
 
 use super::cache::Cache;
@@ -19,9 +18,9 @@ use crate::collections::{OrdMap, OrdSet};
 use crate::mutation;
 use crate::protocols::Sink;
 
-/// What the call that holds the journal does once the disk has answered.
+/// How the current call continues once its I/O completes.
 #[derive(Clone, Debug)]
-pub(super) enum Waiting<E> {
+pub(super) enum Continuation<E> {
     Fencing {
         epoch: Epoch,
         call: Box<Call<E>>,
@@ -36,7 +35,7 @@ pub(super) enum Waiting<E> {
     Creating {
         txid: TxId,
     },
-    /// The batch, where readers get it only now.
+    /// `batch` is set if it may only be cached for readers after the sync.
     Syncing {
         last: TxId,
         batch: Option<Batch<E>>,
@@ -58,7 +57,7 @@ pub(super) enum Waiting<E> {
     },
 }
 
-/// One copy of the log.
+/// One replica of the shared edit log.
 #[derive(Clone, Debug)]
 pub struct Journal<E> {
     pub(super) settings: JournalSettings,
@@ -74,14 +73,14 @@ pub struct Journal<E> {
     // In memory.
     pub(super) serial: Option<u64>,
     pub(super) open: Option<Open>,
-    /// `FileJournalManager#currentInProgress`: the file that this process began last.
+    /// `FileJournalManager#currentInProgress`: the segment that this process started last.
     pub(super) current: Option<TxId>,
-    /// Segments whose end may be in memory alone: a quorum had it already, its sync failed, or an
-    /// earlier life wrote it.
+    /// Segments whose tail may not be durable: the sync was skipped because a quorum had the edits,
+    /// the sync failed, or the file was written before a restart.
     pub(super) unsynced: OrdSet<TxId>,
     pub(super) highest: TxId,
     pub(super) cache: Option<Cache<E>>,
-    pub(super) waiting: Option<Waiting<E>>,
+    pub(super) waiting: Option<Continuation<E>>,
 }
 
 impl<E: Clone> Journal<E> {
@@ -90,12 +89,12 @@ impl<E: Clone> Journal<E> {
     pub fn recovered(
         settings: JournalSettings,
         stored: Stored,
-        out: &mut impl Sink<Ask<E>>,
+        out: &mut impl Sink<Effect<E>>,
     ) -> Journal<E> {
         let Stored { namespace, is_copied, promised, writer, committed, .. } = stored;
         let mut segments = Segments::found(stored.segments);
         if settings.rules.whole_counts_alone {
-            segments.forget_halves();
+            segments.drop_superseded_in_progress();
         }
         let downloads = stored.downloads.into_iter().map(|(at, epoch, n)| ((at, epoch), n));
         let mut journal = Journal {
@@ -126,15 +125,15 @@ impl<E: Clone> Journal<E> {
         journal
     }
 
-    /// One call's next step.
+    /// Starts a call, or continues the current one after its I/O.
     #[inline(always)]
-    pub fn step(&mut self, input: Input<E>, out: &mut impl Sink<Ask<E>>) {
+    pub fn step(&mut self, input: Input<E>, out: &mut impl Sink<Effect<E>>) {
         let is_free = self.waiting.is_none();
         match input {
-            Input::Called(call) if is_free => self.on_called(call, out),
+            Input::Called(call) if is_free => self.on_call(call, out),
             Input::Stored { ok } if !is_free => self.on_disk(ok, out),
             Input::Downloaded { edits }
-                if let Some(Waiting::Downloading { accepted }) = self.waiting.take() =>
+                if let Some(Continuation::Downloading { accepted }) = self.waiting.take() =>
             {
                 self.on_downloaded(accepted, edits, out);
             }
@@ -144,18 +143,18 @@ impl<E: Clone> Journal<E> {
         }
     }
 
-    /// What the start found of the segment at `start` is on the disk now.
-    pub fn found_is_synced(&mut self, start: TxId) {
+    /// Marks a segment found at startup as durable.
+    pub fn mark_synced(&mut self, start: TxId) {
         self.unsynced.remove(&start);
     }
 
-    /// A write to the segment at `start` failed; its file holds so many edits.
+    /// Corrects the number of edits in the segment at `start` after a failed write.
     pub fn recount(&mut self, start: TxId, edits: u64) {
         self.segments.put(LogFile { start, edits, in_progress: true });
     }
 
     #[inline(always)]
-    fn on_called(&mut self, call: Call<E>, out: &mut impl Sink<Ask<E>>) {
+    fn on_call(&mut self, call: Call<E>, out: &mut impl Sink<Effect<E>>) {
         let unformatted_ok = match &call {
             Call::Heartbeat { .. }
             | Call::IsFormatted
@@ -171,8 +170,8 @@ impl<E: Clone> Journal<E> {
             | Call::PurgeLogsOlderThan { .. }
             | Call::EditLogManifest { .. } => false,
         };
-        let abstains = self.settings.rules.empty_abstains;
-        if self.namespace.is_none() && !unformatted_ok && abstains {
+        let rejects_unformatted = self.settings.rules.empty_abstains;
+        if self.namespace.is_none() && !unformatted_ok && rejects_unformatted {
             return refuse(Refusal::NotFormatted, out);
         }
         let Some(info) = call.info().copied() else { return self.dispatch(call, out) };
@@ -182,15 +181,17 @@ impl<E: Clone> Journal<E> {
             }
             Fence::Keep => self.on_fenced(&info, call, out),
             Fence::Adopt => {
-                self.waiting = Some(Waiting::Fencing { epoch: info.epoch, call: Box::new(call) });
-                out.ask(Ask::Promise(info.epoch));
+                self.waiting =
+                    Some(Continuation::Fencing { epoch: info.epoch, call: Box::new(call) });
+                out.ask(Effect::Promise(info.epoch));
             }
         }
     }
 
-    /// The rest of `checkRequest`: what it admits is consumed even if a later guard refuses.
+    /// The rest of `checkRequest`. The serial and committed txid stay updated even if a later check
+    /// fails.
     #[inline(always)]
-    fn on_fenced(&mut self, info: &RequestInfo, call: Call<E>, out: &mut impl Sink<Ask<E>>) {
+    fn on_fenced(&mut self, info: &RequestInfo, call: Call<E>, out: &mut impl Sink<Effect<E>>) {
         if let Some(last) = self.serial.filter(|last| info.serial <= *last) {
             return refuse(Refusal::SerialNotNewer { last }, out);
         }
@@ -200,20 +201,20 @@ impl<E: Clone> Journal<E> {
                 return refuse(Refusal::CommittedMovedBack { stored }, out);
             }
             self.committed = Some(committed);
-            out.ask(Ask::Committed(committed));
+            out.ask(Effect::Committed(committed));
         }
         self.dispatch(call, out);
     }
 
     #[inline(never)]
-    fn dispatch(&mut self, call: Call<E>, out: &mut impl Sink<Ask<E>>) {
+    fn dispatch(&mut self, call: Call<E>, out: &mut impl Sink<Effect<E>>) {
         match call {
             Call::JournalState => answer(Answer::State { promised: self.promised }, out),
             Call::NewEpoch { namespace, epoch } => self.on_new_epoch(namespace, epoch, out),
             Call::StartLogSegment { info, txid } => self.on_start(&info, txid, out),
             Call::Journal { info, segment, first, edits, bytes } => {
-                let place = Place { segment, first };
-                self.on_batch(&info, Batch { place, edits, bytes }, out);
+                let position = BatchPosition { segment, first };
+                self.on_batch(&info, Batch { position, edits, bytes }, out);
             }
             Call::Heartbeat { .. } => answer(Answer::Done, out),
             Call::FinalizeLogSegment { start, end, .. } => self.on_finalize(start, end, out),
@@ -226,26 +227,26 @@ impl<E: Clone> Journal<E> {
             Call::Format { namespace } => self.on_format(namespace, out),
             Call::EditLogManifest { since, in_progress_ok } => {
                 let found = self.manifest(since, in_progress_ok, out);
-                out.ask(Ask::Answer(found.map(Box::new).map(Answer::Manifest)));
+                out.ask(Effect::Answer(found.map(Box::new).map(Answer::Manifest)));
             }
             Call::JournaledEdits { since, max } => {
                 let found = self.journaled_edits(since, max);
-                out.ask(Ask::Answer(found.map(|edits| Answer::Edits { edits })));
+                out.ask(Effect::Answer(found.map(|edits| Answer::Edits { edits })));
             }
         }
     }
 
     #[inline(always)]
-    fn on_disk(&mut self, ok: bool, out: &mut impl Sink<Ask<E>>) {
+    fn on_disk(&mut self, ok: bool, out: &mut impl Sink<Effect<E>>) {
         match (ok, self.waiting.take().expect("a call waits")) {
-            (true, Waiting::Syncing { last, batch }) => self.on_synced(last, batch, out),
+            (true, Continuation::Syncing { last, batch }) => self.on_synced(last, batch, out),
             (true, waiting) => self.on_stored(waiting, out),
-            (false, Waiting::Creating { .. }) => mutation!(
+            (false, Continuation::Creating { .. }) => mutation!(
                 "journalnode/refuse-without-exit",
-                out.ask(Ask::Exit),
+                out.ask(Effect::Exit),
                 refuse(Refusal::DiskFailed, out)
             ),
-            (false, Waiting::Syncing { .. }) => {
+            (false, Continuation::Syncing { .. }) => {
                 self.unsynced.extend(self.open.map(|open| open.start));
                 refuse(Refusal::DiskFailed, out);
             }
@@ -254,45 +255,45 @@ impl<E: Clone> Journal<E> {
     }
 
     #[inline(always)]
-    fn on_synced(&mut self, last: TxId, batch: Option<Batch<E>>, out: &mut impl Sink<Ask<E>>) {
-        self.remember(batch);
-        self.written(last, out);
+    fn on_synced(&mut self, last: TxId, batch: Option<Batch<E>>, out: &mut impl Sink<Effect<E>>) {
+        self.cache_batch(batch);
+        self.finish_batch(last, out);
     }
 
     #[cold]
-    fn on_stored(&mut self, waiting: Waiting<E>, out: &mut impl Sink<Ask<E>>) {
+    fn on_stored(&mut self, waiting: Continuation<E>, out: &mut impl Sink<Effect<E>>) {
         match waiting {
-            Waiting::Fencing { epoch, call } => {
+            Continuation::Fencing { epoch, call } => {
                 self.promise(epoch, out);
                 let info = *call.info().expect("only requests with an epoch are fenced");
                 self.on_fenced(&info, *call, out);
             }
-            Waiting::NewEpoch { epoch } => {
+            Continuation::NewEpoch { epoch } => {
                 self.promise(epoch, out);
                 self.after_new_epoch(out);
             }
-            Waiting::Writer { epoch, txid } => {
+            Continuation::Writer { epoch, txid } => {
                 self.writer = epoch;
                 self.create(txid, out);
             }
-            Waiting::Creating { txid } => {
+            Continuation::Creating { txid } => {
                 self.segments.put(LogFile { start: txid, edits: 0, in_progress: true });
                 self.open = Some(Open { start: txid, next: txid });
                 answer(Answer::Done, out);
             }
-            Waiting::Syncing { last, batch } => self.on_synced(last, batch, out),
-            Waiting::Finalizing { start, end } => {
+            Continuation::Syncing { last, batch } => self.on_synced(last, batch, out),
+            Continuation::Finalizing { start, end } => {
                 self.unsynced.remove(&start);
                 self.on_finalize(start, end, out);
             }
-            Waiting::SyncingAgain(accepted) => {
+            Continuation::SyncingAgain(accepted) => {
                 self.unsynced.remove(&accepted.segment.start);
-                self.decide(accepted, None, out);
+                self.persist_paxos_data(accepted, None, out);
             }
-            Waiting::Accepting { accepted, downloaded } => {
+            Continuation::Accepting { accepted, downloaded } => {
                 self.after_accept(accepted, downloaded, out);
             }
-            Waiting::Formatting { namespace } => {
+            Continuation::Formatting { namespace } => {
                 let mut fresh = Stored { namespace: Some(namespace), ..Stored::default() };
                 if !self.settings.rules.format_forgets {
                     let Journal { promised, writer, committed, .. } = *self;
@@ -301,11 +302,11 @@ impl<E: Clone> Journal<E> {
                 *self = Journal::recovered(self.settings, fresh, out);
                 answer(Answer::Done, out);
             }
-            Waiting::Downloading { .. } => unreachable!("a download is not the local disk's"),
+            Continuation::Downloading { .. } => unreachable!("a download is not the local disk's"),
         }
     }
 
-    fn promise(&mut self, epoch: Epoch, out: &mut impl Sink<Ask<E>>) {
+    fn promise(&mut self, epoch: Epoch, out: &mut impl Sink<Effect<E>>) {
         out.invariant("model/qjm-promise-never-retreats", self.promised <= epoch);
         self.promised = epoch;
         self.serial = None; // a new writer counts from 0 again
@@ -313,24 +314,24 @@ impl<E: Clone> Journal<E> {
 
     /// `startLogSegment`.
     #[cold]
-    fn on_start(&mut self, info: &RequestInfo, txid: TxId, out: &mut impl Sink<Ask<E>>) {
-        self.open = None; // an open segment is given up
-        match self.admit_start(txid) {
+    fn on_start(&mut self, info: &RequestInfo, txid: TxId, out: &mut impl Sink<Effect<E>>) {
+        self.open = None; // aborts any open segment
+        match self.check_start(txid) {
             Err(refusal) => return refuse(refusal, out),
             Ok(None) => {}
-            Ok(Some(existing)) => out.ask(Ask::Scan { edits: existing.edits }),
+            Ok(Some(existing)) => out.ask(Effect::Scan { edits: existing.edits }),
         }
 
         if self.writer == info.epoch {
             self.create(txid, out);
         } else {
-            self.waiting = Some(Waiting::Writer { epoch: info.epoch, txid });
-            out.ask(Ask::Writer(info.epoch));
+            self.waiting = Some(Continuation::Writer { epoch: info.epoch, txid });
+            out.ask(Effect::Writer(info.epoch));
         }
     }
 
-    /// A segment in progress may be replaced if it holds the one edit that begins a segment.
-    fn admit_start(&self, txid: TxId) -> Result<Option<LogFile>, Refusal> {
+    /// An in-progress segment may be replaced only if it holds just its start-of-segment edit.
+    fn check_start(&self, txid: TxId) -> Result<Option<LogFile>, Refusal> {
         let existing = self.segments.at(txid)?;
         match existing {
             Some(file) if !file.in_progress => Err(Refusal::SegmentFinalized),
@@ -339,24 +340,24 @@ impl<E: Clone> Journal<E> {
         }
     }
 
-    fn create(&mut self, txid: TxId, out: &mut impl Sink<Ask<E>>) {
+    fn create(&mut self, txid: TxId, out: &mut impl Sink<Effect<E>>) {
         if self.settings.rules.start_forgets_decision {
             self.forget_accepted(txid, out);
         }
         self.current = Some(txid);
-        self.waiting = Some(Waiting::Creating { txid });
-        out.ask(Ask::Create(txid));
+        self.waiting = Some(Continuation::Creating { txid });
+        out.ask(Effect::Create(txid));
     }
 
-    pub(super) fn forget_accepted(&mut self, start: TxId, out: &mut impl Sink<Ask<E>>) {
+    pub(super) fn forget_accepted(&mut self, start: TxId, out: &mut impl Sink<Effect<E>>) {
         if self.accepted.remove(&start).is_some() {
-            out.ask(Ask::ForgetAccepted(start));
+            out.ask(Effect::ForgetAccepted(start));
         }
     }
 
     /// `journal`: append a batch to the open segment.
-    fn on_batch(&mut self, info: &RequestInfo, batch: Batch<E>, out: &mut impl Sink<Ask<E>>) {
-        let segment = match self.admit_batch(info, &batch) {
+    fn on_batch(&mut self, info: &RequestInfo, batch: Batch<E>, out: &mut impl Sink<Effect<E>>) {
+        let segment = match self.check_batch(info, &batch) {
             Ok(None) => return answer(Answer::Done, out),
             Ok(Some(segment)) => segment,
             Err(refusal) => {
@@ -367,8 +368,8 @@ impl<E: Clone> Journal<E> {
             }
         };
 
-        out.invariant("model/qjm-batch-in-its-segment", segment == batch.place.segment);
-        let first = batch.place.first;
+        out.invariant("model/qjm-batch-in-its-segment", segment == batch.position.segment);
+        let first = batch.position.first;
         let count = batch.edits.len() as u64;
         let last = first.last_of(count).expect("the batch is not empty");
         let needs_sync = mutation!(
@@ -377,32 +378,32 @@ impl<E: Clone> Journal<E> {
             true
         );
         let waits = needs_sync && self.settings.rules.serves_durable_only;
-        let mut kept = self.cache.is_some().then(|| batch.clone());
-        self.remember(kept.take_if(|_| !waits));
+        let mut to_cache = self.cache.is_some().then(|| batch.clone());
+        self.cache_batch(to_cache.take_if(|_| !waits));
         self.segments.grow(segment, count);
-        out.ask(Ask::Append { writer: info.epoch, segment, first, edits: batch.edits });
+        out.ask(Effect::Append { writer: info.epoch, segment, first, edits: batch.edits });
 
         if needs_sync {
             self.unsynced.remove(&segment);
-            self.waiting = Some(Waiting::Syncing { last, batch: kept });
-            out.ask(Ask::Sync(segment));
+            self.waiting = Some(Continuation::Syncing { last, batch: to_cache });
+            out.ask(Effect::Sync(segment));
         } else {
             self.unsynced.insert(segment);
-            self.written(last, out); // a quorum has it: this copy is catching up
+            self.finish_batch(last, out); // already on a quorum, so skip the fsync
         }
     }
 
-    /// From now on standbys read it.
+    /// Makes the batch visible to standbys that tail over RPC.
     #[inline(always)]
-    fn remember(&mut self, batch: Option<Batch<E>>) {
+    fn cache_batch(&mut self, batch: Option<Batch<E>>) {
         if let (Some(cache), Some(batch)) = (&mut self.cache, batch) {
-            cache.store(batch.place.first, batch.edits, batch.bytes);
+            cache.store(batch.position.first, batch.edits, batch.bytes);
         }
     }
 
-    /// The guards of `journal` behind `checkRequest`, in the original's order; then the segment
-    /// that takes the batch, unless it is empty.
-    fn admit_batch(&self, info: &RequestInfo, batch: &Batch<E>) -> Result<Option<TxId>, Refusal> {
+    /// The checks of `journal` after `checkRequest`, in upstream's order. Returns the target
+    /// segment, or `None` for an empty batch.
+    fn check_batch(&self, info: &RequestInfo, batch: &Batch<E>) -> Result<Option<TxId>, Refusal> {
         if mutation!("journalnode/ignore-writer-epoch", info.epoch != self.writer, false) {
             return Err(Refusal::NotTheCurrentWriter { writer: self.writer });
         }
@@ -410,12 +411,12 @@ impl<E: Clone> Journal<E> {
             return Ok(None);
         }
         let Some(open) = self.open else { return Err(Refusal::NoSegmentOpen) };
-        (self.settings.rules.follows)(open, batch.place)?;
+        (self.settings.rules.follows)(open, batch.position)?;
         Ok(Some(open.start))
     }
 
     #[inline(always)]
-    fn written(&mut self, last: TxId, out: &mut impl Sink<Ask<E>>) {
+    fn finish_batch(&mut self, last: TxId, out: &mut impl Sink<Effect<E>>) {
         let open = self.open.as_mut().expect("a batch is written to an open segment");
         assert!(open.next <= last, "edits are written in order");
         open.next = last.plus(1);
@@ -425,11 +426,11 @@ impl<E: Clone> Journal<E> {
 
     /// `finalizeLogSegment`.
     #[cold]
-    fn on_finalize(&mut self, start: TxId, end: TxId, out: &mut impl Sink<Ask<E>>) {
+    fn on_finalize(&mut self, start: TxId, end: TxId, out: &mut impl Sink<Effect<E>>) {
         let is_in_progress = matches!(self.segments.at(start), Ok(Some(file)) if file.in_progress);
         if self.settings.rules.finalize_syncs && self.unsynced.contains(&start) && is_in_progress {
-            self.waiting = Some(Waiting::Finalizing { start, end });
-            return out.ask(Ask::Sync(start));
+            self.waiting = Some(Continuation::Finalizing { start, end });
+            return out.ask(Effect::Sync(start));
         }
         let mut needs_scan = true;
         if let Some(open) = self.open.filter(|open| open.start == start) {
@@ -445,7 +446,7 @@ impl<E: Clone> Journal<E> {
             Ok(None) => return refuse(Refusal::NoSuchSegment, out),
             Ok(Some(file)) if file.in_progress => {
                 if needs_scan {
-                    out.ask(Ask::Scan { edits: file.edits });
+                    out.ask(Effect::Scan { edits: file.edits });
                     if file.last() != Some(end) {
                         return refuse(Refusal::WrongEnd { written: file.last() }, out);
                     }
@@ -453,7 +454,7 @@ impl<E: Clone> Journal<E> {
                 self.segments.finalize(start, end);
                 self.unsynced.remove(&start);
                 self.current = self.current.filter(|current| *current != start);
-                out.ask(Ask::Finalize { start, end });
+                out.ask(Effect::Finalize { start, end });
             }
             Ok(Some(file)) => {
                 let last = file.last().unwrap_or_default();
@@ -505,17 +506,17 @@ impl<E: Clone> Journal<E> {
 /// The edits of a `journal` call.
 #[derive(Clone, Debug)]
 pub(super) struct Batch<E> {
-    place: Place,
+    position: BatchPosition,
     edits: Arc<[E]>,
     bytes: u64,
 }
 
 #[inline(always)]
-pub(super) fn answer<E>(answer: Answer<E>, out: &mut impl Sink<Ask<E>>) {
-    out.ask(Ask::Answer(Ok(answer)));
+pub(super) fn answer<E>(answer: Answer<E>, out: &mut impl Sink<Effect<E>>) {
+    out.ask(Effect::Answer(Ok(answer)));
 }
 
 #[cold]
-pub(super) fn refuse<E>(refusal: Refusal, out: &mut impl Sink<Ask<E>>) {
-    out.ask(Ask::Answer(Err(refusal)));
+pub(super) fn refuse<E>(refusal: Refusal, out: &mut impl Sink<Effect<E>>) {
+    out.ask(Effect::Answer(Err(refusal)));
 }

@@ -1,10 +1,9 @@
-//! Journal files: what becomes of edits once they are written.
+//! A journal's read and maintenance operations: manifests, cached edits, synced segments, purge and
+//! format.
 //!
-//! Here: what readers are offered, what the syncer may add, what a purge or a format takes away.
-//! Never here: epochs, batches, recovery.
-//! Modelled on: Hadoop `qjournal/server/Journal.java` (3.4.1) — docs/systems/hdfs-journal.md.
+//! Follows Hadoop 3.4.1 `qjournal/server/Journal.java`; see docs/systems/hdfs-journal.md.
 
-use super::journal::{Ask, Journal, Waiting, answer, refuse};
+use super::journal::{Continuation, Effect, Journal, answer, refuse};
 use super::segments::LogFile;
 use super::{Answer, Epoch, Manifest, Refusal, TxId};
 use crate::collections::OrdSet;
@@ -12,10 +11,10 @@ use crate::mutation;
 use crate::protocols::Sink;
 
 impl<E: Clone> Journal<E> {
-    /// `purgeLogsOlderThan`. What an earlier life or a lost writer left open is stale: it is moved
-    /// aside, acknowledged edits and all.
+    /// `purgeLogsOlderThan`. In-progress files left by a restart or a disconnected writer count as
+    /// stale and are moved aside, even if they hold acknowledged edits.
     #[cold]
-    pub(super) fn on_purge(&mut self, min: TxId, out: &mut impl Sink<Ask<E>>) {
+    pub(super) fn on_purge(&mut self, min: TxId, out: &mut impl Sink<Effect<E>>) {
         let files: Vec<LogFile> = self.segments.iter().collect();
         for file in files {
             let is_old = match file.in_progress {
@@ -28,7 +27,7 @@ impl<E: Clone> Journal<E> {
                 } else {
                     self.segments.drop_finalized(file.start);
                 }
-                out.ask(Ask::Purge(file));
+                out.ask(Effect::Purge(file));
             } else if mutation!(
                 "journalnode/keep-stale-segment",
                 file.in_progress && self.current != Some(file.start),
@@ -41,7 +40,7 @@ impl<E: Clone> Journal<E> {
         let downloads: OrdSet<(TxId, Epoch)> = self.downloads.keys().copied().collect();
         for (start, epoch) in downloads.into_iter().filter(|(start, _)| *start < min) {
             self.downloads.remove(&(start, epoch));
-            out.ask(Ask::PurgeDownload { start, epoch });
+            out.ask(Effect::PurgeDownload { start, epoch });
         }
         let decisions: Vec<TxId> = self.accepted.range(..min).map(|(start, _)| *start).collect();
         for start in decisions {
@@ -50,14 +49,14 @@ impl<E: Clone> Journal<E> {
         answer(Answer::Done, out);
     }
 
-    /// `format`: not over a journal that holds another namespace.
+    /// `format`. Fails if the journal holds another namespace.
     #[cold]
-    pub(super) fn on_format(&mut self, namespace: u64, out: &mut impl Sink<Ask<E>>) {
-        if self.namespace.is_some_and(|held| held != namespace) {
+    pub(super) fn on_format(&mut self, namespace: u64, out: &mut impl Sink<Effect<E>>) {
+        if self.namespace.is_some_and(|existing| existing != namespace) {
             return refuse(Refusal::AlreadyFormatted, out);
         }
-        self.waiting = Some(Waiting::Formatting { namespace });
-        out.ask(Ask::Format { namespace });
+        self.waiting = Some(Continuation::Formatting { namespace });
+        out.ask(Effect::Format { namespace });
     }
 
     /// `getEditLogManifest`: each file in progress is scanned for its end.
@@ -66,14 +65,14 @@ impl<E: Clone> Journal<E> {
         &self,
         since: TxId,
         in_progress_ok: bool,
-        out: &mut impl Sink<Ask<E>>,
+        out: &mut impl Sink<Effect<E>>,
     ) -> Result<Manifest, Refusal> {
         for file in self.segments.iter().filter(|file| in_progress_ok && file.in_progress) {
-            out.ask(Ask::Scan { edits: file.edits });
+            out.ask(Effect::Scan { edits: file.edits });
         }
         let supersedes = in_progress_ok && self.settings.rules.later_file_supersedes;
-        let in_force = supersedes.then(|| self.segments.in_force_from(since));
-        let files = in_force.as_ref().unwrap_or(&self.segments);
+        let effective = supersedes.then(|| self.segments.effective_from(since));
+        let files = effective.as_ref().unwrap_or(&self.segments);
         let segments = files.manifest(since, in_progress_ok, self.highest)?;
         Ok(Manifest { segments, committed: self.committed })
     }
@@ -94,8 +93,8 @@ impl<E: Clone> Journal<E> {
         cache.retrieve(since, max)
     }
 
-    /// `moveTmpSegmentToCurrent`: whether the syncer may move its download in. Only what a quorum
-    /// is known to have is taken over unasked.
+    /// `moveTmpSegmentToCurrent`: adds the syncer's download if all its edits are known to be
+    /// committed. Returns whether it was added.
     pub fn take_synced(&mut self, start: TxId, end: TxId) -> bool {
         let taken = self.committed.is_some_and(|committed| end <= committed);
         if taken {
@@ -103,7 +102,7 @@ impl<E: Clone> Journal<E> {
             self.segments.put(LogFile { start, edits, in_progress: false });
             if self.settings.rules.whole_counts_alone {
                 self.open = self.open.filter(|open| open.start != start);
-                self.segments.forget_halves();
+                self.segments.drop_superseded_in_progress();
             }
         }
         taken

@@ -1,10 +1,8 @@
-//! Journal recovery: the calls by which a new writer takes a journal over.
+//! A journal's side of segment recovery: newEpoch, prepareRecovery and acceptRecovery.
 //!
-//! Here: newEpoch, prepareRecovery and acceptRecovery, with its one point of commitment.
-//! Never here: which copy wins (the writer decides), the transfer itself.
-//! Modelled on: Hadoop `qjournal/server/Journal.java` (3.4.1) — docs/systems/hdfs-journal.md.
+//! Follows Hadoop 3.4.1 `qjournal/server/Journal.java`; see docs/systems/hdfs-journal.md.
 
-use super::journal::{Accepted, Ask, Journal, Waiting, answer, refuse};
+use super::journal::{Accepted, Continuation, Effect, Journal, answer, refuse};
 use super::segments::LogFile;
 use super::{Answer, Epoch, Prepared, Refusal, SegmentState, TxId};
 use crate::engine::id::ProcessId;
@@ -16,7 +14,7 @@ impl<E: Clone> Journal<E> {
         &mut self,
         namespace: u64,
         epoch: Epoch,
-        out: &mut impl Sink<Ask<E>>,
+        out: &mut impl Sink<Effect<E>>,
     ) {
         if !self.settings.rules.empty_abstains {
             self.namespace.get_or_insert(namespace);
@@ -27,12 +25,13 @@ impl<E: Clone> Journal<E> {
         if epoch <= self.promised {
             return refuse(Refusal::EpochNotNewer { promised: self.promised }, out);
         }
-        self.waiting = Some(Waiting::NewEpoch { epoch });
-        out.ask(Ask::Promise(epoch));
+        self.waiting = Some(Continuation::NewEpoch { epoch });
+        out.ask(Effect::Promise(epoch));
     }
 
-    /// The promise is on disk: close what the old writer had open and say where it wrote last.
-    pub(super) fn after_new_epoch(&mut self, out: &mut impl Sink<Ask<E>>) {
+    /// Once the promise is durable, closes the old writer's segment and responds with the latest
+    /// segment.
+    pub(super) fn after_new_epoch(&mut self, out: &mut impl Sink<Effect<E>>) {
         self.open = None;
         match self.scan_for_latest(out) {
             Ok(latest) => {
@@ -45,10 +44,10 @@ impl<E: Clone> Journal<E> {
     /// `scanStorageForLatestEdits`: the last file that holds an edit; empty ones are moved aside.
     pub(super) fn scan_for_latest(
         &mut self,
-        out: &mut impl Sink<Ask<E>>,
+        out: &mut impl Sink<Effect<E>>,
     ) -> Result<Option<LogFile>, Refusal> {
         while let Some(latest) = self.segments.latest() {
-            out.ask(Ask::Scan { edits: latest.edits });
+            out.ask(Effect::Scan { edits: latest.edits });
             if 0 < latest.edits || !latest.in_progress {
                 return Ok(Some(latest));
             }
@@ -60,20 +59,20 @@ impl<E: Clone> Journal<E> {
         Ok(None)
     }
 
-    pub(super) fn move_aside(&mut self, start: TxId, out: &mut impl Sink<Ask<E>>) {
+    pub(super) fn move_aside(&mut self, start: TxId, out: &mut impl Sink<Effect<E>>) {
         self.segments.drop_in_progress(start);
-        out.ask(Ask::MoveAside(start));
+        out.ask(Effect::MoveAside(start));
     }
 
     /// `getSegmentInfo`.
     fn segment_info(
         &mut self,
         start: TxId,
-        out: &mut impl Sink<Ask<E>>,
+        out: &mut impl Sink<Effect<E>>,
     ) -> Result<Option<SegmentState>, Refusal> {
         let Some(file) = self.segments.at(start)? else { return Ok(None) };
         if file.in_progress {
-            out.ask(Ask::Scan { edits: file.edits });
+            out.ask(Effect::Scan { edits: file.edits });
             if file.edits == 0 {
                 self.move_aside(start, out);
             }
@@ -82,7 +81,7 @@ impl<E: Clone> Journal<E> {
     }
 
     /// `prepareRecovery`.
-    pub(super) fn on_prepare(&mut self, segment: TxId, out: &mut impl Sink<Ask<E>>) {
+    pub(super) fn on_prepare(&mut self, segment: TxId, out: &mut impl Sink<Effect<E>>) {
         self.open = None;
         let accepted = self.accepted.get(&segment).copied();
         self.complete_half_done_accept(segment, accepted, out);
@@ -102,21 +101,23 @@ impl<E: Clone> Journal<E> {
         answer(Answer::Prepared(Box::new(prepared)), out);
     }
 
-    /// The node died between decision and rename: the decision stands, so rename now.
+    /// Finishes an acceptRecovery that crashed between persisting the decision and renaming the
+    /// download.
     fn complete_half_done_accept(
         &mut self,
         start: TxId,
         accepted: Option<Accepted>,
-        out: &mut impl Sink<Ask<E>>,
+        out: &mut impl Sink<Effect<E>>,
     ) {
         let Some(Accepted { epoch, .. }) = accepted else { return };
-        // The syncer may have fetched the whole meanwhile; upstream puts the half beside it.
+        // The syncer may have fetched the finalised segment meanwhile. Upstream still puts the
+        // in-progress file beside it.
         if self.settings.rules.whole_counts_alone && self.segments.finalized_at(start).is_some() {
             return;
         }
         if let Some(edits) = self.downloads.remove(&(start, epoch)) {
             self.segments.put(LogFile { start, edits, in_progress: true });
-            out.ask(Ask::TakeDownload { start, epoch });
+            out.ask(Effect::TakeDownload { start, epoch });
         }
     }
 
@@ -125,7 +126,7 @@ impl<E: Clone> Journal<E> {
         &mut self,
         accepted: Accepted,
         from: ProcessId,
-        out: &mut impl Sink<Ask<E>>,
+        out: &mut impl Sink<Effect<E>>,
     ) {
         if self.settings.rules.accept_closes_segment {
             self.open = None;
@@ -146,12 +147,12 @@ impl<E: Clone> Journal<E> {
             Some(current) if current.end == segment.end => {
                 // The length is compared, not the content.
                 return match current.in_progress {
-                    true => self.keep(accepted, out),
-                    false => self.decide(accepted, None, out),
+                    true => self.accept_local_segment(accepted, out),
+                    false => self.persist_paxos_data(accepted, None, out),
                 };
             }
             Some(current) => {
-                if let Err(refusal) = self.admit_replacement(&current, &segment) {
+                if let Err(refusal) = self.check_replacement(&current, &segment) {
                     return refuse(refusal, out);
                 }
                 if current.contains(self.highest) {
@@ -160,22 +161,23 @@ impl<E: Clone> Journal<E> {
             }
             None => self.highest = self.highest.max(segment.end),
         }
-        self.waiting = Some(Waiting::Downloading { accepted });
-        out.ask(Ask::Download { from, segment, epoch });
+        self.waiting = Some(Continuation::Downloading { accepted });
+        out.ask(Effect::Download { from, segment, epoch });
     }
 
-    /// The copy that is here will do. Upstream does not ask whether its last sync has failed.
-    fn keep(&mut self, accepted: Accepted, out: &mut impl Sink<Ask<E>>) {
+    /// Accepts the local segment without a download. Upstream does not check whether its last sync
+    /// failed.
+    fn accept_local_segment(&mut self, accepted: Accepted, out: &mut impl Sink<Effect<E>>) {
         let (rules, SegmentState { start, end, .. }) = (&self.settings.rules, accepted.segment);
-        let is_owed = self.unsynced.contains(&start) && (rules.needs_sync)(end, self.committed);
-        if rules.accept_syncs && is_owed {
-            self.waiting = Some(Waiting::SyncingAgain(accepted));
-            return out.ask(Ask::Sync(start));
+        let needs_sync = self.unsynced.contains(&start) && (rules.needs_sync)(end, self.committed);
+        if rules.accept_syncs && needs_sync {
+            self.waiting = Some(Continuation::SyncingAgain(accepted));
+            return out.ask(Effect::Sync(start));
         }
-        self.decide(accepted, None, out);
+        self.persist_paxos_data(accepted, None, out);
     }
 
-    fn admit_replacement(
+    fn check_replacement(
         &self,
         current: &SegmentState,
         wanted: &SegmentState,
@@ -190,39 +192,40 @@ impl<E: Clone> Journal<E> {
         Ok(())
     }
 
-    /// The copy lies beside the log, or did not come.
+    /// Continues acceptRecovery after the download has succeeded or failed.
     pub(super) fn on_downloaded(
         &mut self,
         accepted: Accepted,
         edits: Option<u64>,
-        out: &mut impl Sink<Ask<E>>,
+        out: &mut impl Sink<Effect<E>>,
     ) {
         let Some(edits) = edits else { return refuse(Refusal::DownloadFailed, out) };
         self.downloads.insert((accepted.segment.start, accepted.epoch), edits);
-        self.decide(accepted, Some(edits), out);
+        self.persist_paxos_data(accepted, Some(edits), out);
     }
 
     /// `persistPaxosData`.
-    pub(super) fn decide(
+    pub(super) fn persist_paxos_data(
         &mut self,
         accepted: Accepted,
         downloaded: Option<u64>,
-        out: &mut impl Sink<Ask<E>>,
+        out: &mut impl Sink<Effect<E>>,
     ) {
         let has_directory = !self.is_copied || self.settings.rules.makes_paxos_directory;
         if !has_directory {
             return refuse(Refusal::DiskFailed, out);
         }
-        self.waiting = Some(Waiting::Accepting { accepted, downloaded });
-        out.ask(Ask::Accept(accepted));
+        self.waiting = Some(Continuation::Accepting { accepted, downloaded });
+        out.ask(Effect::Accept(accepted));
     }
 
-    /// The decision is on disk: it is taken, whatever happens to this node.
+    /// Installs the download once the decision is durable, which is the commit point of
+    /// acceptRecovery.
     pub(super) fn after_accept(
         &mut self,
         accepted: Accepted,
         downloaded: Option<u64>,
-        out: &mut impl Sink<Ask<E>>,
+        out: &mut impl Sink<Effect<E>>,
     ) {
         let Accepted { epoch, segment } = accepted;
         let start = segment.start;
@@ -232,7 +235,7 @@ impl<E: Clone> Journal<E> {
             out.invariant("model/qjm-replaces-no-open-file", !is_open);
             self.downloads.remove(&(start, epoch));
             self.segments.put(LogFile { start, edits, in_progress: true });
-            out.ask(Ask::TakeDownload { start, epoch });
+            out.ask(Effect::TakeDownload { start, epoch });
         }
         answer(Answer::Done, out);
     }

@@ -1,8 +1,10 @@
-//! QJM: the shared edit log of an HDFS nameservice, kept by a quorum of journals.
+//! Quorum Journal Manager (QJM): an HDFS nameservice's shared edit log, stored on a quorum of
+//! journals.
 //!
-//! Here: the words of the protocol; the journal (server) and the quorum writer (client) below.
-//! Never here: sockets, locks, dice, clocks, what an edit means.
-//! Modelled on: Hadoop `qjournal` (3.4.1, 3.3.6) — fidelity notes in docs/systems/hdfs-journal.md.
+//! This module defines the protocol's types. `journal` is the server, and `writer` and `select` are
+//! its clients.
+//!
+//! Follows Hadoop 3.4.1 and 3.3.6 `qjournal`. See docs/systems/hdfs-journal.md for fidelity notes.
 
 use std::sync::Arc;
 
@@ -14,7 +16,7 @@ pub mod channel;
 pub mod journal;
 mod journal_files;
 mod journal_recovery;
-mod journal_words;
+mod journal_types;
 pub mod quorum_call;
 pub mod recovery;
 pub mod segments;
@@ -28,7 +30,7 @@ mod exhaustive;
 #[cfg(test)]
 mod journal_tests;
 
-/// A writer's generation: compared and succeeded, never added to or averaged.
+/// A writer's generation number. A higher epoch fences all lower ones.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Epoch(pub u64);
 
@@ -36,19 +38,18 @@ impl Epoch {
     /// Nothing promised, nothing written yet.
     pub const NONE: Epoch = Epoch(0);
 
-    /// The epoch after this one.
     #[must_use]
     pub fn next(self) -> Epoch {
         Epoch(self.0.checked_add(1).expect("epochs exhausted"))
     }
 }
 
-/// An edit's place in the log; the first edit of a fresh log has 1.
+/// An edit's transaction id. A new log starts at 1.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct TxId(pub u64);
 
 impl TxId {
-    /// Index plus count gives an index.
+    /// The txid `count` edits later.
     #[must_use]
     pub fn plus(self, count: u64) -> TxId {
         TxId(self.0.checked_add(count).expect("transaction ids exhausted"))
@@ -60,31 +61,30 @@ impl TxId {
         count.checked_sub(1).map(|before| self.plus(before))
     }
 
-    /// How many edits lie from here to `end`, both included.
+    /// The number of edits from this txid to `end`, inclusive.
     pub fn through(self, end: TxId) -> u64 {
         (end.0 + 1).saturating_sub(self.0)
     }
 }
 
-/// Which journal of a writer's set; an index into it.
+/// The index of a journal in a writer's or reader's set.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct LoggerId(pub u32);
 
 impl LoggerId {
-    /// As an index into the set.
     pub const fn index(self) -> usize {
         self.0 as usize
     }
 }
 
-/// `SegmentStateProto`: a run of edits that begins at `start`; it holds at least one.
+/// `SegmentStateProto`: a non-empty range of edits.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct SegmentState {
     /// First edit.
     pub start: TxId,
     /// Last edit.
     pub end: TxId,
-    /// Whether more may follow.
+    /// Whether the segment is not yet finalised.
     pub in_progress: bool,
 }
 
@@ -111,7 +111,7 @@ pub struct RequestInfo {
     pub committed: Option<TxId>,
 }
 
-/// What a journal is asked; the calls that a channel sends one after another.
+/// A request to a journal.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Call<E> {
     /// `getJournalState`.
@@ -120,23 +120,21 @@ pub enum Call<E> {
     NewEpoch {
         /// The caller's namespace id; must be the one the journal was formatted with.
         namespace: u64,
-        /// Proposed.
+        /// The proposed epoch.
         epoch: Epoch,
     },
     /// `startLogSegment`.
     StartLogSegment {
-        /// Who, in which order.
         info: RequestInfo,
         /// First edit of the new segment.
         txid: TxId,
     },
     /// `journal`.
     Journal {
-        /// Who, in which order.
         info: RequestInfo,
-        /// The segment that the writer believes open.
+        /// The segment that the writer expects to be open.
         segment: TxId,
-        /// Place of the first edit.
+        /// The txid of the first edit.
         first: TxId,
         /// The edits, in order.
         edits: Arc<[E]>,
@@ -144,13 +142,9 @@ pub enum Call<E> {
         bytes: u64,
     },
     /// `heartbeat`.
-    Heartbeat {
-        /// Who, in which order.
-        info: RequestInfo,
-    },
+    Heartbeat { info: RequestInfo },
     /// `finalizeLogSegment`.
     FinalizeLogSegment {
-        /// Who, in which order.
         info: RequestInfo,
         /// First edit.
         start: TxId,
@@ -159,23 +153,20 @@ pub enum Call<E> {
     },
     /// `prepareRecovery`.
     PrepareRecovery {
-        /// Who, in which order.
         info: RequestInfo,
         /// First edit of the segment in question.
         segment: TxId,
     },
     /// `acceptRecovery`.
     AcceptRecovery {
-        /// Who, in which order.
         info: RequestInfo,
-        /// What the segment shall be.
+        /// The segment state that recovery chose.
         segment: SegmentState,
         /// The journal to fetch it from (upstream: a URL).
         from: ProcessId,
     },
     /// `purgeLogsOlderThan`.
     PurgeLogsOlderThan {
-        /// Who, in which order.
         info: RequestInfo,
         /// Edits from here on are kept.
         min: TxId,
@@ -184,57 +175,58 @@ pub enum Call<E> {
     IsFormatted,
     /// `format`.
     Format {
-        /// The namespace id to write down.
+        /// The namespace id to store.
         namespace: u64,
     },
     /// `getEditLogManifest`.
     EditLogManifest {
         /// Segments that hold this edit or later ones.
         since: TxId,
-        /// Whether a segment in progress counts.
+        /// Whether to include in-progress segments.
         in_progress_ok: bool,
     },
     /// `getJournaledEdits`.
     JournaledEdits {
         /// First edit wanted.
         since: TxId,
-        /// At most so many.
+        /// The maximum number of edits.
         max: u64,
     },
 }
 
-/// A journal's positive answer. The rare ones lie apart: each write copies three, several times.
+/// A journal's successful response. Rare variants are boxed because every write copies three
+/// responses several times.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Answer<E> {
-    /// To `JournalState`.
+    /// Response to `JournalState`.
     State {
         /// `lastPromisedEpoch`.
         promised: Epoch,
     },
-    /// To `NewEpoch`.
+    /// Response to `NewEpoch`.
     Epoch {
-        /// First edit of the journal's latest segment that holds any.
+        /// The first txid of the journal's latest non-empty segment.
         last_segment: Option<TxId>,
     },
-    /// To `PrepareRecovery`.
+    /// Response to `PrepareRecovery`.
     Prepared(Box<Prepared>),
-    /// To `IsFormatted`.
+    /// Response to `IsFormatted`.
     Formatted(bool),
-    /// To `EditLogManifest`.
+    /// Response to `EditLogManifest`.
     Manifest(Box<Manifest>),
-    /// To `JournaledEdits`.
+    /// Response to `JournaledEdits`.
     Edits {
-        /// From the edit asked for on, in order; may be none.
+        /// The edits from the requested txid on, possibly none.
         edits: Vec<E>,
     },
-    /// To every other call.
+    /// Response to all other calls.
     Done,
 }
 
 /// `PrepareRecoveryResponseProto`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Prepared {
-    /// The segment as the journal has it, or as it once accepted it.
+    /// The previously accepted segment state, or else the one on disk.
     pub segment: Option<SegmentState>,
     /// The epoch of the recovery that it accepted, if the segment was not finalized since.
     pub accepted_in: Option<Epoch>,
@@ -247,113 +239,89 @@ pub struct Prepared {
 /// `RemoteEditLogManifest`, ordered by start.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Manifest {
-    /// What there is to read; a segment in progress ends at the journal's highest written edit.
+    /// The readable segments. One in progress ends at the journal's highest written txid.
     pub segments: Vec<SegmentState>,
     /// `committedTxId`.
     pub committed: Option<TxId>,
 }
 
-/// A journal's negative answer, named.
+/// Why a journal rejected a request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Refusal {
     /// `JournalNotFormattedException`.
     NotFormatted,
-    /// Format asked of a journal that holds another namespace.
+    /// format on a journal that holds another namespace.
     AlreadyFormatted,
-    /// The caller's namespace is not the one written down.
+    /// The caller's namespace id differs from the stored one.
     WrongNamespace,
-    /// The epoch in the request lies below the promise.
-    EpochBelowPromise {
-        /// What was promised.
-        promised: Epoch,
-    },
+    /// The request's epoch is lower than the promised epoch.
+    EpochBelowPromise { promised: Epoch },
     /// newEpoch with an epoch that is not above the promise.
-    EpochNotNewer {
-        /// What was promised.
-        promised: Epoch,
-    },
+    EpochNotNewer { promised: Epoch },
     /// `JournalOutOfSyncException`: the serial is not above the last seen.
-    SerialNotNewer {
-        /// The last one seen.
-        last: u64,
-    },
+    SerialNotNewer { last: u64 },
     /// The request would move the committed edit backward.
-    CommittedMovedBack {
-        /// The stored one.
-        stored: TxId,
-    },
+    CommittedMovedBack { stored: TxId },
     /// The last segment was started by another writer.
     NotTheCurrentWriter {
-        /// Who.
+        /// That writer's epoch.
         writer: Epoch,
     },
     /// `JournalOutOfSyncException`: no segment is open.
     NoSegmentOpen,
-    /// `JournalOutOfSyncException`: another segment is open; it is given up.
-    WrongSegment {
-        /// The open one.
-        open: TxId,
-    },
+    /// `JournalOutOfSyncException`: another segment was open, and has been aborted.
+    WrongSegment { open: TxId },
     /// `JournalOutOfSyncException`: a gap or an overlap.
     OutOfOrder {
-        /// The place of the next edit.
+        /// The next txid.
         expected: TxId,
     },
-    /// startLogSegment where a finalized segment lies.
+    /// startLogSegment at the start of a finalised segment.
     SegmentFinalized,
     /// startLogSegment over a segment in progress with other than one edit.
     SegmentHasEdits,
-    /// `JournalOutOfSyncException`: finalize with another end than was written.
+    /// `JournalOutOfSyncException`: the end to finalise differs from the last txid written.
     WrongEnd {
-        /// What was written, if anything.
+        /// The last txid written, if any.
         written: Option<TxId>,
     },
     /// `JournalOutOfSyncException`: finalize of a segment that is not here.
     NoSuchSegment,
-    /// Finalize of a segment that is finalized with another end.
-    FinalizedOtherwise {
-        /// Its end.
-        end: TxId,
-    },
-    /// A finalized segment and one in progress lie at the same start.
+    /// The segment is already finalised with a different end.
+    FinalizedOtherwise { end: TxId },
+    /// A finalised and an in-progress segment have the same start.
     MoreThanOneSegment,
     /// `LogHeaderCorruptException`: a file in progress without a readable edit.
     HeaderCorrupt,
-    /// `RemoteEditLogManifest.checkState`: of the segments to list one begins inside another.
+    /// `RemoteEditLogManifest.checkState`: the segments to list overlap.
     SegmentsOverlap,
     /// acceptRecovery of an empty or inverted segment.
     BadSegment,
     /// acceptRecovery after a recovery by a newer writer.
     AcceptedByNewer {
-        /// Who.
+        /// The newer writer's epoch.
         epoch: Epoch,
     },
     /// `AssertionError`: acceptRecovery would drop a committed edit.
-    WouldDropCommitted {
-        /// Which.
-        committed: TxId,
-    },
-    /// `AssertionError`: acceptRecovery of another end than the finalized segment has.
-    OverFinalized {
-        /// Its end.
-        end: TxId,
-    },
+    WouldDropCommitted { committed: TxId },
+    /// `AssertionError`: acceptRecovery would change the end of a finalised segment.
+    OverFinalized { end: TxId },
     /// The segment could not be fetched from its source.
     DownloadFailed,
-    /// The disk did not take it.
+    /// A disk write failed.
     DiskFailed,
     /// getJournaledEdits without in-progress tailing.
     CacheDisabled,
     /// `CacheMissException`: older than the cache.
     CacheMiss,
-    /// `NewerTxnIdException`: edits were asked for that should exist and do not here (3.4.1).
+    /// `NewerTxnIdException` (3.4.1): this journal lags behind the requested txid.
     NewerTxnId {
-        /// The highest one here; 0 if there is none.
+        /// The journal's highest txid, or 0 if it is empty.
         highest: TxId,
     },
 }
 
-/// A journal's answer.
+/// The result of a call to a journal.
 pub type Reply<E> = Result<Answer<E>, Refusal>;
 
 impl<E> Call<E> {

@@ -1,114 +1,110 @@
-//! Quorum call: one question to every journal, and when enough answers are in.
+//! Counts the responses to a call sent to every journal, until quorum, failure or timeout.
 //!
-//! Here: counting, the deadline, the slices of the wait, making up for an own pause.
-//! Never here: what is asked, timers (the caller passes readings of its clock in).
-//! Modelled on: Hadoop `qjournal/client/QuorumCall.java`, `AsyncLoggerSet.waitForWriteQuorum`
-//! (3.4.1, 3.3.6).
+//! Follows Hadoop 3.4.1 and 3.3.6 `qjournal/client/QuorumCall.java` and
+//! `AsyncLoggerSet.waitForWriteQuorum`.
 
 use super::LoggerId;
 use crate::engine::time::{Monotonic, SimDuration};
 use crate::mutation;
 
-/// `WAIT_PROGRESS_INFO_THRESHOLD`: the first look-around of a wait, and the shortest pause that
-/// counts, in per cent of the time-out.
+/// `WAIT_PROGRESS_INFO_THRESHOLD`, as a percentage of the timeout: the time of the first progress
+/// check, and the threshold above which a pause extends the deadline.
 const PROGRESS_FIRST_PERCENT: u64 = 30;
-/// `WAIT_PROGRESS_INTERVAL_MILLIS`: later look-arounds.
+/// `WAIT_PROGRESS_INTERVAL_MILLIS`: the interval between later progress checks.
 const PROGRESS_INTERVAL: SimDuration = SimDuration::from_millis(1_000);
 /// Java waits in whole milliseconds, at least one.
 const WAIT_MIN: SimDuration = SimDuration::from_millis(1);
 
-/// When a call is over.
+/// The thresholds at which a quorum call ends.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Need {
-    /// So many answers of any kind end it.
+pub struct Thresholds {
+    /// The call ends after this many responses of any kind.
     pub responses: usize,
-    /// So many successes end it, and are needed for its success.
+    /// The call succeeds after this many successes.
     pub successes: usize,
-    /// *More* than so many failures end it.
+    /// The call ends after *more* than this many failures.
     pub failures_max: usize,
 }
 
-/// `getMajoritySize`; of an even set, more than half.
+/// `getMajoritySize`: more than half of `loggers`.
 pub const fn majority(loggers: usize) -> usize {
     loggers / 2 + 1
 }
 
-impl Need {
+impl Thresholds {
     /// `waitForWriteQuorum`.
-    pub const fn write_quorum(loggers: usize) -> Need {
+    pub const fn write_quorum(loggers: usize) -> Thresholds {
         let majority = majority(loggers);
-        Need { responses: loggers, successes: majority, failures_max: majority }
+        Thresholds { responses: loggers, successes: majority, failures_max: majority }
     }
 
-    /// Format and its like: every journal must agree.
-    pub const fn all(loggers: usize) -> Need {
-        Need { responses: loggers, successes: loggers, failures_max: 0 }
+    /// Requires every journal to succeed, as format does.
+    pub const fn all(loggers: usize) -> Thresholds {
+        Thresholds { responses: loggers, successes: loggers, failures_max: 0 }
     }
 }
 
-/// What a look at the call says.
+/// The result of polling a quorum call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Verdict {
-    /// Look again after this span, or at the next answer.
+    /// Poll again after this delay or at the next response.
     Wait(SimDuration),
     /// Enough successes.
     Reached,
-    /// It is over without them.
+    /// The call ended without enough successes.
     TooManyFailures,
-    /// Its time is up.
     TimedOut,
 }
 
-/// One question to every journal.
+/// One call sent to every journal.
 #[derive(Clone, Debug)]
 pub struct QuorumCall<T, F> {
-    need: Need,
+    thresholds: Thresholds,
     timeout: SimDuration,
     deadline: Monotonic,
-    look_next: Monotonic,
+    next_progress_check: Monotonic,
     wait_from: Monotonic,
     wait_planned: SimDuration,
-    answers: Vec<Option<Result<T, F>>>,
-    /// How many of them there are.
+    responses: Vec<Option<Result<T, F>>>,
     successes: usize,
     failures: usize,
 }
 
 impl<T, F> QuorumCall<T, F> {
-    /// Asked now; the caller looks at it at once.
-    pub fn asked(
+    /// Starts a call at `now`. The caller should poll it immediately.
+    pub fn new(
         loggers: usize,
-        need: Need,
+        thresholds: Thresholds,
         timeout: SimDuration,
         now: Monotonic,
     ) -> QuorumCall<T, F> {
         assert!(0 < loggers, "a quorum of nobody");
         QuorumCall {
-            need,
+            thresholds,
             timeout,
             deadline: now + timeout,
-            look_next: now + timeout.scaled(PROGRESS_FIRST_PERCENT, 100),
+            next_progress_check: now + timeout.scaled(PROGRESS_FIRST_PERCENT, 100),
             wait_from: now,
             wait_planned: SimDuration::ZERO,
-            answers: std::iter::repeat_with(|| None).take(loggers).collect(),
+            responses: std::iter::repeat_with(|| None).take(loggers).collect(),
             successes: 0,
             failures: 0,
         }
     }
 
-    /// A journal answered; each answers once.
+    /// Records a journal's response. Each journal may respond only once.
     #[inline(always)]
     pub fn answer(&mut self, from: LoggerId, answer: Result<T, F>) {
-        let place = &mut self.answers[from.index()];
-        assert!(place.is_none(), "two answers of one journal to one call");
+        let slot = &mut self.responses[from.index()];
+        assert!(slot.is_none(), "two answers of one journal to one call");
         self.successes += usize::from(answer.is_ok());
         self.failures += usize::from(answer.is_err());
-        place.get_or_insert(answer);
+        slot.get_or_insert(answer);
     }
 
     /// The successes so far, by journal.
     pub fn successes(&self) -> impl Iterator<Item = (LoggerId, &T)> {
-        (0..).map(LoggerId).zip(&self.answers).filter_map(|(logger, answer)| match answer {
+        (0..).map(LoggerId).zip(&self.responses).filter_map(|(logger, answer)| match answer {
             Some(Ok(success)) => Some((logger, success)),
             Some(Err(_)) | None => None,
         })
@@ -116,43 +112,43 @@ impl<T, F> QuorumCall<T, F> {
 
     /// The failures so far, by journal.
     pub fn failures(&self) -> impl Iterator<Item = (LoggerId, &F)> {
-        (0..).map(LoggerId).zip(&self.answers).filter_map(|(logger, answer)| match answer {
+        (0..).map(LoggerId).zip(&self.responses).filter_map(|(logger, answer)| match answer {
             Some(Err(failure)) => Some((logger, failure)),
             Some(Ok(_)) | None => None,
         })
     }
 
-    /// `waitFor`, from one wake-up to the next: an answer came or the wait is over.
+    /// One iteration of `waitFor`. Call it after each response or timer.
     #[inline(always)]
-    pub fn look(&mut self, now: Monotonic) -> Verdict {
-        self.make_up_for_pause(now, self.wait_planned);
+    pub fn poll(&mut self, now: Monotonic) -> Verdict {
+        self.extend_for_pause(now, self.wait_planned);
         let QuorumCall { successes, failures, .. } = *self;
-        let enough = self.need.responses <= successes + failures
-            || self.need.successes <= successes
-            || self.need.failures_max < failures;
+        let enough = self.thresholds.responses <= successes + failures
+            || self.thresholds.successes <= successes
+            || self.thresholds.failures_max < failures;
         if enough {
-            return if self.need.successes <= successes {
+            return if self.thresholds.successes <= successes {
                 Verdict::Reached
             } else {
                 Verdict::TooManyFailures
             };
         }
 
-        if self.look_next < now {
-            self.look_next = now + PROGRESS_INTERVAL;
+        if self.next_progress_check < now {
+            self.next_progress_check = now + PROGRESS_INTERVAL;
         }
         if self.deadline <= now {
             return Verdict::TimedOut;
         }
-        let slice = self.deadline.since(now).min(self.look_next.since(now)).max(WAIT_MIN);
+        let slice = self.deadline.since(now).min(self.next_progress_check.since(now)).max(WAIT_MIN);
         self.wait_from = now;
         self.wait_planned = slice;
         Verdict::Wait(slice)
     }
 
-    /// A wait that lasted much longer than planned was a pause of this process: the deadline
-    /// moves by the length of the pause.
-    fn make_up_for_pause(&mut self, now: Monotonic, planned: SimDuration) {
+    /// Treats a wait that greatly overran as a pause of this process, and extends the deadline by
+    /// its length.
+    fn extend_for_pause(&mut self, now: Monotonic, planned: SimDuration) {
         let pause = now.since(self.wait_from).saturating_sub(planned);
         if mutation!(
             "qjm/no-pause-allowance",
@@ -174,14 +170,14 @@ mod tests {
         Monotonic::from_nanos(ms * 1_000_000)
     }
 
-    fn asked(loggers: usize) -> QuorumCall<(), ()> {
-        QuorumCall::asked(loggers, Need::write_quorum(loggers), EDITS, at(0))
+    fn new_call(loggers: usize) -> QuorumCall<(), ()> {
+        QuorumCall::new(loggers, Thresholds::write_quorum(loggers), EDITS, at(0))
     }
 
-    /// Looks at every due moment until the verdict; gives it with its millisecond.
+    /// Polls whenever due, and returns the final verdict and its time in milliseconds.
     fn settle(call: &mut QuorumCall<(), ()>, mut now_ms: u64) -> (Verdict, u64) {
         loop {
-            match call.look(at(now_ms)) {
+            match call.poll(at(now_ms)) {
                 Verdict::Wait(slice) => now_ms += slice.as_millis(),
                 verdict @ (Verdict::Reached | Verdict::TooManyFailures | Verdict::TimedOut) => {
                     return (verdict, now_ms);
@@ -190,13 +186,13 @@ mod tests {
         }
     }
 
-    /// Answers in order: true is a success. The verdict once all are in, if there is one.
-    fn after(loggers: usize, answers: &[bool]) -> Option<Verdict> {
-        let mut call = asked(loggers);
-        for (logger, ok) in (0..).zip(answers) {
+    /// The verdict, if any, after these responses. True is a success.
+    fn after(loggers: usize, responses: &[bool]) -> Option<Verdict> {
+        let mut call = new_call(loggers);
+        for (logger, ok) in (0..).zip(responses) {
             call.answer(LoggerId(logger), if *ok { Ok(()) } else { Err(()) });
         }
-        match call.look(at(1)) {
+        match call.poll(at(1)) {
             Verdict::Wait(_) => None,
             verdict @ (Verdict::Reached | Verdict::TooManyFailures | Verdict::TimedOut) => {
                 Some(verdict)
@@ -204,10 +200,10 @@ mod tests {
         }
     }
 
-    /// hdfs-ha.md S8, S9: two of three failed and one acknowledged is three answers, at once;
-    /// two failed and one silent waits; of five, four failures or five answers end it.
+    /// With three journals, two failures only end the call once the third has responded. With five,
+    /// it takes four failures or five responses.
     #[test]
-    fn failures_end_a_call_only_above_the_majority_or_when_all_have_answered() {
+    fn quorum_call_ends_at_upstream_thresholds() {
         assert_eq!(after(3, &[false, false, true]), Some(Verdict::TooManyFailures));
         assert_eq!(after(3, &[false, false]), None);
         assert_eq!(after(3, &[true, true]), Some(Verdict::Reached));
@@ -221,8 +217,8 @@ mod tests {
     }
 
     #[test]
-    fn a_silent_journal_holds_two_failures_for_the_whole_time_out() {
-        let mut call = asked(3);
+    fn unresponsive_journal_delays_failure_until_timeout() {
+        let mut call = new_call(3);
         call.answer(LoggerId(0), Err(()));
         call.answer(LoggerId(1), Err(()));
         assert_eq!(settle(&mut call, 0), (Verdict::TimedOut, 20_000));
@@ -230,34 +226,34 @@ mod tests {
 
     #[test]
     fn the_wait_is_sliced_at_30_percent_and_then_every_second() {
-        let mut call = asked(3);
-        assert_eq!(call.look(at(0)), Verdict::Wait(SimDuration::from_secs(6)));
-        assert_eq!(call.look(at(6_000)), Verdict::Wait(WAIT_MIN));
-        assert_eq!(call.look(at(6_001)), Verdict::Wait(SimDuration::from_secs(1)));
-        assert_eq!(call.look(at(7_001)), Verdict::Wait(WAIT_MIN));
+        let mut call = new_call(3);
+        assert_eq!(call.poll(at(0)), Verdict::Wait(SimDuration::from_secs(6)));
+        assert_eq!(call.poll(at(6_000)), Verdict::Wait(WAIT_MIN));
+        assert_eq!(call.poll(at(6_001)), Verdict::Wait(SimDuration::from_secs(1)));
+        assert_eq!(call.poll(at(7_001)), Verdict::Wait(WAIT_MIN));
     }
 
-    /// hdfs-ha.md S22, 1.6: only a pause above 6 s of 20 s counts, and by its own length.
+    /// With a 20 s timeout, only a pause above 6 s extends the deadline.
     #[test]
-    fn a_pause_of_the_writer_moves_the_deadline_by_its_length_if_it_is_long() {
-        let mut long = asked(3);
-        assert_eq!(long.look(at(0)), Verdict::Wait(SimDuration::from_secs(6)));
+    fn long_pause_extends_quorum_deadline() {
+        let mut long = new_call(3);
+        assert_eq!(long.poll(at(0)), Verdict::Wait(SimDuration::from_secs(6)));
         assert_eq!(settle(&mut long, 16_000), (Verdict::TimedOut, 30_000)); // slept 10 s too long
-        let mut short = asked(3);
-        assert_eq!(short.look(at(0)), Verdict::Wait(SimDuration::from_secs(6)));
+        let mut short = new_call(3);
+        assert_eq!(short.poll(at(0)), Verdict::Wait(SimDuration::from_secs(6)));
         assert_eq!(settle(&mut short, 11_900), (Verdict::TimedOut, 20_000));
-        let mut beyond = asked(3);
-        assert_eq!(beyond.look(at(0)), Verdict::Wait(SimDuration::from_secs(6)));
+        let mut beyond = new_call(3);
+        assert_eq!(beyond.poll(at(0)), Verdict::Wait(SimDuration::from_secs(6)));
         assert_eq!(settle(&mut beyond, 66_000), (Verdict::TimedOut, 80_000));
     }
 
     #[test]
     fn format_needs_every_journal_and_fails_with_the_first_failure() {
-        let mut call: QuorumCall<(), ()> = QuorumCall::asked(3, Need::all(3), EDITS, at(0));
+        let mut call: QuorumCall<(), ()> = QuorumCall::new(3, Thresholds::all(3), EDITS, at(0));
         call.answer(LoggerId(0), Ok(()));
         call.answer(LoggerId(1), Ok(()));
-        assert!(matches!(call.look(at(1)), Verdict::Wait(_)));
+        assert!(matches!(call.poll(at(1)), Verdict::Wait(_)));
         call.answer(LoggerId(2), Err(()));
-        assert_eq!(call.look(at(2)), Verdict::TooManyFailures);
+        assert_eq!(call.poll(at(2)), Verdict::TooManyFailures);
     }
 }

@@ -1,16 +1,14 @@
-//! Segments: which log files one journal has, and how far each reaches.
+//! The index of one journal's log files and their lengths.
 //!
-//! Here: files by first edit; look-up, listing, and the states a file goes through.
-//! Never here: edits themselves, the order in which the disk is asked.
-//! Modelled on: Hadoop `FileJournalManager.java`, `qjournal/server/JNStorage.java` (3.4.1).
-//! Left out: corrupt headers; a file ends at its last whole edit.
+//! Follows Hadoop 3.4.1 `FileJournalManager.java` and `qjournal/server/JNStorage.java`. Corrupt
+//! headers are not modelled, and a file ends at its last complete edit.
 
 use super::{Refusal, SegmentState, TxId};
 use crate::collections::OrdMap;
 use crate::mutation;
 
-/// The files that begin at one edit, each with the number of edits in it. Both at once is a
-/// state that upstream can reach (the syncer's copy beside a left-over) and then stumbles over.
+/// The edit counts of the files that start at one txid. Upstream can have both, when the syncer
+/// downloads a segment beside a leftover file, and then fails to look the segment up.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 struct Files {
     in_progress: Option<u64>,
@@ -24,7 +22,7 @@ pub struct LogFile {
     pub start: TxId,
     /// How many edits it holds.
     pub edits: u64,
-    /// Whether its name says so.
+    /// Whether the file is named `edits_inprogress_…`.
     pub in_progress: bool,
 }
 
@@ -48,7 +46,7 @@ pub struct Segments {
 }
 
 impl Segments {
-    /// As found on disk.
+    /// Builds the index from the files on disk.
     pub fn found(files: impl IntoIterator<Item = LogFile>) -> Segments {
         let mut segments = Segments::default();
         for file in files {
@@ -57,47 +55,47 @@ impl Segments {
         segments
     }
 
-    /// A file is there now, with so many edits; it replaces one of its name.
+    /// Adds a file, replacing any with the same name.
     pub fn put(&mut self, file: LogFile) {
         let files = self.files.entry(file.start).or_default();
-        let place = if file.in_progress { &mut files.in_progress } else { &mut files.finalized };
-        *place = Some(file.edits);
+        let slot = if file.in_progress { &mut files.in_progress } else { &mut files.finalized };
+        *slot = Some(file.edits);
     }
 
-    /// `count` more edits are in the file in progress at `start`.
+    /// Adds `count` edits to the in-progress file at `start`.
     #[inline]
     pub fn grow(&mut self, start: TxId, count: u64) {
         let files = self.files.entry(start).or_default();
         *files.in_progress.get_or_insert(0) += count;
     }
 
-    /// The file in progress at `start` is gone, renamed or deleted.
+    /// Removes the in-progress file at `start`.
     pub fn drop_in_progress(&mut self, start: TxId) {
         self.change(start, |files| files.in_progress = None);
     }
 
-    /// The finalized file at `start` is gone.
+    /// Removes the finalised file at `start`.
     pub fn drop_finalized(&mut self, start: TxId) {
         self.change(start, |files| files.finalized = None);
     }
 
-    /// Files in progress beside a finalized one of the same segment count no more.
-    pub fn forget_halves(&mut self) {
+    /// Removes in-progress files that have a finalised file with the same start.
+    pub fn drop_superseded_in_progress(&mut self) {
         for files in self.files.values_mut().filter(|files| files.finalized.is_some()) {
             files.in_progress = None;
         }
     }
 
-    fn change(&mut self, start: TxId, how: impl FnOnce(&mut Files)) {
+    fn change(&mut self, start: TxId, update: impl FnOnce(&mut Files)) {
         if let Some(files) = self.files.get_mut(&start) {
-            how(files);
+            update(files);
             if *files == Files::default() {
                 self.files.remove(&start);
             }
         }
     }
 
-    /// The file in progress at `start` now ends at `end` for good.
+    /// Finalises the in-progress file at `start`, ending at `end`.
     pub fn finalize(&mut self, start: TxId, end: TxId) {
         self.drop_in_progress(start);
         self.put(LogFile { start, edits: start.through(end), in_progress: false });
@@ -149,19 +147,19 @@ impl Segments {
         })
     }
 
-    /// Without the files that a later one has taken over from by the edit `since`.
-    pub fn in_force_from(&self, since: TxId) -> Segments {
+    /// The files from the last one that starts at or before `since`. Earlier files are superseded.
+    pub fn effective_from(&self, since: TxId) -> Segments {
         let first = self.files.range(..=since).next_back().map_or(since, |(start, _)| *start);
         let files = self.files.range(first..).map(|(start, files)| (*start, *files));
         Segments { files: files.collect() }
     }
 
-    /// `getRemoteEditLogs`, with the first file in progress moved to the end and ended at
-    /// `highest`, as getEditLogManifest does. None in progress is scanned beyond `highest`, but for
-    /// its first edit (`lastReadableTxId`).
+    /// `getRemoteEditLogs`. As in getEditLogManifest, the first in-progress file is listed last and
+    /// ends at `highest`. In-progress files are not scanned beyond `highest` (`lastReadableTxId`),
+    /// except for their first edit.
     ///
     /// # Errors
-    /// Two overlap: files that were left open lie beside newer ones until a purge.
+    /// Two segments overlap. Files that were left open remain beside newer ones until a purge.
     pub fn manifest(
         &self,
         since: TxId,

@@ -1,55 +1,53 @@
-//! Select: how a reader finds out, from a quorum, which edits there are to read.
+//! Asks a quorum of journals which edits a reader can read, over RPC or as redundant streams.
 //!
-//! Here: manifests merged into redundant streams; edits over RPC, cut to what is durable.
-//! Never here: the streams' transport, gaps between them (the NameNode's log checks), timers.
-//! Modelled on: Hadoop `QuorumJournalManager.selectInputStreams`,
-//! `JournalSet.chainAndMakeRedundantStreams`, `RedundantEditLogInputStream` (3.4.1).
-//! Left out: the reader's threads per journal: one selection runs at a time, and calls that a
-//! silent journal never answers cost only memory.
+//! Follows Hadoop 3.4.1 `QuorumJournalManager.selectInputStreams`,
+//! `JournalSet.chainAndMakeRedundantStreams` and `RedundantEditLogInputStream`. Per-journal reader
+//! threads are not modelled: one selection runs at a time, and unanswered calls only cost memory.
+//! The NameNode checks for gaps between streams.
 
 use super::channel::Failure;
-use super::quorum_call::{Need, QuorumCall, Verdict, majority};
+use super::quorum_call::{QuorumCall, Thresholds, Verdict, majority};
 use super::writer::QuorumFailure;
 use super::{Answer, Call, LoggerId, Manifest, SegmentState, TxId};
 use crate::engine::time::{Monotonic, SimDuration};
 use crate::mutation;
 use crate::protocols::Outbox;
 
-/// The decisions that a planted bug replaces.
+/// The reader decisions that an injected bug can replace.
 #[derive(Clone, Copy, Debug)]
 pub struct ReaderRules {
-    /// How many of the manifests that came are read: all, for each may have holes.
+    /// How many received manifests are merged. All are needed, because each may have gaps.
     pub manifests: usize,
-    /// Whether a reader of durable edits takes a segment only up to the last commit known there.
-    pub ends_at_commit: fn(&Wanted, &SegmentState) -> bool,
-    /// Whether edits that come over RPC are durable if a majority has the same ones. Upstream
-    /// counts them, and an edit of a deposed writer may stand in the place of another.
+    /// Whether a reader of durable edits limits a segment to that journal's committed txid.
+    pub ends_at_commit: fn(&SelectRequest, &SegmentState) -> bool,
+    /// Whether edits fetched over RPC must be identical on a majority to count as durable. Upstream
+    /// only counts them, so it can accept a deposed writer's edit in place of the committed one.
     pub compares_edits: bool,
-    /// Whether the first edit of a segment in progress must be durable, too, to be read as such.
+    /// Whether the durability check also covers the first edit of an in-progress segment.
     pub minds_first: bool,
-    /// Whether a copy in progress is passed over that reaches into a later segment: its journal has
-    /// missed the recovery that dropped its end.
+    /// Whether to skip an in-progress segment that overlaps a later one. Its journal missed the
+    /// recovery that truncated it.
     pub minds_later: bool,
 }
 
 impl ReaderRules {
     /// As upstream.
-    pub const HONEST: ReaderRules = ReaderRules {
+    pub const CORRECT: ReaderRules = ReaderRules {
         manifests: usize::MAX,
-        ends_at_commit: |wanted, segment| wanted.in_progress_ok && segment.in_progress,
+        ends_at_commit: |request, segment| request.in_progress_ok && segment.in_progress,
         compares_edits: false,
         minds_first: false,
         minds_later: false,
     };
 
-    /// Without what 3.4.1 is known to do wrong (docs/upstream-bugs/README.md).
+    /// These rules with the known bugs of 3.4.1 fixed (docs/upstream-bugs/README.md).
     #[must_use]
-    pub const fn mended(self) -> ReaderRules {
+    pub const fn patched(self) -> ReaderRules {
         ReaderRules { compares_edits: true, minds_first: true, minds_later: true, ..self }
     }
 }
 
-/// What a reader is given.
+/// The configuration of a reader.
 #[derive(Clone, Copy, Debug)]
 pub struct SelectSettings {
     /// How many journals there are.
@@ -58,94 +56,90 @@ pub struct SelectSettings {
     pub timeout: SimDuration,
     /// `dfs.ha.tail-edits.qjm.rpc.max-txns`.
     pub rpc_max_txns: u64,
-    /// See there.
     pub rules: ReaderRules,
 }
 
-/// What is wanted.
+/// The arguments of `selectInputStreams`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Wanted {
+pub struct SelectRequest {
     /// First edit.
     pub from: TxId,
-    /// Whether a segment in progress counts.
+    /// Whether to include in-progress segments.
     pub in_progress_ok: bool,
     /// Only edits that a quorum has.
     pub only_durable: bool,
-    /// Try getJournaledEdits first; upstream: whenever segments in progress count and in-progress
-    /// tailing is configured.
+    /// Whether to try getJournaledEdits first. Upstream does if `in_progress_ok` is set and
+    /// in-progress tailing is enabled.
     pub over_rpc: bool,
 }
 
-/// One run of edits and who can serve it, best first.
+/// A range of edits and the journals that can serve it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Stream {
     /// First edit.
     pub start: TxId,
-    /// The sources, those that reach furthest first; the end that each vouches for.
+    /// Each journal with the last txid that it offers, highest first.
     pub sources: Vec<(LoggerId, TxId)>,
     /// Whether the segment may still grow.
     pub in_progress: bool,
 }
 
 impl Stream {
-    /// The furthest end that a source vouches for.
+    /// The highest txid that any source offers.
     pub fn end(&self) -> TxId {
         self.sources.first().map(|source| source.1).unwrap_or_default()
     }
 }
 
-/// What there is to read.
+/// The result of a selection.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Selection<E> {
     /// Segments to be fetched, in order of their starts.
     Streams(Vec<Stream>),
-    /// The edits themselves, from the first one wanted on; may be none.
+    /// The edits from the requested txid on, possibly none.
     Edits(Vec<E>),
 }
 
-/// What the reader's timer and IPC library tell it.
+/// An RPC or timer event for the reader.
 #[derive(Clone, Debug)]
 pub enum Input<E> {
-    /// A call is over, whatever selection it was for.
+    /// A call completed, possibly for an earlier selection.
     RpcEnded {
         /// The selection's number, as in the call's effect.
         number: u64,
-        /// Which journal.
         logger: LoggerId,
-        /// How.
         result: Result<Answer<E>, Failure>,
     },
-    /// The span last armed is over.
+    /// The timer fired.
     Woke,
 }
 
-/// What the process around it is asked to do.
+/// An action for the calling process.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Ask<E> {
-    /// Send a call to every journal; each end comes back as `RpcEnded` under this number.
+pub enum Effect<E> {
+    /// Send a call to every journal, and report each result as `RpcEnded` with this number.
     CallAll {
         /// The selection's number.
         number: u64,
-        /// What.
         call: Call<E>,
     },
-    /// Forget the calls of a selection that are still under way.
+    /// Cancel the selection's calls that are still in flight.
     CancelCalls {
         /// The selection's number.
         number: u64,
     },
-    /// Wake me after this span; replaces the last one.
+    /// Set the timer, replacing any previous one.
     Arm(SimDuration),
-    /// Do not wake me.
+    /// Cancel the timer.
     Disarm,
     /// The selection is over.
     Done(Result<Selection<E>, QuorumFailure>),
 }
 
 #[derive(Clone, Debug)]
-struct Doing<E> {
+struct PendingSelection<E> {
     number: u64,
-    wanted: Wanted,
+    request: SelectRequest,
     over_rpc: bool,
     quorum: QuorumCall<Answer<E>, Failure>,
 }
@@ -154,101 +148,107 @@ struct Doing<E> {
 #[derive(Clone, Debug)]
 pub struct Selector<E> {
     settings: SelectSettings,
-    doing: Option<Doing<E>>,
+    pending: Option<PendingSelection<E>>,
     number_last: u64,
 }
 
 impl<E: Clone + PartialEq> Selector<E> {
-    /// A reader at rest.
+    /// Creates an idle reader.
     pub const fn new(settings: SelectSettings) -> Selector<E> {
-        Selector { settings, doing: None, number_last: 0 }
+        Selector { settings, pending: None, number_last: 0 }
     }
 
-    /// Whether a selection is under way.
+    /// Whether a selection is in progress.
     pub const fn is_busy(&self) -> bool {
-        self.doing.is_some()
+        self.pending.is_some()
     }
 
-    /// `selectInputStreams`. A selection under way is given up (its thread was interrupted).
-    pub fn select(&mut self, wanted: Wanted, now: Monotonic, out: &mut Outbox<Ask<E>>) {
-        self.begin(wanted, wanted.over_rpc && wanted.in_progress_ok, now, out);
+    /// `selectInputStreams`. Cancels any selection in progress, as if its thread were interrupted.
+    pub fn select(&mut self, request: SelectRequest, now: Monotonic, out: &mut Outbox<Effect<E>>) {
+        self.begin(request, request.over_rpc && request.in_progress_ok, now, out);
     }
 
-    /// Gives the selection under way up.
-    pub fn stop(&mut self, out: &mut Outbox<Ask<E>>) {
-        if let Some(doing) = self.doing.take() {
-            out.ask(Ask::CancelCalls { number: doing.number });
-            out.ask(Ask::Disarm);
+    /// Cancels the selection in progress.
+    pub fn stop(&mut self, out: &mut Outbox<Effect<E>>) {
+        if let Some(pending) = self.pending.take() {
+            out.emit(Effect::CancelCalls { number: pending.number });
+            out.emit(Effect::Disarm);
         }
     }
 
-    /// One step of the selection under way.
-    pub fn step(&mut self, input: Input<E>, now: Monotonic, out: &mut Outbox<Ask<E>>) {
-        let Some(doing) = &mut self.doing else { return };
+    /// Advances the selection in progress.
+    pub fn step(&mut self, input: Input<E>, now: Monotonic, out: &mut Outbox<Effect<E>>) {
+        let Some(pending) = &mut self.pending else { return };
         match input {
             Input::RpcEnded { number, logger, result } => {
-                if number != doing.number {
+                if number != pending.number {
                     return; // of an earlier selection
                 }
-                doing.quorum.answer(logger, result);
+                pending.quorum.answer(logger, result);
             }
             Input::Woke => {}
         }
-        self.look(now, out);
+        self.poll(now, out);
     }
 
-    fn begin(&mut self, wanted: Wanted, over_rpc: bool, now: Monotonic, out: &mut Outbox<Ask<E>>) {
+    fn begin(
+        &mut self,
+        request: SelectRequest,
+        over_rpc: bool,
+        now: Monotonic,
+        out: &mut Outbox<Effect<E>>,
+    ) {
         self.stop(out);
         let SelectSettings { loggers, timeout, rpc_max_txns, .. } = self.settings;
         let call = if over_rpc {
-            Call::JournaledEdits { since: wanted.from, max: rpc_max_txns }
+            Call::JournaledEdits { since: request.from, max: rpc_max_txns }
         } else {
-            let in_progress_ok = wanted.in_progress_ok;
-            Call::EditLogManifest { since: wanted.from, in_progress_ok }
+            let in_progress_ok = request.in_progress_ok;
+            Call::EditLogManifest { since: request.from, in_progress_ok }
         };
         self.number_last += 1;
         let number = self.number_last;
-        let quorum = QuorumCall::asked(loggers, Need::write_quorum(loggers), timeout, now);
-        self.doing = Some(Doing { number, wanted, over_rpc, quorum });
-        out.ask(Ask::CallAll { number, call });
-        self.look(now, out);
+        let quorum = QuorumCall::new(loggers, Thresholds::write_quorum(loggers), timeout, now);
+        self.pending = Some(PendingSelection { number, request, over_rpc, quorum });
+        out.emit(Effect::CallAll { number, call });
+        self.poll(now, out);
     }
 
-    fn look(&mut self, now: Monotonic, out: &mut Outbox<Ask<E>>) {
-        let Some(doing) = &mut self.doing else { return };
-        let verdict = doing.quorum.look(now);
-        if let Verdict::Wait(span) = verdict {
-            return out.ask(Ask::Arm(span));
+    fn poll(&mut self, now: Monotonic, out: &mut Outbox<Effect<E>>) {
+        let Some(pending) = &mut self.pending else { return };
+        let verdict = pending.quorum.poll(now);
+        if let Verdict::Wait(delay) = verdict {
+            return out.emit(Effect::Arm(delay));
         }
-        let doing = self.doing.take().expect("it was there");
-        out.ask(Ask::Disarm);
-        if doing.over_rpc {
-            out.ask(Ask::CancelCalls { number: doing.number });
+        let pending = self.pending.take().expect("it was there");
+        out.emit(Effect::Disarm);
+        if pending.over_rpc {
+            out.emit(Effect::CancelCalls { number: pending.number });
         }
         let failure = match verdict {
             Verdict::Reached => {
                 let majority = majority(self.settings.loggers);
-                let selection = if doing.over_rpc {
+                let selection = if pending.over_rpc {
                     let compares = self.settings.rules.compares_edits;
-                    let how = (majority, compares);
-                    Selection::Edits(durable_edits(&doing.quorum, &doing.wanted, how))
+                    let criteria = (majority, compares);
+                    Selection::Edits(durable_edits(&pending.quorum, &pending.request, criteria))
                 } else {
                     let rules = &self.settings.rules;
-                    Selection::Streams(merge(manifests(&doing.quorum), &doing.wanted, rules))
+                    Selection::Streams(merge(manifests(&pending.quorum), &pending.request, rules))
                 };
-                return out.ask(Ask::Done(Ok(selection)));
+                return out.emit(Effect::Done(Ok(selection)));
             }
             Verdict::TooManyFailures => {
-                let successes = doing.quorum.successes().count();
+                let successes = pending.quorum.successes().count();
                 QuorumFailure::TooManyFailures { successes }
             }
             Verdict::TimedOut => QuorumFailure::TimedOut,
             Verdict::Wait(_) => unreachable!("handled above"),
         };
-        if doing.over_rpc {
-            self.begin(doing.wanted, false, now, out); // fall back to streaming
+        if pending.over_rpc {
+            self.begin(pending.request, false, now, out); // fall back to streaming
         } else {
-            out.ask(Ask::Done(Err(failure)));
+            out.emit(Effect::Done(Err(failure)));
         }
     }
 }
@@ -256,7 +256,7 @@ impl<E: Clone + PartialEq> Selector<E> {
 fn manifests<E>(
     quorum: &QuorumCall<Answer<E>, Failure>,
 ) -> impl Iterator<Item = (LoggerId, &Manifest)> {
-    quorum.successes().filter_map(|(logger, answer)| match answer {
+    quorum.successes().filter_map(|(logger, response)| match response {
         Answer::Manifest(manifest) => Some((logger, &**manifest)),
         Answer::State { .. }
         | Answer::Epoch { .. }
@@ -267,14 +267,14 @@ fn manifests<E>(
     })
 }
 
-/// `selectRpcInputStreams`: the count that a majority of *all* journals share, among those that
-/// answered; without `only_durable` the highest.
+/// `selectRpcInputStreams`: the edits returned by a majority of *all* journals, not just of those
+/// that responded. Without `only_durable`, the longest response.
 fn durable_edits<E: Clone + PartialEq>(
     quorum: &QuorumCall<Answer<E>, Failure>,
-    wanted: &Wanted,
+    request: &SelectRequest,
     (majority, compares): (usize, bool),
 ) -> Vec<E> {
-    let answered = quorum.successes().filter_map(|(_, answer)| match answer {
+    let responses = quorum.successes().filter_map(|(_, response)| match response {
         Answer::Edits { edits } => Some(edits),
         Answer::State { .. }
         | Answer::Epoch { .. }
@@ -283,45 +283,45 @@ fn durable_edits<E: Clone + PartialEq>(
         | Answer::Manifest(_)
         | Answer::Done => None,
     });
-    let mut answered: Vec<&Vec<E>> = answered.collect();
-    if wanted.only_durable && compares {
-        return shared(&answered, majority);
+    let mut responses: Vec<&Vec<E>> = responses.collect();
+    if request.only_durable && compares {
+        return majority_prefix(&responses, majority);
     }
-    answered.sort_by_key(|edits| edits.len());
-    let Some(longest) = answered.last() else { return Vec::new() };
-    let allowed = match wanted.only_durable {
-        true => answered[answered.len() - majority].len(),
+    responses.sort_by_key(|edits| edits.len());
+    let Some(longest) = responses.last() else { return Vec::new() };
+    let allowed = match request.only_durable {
+        true => responses[responses.len() - majority].len(),
         false => longest.len(),
     };
     longest[..allowed].to_vec()
 }
 
-/// The longest run that a majority has alike.
-fn shared<E: Clone + PartialEq>(answered: &[&Vec<E>], majority: usize) -> Vec<E> {
-    let runs = answered.iter().map(|one| {
-        let alike = |other: &&Vec<E>| one.iter().zip(*other).take_while(|(a, b)| a == b).count();
-        let mut alike: Vec<usize> = answered.iter().map(alike).collect();
-        alike.sort_unstable();
-        &one[..alike[alike.len() - majority]]
+/// The longest prefix that is identical on a majority.
+fn majority_prefix<E: Clone + PartialEq>(responses: &[&Vec<E>], majority: usize) -> Vec<E> {
+    let runs = responses.iter().map(|edits| {
+        let common = |other: &&Vec<E>| edits.iter().zip(*other).take_while(|(a, b)| a == b).count();
+        let mut common: Vec<usize> = responses.iter().map(common).collect();
+        common.sort_unstable();
+        &edits[..common[common.len() - majority]]
     });
     runs.max_by_key(|run| run.len()).unwrap_or_default().to_vec()
 }
 
-/// `selectStreamingInputStreams`: one stream per start; a finalized copy beats those in progress;
-/// of equals, the one that ends later comes first.
+/// `selectStreamingInputStreams`: builds one stream per start txid. Finalised segments beat
+/// in-progress ones, then longer ones come first.
 fn merge<'a>(
     manifests: impl Iterator<Item = (LoggerId, &'a Manifest)>,
-    wanted: &Wanted,
+    request: &SelectRequest,
     rules: &ReaderRules,
 ) -> Vec<Stream> {
     let mut all: Vec<(SegmentState, LoggerId)> = Vec::new();
-    // Also of segments that are not yet known to be durable: they have ended the one before.
+    // Includes segments not yet known to be durable, since starting one ends its predecessor.
     let mut starts: Vec<TxId> = Vec::new();
     for (logger, manifest) in manifests.take(rules.manifests) {
         starts.extend(manifest.segments.iter().map(|segment| segment.start));
         for segment in &manifest.segments {
             let mut segment = *segment;
-            if wanted.only_durable && (rules.ends_at_commit)(wanted, &segment) {
+            if request.only_durable && (rules.ends_at_commit)(request, &segment) {
                 let durable = manifest.committed.unwrap_or_default();
                 if durable < segment.start && rules.minds_first {
                     continue;
@@ -331,9 +331,10 @@ fn merge<'a>(
             all.push((segment, logger));
         }
     }
-    if wanted.only_durable && wanted.in_progress_ok && rules.minds_later {
-        let overlaps =
-            |one: &SegmentState| starts.iter().any(|at| one.start < *at && *at <= one.end);
+    if request.only_durable && request.in_progress_ok && rules.minds_later {
+        let overlaps = |segment: &SegmentState| {
+            starts.iter().any(|at| segment.start < *at && *at <= segment.end)
+        };
         all.retain(|(segment, _)| !(segment.in_progress && overlaps(segment)));
     }
     all.sort_by_key(|(segment, logger)| {
@@ -367,18 +368,18 @@ mod tests {
         loggers: 3,
         timeout: SimDuration::from_secs(20),
         rpc_max_txns: 5_000,
-        rules: ReaderRules::HONEST,
+        rules: ReaderRules::CORRECT,
     };
     const NOW: Monotonic = Monotonic::from_nanos(0);
-    const FROM_1: Wanted =
-        Wanted { from: TxId(1), in_progress_ok: true, only_durable: true, over_rpc: true };
+    const FROM_1: SelectRequest =
+        SelectRequest { from: TxId(1), in_progress_ok: true, only_durable: true, over_rpc: true };
 
-    fn answers(wanted: Wanted, answers: &[(u32, Answer<u64>)]) -> Vec<Ask<u64>> {
+    fn answers(request: SelectRequest, answers: &[(u32, Answer<u64>)]) -> Vec<Effect<u64>> {
         let (mut selector, mut out) = (Selector::new(SETTINGS), Outbox::default());
-        selector.select(wanted, NOW, &mut out);
+        selector.select(request, NOW, &mut out);
         out.effects.clear();
-        for (logger, answer) in answers {
-            let (logger, result) = (LoggerId(*logger), Ok(answer.clone()));
+        for (logger, response) in answers {
+            let (logger, result) = (LoggerId(*logger), Ok(response.clone()));
             selector.step(Input::RpcEnded { number: 1, logger, result }, NOW, &mut out);
         }
         out.effects
@@ -388,80 +389,81 @@ mod tests {
         Answer::Edits { edits: (1..=count).collect() }
     }
 
-    fn done(effects: &[Ask<u64>]) -> Option<&Selection<u64>> {
+    fn done(effects: &[Effect<u64>]) -> Option<&Selection<u64>> {
         effects.iter().find_map(|effect| match effect {
-            Ask::Done(Ok(selection)) => Some(selection),
-            Ask::Done(Err(_))
-            | Ask::CallAll { .. }
-            | Ask::CancelCalls { .. }
-            | Ask::Arm(_)
-            | Ask::Disarm => None,
+            Effect::Done(Ok(selection)) => Some(selection),
+            Effect::Done(Err(_))
+            | Effect::CallAll { .. }
+            | Effect::CancelCalls { .. }
+            | Effect::Arm(_)
+            | Effect::Disarm => None,
         })
     }
 
-    /// hdfs-ha.md 1.10: usable = counts[answers - majority]; two answers of three are enough.
     #[test]
-    fn a_first_edit_that_is_not_durable_is_read_all_the_same_but_in_the_mended_profile() {
+    fn reads_non_durable_first_edit_unless_patched() {
         let open = SegmentState { start: TxId(5), end: TxId(5), in_progress: true };
         let manifest = Manifest { segments: vec![open], committed: Some(TxId(4)) };
         let found = |rules: ReaderRules| {
             merge([(LoggerId(0), &manifest)].into_iter(), &FROM_1, &rules).len()
         };
-        assert_eq!([ReaderRules::HONEST, ReaderRules::HONEST.mended()].map(found), [1, 0]);
+        assert_eq!([ReaderRules::CORRECT, ReaderRules::CORRECT.patched()].map(found), [1, 0]);
     }
 
     /// docs/upstream-bugs/README.md: journal 0 has missed the recovery that ended the first segment
     /// at 3.
     #[test]
-    fn the_dropped_end_of_an_old_segment_is_read_first_but_in_the_mended_profile() {
+    fn reads_dropped_segment_tail_unless_patched() {
         let open = |start, end, committed| Manifest {
             segments: vec![SegmentState { start: TxId(start), end: TxId(end), in_progress: true }],
             committed: Some(TxId(committed)),
         };
         let first = |stale: Manifest, fresh: Manifest| {
-            [ReaderRules::HONEST, ReaderRules::HONEST.mended()].map(|rules| {
+            [ReaderRules::CORRECT, ReaderRules::CORRECT.patched()].map(|rules| {
                 let manifests = [(LoggerId(0), &stale), (LoggerId(1), &fresh)].into_iter();
-                let streams = merge(manifests, &Wanted { from: TxId(4), ..FROM_1 }, &rules);
+                let streams = merge(manifests, &SelectRequest { from: TxId(4), ..FROM_1 }, &rules);
                 streams.first().map(|stream| stream.start.0)
             })
         };
         assert_eq!(first(open(1, 4, 6), open(4, 6, 6)), [Some(1), Some(4)]);
-        // Its calls were sent last, so it alone has heard of the new segment's first commit.
+        // The stale journal's calls were sent last, so only it knows the new segment's first
+        // commit.
         assert_eq!(first(open(1, 4, 4), open(4, 4, 3)), [Some(1), None]);
     }
 
-    /// docs/upstream-bugs/README.md: the first two hold other edits at the third place.
+    /// The first two journals differ in their third edit (docs/upstream-bugs/README.md).
     #[test]
-    fn what_is_durable_is_counted_and_in_the_mended_profile_compared() {
+    fn majority_prefix_compares_edit_contents() {
         let held = [vec![1, 2, 3], vec![1, 2, 9]];
         let held: Vec<&Vec<u64>> = held.iter().collect();
-        assert_eq!(shared(&held, 2), [1, 2]);
+        assert_eq!(majority_prefix(&held, 2), [1, 2]);
         let third = vec![1, 2, 9, 4];
-        assert_eq!(shared(&[held[0], held[1], &third], 2), [1, 2, 9]);
+        assert_eq!(majority_prefix(&[held[0], held[1], &third], 2), [1, 2, 9]);
     }
 
     #[test]
-    fn durable_edits_are_those_that_a_majority_of_all_shares() {
-        let heard = answers(FROM_1, &[(0, edits(5)), (2, edits(3))]);
-        assert_eq!(done(&heard), Some(&Selection::Edits(vec![1, 2, 3])));
-        let any = Wanted { only_durable: false, ..FROM_1 };
-        let heard = answers(any, &[(0, edits(5)), (2, edits(3))]);
-        assert_eq!(done(&heard), Some(&Selection::Edits(vec![1, 2, 3, 4, 5])));
-        let heard = answers(FROM_1, &[(0, edits(5)), (2, edits(0))]); // HDFS-16659's mix
-        assert_eq!(done(&heard), Some(&Selection::Edits(vec![])));
+    fn durable_edits_need_majority_of_all_journals() {
+        let effects = answers(FROM_1, &[(0, edits(5)), (2, edits(3))]);
+        assert_eq!(done(&effects), Some(&Selection::Edits(vec![1, 2, 3])));
+        let any = SelectRequest { only_durable: false, ..FROM_1 };
+        let effects = answers(any, &[(0, edits(5)), (2, edits(3))]);
+        assert_eq!(done(&effects), Some(&Selection::Edits(vec![1, 2, 3, 4, 5])));
+        let effects = answers(FROM_1, &[(0, edits(5)), (2, edits(0))]); // as in HDFS-16659
+        assert_eq!(done(&effects), Some(&Selection::Edits(vec![])));
     }
 
-    /// A journal that was created for the next segment and heard nothing more: `openForWrite` of a
-    /// later promotion finds it if that journal slept through `newEpoch`.
+    /// A journal started the next segment and received nothing more. If it also missed `newEpoch`,
+    /// a later promotion's `openForWrite` finds that segment.
     #[test]
-    fn an_empty_open_segment_is_a_stream_of_the_quorum() {
+    fn selects_empty_open_segment() {
         let from = TxId(5);
         let open = SegmentState { start: from, end: TxId(4), in_progress: true };
         let manifest =
             |segments| Answer::Manifest(Box::new(Manifest { segments, committed: Some(TxId(4)) }));
-        let wanted = Wanted { from, in_progress_ok: true, only_durable: false, over_rpc: false };
-        let heard = answers(wanted, &[(0, manifest(vec![])), (2, manifest(vec![open]))]);
-        let Some(Selection::Streams(streams)) = done(&heard) else { panic!("{heard:?}") };
+        let request =
+            SelectRequest { from, in_progress_ok: true, only_durable: false, over_rpc: false };
+        let effects = answers(request, &[(0, manifest(vec![])), (2, manifest(vec![open]))]);
+        let Some(Selection::Streams(streams)) = done(&effects) else { panic!("{effects:?}") };
         assert_eq!(streams.len(), 1);
     }
 
@@ -474,7 +476,7 @@ mod tests {
             selector.step(Input::RpcEnded { number: 1, logger, result }, NOW, &mut out);
         }
         let manifest = Call::EditLogManifest { since: TxId(1), in_progress_ok: true };
-        assert!(out.effects.contains(&Ask::CallAll { number: 2, call: manifest }));
+        assert!(out.effects.contains(&Effect::CallAll { number: 2, call: manifest }));
     }
 
     #[test]
@@ -491,20 +493,20 @@ mod tests {
                 committed,
             }))
         };
-        // HDFS-3725: journal 0 lacks 4-6; journal 1 never heard that 4 was finalized.
+        // HDFS-3725: journal 0 lacks 4-6, and journal 1 missed the finalisation of segment 4.
         let zero = manifest(&[(1, 3, false), (7, 9, true)], 8);
-        let one = manifest(&[(1, 3, false), (4, 6, true)], 6);
+        let answer = manifest(&[(1, 3, false), (4, 6, true)], 6);
         let two = manifest(&[(1, 3, false), (4, 6, false), (7, 8, true)], 7);
-        let wanted = Wanted { over_rpc: false, ..FROM_1 };
-        let heard = answers(wanted, &[(1, one.clone()), (2, two.clone())]);
-        let Some(Selection::Streams(streams)) = done(&heard) else { panic!("{heard:?}") };
+        let request = SelectRequest { over_rpc: false, ..FROM_1 };
+        let effects = answers(request, &[(1, answer.clone()), (2, two.clone())]);
+        let Some(Selection::Streams(streams)) = done(&effects) else { panic!("{effects:?}") };
         let shape = |stream: &Stream| (stream.start.0, stream.end().0, stream.sources.len());
         assert_eq!(
             streams.iter().map(shape).collect::<Vec<_>>(),
             [(1, 3, 2), (4, 6, 1), (7, 7, 1)]
         );
-        let heard = answers(wanted, &[(0, zero), (1, one)]);
-        let Some(Selection::Streams(streams)) = done(&heard) else { panic!("{heard:?}") };
+        let effects = answers(request, &[(0, zero), (1, answer)]);
+        let Some(Selection::Streams(streams)) = done(&effects) else { panic!("{effects:?}") };
         assert_eq!(
             streams.iter().map(shape).collect::<Vec<_>>(),
             [(1, 3, 2), (4, 6, 1), (7, 8, 1)]

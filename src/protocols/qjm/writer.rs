@@ -1,43 +1,42 @@
-//! Writer: the quorum writer inside an active NameNode, one per promotion.
+//! The active NameNode's quorum writer: establishes an epoch, recovers the last segment and writes
+//! edits.
 //!
-//! Here: becoming the writer, recovery of the last segment, and each write as a quorum call.
-//! Never here: buffering and batching of edits, connections, timers, what failure does to the
-//! NameNode.
-//! Modelled on: Hadoop `QuorumJournalManager`, `QuorumOutputStream`, `AsyncLoggerSet` (3.4.1).
-//! Left out: upgrade, rollback, discardSegments.
+//! Follows Hadoop 3.4.1 `QuorumJournalManager`, `QuorumOutputStream` and `AsyncLoggerSet`. Upgrade,
+//! rollback and discardSegments are not modelled.
 
 use std::sync::Arc;
 
 use super::channel::{Channel, Event, Failure, Task};
-use super::quorum_call::{Need, QuorumCall, Verdict};
+use super::quorum_call::{QuorumCall, Thresholds, Verdict};
 use super::recovery::{self, Assertion, Choice, Rank};
 use super::{Answer, Call, Epoch, LoggerId, Prepared, SegmentState, TxId};
 use crate::engine::id::ProcessId;
 use crate::engine::time::{Monotonic, SimDuration};
 use crate::protocols::Sink;
 
-/// The decisions that a planted bug replaces.
+/// The writer decisions that an injected bug can replace.
 #[derive(Clone, Copy, Debug)]
 pub struct WriterRules {
-    /// Which copy wins in recovery.
+    /// Ranks prepareRecovery responses.
     pub rank: Rank,
-    /// When a write to so many journals is over.
-    pub write_quorum: fn(usize) -> Need,
+    /// The thresholds for a write, given the number of journals.
+    pub write_quorum: fn(usize) -> Thresholds,
     /// Whether a journal that missed a batch gets no more before the next segment.
     pub disables_lagging: bool,
-    /// Whether a segment that no answer knows any more needs no recovery.
+    /// Whether recovery succeeds when no prepareRecovery response contains the segment.
     pub lets_segments_vanish: bool,
-    /// Whether journals are told what a quorum has: they and the next writer veto its loss.
+    /// Whether requests carry the committed txid, which lets journals and the next writer reject a
+    /// recovery that would lose it.
     pub tells_commits: bool,
-    /// What becomes of the configured limits.
+    /// Maps the configured timeouts to the effective ones.
     pub limits: fn(Timeouts) -> Timeouts,
 }
 
 impl WriterRules {
     /// As upstream.
-    pub const HONEST: WriterRules = WriterRules {
+    pub const CORRECT: WriterRules = WriterRules {
         rank: recovery::rank,
-        write_quorum: Need::write_quorum,
+        write_quorum: Thresholds::write_quorum,
         disables_lagging: true,
         lets_segments_vanish: true,
         tells_commits: true,
@@ -66,23 +65,20 @@ pub struct Timeouts {
     pub operations: SimDuration,
 }
 
-/// What a writer is given.
+/// The configuration of a writer.
 #[derive(Clone, Debug)]
 pub struct WriterSettings {
     /// The journals, in the order of the shared edits URI.
     pub loggers: Arc<[ProcessId]>,
-    /// The namespace id.
     pub namespace: u64,
-    /// See there.
     pub timeouts: Timeouts,
     /// `dfs.qjournal.queued-edits.limit.mb`, in bytes, per journal.
     pub queue_limit_bytes: u64,
-    /// See there.
     pub rules: WriterRules,
 }
 
-/// What the NameNode, its timer and its IPC library tell the writer. One operation at a time,
-/// from its input to `Done`.
+/// An operation, RPC result or timer event for the writer. One operation runs at a time, until
+/// `Done`.
 #[derive(Clone, Debug)]
 pub enum Input<E> {
     /// `recoverUnfinalizedSegments`: once, before any other write.
@@ -96,11 +92,10 @@ pub enum Input<E> {
     Flush {
         /// The open segment.
         segment: TxId,
-        /// Place of the first edit.
+        /// The txid of the first edit.
         first: TxId,
         /// The edits; at least one.
         edits: Arc<[E]>,
-        /// Their size.
         bytes: u64,
     },
     /// `finalizeLogSegment`.
@@ -112,56 +107,51 @@ pub enum Input<E> {
     },
     /// `format`, by an operator: every journal must agree.
     Format,
-    /// `purgeLogsOlderThan`: beside any operation; nobody waits for it.
+    /// `purgeLogsOlderThan`. It may overlap another operation, and its result is ignored.
     Purge {
         /// Edits from here on are kept.
         min: TxId,
     },
-    /// The one call under way to a journal is over.
-    RpcEnded {
-        /// Which journal.
-        logger: LoggerId,
-        /// How.
-        result: Result<Answer<E>, Failure>,
-    },
-    /// The span last armed is over.
+    /// The call in flight to a journal has completed.
+    RpcEnded { logger: LoggerId, result: Result<Answer<E>, Failure> },
+    /// The timer fired.
     Woke,
 }
 
-/// Protocol steps that a trigger or a phase may hang on.
+/// Protocol steps reported for fault triggers and timeline phases.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Step {
-    /// getJournalState goes out.
+    /// getJournalState was sent.
     StateAsked,
-    /// newEpoch goes out.
+    /// newEpoch was sent.
     NewEpochSent,
     /// A quorum promised this epoch.
     EpochEstablished(Epoch),
-    /// prepareRecovery goes out.
+    /// prepareRecovery was sent.
     PrepareSent,
-    /// acceptRecovery goes out.
+    /// acceptRecovery was sent.
     AcceptSent,
-    /// finalizeLogSegment of the recovered segment goes out.
+    /// finalizeLogSegment was sent for the recovered segment.
     RecoveryFinalizeSent,
-    /// The writer may write.
+    /// Recovery has finished.
     Recovered,
-    /// startLogSegment goes out.
+    /// startLogSegment was sent.
     StartSent,
-    /// A batch goes out.
+    /// A batch of edits was sent.
     EditsSent,
-    /// finalizeLogSegment goes out.
+    /// finalizeLogSegment was sent.
     FinalizeSent,
 }
 
-/// Why a quorum call failed. Upstream: an exception to the JournalSet, where the shared journal
-/// is required, so the NameNode terminates.
+/// Why a quorum call failed. Upstream throws to the JournalSet, which terminates the NameNode
+/// because the shared journal is required.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum QuorumFailure {
     /// `IOException: Timed out waiting`.
     TimedOut,
     /// `QuorumException`: too few successes.
     TooManyFailures {
-        /// Successes then.
+        /// The number of successes when the call ended.
         successes: usize,
     },
     /// Recovery found a contradiction.
@@ -171,11 +161,11 @@ pub enum QuorumFailure {
 /// How an operation ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Outcome {
-    /// The writer may write.
+    /// Recovery has finished, and the writer may write.
     Recovered {
-        /// Under this epoch.
+        /// The writer's epoch.
         epoch: Epoch,
-        /// The segment that was finalized on the way, if any journal had one.
+        /// The segment that recovery finalised, if any.
         segment: Option<SegmentState>,
     },
     /// The segment is open.
@@ -189,23 +179,17 @@ pub enum Outcome {
     Finalized,
     /// Every journal is formatted.
     Formatted,
-    /// It failed.
     Failed(QuorumFailure),
 }
 
-/// What the process around it is asked to do.
+/// An action for the calling process.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Ask<E> {
-    /// Send a call to a journal; its end comes back as `RpcEnded`.
-    Call {
-        /// To whom.
-        logger: LoggerId,
-        /// What.
-        call: Call<E>,
-    },
-    /// Wake me after this span; replaces the last one.
+pub enum Effect<E> {
+    /// Send a call to a journal, and report its result as `RpcEnded`.
+    Call { logger: LoggerId, call: Call<E> },
+    /// Set the timer, replacing any previous one.
     Arm(SimDuration),
-    /// Do not wake me.
+    /// Cancel the timer.
     Disarm,
     /// A protocol step is taken.
     Step(Step),
@@ -213,7 +197,7 @@ pub enum Ask<E> {
     Done(Outcome),
 }
 
-/// What the operation under way does next.
+/// The quorum call that the current operation is waiting for.
 #[derive(Clone, Copy, Debug)]
 enum Stage {
     JournalStates,
@@ -229,20 +213,20 @@ enum Stage {
 }
 
 #[derive(Clone, Debug)]
-struct Doing<E> {
+struct PendingCall<E> {
     number: u64,
     stage: Stage,
     quorum: QuorumCall<Answer<E>, Failure>,
 }
 
-/// One promotion's writer.
+/// The quorum writer. Each promotion to active creates a new one.
 #[derive(Clone, Debug)]
 pub struct Writer<E> {
     settings: WriterSettings,
     channels: Vec<Channel<E>>,
     epoch: Epoch,
     is_active_writer: bool,
-    doing: Option<Doing<E>>,
+    pending: Option<PendingCall<E>>,
     number_last: u64,
 }
 
@@ -258,12 +242,12 @@ impl<E: Clone> Writer<E> {
             channels,
             epoch: Epoch::NONE,
             is_active_writer: false,
-            doing: None,
+            pending: None,
             number_last: 0,
         }
     }
 
-    /// Its epoch; none before a quorum promised.
+    /// The writer's epoch, or `Epoch::NONE` until a quorum has promised one.
     pub const fn epoch(&self) -> Epoch {
         self.epoch
     }
@@ -273,15 +257,15 @@ impl<E: Clone> Writer<E> {
         self.is_active_writer
     }
 
-    /// Whether an operation is under way.
+    /// Whether an operation is in progress.
     pub const fn is_busy(&self) -> bool {
-        self.doing.is_some()
+        self.pending.is_some()
     }
 
-    /// `close`: nobody waits for an answer any more. The channels' executors take no new task and
-    /// finish what they have.
+    /// `close`: abandons the current operation. The channels take no new tasks, but finish those
+    /// already queued.
     pub fn close(&mut self) {
-        self.doing = None;
+        self.pending = None;
     }
 
     /// Whether every channel has finished.
@@ -294,37 +278,37 @@ impl<E: Clone> Writer<E> {
         &self.channels
     }
 
-    /// One step. `now` is the process's own clock.
+    /// Processes one input. `now` is the process's own clock.
     #[inline(always)]
-    pub fn step(&mut self, input: Input<E>, now: Monotonic, out: &mut impl Sink<Ask<E>>) {
+    pub fn step(&mut self, input: Input<E>, now: Monotonic, out: &mut impl Sink<Effect<E>>) {
         match input {
             Input::Recover => {
                 assert!(self.epoch == Epoch::NONE, "an instance gets one epoch for life");
-                out.ask(Ask::Step(Step::StateAsked));
+                out.ask(Effect::Step(Step::StateAsked));
                 self.begin(Stage::JournalStates, |_| Task::JournalState, now, out);
             }
             Input::StartLogSegment { txid } => {
                 assert!(self.is_active_writer, "segments are recovered before one is started");
-                out.ask(Ask::Step(Step::StartSent));
+                out.ask(Effect::Step(Step::StartSent));
                 self.begin(Stage::Start, |_| Task::StartLogSegment { txid }, now, out);
             }
             Input::Flush { segment, first, edits, bytes } => {
                 assert!(self.is_active_writer, "only the active writer writes");
                 let last = first.last_of(edits.len() as u64).expect("no empty batch is sent");
-                out.ask(Ask::Step(Step::EditsSent));
+                out.ask(Effect::Step(Step::EditsSent));
                 let task = |_| Task::SendEdits { segment, first, edits: Arc::clone(&edits), bytes };
                 self.begin(Stage::Flush { last }, task, now, out);
             }
             Input::Finalize { start, end } => {
                 assert!(self.is_active_writer, "only the active writer finalizes");
-                out.ask(Ask::Step(Step::FinalizeSent));
+                out.ask(Effect::Step(Step::FinalizeSent));
                 let task = |_| Task::FinalizeLogSegment { start, end };
                 self.begin(Stage::Finalize, task, now, out);
             }
             Input::Format => {
                 self.begin(Stage::HasSomeData, |_| Task::IsFormatted, now, out);
             }
-            // `createReqInfo` refuses to build the request, and nobody hears of it.
+            // Without an epoch, `createReqInfo` fails and the error is never observed.
             Input::Purge { .. } if self.epoch == Epoch::NONE => {}
             Input::Purge { min } => {
                 self.number_last += 1;
@@ -337,13 +321,15 @@ impl<E: Clone> Writer<E> {
                     result,
                     now,
                     #[inline(always)]
-                    |event| answered |= Writer::take(&mut self.doing, logger, event, out),
+                    |event| {
+                        answered |= Writer::on_channel_event(&mut self.pending, logger, event, out)
+                    },
                 );
                 if answered {
-                    self.look(now, out);
+                    self.poll(now, out);
                 }
             }
-            Input::Woke => self.look(now, out),
+            Input::Woke => self.poll(now, out),
         }
     }
 
@@ -352,14 +338,14 @@ impl<E: Clone> Writer<E> {
         stage: Stage,
         task: impl Fn(LoggerId) -> Task<E>,
         now: Monotonic,
-        out: &mut impl Sink<Ask<E>>,
+        out: &mut impl Sink<Effect<E>>,
     ) {
-        assert!(self.doing.is_none(), "one operation at a time");
+        assert!(self.pending.is_none(), "one operation at a time");
         self.number_last += 1;
         let number = self.number_last;
         let loggers = self.channels.len();
-        let need = match stage {
-            Stage::HasSomeData | Stage::Format => Need::all(loggers),
+        let thresholds = match stage {
+            Stage::HasSomeData | Stage::Format => Thresholds::all(loggers),
             Stage::JournalStates
             | Stage::NewEpoch { .. }
             | Stage::Prepare { .. }
@@ -369,10 +355,10 @@ impl<E: Clone> Writer<E> {
             | Stage::Flush { .. }
             | Stage::Finalize => (self.settings.rules.write_quorum)(loggers),
         };
-        let quorum = QuorumCall::asked(loggers, need, self.timeout_of(&stage), now);
-        self.doing = Some(Doing { number, stage, quorum });
+        let quorum = QuorumCall::new(loggers, thresholds, self.timeout_of(&stage), now);
+        self.pending = Some(PendingCall { number, stage, quorum });
         self.submit_all(number, task, now, out);
-        self.look(now, out);
+        self.poll(now, out);
     }
 
     const fn timeout_of(&self, stage: &Stage) -> SimDuration {
@@ -394,7 +380,7 @@ impl<E: Clone> Writer<E> {
         number: u64,
         task: impl Fn(LoggerId) -> Task<E>,
         now: Monotonic,
-        out: &mut impl Sink<Ask<E>>,
+        out: &mut impl Sink<Effect<E>>,
     ) {
         for logger in self.loggers() {
             self.submit(logger, (number, task(logger)), now, out);
@@ -407,14 +393,14 @@ impl<E: Clone> Writer<E> {
         logger: LoggerId,
         (number, task): (u64, Task<E>),
         now: Monotonic,
-        out: &mut impl Sink<Ask<E>>,
+        out: &mut impl Sink<Effect<E>>,
     ) {
         self.channels[logger.index()].submit(
             number,
             task,
             now,
             #[inline(always)]
-            |event| _ = Writer::take(&mut self.doing, logger, event, out),
+            |event| _ = Writer::on_channel_event(&mut self.pending, logger, event, out),
         );
     }
 
@@ -422,19 +408,20 @@ impl<E: Clone> Writer<E> {
         (0..).map(LoggerId).take(self.channels.len())
     }
 
-    /// Whether an event was an answer to the operation under way; a late one changes nothing.
+    /// Handles a channel event. Returns whether it was a response to the current operation; late
+    /// responses are ignored.
     #[inline(always)]
-    fn take(
-        doing: &mut Option<Doing<E>>,
+    fn on_channel_event(
+        pending: &mut Option<PendingCall<E>>,
         logger: LoggerId,
         event: Event<E>,
-        out: &mut impl Sink<Ask<E>>,
+        out: &mut impl Sink<Effect<E>>,
     ) -> bool {
         match event {
-            Event::Send(call) => out.ask(Ask::Call { logger, call }),
+            Event::Send(call) => out.ask(Effect::Call { logger, call }),
             Event::Ended { number, result } => {
-                if let Some(doing) = doing.as_mut().filter(|doing| doing.number == number) {
-                    doing.quorum.answer(logger, result);
+                if let Some(pending) = pending.as_mut().filter(|pending| pending.number == number) {
+                    pending.quorum.answer(logger, result);
                     return true;
                 }
             }
@@ -443,16 +430,16 @@ impl<E: Clone> Writer<E> {
     }
 
     #[inline(always)]
-    fn look(&mut self, now: Monotonic, out: &mut impl Sink<Ask<E>>) {
-        let Some(doing) = &mut self.doing else { return };
-        let verdict = doing.quorum.look(now);
-        if let Verdict::Wait(span) = verdict {
-            return out.ask(Ask::Arm(span));
+    fn poll(&mut self, now: Monotonic, out: &mut impl Sink<Effect<E>>) {
+        let Some(pending) = &mut self.pending else { return };
+        let verdict = pending.quorum.poll(now);
+        if let Verdict::Wait(delay) = verdict {
+            return out.ask(Effect::Arm(delay));
         }
-        let Doing { stage, quorum, .. } = self.doing.take().expect("it was there");
-        out.ask(Ask::Disarm);
+        let PendingCall { stage, quorum, .. } = self.pending.take().expect("it was there");
+        out.ask(Effect::Disarm);
         match verdict {
-            Verdict::Reached => self.reached(stage, &quorum, now, out),
+            Verdict::Reached => self.on_quorum(stage, &quorum, now, out),
             Verdict::TooManyFailures => {
                 let successes = quorum.successes().count();
                 fail(QuorumFailure::TooManyFailures { successes }, out);
@@ -462,53 +449,53 @@ impl<E: Clone> Writer<E> {
         }
     }
 
-    /// A quorum answered: the next stage, or the end.
-    fn reached(
+    /// Starts the next stage, or finishes the operation, once a quorum has succeeded.
+    fn on_quorum(
         &mut self,
         stage: Stage,
         quorum: &QuorumCall<Answer<E>, Failure>,
         now: Monotonic,
-        out: &mut impl Sink<Ask<E>>,
+        out: &mut impl Sink<Effect<E>>,
     ) {
         match stage {
             Stage::JournalStates => self.propose_epoch(quorum, now, out),
-            Stage::NewEpoch { epoch } => self.epoch_established(epoch, quorum, now, out),
-            Stage::Prepare { segment } => self.decide(segment, quorum, now, out),
+            Stage::NewEpoch { epoch } => self.on_epoch_established(epoch, quorum, now, out),
+            Stage::Prepare { segment } => self.choose_recovery(segment, quorum, now, out),
             Stage::Accept { choice: Choice { segment, .. } } => {
-                out.ask(Ask::Step(Step::RecoveryFinalizeSent));
+                out.ask(Effect::Step(Step::RecoveryFinalizeSent));
                 let SegmentState { start, end, .. } = segment;
                 let task = |_| Task::FinalizeLogSegment { start, end };
                 self.begin(Stage::FinalizeRecovered { segment }, task, now, out);
             }
-            Stage::FinalizeRecovered { segment } => self.recovered(Some(segment), out),
-            Stage::Start => out.ask(Ask::Done(Outcome::SegmentStarted)),
+            Stage::FinalizeRecovered { segment } => self.finish_recovery(Some(segment), out),
+            Stage::Start => out.ask(Effect::Done(Outcome::SegmentStarted)),
             Stage::Flush { last } => {
                 for channel in
                     self.channels.iter_mut().filter(|_| self.settings.rules.tells_commits)
                 {
                     channel.set_committed(last);
                 }
-                out.ask(Ask::Done(Outcome::Flushed { last }));
+                out.ask(Effect::Done(Outcome::Flushed { last }));
             }
-            Stage::Finalize => out.ask(Ask::Done(Outcome::Finalized)),
+            Stage::Finalize => out.ask(Effect::Done(Outcome::Finalized)),
             Stage::HasSomeData => {
-                // What the operator answers to "re-format?" is settled: this call is the answer.
+                // The operator is assumed to confirm the re-format prompt.
                 let namespace = self.settings.namespace;
                 self.begin(Stage::Format, |_| Task::Format { namespace }, now, out);
             }
-            Stage::Format => out.ask(Ask::Done(Outcome::Formatted)),
+            Stage::Format => out.ask(Effect::Done(Outcome::Formatted)),
         }
     }
 
-    /// `createNewUniqueEpoch`, second half: above every promise heard of.
+    /// The second half of `createNewUniqueEpoch`: proposes an epoch above every reported promise.
     #[cold]
     fn propose_epoch(
         &mut self,
         quorum: &QuorumCall<Answer<E>, Failure>,
         now: Monotonic,
-        out: &mut impl Sink<Ask<E>>,
+        out: &mut impl Sink<Effect<E>>,
     ) {
-        let promised = quorum.successes().filter_map(|(_, answer)| match answer {
+        let promised = quorum.successes().filter_map(|(_, response)| match response {
             Answer::State { promised } => Some(*promised),
             Answer::Epoch { .. }
             | Answer::Prepared(_)
@@ -519,25 +506,25 @@ impl<E: Clone> Writer<E> {
         });
         let epoch = promised.max().unwrap_or(Epoch::NONE).next();
         let namespace = self.settings.namespace;
-        out.ask(Ask::Step(Step::NewEpochSent));
+        out.ask(Effect::Step(Step::NewEpochSent));
         let task = |_| Task::NewEpoch { namespace, epoch };
         self.begin(Stage::NewEpoch { epoch }, task, now, out);
     }
 
     #[cold]
-    fn epoch_established(
+    fn on_epoch_established(
         &mut self,
         epoch: Epoch,
         quorum: &QuorumCall<Answer<E>, Failure>,
         now: Monotonic,
-        out: &mut impl Sink<Ask<E>>,
+        out: &mut impl Sink<Effect<E>>,
     ) {
         self.epoch = epoch;
         for channel in &mut self.channels {
             channel.set_epoch(epoch);
         }
-        out.ask(Ask::Step(Step::EpochEstablished(epoch)));
-        let latest = quorum.successes().filter_map(|(_, answer)| match answer {
+        out.ask(Effect::Step(Step::EpochEstablished(epoch)));
+        let latest = quorum.successes().filter_map(|(_, response)| match response {
             Answer::Epoch { last_segment } => *last_segment,
             Answer::State { .. }
             | Answer::Prepared(_)
@@ -546,22 +533,22 @@ impl<E: Clone> Writer<E> {
             | Answer::Edits { .. }
             | Answer::Done => None,
         });
-        let Some(segment) = latest.max() else { return self.recovered(None, out) };
-        out.ask(Ask::Step(Step::PrepareSent));
+        let Some(segment) = latest.max() else { return self.finish_recovery(None, out) };
+        out.ask(Effect::Step(Step::PrepareSent));
         let task = |_| Task::PrepareRecovery { segment };
         self.begin(Stage::Prepare { segment }, task, now, out);
     }
 
     /// `recoverUnclosedSegment`, between prepare and accept.
     #[cold]
-    fn decide(
+    fn choose_recovery(
         &mut self,
-        asked: TxId,
+        requested: TxId,
         quorum: &QuorumCall<Answer<E>, Failure>,
         now: Monotonic,
-        out: &mut impl Sink<Ask<E>>,
+        out: &mut impl Sink<Effect<E>>,
     ) {
-        let prepared = quorum.successes().filter_map(|(logger, answer)| match answer {
+        let prepared = quorum.successes().filter_map(|(logger, response)| match response {
             Answer::Prepared(prepared) => Some((logger, **prepared)),
             Answer::State { .. }
             | Answer::Epoch { .. }
@@ -570,29 +557,29 @@ impl<E: Clone> Writer<E> {
             | Answer::Edits { .. }
             | Answer::Done => None,
         });
-        let answers: Vec<(LoggerId, Prepared)> = prepared.collect();
-        let choice = match recovery::choose(&answers, self.settings.rules.rank) {
+        let responses: Vec<(LoggerId, Prepared)> = prepared.collect();
+        let choice = match recovery::choose(&responses, self.settings.rules.rank) {
             Err(assertion) => return fail(QuorumFailure::Assertion(assertion), out),
             Ok(None) if self.settings.rules.lets_segments_vanish => {
-                return self.recovered(None, out);
+                return self.finish_recovery(None, out);
             }
             Ok(None) => return fail(QuorumFailure::Assertion(Assertion::NobodyHasIt), out),
             Ok(Some(choice)) => choice,
         };
-        out.invariant("model/qjm-recovers-what-it-asked-for", choice.segment.start == asked);
+        out.invariant("model/qjm-recovers-what-it-asked-for", choice.segment.start == requested);
         let from = self.settings.loggers[choice.from.index()];
-        out.ask(Ask::Step(Step::AcceptSent));
+        out.ask(Effect::Step(Step::AcceptSent));
         let task = |_| Task::AcceptRecovery { segment: choice.segment, from };
         self.begin(Stage::Accept { choice }, task, now, out);
     }
 
-    fn recovered(&mut self, segment: Option<SegmentState>, out: &mut impl Sink<Ask<E>>) {
+    fn finish_recovery(&mut self, segment: Option<SegmentState>, out: &mut impl Sink<Effect<E>>) {
         self.is_active_writer = true;
-        out.ask(Ask::Step(Step::Recovered));
-        out.ask(Ask::Done(Outcome::Recovered { epoch: self.epoch, segment }));
+        out.ask(Effect::Step(Step::Recovered));
+        out.ask(Effect::Done(Outcome::Recovered { epoch: self.epoch, segment }));
     }
 }
 
-fn fail<E>(failure: QuorumFailure, out: &mut impl Sink<Ask<E>>) {
-    out.ask(Ask::Done(Outcome::Failed(failure)));
+fn fail<E>(failure: QuorumFailure, out: &mut impl Sink<Effect<E>>) {
+    out.ask(Effect::Done(Outcome::Failed(failure)));
 }

@@ -1,172 +1,178 @@
-//! Election: how a replica comes to lead, and for whom it votes.
+//! Leader election with pre-vote.
 //!
-//! Whoever has heard its leader lately votes for nobody; whoever misses it first asks whether it
-//! would be elected, and changes its term only then.
+//! A replica withholds its vote while its leader is known to be alive, and a candidate raises its
+//! term only after winning a pre-vote. Both rules stop a server returning from a partition from
+//! disrupting the leader.
 //!
-//! Here: candidates and voters.
-//! Never here: what an elected leader does.
-//! Modelled on: Kudu `RaftConsensus::StartElection`, `RequestVote`, `DoElectionCallback`;
-//! `leader_election.cc`.
-//! Left out: leadership that is handed over, votes of replicas that were removed.
+//! Follows Kudu `RaftConsensus::StartElection`, `RequestVote`, `DoElectionCallback` and
+//! `leader_election.cc`. Leadership transfer and voting by removed replicas are not modelled.
 
-use super::messages::{Answer, Ballot, Effect, Request, Vote};
+use super::messages::{Ballot, Effect, Request, Response, Vote};
 use super::replica::{Effects, Replica};
 use super::types::{OpId, Server};
 use crate::engine::time::Monotonic;
 
-/// Votes so far.
+/// The tally of an election in progress.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Election {
     ballot: Ballot,
-    /// Who has not answered.
-    open: Vec<Server>,
+    /// Voters that have not responded.
+    pending: Vec<Server>,
     yes: usize,
     no: usize,
-    /// The newest term that a voter told.
-    newest: u64,
+    /// The highest term that a voter reported.
+    highest_term: u64,
 }
 
 impl<C: Clone> Replica<C> {
-    /// Nobody has led for too long.
-    pub fn misses_leader(&mut self, now: Monotonic, out: &mut Effects<C>) {
-        self.watches = false;
+    /// Starts an election or pre-vote when the failure detector expires.
+    pub fn on_election_timeout(&mut self, now: Monotonic, out: &mut Effects<C>) {
+        self.detector_enabled = false;
         self.campaign(self.settings.asks_before, now, out);
     }
 
-    fn campaign(&mut self, is_trial: bool, now: Monotonic, out: &mut Effects<C>) {
-        if self.leading.is_some() || !self.config().is_voter(self.me) {
+    fn campaign(&mut self, is_pre_vote: bool, now: Monotonic, out: &mut Effects<C>) {
+        if self.leader_state.is_some() || !self.config().is_voter(self.me) {
             return;
         }
-        let patience = self.backoff();
-        if !is_trial {
-            self.advance(self.standing.term + 1, false, out);
-            self.votes(self.me, out);
+        let timeout = self.backoff();
+        if !is_pre_vote {
+            self.advance_term(self.persistent.term + 1, false, out);
+            self.record_vote(self.me, out);
         }
         self.rounds += 1;
-        let term = self.standing.term + u64::from(is_trial);
-        let ballot = Ballot { term, is_trial, round: self.rounds };
-        let open: Vec<Server> = self.config().voters().filter(|voter| *voter != self.me).collect();
-        out.push(Effect::Patience(patience));
+        let term = self.persistent.term + u64::from(is_pre_vote);
+        let ballot = Ballot { term, is_trial: is_pre_vote, round: self.rounds };
+        let pending: Vec<Server> =
+            self.config().voters().filter(|voter| *voter != self.me).collect();
+        out.push(Effect::Patience(timeout));
         let last = self.last();
-        out.extend(open.iter().map(|voter| Effect::Ask(*voter, Request::Vote(ballot, last))));
-        self.election = Some(Election { ballot, open, yes: 1, no: 0, newest: 0 });
-        self.count(now, out);
+        out.extend(pending.iter().map(|voter| Effect::Ask(*voter, Request::Vote(ballot, last))));
+        self.election = Some(Election { ballot, pending, yes: 1, no: 0, highest_term: 0 });
+        self.tally_votes(now, out);
     }
 
     /// `SetVotedForCurrentTerm`
-    fn votes(&mut self, whom: Server, out: &mut Effects<C>) {
-        self.standing.vote = Some(whom);
+    fn record_vote(&mut self, candidate: Server, out: &mut Effects<C>) {
+        self.persistent.vote = Some(candidate);
         if self.settings.rules.remembers_votes {
-            out.push(Effect::Save(self.standing.clone()));
+            out.push(Effect::Save(self.persistent.clone()));
         }
     }
 
     /// `RequestVote`
-    pub fn is_asked_for_vote(
+    pub fn on_vote_request(
         &mut self,
         from: Server,
         (ballot, last): (Ballot, OpId),
         now: Monotonic,
         out: &mut Effects<C>,
     ) {
-        let answer =
-            |is_granted, term| Effect::Answer(Answer::Vote(Vote { ballot, is_granted, term }));
-        if self.leading.is_some() || now < self.loyal_until {
-            return out.push(answer(false, None)); // LEADER_IS_ALIVE
+        let respond =
+            |is_granted, term| Effect::Answer(Response::Vote(Vote { ballot, is_granted, term }));
+        if self.leader_state.is_some() || now < self.withhold_votes_until {
+            return out.push(respond(false, None)); // LEADER_IS_ALIVE
         }
-        let term = self.standing.term;
+        let term = self.persistent.term;
         if ballot.term < term {
-            return out.push(answer(false, Some(term)));
+            return out.push(respond(false, Some(term)));
         }
-        if let Some(vote) = self.standing.vote.filter(|_| ballot.term == term) {
-            return out.push(answer(vote == from, Some(term)));
+        if let Some(vote) = self.persistent.vote.filter(|_| ballot.term == term) {
+            return out.push(respond(vote == from, Some(term)));
         }
         let is_behind = self.settings.rules.compares_logs && last < self.last();
         if !ballot.is_trial && term < ballot.term {
-            self.advance(ballot.term, is_behind, out);
+            self.advance_term(ballot.term, is_behind, out);
         }
-        let term = Some(self.standing.term);
+        let term = Some(self.persistent.term);
         if is_behind {
-            return out.push(answer(false, term)); // LAST_OPID_TOO_OLD
+            return out.push(respond(false, term)); // LAST_OPID_TOO_OLD
         }
         self.snooze(self.backoff(), out);
         if !ballot.is_trial {
-            self.votes(from, out);
+            self.record_vote(from, out);
         }
-        out.push(answer(true, term));
+        out.push(respond(true, term));
     }
 
-    /// A voter has answered.
-    pub fn hears_vote(&mut self, from: Server, vote: Vote, now: Monotonic, out: &mut Effects<C>) {
-        let Some(election) = self.election.as_mut().filter(|one| one.ballot == vote.ballot) else {
-            return; // it is decided
+    /// Counts a voter's response.
+    pub fn on_vote_response(
+        &mut self,
+        from: Server,
+        vote: Vote,
+        now: Monotonic,
+        out: &mut Effects<C>,
+    ) {
+        let Some(election) =
+            self.election.as_mut().filter(|election| election.ballot == vote.ballot)
+        else {
+            return; // already decided
         };
-        let Some(at) = election.open.iter().position(|voter| *voter == from) else { return };
-        election.open.remove(at);
-        election.newest = election.newest.max(vote.term.unwrap_or(0));
+        let Some(at) = election.pending.iter().position(|voter| *voter == from) else { return };
+        election.pending.remove(at);
+        election.highest_term = election.highest_term.max(vote.term.unwrap_or(0));
         if vote.is_granted {
             election.yes += 1;
         } else if vote.term.is_some_and(|term| election.ballot.term < term) {
-            return self.decided(false, now, out);
+            return self.finish_election(false, now, out);
         } else {
             election.no += 1;
         }
-        self.count(now, out);
+        self.tally_votes(now, out);
     }
 
-    /// A voter cannot be asked.
-    pub fn misses_vote(
+    /// Counts a failed vote request as a rejection.
+    pub fn on_vote_request_failed(
         &mut self,
         from: Server,
         ballot: Ballot,
         now: Monotonic,
         out: &mut Effects<C>,
     ) {
-        self.hears_vote(from, Vote { ballot, is_granted: false, term: None }, now, out);
+        self.on_vote_response(from, Vote { ballot, is_granted: false, term: None }, now, out);
     }
 
-    /// Whoever has not answered by now does not count.
-    pub fn gives_votes_up(&mut self, now: Monotonic, out: &mut Effects<C>) {
+    /// Ends an undecided election as lost.
+    pub fn on_vote_timeout(&mut self, now: Monotonic, out: &mut Effects<C>) {
         if self.election.is_some() {
-            self.decided(false, now, out);
+            self.finish_election(false, now, out);
         }
     }
 
-    /// Whether that is not decided yet.
     #[cfg(test)]
-    pub(super) fn is_in(&self, ballot: Ballot) -> bool {
+    pub(super) fn is_election_pending(&self, ballot: Ballot) -> bool {
         self.election.as_ref().is_some_and(|election| election.ballot == ballot)
     }
 
-    fn count(&mut self, now: Monotonic, out: &mut Effects<C>) {
-        let Some(Election { open, yes, no, .. }) = &self.election else { return };
-        let voters = open.len() + yes + no;
+    fn tally_votes(&mut self, now: Monotonic, out: &mut Effects<C>) {
+        let Some(Election { pending, yes, no, .. }) = &self.election else { return };
+        let voters = pending.len() + yes + no;
         let majority = voters / 2 + 1;
         if majority <= *yes {
-            self.decided(true, now, out);
+            self.finish_election(true, now, out);
         } else if voters - majority < *no {
-            self.decided(false, now, out);
+            self.finish_election(false, now, out);
         }
     }
 
-    fn decided(&mut self, is_won: bool, now: Monotonic, out: &mut Effects<C>) {
-        let Some(Election { ballot, newest, .. }) = self.election.take() else { return };
+    fn finish_election(&mut self, is_won: bool, now: Monotonic, out: &mut Effects<C>) {
+        let Some(Election { ballot, highest_term, .. }) = self.election.take() else { return };
         let backoff = self.backoff();
         self.snooze(backoff, out);
         if !is_won {
-            self.failures += 1;
-            if self.standing.term < newest {
-                self.advance(newest, true, out);
+            self.failed_elections += 1;
+            if self.persistent.term < highest_term {
+                self.advance_term(highest_term, true, out);
             }
         }
-        let is_of_now = ballot.term == self.standing.term + u64::from(ballot.is_trial);
-        if !is_won || !is_of_now || !self.config().is_voter(self.me) {
-            return self.watch_if_voter(backoff, out);
+        let is_current = ballot.term == self.persistent.term + u64::from(ballot.is_trial);
+        if !is_won || !is_current || !self.config().is_voter(self.me) {
+            return self.update_failure_detector(backoff, out);
         }
         if ballot.is_trial {
             self.campaign(false, now, out);
         } else {
-            self.leads(now, out);
+            self.become_leader(now, out);
         }
     }
 }

@@ -1,11 +1,9 @@
-//! Follower: what a replica makes of a leader's operations.
+//! The follower side of log replication: log matching, truncation and responses.
 //!
-//! Here: whether they fit, what they replace, when they are answered.
-//! Never here: votes.
-//! Modelled on: Kudu `RaftConsensus::UpdateReplica`, `CheckLeaderRequestUnlocked`.
-//! Left out: rejections under memory pressure.
+//! Follows Kudu `RaftConsensus::UpdateReplica` and `CheckLeaderRequestUnlocked`. Rejections under
+//! memory pressure are not modelled.
 
-use super::messages::{Answer, Effect, Update, Updated, Verdict};
+use super::messages::{Effect, Response, Update, UpdateResponse, UpdateStatus};
 use super::replica::{Effects, Replica};
 use super::types::{Entry, OpId, Server, Wait};
 use crate::engine::time::Monotonic;
@@ -13,30 +11,30 @@ use crate::mutation;
 
 impl<C: Clone> Replica<C> {
     /// `UpdateConsensus`
-    pub fn hears_leader(
+    pub fn on_update_request(
         &mut self,
         from: Server,
         update: Update<C>,
         now: Monotonic,
         out: &mut Effects<C>,
     ) {
-        let Update { reign, committed, .. } = update;
-        let (before, entries) = self.without_known(update.before, update.entries);
-        if reign.term < self.standing.term {
-            return self.answer(reign, Verdict::OldTerm, out);
+        let Update { reign: epoch, committed, .. } = update;
+        let (before, entries) = self.deduplicate(update.before, update.entries);
+        if epoch.term < self.persistent.term {
+            return self.respond(epoch, UpdateStatus::OldTerm, out);
         }
-        if self.standing.term < reign.term {
-            self.advance(reign.term, true, out);
+        if self.persistent.term < epoch.term {
+            self.advance_term(epoch.term, true, out);
         }
         if self.leader.is_some_and(|leader| leader != from) {
             return out.push(Effect::Exit("Unexpected new leader in same term!"));
         }
-        let there = self.id_at(before.index);
-        if self.committed < before.index && there != Some(before) {
-            if there.is_some() {
+        let local_id = self.id_at(before.index);
+        if self.committed < before.index && local_id != Some(before) {
+            if local_id.is_some() {
                 self.truncate(before.index - 1, out);
             }
-            return self.answer(reign, Verdict::DoesNotFit, out);
+            return self.respond(epoch, UpdateStatus::DoesNotFit, out);
         }
         if !entries.is_empty() && self.id_at(before.index + 1).is_some() {
             self.truncate(before.index, out);
@@ -45,8 +43,8 @@ impl<C: Clone> Replica<C> {
             self.leader = Some(from);
             out.push(Effect::Changed);
         }
-        self.stays_loyal(now, out);
-        self.failures = 0;
+        self.record_leader_contact(now, out);
+        self.failed_elections = 0;
         self.commit(committed.min(before.index), out);
         self.last_from_leader = entries.last().map_or(before, |entry| entry.id);
         if !entries.is_empty() {
@@ -54,11 +52,12 @@ impl<C: Clone> Replica<C> {
             out.push(Effect::Flush);
         }
         self.commit(committed.min(self.last_from_leader.index), out);
-        self.answer(reign, Verdict::Accepted, out);
+        self.respond(epoch, UpdateStatus::Accepted, out);
     }
 
-    /// It has heard its leader, or still writes what that has sent.
-    pub fn stays_loyal(&mut self, now: Monotonic, out: &mut Effects<C>) {
+    /// Postpones elections and withholds votes. Call it after a message from the leader and while
+    /// its entries are being written.
+    pub fn record_leader_contact(&mut self, now: Monotonic, out: &mut Effects<C>) {
         self.snooze(
             mutation!(
                 "raft/random-failure-timeout",
@@ -67,11 +66,11 @@ impl<C: Clone> Replica<C> {
             ),
             out,
         );
-        self.loyal_until = now.after(self.settings.silence_max);
+        self.withhold_votes_until = now.after(self.settings.silence_max);
     }
 
-    /// `DeduplicateLeaderRequest`: what it has already is left out.
-    fn without_known(&self, mut before: OpId, entries: Vec<Entry<C>>) -> (OpId, Vec<Entry<C>>) {
+    /// `DeduplicateLeaderRequest`: skips entries that are already in the log.
+    fn deduplicate(&self, mut before: OpId, entries: Vec<Entry<C>>) -> (OpId, Vec<Entry<C>>) {
         let mut entries = entries.into_iter().peekable();
         let is_known = |entry: &Entry<C>| {
             entry.id.index <= self.committed || self.id_at(entry.id.index) == Some(entry.id)
@@ -82,11 +81,11 @@ impl<C: Clone> Replica<C> {
         (before, entries.collect())
     }
 
-    fn answer(&self, reign: super::Reign, verdict: Verdict, out: &mut Effects<C>) {
-        out.push(Effect::Answer(Answer::Updated(Updated {
-            reign,
-            verdict,
-            term: self.standing.term,
+    fn respond(&self, epoch: super::LeaderEpoch, status: UpdateStatus, out: &mut Effects<C>) {
+        out.push(Effect::Answer(Response::Updated(UpdateResponse {
+            reign: epoch,
+            verdict: status,
+            term: self.persistent.term,
             last: self.last(),
             last_from_leader: self.last_from_leader,
             committed: self.committed,

@@ -1,206 +1,214 @@
-//! Leader: how operations get to the others, and when they are safe.
+//! The leader side of log replication and commitment.
 //!
-//! A peer is asked one thing at a time; the answer says where its log ends.
+//! Each peer has at most one request in flight, and its response reports where its log ends.
 //!
-//! Here: who is asked when, and what the answers add up to.
-//! Never here: how a server without a replica gets one (`Effect::Copy`), changes of the group.
-//! Modelled on: Kudu `consensus_queue.cc`, `consensus_peers.cc`; `RaftConsensus::Replicate`.
-//! Left out: logs that are cut at their beginning (`log_max_segments_to_retain`).
+//! Follows Kudu `consensus_queue.cc`, `consensus_peers.cc` and `RaftConsensus::Replicate`. Log
+//! garbage collection (`log_max_segments_to_retain`) is not modelled.
 
-use super::messages::{Effect, Reign, Request, Update, Updated, Verdict};
+use super::messages::{Effect, LeaderEpoch, Request, Update, UpdateResponse, UpdateStatus};
 use super::peer::{Exchange, Peer};
 use super::replica::{Effects, Replica};
 use super::types::{Content, Entry, OpId, Server, Wait};
 use crate::engine::time::Monotonic;
 use crate::mutation;
 
-/// What a replica knows while it leads.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub(super) struct Leading {
-    pub(super) reign: Reign,
-    /// The first operation of its term.
+pub(super) struct LeaderState {
+    pub(super) epoch: LeaderEpoch,
+    /// The index of the first entry in this term.
     pub(super) first: u64,
-    /// The end of its own log, as far as that is written.
+    /// The last entry written to the local log.
     pub(super) logged: OpId,
     pub(super) peers: Vec<Peer>,
 }
 
 impl<C: Clone> Replica<C> {
-    /// `BecomeLeader`. Nobody is told until the first heartbeat or write.
-    pub(super) fn leads(&mut self, now: Monotonic, out: &mut Effects<C>) {
-        if std::mem::take(&mut self.watches) {
+    /// `BecomeLeader`. Peers learn of it with the first heartbeat or write.
+    pub(super) fn become_leader(&mut self, now: Monotonic, out: &mut Effects<C>) {
+        if std::mem::take(&mut self.detector_enabled) {
             out.push(Effect::Rest);
         }
-        (self.leader, self.failures) = (Some(self.me), 0);
-        let reign = Reign { term: self.standing.term, peers: 0 };
+        (self.leader, self.failed_elections) = (Some(self.me), 0);
+        let epoch = LeaderEpoch { term: self.persistent.term, peers: 0 };
         let (first, logged) = (self.last().index + 1, OpId::NONE);
-        self.leading = Some(Leading { reign, first, logged, peers: Vec::new() });
+        self.leader_state = Some(LeaderState { epoch, first, logged, peers: Vec::new() });
         out.push(Effect::Leads);
         out.push(Effect::Changed);
-        self.meets_peers(now, out);
+        self.refresh_peers(now, out);
         self.append_own(Content::NoOp, out);
     }
 
     /// `RefreshConsensusQueueAndPeers`
-    pub(super) fn meets_peers(&mut self, now: Monotonic, out: &mut Effects<C>) {
+    pub(super) fn refresh_peers(&mut self, now: Monotonic, out: &mut Effects<C>) {
         let (next, me) = (self.last().index + 1, self.me);
         let others: Vec<Server> =
             self.config().members.iter().map(|member| member.server).collect();
-        let Some(leading) = &mut self.leading else { return };
-        leading.reign.peers += 1;
+        let Some(state) = &mut self.leader_state else { return };
+        state.epoch.peers += 1;
         let others = others.into_iter().filter(|other| *other != me);
-        leading.peers = others.map(|other| Peer::new(other, next, now)).collect();
-        let beat = Wait::about(self.settings.heartbeat);
-        out.extend(leading.peers.iter().map(|peer| Effect::Beat(peer.server, beat)));
+        state.peers = others.map(|other| Peer::new(other, next, now)).collect();
+        let interval = Wait::about(self.settings.heartbeat);
+        out.extend(state.peers.iter().map(|peer| Effect::Beat(peer.server, interval)));
     }
 
     pub(super) fn append_own(&mut self, content: Content<C>, out: &mut Effects<C>) -> OpId {
-        let id = OpId { term: self.standing.term, index: self.last().index + 1 };
+        let id = OpId { term: self.persistent.term, index: self.last().index + 1 };
         self.append(vec![Entry { id, content }], out);
         out.push(Effect::Log(id));
         id
     }
 
-    /// `Replicate`. None: it does not lead.
+    /// `Replicate`. Returns `None` if this replica is not the leader.
     pub fn write(&mut self, write: C, now: Monotonic, out: &mut Effects<C>) -> Option<OpId> {
-        self.leading.as_ref()?;
+        self.leader_state.as_ref()?;
         let id = self.append_own(Content::Write(write), out);
         self.signal(now, out);
         Some(id)
     }
 
-    /// A peer's heartbeat is due.
-    pub fn beats(&mut self, to: Server, now: Monotonic, out: &mut Effects<C>) {
-        let Some(at) = self.peer(to) else { return };
+    /// Sends a heartbeat to a peer and schedules the next.
+    pub fn on_heartbeat_timer(&mut self, to: Server, now: Monotonic, out: &mut Effects<C>) {
+        let Some(position) = self.peer(to) else { return };
         out.push(Effect::Beat(to, Wait::about(self.settings.heartbeat)));
-        self.ask(at, true, now, out);
+        self.send_next_request(position, true, now, out);
     }
 
     pub(super) fn peer(&self, server: Server) -> Option<usize> {
-        self.leading.as_ref()?.peers.iter().position(|peer| peer.server == server)
+        self.leader_state.as_ref()?.peers.iter().position(|peer| peer.server == server)
     }
 
-    /// `SignalRequest`: whoever lacks something gets it.
+    /// `SignalRequest`: sends to every peer that is behind.
     pub(super) fn signal(&mut self, now: Monotonic, out: &mut Effects<C>) {
-        for at in 0..self.leading.as_ref().map_or(0, |leading| leading.peers.len()) {
+        for position in 0..self.leader_state.as_ref().map_or(0, |state| state.peers.len()) {
             if !mutation!("raft/replicate-on-heartbeat") {
-                self.ask(at, false, now, out);
+                self.send_next_request(position, false, now, out);
             }
         }
     }
 
     /// `SendNextRequest`
-    fn ask(&mut self, at: usize, is_due: bool, now: Monotonic, out: &mut Effects<C>) {
+    fn send_next_request(
+        &mut self,
+        position: usize,
+        is_due: bool,
+        now: Monotonic,
+        out: &mut Effects<C>,
+    ) {
         let (last, committed, batch_max) = (self.last(), self.committed, self.settings.batch_max);
-        let Some(leading) = &mut self.leading else { return };
-        let (reign, peer) = (leading.reign, &mut leading.peers[at]);
-        if peer.is_asked || (peer.has_failed && !is_due) {
+        let Some(state) = &mut self.leader_state else { return };
+        let (epoch, peer) = (state.epoch, &mut state.peers[position]);
+        if peer.in_flight || (peer.has_failed && !is_due) {
             return;
         }
-        if peer.looks(now, self.settings.unavailable_max) {
+        if peer.update_health(now, self.settings.unavailable_max) {
             out.push(Effect::Changed);
         }
         let (server, next, exchange) = (peer.server, peer.next, peer.exchange);
         if exchange == Exchange::NoReplica {
-            peer.exchange = Exchange::Bad; // until it says that it has one
+            peer.exchange = Exchange::Failed; // until the peer reports a replica
             return out.push(Effect::Copy(server));
         }
         let is_new = exchange == Exchange::New;
         let before = if is_new { last } else { self.id_at(next - 1).unwrap_or(last) };
         let entries: Vec<_> = match is_new {
             true => Vec::new(),
-            false => self.from(next).iter().take(batch_max).cloned().collect(),
+            false => self.entries_from(next).iter().take(batch_max).cloned().collect(),
         };
-        let Some(at) = self.peer(server) else { return };
-        let Some(peer) = self.leading.as_mut().map(|leading| &mut leading.peers[at]) else {
+        let Some(position) = self.peer(server) else { return };
+        let Some(peer) = self.leader_state.as_mut().map(|state| &mut state.peers[position]) else {
             return;
         };
-        let has_news = !entries.is_empty() || peer.told < committed;
-        if !has_news && !is_due && !is_new {
+        let has_updates = !entries.is_empty() || peer.sent_commit < committed;
+        if !has_updates && !is_due && !is_new {
             return;
         }
-        (peer.is_asked, peer.told) = (true, committed);
-        if has_news {
+        (peer.in_flight, peer.sent_commit) = (true, committed);
+        if has_updates {
             out.push(Effect::Beat(server, Wait::about(self.settings.heartbeat)));
         }
-        let update = Update { reign, before, entries, committed };
+        let update = Update { reign: epoch, before, entries, committed };
         out.push(Effect::Ask(server, Request::Update(update)));
     }
 
-    /// A peer has answered.
-    pub fn hears_peer(
+    /// Handles a peer's response to `UpdateConsensus`.
+    pub fn on_update_response(
         &mut self,
         from: Server,
-        answer: Updated,
+        response: UpdateResponse,
         now: Monotonic,
         out: &mut Effects<C>,
     ) {
         let has = |id: OpId| self.id_at(id.index) == Some(id);
-        let (has_all, has_some) = (has(answer.last), answer.last_from_leader != OpId::NONE);
-        let Some(at) = self.peer(from) else { return };
-        let Some(leading) = self.leading.as_mut().filter(|it| it.reign == answer.reign) else {
+        let (has_all, has_some) = (has(response.last), response.last_from_leader != OpId::NONE);
+        let Some(position) = self.peer(from) else { return };
+        let Some(state) = self.leader_state.as_mut().filter(|state| state.epoch == response.reign)
+        else {
             return;
         };
-        let peer = &mut leading.peers[at];
-        (peer.is_asked, peer.has_failed) = (false, false);
-        (peer.heard, peer.knows) = (now, answer.committed);
+        let peer = &mut state.peers[position];
+        (peer.in_flight, peer.has_failed) = (false, false);
+        (peer.last_contact, peer.acked_commit) = (now, response.committed);
         let before = peer.received;
-        peer.exchange = match answer.verdict {
-            Verdict::Accepted => Exchange::Fine,
-            Verdict::DoesNotFit | Verdict::OldTerm => Exchange::Bad,
+        peer.exchange = match response.verdict {
+            UpdateStatus::Accepted => Exchange::Succeeded,
+            UpdateStatus::DoesNotFit | UpdateStatus::OldTerm => Exchange::Failed,
         };
         if has_all {
-            peer.received = answer.last;
+            peer.received = response.last;
         } else if has_some {
-            peer.received = answer.last_from_leader;
+            peer.received = response.last_from_leader;
         }
-        let goes_on = if has_all || has_some { peer.received.index } else { peer.knows };
-        peer.next = goes_on + 1;
-        match answer.verdict {
-            Verdict::OldTerm if self.standing.term < answer.term => {
-                self.advance(answer.term, true, out);
+        let resume_after =
+            if has_all || has_some { peer.received.index } else { peer.acked_commit };
+        peer.next = resume_after + 1;
+        match response.verdict {
+            UpdateStatus::OldTerm if self.persistent.term < response.term => {
+                self.advance_term(response.term, true, out);
             }
-            Verdict::OldTerm => {}
-            Verdict::DoesNotFit => self.ask(at, true, now, out),
-            Verdict::Accepted => {
-                self.promotes(from, (before, answer), now, out);
-                self.counts_copies(now, out);
-                let Some(at) = self.peer(from) else { return };
+            UpdateStatus::OldTerm => {}
+            UpdateStatus::DoesNotFit => self.send_next_request(position, true, now, out),
+            UpdateStatus::Accepted => {
+                self.promote_if_needed(from, (before, response), now, out);
+                self.advance_commit_index(now, out);
+                let Some(position) = self.peer(from) else { return };
                 let last = self.last().index;
-                let peer = self.leading.as_ref().map(|leading| &leading.peers[at]);
-                if peer.is_some_and(|peer| peer.knows < self.committed || peer.next <= last) {
-                    self.ask(at, true, now, out);
+                let peer = self.leader_state.as_ref().map(|state| &state.peers[position]);
+                if peer.is_some_and(|peer| peer.acked_commit < self.committed || peer.next <= last)
+                {
+                    self.send_next_request(position, true, now, out);
                 }
             }
         }
     }
 
-    /// Its own log is written up to here.
+    /// Records that the local log is written up to `id`.
     pub fn logged(&mut self, id: OpId, now: Monotonic, out: &mut Effects<C>) {
-        if let Some(leading) = self.leading.as_mut().filter(|it| it.reign.term == id.term) {
-            leading.logged = leading.logged.max(id);
-            self.counts_copies(now, out);
+        if let Some(state) = self.leader_state.as_mut().filter(|state| state.epoch.term == id.term)
+        {
+            state.logged = state.logged.max(id);
+            self.advance_commit_index(now, out);
         }
     }
 
-    /// `AdvanceQueueWatermark`: what a majority has is safe, and what comes before it.
-    fn counts_copies(&mut self, now: Monotonic, out: &mut Effects<C>) {
-        let Some(leading) = &self.leading else { return };
-        let received = leading.peers.iter().map(|peer| peer.received.index);
-        if received.fold(leading.logged.index, u64::max) <= self.committed {
-            return; // as after most heartbeats
+    /// `AdvanceQueueWatermark`: commits up to the index that a majority holds. That entry must be
+    /// from the current term, because an older one could still be overwritten (Raft, figure 8).
+    fn advance_commit_index(&mut self, now: Monotonic, out: &mut Effects<C>) {
+        let Some(state) = &self.leader_state else { return };
+        let received = state.peers.iter().map(|peer| peer.received.index);
+        if received.fold(state.logged.index, u64::max) <= self.committed {
+            return; // the usual case after a heartbeat
         }
         let config = self.config();
-        let fine = leading
+        let healthy = state
             .peers
             .iter()
-            .filter(|peer| peer.exchange == Exchange::Fine && config.is_voter(peer.server));
-        let mut copies: Vec<u64> = fine.map(|peer| peer.received.index).collect();
-        copies.push(leading.logged.index);
-        copies.sort_unstable_by_key(|copy| std::cmp::Reverse(*copy));
-        let Some(reached) = copies.get(config.majority() - 1).copied() else { return };
-        let is_own = leading.first <= reached || !self.settings.rules.commits_own_term_alone;
-        if is_own && self.committed < reached {
+            .filter(|peer| peer.exchange == Exchange::Succeeded && config.is_voter(peer.server));
+        let mut match_indices: Vec<u64> = healthy.map(|peer| peer.received.index).collect();
+        match_indices.push(state.logged.index);
+        match_indices.sort_unstable_by_key(|index| std::cmp::Reverse(*index));
+        let Some(reached) = match_indices.get(config.majority() - 1).copied() else { return };
+        let is_current_term = state.first <= reached || !self.settings.rules.commits_own_term_alone;
+        if is_current_term && self.committed < reached {
             self.commit(reached, out);
             self.signal(now, out);
         }

@@ -1,148 +1,140 @@
-//! Messages: what replicas ask each other, and what a replica asks of the process around it.
+//! Raft RPCs and effects, after `ConsensusRequestPB` and `VoteRequestPB` in Kudu's
+//! `consensus/consensus.proto`.
 //!
-//! Each question is a call of its own, which is answered or fails. The sender tells by [`Reign`]
-//! and [`Ballot`] whether an answer still matters.
-//!
-//! Here: data.
-//! Never here: connections, tablets, timers that run.
-//! Modelled on: Kudu `consensus/consensus.proto`: `ConsensusRequestPB`, `VoteRequestPB`.
+//! Each request either gets a response or fails. The sender recognises stale responses by their
+//! `LeaderEpoch` or `Ballot`.
 
-use super::types::{Entry, OpId, Server, Standing, Wait};
+use super::types::{Entry, OpId, PersistentState, Server, Wait};
 
-/// A leader with one set of peers: each change of the group begins anew with all of them.
+/// Identifies a leader's term and peer set. Every configuration change resets all peers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub struct Reign {
+pub struct LeaderEpoch {
     /// The leader's term.
     pub term: u64,
-    /// Which set of peers.
+    /// The generation of the peer set within the term.
     pub peers: u32,
 }
 
 /// `UpdateConsensus`
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Update<C> {
-    /// Who asks.
-    pub reign: Reign,
-    /// The operation before the first of these.
+    /// The sender's epoch.
+    pub reign: LeaderEpoch,
+    /// The entry that precedes `entries`.
     pub before: OpId,
-    /// What follows it.
     pub entries: Vec<Entry<C>>,
-    /// What is safe.
+    /// The leader's commit index.
     pub committed: u64,
 }
 
-/// How an update went.
+/// The result of an `UpdateConsensus` request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum Verdict {
-    /// All of it is in the log.
+pub enum UpdateStatus {
+    /// All entries are in the log.
     Accepted,
     /// `PRECEDING_ENTRY_DIDNT_MATCH`
     DoesNotFit,
-    /// `INVALID_TERM`: somebody else leads, or wants to.
+    /// `INVALID_TERM`: the receiver has a higher term.
     OldTerm,
 }
 
-/// The answer to an update.
+/// The response to `UpdateConsensus`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub struct Updated {
-    /// Whose it was.
-    pub reign: Reign,
-    /// How it went.
-    pub verdict: Verdict,
-    /// The term of who answers.
+pub struct UpdateResponse {
+    /// The epoch of the request.
+    pub reign: LeaderEpoch,
+    /// Whether the update was accepted.
+    pub verdict: UpdateStatus,
+    /// The responder's term.
     pub term: u64,
-    /// The end of its log.
+    /// The responder's last log entry.
     pub last: OpId,
-    /// The last operation that it has from this leader.
+    /// The last entry received from the current leader.
     pub last_from_leader: OpId,
-    /// What it knows to be safe.
+    /// The responder's commit index.
     pub committed: u64,
 }
 
-/// An election, or the question whether there should be one.
+/// Identifies an election or a pre-vote.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Ballot {
-    /// The term that is to be led.
+    /// The term that the candidate would lead.
     pub term: u64,
-    /// Nobody commits himself by an answer to this.
+    /// Whether this is a pre-vote, which changes no voter's term or vote.
     pub is_trial: bool,
-    /// Tells apart what one server asks in one term.
+    /// Distinguishes a candidate's attempts within one term.
     pub round: u32,
 }
 
-/// The answer to a question for a vote.
+/// The response to a vote request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Vote {
-    /// Which question.
     pub ballot: Ballot,
-    /// Yes.
     pub is_granted: bool,
-    /// The voter's term, unless it did not look so far.
+    /// The voter's term, or `None` if it refused before comparing terms.
     pub term: Option<u64>,
 }
 
-/// A question.
+/// A request between replicas.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Request<C> {
-    /// A leader's operations, or its heartbeat.
+    /// Log entries or a heartbeat from the leader.
     Update(Update<C>),
-    /// Whoever wants to lead, and the end of its log.
+    /// A vote request, with the candidate's last log entry.
     Vote(Ballot, OpId),
 }
 
-/// Its answer.
+/// A response between replicas.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum Answer {
-    /// To an update.
-    Updated(Updated),
-    /// To a question for a vote.
+pub enum Response {
+    Updated(UpdateResponse),
     Vote(Vote),
 }
 
-/// Why a question found no answer.
+/// Why a request failed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum Silence {
+pub enum RpcFailure {
     /// `RPC_LAYER_ERROR`
     Unreachable,
     /// `TABLET_NOT_FOUND`: the server has no replica.
     NoReplica,
-    /// `REMOTE_ERROR`: the replica does not run yet.
+    /// `REMOTE_ERROR`: the replica is not running yet.
     NotReady,
 }
 
-/// What the process is asked to do, in this order.
+/// An action for the hosting process. Effects must be performed in order.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Effect<C> {
-    /// To keep this; what follows waits until it is on the disk, if the operator wants that.
-    Save(Standing),
-    /// To write operations behind the log; of two at one place the later one counts.
+    /// Persist this state. Later effects wait for the fsync, if configured.
+    Save(PersistentState),
+    /// Append entries to the log. A later entry replaces an earlier one with the same index.
     Append(Vec<Entry<C>>),
-    /// What follows waits until the log is on the disk, if the operator wants that.
+    /// Hold later effects until the log is synced, if configured.
     Flush,
-    /// To tell by [`super::Replica::logged`] when the log is on the disk up to here.
+    /// Call `Replica::logged` once the log is on disk up to this entry.
     Log(OpId),
-    /// To ask a server.
+    /// Send a request.
     Ask(Server, Request<C>),
-    /// To answer whoever has just asked.
-    Answer(Answer),
-    /// To see to it that a server gets a replica.
+    /// Respond to the request being handled.
+    Answer(Response),
+    /// Start a tablet copy to this server.
     Copy(Server),
-    /// To call [`super::Replica::misses_leader`] after so long, and no longer at another time.
+    /// Reset the election timer, which calls `Replica::on_election_timeout`.
     Watch(Wait),
-    /// Not to call it at all.
+    /// Cancel the election timer.
     Rest,
-    /// To call [`super::Replica::gives_votes_up`] after so long.
+    /// Call `Replica::on_vote_timeout` after this delay.
     Patience(Wait),
-    /// To call [`super::Replica::beats`] after so long, and no longer at another time.
+    /// Reset a peer's heartbeat timer, which calls `Replica::on_heartbeat_timer`.
     Beat(Server, Wait),
-    /// To carry an operation out: it is safe.
+    /// Apply a committed entry.
     Commit(Entry<C>),
-    /// It leads.
+    /// This replica became the leader.
     Leads,
-    /// It does no longer.
+    /// This replica is no longer the leader.
     StepsDown,
-    /// Who leads, who belongs to the group or who is well has changed (`MarkDirty`).
+    /// The leader, the configuration or a peer's health changed (`MarkDirty`).
     Changed,
-    /// To end the process.
+    /// Exit the process.
     Exit(&'static str),
 }

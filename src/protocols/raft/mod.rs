@@ -1,12 +1,10 @@
-//! Raft: one log with a copy on several servers, as Kudu keeps one for each tablet.
+//! Raft as Kudu runs it for each tablet: pre-vote, vote withholding, log replication, single-server
+//! membership changes and tablet copy.
 //!
-//! Here: elections with a trial before them, loyalty to a leader that was just heard, replication,
-//! changes of the group one server at a time, replicas that begin as a copy.
-//! Never here: tablets, connections, disks, dice.
-//! Modelled on: Ongaro, Ousterhout, ATC 2014; Kudu `src/kudu/consensus` (22028a2);
+//! Follows Ongaro and Ousterhout (ATC 2014) and Kudu `src/kudu/consensus` (22028a2). See
 //! docs/systems/kudu.md.
 
-mod changes;
+mod config_change;
 mod election;
 mod follower;
 mod leader;
@@ -18,10 +16,11 @@ mod tests;
 mod types;
 
 pub use messages::{
-    Answer, Ballot, Effect, Reign, Request, Silence, Update, Updated, Verdict, Vote,
+    Ballot, Effect, LeaderEpoch, Request, Response, RpcFailure, Update, UpdateResponse,
+    UpdateStatus, Vote,
 };
 pub use peer::Health;
 pub use replica::{Effects, Replica};
 pub use types::{
-    Change, Config, Content, Entry, Member, OpId, Rules, Server, Settings, Standing, Wait,
+    Change, Config, Content, Entry, Member, OpId, PersistentState, Rules, Server, Settings, Wait,
 };

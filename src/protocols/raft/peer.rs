@@ -1,10 +1,7 @@
-//! Peer: another replica, as its leader sees it.
-//!
-//! Here: how far it has come, whether it is well, questions without an answer.
-//! Never here: what is asked (`leader`).
-//! Modelled on: Kudu `PeerMessageQueue::TrackedPeer`, `PeerHealthStatus`.
+//! The leader's record of each peer's progress and health. Follows Kudu
+//! `PeerMessageQueue::TrackedPeer` and `PeerHealthStatus`.
 
-use super::messages::{Reign, Silence};
+use super::messages::{LeaderEpoch, RpcFailure};
 use super::replica::Replica;
 use super::types::{OpId, Server};
 use crate::engine::time::{Monotonic, SimDuration};
@@ -12,21 +9,21 @@ use crate::engine::time::{Monotonic, SimDuration};
 /// How the last exchange with a peer went.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) enum Exchange {
-    /// There was none.
+    /// No exchange yet.
     New,
-    Fine,
+    Succeeded,
     NoReplica,
-    Bad,
+    Failed,
 }
 
 /// `HealthReportPB`
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Health {
-    /// Nobody can tell yet.
+    /// Neither known to be healthy nor timed out.
     Unknown,
-    /// It answers.
+    /// The last exchange succeeded.
     Healthy,
-    /// It has been silent for so long that somebody should take its place.
+    /// Unresponsive for long enough to be replaced.
     Failed,
 }
 
@@ -37,39 +34,38 @@ pub(super) struct Peer {
     pub(super) exchange: Exchange,
     pub(super) next: u64,
     pub(super) received: OpId,
-    /// What it has been told to be safe, and what it knows to be.
-    pub(super) told: u64,
-    pub(super) knows: u64,
-    /// A question is under way.
-    pub(super) is_asked: bool,
-    /// The last one failed: nothing is sent until the next heartbeat.
+    /// The commit index last sent to the peer.
+    pub(super) sent_commit: u64,
+    pub(super) acked_commit: u64,
+    pub(super) in_flight: bool,
+    /// The last request failed, so nothing is sent until the next heartbeat.
     pub(super) has_failed: bool,
-    pub(super) heard: Monotonic,
+    pub(super) last_contact: Monotonic,
     pub(super) health: Health,
 }
 
 impl Peer {
-    /// Whom a leader has not asked yet. Its log is taken to be as long as the leader's.
+    /// A new peer's log is assumed to be as long as the leader's.
     pub(super) const fn new(server: Server, next: u64, now: Monotonic) -> Peer {
         Peer {
             server,
             exchange: Exchange::New,
             next,
             received: OpId::NONE,
-            told: 0,
-            knows: 0,
-            is_asked: false,
+            sent_commit: 0,
+            acked_commit: 0,
+            in_flight: false,
             has_failed: false,
-            heard: now,
+            last_contact: now,
             health: Health::Unknown,
         }
     }
 
-    /// `UpdatePeerHealth`. True: it is another.
-    pub(super) fn looks(&mut self, now: Monotonic, silence_max: SimDuration) -> bool {
-        let health = if silence_max < now.since(self.heard) {
+    /// `UpdatePeerHealth`. Returns `true` if the health changed.
+    pub(super) fn update_health(&mut self, now: Monotonic, timeout: SimDuration) -> bool {
+        let health = if timeout < now.since(self.last_contact) {
             Health::Failed
-        } else if self.exchange == Exchange::Fine {
+        } else if self.exchange == Exchange::Succeeded {
             Health::Healthy
         } else {
             Health::Unknown
@@ -79,49 +75,56 @@ impl Peer {
 }
 
 impl<C: Clone> Replica<C> {
-    /// A question to a peer found no answer.
-    pub fn misses_peer(&mut self, (to, reign): (Server, Reign), why: Silence, now: Monotonic) {
-        let Some(at) = self.peer(to) else { return };
-        let Some(leading) = self.leading.as_mut().filter(|it| it.reign == reign) else { return };
-        let peer = &mut leading.peers[at];
-        (peer.is_asked, peer.has_failed) = (false, true);
-        peer.exchange = match why {
-            Silence::NoReplica => Exchange::NoReplica,
-            Silence::Unreachable | Silence::NotReady => Exchange::Bad,
+    /// Handles a failed `UpdateConsensus` request.
+    pub fn on_update_failed(
+        &mut self,
+        (to, epoch): (Server, LeaderEpoch),
+        failure: RpcFailure,
+        now: Monotonic,
+    ) {
+        let Some(position) = self.peer(to) else { return };
+        let Some(state) = self.leader_state.as_mut().filter(|state| state.epoch == epoch) else {
+            return;
         };
-        if why != Silence::Unreachable {
-            peer.heard = now;
+        let peer = &mut state.peers[position];
+        (peer.in_flight, peer.has_failed) = (false, true);
+        peer.exchange = match failure {
+            RpcFailure::NoReplica => Exchange::NoReplica,
+            RpcFailure::Unreachable | RpcFailure::NotReady => Exchange::Failed,
+        };
+        if failure != RpcFailure::Unreachable {
+            peer.last_contact = now;
         }
     }
 
-    /// Whether a heartbeat would tell a peer something new.
+    /// Whether a heartbeat would carry new information to the peer.
     #[cfg(test)]
-    pub(super) fn lacks_something(&self, server: Server) -> bool {
-        let peer = self.peer(server).zip(self.leading.as_ref());
-        peer.is_some_and(|(at, leading)| {
-            let peer = &leading.peers[at];
-            let has_all = peer.knows == self.committed && self.last().index < peer.next;
-            !peer.is_asked && (peer.exchange != Exchange::Fine || !has_all)
+    pub(super) fn needs_update(&self, server: Server) -> bool {
+        let peer = self.peer(server).zip(self.leader_state.as_ref());
+        peer.is_some_and(|(position, state)| {
+            let peer = &state.peers[position];
+            let has_all = peer.acked_commit == self.committed && self.last().index < peer.next;
+            !peer.in_flight && (peer.exchange != Exchange::Succeeded || !has_all)
         })
     }
 
-    /// Whether it still listens to an answer.
+    /// Whether the response belongs to the current election or leader epoch.
     #[cfg(test)]
-    pub(super) fn awaits(&self, answer: super::Answer) -> bool {
-        match answer {
-            super::Answer::Updated(updated) => {
-                self.leading.as_ref().is_some_and(|leading| leading.reign == updated.reign)
+    pub(super) fn awaits(&self, response: super::Response) -> bool {
+        match response {
+            super::Response::Updated(updated) => {
+                self.leader_state.as_ref().is_some_and(|state| state.epoch == updated.reign)
             }
-            super::Answer::Vote(vote) => self.is_in(vote.ballot),
+            super::Response::Vote(vote) => self.is_election_pending(vote.ballot),
         }
     }
 
-    /// `ReportHealthOfPeers`: how everybody in the group is, as far as their leader knows.
+    /// `ReportHealthOfPeers`: a member's health as the leader sees it.
     pub fn health(&self, server: Server) -> Health {
         if server == self.me {
             return Health::Healthy;
         }
-        let peer = self.peer(server).zip(self.leading.as_ref());
-        peer.map_or(Health::Unknown, |(at, leading)| leading.peers[at].health)
+        let peer = self.peer(server).zip(self.leader_state.as_ref());
+        peer.map_or(Health::Unknown, |(position, state)| state.peers[position].health)
     }
 }

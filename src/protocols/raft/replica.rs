@@ -1,78 +1,75 @@
-//! Replica: one copy of a log, and what every one of them does whoever leads.
+//! State common to all Raft roles: the log, the term, the commit index and the failure detector.
 //!
-//! Here: the log, terms, what becomes safe, the watch over the leader.
-//! Never here: what a leader does (`leader`), a follower (`follower`), a candidate (`election`).
-//! Modelled on: Kudu `consensus/raft_consensus.cc`, `pending_rounds.cc`.
+//! Follows Kudu `consensus/raft_consensus.cc` and `pending_rounds.cc`.
 
 use super::election::Election;
-use super::leader::Leading;
+use super::leader::LeaderState;
 use super::messages::Effect;
-use super::types::{Config, Content, Entry, OpId, Server, Settings, Standing, Wait};
+use super::types::{Config, Content, Entry, OpId, PersistentState, Server, Settings, Wait};
 use crate::engine::time::{Monotonic, SimDuration};
 
-/// What a replica asks for.
+/// A replica's effects, in emission order.
 pub type Effects<C> = Vec<Effect<C>>;
 
-/// A copy of the log.
+/// One member of a Raft group that replicates commands of type `C`.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Replica<C> {
     pub(super) me: Server,
     pub(super) settings: Settings,
-    pub(super) standing: Standing,
-    /// The n-th has index n + 1.
+    pub(super) persistent: PersistentState,
+    /// `log[n]` has index n + 1.
     pub(super) log: Vec<Entry<C>>,
     pub(super) committed: u64,
     pub(super) leader: Option<Server>,
     /// `last_received_cur_leader`
     pub(super) last_from_leader: OpId,
-    /// Until then it votes for nobody: it has heard its leader.
-    pub(super) loyal_until: Monotonic,
-    /// Elections that it has lost since it last had a leader.
-    pub(super) failures: u32,
-    /// Whether its watch over the leader runs.
-    pub(super) watches: bool,
+    /// Votes are refused until then, because the leader was recently alive.
+    pub(super) withhold_votes_until: Monotonic,
+    /// Elections lost since there was last a leader.
+    pub(super) failed_elections: u32,
+    pub(super) detector_enabled: bool,
     pub(super) election: Option<Election>,
     pub(super) rounds: u32,
-    pub(super) leading: Option<Leading>,
+    pub(super) leader_state: Option<LeaderState>,
 }
 
 impl<C: Clone> Replica<C> {
-    /// What was on the disk: its standing, its log, and how much of that it knew to be safe.
+    /// Restores a replica from its persisted state, log and commit index.
     pub fn new(
         (me, settings): (Server, Settings),
-        standing: Standing,
+        persistent: PersistentState,
         log: Vec<Entry<C>>,
         committed: u64,
     ) -> Replica<C> {
         Replica {
             me,
             settings,
-            standing,
+            persistent,
             log,
             committed,
             leader: None,
             last_from_leader: OpId::NONE,
-            loyal_until: Monotonic::default(),
-            failures: 0,
-            watches: false,
+            withhold_votes_until: Monotonic::default(),
+            failed_elections: 0,
+            detector_enabled: false,
             election: None,
             rounds: 0,
-            leading: None,
+            leader_state: None,
         }
     }
 
-    /// Takes part from now on. Whoever has never heard of a leader does not wait long for one.
+    /// Starts the replica. In term 0, the first election timeout is shortened.
     pub fn start(&mut self, now: Monotonic, out: &mut Effects<C>) {
-        let is_new = self.standing.term == 0;
+        let is_new = self.persistent.term == 0;
         let soon = Wait { least: SimDuration::ZERO, most: self.settings.heartbeat };
-        self.watch_if_voter(if is_new { soon } else { self.about_silence() }, out);
-        if self.watches && self.config().voters().count() == 1 {
-            self.misses_leader(now, out);
+        self.update_failure_detector(if is_new { soon } else { self.election_timeout() }, out);
+        if self.detector_enabled && self.config().voters().count() == 1 {
+            self.on_election_timeout(now, out);
         }
         out.push(Effect::Changed);
     }
 
-    /// The operation at a place.
+    /// The ID of the entry at `index`.
     pub(super) fn id_at(&self, index: u64) -> Option<OpId> {
         match index.checked_sub(1) {
             None => Some(OpId::NONE),
@@ -82,56 +79,54 @@ impl<C: Clone> Replica<C> {
         }
     }
 
-    /// The end of the log.
+    /// The ID of the last log entry.
     pub fn last(&self) -> OpId {
         self.log.last().map_or(OpId::NONE, |entry| entry.id)
     }
 
-    /// All operations.
+    /// All log entries, including uncommitted ones.
     pub fn log(&self) -> &[Entry<C>] {
         &self.log
     }
 
-    /// What is safe, as far as it knows.
+    /// The commit index.
     pub const fn committed(&self) -> u64 {
         self.committed
     }
 
-    /// The newest term it has heard of.
+    /// The current term.
     pub const fn term(&self) -> u64 {
-        self.standing.term
+        self.persistent.term
     }
 
-    /// Whom it takes for the leader; itself, if it leads.
+    /// The known leader, which may be this replica.
     pub const fn leader(&self) -> Option<Server> {
         self.leader
     }
 
-    /// Whether it leads.
-    pub const fn is_leading(&self) -> bool {
-        self.leading.is_some()
+    pub const fn is_leader(&self) -> bool {
+        self.leader_state.is_some()
     }
 
-    /// Who belonged to the group as of the last change that is safe.
+    /// The last committed configuration.
     pub const fn committed_config(&self) -> &Config {
-        &self.standing.config
+        &self.persistent.config
     }
 
-    /// What a server without a replica is given: all of this one but its vote.
-    pub fn copy(&self) -> (Standing, Vec<Entry<C>>, u64) {
-        let standing = Standing { vote: None, ..self.standing.clone() };
-        (standing, self.log.clone(), self.committed)
+    /// The state for a tablet copy: everything except the vote.
+    pub fn copy(&self) -> (PersistentState, Vec<Entry<C>>, u64) {
+        let persistent = PersistentState { vote: None, ..self.persistent.clone() };
+        (persistent, self.log.clone(), self.committed)
     }
 
-    /// Operations from a place on.
-    pub(super) fn from(&self, index: u64) -> &[Entry<C>] {
+    pub(super) fn entries_from(&self, index: u64) -> &[Entry<C>] {
         let at = usize::try_from(index.saturating_sub(1)).expect("a log fits");
         self.log.get(at..).unwrap_or_default()
     }
 
-    /// A change of the group that is not safe yet.
+    /// The latest uncommitted configuration, if any.
     pub fn pending_config(&self) -> Option<&Config> {
-        let pending = self.from(self.committed + 1).iter().rev();
+        let pending = self.entries_from(self.committed + 1).iter().rev();
         pending
             .filter_map(|entry| match &entry.content {
                 Content::Config(config) => Some(config),
@@ -140,21 +135,21 @@ impl<C: Clone> Replica<C> {
             .next()
     }
 
-    /// Who belongs to the group: a change counts from the moment at which it is in the log.
+    /// The active configuration. A change takes effect when it is appended, before it commits.
     pub fn config(&self) -> &Config {
-        self.pending_config().unwrap_or(&self.standing.config)
+        self.pending_config().unwrap_or(&self.persistent.config)
     }
 
-    /// `MinimumElectionTimeout`, as a timer that nobody gave another span.
-    pub(super) fn about_silence(&self) -> Wait {
+    /// `MinimumElectionTimeout` with the default jitter.
+    pub(super) fn election_timeout(&self) -> Wait {
         Wait::about(self.settings.silence_max)
     }
 
-    /// `LeaderElectionExpBackoffDelta`: half as much again after each election that was lost.
+    /// `LeaderElectionExpBackoffDelta`: the upper bound grows by 50% with each lost election.
     pub(super) fn backoff(&self) -> Wait {
         let least = self.settings.silence_max;
         let mut most = least;
-        for _ in 0..=self.failures.min(16) {
+        for _ in 0..=self.failed_elections.min(16) {
             most = most.scaled(3, 2).min(self.settings.backoff_max);
         }
         Wait { least, most: most.max(least) }
@@ -162,55 +157,55 @@ impl<C: Clone> Replica<C> {
 
     /// `SnoozeFailureDetector`
     pub(super) fn snooze(&self, wait: Wait, out: &mut Effects<C>) {
-        if self.watches {
+        if self.detector_enabled {
             out.push(Effect::Watch(wait));
         }
     }
 
     /// `EnableFailureDetector`
-    pub(super) fn watch(&mut self, wait: Wait, out: &mut Effects<C>) {
-        if !std::mem::replace(&mut self.watches, true) {
+    pub(super) fn enable_failure_detector(&mut self, wait: Wait, out: &mut Effects<C>) {
+        if !std::mem::replace(&mut self.detector_enabled, true) {
             out.push(Effect::Watch(wait));
         }
     }
 
-    /// `UpdateFailureDetectorState`: a voter that does not lead watches over who does.
-    pub(super) fn watch_if_voter(&mut self, wait: Wait, out: &mut Effects<C>) {
+    /// `UpdateFailureDetectorState`: the detector runs only on voters other than the leader.
+    pub(super) fn update_failure_detector(&mut self, wait: Wait, out: &mut Effects<C>) {
         if self.leader != Some(self.me) && self.config().is_voter(self.me) {
-            self.watch(wait, out);
-        } else if std::mem::take(&mut self.watches) {
+            self.enable_failure_detector(wait, out);
+        } else if std::mem::take(&mut self.detector_enabled) {
             out.push(Effect::Rest);
         }
     }
 
-    /// `HandleTermAdvance`. Who saves its standing right afterwards need not do it here.
-    pub(super) fn advance(&mut self, term: u64, saves: bool, out: &mut Effects<C>) {
-        if self.leading.take().is_some() {
+    /// `HandleTermAdvance`. Pass `persist = false` if the caller saves the state next.
+    pub(super) fn advance_term(&mut self, term: u64, persist: bool, out: &mut Effects<C>) {
+        if self.leader_state.take().is_some() {
             out.push(Effect::StepsDown);
             self.leader = None;
-            self.watch_if_voter(self.about_silence(), out);
+            self.update_failure_detector(self.election_timeout(), out);
         }
-        (self.standing.term, self.standing.vote) = (term, None);
-        if saves {
-            out.push(Effect::Save(self.standing.clone()));
+        (self.persistent.term, self.persistent.vote) = (term, None);
+        if persist {
+            out.push(Effect::Save(self.persistent.clone()));
         }
         (self.leader, self.last_from_leader) = (None, OpId::NONE);
     }
 
-    /// Writes operations behind the log.
     pub(super) fn append(&mut self, entries: Vec<Entry<C>>, out: &mut Effects<C>) {
-        let changes = entries.iter().any(|entry| matches!(entry.content, Content::Config(_)));
+        let changes_config =
+            entries.iter().any(|entry| matches!(entry.content, Content::Config(_)));
         self.log.extend(entries.iter().cloned());
         out.push(Effect::Append(entries));
-        if changes {
-            self.watch_if_voter(self.about_silence(), out);
+        if changes_config {
+            self.update_failure_detector(self.election_timeout(), out);
         }
     }
 
-    /// Drops what comes after a place; nobody had been told that it was safe.
+    /// Drops the entries after index `keep`, which must be uncommitted.
     pub(super) fn truncate(&mut self, keep: u64, out: &mut Effects<C>) {
         self.log.truncate(usize::try_from(keep).expect("a log fits"));
-        self.watch_if_voter(self.about_silence(), out);
+        self.update_failure_detector(self.election_timeout(), out);
     }
 
     /// `AdvanceCommittedIndex`
@@ -220,8 +215,8 @@ impl<C: Clone> Replica<C> {
             let Some(entry) = self.log.get(at).cloned() else { return };
             self.committed += 1;
             if let Content::Config(config) = &entry.content {
-                self.standing.config = config.clone();
-                out.push(Effect::Save(self.standing.clone()));
+                self.persistent.config = config.clone();
+                out.push(Effect::Save(self.persistent.clone()));
                 out.push(Effect::Changed);
             }
             out.push(Effect::Commit(entry));

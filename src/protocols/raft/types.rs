@@ -1,9 +1,7 @@
-//! Types: operations and their ids, who belongs to a group, what a replica must not forget.
+//! Raft log entries, configurations, persistent state and settings.
 //!
-//! Here: data, and what can be read off it.
-//! Never here: a decision.
-//! Modelled on: Kudu `consensus/opid.proto`, `metadata.proto`: `RaftConfigPB`,
-//! `ConsensusMetadataPB`.
+//! Follows Kudu `consensus/opid.proto` and `metadata.proto` (`RaftConfigPB`,
+//! `ConsensusMetadataPB`).
 
 use crate::engine::time::SimDuration;
 
@@ -11,157 +9,153 @@ use crate::engine::time::SimDuration;
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Server(pub u32);
 
-/// An operation's place: the later of two logs ends with the greater one.
+/// A log entry's ID. Of two logs, the one that ends with the greater ID is more up to date.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct OpId {
-    /// The term of the leader that made it.
+    /// The term of the leader that created the entry.
     pub term: u64,
-    /// From 1 on, without a hole.
+    /// The log index, contiguous from 1.
     pub index: u64,
 }
 
 impl OpId {
-    /// Before the first one.
+    /// Precedes the first entry.
     pub const NONE: OpId = OpId { term: 0, index: 0 };
 }
 
 /// A server in a group.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Member {
-    /// Which.
     pub server: Server,
-    /// Whether it counts in majorities. Who does not is to, once it has caught up.
+    /// Whether the member counts towards majorities. A non-voter is promoted once it has caught up.
     pub is_voter: bool,
 }
 
-/// Who belongs to a group.
+/// The membership of a group.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Config {
-    /// The operation that made it so; 0: it was set up like this.
+    /// The log index of this configuration, or 0 for the initial one.
     pub index: u64,
-    /// In the order in which they came.
+    /// In join order.
     pub members: Vec<Member>,
 }
 
 impl Config {
-    /// A group as it is set up.
+    /// An initial configuration in which all members vote.
     pub fn of(voters: impl IntoIterator<Item = Server>) -> Config {
         let member = |server| Member { server, is_voter: true };
         Config { index: 0, members: voters.into_iter().map(member).collect() }
     }
 
-    /// Whether a server belongs to it.
+    /// Whether the server is a member, voting or not.
     pub fn has(&self, server: Server) -> bool {
         self.members.iter().any(|member| member.server == server)
     }
 
-    /// Those who count.
     pub fn voters(&self) -> impl Iterator<Item = Server> {
         let voters = self.members.iter().filter(|member| member.is_voter);
         voters.map(|member| member.server)
     }
 
-    /// Whether a server counts.
     pub fn is_voter(&self, server: Server) -> bool {
         self.voters().any(|voter| voter == server)
     }
 
-    /// How many voters are more than half.
+    /// The number of voters in a quorum.
     pub fn majority(&self) -> usize {
         self.voters().count() / 2 + 1
     }
 }
 
-/// A change of one server's standing in a group; several at once are not safe.
+/// A change to one server's membership. Changing several at once is unsafe.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Change {
-    /// `ADD_PEER`, as one that does not count yet.
+    /// `ADD_PEER`, as a non-voter.
     Add(Server),
-    /// `MODIFY_PEER`: it has caught up, and counts.
+    /// `MODIFY_PEER`: makes a caught-up non-voter a voter.
     Promote(Server),
     /// `REMOVE_PEER`
     Remove(Server),
 }
 
-/// What an operation does.
+/// The payload of a log entry.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Content<C> {
-    /// The first of each leader.
+    /// A leader's first entry, which lets it commit entries of earlier terms.
     NoOp,
-    /// From here on these belong to the group.
+    /// A new configuration, effective from this entry.
     Config(Config),
-    /// Whatever the log is kept for.
+    /// An application command.
     Write(C),
 }
 
-/// An operation.
+/// A log entry.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Entry<C> {
-    /// Its place.
     pub id: OpId,
-    /// What it does.
     pub content: Content<C>,
 }
 
-/// What a replica knows beside its log (`ConsensusMetadata`).
+/// The state that a replica persists beside its log (`ConsensusMetadata`).
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
-pub struct Standing {
-    /// The newest term it has heard of.
+pub struct PersistentState {
+    /// The current term.
     pub term: u64,
-    /// For whom it has voted there.
+    /// The candidate voted for in the current term.
     pub vote: Option<Server>,
-    /// Who belonged to the group as of the last change that was committed.
+    /// The last committed configuration.
     pub config: Config,
 }
 
-impl Standing {
-    /// What a server that gets a copy goes by: it forgets no vote that it gave before.
+impl PersistentState {
+    /// Merges the state from a tablet copy. The local vote is kept unless the copy has a newer
+    /// term, so that the server cannot vote twice.
     #[must_use]
-    pub fn with_copied(&self, copied: Standing) -> Standing {
+    pub fn with_copied(&self, copied: PersistentState) -> PersistentState {
         match copied.term <= self.term {
-            true => Standing { config: copied.config, ..*self },
+            true => PersistentState { config: copied.config, ..*self },
             false => copied,
         }
     }
 }
 
-/// A span that the process draws, uniformly.
+/// A delay that the hosting process samples uniformly.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Wait {
-    /// At least so long.
+    /// The minimum.
     pub least: SimDuration,
-    /// And no longer than this.
+    /// The maximum.
     pub most: SimDuration,
 }
 
 impl Wait {
-    /// Always the same.
-    pub const fn exactly(span: SimDuration) -> Wait {
-        Wait { least: span, most: span }
+    /// A fixed delay.
+    pub const fn exactly(duration: SimDuration) -> Wait {
+        Wait { least: duration, most: duration }
     }
 
-    /// `PeriodicTimer`: a quarter more or less.
-    pub fn about(span: SimDuration) -> Wait {
-        Wait { least: span.scaled(3, 4), most: span.scaled(5, 4) }
+    /// `PeriodicTimer`: ±25% jitter.
+    pub fn about(duration: SimDuration) -> Wait {
+        Wait { least: duration.scaled(3, 4), most: duration.scaled(5, 4) }
     }
 }
 
-/// Decisions that a test may break, to see that somebody notices.
+/// Safety rules that tests disable to verify that violations are detected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Rules {
-    /// A majority that has an operation of an older term does not make it safe.
+    /// An entry of an older term is not committed merely because a majority holds it.
     pub commits_own_term_alone: bool,
-    /// A vote is on the disk before it is told.
+    /// A vote is persisted before it is sent.
     pub remembers_votes: bool,
-    /// Nobody votes for a shorter log than its own.
+    /// A voter rejects candidates whose logs are less up to date than its own.
     pub compares_logs: bool,
-    /// One change of a group is committed before the next begins.
+    /// A membership change commits before the next begins.
     pub changes_one_by_one: bool,
 }
 
 impl Rules {
-    /// As they should be.
-    pub const HONEST: Rules = Rules {
+    /// The rules without injected bugs.
+    pub const CORRECT: Rules = Rules {
         commits_own_term_alone: true,
         remembers_votes: true,
         compares_logs: true,
@@ -169,12 +163,12 @@ impl Rules {
     };
 }
 
-/// What a replica is made with.
+/// A replica's configuration.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Settings {
     /// `raft_heartbeat_interval_ms`
     pub heartbeat: SimDuration,
-    /// So long is a leader missed before somebody else asks for votes.
+    /// The minimum election timeout.
     pub silence_max: SimDuration,
     /// `leader_failure_exp_backoff_max_delta_ms`
     pub backoff_max: SimDuration,
@@ -182,8 +176,7 @@ pub struct Settings {
     pub asks_before: bool,
     /// `follower_unavailable_considered_failed_sec`
     pub unavailable_max: SimDuration,
-    /// Operations in one message.
+    /// Maximum entries per request.
     pub batch_max: usize,
-    /// How it decides.
     pub rules: Rules,
 }

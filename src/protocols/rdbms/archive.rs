@@ -1,20 +1,17 @@
-//! Archive: how far base backups and an archived log lead back.
+//! Chooses the base backup and log range for point-in-time recovery.
 //!
-//! Here: which backup a restore begins with, and where the log that follows it ends.
-//! Never here: files, rows, who copies what.
-//! Modelled on: point-in-time recovery of MariaDB (`mariabackup --copy-back`, `mariadb-binlog
-//! --stop-position`).
+//! Follows MariaDB (`mariabackup --copy-back`, `mariadb-binlog --stop-position`).
 
 use crate::mutation;
-/// Positions in the log: of the newest base backup without the mistake, and of the last transaction
-/// that can be replayed behind it, in front of the mistake and of the first gap. None: no backup is
-/// old enough.
-pub fn way_back(
+/// Returns the log positions of the newest usable base backup and of the last transaction to replay
+/// on it. Recovery ends before `stop_before` and before the first gap in the log. Returns `None` if
+/// no backup is old enough.
+pub fn recovery_range(
     bases: impl Iterator<Item = u64>,
     log: impl Iterator<Item = u64>,
-    mistake: Option<u64>,
+    stop_before: Option<u64>,
 ) -> Option<(u64, u64)> {
-    let is_before = |position: u64| mistake.is_none_or(|mistake| position < mistake);
+    let is_before = |position: u64| stop_before.is_none_or(|stop_before| position < stop_before);
     let base = bases.filter(|base| is_before(*base)).max()?;
     let follow = |reached, position| {
         let is_next =
@@ -27,18 +24,18 @@ pub fn way_back(
 
 #[cfg(test)]
 mod tests {
-    use super::way_back;
+    use super::recovery_range;
 
     #[test]
-    fn a_restore_ends_before_the_mistake_and_at_the_first_gap() {
+    fn recovery_ends_before_stop_position_or_first_gap() {
         let whole = || 1..=100;
-        assert_eq!(way_back([0, 40, 80].into_iter(), whole(), None), Some((80, 100)));
-        assert_eq!(way_back([0, 40, 80].into_iter(), whole(), Some(81)), Some((80, 80)));
-        assert_eq!(way_back([0, 40, 80].into_iter(), whole(), Some(80)), Some((40, 79)));
-        assert_eq!(way_back([40, 80].into_iter(), whole(), Some(40)), None);
+        assert_eq!(recovery_range([0, 40, 80].into_iter(), whole(), None), Some((80, 100)));
+        assert_eq!(recovery_range([0, 40, 80].into_iter(), whole(), Some(81)), Some((80, 80)));
+        assert_eq!(recovery_range([0, 40, 80].into_iter(), whole(), Some(80)), Some((40, 79)));
+        assert_eq!(recovery_range([40, 80].into_iter(), whole(), Some(40)), None);
         let with_gap = || (1..=50).chain(61..=100);
-        assert_eq!(way_back([0, 40].into_iter(), with_gap(), None), Some((40, 50)));
-        assert_eq!(way_back([0, 40, 60].into_iter(), with_gap(), None), Some((60, 100)));
-        assert_eq!(way_back([0, 40, 60].into_iter(), with_gap(), Some(58)), Some((40, 50)));
+        assert_eq!(recovery_range([0, 40].into_iter(), with_gap(), None), Some((40, 50)));
+        assert_eq!(recovery_range([0, 40, 60].into_iter(), with_gap(), None), Some((60, 100)));
+        assert_eq!(recovery_range([0, 40, 60].into_iter(), with_gap(), Some(58)), Some((40, 50)));
     }
 }

@@ -1,15 +1,13 @@
-//! Bugs: how databases were lost or torn apart, each as the rules that bring it back.
+//! Known database failover bugs, from GitHub incident reports and MySQL bug reports.
 //!
-//! Here: names and rules.
-//! Never here: who plants one.
-//! Modelled on: reports of GitHub and MySQL; the mistakes are those of primaries and managers as
-//! such, and are planted where the honest rules lose nothing: under Patroni.
+//! They apply to any primary and failover manager. They are injected under Patroni, where the
+//! correct rules lose no data.
 
 use super::rules::Rules;
 use crate::engine::time::SimDuration;
 use crate::protocols::{Bug, Difficulty};
 
-/// Those that are one changed rule, or several that were one decision.
+/// The injectable bugs. Each changes one rule, or several that formed one design decision.
 pub const BUGS: [Bug<Rules>; 4] = [
     Bug {
         name: "GITHUB-2018-10",

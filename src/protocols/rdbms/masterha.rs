@@ -1,39 +1,39 @@
-//! MHA: whether a dead primary is replaced, and by whom.
+//! MHA's decisions: when a primary is dead, whether failover is allowed, and which replica to
+//! promote.
 //!
-//! Here: failures that are counted, what forbids a failover, the choice of the next primary.
-//! Never here: pings, shells, how a server is told.
-//! Modelled on: mha4mysql-manager 0.58 `HealthCheck.pm` (`wait_until_unreachable`),
-//! `MasterFailover.pm` (`check_settings`), `ServerManager.pm` (`select_new_master`).
-//! Left out: versions, filters and delays of replicas, which make some of them bad candidates.
+//! Follows mha4mysql-manager 0.58 `HealthCheck.pm` (`wait_until_unreachable`), `MasterFailover.pm`
+//! (`check_settings`) and `ServerManager.pm` (`select_new_master`). Excluding candidates by
+//! version, replication filter or delay is not modelled.
 
 use crate::engine::time::SimDuration;
 use crate::mutation;
 
-/// Failures in a row after which the other checks count.
+/// Consecutive ping failures after which the secondary checks decide.
 const FAILURES_MAX: u32 = 4;
 
-/// Pings of the primary.
+/// Counts consecutive failed pings of the primary.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Health {
     failures: u32,
 }
 
 impl Health {
-    /// It has answered, or somebody else reaches it.
-    pub const fn is_well(&mut self) {
+    /// Resets the count after the primary answered a ping or a secondary check.
+    pub const fn record_success(&mut self) {
         self.failures = 0;
     }
 
-    /// It has not. Gives whether it is taken for dead if nobody else reaches it.
-    pub const fn fails(&mut self) -> bool {
+    /// Records a failed ping. Returns `true` if the primary counts as dead unless a secondary check
+    /// reaches it.
+    pub const fn record_failure(&mut self) -> bool {
         self.failures += 1;
         FAILURES_MAX <= self.failures
     }
 }
 
-/// A server's block of the configuration.
+/// A server's section of the MHA configuration.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Wishes {
+pub struct ServerOptions {
     /// `candidate_master`
     pub is_candidate: bool,
     /// `no_master`
@@ -45,23 +45,23 @@ pub struct Wishes {
 /// Why a failover does not begin.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Refusal {
-    /// Another server is dead, too, and must not be.
+    /// Another server without `ignore_fail` is also dead.
     AnotherIsDead,
-    /// The last failover was not long ago.
+    /// The previous failover was within `last_failover_minute`.
     TooEarly,
 }
 
-/// `check_settings`: what the other servers have received (none: they are dead), and how long ago
-/// the last failover was.
+/// `check_settings`. `others` holds each other server's received position (`None` if dead), and
+/// `last` is the time since the previous failover.
 ///
 /// # Errors
-/// What forbids it.
+/// Returns the reason if failover is not allowed.
 pub fn may_fail_over(
-    others: &[(Wishes, Option<u64>)],
+    others: &[(ServerOptions, Option<u64>)],
     last: Option<SimDuration>,
     last_failover_minute: SimDuration,
 ) -> Result<(), Refusal> {
-    if others.iter().any(|(wishes, received)| received.is_none() && !wishes.may_fail) {
+    if others.iter().any(|(options, received)| received.is_none() && !options.may_fail) {
         return Err(Refusal::AnotherIsDead);
     }
     if mutation!(
@@ -74,14 +74,14 @@ pub fn may_fail_over(
     Ok(())
 }
 
-/// `select_new_master`: candidates before others, and among equals whoever has received most.
-pub fn select_new_master(others: &[(Wishes, Option<u64>)]) -> Option<usize> {
+/// `select_new_master`: prefers `candidate_master` servers, then those with the latest position.
+pub fn select_new_master(others: &[(ServerOptions, Option<u64>)]) -> Option<usize> {
     let latest = others.iter().filter_map(|(_, received)| *received).max()?;
     let find = |is_candidate: bool, is_latest: bool| {
-        others.iter().position(|(wishes, received)| {
+        others.iter().position(|(options, received)| {
             received.is_some_and(|received| !is_latest || received == latest)
-                && (!is_candidate || wishes.is_candidate)
-                && !wishes.is_never
+                && (!is_candidate || options.is_candidate)
+                && !options.is_never
         })
     };
     let order = [(true, true), (true, false), (false, true), (false, false)];
@@ -92,14 +92,16 @@ pub fn select_new_master(others: &[(Wishes, Option<u64>)]) -> Option<usize> {
 mod tests {
     use super::*;
 
-    const PLAIN: Wishes = Wishes { is_candidate: false, is_never: false, may_fail: false };
-    const CANDIDATE: Wishes = Wishes { is_candidate: true, ..PLAIN };
-    const NEVER: Wishes = Wishes { is_never: true, ..PLAIN };
+    const PLAIN: ServerOptions =
+        ServerOptions { is_candidate: false, is_never: false, may_fail: false };
+    const CANDIDATE: ServerOptions = ServerOptions { is_candidate: true, ..PLAIN };
+    const NEVER: ServerOptions = ServerOptions { is_never: true, ..PLAIN };
 
     #[test]
-    fn a_candidate_is_chosen_and_else_whoever_has_received_most() {
-        let choose = |others: &[(Wishes, u64)]| {
-            let others: Vec<_> = others.iter().map(|(one, last)| (*one, Some(*last))).collect();
+    fn prefers_candidate_then_latest_replica() {
+        let choose = |others: &[(ServerOptions, u64)]| {
+            let others: Vec<_> =
+                others.iter().map(|(options, last)| (*options, Some(*last))).collect();
             select_new_master(&others)
         };
         assert_eq!(choose(&[(PLAIN, 5), (PLAIN, 7), (PLAIN, 7)]), Some(1));
@@ -111,7 +113,7 @@ mod tests {
     }
 
     #[test]
-    fn one_failover_in_eight_hours_and_only_of_one_dead_server() {
+    fn refuses_failover_within_8h_or_with_dead_replica() {
         let hours = |hours: u64| SimDuration::from_secs(hours * 3_600);
         let may = |others: &[_], last| may_fail_over(others, last, hours(8));
         let both = [(PLAIN, Some(5)), (PLAIN, Some(7))];
@@ -119,15 +121,15 @@ mod tests {
         assert_eq!(may(&both, Some(hours(7))), Err(Refusal::TooEarly));
         assert_eq!(may(&both, Some(hours(8))), Ok(()));
         assert_eq!(may(&[both[0], (PLAIN, None)], None), Err(Refusal::AnotherIsDead));
-        let ignored = Wishes { may_fail: true, ..PLAIN };
+        let ignored = ServerOptions { may_fail: true, ..PLAIN };
         assert_eq!(may(&[both[0], (ignored, None)], None), Ok(()));
     }
 
     #[test]
-    fn the_fourth_failure_in_a_row_counts() {
+    fn declares_dead_after_four_failed_pings() {
         let mut health = Health::default();
-        assert_eq!([(); 3].map(|()| health.fails()), [false; 3]);
-        health.is_well();
-        assert_eq!([(); 4].map(|()| health.fails()), [false, false, false, true]);
+        assert_eq!([(); 3].map(|()| health.record_failure()), [false; 3]);
+        health.record_success();
+        assert_eq!([(); 4].map(|()| health.record_failure()), [false, false, false, true]);
     }
 }

@@ -1,8 +1,6 @@
-//! Relational database: rows under locks, and a commit that waits for a replica.
+//! State machines of relational databases: row locking, replication and failover.
 //!
-//! Here: what a server decides about transactions and their acknowledgement.
-//! Never here: sessions, files, connections, statements of any application.
-//! Modelled on: InnoDB; MariaDB and MySQL semi-synchronous replication.
+//! Based on InnoDB and on MariaDB and MySQL semi-synchronous replication.
 
 pub mod archive;
 pub mod bugs;

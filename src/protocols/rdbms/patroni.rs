@@ -1,139 +1,143 @@
-//! Patroni: what a controller does with its PostgreSQL server when it has looked around.
+//! The decisions of Patroni's HA loop and its choice of synchronous standby.
 //!
-//! One lock says who leads. Who holds it runs the primary, whoever does not runs a copy; without a
-//! lock the best copy asks for it.
+//! The holder of the leader lock runs the primary, and other members run replicas. When the lock is
+//! free, the healthiest replica tries to acquire it.
 //!
-//! Here: the decision of one round, the choice of the synchronous standby.
-//! Never here: the lock itself, time-outs, how a server is told.
-//! Modelled on: Patroni 4 `ha.py`: `process_healthy_cluster`, `process_unhealthy_cluster`,
-//! `_is_healthiest_node`; `postgresql/sync.py`: `current_state`.
-//! Left out: pause, quorum commit, fail-safe mode, the watchdog.
+//! Follows Patroni 4 `ha.py` (`process_healthy_cluster`, `process_unhealthy_cluster`,
+//! `_is_healthiest_node`) and `postgresql/sync.py` (`current_state`). Pause, quorum commit,
+//! fail-safe mode and the watchdog are not modelled.
 
 use super::standbys::Standby;
 use crate::mutation;
 
-/// What a member's own file says of it.
+/// The `tags` section of a member's configuration.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Tags {
-    /// It is never promoted, and nobody gives way to it.
+    /// The member is never promoted, and other members do not defer to it.
     pub nofailover: bool,
-    /// Among copies with the same log the highest leads.
+    /// Among replicas at the same log position, the highest priority wins.
     pub failover_priority: u64,
-    /// It is never named the synchronous standby.
+    /// The member is never chosen as the synchronous standby.
     pub nosync: bool,
 }
 
 impl Tags {
-    /// Of a member whose file has none.
+    /// The defaults for a member without tags.
     pub const NONE: Tags = Tags { nofailover: false, failover_priority: 1, nosync: false };
 }
 
-/// A server as it answers.
+/// The status that a server reports.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Server {
-    /// It accepts writes.
     pub writable: bool,
-    /// Up to where it has the log.
+    /// The last log position received.
     pub received: u64,
-    /// It has something that its source has not, or has dropped it and must start anew.
+    /// The server has transactions that its source lacks, or has discarded them and must restart.
     pub diverged: bool,
-    /// Its controller's.
     pub tags: Tags,
 }
 
-/// The key that says whom a failover may choose.
+/// The sync key, which restricts the failover candidates.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct SyncState {
-    /// Who wrote it.
+    /// The leader that wrote the key.
     pub leader: Option<Standby>,
-    /// Who has everything that was acknowledged since.
+    /// The standby that holds every commit acknowledged since the key was written.
     pub standby: Option<Standby>,
 }
 
-/// What a round has found out.
+/// The cluster state observed in one cycle of the HA loop.
 #[derive(Clone, Debug)]
-pub struct Seen {
-    /// Which server is this controller's.
+pub struct ClusterState {
+    /// The local server's ID.
     pub me: Standby,
-    /// Who holds the lock.
+    /// The holder of the leader lock.
     pub leader: Option<Standby>,
-    /// Its own server; none: it does not run.
+    /// The local server's status, or `None` if it is not running.
     pub own: Option<Server>,
-    /// Those of others that have answered.
+    /// The other members that responded.
     pub others: Vec<(Standby, Server)>,
-    /// Who was last seen with the lock.
+    /// The last known holder of the lock.
     pub former: Option<Standby>,
-    /// Where the last leader said that it was.
+    /// The log position last published by the leader.
     pub last: u64,
-    /// `synchronous_mode`: the key; none: it is off.
+    /// The sync key, or `None` if `synchronous_mode` is off.
     pub sync: Option<SyncState>,
 }
 
-/// What follows.
+/// The action that a cycle takes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Act {
-    /// Its server is started, as a copy.
+pub enum Action {
+    /// Start the server as a replica.
     Start,
-    /// It is stopped at once and started as a copy.
+    /// Stop the server immediately and restart it as a replica.
     Demote,
-    /// It copies another one.
+    /// Replicate from this server.
     Follow(Standby),
-    /// It accepts writes from now on.
+    /// Make the server writable.
     Promote,
-    /// The controller asks for the lock.
+    /// Try to acquire the leader lock.
     Race,
-    /// It gives the lock up: its server has lost its data.
+    /// Release the lock, because the server has lost its data.
     Release,
-    /// Nothing.
+    /// Do nothing.
     Rest,
 }
 
-/// The decision. `lag_max`: `maximum_lag_on_failover`, in transactions.
-pub fn decide(seen: &Seen, lag_max: u64) -> Act {
-    let Some(own) = seen.own else { return Act::Start };
+/// Chooses the action of one cycle. `lag_max` is `maximum_lag_on_failover` in transactions.
+pub fn decide(cluster: &ClusterState, lag_max: u64) -> Action {
+    let Some(own) = cluster.own else { return Action::Start };
     if own.diverged {
-        return Act::Demote;
+        return Action::Demote;
     }
-    match seen.leader {
-        Some(leader) if leader == seen.me && own.writable => Act::Rest,
-        Some(leader) if leader == seen.me && own.received == 0 => Act::Release,
-        Some(leader) if leader == seen.me => Act::Promote,
-        Some(_) if own.writable => Act::Demote,
-        Some(leader) => Act::Follow(leader),
+    match cluster.leader {
+        Some(leader) if leader == cluster.me && own.writable => Action::Rest,
+        Some(leader) if leader == cluster.me && own.received == 0 => Action::Release,
+        Some(leader) if leader == cluster.me => Action::Promote,
+        Some(_) if own.writable => Action::Demote,
+        Some(leader) => Action::Follow(leader),
         None if own.writable
-            || mutation!("rdbms/promote-any-replica", is_healthiest(seen, own, lag_max), true) =>
+            || mutation!(
+                "rdbms/promote-any-replica",
+                is_healthiest(cluster, own, lag_max),
+                true
+            ) =>
         {
-            Act::Race
+            Action::Race
         }
-        None => Act::Rest,
+        None => Action::Rest,
     }
 }
 
-fn is_healthiest(seen: &Seen, own: Server, lag_max: u64) -> bool {
-    let sync = seen.sync.filter(|sync| sync.leader.is_some());
-    let is_named = |one| sync.is_none_or(|sync| [sync.leader, sync.standby].contains(&Some(one)));
-    let former = sync.map_or(seen.former, |sync| sync.leader);
-    let gives_way_to = |&(name, other): &(Standby, Server)| {
+fn is_healthiest(cluster: &ClusterState, own: Server, lag_max: u64) -> bool {
+    let sync = cluster.sync.filter(|sync| sync.leader.is_some());
+    let is_sync_member =
+        |member| sync.is_none_or(|sync| [sync.leader, sync.standby].contains(&Some(member)));
+    let former = sync.map_or(cluster.former, |sync| sync.leader);
+    let defers_to = |&(name, other): &(Standby, Server)| {
         let is_preferred = own.tags.failover_priority < other.tags.failover_priority
             && Some(name) != former
             && 0 < other.received;
         let is_better = (own.received, false) < (other.received, is_preferred);
-        !other.tags.nofailover && (other.writable || is_named(name) && is_better)
+        !other.tags.nofailover && (other.writable || is_sync_member(name) && is_better)
     };
-    // Who has no data does not take over: it makes the cluster.
-    let may = is_named(seen.me) && (!own.tags.nofailover || own.received == 0);
-    let lags = lag_max < seen.last.saturating_sub(own.received);
-    may && !lags && !seen.others.iter().any(gives_way_to)
+    // A member without data is bootstrapping the cluster, so `nofailover` does not apply.
+    let is_eligible = is_sync_member(cluster.me) && (!own.tags.nofailover || own.received == 0);
+    let lags = lag_max < cluster.last.saturating_sub(own.received);
+    is_eligible && !lags && !cluster.others.iter().any(defers_to)
 }
 
-/// Whom commits are to wait for, of the copies that stream: one who could take over, and rather the
-/// `present` one than another.
+/// Picks the synchronous standby among streaming replicas. Prefers promotable replicas, then the
+/// `current` standby.
 pub fn pick_standby(
     streaming: impl Iterator<Item = (Standby, Tags)>,
-    present: Option<Standby>,
+    current: Option<Standby>,
 ) -> Option<Standby> {
-    let fit = streaming.filter(|(_, tags)| mutation!("rdbms/ignore-nosync", !tags.nosync, true));
-    fit.min_by_key(|(copy, tags)| (tags.nofailover, Some(*copy) != present)).map(|(copy, _)| copy)
+    let eligible =
+        streaming.filter(|(_, tags)| mutation!("rdbms/ignore-nosync", !tags.nosync, true));
+    eligible
+        .min_by_key(|(replica, tags)| (tags.nofailover, Some(*replica) != current))
+        .map(|(replica, _)| replica)
 }
 
 #[cfg(test)]
@@ -144,45 +148,54 @@ mod tests {
         Server { writable, received, diverged: false, tags: Tags::NONE }
     }
 
-    fn seen(leader: Option<Standby>, own: Server) -> Seen {
+    fn cluster(leader: Option<Standby>, own: Server) -> ClusterState {
         let (others, sync) = (vec![(3, server(false, 90))], None);
-        Seen { me: 2, leader, own: Some(own), others, former: Some(1), last: 95, sync }
+        ClusterState { me: 2, leader, own: Some(own), others, former: Some(1), last: 95, sync }
     }
 
     #[test]
-    fn the_lock_says_who_is_the_primary() {
-        assert_eq!(decide(&seen(Some(2), server(false, 90)), 0), Act::Promote);
-        assert_eq!(decide(&seen(Some(2), server(true, 90)), 0), Act::Rest);
-        assert_eq!(decide(&seen(Some(2), server(false, 0)), 0), Act::Release);
-        assert_eq!(decide(&seen(Some(1), server(true, 90)), 0), Act::Demote);
-        assert_eq!(decide(&seen(Some(1), server(false, 90)), 0), Act::Follow(1));
-        assert_eq!(decide(&Seen { own: None, ..seen(None, server(true, 0)) }, 0), Act::Start);
+    fn leader_lock_determines_role() {
+        assert_eq!(decide(&cluster(Some(2), server(false, 90)), 0), Action::Promote);
+        assert_eq!(decide(&cluster(Some(2), server(true, 90)), 0), Action::Rest);
+        assert_eq!(decide(&cluster(Some(2), server(false, 0)), 0), Action::Release);
+        assert_eq!(decide(&cluster(Some(1), server(true, 90)), 0), Action::Demote);
+        assert_eq!(decide(&cluster(Some(1), server(false, 90)), 0), Action::Follow(1));
+        assert_eq!(
+            decide(&ClusterState { own: None, ..cluster(None, server(true, 0)) }, 0),
+            Action::Start
+        );
     }
 
     #[test]
-    fn a_priority_counts_among_equals_and_not_for_the_former_leader() {
+    fn priority_breaks_ties_except_for_former_leader() {
         let first = Tags { failover_priority: 2, ..Tags::NONE };
         let never = Tags { nofailover: true, ..Tags::NONE };
-        for (name, received, tags, act) in [
-            (3, 90, first, Act::Rest),
-            (3, 89, first, Act::Race),
-            (1, 90, first, Act::Race),
-            (3, 91, never, Act::Race),
+        for (name, received, tags, action) in [
+            (3, 90, first, Action::Rest),
+            (3, 89, first, Action::Race),
+            (1, 90, first, Action::Race),
+            (3, 91, never, Action::Race),
         ] {
             let others = vec![(name, Server { tags, ..server(false, received) })];
-            assert_eq!(decide(&Seen { others, ..seen(None, server(false, 90)) }, 9), act);
+            assert_eq!(
+                decide(&ClusterState { others, ..cluster(None, server(false, 90)) }, 9),
+                action
+            );
         }
     }
 
     #[test]
-    fn the_best_copy_asks_for_the_lock_unless_it_lags_or_was_not_synchronous() {
-        assert_eq!(decide(&seen(None, server(false, 90)), 5), Act::Race);
-        assert_eq!(decide(&seen(None, server(false, 90)), 4), Act::Rest);
-        assert_eq!(decide(&seen(None, server(false, 89)), 9), Act::Rest);
+    fn healthiest_replica_races_unless_lagging_or_async() {
+        assert_eq!(decide(&cluster(None, server(false, 90)), 5), Action::Race);
+        assert_eq!(decide(&cluster(None, server(false, 90)), 4), Action::Rest);
+        assert_eq!(decide(&cluster(None, server(false, 89)), 9), Action::Rest);
         let with = |standby| {
             let sync = SyncState { leader: Some(1), standby };
-            decide(&Seen { sync: Some(sync), ..seen(None, server(false, 90)) }, 9)
+            decide(&ClusterState { sync: Some(sync), ..cluster(None, server(false, 90)) }, 9)
         };
-        assert_eq!((with(Some(2)), with(Some(3)), with(None)), (Act::Race, Act::Rest, Act::Rest));
+        assert_eq!(
+            (with(Some(2)), with(Some(3)), with(None)),
+            (Action::Race, Action::Rest, Action::Rest)
+        );
     }
 }

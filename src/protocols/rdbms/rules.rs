@@ -1,30 +1,28 @@
-//! Rules: decisions of replicated databases and their managers that somebody once got wrong.
-//!
-//! Here: the honest values.
-//! Never here: the mistakes (`bugs`).
-//! Modelled on: PostgreSQL 17, Patroni 4.
+//! Replication and failover rules that injected bugs can change. The correct values follow
+//! PostgreSQL 17 and Patroni 4.
 
 use crate::engine::time::SimDuration;
 
-/// How a primary, its copies and their controllers decide.
+/// Switchable behaviour of a primary, its replicas and their controllers.
 #[derive(Clone, Copy, Debug)]
 pub struct Rules {
-    /// How long a commit waits for a standby before nobody waits any more; none: until one has it.
+    /// How long a commit waits for a standby before replication becomes asynchronous. `None` waits
+    /// indefinitely.
     pub patience: Option<SimDuration>,
-    /// Whether a leader that cannot reach the store with its lock stops its server.
+    /// Whether a leader stops its server when it cannot reach the lock store.
     pub fences_itself: bool,
     /// Whether only the standby that has every commit may be promoted.
     pub asks_who_has_all: bool,
-    /// Whether a source looks if its copy has the same history.
+    /// Whether a source checks that its replica has not diverged.
     pub compares_histories: bool,
-    /// How long a leader's controller waits for its own server before it gives the lock away; none:
-    /// it keeps it.
+    /// How long the leader's controller waits for its own server before releasing the lock. `None`
+    /// keeps the lock.
     pub health_max: Option<SimDuration>,
 }
 
 impl Rules {
-    /// As they are.
-    pub const HONEST: Rules = Rules {
+    /// The rules without injected bugs.
+    pub const CORRECT: Rules = Rules {
         patience: None,
         fences_itself: true,
         asks_who_has_all: true,

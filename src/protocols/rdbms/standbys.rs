@@ -1,11 +1,7 @@
-//! Standbys: which commits wait for which copies, and how far those must have come.
+//! PostgreSQL synchronous replication: which standbys a commit waits for. The wait has no timeout.
 //!
-//! Who waits does so for ever: there is no time-out after which the guarantee is dropped.
-//!
-//! Here: `synchronous_standby_names`, `synchronous_commit`, and who is released.
-//! Never here: connections, disks.
-//! Modelled on: PostgreSQL 17 `syncrep.c`: `SyncRepGetSyncRecPtr`, `SyncRepReleaseWaiters`.
-//! Left out: levels of single transactions.
+//! Follows PostgreSQL 17 `syncrep.c` (`SyncRepGetSyncRecPtr`, `SyncRepReleaseWaiters`).
+//! Per-transaction levels are not modelled.
 
 use std::collections::VecDeque;
 
@@ -15,20 +11,20 @@ use crate::mutation;
 /// `synchronous_commit`
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Level {
-    /// A commit is told before its log is on a disk.
+    /// Acknowledges a commit before its log is flushed.
     Off,
-    /// On the disk of the primary.
+    /// Waits for the flush on the primary.
     Local,
-    /// A standby's system has it.
+    /// Waits until a standby has written the log to its operating system.
     RemoteWrite,
-    /// On a standby's disk.
+    /// Waits for the flush on a standby.
     On,
-    /// A standby shows it.
+    /// Waits until a standby has applied the commit.
     RemoteApply,
 }
 
 impl Level {
-    /// As an operator writes it.
+    /// Parses a `synchronous_commit` value.
     pub fn read(text: &str) -> Result<Level, String> {
         match text {
             "off" | "false" | "no" | "0" => Ok(Level::Off),
@@ -44,87 +40,95 @@ impl Level {
     }
 }
 
-/// Who copies: a process, by a number of the caller's.
+/// A standby's ID, assigned by the caller.
 pub type Standby = u32;
 
 /// `synchronous_standby_names`
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Wanted {
-    /// Of so many.
+pub struct StandbyNames {
+    /// How many standbys must acknowledge.
     count: usize,
-    /// `ANY`: whichever are furthest; else the first of the list.
+    /// `ANY` (the most advanced standbys) rather than `FIRST` (list order).
     any: bool,
-    /// None: `*`.
+    /// `None` means `*`.
     names: Option<Vec<Standby>>,
 }
 
-impl Wanted {
-    /// Nobody waits.
-    pub const NOBODY: Wanted = Wanted { count: 0, any: false, names: None };
+impl StandbyNames {
+    /// No synchronous standbys.
+    pub const NONE: StandbyNames = StandbyNames { count: 0, any: false, names: None };
 
-    /// Any one who copies.
-    pub const ANYBODY: Wanted = Wanted { count: 1, any: true, names: None };
+    /// `ANY 1 (*)`.
+    pub const ANY_ONE: StandbyNames = StandbyNames { count: 1, any: true, names: None };
 
-    /// One of a list, in its order.
-    pub const fn first_of(names: Vec<Standby>) -> Wanted {
-        Wanted { count: 1, any: false, names: Some(names) }
+    /// `FIRST 1 (names)`.
+    pub const fn first_of(names: Vec<Standby>) -> StandbyNames {
+        StandbyNames { count: 1, any: false, names: Some(names) }
     }
 
-    /// As an operator writes it: `*`, `db2, db3`, `FIRST 1 (db2, db3)`, `ANY 1 (db2, db3)`.
+    /// Parses values such as `*`, `db2, db3`, `FIRST 1 (db2, db3)` and `ANY 1 (db2, db3)`.
     ///
     /// # Errors
-    /// Names that `find` does not know, or a count that is none.
-    pub fn read(text: &str, find: impl Fn(&str) -> Option<Standby>) -> Result<Wanted, String> {
+    /// Fails if `find` does not know a name or the count is not a number.
+    pub fn read(
+        text: &str,
+        find: impl Fn(&str) -> Option<Standby>,
+    ) -> Result<StandbyNames, String> {
         let text = text.trim();
         if text.is_empty() {
-            return Ok(Wanted::NOBODY);
+            return Ok(StandbyNames::NONE);
         }
-        let wrong = || format!("invalid synchronous_standby_names {text:?}");
+        let invalid = || format!("invalid synchronous_standby_names {text:?}");
         let (head, list) = text.trim_end_matches(')').split_once('(').unwrap_or(("1", text));
         let any = head.trim_start().starts_with("ANY");
         let count = head.trim().trim_start_matches("ANY").trim_start_matches("FIRST").trim();
-        let count = count.parse().map_err(|_| wrong())?;
+        let count = count.parse().map_err(|_| invalid())?;
         let mut names = Vec::new();
         for name in list.split(',').map(|name| name.trim().trim_matches('"')) {
             if name == "*" {
-                return Ok(Wanted { count, any, names: None });
+                return Ok(StandbyNames { count, any, names: None });
             }
-            names.push(find(name).ok_or_else(|| format!("{}: unknown server {name}", wrong()))?);
+            names.push(find(name).ok_or_else(|| format!("{}: unknown server {name}", invalid()))?);
         }
-        Ok(Wanted { count, any, names: Some(names) })
+        Ok(StandbyNames { count, any, names: Some(names) })
     }
 }
 
-/// How far a standby has come: received, on its disk, shown. Positions count transactions.
-pub type Reached = [u64; 3];
+/// A standby's write, flush and apply positions, in transactions.
+pub type StandbyProgress = [u64; 3];
 
 /// The waiting commits of a primary.
 #[derive(Clone, Debug)]
 pub struct Standbys {
     level: Level,
-    wanted: Wanted,
-    /// The last transaction from before these were wanted.
+    standby_names: StandbyNames,
+    /// The last transaction before the current standby names took effect.
     since: u64,
-    reached: OrdMap<Standby, Reached>,
+    reached: OrdMap<Standby, StandbyProgress>,
     waiting: VecDeque<u64>,
 }
 
 impl Standbys {
-    /// Of a primary that nobody copies yet.
-    pub const fn new(level: Level, wanted: Wanted) -> Standbys {
-        Standbys { level, wanted, since: 0, reached: OrdMap::new(), waiting: VecDeque::new() }
+    pub const fn new(level: Level, standby_names: StandbyNames) -> Standbys {
+        Standbys {
+            level,
+            standby_names,
+            since: 0,
+            reached: OrdMap::new(),
+            waiting: VecDeque::new(),
+        }
     }
 
-    /// Up to where the wanted ones have come.
+    /// The highest position that the required standbys have acknowledged.
     fn released(&self) -> u64 {
-        let place = match self.level {
+        let index = match self.level {
             Level::Off | Level::Local => return u64::MAX,
             Level::RemoteWrite => 0,
             Level::On => mutation!("rdbms/ack-before-flush", 1, 0),
             Level::RemoteApply => 2,
         };
-        let Wanted { count, any, names } = &self.wanted;
-        let reached = |standby| self.reached.get(standby).map(|reached| reached[place]);
+        let StandbyNames { count, any, names } = &self.standby_names;
+        let reached = |standby| self.reached.get(standby).map(|reached| reached[index]);
         let mut reached: Vec<u64> = match names {
             None => self.reached.keys().filter_map(reached).collect(),
             Some(names) => names.iter().filter_map(reached).collect(),
@@ -140,7 +144,7 @@ impl Standbys {
         }
     }
 
-    /// A transaction is on the primary's disk. True: whoever committed it has to wait.
+    /// Records a transaction flushed on the primary. Returns `true` if its commit must wait.
     pub fn logged(&mut self, position: u64) -> bool {
         let waits = self.released() < position;
         if waits {
@@ -155,38 +159,41 @@ impl Standbys {
         self.waiting.drain(..done).collect()
     }
 
-    /// A standby says how far it has come. Gives those who need not wait any more.
-    pub fn heard(&mut self, standby: Standby, reached: Reached) -> Vec<u64> {
+    /// Records a standby's progress and returns the commits that it releases.
+    pub fn on_progress(&mut self, standby: Standby, reached: StandbyProgress) -> Vec<u64> {
         self.reached.insert(standby, reached);
         self.release()
     }
 
-    /// A commit waits no more. `false`: it did not.
-    pub fn gives_up(&mut self, position: u64) -> bool {
+    /// Cancels a commit's wait. Returns `false` if it was not waiting.
+    pub fn cancel_wait(&mut self, position: u64) -> bool {
         let waiting = self.waiting.len();
         self.waiting.retain(|other| *other != position);
         self.waiting.len() < waiting
     }
 
-    /// A standby's connection is gone.
-    pub fn gone(&mut self, standby: Standby) {
+    pub fn on_disconnect(&mut self, standby: Standby) {
         self.reached.remove(&standby);
     }
 
-    /// Who copies.
+    /// The connected standbys.
     pub fn streaming(&self) -> impl Iterator<Item = Standby> {
         self.reached.keys().copied()
     }
 
-    /// Who has on its disk all that was committed without waiting for it (Patroni's
-    /// `_ready_replicas`).
+    /// The standbys that have flushed everything committed before the current names took effect
+    /// (Patroni's `_ready_replicas`).
     pub fn ready(&self) -> impl Iterator<Item = Standby> {
-        self.reached.iter().filter(|(_, reached)| self.since <= reached[1]).map(|(who, _)| *who)
+        self.reached
+            .iter()
+            .filter(|(_, reached)| self.since <= reached[1])
+            .map(|(standby, _)| *standby)
     }
 
-    /// Others are wanted for what follows the transaction `last`.
-    pub fn want(&mut self, wanted: Wanted, last: u64) -> Vec<u64> {
-        (self.wanted, self.since) = (wanted, last);
+    /// Changes the standby names after transaction `last` and returns the commits that this
+    /// releases.
+    pub fn set_standby_names(&mut self, standby_names: StandbyNames, last: u64) -> Vec<u64> {
+        (self.standby_names, self.since) = (standby_names, last);
         self.release()
     }
 }
@@ -195,21 +202,21 @@ impl Standbys {
 mod tests {
     use super::*;
 
-    fn wanted(text: &str) -> Wanted {
+    fn standby_names(text: &str) -> StandbyNames {
         let find = |name: &str| name.strip_prefix("db")?.parse().ok();
-        Wanted::read(text, find).expect("it can be read")
+        StandbyNames::read(text, find).expect("it can be read")
     }
 
-    /// Two standbys, one with 9 received, 8 on disk, 7 shown, the other with 6, 5, 4.
+    /// Uses two standbys, with write, flush and apply positions 9, 8, 7 and 6, 5, 4.
     fn released(level: Level, text: &str) -> u64 {
-        let mut standbys = Standbys::new(level, wanted(text));
-        standbys.heard(2, [9, 8, 7]);
-        standbys.heard(3, [6, 5, 4]);
+        let mut standbys = Standbys::new(level, standby_names(text));
+        standbys.on_progress(2, [9, 8, 7]);
+        standbys.on_progress(3, [6, 5, 4]);
         standbys.released()
     }
 
     #[test]
-    fn a_level_says_how_far_and_the_names_say_whom() {
+    fn level_and_names_determine_released_position() {
         assert_eq!(released(Level::RemoteWrite, "db2"), 9);
         assert_eq!(released(Level::On, "db2"), 8);
         assert_eq!(released(Level::RemoteApply, "db2"), 7);
@@ -217,18 +224,18 @@ mod tests {
         assert_eq!(released(Level::On, "db3, db2"), 5);
         assert_eq!(released(Level::On, "ANY 1 (db3, db2)"), 8);
         assert_eq!(released(Level::On, "FIRST 2 (*)"), 5);
-        assert_eq!(released(Level::On, "db4"), 0); // nobody of that name copies
-        assert!(Wanted::read("db2", |_| None).is_err() && Level::read("sometimes").is_err());
+        assert_eq!(released(Level::On, "db4"), 0); // no such standby is connected
+        assert!(StandbyNames::read("db2", |_| None).is_err() && Level::read("sometimes").is_err());
     }
 
     #[test]
-    fn who_waits_does_so_until_a_standby_comes_or_nobody_is_wanted() {
-        let mut standbys = Standbys::new(Level::On, wanted("*"));
+    fn commit_waits_until_acked_or_names_cleared() {
+        let mut standbys = Standbys::new(Level::On, standby_names("*"));
         assert!(standbys.logged(1) && standbys.logged(2));
-        assert_eq!(standbys.heard(2, [2, 1, 0]), [1]);
-        standbys.gone(2);
+        assert_eq!(standbys.on_progress(2, [2, 1, 0]), [1]);
+        standbys.on_disconnect(2);
         assert!(standbys.logged(3));
-        assert_eq!(standbys.want(Wanted::NOBODY, 3), [2, 3]);
+        assert_eq!(standbys.set_standby_names(StandbyNames::NONE, 3), [2, 3]);
         assert!(!standbys.logged(4));
     }
 }

@@ -1,9 +1,7 @@
-//! Store: rows, who has locked them, and what open transactions have changed.
+//! A row store with FIFO row locks, like InnoDB at READ COMMITTED, the level that the Metastore
+//! uses.
 //!
-//! Here: locks in the order of asking, read committed, the changes that a commit carries.
-//! Never here: the log, sessions, how long anybody waits.
-//! Modelled on: InnoDB under READ COMMITTED, which the Metastore asks for.
-//! Left out: gap locks and deadlocks (the Metastore's transactions lock in one order).
+//! Gap locks and deadlocks are not modelled: Metastore transactions lock in a fixed order.
 
 use std::collections::VecDeque;
 
@@ -13,7 +11,7 @@ use crate::collections::OrdMap;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Trx(pub u64);
 
-/// A row's new content; none: it is deleted.
+/// A row's new value, or `None` for a deletion.
 pub type Change<K, V> = (K, Option<V>);
 
 #[derive(Clone, Debug)]
@@ -22,7 +20,7 @@ struct Lock {
     waiting: VecDeque<Trx>,
 }
 
-/// All rows by key.
+/// Committed rows, row locks and uncommitted changes.
 #[derive(Clone, Debug)]
 pub struct Store<K, V> {
     rows: OrdMap<K, V>,
@@ -37,19 +35,19 @@ impl<K, V> Default for Store<K, V> {
 }
 
 impl<K: Ord + Copy, V: Copy> Store<K, V> {
-    /// What a transaction sees: its own changes, and what others have committed.
+    /// Reads the transaction's own change to a row, or else the committed value.
     pub fn read(&self, trx: Trx, row: K) -> Option<V> {
         let mut own = self.open.get(&trx).into_iter().flatten();
         let own = own.rfind(|(changed, _)| *changed == row);
         own.map_or_else(|| self.rows.get(&row).copied(), |(_, content)| *content)
     }
 
-    /// Committed rows from a key on.
+    /// Iterates over committed rows, starting at `from`.
     pub fn scan(&self, from: K) -> impl Iterator<Item = (K, V)> {
         self.rows.range(from..).map(|(row, content)| (*row, *content))
     }
 
-    /// Locks a row. False: somebody else has it, and the transaction waits.
+    /// Locks a row. Returns `false` and queues the transaction if another one holds the lock.
     pub fn lock(&mut self, trx: Trx, row: K) -> bool {
         let new = || Lock { holder: trx, waiting: VecDeque::new() };
         let lock = self.locks.entry(row).or_insert_with(new);
@@ -64,12 +62,13 @@ impl<K: Ord + Copy, V: Copy> Store<K, V> {
         self.open.entry(trx).or_default().push((row, content));
     }
 
-    /// What a commit of the transaction carries.
+    /// The transaction's uncommitted changes.
     pub fn changes(&self, trx: Trx) -> &[Change<K, V>] {
         self.open.get(&trx).map_or(&[], Vec::as_slice)
     }
 
-    /// Ends a transaction, and its locks with it. Gives those who have now what they waited for.
+    /// Commits or rolls back a transaction and releases its locks. Returns the waiters that acquire
+    /// them.
     pub fn end(&mut self, trx: Trx, commits: bool) -> Vec<Trx> {
         let changes = self.open.remove(&trx).unwrap_or_default();
         if commits {
@@ -89,7 +88,7 @@ impl<K: Ord + Copy, V: Copy> Store<K, V> {
         granted
     }
 
-    /// Changes that were committed elsewhere, or before a restart.
+    /// Applies changes committed on another server or before a restart.
     pub fn apply(&mut self, changes: &[Change<K, V>]) {
         for (row, content) in changes {
             match content {
@@ -108,7 +107,7 @@ mod tests {
     const BOB: Trx = Trx(2);
 
     #[test]
-    fn changes_are_seen_by_others_when_they_are_committed() {
+    fn changes_become_visible_on_commit() {
         let mut store = Store::default();
         assert!(store.lock(ANN, 7));
         store.change(ANN, 7, Some('a'));
@@ -122,11 +121,11 @@ mod tests {
     }
 
     #[test]
-    fn a_lock_goes_to_whoever_asked_first_and_still_waits() {
+    fn grants_row_locks_in_fifo_order() {
         let mut store: Store<u8, ()> = Store::default();
         assert!(store.lock(ANN, 1) && store.lock(ANN, 1));
         assert!(!store.lock(BOB, 1) && !store.lock(Trx(3), 1));
-        assert_eq!(store.end(BOB, false), []); // it gave up
+        assert_eq!(store.end(BOB, false), []); // aborts while waiting
         assert_eq!(store.end(ANN, true), [Trx(3)]);
         assert!(store.lock(Trx(3), 1) && !store.lock(ANN, 1));
     }

@@ -1,38 +1,35 @@
-//! Bugs: what Impala's statestoreds, catalogds and their subscribers once got wrong, each as the
-//! rules that bring it back.
-//!
-//! Here: names and rules.
-//! Never here: who plants one, what it costs.
-//! Modelled on: issues of Impala's high availability since 2023 (reference/bugs.md, section 8).
+//! Known HA bugs of Impala's statestoreds, catalogds and subscribers, and the rules that
+//! reintroduce them.
 
 use super::pair::PairRules;
 use crate::protocols::{Bug, Difficulty};
 
-/// All rules of membership and of the catalog.
+/// Membership and catalog behaviour that injected bugs can change.
 #[derive(Clone, Copy, Debug)]
 pub struct Rules {
-    /// Of two statestoreds.
+    /// Rules of the statestored HA pair.
     pub pair: PairRules,
-    /// Who did not hear which catalogd is active is told again.
+    /// A failed notification of the active catalogd is retried.
     pub tells_again: bool,
-    /// A catalogd notices that a statestored has lost its topic, whatever it has sent last.
+    /// A catalogd detects that a statestored has lost its topic, even after a full update.
     pub notices_restart: bool,
-    /// A catalogd that is a standby gets no topic updates, and nobody waits until it has them.
+    /// `SYNC_DDL` does not wait for the standby catalogd, which receives no topic updates.
     pub spares_standby: bool,
-    /// Statements that wait for all coordinators fail when their catalogd is active no more.
+    /// Pending `SYNC_DDL` statements fail when their catalogd stops being active.
     pub ends_waiting: bool,
-    /// A standby takes no requests of coordinators.
+    /// A standby catalogd rejects coordinators' requests.
     pub standby_refuses: bool,
-    /// Soon after a return of the statestore nobody is taken for gone.
+    /// No daemon is treated as failed during a grace period after statestore recovery.
     pub has_grace: bool,
-    /// A catalogd that becomes active and forgets nothing first applies what the Metastore says.
+    /// A catalogd that becomes active without resetting its metadata first applies pending
+    /// Metastore events.
     pub catches_up: bool,
 }
 
 impl Rules {
-    /// As upstream.
-    pub const HONEST: Rules = Rules {
-        pair: PairRules::HONEST,
+    /// The rules without injected bugs.
+    pub const CORRECT: Rules = Rules {
+        pair: PairRules::CORRECT,
         tells_again: true,
         notices_restart: true,
         spares_standby: true,
@@ -43,7 +40,7 @@ impl Rules {
     };
 }
 
-/// Those that are one changed rule.
+/// The injectable bugs. Each changes one rule.
 pub const BUGS: [Bug<Rules>; 8] = [
     Bug {
         name: "IMPALA-6793",

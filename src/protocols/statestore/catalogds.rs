@@ -1,28 +1,25 @@
-//! Catalogds: which of two is active, as a statestored sees it.
+//! A statestored's election of the active catalogd.
 //!
-//! Each statestored decides alone: a fail-over of the statestore may make the other catalogd
-//! active.
+//! Each statestored decides independently, so a statestore failover may change the active catalogd.
 //!
-//! Here: who has registered, who is active.
-//! Never here: how a catalogd hears of it.
-//! Modelled on: Impala `statestore-catalogd-mgr.cc` (reference/impala-hms.md 2.4).
-//! Left out: `force_catalogd_active`, `use_subscriber_id_as_catalogd_priority`.
+//! Follows Impala `statestore-catalogd-mgr.cc`. `force_catalogd_active` and
+//! `use_subscriber_id_as_catalogd_priority` are not modelled.
 
 use crate::engine::id::ProcessId;
 use crate::engine::time::{Monotonic, SimDuration};
 use crate::mutation;
 
-/// The catalogds of one statestored.
+/// The catalogds registered with one statestored.
 #[derive(Clone, Debug)]
 pub struct Catalogds {
-    /// `enable_catalogd_ha`: there may be two.
-    in_pair: bool,
+    /// `enable_catalogd_ha`
+    ha_enabled: bool,
     /// `catalogd_ha_preemption_wait_period_ms`
     wait: SimDuration,
-    /// Each with its random registration id: the lower one wins a tie.
+    /// Each catalogd with its random registration ID. The lower ID wins.
     registered: Vec<(ProcessId, u64)>,
     active: Option<ProcessId>,
-    /// `first_catalogd_register_time_`; once there was an active one, nobody waits any more.
+    /// `first_catalogd_register_time_`. The wait applies only until the first election.
     first: Option<Monotonic>,
     waits: bool,
     /// `active_catalogd_version_`
@@ -30,27 +27,26 @@ pub struct Catalogds {
 }
 
 impl Catalogds {
-    /// None yet.
-    pub const fn new(in_pair: bool, wait: SimDuration) -> Catalogds {
+    pub const fn new(ha_enabled: bool, wait: SimDuration) -> Catalogds {
         Catalogds {
-            in_pair,
+            ha_enabled,
             wait,
             registered: Vec::new(),
             active: None,
             first: None,
-            waits: in_pair,
+            waits: ha_enabled,
             version: 0,
         }
     }
 
-    /// The active one, and how many there have been.
+    /// The active catalogd and its election version.
     pub fn active(&self) -> Option<(ProcessId, u64)> {
         Some((self.active?, self.version))
     }
 
-    /// Who had registered with another statestored, whose list this one goes on with.
+    /// Takes over another statestored's registrations.
     pub fn restore(&mut self, registered: Vec<(ProcessId, u64)>, active: Option<(ProcessId, u64)>) {
-        (self.registered, self.waits) = (registered, self.in_pair && active.is_none());
+        (self.registered, self.waits) = (registered, self.ha_enabled && active.is_none());
         (self.active, self.version) =
             (active.map(|(active, _)| active), active.map_or(0, |(_, version)| version));
         let is_gone = |active: &ProcessId| self.registered.iter().all(|(known, _)| known != active);
@@ -59,7 +55,7 @@ impl Catalogds {
         }
     }
 
-    fn becomes_active(&mut self, catalogd: ProcessId) -> bool {
+    fn activate(&mut self, catalogd: ProcessId) -> bool {
         self.active = Some(catalogd);
         if !mutation!("impala/repeat-startup-wait") {
             self.waits = false;
@@ -68,12 +64,12 @@ impl Catalogds {
         true
     }
 
-    /// `RegisterCatalogd`. Gives whether everybody has to be told.
+    /// `RegisterCatalogd`. Returns whether subscribers must be notified.
     pub fn register(&mut self, catalogd: ProcessId, id: u64, now: Monotonic) -> bool {
         if let Some(known) = self.registered.iter_mut().find(|(known, _)| *known == catalogd) {
             known.1 = id;
-            // Who comes back keeps its role, with nothing in its memory.
-            return if self.in_pair { self.check(now) } else { self.becomes_active(catalogd) };
+            // A restarted catalogd keeps its role, although it has lost its state.
+            return if self.ha_enabled { self.check(now) } else { self.activate(catalogd) };
         }
         self.registered.push((catalogd, id));
         self.first.get_or_insert(now);
@@ -82,19 +78,19 @@ impl Catalogds {
         }
         match self.registered[..] {
             [first, second] => {
-                let wins = if first.1 < second.1 { first } else { second };
-                self.becomes_active(wins.0)
+                let winner = if first.1 < second.1 { first } else { second };
+                self.activate(winner.0)
             }
             _ => self.check(now),
         }
     }
 
-    /// `CheckActiveCatalog`: who has come alone has waited for long enough.
+    /// `CheckActiveCatalog`: activates a lone catalogd after the wait period.
     pub fn check(&mut self, now: Monotonic) -> bool {
-        let is_over = |first| self.wait <= now.since(first);
-        let has_waited = !self.waits || self.first.is_some_and(is_over);
+        let has_elapsed = |first| self.wait <= now.since(first);
+        let has_waited = !self.waits || self.first.is_some_and(has_elapsed);
         match self.registered.first() {
-            Some((alone, _)) if self.active.is_none() && has_waited => self.becomes_active(*alone),
+            Some((alone, _)) if self.active.is_none() && has_waited => self.activate(*alone),
             _ => false,
         }
     }
@@ -107,7 +103,7 @@ impl Catalogds {
         }
         self.active = None;
         match self.registered.first() {
-            Some((standby, _)) => self.becomes_active(*standby),
+            Some((standby, _)) => self.activate(*standby),
             None => false,
         }
     }
@@ -129,7 +125,7 @@ mod tests {
     }
 
     #[test]
-    fn the_lower_registration_is_active_and_who_returns_does_not_take_over() {
+    fn lower_registration_id_wins_without_preemption() {
         let mut catalogds = pair();
         assert!(!catalogds.register(ONE, 9, at(0)));
         assert!(!catalogds.check(at(9)));
@@ -138,12 +134,13 @@ mod tests {
         assert!(catalogds.unregister(TWO));
         assert_eq!(catalogds.active(), Some((ONE, 2)));
         assert!(!catalogds.register(TWO, 1, at(50)));
-        assert!(!catalogds.register(ONE, 7, at(60))); // restarted before it was missed
+        // restarted before its failure was detected
+        assert!(!catalogds.register(ONE, 7, at(60)));
         assert_eq!(catalogds.active(), Some((ONE, 2)));
     }
 
     #[test]
-    fn who_comes_alone_waits_but_not_after_there_was_an_active_one() {
+    fn lone_catalogd_waits_only_before_first_election() {
         let mut catalogds = pair();
         assert!(!catalogds.register(ONE, 9, at(0)));
         assert!(!catalogds.check(at(9)) && catalogds.check(at(10)));
@@ -158,10 +155,11 @@ mod tests {
     }
 
     #[test]
-    fn a_single_one_is_active_at_once() {
+    fn catalogd_without_ha_is_active_immediately() {
         let mut catalogds = Catalogds::new(false, SimDuration::from_secs(10));
         assert!(catalogds.register(ONE, 9, at(0)));
-        assert!(catalogds.register(ONE, 8, at(5))); // everybody hears that it begins anew
+        // subscribers are notified of the restart
+        assert!(catalogds.register(ONE, 8, at(5)));
         assert_eq!(catalogds.active(), Some((ONE, 2)));
     }
 }

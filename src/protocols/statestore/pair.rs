@@ -1,196 +1,198 @@
-//! Pair: which of two statestoreds is active.
+//! The HA state machine of one statestored in a pair.
 //!
-//! There is no quorum: the standby takes over when it hears nothing of the active one and most of
-//! the subscribers that it can reach say the same. In a clean split both are active.
+//! There is no quorum. The standby takes over when its peer times out and most of its reachable
+//! subscribers have also lost that peer, so a clean partition leaves both active.
 //!
-//! Here: the transitions of one statestored.
-//! Never here: how subscribers hear of it.
-//! Modelled on: Impala `statestore.cc`, `MonitorStatestoredHaHeartbeat`,
-//! `ReceiveHaHandshakeRequest` (reference/impala-hms.md 1.8, whose rows the comments number).
-//! Left out: priority by address.
+//! Follows `MonitorStatestoredHaHeartbeat` and `ReceiveHaHandshakeRequest` in Impala's
+//! `statestore.cc`. Priority by address is not modelled.
 
 use crate::engine::time::{Monotonic, SimDuration};
 use crate::mutation;
 
 /// `MAX_NUM_RECEIVED_HEARTBEAT_IN_ACTIVE`
-const HEARD_IN_ACTIVE_MAX: u32 = 10;
+const HEARTBEATS_IN_ACTIVE_MAX: u32 = 10;
 /// `statestore_peer_cnxn_attempts`, one a second.
 const HANDSHAKES_MAX: u32 = 10;
-/// Missed heartbeats after which the peer is forgotten.
+/// Missed heartbeats after which the peer counts as lost.
 const MISSED_MAX: u32 = 10;
 
-/// What a statestored holds itself for.
+/// A statestored's HA state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Standing {
-    /// It has not found out yet.
+pub enum HaState {
+    /// The initial handshake has not completed.
     Starting,
-    /// It serves.
     Active,
-    /// It watches.
     Standby,
-    /// It has given up, and asks its peer.
+    /// Has given up its role and is repeating the handshake.
     Recovering,
 }
 
-/// What a statestored is told at its start.
+/// A statestored's HA settings.
 #[derive(Clone, Copy, Debug)]
 pub struct Settings {
     /// `statestore_peer_timeout_seconds`
     pub silence_max: SimDuration,
     /// `statestore_force_active`
     pub is_forced: bool,
-    /// How it decides.
     pub rules: PairRules,
 }
 
-/// What its decisions rest on.
+/// Pair behaviour that injected bugs can change.
 #[derive(Clone, Copy, Debug)]
 pub struct PairRules {
-    /// Two that are both forced compare their ids, as two that are not.
+    /// If both are forced active, the IDs break the tie.
     pub forced_compare: bool,
 }
 
 impl PairRules {
-    /// As upstream.
-    pub const HONEST: PairRules = PairRules { forced_compare: true };
+    /// The rules without injected bugs.
+    pub const CORRECT: PairRules = PairRules { forced_compare: true };
 }
 
-/// Who asks: its `statestore_id`, and whether it is forced.
-pub type Asker = (u64, bool);
+/// The sender's `statestore_id`, and whether it is forced active.
+pub type HandshakeRequest = (u64, bool);
 
-/// One of the two.
+/// One statestored's side of the HA pair.
 #[derive(Clone, Debug)]
 pub struct Pair {
     /// `statestore_id`, random at each start: the lower one wins a tie.
     id: u64,
     settings: Settings,
     is_active: bool,
-    /// It asks its peer, since it has started or given up. The answer decides, whatever it has
-    /// become meanwhile because its peer asked.
-    asks: Option<Standing>,
+    /// `Some` during a start-up or recovery handshake. The response decides the role, even if the
+    /// peer's own request has changed it meanwhile.
+    handshake: Option<HaState>,
     found_peer: bool,
     handshakes: u32,
-    /// To which peer it has said that it is not active.
-    gave_way: Option<u64>,
-    heard: Monotonic,
-    heard_in_active: u32,
+    /// The peer to which this statestored last reported that it is not active.
+    yielded_to: Option<u64>,
+    last_contact: Monotonic,
+    heartbeats_in_active: u32,
     missed: u32,
 }
 
 impl Pair {
-    /// A statestored that has just started.
     pub const fn new(id: u64, settings: Settings, now: Monotonic) -> Pair {
         Pair {
             id,
             settings,
             is_active: false,
-            asks: Some(Standing::Starting),
+            handshake: Some(HaState::Starting),
             found_peer: false,
             handshakes: 0,
-            gave_way: None,
-            heard: now,
-            heard_in_active: 0,
+            yielded_to: None,
+            last_contact: now,
+            heartbeats_in_active: 0,
             missed: 0,
         }
     }
 
-    /// What it says when it asks.
-    pub const fn asker(&self) -> Asker {
+    pub const fn handshake_request(&self) -> HandshakeRequest {
         (self.id, self.settings.is_forced)
     }
 
-    /// What it holds itself for.
-    pub const fn standing(&self) -> Standing {
-        match self.asks {
-            _ if self.is_active => Standing::Active,
-            Some(standing) => standing,
-            None => Standing::Standby,
+    pub const fn state(&self) -> HaState {
+        match self.handshake {
+            _ if self.is_active => HaState::Active,
+            Some(state) => state,
+            None => HaState::Standby,
         }
     }
 
     /// Whether it sends heartbeats to its peer.
-    pub const fn beats(&self) -> bool {
-        self.is_active && self.found_peer && self.asks.is_none()
+    pub const fn sends_heartbeats(&self) -> bool {
+        self.is_active && self.found_peer && self.handshake.is_none()
     }
 
-    /// Whether it asks its peer who is active.
-    pub const fn asks(&self) -> bool {
-        self.asks.is_some()
+    /// Whether a handshake with the peer is still required.
+    pub const fn needs_handshake(&self) -> bool {
+        self.handshake.is_some()
     }
 
-    const fn becomes(&mut self, is_active: bool, now: Monotonic) {
-        (self.is_active, self.heard) = (is_active, now);
-        (self.heard_in_active, self.missed) = (0, 0);
+    const fn set_active(&mut self, is_active: bool, now: Monotonic) {
+        (self.is_active, self.last_contact) = (is_active, now);
+        (self.heartbeats_in_active, self.missed) = (0, 0);
     }
 
-    const fn gives_up(&mut self, now: Monotonic) {
-        self.becomes(false, now);
-        self.asks = Some(Standing::Recovering);
+    const fn enter_recovery(&mut self, now: Monotonic) {
+        self.set_active(false, now);
+        self.handshake = Some(HaState::Recovering);
     }
 
-    /// Rows 2, 3 and 15: the peer has answered. `false`: each has told the other that it is not
-    /// active, and now both are.
-    pub fn answered(&mut self, (peer, is_active): (u64, bool), now: Monotonic) -> bool {
-        (self.found_peer, self.asks) = (true, None);
-        self.becomes(!is_active, now);
-        is_active || self.gave_way != Some(peer)
+    /// Handles the peer's handshake response. Returns `false` if each reported itself inactive,
+    /// leaving both active.
+    pub fn on_handshake_response(
+        &mut self,
+        (peer, is_active): (u64, bool),
+        now: Monotonic,
+    ) -> bool {
+        (self.found_peer, self.handshake) = (true, None);
+        self.set_active(!is_active, now);
+        is_active || self.yielded_to != Some(peer)
     }
 
-    /// Row 1: it has not. Who starts alone serves after a while; who recovers goes on asking.
-    pub fn unanswered(&mut self, now: Monotonic) {
+    /// Handles a failed handshake. A starting statestored eventually becomes active alone; a
+    /// recovering one keeps retrying.
+    pub fn on_handshake_failed(&mut self, now: Monotonic) {
         self.handshakes += 1;
-        if self.asks == Some(Standing::Starting) && HANDSHAKES_MAX <= self.handshakes {
-            (self.found_peer, self.asks) = (false, None);
-            self.becomes(true, now);
+        if self.handshake == Some(HaState::Starting) && HANDSHAKES_MAX <= self.handshakes {
+            (self.found_peer, self.handshake) = (false, None);
+            self.set_active(true, now);
         }
     }
 
-    /// Rows 4 to 7: the peer asks. Gives whether this one is active.
-    pub fn is_asked(&mut self, (peer, peer_is_forced): Asker, now: Monotonic) -> bool {
+    /// Handles the peer's handshake request. Returns whether this statestored is active.
+    pub fn on_handshake_request(
+        &mut self,
+        (peer, peer_is_forced): HandshakeRequest,
+        now: Monotonic,
+    ) -> bool {
         self.found_peer = true;
         let Settings { is_forced, rules, .. } = self.settings;
         if peer_is_forced && !(is_forced && rules.forced_compare) {
-            self.becomes(false, now);
+            self.set_active(false, now);
         } else if !self.is_active {
-            self.becomes(is_forced && !peer_is_forced || self.id < peer, now);
+            self.set_active(is_forced && !peer_is_forced || self.id < peer, now);
         }
-        self.gave_way = (!self.is_active).then_some(peer);
+        self.yielded_to = (!self.is_active).then_some(peer);
         self.is_active
     }
 
-    /// Row 14: a heartbeat of the peer, which only an active one sends.
-    pub const fn hears_peer(&mut self, now: Monotonic) {
-        self.heard = now;
+    /// Handles a peer heartbeat. Only an active peer sends them, so an active receiver steps down
+    /// after too many.
+    pub const fn on_peer_heartbeat(&mut self, now: Monotonic) {
+        self.last_contact = now;
         if self.is_active {
-            self.heard_in_active += 1;
-            if HEARD_IN_ACTIVE_MAX < self.heard_in_active {
-                self.gives_up(now);
+            self.heartbeats_in_active += 1;
+            if HEARTBEATS_IN_ACTIVE_MAX < self.heartbeats_in_active {
+                self.enter_recovery(now);
             }
         }
     }
 
-    /// The peer answered a heartbeat, or did not.
-    pub const fn beaten(&mut self, heard: bool) {
-        self.missed = if heard { 0 } else { self.missed + 1 };
+    /// Records whether the peer acknowledged a heartbeat.
+    pub const fn on_heartbeat_result(&mut self, acked: bool) {
+        self.missed = if acked { 0 } else { self.missed + 1 };
     }
 
-    /// Rows 8 to 13, once a second: of so many subscribers, so many do not hear the active one.
-    pub fn watches(&mut self, subscribers: usize, without: usize, now: Monotonic) {
-        let is_missed = if self.is_active {
+    /// Checks for peer failure, once a second. `disconnected` of the `subscribers` have lost the
+    /// active statestored.
+    pub fn monitor_peer(&mut self, subscribers: usize, disconnected: usize, now: Monotonic) {
+        let peer_timed_out = if self.is_active {
             MISSED_MAX <= self.missed
         } else {
-            self.settings.silence_max <= now.since(self.heard)
+            self.settings.silence_max <= now.since(self.last_contact)
         };
-        if self.asks() || !is_missed {
+        if self.needs_handshake() || !peer_timed_out {
             return;
         }
         self.found_peer = false;
         if subscribers == 0 {
-            self.gives_up(now);
+            self.enter_recovery(now);
         } else if !self.is_active
-            && mutation!("impala/no-subscriber-quorum", subscribers / 2 < without, true)
+            && mutation!("impala/no-subscriber-quorum", subscribers / 2 < disconnected, true)
         {
-            self.becomes(true, now);
+            self.set_active(true, now);
         }
     }
 }
@@ -209,76 +211,79 @@ mod tests {
     }
 
     fn new(id: u64) -> Pair {
-        forced(id, false, PairRules::HONEST)
+        forced(id, false, PairRules::CORRECT)
     }
 
     #[test]
-    fn a_standby_takes_over_when_most_subscribers_miss_the_active_one_too() {
+    fn standby_takes_over_when_most_subscribers_lose_active() {
         let mut standby = new(9);
-        standby.answered((1, true), at(1));
-        standby.watches(3, 3, at(30));
-        assert_eq!(standby.standing(), Standing::Standby); // it was heard 29 s ago
-        standby.watches(3, 1, at(31));
-        assert_eq!(standby.standing(), Standing::Standby); // they hear it
-        standby.watches(3, 2, at(32));
-        assert_eq!(standby.standing(), Standing::Active);
-        // Nobody at all: it is cut off itself.
+        standby.on_handshake_response((1, true), at(1));
+        standby.monitor_peer(3, 3, at(30));
+        assert_eq!(standby.state(), HaState::Standby); // last contact was 29 s ago
+        standby.monitor_peer(3, 1, at(31));
+        // most subscribers still reach it
+        assert_eq!(standby.state(), HaState::Standby);
+        standby.monitor_peer(3, 2, at(32));
+        assert_eq!(standby.state(), HaState::Active);
+        // With no subscribers, the standby itself is isolated.
         let mut alone = new(9);
-        alone.answered((1, true), at(1));
-        alone.watches(0, 0, at(40));
-        assert_eq!(alone.standing(), Standing::Recovering);
+        alone.on_handshake_response((1, true), at(1));
+        alone.monitor_peer(0, 0, at(40));
+        assert_eq!(alone.state(), HaState::Recovering);
     }
 
     #[test]
-    fn of_two_that_are_active_the_one_that_was_not_missed_stays_so() {
+    fn original_active_wins_after_dual_active() {
         let (mut old, mut new) = (new(1), new(2));
-        old.answered((2, false), at(0));
-        old.is_asked((2, false), at(0));
-        new.answered((1, true), at(0));
-        new.watches(1, 1, at(31)); // a split: both serve
-        assert!(old.beats() && !new.beats());
-        (0..11).for_each(|n| new.hears_peer(at(60 + n)));
-        assert_eq!([old.standing(), new.standing()], [Standing::Active, Standing::Recovering]);
-        new.answered((1, old.is_asked((2, false), at(72))), at(72));
-        assert_eq!(new.standing(), Standing::Standby);
+        old.on_handshake_response((2, false), at(0));
+        old.on_handshake_request((2, false), at(0));
+        new.on_handshake_response((1, true), at(0));
+        new.monitor_peer(1, 1, at(31)); // partitioned: both are active
+        assert!(old.sends_heartbeats() && !new.sends_heartbeats());
+        (0..11).for_each(|n| new.on_peer_heartbeat(at(60 + n)));
+        assert_eq!([old.state(), new.state()], [HaState::Active, HaState::Recovering]);
+        new.on_handshake_response((1, old.on_handshake_request((2, false), at(72))), at(72));
+        assert_eq!(new.state(), HaState::Standby);
     }
 
     #[test]
-    fn an_active_one_that_reaches_nobody_steps_down() {
+    fn isolated_active_statestored_steps_down() {
         let mut active = new(1);
-        active.answered((2, false), at(0));
-        (0..10).for_each(|_| active.beaten(false));
-        active.watches(1, 0, at(20));
-        assert_eq!(active.standing(), Standing::Active);
-        active.watches(0, 0, at(21));
-        assert!(active.asks());
+        active.on_handshake_response((2, false), at(0));
+        (0..10).for_each(|_| active.on_heartbeat_result(false));
+        active.monitor_peer(1, 0, at(20));
+        assert_eq!(active.state(), HaState::Active);
+        active.monitor_peer(0, 0, at(21));
+        assert!(active.needs_handshake());
     }
 
     #[test]
-    fn who_starts_alone_waits_for_ten_seconds() {
-        let mut one = new(1);
-        (0..9).for_each(|n| one.unanswered(at(n)));
-        assert!(one.asks());
-        one.unanswered(at(9));
-        assert_eq!(one.standing(), Standing::Active);
+    fn lone_statestored_activates_after_10s() {
+        let mut pair = new(1);
+        (0..9).for_each(|n| pair.on_handshake_failed(at(n)));
+        assert!(pair.needs_handshake());
+        pair.on_handshake_failed(at(9));
+        assert_eq!(pair.state(), HaState::Active);
     }
 
-    /// What both have become when each has asked the other before it was answered, and whether the
-    /// answers fit.
-    fn ask_each_other(rules: PairRules) -> ([Standing; 2], [bool; 2]) {
+    /// Crosses two handshakes. Returns the resulting states and whether each response was
+    /// consistent.
+    fn cross_handshakes(rules: PairRules) -> ([HaState; 2], [bool; 2]) {
         let (mut one, mut two) = (forced(1, true, rules), forced(2, true, rules));
-        let answer_of_two = two.is_asked(one.asker(), at(1));
-        let answer_of_one = one.is_asked(two.asker(), at(1));
-        let fit =
-            [one.answered((2, answer_of_two), at(2)), two.answered((1, answer_of_one), at(2))];
-        ([one.standing(), two.standing()], fit)
+        let answer_of_two = two.on_handshake_request(one.handshake_request(), at(1));
+        let answer_of_one = one.on_handshake_request(two.handshake_request(), at(1));
+        let consistent = [
+            one.on_handshake_response((2, answer_of_two), at(2)),
+            two.on_handshake_response((1, answer_of_one), at(2)),
+        ];
+        ([one.state(), two.state()], consistent)
     }
 
     #[test]
-    fn of_two_that_are_forced_one_is_active() {
-        let one_alone = ([Standing::Active, Standing::Standby], [true; 2]);
-        assert_eq!(ask_each_other(PairRules::HONEST), one_alone);
-        let each_gives_way = PairRules { forced_compare: false }; // IMPALA-12556
-        assert_eq!(ask_each_other(each_gives_way), ([Standing::Active; 2], [false; 2]));
+    fn two_forced_statestoreds_elect_one_active() {
+        let one_alone = ([HaState::Active, HaState::Standby], [true; 2]);
+        assert_eq!(cross_handshakes(PairRules::CORRECT), one_alone);
+        let both_yield = PairRules { forced_compare: false }; // IMPALA-12556
+        assert_eq!(cross_handshakes(both_yield), ([HaState::Active; 2], [false; 2]));
     }
 }

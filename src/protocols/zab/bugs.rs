@@ -1,18 +1,14 @@
-//! Bugs: what ZAB once got wrong, each as the rules that bring it back.
-//!
-//! Here: names and rules.
-//! Never here: who plants one, what it costs (`tests::ablations` shows it).
-//! Modelled on: ZooKeeper's issues; their fixes are the rules of 3.9 here.
+//! Known ZooKeeper bugs, each expressed as a change to the `Rules`. `Rules::V3_9` has their fixes.
 
-use super::auth::{Principal, is_of_a_member};
+use super::auth::{Principal, is_member_principal};
 use super::rules::{
-    Dials, Ending, Keep, LogEnd, NewLeaderStep, Newer, Part, Progress, Remedy, Rules, SyncMode,
-    SyncStep, keep_level,
+    DialMode, LogEnd, LogScope, NewLeaderStep, NewerSnapshots, Progress, Rules, ShutdownPhase,
+    SyncMode, SyncStep, SyncStrategy, TreeRecovery, keep_consistent,
 };
 use super::types::{PeerState, Vote, Zxid};
 use crate::protocols::{Bug, Difficulty};
 
-/// Those that are one changed rule, or two where each guards what the other misses.
+/// The injectable bugs. Each changes one rule, or two if one would mask the other.
 pub const BUGS: [Bug<Rules>; 37] = [
     Bug {
         name: "ZOOKEEPER-335",
@@ -27,7 +23,7 @@ pub const BUGS: [Bug<Rules>; 37] = [
         difficulty: Difficulty::F2,
         meaning: "a leader sends a DIFF from a learner's last zxid although that zxid is not in \
                   the leader's history",
-        plant: |rules| rules.sync.remedy = |_, _| Remedy::Diff,
+        plant: |rules| rules.sync.remedy = |_, _| SyncStrategy::Diff,
     },
     Bug {
         name: "ZOOKEEPER-1282",
@@ -36,7 +32,7 @@ pub const BUGS: [Bug<Rules>; 37] = [
         meaning: "a follower acknowledges NEWLEADER but does not write currentEpoch until UPTODATE",
         plant: |rules| {
             rules.sync.at_new_leader = &[
-                NewLeaderStep::Log(Part::Committed),
+                NewLeaderStep::Log(LogScope::Committed),
                 NewLeaderStep::AwaitLog,
                 NewLeaderStep::Acknowledge,
                 NewLeaderStep::PersistEpoch,
@@ -71,7 +67,7 @@ pub const BUGS: [Bug<Rules>; 37] = [
                 let leads = |state| state == PeerState::Leading;
                 leader == me || votes.get(&leader).is_some_and(|vote| leads(vote.state))
             };
-            rules.election.agree = in_all_fields; // as votes were compared then
+            rules.election.agree = all_fields_equal; // vote comparison at that time
         },
     },
     Bug {
@@ -89,7 +85,7 @@ pub const BUGS: [Bug<Rules>; 37] = [
         meaning: "votes for an established leader match only if all fields match, including \
                   election round and zxid",
         plant: |rules| {
-            rules.election.agree = in_all_fields;
+            rules.election.agree = all_fields_equal;
         },
     },
     Bug {
@@ -98,7 +94,7 @@ pub const BUGS: [Bug<Rules>; 37] = [
         difficulty: Difficulty::F2,
         meaning: "a prospective leader saves uncommitted transactions, which reappear after a \
                   restart",
-        plant: |rules| rules.disk.newer = Newer::PassedOver,
+        plant: |rules| rules.disk.newer = NewerSnapshots::PassedOver,
     },
     Bug {
         name: "ZOOKEEPER-1489",
@@ -140,10 +136,11 @@ pub const BUGS: [Bug<Rules>; 37] = [
                   sends only later transactions",
         plant: |rules| {
             rules.disk.keep = |ending| match ending {
-                Ending::Syncing(SyncMode::Snap) => Keep::AsIs,
-                Ending::Syncing(_) | Ending::Served | Ending::Unserved | Ending::Early => {
-                    keep_level(ending)
-                }
+                ShutdownPhase::Syncing(SyncMode::Snap) => TreeRecovery::AsIs,
+                ShutdownPhase::Syncing(_)
+                | ShutdownPhase::Served
+                | ShutdownPhase::Unserved
+                | ShutdownPhase::Early => keep_consistent(ending),
             };
         },
     },
@@ -155,8 +152,10 @@ pub const BUGS: [Bug<Rules>; 37] = [
                   is ahead",
         plant: |rules| {
             rules.disk.keep = |ending| match ending {
-                Ending::Syncing(_) => Keep::Clear,
-                Ending::Served | Ending::Unserved | Ending::Early => Keep::AsIs,
+                ShutdownPhase::Syncing(_) => TreeRecovery::Clear,
+                ShutdownPhase::Served | ShutdownPhase::Unserved | ShutdownPhase::Early => {
+                    TreeRecovery::AsIs
+                }
             };
         },
     },
@@ -178,7 +177,7 @@ pub const BUGS: [Bug<Rules>; 37] = [
         plant: |rules| {
             rules.sync.at_new_leader = &[
                 NewLeaderStep::PersistEpoch,
-                NewLeaderStep::Log(Part::Committed),
+                NewLeaderStep::Log(LogScope::Committed),
                 NewLeaderStep::Acknowledge,
             ];
         },
@@ -192,7 +191,7 @@ pub const BUGS: [Bug<Rules>; 37] = [
         plant: |rules| {
             rules.sync.at_new_leader = &[
                 NewLeaderStep::PersistEpoch,
-                NewLeaderStep::Log(Part::Committed),
+                NewLeaderStep::Log(LogScope::Committed),
                 NewLeaderStep::AwaitLog,
                 NewLeaderStep::Acknowledge,
             ];
@@ -205,7 +204,7 @@ pub const BUGS: [Bug<Rules>; 37] = [
         meaning: "a transaction ACK overtakes the NEWLEADER ACK, which the leader then ignores",
         plant: |rules| {
             rules.sync.at_new_leader = &[
-                NewLeaderStep::Log(Part::All),
+                NewLeaderStep::Log(LogScope::All),
                 NewLeaderStep::AwaitLog,
                 NewLeaderStep::PersistEpoch,
                 NewLeaderStep::Acknowledge,
@@ -267,7 +266,7 @@ pub const BUGS: [Bug<Rules>; 37] = [
         difficulty: Difficulty::F2,
         meaning: "after log truncation, a follower loads a snapshot newer than the truncation \
                   point",
-        plant: |rules| rules.disk.newer = Newer::Loaded,
+        plant: |rules| rules.disk.newer = NewerSnapshots::Loaded,
     },
     Bug {
         name: "ZOOKEEPER-3127",
@@ -296,7 +295,7 @@ pub const BUGS: [Bug<Rules>; 37] = [
         entry: "Z29",
         difficulty: Difficulty::F2,
         meaning: "connecting to an unresponsive server blocks the sending of votes",
-        plant: |rules| rules.election.dials = Dials::InTurn,
+        plant: |rules| rules.election.dials = DialMode::InTurn,
     },
     Bug {
         name: "ZOOKEEPER-2164",
@@ -311,7 +310,7 @@ pub const BUGS: [Bug<Rules>; 37] = [
         difficulty: Difficulty::F0,
         meaning: "the zxid counter (shortened in the model) overflows into the next epoch without \
                   an election",
-        plant: |rules| rules.leading.next = runs_over,
+        plant: |rules| rules.leading.next = next_with_overflow,
     },
     Bug {
         name: "ZOOKEEPER-1653",
@@ -360,7 +359,9 @@ pub const BUGS: [Bug<Rules>; 37] = [
         meaning: "a principal without a host name is not checked against the members' hosts, so a \
                   non-member can join",
         plant: |rules| {
-            rules.authorized = |who, hosts| who == Principal::Bare || is_of_a_member(who, hosts);
+            rules.authorized = |principal, hosts| {
+                principal == Principal::Bare || is_member_principal(principal, hosts)
+            };
         },
     },
     Bug {
@@ -379,22 +380,23 @@ pub const BUGS: [Bug<Rules>; 37] = [
                 SyncStep::NewLeader,
             ];
             rules.disk.keep = |ending| match ending {
-                Ending::Syncing(SyncMode::Trunc) => Keep::AsIs,
-                Ending::Syncing(_) | Ending::Served | Ending::Unserved | Ending::Early => {
-                    keep_level(ending)
-                }
+                ShutdownPhase::Syncing(SyncMode::Trunc) => TreeRecovery::AsIs,
+                ShutdownPhase::Syncing(_)
+                | ShutdownPhase::Served
+                | ShutdownPhase::Unserved
+                | ShutdownPhase::Early => keep_consistent(ending),
             };
         },
     },
 ];
 
-/// `Vote#equals` up to 3.4: joiners found a quorum only where nothing at all differed.
-fn in_all_fields(one: &Vote, other: &Vote) -> bool {
-    one.ballot == other.ballot && one.round == other.round
+/// `Vote#equals` up to 3.4: votes match only if all fields do.
+fn all_fields_equal(vote: &Vote, other: &Vote) -> bool {
+    vote.ballot == other.ballot && vote.round == other.round
 }
 
-/// A counter of five bits instead of 32.
-fn runs_over(last: Zxid) -> Option<Zxid> {
+/// Overflows the zxid counter into the epoch, using five bits instead of 32.
+fn next_with_overflow(last: Zxid) -> Option<Zxid> {
     const LAST: u32 = 31;
     Some(if last.counter() == LAST { Zxid::of(last.epoch().next(), 1) } else { last.next() })
 }

@@ -1,30 +1,27 @@
-//! Connections: the election port's connection manager, one connection per pair of servers.
+//! The election port's connection manager, which keeps one connection per pair of servers.
 //!
-//! Here: who dials, which of two connections stays, the send queue of one, the last message.
-//! Never here: what is said; who is let in (`auth`); sockets (the process maps links to them).
-//! Modelled on: 3.8.4 `QuorumCnxManager`. Left out: multiple addresses, the accept thread
-//! that waits for a silent peer's hello, name resolution under the manager's lock.
+//! Follows ZooKeeper 3.8.4 `QuorumCnxManager`. Not modelled: multiple addresses, the accept thread
+//! blocking on a peer's initial message, and name resolution under the manager's lock.
 
 use std::collections::VecDeque;
 
-use super::rules::{Dials, ElectionRules};
+use super::rules::{DialMode, ElectionRules};
 use super::types::{Link, Notification, Settings, Sid};
 use crate::collections::OrdMap;
 use crate::engine::time::SimDuration;
 use crate::mutation;
 use crate::protocols::Outbox;
 
-/// What the manager asks for.
+/// An action for the owning process to perform.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Effect {
-    /// Dial a server's election port, for at most so long.
+    /// Connect to a server's election port.
     Dial {
-        /// Whom.
         to: Sid,
         /// `cnxTimeout`.
         within: SimDuration,
     },
-    /// Write who we are: the first bytes of a connection we dialled.
+    /// Send this server's id as the initial message of an outgoing connection.
     Hello(Link),
     /// Write a notification.
     Write(Link, Notification),
@@ -34,29 +31,28 @@ pub enum Effect {
 
 #[derive(Clone, Debug, Default)]
 struct Peer {
-    /// Send and receive worker.
+    /// The connection used by the `SendWorker` and `RecvWorker`.
     worker: Option<Link>,
     dialling: bool,
-    /// `SEND_CAPACITY` 1, the newest wins.
+    /// The send queue. `SEND_CAPACITY` is 1, so a new message replaces the old.
     queue: Option<Notification>,
-    /// Whether anything was ever queued: only then the manager has a queue for this peer.
+    /// Upstream creates a peer's queue only on the first send.
     has_queue: bool,
     last_sent: Option<Notification>,
 }
 
-/// The connections of one server. All volatile.
+/// One server's election connections. Not persisted.
 #[derive(Clone, Debug)]
 pub struct Connections {
     me: Sid,
     cnx_timeout: SimDuration,
     rules: ElectionRules,
     peers: OrdMap<Sid, Peer>,
-    /// What the sending thread gets to when its present dial is over.
-    behind_dial: VecDeque<(Sid, Option<Notification>)>,
+    /// Sends and connects blocked behind a synchronous connect.
+    blocked_sends: VecDeque<(Sid, Option<Notification>)>,
 }
 
 impl Connections {
-    /// Nobody is connected yet.
     pub fn new(settings: &Settings, rules: ElectionRules) -> Connections {
         let others = settings.voters.iter().filter(|sid| **sid != settings.me);
         Connections {
@@ -64,26 +60,26 @@ impl Connections {
             cnx_timeout: settings.cnx_timeout,
             rules,
             peers: others.map(|sid| (*sid, Peer::default())).collect(),
-            behind_dial: VecDeque::new(),
+            blocked_sends: VecDeque::new(),
         }
     }
 
-    /// `haveDelivered`: any of the queues is empty.
+    /// `haveDelivered`: whether any send queue is empty.
     pub fn delivered(&self) -> bool {
         self.peers.values().any(|peer| peer.has_queue && peer.queue.is_none())
     }
 
-    /// `toSend`: queue it, and dial unless there is a worker.
+    /// `toSend`: sends a notification, or queues it and connects.
     pub fn send(&mut self, to: Sid, notification: Notification, out: &mut Outbox<Effect>) {
-        if self.is_held_up() {
-            return self.behind_dial.push_back((to, Some(notification)));
+        if self.is_sender_blocked() {
+            return self.blocked_sends.push_back((to, Some(notification)));
         }
         let Some(peer) = self.peers.get_mut(&to) else { return };
         peer.has_queue = true;
         match peer.worker {
             Some(link) => {
                 peer.last_sent = Some(notification);
-                out.ask(Effect::Write(link, notification));
+                out.emit(Effect::Write(link, notification));
             }
             None => {
                 peer.queue = Some(notification);
@@ -92,7 +88,7 @@ impl Connections {
         }
     }
 
-    /// `connectAll`: dial every peer without a worker.
+    /// `connectAll`: connects to every peer without a connection.
     pub fn connect_all(&mut self, out: &mut Outbox<Effect>) {
         let all: Vec<Sid> = self.peers.keys().copied().collect();
         for sid in all {
@@ -100,35 +96,36 @@ impl Connections {
         }
     }
 
-    /// `startConnection`: a dial came through. The larger sid keeps it.
+    /// `startConnection`: handles a successful connect. Only a connection initiated by the larger
+    /// sid is kept.
     pub fn dialled(&mut self, to: Sid, link: Link, out: &mut Outbox<Effect>) {
-        let Some(peer) = self.peers.get_mut(&to) else { return out.ask(Effect::Close(link)) };
+        let Some(peer) = self.peers.get_mut(&to) else { return out.emit(Effect::Close(link)) };
         peer.dialling = false;
-        out.ask(Effect::Hello(link));
+        out.emit(Effect::Hello(link));
         if mutation!("zab/no-sid-tie-break", self.me < to, false) {
-            out.ask(Effect::Close(link)); // the other dials back
+            out.emit(Effect::Close(link)); // the peer connects back
         } else {
-            self.take(to, link, out);
+            self.start_workers(to, link, out);
         }
-        self.go_on_sending(out);
+        self.resume_sending(out);
     }
 
-    /// A dial was refused, timed out or found no route. The next send dials again.
+    /// Handles a failed connect. The next send tries again.
     pub fn dial_failed(&mut self, to: Sid, out: &mut Outbox<Effect>) {
         if let Some(peer) = self.peers.get_mut(&to) {
             peer.dialling = false;
         }
-        self.go_on_sending(out);
+        self.resume_sending(out);
     }
 
-    /// The thread that sends is the one that dials, and it does.
-    fn is_held_up(&self) -> bool {
-        self.rules.dials == Dials::InTurn && self.peers.values().any(|peer| peer.dialling)
+    /// Whether the sender thread is blocked in a synchronous connect (ZOOKEEPER-2930).
+    fn is_sender_blocked(&self) -> bool {
+        self.rules.dials == DialMode::InTurn && self.peers.values().any(|peer| peer.dialling)
     }
 
-    fn go_on_sending(&mut self, out: &mut Outbox<Effect>) {
-        while !self.is_held_up()
-            && let Some((to, notification)) = self.behind_dial.pop_front()
+    fn resume_sending(&mut self, out: &mut Outbox<Effect>) {
+        while !self.is_sender_blocked()
+            && let Some((to, notification)) = self.blocked_sends.pop_front()
         {
             match notification {
                 Some(notification) => self.send(to, notification, out),
@@ -137,27 +134,27 @@ impl Connections {
         }
     }
 
-    /// `handleConnection`: who accepted hears who dialled.
+    /// `handleConnection`: handles the initial message of an accepted connection.
     pub fn hello(&mut self, from: Sid, link: Link, out: &mut Outbox<Effect>) {
-        let Some(peer) = self.peers.get_mut(&from) else { return out.ask(Effect::Close(link)) };
+        let Some(peer) = self.peers.get_mut(&from) else { return out.emit(Effect::Close(link)) };
         if self.me < from {
-            return self.take(from, link, out);
+            return self.start_workers(from, link, out);
         }
         if let Some(older) = peer.worker.take() {
-            out.ask(Effect::Close(older));
+            out.emit(Effect::Close(older));
         }
-        out.ask(Effect::Close(link));
+        out.emit(Effect::Close(link));
         if self.rules.dials_back {
             self.connect_one(from, out);
         }
     }
 
-    /// From whom a message on this link is; none if the link is not a worker's.
+    /// The peer on a link, or `None` if the link is not in use.
     pub fn sender(&self, link: Link) -> Option<Sid> {
         self.peers.iter().find(|(_, peer)| peer.worker == Some(link)).map(|(sid, _)| *sid)
     }
 
-    /// Read or write error, or end of stream: both workers stop. What is queued stays.
+    /// Stops a link's workers after an error or EOF. The send queue is kept.
     pub fn lost(&mut self, link: Link) {
         for peer in self.peers.values_mut() {
             if peer.worker == Some(link) {
@@ -167,25 +164,26 @@ impl Connections {
     }
 
     fn connect_one(&mut self, to: Sid, out: &mut Outbox<Effect>) {
-        if self.is_held_up() {
-            return self.behind_dial.push_back((to, None));
+        if self.is_sender_blocked() {
+            return self.blocked_sends.push_back((to, None));
         }
         let Some(peer) = self.peers.get_mut(&to) else { return };
         if peer.worker.is_none() && !peer.dialling {
             peer.dialling = true;
-            out.ask(Effect::Dial { to, within: self.cnx_timeout });
+            out.emit(Effect::Dial { to, within: self.cnx_timeout });
         }
     }
 
-    /// New workers: an older pair stops; what is queued goes out, else the last message again.
-    fn take(&mut self, sid: Sid, link: Link, out: &mut Outbox<Effect>) {
+    /// Adopts a link in place of any older one. Sends the queued message, or repeats the last one
+    /// in case it was lost.
+    fn start_workers(&mut self, sid: Sid, link: Link, out: &mut Outbox<Effect>) {
         let Some(peer) = self.peers.get_mut(&sid) else { return };
         if let Some(older) = peer.worker.replace(link) {
-            out.ask(Effect::Close(older));
+            out.emit(Effect::Close(older));
         }
         if let Some(notification) = peer.queue.take().or(peer.last_sent) {
             peer.last_sent = Some(notification);
-            out.ask(Effect::Write(link, notification));
+            out.emit(Effect::Write(link, notification));
         }
     }
 }
@@ -209,7 +207,7 @@ mod tests {
         }
     }
 
-    fn ask(run: impl FnOnce(&mut Outbox<Effect>)) -> Vec<Effect> {
+    fn effects_of(run: impl FnOnce(&mut Outbox<Effect>)) -> Vec<Effect> {
         let mut out = Outbox::default();
         run(&mut out);
         out.effects
@@ -219,7 +217,7 @@ mod tests {
         Connections::new(&Settings::sample(2, 3), ElectionRules::UPSTREAM)
     }
 
-    fn with(bug: &str) -> Connections {
+    fn with_bug(bug: &str) -> Connections {
         let mut rules = Rules::V3_9;
         let bug = BUGS.iter().find(|known| known.name == bug).expect("it is there");
         (bug.plant)(&mut rules);
@@ -227,72 +225,76 @@ mod tests {
     }
 
     #[test]
-    fn one_dial_at_a_time_and_the_newest_message_wins() {
+    fn connects_once_and_keeps_newest_notification() {
         let mut c = server_2();
         let within = SimDuration::from_millis(5_000);
-        assert_eq!(ask(|out| c.send(Sid(1), vote(1), out)), [Effect::Dial { to: Sid(1), within }]);
-        assert_eq!(ask(|out| c.send(Sid(1), vote(2), out)), []);
+        assert_eq!(
+            effects_of(|out| c.send(Sid(1), vote(1), out)),
+            [Effect::Dial { to: Sid(1), within }]
+        );
+        assert_eq!(effects_of(|out| c.send(Sid(1), vote(2), out)), []);
         assert!(!c.delivered());
-        let effects = ask(|out| c.dialled(Sid(1), Link(7), out));
+        let effects = effects_of(|out| c.dialled(Sid(1), Link(7), out));
         assert_eq!(effects, [Effect::Hello(Link(7)), Effect::Write(Link(7), vote(2))]);
         assert!(c.delivered());
         assert_eq!(c.sender(Link(7)), Some(Sid(1)));
     }
 
     #[test]
-    fn the_smaller_sid_hangs_up_and_waits_to_be_called() {
+    fn smaller_sid_closes_its_outgoing_connection() {
         let mut c = server_2();
-        ask(|out| c.send(Sid(3), vote(1), out));
-        let effects = ask(|out| c.dialled(Sid(3), Link(7), out));
+        effects_of(|out| c.send(Sid(3), vote(1), out));
+        let effects = effects_of(|out| c.dialled(Sid(3), Link(7), out));
         assert_eq!(effects, [Effect::Hello(Link(7)), Effect::Close(Link(7))]);
-        let effects = ask(|out| c.hello(Sid(3), Link(8), out));
+        let effects = effects_of(|out| c.hello(Sid(3), Link(8), out));
         assert_eq!(effects, [Effect::Write(Link(8), vote(1))]);
     }
 
     #[test]
-    fn a_smaller_sid_that_calls_is_called_back_and_resets_the_old_connection() {
+    fn hello_from_smaller_sid_replaces_connection() {
         let mut c = server_2();
-        ask(|out| c.send(Sid(1), vote(1), out));
-        ask(|out| c.dialled(Sid(1), Link(7), out));
+        effects_of(|out| c.send(Sid(1), vote(1), out));
+        effects_of(|out| c.dialled(Sid(1), Link(7), out));
         let within = SimDuration::from_millis(5_000);
-        let effects = ask(|out| c.hello(Sid(1), Link(9), out));
+        let effects = effects_of(|out| c.hello(Sid(1), Link(9), out));
         let closes = [Effect::Close(Link(7)), Effect::Close(Link(9))];
         assert_eq!(effects[..2], closes);
         assert_eq!(effects[2], Effect::Dial { to: Sid(1), within });
         // The last message goes out again on the new connection.
-        let effects = ask(|out| c.dialled(Sid(1), Link(10), out));
+        let effects = effects_of(|out| c.dialled(Sid(1), Link(10), out));
         assert_eq!(effects, [Effect::Hello(Link(10)), Effect::Write(Link(10), vote(1))]);
     }
 
     #[test]
-    fn after_a_loss_the_next_send_dials_and_a_refusal_waits_for_the_one_after() {
+    fn election_link_reconnects_only_on_demand() {
         let mut c = server_2();
-        ask(|out| c.hello(Sid(3), Link(8), out));
+        effects_of(|out| c.hello(Sid(3), Link(8), out));
         c.lost(Link(8));
         assert_eq!(c.sender(Link(8)), None);
-        assert_eq!(ask(|out| c.send(Sid(3), vote(1), out)).len(), 1);
-        assert_eq!(ask(|out| c.dial_failed(Sid(3), out)), []);
-        assert_eq!(ask(|out| c.connect_all(out)).len(), 2); // 1 was never connected
+        assert_eq!(effects_of(|out| c.send(Sid(3), vote(1), out)).len(), 1);
+        assert_eq!(effects_of(|out| c.dial_failed(Sid(3), out)), []);
+        assert_eq!(effects_of(|out| c.connect_all(out)).len(), 2); // 1 was never connected
     }
 
     #[test]
-    fn a_vote_does_not_wait_for_another_servers_silence() {
+    fn slow_connect_does_not_block_other_votes() {
         let dials = |mut c: Connections| {
             let calls_3 = |effects: Vec<Effect>| {
                 effects.iter().any(|e| matches!(e, Effect::Dial { to: Sid(3), .. }))
             };
-            ask(|out| c.send(Sid(1), vote(1), out));
-            let at_once = calls_3(ask(|out| c.send(Sid(3), vote(1), out)));
-            (at_once, calls_3(ask(|out| c.dial_failed(Sid(1), out))))
+            effects_of(|out| c.send(Sid(1), vote(1), out));
+            let at_once = calls_3(effects_of(|out| c.send(Sid(3), vote(1), out)));
+            (at_once, calls_3(effects_of(|out| c.dial_failed(Sid(1), out))))
         };
         assert_eq!(dials(server_2()), (true, false));
-        assert_eq!(dials(with("ZOOKEEPER-2930")), (false, true));
+        assert_eq!(dials(with_bug("ZOOKEEPER-2930")), (false, true));
     }
 
     #[test]
-    fn a_smaller_sid_that_calls_is_heard_only_when_it_is_called_back() {
-        let calls_back = |mut c: Connections| ask(|out| c.hello(Sid(1), Link(9), out)).len() == 2;
+    fn larger_sid_connects_back() {
+        let calls_back =
+            |mut c: Connections| effects_of(|out| c.hello(Sid(1), Link(9), out)).len() == 2;
         assert!(calls_back(server_2()));
-        assert!(!calls_back(with("ZOOKEEPER-2164")));
+        assert!(!calls_back(with_bug("ZOOKEEPER-2164")));
     }
 }

@@ -1,8 +1,6 @@
-//! Core: what outlives the roles of a peer, and the turn in which a role acts.
+//! The state that a peer keeps across roles: epochs, database and log thread.
 //!
-//! Here: epochs, database, log thread; the effects that every role asks for in the same way.
-//! Never here: what a leader or a learner decides.
-//! Modelled on: 3.8.4 `QuorumPeer` (fields), `ZooKeeperServer` (shared pipeline).
+//! Follows the fields of ZooKeeper 3.8.4 `QuorumPeer` and the shared pipeline of `ZooKeeperServer`.
 
 use super::database::Database;
 use super::interface::{Effect, Logged, Machine, Ticket, Timer, Volume, WriteKind};
@@ -15,80 +13,75 @@ use crate::collections::OrdSet;
 use crate::engine::time::Monotonic;
 use crate::protocols::Outbox;
 
-/// What outlives the roles.
+/// The state and operations shared by the leader and learner roles.
 #[derive(Clone, Debug)]
 pub struct Core<M: Machine> {
-    /// What the operator wrote.
     pub settings: Settings,
-    /// The decisions.
+    /// Version-specific behaviour and injected bugs.
     pub rules: Rules,
-    /// The oracle, as its reigns have left it.
+    /// The quorum oracle's state, if one is configured.
     pub oracle: Option<Oracle>,
-    /// The tree.
     pub db: Database<M>,
-    /// The log thread.
     pub log: LogThread<M::Txn>,
-    /// As in the file, since its last write.
+    /// The value last written to the `acceptedEpoch` file.
     pub accepted_epoch: Epoch,
-    /// As in the file, since its last write.
+    /// The value last written to the `currentEpoch` file.
     pub current_epoch: Epoch,
-    /// The latest promise of a voter for which it has given up leading. In memory alone.
+    /// The latest `acceptedEpoch` of a voter that made this server abandon leadership. Not
+    /// persisted.
     pub outbid_by: Epoch,
-    /// Roles taken so far.
+    /// The number of roles taken so far. It identifies the role that issued a write.
     pub reign: u32,
-    /// It has lost its files, and its vote does not count.
+    /// The server lost its data, so its vote does not count.
     pub amnesiac: bool,
-    /// The log was not cut, and what it was written through is closed: snapshots are not saved.
+    /// Log truncation failed and left the storage closed, so snapshots are not saved.
     pub stores_closed: bool,
     /// The log was rolled; the snapshot that goes with it is still to be taken.
     pub snapshot_due: bool,
-    /// Who votes; none without `reconfigEnabled`.
+    /// The dynamic membership, or `None` without `reconfigEnabled`.
     pub views: Option<Views>,
-    /// Their file could not be written.
+    /// The dynamic configuration file could not be written.
     pub views_unsaved: bool,
-    /// `reconfigFlag`, and whom it is for: who leads when this role is over.
+    /// `reconfigFlag`, with the vote for the leader designated to take over when this role ends.
     pub designated: Option<Ballot>,
 }
 
-/// One step: the moment, the volume, and where effects go.
+/// The clock, storage and effect queue for one protocol step.
 pub struct Turn<'a, M: Machine> {
     /// The host's clock.
     pub now: Monotonic,
-    /// What lies on the disk.
     pub volume: &'a dyn Volume<M>,
-    /// Effects so far.
     pub out: &'a mut Outbox<Effect<M>>,
 }
 
 impl<M: Machine> Turn<'_, M> {
-    /// Asks for one more effect.
-    pub fn ask(&mut self, effect: Effect<M>) {
-        self.out.ask(effect);
+    pub fn emit(&mut self, effect: Effect<M>) {
+        self.out.emit(effect);
     }
 }
 
 impl<M: Machine> Core<M> {
-    /// The ticket of a write of the present role.
+    /// Creates a ticket that ties a write's completion to the current role.
     pub const fn ticket(&self, kind: WriteKind) -> Ticket {
         Ticket { kind, reign: self.reign }
     }
 
     /// Whether these servers are a quorum.
     pub fn is_quorum(&self, servers: &OrdSet<Sid>) -> bool {
-        let (votes, of) = self.votes(servers);
-        (self.rules.quorum)(votes, of)
+        let (votes, total) = self.votes(servers);
+        (self.rules.quorum)(votes, total)
     }
 
-    /// How many votes they have, and of how many. An oracle's yes stands for all.
+    /// Returns these servers' votes and the total. The oracle's approval counts as all votes.
     pub fn votes(&self, servers: &OrdSet<Sid>) -> (usize, usize) {
         if let Some(views) = &self.views {
             return views.committed.voters.votes(servers);
         }
-        let (votes, of) = self.settings.groups.votes(servers, self.settings.voters.len());
-        (if self.oracle.is_some_and(Oracle::grants_quorum) { of } else { votes }, of)
+        let (votes, total) = self.settings.groups.votes(servers, self.settings.voters.len());
+        (if self.oracle.is_some_and(Oracle::grants_quorum) { total } else { votes }, total)
     }
 
-    /// The vote for oneself, with which an election begins.
+    /// This server's initial vote for itself.
     pub fn ballot(&self) -> Ballot {
         let last = self.db.last_processed();
         let zxid = if self.amnesiac && last == Zxid::ZERO { Zxid::UNKNOWN } else { last };
@@ -100,34 +93,34 @@ impl<M: Machine> Core<M> {
         (self.rules.leading.promised)(self.accepted_epoch, self.db.last_processed())
     }
 
-    /// What a new epoch must exceed. Who gave way to a promise speaks for it: its voter may come
-    /// too late again, and each reign would be only one epoch nearer.
-    pub fn bid(&self) -> Epoch {
+    /// The epoch that a new one must exceed. It includes `outbid_by`, because that voter may again
+    /// join too late, and each attempt would otherwise gain only one epoch.
+    pub fn epoch_floor(&self) -> Epoch {
         self.promised().max(self.outbid_by)
     }
 
-    /// `setAcceptedEpoch`: the role goes on when the file is written.
+    /// `setAcceptedEpoch`. The role continues once the file is written.
     pub fn promise(&mut self, epoch: Epoch, turn: &mut Turn<'_, M>) {
         if !self.rules.disk.epoch_after_file {
             self.accepted_epoch = epoch;
         }
-        turn.ask(Effect::WriteAcceptedEpoch(epoch, self.ticket(WriteKind::AcceptedEpoch)));
+        turn.emit(Effect::WriteAcceptedEpoch(epoch, self.ticket(WriteKind::AcceptedEpoch)));
     }
 
-    /// `takeSnapshot` of what a sync brought. False: nothing to wait for.
+    /// `takeSnapshot`. Returns whether the caller must wait for the write.
     pub fn save(&self, synced: bool, turn: &mut Turn<'_, M>) -> bool {
         if self.stores_closed {
             return false;
         }
         let (zxid, state) = (self.db.last_processed(), self.db.tree().clone());
         let ticket = synced.then(|| self.ticket(WriteKind::Snapshot));
-        turn.ask(Effect::WriteSnapshot(zxid, state, ticket));
+        turn.emit(Effect::WriteSnapshot(zxid, state, ticket));
         synced
     }
 
-    /// `takeSnapshot` in the middle of a transaction: behind the first of its parts, if the own log
-    /// has them all, and else before it.
-    fn save_within(&self, logged: &Logged<M::Txn>, turn: &mut Turn<'_, M>) {
+    /// Takes a fuzzy snapshot during a transaction: after its first operation if it is fully logged
+    /// locally, otherwise before it.
+    fn save_fuzzy_snapshot(&self, logged: &Logged<M::Txn>, turn: &mut Turn<'_, M>) {
         let midway = self.db.tree().midway(logged.zxid, &logged.txn);
         let (progress, state) = match midway.filter(|_| logged.zxid <= turn.volume.last_logged()) {
             Some(state) => (Progress::FirstPart, state),
@@ -135,12 +128,12 @@ impl<M: Machine> Core<M> {
         };
         let is_processed = self.rules.disk.processed_at <= progress;
         let zxid = if is_processed { logged.zxid } else { self.db.last_processed() };
-        turn.ask(Effect::WriteSnapshot(zxid, state, None));
+        turn.emit(Effect::WriteSnapshot(zxid, state, None));
     }
 
-    /// Whether a copy that begins while this is logged meets it half applied. It does wherever
-    /// that can be told from a copy before it: by a part that is there, or by the copy's name.
-    fn is_met_by_snapshot(&self, logged: &Logged<M::Txn>) -> bool {
+    /// Whether a snapshot started while logging this transaction should catch it half applied. It
+    /// does whenever that would change the snapshot's contents or zxid.
+    fn needs_fuzzy_snapshot(&self, logged: &Logged<M::Txn>) -> bool {
         let has_parts = || self.db.tree().midway(logged.zxid, &logged.txn).is_some();
         self.rules.disk.processed_at == Progress::Begun
             || self.db.last_processed() < logged.zxid && has_parts()
@@ -149,16 +142,16 @@ impl<M: Machine> Core<M> {
     /// Commits and applies.
     pub fn commit(&mut self, logged: Logged<M::Txn>, turn: &mut Turn<'_, M>) {
         if std::mem::take(&mut self.snapshot_due) {
-            self.save_within(&logged, turn);
+            self.save_fuzzy_snapshot(&logged, turn);
         }
         let outcome = self.db.commit(&logged);
-        turn.ask(Effect::Committed { logged, outcome });
+        turn.emit(Effect::Committed { logged, outcome });
     }
 
-    /// Lets the log thread begin its next batch, or poll for more to go with it.
+    /// Starts the log thread's next batch, or waits for more transactions to batch.
     pub fn kick_log(&mut self, turn: &mut Turn<'_, M>) {
-        match self.log.polls(turn.now) {
-            Some(span) => turn.ask(Effect::Arm(Timer::Log, span)),
+        match self.log.poll_timeout(turn.now) {
+            Some(delay) => turn.emit(Effect::Arm(Timer::Log, delay)),
             None => self.flush_log(turn),
         }
     }
@@ -166,7 +159,7 @@ impl<M: Machine> Core<M> {
     /// Appends to the log.
     pub fn append(&self, logged: Logged<M::Txn>, turn: &mut Turn<'_, M>) {
         if !self.log.writes_beyond_hole() {
-            turn.ask(Effect::Append(logged));
+            turn.emit(Effect::Append(logged));
         }
     }
 
@@ -174,25 +167,25 @@ impl<M: Machine> Core<M> {
     pub fn flush_log(&mut self, turn: &mut Turn<'_, M>) {
         let Some(batch) = self.log.next_batch() else { return };
         let rolls_at = batch.append.last().filter(|_| batch.roll);
-        let is_met = rolls_at.is_some_and(|logged| self.is_met_by_snapshot(logged));
+        let is_fuzzy = rolls_at.is_some_and(|logged| self.needs_fuzzy_snapshot(logged));
         for logged in batch.append {
             self.append(logged, turn);
         }
-        turn.ask(Effect::SyncLog(self.ticket(WriteKind::Log)));
+        turn.emit(Effect::SyncLog(self.ticket(WriteKind::Log)));
         if batch.roll {
-            turn.ask(Effect::RollLog);
+            turn.emit(Effect::RollLog);
             self.log.rolled();
-            if is_met {
+            if is_fuzzy {
                 self.snapshot_due = true;
             } else {
-                // A background copy, not fsynced; taken whole here.
+                // Upstream snapshots in the background without fsync. Here the snapshot is atomic.
                 self.save(false, turn);
             }
         }
     }
 
-    /// `SyncRequestProcessor#shutdown`: whoever ends the role waits until the log thread has
-    /// written what it has, and syncs what a dead one left. An idle one is not waited for.
+    /// `SyncRequestProcessor#shutdown`: waits for the log thread to drain its queue, or syncs what
+    /// a dead thread left. An idle thread is not waited for.
     pub fn join_log(&mut self, turn: &mut Turn<'_, M>) {
         if self.log.is_dead() {
             self.log.die();
@@ -200,12 +193,12 @@ impl<M: Machine> Core<M> {
         } else if !self.log.idle() {
             return self.flush_log(turn);
         }
-        turn.ask(Effect::SyncLog(self.ticket(WriteKind::Log)));
+        turn.emit(Effect::SyncLog(self.ticket(WriteKind::Log)));
     }
 
-    /// An fsync is over whose role is ending.
+    /// Handles an fsync completion during role shutdown.
     pub fn joined_log_written(&mut self, written: bool, turn: &mut Turn<'_, M>) {
-        self.log.let_go();
+        self.log.on_old_fsync_done();
         self.log.flushed(turn.now);
         if !written {
             self.log.die();
@@ -213,7 +206,7 @@ impl<M: Machine> Core<M> {
         self.flush_log(turn);
     }
 
-    /// The fsync is over; says what is durable and begins the next batch.
+    /// Handles an fsync completion: starts the next batch and returns the newly durable zxids.
     pub fn log_flushed(&mut self, turn: &mut Turn<'_, M>) -> Vec<Zxid> {
         let durable = self.log.flushed(turn.now);
         self.kick_log(turn);

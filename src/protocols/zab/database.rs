@@ -1,8 +1,6 @@
-//! Database: the tree in memory, its last zxid, and the recent committed transactions.
+//! The in-memory data tree, its last zxid, and the committed log from which DIFF is served.
 //!
-//! Here: loading from snapshot and log, fast-forward, the committed log that DIFF is served from.
-//! Never here: the disk's layout, what a transaction means.
-//! Modelled on: 3.8.4 `ZKDatabase`, `FileTxnSnapLog#restore`, `#fastForwardFromEdits`.
+//! Follows ZooKeeper 3.8.4 `ZKDatabase`, `FileTxnSnapLog#restore` and `#fastForwardFromEdits`.
 
 use std::collections::VecDeque;
 
@@ -20,7 +18,7 @@ pub struct Database<M: Machine> {
 }
 
 impl<M: Machine> Database<M> {
-    /// Nothing is loaded yet. The committed log holds one more than `commit_log_count`.
+    /// Creates an unloaded database. The committed log holds up to `commit_log_count + 1` entries.
     pub fn new(commit_log_count: usize) -> Database<M> {
         Database {
             tree: M::default(),
@@ -31,12 +29,12 @@ impl<M: Machine> Database<M> {
         }
     }
 
-    /// The machine.
+    /// The replicated state machine.
     pub const fn tree(&self) -> &M {
         &self.tree
     }
 
-    /// The machine, for what a leader does to it without a transaction.
+    /// Mutable access, for changes that a leader makes without a transaction.
     pub const fn tree_mut(&mut self) -> &mut M {
         &mut self.tree
     }
@@ -56,16 +54,16 @@ impl<M: Machine> Database<M> {
         *self = Database::new(self.committed_log_max);
     }
 
-    /// Snapshot, then the log after it, unless loaded.
+    /// Loads the snapshot and replays the log after it, unless already loaded.
     pub fn load(&mut self, volume: &dyn Volume<M>) {
         if !self.loaded {
             self.restore(volume, None, None);
         }
     }
 
-    /// `truncateLog`: the same again, from snapshots up to `newest` and the log up to `keep`; what
-    /// lies beyond is cut in this step.
-    pub fn cut_back(&mut self, volume: &dyn Volume<M>, keep: Zxid, newest: Option<Zxid>) {
+    /// `truncateLog`: reloads from snapshots up to `newest` and the log up to `keep`. The caller
+    /// truncates the file in the same step.
+    pub fn truncate_log(&mut self, volume: &dyn Volume<M>, keep: Zxid, newest: Option<Zxid>) {
         self.clear();
         self.restore(volume, newest, Some(keep));
     }
@@ -78,14 +76,15 @@ impl<M: Machine> Database<M> {
         self.replay(volume, keep);
     }
 
-    /// `fastForwardDataBase`: the own log beyond the tree, uncommitted transactions included.
+    /// `fastForwardDataBase`: applies the rest of the local log, including uncommitted
+    /// transactions.
     pub fn fast_forward(&mut self, volume: &dyn Volume<M>) {
         self.replay(volume, None);
     }
 
     fn replay(&mut self, volume: &dyn Volume<M>, limit: Option<Zxid>) {
         for logged in volume.log_after(self.last_processed) {
-            // A log may say things twice (ZOOKEEPER-4712); transactions are idempotent.
+            // Skip duplicate log entries (ZOOKEEPER-4712); transactions are idempotent.
             let known = logged.zxid <= self.last_processed;
             if !known && limit.is_none_or(|limit| logged.zxid <= limit) {
                 self.commit(&logged);
@@ -93,7 +92,7 @@ impl<M: Machine> Database<M> {
         }
     }
 
-    /// A state received whole.
+    /// Installs a received snapshot.
     pub fn replace(&mut self, state: M, zxid: Zxid) {
         self.clear();
         (self.tree, self.last_processed, self.loaded) = (state, zxid, true);
@@ -110,7 +109,7 @@ impl<M: Machine> Database<M> {
         self.tree.apply(logged.zxid, &logged.txn)
     }
 
-    /// Applies a committed transaction and remembers it.
+    /// Applies a transaction and appends it to the committed log.
     pub fn commit(&mut self, logged: &Logged<M::Txn>) -> M::Outcome {
         if self.committed_log_max < self.committed_log.len() {
             self.committed_log.pop_front();

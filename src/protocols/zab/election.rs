@@ -1,9 +1,7 @@
-//! Election: fast leader election of one server, and how it answers when it does not look.
+//! Fast leader election, including replies to LOOKING peers once a leader is chosen.
 //!
-//! Here: round, proposal, tallies, the poll and its back-off, the final wait; the receiver's rules.
-//! Never here: sockets (`connections`), disk, what a leader does.
-//! Modelled on: 3.8.4 `FastLeaderElection#lookForLeader`, `Messenger.WorkerReceiver`.
-//! Left out: observers.
+//! Follows ZooKeeper 3.8.4 `FastLeaderElection#lookForLeader` and `Messenger.WorkerReceiver`.
+//! Observers are not modelled.
 
 use super::groups::Groups;
 use super::oracle::Oracle;
@@ -15,22 +13,17 @@ use crate::engine::time::SimDuration;
 use crate::mutation;
 use crate::protocols::Outbox;
 
-/// `finalizeWait`: silence from better votes that ends an election.
+/// `finalizeWait`: how long to wait for a better vote after reaching a quorum.
 pub const FINALIZE_WAIT: SimDuration = SimDuration::from_millis(200);
 
-/// What the election asks for.
+/// An action requested by the election.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Effect {
-    /// Hand to the connection manager; to oneself: loop back.
-    Send {
-        /// To whom.
-        to: Sid,
-        /// What.
-        notification: Notification,
-    },
-    /// Dial every voter without a connection; queued messages go out on connect.
+    /// Send through the connection manager. A notification to this server loops back.
+    Send { to: Sid, notification: Notification },
+    /// Connect to every unconnected voter, then send what is queued.
     ConnectAll,
-    /// Wait so long for a notification; replaces the wait before.
+    /// Set the notification poll timeout, replacing the previous one.
     ArmPoll(SimDuration),
     /// `lookForLeader` has returned.
     Elected(Vote),
@@ -38,7 +31,7 @@ pub enum Effect {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Phase {
-    /// Not looking, or about to.
+    /// `lookForLeader` is not running.
     Idle,
     /// In the main poll.
     Poll,
@@ -46,23 +39,23 @@ enum Phase {
     Final,
 }
 
-/// One server's election. All volatile.
+/// One server's election state. Not persisted.
 #[derive(Clone, Debug)]
 pub struct Election {
     me: Sid,
     voters: Vec<Sid>,
     groups: Groups,
     pub(super) oracle: Option<Oracle>,
-    /// Which of `voters` vote at present; none: all.
+    /// The dynamic membership. If `None`, all of `voters` vote.
     pub(super) views: Option<Views>,
-    /// Whether the last count of those who look had a quorum (`voteSet`).
+    /// Whether the last tally of LOOKING votes had a quorum (`voteSet`).
     had_quorum: bool,
     rules: Rules,
     notification_min: SimDuration,
     notification_max: SimDuration,
     state: PeerState,
     phase: Phase,
-    /// What is told to those who look while this server does not: of the election before.
+    /// The result of the last election, sent in reply to LOOKING peers.
     current_vote: Vote,
     round: Round,
     initial: Ballot,
@@ -73,7 +66,7 @@ pub struct Election {
 }
 
 impl Election {
-    /// Before the first `lookForLeader`: the vote is for oneself.
+    /// Creates the state before the first `lookForLeader`, with a vote for this server.
     pub fn new(settings: &Settings, rules: Rules, own: Ballot) -> Election {
         let state = PeerState::Looking;
         Election {
@@ -98,7 +91,6 @@ impl Election {
         }
     }
 
-    /// What the server holds itself for.
     pub const fn state(&self) -> PeerState {
         self.state
     }
@@ -113,15 +105,15 @@ impl Election {
         self.current_vote
     }
 
-    /// Whether this server was among those that elected the present leader (`voteSet`).
+    /// Whether `sid` voted for the current leader (`voteSet`).
     pub fn elected_by(&self, sid: Sid) -> bool {
         self.recvset.get(&sid).is_some_and(|vote| vote.ballot.leader == self.proposal.leader)
     }
 
-    /// ENTER: a new round with a vote for oneself.
+    /// Starts `lookForLeader`: begins a new round and votes for this server.
     pub fn enter(&mut self, own: Ballot, out: &mut Outbox<Effect>) {
         assert_eq!(own.leader, self.me, "the first vote is for oneself");
-        // `getInitId`: who is no voter names nobody.
+        // `getInitId`: a non-voter proposes no candidate.
         let votes = self.views.is_none_or(|views| views.committed.voters.contains(self.me));
         let own = if votes { own } else { Ballot { leader: Sid(0), ..own } };
         self.state = PeerState::Looking;
@@ -134,10 +126,10 @@ impl Election {
         self.had_quorum = false;
         self.not_timeout = self.notification_min;
         self.send_all(out);
-        out.ask(Effect::ArmPoll(self.not_timeout));
+        out.emit(Effect::ArmPoll(self.not_timeout));
     }
 
-    /// `startLeaderElection`: rounds are counted anew. A vote that comes with it is of none.
+    /// `startLeaderElection`: resets the round to 0 and optionally sets the current vote.
     pub fn restart(&mut self, ballot: Option<Ballot>) {
         self.round = Round(0);
         self.recvset.clear();
@@ -146,21 +138,22 @@ impl Election {
         }
     }
 
-    /// `updateServerState`: whom the vote names leads, without an election.
+    /// `updateServerState`: adopts the leader in the current vote without an election.
     pub fn take_designated(&mut self) -> Vote {
         let leads = self.current_vote.ballot.leader == self.me;
         self.state = if leads { PeerState::Leading } else { PeerState::Following };
         self.current_vote
     }
 
-    /// `updateElectionVote`: after the sync, answers carry the new epoch.
+    /// `updateElectionVote`: after the sync, replies carry the new epoch, so that joiners see
+    /// matching votes (ZOOKEEPER-1732).
     pub fn update_vote(&mut self, epoch: Epoch) {
         if self.rules.election.vote_takes_epoch {
             self.current_vote.ballot.epoch = epoch;
         }
     }
 
-    /// `WorkerReceiver`: a notification arrived, perhaps one's own.
+    /// `WorkerReceiver`: handles a notification, possibly this server's own.
     pub fn receive(&mut self, n: &Notification, out: &mut Outbox<Effect>) {
         if self.views.is_some_and(|views| !views.has_voter(n.from)) {
             return self.answer_non_voter(n, out);
@@ -186,22 +179,23 @@ impl Election {
                     false
                 ) =>
             {
-                // Put back into the queue, of which it is then the head. Neither round nor state
-                // was looked at.
+                // Upstream puts the better vote back at the head of the queue, without checking its
+                // round or state.
                 self.phase = Phase::Poll;
                 self.tally(n, out);
             }
-            Phase::Final => out.ask(Effect::ArmPoll(FINALIZE_WAIT)), // dropped; waits afresh
+            // dropped; restarts the wait
+            Phase::Final => out.emit(Effect::ArmPoll(FINALIZE_WAIT)),
         }
     }
 
-    /// Upstream answers whatever such a one says, and while it looks may be answered in turn,
-    /// without end. Here it says only what could change the other's mind.
+    /// Replies to a non-voter only if that could change its vote. Upstream always replies, which
+    /// can cause an endless exchange while both are LOOKING.
     fn answer_non_voter(&self, n: &Notification, out: &mut Outbox<Effect>) {
         let is_worse = self.round == n.round && self.beats(&n.ballot, &self.current_vote.ballot);
         let is_behind = self.state == PeerState::Looking && (self.round < n.round || is_worse);
-        let is_news = !is_behind || n.config.version < self.config().version;
-        if n.state == PeerState::Looking && is_news {
+        let is_informative = !is_behind || n.config.version < self.config().version;
+        if n.state == PeerState::Looking && is_informative {
             self.send(n.from, self.current_vote.ballot, self.round, out);
         }
     }
@@ -214,7 +208,7 @@ impl Election {
         self.views.map_or(QuorumVerifier::STATIC, |views| views.committed)
     }
 
-    /// The poll ended without a notification. `delivered`: some per-peer send queue is empty.
+    /// Handles a poll timeout. `delivered` says whether any peer's send queue is empty.
     pub fn poll_empty(&mut self, delivered: bool, out: &mut Outbox<Effect>) {
         match self.phase {
             Phase::Idle => {}
@@ -222,23 +216,24 @@ impl Election {
                 if delivered {
                     self.send_all(out);
                 } else {
-                    out.ask(Effect::ConnectAll);
+                    out.emit(Effect::ConnectAll);
                 }
                 self.not_timeout = self.not_timeout.times(2).min(self.notification_max);
                 let has_backed_off = self.not_timeout != self.notification_min;
                 if self.oracle.is_some() && self.had_quorum && has_backed_off {
                     return self.done(self.proposal, out); // `revalidateVoteset`
                 }
-                out.ask(Effect::ArmPoll(self.not_timeout));
+                out.emit(Effect::ArmPoll(self.not_timeout));
             }
             Phase::Final => self.done(self.proposal, out),
         }
     }
 
-    /// POLL: one notification. Every path but DONE and FINAL waits afresh.
+    /// Handles one notification in the main poll, then polls again unless the election ends or
+    /// enters `finalizeWait`.
     fn tally(&mut self, n: &Notification, out: &mut Outbox<Effect>) {
         if !self.is_voter(n.ballot.leader) {
-            return out.ask(Effect::ArmPoll(self.not_timeout));
+            return out.emit(Effect::ArmPoll(self.not_timeout));
         }
         match n.state {
             PeerState::Looking => self.tally_looking(n, out),
@@ -249,7 +244,7 @@ impl Election {
     fn tally_looking(&mut self, n: &Notification, out: &mut Outbox<Effect>) {
         let counts = self.initial.zxid != Zxid::UNKNOWN && n.ballot.zxid != Zxid::UNKNOWN;
         if n.round < self.round || !counts {
-            return out.ask(Effect::ArmPoll(self.not_timeout)); // the receiver has answered it
+            return out.emit(Effect::ArmPoll(self.not_timeout)); // `receive` sent any reply
         }
         if self.round < n.round {
             self.round = n.round;
@@ -266,7 +261,7 @@ impl Election {
         {
             self.send(n.from, self.proposal, self.round, out);
         }
-        self.recvset.insert(n.from, cast(n, false));
+        self.recvset.insert(n.from, to_vote(n, false));
         let mine = Vote {
             ballot: self.proposal,
             round: self.round,
@@ -276,16 +271,16 @@ impl Election {
         self.had_quorum = self.quorum_agrees(&self.recvset, &mine);
         if self.had_quorum {
             self.phase = Phase::Final;
-            return out.ask(Effect::ArmPoll(FINALIZE_WAIT));
+            return out.emit(Effect::ArmPoll(FINALIZE_WAIT));
         }
-        out.ask(Effect::ArmPoll(self.not_timeout));
+        out.emit(Effect::ArmPoll(self.not_timeout));
     }
 
-    /// From a peer that follows or leads.
+    /// Handles a notification from a FOLLOWING or LEADING peer.
     fn tally_settled(&mut self, n: &Notification, out: &mut Outbox<Effect>) {
-        let theirs = cast(n, true);
+        let theirs = to_vote(n, true);
         if n.round == self.round {
-            self.recvset.insert(n.from, cast(n, false));
+            self.recvset.insert(n.from, to_vote(n, false));
             if self.settled_by(&self.recvset, &theirs) {
                 return self.done(n.ballot, out);
             }
@@ -300,7 +295,7 @@ impl Election {
         if n.state == PeerState::Leading && self.oracle.is_some_and(Oracle::yields) {
             return self.done(n.ballot, out);
         }
-        out.ask(Effect::ArmPoll(self.not_timeout));
+        out.emit(Effect::ArmPoll(self.not_timeout));
     }
 
     fn settled_by(&self, votes: &OrdMap<Sid, Vote>, vote: &Vote) -> bool {
@@ -312,13 +307,15 @@ impl Election {
     fn quorum_agrees(&self, votes: &OrdMap<Sid, Vote>, vote: &Vote) -> bool {
         let agreeing = rules::agreeing(votes, vote, self.rules.election.agree);
         if let Some(views) = self.views {
-            let minds_next = vote.state == PeerState::Looking || self.rules.election.joins_by_next;
-            let all = views.next().filter(|_| minds_next).into_iter().chain([views.committed]);
+            let needs_next_config =
+                vote.state == PeerState::Looking || self.rules.election.joins_by_next;
+            let all =
+                views.next().filter(|_| needs_next_config).into_iter().chain([views.committed]);
             let mut counts = all.map(|config| config.voters.votes(&agreeing));
-            return counts.all(|(votes, of)| (self.rules.quorum)(votes, of));
+            return counts.all(|(votes, total)| (self.rules.quorum)(votes, total));
         }
-        let (votes, of) = self.groups.votes(&agreeing, self.voters.len());
-        (self.rules.quorum)(votes, of) || self.oracle.is_some_and(Oracle::grants_quorum)
+        let (votes, total) = self.groups.votes(&agreeing, self.voters.len());
+        (self.rules.quorum)(votes, total) || self.oracle.is_some_and(Oracle::grants_quorum)
     }
 
     fn beats(&self, new: &Ballot, current: &Ballot) -> bool {
@@ -333,7 +330,7 @@ impl Election {
             if ballot.leader == self.me { PeerState::Leading } else { PeerState::Following };
         self.current_vote =
             Vote { ballot, round: self.round, state: PeerState::Looking, versioned: true };
-        out.ask(Effect::Elected(self.current_vote));
+        out.emit(Effect::Elected(self.current_vote));
     }
 
     fn send_all(&self, out: &mut Outbox<Effect>) {
@@ -345,11 +342,11 @@ impl Election {
     fn send(&self, to: Sid, ballot: Ballot, round: Round, out: &mut Outbox<Effect>) {
         let (state, config) = (self.state, self.config());
         let notification = Notification { from: self.me, ballot, round, state, config };
-        out.ask(Effect::Send { to, notification });
+        out.emit(Effect::Send { to, notification });
     }
 }
 
-const fn cast(n: &Notification, versioned: bool) -> Vote {
+const fn to_vote(n: &Notification, versioned: bool) -> Vote {
     Vote { ballot: n.ballot, round: n.round, state: n.state, versioned }
 }
 

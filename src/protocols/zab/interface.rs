@@ -1,9 +1,8 @@
-//! Interface: what a ZAB peer hears and what it asks for; the packets of the quorum port.
+//! Inputs and effects of a ZAB peer, quorum packets, and the traits for the replicated state and
+//! storage.
 //!
-//! Here: inputs, effects, packets, the replicated machine, the view of the volume.
-//! Never here: behaviour.
-//! Modelled on: 3.8.4 `QuorumPacket`, `Leader` type codes, `ZKDatabase`, `FileTxnSnapLog`.
-//! Left out: observers' packets (INFORM).
+//! Follows ZooKeeper 3.8.4 `QuorumPacket`, the `Leader` type codes, `ZKDatabase` and
+//! `FileTxnSnapLog`. Observer packets (INFORM) are not modelled.
 
 use std::fmt::Debug;
 
@@ -11,65 +10,63 @@ use super::types::{Epoch, Link, Notification, Sid, Vote, Zxid};
 use super::verifier::{QuorumVerifier, Views, Voters};
 use crate::engine::time::SimDuration;
 
-/// What ZAB replicates: a deterministic machine that transactions change.
+/// The deterministic state machine that ZAB replicates.
 pub trait Machine: Clone + Default + Debug {
     /// An idempotent transaction. Cheap to clone: logs, proposals and packets share it.
     type Txn: Clone + Debug;
-    /// What applying one tells the server: replies, watches.
+    /// The result of applying a transaction, such as replies and watch events.
     type Outcome: Clone + Debug;
     /// Applies a transaction.
     fn apply(&mut self, zxid: Zxid, txn: &Self::Txn) -> Self::Outcome;
-    /// What another thread sees once the first of a transaction's parts is applied. None: it is
-    /// applied in one step.
+    /// The state that another thread sees after only the first part of a transaction. `None` if the
+    /// transaction is applied atomically.
     fn midway(&self, _zxid: Zxid, _txn: &Self::Txn) -> Option<Self> {
         None
     }
-    /// `OpCode.reconfig`: who votes after this transaction, if it is about that.
+    /// The new voters, if this is an `OpCode.reconfig` transaction.
     fn reconfig(txn: &Self::Txn) -> Option<Voters>;
 }
 
 /// A logged transaction.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Logged<T> {
-    /// Its place.
     pub zxid: Zxid,
-    /// What it does.
     pub txn: T,
 }
 
-/// What lies on the server's volume, as reads see it (written, not only synced).
+/// Read access to the server's volume, including data that is written but not yet synced.
 pub trait Volume<M: Machine> {
-    /// The newest readable snapshot, or the newest that is not beyond `newest`.
+    /// The newest readable snapshot, ignoring those after `newest` if it is given.
     fn snapshot(&self, newest: Option<Zxid>) -> Option<(Zxid, M)>;
-    /// `getLastLoggedZxid`: the last of snapshots and log.
+    /// `getLastLoggedZxid`: the highest zxid in the snapshots and the log.
     fn last_logged(&self) -> Zxid;
     /// Every record of the log after `zxid`, in the order of the files.
     fn log_after(&self, zxid: Zxid) -> Vec<Logged<M::Txn>>;
-    /// `getProposalsFromTxnLog`: the records from the file that holds `zxid` on. None: too much
-    /// (`snapshotSizeFactor`), the log begins after `zxid`, or it takes more than `one_file`.
+    /// `getProposalsFromTxnLog`: the records starting with the file that holds `zxid`. `None` if
+    /// they exceed `snapshotSizeFactor`, the log starts after `zxid`, or `one_file` is set and they
+    /// span several files.
     fn log_for_sync(&self, zxid: Zxid, one_file: bool) -> Option<Vec<Logged<M::Txn>>>;
-    /// Whether there is any log file: what TRUNC cuts.
+    /// Whether a log file exists for TRUNC to truncate.
     fn has_log(&self) -> bool;
-    /// Whether a write finds room.
+    /// Whether the disk has free space.
     fn has_room(&self) -> bool;
-    /// The file `initialize`, which an operator leaves for a new server.
+    /// Whether the `initialize` file exists. An operator creates it for a new server.
     fn is_meant_to_be_empty(&self) -> bool;
     /// The file `acceptedEpoch`.
     fn accepted_epoch(&self) -> Option<Epoch>;
     /// The file `currentEpoch`.
     fn current_epoch(&self) -> Option<Epoch>;
-    /// The file `currentEpoch.tmp`: what a write of the other that never ended was to say.
+    /// The file `currentEpoch.tmp`, left by an interrupted write of `currentEpoch`.
     fn current_epoch_tmp(&self) -> Option<Epoch>;
     /// The dynamic file and its `.next`, if the server has ever written them.
     fn views(&self) -> Option<Views>;
 }
 
-/// Learner to leader.
+/// A packet from a learner to the leader.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ToLeader {
-    /// FOLLOWERINFO: the hello of discovery.
+    /// FOLLOWERINFO: starts discovery.
     FollowerInfo {
-        /// Who.
         sid: Sid,
         /// The highest epoch it promised.
         accepted_epoch: Epoch,
@@ -78,26 +75,23 @@ pub enum ToLeader {
     },
     /// ACKEPOCH: the promise.
     AckEpoch {
-        /// Its current epoch; none (upstream -1) if it had promised this epoch before.
+        /// The learner's current epoch, or `None` (upstream: -1) if it had already accepted the
+        /// proposed epoch.
         current_epoch: Option<Epoch>,
         /// Its last processed zxid, as read before FOLLOWERINFO.
         last_zxid: Zxid,
     },
-    /// ACK: of NEWLEADER and UPTODATE with counter 0, else of a transaction.
-    Ack {
-        /// Of what.
-        zxid: Zxid,
-    },
-    /// Any other packet; what it says is the server's affair.
+    /// ACK of a transaction, or of NEWLEADER or UPTODATE if the zxid's counter is 0.
+    Ack { zxid: Zxid },
+    /// Any other packet. The server process handles its payload.
     Other,
 }
 
-/// Leader to learner.
+/// A packet from the leader to a learner.
 #[derive(Clone, Debug)]
 pub enum ToLearner<M: Machine> {
     /// LEADERINFO: proposes an epoch.
     LeaderInfo {
-        /// Which.
         epoch: Epoch,
     },
     /// DIFF: transactions follow.
@@ -105,7 +99,7 @@ pub enum ToLearner<M: Machine> {
         /// The leader's last committed zxid, or the learner's if equal.
         zxid: Zxid,
     },
-    /// TRUNC: drop what is after; transactions may follow.
+    /// TRUNC: truncate the log. Transactions may follow.
     Trunc {
         /// The last zxid to keep.
         zxid: Zxid,
@@ -114,38 +108,31 @@ pub enum ToLearner<M: Machine> {
     Snap {
         /// The state's zxid.
         zxid: Zxid,
-        /// The state.
         state: M,
     },
     /// NEWLEADER: end of the sync's payload.
     NewLeader {
-        /// The new reign.
         epoch: Epoch,
-        /// The configuration that goes with it.
+        /// The configuration of the new epoch.
         config: QuorumVerifier,
     },
     /// UPTODATE: start serving.
     UpToDate,
-    /// PROPOSAL.
     Proposal(Logged<M::Txn>),
-    /// COMMIT.
     Commit {
-        /// Of what.
         zxid: Zxid,
     },
     /// COMMITANDACTIVATE: the commit of a configuration.
     CommitAndActivate {
-        /// Of what.
         zxid: Zxid,
-        /// Who leads from here on.
+        /// The leader of the new configuration.
         designated: Sid,
     },
-    /// PING.
     Ping {
         /// The leader's last proposal.
         zxid: Zxid,
     },
-    /// Any other packet; what it says is the server's affair.
+    /// Any other packet. The server process handles its payload.
     Other,
 }
 
@@ -158,15 +145,15 @@ pub enum Timer {
     Leader,
     /// The leader's half tick.
     HalfTick,
-    /// One learner handler reads, or waits for a quorum.
+    /// A learner handler's timeout for a read or a quorum wait.
     Handler(Link),
-    /// The learner connects, sleeps between two tries, or reads.
+    /// The learner's connect timeout, retry delay or read timeout.
     Learner,
-    /// The log thread polls for more to make durable at once (`flushDelay`).
+    /// The log thread waits to fill a batch (`flushDelay`).
     Log,
 }
 
-/// A write whose outcome comes back.
+/// A write whose completion is reported to the peer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum WriteKind {
     /// The file `acceptedEpoch`.
@@ -181,34 +168,33 @@ pub enum WriteKind {
     Views,
 }
 
-/// Which write; `reign` tells a write of an earlier role from a present one.
+/// Identifies a write, so that completions from an earlier role can be recognised.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Ticket {
     /// What was written.
     pub kind: WriteKind,
-    /// The number of roles this process had taken when it asked.
+    /// How many roles the process had taken when it issued the write.
     pub reign: u32,
 }
 
-/// What a peer hears.
+/// An event delivered to a peer.
 #[derive(Clone, Debug)]
 pub enum Input<M: Machine> {
     /// A notification came in over the election port, or looped back.
     Notification(Notification),
-    /// A timer. `delivered` matters to the poll only: some send queue is empty.
+    /// A timer fired.
     Timer {
-        /// Which.
         timer: Timer,
-        /// `haveDelivered`.
+        /// `haveDelivered`: some send queue is empty. Only used for `Timer::Poll`.
         delivered: bool,
     },
-    /// A write ended; false: the disk failed.
+    /// A write completed. The flag is false after a disk error.
     Written(Ticket, bool),
-    /// The shutdown of the last role is over.
+    /// The previous role has finished shutting down.
     ShutDown,
     /// The quorum port is bound and the database loaded (with its snapshot).
     LeaderLoaded,
-    /// The leader's server runs.
+    /// The leader's server has started.
     ServerStarted,
     /// A learner connected to the quorum port.
     LearnerConnected(Link),
@@ -228,49 +214,44 @@ pub enum Input<M: Machine> {
     Propose(M::Txn),
 }
 
-/// Why a role ended, as upstream's shutdown message has it.
+/// Why a role ended, in the words of upstream's shutdown message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Leave(pub &'static str);
+pub struct StepDownReason(pub &'static str);
 
-/// What a peer asks for, in order.
+/// An action that the process performs for the peer. Effects are performed in order.
 #[derive(Clone, Debug)]
 pub enum Effect<M: Machine> {
-    /// Hand a notification to the connection manager; to oneself: loop it back.
-    Notify {
-        /// To whom.
-        to: Sid,
-        /// What.
-        notification: Notification,
-    },
+    /// Pass a notification to the connection manager, or loop it back if it is addressed to this
+    /// server.
+    Notify { to: Sid, notification: Notification },
     /// `connectAll`.
     ConnectAll,
-    /// `QuorumCnxManager#halt`: close the election port and its connections, forget what is queued.
+    /// `QuorumCnxManager#halt`: close the election port and its connections, and drop queued
+    /// notifications.
     CloseElectionPort,
-    /// Listen there again.
+    /// Listen on the election port again.
     OpenElectionPort,
     /// Arm a timer; replaces its armed predecessor.
     Arm(Timer, SimDuration),
-    /// Disarm it.
+    /// Cancel a timer.
     Cancel(Timer),
     /// `lookForLeader` began.
     Looking,
     /// `lookForLeader` returned.
     Elected(Vote),
-    /// Bind the quorum port, load the database, write its snapshot (no fsync), then say
+    /// Bind the quorum port, load the database, write a snapshot without fsync, then deliver
     /// [`Input::LeaderLoaded`].
     OpenQuorumPort,
-    /// The reign has its quorum: start the server, then say [`Input::ServerStarted`].
-    StartServer {
-        /// The reign.
-        epoch: Epoch,
-    },
+    /// A quorum has acknowledged NEWLEADER: start the server, then deliver
+    /// [`Input::ServerStarted`].
+    StartServer { epoch: Epoch },
     /// Write to a learner.
     ToLearner(Link, ToLearner<M>),
     /// Close a learner's connection.
     CloseLearner(Link),
     /// Connect to the leader's quorum port.
     DialLeader(Sid),
-    /// Give up the connect, or close the connection.
+    /// Abort or close the connection to the leader.
     HangUp,
     /// Write to the leader.
     ToLeader(ToLeader),
@@ -282,7 +263,8 @@ pub enum Effect<M: Machine> {
     WriteCurrentEpoch(Epoch, Ticket),
     /// Write the dynamic file and its `.next` (tmp, fsync, rename).
     WriteViews(Views, Ticket),
-    /// Write a snapshot: with a ticket tmp, fsync, rename; without in place, no fsync.
+    /// Write a snapshot: atomically (tmp, fsync, rename) with a ticket, otherwise in place without
+    /// fsync.
     WriteSnapshot(Zxid, M, Option<Ticket>),
     /// Append to the log.
     Append(Logged<M::Txn>),
@@ -290,28 +272,24 @@ pub enum Effect<M: Machine> {
     SyncLog(Ticket),
     /// The next append begins a new log file.
     RollLog,
-    /// Cut the log after this zxid; no fsync. The next append begins a new file.
+    /// Truncate the log after this zxid, without fsync. The next append starts a new file.
     TruncateLog(Zxid),
     /// Remove the snapshots that are newer than this.
     RemoveSnapshots(Zxid),
     /// A transaction was committed and applied to the machine.
-    Committed {
-        /// It.
-        logged: Logged<M::Txn>,
-        /// What the machine said.
-        outcome: M::Outcome,
-    },
-    /// The leader serves.
+    Committed { logged: Logged<M::Txn>, outcome: M::Outcome },
+    /// The peer is now serving as leader.
     Leads(Epoch),
-    /// The learner serves.
+    /// The peer is now serving as follower.
     Follows(Epoch),
-    /// The role ends: close clients and the quorum port, shut down, then say [`Input::ShutDown`].
+    /// End the role: close client connections and the quorum port, shut down, then deliver
+    /// [`Input::ShutDown`].
     StepDown {
-        /// Why.
-        leave: Leave,
+        /// The reason for stepping down.
+        leave: StepDownReason,
         /// Whether a server had been running.
         served: bool,
     },
-    /// Upstream's own exit.
+    /// Exit the process, as upstream does at this point.
     Exit(&'static str),
 }

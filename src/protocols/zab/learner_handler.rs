@@ -1,8 +1,6 @@
-//! Learner handler: the leader's thread for one learner.
+//! The leader's per-learner state: phase, deadlines and queued packets.
 //!
-//! Here: its state, its deadlines, the packets that wait while it is blocked.
-//! Never here: quorums (they are the leader's).
-//! Modelled on: 3.8.4 `LearnerHandler`, `LearnerHandler.SyncLimitCheck`.
+//! Follows ZooKeeper 3.8.4 `LearnerHandler` and `LearnerHandler.SyncLimitCheck`.
 
 use std::collections::VecDeque;
 
@@ -10,7 +8,7 @@ use super::interface::ToLeader;
 use super::types::{Sid, Zxid};
 use crate::engine::time::{Monotonic, SimDuration};
 
-/// Where the handler's thread stands.
+/// The state of the handler's thread.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum State {
     /// Reads FOLLOWERINFO.
@@ -23,7 +21,7 @@ pub enum State {
     AwaitEpochAck,
     /// Brings the learner up to date.
     Syncing,
-    /// The same, and the learner gets every packet from here on.
+    /// Still synchronising, but new proposals and commits are already forwarded.
     Forwarding,
     /// Reads the first packet after NEWLEADER.
     NewLeaderAck,
@@ -31,12 +29,12 @@ pub enum State {
     AwaitNewLeaderQuorum,
     /// Blocked in `waitForStartup`.
     AwaitStartup,
-    /// Reads whatever comes.
+    /// Reads packets in the broadcast phase.
     Active,
 }
 
 impl State {
-    /// Whether the thread reads nothing.
+    /// Whether the thread is blocked and cannot read.
     pub const fn blocked(self) -> bool {
         match self {
             State::AwaitEpoch
@@ -69,13 +67,12 @@ impl State {
 /// One connection of the quorum port.
 #[derive(Clone, Debug)]
 pub struct LearnerHandler {
-    /// Where it stands.
     pub state: State,
-    /// Who it is; known from FOLLOWERINFO on.
+    /// The learner's id, known after FOLLOWERINFO.
     pub sid: Option<Sid>,
     /// `tickOfNextAckDeadline`.
     pub deadline_tick: u64,
-    /// When the present read or wait began: the last packet, or the state's entry.
+    /// When the current read or wait began: at the last packet or state change.
     pub since: Monotonic,
     /// Packets that came while it was blocked.
     pub inbox: VecDeque<ToLeader>,
@@ -83,12 +80,12 @@ pub struct LearnerHandler {
     pub broken: bool,
     /// Proposals written and not acknowledged.
     pub sync_limit: SyncLimitCheck,
-    /// What ACKEPOCH said: its last zxid.
+    /// The learner's last zxid, from ACKEPOCH.
     pub last_zxid: Zxid,
 }
 
 impl LearnerHandler {
-    /// A connection was accepted.
+    /// Creates the handler for a newly accepted connection.
     pub fn new(now: Monotonic, deadline_tick: u64) -> LearnerHandler {
         LearnerHandler {
             state: State::Hello,
@@ -102,13 +99,13 @@ impl LearnerHandler {
         }
     }
 
-    /// Goes on to another state; its read or wait begins now.
+    /// Changes state and restarts the read or wait timeout.
     pub fn enter(&mut self, state: State, now: Monotonic) {
         self.state = state;
         self.since = now;
     }
 
-    /// `synced`: heard of lately, in ticks.
+    /// `synced`: whether the learner is connected and within its acknowledgement deadline.
     pub const fn synced(&self, tick: u64) -> bool {
         !self.broken && tick <= self.deadline_tick
     }
@@ -123,7 +120,7 @@ pub struct SyncLimitCheck {
 }
 
 impl SyncLimitCheck {
-    /// The NEWLEADER acknowledgement has come.
+    /// Starts checking, once NEWLEADER has been acknowledged.
     pub const fn start(&mut self) {
         self.started = true;
     }
@@ -149,7 +146,7 @@ impl SyncLimitCheck {
         }
     }
 
-    /// Whether the oldest was written less than `limit` ago.
+    /// Whether the oldest tracked proposal, if any, was sent less than `limit` ago.
     pub fn holds(&self, now: Monotonic, limit: SimDuration) -> bool {
         self.current.is_none_or(|(_, written)| now.since(written) < limit)
     }
@@ -160,7 +157,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn one_proposal_is_watched_and_the_newest_after_it() {
+    fn sync_limit_tracks_oldest_and_newest_proposal() {
         let at = |s: u64| Monotonic::from_nanos(s * 1_000_000_000);
         let limit = SimDuration::from_secs(10);
         let mut check = SyncLimitCheck::default();

@@ -1,9 +1,7 @@
-//! Log thread: appends, makes durable in batches, and says what is durable.
+//! Appends transactions to the log, syncs them in batches and rolls the log.
 //!
-//! Here: the queue, the batch under way, when the log is rolled.
-//! Never here: to whom an acknowledgement goes.
-//! Modelled on: 3.8.4 `SyncRequestProcessor`: what arrives during one fsync is the next batch,
-//! unless `flushDelay` gathers more.
+//! Follows ZooKeeper 3.8.4 `SyncRequestProcessor`: transactions that arrive during one fsync form
+//! the next batch, unless `flushDelay` collects more.
 
 use std::collections::VecDeque;
 
@@ -15,32 +13,33 @@ use crate::engine::time::{Monotonic, SimDuration};
 #[derive(Clone, Debug)]
 pub struct LogThread<T> {
     queue: VecDeque<Logged<T>>,
-    /// An fsync is under way.
+    /// An fsync is in flight.
     syncing: bool,
-    /// So is one of a thread that nobody joined: `FileTxnLog` lets no other one append meanwhile.
-    held: bool,
-    /// Writes of a configuration under way: nothing is appended before they are over.
+    /// An earlier thread that was not joined has an fsync in flight. `FileTxnLog` blocks appends
+    /// until it completes.
+    blocked_by_old_fsync: bool,
+    /// Configuration writes in flight. Appends wait for them.
     pub(super) configs_awaited: u32,
-    /// `toFlush` of the fsync under way.
+    /// `toFlush` of the fsync in flight.
     flushing: Vec<Zxid>,
-    /// What an earlier role left queued, and nobody took away.
+    /// Transactions left in the queue by an earlier role.
     orphans: Vec<Logged<T>>,
-    /// The file was cut behind this writer's back: what it writes lies beyond a hole.
+    /// The file was truncated without reopening this writer, so new records land after a hole.
     beyond_hole: bool,
-    /// Counts on over elections, as upstream's per-process counter does.
+    /// Not reset by elections, like upstream's per-process counter.
     appended_since_roll: u64,
     roll_after: u64,
     batch_max: usize,
     flush_delay: SimDuration,
     flushed_at: Monotonic,
-    /// A write failed: the thread has ended, what comes waits for ever.
+    /// A write failed and the thread has exited. Further transactions are never written.
     dead: bool,
 }
 
-/// What the thread does next.
+/// The transactions covered by one fsync.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Batch<T> {
-    /// Append these, then ask for the fsync.
+    /// The transactions to append before the fsync.
     pub append: Vec<Logged<T>>,
     /// Begin a new file after them and take a snapshot.
     pub roll: bool,
@@ -52,7 +51,7 @@ impl<T: Clone> LogThread<T> {
         LogThread {
             queue: VecDeque::new(),
             syncing: false,
-            held: false,
+            blocked_by_old_fsync: false,
             configs_awaited: 0,
             flushing: Vec::new(),
             orphans: Vec::new(),
@@ -66,7 +65,7 @@ impl<T: Clone> LogThread<T> {
         }
     }
 
-    /// The next roll: `snapCount / 2` plus a draw below that.
+    /// Sets the next roll threshold: `snapCount / 2` plus a random number below that.
     pub const fn set_roll_after(&mut self, transactions: u64) {
         self.roll_after = transactions;
     }
@@ -76,19 +75,19 @@ impl<T: Clone> LogThread<T> {
         self.queue.push_back(logged);
     }
 
-    /// How long the thread polls for more before it makes durable what it has. It polls for a
-    /// third of `flushDelay` after each transaction, and for no longer than that in all.
-    pub fn polls(&self, now: Monotonic) -> Option<SimDuration> {
+    /// How long to wait for more transactions before flushing: a third of `flushDelay` after each
+    /// one, but no longer than `flushDelay` since the last flush.
+    pub fn poll_timeout(&self, now: Monotonic) -> Option<SimDuration> {
         if self.syncing || self.queue.is_empty() || self.batch_max <= self.queue.len() {
             return None;
         }
-        let rest = self.flush_delay.saturating_sub(now.since(self.flushed_at));
-        (!rest.is_zero()).then(|| rest.min(self.flush_delay.scaled(1, 3)))
+        let remaining = self.flush_delay.saturating_sub(now.since(self.flushed_at));
+        (!remaining.is_zero()).then(|| remaining.min(self.flush_delay.scaled(1, 3)))
     }
 
-    /// Begins the next batch, unless an fsync is under way or nothing waits.
+    /// Starts the next batch, unless the log is busy or the queue is empty.
     pub fn next_batch(&mut self) -> Option<Batch<T>> {
-        if self.dead || self.syncing || self.held || self.queue.is_empty() {
+        if self.dead || self.syncing || self.blocked_by_old_fsync || self.queue.is_empty() {
             return None;
         }
         if 0 < self.configs_awaited {
@@ -102,12 +101,12 @@ impl<T: Clone> LogThread<T> {
         Some(Batch { roll: self.count(append.len()), append })
     }
 
-    /// Somebody else appends and syncs: the thread's own batch waits for it.
+    /// Records that another thread is appending and syncing. The next batch waits for it.
     pub const fn write_through(&mut self) {
         self.syncing = true;
     }
 
-    /// Whether a reader of the file never comes to what is written now.
+    /// Whether new records land after a hole, where a reader cannot reach them.
     pub const fn writes_beyond_hole(&self) -> bool {
         self.beyond_hole
     }
@@ -117,7 +116,7 @@ impl<T: Clone> LogThread<T> {
         !self.syncing && self.queue.is_empty()
     }
 
-    /// The fsync is done: these are durable.
+    /// Completes the fsync and returns the zxids that are now durable.
     pub fn flushed(&mut self, now: Monotonic) -> Vec<Zxid> {
         self.flushed_at = now;
         self.syncing = false;
@@ -129,40 +128,42 @@ impl<T: Clone> LogThread<T> {
         self.dead
     }
 
-    /// A write failed: `ZooKeeperCriticalThread` ends, and nobody starts it again in this role.
+    /// Handles a failed write. The `ZooKeeperCriticalThread` exits and is not restarted during this
+    /// role.
     pub fn fail(&mut self) {
         self.forget_batch();
         self.dead = true;
     }
 
-    /// A role ends with a dead thread, or one that dies when it acknowledges the batch under way on
-    /// the closed socket: its queue is never appended.
+    /// Drops the queue at the end of a role. The thread is already dead, or dies when it
+    /// acknowledges its current batch on the closed socket.
     pub fn die(&mut self) {
-        self.held |= self.syncing;
+        self.blocked_by_old_fsync |= self.syncing;
         self.forget_batch();
         self.queue.clear();
         self.dead = false;
     }
 
-    /// Nobody stops the thread, and it lives on: its queue is appended sooner or later.
-    pub fn live_on(&mut self) {
+    /// Ends a role without stopping the thread, so its queue is still appended later.
+    pub fn detach(&mut self) {
         self.orphans.extend(self.queue.drain(..));
         self.die();
     }
 
-    /// The fsync of a thread that nobody joined is over.
-    pub const fn let_go(&mut self) {
-        self.held = false;
+    /// Unblocks appends once the fsync of an unjoined thread has completed.
+    pub const fn on_old_fsync_done(&mut self) {
+        self.blocked_by_old_fsync = false;
     }
 
-    /// Appends go on in a new file.
+    /// Records that appends continue in a new file.
     pub const fn rolled(&mut self) {
         self.appended_since_roll = 0;
         self.beyond_hole = false;
     }
 
-    /// The log was cut: appends go on in a new file, or where the old one had ended.
-    pub const fn cut(&mut self, reopens: bool) {
+    /// Handles truncation. Appends continue in a new file if `reopens` is set, otherwise at the old
+    /// offset.
+    pub const fn on_truncated(&mut self, reopens: bool) {
         self.rolled();
         self.beyond_hole = !reopens;
     }
@@ -199,7 +200,7 @@ mod tests {
     }
 
     #[test]
-    fn what_arrives_during_one_fsync_is_the_next_batch() {
+    fn batches_txns_that_arrive_during_fsync() {
         let mut thread = thread(|_| ());
         thread.submit(logged(1));
         assert_eq!(thread.next_batch().map(|batch| batch.append.len()), Some(1));
@@ -214,24 +215,25 @@ mod tests {
     }
 
     #[test]
-    fn a_flush_delay_gathers_what_comes_within_it_after_the_last_flush() {
+    fn flush_delay_counts_from_last_flush() {
         let ms = SimDuration::from_millis;
         let mut thread = thread(|settings| {
             settings.flush_delay = ms(30);
             settings.batch_max = 3;
         });
-        let polls = |thread: &LogThread<()>, after: u64| thread.polls(NOW + ms(after));
+        let poll_timeout =
+            |thread: &LogThread<()>, after: u64| thread.poll_timeout(NOW + ms(after));
         thread.submit(logged(1));
-        assert_eq!(polls(&thread, 5), Some(ms(10)));
-        assert_eq!(polls(&thread, 25), Some(ms(5)));
-        assert_eq!(polls(&thread, 30), None); // the last flush is long ago
+        assert_eq!(poll_timeout(&thread, 5), Some(ms(10)));
+        assert_eq!(poll_timeout(&thread, 25), Some(ms(5)));
+        assert_eq!(poll_timeout(&thread, 30), None); // `flushDelay` has elapsed
         thread.submit(logged(2));
         thread.submit(logged(3));
-        assert_eq!(polls(&thread, 5), None); // a full batch
+        assert_eq!(poll_timeout(&thread, 5), None); // a full batch
     }
 
     #[test]
-    fn the_log_rolls_once_more_than_so_many_transactions_lie_in_it() {
+    fn rolls_log_after_snap_count() {
         let mut thread = thread(|settings| settings.snap_count = 2);
         let rolls: Vec<bool> = (1..=4)
             .map(|n| {

@@ -1,10 +1,11 @@
 //! ZAB: ZooKeeper's fast leader election and atomic broadcast, as pure state machines.
 //!
-//! Here: `peer` (a server through its roles) over `election`, `leader`, `learner`; beside it the
-//! election port's `connections`.
-//! Never here: sockets, dice, clocks, sessions, the tree; all of them are the process's.
-//! Modelled on: ZooKeeper 3.8.4 `server/quorum`; fidelity notes in
-//! docs/systems/zookeeper-quorum.md.
+//! `peer` moves a server between the `election`, `leader` and `learner` roles, and `connections`
+//! manages the election port. The process supplies sockets, clocks, randomness, sessions and the
+//! data tree.
+//!
+//! Follows ZooKeeper 3.8.4 `server/quorum`. See docs/systems/zookeeper-quorum.md for fidelity
+//! notes.
 
 pub mod auth;
 pub mod bugs;
@@ -31,7 +32,8 @@ mod tests;
 
 pub use groups::Groups;
 pub use interface::{
-    Effect, Input, Leave, Logged, Machine, Ticket, Timer, ToLeader, ToLearner, Volume, WriteKind,
+    Effect, Input, Logged, Machine, StepDownReason, Ticket, Timer, ToLeader, ToLearner, Volume,
+    WriteKind,
 };
 pub use oracle::Oracle;
 pub use peer::Peer;

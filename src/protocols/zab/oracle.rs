@@ -1,39 +1,38 @@
-//! Oracle: the file that lets one of two servers go on alone.
+//! The quorum oracle: a file that lets one of two servers continue alone.
 //!
-//! Here: when a server asks it, and what its yes counts for.
-//! Never here: who writes the file; elections and ticks.
-//! Modelled on: ZooKeeper 3.8.4 `QuorumOracleMaj`.
+//! Follows ZooKeeper 3.8.4 `QuorumOracleMaj`.
 
 use crate::mutation;
-/// One server's `oraclePath`. It outlives the server's roles, not its process.
+/// One server's `oraclePath` state. It survives role changes but not a restart.
 #[derive(Clone, Copy, Debug)]
 pub struct Oracle {
-    says_yes: bool,
+    authorised: bool,
     voters: usize,
     /// `needOracle`.
     is_needed: bool,
 }
 
 impl Oracle {
-    /// Of a server that starts, as one of so many voters.
-    pub const fn new(says_yes: bool, voters: usize) -> Oracle {
-        Oracle { says_yes, voters, is_needed: true }
+    /// Creates the state for a starting server in an ensemble of `voters`.
+    pub const fn new(authorised: bool, voters: usize) -> Oracle {
+        Oracle { authorised, voters, is_needed: true }
     }
 
-    /// `updateNeedOracle`: only a leader does, when a follower comes and when a tick misses it.
+    /// `updateNeedOracle`. Only the leader calls it, when a follower joins or misses a tick.
     pub fn update_need(&mut self, has_follower: bool) {
         self.is_needed =
             mutation!("zab/no-oracle-recheck", !has_follower && self.voters == 2, false);
     }
 
-    /// `containsQuorum`: whether any servers are a quorum, even none.
+    /// `containsQuorum`: whether any set of servers, even an empty one, counts as a quorum.
     pub const fn grants_quorum(self) -> bool {
-        self.voters <= 2 && self.is_needed && self.says_yes
+        self.voters <= 2 && self.is_needed && self.authorised
     }
 
-    /// `receivedLeadingNotification`: whether whoever says that it leads is followed at its word.
+    /// `receivedLeadingNotification`: whether a server that reports LEADING is followed without a
+    /// quorum.
     pub const fn yields(self) -> bool {
-        self.is_needed && !self.says_yes
+        self.is_needed && !self.authorised
     }
 }
 
@@ -42,7 +41,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_yes_counts_for_one_of_two_while_nobody_follows_it() {
+    fn oracle_grants_quorum_only_to_lone_server_of_two() {
         let mut oracle = Oracle::new(true, 2);
         assert!(oracle.grants_quorum() && !oracle.yields());
         oracle.update_need(true);

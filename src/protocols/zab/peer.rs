@@ -1,20 +1,19 @@
-//! Peer: one server of the ensemble, from recovery through its roles.
+//! One server of the ensemble: recovery from disk and transitions between LOOKING, FOLLOWING and
+//! LEADING.
 //!
-//! Here: recovery, the change between LOOKING, FOLLOWING and LEADING, what step-down keeps.
-//! Never here: sockets, timers' spans beyond the protocol's, sessions.
-//! Modelled on: 3.8.4 `QuorumPeer`, `ZooKeeperServer#shutdown`. Left out: observers, read-only
-//! mode, a database that refuses to start.
+//! Follows ZooKeeper 3.8.4 `QuorumPeer` and `ZooKeeperServer#shutdown`. Observers, read-only mode
+//! and database load failures are not modelled here.
 
 mod reconfig;
 
 use super::core::{Core, Turn};
 use super::database::Database;
 use super::election::{self, Election};
-use super::interface::{Effect, Input, Leave, Machine, Ticket, Timer, Volume, WriteKind};
+use super::interface::{Effect, Input, Machine, StepDownReason, Ticket, Timer, Volume, WriteKind};
 use super::leader::Leader;
 use super::learner::Learner;
 use super::log_thread::LogThread;
-use super::rules::{Ending, Keep, LogEnd, Rules};
+use super::rules::{LogEnd, Rules, ShutdownPhase, TreeRecovery};
 use super::types::{Epoch, PeerState, Settings, Vote, Zxid};
 use crate::engine::time::Monotonic;
 use crate::mutation;
@@ -25,9 +24,9 @@ enum Role<M: Machine> {
     Looking,
     Leading(Box<Leader<M>>),
     Following(Box<Learner<M>>),
-    /// Messages are answered with the state of the role that ends.
+    /// Between roles. Election messages are still answered with the state of the old role.
     ShuttingDown {
-        keep: Keep,
+        keep: TreeRecovery,
         /// Everything but the log thread has ended.
         waits_for_log: bool,
     },
@@ -44,19 +43,20 @@ pub struct Peer<M: Machine> {
 }
 
 impl<M: Machine> Peer<M> {
-    /// `loadDataBase`: from the volume alone. Missing epochs default to the last zxid's.
+    /// `loadDataBase`: recovers from the volume. Missing epoch files default to the epoch of the
+    /// last zxid.
     pub fn recover(settings: Settings, rules: Rules, volume: &dyn Volume<M>) -> Peer<M> {
         let mut db = Database::new(settings.commit_log_count);
         db.load(volume);
-        let of_zxid = db.last_processed().epoch();
-        let file = volume.current_epoch().unwrap_or(of_zxid);
+        let zxid_epoch = db.last_processed().epoch();
+        let file = volume.current_epoch().unwrap_or(zxid_epoch);
         let log = LogThread::new(&settings);
         let core = Core {
-            accepted_epoch: volume.accepted_epoch().unwrap_or(of_zxid),
-            current_epoch: (rules.disk.epoch_found)(file, volume.current_epoch_tmp(), of_zxid),
-            amnesiac: is_amnesiac(&settings, volume) && !rules.disk.amnesiac_votes,
+            accepted_epoch: volume.accepted_epoch().unwrap_or(zxid_epoch),
+            current_epoch: (rules.disk.epoch_found)(file, volume.current_epoch_tmp(), zxid_epoch),
+            amnesiac: has_lost_data(&settings, volume) && !rules.disk.amnesiac_votes,
             oracle: settings.oracle,
-            views: super::reconfig::found(&settings, volume),
+            views: super::reconfig::load_views(&settings, volume),
             views_unsaved: false,
             designated: None,
             settings,
@@ -72,29 +72,30 @@ impl<M: Machine> Peer<M> {
         Peer { core, election, role: Role::Looking, shutting_down_election: false }
     }
 
-    /// Whether the volume makes sense: else upstream refuses to start.
+    /// Whether the data on the volume is consistent. Upstream refuses to start otherwise.
     pub fn may_start(&self, volume: &dyn Volume<M>) -> bool {
         self.core.current_epoch <= self.core.accepted_epoch
             && self.core.db.last_processed().epoch() <= self.core.current_epoch
-            && (self.core.rules.disk.trusts_log_alone || has_beginning(volume))
+            && (self.core.rules.disk.trusts_log_alone || has_base_snapshot(volume))
     }
 
-    /// Whether it found no files though it should have, and cannot vote before it has synced.
-    pub const fn is_amnesiac(&self) -> bool {
+    /// Whether the data directory was unexpectedly empty, so the server cannot vote until it has
+    /// synchronised.
+    pub const fn has_lost_data(&self) -> bool {
         self.core.amnesiac
     }
 
-    /// Into the first election.
+    /// Starts the first election.
     pub fn start(&mut self, out: &mut Outbox<Effect<M>>) {
-        self.look(out);
+        self.look_for_leader(out);
     }
 
-    /// What the peer holds itself for.
+    /// The state that the peer reports in elections.
     pub const fn state(&self) -> PeerState {
         self.election.state()
     }
 
-    /// What it answers in elections.
+    /// The vote that the peer reports in elections.
     pub const fn current_vote(&self) -> Vote {
         self.election.current_vote()
     }
@@ -104,12 +105,12 @@ impl<M: Machine> Peer<M> {
         &self.core.db
     }
 
-    /// The tree, for what is done to it without a transaction.
+    /// The database, for changes made outside a transaction.
     pub const fn database_mut(&mut self) -> &mut Database<M> {
         &mut self.core.db
     }
 
-    /// The reign, if this peer leads it or is about to.
+    /// The leader state, if this peer leads or is about to.
     pub const fn leader(&self) -> Option<&Leader<M>> {
         match &self.role {
             Role::Leading(leader) => Some(leader),
@@ -139,7 +140,7 @@ impl<M: Machine> Peer<M> {
         (self.core.accepted_epoch, self.core.current_epoch)
     }
 
-    /// After how many transactions the log is rolled next.
+    /// Sets the number of transactions before the next log roll.
     pub const fn set_roll_after(&mut self, transactions: u64) {
         self.core.log.set_roll_after(transactions);
     }
@@ -150,7 +151,7 @@ impl<M: Machine> Peer<M> {
         Some(leader.last_proposed().next())
     }
 
-    /// One input, with all that follows from it.
+    /// Processes one input to completion.
     pub fn step(
         &mut self,
         now: Monotonic,
@@ -159,12 +160,12 @@ impl<M: Machine> Peer<M> {
         out: &mut Outbox<Effect<M>>,
     ) {
         self.begin(now, input, volume, out);
-        while self.go_on(now, volume, out) {}
+        while self.advance(now, volume, out) {}
     }
 
-    /// The next transaction that follows from the last input: a leader whose log is durable commits
-    /// them one by one, and reads are answered in between. False: there is none.
-    pub fn go_on(
+    /// Acknowledges the leader's next durable transaction. Returns false if there is none.
+    /// Transactions commit one at a time so that the caller can answer reads in between.
+    pub fn advance(
         &mut self,
         now: Monotonic,
         volume: &dyn Volume<M>,
@@ -173,15 +174,15 @@ impl<M: Machine> Peer<M> {
         match &mut self.role {
             Role::Leading(leader) => {
                 let turn = &mut Turn { now, volume, out };
-                let goes_on = leader.acknowledge_next(&mut self.core, turn);
-                self.mind_views(out);
-                goes_on
+                let advanced = leader.acknowledge_next(&mut self.core, turn);
+                self.update_election_views(out);
+                advanced
             }
             Role::Looking | Role::Following(_) | Role::ShuttingDown { .. } => false,
         }
     }
 
-    /// One input, without what [`Peer::go_on`] does.
+    /// Processes one input, leaving the leader's own acknowledgements to [`Peer::advance`].
     pub fn begin(
         &mut self,
         now: Monotonic,
@@ -191,26 +192,27 @@ impl<M: Machine> Peer<M> {
     ) {
         match input {
             Input::Notification(n) => {
-                self.hear_of(n.config, &mut Turn { now, volume, out });
+                self.on_notified_config(n.config, &mut Turn { now, volume, out });
                 if self.shutting_down_election {
                     return;
                 }
-                self.elect(now, volume, out, |election, out| election.receive(&n, out));
-                let looks = n.state == PeerState::Looking && n.from != self.core.settings.me;
-                if let Some(leader) = self.leader().filter(|_| looks)
+                self.step_election(now, volume, out, |election, out| election.receive(&n, out));
+                let is_looking = n.state == PeerState::Looking && n.from != self.core.settings.me;
+                if let Some(leader) = self.leader().filter(|_| is_looking)
                     && self.election.elected_by(n.from)
-                    && let Err(leave) = leader.voter_looks(now, &self.core)
+                    && let Err(reason) = leader.on_voter_looking(now, &self.core)
                 {
-                    self.step_down(leave, Turn { now, volume, out });
+                    self.step_down(reason, Turn { now, volume, out });
                 }
                 return;
             }
             Input::Timer { timer: Timer::Poll, .. } if self.shutting_down_election => {
-                return self.look_anew(out);
+                return self.restart_election(out);
             }
             Input::Timer { timer: Timer::Poll, delivered } => {
-                return self
-                    .elect(now, volume, out, |election, out| election.poll_empty(delivered, out));
+                return self.step_election(now, volume, out, |election, out| {
+                    election.poll_empty(delivered, out)
+                });
             }
             Input::ShutDown => {
                 if let Role::ShuttingDown { waits_for_log, .. } = &mut self.role {
@@ -221,11 +223,11 @@ impl<M: Machine> Peer<M> {
             Input::Written(Ticket { kind: WriteKind::Log, reign }, _)
                 if reign != self.core.reign =>
             {
-                self.core.log.let_go();
+                self.core.log.on_old_fsync_done();
                 return self.core.flush_log(&mut Turn { now, volume, out });
             }
             Input::Written(Ticket { kind: WriteKind::Views, .. }, written) => {
-                self.core.views_written(written, &mut Turn { now, volume, out });
+                self.core.on_views_written(written, &mut Turn { now, volume, out });
             }
             Input::Timer { .. }
             | Input::Written(..)
@@ -241,15 +243,15 @@ impl<M: Machine> Peer<M> {
             | Input::Propose(_) => {}
         }
         let mut turn = Turn { now, volume, out };
-        let done = match &mut self.role {
-            Role::Leading(leader) => lead(leader, &mut self.core, input, &mut turn),
+        let result = match &mut self.role {
+            Role::Leading(leader) => step_leader(leader, &mut self.core, input, &mut turn),
             Role::Following(learner) => {
-                let done = follow(learner, &mut self.core, input, &mut turn);
+                let result = step_learner(learner, &mut self.core, input, &mut turn);
                 if learner.following() {
                     let epoch = learner.epoch();
                     self.election.update_vote(epoch);
                 }
-                done
+                result
             }
             Role::ShuttingDown { .. } => {
                 if let Input::Written(Ticket { kind: WriteKind::Log, .. }, written) = input {
@@ -264,40 +266,40 @@ impl<M: Machine> Peer<M> {
             let epoch = leader.epoch();
             self.election.update_vote(epoch);
         }
-        self.mind_views(out);
-        if let Err(leave) = done {
-            self.step_down(leave, Turn { now, volume, out });
+        self.update_election_views(out);
+        if let Err(reason) = result {
+            self.step_down(reason, Turn { now, volume, out });
         }
     }
 
-    fn look(&mut self, out: &mut Outbox<Effect<M>>) {
+    fn look_for_leader(&mut self, out: &mut Outbox<Effect<M>>) {
         self.core.reign += 1;
         self.role = Role::Looking;
-        out.ask(Effect::Looking);
-        let mut asked = Outbox::default();
+        out.emit(Effect::Looking);
+        let mut election_out = Outbox::default();
         self.election.oracle = self.core.oracle;
         self.election.views = self.core.views;
-        self.election.enter(self.core.ballot(), &mut asked);
-        let elected = translate(asked, out);
+        self.election.enter(self.core.ballot(), &mut election_out);
+        let elected = translate(election_out, out);
         assert!(elected.is_none(), "an election needs a notification");
     }
 
-    fn elect(
+    fn step_election(
         &mut self,
         now: Monotonic,
         volume: &dyn Volume<M>,
         out: &mut Outbox<Effect<M>>,
         act: impl FnOnce(&mut Election, &mut Outbox<election::Effect>),
     ) {
-        let mut asked = Outbox::default();
-        act(&mut self.election, &mut asked);
-        let Some(vote) = translate(asked, out) else { return };
-        out.ask(Effect::Cancel(Timer::Poll));
+        let mut election_out = Outbox::default();
+        act(&mut self.election, &mut election_out);
+        let Some(vote) = translate(election_out, out) else { return };
+        out.emit(Effect::Cancel(Timer::Poll));
         self.take_role(vote, Turn { now, volume, out });
     }
 
     fn take_role(&mut self, vote: Vote, mut turn: Turn<'_, M>) {
-        turn.ask(Effect::Elected(vote));
+        turn.emit(Effect::Elected(vote));
         self.role = if vote.ballot.leader == self.core.settings.me {
             Role::Leading(Box::new(Leader::new(&mut turn)))
         } else {
@@ -306,20 +308,20 @@ impl<M: Machine> Peer<M> {
     }
 
     /// `Leader#shutdown`, `Learner#shutdown`.
-    fn step_down(&mut self, leave: Leave, mut turn: Turn<'_, M>) {
+    fn step_down(&mut self, reason: StepDownReason, mut turn: Turn<'_, M>) {
         let (ending, served) = match &mut self.role {
             Role::Leading(leader) => {
                 let served = leader.broadcasting();
                 leader.shut_down(&mut self.core, &mut turn);
-                (if served { Ending::Served } else { Ending::Early }, served)
+                (if served { ShutdownPhase::Served } else { ShutdownPhase::Early }, served)
             }
             Role::Following(learner) => {
-                turn.ask(Effect::Cancel(Timer::Learner));
-                turn.ask(Effect::HangUp);
+                turn.emit(Effect::Cancel(Timer::Learner));
+                turn.emit(Effect::HangUp);
                 match self.core.rules.disk.log_end {
                     LogEnd::Joined => self.core.join_log(&mut turn),
                     LogEnd::Dies => self.core.log.die(),
-                    LogEnd::LivesOn => self.core.log.live_on(),
+                    LogEnd::LivesOn => self.core.log.detach(),
                 }
                 (learner.ending(), learner.following())
             }
@@ -327,8 +329,8 @@ impl<M: Machine> Peer<M> {
         };
         let keep = (self.core.rules.disk.keep)(ending);
         self.role = Role::ShuttingDown { keep, waits_for_log: false };
-        turn.ask(Effect::Cancel(Timer::Log));
-        turn.ask(Effect::StepDown { leave, served });
+        turn.emit(Effect::Cancel(Timer::Log));
+        turn.emit(Effect::StepDown { leave: reason, served });
     }
 
     fn shut_down(&mut self, turn: Turn<'_, M>) {
@@ -339,17 +341,17 @@ impl<M: Machine> Peer<M> {
         }
         let (memory, disk) = (self.core.db.last_processed(), volume.last_logged());
         match keep {
-            Keep::FastForward if !(self.core.rules.disk.ahead)(memory, disk) => {
+            TreeRecovery::FastForward if !(self.core.rules.disk.ahead)(memory, disk) => {
                 self.core.db.fast_forward(volume);
             }
-            Keep::AsIs => {}
-            Keep::FastForward | Keep::Clear => {
+            TreeRecovery::AsIs => {}
+            TreeRecovery::FastForward | TreeRecovery::Clear => {
                 self.core.db.clear();
                 self.core.db.load(volume);
             }
         }
         if self.core.designated.take().is_none() {
-            return self.look(turn.out);
+            return self.look_for_leader(turn.out);
         }
         self.core.reign += 1;
         let vote = self.election.take_designated();
@@ -357,45 +359,46 @@ impl<M: Machine> Peer<M> {
     }
 }
 
-/// A server whose files are gone: nobody left word that it is to begin anew.
-fn is_amnesiac<M: Machine>(settings: &Settings, volume: &dyn Volume<M>) -> bool {
+/// Whether the data directory is empty although neither auto-creation nor an `initialize` file
+/// allows that.
+fn has_lost_data<M: Machine>(settings: &Settings, volume: &dyn Volume<M>) -> bool {
     !settings.autocreate
         && volume.snapshot(None).is_none()
         && !volume.has_log()
         && !volume.is_meant_to_be_empty()
 }
 
-/// Whether there is a snapshot to replay the log upon: even a new server has an empty one.
-fn has_beginning<M: Machine>(volume: &dyn Volume<M>) -> bool {
+/// Whether the log, if any, has a snapshot to replay onto. Even a new server has an empty snapshot.
+fn has_base_snapshot<M: Machine>(volume: &dyn Volume<M>) -> bool {
     volume.snapshot(None).is_some() || !volume.has_log()
 }
 
-/// Passes the election's effects on; says who was elected.
+/// Forwards the election's effects and returns the winning vote, if any.
 fn translate<M: Machine>(
-    asked: Outbox<election::Effect>,
+    election_out: Outbox<election::Effect>,
     out: &mut Outbox<Effect<M>>,
 ) -> Option<Vote> {
     let mut elected = None;
-    for effect in asked.effects {
+    for effect in election_out.effects {
         match effect {
             election::Effect::Send { to, notification } => {
-                out.ask(Effect::Notify { to, notification });
+                out.emit(Effect::Notify { to, notification });
             }
-            election::Effect::ConnectAll => out.ask(Effect::ConnectAll),
-            election::Effect::ArmPoll(span) => out.ask(Effect::Arm(Timer::Poll, span)),
+            election::Effect::ConnectAll => out.emit(Effect::ConnectAll),
+            election::Effect::ArmPoll(delay) => out.emit(Effect::Arm(Timer::Poll, delay)),
             election::Effect::Elected(vote) => elected = Some(vote),
         }
     }
-    out.broken.extend(asked.broken);
+    out.broken.extend(election_out.broken);
     elected
 }
 
-fn lead<M: Machine>(
+fn step_leader<M: Machine>(
     leader: &mut Leader<M>,
     core: &mut Core<M>,
     input: Input<M>,
     turn: &mut Turn<'_, M>,
-) -> Result<(), Leave> {
+) -> Result<(), StepDownReason> {
     match input {
         Input::LeaderLoaded => leader.loaded(core, turn),
         Input::ServerStarted => leader.server_started(core, turn),
@@ -412,7 +415,7 @@ fn lead<M: Machine>(
         },
         Input::Written(ticket, _) if ticket.reign != core.reign => {}
         Input::Written(Ticket { kind: WriteKind::Log, .. }, false) => core.log.fail(),
-        Input::Written(_, false) => return Err(Leave("Unexpected internal error")),
+        Input::Written(_, false) => return Err(StepDownReason("Unexpected internal error")),
         Input::Written(ticket, true) => match ticket.kind {
             WriteKind::AcceptedEpoch => leader.accepted_epoch_written(core, turn),
             WriteKind::CurrentEpoch => leader.current_epoch_written(core, turn),
@@ -429,12 +432,12 @@ fn lead<M: Machine>(
     Ok(())
 }
 
-fn follow<M: Machine>(
+fn step_learner<M: Machine>(
     learner: &mut Learner<M>,
     core: &mut Core<M>,
     input: Input<M>,
     turn: &mut Turn<'_, M>,
-) -> Result<(), Leave> {
+) -> Result<(), StepDownReason> {
     match input {
         Input::LeaderConnected => learner.connected(core, turn),
         Input::LeaderRefused => return learner.refused(core, turn),
@@ -451,13 +454,13 @@ fn follow<M: Machine>(
         Input::Written(Ticket { kind: WriteKind::Log, .. }, false) => {
             return learner.log_failed(core);
         }
-        Input::Written(_, false) => return Err(Leave("Unexpected internal error")),
+        Input::Written(_, false) => return Err(StepDownReason("Unexpected internal error")),
         Input::Written(ticket, true) => match ticket.kind {
             WriteKind::AcceptedEpoch => return learner.accepted_epoch_written(core, turn),
-            WriteKind::CurrentEpoch => return learner.current_epoch_written(core, turn),
-            WriteKind::Snapshot => return learner.snapshot_written(core, turn),
+            WriteKind::CurrentEpoch => return learner.on_current_epoch_written(core, turn),
+            WriteKind::Snapshot => return learner.on_snapshot_written(core, turn),
             WriteKind::Log => return learner.log_flushed(core, turn),
-            WriteKind::Views => return learner.views_written(core, turn),
+            WriteKind::Views => return learner.on_views_written(core, turn),
         },
         Input::Notification(_)
         | Input::ShutDown

@@ -1,9 +1,7 @@
-//! Reconfig: how one server comes by another configuration, whatever its role.
+//! Tracks and persists a server's committed and last seen configurations, in any role.
 //!
-//! Here: the configuration that is seen, the one that is activated, their file, quorums of both.
-//! Never here: at which packet (`leader`, `learner`); what becomes of the election (`peer`).
-//! Modelled on: ZooKeeper 3.8.4 `QuorumPeer#setLastSeenQuorumVerifier`, `#setQuorumVerifier`,
-//! `#processReconfig`, `#updateVote`, `SyncedLearnerTracker`.
+//! Follows ZooKeeper 3.8.4 `QuorumPeer#setLastSeenQuorumVerifier`, `#setQuorumVerifier`,
+//! `#processReconfig`, `#updateVote` and `SyncedLearnerTracker`.
 
 use super::core::{Core, Turn};
 use super::interface::{Effect, Logged, Machine, Volume, WriteKind};
@@ -12,12 +10,13 @@ use super::verifier::{QuorumVerifier, Views, Voters};
 use crate::collections::OrdSet;
 
 /// The configuration that a transaction proposes.
-pub(super) fn proposed<M: Machine>(logged: &Logged<M::Txn>) -> Option<QuorumVerifier> {
+pub(super) fn proposed_config<M: Machine>(logged: &Logged<M::Txn>) -> Option<QuorumVerifier> {
     M::reconfig(&logged.txn).map(|voters| QuorumVerifier { version: logged.zxid, voters })
 }
 
-/// What a start finds, after whoever starts the server has had a look.
-pub(super) fn found<M: Machine>(settings: &Settings, volume: &dyn Volume<M>) -> Option<Views> {
+/// The configurations at startup. With `listed_again`, the operator has first added a removed
+/// server back to its own file.
+pub(super) fn load_views<M: Machine>(settings: &Settings, volume: &dyn Volume<M>) -> Option<Views> {
     let first = Views::first(settings.first_voters?);
     let mut views = volume.views().unwrap_or(first);
     let voters = views.committed.voters;
@@ -41,11 +40,12 @@ impl<M: Machine> Core<M> {
     /// `hasAllQuorums`: of the committed configuration, and of the next if there is one.
     pub fn has_all_quorums(&self, servers: &OrdSet<Sid>) -> bool {
         let next = self.views.and_then(|views| views.next()).map(|next| next.voters.votes(servers));
-        self.is_quorum(servers) && next.is_none_or(|(votes, of)| (self.rules.quorum)(votes, of))
+        self.is_quorum(servers)
+            && next.is_none_or(|(votes, total)| (self.rules.quorum)(votes, total))
     }
 
-    /// `setLastSeenQuorumVerifier`. An older one is complained of, and taken all the same.
-    pub(super) fn see(&mut self, config: QuorumVerifier, turn: &mut Turn<'_, M>) {
+    /// `setLastSeenQuorumVerifier`. Upstream logs an older version but accepts it.
+    pub(super) fn set_last_seen(&mut self, config: QuorumVerifier, turn: &mut Turn<'_, M>) {
         let Some(views) = &mut self.views else { return };
         if views.last_seen.version != config.version || self.views_unsaved {
             views.last_seen = config;
@@ -53,7 +53,7 @@ impl<M: Machine> Core<M> {
         }
     }
 
-    /// `processReconfig`. Says who had voted until now, if others do from now on.
+    /// `processReconfig`. Returns the previous voters if the voters changed.
     pub(super) fn activate(
         &mut self,
         config: QuorumVerifier,
@@ -73,17 +73,17 @@ impl<M: Machine> Core<M> {
         self.designated = Some(Ballot { epoch: Epoch(0), zxid, leader });
     }
 
-    /// Upstream's thread waits for the file. Here the log does: no log has a configuration that the
-    /// file lacks.
+    /// Upstream blocks on this write. The model blocks the log instead, so the log never holds a
+    /// configuration that the file lacks.
     fn save_views(&mut self, turn: &mut Turn<'_, M>) {
         let Some(views) = self.views else { return };
         self.views_unsaved = false;
         self.log.configs_awaited += 1;
-        turn.ask(Effect::WriteViews(views, self.ticket(WriteKind::Views)));
+        turn.emit(Effect::WriteViews(views, self.ticket(WriteKind::Views)));
     }
 
-    /// The file is written, or could not be.
-    pub(super) fn views_written(&mut self, written: bool, turn: &mut Turn<'_, M>) {
+    /// Unblocks the log once the configuration write has succeeded or failed.
+    pub(super) fn on_views_written(&mut self, written: bool, turn: &mut Turn<'_, M>) {
         self.views_unsaved = !written;
         self.log.configs_awaited -= 1;
         self.flush_log(turn);

@@ -1,8 +1,6 @@
-//! Types: the words of ZAB: who, which reign, which round, which place in the log.
+//! Basic ZAB types: server ids, epochs, zxids, votes, notifications and settings.
 //!
-//! Here: server ids, epochs, zxids, votes, notifications, the ensemble's limits.
-//! Never here: decisions (they are in `rules`), messages of the quorum port (`packet`).
-//! Modelled on: ZooKeeper 3.8.4 `ZxidUtils`, `Vote`, `FastLeaderElection.Notification`.
+//! Follows ZooKeeper 3.8.4 `ZxidUtils`, `Vote` and `FastLeaderElection.Notification`.
 
 use std::fmt;
 
@@ -15,7 +13,7 @@ use crate::engine::time::SimDuration;
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Sid(pub u32);
 
-/// A leader's reign: the high half of a zxid.
+/// A leader's term, stored in the high 32 bits of a zxid.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Epoch(pub u32);
 
@@ -23,16 +21,15 @@ pub struct Epoch(pub u32);
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Round(pub u64);
 
-/// A transaction's place: epoch in the high 32 bits, counter in the low.
+/// A transaction id, with the epoch in the high 32 bits and a counter in the low 32.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Zxid(pub u64);
 
-/// One TCP connection, as the process around the protocol numbers them.
+/// A TCP connection id, assigned by the server process.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Link(pub u64);
 
 impl Epoch {
-    /// The next reign.
     #[must_use]
     pub fn next(self) -> Epoch {
         Epoch(self.0.checked_add(1).expect("epochs exhausted"))
@@ -40,11 +37,11 @@ impl Epoch {
 }
 
 impl Zxid {
-    /// Of an empty tree.
+    /// The zxid of an empty tree.
     pub const ZERO: Zxid = Zxid(0);
-    /// Upstream's -1: of a tree that should not be empty. Votes for it do not count.
+    /// Upstream's -1, for a tree that is unexpectedly empty. Votes with this zxid do not count.
     pub const UNKNOWN: Zxid = Zxid(u64::MAX);
-    /// The counter at which a leader gives up its reign.
+    /// The counter value at which a leader steps down.
     pub const COUNTER_MAX: u32 = 0xffff_ffff;
 
     /// The zxid of `counter` in `epoch`.
@@ -52,18 +49,17 @@ impl Zxid {
         Zxid((epoch.0 as u64) << 32 | counter as u64)
     }
 
-    /// Under whose reign it was proposed.
+    /// The epoch in which the transaction was proposed.
     pub const fn epoch(self) -> Epoch {
         Epoch((self.0 >> 32) as u32)
     }
 
-    /// Its number in the reign; 0 is the reign itself.
+    /// The position within the epoch. Zero marks the start of the epoch.
     #[expect(clippy::cast_possible_truncation, reason = "the low half is meant")]
     pub const fn counter(self) -> u32 {
         self.0 as u32
     }
 
-    /// The one after it.
     #[must_use]
     pub fn next(self) -> Zxid {
         Zxid(self.0 + 1)
@@ -80,15 +76,14 @@ impl fmt::Debug for Zxid {
 /// `QuorumPeer.ServerState`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum PeerState {
-    /// Looks for a leader.
     Looking,
-    /// Follows one, or shuts down after having followed.
+    /// Following, or shutting that role down.
     Following,
-    /// Leads, or shuts down after having led.
+    /// Leading, or shutting that role down.
     Leading,
 }
 
-/// Whom a server wants, and why: the part of a vote that is compared.
+/// The part of a vote that is compared: a candidate and how recent its history is.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Ballot {
     /// `peerEpoch`: the candidate's current epoch.
@@ -102,22 +97,20 @@ pub struct Ballot {
 /// A vote with the round and the state of the voter.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Vote {
-    /// Whom and why.
     pub ballot: Ballot,
     /// `electionEpoch`.
     pub round: Round,
-    /// The voter's state when it said so.
+    /// The voter's state when it sent the vote.
     pub state: PeerState,
     /// Whether the version field is set (votes kept in `recvset` have none).
     pub versioned: bool,
 }
 
-/// What one election port says to another.
+/// An election message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Notification {
-    /// Who says it.
     pub from: Sid,
-    /// Whom the sender wants, or follows.
+    /// The leader that the sender proposes or follows.
     pub ballot: Ballot,
     /// The sender's round.
     pub round: Round,
@@ -127,20 +120,20 @@ pub struct Notification {
     pub config: QuorumVerifier,
 }
 
-/// What every server of an ensemble is told.
+/// The configuration of one server.
 #[derive(Clone, Debug)]
 pub struct Settings {
     /// `myid`.
     pub me: Sid,
-    /// The voting members, ascending; with `reconfigEnabled`, all who may be at some time.
+    /// The voting members, in ascending order. With `reconfigEnabled`, every potential voter.
     pub voters: Vec<Sid>,
-    /// With `reconfigEnabled`: the list that this server is installed with.
+    /// With `reconfigEnabled`, the voters in this server's initial configuration.
     pub first_voters: Option<Voters>,
-    /// Whether a server that its dynamic file does not name is entered there before it starts.
+    /// Whether a server missing from its own dynamic file is added back before it starts.
     pub listed_again: bool,
     /// `group.N` and `weight.N`.
     pub groups: Groups,
-    /// `oraclePath`, as at the start.
+    /// The state of `oraclePath` at startup.
     pub oracle: Option<Oracle>,
     /// `tickTime`.
     pub tick: SimDuration,
@@ -160,9 +153,9 @@ pub struct Settings {
     pub flush_delay: SimDuration,
     /// `db.autocreate`: whether a server without files may vote.
     pub autocreate: bool,
-    /// `leader.maxTimeToWaitForEpoch`; none: off.
+    /// `leader.maxTimeToWaitForEpoch`. `None` disables it.
     pub epoch_wait_max: Option<SimDuration>,
-    /// `cnxTimeout`, of a dial to an election port.
+    /// `cnxTimeout`: the timeout for connecting to an election port.
     pub cnx_timeout: SimDuration,
     /// `zookeeper.fastleader.minNotificationInterval`.
     pub notification_min: SimDuration,
@@ -183,7 +176,7 @@ impl Settings {
         self.tick.times(self.sync_limit)
     }
 
-    /// The budget of a follower's connects to its leader.
+    /// The total time that a follower may spend connecting to its leader.
     pub const fn connect_time(&self) -> SimDuration {
         let ticks = if self.connect_limit == 0 { self.init_limit } else { self.connect_limit };
         self.tick.times(ticks)

@@ -1,8 +1,6 @@
-//! Verifier: who votes, where that can change while the ensemble runs.
+//! Versioned voter sets for dynamic reconfiguration.
 //!
-//! Here: a set of voters, its version, the committed one beside the one last seen.
-//! Never here: when either changes (`reconfig`); addresses, groups, the oracle.
-//! Modelled on: ZooKeeper 3.8.4 `QuorumMaj`, `QuorumPeer#getCurrentAndNextConfigVoters`.
+//! Follows ZooKeeper 3.8.4 `QuorumMaj` and `QuorumPeer#getCurrentAndNextConfigVoters`.
 
 use super::types::{Sid, Zxid};
 use crate::collections::OrdSet;
@@ -12,30 +10,28 @@ use crate::collections::OrdSet;
 pub struct Voters(pub u64);
 
 impl Voters {
-    /// The highest id that there is a bit for.
+    /// The highest server id that the set can hold.
     pub const SID_MAX: Sid = Sid(u64::BITS);
 
     fn bit(sid: Sid) -> u64 {
         1_u64.checked_shl(sid.0.wrapping_sub(1)).unwrap_or(0)
     }
 
-    /// Whether it is one of them.
     pub fn contains(self, sid: Sid) -> bool {
         self.0 & Voters::bit(sid) != 0
     }
 
-    /// These and one more.
+    /// Returns the set with `sid` added.
     #[must_use]
     pub fn with(self, sid: Sid) -> Voters {
         Voters(self.0 | Voters::bit(sid))
     }
 
-    /// How many they are.
     pub const fn count(self) -> usize {
         self.0.count_ones() as usize
     }
 
-    /// How many of them are among these servers, and how many they are.
+    /// Returns the number of voters in `servers` and the total number of voters.
     pub fn votes(self, servers: &OrdSet<Sid>) -> (usize, usize) {
         (servers.iter().filter(|sid| self.contains(**sid)).count(), self.count())
     }
@@ -50,14 +46,13 @@ impl FromIterator<Sid> for Voters {
 /// `QuorumVerifier`: a configuration.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct QuorumVerifier {
-    /// The transaction or the NEWLEADER that proposed it; zero: as an operator wrote it.
+    /// The zxid of the transaction or NEWLEADER that proposed it. Zero if written by an operator.
     pub version: Zxid,
-    /// Who votes.
     pub voters: Voters,
 }
 
 impl QuorumVerifier {
-    /// What a server without `reconfigEnabled` tells others: nothing that they would take over.
+    /// The placeholder sent without `reconfigEnabled`. Other servers never adopt it.
     pub const STATIC: QuorumVerifier = QuorumVerifier { version: Zxid::ZERO, voters: Voters(0) };
 }
 
@@ -71,13 +66,13 @@ pub struct Views {
 }
 
 impl Views {
-    /// As an operator wrote them.
+    /// The initial, operator-written configuration.
     pub const fn first(voters: Voters) -> Views {
         let written = QuorumVerifier { version: Zxid::ZERO, voters };
         Views { committed: written, last_seen: written }
     }
 
-    /// One that is proposed and not committed: its quorum is needed too.
+    /// The proposed but uncommitted configuration, if any. Its quorum is required too.
     pub fn next(&self) -> Option<QuorumVerifier> {
         (self.committed.version < self.last_seen.version).then_some(self.last_seen)
     }

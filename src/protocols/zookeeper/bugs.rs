@@ -1,17 +1,14 @@
-//! Bugs: what ZooKeeper's sessions once got wrong, each as the rules that bring it back.
-//!
-//! Here: the rules and their other values.
-//! Never here: who plants one.
-//! Modelled on: ZooKeeper's issues; the honest values are those of 3.6 and later.
+//! Historic ZooKeeper session bugs, as switchable rules. The correct values are those of 3.6 and
+//! later.
 
 use crate::protocols::{Bug, Difficulty};
 
-/// What sessions go by.
+/// The switchable decisions of session handling.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct SessionRules {
-    /// Whether a session whose end is under way is refused.
+    /// Whether requests from a closing session are refused.
     pub closing_is_marked: bool,
-    /// Whether a session enters the replicated table when its beginning commits, not before.
+    /// Whether a session enters the replicated table only when its createSession commits.
     pub enters_at_commit: bool,
 }
 
@@ -21,7 +18,7 @@ impl SessionRules {
         SessionRules { closing_is_marked: true, enters_at_commit: true };
 }
 
-/// Those that are one changed rule.
+/// The session bugs that can be injected. Each changes one rule.
 pub const BUGS: [Bug<SessionRules>; 2] = [
     Bug {
         name: "ZOOKEEPER-1208",

@@ -1,9 +1,7 @@
-//! Commit processor: a session's requests pass in the order in which it asked.
+//! Keeps each session's requests in order by queuing them behind its uncommitted writes.
 //!
-//! Here: which request waits behind which write of its session at the connected server.
-//! Never here: the order of commits (that is the leader's), applying, answering.
-//! Modelled on: ZooKeeper 3.8.4 `quorum/CommitProcessor.java`.
-//! Left out: worker threads, batch sizes (1 logical executor; commits one at a time).
+//! Follows ZooKeeper 3.8.4 `quorum/CommitProcessor.java`. Worker threads and batch sizes are not
+//! modelled: one executor handles one commit at a time.
 
 use std::collections::VecDeque;
 
@@ -12,19 +10,19 @@ use crate::collections::OrdMap;
 use crate::mutation;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-struct Waiting<R> {
-    /// The write's number; none for a read or ping.
+struct PendingRequest<R> {
+    /// The cxid of a write. `None` for a read or ping.
     write: Option<Cxid>,
     request: R,
 }
 
-/// What waits at one server, by session. `R` is whatever the server needs to answer.
+/// One server's pending requests, by session. `R` holds what the server needs to respond.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CommitProcessor<R> {
-    waiting: OrdMap<SessionId, VecDeque<Waiting<R>>>,
+    waiting: OrdMap<SessionId, VecDeque<PendingRequest<R>>>,
 }
 
-/// What a commit lets through.
+/// The requests that a commit unblocks.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Released<R> {
     /// The local request that the commit answers; none if its client is elsewhere.
@@ -40,8 +38,8 @@ impl<R> Default for CommitProcessor<R> {
 }
 
 impl<R> CommitProcessor<R> {
-    /// A request of a client of this server. Returned: it passes at once. `write` is its number
-    /// if it needs a commit (`Request::needs_commit`).
+    /// Submits a local client's request, and returns it if it can run immediately. `write` is its
+    /// cxid if it needs a commit (`Request::needs_commit`).
     pub fn submit(&mut self, session: SessionId, write: Option<Cxid>, request: R) -> Option<R> {
         if write.is_none()
             && mutation!(
@@ -52,12 +50,12 @@ impl<R> CommitProcessor<R> {
         {
             return Some(request);
         }
-        self.waiting.entry(session).or_default().push_back(Waiting { write, request });
+        self.waiting.entry(session).or_default().push_back(PendingRequest { write, request });
         None
     }
 
-    /// A transaction was committed and is being applied: the local request it answers, if any,
-    /// and the reads of that session up to its next write.
+    /// Releases the local request that a committed transaction answers, if any, and the session's
+    /// reads up to its next write.
     pub fn committed(&mut self, session: SessionId, cxid: Cxid) -> Released<R> {
         let nothing = Released { answered: None, reads: Vec::new() };
         let Some(queue) = self.waiting.get_mut(&session) else { return nothing };
@@ -75,22 +73,21 @@ impl<R> CommitProcessor<R> {
         Released { answered, reads }
     }
 
-    /// Whether a write of the session is under way here.
+    /// Whether the session has a write in flight at this server.
     pub fn is_pending(&self, session: SessionId) -> bool {
         self.waiting.contains_key(&session)
     }
 
-    /// Requests that wait here, writes and those behind them.
+    /// The number of pending requests.
     pub fn len(&self) -> usize {
         self.waiting.values().map(VecDeque::len).sum()
     }
 
-    /// Whether nothing waits.
     pub fn is_empty(&self) -> bool {
         self.waiting.is_empty()
     }
 
-    /// The server stepped down.
+    /// Drops all pending requests when the server steps down.
     pub fn clear(&mut self) {
         self.waiting.clear();
     }
@@ -104,31 +101,31 @@ mod tests {
     const BOB: SessionId = SessionId(2);
 
     #[test]
-    fn reads_and_pings_wait_behind_their_sessions_write_and_no_other() {
-        let mut gate = CommitProcessor::default();
-        assert_eq!(gate.submit(ANN, None, "read"), Some("read"));
-        assert_eq!(gate.submit(ANN, Some(Cxid(2)), "write 2"), None);
-        assert_eq!(gate.submit(ANN, None, "ping"), None);
-        assert_eq!(gate.submit(ANN, Some(Cxid(4)), "write 4"), None);
-        assert_eq!(gate.submit(ANN, None, "read 5"), None);
-        assert_eq!(gate.submit(BOB, None, "read"), Some("read"));
+    fn reads_wait_only_for_own_session_writes() {
+        let mut processor = CommitProcessor::default();
+        assert_eq!(processor.submit(ANN, None, "read"), Some("read"));
+        assert_eq!(processor.submit(ANN, Some(Cxid(2)), "write 2"), None);
+        assert_eq!(processor.submit(ANN, None, "ping"), None);
+        assert_eq!(processor.submit(ANN, Some(Cxid(4)), "write 4"), None);
+        assert_eq!(processor.submit(ANN, None, "read 5"), None);
+        assert_eq!(processor.submit(BOB, None, "read"), Some("read"));
 
-        let foreign = gate.committed(BOB, Cxid(1));
+        let foreign = processor.committed(BOB, Cxid(1));
         assert_eq!(foreign, Released { answered: None, reads: vec![] });
-        let first = gate.committed(ANN, Cxid(2));
+        let first = processor.committed(ANN, Cxid(2));
         assert_eq!(first, Released { answered: Some("write 2"), reads: vec!["ping"] });
-        let second = gate.committed(ANN, Cxid(4));
+        let second = processor.committed(ANN, Cxid(4));
         assert_eq!(second, Released { answered: Some("write 4"), reads: vec!["read 5"] });
-        assert!(gate.is_empty());
+        assert!(processor.is_empty());
     }
 
-    /// A session that moved here may see a commit of what it asked for elsewhere.
+    /// A session that moved here may see the commit of a request that it sent to another server.
     #[test]
-    fn a_commit_of_another_request_answers_nothing() {
-        let mut gate = CommitProcessor::default();
-        gate.submit(ANN, Some(Cxid(7)), "write 7");
-        assert_eq!(gate.committed(ANN, Cxid(6)).answered, None);
-        assert!(gate.is_pending(ANN));
-        assert_eq!(gate.committed(ANN, Cxid(7)).answered, Some("write 7"));
+    fn unrelated_commit_releases_nothing() {
+        let mut processor = CommitProcessor::default();
+        processor.submit(ANN, Some(Cxid(7)), "write 7");
+        assert_eq!(processor.committed(ANN, Cxid(6)).answered, None);
+        assert!(processor.is_pending(ANN));
+        assert_eq!(processor.committed(ANN, Cxid(7)).answered, Some("write 7"));
     }
 }

@@ -1,14 +1,10 @@
 //! ZooKeeper's replicated state above ZAB: data tree, sessions, watches and the request pipeline.
 //!
-//! Here: what a transaction does, how a request becomes one, who is told, when a session expires.
-//! Never here: agreement on the order of transactions (`protocols::zab`), sockets, a client's
-//! retries.
-//! Modelled on: ZooKeeper 3.8.4 `server/` classes that each file names.
+//! A server passes each request to `CommitProcessor::submit`. Writes go to the leader, where
+//! `Prep::prepare` turns them into a `Txn`. After the commit, every server calls `DataTree::apply`,
+//! `Watches::trigger` and `CommitProcessor::committed`. `DataTree::read` answers reads.
 //!
-//! A server process uses it so: a request passes [`CommitProcessor::submit`]; a write goes to the
-//! leader, whose [`Prep::prepare`] turns it into a [`Txn`]; once agreed, every server calls
-//! [`DataTree::apply`], [`Watches::trigger`] and [`CommitProcessor::committed`]; a read that passes
-//! is answered by [`DataTree::read`].
+//! Follows the ZooKeeper 3.8.4 `server/` classes named in each module.
 
 pub mod bugs;
 pub mod commit;

@@ -1,9 +1,8 @@
-//! Request preparation: the leader turns each request into an idempotent transaction.
+//! Turns requests into idempotent transactions on the leader, validating them against the tree and
+//! all outstanding changes.
 //!
-//! Here: validation against the tree plus all changes under way; error transactions; who may speak.
-//! Never here: the choice of the zxid, agreement, answers.
-//! Modelled on: ZooKeeper 3.8.4 `server/PrepRequestProcessor.java` (one thread, FIFO).
-//! Left out: ACLs, quotas, local sessions.
+//! Follows ZooKeeper 3.8.4 `server/PrepRequestProcessor.java` (one thread, FIFO). ACLs, quotas and
+//! local sessions are not modelled.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -17,29 +16,29 @@ use super::types::{
     Code, CreateMode, Cxid, Data, Op, Path, Request, SessionId, SessionTxn, Txn, Version, Zxid,
 };
 
-/// Who asks: the session, its number of the request, and through whom it reached the leader.
+/// The origin of a request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Source {
     /// The session; a new one for createSession.
     pub session: SessionId,
-    /// The client's number; 0 for what the leader itself submits.
+    /// The client's request number, or 0 if the leader submitted the request itself.
     pub cxid: Cxid,
     /// The leader's own port, or a learner's handler.
     pub owner: Owner,
 }
 
-/// What became of a request.
+/// The result of preparing a request.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Prepared {
-    /// To be proposed; the zxid that was offered is used up, also by an error.
+    /// A transaction to propose. It consumes the zxid even if it is an error.
     Propose(SessionTxn),
-    /// A read, ping, sync or SetWatches that may go on.
+    /// A read, ping, sync or SetWatches that may proceed.
     Pass,
     /// A read, ping, sync or SetWatches that is refused without a transaction.
     Refused(Code),
 }
 
-/// A change that is proposed and not yet applied. `after`: none if it deletes the node.
+/// A proposed change that is not yet applied. `after` is `None` for a deletion.
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct ChangeRecord {
     zxid: Zxid,
@@ -47,15 +46,15 @@ struct ChangeRecord {
     after: Option<NodeView>,
 }
 
-/// The changes under way, over the leader's tree.
+/// The outstanding changes, overlaid on the leader's tree.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Prep {
     outstanding: VecDeque<ChangeRecord>,
     newest: OrdMap<Path, ChangeRecord>,
 }
 
-/// One request at work: the tree, what is under way, and what it would add.
-struct Draft<'a> {
+/// Stages one request's changes on top of the tree and the outstanding changes.
+struct TxnBuilder<'a> {
     prep: &'a Prep,
     db: &'a DataTree,
     zxid: Zxid,
@@ -64,8 +63,8 @@ struct Draft<'a> {
 }
 
 impl Prep {
-    /// Turns a request into a transaction that takes `zxid`, or lets a read pass. createSession
-    /// begins the tracking of its session, closeSession ends it.
+    /// Turns a write into a transaction with `zxid`, or checks the session of a read. createSession
+    /// starts tracking the session and closeSession ends it.
     pub fn prepare(
         &mut self,
         source: Source,
@@ -84,7 +83,8 @@ impl Prep {
         {
             db.enter_session(source.session, *timeout);
         }
-        let mut draft = Draft { prep: self, db, zxid, session: source.session, staged: Vec::new() };
+        let mut builder =
+            TxnBuilder { prep: self, db, zxid, session: source.session, staged: Vec::new() };
         let txn = match op {
             Op::CreateSession { timeout } => {
                 tracker.track(source.session, *timeout, now);
@@ -93,22 +93,22 @@ impl Prep {
             }
             Op::CloseSession => {
                 tracker.set_closing(source.session);
-                Ok(draft.close_session())
+                Ok(builder.close_session())
             }
             Op::Create { .. } | Op::Delete { .. } | Op::SetData { .. } | Op::Check { .. } => {
                 tracker
                     .check(source.session, source.owner)
                     .map_err(Code::from)
-                    .and_then(|()| draft.one(op))
+                    .and_then(|()| builder.prepare_op(op))
             }
-            // A leader that has configurations asks `Reconfig::prepare`.
+            // With reconfiguration enabled, the leader calls `Reconfig::prepare` instead.
             Op::Reconfig(_) => Err(Code::ReconfigDisabled),
             Op::Multi(ops) => match tracker.check(source.session, source.owner) {
-                Ok(()) => Ok(draft.multi(ops)),
+                Ok(()) => Ok(builder.multi(ops)),
                 Err(refusal) => Ok(refused_multi(ops, 0, refusal.into(), Vec::new())),
             },
         };
-        let staged = draft.staged;
+        let staged = builder.staged;
         if txn.is_ok() {
             for record in staged {
                 self.newest.insert(record.path.clone(), record.clone());
@@ -119,7 +119,7 @@ impl Prep {
         Prepared::Propose(SessionTxn { session: source.session, cxid: source.cxid, txn })
     }
 
-    /// The leader has applied everything up to `zxid`: the tree speaks for it.
+    /// Drops the change records up to `zxid`, which the leader has now applied to its tree.
     pub fn applied(&mut self, zxid: Zxid) {
         while let Some(record) = self.outstanding.pop_front_if(|record| record.zxid <= zxid) {
             if self.newest.get(&record.path).is_some_and(|newest| newest.zxid <= zxid) {
@@ -128,13 +128,13 @@ impl Prep {
         }
     }
 
-    /// Changes under way.
+    /// The number of outstanding changes.
     pub fn outstanding(&self) -> usize {
         self.outstanding.len()
     }
 }
 
-/// `done`: the parts before `failed`, which are told that all is well.
+/// Builds a failed multi. `done` holds the operations before `failed`, which report success.
 fn refused_multi(ops: &[Op], failed: usize, code: Code, done: Vec<Txn>) -> Txn {
     let mut parts = done;
     parts.push(Txn::Error { code });
@@ -142,7 +142,7 @@ fn refused_multi(ops: &[Op], failed: usize, code: Code, done: Vec<Txn>) -> Txn {
     Txn::Multi(Arc::from(parts))
 }
 
-impl Draft<'_> {
+impl TxnBuilder<'_> {
     fn node(&self, path: &Path) -> Result<NodeView, Code> {
         let staged = self.staged.iter().rev().find(|record| record.path == *path);
         let changed = staged.or_else(|| self.prep.newest.get(path));
@@ -157,18 +157,18 @@ impl Draft<'_> {
         self.staged.push(ChangeRecord { zxid: self.zxid, path, after });
     }
 
-    fn one(&mut self, op: &Op) -> Result<Txn, Code> {
+    fn prepare_op(&mut self, op: &Op) -> Result<Txn, Code> {
         match op {
             Op::Create { path, data, mode } => self.create(path, *data, *mode),
             Op::Delete { path, version } => self.delete(path, *version),
             Op::SetData { path, data, version } => {
                 let node = self.node(path)?;
-                let version = checked(node, *version)? + 1;
+                let version = check_version(node, *version)? + 1;
                 self.stage(path.clone(), Some(NodeView { version, ..node }));
                 Ok(Txn::SetData { path: path.clone(), data: *data, version })
             }
             Op::Check { path, version } => {
-                checked(self.node(path)?, *version)?;
+                check_version(self.node(path)?, *version)?;
                 Ok(Txn::Check { path: path.clone() })
             }
             Op::Multi(_) | Op::CreateSession { .. } | Op::CloseSession | Op::Reconfig(_) => {
@@ -180,7 +180,7 @@ impl Draft<'_> {
     fn multi(&mut self, ops: &[Op]) -> Txn {
         let mut parts = Vec::with_capacity(ops.len());
         for (index, op) in ops.iter().enumerate() {
-            match self.one(op) {
+            match self.prepare_op(op) {
                 Ok(txn) => parts.push(txn),
                 Err(code) => {
                     self.staged.clear();
@@ -214,7 +214,7 @@ impl Draft<'_> {
         let parent_path = path.parent().ok_or(Code::BadArguments)?;
         let parent = self.node(&parent_path)?;
         let node = self.node(path)?;
-        checked(node, version)?;
+        check_version(node, version)?;
         if 0 < node.children {
             return Err(Code::NotEmpty);
         }
@@ -223,9 +223,9 @@ impl Draft<'_> {
         Ok(Txn::Delete { path: path.clone() })
     }
 
-    /// The session's nodes: those of the tree, less those being deleted, and those being created.
-    /// Their parents count them until the transaction is applied (upstream makes a record of the
-    /// parent for its digest, and leaves the count in it as it was).
+    /// Deletes the session's ephemeral nodes, taking outstanding creates and deletes into account.
+    /// Parents count these children until the transaction is applied: upstream records the parent
+    /// for its digest but leaves the count unchanged.
     fn close_session(&mut self) -> Txn {
         let mut paths = self.db.ephemerals(self.session);
         for record in &self.prep.outstanding {
@@ -251,7 +251,7 @@ impl Draft<'_> {
 }
 
 /// The node's version, if it is the expected one.
-fn checked(node: NodeView, expected: Version) -> Result<u32, Code> {
+fn check_version(node: NodeView, expected: Version) -> Result<u32, Code> {
     match expected {
         Version::Exactly(version) if version != node.version => Err(Code::BadVersion),
         Version::Exactly(_) | Version::Any => Ok(node.version),

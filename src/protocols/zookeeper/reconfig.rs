@@ -1,9 +1,7 @@
-//! Reconfig: the leader's answer to a request for other voters.
+//! Validates a reconfiguration request on the leader, with the checks in upstream's order.
 //!
-//! Here: the reasons to refuse one, in upstream's order; the transaction.
-//! Never here: how it commits (`protocols::zab`).
-//! Modelled on: ZooKeeper 3.8.4 `PrepRequestProcessor#pRequest2Txn`, the incremental form.
-//! Left out: a whole new list, an expected version, ACLs, `standaloneEnabled = false`.
+//! Follows the incremental form in ZooKeeper 3.8.4 `PrepRequestProcessor#pRequest2Txn`. Full
+//! membership lists, expected versions, ACLs and `standaloneEnabled = false` are not modelled.
 
 use super::prep::{Prepared, Source};
 use super::sessions::SessionTracker;
@@ -16,36 +14,36 @@ use crate::protocols::zab::{Sid, Views, Voters};
 /// `ReconfigRequest`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Reconfig {
-    /// Who is to vote.
+    /// The voters to add.
     pub joining: Voters,
-    /// Who is not, unless it joins.
+    /// The voters to remove, unless they are also in `joining`.
     pub leaving: Voters,
 }
 
 impl Reconfig {
-    /// At a leader with these configurations, with which these servers are in step.
+    /// Builds the transaction, given the leader's configurations and the servers in sync with it.
     pub fn prepare(
         self,
         source: Source,
         tracker: &mut SessionTracker,
-        (views, in_step): (Views, &OrdSet<Sid>),
+        (views, synced): (Views, &OrdSet<Sid>),
     ) -> Prepared {
         let session = tracker.check(source.session, source.owner).map_err(Code::from);
-        let txn = match session.and_then(|()| self.voters(views, in_step)) {
+        let txn = match session.and_then(|()| self.voters(views, synced)) {
             Ok(voters) => Txn::Reconfig { voters },
             Err(code) => Txn::Error { code },
         };
         Prepared::Propose(SessionTxn { session: source.session, cxid: source.cxid, txn })
     }
 
-    fn voters(self, views: Views, in_step: &OrdSet<Sid>) -> Result<Voters, Code> {
+    fn voters(self, views: Views, synced: &OrdSet<Sid>) -> Result<Voters, Code> {
         let voters = Voters(views.last_seen.voters.0 & !self.leaving.0 | self.joining.0);
-        let (there, of) = voters.votes(in_step);
+        let (votes, total) = voters.votes(synced);
         if views.last_seen.version != views.committed.version {
             Err(Code::ReconfigInProgress)
-        } else if of < 2 {
+        } else if total < 2 {
             Err(Code::BadArguments)
-        } else if mutation!("zookeeper/reconfig-without-quorum", !majority(there, of), false) {
+        } else if mutation!("zookeeper/reconfig-without-quorum", !majority(votes, total), false) {
             Err(Code::NewConfigNoQuorum)
         } else {
             Ok(voters)
@@ -59,16 +57,16 @@ mod tests {
     use crate::protocols::zab::Zxid;
 
     #[test]
-    fn one_change_at_a_time_and_only_to_voters_of_whom_most_are_there() {
+    fn reconfig_needs_synced_quorum_and_no_pending_change() {
         let mut views = Views::first(Voters(0b0111));
-        let in_step = OrdSet::from([Sid(1), Sid(2)]);
-        let asks = |joining, leaving, views| {
-            Reconfig { joining: Voters(joining), leaving: Voters(leaving) }.voters(views, &in_step)
+        let synced = OrdSet::from([Sid(1), Sid(2)]);
+        let request = |joining, leaving, views| {
+            Reconfig { joining: Voters(joining), leaving: Voters(leaving) }.voters(views, &synced)
         };
-        assert_eq!(asks(0b1000, 0b0100, views), Ok(Voters(0b1011)));
-        assert_eq!(asks(0b1000, 0, views), Err(Code::NewConfigNoQuorum));
-        assert_eq!(asks(0, 0b0110, views), Err(Code::BadArguments));
+        assert_eq!(request(0b1000, 0b0100, views), Ok(Voters(0b1011)));
+        assert_eq!(request(0b1000, 0, views), Err(Code::NewConfigNoQuorum));
+        assert_eq!(request(0, 0b0110, views), Err(Code::BadArguments));
         views.last_seen.version = Zxid(7);
-        assert_eq!(asks(0b1000, 0b0100, views), Err(Code::ReconfigInProgress));
+        assert_eq!(request(0b1000, 0b0100, views), Err(Code::ReconfigInProgress));
     }
 }

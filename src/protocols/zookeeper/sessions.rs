@@ -1,10 +1,7 @@
-//! Sessions: who is alive, as the leader sees it, and what a learner reports to it.
+//! Session expiry and ownership on the leader, and the activity that learners report to it.
 //!
-//! Here: the buckets of expiry, owners, closing sessions; the learner's table of touches.
-//! Never here: clocks (the caller's reading is passed in), the closeSession transaction itself.
-//! Modelled on: ZooKeeper 3.8.4 `SessionTrackerImpl.java`, `ExpiryQueue.java`,
-//! `quorum/LearnerSessionTracker.java`.
-//! Left out: local sessions, passwords.
+//! Follows ZooKeeper 3.8.4 `SessionTrackerImpl.java`, `ExpiryQueue.java` and
+//! `quorum/LearnerSessionTracker.java`. Local sessions and passwords are not modelled.
 
 use crate::collections::{OrdMap, OrdSet};
 use crate::engine::time::{Monotonic, SimDuration};
@@ -13,23 +10,23 @@ use crate::mutation;
 use super::bugs::SessionRules;
 use super::types::{Code, SessionId};
 
-/// Through whom a session speaks to the leader: its own port, or one learner's handler.
+/// The server through which a session's requests reach the leader.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Owner {
     /// A connection of the leader itself.
     Leader,
-    /// The handler of one learner connection, by a number that no other handler had.
+    /// A learner handler, identified by a number that is never reused.
     Handler(u64),
 }
 
-/// Why a session may not speak.
+/// Why a session's request is refused.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Refusal {
     /// Not in the table: never created, or closed.
     Unknown,
-    /// Its closeSession is under way.
+    /// Its closeSession is in flight.
     Closing,
-    /// It belongs to another server by now.
+    /// It has moved to another server.
     Moved,
 }
 
@@ -50,7 +47,7 @@ struct Session {
     bucket_ms: Option<u64>,
 }
 
-/// The leader's view of sessions. Volatile: built anew from the replicated table by each leader.
+/// The leader's session tracker. Each new leader rebuilds it from the replicated session table.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SessionTracker {
     rules: SessionRules,
@@ -66,7 +63,8 @@ const fn millis(now: Monotonic) -> u64 {
 }
 
 impl SessionTracker {
-    /// A new leader's: each session of the table gets its full time-out from `now`, no owner.
+    /// Creates a new leader's tracker. Every session gets its full timeout from `now`, and has no
+    /// owner.
     pub fn new(
         rules: SessionRules,
         tick: SimDuration,
@@ -82,31 +80,30 @@ impl SessionTracker {
             buckets: OrdMap::new(),
             longest: SimDuration::ZERO,
         };
-        tracker.next_sweep_ms = tracker.grid(millis(now));
+        tracker.next_sweep_ms = tracker.round_to_next_tick(millis(now));
         for (session, timeout) in table {
             tracker.track(session, timeout, now);
         }
         tracker
     }
 
-    /// What it goes by.
     pub const fn rules(&self) -> SessionRules {
         self.rules
     }
 
-    /// The grid point after `ms`: where what is due at `ms` expires.
-    const fn grid(&self, ms: u64) -> u64 {
+    /// The first tick boundary after `ms`. Sessions only expire at tick boundaries.
+    const fn round_to_next_tick(&self, ms: u64) -> u64 {
         (ms / self.tick_ms + 1) * self.tick_ms
     }
 
-    /// Begins to track a session; from then on its expiry runs. Known ones are touched.
+    /// Starts tracking a session, or touches it if it is already tracked.
     pub fn track(&mut self, session: SessionId, timeout: SimDuration, now: Monotonic) {
         let new = Session { timeout, owner: None, closing: false, bucket_ms: None };
         self.sessions.entry(session).or_insert(new);
         self.enter_bucket(session, timeout, now);
     }
 
-    /// The session is alive at `now`, for `timeout` more. False: unknown or closing.
+    /// Extends the session to `timeout` after `now`. Returns false if it is unknown or closing.
     pub fn touch(&mut self, session: SessionId, timeout: SimDuration, now: Monotonic) -> bool {
         match self.sessions.get(&session) {
             None | Some(Session { closing: true, .. }) => false,
@@ -117,34 +114,35 @@ impl SessionTracker {
         }
     }
 
-    /// [`SessionTracker::touch`] for what the table says of its time-out: a request or ping on a
-    /// connection of the leader.
+    /// Calls [`SessionTracker::touch`] with the session's stored timeout, for a client connected to
+    /// the leader.
     pub fn touch_local(&mut self, session: SessionId, now: Monotonic) -> bool {
-        let Some(timeout) = self.sessions.get(&session).map(|known| known.timeout) else {
+        let Some(timeout) = self.sessions.get(&session).map(|tracked| tracked.timeout) else {
             return false;
         };
         self.touch(session, timeout, now)
     }
 
-    /// The longest time-out so far.
+    /// The longest session timeout seen so far.
     pub const fn longest(&self) -> SimDuration {
         self.longest
     }
 
-    /// May `session` speak through `owner`? A session without owner takes this one.
+    /// Checks that `session` may send requests through `owner`. An unowned session is assigned to
+    /// `owner`.
     ///
     /// # Errors
-    /// Unknown, closing, or owned by another.
+    /// The session is unknown, closing or owned by another server.
     pub fn check(&mut self, session: SessionId, owner: Owner) -> Result<(), Refusal> {
-        let known = self.sessions.get_mut(&session).ok_or(Refusal::Unknown)?;
-        if known.closing {
+        let tracked = self.sessions.get_mut(&session).ok_or(Refusal::Unknown)?;
+        if tracked.closing {
             return Err(Refusal::Closing);
         }
-        match known.owner {
+        match tracked.owner {
             Some(holder) if holder != owner => Err(Refusal::Moved),
             Some(_) => Ok(()),
             None => {
-                known.owner = Some(owner);
+                tracked.owner = Some(owner);
                 Ok(())
             }
         }
@@ -152,52 +150,52 @@ impl SessionTracker {
 
     /// The session reconnected through `owner`. Ignored if it is unknown or closing.
     pub fn set_owner(&mut self, session: SessionId, owner: Owner) {
-        if let Some(known) = self.sessions.get_mut(&session).filter(|known| !known.closing) {
-            known.owner = Some(owner);
+        if let Some(tracked) = self.sessions.get_mut(&session).filter(|tracked| !tracked.closing) {
+            tracked.owner = Some(owner);
         }
     }
 
-    /// Its closeSession is under way: no more touches.
+    /// Marks the session as closing, so that further touches fail.
     pub fn set_closing(&mut self, session: SessionId) {
-        if let Some(known) = self.sessions.get_mut(&session) {
-            known.closing = self.rules.closing_is_marked;
+        if let Some(tracked) = self.sessions.get_mut(&session) {
+            tracked.closing = self.rules.closing_is_marked;
         }
     }
 
-    /// Its closeSession was applied.
+    /// Removes a session whose closeSession has been applied.
     pub fn remove(&mut self, session: SessionId) {
-        if let Some(known) = self.sessions.remove(&session) {
-            self.leave_bucket(session, known.bucket_ms);
+        if let Some(tracked) = self.sessions.remove(&session) {
+            self.leave_bucket(session, tracked.bucket_ms);
         }
     }
 
-    /// How long until [`SessionTracker::sweep`] has something to do. Zero: now.
+    /// The time until [`SessionTracker::sweep`] is due, or zero if it already is.
     pub fn until_sweep(&self, now: Monotonic) -> SimDuration {
         let due = SimDuration::from_millis(self.next_sweep_ms);
         due.saturating_sub(SimDuration::from_nanos(now.as_nanos()))
     }
 
-    /// Takes one bucket whose grid point has come: its sessions are closing from here on, and the
-    /// caller submits a closeSession for each. To be called again until `until_sweep` is positive:
-    /// after a pause every missed bucket is taken in turn.
+    /// Expires one due bucket: marks its sessions as closing and returns them, so that the caller
+    /// can submit closeSession for each. Call it until `until_sweep` is positive, because several
+    /// buckets may be due after a pause.
     pub fn sweep(&mut self, now: Monotonic) -> Vec<SessionId> {
         if millis(now) < self.next_sweep_ms {
             return Vec::new();
         }
         let due = self.buckets.remove(&self.next_sweep_ms).unwrap_or_default();
-        // Straight on to what is due next, or to the next grid point.
+        // Skip empty buckets, but not beyond the next tick boundary.
         let next = self.buckets.first_key_value().map_or(u64::MAX, |(due_ms, _)| *due_ms);
         self.next_sweep_ms =
-            next.min(self.grid(millis(now))).max(self.next_sweep_ms + self.tick_ms);
+            next.min(self.round_to_next_tick(millis(now))).max(self.next_sweep_ms + self.tick_ms);
         for session in &due {
-            let known = self.sessions.get_mut(session).expect("a bucket holds known sessions");
-            known.bucket_ms = None;
-            known.closing = self.rules.closing_is_marked;
+            let tracked = self.sessions.get_mut(session).expect("a bucket holds known sessions");
+            tracked.bucket_ms = None;
+            tracked.closing = self.rules.closing_is_marked;
         }
         due.into_iter().collect()
     }
 
-    /// The grid point at which a session expires unless touched, in ms of the leader's clock.
+    /// When the session expires unless touched, in milliseconds on the leader's clock.
     pub fn expires_at_ms(&self, session: SessionId) -> Option<u64> {
         self.sessions.get(&session)?.bucket_ms
     }
@@ -206,11 +204,11 @@ impl SessionTracker {
         self.longest = self.longest.max(timeout);
         let due_ms = mutation!(
             "zookeeper/no-expiry-buckets",
-            self.grid(millis(now) + timeout.as_millis()),
+            self.round_to_next_tick(millis(now) + timeout.as_millis()),
             millis(now) + timeout.as_millis()
         );
-        let known = self.sessions.get_mut(&session).expect("only known sessions have a bucket");
-        let before = known.bucket_ms.replace(due_ms);
+        let tracked = self.sessions.get_mut(&session).expect("only known sessions have a bucket");
+        let before = tracked.bucket_ms.replace(due_ms);
         if mutation!("zookeeper/no-session-expiry", before != Some(due_ms), false) {
             self.leave_bucket(session, before);
             self.buckets.entry(due_ms).or_default().insert(session);
@@ -227,25 +225,25 @@ impl SessionTracker {
     }
 }
 
-/// What a learner has heard of its clients since the leader's last ping.
+/// The sessions that were active on a learner since the leader's last ping.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct TouchTable {
     touched: OrdMap<SessionId, SimDuration>,
 }
 
 impl TouchTable {
-    /// A request or ping of a client here, or an applied createSession of any client. A learner
-    /// knows nothing of expiry: it believes every id.
+    /// Records a local request or ping, or any applied createSession. Learners do not track expiry,
+    /// so every id is accepted.
     pub fn touch(&mut self, session: SessionId, timeout: SimDuration) {
         self.touched.insert(session, timeout);
     }
 
-    /// Its closeSession was applied.
+    /// Removes a session whose closeSession has been applied.
     pub fn remove(&mut self, session: SessionId) {
         self.touched.remove(&session);
     }
 
-    /// The report for the reply to a leader's ping; the table is empty afterwards.
+    /// Drains the table for the reply to a leader's ping.
     pub fn take(&mut self) -> Vec<(SessionId, SimDuration)> {
         std::mem::take(&mut self.touched).into_iter().collect()
     }
@@ -270,8 +268,8 @@ mod tests {
     }
 
     #[test]
-    fn expiry_is_rounded_up_to_the_grid() {
-        // (last touch, grid point): ((now + T) / tick + 1) * tick
+    fn expiry_rounds_up_to_tick() {
+        // (last touch, expiry): ((now + T) / tick + 1) * tick
         let rows = [(0, 12_000), (1, 12_000), (1_999, 12_000), (2_000, 14_000), (2_001, 14_000)];
         for (touch_ms, expires_ms) in rows {
             let mut tracker = tracker(0);
@@ -282,10 +280,11 @@ mod tests {
 
     /// The measured case: T = 4 s, a leader that came up at 10.56 s with tick 2 s.
     #[test]
-    fn a_new_leader_gives_every_session_its_full_time_out() {
+    fn new_leader_resets_session_timeouts() {
         let four = SimDuration::from_secs(4);
         let tracker = SessionTracker::new(SessionRules::UPSTREAM, TICK, ms(10_560), [(S, four)]);
-        assert_eq!(tracker.expires_at_ms(S), Some(16_000)); // the grid of that host's clock
+        // a tick boundary of that host's clock
+        assert_eq!(tracker.expires_at_ms(S), Some(16_000));
         assert_eq!(tracker.until_sweep(ms(10_560)), SimDuration::from_millis(1_440));
     }
 
@@ -298,29 +297,28 @@ mod tests {
         while tracker.until_sweep(ms(15_000)).is_zero() {
             swept.push(tracker.sweep(ms(15_000)));
         }
-        let told: Vec<_> = swept.into_iter().filter(|bucket| !bucket.is_empty()).collect();
-        assert_eq!(told, [vec![S], vec![late]]);
+        let expired: Vec<_> = swept.into_iter().filter(|bucket| !bucket.is_empty()).collect();
+        assert_eq!(expired, [vec![S], vec![late]]);
         assert!(!tracker.touch(S, TEN, ms(15_000)));
         assert_eq!(tracker.until_sweep(ms(15_000)), SimDuration::from_millis(1_000));
     }
 
-    /// The rows of the reference, section 13.5.
     #[test]
-    fn who_may_speak() {
-        let (one, other) = (Owner::Handler(1), Owner::Handler(2));
+    fn refuses_unknown_moved_and_closing_sessions() {
+        let (first, other) = (Owner::Handler(1), Owner::Handler(2));
         let mut tracker = tracker(0);
-        assert_eq!(tracker.check(SessionId(9), one), Err(Refusal::Unknown));
-        assert_eq!(tracker.check(S, one), Ok(())); // owner none: taken
+        assert_eq!(tracker.check(SessionId(9), first), Err(Refusal::Unknown));
+        assert_eq!(tracker.check(S, first), Ok(())); // becomes the owner
         assert_eq!(tracker.check(S, other), Err(Refusal::Moved));
         tracker.set_owner(S, other);
-        assert_eq!(tracker.check(S, one), Err(Refusal::Moved));
+        assert_eq!(tracker.check(S, first), Err(Refusal::Moved));
         assert_eq!(tracker.check(S, other), Ok(()));
         tracker.set_closing(S);
-        tracker.set_owner(S, one);
-        assert_eq!(tracker.check(S, one), Err(Refusal::Closing));
+        tracker.set_owner(S, first);
+        assert_eq!(tracker.check(S, first), Err(Refusal::Closing));
         assert!(!tracker.touch_local(S, ms(1)));
         tracker.remove(S);
-        assert_eq!(tracker.check(S, one), Err(Refusal::Unknown));
+        assert_eq!(tracker.check(S, first), Err(Refusal::Unknown));
         assert_eq!(tracker.expires_at_ms(S), None);
     }
 
@@ -336,10 +334,10 @@ mod tests {
     }
 
     proptest! {
-        /// E5: an expiry comes in (T, T + tick] after the last touch, whatever the touches were,
-        /// and never before a touch that was granted.
+        /// A session expires in (T, T + tick] after its last successful touch, for any sequence of
+        /// touches.
         #[test]
-        fn expiry_lies_within_a_tick_after_the_time_out(
+        fn expires_within_one_tick_of_timeout(
             start_ms in 0_u64..10_000,
             tick_ms in 1_u64..4_000,
             timeout_ms in 1_u64..20_000,

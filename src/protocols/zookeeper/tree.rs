@@ -1,9 +1,7 @@
-//! Data tree: what every server of an ensemble holds once it has applied the same transactions.
+//! The replicated data tree, with its ephemeral node index and session table.
 //!
-//! Here: the data tree, the ephemerals by session, the session table.
-//! Never here: watches (they are a connection's), the order of transactions, validation.
-//! Modelled on: ZooKeeper 3.8.4 `server/DataTree.java`, `ZKDatabase.java`, `FinalRequestProcessor`.
-//! Left out: quotas, the `/zookeeper` subtree, ACL cache.
+//! Follows ZooKeeper 3.8.4 `server/DataTree.java`, `ZKDatabase.java` and `FinalRequestProcessor`.
+//! Quotas, the `/zookeeper` subtree and the ACL cache are not modelled.
 
 use std::sync::Arc;
 
@@ -31,13 +29,13 @@ struct Node {
     digest: u64,
 }
 
-/// The replicated state. Clones share what neither has changed since.
+/// The replicated state. Clones are copy-on-write.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct DataTree {
     nodes: Arc<OrdMap<Path, Node>>,
     ephemerals: Arc<OrdMap<SessionId, OrdSet<Path>>>,
     sessions: Arc<OrdMap<SessionId, SimDuration>>,
-    /// Of all nodes and sessions, kept up with each change as upstream's `AdHash` is.
+    /// A digest of all nodes and sessions, updated incrementally like upstream's `AdHash`.
     digest: u64,
 }
 
@@ -65,16 +63,16 @@ impl Machine for DataTree {
     }
 }
 
-/// What became of a transaction.
+/// The result of applying a transaction.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Applied {
-    /// What the client that asked is told.
+    /// The response to the client.
     pub answer: Result<Answer, Code>,
     /// What happened to the tree, in the order in which watches fire.
     pub changes: Vec<Change>,
 }
 
-/// What the request pipeline must know of a node.
+/// The node metadata needed to validate requests.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct NodeView {
     pub(super) version: u32,
@@ -84,7 +82,7 @@ pub(super) struct NodeView {
 }
 
 fn session_digest(session: SessionId, timeout: Option<SimDuration>) -> u64 {
-    timeout.map_or(0, |timeout| Fnv::new().word(session.0).word(timeout.as_nanos()).sum())
+    timeout.map_or(0, |timeout| Fnv::new().word(session.0).word(timeout.as_nanos()).finish())
 }
 
 fn is_refused(parts: &[Txn]) -> bool {
@@ -92,13 +90,13 @@ fn is_refused(parts: &[Txn]) -> bool {
 }
 
 impl Node {
-    /// It has changed: by what the tree's digest does.
+    /// Recomputes the node's digest and returns the delta to XOR into the tree's digest.
     fn rehash(&mut self, path: &Path) -> u64 {
         let mut hash = Fnv::new();
         hash.text(path).data(self.data).word(self.owner.map_or(0, |owner| owner.0));
         hash.word(self.czxid.0).word(self.mzxid.0).word(self.pzxid.0);
         hash.word(self.version.into()).word(self.creations.into());
-        std::mem::replace(&mut self.digest, hash.sum()) ^ self.digest
+        std::mem::replace(&mut self.digest, hash.finish()) ^ self.digest
     }
 
     fn stat(&self) -> Stat {
@@ -108,7 +106,7 @@ impl Node {
             mzxid: self.mzxid,
             pzxid: self.pzxid,
             version: self.version,
-            // Each creation counts, and each deletion: those created and no longer there.
+            // Creations plus deletions, where deletions = creations - current children.
             cversion: (self.creations * 2).saturating_sub(num_children),
             ephemeral_owner: self.owner,
             num_children,
@@ -133,28 +131,28 @@ impl DataTree {
         }
     }
 
-    /// Every session of the replicated table with its time-out.
+    /// Every session in the replicated table, with its timeout.
     pub fn sessions(&self) -> impl Iterator<Item = (SessionId, SimDuration)> + '_ {
         self.sessions.iter().map(|(id, timeout)| (*id, *timeout))
     }
 
-    /// Time-out of a session of the replicated table.
+    /// The timeout of a session in the replicated table.
     pub fn session_timeout(&self, session: SessionId) -> Option<SimDuration> {
         self.sessions.get(&session).copied()
     }
 
-    /// Enters a session into the table, as its beginning does when it is applied.
+    /// Adds a session to the table, as applying createSession does.
     pub fn enter_session(&mut self, session: SessionId, timeout: SimDuration) {
         let before = Arc::make_mut(&mut self.sessions).insert(session, timeout);
         self.digest ^= session_digest(session, before) ^ session_digest(session, Some(timeout));
     }
 
-    /// The nodes that end with `session`.
+    /// The ephemeral nodes owned by `session`.
     pub fn ephemerals(&self, session: SessionId) -> OrdSet<Path> {
         self.ephemerals.get(&session).cloned().unwrap_or_default()
     }
 
-    /// Bytes of a snapshot, roughly.
+    /// The approximate size of a snapshot in bytes.
     pub fn bytes(&self) -> u64 {
         let nodes = self.nodes.iter();
         let node_bytes = |(path, node): (&Path, &Node)| {
@@ -163,7 +161,7 @@ impl DataTree {
         nodes.map(node_bytes).sum::<u64>() + 12 * self.sessions.len() as u64
     }
 
-    /// All of it, hashed: equal for replicas that agree.
+    /// A hash of the whole state, for comparing replicas.
     pub const fn digest(&self) -> u64 {
         self.digest
     }
@@ -173,7 +171,8 @@ impl DataTree {
         self.nodes.iter().filter_map(|(path, node)| Some((path, node.owner?)))
     }
 
-    /// Applies a transaction. Doing it twice changes nothing more, but for the answer.
+    /// Applies a transaction. Repeating it leaves the tree unchanged, but may give a different
+    /// response.
     pub fn apply(&mut self, zxid: Zxid, entry: &SessionTxn) -> Applied {
         let mut changes = Vec::new();
         let answer = self.apply_part(zxid, entry.session, &entry.txn, &mut changes);
@@ -194,8 +193,8 @@ impl DataTree {
         Applied { answer, changes }
     }
 
-    /// What a new leader does when it loads: nodes whose session is not in the table go, without
-    /// a transaction (`ZooKeeperServer.loadData`; followers keep them: ZOOKEEPER-5010).
+    /// Deletes ephemeral nodes whose session is unknown, without a transaction. A new leader does
+    /// this in `ZooKeeperServer.loadData`, but followers keep the nodes (ZOOKEEPER-5010).
     pub fn drop_orphans(&mut self, last_processed: Zxid) -> Vec<Change> {
         let orphaned = |id: &&SessionId| !self.sessions.contains_key(id);
         let dead: Vec<SessionId> = self.ephemerals.keys().filter(orphaned).copied().collect();
@@ -222,7 +221,6 @@ impl DataTree {
         })
     }
 
-    /// The stat of a node.
     pub fn stat(&self, path: &Path) -> Option<Stat> {
         self.nodes.get(path).map(Node::stat)
     }
@@ -278,8 +276,8 @@ impl DataTree {
         }
     }
 
-    /// Nothing happens if one part is an error: those before it are told that all is well, as
-    /// upstream.
+    /// Applies nothing if any part is an error. As upstream, the parts before the error still
+    /// report success.
     fn apply_multi(
         &mut self,
         zxid: Zxid,
@@ -314,8 +312,8 @@ impl DataTree {
         let Some(parent_path) = path.parent() else { return Err(Code::NodeExists) };
         let nodes = Arc::make_mut(&mut self.nodes);
         let parent = nodes.get_mut(&parent_path).ok_or(Code::NoNode)?;
-        // Replaying over a newer snapshot must not turn the count back; a node that is there
-        // already still brings its parent's count up to date.
+        // Replay over a newer snapshot must not lower the count. The parent is updated even if the
+        // node already exists.
         if parent.creations < parent_cversion {
             parent.creations = parent_cversion;
             parent.pzxid = parent.pzxid.max(node.czxid);
@@ -365,7 +363,8 @@ impl DataTree {
         Ok(Answer::Done)
     }
 
-    /// The transaction's list first, then what the local tree holds beyond it.
+    /// Deletes the paths in the transaction, then any other ephemerals of the session in the local
+    /// tree.
     fn kill_session(
         &mut self,
         (session, zxid): (SessionId, Zxid),
@@ -373,7 +372,7 @@ impl DataTree {
         changes: &mut Vec<Change>,
     ) {
         for path in paths_to_delete.iter().chain(&self.ephemerals(session)) {
-            // A path of both lists is gone by the second time: nothing to tell.
+            // A path in both lists is already deleted the second time.
             let _gone_already = self.delete_node(path, zxid, changes);
         }
     }
@@ -402,7 +401,7 @@ mod tests {
     }
 
     #[test]
-    fn the_digest_that_is_kept_up_is_that_of_the_whole_tree() {
+    fn incremental_digest_matches_full_digest() {
         let (mut db, mut seen) = (DataTree::new(), OrdSet::new());
         let txns = [
             create("/a", None, 1),
@@ -420,14 +419,14 @@ mod tests {
                     .iter()
                     .map(|(path, node)| Node { digest: 0, ..node.clone() }.rehash(path));
                 let sessions = db.sessions().map(|(id, timeout)| session_digest(id, Some(timeout)));
-                assert_eq!(db.digest(), nodes.chain(sessions).fold(0, |all, one| all ^ one));
+                assert_eq!(db.digest(), nodes.chain(sessions).fold(0, |all, digest| all ^ digest));
             }
             assert!(seen.insert(db.digest()));
         }
     }
 
     #[test]
-    fn each_change_names_the_watches_it_fires_in_order() {
+    fn reports_changes_in_watch_order() {
         let mut db = DataTree::new();
         let applied = apply(&mut db, 1, &create("/a", None, 1));
         assert_eq!(applied.answer, Ok(Answer::Created("/a".into())));
@@ -456,7 +455,7 @@ mod tests {
     }
 
     #[test]
-    fn a_session_takes_its_ephemerals_along_in_its_transaction() {
+    fn close_session_deletes_all_ephemerals() {
         let mut db = DataTree::new();
         let timeout = SimDuration::from_secs(10);
         apply(&mut db, 1, &Txn::CreateSession { timeout });
@@ -466,7 +465,8 @@ mod tests {
         let paths_to_delete = Arc::from(["/lock".into()]);
         let closed = apply(&mut db, 4, &Txn::CloseSession { paths_to_delete });
         let deleted = |change: &&Change| change.kind == ChangeKind::Deleted;
-        assert_eq!(closed.changes.iter().filter(deleted).count(), 2); // the tree's surplus too
+        // includes the unlisted ephemeral
+        assert_eq!(closed.changes.iter().filter(deleted).count(), 2);
         assert_eq!(db.session_timeout(OWNER), None);
         assert!(db.ephemerals(OWNER).is_empty());
         assert_eq!(
@@ -494,13 +494,13 @@ mod tests {
         };
         play(&mut db);
         let once = db.clone();
-        // `/a/e` is created and deleted anew; all else is refused or repeats itself.
+        // `/a/e` is created and deleted again. Everything else fails or has the same effect.
         play(&mut db);
         assert_eq!(db, once);
     }
 
     #[test]
-    fn a_multi_that_is_replayed_over_its_first_part_ends_whole() {
+    fn replay_completes_partial_multi() {
         let zxid = Zxid::of(Epoch(1), 1);
         let multi = |second| {
             let txn = Txn::Multi([create("/a", None, 1), second].into());
@@ -516,7 +516,7 @@ mod tests {
     }
 
     #[test]
-    fn a_leader_that_loads_drops_nodes_without_a_session() {
+    fn leader_drops_orphaned_ephemerals() {
         let mut db = DataTree::new();
         apply(&mut db, 1, &create("/lock", Some(OWNER), 1));
         assert_eq!(db.drop_orphans(Zxid::of(Epoch(1), 1))[0], change("/lock", ChangeKind::Deleted));

@@ -1,9 +1,7 @@
-//! Types: what clients ask for, what the log holds, what is answered.
+//! ZooKeeper identifiers, requests, transactions, responses and error codes.
 //!
-//! Here: identifiers, requests, transactions, answers, error codes.
-//! Never here: what they do to a tree.
-//! Modelled on: ZooKeeper 3.8.4 `ZooDefs.OpCode`, `KeeperException.Code`, `txn/*`, `data/Stat`.
-//! Left out: ACLs, TTL and container nodes, persistent watches, node times.
+//! Follows ZooKeeper 3.8.4 `ZooDefs.OpCode`, `KeeperException.Code`, `txn/*` and `data/Stat`. ACLs,
+//! TTL and container nodes, persistent watches and node timestamps are not modelled.
 
 use std::borrow::Borrow;
 use std::fmt;
@@ -42,7 +40,7 @@ impl fmt::Debug for SessionId {
     }
 }
 
-/// A client's number of a request; counts up within one client.
+/// A client's request sequence number.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Cxid(pub u32);
 
@@ -58,15 +56,14 @@ impl Path {
         assert!(text.len() == 1 || !text.ends_with('/'), "a path ends with a name: {text}");
         Path(text)
     }
-    /// As written.
     pub fn as_str(&self) -> &str {
         &self.0
     }
-    /// Shared with the caller, who may put it on the wire.
+    /// The path as a shared string, without copying.
     pub fn shared(&self) -> Arc<str> {
         Arc::clone(&self.0)
     }
-    /// The path above. `None`: this is the root.
+    /// The parent path, or `None` for the root.
     pub fn parent(&self) -> Option<Path> {
         let (parent, name) = self.0.rsplit_once('/')?;
         match (parent, name) {
@@ -104,10 +101,10 @@ impl Borrow<str> for Path {
     }
 }
 
-/// A node's payload: one word of meaning and its size.
+/// A node's payload, reduced to a 64-bit value and a size.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Data {
-    /// What it says, in the client's own coding.
+    /// The value, encoded by the client.
     pub word: u64,
     /// How many bytes the real payload has.
     pub bytes: u32,
@@ -116,9 +113,7 @@ pub struct Data {
 /// What version a conditional change expects; `Any` is upstream's -1.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Version {
-    /// Whatever it is.
     Any,
-    /// This one.
     Exactly(u32),
 }
 
@@ -132,47 +127,36 @@ pub struct CreateMode {
 }
 
 impl CreateMode {
-    /// Stays until someone deletes it.
     pub const PERSISTENT: CreateMode = CreateMode { ephemeral: false, sequential: false };
-    /// Goes with its session.
     pub const EPHEMERAL: CreateMode = CreateMode { ephemeral: true, sequential: false };
-    /// Stays; suffixed.
     pub const PERSISTENT_SEQUENTIAL: CreateMode = CreateMode { ephemeral: false, sequential: true };
-    /// Goes with its session; suffixed.
     pub const EPHEMERAL_SEQUENTIAL: CreateMode = CreateMode { ephemeral: true, sequential: true };
 }
 
 /// A request that must become a transaction.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Op {
-    /// Make a node.
     Create {
-        /// Where; the prefix of the name if `mode.sequential`.
+        /// The node's path, or its prefix if `mode.sequential` is set.
         path: Path,
-        /// Payload.
         data: Data,
-        /// Kind of node.
         mode: CreateMode,
     },
     /// Remove a childless node.
     Delete {
-        /// Which.
         path: Path,
-        /// Only if its data version is this.
+        /// Expected data version.
         version: Version,
     },
     /// Replace a node's payload.
     SetData {
-        /// Whose.
         path: Path,
-        /// Payload.
         data: Data,
-        /// Only if its data version is this.
+        /// Expected data version.
         version: Version,
     },
     /// Fail unless the version is as expected; only inside `Multi`.
     Check {
-        /// Of which node.
         path: Path,
         /// Expected data version.
         version: Version,
@@ -181,64 +165,61 @@ pub enum Op {
     Multi(Arc<[Op]>),
     /// Begin the session that the request carries.
     CreateSession {
-        /// Negotiated time-out.
+        /// The negotiated session timeout.
         timeout: SimDuration,
     },
-    /// End the session that the request carries: asked by its client, or by the leader's tracker.
+    /// Close the session. Sent by its client, or by the leader on expiry.
     CloseSession,
-    /// Change who votes.
+    /// Change the voting members.
     Reconfig(Reconfig),
 }
 
 /// A request that the connected server answers from its own tree.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Read {
-    /// The node's stat; with `watch`, leaves a data watch even if there is none.
+    /// Reads the node's stat. With `watch`, sets a data watch even if the node does not exist.
     Exists {
-        /// Which node.
         path: Path,
         /// Whether to leave a watch.
         watch: bool,
     },
     /// The node's payload and stat.
     GetData {
-        /// Which node.
         path: Path,
         /// Whether to leave a data watch.
         watch: bool,
     },
     /// The names of the node's children.
     GetChildren {
-        /// Which node.
         path: Path,
         /// Whether to leave a child watch.
         watch: bool,
     },
 }
 
-/// Watches that a client re-arms when it comes back (`SetWatches`).
+/// The watches that a client restores after reconnecting (`SetWatches`).
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct WatchSet {
     /// The last zxid in a reply that the client read.
     pub relative_zxid: Zxid,
-    /// Left by `GetData`, or by `Exists` on a node that was there.
+    /// Set by `GetData`, or by `Exists` on an existing node.
     pub data: Vec<Path>,
-    /// Left by `Exists` on a node that was not there.
+    /// Set by `Exists` on a missing node.
     pub exist: Vec<Path>,
-    /// Left by `GetChildren`.
+    /// Set by `GetChildren`.
     pub child: Vec<Path>,
 }
 
-/// Whatever a session may ask of the server it is connected to.
+/// A client request.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Request {
     /// Becomes a transaction.
     Write(Op),
-    /// Answered here.
+    /// Answered from the connected server's tree.
     Read(Read),
     /// Answered after all that the leader has committed so far.
     Sync,
-    /// Keeps the session.
+    /// Keeps the session alive.
     Ping,
     /// Re-arms watches.
     SetWatches(WatchSet),
@@ -256,70 +237,55 @@ impl Request {
     }
 }
 
-/// What the log holds at a zxid: who asked, and the change.
+/// A log entry: a transaction and the request that caused it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SessionTxn {
-    /// The session that asked.
     pub session: SessionId,
-    /// Its number of the request.
     pub cxid: Cxid,
-    /// The change.
     pub txn: Txn,
 }
 
 /// An idempotent change: absolute versions, computed names.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Txn {
-    /// Make a node.
     Create {
         /// Final name.
         path: Path,
-        /// Payload.
         data: Data,
-        /// Whose end deletes it.
+        /// The owning session, if the node is ephemeral.
         ephemeral_owner: Option<SessionId>,
         /// The parent's count of creations, this one included.
         parent_cversion: u32,
     },
-    /// Remove a node.
     Delete {
-        /// Which.
         path: Path,
     },
     /// Replace a payload.
     SetData {
-        /// Whose.
         path: Path,
-        /// Payload.
         data: Data,
         /// The version that results.
         version: u32,
     },
     /// Changes nothing; keeps its place among the answers of a `Multi`.
     Check {
-        /// Of which node.
         path: Path,
     },
     /// Several changes under one zxid; none of them happens if one part is an `Error`.
     Multi(Arc<[Txn]>),
-    /// A session begins.
     CreateSession {
-        /// Its time-out.
         timeout: SimDuration,
     },
-    /// A session ends.
     CloseSession {
         /// Its ephemerals, as the leader saw them.
         paths_to_delete: Arc<[Path]>,
     },
-    /// Others vote; the tree here has no `/zookeeper/config` to say so.
+    /// Changes the voters. The `/zookeeper/config` node is not modelled.
     Reconfig {
-        /// Who.
         voters: Voters,
     },
     /// A refused request: takes a zxid and changes nothing.
     Error {
-        /// Why.
         code: Code,
     },
 }
@@ -331,8 +297,7 @@ impl SessionTxn {
         HEADER + self.txn.body_bytes()
     }
 
-    /// What it says, hashed (FNV-1a over header and body): two logs agree on a place when they
-    /// agree on this.
+    /// An FNV-1a hash of header and body, for comparing log entries.
     pub fn content(&self) -> u64 {
         let mut hash = Fnv::new();
         hash.word(self.session.0).word(self.cxid.0.into());
@@ -397,14 +362,14 @@ impl Txn {
     }
 }
 
-/// FNV-1a; a word is taken whole, and its high half folded down.
+/// FNV-1a for bytes. A 64-bit word is mixed in whole, then the high half is folded down.
 pub(super) struct Fnv(u64);
 
 impl Fnv {
     pub(super) const fn new() -> Fnv {
         Fnv(0xcbf2_9ce4_8422_2325)
     }
-    pub(super) const fn sum(&self) -> u64 {
+    pub(super) const fn finish(&self) -> u64 {
         self.0
     }
     fn byte(&mut self, byte: u8) {
@@ -429,17 +394,16 @@ impl Fnv {
 pub struct Stat {
     /// The transaction that created it.
     pub czxid: Zxid,
-    /// The last that changed its payload.
+    /// The last transaction that changed its data.
     pub mzxid: Zxid,
-    /// The last that changed its set of children.
+    /// The last transaction that changed its children.
     pub pzxid: Zxid,
-    /// Changes of its payload.
+    /// The number of data changes.
     pub version: u32,
     /// Creations and deletions of children.
     pub cversion: u32,
-    /// The session whose end deletes it.
+    /// The owning session, if the node is ephemeral.
     pub ephemeral_owner: Option<SessionId>,
-    /// How many children it has.
     pub num_children: u32,
 }
 
@@ -448,15 +412,15 @@ pub struct Stat {
 pub enum Code {
     /// -2: another part of the `Multi` failed.
     RuntimeInconsistency,
-    /// -8: a path on which nothing of the kind is possible.
+    /// -8: the arguments are invalid for this operation.
     BadArguments,
     /// -101: no such node, or no such parent.
     NoNode,
-    /// -103: the version is another.
+    /// -103: the version does not match.
     BadVersion,
     /// -108: the parent is ephemeral.
     NoChildrenForEphemerals,
-    /// -110: there is one already.
+    /// -110: the node already exists.
     NodeExists,
     /// -111: it has children.
     NotEmpty,
@@ -464,7 +428,7 @@ pub enum Code {
     SessionExpired,
     /// -118: the session has moved to another server.
     SessionMoved,
-    /// -13: most of the new voters are not in step with the leader.
+    /// -13: no quorum of the new voters is in sync with the leader.
     NewConfigNoQuorum,
     /// -14: another change of the voters has not committed yet.
     ReconfigInProgress,
@@ -472,10 +436,10 @@ pub enum Code {
     ReconfigDisabled,
 }
 
-/// What a granted request is told.
+/// The response to a successful request.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Answer {
-    /// Nothing but that it is done: delete, check, createSession, closeSession, sync, ping.
+    /// Success without data: delete, check, createSession, closeSession, sync or ping.
     Done,
     /// The final name of a created node.
     Created(Path),
@@ -505,9 +469,7 @@ pub enum ChangeKind {
 /// A watch event: what happened, and where.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Change {
-    /// Where.
     pub path: Path,
-    /// What.
     pub kind: ChangeKind,
 }
 
@@ -516,7 +478,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn session_ids_name_their_server_and_incarnations_do_not_meet() {
+    fn session_ids_are_unique_per_server_and_start() {
         let (first, later) = (SessionId::first(2, 1_000), SessionId::first(2, 1_001));
         assert_eq!(first.0 >> 56, 2);
         assert!(first.next() < later);
@@ -524,7 +486,7 @@ mod tests {
     }
 
     #[test]
-    fn paths_know_their_parents() {
+    fn path_parent_name_and_suffix() {
         let lock = Path::from("/hadoop-ha/ns1/lock");
         assert_eq!(lock.parent(), Some(Path::from("/hadoop-ha/ns1")));
         assert_eq!(Path::from("/hadoop-ha").parent(), Some(Path::from("/")));
@@ -534,7 +496,7 @@ mod tests {
     }
 
     #[test]
-    fn two_transactions_with_one_content_are_one() {
+    fn content_hash_distinguishes_txns() {
         let path = Path::from("/a");
         let set = |word, version| Txn::SetData {
             path: path.clone(),
@@ -543,12 +505,12 @@ mod tests {
         };
         let content =
             |session, txn| SessionTxn { session: SessionId(session), cxid: Cxid(1), txn }.content();
-        let one = content(1, set(1, 1));
-        assert_eq!(one, content(1, set(1, 1)));
-        let one_deeper = Txn::Multi(Arc::from([set(1, 1)]));
-        let others = [(2, set(1, 1)), (1, set(1, 2)), (1, set(2, 1)), (1, one_deeper)];
+        let base = content(1, set(1, 1));
+        assert_eq!(base, content(1, set(1, 1)));
+        let nested = Txn::Multi(Arc::from([set(1, 1)]));
+        let others = [(2, set(1, 1)), (1, set(1, 2)), (1, set(2, 1)), (1, nested)];
         for (session, txn) in others {
-            assert_ne!(content(session, txn), one);
+            assert_ne!(content(session, txn), base);
         }
     }
 }

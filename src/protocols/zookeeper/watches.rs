@@ -1,22 +1,20 @@
-//! Watches: who of this server's connections wants to hear of a node's next change.
+//! One server's one-shot data and child watches.
 //!
-//! Here: the data and child tables, one-shot triggering, re-arming after a reconnect.
-//! Never here: how an event reaches a client; persistent watches.
-//! Modelled on: ZooKeeper 3.8.4 `server/watch/WatchManager.java`, `DataTree.setWatches`.
-//! Left out: `addWatch` modes.
+//! Follows ZooKeeper 3.8.4 `server/watch/WatchManager.java` and `DataTree.setWatches`. Persistent
+//! watches (`addWatch`) are not modelled.
 
 use super::tree::DataTree;
 use super::types::{Answer, Change, ChangeKind, Code, Path, Read, WatchSet};
 use crate::collections::{OrdMap, OrdSet};
 use crate::mutation;
 
-/// A connection of this server, by the number that the server gave it.
+/// Identifies a client connection on this server.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct WatcherId(pub u64);
 
 type Table = OrdMap<Path, OrdSet<WatcherId>>;
 
-/// The watches left at one server. They go with it.
+/// The watches registered on one server. They are not replicated.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Watches {
     data: Table,
@@ -24,27 +22,27 @@ pub struct Watches {
 }
 
 impl Watches {
-    /// Leaves the watch that a read asked for: a data watch also by an `Exists` that found
-    /// nothing; otherwise only by a read that succeeded.
-    pub fn register(&mut self, by: WatcherId, read: &Read, answer: &Result<Answer, Code>) {
+    /// Registers the watch that a read requested. Only successful reads set watches, except
+    /// `Exists`, which also watches a missing node.
+    pub fn register(&mut self, watcher: WatcherId, read: &Read, answer: &Result<Answer, Code>) {
         match read {
-            Read::Exists { path, watch: true } => leave(&mut self.data, path, by),
+            Read::Exists { path, watch: true } => add_watch(&mut self.data, path, watcher),
             Read::GetData { path, watch: true } if answer.is_ok() => {
-                leave(&mut self.data, path, by);
+                add_watch(&mut self.data, path, watcher);
             }
             Read::GetChildren { path, watch: true } if answer.is_ok() => {
-                leave(&mut self.child, path, by);
+                add_watch(&mut self.child, path, watcher);
             }
             Read::Exists { .. } | Read::GetData { .. } | Read::GetChildren { .. } => {}
         }
     }
 
-    /// Consumes the watches that `changes` fire. One connection hears of a deletion once, though
-    /// it watched data and children.
+    /// Removes and returns the watches that `changes` fire. A connection that watches both data and
+    /// children gets one deletion event.
     pub fn trigger(&mut self, changes: &[Change]) -> Vec<(WatcherId, Change)> {
         let mut fired = Vec::new();
         for change in changes {
-            let mut told = match change.kind {
+            let mut watchers = match change.kind {
                 ChangeKind::Created | ChangeKind::DataChanged | ChangeKind::Deleted => {
                     self.data.remove(&change.path).unwrap_or_default()
                 }
@@ -53,66 +51,70 @@ impl Watches {
             match change.kind {
                 ChangeKind::Deleted | ChangeKind::ChildrenChanged => {
                     if !mutation!("zookeeper/no-child-watch") {
-                        told.extend(self.child.remove(&change.path).unwrap_or_default());
+                        watchers.extend(self.child.remove(&change.path).unwrap_or_default());
                     }
                 }
                 ChangeKind::Created | ChangeKind::DataChanged => {}
             }
-            fired.extend(told.into_iter().map(|watcher| (watcher, change.clone())));
+            fired.extend(watchers.into_iter().map(|watcher| (watcher, change.clone())));
         }
         fired
     }
 
-    /// `SetWatches`: fires at once what the client missed and re-arms the rest. A node created and
-    /// deleted while the client was away leaves no trace, as upstream.
-    pub fn set_watches(&mut self, by: WatcherId, set: &WatchSet, db: &DataTree) -> Vec<Change> {
+    /// `SetWatches`: returns the events that the client missed and restores the other watches. As
+    /// upstream, a node created and deleted while the client was disconnected produces no event.
+    pub fn set_watches(
+        &mut self,
+        watcher: WatcherId,
+        set: &WatchSet,
+        db: &DataTree,
+    ) -> Vec<Change> {
         let mut missed = Vec::new();
-        let mut tell = |path: &Path, kind| missed.push(Change { path: path.clone(), kind });
+        let mut notify = |path: &Path, kind| missed.push(Change { path: path.clone(), kind });
         for path in &set.data {
             match db.stat(path) {
-                None => tell(path, ChangeKind::Deleted),
+                None => notify(path, ChangeKind::Deleted),
                 Some(stat) if set.relative_zxid < stat.mzxid => {
-                    tell(path, ChangeKind::DataChanged);
+                    notify(path, ChangeKind::DataChanged);
                 }
-                Some(_) => leave(&mut self.data, path, by),
+                Some(_) => add_watch(&mut self.data, path, watcher),
             }
         }
         for path in &set.exist {
             match db.stat(path) {
-                Some(_) => tell(path, ChangeKind::Created),
-                None => leave(&mut self.data, path, by),
+                Some(_) => notify(path, ChangeKind::Created),
+                None => add_watch(&mut self.data, path, watcher),
             }
         }
         for path in &set.child {
             match db.stat(path) {
-                None => tell(path, ChangeKind::Deleted),
+                None => notify(path, ChangeKind::Deleted),
                 Some(stat) if set.relative_zxid < stat.pzxid => {
-                    tell(path, ChangeKind::ChildrenChanged);
+                    notify(path, ChangeKind::ChildrenChanged);
                 }
-                Some(_) => leave(&mut self.child, path, by),
+                Some(_) => add_watch(&mut self.child, path, watcher),
             }
         }
         missed
     }
 
-    /// The connection is gone, and its watches with it.
-    pub fn remove(&mut self, by: WatcherId) {
+    /// Removes the watches of a closed connection.
+    pub fn remove(&mut self, watcher: WatcherId) {
         for table in [&mut self.data, &mut self.child] {
             table.retain(|_, watchers| {
-                watchers.remove(&by);
+                watchers.remove(&watcher);
                 !watchers.is_empty()
             });
         }
     }
 
-    /// Every connection is gone.
     pub fn clear(&mut self) {
         *self = Watches::default();
     }
 }
 
-fn leave(table: &mut Table, path: &Path, by: WatcherId) {
-    table.entry(path.clone()).or_default().insert(by);
+fn add_watch(table: &mut Table, path: &Path, watcher: WatcherId) {
+    table.entry(path.clone()).or_default().insert(watcher);
 }
 
 #[cfg(test)]
@@ -134,17 +136,16 @@ mod tests {
         Txn::Create { path: path.into(), data, ephemeral_owner: None, parent_cversion: 1 }
     }
 
-    fn watch(watches: &mut Watches, by: WatcherId, read: &Read, db: &DataTree) {
-        watches.register(by, read, &db.read(read));
+    fn watch(watches: &mut Watches, watcher: WatcherId, read: &Read, db: &DataTree) {
+        watches.register(watcher, read, &db.read(read));
     }
 
     fn kinds(fired: &[(WatcherId, Change)]) -> Vec<(WatcherId, ChangeKind)> {
-        fired.iter().map(|(by, change)| (*by, change.kind)).collect()
+        fired.iter().map(|(watcher, change)| (*watcher, change.kind)).collect()
     }
 
-    /// The table of the reference, section 4.4.
     #[test]
-    fn which_watch_hears_of_which_change() {
+    fn watch_types_fire_on_matching_changes() {
         use ChangeKind::{ChildrenChanged, Created, DataChanged, Deleted};
         let exists = |path: &str| Read::Exists { path: path.into(), watch: true };
         let get = |path: &str| Read::GetData { path: path.into(), watch: true };
@@ -169,13 +170,13 @@ mod tests {
             }
             watch(&mut watches, ANN, &read, &db);
             let fired = watches.trigger(&apply(&mut db, 9, txn));
-            let heard: Vec<_> = fired.iter().map(|(_, change)| change.kind).collect();
-            assert_eq!(heard, expected, "{read:?} then {txn:?}");
+            let events: Vec<_> = fired.iter().map(|(_, change)| change.kind).collect();
+            assert_eq!(events, expected, "{read:?} then {txn:?}");
         }
     }
 
     #[test]
-    fn a_watch_fires_once_and_a_deletion_is_told_once() {
+    fn watch_fires_once_per_connection() {
         let (mut db, mut watches) = (DataTree::new(), Watches::default());
         apply(&mut db, 1, &create("/a"));
         watch(&mut watches, ANN, &Read::GetData { path: "/a".into(), watch: true }, &db);
@@ -189,23 +190,23 @@ mod tests {
     }
 
     #[test]
-    fn a_returning_client_hears_what_it_missed_and_keeps_the_rest() {
+    fn set_watches_fires_missed_and_restores_others() {
         let (mut db, mut watches) = (DataTree::new(), Watches::default());
         apply(&mut db, 1, &create("/a"));
         apply(&mut db, 2, &create("/b"));
         let set = Txn::SetData { path: "/a".into(), data: Data::default(), version: 1 };
         apply(&mut db, 3, &set);
         let paths = |paths: &[&str]| paths.iter().map(|path| Path::from(*path)).collect();
-        let back = WatchSet {
+        let restored = WatchSet {
             relative_zxid: Zxid::of(Epoch(1), 2),
             data: paths(&["/a", "/b", "/gone"]),
             exist: paths(&["/b", "/never"]),
             child: paths(&["/", "/gone"]),
         };
-        let missed = watches.set_watches(ANN, &back, &db);
-        let heard: Vec<_> = missed.iter().map(|c| (c.path.as_str(), c.kind)).collect();
+        let missed = watches.set_watches(ANN, &restored, &db);
+        let events: Vec<_> = missed.iter().map(|c| (c.path.as_str(), c.kind)).collect();
         assert_eq!(
-            heard,
+            events,
             [
                 ("/a", ChangeKind::DataChanged),
                 ("/gone", ChangeKind::Deleted),

@@ -1,30 +1,27 @@
-//! Data: a comparison as its page reads it.
-//!
-//! Here: the summary as `hadr.compare/1`, and beside it what is only drawn or told.
-//! Never here: a number that is neither in the summary nor in a record.
-//! Modelled on: `run_page::data`.
+//! Builds the JSON embedded in the comparison page: the `hadr.compare/1` summary plus display-only
+//! data.
 
 use serde_json::{Map, Value, json};
 
 use super::{Screened, Source};
-use crate::campaign::layout::{Layout, Place};
-use crate::campaign::screen::{Effect, Ranking, Way};
-use crate::campaign::severity::{Standing, standings};
+use crate::campaign::layout::{Layout, SiteSummary};
+use crate::campaign::screen::{Effect, EffectDirection, Ranking};
+use crate::campaign::severity::{Rating, ratings};
 use crate::campaign::summary::{CellSummary, Rpo, Step, Summary};
 use crate::campaign::sweep::Axis;
-use crate::check::{Checked, Severity};
+use crate::check::{CheckReport, Severity};
 use crate::engine::time::SimDuration;
 use crate::report::compare_json;
 use crate::report::compare_table::worst_grade;
 use crate::report::decimal::{ratio, seconds};
-use crate::report::run_page::{told, us};
+use crate::report::run_page::{timeline_json, us};
 use crate::runner::record::{Record, TimelineLine, Weight};
 use crate::scenario::aliases::standard_name;
 
-/// A curve has no more steps than a screen can show.
+/// Maximum number of points per curve, chosen for screen resolution.
 const STEPS_MAX: usize = 200;
-/// Nobody turns more at a time.
-const KNOBS_MAX: usize = 5;
+/// Maximum number of parameters listed per sensitivity ranking.
+const PARAMETERS_MAX: usize = 5;
 
 pub(super) fn data(summary: &Summary, source: &Source<'_>) -> Value {
     let manifest = source.manifest;
@@ -35,11 +32,11 @@ pub(super) fn data(summary: &Summary, source: &Source<'_>) -> Value {
             "scenario_hash": manifest["cells"][at]["scenario_hash"],
             "survival": survival(cell),
             "losses": losses(cell),
-            "unstruck": cell.is_unstruck(),
-            "torn": torn(cell),
-            "headline_service": cell.headline_service().map(|one| &one.name),
-            "worst_service": cell.worst_service().map(|one| &one.name),
-            "stories": stories.iter().map(story).collect::<Vec<_>>(),
+            "unstruck": cell.has_no_injection(),
+            "torn": split_brain_shares(cell),
+            "headline_service": cell.headline_service().map(|service| &service.name),
+            "worst_service": cell.worst_service().map(|service| &service.name),
+            "stories": stories.iter().map(timeline_summary).collect::<Vec<_>>(),
         })
     });
     let disasters = source.disasters.iter();
@@ -49,15 +46,15 @@ pub(super) fn data(summary: &Summary, source: &Source<'_>) -> Value {
         "models": manifest["models"],
         "digest": manifest["digest_of_digests"],
         "reproduce": manifest["reproduce"],
-        "not_seen_to_end": summary.not_seen_to_end(),
-        "standings": standings(summary).iter().map(standing).collect::<Vec<_>>(),
+        "not_seen_to_end": summary.censored_recoveries(),
+        "standings": ratings(summary).iter().map(rating).collect::<Vec<_>>(),
         "cells": cells.collect::<Vec<_>>(),
         "designs": source.designs.iter().map(|(layout, checked)| json!({
             "name": layout.name,
             "about": layout.about,
-            "sites": layout.sites.iter().map(place).collect::<Vec<_>>(),
-            "apart": apart(layout),
-            "weak": weak(checked),
+            "sites": layout.sites.iter().map(site_json).collect::<Vec<_>>(),
+            "apart": site_latencies(layout),
+            "weak": findings_json(checked),
         })).collect::<Vec<_>>(),
         "screened": source.screened.iter().map(screened).collect::<Vec<_>>(),
         "disasters": disasters.map(|(name, about)| json!({
@@ -68,17 +65,20 @@ pub(super) fn data(summary: &Summary, source: &Source<'_>) -> Value {
 
 fn screened(design: &Screened) -> Value {
     let knob = |(axis, effect): &(Axis, Effect)| {
-        let way = match effect.way()? {
-            Way::Longer => "longer",
-            Way::Shorter => "shorter",
-            Way::Either => "either",
-            Way::Unknown => "unknown",
+        let direction = match effect.direction()? {
+            EffectDirection::Longer => "longer",
+            EffectDirection::Shorter => "shorter",
+            EffectDirection::Either => "either",
+            EffectDirection::Unknown => "unknown",
         };
         let range = [axis.values.first(), axis.values.last()];
-        Some(json!({ "name": axis.name(), "range": range, "s": effect.mean.round(), "way": way }))
+        Some(
+            json!({ "name": axis.name(), "range": range, "s": effect.mean.round(), "way": direction }),
+        )
     };
     let rankings = design.rankings.iter().map(|ranking| {
-        let knobs: Vec<Value> = ranking.knobs.iter().filter_map(knob).take(KNOBS_MAX).collect();
+        let knobs: Vec<Value> =
+            ranking.knobs.iter().filter_map(knob).take(PARAMETERS_MAX).collect();
         let Ranking { measure, service, open, .. } = ranking;
         json!({ "measure": measure, "service": service, "knobs": knobs, "open": open })
     });
@@ -90,18 +90,19 @@ fn screened(design: &Screened) -> Value {
     })
 }
 
-fn standing(standing: &Standing) -> Value {
+fn rating(rating: &Rating) -> Value {
     json!({
-        "architecture": standing.architecture,
-        "worst": standing.worst.map(|worst| worst.name()),
-        "so_bad": standing.so_bad,
-        "of": standing.of,
-        "lasting": standing.lasting,
-        "all_seen": standing.is_all_seen,
+        "architecture": rating.architecture,
+        "worst": rating.worst.map(|worst| worst.name()),
+        "so_bad": rating.so_bad,
+        "of": rating.of,
+        "lasting": rating.lasting,
+        "all_seen": rating.is_all_seen,
     })
 }
 
-/// By service: moment in milliseconds, share that is not back, the interval's ends if it has any.
+/// Survival curves by service. Each point is the time (seconds, at millisecond resolution), the
+/// share of runs not yet recovered, and the confidence bounds, if any.
 fn survival(cell: &CellSummary) -> Value {
     let step = |step: &Step| {
         let interval = step.interval.map_or(vec![], |(low, high)| vec![ratio(low), ratio(high)]);
@@ -119,8 +120,9 @@ fn survival(cell: &CellSummary) -> Value {
     Value::Object(services.collect::<Map<_, _>>())
 }
 
-/// By service, and under "" of all: runs with the worst grade of split brain, in any resource.
-fn torn(cell: &CellSummary) -> Value {
+/// The share of runs with the worst split-brain grade in any resource, by service. The key `""`
+/// covers all services.
+fn split_brain_shares(cell: &CellSummary) -> Value {
     let names = cell.services.iter().map(|service| Some(&*service.name)).chain([None]);
     let shares = names.filter_map(|name| {
         let seen = worst_grade(cell, name).filter(|seen| 0 < seen.grade)?;
@@ -129,7 +131,7 @@ fn torn(cell: &CellSummary) -> Value {
     Value::Object(shares.collect())
 }
 
-/// By service: how old the oldest lost write was, in each run that lost any.
+/// The age of the oldest lost write in each run that lost data, by service.
 fn losses(cell: &CellSummary) -> Value {
     let services = cell.services.iter().map(|service| {
         let ages = service.rpo.sorted.iter().filter_map(|rpo| match rpo {
@@ -144,43 +146,45 @@ fn losses(cell: &CellSummary) -> Value {
     Value::Object(services.collect::<Map<_, _>>())
 }
 
-/// A run in the lines that matter, from the first fault on.
-fn story(record: &Record) -> Value {
-    let struck = record.struck();
-    let matters = |line: &&TimelineLine| line.weight != Weight::Detail && struck <= Some(line.at);
-    let lines: Vec<_> = record.timeline.iter().filter(matters).cloned().collect();
-    let faults = record.faults.iter().filter(|fault| struck <= fault.at);
-    let struck = faults.filter_map(|fault| {
+/// Summarises a run's timeline from the first fault onwards.
+fn timeline_summary(record: &Record) -> Value {
+    let injected = record.first_fault_at();
+    let is_relevant =
+        |line: &&TimelineLine| line.weight != Weight::Detail && injected <= Some(line.at);
+    let lines: Vec<_> = record.timeline.iter().filter(is_relevant).cloned().collect();
+    let faults = record.faults.iter().filter(|fault| injected <= fault.at);
+    let injected = faults.filter_map(|fault| {
         let what = format!("{} {}", standard_name("faults", &fault.kind), fault.target);
         Some(json!([us(fault.at?), fault.until.map(us), what]))
     });
     let outages = record.services.iter().map(|service| {
         let spans = service.measure.outages.iter();
-        let spans = spans.map(|one| json!([us(one.onset), us(one.to), one.rto.censored()]));
+        let spans =
+            spans.map(|outage| json!([us(outage.onset), us(outage.to), outage.rto.censored()]));
         (service.name.clone(), spans.collect())
     });
     json!({
         "seed": record.seed,
-        "faults": struck.collect::<Vec<_>>(),
+        "faults": injected.collect::<Vec<_>>(),
         "outages": outages.collect::<Map<_, _>>(),
-        "lines": told(&lines),
+        "lines": timeline_json(&lines),
     })
 }
 
-fn place(place: &Place) -> Value {
+fn site_json(site_json: &SiteSummary) -> Value {
     json!({
-        "name": place.name,
-        "region": place.region,
-        "hosts": place.hosts,
-        "roles": place.roles,
+        "name": site_json.name,
+        "region": site_json.region,
+        "hosts": site_json.hosts,
+        "roles": site_json.roles,
     })
 }
 
-fn apart(layout: &Layout) -> Vec<Value> {
-    layout.apart.iter().map(|(one, two, way)| json!([one, two, seconds(*way)])).collect()
+fn site_latencies(layout: &Layout) -> Vec<Value> {
+    layout.apart.iter().map(|(one, two, latency)| json!([one, two, seconds(*latency)])).collect()
 }
 
-fn weak(checked: &Checked) -> Vec<Value> {
+fn findings_json(checked: &CheckReport) -> Vec<Value> {
     let findings = checked.findings.iter().map(|finding| {
         let severity = match finding.rule.severity {
             Severity::Lethal => "lethal",

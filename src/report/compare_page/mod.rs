@@ -1,8 +1,4 @@
-//! Compare page: a comparison as a page for whoever decides, in one file that opens anywhere.
-//!
-//! Here: the shell, the order in which its parts are put in, the languages that it speaks.
-//! Never here: a link to another file; what the page says (that is `data`, the texts, the scripts).
-//! Modelled on: the first slide of a design review, with everything behind it a click away.
+//! Renders a comparison as a self-contained HTML page in English and Chinese.
 
 mod data;
 
@@ -12,10 +8,10 @@ use super::html;
 use crate::campaign::layout::Layout;
 use crate::campaign::screen::Ranking;
 use crate::campaign::summary::Summary;
-use crate::check::Checked;
+use crate::check::CheckReport;
 use crate::runner::Record;
 
-const SHELL: &str = include_str!("page.html");
+const TEMPLATE: &str = include_str!("page.html");
 const STYLES: [&str; 6] = [
     include_str!("page.css"),
     include_str!("matrix.css"),
@@ -35,20 +31,19 @@ const SCRIPTS: [&str; 7] = [
     include_str!("page.js"),
 ];
 
-/// In which a page opens; a switch in it changes that.
+/// The page's initial language. Readers can switch it on the page.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Language {
-    /// English.
     English,
     /// Simplified Chinese.
     Chinese,
 }
 
 impl Language {
-    /// All that the texts are in.
+    /// All supported languages.
     pub const ALL: [Language; 2] = [Language::English, Language::Chinese];
 
-    /// As the texts and `--lang` have it.
+    /// The language code used by `--lang` and in the translation table.
     pub const fn code(self) -> &'static str {
         match self {
             Language::English => "en",
@@ -57,43 +52,42 @@ impl Language {
     }
 }
 
-/// The settings of a design by what they do.
+/// The settings of one design, ranked by sensitivity screening.
 pub struct Screened {
-    /// Its name.
     pub architecture: String,
-    /// Under which.
+    /// The disaster used for screening.
     pub disaster: String,
-    /// How often each was turned.
+    /// The number of times each parameter was varied.
     pub trajectories: usize,
-    /// By service and measure.
+    /// One ranking per service and measure.
     pub rankings: Vec<Ranking>,
 }
 
-/// What stands beside the numbers.
+/// The page's inputs other than the summary.
 pub struct Source<'a> {
     /// `hadr.manifest/1`: version, digests, the command.
     pub manifest: &'a Value,
-    /// Of each cell: what repeats one of its runs, but for the seed.
+    /// For each cell, the command that reproduces a run, without the seed.
     pub commands: &'a [String],
-    /// Of each cell: runs to look at, with their timelines.
+    /// For each cell, representative runs with their timelines.
     pub stories: &'a [Vec<Record>],
-    /// Where each design stands, and what is wrong with it without any simulation.
-    pub designs: &'a [(Layout, Checked)],
-    /// Of the designs whose settings somebody wanted ranked.
+    /// The site layout and static check findings of each design.
+    pub designs: &'a [(Layout, CheckReport)],
+    /// Sensitivity rankings, for the designs that were screened.
     pub screened: &'a [Screened],
-    /// Names, and what happens in their author's words.
+    /// The name and description of each disaster.
     pub disasters: &'a [(String, String)],
 }
 
-/// The whole file.
+/// Renders the complete HTML file.
 pub fn page(summary: &Summary, source: &Source<'_>, language: Language) -> String {
     let parts = [
         ("style", STYLES.concat()),
         ("texts", TEXTS.replace('<', "\\u003c")),
-        ("data", html::embedded(&data::data(summary, source))),
+        ("data", html::embed_json(&data::data(summary, source))),
         ("script", SCRIPTS.concat()),
     ];
-    html::filled(SHELL, &[("language", language.code())], &parts)
+    html::render(TEMPLATE, &[("language", language.code())], &parts)
 }
 
 #[cfg(test)]
@@ -108,19 +102,20 @@ mod tests {
     }
 
     #[test]
-    fn every_text_is_there_in_every_language() {
+    fn all_texts_are_translated() {
         for (key, text) in texts() {
             for language in Language::ALL {
-                let said = text[language.code()].as_str().unwrap_or_default();
-                assert!(!said.is_empty(), "{key} is not said in {language:?}");
+                let translation = text[language.code()].as_str().unwrap_or_default();
+                assert!(!translation.is_empty(), "{key} is not said in {language:?}");
             }
-            // What is filled in is the same.
-            let places = |language: Language| {
-                let said = text[language.code()].as_str().unwrap_or_default();
-                let places = said.split('{').skip(1).filter_map(|rest| rest.split('}').next());
-                places.map(str::to_string).collect::<BTreeSet<_>>()
+            // All translations must use the same placeholders.
+            let placeholders = |language: Language| {
+                let translation = text[language.code()].as_str().unwrap_or_default();
+                let placeholders =
+                    translation.split('{').skip(1).filter_map(|rest| rest.split('}').next());
+                placeholders.map(str::to_string).collect::<BTreeSet<_>>()
             };
-            assert_eq!(places(Language::English), places(Language::Chinese), "{key}");
+            assert_eq!(placeholders(Language::English), placeholders(Language::Chinese), "{key}");
         }
     }
 
@@ -134,25 +129,26 @@ mod tests {
     }
 
     #[test]
-    fn every_text_that_the_page_asks_for_is_there_and_no_other() {
+    fn no_text_is_missing_or_unused() {
         let texts = texts();
-        let asked = |call: &'static str| {
+        let keys_passed_to = |call: &'static str| {
             let calls = SCRIPTS.into_iter().flat_map(move |script| script.split(call).skip(1));
             calls.filter_map(|rest| rest.split('\'').next()).map(str::to_string)
         };
-        let used: BTreeSet<String> = asked("say('").chain(asked("named('")).collect();
+        let used: BTreeSet<String> =
+            keys_passed_to("say('").chain(keys_passed_to("named('")).collect();
         let is_family = |key: &&String| key.ends_with('.');
         let missing = used.iter().filter(|key| !is_family(key) && !texts.contains_key(*key));
         let missing: Vec<_> = missing.collect();
         assert!(missing.is_empty(), "{missing:?}");
-        // Families are asked for by what the data say: `severity.` and the like.
+        // Keys with a prefix such as `severity.` are looked up dynamically.
         let families: Vec<&String> = used.iter().filter(is_family).collect();
-        let idle = |key: &&String| {
+        let unused = |key: &&String| {
             let quoted = format!("'{key}'");
             !SCRIPTS.iter().any(|script| script.contains(&quoted))
                 && !families.iter().any(|family| key.starts_with(&***family))
         };
-        let idle: Vec<_> = texts.keys().filter(idle).collect();
-        assert!(idle.is_empty(), "{idle:?}");
+        let unused: Vec<_> = texts.keys().filter(unused).collect();
+        assert!(unused.is_empty(), "{unused:?}");
     }
 }

@@ -1,8 +1,6 @@
-//! Canvas: the few shapes that our plots are made of.
+//! Drawing primitives on plotters' SVG back end, with a colour-blind-safe palette.
 //!
-//! Here: rectangles, lines, text in whole pixels; colours that colour-blind readers tell apart.
-//! Never here: data.
-//! Modelled on: plotters' SVG back end (text is left to the viewer's fonts).
+//! Coordinates are whole pixels. Text uses the viewer's fonts.
 
 use plotters::coord::Shift;
 use plotters::prelude::*;
@@ -18,20 +16,20 @@ pub(super) const COLOURS: [RGBColor; 7] = [
     RGBColor(86, 180, 233),
     RGBColor(240, 228, 66),
 ];
-/// For what went wrong.
+/// For failures.
 pub(super) const BAD: RGBColor = RGBColor(213, 94, 0);
 /// For text.
 pub(super) const DARK: RGBColor = RGBColor(34, 34, 34);
-/// For what qualifies.
+/// For secondary text.
 pub(super) const MIDDLE: RGBColor = RGBColor(110, 110, 110);
-/// For rules.
+/// For grid lines.
 pub(super) const LIGHT: RGBColor = RGBColor(222, 222, 222);
-/// Behind every other line.
+/// For the background of alternate rows.
 pub(super) const PALE: RGBColor = RGBColor(247, 247, 247);
 
-pub(super) type Drawn = Result<(), DrawingAreaErrorKind<std::io::Error>>;
+pub(super) type DrawResult = Result<(), DrawingAreaErrorKind<std::io::Error>>;
 
-/// Which end of a text stands at its place.
+/// Horizontal text alignment.
 #[derive(Clone, Copy)]
 pub(super) enum Anchor {
     Left,
@@ -41,15 +39,15 @@ pub(super) enum Anchor {
 
 /// Size, colour and anchor of a text.
 #[derive(Clone, Copy)]
-pub(super) struct Lettering {
+pub(super) struct LabelStyle {
     pub(super) size: i32,
     pub(super) colour: RGBColor,
     pub(super) anchor: Anchor,
 }
 
-impl Lettering {
-    pub(super) const fn new(size: i32, colour: RGBColor, anchor: Anchor) -> Lettering {
-        Lettering { size, colour, anchor }
+impl LabelStyle {
+    pub(super) const fn new(size: i32, colour: RGBColor, anchor: Anchor) -> LabelStyle {
+        LabelStyle { size, colour, anchor }
     }
 }
 
@@ -57,8 +55,12 @@ pub(super) struct Canvas<'a> {
     area: DrawingArea<SVGBackend<'a>, Shift>,
 }
 
-/// Draws on a white ground of that size; `None` if the back end fails, which memory does not.
-pub(super) fn picture(size: (u32, u32), draw: impl FnOnce(&Canvas<'_>) -> Drawn) -> Option<String> {
+/// Renders an SVG on a white background. Returns `None` if the in-memory back end fails, which is
+/// not expected.
+pub(super) fn render_svg(
+    size: (u32, u32),
+    draw: impl FnOnce(&Canvas<'_>) -> DrawResult,
+) -> Option<String> {
     let mut svg = String::new();
     {
         let area = SVGBackend::with_string(&mut svg, size).into_drawing_area();
@@ -71,32 +73,37 @@ pub(super) fn picture(size: (u32, u32), draw: impl FnOnce(&Canvas<'_>) -> Drawn)
 }
 
 impl Canvas<'_> {
-    pub(super) fn fill(&self, from: (i32, i32), to: (i32, i32), colour: RGBColor) -> Drawn {
+    pub(super) fn fill(&self, from: (i32, i32), to: (i32, i32), colour: RGBColor) -> DrawResult {
         self.area.draw(&Rectangle::new([from, to], colour.filled()))
     }
 
-    /// Through which one sees what lies beneath.
-    pub(super) fn tint(&self, from: (i32, i32), to: (i32, i32), colour: RGBColor) -> Drawn {
+    /// Draws a translucent rectangle.
+    pub(super) fn tint(&self, from: (i32, i32), to: (i32, i32), colour: RGBColor) -> DrawResult {
         self.area.draw(&Rectangle::new([from, to], colour.mix(0.18).filled()))
     }
 
-    pub(super) fn line(&self, from: (i32, i32), to: (i32, i32), stroke: (RGBColor, u32)) -> Drawn {
+    pub(super) fn line(
+        &self,
+        from: (i32, i32),
+        to: (i32, i32),
+        stroke: (RGBColor, u32),
+    ) -> DrawResult {
         let style = ShapeStyle::from(stroke.0).stroke_width(stroke.1);
         self.area.draw(&PathElement::new([from, to], style))
     }
 
-    pub(super) fn dot(&self, at: (i32, i32), radius: i32, colour: RGBColor) -> Drawn {
+    pub(super) fn dot(&self, at: (i32, i32), radius: i32, colour: RGBColor) -> DrawResult {
         self.disc(at, radius + 1, WHITE)?;
         self.disc(at, radius, colour)
     }
 
     /// A dot without a white rim.
-    pub(super) fn disc(&self, at: (i32, i32), radius: i32, colour: RGBColor) -> Drawn {
+    pub(super) fn disc(&self, at: (i32, i32), radius: i32, colour: RGBColor) -> DrawResult {
         self.area.draw(&Circle::new(at, radius, colour.filled()))
     }
 
-    pub(super) fn text(&self, at: (i32, i32), text: &str, lettering: Lettering) -> Drawn {
-        let Lettering { size, colour, anchor } = lettering;
+    pub(super) fn text(&self, at: (i32, i32), text: &str, label_style: LabelStyle) -> DrawResult {
+        let LabelStyle { size, colour, anchor } = label_style;
         let horizontal = match anchor {
             Anchor::Left => HPos::Left,
             Anchor::Middle => HPos::Center,
@@ -107,6 +114,6 @@ impl Canvas<'_> {
         let style = TextStyle::from(("Helvetica, Arial, sans-serif", size).into_font())
             .color(&colour)
             .pos(Pos::new(horizontal, VPos::Center));
-        self.area.draw(&Text::new(crate::report::told::for_xml(text), at, style))
+        self.area.draw(&Text::new(crate::report::ci::for_xml(text), at, style))
     }
 }

@@ -1,8 +1,4 @@
-//! Plots: RTO distributions and phases of a comparison, as SVG.
-//!
-//! Here: which plots there are and what they are called.
-//! Never here: statistics.
-//! Modelled on: strip plots with order-statistic intervals; Okabe and Ito's colours.
+//! SVG plots for comparisons, sweeps and validation experiments.
 
 mod canvas;
 mod distribution;
@@ -13,33 +9,32 @@ mod sweep;
 mod validation;
 
 use super::compare_table::{Table, tables};
-use crate::campaign::summary::{CellSummary, ServiceSummary, Summary, weave};
+use crate::campaign::summary::{CellSummary, ServiceSummary, Summary, merge_phase_order};
 use crate::campaign::sweep::Axis;
 use crate::campaign::validate::Experiment;
 
-/// A picture.
+/// A rendered plot for one disaster and service.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Plot {
-    /// `rto-hdfs-meta-write-nn-process-kill`: a file's stem.
+    /// The file stem, such as `rto-hdfs-meta-write-nn-process-kill`.
     pub name: String,
-    /// The disaster's name.
     pub disaster: String,
-    /// The service's name.
     pub service: String,
-    /// The whole file.
+    /// The complete SVG document.
     pub svg: String,
 }
 
-/// All of them: per disaster and service the distributions, and the phases where there are any.
+/// Plots the RTO distribution and any recovery phases for each disaster and service.
 pub fn plots(summary: &Summary) -> Vec<Plot> {
     let names = phase_names(summary);
-    tables(summary).iter().flat_map(|table| of_table(summary, table, &names)).collect()
+    tables(summary).iter().flat_map(|table| table_plots(summary, table, &names)).collect()
 }
 
-/// What is drawn of a service.
-type Draws = fn(&ServiceSummary) -> sweep::Point;
+/// Extracts the value to plot from a service's summary.
+type PointFn = fn(&ServiceSummary) -> sweep::Point;
 
-/// Of a sweep: RTO and RPO of each service, and failovers, with their files' stems.
+/// Plots a sweep's RTO and RPO per service, and its failover counts. Returns file stems and SVG
+/// documents.
 pub fn sweep(summary: &Summary, axes: &[Axis]) -> Vec<(String, String)> {
     let mut services: Vec<&str> = Vec::new();
     for service in summary.cells.iter().flat_map(|cell| &cell.services) {
@@ -47,21 +42,25 @@ pub fn sweep(summary: &Summary, axes: &[Axis]) -> Vec<(String, String)> {
             services.push(&service.name);
         }
     }
-    let measures: [(&str, Draws); 2] = [("RTO", sweep::rto), ("RPO", sweep::rpo)];
+    let measures: [(&str, PointFn); 2] = [("RTO", sweep::rto), ("RPO", sweep::rpo)];
     let mut pictures = Vec::new();
     for service in services {
         for (measure, point) in measures {
             let of = |cell: &CellSummary| {
                 let found = cell.services.iter().find(|one| one.name == service);
-                // A zero that nothing has put to the test would be the best point.
-                let tells = |one: &&ServiceSummary| !cell.is_unstruck() || 0 < one.noticed.events;
-                found.filter(tells).map(point).unwrap_or_default()
+                // If no fault was injected, a zero would wrongly appear as the best point.
+                let is_meaningful = |service: &&ServiceSummary| {
+                    !cell.has_no_injection() || 0 < service.noticed.events
+                };
+                found.filter(is_meaningful).map(point).unwrap_or_default()
             };
             let points: Vec<sweep::Point> = summary.cells.iter().map(of).collect();
             let title = format!("{measure} of {service}");
             let svg = match axes {
                 [axis] => sweep::curve(&title, axis, &points),
-                [down @ .., across] => sweep::map(&title, [&Axis::joint(down), across], &points),
+                [down @ .., across] => {
+                    sweep::heat_map(&title, [&Axis::joint(down), across], &points)
+                }
                 [] => None,
             };
             let name = file_stem(&format!("{}-{service}", measure.to_lowercase()));
@@ -75,27 +74,29 @@ pub fn sweep(summary: &Summary, axes: &[Axis]) -> Vec<(String, String)> {
     pictures
 }
 
-/// The picture of each experiment that has spans, with its file's stem.
+/// Plots each experiment that measures durations. Returns file stems and SVG documents.
 pub fn validation(table: &[Experiment]) -> Vec<(String, String)> {
-    let drawn = |one: &Experiment| Some((validation_stem(&one.name), validation::draw(one)?));
+    let drawn = |experiment: &Experiment| {
+        Some((validation_stem(&experiment.name), validation::draw(experiment)?))
+    };
     table.iter().filter_map(drawn).collect()
 }
 
-/// Of the picture of an experiment.
+/// The file stem of an experiment's plot.
 pub fn validation_stem(experiment: &str) -> String {
     file_stem(experiment)
 }
 
-/// All phases in the order of the path, so that plots can agree on their colours.
+/// All phase names in critical-path order, so that plots use consistent colours.
 fn phase_names(summary: &Summary) -> Vec<&str> {
     let mut names: Vec<&str> = Vec::new();
     for service in summary.cells.iter().flat_map(|cell| &cell.services) {
-        weave(&mut names, service.phases.iter().map(|(name, _)| name.as_str()));
+        merge_phase_order(&mut names, service.phases.iter().map(|(name, _)| name.as_str()));
     }
     names
 }
 
-fn of_table(summary: &Summary, table: &Table, names: &[&str]) -> Vec<Plot> {
+fn table_plots(summary: &Summary, table: &Table, names: &[&str]) -> Vec<Plot> {
     let lines: Vec<Line<'_>> =
         table.rows.iter().filter_map(|row| line(summary, table, &row.architecture)).collect();
     let plot = |kind: &str, svg: String| Plot {
@@ -109,7 +110,7 @@ fn of_table(summary: &Summary, table: &Table, names: &[&str]) -> Vec<Plot> {
     distribution.into_iter().chain(phases).collect()
 }
 
-/// Names of disasters are free text; names of files are not. Only a blank and a dash are alike.
+/// Escapes free text for use in a file name. Only a space and a hyphen map to the same output.
 fn file_stem(name: &str) -> String {
     let safe = |letter: char| match letter {
         ' ' => "-".to_string(),
@@ -130,7 +131,7 @@ fn line<'a>(summary: &'a Summary, table: &Table, architecture: &str) -> Option<L
     let here =
         |cell: &&CellSummary| cell.disaster == table.disaster && cell.architecture == architecture;
     let cell = summary.cells.iter().find(here)?;
-    let service = cell.services.iter().find(|one| one.name == table.service);
+    let service = cell.services.iter().find(|service| service.name == table.service);
     Some(Line { cell, service })
 }
 
@@ -144,7 +145,7 @@ mod tests {
     use expect_test::expect_file;
 
     #[test]
-    fn pictures_are_golden() {
+    fn plots_match_snapshots() {
         let plots = plots(&summarize(&sample::comparison(120)));
         let names: Vec<_> = plots.iter().map(|plot| plot.name.as_str()).collect();
         assert_eq!(
@@ -161,22 +162,22 @@ mod tests {
     }
 
     #[test]
-    fn a_curve_says_where_an_rpo_is_only_a_lower_bound() {
+    fn curve_marks_rpo_lower_bounds() {
         let mut summary = summarize(&sample::comparison(20));
         let values = (1..=summary.cells.len()).map(|value| value.to_string()).collect();
         let axes = [Axis { path: "a".to_string(), values }];
-        let says_so = |summary: &Summary| {
+        let marks_lower_bound = |summary: &Summary| {
             let mut pictures = sweep(summary, &axes).into_iter();
             let (_, svg) = pictures.find(|(name, _)| name.starts_with("rpo-")).expect("a curve");
             svg.contains("lower bound")
         };
-        assert!(!says_so(&summary));
+        assert!(!marks_lower_bound(&summary));
         summary.cells[2].services[0].rpo_at_least = true;
-        assert!(says_so(&summary));
+        assert!(marks_lower_bound(&summary));
     }
 
     #[test]
-    fn a_curve_tells_zero_from_unknown_and_has_no_end_that_nobody_saw() {
+    fn curve_distinguishes_zero_unknown_and_censored() {
         let with = |runs: usize, change: fn(&mut Record)| {
             let mut comparison = sample::comparison(8);
             comparison.records[1][..runs].iter_mut().for_each(change);
@@ -188,14 +189,14 @@ mod tests {
         };
         const NONE: Rto = Rto::Lasted(SimDuration::ZERO);
         const OPEN: Rto = Rto::LongerThan(SimDuration::from_secs(900));
-        assert_eq!(with(0, sample::spare), None);
-        assert_eq!(with(8, sample::spare), Some("\n?\n"));
+        assert_eq!(with(0, sample::clear_faults), None);
+        assert_eq!(with(8, sample::clear_faults), Some("\n?\n"));
         assert_eq!(with(8, |run| run.services[0].measure.rto = NONE), Some("\n0\n"));
         assert_eq!(with(3, |run| run.services[0].measure.rto = OPEN), Some("no upper bound"));
     }
 
     #[test]
-    fn names_that_differ_in_a_sign_have_files_of_their_own() {
+    fn file_stems_distinguish_punctuation() {
         assert_eq!(["a b", "a_b", "a/b"].map(file_stem), ["a-b", "a_b", "a+2f+b"]);
     }
 }

@@ -1,11 +1,11 @@
-//! Phases: where the mean RTO of every design goes.
+//! Plots each design's mean RTO as a stacked bar of critical-path phases.
 //!
-//! Here: stacked bars along the critical path, over the runs that ended; one that outgrows all
-//! others is cut, with two notches, and keeps its number.
-//! Never here: statistics.
-//! Modelled on: flame charts, one level deep.
+//! Only runs that recovered are included. An outlier is truncated, marked with two notches and
+//! labelled with its full value.
 
-use super::canvas::{Anchor, COLOURS, Canvas, DARK, Drawn, LIGHT, Lettering, MIDDLE, picture};
+use super::canvas::{
+    Anchor, COLOURS, Canvas, DARK, DrawResult, LIGHT, LabelStyle, MIDDLE, render_svg,
+};
 use super::scale::Scale;
 use super::{Line, Table};
 use crate::campaign::summary::ServiceSummary;
@@ -27,27 +27,27 @@ pub(super) fn draw(table: &Table, lines: &[Line<'_>], names: &[&str]) -> Option<
         .filter_map(|line| Some((line.cell.architecture.as_str(), line.service?)))
         .filter(|(_, service)| !service.phases.is_empty())
         .collect();
-    let most = reach(with.iter().map(|one| whole(one.1)).collect())?;
-    let scale = Scale::even(most, (LEFT, RIGHT));
+    let most = axis_length(with.iter().map(|one| total(one.1)).collect())?;
+    let scale = Scale::linear(most, (LEFT, RIGHT));
     let keys = keys(names, |name| with.iter().any(|one| one.1.phases.iter().any(|p| p.0 == name)));
     let first = TOP + keys.last()?.at.1;
     let bottom = first + ROW * i32::try_from(with.len()).ok()?;
     let height = u32::try_from(bottom + 30).ok()?;
-    picture((WIDTH, height), |canvas| {
+    render_svg((WIDTH, height), |canvas| {
         let (service, disaster) = (&table.service, &table.disaster);
         let title = format!("Mean RTO by phase: {service} under {disaster}");
-        canvas.text((16, 24), &title, Lettering::new(17, DARK, Anchor::Left))?;
+        canvas.text((16, 24), &title, LabelStyle::new(17, DARK, Anchor::Left))?;
         legend(canvas, &keys)?;
-        for (at, label) in scale.marks() {
+        for (at, label) in scale.ticks() {
             canvas.line((at, first - 6), (at, bottom + 4), (LIGHT, 1))?;
-            canvas.text((at, bottom + 16), &label, Lettering::new(11, MIDDLE, Anchor::Middle))?;
+            canvas.text((at, bottom + 16), &label, LabelStyle::new(11, MIDDLE, Anchor::Middle))?;
         }
         for ((architecture, service), n) in with.iter().zip(0..) {
             let top = first + ROW * n;
-            let name = Lettering::new(13, DARK, Anchor::Right);
+            let name = LabelStyle::new(13, DARK, Anchor::Right);
             canvas.text((NAME, top + 14), architecture, name)?;
             bars(canvas, service, (top, &keys), &scale)?;
-            if most < whole(service) {
+            if most < total(service) {
                 notches(canvas, top)?;
             }
         }
@@ -55,22 +55,23 @@ pub(super) fn draw(table: &Table, lines: &[Line<'_>], names: &[&str]) -> Option<
     })
 }
 
-/// A bar over so many times as long as the next is cut, or nothing could be read off the others.
-const CUT_FROM: u64 = 10;
+/// A bar is truncated if it exceeds the next longest by this factor, so that the others stay
+/// readable.
+const TRUNCATION_FACTOR: u64 = 10;
 
-/// How long the longest bar is that is not cut.
-fn reach(mut wholes: Vec<SimDuration>) -> Option<SimDuration> {
-    wholes.sort_unstable();
-    while let [.., next, longest] = wholes[..]
+/// The length of the longest bar that is not truncated.
+fn axis_length(mut totals: Vec<SimDuration>) -> Option<SimDuration> {
+    totals.sort_unstable();
+    while let [.., next, longest] = totals[..]
         && !next.is_zero()
-        && next.times(CUT_FROM) < longest
+        && next.times(TRUNCATION_FACTOR) < longest
     {
-        wholes.pop();
+        totals.pop();
     }
-    wholes.pop()
+    totals.pop()
 }
 
-fn whole(service: &ServiceSummary) -> SimDuration {
+fn total(service: &ServiceSummary) -> SimDuration {
     service.phases.iter().fold(SimDuration::ZERO, |sum, (_, span)| sum + *span)
 }
 
@@ -78,17 +79,19 @@ fn whole(service: &ServiceSummary) -> SimDuration {
 struct Key<'a> {
     name: &'a str,
     colour: RGBColor,
-    /// From the left edge, and down from the legend's first line.
+    /// The offset from the left edge and from the legend's first line.
     at: (i32, i32),
 }
 
-/// Those of all phases that are here. Each has the colour of its place among all, so that plots
-/// agree, unless another one here has that already.
-fn keys<'a>(names: &[&'a str], is_here: impl Fn(&str) -> bool) -> Vec<Key<'a>> {
+/// Lays out the legend for the phases in this plot. Each takes its colour from its index in
+/// `names`, so that plots agree, unless that colour is already in use.
+fn keys<'a>(names: &[&'a str], is_present: impl Fn(&str) -> bool) -> Vec<Key<'a>> {
     let mut keys: Vec<Key<'_>> = Vec::new();
     let mut at = (16, 0);
-    for (name, own) in names.iter().zip(COLOURS.iter().cycle()).filter(|one| is_here(one.0)) {
-        let blends = [DARK, WHITE].into_iter().flat_map(|with| COLOURS.map(|one| blend(one, with)));
+    for (name, own) in names.iter().zip(COLOURS.iter().cycle()).filter(|one| is_present(one.0)) {
+        let blends = [DARK, WHITE]
+            .into_iter()
+            .flat_map(|with| COLOURS.map(|rgbcolor| blend(rgbcolor, with)));
         let mut choices = [*own].into_iter().chain(COLOURS).chain(blends);
         let free = choices.find(|colour| keys.iter().all(|key| key.colour != *colour));
         let width = 18 + 26 + 6 * i32::try_from(display_label(name).chars().count()).unwrap_or(0);
@@ -106,22 +109,22 @@ const fn blend(one: RGBColor, other: RGBColor) -> RGBColor {
 }
 
 /// White on dark colours, dark on light ones.
-pub(super) fn ink_on(ground: RGBColor) -> RGBColor {
-    let light = 3 * u32::from(ground.0) + 6 * u32::from(ground.1) + u32::from(ground.2);
+pub(super) fn text_colour_on(background: RGBColor) -> RGBColor {
+    let light = 3 * u32::from(background.0) + 6 * u32::from(background.1) + u32::from(background.2);
     if 1_350 < light { DARK } else { WHITE }
 }
 
-fn legend(canvas: &Canvas<'_>, keys: &[Key<'_>]) -> Drawn {
+fn legend(canvas: &Canvas<'_>, keys: &[Key<'_>]) -> DrawResult {
     for &Key { name, colour, at: (left, down) } in keys {
         canvas.fill((left, down + 44), (left + 12, down + 56), colour)?;
         let label = display_label(name);
-        canvas.text((left + 18, down + 50), &label, Lettering::new(12, DARK, Anchor::Left))?;
+        canvas.text((left + 18, down + 50), &label, LabelStyle::new(12, DARK, Anchor::Left))?;
     }
     Ok(())
 }
 
-/// Across a bar that goes on beyond the axis.
-fn notches(canvas: &Canvas<'_>, top: i32) -> Drawn {
+/// Marks a truncated bar.
+fn notches(canvas: &Canvas<'_>, top: i32) -> DrawResult {
     for left in [RIGHT - 18, RIGHT - 12] {
         canvas.line((left, top + 27), (left + 8, top - 1), (WHITE, 2))?;
     }
@@ -133,13 +136,13 @@ fn bars(
     service: &ServiceSummary,
     place: (i32, &[Key<'_>]),
     scale: &Scale,
-) -> Drawn {
+) -> DrawResult {
     let (top, keys) = place;
     let mut reached = SimDuration::ZERO;
     for (name, span) in &service.phases {
-        let from = scale.place(reached);
+        let from = scale.position(reached);
         reached += *span;
-        let to = scale.place(reached);
+        let to = scale.position(reached);
         let colour = keys.iter().find(|key| key.name == name).map_or(MIDDLE, |key| key.colour);
         if from < to {
             canvas.fill((from, top), (to, top + 26), colour)?;
@@ -147,18 +150,18 @@ fn bars(
         }
         if from + 44 < to {
             let middle = (i32::midpoint(from, to), top + 13);
-            let letters = Lettering::new(11, ink_on(colour), Anchor::Middle);
-            canvas.text(middle, &duration_text(*span), letters)?;
+            let style = LabelStyle::new(11, text_colour_on(colour), Anchor::Middle);
+            canvas.text(middle, &duration_text(*span), style)?;
         }
     }
-    let end = (scale.place(reached) + 8, top + 13);
-    let came_back = service.noticed.events.saturating_sub(service.censored);
-    let text = if came_back < service.runs {
-        format!("{} ({came_back} of {} runs)", duration_text(reached), service.runs)
+    let end = (scale.position(reached) + 8, top + 13);
+    let recovered = service.noticed.events.saturating_sub(service.censored);
+    let text = if recovered < service.runs {
+        format!("{} ({recovered} of {} runs)", duration_text(reached), service.runs)
     } else {
         duration_text(reached)
     };
-    canvas.text(end, &text, Lettering::new(12, DARK, Anchor::Left))
+    canvas.text(end, &text, LabelStyle::new(12, DARK, Anchor::Left))
 }
 
 #[cfg(test)]
@@ -166,7 +169,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn no_two_phases_of_a_plot_look_alike_or_leave_it() {
+    fn legend_entries_are_distinct_and_fit() {
         let names = Vec::from_iter((10..30).map(|number| format!("phase number {number}")));
         let names = Vec::from_iter(names.iter().map(String::as_str));
         let all = keys(&names, |_| true);
@@ -180,12 +183,16 @@ mod tests {
     }
 
     #[test]
-    fn a_giant_does_not_set_the_scale() {
-        let reach =
-            |spans: &[u64]| reach(spans.iter().copied().map(SimDuration::from_secs).collect());
+    fn outlier_does_not_set_the_scale() {
+        let axis_length = |spans: &[u64]| {
+            axis_length(spans.iter().copied().map(SimDuration::from_secs).collect())
+        };
         let s = |s| Some(SimDuration::from_secs(s));
-        assert_eq!(reach(&[5, 302, 2, 4]), s(5));
-        assert_eq!((reach(&[121, 384, 31]), reach(&[7]), reach(&[0, 9])), (s(384), s(7), s(9)));
-        assert_eq!(reach(&[]), None);
+        assert_eq!(axis_length(&[5, 302, 2, 4]), s(5));
+        assert_eq!(
+            (axis_length(&[121, 384, 31]), axis_length(&[7]), axis_length(&[0, 9])),
+            (s(384), s(7), s(9))
+        );
+        assert_eq!(axis_length(&[]), None);
     }
 }

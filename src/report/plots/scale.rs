@@ -1,14 +1,10 @@
-//! Scale: seconds to pixels, by logarithm or evenly, with marks that people read.
-//!
-//! Here: places and labels.
-//! Never here: shapes.
-//! Modelled on: clocks; a decade reads as 1 s, 10 s, but 60 s reads as 1 min.
+//! Linear and logarithmic time axes, with ticks at round values such as 10 s and 1 min.
 
 use crate::engine::floats;
 use crate::engine::time::SimDuration;
 
-/// Marks in nanoseconds, with their labels.
-const MARKS: [(u64, &str); 27] = [
+/// Tick values in nanoseconds, with their labels.
+const TICKS: [(u64, &str); 27] = [
     (1_000_000, "1 ms"),
     (10_000_000, "10 ms"),
     (100_000_000, "0.1 s"),
@@ -38,14 +34,14 @@ const MARKS: [(u64, &str); 27] = [
     (604_800_000_000_000, "1 week"),
 ];
 
-/// From spans to places on a line.
+/// Maps durations to pixel positions.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Scale {
     low: f64,
     high: f64,
     left: i32,
     right: i32,
-    even: bool,
+    linear: bool,
 }
 
 #[expect(clippy::cast_precision_loss, reason = "pixels")]
@@ -54,49 +50,49 @@ fn ns(span: SimDuration) -> f64 {
 }
 
 impl Scale {
-    /// By logarithm, wide enough for both spans.
+    /// A logarithmic scale that covers `least` to `most`.
     pub(super) fn logarithmic(least: SimDuration, most: SimDuration, ends: (i32, i32)) -> Scale {
         let least = least.max(SimDuration::from_millis(1));
         let high = floats::log10(ns(most.max(least))) + 0.04;
         let low = (floats::log10(ns(least)) - 0.04).min(high - 0.5);
-        Scale { low, high, left: ends.0, right: ends.1, even: false }
+        Scale { low, high, left: ends.0, right: ends.1, linear: false }
     }
 
-    /// Evenly from zero.
-    pub(super) fn even(most: SimDuration, ends: (i32, i32)) -> Scale {
+    /// A linear scale from zero.
+    pub(super) fn linear(most: SimDuration, ends: (i32, i32)) -> Scale {
         let high = ns(most.max(SimDuration::from_millis(1)));
-        Scale { low: 0.0, high, left: ends.0, right: ends.1, even: true }
+        Scale { low: 0.0, high, left: ends.0, right: ends.1, linear: true }
     }
 
-    /// Evenly between two spans, and at least a tenth of a second wide.
+    /// A linear scale between two durations, at least 0.1 s wide.
     pub(super) fn between(least: SimDuration, most: SimDuration, ends: (i32, i32)) -> Scale {
         let (low, high) = (ns(least), ns(most.max(least + SimDuration::from_millis(100))));
         let margin = (high - low) * 0.03;
         let low = (low - margin).max(0.0);
-        Scale { low, high: high + margin, left: ends.0, right: ends.1, even: true }
+        Scale { low, high: high + margin, left: ends.0, right: ends.1, linear: true }
     }
 
-    /// Where it begins and ends.
+    /// The pixel positions of both ends.
     pub(super) const fn ends(&self) -> (i32, i32) {
         (self.left, self.right)
     }
 
     #[expect(clippy::cast_possible_truncation, reason = "pixels, within the ends")]
-    pub(super) fn place(&self, span: SimDuration) -> i32 {
-        let value = if self.even { ns(span) } else { floats::log10(ns(span).max(1.0)) };
+    pub(super) fn position(&self, span: SimDuration) -> i32 {
+        let value = if self.linear { ns(span) } else { floats::log10(ns(span).max(1.0)) };
         let share = ((value - self.low) / (self.high - self.low)).clamp(0.0, 1.0);
         self.left + floats::round(share * f64::from(self.right - self.left)) as i32
     }
 
-    /// Marks far enough apart to be labelled, and their places.
-    pub(super) fn marks(&self) -> Vec<(i32, String)> {
+    /// The positions and labels of ticks that are far enough apart to be readable.
+    pub(super) fn ticks(&self) -> Vec<(i32, String)> {
         let inside = |span: SimDuration| {
-            let value = if self.even { ns(span) } else { floats::log10(ns(span)) };
+            let value = if self.linear { ns(span) } else { floats::log10(ns(span)) };
             self.low <= value && value <= self.high
         };
         let mut found: Vec<(i32, String)> = Vec::new();
         for (span, label) in self.candidates() {
-            let at = self.place(span);
+            let at = self.position(span);
             let apart = found.last().is_none_or(|(last, _)| 44 <= (at - last).abs());
             if inside(span) && apart {
                 found.push((at, label));
@@ -106,24 +102,24 @@ impl Scale {
     }
 
     fn candidates(&self) -> Vec<(SimDuration, String)> {
-        if !self.even {
-            let mark =
+        if !self.linear {
+            let tick =
                 |(ns, label): &(u64, &str)| (SimDuration::from_nanos(*ns), (*label).to_owned());
-            return MARKS.iter().map(mark).collect();
+            return TICKS.iter().map(tick).collect();
         }
-        // The first step of which at most eight fit.
-        let step = MARKS.iter().map(|(ns, _)| *ns).find(|step| self.fits(*step, 8));
-        let step = SimDuration::from_nanos(step.unwrap_or(MARKS[MARKS.len() - 1].0));
+        // Use the smallest step that gives at most eight intervals.
+        let step = TICKS.iter().map(|(ns, _)| *ns).find(|step| self.fits(*step, 8));
+        let step = SimDuration::from_nanos(step.unwrap_or(TICKS[TICKS.len() - 1].0));
         let first = self.first(step);
-        let marks = (first..=first + 8).map(|n| step.times(n));
-        marks.map(|span| (span, format!("{span} s"))).collect()
+        let ticks = (first..=first + 8).map(|n| step.times(n));
+        ticks.map(|span| (span, format!("{span} s"))).collect()
     }
 
     fn fits(&self, step: u64, at_most: u32) -> bool {
         self.high - self.low <= ns(SimDuration::from_nanos(step)) * f64::from(at_most)
     }
 
-    /// The first multiple of a step within.
+    /// The index of the first multiple of `step` on the axis.
     #[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "not negative")]
     fn first(&self, step: SimDuration) -> u64 {
         (self.low / ns(step)).ceil() as u64
@@ -135,15 +131,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn ends_lie_within_and_marks_do_not_touch() {
+    fn range_fits_and_ticks_do_not_overlap() {
         let (least, most) = (SimDuration::from_millis(900), SimDuration::from_secs(700));
         let scale = Scale::logarithmic(least, most, (100, 800));
-        assert!(100 < scale.place(least) && scale.place(most) < 800);
-        let marks = scale.marks();
-        assert!(marks.windows(2).all(|two| two[0].0 + 44 <= two[1].0));
-        assert_eq!(marks.first().map(|mark| mark.1.as_str()), Some("1 s"));
-        let even = Scale::even(SimDuration::from_secs(65), (0, 650));
-        assert_eq!(even.place(SimDuration::from_secs(13)), 130);
-        assert_eq!(even.marks().len(), 7);
+        assert!(100 < scale.position(least) && scale.position(most) < 800);
+        let ticks = scale.ticks();
+        assert!(ticks.windows(2).all(|two| two[0].0 + 44 <= two[1].0));
+        assert_eq!(ticks.first().map(|tick| tick.1.as_str()), Some("1 s"));
+        let linear = Scale::linear(SimDuration::from_secs(65), (0, 650));
+        assert_eq!(linear.position(SimDuration::from_secs(13)), 130);
+        assert_eq!(linear.ticks().len(), 7);
     }
 }

@@ -1,38 +1,36 @@
-//! Space-time: a stretch of a run, a lane for each process, the critical path through them, and
-//! the phases beneath.
+//! Draws part of a run as a Lamport space-time diagram, with the critical path and recovery phases.
 //!
-//! Here: places and shapes; time runs to the right, evenly.
-//! Never here: which events and messages (that is `runner::trace::Wanted`).
-//! Modelled on: Lamport's space-time diagrams; the page of `hadr run --html`.
+//! Each process has a lane, and time runs linearly to the right. `runner::trace` selects the
+//! events.
 
 use plotters::style::{RGBColor, WHITE};
 
 use super::canvas::{
-    Anchor, BAD, COLOURS, Canvas, DARK, Drawn, LIGHT, Lettering, MIDDLE, PALE, picture,
+    Anchor, BAD, COLOURS, Canvas, DARK, DrawResult, LIGHT, LabelStyle, MIDDLE, PALE, render_svg,
 };
 use crate::engine::time::SimTime;
 use crate::report::decimal::{rounded, thousandths};
 use crate::report::labels::display_label;
 use crate::runner::record::{Record, ServiceRecord};
-use crate::runner::trace::{Heard, Leg, Message, State, Trace};
+use crate::runner::trace::{Message, PathSegment, RequestResult, State, Trace};
 use crate::scenario::aliases::standard_name;
 
 const WIDTH: i32 = 1_210;
 const LEFT: i32 = 130;
-/// Right of it an RTO has room.
+/// Leaves room for the RTO label.
 const RIGHT: i32 = WIDTH - 106;
 const ROW: i32 = 24;
 const AXIS: i32 = 78;
 /// Half the height of a bar.
 const HALF: i32 = 7;
-/// More arrows are a grey cloud.
+/// More arrows than this are unreadable.
 const MESSAGES_MAX: usize = 400;
 
 const UP: RGBColor = RGBColor(226, 230, 233);
 const LATE: RGBColor = RGBColor(230, 159, 0);
 const MESSAGE: RGBColor = RGBColor(120, 150, 168);
 
-/// The bar of a role, and the ink upon it.
+/// The background and text colours for a role.
 fn role_colours(role: &str) -> (RGBColor, RGBColor) {
     match role {
         "active" => (COLOURS[0], WHITE),
@@ -43,7 +41,7 @@ fn role_colours(role: &str) -> (RGBColor, RGBColor) {
     }
 }
 
-/// About as wide as people's fonts are.
+/// Estimates the width in pixels, since the viewer's font is unknown.
 fn text_width(text: &str, size: i32) -> i32 {
     i32::try_from(text.chars().count()).unwrap_or(i32::MAX / 64) * size * 11 / 20
 }
@@ -57,38 +55,38 @@ struct Diagram<'a, 'b> {
     canvas: &'a Canvas<'b>,
     record: &'a Record,
     trace: &'a Trace,
-    /// Which faults are drawn, from above; each has a row.
+    /// The faults to draw, one per row, from top to bottom.
     faults: Vec<usize>,
-    /// Where the lanes begin.
+    /// The y position of the first lane.
     top: i32,
-    /// Which lanes are drawn, from above.
+    /// The lanes to draw, from top to bottom.
     rows: Vec<usize>,
     from: SimTime,
     to: SimTime,
 }
 
-/// The whole file; `None` if nothing lies between the two moments.
+/// Renders the SVG document. Returns `None` if the window or the trace is empty.
 pub fn draw(record: &Record, trace: &Trace, (from, to): (SimTime, SimTime)) -> Option<String> {
-    let rows = trace.lanes_from_above();
+    let rows = trace.lanes_in_display_order();
     if rows.is_empty() || to <= from {
         return None;
     }
     let count = |n: usize| i32::try_from(n).unwrap_or(0);
-    let harmed = record.services.iter().filter(|service| service.measure.worst.is_some());
-    let seen = |fault: &usize| {
+    let affected = record.services.iter().filter(|service| service.measure.worst.is_some());
+    let is_visible = |fault: &usize| {
         let fault = &record.faults[*fault];
         let until = fault.until.unwrap_or(SimTime::NEVER);
         fault.at.is_some_and(|at| at <= to && from <= until)
     };
-    let faults: Vec<usize> = (0..record.faults.len()).filter(seen).collect();
+    let faults: Vec<usize> = (0..record.faults.len()).filter(is_visible).collect();
     let top = AXIS + ROW * count(faults.len());
     let lanes_end = top + ROW * count(rows.len());
-    let height = lanes_end + 14 + (ROW + 6) * count(harmed.clone().count()) + 10;
+    let height = lanes_end + 14 + (ROW + 6) * count(affected.clone().count()) + 10;
     let size = (WIDTH.unsigned_abs(), height.unsigned_abs());
-    picture(size, |canvas| {
+    render_svg(size, |canvas| {
         let diagram = Diagram { canvas, record, trace, faults, top, rows, from, to };
         diagram.axis(height)?;
-        diagram.spells()?;
+        diagram.states()?;
         diagram.faults(lanes_end)?;
         diagram.requests()?;
         diagram.messages()?;
@@ -96,7 +94,7 @@ pub fn draw(record: &Record, trace: &Trace, (from, to): (SimTime, SimTime)) -> O
             diagram.path(path)?;
         }
         diagram.violation(lanes_end)?;
-        for (service, n) in harmed.zip(0..) {
+        for (service, n) in affected.zip(0..) {
             diagram.phases(service, lanes_end + 14 + ROW / 2 + (ROW + 6) * n)?;
         }
         Ok(())
@@ -104,7 +102,7 @@ pub fn draw(record: &Record, trace: &Trace, (from, to): (SimTime, SimTime)) -> O
 }
 
 impl Diagram<'_, '_> {
-    /// Beyond the window: its edge.
+    /// Maps a time to its x position, clamped to the window.
     fn x(&self, at: SimTime) -> i32 {
         let inside = at.clamp(self.from, self.to).since(self.from).as_nanos();
         let whole = self.to.since(self.from).as_nanos();
@@ -122,21 +120,21 @@ impl Diagram<'_, '_> {
         from <= self.to && self.from <= to
     }
 
-    fn axis(&self, height: i32) -> Drawn {
+    fn axis(&self, height: i32) -> DrawResult {
         let Record { scenario, seed, .. } = self.record;
         let title = format!("{scenario}, seed {seed}");
-        self.canvas.text((16, 24), &title, Lettering::new(17, DARK, Anchor::Left))?;
+        self.canvas.text((16, 24), &title, LabelStyle::new(17, DARK, Anchor::Left))?;
         let about = "one row per process · bars: roles · black: critical path · orange: slow \
                      requests · red: faults and failed requests";
-        self.canvas.text((16, 46), about, Lettering::new(11, MIDDLE, Anchor::Left))?;
+        self.canvas.text((16, 46), about, LabelStyle::new(11, MIDDLE, Anchor::Left))?;
         for (lane, place) in self.rows.iter().zip(0..) {
             let top = self.top + ROW * place;
             if place % 2 == 0 {
                 self.canvas.fill((0, top), (WIDTH, top + ROW), PALE)?;
             }
             let name = &self.trace.lanes[*lane].name;
-            let letters = Lettering::new(12, DARK, Anchor::Right);
-            self.canvas.text((LEFT - 10, top + ROW / 2), name, letters)?;
+            let style = LabelStyle::new(12, DARK, Anchor::Right);
+            self.canvas.text((LEFT - 10, top + ROW / 2), name, style)?;
         }
         for at in self.ticks() {
             let x = self.x(at);
@@ -144,13 +142,13 @@ impl Diagram<'_, '_> {
             let us = at.as_nanos() / 1_000;
             let exact = format!("{}.{:06}", us / 1_000_000, us % 1_000_000);
             let label = format!("{} s", exact.trim_end_matches('0').trim_end_matches('.'));
-            let letters = Lettering::new(11, MIDDLE, Anchor::Middle);
-            self.canvas.text((x, AXIS - 12), &label, letters)?;
+            let style = LabelStyle::new(11, MIDDLE, Anchor::Middle);
+            self.canvas.text((x, AXIS - 12), &label, style)?;
         }
         Ok(())
     }
 
-    /// Round moments, ten at most, clear of the edges.
+    /// About ten round timestamps at most, clear of the edges.
     fn ticks(&self) -> Vec<SimTime> {
         let whole = self.to.since(self.from).as_nanos();
         let steps = (0..12).flat_map(|power| [1, 2, 5].map(|n| n * 10_u64.pow(power) * 1_000));
@@ -160,40 +158,42 @@ impl Diagram<'_, '_> {
         all.filter(|at| LEFT + 20 < self.x(*at) && self.x(*at) < RIGHT - 20).collect()
     }
 
-    fn label(&self, ends: (i32, i32), y: i32, text: &str, ink: RGBColor) -> Drawn {
+    fn label(&self, ends: (i32, i32), y: i32, text: &str, ink: RGBColor) -> DrawResult {
         if fits(ends, text) {
-            let letters = Lettering::new(11, ink, Anchor::Left);
-            self.canvas.text((ends.0 + 6, y), text, letters)?;
+            let style = LabelStyle::new(11, ink, Anchor::Left);
+            self.canvas.text((ends.0 + 6, y), text, style)?;
         }
         Ok(())
     }
 
-    fn spells(&self) -> Drawn {
-        for spell in self.trace.spells.iter().filter(|spell| self.overlaps(spell.from, spell.to)) {
-            let Some(y) = self.y(spell.lane) else { continue };
-            let ends = (self.x(spell.from), self.x(spell.to));
-            let (ground, ink, text) = match &spell.state {
+    fn states(&self) -> DrawResult {
+        for interval in
+            self.trace.spells.iter().filter(|interval| self.overlaps(interval.from, interval.to))
+        {
+            let Some(y) = self.y(interval.lane) else { continue };
+            let ends = (self.x(interval.from), self.x(interval.to));
+            let (background, ink, text) = match &interval.state {
                 State::Up => (UP, DARK, ""),
                 State::Stopped => (MIDDLE, WHITE, "stopped"),
                 State::Holds { role, .. } => {
-                    let (ground, ink) = role_colours(role);
-                    (ground, ink, *role)
+                    let (background, ink) = role_colours(role);
+                    (background, ink, *role)
                 }
             };
-            self.canvas.fill((ends.0, y - HALF), (ends.1, y + HALF), ground)?;
+            self.canvas.fill((ends.0, y - HALF), (ends.1, y + HALF), background)?;
             self.label(ends, y, text, ink)?;
         }
         Ok(())
     }
 
-    fn faults(&self, bottom: i32) -> Drawn {
+    fn faults(&self, bottom: i32) -> DrawResult {
         for (place, row) in self.faults.iter().zip(0..) {
             let fault = &self.record.faults[*place];
             let Some(at) = fault.at else { continue };
             let y = AXIS + ROW / 2 + ROW * row;
             let ends = (self.x(at), self.x(fault.until.unwrap_or(SimTime::NEVER)));
-            let struck = self.trace.struck.get(*place).into_iter().flatten();
-            for y in struck.filter_map(|lane| self.y(*lane)) {
+            let targets = self.trace.struck.get(*place).into_iter().flatten();
+            for y in targets.filter_map(|lane| self.y(*lane)) {
                 self.canvas.tint((ends.0, y - ROW / 2), (ends.1, y + ROW / 2), BAD)?;
             }
             self.canvas.line((ends.0, y), (ends.0, bottom), (BAD, 1))?;
@@ -204,15 +204,15 @@ impl Diagram<'_, '_> {
                 let right = ends.1 + 8 + text_width(&text, 11) < RIGHT;
                 let (x, anchor) =
                     if right { (ends.1 + 8, Anchor::Left) } else { (ends.0 - 6, Anchor::Right) };
-                self.canvas.text((x, y), &text, Lettering::new(11, BAD, anchor))?;
+                self.canvas.text((x, y), &text, LabelStyle::new(11, BAD, anchor))?;
             }
         }
         Ok(())
     }
 
-    /// The first one; it is named wherever it lies.
-    fn violation(&self, bottom: i32) -> Drawn {
-        let first = self.record.violations.iter().min_by_key(|one| one.at);
+    /// Marks the first violation. Its label appears even if it lies outside the window.
+    fn violation(&self, bottom: i32) -> DrawResult {
+        let first = self.record.violations.iter().min_by_key(|violation| violation.at);
         let Some(first) = first else { return Ok(()) };
         let mut text = format!("{} violated at {} s", first.property, thousandths(first.at));
         if self.overlaps(first.at, first.at) {
@@ -222,18 +222,19 @@ impl Diagram<'_, '_> {
                 self.canvas.line((x, y), (x, y + 6), (BAD, 2))?;
             }
         }
-        self.canvas.text((RIGHT, 24), &text, Lettering::new(12, BAD, Anchor::Right))
+        self.canvas.text((RIGHT, 24), &text, LabelStyle::new(12, BAD, Anchor::Right))
     }
 
-    /// Those that went well are as many as the clients ask; the others are the point.
-    fn requests(&self) -> Drawn {
-        let bad = self.trace.requests.iter().filter(|request| request.heard != Heard::InTime);
+    /// Draws only late, failed and unanswered requests, which successful ones would obscure.
+    fn requests(&self) -> DrawResult {
+        let bad =
+            self.trace.requests.iter().filter(|request| request.heard != RequestResult::InTime);
         for request in bad.filter(|request| self.overlaps(request.invoked, request.ended)) {
             let Some(y) = self.y(request.lane) else { continue };
             let (from, to) = (self.x(request.invoked), self.x(request.ended));
-            let colour = if request.heard == Heard::Late { LATE } else { BAD };
+            let colour = if request.heard == RequestResult::Late { LATE } else { BAD };
             self.canvas.fill((from, y - 3), (to.max(from + 1), y + 3), colour)?;
-            if request.heard != Heard::Late {
+            if request.heard != RequestResult::Late {
                 self.canvas.line((to - 4, y - 4), (to + 4, y + 4), (BAD, 2))?;
                 self.canvas.line((to - 4, y + 4), (to + 4, y - 4), (BAD, 2))?;
             }
@@ -241,14 +242,18 @@ impl Diagram<'_, '_> {
         Ok(())
     }
 
-    fn messages(&self) -> Drawn {
+    fn messages(&self) -> DrawResult {
         let within = |message: &&Message| {
             self.from <= message.sent && message.read.map_or(message.sent, |read| read.1) <= self.to
         };
         let messages: Vec<_> = self.trace.messages.iter().filter(within).collect();
         if MESSAGES_MAX < messages.len() {
             let text = format!("{} messages hidden; filter with --kind or --from", messages.len());
-            return self.canvas.text((RIGHT, 46), &text, Lettering::new(11, MIDDLE, Anchor::Right));
+            return self.canvas.text(
+                (RIGHT, 46),
+                &text,
+                LabelStyle::new(11, MIDDLE, Anchor::Right),
+            );
         }
         for message in messages {
             let (Some(y0), Some(y1)) = (self.y(message.from), self.y(message.to)) else { continue };
@@ -269,16 +274,18 @@ impl Diagram<'_, '_> {
         Ok(())
     }
 
-    /// Beneath the bars, whose words stay readable.
-    fn path(&self, legs: &[Leg]) -> Drawn {
+    /// Draws the critical path below the bars, so that their labels stay readable.
+    fn path(&self, segments: &[PathSegment]) -> DrawResult {
         let beneath = HALF + 1;
         let mut before: Option<(i32, i32)> = None;
-        for leg in legs.iter().filter(|leg| self.overlaps(leg.from, leg.to)) {
-            let (Some(y0), Some(y1)) = (self.y(leg.from_lane), self.y(leg.lane)) else {
-                before = None; // a bridge would lay this leg's time to another lane
+        for segment in segments.iter().filter(|segment| self.overlaps(segment.from, segment.to)) {
+            let (Some(y0), Some(y1)) = (self.y(segment.from_lane), self.y(segment.lane)) else {
+                // Joining the gap would attribute its time to another lane.
+                before = None;
                 continue;
             };
-            let (start, end) = ((self.x(leg.from), y0 + beneath), (self.x(leg.to), y1 + beneath));
+            let (start, end) =
+                ((self.x(segment.from), y0 + beneath), (self.x(segment.to), y1 + beneath));
             if let Some(before) = before {
                 self.canvas.line(before, start, (DARK, 2))?;
             }
@@ -288,11 +295,11 @@ impl Diagram<'_, '_> {
         Ok(())
     }
 
-    fn phases(&self, service: &ServiceRecord, y: i32) -> Drawn {
+    fn phases(&self, service: &ServiceRecord, y: i32) -> DrawResult {
         let measure = &service.measure;
         let worst = measure.worst.and_then(|worst| measure.outages.get(worst));
         let Some(outage) = worst else { return Ok(()) };
-        let name = Lettering::new(12, DARK, Anchor::Right);
+        let name = LabelStyle::new(12, DARK, Anchor::Right);
         self.canvas.text((LEFT - 10, y), &service.name, name)?;
         let mut reached = outage.onset;
         for (phase, colour) in service.phases.iter().zip(COLOURS.iter().cycle()) {
@@ -303,7 +310,7 @@ impl Diagram<'_, '_> {
                 self.canvas.fill((ends.0, y - ROW / 2), (ends.1, y + ROW / 2), *colour)?;
             }
             let text = format!("{} {} s", display_label(&phase.name), rounded(phase.span));
-            self.label(ends, y, &text, super::phases::ink_on(*colour))?;
+            self.label(ends, y, &text, super::phases::text_colour_on(*colour))?;
         }
         let end = self.x(outage.onset + outage.rto.span());
         if self.x(reached) < end {
@@ -314,7 +321,7 @@ impl Diagram<'_, '_> {
         let width = text_width(&text, 12);
         let x = end + 6;
         self.canvas.fill((x - 2, y - HALF), (x + width, y + HALF), WHITE)?;
-        self.canvas.text((x, y), &text, Lettering::new(12, DARK, Anchor::Left))
+        self.canvas.text((x, y), &text, LabelStyle::new(12, DARK, Anchor::Left))
     }
 }
 
@@ -326,7 +333,7 @@ mod tests {
     use crate::runner::sample;
 
     #[test]
-    fn all_that_the_run_tells_is_drawn_and_nothing_out_of_nothing() {
+    fn draws_lanes_faults_and_phases_unless_empty() {
         let at = |ms| SimTime::START + SimDuration::from_millis(ms);
         let window = (at(29_500), at(32_900));
         let svg = draw(&sample::record(), &sample::trace(), window).expect("a picture");
@@ -340,7 +347,7 @@ mod tests {
     }
 
     #[test]
-    fn who_is_not_back_and_what_is_violated_are_drawn_however_narrow_the_window() {
+    fn narrow_window_shows_censored_rto_and_violation() {
         let at = |ms| SimTime::START + SimDuration::from_millis(ms);
         let mut record = sample::record();
         record.services[1].phases.clear();

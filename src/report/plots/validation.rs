@@ -1,47 +1,43 @@
-//! Validation: what was measured beneath what was simulated, a line a quantity.
+//! Plots measurements of real software (orange dots) below a histogram of simulated runs.
 //!
-//! The skyline counts simulated runs, each orange dot is a real one; every line has an axis of its
-//! own. Right of it stand the runs in which it never happened.
-//!
-//! Here: geometry.
-//! Never here: statistics.
-//! Modelled on: strip plots under histograms.
+//! Each quantity has its own row and axis. Runs in which the event never occurred are counted on
+//! the right.
 
 use std::collections::BTreeMap;
 
 use super::canvas::{
-    Anchor, BAD, COLOURS, Canvas, DARK, Drawn, LIGHT, Lettering, MIDDLE, PALE, picture,
+    Anchor, BAD, COLOURS, Canvas, DARK, DrawResult, LIGHT, LabelStyle, MIDDLE, PALE, render_svg,
 };
 use super::scale::Scale;
-use crate::campaign::validate::{Experiment, Match, Seen, SpanRow};
+use crate::campaign::validate::{Experiment, Match, Observation, SpanRow};
 use crate::engine::time::SimDuration;
-use crate::report::validate_table::word;
+use crate::report::validate_table::verdict_label;
 
 const WIDTH: u32 = 900;
 const TOP: i32 = 60;
 const ROW: i32 = 98;
-const SKYLINE: i32 = 34;
-/// How far dots of one column hang down at most.
-const PILE: i32 = 22;
+const HISTOGRAM_HEIGHT: i32 = 34;
+/// The maximum height of a column of dots.
+const DOTS_HEIGHT: i32 = 22;
 const NAME: i32 = 180;
 const ENDS: (i32, i32) = (200, 700);
 const NEVER: i32 = 735;
 const TEXT: i32 = 775;
 const COLUMN: i32 = 5;
 
-/// `None` if the experiment has no spans.
+/// Returns `None` if the experiment measures no durations.
 pub(super) fn draw(experiment: &Experiment) -> Option<String> {
     let rows = i32::try_from(experiment.spans.len()).ok().filter(|rows| 0 < *rows)?;
     let height = u32::try_from(TOP + ROW * rows + 8).ok()?;
-    picture((WIDTH, height), |canvas| {
-        canvas.text((16, 22), &experiment.name, Lettering::new(17, DARK, Anchor::Left))?;
+    render_svg((WIDTH, height), |canvas| {
+        canvas.text((16, 22), &experiment.name, LabelStyle::new(17, DARK, Anchor::Left))?;
         let note = format!(
             "blue: {} simulated runs · orange: {} runs on real software · time since the fault",
             experiment.simulated, experiment.measured
         );
-        canvas.text((16, 43), &note, Lettering::new(11, MIDDLE, Anchor::Left))?;
-        for (text, y) in objections(experiment).zip([22, 43]) {
-            canvas.text((884, y), &text, Lettering::new(12, BAD, Anchor::Right))?;
+        canvas.text((16, 43), &note, LabelStyle::new(11, MIDDLE, Anchor::Left))?;
+        for (text, y) in warnings(experiment).zip([22, 43]) {
+            canvas.text((884, y), &text, LabelStyle::new(12, BAD, Anchor::Right))?;
         }
         for (row, n) in experiment.spans.iter().zip(0..) {
             let top = TOP + ROW * n;
@@ -54,74 +50,77 @@ pub(super) fn draw(experiment: &Experiment) -> Option<String> {
     })
 }
 
-/// What speaks against the simulation, and is in no row.
-fn objections(experiment: &Experiment) -> impl Iterator<Item = String> {
-    let wrong = experiment.outcomes.iter().filter(|row| row.verdict == Match::Disagrees);
-    let wrong = Vec::from_iter(wrong.map(|row| row.name.as_str())).join(", ");
-    let wrong = (!wrong.is_empty()).then(|| format!("outcomes that disagree: {wrong}"));
+/// Problems with the simulation that no row shows.
+fn warnings(experiment: &Experiment) -> impl Iterator<Item = String> {
+    let mismatches = experiment.outcomes.iter().filter(|row| row.verdict == Match::Disagrees);
+    let mismatches = Vec::from_iter(mismatches.map(|row| row.name.as_str())).join(", ");
+    let mismatches =
+        (!mismatches.is_empty()).then(|| format!("outcomes that disagree: {mismatches}"));
     let runs = experiment.unharmed;
-    wrong.into_iter().chain((0 < runs).then(|| format!("runs without a valid injection: {runs}")))
+    mismatches
+        .into_iter()
+        .chain((0 < runs).then(|| format!("runs without a valid injection: {runs}")))
 }
 
-fn spans(of: &[Seen]) -> impl Iterator<Item = SimDuration> {
+fn spans(of: &[Observation]) -> impl Iterator<Item = SimDuration> {
     of.iter().filter_map(|seen| match seen {
-        Seen::After(span) => Some(*span),
-        Seen::Never => None,
+        Observation::After(span) => Some(*span),
+        Observation::Never => None,
     })
 }
 
-/// How many runs each column has, by its left edge, and how many the fullest.
-fn columns(of: &[Seen], scale: &Scale) -> (BTreeMap<i32, i32>, i32) {
+/// Returns run counts keyed by each bin's left edge, and the largest count.
+fn columns(of: &[Observation], scale: &Scale) -> (BTreeMap<i32, i32>, i32) {
     let mut columns = BTreeMap::new();
-    for at in spans(of).map(|span| scale.place(span)) {
+    for at in spans(of).map(|span| scale.position(span)) {
         *columns.entry(at - (at - ENDS.0) % COLUMN).or_default() += 1;
     }
     let most = columns.values().copied().max().unwrap_or(1);
     (columns, most)
 }
 
-fn draw_row(canvas: &Canvas<'_>, row: &SpanRow, top: i32) -> Drawn {
-    let base = top + 8 + SKYLINE;
-    canvas.text((NAME, base - 10), &row.name, Lettering::new(12, DARK, Anchor::Right))?;
-    let (verdict, colour) = (word(row.verdict), verdict_colour(row.verdict));
-    canvas.text((TEXT, base - 10), verdict, Lettering::new(12, colour, Anchor::Left))?;
+fn draw_row(canvas: &Canvas<'_>, row: &SpanRow, top: i32) -> DrawResult {
+    let base = top + 8 + HISTOGRAM_HEIGHT;
+    canvas.text((NAME, base - 10), &row.name, LabelStyle::new(12, DARK, Anchor::Right))?;
+    let (verdict, colour) = (verdict_label(row.verdict), verdict_colour(row.verdict));
+    canvas.text((TEXT, base - 10), verdict, LabelStyle::new(12, colour, Anchor::Left))?;
     let p = row.spans.distance.p;
     let p = if p < 0.001 { "p < 0.001".to_owned() } else { format!("p = {p:.3}") };
-    canvas.text((TEXT, base + 6), &p, Lettering::new(11, MIDDLE, Anchor::Left))?;
+    canvas.text((TEXT, base + 6), &p, LabelStyle::new(11, MIDDLE, Anchor::Left))?;
     if let Some(watched) = row.watched {
         let text = format!("observed for {} s", watched.as_millis() / 1_000);
-        canvas.text((TEXT, base + 22), &text, Lettering::new(11, MIDDLE, Anchor::Left))?;
+        canvas.text((TEXT, base + 22), &text, LabelStyle::new(11, MIDDLE, Anchor::Left))?;
     }
 
     let all = || spans(&row.spans.simulated).chain(spans(&row.spans.measured));
     if let (Some(least), Some(most)) = (all().min(), all().max()) {
         let scale = Scale::between(least, most, ENDS);
         canvas.line((ENDS.0, base), (ENDS.1, base), (LIGHT, 1))?;
-        for (at, label) in scale.marks() {
+        for (at, label) in scale.ticks() {
             canvas.line((at, base), (at, base + 4), (MIDDLE, 1))?;
-            let below = Lettering::new(10, MIDDLE, Anchor::Middle);
-            canvas.text((at, base + PILE + 24), &label, below)?;
+            let below = LabelStyle::new(10, MIDDLE, Anchor::Middle);
+            canvas.text((at, base + DOTS_HEIGHT + 24), &label, below)?;
         }
         let (simulated, most) = columns(&row.spans.simulated, &scale);
         for (left, count) in simulated {
-            let height = (SKYLINE * count / most).max(1);
+            let height = (HISTOGRAM_HEIGHT * count / most).max(1);
             canvas.fill((left, base - height), (left + COLUMN - 1, base), COLOURS[0])?;
         }
         let (measured, most) = columns(&row.spans.measured, &scale);
         for (left, count) in measured {
             for rank in 0..count {
-                let down = (COLUMN * rank).min(PILE * rank / (most - 1).max(1));
+                let down = (COLUMN * rank).min(DOTS_HEIGHT * rank / (most - 1).max(1));
                 canvas.disc((left + 2, base + 8 + down), 2, COLOURS[1])?;
             }
         }
     }
-    let never = |of: &[Seen]| of.iter().filter(|seen| **seen == Seen::Never).count();
+    let never = |of: &[Observation]| of.iter().filter(|seen| **seen == Observation::Never).count();
     let counts = [(&row.spans.simulated, COLOURS[0], -8), (&row.spans.measured, COLOURS[1], 9)];
     for (sample, colour, y) in counts {
         let count = never(sample);
         if 0 < count {
             let text = format!("never: {count}");
-            canvas.text((NEVER, base + y), &text, Lettering::new(11, colour, Anchor::Middle))?;
+            canvas.text((NEVER, base + y), &text, LabelStyle::new(11, colour, Anchor::Middle))?;
         }
     }
     Ok(())

@@ -1,9 +1,6 @@
-//! Data: a run as its page reads it.
+//! Builds the JSON embedded in the run page: the `hadr.run/1` record plus the trace.
 //!
-//! Here: the record as `hadr.run/1`, and beside it what is drawn, packed: times in microseconds,
-//! requests and messages as differences in one list of numbers.
-//! Never here: a number that is neither in the record nor in the trace.
-//! Modelled on: delta encoding.
+//! Trace times are in microseconds. Requests and messages are delta-encoded in flat arrays.
 
 use std::collections::BTreeMap;
 
@@ -14,14 +11,14 @@ use crate::report::decimal::moment;
 use crate::report::labels::display_label;
 use crate::report::{run_json, run_text};
 use crate::runner::record::{Record, ServiceRecord, TimelineLine, Weight};
-use crate::runner::trace::{Heard, Message, Request, State, Trace};
+use crate::runner::trace::{Message, Request, RequestResult, State, Trace};
 use crate::scenario::aliases::standard_name;
 
-/// A page holds so many messages, some 3 MB; of a longer run those around the faults.
+/// Maximum messages per page (about 3 MB). Longer runs keep those around the first fault.
 const MESSAGES_MAX: usize = 250_000;
-/// And so many requests that were served in time; the others are always there.
+/// Above this count, requests that were served in time are omitted. All others are always included.
 const GOOD_REQUESTS_MAX: usize = 50_000;
-/// Messages are kept from so long before the first fault on, if not all can be.
+/// How long before the first fault a truncated message list starts.
 const BEFORE_FAULT: SimDuration = SimDuration::from_secs(10);
 
 pub(in crate::report) fn us(at: SimTime) -> u64 {
@@ -31,20 +28,21 @@ pub(in crate::report) fn us(at: SimTime) -> u64 {
 pub(super) fn data(record: &Record, trace: &Trace) -> Value {
     let kept = around_faults(record, &trace.messages);
     let (routes, kinds, messages) = packed_messages(kept);
-    let whole = kept.len() == trace.messages.len() && record.lineage.is_empty();
-    let kept_from = kept.first().filter(|_| !whole).map_or(SimTime::START, |first| first.sent);
-    let kept_to = kept.last().filter(|_| !whole).map_or(record.ended_at, |last| last.sent);
+    let is_complete = kept.len() == trace.messages.len() && record.lineage.is_empty();
+    let kept_from =
+        kept.first().filter(|_| !is_complete).map_or(SimTime::START, |first| first.sent);
+    let kept_to = kept.last().filter(|_| !is_complete).map_or(record.ended_at, |last| last.sent);
     json!({
         "run": run_json::run(record),
         "labels": phase_labels(record),
         "fault_kinds": fault_kinds(record),
-        "harm": BTreeMap::from_iter(record.services.iter().map(|one| (&one.name, harm(one)))),
-        "story": told(&record.timeline),
-        "led_to": told(&record.led_to),
+        "harm": BTreeMap::from_iter(record.services.iter().map(|service| (&service.name, impact_notes(service)))),
+        "story": timeline_json(&record.timeline),
+        "led_to": timeline_json(&record.led_to),
         "lanes": trace.lanes.iter().map(|lane| json!({
             "name": lane.name, "role": lane.role, "host": lane.host, "client": lane.client,
         })).collect::<Vec<_>>(),
-        "order": trace.lanes_from_above(),
+        "order": trace.lanes_in_display_order(),
         "spells": trace.spells.iter().map(|spell| {
             let (state, resource) = match &spell.state {
                 State::Up => ("up", ""),
@@ -80,15 +78,15 @@ fn fault_kinds(record: &Record) -> BTreeMap<&str, &str> {
     kinds.map(|kind| (kind, standard_name("faults", kind))).collect()
 }
 
-/// What is worse than a service's RTO says, in the words of the text.
-fn harm(service: &ServiceRecord) -> Vec<String> {
+/// Describes impact that the RTO does not show, as worded in the text report.
+fn impact_notes(service: &ServiceRecord) -> Vec<String> {
     let loss = service.measure.loss.filter(|loss| 0 < loss.lost_ops);
-    let rpo = loss.map(|loss| format!("RPO: {}", run_text::lost(&loss).1));
-    run_text::unbroken(service).into_iter().chain(rpo).collect()
+    let rpo = loss.map(|loss| format!("RPO: {}", run_text::loss_text(&loss).1));
+    run_text::merged_outage_note(service).into_iter().chain(rpo).collect()
 }
 
-/// Moment, who, what, weight of each line.
-pub(in crate::report) fn told(lines: &[TimelineLine]) -> Vec<Value> {
+/// Encodes each line as its time, subject, text and weight.
+pub(in crate::report) fn timeline_json(lines: &[TimelineLine]) -> Vec<Value> {
     let line = |line: &TimelineLine| {
         let weight = match line.weight {
             Weight::Detail => "detail",
@@ -105,16 +103,16 @@ fn around_faults<'a>(record: &Record, messages: &'a [Message]) -> &'a [Message] 
     if messages.len() <= MESSAGES_MAX {
         return messages;
     }
-    let struck = record.struck();
+    let first_fault = record.first_fault_at();
     let first = messages.partition_point(|message| {
-        struck.is_some_and(|struck| message.sent + BEFORE_FAULT < struck)
+        first_fault.is_some_and(|first_fault| message.sent + BEFORE_FAULT < first_fault)
     });
     let first = first.min(messages.len() - MESSAGES_MAX);
     &messages[first..first + MESSAGES_MAX]
 }
 
-/// Sender, receiver and kind of each route; names of kinds; and for each message the time since the
-/// one before, the time on its way (-1: never read) and its route.
+/// Returns the routes (sender, receiver, kind), the kind names, and three numbers per message: the
+/// time since the previous one, its latency (-1 if it was never received) and its route.
 fn packed_messages(messages: &[Message]) -> (Vec<[usize; 3]>, Vec<String>, Vec<i64>) {
     let mut kinds: BTreeMap<(&str, &str), usize> = BTreeMap::new();
     let mut routes: BTreeMap<[usize; 3], usize> = BTreeMap::new();
@@ -126,36 +124,36 @@ fn packed_messages(messages: &[Message]) -> (Vec<[usize; 3]>, Vec<String>, Vec<i
         let next = routes.len();
         let route = *routes.entry([message.from, message.to, kind]).or_insert(next);
         let sent = us(message.sent);
-        let way = message.read.map(|(_, read)| us(read) - sent);
+        let latency = message.read.map(|(_, read)| us(read) - sent);
         let number = |value: u64| i64::try_from(value).unwrap_or(i64::MAX);
-        packed.extend([number(sent - before), way.map_or(-1, number), number(route as u64)]);
+        packed.extend([number(sent - before), latency.map_or(-1, number), number(route as u64)]);
         before = sent;
     }
     let mut names = vec![String::new(); kinds.len()];
-    for ((interface, kind), place) in kinds {
-        names[place] = format!("{interface}.{kind}");
+    for ((interface, kind), index) in kinds {
+        names[index] = format!("{interface}.{kind}");
     }
     let mut pairs = vec![[0; 3]; routes.len()];
-    for (route, place) in routes {
-        pairs[place] = route;
+    for (route, index) in routes {
+        pairs[index] = route;
     }
     (pairs, names, packed)
 }
 
-/// For each request the time since the one before was made, how long it took, its client, its
-/// service, and what was heard.
+/// Encodes five numbers per request: the time since the previous one, its duration, client, service
+/// and outcome.
 fn packed_requests(requests: &[Request]) -> Vec<u64> {
-    let good = requests.iter().filter(|request| request.heard == Heard::InTime).count();
+    let good = requests.iter().filter(|request| request.heard == RequestResult::InTime).count();
     let mut packed = Vec::new();
     let mut before = 0;
     for request in requests {
-        if GOOD_REQUESTS_MAX < good && request.heard == Heard::InTime {
+        if GOOD_REQUESTS_MAX < good && request.heard == RequestResult::InTime {
             continue;
         }
-        let (made, ended) = (us(request.invoked), us(request.ended));
+        let (invoked, ended) = (us(request.invoked), us(request.ended));
         let (lane, service) = (request.lane as u64, request.service as u64);
-        packed.extend([made - before, ended - made, lane, service, request.heard as u64]);
-        before = made;
+        packed.extend([invoked - before, ended - invoked, lane, service, request.heard as u64]);
+        before = invoked;
     }
     packed
 }

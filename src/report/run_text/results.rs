@@ -1,6 +1,6 @@
 //! The result table of a run: RTO, RPO and downtime for each service.
 
-use super::{hanging, line, lost, plural, unbroken};
+use super::{hanging, line, loss_text, merged_outage_note, plural};
 use crate::report::columns;
 use crate::report::compare_table::duration_text;
 use crate::report::paint::{Ink, Paint};
@@ -58,7 +58,7 @@ fn downtime(measure: &ServiceMeasure) -> String {
 
 fn notes(service: &ServiceRecord) -> Vec<String> {
     let measure = &service.measure;
-    let mut notes = Vec::from_iter(unbroken(service));
+    let mut notes = Vec::from_iter(merged_outage_note(service));
     if measure.rto.censored() && measure.served_at_end {
         let has_ended =
             measure.worst.is_some_and(|worst| measure.outages[worst].ended_by.is_some());
@@ -75,7 +75,7 @@ fn notes(service: &ServiceRecord) -> Vec<String> {
         None => loss.unaudited == 0,
     };
     if is_unclear {
-        notes.push(format!("RPO {}", lost(loss).1));
+        notes.push(format!("RPO {}", loss_text(loss).1));
     }
     if loss.halves > 0 {
         let writes = plural(loss.halves, "partial write");

@@ -1,29 +1,26 @@
-//! Trace: a run as it can be drawn: who was what when, every request, event and message.
-//!
-//! Here: plain data with names.
-//! Never here: formats, drawings.
-//! Modelled on: space-time diagrams (Lamport 1978); DESIGN 3.6, whole-run causality.
+//! The data for a run's space-time diagram (Lamport 1978): process states, requests, events and
+//! messages.
 
+mod causes;
+mod filter;
 mod gather;
-mod led_to;
 mod wait_labels;
-mod wanted;
 
 use crate::collections::OrdSet;
 use crate::engine::id::EventId;
 use crate::engine::time::SimTime;
 
+pub use filter::TraceFilter;
 pub(crate) use wait_labels::wait_label;
-pub use wanted::Wanted;
 
-/// Everything that a viewer needs. A lane is known by its place in `lanes`.
+/// The trace of a run. Processes are identified by their index in `lanes`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Trace {
     /// One for each process.
     pub lanes: Vec<Lane>,
-    /// Who was what, in order of beginning.
-    pub spells: Vec<Spell>,
-    /// Lanes that each fault struck, in the record's order of faults.
+    /// Intervals that processes spent in a state or role, ordered by start time.
+    pub spells: Vec<StateInterval>,
+    /// The lanes affected by each fault, in the record's order of faults.
     pub struck: Vec<Vec<usize>>,
     /// Every request, in order of invocation.
     pub requests: Vec<Request>,
@@ -33,153 +30,142 @@ pub struct Trace {
     pub messages: Vec<Message>,
     /// The critical path of each service's worst outage, in the record's order of services; empty
     /// where there is none.
-    pub paths: Vec<Vec<Leg>>,
+    pub paths: Vec<Vec<PathSegment>>,
 }
 
 /// A process.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Lane {
-    /// `nn1` say.
+    /// For example `nn1`.
     pub name: String,
-    /// `namenode` say.
+    /// For example `namenode`.
     pub role: String,
-    /// Where it runs.
     pub host: String,
-    /// It calls services.
+    /// Whether the process is a workload client.
     pub client: bool,
 }
 
-/// What a process was for a while.
+/// An interval that a process spent in a state or role.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Spell {
-    /// Whose.
+pub struct StateInterval {
     pub lane: usize,
-    /// From when.
     pub from: SimTime,
-    /// Until when, or the end of the run.
+    /// End of the interval, or of the run.
     pub to: SimTime,
-    /// What.
     pub state: State,
 }
 
-/// What a process can be.
+/// The state of a process.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum State {
-    /// It lives.
+    /// Alive.
     Up,
-    /// It lives and does not run: stopped, or its host is frozen.
+    /// Alive but paused, or on a frozen host.
     Stopped,
-    /// It holds itself for something.
+    /// Claims a role.
     Holds {
-        /// `active` say.
+        /// For example `active`.
         role: &'static str,
-        /// Of what: `ns1` say.
+        /// For example `ns1`.
         resource: String,
     },
 }
 
-/// A call of a service.
+/// A client request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Request {
     /// The client.
     pub lane: usize,
-    /// Its place among the record's services.
+    /// Index into the record's services.
     pub service: usize,
     /// When it was made.
     pub invoked: SimTime,
-    /// When its client heard the end, or the end of the run.
+    /// Completion time, or the end of the run.
     pub ended: SimTime,
-    /// What its client heard.
-    pub heard: Heard,
-    /// The answer was that it cannot be done as things stand: the service is well.
+    /// The result as seen by the client.
+    pub heard: RequestResult,
+    /// Whether a healthy service rejected the request as invalid in the current state.
     pub is_refused: bool,
 }
 
-/// How a request went.
+/// The result of a request as seen by its client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Heard {
-    /// Served before anybody noticed a delay.
+pub enum RequestResult {
+    /// Served within the latency threshold.
     InTime,
-    /// Served after a noticeable delay.
+    /// Served, but slower than the latency threshold.
     Late,
-    /// Failed.
     Failed,
-    /// Nobody knows.
+    /// The outcome is unknown.
     Nothing,
 }
 
-/// An event: something reached a process.
+/// An event delivered to a process.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Step {
-    /// Its number.
     pub event: EventId,
-    /// When.
     pub at: SimTime,
-    /// Whom.
+    /// The receiving process.
     pub lane: usize,
     /// `timer`, `message`, `disk` …
     pub kind: &'static str,
-    /// What the process calls it; of a message, its interface.
+    /// The process's name for the event or, for a message, its interface.
     pub name: &'static str,
-    /// Of a message, its kind and its sender.
+    /// The kind and sender, for a message.
     pub message: Option<(&'static str, usize)>,
-    /// What let it through.
+    /// The event that caused this one.
     pub cause: EventId,
-    /// What opened the gate that a message names; 0: it names none.
+    /// The event that opened the message's gate, or 0 if it has none.
     pub gate: EventId,
 }
 
-/// A message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Message {
     /// Sender.
     pub from: usize,
     /// Receiver.
     pub to: usize,
-    /// `QJournalProtocol` say.
+    /// For example `QJournalProtocol`.
     pub interface: &'static str,
-    /// `journal` say.
+    /// For example `journal`.
     pub kind: &'static str,
     /// The event that sent it.
     pub sent_in: EventId,
-    /// When.
     pub sent: SimTime,
-    /// The event in which it was read and when; `None`: never in this run.
+    /// The event and time of delivery, if the message was delivered.
     pub read: Option<(EventId, SimTime)>,
 }
 
-/// A stretch of a critical path.
+/// A segment of a critical path.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Leg {
-    /// Where it began: of a message, its sender.
+pub struct PathSegment {
+    /// The starting lane. For a message, its sender.
     pub from_lane: usize,
-    /// Where it ended.
+    /// The ending lane.
     pub lane: usize,
-    /// When it began.
     pub from: SimTime,
-    /// When it ended.
     pub to: SimTime,
     /// The event at its end.
     pub event: EventId,
-    /// What it was spent on.
+    /// What the time was spent on.
     pub label: String,
 }
 
 impl Trace {
-    /// An event by its number.
+    /// Looks up an event by ID.
     pub fn step(&self, event: EventId) -> Option<&Step> {
         let at = |at: usize| self.steps.get(at).filter(|step| step.event == event);
-        // A whole trace has every number.
+        // IDs are contiguous in an unfiltered trace.
         let guess = usize::try_from(event.0.checked_sub(self.steps.first()?.event.0)?).ok()?;
         at(guess).or_else(|| at(self.steps.partition_point(|step| step.event < event)))
     }
 
-    /// Busy lanes as they are drawn: who calls services, then whom they talk to, then whom those
-    /// talk to.
-    pub fn lanes_from_above(&self) -> Vec<usize> {
+    /// Returns the busy lanes in display order: clients first, then roles by their communication
+    /// distance from clients.
+    pub fn lanes_in_display_order(&self) -> Vec<usize> {
         let role = |lane: usize| self.lanes[lane].role.as_str();
         let ends = self.messages.iter().map(|message| (role(message.from), role(message.to)));
-        let talks: OrdSet<(&str, &str)> = ends.flat_map(|(a, b)| [(a, b), (b, a)]).collect();
+        let edges: OrdSet<(&str, &str)> = ends.flat_map(|(a, b)| [(a, b), (b, a)]).collect();
         let mut rows: Vec<usize> = self.busy_lanes().into_iter().collect();
         let mut roles: Vec<&str> = Vec::new();
         let callers = rows.iter().filter(|row| self.lanes[**row].client).map(|row| role(*row));
@@ -190,7 +176,7 @@ impl Trace {
         }
         let mut next = 0;
         while let Some(from) = roles.get(next).copied() {
-            for (_, to) in talks.iter().filter(|(one, _)| *one == from) {
+            for (_, to) in edges.iter().filter(|(one, _)| *one == from) {
                 if !roles.contains(to) {
                     roles.push(to);
                 }
@@ -202,7 +188,7 @@ impl Trace {
         rows
     }
 
-    /// Lanes to which more happened than their start, or that sent something, in order.
+    /// Returns the lanes that have a message or any event other than a start.
     pub fn busy_lanes(&self) -> OrdSet<usize> {
         let ends = self.messages.iter().flat_map(|message| [message.from, message.to]);
         let steps = self.steps.iter().filter(|step| step.kind != "start");

@@ -1,11 +1,10 @@
-//! Directors: who runs where for an address that keepalived moves.
+//! Places the processes behind a keepalived virtual IP: LVS directors, or a keepalived daemon on
+//! each Metastore host.
 //!
-//! Here: directors of LVS, or a daemon beside each Metastore; stand-ins for whom no file names.
-//! Never here: how the file is read (`keepalived`), the servers behind a balancer (`stack`).
-//! Modelled on: the examples of keepalived's documentation.
+//! The layouts follow the examples in keepalived's documentation.
 
-use super::super::complaint::Wrong;
-use super::cluster::{Cluster, Run};
+use super::super::diagnostic::SpannedError;
+use super::cluster::{Cluster, ImportedProcess};
 use super::haproxy::Server;
 use super::hive::{METASTORE, METASTORE_PROXY};
 use super::hosts::HostTable;
@@ -16,47 +15,48 @@ use super::stack::METASTORE_PORTS;
 const ADDRESS: &str = "metastore-address";
 const DIRECTOR: &str = "metastore-lvs";
 const DAEMON: &str = "metastore-keepalived";
-/// Hosts that stand in for those between which an address moves.
-const STAND_INS: usize = 2;
+/// Placeholder hosts pad a VRRP group to this size.
+const MIN_MEMBERS: usize = 2;
 
 impl Keepalived {
     /// The real servers that are Metastores.
-    fn real(&self) -> impl Iterator<Item = &Server> {
+    fn real_servers(&self) -> impl Iterator<Item = &Server> {
         let servers = self.virtual_servers.iter().flat_map(|section| &section.servers);
         servers.filter(|server| METASTORE_PORTS.contains(&server.port.as_str()))
     }
 
-    /// The hosts of the Metastores: real servers, or those between which the address moves, unless
-    /// clients know several.
+    /// The Metastore hosts: the real servers, or the VRRP members if there is no virtual server and
+    /// clients list at most one URI.
     pub(super) fn metastores(
         &self,
-        called: usize,
+        uri_count: usize,
         table: &HostTable,
-    ) -> Result<Vec<String>, Wrong> {
-        let hosts = table.hosts(self.real().map(|server| (server.host.as_str(), server.place)))?;
+    ) -> Result<Vec<String>, SpannedError> {
+        let hosts =
+            table.hosts(self.real_servers().map(|server| (server.host.as_str(), server.place)))?;
         match &self.instance {
-            Some(_) if self.virtual_servers.is_empty() && called <= 1 => {
+            Some(_) if self.virtual_servers.is_empty() && uri_count <= 1 => {
                 self.members("metastore", table)
             }
             Some(_) | None => Ok(hosts),
         }
     }
 
-    /// The hosts between which the address moves.
-    fn members(&self, stand_in: &str, table: &HostTable) -> Result<Vec<String>, Wrong> {
+    /// The hosts in the VRRP group.
+    fn members(&self, placeholder: &str, table: &HostTable) -> Result<Vec<String>, SpannedError> {
         let named = self.instance.iter().flat_map(|instance| &instance.hosts);
         let mut hosts = table.hosts(named.map(|(host, place)| (host.as_str(), *place)))?;
-        let missing = hosts.len()..STAND_INS;
-        hosts.extend(missing.map(|number| format!("{stand_in}{}", number + 1)));
+        let missing = hosts.len()..MIN_MEMBERS;
+        hosts.extend(missing.map(|number| format!("{placeholder}{}", number + 1)));
         Ok(hosts)
     }
 
-    /// Whatever stands before the Metastores is this address.
-    pub(super) fn add(&self, cluster: &mut Cluster, table: &HostTable) -> Result<(), Wrong> {
-        let directs = self.real().next().is_some();
-        let moves = self.instance.as_ref();
+    /// Replaces the Metastore proxy with the virtual IP or LVS director.
+    pub(super) fn add(&self, cluster: &mut Cluster, table: &HostTable) -> Result<(), SpannedError> {
+        let is_director = self.real_servers().next().is_some();
+        let vrrp = self.instance.as_ref();
         if cluster.count(METASTORE_PROXY) == 0 {
-            if let Some(instance) = moves.filter(|_| !directs) {
+            if let Some(instance) = vrrp.filter(|_| !is_director) {
                 cluster.note(
                     instance.place,
                     "skipping this VRRP instance: no Metastore client uses its address",
@@ -64,35 +64,35 @@ impl Keepalived {
             }
             return Ok(());
         }
-        let front = if moves.is_some() { ADDRESS } else { DIRECTOR };
-        for (host, runs) in &mut cluster.hosts {
-            for run in runs.iter_mut().filter(|run| run.role == METASTORE_PROXY) {
+        let front = if vrrp.is_some() { ADDRESS } else { DIRECTOR };
+        for (host, processes) in &mut cluster.hosts {
+            for run in processes.iter_mut().filter(|run| run.role == METASTORE_PROXY) {
                 run.role = front;
                 if host == "haproxy" {
                     *host = "keepalived".to_string();
                 }
             }
         }
-        let Some(instance) = moves else { return Ok(()) };
-        if instance.hosts.len() < STAND_INS {
+        let Some(instance) = vrrp else { return Ok(()) };
+        if instance.hosts.len() < MIN_MEMBERS {
             let note =
                 "unicast_src_ip and unicast_peer do not name both hosts; using placeholder hosts";
             cluster.note(instance.place, note);
         }
-        if directs {
+        if is_director {
             let hosts = self.members("director", table)?;
-            hosts.iter().for_each(|host| cluster.run(host, Run::of(DIRECTOR)));
+            hosts.iter().for_each(|host| cluster.run(host, ImportedProcess::new(DIRECTOR)));
             return Ok(());
         }
-        for (_, runs) in &mut cluster.hosts {
-            if runs.iter().any(|run| run.role == METASTORE) {
-                runs.push(Run::of(DAEMON));
+        for (_, processes) in &mut cluster.hosts {
+            if processes.iter().any(|run| run.role == METASTORE) {
+                processes.push(ImportedProcess::new(DAEMON));
             }
         }
         Ok(())
     }
 
-    /// What holds for all that is placed, and notes on what is not.
+    /// Returns the settings to import and adds notes about skipped sections.
     pub(super) fn lines(self, cluster: &mut Cluster) -> Vec<Line> {
         let mut lines: Vec<Line> = self.settings.into_values().chain(self.unread).collect();
         for place in self.unchecked {
@@ -108,11 +108,11 @@ impl Keepalived {
                 lines.extend(section.settings.into_values());
             } else {
                 let note = format!("skipping `{}`: it has no Metastore backends", section.title);
-                let again = format!(
+                let duplicate_note = format!(
                     "`{}` is treated as a duplicate of the first Metastore virtual server",
                     section.title
                 );
-                cluster.note(section.place, if is_known { &again } else { &note });
+                cluster.note(section.place, if is_known { &duplicate_note } else { &note });
             }
         }
         lines

@@ -1,42 +1,38 @@
-//! Files: which of an operator's files are imported.
-//!
-//! Here: their paths, and the flags by which they are named.
-//! Never here: what stands in them.
-//! Modelled on: the command line of `hadr import`.
+//! The input files of `hadr import` and their command-line flags.
 
-/// What is imported. Paths go to the reader as they are.
+/// The files to import. Paths are passed to the reader unchanged.
 #[derive(Clone, Debug, Default)]
 pub struct Files {
-    /// `core-site.xml`, as many as there are, the last one wins.
+    /// `core-site.xml` files. Later files override earlier ones.
     pub core_site: Vec<String>,
-    /// `hdfs-site.xml`, over `core-site.xml`.
+    /// `hdfs-site.xml` files, which override `core-site.xml`.
     pub hdfs_site: Vec<String>,
-    /// `hive-site.xml`, as many as there are, the last one wins.
+    /// `hive-site.xml` files. Later files override earlier ones.
     pub hive_site: Vec<String>,
-    /// Variables of containers that stand for those three files, each over its file.
+    /// Container environment files. Each variable overrides the corresponding XML file.
     pub env_file: Vec<String>,
     /// `my.cnf` of the Metastore's database, in the order in which it reads them.
     pub my_cnf: Vec<String>,
     /// `patroni.yml` of each member of a PostgreSQL cluster.
     pub patroni_yml: Vec<String>,
-    /// `orchestrator.conf.json` of who promotes a replica.
+    /// `orchestrator.conf.json`, for replica promotion.
     pub orchestrator_conf: Option<String>,
-    /// `haproxy.cfg` of what balances Metastores or Impala daemons.
+    /// `haproxy.cfg` of the Metastore or Impala load balancer.
     pub haproxy_cfg: Option<String>,
-    /// `keepalived.conf` of who holds the Metastores' address, or balances them (LVS).
+    /// `keepalived.conf` for the Metastore virtual IP or LVS director.
     pub keepalived_conf: Option<String>,
-    /// Flag files of Impala's daemons, the last one wins.
+    /// Impala flag files. Later files override earlier ones.
     pub impala_flags: Vec<String>,
     /// `zoo.cfg`.
     pub zoo_cfg: Option<String>,
     /// `/etc/hosts`, or a topology table (`host /site/rack`).
     pub hosts: Option<String>,
-    /// The release of Hadoop, `hadoop-3.3` say; the vocabulary's first if none.
+    /// The Hadoop release, such as `hadoop-3.3`. Defaults to the vocabulary's first profile.
     pub profile: Option<String>,
 }
 
 impl Files {
-    /// As they are given on a command line: flag and path, in the order of reading.
+    /// The (flag, path) pairs, in reading order.
     pub fn flags(&self) -> Vec<(&'static str, &str)> {
         let lists = [
             ("--core-site", &self.core_site[..]),

@@ -1,12 +1,11 @@
-//! HAProxy: which servers stand behind a balancer, and what it does when one is gone.
+//! Reads backends, health checks and timeouts from `haproxy.cfg`.
 //!
-//! Here: sections, what they take from `defaults`, parameters of a `server`.
-//! Never here: which of the sections matter (`stack`); HTTP, access lists.
-//! Modelled on: HAProxy 2.6 `cfgparse.c`, configuration.txt 2.2 and 4.
+//! Follows HAProxy 2.6 `cfgparse.c` and sections 2.2 and 4 of `configuration.txt`. HTTP rules and
+//! ACLs are not interpreted.
 
 use std::collections::BTreeMap;
 
-use super::super::complaint::Place;
+use super::super::diagnostic::SourcePos;
 use super::host_and_port;
 use super::options::Line;
 
@@ -15,44 +14,42 @@ use super::options::Line;
 pub(super) struct Section {
     /// As written: `listen hive`.
     pub(super) title: String,
-    pub(super) place: Place,
+    pub(super) place: SourcePos,
     pub(super) servers: Vec<Server>,
-    /// What holds in it, by the name of its key.
+    /// The effective settings, by key.
     pub(super) settings: BTreeMap<String, Line>,
-    /// Those to which it hands connections.
+    /// The backends that this frontend forwards to.
     pub(super) backends: Vec<String>,
-    /// Ports at which clients reach it; of a backend, those of its first frontend.
+    /// Listening ports. A backend takes those of its first frontend.
     pub(super) binds: Vec<String>,
-    /// Of a frontend: its `default_backend`.
+    /// A frontend's `default_backend`.
     pub(super) default: Option<String>,
-    /// Of a backend: its frontend has another one for that.
+    /// This backend is not its frontend's default.
     pub(super) is_conditional: bool,
-    /// A dialogue, a program or an agent says whether a server is up.
-    pub(super) has_own_check: bool,
+    /// Health is checked by `tcp-check expect`, an external command or an agent.
+    pub(super) has_custom_check: bool,
 }
 
 impl Section {
-    /// One of its lines, under a name that nobody reads.
+    /// Prefixes the key with the section title so that it is reported as not modelled.
     pub(super) fn unread(&self, line: &Line) -> Line {
         Line { key: format!("{}: {}", self.title, line.key), ..line.clone() }
     }
 }
 
-/// A `server`.
 #[derive(Clone, Debug)]
 pub(super) struct Server {
     pub(super) host: String,
     pub(super) port: String,
-    /// It gets connections only while all others are down.
+    /// Receives connections only while all regular servers are down.
     pub(super) is_backup: bool,
-    pub(super) place: Place,
+    pub(super) place: SourcePos,
 }
 
-/// Everything in a file.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Balancers {
+pub(super) struct HaproxyConfig {
     pub(super) sections: Vec<Section>,
-    /// What nothing here reads.
+    /// Lines that are not modelled.
     pub(super) unread: Vec<Line>,
 }
 
@@ -72,50 +69,49 @@ const SECTIONS: [&str; 13] = [
     "cache",
 ];
 
-/// A parameter of a server, and the key that lists all who have it.
+/// Both a server parameter and the key that lists the backup servers.
 pub(super) const BACKUP: &str = "backup";
 
-/// Parameters of a server that have a key; each with a value.
+/// Modelled server parameters that take a value.
 const PARAMETERS: [&str; 4] = ["inter", "fall", "rise", "on-marked-down"];
 
-/// The one key that a frontend has, and a backend has not.
+/// The only modelled key that belongs to frontends rather than backends.
 const TIMEOUT_CLIENT: &str = "timeout client";
 
-/// Of one section; each of its backends has a copy.
+/// Limit per section, because the list is copied to every backend.
 const BINDS_MAX: usize = 16;
 
-/// Reads a configuration.
-pub(super) fn read(source: usize, text: &str) -> Balancers {
+pub(super) fn read(source: usize, text: &str) -> HaproxyConfig {
     let mut reader = Reader::default();
     let mut offset = 0;
     for line in text.split_inclusive('\n') {
         let indent = line.len() - line.trim_start().len();
-        let place = Place { source, offset: offset + indent };
+        let place = SourcePos { source, offset: offset + indent };
         offset += line.len();
         let words = line.split_whitespace().take_while(|word| !word.starts_with('#'));
         reader.line(&words.collect::<Vec<_>>(), place);
     }
-    reader.end();
-    reader.follow_frontends();
+    reader.finish_section();
+    reader.apply_frontends();
     reader.found
 }
 
 #[derive(Default)]
 struct Reader {
-    found: Balancers,
-    /// What the last `defaults` says.
+    found: HaproxyConfig,
+    /// The settings of the latest `defaults` section.
     defaults: BTreeMap<String, Line>,
-    /// And those that have a name.
+    /// Named `defaults` sections.
     named: BTreeMap<String, BTreeMap<String, Line>>,
     frontends: Vec<Section>,
     section: Section,
-    /// How many of its servers say `no-check`.
+    /// The number of `no-check` servers in the current section.
     exempt: usize,
 }
 
 impl Reader {
-    /// A section that has servers is kept; `defaults` count for those behind them.
-    fn end(&mut self) {
+    /// Stores the current section. A `defaults` section applies to those that follow it.
+    fn finish_section(&mut self) {
         let mut section = std::mem::take(&mut self.section);
         let exempt = std::mem::take(&mut self.exempt);
         if let Some(first) = section.servers.first() {
@@ -137,14 +133,14 @@ impl Reader {
         }
     }
 
-    /// The clients of a backend are timed by the first frontend that leads to it.
-    fn follow_frontends(&mut self) {
-        let Balancers { sections, unread } = &mut self.found;
-        let name = |one: &Section| {
-            Some(one.title.strip_prefix("backend ")?.split(' ').next()?.to_string())
+    /// A backend takes its client timeout and ports from the first frontend that uses it.
+    fn apply_frontends(&mut self) {
+        let HaproxyConfig { sections, unread } = &mut self.found;
+        let name = |section: &Section| {
+            Some(section.title.strip_prefix("backend ")?.split(' ').next()?.to_string())
         };
         let mut left: BTreeMap<_, _> =
-            sections.iter_mut().filter_map(|one| Some((name(one)?, one))).collect();
+            sections.iter_mut().filter_map(|section| Some((name(section)?, section))).collect();
         for frontend in &mut self.frontends {
             let timeout = frontend.settings.get(TIMEOUT_CLIENT).cloned();
             for backend in frontend.backends.iter().filter_map(|name| left.remove(name)) {
@@ -161,13 +157,13 @@ impl Reader {
         }
     }
 
-    fn line(&mut self, words: &[&str], place: Place) {
-        self.section.has_own_check |= words.starts_with(&["tcp-check", "expect"])
+    fn line(&mut self, words: &[&str], place: SourcePos) {
+        self.section.has_custom_check |= words.starts_with(&["tcp-check", "expect"])
             || words.iter().any(|word| ["external-check", "agent-check"].contains(word));
         match words {
             [] => {}
             [first, ..] if SECTIONS.contains(first) => {
-                self.end();
+                self.finish_section();
                 let inherits = ["listen", "backend", "frontend"].contains(first);
                 let inherited = match words {
                     [.., "from", name] if inherits || *first == "defaults" => self.named.get(*name),
@@ -195,16 +191,16 @@ impl Reader {
                     self.section.default = Some((*name).to_string());
                 }
             }
-            ["timeout", "client", span] if self.is_in("backend") => {
-                let line = Line::new(TIMEOUT_CLIENT, *span, place);
+            ["timeout", "client", duration] if self.is_in("backend") => {
+                let line = Line::new(TIMEOUT_CLIENT, *duration, place);
                 self.found.unread.push(self.section.unread(&line));
             }
             ["option", "httpchk", ..] => self.set("httpchk", "yes", place),
             ["option", "redispatch", ..] => self.set("redispatch", "yes", place),
             ["no", "option", "redispatch"] => self.set("redispatch", "no", place),
             ["retries", count] => self.set("retries", count, place),
-            ["timeout", what @ ("connect" | "client" | "server"), span] => {
-                self.set(&format!("timeout {what}"), span, place);
+            ["timeout", what @ ("connect" | "client" | "server"), duration] => {
+                self.set(&format!("timeout {what}"), duration, place);
             }
             ["bind", addresses, ..] => {
                 let ports = addresses.split(',').filter_map(|one| one.rsplit(':').next());
@@ -228,12 +224,18 @@ impl Reader {
         self.section.title.starts_with(kind)
     }
 
-    fn set(&mut self, key: &str, value: &str, place: Place) {
+    fn set(&mut self, key: &str, value: &str, place: SourcePos) {
         self.section.settings.insert(key.to_string(), Line::new(key, value, place));
     }
 
-    /// Those of the first server hold for all; what another one says otherwise is not read.
-    fn parameters(&mut self, of: &str, words: &[&str], (place, holds): (Place, bool)) {
+    /// The first server's parameters apply to all servers. Differing values on later servers are
+    /// reported as not modelled.
+    fn parameters(
+        &mut self,
+        owner: &str,
+        words: &[&str],
+        (place, applies_to_all): (SourcePos, bool),
+    ) {
         let mut words = words.iter();
         let mut unread = Vec::new();
         while let Some(word) = words.next() {
@@ -247,14 +249,14 @@ impl Reader {
             }
             let value = words.next().copied().unwrap_or_default();
             let differs = self.section.settings.get(*word).is_none_or(|line| line.value != value);
-            match holds {
+            match applies_to_all {
                 true => self.set(word, value, place),
                 false if differs => unread.push(format!("{word} {value}")),
                 false => {}
             }
         }
         if !unread.is_empty() {
-            self.found.unread.push(Line::new(of, unread.join(" "), place));
+            self.found.unread.push(Line::new(owner, unread.join(" "), place));
         }
     }
 }
@@ -283,23 +285,23 @@ frontend sql
 ";
 
     #[test]
-    fn clients_are_timed_by_their_frontend() {
+    fn client_timeout_comes_from_frontend() {
         // HAProxy 2.6.12 closes idle connections after 2 s and 4 s.
-        for (own, counts) in [("timeout client 2s", "2s"), ("", "4s")] {
+        for (own, expected) in [("timeout client 2s", "2s"), ("", "4s")] {
             let text = format!(
                 "defaults\n timeout client 4s\nfrontend a\n {own}\n default_backend b\n\
                  defaults\n timeout client 6s\nbackend b\n timeout client 1s\n server s h:1\n"
             );
-            let Balancers { sections, unread } = read(0, &text);
-            assert_eq!(sections[0].settings[TIMEOUT_CLIENT].value, counts);
+            let HaproxyConfig { sections, unread } = read(0, &text);
+            assert_eq!(sections[0].settings[TIMEOUT_CLIENT].value, expected);
             assert_eq!(Vec::from_iter(unread.iter().map(|line| &*line.value)), ["1s"]);
         }
     }
 
     #[test]
-    fn a_section_takes_what_the_defaults_before_it_say() {
+    fn section_inherits_preceding_defaults() {
         let found = read(0, TEXT);
-        let told = found.sections.iter().map(|section| {
+        let actual = found.sections.iter().map(|section| {
             let settings = section.settings.values();
             let settings = settings.map(|line| format!("{}={}", line.key, line.value));
             let settings = settings.collect::<Vec<_>>().join(" ");
@@ -313,7 +315,7 @@ frontend sql
             ),
             ("backend stats", 1, "check=no inter=1s redispatch=yes".to_string()),
         ];
-        assert_eq!(told.collect::<Vec<_>>(), expected);
+        assert_eq!(actual.collect::<Vec<_>>(), expected);
         let unread = found.unread.iter().map(|line| (line.key.as_str(), line.value.as_str()));
         let expected = [
             ("server h1", "weight 10"),

@@ -1,46 +1,44 @@
-//! Keepalived: an address that moves between hosts, and what stands behind it.
+//! Interprets the VRRP instance, track script and virtual servers in `keepalived.conf`.
 //!
-//! Here: what an instance of VRRP, its script and a virtual server say.
-//! Never here: words and braces (`blocks`); who runs where for it (`directors`).
-//! Modelled on: keepalived 2.3 `vrrp_parser.c`, `check_parser.c`.
+//! Follows keepalived 2.3 `vrrp_parser.c` and `check_parser.c`.
 
 use std::collections::BTreeMap;
 
-use super::super::complaint::{Place, Wrong};
-use super::blocks::{self, Statement};
+use super::super::diagnostic::{SourcePos, SpannedError};
 use super::haproxy::{Section, Server};
+use super::keepalived_syntax::{self, Statement};
 use super::options::Line;
 
 /// A `vrrp_instance`.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Instance {
-    pub(super) place: Place,
-    /// The hosts between which it moves, as far as they are named.
-    pub(super) hosts: Vec<(String, Place)>,
+    pub(super) place: SourcePos,
+    /// The members of the VRRP group that the file names.
+    pub(super) hosts: Vec<(String, SourcePos)>,
 }
 
-/// Everything in a file.
+/// A parsed `keepalived.conf`.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Keepalived {
     pub(super) instance: Option<Instance>,
     pub(super) virtual_servers: Vec<Section>,
-    /// What holds for VRRP, by the name of its key.
+    /// VRRP settings, by key.
     pub(super) settings: BTreeMap<String, Line>,
-    /// What nothing here reads.
+    /// Lines that are not modelled.
     pub(super) unread: Vec<Line>,
     /// Real servers without a check.
-    pub(super) unchecked: Vec<Place>,
+    pub(super) unchecked: Vec<SourcePos>,
 }
 
-/// Keywords that have a key, each with a value. Those of a check count before a server's, and these
-/// before the virtual server's.
+/// Modelled keywords that take a value. A check overrides its real server, which overrides the
+/// virtual server.
 const VIRTUAL_SERVER: [&str; 6] =
     ["lb_algo", "delay_loop", "connect_timeout", "retry", "delay_before_retry", "quorum"];
-/// Keywords that have a key and stand alone.
+/// Modelled keywords without a value.
 const SWITCHES: [&str; 3] = ["alpha", "inhibit_on_failure", "nopreempt"];
 const TRACK_SCRIPT: &str = "track_script";
-/// What says who is meant, whom to write to, or what is so anyway.
-const SILENT: [&str; 14] = [
+/// Keywords skipped without a note: identifiers, notification settings and restated defaults.
+const IGNORED: [&str; 14] = [
     "state",
     "interface",
     "virtual_router_id",
@@ -58,13 +56,14 @@ const SILENT: [&str; 14] = [
 ];
 const SECRETS: [&str; 4] = ["authentication", "auth_pass", "auth_hmac", "password"];
 
-/// Reads a configuration.
-pub(super) fn read(source: usize, text: &str) -> Result<Keepalived, Wrong> {
+pub(super) fn read(source: usize, text: &str) -> Result<Keepalived, SpannedError> {
     let mut found = Keepalived::default();
-    let blocks = blocks::read(source, text)?;
+    let blocks = keepalived_syntax::read(source, text)?;
     let instance = blocks.iter().find(|block| block.key() == "vrrp_instance");
-    let inside = || instance.iter().flat_map(|instance| &instance.inside);
-    let scripts = inside().filter(|one| one.key() == TRACK_SCRIPT).flat_map(|one| &one.inside);
+    let inside = || instance.iter().flat_map(|instance| &instance.children);
+    let scripts = inside()
+        .filter(|statement| statement.key() == TRACK_SCRIPT)
+        .flat_map(|statement| &statement.children);
     let tracked: Vec<&str> = scripts.map(Statement::key).collect();
     for block in &blocks {
         match block.key() {
@@ -75,78 +74,83 @@ pub(super) fn read(source: usize, text: &str) -> Result<Keepalived, Wrong> {
             _ => found.unread(block.words.join(" "), "", block.place),
         }
     }
-    let watches = inside().any(|one| [TRACK_SCRIPT, "track_process"].contains(&one.key()));
-    if let Some(instance) = instance.filter(|_| !watches && found.virtual_servers.is_empty()) {
+    let has_tracking =
+        inside().any(|statement| [TRACK_SCRIPT, "track_process"].contains(&statement.key()));
+    if let Some(instance) = instance.filter(|_| !has_tracking && found.virtual_servers.is_empty()) {
         found.set(TRACK_SCRIPT, "false", instance.place);
     }
     Ok(found)
 }
 
 impl Keepalived {
-    fn set(&mut self, key: &str, value: &str, place: Place) {
+    fn set(&mut self, key: &str, value: &str, place: SourcePos) {
         let line = Line::new(key, value, place);
         self.settings.entry(key.to_string()).or_insert(line);
     }
 
-    fn unread(&mut self, key: impl Into<String>, value: impl Into<String>, place: Place) {
+    fn unread(&mut self, key: impl Into<String>, value: impl Into<String>, place: SourcePos) {
         self.unread.push(Line::new(key, value, place));
     }
 
-    /// Nothing reads it; nobody's password is shown.
-    fn left(&mut self, one: &Statement) {
-        if SECRETS.contains(&one.key()) {
-            self.unread(one.key(), "(not shown)", one.place);
-        } else if !SILENT.contains(&one.key()) {
-            self.unread(one.key(), one.rest(), one.place);
+    /// Records a statement as not modelled, redacting secrets.
+    fn skip(&mut self, statement: &Statement) {
+        if SECRETS.contains(&statement.key()) {
+            self.unread(statement.key(), "(not shown)", statement.place);
+        } else if !IGNORED.contains(&statement.key()) {
+            self.unread(statement.key(), statement.rest(), statement.place);
         }
     }
 
     fn global(&mut self, block: &Statement) {
-        for one in &block.inside {
-            match one.key() {
-                "lvs_sync_daemon" => self.set("lvs_sync_daemon", "true", one.place),
-                _ => self.left(one),
+        for statement in &block.children {
+            match statement.key() {
+                "lvs_sync_daemon" => self.set("lvs_sync_daemon", "true", statement.place),
+                _ => self.skip(statement),
             }
         }
     }
 
     fn script(&mut self, block: &Statement) {
-        for one in &block.inside {
-            match one.key() {
+        for statement in &block.children {
+            match statement.key() {
                 key @ ("interval" | "fall" | "rise") => {
-                    self.set(&format!("vrrp_script {key}"), &one.rest(), one.place);
+                    self.set(&format!("vrrp_script {key}"), &statement.rest(), statement.place);
                 }
-                _ => self.left(one),
+                _ => self.skip(statement),
             }
         }
     }
 
     fn instance(&mut self, block: &Statement) {
         let mut instance = Instance { place: block.place, ..Instance::default() };
-        let is_master =
-            block.inside.iter().any(|one| one.key() == "state" && one.rest() == "MASTER");
-        for one in &block.inside {
+        let is_master = block
+            .children
+            .iter()
+            .any(|statement| statement.key() == "state" && statement.rest() == "MASTER");
+        for statement in &block.children {
             let address = |word: Option<&String>| {
-                word.map(|word| (word.clone(), one.place)).filter(|(word, _)| !word.is_empty())
+                word.map(|word| (word.clone(), statement.place))
+                    .filter(|(word, _)| !word.is_empty())
             };
-            match one.key() {
+            match statement.key() {
                 key @ ("nopreempt" | "preempt_delay") if is_master => {
                     self.unread(
                         format!("(cleared under state MASTER) {key}"),
-                        one.rest(),
-                        one.place,
+                        statement.rest(),
+                        statement.place,
                     );
                 }
                 key @ ("advert_int" | "priority" | "preempt_delay") => {
-                    self.set(key, &one.rest(), one.place)
+                    self.set(key, &statement.rest(), statement.place)
                 }
-                key if SWITCHES.contains(&key) => self.set(key, "true", one.place),
-                "unicast_src_ip" => instance.hosts.extend(address(one.words.get(1))),
+                key if SWITCHES.contains(&key) => self.set(key, "true", statement.place),
+                "unicast_src_ip" => instance.hosts.extend(address(statement.words.get(1))),
                 "unicast_peer" => {
-                    let peers = one.inside.iter().filter_map(|peer| address(peer.words.first()));
+                    let peers =
+                        statement.children.iter().filter_map(|peer| address(peer.words.first()));
                     instance.hosts.extend(peers);
                 }
-                _ => self.left(one),
+                _ => self.skip(statement),
             }
         }
         self.instance = Some(instance);
@@ -156,34 +160,39 @@ impl Keepalived {
         let mut section =
             Section { title: block.words.join(" "), place: block.place, ..Section::default() };
         let (servers, own): (Vec<&Statement>, Vec<&Statement>) =
-            block.inside.iter().partition(|one| one.key() == "real_server");
-        own.into_iter().for_each(|one| self.keyword(&mut section, one, true));
+            block.children.iter().partition(|statement| statement.key() == "real_server");
+        own.into_iter().for_each(|statement| self.keyword(&mut section, statement, true));
         for server in servers {
             let word = |at: usize| server.words.get(at).cloned().unwrap_or_default();
-            let holds = section.servers.is_empty();
+            let applies_to_all = section.servers.is_empty();
             let (host, port) = (word(1), word(2));
             section.servers.push(Server { host, port, is_backup: false, place: server.place });
             let (checks, own): (Vec<&Statement>, Vec<&Statement>) =
-                server.inside.iter().partition(|one| one.key().ends_with("_CHECK"));
-            own.into_iter().for_each(|one| self.keyword(&mut section, one, holds));
+                server.children.iter().partition(|statement| statement.key().ends_with("_CHECK"));
+            own.into_iter()
+                .for_each(|statement| self.keyword(&mut section, statement, applies_to_all));
             self.unchecked.extend(checks.is_empty().then_some(server.place));
             for check in checks {
                 if check.key() != "TCP_CHECK" {
                     self.unread(check.key(), "", check.place);
                 }
-                check.inside.iter().for_each(|one| self.keyword(&mut section, one, holds));
+                check
+                    .children
+                    .iter()
+                    .for_each(|statement| self.keyword(&mut section, statement, applies_to_all));
             }
         }
         self.virtual_servers.push(section);
     }
 
-    /// What the first real server says holds for all; what another one says otherwise is not read.
-    fn keyword(&mut self, section: &mut Section, one: &Statement, holds: bool) {
-        let key = if one.key() == "lvs_sched" { "lb_algo" } else { one.key() };
+    /// The first real server's settings apply to all. Differing values on later servers are
+    /// reported as not modelled.
+    fn keyword(&mut self, section: &mut Section, statement: &Statement, applies_to_all: bool) {
+        let key = if statement.key() == "lvs_sched" { "lb_algo" } else { statement.key() };
         let is_switch = SWITCHES.contains(&key);
-        let value = match (key, one.rest()) {
+        let value = match (key, statement.rest()) {
             _ if is_switch => "true".to_string(),
-            // Weights are told as unread, and with equal ones it is the same.
+            // Weights are reported as not modelled, and `wrr` with equal weights is `rr`.
             ("lb_algo", name) if name == "wrr" => "rr".to_string(),
             (_, value) => value,
         };
@@ -192,16 +201,20 @@ impl Keepalived {
             "protocol" if value == "TCP" => {}
             "lb_kind" | "lvs_method" if value == "DR" => {}
             "weight" if value == "1" => {}
-            // A scenario's key of this name takes a process.
-            "sorry_server" => self.unread.push(section.unread(&Line::new(key, value, one.place))),
+            // The scenario key of this name takes a process, not an address.
+            "sorry_server" => {
+                self.unread.push(section.unread(&Line::new(key, value, statement.place)))
+            }
             _ if is_switch || VIRTUAL_SERVER.contains(&key) => {
-                if holds {
-                    section.settings.insert(key.to_string(), Line::new(key, value, one.place));
+                if applies_to_all {
+                    section
+                        .settings
+                        .insert(key.to_string(), Line::new(key, value, statement.place));
                 } else if differs {
-                    self.unread(key, value, one.place);
+                    self.unread(key, value, statement.place);
                 }
             }
-            _ => self.left(one),
+            _ => self.skip(statement),
         }
     }
 }
@@ -246,25 +259,25 @@ virtual_server 10.0.0.1 9083 {
 ";
 
     #[test]
-    fn what_the_instance_does_not_use_is_not_taken() {
+    fn ignores_settings_unused_by_instance() {
         let text = TEXT.replace("BACKUP", "MASTER").replace("track_script { chk }", "");
-        let alone = text.split("virtual_server").next().expect("what stands before");
-        let found = read(0, alone).expect("it can be read");
+        let vrrp_only = text.split("virtual_server").next().expect("what stands before");
+        let found = read(0, vrrp_only).expect("it can be read");
         assert_eq!(Vec::from_iter(found.settings.keys()), ["priority", TRACK_SCRIPT]);
     }
 
     #[test]
-    fn the_innermost_word_counts_and_the_first_server_speaks_for_all() {
+    fn innermost_setting_of_first_server_wins() {
         let found = read(0, TEXT).expect("it can be read");
-        let said = |lines: Vec<&Line>| -> Vec<String> {
+        let render = |lines: Vec<&Line>| -> Vec<String> {
             lines.iter().map(|line| format!("{}={}", line.key, line.value)).collect()
         };
         let section = &found.virtual_servers[0];
-        assert_eq!(said(section.settings.values().collect()), ["connect_timeout=3"]);
+        assert_eq!(render(section.settings.values().collect()), ["connect_timeout=3"]);
         assert_eq!(section.servers[1].host, "10.0.0.5");
         let vrrp =
             ["nopreempt=true", "preempt_delay=300", "priority=150", "vrrp_script interval=2"];
-        assert_eq!(said(found.settings.values().collect()), vrrp);
+        assert_eq!(render(found.settings.values().collect()), vrrp);
         assert_eq!(found.instance.expect("there is one").hosts.len(), 2);
         let unread = [
             "script=/bin/true",
@@ -274,6 +287,6 @@ virtual_server 10.0.0.1 9083 {
             "weight=5",
             "connect_timeout=4",
         ];
-        assert_eq!(said(found.unread.iter().collect()), unread);
+        assert_eq!(render(found.unread.iter().collect()), unread);
     }
 }

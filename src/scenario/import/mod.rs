@@ -1,12 +1,11 @@
-//! Import: an operator's own files become a scenario that runs as it is.
+//! Converts a cluster's configuration files into a runnable scenario.
 //!
-//! Here: the order of reading, and which key lands where.
-//! Never here: a guess that is not noted; the disk.
-//! Modelled on: Hadoop `Configuration`, ZooKeeper `QuorumPeerConfig`.
+//! Every assumption is reported as a note. Precedence follows Hadoop's `Configuration` and
+//! ZooKeeper's `QuorumPeerConfig`.
 
 mod addresses;
-mod blocks;
 mod cluster;
+mod consistency;
 mod directors;
 mod ensembles;
 mod environment;
@@ -16,20 +15,20 @@ mod haproxy;
 mod hive;
 mod hosts;
 mod keepalived;
+mod keepalived_syntax;
 mod options;
 mod patroni;
 mod resources;
 mod secrets;
-mod slips;
 mod stack;
 mod write;
 mod xml;
 mod yaml;
-mod zoo;
+mod zoo_cfg;
 
 use super::aliases::internal_name;
-use super::complaint::{Complaint, Place, Sources, Wrong, shortened};
-use super::said::Said;
+use super::diagnostic::{Diagnostic, SourcePos, Sources, SpannedError, shortened};
+use super::raw_settings::RawSetting;
 use super::settings::find;
 use super::source::{FILE_BYTES_MAX, FileReader, read_text};
 use super::vocabulary::Vocabulary;
@@ -42,18 +41,18 @@ pub use files::Files;
 pub(crate) use fingerprint::fingerprint;
 pub use hive::read_timeout;
 use hosts::HostTable;
-use options::{Line, is_mysqls, is_on, read_flags, read_my_cnf, switched};
-use resources::{Resources, Rows, Set};
-use secrets::{repeated, said_openly};
+use options::{Line, is_mysql_only, parse_bool, read_flags, read_my_cnf, split_bool_prefix};
+use resources::{KeyIndex, ResolvedProperty, Resources};
+use secrets::{redact, redact_by_key};
 use stack::Stack;
-use write::{Keys, Writing};
+use write::{ImportedSection, ScenarioWriter};
 use xml::read_properties;
-use zoo::{meant, read_lines, read_servers};
+use zoo_cfg::{read_lines, read_servers, scenario_value};
 
-/// The longest span of an option, in its own unit.
+/// The largest value of a duration option, in that option's unit.
 const NEVER: u64 = u32::MAX as u64;
-/// Spans that Hadoop lets be negative: the value that does the same here, and what it does
-/// (`EditLogTailer`, `ipc.Client.getRpcTimeout`, `ObserverReadProxyProvider`).
+/// Durations that Hadoop allows to be negative, as (key, equivalent value, effect). See
+/// `EditLogTailer`, `ipc.Client.getRpcTimeout` and `ObserverReadProxyProvider`.
 const NEGATIVE: &[(&str, u64, &str)] = &[
     (AUTO_MSYNC, NEVER, "clients call msync once"),
     (
@@ -65,45 +64,52 @@ const NEGATIVE: &[(&str, u64, &str)] = &[
     ("dfs.ha.tail-edits.period.backoff-max", 0, "backoff is disabled"),
     ("ipc.client.rpc-timeout.ms", 0, "RPCs have no timeout"),
 ];
-/// What an `ha.zookeeper.quorum` that leaves servers out comes to in a scenario.
+/// The scenario key for an `ha.zookeeper.quorum` that lists only part of the ensemble.
 const SERVERS: &str = "hadr.zkfc.servers";
 
-/// `ObserverReadProxyProvider` reads it with its suffix alone.
+/// `ObserverReadProxyProvider` reads this key only with a nameservice suffix.
 const AUTO_MSYNC: &str = "dfs.client.failover.observer.auto-msync-period";
 
-/// Holds for the NameNode on whose host the files lie.
+/// Applies only to the NameNode whose host the files came from.
 const OBSERVER: &str = "dfs.namenode.observer.enabled";
 
-/// What came of it.
+/// The result of an import.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Imported {
     /// A scenario, in TOML.
     pub toml: String,
-    /// `file:line: remark` on what was read otherwise than someone may think.
+    /// `file:line: note` for each assumption or surprising interpretation.
     pub notes: Vec<String>,
     /// `file:line: key = value` for each key that no model reads.
     pub unused: Vec<String>,
-    /// Everything that stands in the files.
-    pub said: Vec<Said>,
-    /// The files are a client's, and stock servers stand in for the unknown ones.
+    /// Every setting in the files, with its source location.
+    pub said: Vec<RawSetting>,
+    /// The files are a client configuration, so the servers are placeholders with default settings.
     pub client_only: bool,
 }
 
-/// Imports files.
+/// Imports configuration files as a scenario.
 ///
 /// # Errors
-/// The first thing that cannot be read, or that the daemons themselves would refuse.
+/// Returns the first file or setting that cannot be parsed or that the real daemons would reject.
 pub fn import(
     files: &Files,
     reader: &dyn FileReader,
-    words: &Vocabulary,
-) -> Result<Imported, Complaint> {
+    vocabulary: &Vocabulary,
+) -> Result<Imported, Diagnostic> {
     if let Some(profile) = &files.profile {
-        let known: Vec<&str> = words.profiles_of("hadoop").iter().map(|known| known.0).collect();
+        let known: Vec<&str> =
+            vocabulary.profiles_of("hadoop").iter().map(|known| known.0).collect();
         if !known.contains(&internal_name("profiles", profile)) {
-            let wrong = Wrong::unknown_in("profiles", Place::default(), "profile", profile, known);
-            let Wrong { claim, hint, .. } = wrong;
-            return Err(Complaint { hint, ..Complaint::of_file("--profile", claim) });
+            let error = SpannedError::unknown_in(
+                "profiles",
+                SourcePos::default(),
+                "profile",
+                profile,
+                known,
+            );
+            let SpannedError { claim: message, hint, .. } = error;
+            return Err(Diagnostic { hint, ..Diagnostic::of_file("--profile", message) });
         }
     }
     let mut sources = Sources::default();
@@ -111,7 +117,7 @@ pub fn import(
     for path in &files.env_file {
         let text = read_text(path, reader, FILE_BYTES_MAX)?;
         let source = sources.add_unquoted(path, &text);
-        environment.read(path, source, &text).map_err(|wrong| sources.complaint(wrong))?;
+        environment.read(path, source, &text).map_err(|error| sources.diagnostic(error))?;
     }
     let Environment { core_site, hdfs_site, hive_site, mut notes } = environment;
     let has_hive = !(files.hive_site.is_empty() && hive_site.is_empty());
@@ -121,19 +127,19 @@ pub fn import(
             read_properties(path, reader, &mut sources, (into, &mut remarks))
         })?;
         into.extend(variables);
-        Ok::<(), Complaint>(())
+        Ok::<(), Diagnostic>(())
     };
     let (mut properties, mut hive) = (Vec::new(), Vec::new());
     read(&files.core_site, core_site, &mut properties)?;
-    notes.extend(resources::load_hdfs_default(&mut properties, &words.keys_of("hadoop")));
+    notes.extend(resources::load_hdfs_default(&mut properties, &vocabulary.keys_of("hadoop")));
     read(&files.hdfs_site, hdfs_site, &mut properties)?;
     read(&files.hive_site, hive_site, &mut hive)?;
     notes.append(&mut remarks);
-    let mut text = |path: &String| -> Result<(usize, String), Complaint> {
+    let mut text = |path: &String| -> Result<(usize, String), Diagnostic> {
         let text = read_text(path, reader, FILE_BYTES_MAX)?;
         let source = sources.add(path, &text);
         if text.trim().is_empty() {
-            notes.push((Place { source, offset: 0 }, "this file is empty".to_string()));
+            notes.push((SourcePos { source, offset: 0 }, "this file is empty".to_string()));
         }
         Ok((source, text))
     };
@@ -147,20 +153,20 @@ pub fn import(
     let zoo = texts(files.zoo_cfg.as_slice())?;
     let lines = zoo.first().map(|(source, text)| read_lines(*source, text));
     let hosts = texts(files.hosts.as_slice())?.pop().unwrap_or_default();
-    let work = || -> Result<Imported, Wrong> {
+    let work = || -> Result<Imported, SpannedError> {
         let mut table = HostTable::read(hosts.0, &hosts.1)?;
-        let mut keys = Resources::load(properties, &words.keys_of("hadoop"))?;
-        let mut importer = Importer { words, sources: &sources, notes };
+        let mut keys = Resources::load(properties, &vocabulary.keys_of("hadoop"))?;
+        let mut importer = Importer { vocabulary, sources: &sources, notes };
         let servers = lines.as_deref().map(read_servers).transpose()?;
-        // Servers that stand in a file of their own are those that clients are told of.
-        let apart = lines.iter().flatten().find(|line| line.key == "dynamicConfigFile");
-        let apart = apart.filter(|_| servers.as_ref().is_some_and(Vec::is_empty));
+        // If the server list is in `dynamicConfigFile`, use the clients' connect string instead.
+        let dynamic_config = lines.iter().flatten().find(|line| line.key == "dynamicConfigFile");
+        let dynamic_config = dynamic_config.filter(|_| servers.as_ref().is_some_and(Vec::is_empty));
         let note = "dynamicConfigFile is not read; append its server lines to this file";
-        importer.notes.extend(apart.map(|line| (line.place, note.to_string())));
-        let servers = servers.filter(|_| apart.is_none() || keys.set.is_empty());
+        importer.notes.extend(dynamic_config.map(|line| (line.place, note.to_string())));
+        let servers = servers.filter(|_| dynamic_config.is_none() || keys.properties.is_empty());
         let mut stack = Stack {
-            // `MetastoreConf` prefers the newer name, wherever the older one stands.
-            hive: has_hive.then(|| Resources::load(hive, &Rows::new())).transpose()?,
+            // `MetastoreConf` prefers the newer key name regardless of order.
+            hive: has_hive.then(|| Resources::load(hive, &KeyIndex::new())).transpose()?,
             my_cnf: read_all(&options, read_my_cnf)?,
             patroni: read_all(&members, yaml::read)?,
             manager: read_all(&manager, yaml::read)?,
@@ -172,14 +178,15 @@ pub fn import(
             flags: read_all(&flags, read_flags)?,
             derived: Vec::new(),
         };
-        let mut cluster = match !stack.is_empty() && keys.set.is_empty() && servers.is_none() {
+        let mut cluster = match !stack.is_empty() && keys.properties.is_empty() && servers.is_none()
+        {
             true => Cluster::default(),
             false => derive(&mut keys, servers, &table)?,
         };
         if !stack.is_empty() {
             cluster = stack.add(cluster, &table)?;
         }
-        if let Some(line) = stack.my_cnf.iter().flatten().find(|line| is_mysqls(&line.key)) {
+        if let Some(line) = stack.my_cnf.iter().flatten().find(|line| is_mysql_only(&line.key)) {
             cluster.is_mysql = true;
             cluster.note(
                 line.place,
@@ -189,7 +196,7 @@ pub fn import(
                 ),
             );
         }
-        let balanced = stack.settings(&mut cluster, &table, words)?;
+        let balanced = stack.settings(&mut cluster, &table, vocabulary)?;
         let unread = stack.haproxy.map(|balancers| balancers.unread).unwrap_or_default();
         let keepalived = stack.keepalived.map(|found| found.lines(&mut cluster));
         let hosts: Vec<&str> = cluster.hosts.iter().map(|(host, _)| host.as_str()).collect();
@@ -207,23 +214,23 @@ pub fn import(
         let hive = stack.hive.unwrap_or_default();
         importer.finish(files, cluster, [keys, hive], (&others, &table))
     };
-    work().map_err(|wrong| match wrong.place == Place::default() && sources.is_empty() {
-        true => Complaint::of_file("import", wrong.claim),
-        false => sources.complaint(wrong),
+    work().map_err(|error| match error.place == SourcePos::default() && sources.is_empty() {
+        true => Diagnostic::of_file("import", error.claim),
+        false => sources.diagnostic(error),
     })
 }
 
-/// The lines of files that are read one after the other; none if there are none.
+/// Parses and concatenates files. Returns `None` if there are no files.
 fn read_all(
     texts: &[(usize, String)],
-    read: fn(usize, &str) -> Result<Vec<Line>, Wrong>,
-) -> Result<Option<Vec<Line>>, Wrong> {
+    read: fn(usize, &str) -> Result<Vec<Line>, SpannedError>,
+) -> Result<Option<Vec<Line>>, SpannedError> {
     let lines = texts.iter().map(|(source, text)| read(*source, text));
     let lines = lines.collect::<Result<Vec<_>, _>>()?;
     Ok((!lines.is_empty()).then(|| lines.concat()))
 }
 
-/// `host:port` or `[address]:port`: the host, and what stands behind the colon.
+/// Splits `host:port` or `[address]:port` into the host and the optional port.
 pub fn host_and_port(address: &str) -> (&str, Option<&str>) {
     let address = address.trim();
     match address.strip_prefix('[').and_then(|rest| rest.split_once(']')) {
@@ -232,7 +239,7 @@ pub fn host_and_port(address: &str) -> (&str, Option<&str>) {
     }
 }
 
-/// `zk1` and `zk1.corp.example` are one host.
+/// Whether two names denote the same host, such as `zk1` and `zk1.corp.example`.
 pub fn same_host(one: &str, other: &str) -> bool {
     let short = |name: &str, long: &str| {
         long.strip_prefix(name).is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
@@ -242,9 +249,9 @@ pub fn same_host(one: &str, other: &str) -> bool {
 }
 
 struct Importer<'a> {
-    words: &'a Vocabulary,
+    vocabulary: &'a Vocabulary,
     sources: &'a Sources,
-    notes: Vec<(Place, String)>,
+    notes: Vec<(SourcePos, String)>,
 }
 
 impl Importer<'_> {
@@ -254,21 +261,24 @@ impl Importer<'_> {
         mut cluster: Cluster,
         [keys, hive]: [Resources; 2],
         (others, table): (&[(&'static str, Vec<Line>)], &HostTable),
-    ) -> Result<Imported, Wrong> {
+    ) -> Result<Imported, SpannedError> {
         self.notes.extend(cluster.notes.iter().cloned());
         self.notes.extend(keys.notes.iter().chain(&hive.notes).cloned());
-        let mut written: Vec<Keys> = self.words.sections.iter().map(Keys::of).collect();
+        let mut written: Vec<ImportedSection> =
+            self.vocabulary.sections.iter().map(ImportedSection::new).collect();
         let mut unused = Vec::new();
-        let said = self.said([&keys, &hive], others, (&cluster, table));
-        let hadoop =
-            keys.set.into_iter().map(|(name, set)| ("hadoop", renamed(&name, &cluster), set));
-        let hive = hive.set.into_iter().map(|(name, set)| ("hive", name, set));
+        let settings = self.raw_settings([&keys, &hive], others, (&cluster, table));
+        let hadoop = keys
+            .properties
+            .into_iter()
+            .map(|(name, set)| ("hadoop", renamed(&name, &cluster), set));
+        let hive = hive.properties.into_iter().map(|(name, set)| ("hive", name, set));
         for (family, name, set) in hadoop.chain(hive) {
-            let read = self.key((family, &name), &set, &mut written)?;
+            let read = self.import_property((family, &name), &set, &mut written)?;
             if !read && !set.used {
                 unused.push((set.place, name, set.value));
             } else if set.value.contains("${") {
-                let value = shortened(&repeated(&name, &set.value));
+                let value = shortened(&redact(&name, &set.value));
                 let note = format!("{name}: \"{value}\" refers to an undefined variable");
                 self.notes.push((set.place, note));
             }
@@ -277,20 +287,20 @@ impl Importer<'_> {
             others.iter().flat_map(|(family, lines)| lines.iter().map(|line| (*family, line)));
         for (family, line) in lines {
             let read = match family {
-                "zookeeper" => self.zoo_key(line, &mut written)?,
-                _ => self.option(family, line, &mut written)? || line.used,
+                "zookeeper" => self.import_zoo_setting(line, &mut written)?,
+                _ => self.import_option(family, line, &mut written)? || line.used,
             };
             if !read {
                 unused.push((line.place, line.key.clone(), line.value.clone()));
             }
         }
         if let Some(keys) = written.iter_mut().find(|keys| keys.rows.contains_key(SERVERS)) {
-            for (zkfc, (servers, place)) in cluster.short_lists() {
+            for (zkfc, (servers, place)) in cluster.zkfcs_with_partial_quorum() {
                 keys.add_for(zkfc, SERVERS.to_string(), servers.join(","), *place);
             }
         }
         if let Some(keys) = written.iter_mut().find(|keys| keys.rows.contains_key(OBSERVER)) {
-            self.observer(keys, &mut cluster);
+            self.restrict_observer(keys, &mut cluster);
         }
         let hadoop = written.iter_mut().rfind(|keys| keys.family == "hadoop");
         if let Some(keys) = hadoop.filter(|_| cluster.client_only) {
@@ -299,11 +309,12 @@ impl Importer<'_> {
         }
         let balancer = written.iter_mut().find(|keys| keys.family == "haproxy");
         if let Some(keys) = balancer.filter(|_| cluster.is_postgres) {
-            keys.assume("httpchk", "yes"); // of Patroni, as its documentation says
+            keys.assume("httpchk", "yes"); // Patroni's documentation recommends this.
         }
         let has_zoo = files.zoo_cfg.is_some();
         for keys in written.iter_mut().filter(|keys| keys.family == "zookeeper" && has_zoo) {
-            keys.assume("tickTime", "3000"); // `DEFAULT_TICK_TIME`; the sample file says 2000
+            // `DEFAULT_TICK_TIME`; the sample file has 2000.
+            keys.assume("tickTime", "3000");
         }
         let mysql = written.iter_mut().find(|keys| keys.family == "mysql");
         if let Some(keys) = mysql.filter(|_| cluster.derby) {
@@ -311,105 +322,112 @@ impl Importer<'_> {
         }
         unused.sort();
         self.notes.sort();
-        let at = |place: Place| {
+        let at = |place: SourcePos| {
             let (line, _) = self.sources.line_and_column(place);
             format!("{}:{line}", self.sources.name(place.source))
         };
-        let row = |(place, key, value): &(Place, String, String)| {
-            let value = repeated(key, value).replace('\n', " ");
+        let row = |(place, key, value): &(SourcePos, String, String)| {
+            let value = redact(key, value).replace('\n', " ");
             format!("{}: {} = {}", at(*place), shortened(key), shortened(&value))
         };
         let unused: Vec<String> = unused.iter().map(row).collect();
-        let note = |(place, note): &(Place, String)| format!("{}: {note}", at(*place));
+        let note = |(place, note): &(SourcePos, String)| format!("{}: {note}", at(*place));
         let notes: Vec<String> = self.notes.iter().map(note).collect();
-        let writing = Writing { words: self.words, cluster: &cluster, table, at: &at };
-        let toml = writing.toml(files, &written, (&notes, &unused));
+        let writer =
+            ScenarioWriter { vocabulary: self.vocabulary, cluster: &cluster, table, at: &at };
+        let toml = writer.toml(files, &written, (&notes, &unused));
         if FILE_BYTES_MAX < toml.len() {
-            let claim = format!("these files make a scenario of {} bytes", toml.len());
+            let message = format!("these files make a scenario of {} bytes", toml.len());
             let hint = format!(
                 "the limit is {FILE_BYTES_MAX} bytes; remove the keys of unrelated systems"
             );
-            return Err(Wrong::at(Place::default(), claim).hint(hint));
+            return Err(SpannedError::at(SourcePos::default(), message).hint(hint));
         }
-        Ok(Imported { toml, notes, unused, said, client_only: cluster.client_only })
+        Ok(Imported { toml, notes, unused, said: settings, client_only: cluster.client_only })
     }
 
-    /// The files are an observer's, and the other NameNodes have others.
-    fn observer(&mut self, keys: &mut Keys, cluster: &mut Cluster) {
-        let runs = cluster.hosts.iter().flat_map(|(_, runs)| runs);
-        let namenodes = runs.filter(|run| run.role == cluster::NAMENODE);
+    /// Limits the observer setting to one NameNode, since the others have their own files.
+    fn restrict_observer(&mut self, keys: &mut ImportedSection, cluster: &mut Cluster) {
+        let processes = cluster.hosts.iter().flat_map(|(_, processes)| processes);
+        let namenodes = processes.filter(|run| run.role == cluster::NAMENODE);
         let mut all = namenodes.filter_map(|run| Some((run.name.as_ref()?, &run.group)));
-        let own = all.clone().find(|(name, _)| Some(*name) == cluster.own.as_ref());
+        let own = all.clone().find(|(name, _)| Some(*name) == cluster.local_namenode.as_ref());
         let Some((name, group)) = own.or_else(|| all.clone().next_back()) else { return };
-        let Some(place) = keys.narrow(OBSERVER, name) else { return };
+        let Some(place) = keys.restrict_to(OBSERVER, name) else { return };
         let note = format!("assuming {OBSERVER} applies only to {name}; see [override.{name}]");
         self.notes.push((place, note));
-        if let Some(promoted) = cluster.by_hand.iter_mut().find(|promoted| *promoted == name)
+        if let Some(promoted) = cluster.manual_actives.iter_mut().find(|promoted| *promoted == name)
             && let Some((other, _)) = all.find(|(other, of)| *other != name && *of == group)
         {
             promoted.clone_from(other);
         }
     }
 
-    /// Everything that stands in the files, in their order.
-    fn said(
+    /// Every setting in the files, in source order.
+    fn raw_settings(
         &self,
         files: [&Resources; 2],
         others: &[(&'static str, Vec<Line>)],
         (cluster, table): (&Cluster, &HostTable),
-    ) -> Vec<Said> {
-        let [hadoop, hive] = ["hadoop", "hive"].map(|family| self.words.keys_of(family));
-        let rows: Vec<_> = others.iter().map(|(family, _)| self.words.keys_of(family)).collect();
+    ) -> Vec<RawSetting> {
+        let [hadoop, hive] = ["hadoop", "hive"].map(|family| self.vocabulary.keys_of(family));
+        let rows: Vec<_> =
+            others.iter().map(|(family, _)| self.vocabulary.keys_of(family)).collect();
         let families = [("hadoop", &hadoop), ("hive", &hive)];
         let properties = families.into_iter().zip(files).flat_map(|(rows, keys)| {
-            let overruled = keys.overruled.iter();
-            let overruled = overruled.map(|one| (&one.name, &one.value, one.place, false, None));
-            let heard = keys.set.values().map(|set| (&set.name, &set.value, set.place, true, None));
-            overruled.chain(heard).map(move |said| (rows, said))
+            let overridden = keys.overridden.iter();
+            let overridden = overridden
+                .map(|property| (&property.name, &property.value, property.place, false, None));
+            let effective =
+                keys.properties.values().map(|set| (&set.name, &set.value, set.place, true, None));
+            overridden.chain(effective).map(move |raw_settings| (rows, raw_settings))
         });
         let lines = rows.iter().zip(others).flat_map(|(rows, (family, lines))| {
-            let said = lines.iter().map(|it| (&it.key, &it.value, it.place, true, it.only.clone()));
-            said.map(move |said| ((*family, rows), said))
+            let raw_settings =
+                lines.iter().map(|it| (&it.key, &it.value, it.place, true, it.only.clone()));
+            raw_settings.map(move |raw_settings| ((*family, rows), raw_settings))
         });
         let mut all: Vec<_> = properties.chain(lines).collect();
-        all.sort_by_key(|(_, said)| said.2);
-        let said = all.into_iter().map(|((family, rows), (name, value, place, counts, only))| {
-            let newest = renamed(resources::newest(name, rows), cluster);
-            let row = find(rows, &newest).map(|found| found.name);
-            let at = self.sources.spot(place, name.chars().count());
-            let value = match counts && row.is_some() {
-                true => said_openly(name, value).trim().to_string(),
-                false => repeated(name, value),
-            };
-            Said {
-                name: name.clone(),
-                key: row.unwrap_or(newest),
-                family: Some(family),
-                only,
-                aliases: table.aliases_in(&value),
-                value,
-                at,
-                counts,
-            }
-        });
-        said.collect()
+        all.sort_by_key(|(_, raw_settings)| raw_settings.2);
+        let raw_settings =
+            all.into_iter().map(|((family, rows), (name, value, place, is_effective, only))| {
+                let newest = renamed(resources::canonical_name(name, rows), cluster);
+                let row = find(rows, &newest).map(|found| found.name);
+                let at = self.sources.source_span(place, name.chars().count());
+                let value = match is_effective && row.is_some() {
+                    true => redact_by_key(name, value).trim().to_string(),
+                    false => redact(name, value),
+                };
+                RawSetting {
+                    name: name.clone(),
+                    key: row.unwrap_or(newest),
+                    family: Some(family),
+                    only,
+                    aliases: table.aliases_in(&value),
+                    value,
+                    at,
+                    counts: is_effective,
+                }
+            });
+        raw_settings.collect()
     }
 
-    /// Puts a key into the first section of its family that has its row. Whether one has.
-    fn key(
+    /// Adds a property to the first section of `family` that defines its key. Returns whether one
+    /// does.
+    fn import_property(
         &mut self,
         (family, name): (&str, &str),
-        set: &Set,
-        written: &mut [Keys],
-    ) -> Result<bool, Wrong> {
+        set: &ResolvedProperty,
+        written: &mut [ImportedSection],
+    ) -> Result<bool, SpannedError> {
         for keys in written.iter_mut().filter(|keys| keys.family == family) {
             let Some(found) = find(&keys.rows, name) else { continue };
             if set.is_blank && (found.key.is_span() || found.key.expected() == u64::EXPECTED) {
-                let wrong = Wrong::at(
+                let error = SpannedError::at(
                     set.place,
                     format!("{name}: expected a number, found only whitespace"),
                 );
-                return Err(wrong.hint("set a number, or leave the value empty to use the default"));
+                return Err(error.hint("set a number, or leave the value empty to use the default"));
             }
             if set.value.is_empty() {
                 let note = format!("{name} is empty; using the default");
@@ -432,15 +450,16 @@ impl Importer<'_> {
                 self.notes.push((set.place, note));
             }
             let value = match (family, found.key.is_span()) {
-                ("hive", true) => hive::span(found.key.name(), &set.value),
+                ("hive", true) => hive::normalize_duration(found.key.name(), &set.value),
                 (_, true) => set.value.to_lowercase(), // `getTimeDurationHelper`
                 (_, false) => set.value.clone(),
             };
-            let value = self.negative(found.key, set).unwrap_or(value);
-            // A line with a suffix hides the bare one, even if it says nothing that can be read.
-            let stock = || Some(found.key.stock_text(found.key.profiles().pop()?));
-            let hiding = || stock().filter(|_| found.name != found.key.name());
-            if let Some(value) = self.checked(found.key, name, (&value, set.place))?.or_else(hiding)
+            let value = self.replace_negative(found.key, set).unwrap_or(value);
+            // A suffixed key hides the unsuffixed one even if its value is invalid.
+            let default = || Some(found.key.stock_text(found.key.profiles().pop()?));
+            let hiding = || default().filter(|_| found.name != found.key.name());
+            if let Some(value) =
+                self.validate(found.key, name, (&value, set.place))?.or_else(hiding)
             {
                 keys.add(found.name, value, set.place);
             }
@@ -449,8 +468,8 @@ impl Importer<'_> {
         Ok(false)
     }
 
-    /// What stands for a negative value, where upstream gives it a meaning.
-    fn negative(&mut self, key: &dyn Key, set: &Set) -> Option<String> {
+    /// The equivalent of a negative value, where upstream defines one.
+    fn replace_negative(&mut self, key: &dyn Key, set: &ResolvedProperty) -> Option<String> {
         let (name, value, meaning) = NEGATIVE.iter().find(|row| row.0 == key.name())?;
         key.check(set.value.strip_prefix('-')?).ok()?;
         self.notes
@@ -458,8 +477,8 @@ impl Importer<'_> {
         Some(value.to_string())
     }
 
-    /// What a script does cannot be read out of its name.
-    fn note_scripts(&mut self, set: &Set) {
+    /// Notes that custom fencing methods are assumed to succeed, since their behaviour is unknown.
+    fn note_scripts(&mut self, set: &ResolvedProperty) {
         for method in methods(&set.value).flatten() {
             let script = match method {
                 Method::Shell("/bin/true" | "true") | Method::Ssh { .. } | Method::Powershell => {
@@ -478,7 +497,11 @@ impl Importer<'_> {
         }
     }
 
-    fn zoo_key(&mut self, line: &Line, written: &mut [Keys]) -> Result<bool, Wrong> {
+    fn import_zoo_setting(
+        &mut self,
+        line: &Line,
+        written: &mut [ImportedSection],
+    ) -> Result<bool, SpannedError> {
         let lower = line.key.to_lowercase();
         if line.key.starts_with("server.") {
             return Ok(true);
@@ -497,8 +520,8 @@ impl Importer<'_> {
         }
         for keys in written.iter_mut().filter(|keys| keys.family == "zookeeper") {
             let Some(found) = find(&keys.rows, name) else { continue };
-            if let Some(value) = meant(line)
-                && let Some(value) = self.checked(found.key, name, (value, line.place))?
+            if let Some(value) = scenario_value(line)
+                && let Some(value) = self.validate(found.key, name, (value, line.place))?
             {
                 keys.add(found.name, value, line.place);
             }
@@ -507,17 +530,23 @@ impl Importer<'_> {
         Ok(false)
     }
 
-    /// An option or a flag that some process reads. Switches have several spellings.
-    fn option(&mut self, family: &str, line: &Line, written: &mut [Keys]) -> Result<bool, Wrong> {
+    /// Adds an option or flag, normalising booleans. Returns whether it is modelled.
+    fn import_option(
+        &mut self,
+        family: &str,
+        line: &Line,
+        written: &mut [ImportedSection],
+    ) -> Result<bool, SpannedError> {
         for keys in written.iter_mut().filter(|keys| keys.family == family) {
-            let switched =
-                switched(family, &line.key).filter(|(name, _)| keys.rows.contains_key(&**name));
+            let switched = split_bool_prefix(family, &line.key)
+                .filter(|(name, _)| keys.rows.contains_key(&**name));
             let name = switched.as_ref().map_or(&line.key, |(name, _)| name);
             let Some(found) = find(&keys.rows, name) else { continue };
             let (off, on) = found.key.sweep_text();
             let is_switch = [("OFF", "ON"), ("false", "true")].contains(&(&*off, &*on));
-            let is_on =
-                switched.as_ref().map_or_else(|| is_on(family, &line.value), |(_, on)| Some(*on));
+            let is_on = switched
+                .as_ref()
+                .map_or_else(|| parse_bool(family, &line.value), |(_, on)| Some(*on));
             let value = match is_on.filter(|_| is_switch) {
                 Some(true) => on,
                 Some(false)
@@ -528,19 +557,20 @@ impl Importer<'_> {
                     off
                 }
                 Some(false) => off,
-                // A number as large as the server takes says "never", and so do 49 days.
+                // A huge value means "never". The cap, 49 days in milliseconds, has the same
+                // effect.
                 None if found.key.is_span() && line.value.parse().is_ok_and(|n: u64| NEVER < n) => {
                     self.notes.push((line.place, format!("{name} is capped at {NEVER}")));
                     NEVER.to_string()
                 }
-                // Words of a list stand in any case.
+                // Enumerated values are case-insensitive.
                 None => {
                     let same = |word: &String| word.eq_ignore_ascii_case(&line.value);
                     [off, on].into_iter().find(same).unwrap_or_else(|| line.value.clone())
                 }
             };
-            if let Some(value) = self.checked(found.key, name, (&value, line.place))? {
-                if let Some(before) = keys.said_elsewhere(&found.name, &value, line.place) {
+            if let Some(value) = self.validate(found.key, name, (&value, line.place))? {
+                if let Some(before) = keys.conflicting_position(&found.name, &value, line.place) {
                     let other = self.sources.name(before.source);
                     let note = format!(
                         "{name} differs in {other}; using the last file's value for all servers"
@@ -554,13 +584,13 @@ impl Importer<'_> {
         Ok(false)
     }
 
-    /// A value that the key takes. Hadoop takes a flag that is neither true nor false for unset.
-    fn checked(
+    /// Validates a value. Returns `None` for an invalid boolean, which Hadoop treats as unset.
+    fn validate(
         &mut self,
         key: &dyn Key,
         name: &str,
-        (value, place): (&str, Place),
-    ) -> Result<Option<String>, Wrong> {
+        (value, place): (&str, SourcePos),
+    ) -> Result<Option<String>, SpannedError> {
         match key.check(value) {
             Ok(()) => Ok(Some(value.to_string())),
             Err(_) if key.expected() == "true or false" => {
@@ -569,23 +599,23 @@ impl Importer<'_> {
                 Ok(None)
             }
             Err(_) if value.contains("${") => {
-                let claim = format!(
+                let message = format!(
                     "{}: the value refers to a variable that these files do not define",
                     shortened(name)
                 );
                 let hint = "use a literal value; hadr does not substitute defaults or environment \
                             variables";
-                Err(Wrong::at(place, claim).hint(hint))
+                Err(SpannedError::at(place, message).hint(hint))
             }
-            Err(why) => {
-                let claim = format!("{}: {}", shortened(name), shortened(&why));
-                Err(Wrong::at(place, claim).hint(key.meaning()))
+            Err(reason) => {
+                let message = format!("{}: {}", shortened(name), shortened(&reason));
+                Err(SpannedError::at(place, message).hint(key.meaning()))
             }
         }
     }
 }
 
-/// A key whose suffix names a NameNode that had to be renamed.
+/// Updates a key's suffix if it names a renamed NameNode.
 fn renamed(name: &str, cluster: &Cluster) -> String {
     let new = cluster.renamed.iter().find_map(|((group, id), new)| {
         let base = name.strip_suffix(&format!(".{group}.{id}"))?;

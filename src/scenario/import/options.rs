@@ -1,27 +1,26 @@
-//! Options: lines of names and values, as a database server and Impala's daemons read them.
+//! Parses `my.cnf` option files and Impala flag files. Includes are not supported.
 //!
-//! Here: groups of my.cnf, spellings of an option, flag files.
-//! Never here: what an option means; files that name other files.
-//! Modelled on: MariaDB 10.11 `my_default.c`, `my_getopt.c`; gflags 2.2 `ProcessOptionsFromString`.
+//! Follows MariaDB 10.11 `my_default.c` and `my_getopt.c`, and gflags 2.2
+//! `ProcessOptionsFromString`.
 
-use super::super::complaint::{Place, Wrong, shortened};
+use super::super::diagnostic::{SourcePos, SpannedError, shortened};
 
-/// A name and its value, where they stand.
+/// A key-value pair and its source position.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Line {
     pub(super) key: String,
     pub(super) value: String,
-    pub(super) place: Place,
-    /// Whether the topology took it.
+    pub(super) place: SourcePos,
+    /// Whether it was used to derive the topology.
     pub(super) used: bool,
-    /// Whether YAML has it in quotes.
+    /// Whether the YAML value was quoted.
     pub(super) is_quoted: bool,
-    /// The role or process for which alone it holds.
+    /// Restricts the setting to this role or process.
     pub(super) only: Option<String>,
 }
 
 impl Line {
-    pub(super) fn new(key: impl Into<String>, value: impl Into<String>, place: Place) -> Line {
+    pub(super) fn new(key: impl Into<String>, value: impl Into<String>, place: SourcePos) -> Line {
         Line {
             key: key.into(),
             value: value.into(),
@@ -33,41 +32,46 @@ impl Line {
     }
 }
 
-/// Groups that a server reads, also with its release behind a dash: the newest in the file.
+/// Option groups that the server reads. Of versioned groups such as `mysqld-8.0`, only the newest
+/// in the file is read.
 const GROUPS: [&str; 6] = ["mysqld", "server", "client-server", "mariadb", "mariadbd", "galera"];
-/// Programs to which a list of files in a flag file may refer.
+/// The names matched against a program list in a flag file.
 const DAEMONS: [&str; 3] = ["impalad", "statestored", "catalogd"];
 
 /// The lines of a text that are neither empty nor comments, trimmed.
-pub(super) fn lines<'a>(source: usize, text: &'a str, marks: &'a [char]) -> Vec<(&'a str, Place)> {
+pub(super) fn lines<'a>(
+    source: usize,
+    text: &'a str,
+    comment_chars: &'a [char],
+) -> Vec<(&'a str, SourcePos)> {
     let mut offset = 0;
     let placed = text.split_inclusive('\n').map(move |line| {
         let indent = line.len() - line.trim_start().len();
-        let place = Place { source, offset: offset + indent };
+        let place = SourcePos { source, offset: offset + indent };
         offset += line.len();
         (line.trim(), place)
     });
-    placed.filter(|(line, _)| !line.is_empty() && !line.starts_with(marks)).collect()
+    placed.filter(|(line, _)| !line.is_empty() && !line.starts_with(comment_chars)).collect()
 }
 
-fn refuse_others(line: &str, flag: &str, place: Place) -> Wrong {
-    Wrong::at(place, format!("the directive \"{}\" is not supported", shortened(line)))
+fn unsupported_include(line: &str, flag: &str, place: SourcePos) -> SpannedError {
+    SpannedError::at(place, format!("the directive \"{}\" is not supported", shortened(line)))
         .hint(format!("remove the line and pass each included file with {flag}, in order"))
 }
 
-/// Reads an option file. Options of other programs keep their group's name before their own.
-pub(super) fn read_my_cnf(source: usize, text: &str) -> Result<Vec<Line>, Wrong> {
+/// Parses an option file. Options for other programs are prefixed with their group.
+pub(super) fn read_my_cnf(source: usize, text: &str) -> Result<Vec<Line>, SpannedError> {
     let names = text.lines().filter_map(|line| line.trim().strip_prefix('[')?.split(']').next());
     let newest = names.filter_map(|name| Some(release(name.trim())?.1)).max();
     let mut group: Option<String> = None;
     let mut found = Vec::new();
     for (line, place) in lines(source, text, &['#', ';']) {
         if line.starts_with('!') {
-            return Err(refuse_others(line, "--my-cnf", place));
+            return Err(unsupported_include(line, "--my-cnf", place));
         }
         if let Some(rest) = line.strip_prefix('[') {
             let Some((name, _)) = rest.split_once(']') else {
-                return Err(Wrong::at(place, "a group without its `]`").hint("[mysqld]"));
+                return Err(SpannedError::at(place, "a group without its `]`").hint("[mysqld]"));
             };
             let name = name.trim();
             let own = release(name).filter(|(_, release)| Some(*release) == newest);
@@ -77,15 +81,15 @@ pub(super) fn read_my_cnf(source: usize, text: &str) -> Result<Vec<Line>, Wrong>
             continue;
         }
         let Some(group) = &group else {
-            return Err(Wrong::at(place, "an option before the first group")
+            return Err(SpannedError::at(place, "an option before the first group")
                 .hint("the server cannot start with this file; add [mysqld] above the option"));
         };
         let (name, value) = line.split_once('=').unwrap_or((line, ""));
         let name = name.split('#').next().unwrap_or_default().trim().replace('-', "_");
         let name = name.strip_prefix("loose_").unwrap_or(&name);
         let value = unquoted(value);
-        // The stronger switch turns the weaker one on, and never off.
-        let is_read_only = name == "super_read_only" && is_on("mysql", value) == Some(true);
+        // `super_read_only` can enable `read_only` but never disables it.
+        let is_read_only = name == "super_read_only" && parse_bool("mysql", value) == Some(true);
         let name = if is_read_only { "read_only" } else { name };
         // MariaDB keeps one value under both names.
         let days = (name == "expire_logs_days").then(|| value.parse::<u64>().ok()).flatten();
@@ -100,14 +104,14 @@ pub(super) fn read_my_cnf(source: usize, text: &str) -> Result<Vec<Line>, Wrong>
     Ok(found)
 }
 
-/// `mysqld-8.0`: a group and its release.
+/// Splits a name such as `mysqld-8.0` into group and version.
 fn release(name: &str) -> Option<(&str, (u32, u32))> {
     let (family, release) = name.rsplit_once('-')?;
     let (major, minor) = release.split_once('.')?;
     Some((family, (major.parse().ok()?, minor.parse().ok()?)))
 }
 
-/// A value without its quotes and without a comment behind it.
+/// Strips quotes and any trailing comment.
 fn unquoted(value: &str) -> &str {
     let value = value.trim();
     let quote = value.chars().next().filter(|first| ['"', '\''].contains(first));
@@ -115,26 +119,26 @@ fn unquoted(value: &str) -> &str {
     inner.map_or_else(|| value.split('#').next().unwrap_or_default().trim(), |(inner, _)| inner)
 }
 
-/// Reads a flag file: `--name=value`; flags below a list of programs count for those alone.
-pub(super) fn read_flags(source: usize, text: &str) -> Result<Vec<Line>, Wrong> {
-    let mut counts = true;
+/// Parses `--name=value` lines. Flags after a program list apply only to those programs.
+pub(super) fn read_flags(source: usize, text: &str) -> Result<Vec<Line>, SpannedError> {
+    let mut applies = true;
     let mut found = Vec::new();
     for (line, place) in lines(source, text, &['#']) {
         let Some(flag) = line.strip_prefix('-') else {
-            let fits = |word: &str| match word.strip_suffix('*') {
+            let matches_daemon = |word: &str| match word.strip_suffix('*') {
                 Some(start) => DAEMONS.iter().any(|daemon| daemon.starts_with(start)),
                 None => DAEMONS.contains(&word),
             };
-            counts = line.split_whitespace().any(fits);
+            applies = line.split_whitespace().any(matches_daemon);
             continue;
         };
         let flag = flag.strip_prefix('-').unwrap_or(flag);
         let (name, value) = flag.split_once('=').unwrap_or((flag, ""));
         let name = name.trim().replace('-', "_");
         if ["flagfile", "fromenv", "tryfromenv"].contains(&name.as_str()) {
-            return Err(refuse_others(line, "--impala-flags", place));
+            return Err(unsupported_include(line, "--impala-flags", place));
         }
-        let name = if counts { name } else { format!("(another program's) {name}") };
+        let name = if applies { name } else { format!("(another program's) {name}") };
         if name == "default_query_options" {
             let options = unquoted(value).split(',').filter_map(|option| option.split_once('='));
             let line = |(name, value): (&str, &str)| {
@@ -148,8 +152,8 @@ pub(super) fn read_flags(source: usize, text: &str) -> Result<Vec<Line>, Wrong> 
     Ok(found)
 }
 
-/// What a name without a value says: `skip-name`, `--noname`, or the name alone.
-pub(super) fn switched(family: &str, name: &str) -> Option<(String, bool)> {
+/// Splits a prefixed boolean such as `skip_name` or `noname` into its name and value.
+pub(super) fn split_bool_prefix(family: &str, name: &str) -> Option<(String, bool)> {
     let prefixes: &[(&str, bool)] = match family {
         "mysql" => &[("skip_", false), ("disable_", false), ("enable_", true)],
         _ => &[("no", false)],
@@ -159,8 +163,8 @@ pub(super) fn switched(family: &str, name: &str) -> Option<(String, bool)> {
     found.next().map(|(name, on)| (name.to_string(), *on))
 }
 
-/// Whether only MySQL knows an option, and not MariaDB.
-pub(super) fn is_mysqls(name: &str) -> bool {
+/// Whether the option exists in MySQL but not in MariaDB.
+pub(super) fn is_mysql_only(name: &str) -> bool {
     let starts = [
         "gtid_mode",
         "enforce_gtid_consistency",
@@ -170,8 +174,8 @@ pub(super) fn is_mysqls(name: &str) -> bool {
     starts.iter().any(|start| name.starts_with(start))
 }
 
-/// Whether a flag is on. None: it says neither. A MySQL server takes `yes` for off (`my_getopt`).
-pub(super) fn is_on(family: &str, value: &str) -> Option<bool> {
+/// Parses a boolean. MySQL treats `yes` as off (`my_getopt`).
+pub(super) fn parse_bool(family: &str, value: &str) -> Option<bool> {
     match value.to_ascii_lowercase().as_str() {
         "t" | "yes" | "y" if family == "mysql" => Some(false),
         "" | "1" | "on" | "true" | "t" | "yes" | "y" => Some(true),
@@ -189,7 +193,7 @@ mod tests {
     }
 
     #[test]
-    fn options_in_every_spelling() {
+    fn normalizes_my_cnf_options() {
         let text = "# c\n[client]\nport=3306\n[mysqld-8.0]\nloose-rpl-semi-sync-master-enabled\n\
                     slave_net_timeout = \"4\" # s\nexpire_logs_days=2\n[mysqld-5.7]\nquick\n";
         let found = read_my_cnf(0, text).unwrap();
@@ -205,20 +209,20 @@ mod tests {
     }
 
     #[test]
-    fn other_files_are_refused_and_not_forgotten() {
-        let wrong = read_my_cnf(0, "[mysqld]\n!includedir /etc/my.cnf.d\n").unwrap_err();
-        assert_eq!(wrong.place.offset, 9);
-        assert!(wrong.claim.contains("!includedir /etc/my.cnf.d"), "{wrong:?}");
+    fn rejects_option_file_includes() {
+        let error = read_my_cnf(0, "[mysqld]\n!includedir /etc/my.cnf.d\n").unwrap_err();
+        assert_eq!(error.place.offset, 9);
+        assert!(error.claim.contains("!includedir /etc/my.cnf.d"), "{error:?}");
         assert!(read_flags(0, "--flagfile=/etc/impala/more\n").is_err());
     }
 
     #[test]
-    fn flags_for_some_programs() {
+    fn scopes_flags_to_listed_programs() {
         let text = "-a=1\n--b-c = 2\nkudu-tserver\n--d=3\nimpala*\n--noe\n";
         let found = read_flags(0, text).unwrap();
         let expected = [("a", "1"), ("b_c", "2"), ("(another program's) d", "3"), ("noe", "")];
         assert_eq!(pairs(&found), expected);
-        assert_eq!(switched("impala", "noe"), Some(("e".to_string(), false)));
+        assert_eq!(split_bool_prefix("impala", "noe"), Some(("e".to_string(), false)));
         let options = read_flags(0, "-default_query_options=SYNC_DDL=true,mt_dop=2").unwrap();
         assert_eq!(pairs(&options), [("sync_ddl", "true"), ("mt_dop", "2")]);
     }

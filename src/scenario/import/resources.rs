@@ -1,23 +1,22 @@
-//! Resources: what Hadoop would read out of several files, one over the other.
+//! Merges Hadoop configuration resources: overrides, `final`, deprecated names and `${}`
+//! substitution.
 //!
-//! Here: `final`, later values, older names, `${}` substitution.
-//! Never here: XML; what a key means.
-//! Modelled on: Hadoop 3.4.1 `Configuration.loadProperty`, `substituteVars`, `addDeprecations`.
+//! Follows Hadoop 3.4.1 `Configuration.loadProperty`, `substituteVars` and `addDeprecations`.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::super::complaint::{Place, Wrong, shortened};
+use super::super::diagnostic::{SourcePos, SpannedError, shortened};
 use super::secrets;
 use super::xml::Property;
 use crate::engine::config::Key;
 
 /// Substitutions in one value, as in `Configuration.MAX_SUBST`.
 const SUBSTITUTIONS_MAX: usize = 20;
-/// Files in which substitution writes more than this, all steps together, are hostile.
+/// Limit on the total bytes produced by substitution, against malicious input.
 const SUBSTITUTED_BYTES_MAX: usize = 16 << 20;
 
-/// Older names of keys that shape the cluster (those of rows stand in the rows).
-const OLDER: &[(&str, &str)] = &[
+/// Deprecated names of topology keys. Other keys list theirs in the key tables.
+const DEPRECATED: &[(&str, &str)] = &[
     ("dfs.federation.nameservices", "dfs.nameservices"),
     ("dfs.federation.nameservice.id", "dfs.nameservice.id"),
     ("fs.default.name", "fs.defaultFS"),
@@ -27,61 +26,65 @@ const OLDER: &[(&str, &str)] = &[
     ("dfs.name.edits.dir", "dfs.namenode.edits.dir"),
 ];
 
-/// Hadoop loads `hdfs-default.xml` behind `core-site.xml`: takes from the latter's properties those
-/// that it overwrites, and says so.
+/// Removes the `core-site.xml` properties that `hdfs-default.xml` overwrites, because Hadoop loads
+/// it later. Returns a note for each.
 pub(super) fn load_hdfs_default(
-    of_core_site: &mut Vec<Property>,
-    rows: &Rows,
-) -> Vec<(Place, String)> {
-    let stock: BTreeSet<&str> = include_str!("hdfs-default.txt").lines().skip(1).collect();
-    let is_overwritten =
-        |one: &mut Property| !one.is_final && stock.contains(newest(&one.name, rows));
+    core_site: &mut Vec<Property>,
+    rows: &KeyIndex,
+) -> Vec<(SourcePos, String)> {
+    let defaults: BTreeSet<&str> = include_str!("hdfs-default.txt").lines().skip(1).collect();
+    let is_overwritten = |property: &mut Property| {
+        !property.is_final && defaults.contains(canonical_name(&property.name, rows))
+    };
     let note = |Property { name, place, .. }| {
         (place, format!("{name} has no effect in core-site.xml: hdfs-default.xml overwrites it"))
     };
-    of_core_site.extract_if(.., is_overwritten).map(note).collect()
+    core_site.extract_if(.., is_overwritten).map(note).collect()
 }
 
 /// Keys by each of their names.
-pub(super) type Rows = BTreeMap<&'static str, &'static dyn Key>;
+pub(super) type KeyIndex = BTreeMap<&'static str, &'static dyn Key>;
 
 /// A value, and where it was set.
 #[derive(Clone, Debug)]
-pub(super) struct Set {
+pub(super) struct ResolvedProperty {
     /// The name as written.
     pub(super) name: String,
     /// Substituted and trimmed.
     pub(super) value: String,
-    /// It is empty only for being trimmed, so that it overrules the stock value.
+    /// The value is only whitespace. Unlike an empty value, it overrides the default.
     pub(super) is_blank: bool,
-    /// Where it stands.
-    pub(super) place: Place,
-    /// Whether a model or the topology took it.
+    pub(super) place: SourcePos,
+    /// Whether a model or the topology used it.
     pub(super) used: bool,
 }
 
-/// What Hadoop would see.
+/// The effective configuration.
 #[derive(Default)]
 pub(super) struct Resources {
-    /// By newest name.
-    pub(super) set: BTreeMap<String, Set>,
-    /// Overruled values, with the reason.
-    pub(super) notes: Vec<(Place, String)>,
-    /// The same, as they were written.
-    pub(super) overruled: Vec<Property>,
+    /// Keyed by canonical name.
+    pub(super) properties: BTreeMap<String, ResolvedProperty>,
+    /// Notes that explain overridden values.
+    pub(super) notes: Vec<(SourcePos, String)>,
+    /// Overridden properties, as written.
+    pub(super) overridden: Vec<Property>,
 }
 
 impl Resources {
-    /// Loads properties in the order of their files; all names of one of `rows` are one key.
-    pub(super) fn load(properties: Vec<Property>, rows: &Rows) -> Result<Resources, Wrong> {
+    /// Loads properties in file order. All aliases of a key in `rows` are one key.
+    pub(super) fn load(
+        properties: Vec<Property>,
+        rows: &KeyIndex,
+    ) -> Result<Resources, SpannedError> {
         let mut raw: BTreeMap<String, Property> = BTreeMap::new();
-        let (mut notes, mut overruled) = (Vec::new(), Vec::new());
-        // All that one file says of a name, where it says it more than once.
+        let (mut notes, mut overridden) = (Vec::new(), Vec::new());
+        // Earlier definitions of keys that are set more than once in one file.
         let mut repeated: BTreeMap<(String, usize), Vec<Property>> = BTreeMap::new();
-        // Of each final value what is shown: it may be long, and overrule thousands.
-        let mut kept: BTreeMap<String, String> = BTreeMap::new();
+        // Caches the display form of final values, since a long one may override thousands of
+        // lines.
+        let mut final_values: BTreeMap<String, String> = BTreeMap::new();
         for property in properties {
-            let name = newest(&property.name, rows).to_string();
+            let name = canonical_name(&property.name, rows).to_string();
             if let Some(before) = raw.get_mut(&name) {
                 if property.value.is_empty() && !before.value.is_empty() {
                     before.is_final |= property.is_final;
@@ -94,10 +97,10 @@ impl Resources {
                     if !same {
                         let note = format!(
                             "{name} is final and keeps \"{}\"",
-                            kept.entry(name.clone()).or_insert_with(|| short(before))
+                            final_values.entry(name.clone()).or_insert_with(|| short(before))
                         );
                         notes.push((property.place, note));
-                        overruled.push(property);
+                        overridden.push(property);
                     }
                     continue;
                 }
@@ -113,26 +116,35 @@ impl Resources {
             raw.insert(name, property);
         }
         for ((name, _), earlier) in repeated {
-            let counts = raw[&name].value.trim();
-            overruled.extend(earlier.into_iter().filter(|one| one.value.trim() != counts));
+            let effective = raw[&name].value.trim();
+            overridden
+                .extend(earlier.into_iter().filter(|property| property.value.trim() != effective));
         }
-        let (mut set, mut room) = (BTreeMap::new(), SUBSTITUTED_BYTES_MAX);
-        let value_of = |name: &str| raw.get(newest(name, rows)).map(|one| one.value.clone());
+        let (mut set, mut budget) = (BTreeMap::new(), SUBSTITUTED_BYTES_MAX);
+        let value_of =
+            |name: &str| raw.get(canonical_name(name, rows)).map(|property| property.value.clone());
         for (name, property) in &raw {
-            let value = substituted(&property.value, &value_of, &mut room)
-                .map_err(|why| Wrong::at(property.place, format!("{}: {why}", shortened(name))))?;
+            let value = substitute(&property.value, &value_of, &mut budget).map_err(|reason| {
+                SpannedError::at(property.place, format!("{}: {reason}", shortened(name)))
+            })?;
             let is_blank = !value.is_empty() && value.trim().is_empty();
             let value = value.trim().to_string();
             let written = property.name.clone();
-            let found = Set { name: written, value, is_blank, place: property.place, used: false };
+            let found = ResolvedProperty {
+                name: written,
+                value,
+                is_blank,
+                place: property.place,
+                used: false,
+            };
             set.insert(name.clone(), found);
         }
-        Ok(Resources { set, notes, overruled })
+        Ok(Resources { properties: set, notes, overridden })
     }
 
-    /// A value, which counts as used from now on.
+    /// Returns a non-empty value and marks the key as used.
     pub(super) fn take(&mut self, name: &str) -> Option<String> {
-        let set = self.set.get_mut(name)?;
+        let set = self.properties.get_mut(name)?;
         set.used = true;
         (!set.value.is_empty()).then(|| set.value.clone())
     }
@@ -142,15 +154,15 @@ impl Resources {
         longest_first(name, suffixes).find_map(|full| self.take(&full))
     }
 
-    /// The same line, which does not count as used for that.
-    pub(super) fn scoped(&self, name: &str, suffixes: &[&str]) -> Option<&Set> {
-        let mut lines = longest_first(name, suffixes).filter_map(|full| self.set.get(&full));
+    /// Like `take_scoped`, but does not mark the key as used.
+    pub(super) fn scoped(&self, name: &str, suffixes: &[&str]) -> Option<&ResolvedProperty> {
+        let mut lines = longest_first(name, suffixes).filter_map(|full| self.properties.get(&full));
         lines.find(|set| !set.value.is_empty())
     }
 
     /// Where a key was set.
-    pub(super) fn place(&self, name: &str) -> Option<Place> {
-        self.set.get(name).map(|set| set.place)
+    pub(super) fn place(&self, name: &str) -> Option<SourcePos> {
+        self.properties.get(name).map(|set| set.place)
     }
 }
 
@@ -159,33 +171,33 @@ fn longest_first(name: &str, suffixes: &[&str]) -> impl Iterator<Item = String> 
 }
 
 fn short(property: &Property) -> String {
-    shortened(&secrets::repeated(&property.name, &property.value))
+    shortened(&secrets::redact(&property.name, &property.value))
 }
 
-/// The newest name of a key that shapes the cluster, or is one of `rows`.
-pub(super) fn newest<'a>(name: &'a str, rows: &Rows) -> &'a str {
-    let older = OLDER.iter().find(|row| row.0 == name).map(|row| row.1);
+/// The current name of a possibly deprecated key.
+pub(super) fn canonical_name<'a>(name: &'a str, rows: &KeyIndex) -> &'a str {
+    let older = DEPRECATED.iter().find(|row| row.0 == name).map(|row| row.1);
     older.or_else(|| rows.get(name).map(|row| row.name())).unwrap_or(name)
 }
 
-/// `${name}`, innermost first, at most twenty times. A name that nobody set, or one that leads
-/// back to itself, stays as it is. `room`: bytes that may still be written.
-fn substituted(
+/// Expands `${name}`, innermost first, at most 20 times. Undefined and cyclic references are left
+/// unchanged. `budget` is the number of bytes that may still be written.
+fn substitute(
     written: &str,
     value_of: &dyn Fn(&str) -> Option<String>,
-    room: &mut usize,
+    budget: &mut usize,
 ) -> Result<String, String> {
     let mut text = written.to_string();
     let mut seen = BTreeSet::new();
     for _ in 0..SUBSTITUTIONS_MAX {
         let Some((start, end)) = variable(&text) else { return Ok(text) };
         let name = &text[start + 2..end];
-        let Some(value) = environment(name).or_else(|| value_of(name)) else { return Ok(text) };
+        let Some(value) = env_default(name).or_else(|| value_of(name)) else { return Ok(text) };
         if value.contains(&text[start..=end]) || !seen.insert(text.clone()) {
             return Ok(written.to_string());
         }
         text = [&text[..start], &value, &text[end + 1..]].concat();
-        *room = room
+        *budget = budget
             .checked_sub(text.len())
             .ok_or("the value is too large after variable substitution")?;
     }
@@ -195,7 +207,7 @@ fn substituted(
     }
 }
 
-/// The innermost `${…}`: no `$`, `}` or blank inside.
+/// Finds the innermost `${…}`, which contains no `$`, `}` or space.
 fn variable(text: &str) -> Option<(usize, usize)> {
     text.match_indices("${").map(|(start, _)| start).find_map(|start| {
         let inside = &text[start + 2..];
@@ -204,9 +216,9 @@ fn variable(text: &str) -> Option<(usize, usize)> {
     })
 }
 
-/// `${env.NAME:-other}` and `${env.NAME-other}`: the environment of the cluster is unknown here,
-/// so only the default can be taken.
-fn environment(name: &str) -> Option<String> {
+/// The default in `${env.NAME:-default}` or `${env.NAME-default}`. The cluster's real environment
+/// is unknown.
+fn env_default(name: &str) -> Option<String> {
     let (_, other) = name.strip_prefix("env.")?.split_once('-')?;
     Some(other.to_string())
 }
@@ -215,15 +227,15 @@ fn environment(name: &str) -> Option<String> {
 mod tests {
     use super::*;
 
-    fn load(properties: &[(&str, &str)]) -> Result<BTreeMap<String, String>, Wrong> {
+    fn load(properties: &[(&str, &str)]) -> Result<BTreeMap<String, String>, SpannedError> {
         let property = |(name, value): &(&str, &str)| Property {
             name: (*name).to_string(),
             value: (*value).to_string(),
             is_final: value.ends_with('!'),
-            place: Place::default(),
+            place: SourcePos::default(),
         };
-        let loaded = Resources::load(properties.iter().map(property).collect(), &Rows::new())?;
-        Ok(loaded.set.into_iter().map(|(name, set)| (name, set.value)).collect())
+        let loaded = Resources::load(properties.iter().map(property).collect(), &KeyIndex::new())?;
+        Ok(loaded.properties.into_iter().map(|(name, set)| (name, set.value)).collect())
     }
 
     #[test]
@@ -234,37 +246,40 @@ mod tests {
     }
 
     #[test]
-    fn an_empty_value_that_is_final_keeps_the_earlier_one_for_good() {
+    fn empty_final_value_locks_earlier_value() {
         let property = |(value, is_final): (&str, bool)| Property {
             name: "a".to_string(),
             value: value.to_string(),
             is_final,
-            place: Place::default(),
+            place: SourcePos::default(),
         };
         let lines = [("1", false), ("", true), ("2", false)].map(property);
-        assert_eq!(Resources::load(lines.into(), &Rows::new()).unwrap().set["a"].value, "1");
+        assert_eq!(
+            Resources::load(lines.into(), &KeyIndex::new()).unwrap().properties["a"].value,
+            "1"
+        );
     }
 
     #[test]
-    fn each_line_that_another_overrules_is_kept_and_no_other() {
-        let of = |values: &[&str]| {
+    fn records_only_overridden_properties() {
+        let overridden_values = |values: &[&str]| {
             let property = |value: &&str| Property {
                 name: "a".to_string(),
                 value: (*value).to_string(),
                 is_final: false,
-                place: Place::default(),
+                place: SourcePos::default(),
             };
             let loaded =
-                Resources::load(values.iter().map(property).collect(), &Rows::new()).unwrap();
-            loaded.overruled.into_iter().map(|one| one.value).collect::<Vec<_>>()
+                Resources::load(values.iter().map(property).collect(), &KeyIndex::new()).unwrap();
+            loaded.overridden.into_iter().map(|property| property.value).collect::<Vec<_>>()
         };
-        assert_eq!(of(&["true", "true", "false"]), ["true", "true"]);
-        assert_eq!(of(&["true", "false", "true"]), ["false"]);
-        assert_eq!(of(&["true", "true"]), [""; 0]);
+        assert_eq!(overridden_values(&["true", "true", "false"]), ["true", "true"]);
+        assert_eq!(overridden_values(&["true", "false", "true"]), ["false"]);
+        assert_eq!(overridden_values(&["true", "true"]), [""; 0]);
     }
 
     #[test]
-    fn variables_are_replaced_from_the_inside_and_loops_stay() {
+    fn expands_nested_variables_and_keeps_cycles() {
         let set = load(&[("a", "${b}/x"), ("b", "${c.${d}}"), ("c.one", "deep"), ("d", "one")]);
         assert_eq!(set.unwrap()["a"], "deep/x");
         let set = load(&[("a", "${b}"), ("b", "${a}"), ("u", "/tmp/${user.name}")]).unwrap();
@@ -275,7 +290,7 @@ mod tests {
     }
 
     #[test]
-    fn a_chain_too_long_and_a_value_too_large_are_refused() {
+    fn enforces_substitution_limits() {
         let chain: Vec<(String, String)> =
             (0..30).map(|n| (format!("k{n}"), format!("${{k{}}}", n + 1))).collect();
         let chain: Vec<(&str, &str)> =

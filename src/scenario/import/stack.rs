@@ -1,19 +1,18 @@
-//! Stack: who runs where before a database, as balancer, options and flags say.
+//! Places the Hive, Impala and database processes and their load balancers.
 //!
-//! Here: balanced servers, Impala's daemons, stand-ins for whom no file names.
-//! Never here: how a file is read; HDFS (`cluster`).
-//! Modelled on: Impala `global-flags.cc`, `statestore.cc`; each stand-in is noted.
+//! Required processes that no file names are added as placeholders, each with a note. Impala's
+//! flags follow `global-flags.cc` and `statestore.cc`.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::super::complaint::{Place, Wrong, shortened};
+use super::super::diagnostic::{SourcePos, SpannedError, shortened};
 use super::super::vocabulary::Vocabulary;
-use super::cluster::{Cluster, Run};
-use super::haproxy::{BACKUP, Balancers, Section};
-use super::hive::{self, Behind, DATABASE, DATABASE_PROXY, METASTORE, METASTORE_PROXY};
+use super::cluster::{Cluster, ImportedProcess};
+use super::haproxy::{BACKUP, HaproxyConfig, Section};
+use super::hive::{self, Backends, DATABASE, DATABASE_PROXY, METASTORE, METASTORE_PROXY};
 use super::hosts::HostTable;
 use super::keepalived::Keepalived;
-use super::options::{Line, is_on};
+use super::options::{Line, parse_bool};
 use super::patroni;
 use super::resources::Resources;
 
@@ -23,10 +22,10 @@ const STATESTORED: &str = "statestored";
 const IMPALA_PROXY: &str = "impala-proxy";
 
 const MANAGER: &str = "database-manager";
-/// Clusters whose primary Orchestrator replaces.
+/// Selects the clusters in which Orchestrator may replace the primary.
 const FILTERS: &str = "RecoverMasterClusterFilters";
 
-/// Only a balancer of databases reads it.
+/// Modelled only for database load balancers.
 const HTTPCHK: &str = "httpchk";
 
 /// `metastore.thrift.port`
@@ -35,28 +34,28 @@ pub(super) const METASTORE_PORTS: &[&str] = &["9083"];
 const IMPALAD_PORTS: &[&str] = &["21050", "21000", "28000"];
 /// Ports of MySQL and PostgreSQL.
 const DATABASE_PORTS: &[&str] = &["3306", "5432"];
-/// Ports, who listens there, and its balancer.
+/// (backend ports, backend role, load balancer role).
 const BALANCED: [(&[&str], &str, &str); 3] = [
     (METASTORE_PORTS, METASTORE, METASTORE_PROXY),
     (IMPALAD_PORTS, IMPALAD, IMPALA_PROXY),
     (DATABASE_PORTS, DATABASE, DATABASE_PROXY),
 ];
-/// Daemons that stand in for unknown ones.
+/// The number of impalads assumed when none is configured.
 const IMPALADS: usize = 3;
 
-/// What stands in the files beside Hadoop's and ZooKeeper's.
+/// The parsed files other than Hadoop's and ZooKeeper's.
 #[derive(Default)]
 pub(super) struct Stack {
     pub(super) hive: Option<Resources>,
     pub(super) my_cnf: Option<Vec<Line>>,
-    /// Of each member, one file after the other.
+    /// The files of all members, concatenated.
     pub(super) patroni: Option<Vec<Line>>,
-    /// Orchestrator's.
+    /// Orchestrator's configuration.
     pub(super) manager: Option<Vec<Line>>,
-    pub(super) haproxy: Option<Balancers>,
+    pub(super) haproxy: Option<HaproxyConfig>,
     pub(super) keepalived: Option<Keepalived>,
     pub(super) flags: Option<Vec<Line>>,
-    /// What the files together say of the Metastores.
+    /// Metastore settings inferred from several files.
     pub(super) derived: Vec<Line>,
 }
 
@@ -68,40 +67,40 @@ impl Stack {
         matches!(files, (None, (None, None, None), (None, None), None))
     }
 
-    /// Adds everybody to a cluster.
+    /// Adds all processes to `cluster`.
     pub(super) fn add(
         &mut self,
         mut cluster: Cluster,
         table: &HostTable,
-    ) -> Result<Cluster, Wrong> {
+    ) -> Result<Cluster, SpannedError> {
         let [thrift, jdbc] = self.hive.as_ref().map(hive::ports).unwrap_or_default();
-        let thrift = self.choose(METASTORE_PORTS, thrift, &mut cluster);
-        let jdbc = self.choose(DATABASE_PORTS, jdbc, &mut cluster);
-        let mut metastores = self.balanced(METASTORE_PORTS, table)?;
-        // An address beside a HAProxy is that of its hosts.
+        let thrift = self.select_section(METASTORE_PORTS, thrift, &mut cluster);
+        let jdbc = self.select_section(DATABASE_PORTS, jdbc, &mut cluster);
+        let mut metastores = self.backend_hosts(METASTORE_PORTS, table)?;
+        // If HAProxy balances the Metastores, the virtual IP belongs to the HAProxy hosts.
         let keepalived = self.keepalived.as_ref().filter(|_| metastores.is_empty());
         if let Some(keepalived) = keepalived {
             metastores =
-                keepalived.metastores(self.hive.as_ref().map_or(0, hive::called), table)?;
+                keepalived.metastores(self.hive.as_ref().map_or(0, hive::uri_count), table)?;
         }
-        let mut databases = self.balanced(DATABASE_PORTS, table)?;
+        let mut databases = self.backend_hosts(DATABASE_PORTS, table)?;
         if let Some(lines) = &mut self.patroni {
             databases = patroni::members(lines, table)?;
             cluster.is_postgres = true;
         }
         if let Some(hive) = &mut self.hive {
-            let behind = [
-                &Behind { hosts: &metastores, binds: thrift },
-                &Behind { hosts: &databases, binds: jdbc },
+            let backends = [
+                &Backends { hosts: &metastores, binds: thrift },
+                &Backends { hosts: &databases, binds: jdbc },
             ];
-            cluster = hive::add(cluster, hive, (table, behind))?;
+            cluster = hive::add(cluster, hive, (table, backends))?;
         }
-        let called = Vec::from_iter(cluster.hosts_of(DATABASE).cloned());
+        let jdbc_hosts = Vec::from_iter(cluster.hosts_of(DATABASE).cloned());
         if cluster.count(METASTORE) != 0 && cluster.count(METASTORE_PROXY) == 0 {
-            metastores.clear(); // clients know those that are placed, and no others
+            metastores.clear(); // Clients use only the Metastores already placed.
         }
         add_balanced(&mut cluster, &databases, (DATABASE, DATABASE_PROXY), self.hive.is_some());
-        let own = called.first().filter(|host| databases.contains(host));
+        let own = jdbc_hosts.first().filter(|host| databases.contains(host));
         if let Some(primary) = own.or(databases.first()) {
             cluster.put_first(DATABASE, primary);
         }
@@ -111,19 +110,19 @@ impl Stack {
             None if self.keepalived.is_some() => {
                 let note =
                     "the HAProxy instances behind keepalived are modelled as one load balancer";
-                cluster.note(Place::default(), note);
+                cluster.note(SourcePos::default(), note);
             }
             None => {}
         }
-        let impalads = self.balanced(IMPALAD_PORTS, table)?;
+        let impalads = self.backend_hosts(IMPALAD_PORTS, table)?;
         add_balanced(&mut cluster, &impalads, (IMPALAD, IMPALA_PROXY), false);
         if let Some(flags) = &mut self.flags {
-            add_daemons(&mut cluster, flags, table)?;
+            add_impala_daemons(&mut cluster, flags, table)?;
         }
         if cluster.count(IMPALAD) != 0 && self.flags.is_none() {
-            add_daemons(&mut cluster, &mut [], table)?;
+            add_impala_daemons(&mut cluster, &mut [], table)?;
         }
-        self.add_store(&mut cluster);
+        self.add_missing_dependencies(&mut cluster);
         if let Some(lines) = &mut self.patroni {
             patroni::add(&mut cluster, lines, table)?;
         }
@@ -131,29 +130,32 @@ impl Stack {
             add_manager(&mut cluster, lines);
         }
         if !databases.is_empty() && cluster.count(DATABASE_PROXY) == 0 {
-            self.call_directly(&called, &mut cluster);
+            self.connect_directly(&jdbc_hosts, &mut cluster);
         }
         Ok(cluster)
     }
 
-    /// Of the sections that lead to these ports, puts that first which clients call, and leaves out
-    /// those with other servers: a pool for readers, say. The ports that are its alone.
-    fn choose(
+    /// Among the sections with backends on `ports`, moves the one that clients use to the front and
+    /// drops those with different servers, such as a read pool. Returns its non-standard listening
+    /// ports.
+    fn select_section(
         &mut self,
         ports: &[&str],
-        called: Option<String>,
+        client_port: Option<String>,
         cluster: &mut Cluster,
     ) -> Vec<String> {
-        let Some(Balancers { sections, .. }) = &mut self.haproxy else { return Vec::new() };
+        let Some(HaproxyConfig { sections, .. }) = &mut self.haproxy else { return Vec::new() };
         let is_usual = |port: &String| ports.contains(&port.as_str());
-        let mut own = Vec::from_iter(sections.extract_if(.., |one| leads_to(one, ports)));
-        own.sort_by_key(|one| {
-            let is_called = called.as_ref().is_some_and(|port| one.binds.contains(port));
-            (!is_called, !one.binds.iter().any(is_usual), one.is_conditional)
+        let mut own =
+            Vec::from_iter(sections.extract_if(.., |section| has_backend_on(section, ports)));
+        own.sort_by_key(|section| {
+            let is_used = client_port.as_ref().is_some_and(|port| section.binds.contains(port));
+            (!is_used, !section.binds.iter().any(is_usual), section.is_conditional)
         });
         let Some(first) = own.first().cloned() else { return Vec::new() };
-        let hosts =
-            |of: &Section| BTreeSet::from_iter(of.servers.iter().map(|one| one.host.clone()));
+        let hosts = |section: &Section| {
+            BTreeSet::from_iter(section.servers.iter().map(|server| server.host.clone()))
+        };
         let (pool, title) = (hosts(&first), shortened(&first.title));
         for other in own.extract_if(.., |other| hosts(other) != pool) {
             let note =
@@ -164,22 +166,24 @@ impl Stack {
         first.binds.into_iter().filter(|port| !is_usual(port)).collect()
     }
 
-    /// A driver knows the hosts of its address, whoever is promoted.
-    fn call_directly(&mut self, called: &[String], cluster: &mut Cluster) {
-        let Some(place) = self.hive.as_ref().and_then(hive::address_of_database) else { return };
+    /// Restricts Metastores to the hosts in the JDBC URL. The driver cannot reach any other, even
+    /// after a promotion.
+    fn connect_directly(&mut self, jdbc_hosts: &[String], cluster: &mut Cluster) {
+        let Some(place) = self.hive.as_ref().and_then(hive::jdbc_url_position) else { return };
         if self.sections(DATABASE_PORTS).next().is_some() {
             cluster.note(
                 place,
                 "this URL connects directly to the databases; skipping their load balancer",
             );
         }
-        let named = (1..).zip(cluster.hosts_of(DATABASE)).filter(|(_, host)| called.contains(host));
+        let named =
+            (1..).zip(cluster.hosts_of(DATABASE)).filter(|(_, host)| jdbc_hosts.contains(host));
         let named = Vec::from_iter(named.map(|(number, _)| format!("db{number}")));
         if named.len() < cluster.count(DATABASE) {
             let note = "this URL omits some databases; if one of those is promoted, clients cannot \
                         reach it";
             cluster.note(place, note);
-            // Where there is none, each client is its own.
+            // Without Metastore servers, each client embeds its own.
             let only = (cluster.count(METASTORE) != 0).then(|| METASTORE.to_string());
             self.derived.push(Line {
                 only,
@@ -188,29 +192,33 @@ impl Stack {
         }
     }
 
-    /// The sections of the balancer that lead to these ports.
+    /// The HAProxy sections with backends on `ports`.
     fn sections(&self, ports: &[&str]) -> impl Iterator<Item = &Section> {
         let sections = self.haproxy.iter().flat_map(|balancers| &balancers.sections);
-        sections.filter(move |section| leads_to(section, ports))
+        sections.filter(move |section| has_backend_on(section, ports))
     }
 
     /// The hosts behind these ports, backups last.
-    fn balanced(&self, ports: &[&str], table: &HostTable) -> Result<Vec<String>, Wrong> {
+    fn backend_hosts(
+        &self,
+        ports: &[&str],
+        table: &HostTable,
+    ) -> Result<Vec<String>, SpannedError> {
         let mut servers = Vec::from_iter(self.sections(ports).flat_map(|section| &section.servers));
         servers.sort_by_key(|server| server.is_backup);
         table.hosts(servers.iter().map(|server| (server.host.as_str(), server.place)))
     }
 
-    /// Whoever is there needs Metastores, and these a database.
-    fn add_store(&self, cluster: &mut Cluster) {
-        let asked = self.my_cnf.iter().flatten().chain(self.flags.iter().flatten());
-        let place = asked.map(|line| line.place).min().unwrap_or_default();
+    /// Adds any missing Metastore, database or semi-synchronous replica.
+    fn add_missing_dependencies(&self, cluster: &mut Cluster) {
+        let settings = self.my_cnf.iter().flatten().chain(self.flags.iter().flatten());
+        let place = settings.map(|line| line.place).min().unwrap_or_default();
         let is_local = self.hive.is_some() && cluster.count(CATALOGD) == 0;
         if cluster.count(METASTORE) == 0 && !is_local {
-            stand_in(cluster, METASTORE, "metastore", place);
+            add_placeholder(cluster, METASTORE, "metastore", place);
         }
         if cluster.count(DATABASE) == 0 {
-            stand_in(cluster, DATABASE, "database", place);
+            add_placeholder(cluster, DATABASE, "database", place);
         }
         let is_galera = |line: &&Line| line.key == "wsrep_cluster_address";
         if let Some(line) = self.my_cnf.iter().flatten().find(is_galera) {
@@ -220,7 +228,9 @@ impl Stack {
         let enabled = |sides: [&str; 2]| {
             let keys = sides.map(|side| format!("rpl_semi_sync_{side}_enabled"));
             let mut lines = self.my_cnf.iter().flatten();
-            lines.find(|line| keys.contains(&line.key) && is_on("mysql", &line.value) == Some(true))
+            lines.find(|line| {
+                keys.contains(&line.key) && parse_bool("mysql", &line.value) == Some(true)
+            })
         };
         let Some(line) = enabled(["master", "source"]) else { return };
         if enabled(["slave", "replica"]).is_none() {
@@ -233,21 +243,21 @@ impl Stack {
             let note =
                 "semi-synchronous replication needs a replica; assuming one on a separate host";
             cluster.note(line.place, note);
-            cluster.run("database-replica", Run::of(DATABASE));
+            cluster.run("database-replica", ImportedProcess::new(DATABASE));
         }
     }
 
-    /// What holds of the balancers, and notes on what does not. What they do not all say alike
-    /// holds for one of them.
+    /// Returns the load balancer settings and notes skipped sections. Settings that differ between
+    /// load balancers become per-role overrides.
     pub(super) fn settings(
         &self,
         cluster: &mut Cluster,
         table: &HostTable,
-        words: &Vocabulary,
-    ) -> Result<Vec<Line>, Wrong> {
+        vocabulary: &Vocabulary,
+    ) -> Result<Vec<Line>, SpannedError> {
         let sections = self.haproxy.iter().flat_map(|balancers| &balancers.sections);
-        for section in
-            sections.filter(|section| !BALANCED.iter().any(|(ports, ..)| leads_to(section, ports)))
+        for section in sections
+            .filter(|section| !BALANCED.iter().any(|(ports, ..)| has_backend_on(section, ports)))
         {
             let title = &section.title;
             let note = "is skipped: it has no Metastore, Impala or database backends";
@@ -258,26 +268,26 @@ impl Stack {
         for (ports, role, proxy) in BALANCED {
             let mut sections = self.sections(ports);
             let Some(first) = sections.next() else { continue };
-            sections.for_each(|other| lines.extend(overruled(other, first, cluster)));
-            let mut said = first.settings.clone();
+            sections.for_each(|other| lines.extend(ignored_settings(other, first, cluster)));
+            let mut settings = first.settings.clone();
             if role != DATABASE {
-                lines.extend(said.remove(HTTPCHK).map(|line| first.unread(&line)));
-            } else if cluster.is_postgres && !said.contains_key(HTTPCHK) {
-                let (value, note) = match first.has_own_check {
+                lines.extend(settings.remove(HTTPCHK).map(|line| first.unread(&line)));
+            } else if cluster.is_postgres && !settings.contains_key(HTTPCHK) {
+                let (value, note) = match first.has_custom_check {
                     true => ("yes", "assuming the custom health check finds the primary"),
                     false => ("no", "HAProxy also routes writes to standbys"),
                 };
                 cluster.note(first.place, &format!("no `option httpchk`: {note}"));
-                said.insert(HTTPCHK.to_string(), Line::new(HTTPCHK, value, first.place));
+                settings.insert(HTTPCHK.to_string(), Line::new(HTTPCHK, value, first.place));
             }
-            let short = words.role(role).map_or(role, |role| role.short);
+            let short = vocabulary.role(role).map_or(role, |role| role.short);
             let backups = backups(first, (role, short), cluster, table)?;
-            said.extend(backups.map(|line| (line.key.clone(), line)));
-            balancers.push((proxy, said));
+            settings.extend(backups.map(|line| (line.key.clone(), line)));
+            balancers.push((proxy, settings));
         }
-        for (nth, (proxy, said)) in balancers.iter().enumerate() {
-            for line in said.values() {
-                match balancers.iter().all(|(_, other)| says(other, line)) {
+        for (nth, (proxy, settings)) in balancers.iter().enumerate() {
+            for line in settings.values() {
+                match balancers.iter().all(|(_, other)| has_setting(other, line)) {
                     true => lines.extend((nth == 0).then(|| line.clone())),
                     false => lines.push(Line { only: Some(proxy.to_string()), ..line.clone() }),
                 }
@@ -287,13 +297,13 @@ impl Stack {
     }
 }
 
-fn says(settings: &BTreeMap<String, Line>, line: &Line) -> bool {
+fn has_setting(settings: &BTreeMap<String, Line>, line: &Line) -> bool {
     settings.get(&line.key).is_some_and(|one| one.value == line.value)
 }
 
-/// What a further section before the same servers says in vain.
-fn overruled(other: &Section, first: &Section, cluster: &mut Cluster) -> Vec<Line> {
-    let differs = other.settings.values().filter(|line| !says(&first.settings, line));
+/// The settings of `other` that are ignored because `first` has the same servers.
+fn ignored_settings(other: &Section, first: &Section, cluster: &mut Cluster) -> Vec<Line> {
+    let differs = other.settings.values().filter(|line| !has_setting(&first.settings, line));
     let unread: Vec<Line> = differs.map(|line| other.unread(line)).collect();
     if !unread.is_empty() || other.settings.len() != first.settings.len() {
         let note = format!("the settings of `{}` are also used for `{}`", first.title, other.title);
@@ -302,13 +312,13 @@ fn overruled(other: &Section, first: &Section, cluster: &mut Cluster) -> Vec<Lin
     unread
 }
 
-/// The `backup` servers of a section, by the names that their processes will have.
+/// The section's `backup` servers, by generated process name.
 fn backups(
     section: &Section,
     (role, short): (&str, &str),
     cluster: &Cluster,
     table: &HostTable,
-) -> Result<Option<Line>, Wrong> {
+) -> Result<Option<Line>, SpannedError> {
     let backups = || section.servers.iter().filter(|server| server.is_backup);
     let hosts = table.hosts(backups().map(|server| (server.host.as_str(), server.place)))?;
     let names = (1..).zip(cluster.hosts_of(role)).filter(|(_, host)| hosts.contains(host));
@@ -316,17 +326,18 @@ fn backups(
     Ok(backups().next().map(|first| Line::new(BACKUP, names.join(","), first.place)))
 }
 
-fn leads_to(section: &Section, ports: &[&str]) -> bool {
+fn has_backend_on(section: &Section, ports: &[&str]) -> bool {
     section.servers.iter().any(|server| ports.contains(&server.port.as_str()))
 }
 
-/// A host of its own for whom nobody names.
-fn stand_in(cluster: &mut Cluster, role: &'static str, host: &str, place: Place) {
+/// Adds an assumed process on its own host.
+fn add_placeholder(cluster: &mut Cluster, role: &'static str, host: &str, place: SourcePos) {
     cluster.note(place, &format!("no {role} is configured; assuming one on a separate host"));
-    cluster.run(host, Run::of(role));
+    cluster.run(host, ImportedProcess::new(role));
 }
 
-/// Servers behind a balancer, and the balancer, unless clients are known to pass it by.
+/// Adds the backends, and their load balancer unless the client configuration already determines
+/// it.
 fn add_balanced(
     cluster: &mut Cluster,
     hosts: &[String],
@@ -334,20 +345,20 @@ fn add_balanced(
     clients_are_known: bool,
 ) {
     for host in hosts {
-        let runs = cluster.hosts.iter().find(|(name, _)| name == host);
-        if !runs.is_some_and(|(_, runs)| runs.iter().any(|run| run.role == role)) {
-            cluster.run(host, Run::of(role));
+        let processes = cluster.hosts.iter().find(|(name, _)| name == host);
+        if !processes.is_some_and(|(_, processes)| processes.iter().any(|run| run.role == role)) {
+            cluster.run(host, ImportedProcess::new(role));
         }
     }
     if !hosts.is_empty() && !clients_are_known {
-        cluster.run("haproxy", Run::of(proxy));
+        cluster.run("haproxy", ImportedProcess::new(proxy));
     }
 }
 
-/// Orchestrator, if it may replace a primary.
+/// Adds Orchestrator if it is allowed to replace a primary.
 fn add_manager(cluster: &mut Cluster, lines: &mut [Line]) {
     let first = lines.first().map(|line| line.place).unwrap_or_default();
-    // The sample file's word for one matches no cluster.
+    // The placeholder in the sample file matches no cluster.
     let is_filter =
         |line: &&mut Line| line.key == FILTERS && !["", "_master_pattern_"].contains(&&*line.value);
     let mut filters = lines.iter_mut().filter(is_filter).peekable();
@@ -364,35 +375,38 @@ fn add_manager(cluster: &mut Cluster, lines: &mut [Line]) {
             cluster.note(line.place, &format!("assuming {FILTERS} matches this cluster"));
         }
     }
-    cluster.run("orchestrator", Run::of(MANAGER));
+    cluster.run("orchestrator", ImportedProcess::new(MANAGER));
     if cluster.count(DATABASE) == 1 {
         cluster.note(first, "no replica is configured; assuming one on a separate host");
-        cluster.run("database-replica", Run::of(DATABASE));
+        cluster.run("database-replica", ImportedProcess::new(DATABASE));
     }
 }
 
-/// Impala's daemons.
-fn add_daemons(cluster: &mut Cluster, flags: &mut [Line], table: &HostTable) -> Result<(), Wrong> {
+fn add_impala_daemons(
+    cluster: &mut Cluster,
+    flags: &mut [Line],
+    table: &HostTable,
+) -> Result<(), SpannedError> {
     let first = flags.iter().map(|line| line.place).min().unwrap_or_default();
     let mut take = |name: &str| {
         let line = flags.iter_mut().rfind(|line| line.key == name)?;
         line.used = true;
         Some((line.value.clone(), line.place))
     };
-    let is_double = |said: Option<(String, Place)>| {
-        said.is_some_and(|(value, _)| is_on("impala", &value) == Some(true))
+    let is_ha = |flag: Option<(String, SourcePos)>| {
+        flag.is_some_and(|(value, _)| parse_bool("impala", &value) == Some(true))
     };
     let statestoreds = ["state_store_host", "state_store_2_host", "state_store_peer_host"];
     let statestoreds: Vec<_> = statestoreds.map(&mut take).into_iter().flatten().collect();
-    let two_statestoreds = is_double(take("enable_statestored_ha"));
+    let two_statestoreds = is_ha(take("enable_statestored_ha"));
     let catalogds = take("catalog_service_host").into_iter().collect();
-    let two_catalogds = is_double(take("enable_catalogd_ha"));
+    let two_catalogds = is_ha(take("enable_catalogd_ha"));
     let daemons =
         [(STATESTORED, statestoreds, two_statestoreds), (CATALOGD, catalogds, two_catalogds)];
-    for (role, named, is_double) in daemons {
+    for (role, named, is_ha) in daemons {
         let named = named.iter().map(|(host, place)| (host.as_str(), *place));
         let mut hosts = table.hosts(named.filter(|(host, _)| *host != "localhost"))?;
-        let count = 1 + usize::from(is_double);
+        let count = 1 + usize::from(is_ha);
         if count < hosts.len() {
             cluster.note(
                 first,
@@ -407,11 +421,12 @@ fn add_daemons(cluster: &mut Cluster, flags: &mut [Line], table: &HostTable) -> 
             );
             hosts.push(format!("{role}{}", number + 1));
         }
-        hosts.iter().for_each(|host| cluster.run(host, Run::of(role)));
+        hosts.iter().for_each(|host| cluster.run(host, ImportedProcess::new(role)));
     }
     if cluster.count(IMPALAD) == 0 {
         cluster.note(first, &format!("no impalad is configured; assuming {IMPALADS}"));
-        (1..=IMPALADS).for_each(|n| cluster.run(&format!("{IMPALAD}{n}"), Run::of(IMPALAD)));
+        (1..=IMPALADS)
+            .for_each(|n| cluster.run(&format!("{IMPALAD}{n}"), ImportedProcess::new(IMPALAD)));
     }
     Ok(())
 }

@@ -1,17 +1,15 @@
-//! Write: the text of an imported scenario.
+//! Writes an imported scenario as TOML, with each value's source line in a comment.
 //!
-//! Here: TOML with a comment behind each value that says which line it came from.
-//! Never here: what a value means.
-//! Modelled on: docs/reference/scenarios.md.
+//! The format is described in docs/reference/scenarios.md.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
 
 use super::super::aliases::standard_name;
-use super::super::complaint::Place;
+use super::super::diagnostic::SourcePos;
 use super::super::vocabulary::{Section, Vocabulary};
 use super::Files;
-use super::cluster::{Cluster, NAMENODE, Run, ZOOKEEPER, clean};
+use super::cluster::{Cluster, ImportedProcess, NAMENODE, ZOOKEEPER, sanitize_name};
 use super::hive::DATABASE;
 use super::hosts::HostTable;
 use super::options::Line;
@@ -22,22 +20,22 @@ const POSTGRESQL: &str = "postgresql";
 
 const GROUP_NAME: &str = "group_replication_group_name";
 
-/// The keys of one section, as they are found.
-pub(super) struct Keys {
+/// Collects the imported values of one configuration section.
+pub(super) struct ImportedSection {
     pub(super) section: &'static str,
     pub(super) family: &'static str,
     pub(super) rows: BTreeMap<&'static str, &'static dyn Key>,
     profile: Option<&'static str>,
     found: Values,
-    /// What holds for one role or process alone.
+    /// Values by role or process name.
     overrides: BTreeMap<String, Values>,
 }
 
-/// Without a place: nobody said it, it stands in for what is unknown.
-type Values = BTreeMap<String, (String, Option<Place>)>;
+/// Values and source positions by key. Assumed values have no position.
+type Values = BTreeMap<String, (String, Option<SourcePos>)>;
 
-impl Keys {
-    pub(super) fn of(section: &Section) -> Keys {
+impl ImportedSection {
+    pub(super) fn new(section: &Section) -> ImportedSection {
         let mut rows: BTreeMap<&'static str, &'static dyn Key> = BTreeMap::new();
         for key in section.keys.iter().copied() {
             rows.extend(key.deprecated().iter().map(|old| (*old, key)));
@@ -45,68 +43,86 @@ impl Keys {
         }
         let profile = section.profiles.first().map(|profile| profile.0);
         let (section, family) = (section.name, section.family);
-        Keys { section, family, rows, profile, found: Values::new(), overrides: BTreeMap::new() }
+        ImportedSection {
+            section,
+            family,
+            rows,
+            profile,
+            found: Values::new(),
+            overrides: BTreeMap::new(),
+        }
     }
 
-    pub(super) fn add(&mut self, name: String, value: String, place: Place) {
+    pub(super) fn add(&mut self, name: String, value: String, place: SourcePos) {
         self.found.insert(name, (value, Some(place)));
     }
 
     pub(super) fn add_line(&mut self, name: String, value: String, line: &Line) {
         match &line.only {
-            Some(whom) => self.add_for(whom.clone(), name, value, line.place),
+            Some(target) => self.add_for(target.clone(), name, value, line.place),
             None => self.add(name, value, line.place),
         }
     }
 
-    /// What another file has said of a key, if that is something else.
-    pub(super) fn said_elsewhere(&self, name: &str, value: &str, at: Place) -> Option<Place> {
+    /// Where another file set the key to a different value, if one did.
+    pub(super) fn conflicting_position(
+        &self,
+        name: &str,
+        value: &str,
+        at: SourcePos,
+    ) -> Option<SourcePos> {
         let (before, place) = self.found.get(name)?;
         place.filter(|place| place.source != at.source && before != value)
     }
 
-    pub(super) fn add_for(&mut self, whom: String, name: String, value: String, place: Place) {
-        self.overrides.entry(whom).or_default().insert(name, (value, Some(place)));
+    pub(super) fn add_for(
+        &mut self,
+        target: String,
+        name: String,
+        value: String,
+        place: SourcePos,
+    ) {
+        self.overrides.entry(target).or_default().insert(name, (value, Some(place)));
     }
 
-    /// A switch that is on for all is so for one alone: where it stood, if it was.
-    pub(super) fn narrow(&mut self, name: &str, whom: &str) -> Option<Place> {
+    /// Restricts a globally enabled flag to `target`. Returns its position, or `None` if it was not
+    /// enabled.
+    pub(super) fn restrict_to(&mut self, name: &str, target: &str) -> Option<SourcePos> {
         self.found.get(name).filter(|(value, _)| value.eq_ignore_ascii_case("true"))?;
         let (value, place) = self.found.remove(name)?;
-        self.add_for(whom.to_string(), name.to_string(), value, place?);
+        self.add_for(target.to_string(), name.to_string(), value, place?);
         place
     }
 
-    /// Puts a value in the place of one that is unknown.
+    /// Sets a value unless the files already did.
     pub(super) fn assume(&mut self, name: &str, value: &str) {
         self.found.entry(name.to_string()).or_insert_with(|| (value.to_string(), None));
     }
 }
 
-pub(super) struct Writing<'a> {
-    pub(super) words: &'a Vocabulary,
+pub(super) struct ScenarioWriter<'a> {
+    pub(super) vocabulary: &'a Vocabulary,
     pub(super) cluster: &'a Cluster,
     pub(super) table: &'a HostTable,
-    pub(super) at: &'a dyn Fn(Place) -> String,
+    pub(super) at: &'a dyn Fn(SourcePos) -> String,
 }
 
-impl Writing<'_> {
-    /// The whole file.
+impl ScenarioWriter<'_> {
     pub(super) fn toml(
         &self,
         files: &Files,
-        keys: &[Keys],
+        keys: &[ImportedSection],
         (notes, unused): (&[String], &[String]),
     ) -> String {
         let mut out = String::new();
         let paths: Vec<&str> = files.flags().into_iter().map(|(_, path)| path).collect();
-        let _ = writeln!(out, "# Imported from {}.", commented(&paths.join(", ")));
+        let _ = writeln!(out, "# Imported from {}.", comment_text(&paths.join(", ")));
         let _ = writeln!(
             out,
             "# Add [[fault]] entries, or pass this design to `hadr compare` with disasters."
         );
         for note in notes {
-            let _ = writeln!(out, "# NOTE {}", commented(note));
+            let _ = writeln!(out, "# NOTE {}", comment_text(note));
         }
         self.sites(&mut out);
         self.hosts(&mut out);
@@ -114,19 +130,20 @@ impl Writing<'_> {
             let (database, postgres) = (DATABASE, quoted(POSTGRESQL));
             let _ = writeln!(out, "\n[topology.replace]\n{database} = {postgres}");
         }
-        // Only MySQL has groups: files that name one are not MariaDB's.
+        // Group Replication exists only in MySQL, not in MariaDB.
         let has_group = keys.iter().any(|keys| keys.found.contains_key(GROUP_NAME));
         for keys in keys {
             let profile = match keys.family {
                 "hadoop" => files.profile.as_deref().or(keys.profile),
-                // Else a design that takes this configuration keeps its own product.
+                // Otherwise omit the profile, so that a design using this configuration keeps its
+                // own.
                 "mysql" => (has_group || self.cluster.is_mysql).then_some("mysql-8.4"),
                 _ => keys.profile,
             };
             self.section(&mut out, keys, profile);
         }
         self.workload(&mut out);
-        for name in &self.cluster.by_hand {
+        for name in &self.cluster.manual_actives {
             let name = quoted(name);
             let _ = writeln!(out, "\n[[fault]]\nkind = \"admin\"\ntarget = {name}\nat = \"0s\"");
             let _ =
@@ -136,7 +153,7 @@ impl Writing<'_> {
             let _ = writeln!(out, "\n# Keys that the simulation does not use ({}):", unused.len());
         }
         for row in unused {
-            let _ = writeln!(out, "#   {}", commented(row));
+            let _ = writeln!(out, "#   {}", comment_text(row));
         }
         out
     }
@@ -145,7 +162,7 @@ impl Writing<'_> {
         let mut sites: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
         let hosts = self.cluster.hosts.iter();
         for (site, rack) in hosts.filter_map(|(host, _)| self.table.place(host)) {
-            sites.entry(clean(site)).or_default().insert(rack_name(site, rack));
+            sites.entry(sanitize_name(site)).or_default().insert(rack_name(site, rack));
         }
         for (site, racks) in sites {
             let racks: Vec<String> = racks.iter().map(|rack| quoted(rack)).collect();
@@ -165,10 +182,10 @@ impl Writing<'_> {
         }
     }
 
-    fn section(&self, out: &mut String, keys: &Keys, profile: Option<&str>) {
-        // Without Metastores, their keys are read within the clients.
-        let is_of_clients = keys.family == "hive" && !keys.found.is_empty();
-        if !self.has_family(keys.family) && !is_of_clients {
+    fn section(&self, out: &mut String, keys: &ImportedSection, profile: Option<&str>) {
+        // Without Metastore servers, the embedded Metastores in the clients read these keys.
+        let is_embedded = keys.family == "hive" && !keys.found.is_empty();
+        if !self.has_family(keys.family) && !is_embedded {
             return;
         }
         let _ = writeln!(out, "\n[config.{}]", keys.section);
@@ -185,7 +202,7 @@ impl Writing<'_> {
     fn values(&self, out: &mut String, values: &Values) {
         for (name, (value, place)) in values {
             let name = standard_name("keys", name);
-            let at = place.map_or_else(|| "assumed".to_string(), |at| commented(&(self.at)(at)));
+            let at = place.map_or_else(|| "assumed".to_string(), |at| comment_text(&(self.at)(at)));
             let _ = writeln!(out, "{} = {} # {at}", quoted(name), bare_or_quoted(value));
         }
     }
@@ -196,7 +213,7 @@ impl Writing<'_> {
             true => POSTGRESQL,
             false => role,
         };
-        let role = |run: &Run| self.words.role(built_by(run.role));
+        let role = |run: &ImportedProcess| self.vocabulary.role(built_by(run.role));
         runs.any(|run| role(run).is_some_and(|role| role.family == family))
     }
 
@@ -212,14 +229,14 @@ impl Writing<'_> {
         let others = [DATABASE, IMPALAD, CATALOGD].into_iter().filter(|role| has(role));
         needed.extend(others.map(|role| (role, None)));
         for (needs, group) in needed {
-            // Rows need files; inserts of Hive take seconds each and wait for each other.
-            let fits = |name| match name {
+            // SQL inserts need HDFS. Hive inserts take seconds each and block one another.
+            let is_suitable = |name| match name {
                 "sql-insert" => has(NAMENODE),
                 "hive-insert" => false,
                 _ => true,
             };
-            let services = self.words.services.iter().filter(|service| service.needs == needs);
-            let services = services.filter(|service| fits(service.name));
+            let services = self.vocabulary.services.iter().filter(|service| service.needs == needs);
+            let services = services.filter(|service| is_suitable(service.name));
             for service in services {
                 let _ = writeln!(out, "\n[[workload]]\nservice = {}", quoted(service.name));
                 let _ = writeln!(out, "clients = 4\nrate = \"20/s\"");
@@ -231,12 +248,12 @@ impl Writing<'_> {
     }
 }
 
-/// Racks of different sites may share a name in the table; here they may not.
+/// Rack names must be globally unique in a scenario, unlike in a topology table.
 fn rack_name(site: &str, rack: &str) -> String {
-    clean(&format!("{site}-{rack}"))
+    sanitize_name(&format!("{site}-{rack}"))
 }
 
-fn entry(run: &Run) -> String {
+fn entry(run: &ImportedProcess) -> String {
     let mut entry = format!("{{ role = {}", quoted(run.role));
     for (field, value) in [("name", &run.name), ("group", &run.group)] {
         if let Some(value) = value {
@@ -256,7 +273,7 @@ fn bare_or_quoted(text: &str) -> String {
     if is_count || text == "true" || text == "false" { text.to_string() } else { quoted(text) }
 }
 
-/// Fit for a comment: one line, no control characters.
-fn commented(text: &str) -> String {
+/// Replaces control characters so that the text fits in a one-line comment.
+fn comment_text(text: &str) -> String {
     text.chars().map(|c| if c.is_control() { ' ' } else { c }).collect()
 }

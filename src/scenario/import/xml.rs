@@ -1,20 +1,18 @@
-//! Xml: the properties of one Hadoop configuration file, each with its place.
+//! Parses Hadoop configuration XML, including XInclude, and records source positions.
 //!
-//! Here: elements, attributes, CDATA, includes, and what is refused as hostile.
-//! Never here: which of two values wins; what a key means.
-//! Modelled on: Hadoop 3.4.1 `Configuration.Parser` (StAX).
+//! Follows Hadoop 3.4.1 `Configuration.Parser` (StAX). Entity declarations and excessive nesting
+//! are rejected.
 
 use quick_xml::Reader;
 use quick_xml::events::{BytesStart, Event};
 
-use super::super::complaint::{Complaint, Place, Sources, Wrong};
-use super::super::source::{FILE_BYTES_MAX, FileReader, beside, read_text};
+use super::super::diagnostic::{Diagnostic, SourcePos, Sources, SpannedError};
+use super::super::source::{FILE_BYTES_MAX, FileReader, read_text, resolve_path};
 
-/// Hadoop needs four.
+/// Hadoop's format needs only four levels.
 const DEPTH_MAX: usize = 32;
-/// Includes of includes.
 const INCLUDE_DEPTH_MAX: usize = 8;
-/// Over all files of an import.
+/// Limit across all files of an import.
 const PROPERTIES_MAX: usize = 100_000;
 
 const NOTES_MAX: usize = 100;
@@ -28,20 +26,20 @@ pub(super) struct Property {
     pub(super) value: String,
     /// Later resources may not change it.
     pub(super) is_final: bool,
-    /// Where its name stands.
-    pub(super) place: Place,
+    /// The position of the name.
+    pub(super) place: SourcePos,
 }
 
-/// Properties, and notes on what Hadoop passes over without a word.
-type Found<'a> = (&'a mut Vec<Property>, &'a mut Vec<(Place, String)>);
+/// Properties, and notes on elements that Hadoop silently ignores.
+type Output<'a> = (&'a mut Vec<Property>, &'a mut Vec<(SourcePos, String)>);
 
 /// Reads one file and what it includes.
 pub(super) fn read_properties(
     path: &str,
     reader: &dyn FileReader,
     sources: &mut Sources,
-    into: Found<'_>,
-) -> Result<(), Complaint> {
+    into: Output<'_>,
+) -> Result<(), Diagnostic> {
     read_file(path, reader, sources, into, 0)
 }
 
@@ -49,48 +47,48 @@ fn read_file(
     path: &str,
     reader: &dyn FileReader,
     sources: &mut Sources,
-    into: Found<'_>,
+    into: Output<'_>,
     depth: usize,
-) -> Result<(), Complaint> {
+) -> Result<(), Diagnostic> {
     let text = read_text(path, reader, FILE_BYTES_MAX)?;
     let source = sources.add(path, &text);
-    let steps = parse(source, &text, 0 < depth).map_err(|wrong| sources.complaint(wrong))?;
-    take_steps((path, steps), reader, sources, into, depth)
+    let steps = parse(source, &text, 0 < depth).map_err(|error| sources.diagnostic(error))?;
+    apply_steps((path, steps), reader, sources, into, depth)
 }
 
-fn take_steps(
+fn apply_steps(
     (path, steps): (&str, Vec<Step>),
     reader: &dyn FileReader,
     sources: &mut Sources,
-    (into, notes): Found<'_>,
+    (into, notes): Output<'_>,
     depth: usize,
-) -> Result<(), Complaint> {
+) -> Result<(), Diagnostic> {
     let note = |notes: &mut Vec<_>, note| notes.extend((notes.len() < NOTES_MAX).then_some(note));
     for step in steps {
         match step {
-            Step::Ignored(place, why) => note(notes, (place, why)),
+            Step::Ignored(place, reason) => note(notes, (place, reason)),
             Step::Property(property) if into.len() < PROPERTIES_MAX => into.push(property),
             Step::Property(property) => {
-                let claim = format!("more than {PROPERTIES_MAX} properties");
-                return Err(sources.complaint(Wrong::at(property.place, claim)));
+                let message = format!("more than {PROPERTIES_MAX} properties");
+                return Err(sources.diagnostic(SpannedError::at(property.place, message)));
             }
             Step::Include(Include { href, place, fallback }) => {
                 if depth == INCLUDE_DEPTH_MAX {
-                    let wrong = Wrong::at(place, "includes are nested too deeply");
+                    let error = SpannedError::at(place, "includes are nested too deeply");
                     return Err(
-                        sources.complaint(wrong.hint("check whether a file includes itself"))
+                        sources.diagnostic(error.hint("check whether a file includes itself"))
                     );
                 }
-                let other = beside(path, without_scheme(&href));
+                let other = resolve_path(path, without_scheme(&href));
                 match (reader.read(&other), fallback) {
                     (Ok(_), _) => read_file(&other, reader, sources, (into, notes), depth + 1)?,
                     (Err(_), Some(steps)) => {
-                        note(notes, (place, FALLS_BACK.to_string()));
-                        take_steps((path, steps), reader, sources, (into, notes), depth)?;
+                        note(notes, (place, FALLBACK_NOTE.to_string()));
+                        apply_steps((path, steps), reader, sources, (into, notes), depth)?;
                     }
-                    (Err(why), None) => {
-                        let claim = format!("included {other}: {why}");
-                        return Err(sources.complaint(Wrong::at(place, claim)));
+                    (Err(reason), None) => {
+                        let message = format!("included {other}: {reason}");
+                        return Err(sources.diagnostic(SpannedError::at(place, message)));
                     }
                 }
             }
@@ -99,7 +97,7 @@ fn take_steps(
     Ok(())
 }
 
-const FALLS_BACK: &str =
+const FALLBACK_NOTE: &str =
     "cannot read the included file, so its fallback is used; the file may exist on the cluster";
 
 /// `file:/etc/x` and `file:///etc/x` are `/etc/x`.
@@ -110,76 +108,77 @@ fn without_scheme(href: &str) -> &str {
 enum Step {
     Property(Property),
     Include(Include),
-    Ignored(Place, String),
+    Ignored(SourcePos, String),
 }
 
-/// Where the parser stands.
 #[derive(Default)]
-struct State {
+struct ParserState {
     steps: Vec<Step>,
     open: Vec<String>,
     property: Option<Property>,
     text: String,
-    /// A fallback may include another file.
+    /// A stack, because a fallback may include another file.
     includes: Vec<Include>,
     roots: usize,
-    /// Then one property may be all of it.
+    /// An included file may have a single `<property>` as its root.
     is_included: bool,
 }
 
 struct Include {
     href: String,
-    place: Place,
+    place: SourcePos,
     fallback: Option<Vec<Step>>,
 }
 
-fn parse(source: usize, text: &str, is_included: bool) -> Result<Vec<Step>, Wrong> {
+fn parse(source: usize, text: &str, is_included: bool) -> Result<Vec<Step>, SpannedError> {
     let mut reader = Reader::from_str(text);
-    reader.config_mut().check_comments = true; // Hadoop loads no file with `--` in one
-    let mut state = State { is_included, ..State::default() };
+    reader.config_mut().check_comments = true; // Hadoop rejects `--` inside a comment.
+    let mut state = ParserState { is_included, ..ParserState::default() };
     loop {
         let offset = usize::try_from(reader.buffer_position()).unwrap_or(usize::MAX);
-        let place = Place { source, offset };
+        let place = SourcePos { source, offset };
         let event = reader.read_event().map_err(|error| {
             let offset = usize::try_from(reader.error_position()).unwrap_or(offset);
-            Wrong::at(Place { source, offset }, format!("not well-formed XML: {error}"))
+            SpannedError::at(SourcePos { source, offset }, format!("not well-formed XML: {error}"))
         })?;
         match event {
-            Event::Start(tag) => state.start(&tag, place)?,
+            Event::Start(tag) => state.on_start(&tag, place)?,
             Event::Empty(tag) => {
-                state.start(&tag, place)?;
-                state.end();
+                state.on_start(&tag, place)?;
+                state.on_end();
             }
-            Event::End(_) => state.end(),
-            Event::Text(text) => state.say(&text, place)?,
-            Event::CData(text) => state.say(&text, place)?,
+            Event::End(_) => state.on_end(),
+            Event::Text(text) => state.on_text(&text, place)?,
+            Event::CData(text) => state.on_text(&text, place)?,
             Event::GeneralRef(name) => {
                 let text = reference(&name).ok_or_else(|| {
-                    Wrong::at(place, format!("unsupported entity &{};", shortened(&name)))
+                    SpannedError::at(place, format!("unsupported entity &{};", shortened(&name)))
                         .hint("use &amp; &lt; &gt; &quot; &apos; or a numeric character reference")
                 })?;
-                state.say(&text, place)?;
+                state.on_text(&text, place)?;
             }
             Event::DocType(doctype) if doctype.contains("<!ENTITY") => {
-                return Err(Wrong::at(place, "the document declares entities")
+                return Err(SpannedError::at(place, "the document declares entities")
                     .hint("entity expansion is disabled for safety; use literal values"));
             }
             Event::DocType(_) | Event::Comment(_) | Event::Decl(_) | Event::PI(_) => {}
             Event::Eof => break,
         }
     }
-    let end = Place { source, offset: text.len() };
+    let end = SourcePos { source, offset: text.len() };
     match (state.open.last(), state.roots) {
         (Some(open), _) => {
-            Err(Wrong::at(end, format!("the file ends inside <{}>", shortened(open))))
+            Err(SpannedError::at(end, format!("the file ends inside <{}>", shortened(open))))
         }
-        (None, 0) => Err(Wrong::at(Place { source, offset: 0 }, "no <configuration> element")
-            .hint("is this a Hadoop configuration file?")),
+        (None, 0) => {
+            Err(SpannedError::at(SourcePos { source, offset: 0 }, "no <configuration> element")
+                .hint("is this a Hadoop configuration file?"))
+        }
         (None, _) => Ok(state.steps),
     }
 }
 
-/// Predefined entities and character numbers; nothing else.
+/// Resolves a predefined entity or a numeric character reference.
 fn reference(name: &str) -> Option<String> {
     match name {
         "amp" => Some("&".to_string()),
@@ -199,40 +198,41 @@ fn reference(name: &str) -> Option<String> {
 }
 
 fn shortened(text: &str) -> String {
-    super::super::complaint::shortened(text)
+    super::super::diagnostic::shortened(text)
 }
 
-/// Without a namespace's prefix: `xi:include` is `include`.
+/// Strips the namespace prefix: `xi:include` becomes `include`.
 fn local(name: &str) -> &str {
     name.rsplit_once(':').map_or(name, |(_, local)| local)
 }
 
-impl State {
-    fn start(&mut self, tag: &BytesStart<'_>, place: Place) -> Result<(), Wrong> {
+impl ParserState {
+    fn on_start(&mut self, tag: &BytesStart<'_>, place: SourcePos) -> Result<(), SpannedError> {
         let name = local(tag.name().into_inner()).to_string();
         if self.open.len() == DEPTH_MAX {
-            return Err(Wrong::at(place, format!("nested deeper than {DEPTH_MAX}")));
+            return Err(SpannedError::at(place, format!("nested deeper than {DEPTH_MAX}")));
         }
         if self.open.is_empty() {
             self.roots += 1;
             if self.roots > 1
                 || !(name == "configuration" || self.is_included && name == "property")
             {
-                let claim = format!("expected one <configuration>, found <{}>", shortened(&name));
+                let message = format!("expected one <configuration>, found <{}>", shortened(&name));
                 let hint =
                     "Hadoop also rejects this file; put all properties in one <configuration>";
-                return Err(Wrong::at(place, claim).hint(hint));
+                return Err(SpannedError::at(place, message).hint(hint));
             }
         }
         self.text.clear();
-        let attribute = |name: &str| -> Result<Option<String>, Wrong> {
+        let attribute = |name: &str| -> Result<Option<String>, SpannedError> {
             let found = tag.try_get_attribute(name);
-            let wrong = |error| Wrong::at(place, format!("not well-formed XML: {error}"));
-            let Some(found) = found.map_err(|error| wrong(error.to_string()))? else {
+            let malformed =
+                |error| SpannedError::at(place, format!("not well-formed XML: {error}"));
+            let Some(found) = found.map_err(|error| malformed(error.to_string()))? else {
                 return Ok(None);
             };
             let value = found.normalized_value(quick_xml::XmlVersion::default());
-            Ok(Some(value.map_err(|error| wrong(error.to_string()))?.into_owned()))
+            Ok(Some(value.map_err(|error| malformed(error.to_string()))?.into_owned()))
         };
         match name.as_str() {
             "name" if self.property.is_none() => {
@@ -251,7 +251,7 @@ impl State {
             }
             "include" => {
                 let href = attribute("href")?.ok_or_else(|| {
-                    Wrong::at(place, "an include without href")
+                    SpannedError::at(place, "an include without href")
                         .hint("add an href attribute or remove the element")
                 })?;
                 self.includes.push(Include { href, place, fallback: None });
@@ -267,20 +267,20 @@ impl State {
         Ok(())
     }
 
-    fn say(&mut self, text: &str, place: Place) -> Result<(), Wrong> {
+    fn on_text(&mut self, text: &str, place: SourcePos) -> Result<(), SpannedError> {
         if self.open.is_empty() && !text.trim().is_empty() {
-            return Err(Wrong::at(place, "text outside <configuration>"));
+            return Err(SpannedError::at(place, "text outside <configuration>"));
         }
-        let names = self.open.last().is_some_and(|tag| tag == "name") && self.text.is_empty();
-        if let Some(property) = self.property.as_mut().filter(|_| names) {
+        let starts_name = self.open.last().is_some_and(|tag| tag == "name") && self.text.is_empty();
+        if let Some(property) = self.property.as_mut().filter(|_| starts_name) {
             let indent = text.len() - text.trim_start().len();
-            property.place = Place { offset: place.offset + indent, ..place };
+            property.place = SourcePos { offset: place.offset + indent, ..place };
         }
         self.text.push_str(text);
         Ok(())
     }
 
-    fn end(&mut self) {
+    fn on_end(&mut self) {
         let Some(name) = self.open.pop() else { return };
         let text = std::mem::take(&mut self.text);
         match (name.as_str(), &mut self.property) {
@@ -289,15 +289,19 @@ impl State {
                 property.value = text
             }
             ("final", Some(property)) => property.is_final = text == "true",
-            ("property", _) => match self.property.take().filter(|one| !one.name.is_empty()) {
-                Some(one) if one.value != ABSENT => self.push(Step::Property(one)),
-                // It sets nothing, and nobody after it may.
-                Some(one) if one.is_final => {
-                    self.push(Step::Property(Property { value: String::new(), ..one }))
+            ("property", _) => {
+                match self.property.take().filter(|property| !property.name.is_empty()) {
+                    Some(property) if property.value != ABSENT => {
+                        self.push(Step::Property(property))
+                    }
+                    // Sets no value, but prevents later overrides.
+                    Some(property) if property.is_final => {
+                        self.push(Step::Property(Property { value: String::new(), ..property }))
+                    }
+                    Some(property) => self.ignore(&property, "it has no <value>"),
+                    None => {}
                 }
-                Some(one) => self.ignore(&one, "it has no <value>"),
-                None => {}
-            },
+            }
             ("include", _) => {
                 if let Some(include) = self.includes.pop() {
                     self.push(Step::Include(include));
@@ -307,8 +311,8 @@ impl State {
         }
     }
 
-    fn ignore(&mut self, property: &Property, why: &str) {
-        let note = format!("{} is not set: {why}", shortened(&property.name));
+    fn ignore(&mut self, property: &Property, reason: &str) {
+        let note = format!("{} is not set: {reason}", shortened(&property.name));
         self.push(Step::Ignored(property.place, note));
     }
 
@@ -318,5 +322,5 @@ impl State {
     }
 }
 
-/// A property without `<value>`: Hadoop sets nothing. No XML text can hold this character.
+/// Sentinel for a missing `<value>`, for which Hadoop sets nothing. NUL cannot occur in XML.
 const ABSENT: &str = "\u{0}";

@@ -1,13 +1,10 @@
-//! Keys of DNS: what an operator may say of a record and its health checks.
-//!
-//! Here: one row per parameter that is read.
-//! Never here: addresses (topology), how a key is read.
-//! Modelled on: Route 53 API: `ResourceRecordSet`, `HealthCheckConfig`.
+//! Configuration keys of a DNS record and its health checks, from the Route 53 API
+//! (`ResourceRecordSet`, `HealthCheckConfig`).
 
 use crate::engine::config::{Profile, key_table};
 use crate::engine::time::SimDuration;
 
-/// Route 53, with the life that its guide advises for records of this kind.
+/// Route 53 defaults, with the TTL that its guide recommends for failover records.
 pub const ROUTE_53: Profile = Profile("route-53");
 
 const fn s(s: u64) -> SimDuration {

@@ -1,8 +1,5 @@
-//! DNS: a name that leads to the first server that is healthy.
-//!
-//! Here: the name server with its checks, its keys and role.
-//! Never here: how long a client keeps an answer (`clients::resolver`).
-//! Modelled on: Amazon Route 53, failover records and health checks.
+//! DNS failover: a name that resolves to the first healthy server, as with Amazon Route 53 failover
+//! records.
 
 pub mod keys;
 mod server;

@@ -1,10 +1,8 @@
-//! Server: answers with the first server of a list that is healthy.
+//! A name server with health checks, and the intermediate resolver's cache. `clients::resolver`
+//! models the JVM's cache.
 //!
-//! Here: health checks, the record, the copy that the clients' resolver keeps of it.
-//! Never here: what a JVM keeps (`clients::resolver`).
-//! Modelled on: Route 53: failover routing; a TCP check must connect within ten seconds. If all
-//! fail, the first is given.
-//! Left out: its many checkers, of which 18 % must agree; here one stands for all.
+//! Follows Route 53 failover routing: a TCP check must connect within 10 s, and the first server is
+//! returned if all are unhealthy. One checker stands for Route 53's many, of which 18% must agree.
 
 use super::keys;
 use super::system::{HEALTHY, NAME_MOVED, UNHEALTHY};
@@ -14,27 +12,27 @@ use crate::engine::ctx::Ctx;
 use crate::engine::id::ProcessId;
 use crate::engine::process::{Conn, ConnEvent, Gate, Input, Interface, Port, Process, Tag, Timer};
 use crate::engine::time::{Monotonic, SimDuration};
-use crate::history::Fact;
+use crate::history::HistoryEvent;
 use crate::mutation;
 
-/// The name leads where it does now.
+/// Opens when the record switches to another server.
 const MOVED: Gate = Gate::named("dns/moved");
 
 const CHECK: u32 = 1;
-const CHECK_OVER: u32 = 2;
+const CHECK_TIMEOUT: u32 = 2;
 
-const CONNECT_MAX: SimDuration = SimDuration::from_secs(10);
+const CONNECT_TIMEOUT: SimDuration = SimDuration::from_secs(10);
 
 #[derive(Clone, Copy, Debug)]
 struct Server {
     process: ProcessId,
     healthy: bool,
-    /// Checks in a row that speak against its state.
-    against: u64,
+    /// Consecutive check results that contradict `healthy`.
+    streak: u64,
     check: Option<(Conn, Timer)>,
 }
 
-/// A name of servers that speak `I`.
+/// Serves one name for servers that implement interface `I`.
 #[derive(Clone)]
 pub(super) struct NameServer<I> {
     port: Port,
@@ -42,8 +40,8 @@ pub(super) struct NameServer<I> {
     interval: SimDuration,
     threshold: u64,
     servers: Vec<Server>,
-    /// What resolvers on the way have, and since when.
-    copy: Option<(ProcessId, Monotonic)>,
+    /// The answer cached by intermediate resolvers, and when it was fetched.
+    cached: Option<(ProcessId, Monotonic)>,
     interface: std::marker::PhantomData<I>,
 }
 
@@ -53,50 +51,50 @@ impl<I: Interface> NameServer<I> {
         port: Port,
         servers: impl Iterator<Item = ProcessId>,
     ) -> NameServer<I> {
-        let server = |process| Server { process, healthy: true, against: 0, check: None };
+        let server = |process| Server { process, healthy: true, streak: 0, check: None };
         NameServer {
             port,
             ttl: config.get(keys::TTL),
             interval: config.get(keys::REQUEST_INTERVAL),
             threshold: config.get(keys::FAILURE_THRESHOLD),
             servers: servers.map(server).collect(),
-            copy: None,
+            cached: None,
             interface: std::marker::PhantomData,
         }
     }
 
-    fn answer(&mut self, now: Monotonic) -> Option<ProcessId> {
-        if let Some((address, since)) = self.copy
+    fn resolve(&mut self, now: Monotonic) -> Option<ProcessId> {
+        if let Some((address, since)) = self.cached
             && mutation!("dns/no-resolver-cache", now.since(since) < self.ttl, false)
         {
             return Some(address);
         }
-        let address = self.named()?;
-        self.copy = Some((address, now));
+        let address = self.current_target()?;
+        self.cached = Some((address, now));
         Some(address)
     }
 
-    /// Whom a resolver hears of that has no copy.
-    fn named(&self) -> Option<ProcessId> {
+    /// The authoritative answer.
+    fn current_target(&self) -> Option<ProcessId> {
         let healthy = self.servers.iter().find(|server| server.healthy);
         healthy.or(self.servers.first()).map(|server| server.process)
     }
 
-    fn checked(&mut self, at: usize, good: bool, ctx: &mut Ctx<'_>) {
-        let before = self.named();
-        let server = &mut self.servers[at];
-        if let Some((conn, limit)) = server.check.take() {
-            ctx.cancel(limit);
+    fn on_check_result(&mut self, index: usize, passed: bool, ctx: &mut Ctx<'_>) {
+        let before = self.current_target();
+        let server = &mut self.servers[index];
+        if let Some((conn, timeout)) = server.check.take() {
+            ctx.cancel(timeout);
             ctx.abort(conn);
         }
-        server.against = if good == server.healthy { 0 } else { server.against + 1 };
-        if mutation!("dns/no-failure-threshold", self.threshold, 1) <= server.against {
-            (server.healthy, server.against) = (good, 0);
-            let name = if good { HEALTHY.note() } else { UNHEALTHY.note() };
+        server.streak = if passed == server.healthy { 0 } else { server.streak + 1 };
+        if mutation!("dns/no-failure-threshold", self.threshold, 1) <= server.streak {
+            (server.healthy, server.streak) = (passed, 0);
+            let name = if passed { HEALTHY.event_name() } else { UNHEALTHY.event_name() };
             let fields = [u64::from(server.process.0), 0, 0, 0];
-            ctx.note(Fact::Noted { name, fields });
-            if self.named() != before {
-                ctx.mark(NAME_MOVED.mark());
+            ctx.record(HistoryEvent::Noted { name, fields });
+            if self.current_target() != before {
+                ctx.tracepoint(NAME_MOVED.tracepoint());
                 ctx.open_gate(MOVED);
             }
         }
@@ -109,12 +107,12 @@ impl<I: Interface> NameServer<I> {
             (ConnEvent::Message(slot), Some(_)) => ctx.discard(slot),
             (ConnEvent::Message(slot), None) => {
                 ctx.take::<Dns>(slot);
-                let answer = self.answer(ctx.now().monotonic);
+                let answer = self.resolve(ctx.now().monotonic);
                 ctx.send_gated::<Dns>(conn, DnsPacket::Answer(answer), MOVED);
             }
-            (ConnEvent::Connected, Some(at)) => self.checked(at, true, ctx),
+            (ConnEvent::Connected, Some(index)) => self.on_check_result(index, true, ctx),
             (ConnEvent::Accepted { .. } | ConnEvent::Drained | ConnEvent::Connected, _) => {}
-            (_, Some(at)) => self.checked(at, false, ctx),
+            (_, Some(index)) => self.on_check_result(index, false, ctx),
             (_, None) => ctx.close(conn),
         }
     }
@@ -125,24 +123,25 @@ impl<I: Interface + Clone + Send> Process for NameServer<I> {
         match input {
             Input::Started => {
                 ctx.listen::<Dns>(DNS_PORT);
-                for at in 0..self.servers.len() {
-                    ctx.arm(SimDuration::ZERO, Tag::with(CHECK, at as u64));
+                for index in 0..self.servers.len() {
+                    ctx.arm(SimDuration::ZERO, Tag::with(CHECK, index as u64));
                 }
             }
             Input::Connection(conn, event) => self.on_connection(conn, event, ctx),
             Input::Timer(Tag { kind, arg }) => {
-                let at = usize::try_from(arg).expect("a server");
+                let index = usize::try_from(arg).expect("a server");
                 if kind != CHECK {
-                    return self.checked(at, false, ctx);
+                    return self.on_check_result(index, false, ctx);
                 }
-                if self.servers[at].check.is_some() {
-                    self.checked(at, false, ctx); // its time is over in this very moment
+                if self.servers[index].check.is_some() {
+                    // the previous check times out at this instant
+                    self.on_check_result(index, false, ctx);
                 }
                 ctx.arm(self.interval, Tag::with(CHECK, arg));
-                let conn = ctx.connect::<I>(self.servers[at].process, self.port);
-                let limit = CONNECT_MAX.min(self.interval);
-                let limit = ctx.arm(limit, Tag::with(CHECK_OVER, arg));
-                self.servers[at].check = Some((conn, limit));
+                let conn = ctx.connect::<I>(self.servers[index].process, self.port);
+                let timeout = CONNECT_TIMEOUT.min(self.interval);
+                let timeout = ctx.arm(timeout, Tag::with(CHECK_TIMEOUT, arg));
+                self.servers[index].check = Some((conn, timeout));
             }
             Input::Admin(slot) => ctx.discard(slot),
             Input::Disk(..) | Input::Granted(_) | Input::Flow(..) => {}
@@ -152,7 +151,7 @@ impl<I: Interface + Clone + Send> Process for NameServer<I> {
     fn tag_name(&self, tag: Tag) -> &'static str {
         match tag.kind {
             CHECK => "DNS health check interval",
-            CHECK_OVER => "DNS health check time-out",
+            CHECK_TIMEOUT => "DNS health check time-out",
             _ => "timer",
         }
     }

@@ -1,8 +1,4 @@
-//! System: what DNS registers.
-//!
-//! Here: the name of the Metastores.
-//! Never here: behaviour.
-//! Modelled on: DESIGN, Registry.
+//! Registers the DNS name of the Metastores.
 
 use super::keys::{self, ROUTE_53};
 use super::server::NameServer;
@@ -10,7 +6,7 @@ use crate::clients::resolver;
 use crate::engine::process::Process;
 use crate::systems::hms::api::{HMS_PORT, ThriftHiveMetastore};
 use crate::systems::{
-    Build, InterfaceSpec, KeySection, MarkSpec, NoteSpec, Placed, RoleSpec, System,
+    Build, EventSpec, InterfaceSpec, KeySection, Placed, RoleSpec, System, TracepointSpec,
 };
 
 const METASTORE: &str = "metastore";
@@ -26,26 +22,26 @@ const ROLES: [RoleSpec; 1] = [RoleSpec {
     build: name_server,
 }];
 
-/// Its checks of a server have failed.
-pub const UNHEALTHY: NoteSpec = NoteSpec {
+/// A server was marked unhealthy.
+pub const UNHEALTHY: EventSpec = EventSpec {
     name: "dns/unhealthy",
     phrase: "marked {0p} unhealthy (DNS health check failed)",
     headline: true,
 };
-/// They succeed again.
-pub const HEALTHY: NoteSpec = NoteSpec {
+/// A server was marked healthy again.
+pub const HEALTHY: EventSpec = EventSpec {
     name: "dns/healthy",
     phrase: "marked {0p} healthy (DNS health check passed)",
     headline: true,
 };
 
-pub(super) const NAME_MOVED: MarkSpec = MarkSpec {
+pub(super) const NAME_MOVED: TracepointSpec = TracepointSpec {
     name: "dns/name-moved",
     ends_phase: Some("name failover"),
     meaning: "a DNS server switches its record to another server",
 };
 
-/// DNS.
+/// The registry entry for DNS.
 pub const SYSTEM: System = System {
     name: "dns",
     model_version: 3,
@@ -80,7 +76,7 @@ pub const SYSTEM: System = System {
 };
 
 fn name_server(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, String> {
-    let mut servers = build.population.of_role(METASTORE).map(|one| one.process).peekable();
+    let mut servers = build.population.of_role(METASTORE).map(|placed| placed.process).peekable();
     if servers.peek().is_none() {
         return Err("it requires a Metastore; add one to the scenario".to_owned());
     }

@@ -1,9 +1,8 @@
-//! Client: a process that uses the nameservice, measures it and audits what it was promised.
+//! A client process that generates metadata load, records each operation and audits acknowledged
+//! writes.
 //!
-//! Here: threads and probes, their operations as facts, the audit.
-//! Never here: time-outs and retries (`clients`); whether a result is good (`measure`).
-//! Modelled on: Hadoop `hdfs/DFSClient.java`, `NameNodeProxiesClient.java`; the calibration's
-//! workload. Fidelity notes in docs/systems/hdfs-client.md.
+//! Upstream: Hadoop `hdfs/DFSClient.java`, `NameNodeProxiesClient.java`. The load follows the
+//! calibration workload. See docs/systems/hdfs-client.md for fidelity notes.
 
 mod shared;
 
@@ -20,33 +19,32 @@ use crate::clients::hadoop_ipc::{CallId, RemoteException};
 use crate::clients::retry::{Failure, Finished, ProxyId, RetryInvocationHandler};
 use crate::collections::OrdMap;
 use crate::engine::ctx::Ctx;
-use crate::engine::dice::{self, below};
 use crate::engine::distributions::{exponential, uniform};
 use crate::engine::process::{ConnEvent, Input, Process, Tag};
+use crate::engine::rng::{self, below};
 use crate::engine::time::{Monotonic, SimDuration};
-use crate::history::{Action, Fact, OpId, Outcome};
+use crate::history::{Action, HistoryEvent, OpId, Outcome};
 use crate::mutation;
 use crate::systems::{Arrival, Operations};
 
-const START_PHASE: dice::Purpose = dice::Purpose::named("hdfs-client/start-phase");
-const ARRIVAL: dice::Purpose = dice::Purpose::named("hdfs-client/arrival");
-const OPERATION: dice::Purpose = dice::Purpose::named("hdfs-client/operation");
-const READ_TARGET: dice::Purpose = dice::Purpose::named("hdfs-client/read-target");
+const START_PHASE: rng::Purpose = rng::Purpose::named("hdfs-client/start-phase");
+const ARRIVAL: rng::Purpose = rng::Purpose::named("hdfs-client/arrival");
+const OPERATION: rng::Purpose = rng::Purpose::named("hdfs-client/operation");
+const READ_TARGET: rng::Purpose = rng::Purpose::named("hdfs-client/read-target");
 
 /// A thread's next operation, or the next arrival of an open loop; `arg`: thread.
 const NEXT: u32 = 0;
-/// Another try to make a directory to read.
+/// Retries the creation of a canary directory.
 const CANARY: u32 = 1;
-/// Timers of the calls.
+/// RPC timers.
 const CALLS: u32 = 2;
 
-/// Directories that a reading client makes before it reads them.
+/// Number of directories that a read-only client creates as read targets.
 const CANARIES: usize = 16;
-/// A person would try again so soon.
 const CANARY_RETRY: SimDuration = SimDuration::from_secs(1);
 
-/// Operations under way in an open loop; a client that has more refuses further ones.
-const UNDER_WAY_MAX: usize = 65_536;
+/// Limit on in-flight operations in an open loop. Further arrivals fail.
+const MAX_IN_FLIGHT: usize = 65_536;
 
 /// The process's own `FileSystem`.
 const SHARED: ProxyId = ProxyId(0);
@@ -54,14 +52,14 @@ const SHARED: ProxyId = ProxyId(0);
 /// What a call is for.
 #[derive(Clone, Copy)]
 enum Purpose {
-    /// A directory to read later, not measured.
+    /// Creates a read target. Not measured.
     Canary(OpId),
     /// A measured operation.
     Operation {
         op: OpId,
         thread: u32,
         session: ProxyId,
-        began: Monotonic,
+        started_at: Monotonic,
         /// The directory that a read must find.
         reads: Option<OpId>,
         /// What it does to a shared file.
@@ -69,31 +67,29 @@ enum Purpose {
     },
     /// A page of the audit.
     AuditPage,
-    /// The write that shows whether a NameNode may be believed.
+    /// A write that confirms that the NameNode is still active.
     Barrier,
-    /// The audit's look at a shared file.
-    LastLook(OpId),
+    /// The audit's final read of a shared file.
+    FinalRead(OpId),
 }
 
-/// An audit under way: what is still to be read back, page by page.
+/// Progress of a paginated audit.
 #[derive(Clone, Default)]
 struct Audit {
-    open: OpSet,
+    unchecked: OpSet,
     present: u64,
     absent: u64,
-    /// The name after which the page under way begins.
+    /// The current page starts after this name.
     after: Option<u64>,
-    /// Whether a barrier was tried.
-    has_written: bool,
+    barrier_attempted: bool,
 }
 
-/// A client process.
 #[derive(Clone)]
 pub struct HdfsClient {
     options: ClientOptions,
     load: ClientLoad,
     calls: RetryInvocationHandler<ClientNamenode>,
-    under_way: OrdMap<CallId, Purpose>,
+    in_flight: OrdMap<CallId, Purpose>,
     /// Number of the next operation.
     count: u64,
     sessions: u32,
@@ -111,7 +107,7 @@ impl HdfsClient {
             options,
             load,
             calls: RetryInvocationHandler::new(CALLS),
-            under_way: OrdMap::new(),
+            in_flight: OrdMap::new(),
             count: 0,
             sessions: 0,
             arrivals: 0,
@@ -123,10 +119,11 @@ impl HdfsClient {
     }
 
     fn on_started(&mut self, ctx: &mut Ctx<'_>) {
-        if let Some(why) = self.options.refusal {
-            return ctx.exit(why);
+        if let Some(reason) = self.options.startup_error {
+            return ctx.exit(reason);
         }
-        self.count = first_count(ctx.starts()); // a restarted process numbers on
+        // keep operation ids unique across restarts
+        self.count = first_count(ctx.starts());
         self.open(SHARED, ctx);
         if !self.load.writes && !self.load.shared {
             self.make_canary(ctx);
@@ -134,26 +131,26 @@ impl HdfsClient {
         match self.load.arrival {
             Arrival::Closed { pace } => {
                 for thread in 0..u64::from(self.load.threads) {
-                    let word = ctx.dice(START_PHASE, thread).first();
-                    ctx.arm(uniform(SimDuration::ZERO, pace, word), Tag::with(NEXT, thread));
+                    let random = ctx.random(START_PHASE, thread).first();
+                    ctx.arm(uniform(SimDuration::ZERO, pace, random), Tag::with(NEXT, thread));
                 }
             }
-            Arrival::Open { mean_gap } => self.await_arrival(mean_gap, ctx),
+            Arrival::Open { mean_gap } => self.schedule_arrival(mean_gap, ctx),
         }
     }
 
-    /// Weather: nothing that a NameNode does shifts an arrival.
-    fn await_arrival(&mut self, mean_gap: SimDuration, ctx: &mut Ctx<'_>) {
-        let word = ctx.dice(ARRIVAL, self.arrivals).first();
+    /// Arrival times are independent of NameNode behaviour.
+    fn schedule_arrival(&mut self, mean_gap: SimDuration, ctx: &mut Ctx<'_>) {
+        let random = ctx.random(ARRIVAL, self.arrivals).first();
         self.arrivals += 1;
-        ctx.arm(exponential(ctx.think_time(mean_gap), word), Tag::new(NEXT));
+        ctx.arm(exponential(ctx.think_time(mean_gap), random), Tag::new(NEXT));
     }
 
     fn make_canary(&mut self, ctx: &mut Ctx<'_>) {
         let op = self.next_op(ctx);
         let request = Operation::Mkdirs.request(op);
         let call = self.calls.invoke(SHARED, request.class(), request, ctx);
-        self.under_way.insert(call, Purpose::Canary(op));
+        self.in_flight.insert(call, Purpose::Canary(op));
     }
 
     fn next_op(&mut self, ctx: &Ctx<'_>) -> OpId {
@@ -170,21 +167,27 @@ impl HdfsClient {
             return;
         }
         if let Arrival::Open { mean_gap } = self.load.arrival {
-            self.await_arrival(mean_gap, ctx);
+            self.schedule_arrival(mean_gap, ctx);
         }
         self.begin(u32::try_from(tag.arg).expect("a thread"), ctx);
     }
 
     fn begin(&mut self, thread: u32, ctx: &mut Ctx<'_>) {
         let op = self.next_op(ctx);
-        let operation = self.load.operation(ctx.dice(OPERATION, op.0).first());
+        let operation = self.load.operation(ctx.random(OPERATION, op.0).first());
         let ClientLoad { service, writes: write, fresh, .. } = self.load;
         let reads = if write { None } else { self.read_target(op, ctx) };
-        let of = reads.unwrap_or(op);
-        Operations::note_thread(op, thread as usize, ctx);
-        ctx.note(Fact::Invoked { service, op, write, bytes: 0, content: content_of(of) });
-        if self.under_way.len() >= UNDER_WAY_MAX {
-            ctx.note(Fact::Ended { service, op, outcome: Outcome::Failed });
+        let target = reads.unwrap_or(op);
+        Operations::record_thread(op, thread as usize, ctx);
+        ctx.record(HistoryEvent::Invoked {
+            service,
+            op,
+            write,
+            bytes: 0,
+            content: content_of(target),
+        });
+        if self.in_flight.len() >= MAX_IN_FLIGHT {
+            ctx.record(HistoryEvent::Ended { service, op, outcome: Outcome::Failed });
             return;
         }
         let session = if fresh {
@@ -198,23 +201,23 @@ impl HdfsClient {
             let (action, request) = self.request_on_shared(op, operation, ctx);
             (Some(action), request)
         } else {
-            (None, operation.request(of))
+            (None, operation.request(target))
         };
         let call = self.calls.invoke(session, request.class(), request, ctx);
-        let began = ctx.now().monotonic;
-        let purpose = Purpose::Operation { op, thread, session, began, reads, action };
-        self.under_way.insert(call, purpose);
+        let started_at = ctx.now().monotonic;
+        let purpose = Purpose::Operation { op, thread, session, started_at, reads, action };
+        self.in_flight.insert(call, purpose);
     }
 
     fn read_target(&self, op: OpId, ctx: &Ctx<'_>) -> Option<OpId> {
         let count = self.canaries.len() as u64;
-        let nth = (count > 0).then(|| below(ctx.dice(READ_TARGET, op.0).first(), count))?;
+        let nth = (count > 0).then(|| below(ctx.random(READ_TARGET, op.0).first(), count))?;
         self.canaries.get(usize::try_from(nth).ok()?).copied()
     }
 
     fn drain(&mut self, ctx: &mut Ctx<'_>) {
         while let Some(mut finished) = self.calls.finished() {
-            let purpose = self.under_way.remove(&finished.call).expect("a call has a purpose");
+            let purpose = self.in_flight.remove(&finished.call).expect("a call has a purpose");
             match purpose {
                 Purpose::AuditPage => self.on_page(finished.result.ok(), ctx),
                 Purpose::Barrier => match self.audit.take() {
@@ -222,14 +225,14 @@ impl HdfsClient {
                         self.read_page(audit, ctx)
                     }
                     Some(audit) => self.end_audit(&audit, ctx),
-                    None if finished.result.is_ok() => self.look_at_shared(ctx),
+                    None if finished.result.is_ok() => self.read_shared_files(ctx),
                     None => self.end_audit(&Audit::default(), ctx),
                 },
-                Purpose::LastLook(op) => self.on_last_look(op, finished.result.ok(), ctx),
+                Purpose::FinalRead(op) => self.on_final_read(op, finished.result.ok(), ctx),
                 Purpose::Canary(op) => self.on_canary(op, finished.result.is_ok(), ctx),
-                Purpose::Operation { op, thread, session, began, reads, action } => {
+                Purpose::Operation { op, thread, session, started_at, reads, action } => {
                     if let Some(action) = action {
-                        self.tell_answer((op, action), thread, &finished, ctx);
+                        self.record_response((op, action), thread, &finished, ctx);
                         finished.maybe_executed &=
                             matches!(action, Action::Create | Action::Delete);
                     }
@@ -237,20 +240,20 @@ impl HdfsClient {
                     if session != SHARED {
                         self.calls.close(session);
                     }
-                    self.think(thread, began, ctx);
+                    self.think(thread, started_at, ctx);
                 }
             }
         }
     }
 
-    fn on_canary(&mut self, op: OpId, made: bool, ctx: &mut Ctx<'_>) {
-        if made {
+    fn on_canary(&mut self, op: OpId, created: bool, ctx: &mut Ctx<'_>) {
+        if created {
             self.canaries.push(op);
         }
         if self.canaries.len() == CANARIES {
             return;
         }
-        if made {
+        if created {
             self.make_canary(ctx);
         } else {
             ctx.arm(CANARY_RETRY, Tag::new(CANARY));
@@ -268,7 +271,7 @@ impl HdfsClient {
         let served = match finished.result {
             Ok(ClientResponse::Done(done)) => done,
             Ok(ClientResponse::FileInfo(found)) => {
-                reads.is_none_or(|of| found.is_some_and(|f| f.content == content_of(of)))
+                reads.is_none_or(|target| found.is_some_and(|f| f.content == content_of(target)))
             }
             Ok(
                 ClientResponse::Listing { .. }
@@ -291,27 +294,28 @@ impl HdfsClient {
             (false, false) if shared && refused => Outcome::Refused,
             (false, false) => Outcome::Failed,
         };
-        ctx.note(Fact::Ended { service, op, outcome });
+        ctx.record(HistoryEvent::Ended { service, op, outcome });
         if served && writes {
             self.acknowledged.insert(op);
         }
     }
 
     /// A thread waits for the rest of its pace, in whole milliseconds as `Thread.sleep` does.
-    fn think(&self, thread: u32, began: Monotonic, ctx: &mut Ctx<'_>) {
+    fn think(&self, thread: u32, started_at: Monotonic, ctx: &mut Ctx<'_>) {
         if let Arrival::Closed { pace } = self.load.arrival {
-            let took = SimDuration::from_millis(ctx.now().monotonic.since(began).as_millis());
-            ctx.arm(ctx.think_time(pace).saturating_sub(took), Tag::with(NEXT, thread.into()));
+            let elapsed =
+                SimDuration::from_millis(ctx.now().monotonic.since(started_at).as_millis());
+            ctx.arm(ctx.think_time(pace).saturating_sub(elapsed), Tag::with(NEXT, thread.into()));
         }
     }
 
     fn on_command(&mut self, command: ClientCommand, ctx: &mut Ctx<'_>) {
         if matches!(command, ClientCommand::Audit) {
-            self.calls.disable_observer_reads(); // it asks what is there, not what one has seen
+            self.calls.disable_observer_reads(); // the audit needs the latest state
         }
         match command {
             ClientCommand::StopLoad => self.stopped = true,
-            // Its files have no data.
+            // This client's files have no data.
             ClientCommand::SetReplication(_)
             | ClientCommand::DeleteWritten
             | ClientCommand::RemoveWritten
@@ -319,28 +323,28 @@ impl HdfsClient {
             ClientCommand::Audit if self.load.shared => self.write_barrier(ctx),
             ClientCommand::Audit => {
                 let open = self.acknowledged.clone();
-                self.read_page(Audit { open, ..Audit::default() }, ctx);
+                self.read_page(Audit { unchecked: open, ..Audit::default() }, ctx);
             }
         }
     }
 
-    /// A deposed NameNode answers reads until it tries a write: one comes before what it lacks is
-    /// held to be lost, and before the last look at shared files.
+    /// A deposed NameNode keeps serving reads until it attempts a write. So write first, before
+    /// reporting data as lost and before the final read of shared files.
     fn write_barrier(&mut self, ctx: &mut Ctx<'_>) {
         let request = Operation::Mkdirs.request(self.next_op(ctx));
         let call = self.calls.invoke(SHARED, request.class(), request, ctx);
-        self.under_way.insert(call, Purpose::Barrier);
+        self.in_flight.insert(call, Purpose::Barrier);
     }
 
-    /// Reads on, or ends.
+    /// Requests the next page, or ends the audit if nothing remains.
     fn read_page(&mut self, audit: Audit, ctx: &mut Ctx<'_>) {
-        if audit.open.is_empty() {
+        if audit.unchecked.is_empty() {
             return self.end_audit(&audit, ctx);
         }
         let directory = path_of(op_id(ctx.me().0, 0)).directory;
         let request = ClientRequest::GetListing { directory, after: audit.after };
         let call = self.calls.invoke(SHARED, request.class(), request, ctx);
-        self.under_way.insert(call, Purpose::AuditPage);
+        self.in_flight.insert(call, Purpose::AuditPage);
         self.audit = Some(audit);
     }
 
@@ -354,31 +358,31 @@ impl HdfsClient {
         let found: OrdMap<u64, FileStatus> = entries.into_iter().collect();
         let through = last.unwrap_or(path_of(OpId(u64::MAX)).name);
         let read = super::api::client_namenode::FilePath { directory, name: through };
-        let is_there = |op: OpId| {
+        let is_present = |op: OpId| {
             let status = found.get(&path_of(op).name);
             status.is_some_and(|status| status.content == content_of(op))
         };
-        let mut rest = audit.open.clone();
+        let mut rest = audit.unchecked.clone();
         let covered = Vec::from_iter(rest.take_through(op_at(read)));
-        if !audit.has_written && !covered.iter().all(|op| is_there(*op)) {
-            self.audit = Some(Audit { has_written: true, ..audit });
+        if !audit.barrier_attempted && !covered.iter().all(|op| is_present(*op)) {
+            self.audit = Some(Audit { barrier_attempted: true, ..audit });
             return self.write_barrier(ctx);
         }
         for op in covered {
-            let present = is_there(op);
+            let present = is_present(op);
             if mutation!("hdfs-client/audit-always-finds", present, true) {
                 audit.present += 1;
             } else {
                 audit.absent += 1;
             }
-            ctx.note(Fact::Audited { service: self.load.service, op, present });
+            ctx.record(HistoryEvent::Audited { service: self.load.service, op, present });
         }
-        self.read_page(Audit { open: rest, after: last, ..audit }, ctx);
+        self.read_page(Audit { unchecked: rest, after: last, ..audit }, ctx);
     }
 
     fn end_audit(&self, audit: &Audit, ctx: &mut Ctx<'_>) {
-        let fields = [audit.present + audit.absent, audit.absent, audit.open.len(), 0];
-        ctx.note(Fact::Noted { name: AUDIT_ENDED, fields });
+        let fields = [audit.present + audit.absent, audit.absent, audit.unchecked.len(), 0];
+        ctx.record(HistoryEvent::Noted { name: AUDIT_ENDED, fields });
     }
 }
 
@@ -387,8 +391,8 @@ impl Process for HdfsClient {
         match input {
             Input::Started => self.on_started(ctx),
             Input::Connection(conn, event) => {
-                // An answer that waited while the process was stopped may come after its connection
-                // was given up.
+                // A response queued while the process was paused may arrive after its connection
+                // was closed.
                 if !self.calls.on_connection(conn, event, ctx)
                     && let ConnEvent::Message(slot) = event
                 {

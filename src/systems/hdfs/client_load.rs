@@ -1,53 +1,51 @@
-//! Client load: when operations begin, what they do, and which of them were acknowledged.
+//! Workload definition for metadata clients: closed-loop writers, as used in calibration, and
+//! open-loop probes.
 //!
-//! Here: arrivals, paths and contents of operations as functions of their numbers.
-//! Never here: calls; the process that makes them (`client`).
-//! Modelled on: the writers of the calibration (closed loop), open-loop probes.
+//! An operation's path and content are derived from its id, so the audit needs only the set of
+//! acknowledged ids.
 
-use crate::engine::dice::below;
 use crate::engine::digest::hash;
+use crate::engine::rng::below;
 use crate::history::{ContentHash, OpId, ServiceName};
 use crate::systems::Arrival;
 
 use super::api::client_namenode::{ClientRequest, FilePath};
 
-/// What an operation does.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Operation {
-    /// Makes a directory of its own.
+    /// Creates a new directory.
     Mkdirs,
-    /// Makes a file of its own.
+    /// Creates a new file.
     Create,
-    /// Reads the status of a directory that this process made before it measures.
+    /// Reads the status of one of this client's canary directories.
     GetFileInfo,
 }
 
-/// What one client process does.
+/// The workload of one client process.
 #[derive(Clone, Debug)]
 pub struct ClientLoad {
     /// The service that its operations belong to.
     pub service: ServiceName,
-    /// Whether they write.
     pub writes: bool,
-    /// Whether they use files that all clients share: who does not read one makes or removes it.
+    /// Whether operations read, create and delete files shared by all clients.
     pub shared: bool,
-    /// Tells the shared files of its nameservice from those of others.
+    /// Distinguishes the shared files of different nameservices.
     pub namespace: u64,
-    /// What they do, and how often; at least one with a weight above zero.
+    /// Operations and their weights. At least one weight must be positive.
     pub mix: Vec<(Operation, u32)>,
-    /// When they begin; the mean gap of an open load is this process's.
+    /// The arrival pattern. An open loop's mean gap is per process.
     pub arrival: Arrival,
-    /// Threads of a closed load.
+    /// Number of closed-loop threads.
     pub threads: u32,
-    /// Whether each operation has a user and `FileSystem` of its own: what new clients see.
+    /// Whether each operation uses a new user and `FileSystem`, to measure what new clients see.
     pub fresh: bool,
 }
 
 impl ClientLoad {
-    /// The operation that a draw decides for.
-    pub fn operation(&self, word: u64) -> Operation {
+    /// Picks an operation by weight from 64 random bits.
+    pub fn operation(&self, random: u64) -> Operation {
         let total: u64 = self.mix.iter().map(|(_, weight)| u64::from(*weight)).sum();
-        let mut left = below(word, total);
+        let mut left = below(random, total);
         for (operation, weight) in &self.mix {
             if left < u64::from(*weight) {
                 return *operation;
@@ -59,7 +57,7 @@ impl ClientLoad {
 }
 
 impl Operation {
-    /// By the name that a scenario writes.
+    /// Parses an operation name from a scenario.
     pub fn named(name: &str) -> Option<Operation> {
         match name {
             "mkdirs" => Some(Operation::Mkdirs),
@@ -69,9 +67,9 @@ impl Operation {
         }
     }
 
-    /// The call of this operation; `of` is the operation itself, for a read the one that wrote.
-    pub fn request(self, of: OpId) -> ClientRequest {
-        let (path, content) = (path_of(of), content_of(of));
+    /// Builds the request. `op` is the operation itself or, for a read, the write to read back.
+    pub fn request(self, op: OpId) -> ClientRequest {
+        let (path, content) = (path_of(op), content_of(op));
         match self {
             Operation::Mkdirs => ClientRequest::Mkdirs { path, content },
             Operation::Create => ClientRequest::Create { path, content },
@@ -80,7 +78,7 @@ impl Operation {
     }
 }
 
-/// Bits of an operation's number that count within a client process.
+/// Low bits of an `OpId`, which hold the per-client sequence number.
 const COUNT_BITS: u32 = 40;
 
 /// The n-th operation of a client process.
@@ -88,27 +86,26 @@ pub const fn op_id(client: u32, count: u64) -> OpId {
     OpId((client as u64) << COUNT_BITS | count & ((1 << COUNT_BITS) - 1))
 }
 
-/// Number of the first operation in the n-th life of a client process, 1 the first.
+/// The first sequence number of an incarnation. `starts` counts from 1.
 pub const fn first_count(starts: u32) -> u64 {
     (starts as u64 - 1) << 32
 }
 
-/// Where a write of that operation goes: each client process has a directory.
+/// The path that `op` writes. Each client process has its own directory.
 pub const fn path_of(op: OpId) -> FilePath {
     FilePath { directory: op.0 >> COUNT_BITS, name: op.0 & ((1 << COUNT_BITS) - 1) }
 }
 
-/// The operation that writes there.
+/// The inverse of [`path_of`].
 pub const fn op_at(path: FilePath) -> OpId {
     OpId(path.directory << COUNT_BITS | path.name)
 }
 
-/// What that operation writes, hashed.
 pub fn content_of(op: OpId) -> ContentHash {
     ContentHash(hash(&op.0.to_le_bytes()))
 }
 
-/// A set of operations as ascending runs: writes are acknowledged nearly in order.
+/// A set of operation ids, stored as ranges because writes are acknowledged almost in order.
 #[derive(Clone, Debug, Default)]
 pub struct OpSet {
     runs: Vec<(u64, u64)>, // first, last; never adjacent
@@ -134,17 +131,15 @@ impl OpSet {
         self.len += 1;
     }
 
-    /// How many.
     pub const fn len(&self) -> u64 {
         self.len
     }
 
-    /// Whether there is none.
     pub const fn is_empty(&self) -> bool {
         self.len == 0
     }
 
-    /// Takes out, in order, those up to and with `last`.
+    /// Removes and returns, in order, all ids up to and including `last`.
     pub fn take_through(&mut self, last: OpId) -> Vec<OpId> {
         let mut taken = Vec::new();
         let whole = self.runs.partition_point(|run| run.1 <= last.0);
@@ -166,7 +161,7 @@ mod tests {
     use crate::collections::OrdSet;
 
     #[test]
-    fn an_operation_and_its_path_name_each_other() {
+    fn op_id_round_trips_through_path() {
         let op = op_id(7, 12_345);
         assert_eq!(op_at(path_of(op)), op);
         assert_eq!(path_of(op), FilePath { directory: 7, name: 12_345 });
@@ -174,7 +169,7 @@ mod tests {
     }
 
     #[test]
-    fn a_mix_is_drawn_by_its_weights() {
+    fn operation_mix_follows_weights() {
         let mix = vec![(Operation::Create, 0), (Operation::Mkdirs, 3), (Operation::Create, 1)];
         let arrival = Arrival::Closed { pace: crate::engine::time::SimDuration::ZERO };
         let service = ServiceName(0);
@@ -188,7 +183,7 @@ mod tests {
 
     proptest::proptest! {
         #[test]
-        fn a_set_of_runs_is_a_set(ops in proptest::collection::btree_set(0_u64..60, 0..50),
+        fn op_set_matches_btree_set(ops in proptest::collection::btree_set(0_u64..60, 0..50),
                                   cut in 0_u64..60) {
             let mut set = OpSet::default();
             let mut shuffled: Vec<u64> = ops.iter().copied().collect();

@@ -1,13 +1,9 @@
-//! Clients: the role and services by which a scenario places users of a nameservice.
-//!
-//! Here: `hdfs-client`; services on the namespace alone and on files with data; their notes.
-//! Never here: what a client does (`client`, `file_client`).
-//! Modelled on: the calibration's clients; DESIGN, Registry.
+//! Registers the roles, services, commands and events of HDFS clients and jobs.
 
 use super::api::client_admin::{AUDIT_ENDED, ClientAdmin, ClientCommand};
 use super::api::copy_job::{CopyJob, JobMessage};
-use super::api::led::Led;
 use super::api::namenode_protocol::CLIENT_PORT;
+use super::api::site_tracker::SiteTracker;
 use super::client::HdfsClient;
 use super::client_load::{ClientLoad, Operation};
 use super::distcp::{self, DistCp};
@@ -19,23 +15,22 @@ use super::restore::RESTORED;
 use super::snapshot_policy::SnapshotPolicy;
 use super::streams::{DfsClient, StreamOptions};
 use crate::clients::hadoop_ipc::ServerAddress;
-use crate::engine::dice::entity;
 use crate::engine::id::ProcessId;
 use crate::engine::process::Process;
+use crate::engine::rng::entity;
 use crate::engine::world::World;
 use crate::history::ServiceName;
 use crate::systems::{
-    Address, Arrival, Build, ClientSpec, CommandSpec, NoteSpec, Operations, Placed, PlantSpec,
+    Address, Arrival, BugSpec, Build, ClientSpec, CommandSpec, EventSpec, Operations, Placed,
     Population, RoleSpec, ServiceSpec,
 };
 
-/// The role of NameNodes.
 const NAMENODE: &str = "namenode";
 const CLIENT: &str = "hdfs-client";
 const NAME: &str = "namenode-name";
 const DISTCP: &str = "distcp";
 const SNAPSHOT_POLICY: &str = "snapshot-policy";
-/// Of files that writers at several sites number.
+/// The history resource for file names that writers at several sites share.
 const NAMES: &str = "file-names";
 const WRITE: &str = "hdfs-meta-write";
 const READ: &str = "hdfs-meta-read";
@@ -45,14 +40,13 @@ const FILE_WRITE: &str = "hdfs-write";
 const FILE_READ: &str = "hdfs-read";
 const DATANODE: &str = "datanode";
 
-/// Who uses a nameservice.
 pub const ROLES: [RoleSpec; 4] = [
     RoleSpec {
         name: CLIENT,
         short: "client",
         beside: None,
         family: "hadoop",
-        client: Some(ASKED),
+        client: Some(CLIENT_SPEC),
         grouped: true,
         meaning: "HDFS client; its threads share one FileSystem or create one per call",
         build: client,
@@ -89,12 +83,11 @@ pub const ROLES: [RoleSpec; 4] = [
     },
 ];
 
-/// Bugs of the clients' history; those that are measured get them.
-pub const PLANTS: [PlantSpec; BUGS.len()] = PlantSpec::of(&BUGS);
+/// Known client bugs. They are injected only into measured clients.
+pub const BUG_SPECS: [BugSpec; BUGS.len()] = BugSpec::of(&BUGS);
 
-const ASKED: ClientSpec = ClientSpec { stop_load, audit, audit_ended: AUDIT_ENDED };
+const CLIENT_SPEC: ClientSpec = ClientSpec { stop_load, audit, audit_ended: AUDIT_ENDED };
 
-/// What they call.
 pub const SERVICES: [ServiceSpec; 6] = [
     ServiceSpec {
         name: FILE_WRITE,
@@ -153,7 +146,7 @@ pub const SERVICES: [ServiceSpec; 6] = [
     },
 ];
 
-/// What people do to files, by mistake or not.
+/// Operator commands on files, including accidental deletion.
 pub const COMMANDS: [CommandSpec; 5] = [
     CommandSpec {
         name: "hdfs-dfs-setrep",
@@ -171,7 +164,7 @@ pub const COMMANDS: [CommandSpec; 5] = [
         tried: (CLIENT, &[]),
         give: |world, population, arguments| {
             CommandSpec::no_arguments(arguments)?;
-            Ok(tell(world, population, ClientCommand::DeleteWritten))
+            Ok(broadcast(world, population, ClientCommand::DeleteWritten))
         },
     },
     CommandSpec {
@@ -182,7 +175,7 @@ pub const COMMANDS: [CommandSpec; 5] = [
         tried: (CLIENT, &[]),
         give: |world, population, arguments| {
             CommandSpec::no_arguments(arguments)?;
-            Ok(tell(world, population, ClientCommand::RemoveWritten))
+            Ok(broadcast(world, population, ClientCommand::RemoveWritten))
         },
     },
     CommandSpec {
@@ -193,7 +186,7 @@ pub const COMMANDS: [CommandSpec; 5] = [
         tried: (CLIENT, &[]),
         give: |world, population, arguments| {
             CommandSpec::no_arguments(arguments)?;
-            Ok(tell(world, population, ClientCommand::Restore))
+            Ok(broadcast(world, population, ClientCommand::Restore))
         },
     },
     CommandSpec {
@@ -204,32 +197,31 @@ pub const COMMANDS: [CommandSpec; 5] = [
         tried: (DISTCP, &[]),
         give: |world, population, arguments| {
             CommandSpec::no_arguments(arguments)?;
-            // Where nobody has a copy nothing can be done, and that is done.
-            let (mut given, mut none) = (false, true);
+            // With no DistCp job, the command succeeds as a no-op.
+            let (mut delivered, mut no_jobs) = (false, true);
             for job in population.of_role(DISTCP) {
-                given |= world.command::<CopyJob>(job.process, JobMessage::Run);
-                none = false;
+                delivered |= world.command::<CopyJob>(job.process, JobMessage::Run);
+                no_jobs = false;
             }
-            Ok(given || none)
+            Ok(delivered || no_jobs)
         },
     },
 ];
 
-/// What their timeline says.
-pub const NOTES: [NoteSpec; 10] = [
-    NoteSpec {
+pub const EVENTS: [EventSpec; 10] = [
+    EventSpec {
         name: "hdfs-client/audit-ended",
         phrase: "audit finished: {0} writes checked, {1} missing, {2} unreadable",
         headline: false,
     },
     distcp::COPIED,
     distcp::FAILED,
-    distcp::LEFT_ALONE,
+    distcp::SKIPPED,
     DELETED,
     REMOVED,
     RESTORED,
     dual_ingest::OVERWRITES,
-    dual_ingest::GIVES_WAY,
+    dual_ingest::DISCARDED,
     dual_ingest::REFUSED,
 ];
 
@@ -238,21 +230,21 @@ fn setrep(
     population: &Population,
     arguments: &[String],
 ) -> Result<bool, String> {
-    let copies = match arguments {
-        [copies] => copies.parse().ok().filter(|copies| *copies != 0),
+    let replication = match arguments {
+        [replication] => replication.parse().ok().filter(|replication| *replication != 0),
         _ => None,
     };
-    let copies = copies.ok_or("expected a replication factor from 1 to 255")?;
-    Ok(tell(world, population, ClientCommand::SetReplication(copies)))
+    let replication = replication.ok_or("expected a replication factor from 1 to 255")?;
+    Ok(broadcast(world, population, ClientCommand::SetReplication(replication)))
 }
 
-/// Whether a client has heard it.
-fn tell(world: &mut World, population: &Population, command: ClientCommand) -> bool {
-    let mut is_heard = false;
+/// Sends a command to every client. Returns whether any received it.
+fn broadcast(world: &mut World, population: &Population, command: ClientCommand) -> bool {
+    let mut is_delivered = false;
     for client in population.of_role(CLIENT) {
-        is_heard |= world.command::<ClientAdmin>(client.process, command);
+        is_delivered |= world.command::<ClientAdmin>(client.process, command);
     }
-    is_heard
+    is_delivered
 }
 
 fn stop_load(world: &mut World, process: ProcessId) -> bool {
@@ -263,32 +255,37 @@ fn audit(world: &mut World, process: ProcessId) -> bool {
     world.command::<ClientAdmin>(process, ClientCommand::Audit)
 }
 
-/// Whom a client of that group calls: names that lead to NameNodes, or else these themselves.
+/// The group's NameNode DNS names if it has any, otherwise its NameNodes.
 fn namenodes(population: &Population, group: Option<&str>) -> Vec<ServerAddress> {
-    let of = |role| {
-        let address = |one: &Placed| ServerAddress { process: one.process, port: CLIENT_PORT };
+    let addresses_of = |role| {
+        let address =
+            |placed: &Placed| ServerAddress { process: placed.process, port: CLIENT_PORT };
         population.of_group(role, group).map(address).collect::<Vec<_>>()
     };
-    let names = of(NAME);
-    if names.is_empty() { of(NAMENODE) } else { names }
+    let names = addresses_of(NAME);
+    if names.is_empty() { addresses_of(NAMENODE) } else { names }
 }
 
-/// The `FileSystem` of a process of another system, which reads the `hdfs-site.xml` of the
-/// NameNodes of its group, or else of the first nameservice; none: there is no HDFS. And whether
-/// it can hold data.
+/// Builds a `FileSystem` for another system's process, using the `hdfs-site.xml` of its group's
+/// NameNodes or else of the first nameservice.
+///
+/// Also returns whether there are DataNodes. Returns `None` if the scenario has no HDFS.
 pub fn file_system(population: &Population, group: Option<&str>) -> Option<(DfsClient, bool)> {
     let first = first_namenode(population, group)?;
     let has_datanodes = population.of_role(DATANODE).next().is_some();
-    Some((client_like(first, namenodes(population, first.group.as_deref())), has_datanodes))
+    Some((
+        client_with_config_of(first, namenodes(population, first.group.as_deref())),
+        has_datanodes,
+    ))
 }
 
-/// `fs.defaultFS` of a process that serves several sites: the same, but by the first names that
-/// users call, if there are any, so that it follows them when a site is left.
+/// `fs.defaultFS` for a process that serves several sites. Like [`file_system`], but uses the first
+/// NameNode DNS names, if any, so that it follows a site failover.
 pub fn default_file_system(population: &Population, group: Option<&str>) -> Option<DfsClient> {
     let first = first_namenode(population, group)?;
     let is_own = first.group.as_deref() == group;
-    let called = population.of_role(NAME).next().filter(|_| !is_own).unwrap_or(first);
-    Some(client_like(first, namenodes(population, called.group.as_deref())))
+    let endpoint = population.of_role(NAME).next().filter(|_| !is_own).unwrap_or(first);
+    Some(client_with_config_of(first, namenodes(population, endpoint.group.as_deref())))
 }
 
 fn first_namenode<'a>(population: &'a Population, group: Option<&'a str>) -> Option<&'a Placed> {
@@ -296,9 +293,9 @@ fn first_namenode<'a>(population: &'a Population, group: Option<&'a str>) -> Opt
 }
 
 /// A client with the configuration of a NameNode.
-fn client_like(namenode: &Placed, called: Vec<ServerAddress>) -> DfsClient {
+fn client_with_config_of(namenode: &Placed, addresses: Vec<ServerAddress>) -> DfsClient {
     let config = namenode.config.clone().scoped(namenode.group.as_deref(), None);
-    DfsClient::new(ClientOptions::new(&config, called), StreamOptions::read(&config))
+    DfsClient::new(ClientOptions::new(&config, addresses), StreamOptions::read(&config))
 }
 
 fn distcp(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, String> {
@@ -330,7 +327,7 @@ fn snapshot_policy(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Pro
     Ok(Box::new(SnapshotPolicy::new(&placed.config, hdfs)))
 }
 
-/// The way of a writer to the `other` nameservice.
+/// Builds a writer's client options and conflict policy for the `other` nameservice.
 fn dual_ingest(
     build: &mut Build<'_>,
     placed: &Placed,
@@ -362,24 +359,26 @@ fn client(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, St
     let mut namenodes = namenodes(build.population, group);
     let only = placed.config.get(keys::HADR_CLIENT_NAMENODE);
     if !only.is_empty() {
-        let only = build.population.named(&only).map(|one| one.process);
-        namenodes.retain(|one| Some(one.process) == only);
+        let only = build.population.named(&only).map(|placed| placed.process);
+        namenodes.retain(|address| Some(address.process) == only);
     }
     if namenodes.is_empty() {
         return Err("it requires a NameNode; add one to the scenario".to_owned());
     }
     let config = placed.config.clone().scoped(group, None);
-    let options = ClientOptions::new(&config, namenodes).with_planted(|name| build.planted(name));
+    let options =
+        ClientOptions::new(&config, namenodes).with_injected_bugs(|name| build.is_injected(name));
     let service = build.service(spec.name);
     if spec.needs == DATANODE {
         let mut streams = StreamOptions::read(&config);
-        let has_trash = |one: &Placed| one.config.get(keys::FS_TRASH_INTERVAL) != 0;
-        streams.has_trash |= build.population.of_role(NAMENODE).any(has_trash); // it decides
+        let has_trash = |placed: &Placed| placed.config.get(keys::FS_TRASH_INTERVAL) != 0;
+        // the server's setting takes precedence
+        streams.has_trash |= build.population.of_role(NAMENODE).any(has_trash);
         let (operations, threads) = Operations::of(service, spec.writes, load);
         let operations = (operations.with_bytes(streams.file_bytes), threads);
         let mut writer = FileClient::new((service, spec.writes), options, streams, operations);
         if build.population.of_group(NAME, group).next().is_some() {
-            writer = writer.led(Led::new(build, group));
+            writer = writer.site_tracker(SiteTracker::new(build, group));
         }
         let other = placed.config.get(dual_ingest::HADR_DUAL_INGEST_OTHER);
         if other.is_empty() || !spec.writes {
@@ -423,10 +422,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_operation_has_a_call_and_the_note_a_phrase() {
+    fn client_operations_and_audit_event_are_registered() {
         for spec in SERVICES.iter().filter(|spec| spec.needs == NAMENODE) {
             assert!(spec.operations.iter().all(|name| Operation::named(name).is_some()));
         }
-        assert_eq!(NOTES[0].note(), AUDIT_ENDED);
+        assert_eq!(EVENTS[0].event_name(), AUDIT_ENDED);
     }
 }

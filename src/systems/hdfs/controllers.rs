@@ -1,8 +1,6 @@
-//! Controllers: the roles by which a scenario places what decides who is active.
+//! Registers the `zkfc`, `sshd` and `haadmin` roles and the operator's failover commands.
 //!
-//! Here: `zkfc`, `sshd`, `haadmin`; the companions of NameNodes; operators' commands.
-//! Never here: what a controller does (`zkfc`), who serves whom else (`clients`).
-//! Modelled on: `DFSZKFailoverController.create`, `DFSHAAdmin`; DESIGN, Registry.
+//! Upstream: `DFSZKFailoverController.create`, `DFSHAAdmin`.
 
 use std::sync::Arc;
 
@@ -10,11 +8,11 @@ use super::api::namenode_protocol::{HA_PORT, HTTP_PORT};
 use super::fencing::FencerSettings;
 use super::fencing::methods::{Method, SSH_PORT};
 use super::haadmin::{HaAdmin, HaAdminCommand, HaAdminConsole, HaAdminSettings};
-use super::keys::{self, HADOOP_3_4_MENDED};
+use super::keys::{self, HADOOP_3_4_PATCHED};
 use super::sshd::Sshd;
 use super::zkfc::Zkfc;
 use super::zkfc::node_info::{ActiveNodeInfo, HaTarget};
-use super::zkfc::settings::{Place, Settings};
+use super::zkfc::settings::{Settings, ZkfcSetup};
 use crate::clients::hadoop_ipc::ServerAddress;
 use crate::engine::config::Config;
 use crate::engine::id::ProcessId;
@@ -23,10 +21,10 @@ use crate::engine::world::World;
 use crate::mutation;
 use crate::protocols::elector::Rules;
 use crate::protocols::elector::bugs::BUGS;
-use crate::protocols::with_planted;
+use crate::protocols::with_injected_bugs;
 use crate::systems::zookeeper::api::CLIENT_PORT;
 use crate::systems::{
-    Build, CommandSpec, Companion, InterfaceSpec, Placed, PlantSpec, Population, RoleSpec, SizeSpec,
+    BugSpec, Build, CommandSpec, Companion, InterfaceSpec, Placed, Population, RoleSpec, SizeSpec,
 };
 
 const NAMENODE: &str = "namenode";
@@ -35,7 +33,6 @@ const ZKFC: &str = "zkfc";
 const SSHD: &str = "sshd";
 const HAADMIN: &str = "haadmin";
 
-/// Who decides, who kills, who commands.
 pub const ROLES: [RoleSpec; 3] = [
     RoleSpec {
         name: ZKFC,
@@ -69,7 +66,6 @@ pub const ROLES: [RoleSpec; 3] = [
     },
 ];
 
-/// What they speak beyond the protocols of NameNodes.
 pub const INTERFACES: [InterfaceSpec; 2] = [
     InterfaceSpec {
         name: "Ssh",
@@ -83,25 +79,23 @@ pub const INTERFACES: [InterfaceSpec; 2] = [
     },
 ];
 
-/// Bugs in the history of who decides.
-pub const PLANTS: [PlantSpec; BUGS.len()] = PlantSpec::of(&BUGS);
+/// Known failover controller bugs.
+pub const BUG_SPECS: [BugSpec; BUGS.len()] = BugSpec::of(&BUGS);
 
 fn rules(build: &Build<'_>, config: &Config) -> Rules {
-    let is_mended = config.profile() == HADOOP_3_4_MENDED;
-    let rules = if is_mended { Rules::HONEST.mended() } else { Rules::HONEST };
-    with_planted(rules, &BUGS, |name| build.planted(name))
+    let is_patched = config.profile() == HADOOP_3_4_PATCHED;
+    let rules = if is_patched { Rules::CORRECT.patched() } else { Rules::CORRECT };
+    with_injected_bugs(rules, &BUGS, |name| build.is_injected(name))
 }
 
 const FORMAT_ZK: &str = "zkfc-format-zk";
 
-/// What a scenario may say of them.
 pub const SIZES: [SizeSpec; 1] = [SizeSpec {
     name: FORMAT_ZK,
     default: 1,
     meaning: "1 if `hdfs zkfc -formatZK` was run before the first ZKFC started, otherwise 0",
 }];
 
-/// What operators can command.
 pub const COMMANDS: [CommandSpec; 4] = [
     CommandSpec {
         name: "haadmin-failover",
@@ -127,7 +121,7 @@ pub const COMMANDS: [CommandSpec; 4] = [
         give: |world, population, arguments| {
             let command =
                 |node, force_manual| HaAdminCommand::TransitionToStandby { node, force_manual };
-            transition_of_one(world, population, arguments, command)
+            transition_named_node(world, population, arguments, command)
         },
     },
     CommandSpec {
@@ -138,7 +132,7 @@ pub const COMMANDS: [CommandSpec; 4] = [
         give: |world, population, arguments| {
             let command =
                 |node, force_manual| HaAdminCommand::TransitionToObserver { node, force_manual };
-            transition_of_one(world, population, arguments, command)
+            transition_named_node(world, population, arguments, command)
         },
     },
 ];
@@ -151,7 +145,7 @@ pub fn companions(placed: &[Placed]) -> Vec<Companion> {
         let first = namenodes().find(|other| other.host == namenode.host);
         if first.is_some_and(|first| first.process == namenode.process) {
             companions.push(Companion {
-                name: sshd_beside(&namenode.name),
+                name: sshd_name(&namenode.name),
                 role: SSHD,
                 beside: namenode.name.clone(),
                 group: None,
@@ -171,7 +165,7 @@ pub fn companions(placed: &[Placed]) -> Vec<Companion> {
     companions
 }
 
-fn sshd_beside(namenode: &str) -> String {
+fn sshd_name(namenode: &str) -> String {
     format!("sshd-{namenode}")
 }
 
@@ -180,7 +174,7 @@ fn ports(config: &Config) -> (u16, u16) {
     (HA_PORT, zkfc)
 }
 
-/// The NameNodes of a nameservice with what stands around them.
+/// The NameNodes of a nameservice, each with its ZKFC and sshd.
 fn targets(build: &Build<'_>, group: Option<&str>) -> Result<Vec<HaTarget>, String> {
     let population = build.population;
     let namenodes: Vec<&Placed> = population.of_group(NAMENODE, group).collect();
@@ -235,7 +229,7 @@ fn zkfc(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, Stri
     let zookeeper = quorum(build.population, placed)?;
     let nameservice = group.unwrap_or_default();
     let config = placed.config.clone().scoped(group, Some(&namenodes[me].name));
-    let place = Place {
+    let placement = ZkfcSetup {
         nameservice,
         resource: build.resource(&format!("{nameservice}/lock")),
         nodes: &nodes,
@@ -244,36 +238,36 @@ fn zkfc(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, Stri
         format: build.size(FORMAT_ZK) != 0,
         rules: rules(build, &config),
     };
-    let mut settings = Settings::from_config(&config, &place)?;
-    add_victims(&mut settings.fencer, build, placed)?;
+    let mut settings = Settings::from_config(&config, &placement)?;
+    add_per_target_methods(&mut settings.fencer, build, placed)?;
     Ok(Box::new(Zkfc::new(Arc::new(settings))))
 }
 
-/// The NameNodes for which the files of who fences name methods of their own.
-fn add_victims(
+/// Adds the per-NameNode fencing methods set in the fencer's configuration.
+fn add_per_target_methods(
     fencer: &mut Arc<FencerSettings>,
     build: &Build<'_>,
     placed: &Placed,
 ) -> Result<(), String> {
     let Some(group) = placed.group.as_deref() else { return Ok(()) };
-    for victim in build.population.of_group(NAMENODE, Some(group)) {
-        let of_all = format!("{}.{group}", keys::DFS_HA_FENCING_METHODS.name);
-        let own = format!("{of_all}.{}", victim.name);
-        if [own, of_all].iter().any(|key| placed.config.written(key).is_some()) {
-            let config = placed.config.clone().scoped(Some(group), Some(&victim.name));
-            let methods = FencerSettings::from_config(&config, &Rules::HONEST)?.methods;
-            Arc::make_mut(fencer).of_victims.push((victim.process, methods));
+    for target in build.population.of_group(NAMENODE, Some(group)) {
+        let nameservice_key = format!("{}.{group}", keys::DFS_HA_FENCING_METHODS.name);
+        let namenode_key = format!("{nameservice_key}.{}", target.name);
+        if [namenode_key, nameservice_key].iter().any(|key| placed.config.written(key).is_some()) {
+            let config = placed.config.clone().scoped(Some(group), Some(&target.name));
+            let methods = FencerSettings::from_config(&config, &Rules::CORRECT)?.methods;
+            Arc::make_mut(fencer).of_victims.push((target.process, methods));
         }
     }
     Ok(())
 }
 
 fn sshd(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, String> {
-    // It listens where the fencing of its neighbours expects it.
+    // Listen on the port that `sshfence` is configured to use for this host's NameNodes.
     let mut port = SSH_PORT;
     for node in build.population.of_role(NAMENODE).filter(|node| node.host == placed.host) {
         let config = node.config.clone().scoped(node.group.as_deref(), Some(&node.name));
-        for method in FencerSettings::from_config(&config, &Rules::HONEST)?.methods.list() {
+        for method in FencerSettings::from_config(&config, &Rules::CORRECT)?.methods.list() {
             match method {
                 Method::Ssh { port: expected } => port = *expected,
                 Method::Shell { .. } | Method::Powershell => {}
@@ -288,25 +282,24 @@ fn haadmin(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, S
     let nodes = targets(build, group)?;
     let config = placed.config.clone().scoped(group, None);
     let mut settings = HaAdminSettings::from_config(&config, &nodes, rules(build, &config))?;
-    add_victims(&mut settings.fencer, build, placed)?;
+    add_per_target_methods(&mut settings.fencer, build, placed)?;
     Ok(Box::new(HaAdmin::new(Arc::new(settings))))
 }
 
-/// A typed command: flags and names.
-struct Line<'a> {
+struct CommandLine<'a> {
     flags: Vec<&'a str>,
     names: Vec<&'a str>,
 }
 
-impl<'a> Line<'a> {
-    fn parse(arguments: &'a [String], allowed: &[&str]) -> Result<Line<'a>, String> {
+impl<'a> CommandLine<'a> {
+    fn parse(arguments: &'a [String], allowed: &[&str]) -> Result<CommandLine<'a>, String> {
         let (flags, names): (Vec<&str>, Vec<&str>) =
-            arguments.iter().map(String::as_str).partition(|word| word.starts_with('-'));
+            arguments.iter().map(String::as_str).partition(|arg| arg.starts_with('-'));
         match flags.iter().find(|flag| !allowed.contains(flag)) {
             Some(flag) => {
                 Err(format!("unknown option {flag}; expected one of {}", allowed.join(", ")))
             }
-            None => Ok(Line { flags, names }),
+            None => Ok(CommandLine { flags, names }),
         }
     }
 
@@ -319,8 +312,8 @@ const FORCE_FENCE: &str = "-forcefence";
 const FORCE_ACTIVE: &str = "-forceactive";
 const FORCE_MANUAL: &str = "-forcemanual";
 
-/// The tool of a NameNode's nameservice, and the NameNode's number there.
-fn tool_of(population: &Population, name: &str) -> Result<(ProcessId, usize), String> {
+/// Returns the `haadmin` process of a NameNode's nameservice, and the NameNode's index in it.
+fn haadmin_of(population: &Population, name: &str) -> Result<(ProcessId, usize), String> {
     let namenode = population.named(name).filter(|placed| placed.role == NAMENODE);
     let namenode = namenode.ok_or_else(|| format!("{name} is not a NameNode"))?;
     let group = namenode.group.as_deref();
@@ -331,7 +324,7 @@ fn tool_of(population: &Population, name: &str) -> Result<(ProcessId, usize), St
     Ok((tool.process, node.expect("it is in its own nameservice")))
 }
 
-fn only_tool(population: &Population) -> Result<ProcessId, String> {
+fn only_haadmin(population: &Population) -> Result<ProcessId, String> {
     let mut tools = population.of_role(HAADMIN);
     let tool = tools.next().ok_or("haadmin requires a nameservice with at least two NameNodes")?;
     match tools.next() {
@@ -347,14 +340,14 @@ fn failover(
     population: &Population,
     arguments: &[String],
 ) -> Result<bool, String> {
-    let line = Line::parse(arguments, &[FORCE_FENCE, FORCE_ACTIVE])?;
+    let line = CommandLine::parse(arguments, &[FORCE_FENCE, FORCE_ACTIVE])?;
     let (force_fence, force_active) = (line.has(FORCE_FENCE), line.has(FORCE_ACTIVE));
     let (tool, between) = match line.names[..] {
-        [] => (only_tool(population)?, None),
+        [] => (only_haadmin(population)?, None),
         [from, to] => {
-            let ((tool, from), (of_to, to)) =
-                (tool_of(population, from)?, tool_of(population, to)?);
-            if tool != of_to {
+            let ((tool, from), (target_tool, to)) =
+                (haadmin_of(population, from)?, haadmin_of(population, to)?);
+            if tool != target_tool {
                 return Err("the two NameNodes belong to different nameservices".to_string());
             }
             (tool, Some((from, to)))
@@ -379,11 +372,11 @@ fn transition_to_active(
     population: &Population,
     arguments: &[String],
 ) -> Result<bool, String> {
-    let line = Line::parse(arguments, &[FORCE_ACTIVE, FORCE_MANUAL])?;
+    let line = CommandLine::parse(arguments, &[FORCE_ACTIVE, FORCE_MANUAL])?;
     let (tool, node) = match line.names[..] {
-        [] => (only_tool(population)?, None),
+        [] => (only_haadmin(population)?, None),
         [name] => {
-            let (tool, node) = tool_of(population, name)?;
+            let (tool, node) = haadmin_of(population, name)?;
             (tool, Some(node))
         }
         _ => return Err("expected one NameNode or none".to_string()),
@@ -393,15 +386,15 @@ fn transition_to_active(
     Ok(world.command::<HaAdminConsole>(tool, command))
 }
 
-fn transition_of_one(
+fn transition_named_node(
     world: &mut World,
     population: &Population,
     arguments: &[String],
     command: fn(usize, bool) -> HaAdminCommand,
 ) -> Result<bool, String> {
-    let line = Line::parse(arguments, &[FORCE_MANUAL])?;
+    let line = CommandLine::parse(arguments, &[FORCE_MANUAL])?;
     let [name] = line.names[..] else { return Err("expected one NameNode".to_string()) };
-    let (tool, node) = tool_of(population, name)?;
+    let (tool, node) = haadmin_of(population, name)?;
     Ok(world.command::<HaAdminConsole>(tool, command(node, line.has(FORCE_MANUAL))))
 }
 
@@ -421,13 +414,13 @@ mod tests {
             rack: RackId(0),
             region: 0,
             group: group.map(str::to_string),
-            config: Config::stock(HADOOP_3_4),
+            config: Config::defaults(HADOOP_3_4),
             load: None,
         }
     }
 
     #[test]
-    fn each_host_has_one_sshd_and_each_nameservice_of_several_one_tool() {
+    fn adds_sshd_per_host_and_haadmin_per_ha_nameservice() {
         let two = Some("ns1");
         let placed = [
             placed("nn1", NAMENODE, two, 1),
@@ -441,7 +434,7 @@ mod tests {
     }
 
     #[test]
-    fn a_command_is_checked_before_it_is_given() {
+    fn haadmin_rejects_invalid_arguments() {
         let mut world = World::new(1, crate::engine::net::LinkClasses::default());
         let group = Some("ns1");
         let population = Population::new(vec![
@@ -449,15 +442,16 @@ mod tests {
             placed("nn2", NAMENODE, group, 2),
             placed("jn1", "journalnode", None, 3),
         ]);
-        let mut given = |words: &[&str]| {
-            let words: Vec<String> = words.iter().map(|word| (*word).to_string()).collect();
-            failover(&mut world, &population, &words).expect_err("it is wrong")
+        let mut error_for = |args: &[&str]| {
+            let args: Vec<String> = args.iter().map(|arg| (*arg).to_string()).collect();
+            failover(&mut world, &population, &args).expect_err("it is wrong")
         };
         assert!(
-            given(&["-forceful"]).starts_with("unknown option -forceful; expected one of -force")
+            error_for(&["-forceful"])
+                .starts_with("unknown option -forceful; expected one of -force")
         );
-        assert_eq!(given(&["nn1"]), "expected two NameNodes or none");
-        assert_eq!(given(&["nn1", "jn1"]), "the nameservice of nn1 has no haadmin");
-        assert_eq!(given(&[]), "haadmin requires a nameservice with at least two NameNodes");
+        assert_eq!(error_for(&["nn1"]), "expected two NameNodes or none");
+        assert_eq!(error_for(&["nn1", "jn1"]), "the nameservice of nn1 has no haadmin");
+        assert_eq!(error_for(&[]), "haadmin requires a nameservice with at least two NameNodes");
     }
 }

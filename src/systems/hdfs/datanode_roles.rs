@@ -1,8 +1,6 @@
-//! DataNode roles: how a scenario places DataNodes, and what NameNodes know of them.
+//! Registers the `datanode` role, and derives the rack topology and initial block placement.
 //!
-//! Here: `datanode`; where blocks lie before a run; racks.
-//! Never here: what a DataNode does (`datanode`).
-//! Modelled on: Hadoop `dfs.nameservices` as a DataNode reads it, `ScriptBasedMapping`.
+//! Upstream: Hadoop `dfs.nameservices` as read by a DataNode, `ScriptBasedMapping`.
 
 use std::sync::Arc;
 
@@ -14,20 +12,19 @@ use crate::engine::config::Config;
 use crate::engine::id::ProcessId;
 use crate::engine::process::Process;
 use crate::protocols::namenode::blocks::bugs::BUGS;
+use crate::protocols::namenode::blocks::initial_placement::Spread;
 use crate::protocols::namenode::blocks::placement::{Place, Site};
 use crate::protocols::namenode::blocks::rules::Rules;
-use crate::protocols::namenode::blocks::spread::Spread;
 use crate::protocols::namenode::blocks::stored::base_groups;
-use crate::protocols::with_planted;
+use crate::protocols::with_injected_bugs;
 use crate::systems::{
-    Build, NoteSpec, Placed, PlantSpec, Population, RoleSpec, SelectorSpec, SizeSpec, Who,
+    BugSpec, Build, EventSpec, Placed, Population, RoleSpec, SelectionRule, SelectorSpec, SizeSpec,
 };
 
 const DATANODE: &str = "datanode";
 const NAMENODE: &str = "namenode";
 const BLOCKS: &str = "namespace-blocks";
 
-/// Who keeps the data.
 pub const ROLES: [RoleSpec; 1] = [RoleSpec {
     name: DATANODE,
     short: "dn",
@@ -39,39 +36,35 @@ pub const ROLES: [RoleSpec; 1] = [RoleSpec {
     build: datanode,
 }];
 
-/// Bugs in the history of how copies are counted.
-pub const PLANTS: [PlantSpec; BUGS.len()] = PlantSpec::of(&BUGS);
+/// Known block manager bugs.
+pub const BUG_SPECS: [BugSpec; BUGS.len()] = BugSpec::of(&BUGS);
 
-/// How much there is.
 pub const SIZES: [SizeSpec; 1] = [SizeSpec {
     name: BLOCKS,
     default: 10_000,
     meaning: "initial number of blocks (three replicas each) in a nameservice with DataNodes",
 }];
 
-/// Whom it obeys.
-pub const OBEYS: NoteSpec = NoteSpec {
+pub const ACTIVE_RECOGNIZED: EventSpec = EventSpec {
     name: "dn/obeys",
     phrase: "recognized {0p} as the active NameNode at txid {1}",
     headline: false,
 };
 
-/// Lines of the timeline.
-pub const NOTES: [NoteSpec; 1] = [OBEYS];
+pub const EVENTS: [EventSpec; 1] = [ACTIVE_RECOGNIZED];
 
-/// Who plays which part.
 pub const SELECTORS: [SelectorSpec; 1] = [SelectorSpec {
     name: "busiest-datanode",
     of: DATANODE,
-    who: Who::Busiest,
+    who: SelectionRule::Busiest,
     meaning: "the DataNode with the most connections from clients and other DataNodes",
 }];
 
-/// Where a process stands, as far as Hadoop knows: without a script all racks are one.
-fn place_of(placed: &Placed, config: &Config) -> Place {
-    let knows_racks = !config.get(keys::NET_TOPOLOGY_SCRIPT_FILE_NAME).is_empty();
-    let knows_cities = config.get(keys::HADR_TOPOLOGY_LEVEL) == "region";
-    let rack = match (knows_racks, knows_cities) {
+/// A process's location in Hadoop's topology. Without a topology script, all hosts share one rack.
+fn location_of(placed: &Placed, config: &Config) -> Place {
+    let is_rack_aware = !config.get(keys::NET_TOPOLOGY_SCRIPT_FILE_NAME).is_empty();
+    let is_region_level = config.get(keys::HADR_TOPOLOGY_LEVEL) == "region";
+    let rack = match (is_rack_aware, is_region_level) {
         (false, _) => 0,
         (true, false) => placed.rack.0,
         (true, true) => placed.region,
@@ -79,19 +72,20 @@ fn place_of(placed: &Placed, config: &Config) -> Place {
     Place { host: placed.host.0, rack }
 }
 
-/// The DataNodes of a nameservice: those of its group, and those of none.
+/// The DataNodes that serve a nameservice: those in its group and those without a group.
 fn sites(population: &Population, group: Option<&str>, config: &Config) -> Vec<(ProcessId, Site)> {
     let site = |datanode: &Placed| {
         let nodes = datanode.config.get(keys::HADR_DATANODE_STANDS_FOR).max(1);
         let nodes = u32::try_from(nodes).unwrap_or(u32::MAX);
-        (datanode.process, Site { place: place_of(datanode, config), nodes })
+        (datanode.process, Site { place: location_of(datanode, config), nodes })
     };
-    let serves = |of: &&Placed| of.group.is_none() || of.group.as_deref() == group;
+    let serves =
+        |datanode: &&Placed| datanode.group.is_none() || datanode.group.as_deref() == group;
     population.of_role(DATANODE).filter(serves).map(site).collect()
 }
 
-/// What a NameNode is told of DataNodes; none: there are none.
-pub(super) fn blocks_of(
+/// Builds a NameNode's block manager setup, or `None` if it has no DataNodes.
+pub(super) fn blocks_setup(
     build: &Build<'_>,
     group: Option<&str>,
     config: &Config,
@@ -102,25 +96,25 @@ pub(super) fn blocks_of(
     }
     let all = build.population.all();
     let last = all.iter().map(|placed| placed.process.index()).max().unwrap_or(0);
-    let mut places = vec![Place::default(); last + 1];
+    let mut locations = vec![Place::default(); last + 1];
     for placed in all {
-        places[placed.process.index()] = place_of(placed, config);
+        locations[placed.process.index()] = location_of(placed, config);
     }
-    let is_mended = config.profile() == keys::HADOOP_3_4_MENDED;
-    let rules = if is_mended { Rules::HONEST.mended() } else { Rules::HONEST };
+    let is_patched = config.profile() == keys::HADOOP_3_4_PATCHED;
+    let rules = if is_patched { Rules::CORRECT.patched() } else { Rules::CORRECT };
     Some(BlocksSetup {
         pool: pool_of(build.population, group),
         datanodes: datanodes.into(),
-        places: places.into(),
+        places: locations.into(),
         base: build.size(BLOCKS),
-        rules: with_planted(rules, &BUGS, |name| build.planted(name)),
+        rules: with_injected_bugs(rules, &BUGS, |name| build.is_injected(name)),
     })
 }
 
-/// The number by which DataNodes know a nameservice.
+/// The block pool id of a nameservice.
 fn pool_of(population: &Population, group: Option<&str>) -> u32 {
-    let at = nameservices(population).iter().position(|known| *known == group);
-    at.and_then(|at| u32::try_from(at).ok()).unwrap_or(0)
+    let index = nameservices(population).iter().position(|known| *known == group);
+    index.and_then(|index| u32::try_from(index).ok()).unwrap_or(0)
 }
 
 fn datanode(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, String> {
@@ -132,8 +126,9 @@ fn datanode(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, 
         let me = sites.iter().position(|(process, _)| *process == placed.process);
         let spread = Spread::over(&sites.iter().map(|(_, site)| *site).collect::<Vec<_>>());
         let groups = base_groups(build.size(BLOCKS));
-        let mine = groups.filter(|(id, _)| spread.of(id.0).into_iter().any(|at| Some(at) == me));
-        let base: Arc<[_]> = mine.collect();
+        let local_groups =
+            groups.filter(|(id, _)| spread.of(id.0).into_iter().any(|index| Some(index) == me));
+        let base: Arc<[_]> = local_groups.collect();
         let namenodes = namenodes.into_iter().filter(|_| me.is_some());
         let namenodes = namenodes.map(|namenode| namenode.process).collect();
         ServedNameservice { namenodes, base }

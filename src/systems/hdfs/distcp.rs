@@ -1,11 +1,10 @@
-//! DistCp: a job that copies to one nameservice what has changed in another, now and then.
+//! A scheduled DistCp job that replicates one nameservice to another using snapshot diffs.
 //!
-//! Here: its rounds, from a snapshot of the source to one of the target; its maps.
-//! Never here: how files are read and written (`streams`); who uses the copy, and when.
-//! Modelled on: Hadoop `DistCp -update -diff`, `DistCpSync`, `CopyMapper` (3.4.1), as a scheduler
-//! runs it.
-//! Left out: renames as such, `-rdiff` after a failed run: what is there already is skipped. Files
-//! are written in their place (`-direct`). One job stands for one of each directory.
+//! Upstream: Hadoop `DistCp -update -diff`, `DistCpSync`, `CopyMapper` (3.4.1).
+//!
+//! Renames are not detected as such. After a failed run, files already copied are skipped instead
+//! of using `-rdiff`. Files are written in place (`-direct`). The single job represents one job per
+//! directory.
 
 use std::collections::VecDeque;
 
@@ -17,16 +16,16 @@ use crate::clients::retry::Failure;
 use crate::collections::{OrdMap, OrdSet};
 use crate::engine::config::{Config, key_table};
 use crate::engine::ctx::Ctx;
-use crate::engine::dice;
 use crate::engine::distributions::uniform;
 use crate::engine::process::{Conn, ConnEvent, Input, Process, Tag};
+use crate::engine::rng;
 use crate::engine::time::{Monotonic, SimDuration};
 use crate::engine::volume::{FileName, Record};
-use crate::history::Fact;
+use crate::history::HistoryEvent;
 use crate::mutation;
 use crate::protocols::namenode::namespace::Name;
 use crate::protocols::namenode::trash::is_trash;
-use crate::systems::NoteSpec;
+use crate::systems::EventSpec;
 use crate::systems::hdfs::keys::HADOOP_3_4;
 
 key_table! {
@@ -73,93 +72,86 @@ key_table! {
     }
 }
 
-/// A run is over.
-pub const COPIED: NoteSpec = NoteSpec {
+pub const COPIED: EventSpec = EventSpec {
     name: "distcp/copied",
     phrase: "copied {0} changed paths; the target is {1s} s behind the source",
     headline: false,
 };
-/// It is not.
-pub const FAILED: NoteSpec = NoteSpec {
+pub const FAILED: EventSpec = EventSpec {
     name: "distcp/failed",
     phrase: "DistCp run failed; the next run will retry from the same point",
     headline: true,
 };
 
-/// `DistCpSync.checkNoChange`: users have gone over to the copy, say.
-pub const LEFT_ALONE: NoteSpec = NoteSpec {
+/// `DistCpSync.checkNoChange` failed, for example because clients have failed over to the target.
+pub const SKIPPED: EventSpec = EventSpec {
     name: "distcp/left-alone",
     phrase: "skipped {0} paths because their directories were modified on the target",
     headline: true,
 };
 
-/// `RetriableCommand`: so often a file is tried before its map fails.
+/// `RetriableCommand`: attempts per file before its map task fails.
 const TRIES: u32 = 3;
-/// In all four of `mapreduce.map.maxattempts`; then the job fails.
+/// Attempts per file before the job fails, with `mapreduce.map.maxattempts` = 4.
 const ATTEMPTS: u32 = 4 * TRIES;
 
-const ROUND: u32 = 1;
+const SCHEDULE: u32 = 1;
 const STARTED: u32 = 2;
 const SAVED: u32 = 3;
 
-const FIRST_ROUND: dice::Purpose = dice::Purpose::named("distcp/first-round");
-const JOB_START: dice::Purpose = dice::Purpose::named("distcp/job-start");
+const FIRST_RUN: rng::Purpose = rng::Purpose::named("distcp/first-round");
+const JOB_START: rng::Purpose = rng::Purpose::named("distcp/job-start");
 
-/// The last snapshot that source and copy have in common.
+/// Persists the latest snapshot that source and target share.
 const COMMON: FileName = FileName("distcp-snapshot", 0);
 
-/// Its number, and the directories in which nothing is deleted.
+/// The snapshot name, and the directories protected from deletion.
 #[derive(Clone, Debug)]
-struct Common(u64, OrdSet<u64>);
+struct CommonSnapshot(u64, OrdSet<u64>);
 
-impl Record for Common {
+impl Record for CommonSnapshot {
     fn bytes(&self) -> u32 {
         32
     }
 }
 
-/// What a run waits for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Doing {
-    Nothing,
-    /// A snapshot of the source.
-    Begins(CallId),
-    /// YARN.
-    Starts,
-    /// What has changed.
-    Asks(CallId),
-    /// What others have changed in the copy.
-    Checks(CallId),
-    Copies,
-    /// A snapshot of the copy.
-    Ends(CallId),
+enum Phase {
+    Idle,
+    SnapshottingSource(CallId),
+    /// Waiting for YARN to start the job.
+    StartingJob,
+    DiffingSource(CallId),
+    /// Checking for changes that other writers made on the target.
+    DiffingTarget(CallId),
+    Copying,
+    SnapshottingTarget(CallId),
 }
 
 type Changed = (FilePath, Option<FileStatus>);
 
-/// What a file of `-filters` spares: nobody copies the trash.
+/// Excludes the trash, as a `-filters` file would.
 fn is_copied((path, _): &Changed) -> bool {
     !is_trash(Name(path.directory))
 }
 
-/// One path on its way.
 #[derive(Clone, Copy, Debug)]
-struct Map {
+struct MapTask {
     path: FilePath,
-    now: Option<FileStatus>,
+    new_status: Option<FileStatus>,
     step: Step,
     failures: u32,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Step {
-    /// `CopyMapper.checkUpdate`: is it there already?
-    Looks(CallId),
-    /// Something else is, or nothing shall be.
-    Deletes(CallId),
-    MakesDirectory(CallId),
-    Reads,
-    Writes,
+    /// `CopyMapper.checkUpdate`.
+    Checking(CallId),
+    /// Deleting a target path that is outdated or was deleted on the source.
+    Deleting(CallId),
+    CreatingDirectory(CallId),
+    Reading,
+    Writing,
 }
 
 /// The job and its schedule.
@@ -173,24 +165,26 @@ pub struct DistCp {
     runs: u64,
     snapshot: u64,
     began: Monotonic,
-    doing: Doing,
+    phase: Phase,
     changed: VecDeque<Changed>,
     count: u64,
-    maps: Vec<Option<Map>>,
-    /// What runs have copied, or begun to, since the last common snapshot.
-    own: OrdSet<FilePath>,
-    /// Directories of the copy to which somebody else has written since.
-    others: OrdSet<u64>,
-    /// And ever. Nothing is deleted there: it would be the echo of their own deletion.
-    theirs: OrdSet<u64>,
-    left_alone: u64,
+    maps: Vec<Option<MapTask>>,
+    /// Paths that this job has copied, or started to copy, since the common snapshot.
+    copied_paths: OrdSet<FilePath>,
+    /// Target directories that other writers have modified since the common snapshot.
+    modified_dirs: OrdSet<u64>,
+    /// Target directories that other writers have ever modified. Nothing is deleted in them, since
+    /// that would echo their own deletion back.
+    protected_dirs: OrdSet<u64>,
+    skipped: u64,
     failed: bool,
-    /// Who has asked for a run (an operator does not wait), and whether it has begun.
-    asked: Vec<(Option<Conn>, bool)>,
+    /// Manual run requests: the caller's connection (`None` for an operator command) and whether
+    /// the run has started.
+    requests: Vec<(Option<Conn>, bool)>,
 }
 
 impl DistCp {
-    /// A job whose client has the copy for its file system, and what is copied for its source.
+    /// `hdfs` must have the target as its file system and the source as its second one.
     pub fn new(config: &Config, hdfs: DfsClient) -> DistCp {
         let maps = usize::try_from(config.get(DISTCP_MAX_MAPS)).unwrap_or(usize::MAX);
         DistCp {
@@ -202,260 +196,280 @@ impl DistCp {
             runs: 0,
             snapshot: 0,
             began: Monotonic::from_nanos(0),
-            doing: Doing::Nothing,
+            phase: Phase::Idle,
             changed: VecDeque::new(),
             count: 0,
             maps: vec![None; maps.clamp(1, 1_000)],
-            own: OrdSet::new(),
-            others: OrdSet::new(),
-            theirs: OrdSet::new(),
-            left_alone: 0,
+            copied_paths: OrdSet::new(),
+            modified_dirs: OrdSet::new(),
+            protected_dirs: OrdSet::new(),
+            skipped: 0,
             failed: false,
-            asked: Vec::new(),
+            requests: Vec::new(),
         }
     }
 
     fn on_started(&mut self, ctx: &mut Ctx<'_>) {
         self.hdfs.start(ctx);
-        let common = ctx.records::<Common>(COMMON).and_then(|file| file.last());
-        if let Some(Common(snapshot, theirs)) = common {
-            (self.common, self.theirs) = (
+        let common = ctx.records::<CommonSnapshot>(COMMON).and_then(|file| file.last());
+        if let Some(CommonSnapshot(snapshot, protected_dirs)) = common {
+            (self.common, self.protected_dirs) = (
                 Some(*snapshot),
-                mutation!("sites/forget-remote-writers", theirs.clone(), OrdSet::new()),
+                mutation!("sites/forget-remote-writers", protected_dirs.clone(), OrdSet::new()),
             );
         }
         ctx.listen::<CopyJob>(JOB_PORT);
         if !self.interval.is_zero() {
-            let word = ctx.dice(FIRST_ROUND, u64::from(ctx.starts())).first();
-            ctx.arm(uniform(SimDuration::ZERO, self.interval, word), Tag::new(ROUND));
+            let random = ctx.random(FIRST_RUN, u64::from(ctx.starts())).first();
+            ctx.arm(uniform(SimDuration::ZERO, self.interval, random), Tag::new(SCHEDULE));
         }
     }
 
-    fn on_asked(&mut self, conn: Option<Conn>, ctx: &mut Ctx<'_>) {
-        self.asked.push((conn, false));
-        if self.doing == Doing::Nothing {
+    fn on_run_request(&mut self, conn: Option<Conn>, ctx: &mut Ctx<'_>) {
+        self.requests.push((conn, false));
+        if self.phase == Phase::Idle {
             self.run(ctx);
         }
     }
 
-    /// A scheduler does not begin a run while the last one goes on.
-    fn begin(&mut self, ctx: &mut Ctx<'_>) {
-        ctx.arm(self.interval, Tag::new(ROUND));
-        if self.doing == Doing::Nothing {
+    /// Skips the scheduled run if the previous one is still in progress.
+    fn on_schedule(&mut self, ctx: &mut Ctx<'_>) {
+        ctx.arm(self.interval, Tag::new(SCHEDULE));
+        if self.phase == Phase::Idle {
             self.run(ctx);
         }
     }
 
     fn run(&mut self, ctx: &mut Ctx<'_>) {
-        for (_, has_begun) in &mut self.asked {
+        for (_, has_begun) in &mut self.requests {
             *has_begun = true;
-            self.common = None; // whoever asks wants everything compared
+            self.common = None; // a manual run compares everything
         }
         self.runs += 1;
         self.snapshot = u64::from(ctx.me().0) << 32 | u64::from(ctx.starts()) << 24 | self.runs;
         self.began = ctx.now().monotonic;
         let request = ClientRequest::CreateSnapshot { snapshot: self.snapshot };
-        self.doing = Doing::Begins(self.hdfs.call_source(request, ctx));
+        self.phase = Phase::SnapshottingSource(self.hdfs.call_source(request, ctx));
     }
 
-    fn end(&mut self, ctx: &mut Ctx<'_>) {
-        self.doing = Doing::Nothing;
-        for (conn, _) in self.asked.extract_if(.., |(_, has_begun)| *has_begun) {
+    fn end_run(&mut self, ctx: &mut Ctx<'_>) {
+        self.phase = Phase::Idle;
+        for (conn, _) in self.requests.extract_if(.., |(_, has_begun)| *has_begun) {
             if let Some(conn) = conn {
                 ctx.send::<CopyJob>(conn, JobMessage::Ended(!self.failed));
             }
         }
         if self.failed {
             self.failed = false;
-            ctx.note(Fact::Noted { name: FAILED.note(), fields: [0; 4] });
+            ctx.record(HistoryEvent::Noted { name: FAILED.event_name(), fields: [0; 4] });
         }
-        if !self.asked.is_empty() {
+        if !self.requests.is_empty() {
             self.run(ctx);
         }
     }
 
-    fn fails(&mut self, ctx: &mut Ctx<'_>) {
+    fn fail_run(&mut self, ctx: &mut Ctx<'_>) {
         self.failed = true;
-        self.end(ctx);
+        self.end_run(ctx);
     }
 
-    fn on_called(
+    fn on_response(
         &mut self,
         call: CallId,
         result: &Result<ClientResponse, Failure>,
         ctx: &mut Ctx<'_>,
     ) {
-        match (self.doing, result) {
-            (Doing::Begins(waits), result) if waits == call => {
+        match (self.phase, result) {
+            (Phase::SnapshottingSource(pending), result) if pending == call => {
                 if result.is_err() {
-                    return self.fails(ctx);
+                    return self.fail_run(ctx);
                 }
-                let word = ctx.dice(JOB_START, self.snapshot).first();
+                let random = ctx.random(JOB_START, self.snapshot).first();
                 let shortest = self.start_min.min(self.start);
-                ctx.arm(uniform(shortest, self.start, word), Tag::new(STARTED));
-                self.doing = Doing::Starts;
+                ctx.arm(uniform(shortest, self.start, random), Tag::new(STARTED));
+                self.phase = Phase::StartingJob;
             }
-            (Doing::Asks(waits), result) if waits == call => match result {
+            (Phase::DiffingSource(pending), result) if pending == call => match result {
                 Ok(ClientResponse::Difference(Some(changed))) => {
                     self.changed = changed.iter().copied().filter(is_copied).collect();
                     self.count = self.changed.len() as u64;
-                    self.others.clear();
+                    self.modified_dirs.clear();
                     if self.common.is_none() {
                         return self.copy(ctx);
                     }
                     let request =
                         ClientRequest::GetSnapshotDiffReport { from: self.common, to: None };
-                    self.doing = Doing::Checks(self.hdfs.call(request, ctx));
+                    self.phase = Phase::DiffingTarget(self.hdfs.call(request, ctx));
                 }
-                result => self.lacks_difference(result.is_ok(), ctx),
+                result => self.on_diff_failed(result.is_ok(), ctx),
             },
-            (Doing::Checks(waits), result) if waits == call => match result {
+            (Phase::DiffingTarget(pending), result) if pending == call => match result {
                 Ok(ClientResponse::Difference(Some(changed))) => {
                     let others = changed.iter().filter(|one| is_copied(one));
-                    // What is as the source has it was copied, if by a run that died over it.
+                    // A path that matches the source was copied by this job, possibly in a run that
+                    // crashed.
                     let wanted: OrdMap<_, _> = self.changed.iter().copied().collect();
-                    let others = others.filter(|(path, now)| {
-                        !self.own.contains(path) && wanted.get(path) != Some(now)
+                    let others = others.filter(|(path, new_status)| {
+                        !self.copied_paths.contains(path) && wanted.get(path) != Some(new_status)
                     });
-                    self.others = others.map(|(path, _)| path.directory).collect();
-                    self.theirs.extend(&self.others);
+                    self.modified_dirs = others.map(|(path, _)| path.directory).collect();
+                    self.protected_dirs.extend(&self.modified_dirs);
                     self.copy(ctx);
                 }
-                result => self.lacks_difference(result.is_ok(), ctx),
+                result => self.on_diff_failed(result.is_ok(), ctx),
             },
-            (Doing::Ends(waits), result) if waits == call => {
+            (Phase::SnapshottingTarget(pending), result) if pending == call => {
                 if result.is_err() {
-                    return self.fails(ctx);
+                    return self.fail_run(ctx);
                 }
                 if let Some(snapshot) = self.common.replace(self.snapshot) {
                     self.hdfs.call(ClientRequest::DeleteSnapshot { snapshot }, ctx);
                     self.hdfs.call_source(ClientRequest::DeleteSnapshot { snapshot }, ctx);
                 }
-                self.own.clear();
-                ctx.replace(COMMON, Common(self.snapshot, self.theirs.clone()), Tag::new(SAVED));
+                self.copied_paths.clear();
+                ctx.replace(
+                    COMMON,
+                    CommonSnapshot(self.snapshot, self.protected_dirs.clone()),
+                    Tag::new(SAVED),
+                );
                 let age = ctx.now().monotonic.since(self.began);
                 let fields = [self.count, age.as_nanos(), 0, 0];
-                ctx.note(Fact::Noted { name: COPIED.note(), fields });
-                self.end(ctx);
+                ctx.record(HistoryEvent::Noted { name: COPIED.event_name(), fields });
+                self.end_run(ctx);
             }
-            _ => self.on_map_called(call, result, ctx),
+            _ => self.on_map_response(call, result, ctx),
         }
     }
 
-    fn lacks_difference(&mut self, was_answered: bool, ctx: &mut Ctx<'_>) {
-        if was_answered {
-            self.common = None; // a snapshot is gone: the next run copies everything
+    fn on_diff_failed(&mut self, is_snapshot_missing: bool, ctx: &mut Ctx<'_>) {
+        if is_snapshot_missing {
+            // a snapshot is missing, so the next run copies everything
+            self.common = None;
         }
-        self.fails(ctx);
+        self.fail_run(ctx);
     }
 
     fn copy(&mut self, ctx: &mut Ctx<'_>) {
-        self.doing = Doing::Copies;
+        self.phase = Phase::Copying;
         let paths = self.changed.iter().map(|(path, _)| *path);
-        self.own.extend(paths.filter(|path| !self.others.contains(&path.directory)));
-        (0..self.maps.len()).for_each(|at| self.take_next(at, ctx));
-        self.finish(ctx);
+        self.copied_paths
+            .extend(paths.filter(|path| !self.modified_dirs.contains(&path.directory)));
+        (0..self.maps.len()).for_each(|index| self.take_next(index, ctx));
+        self.finish_if_done(ctx);
     }
 
-    fn on_map_called(
+    fn on_map_response(
         &mut self,
         call: CallId,
         result: &Result<ClientResponse, Failure>,
         ctx: &mut Ctx<'_>,
     ) {
-        let waits = |map: &Option<Map>| {
+        let pending = |map: &Option<MapTask>| {
             map.is_some_and(|map| match map.step {
-                Step::Looks(waits) | Step::Deletes(waits) | Step::MakesDirectory(waits) => {
-                    waits == call
-                }
-                Step::Reads | Step::Writes => false,
+                Step::Checking(pending)
+                | Step::Deleting(pending)
+                | Step::CreatingDirectory(pending) => pending == call,
+                Step::Reading | Step::Writing => false,
             })
         };
-        let Some(at) = self.maps.iter().position(waits) else { return };
-        let map @ Map { path, now, step, .. } = self.maps[at].expect("it waits");
-        let is_look = matches!(step, Step::Looks(_));
-        let not_ours = if now.is_some() { &self.others } else { &self.theirs };
-        match (result, now) {
-            (Ok(ClientResponse::FileInfo(there)), _) if is_look && *there == now => {
-                self.ended(at, true, ctx);
+        let Some(index) = self.maps.iter().position(pending) else { return };
+        let map @ MapTask { path, new_status, step, .. } = self.maps[index].expect("it waits");
+        let is_check = matches!(step, Step::Checking(_));
+        let excluded_dirs =
+            if new_status.is_some() { &self.modified_dirs } else { &self.protected_dirs };
+        match (result, new_status) {
+            (Ok(ClientResponse::FileInfo(existing)), _) if is_check && *existing == new_status => {
+                self.on_map_finished(index, true, ctx);
             }
-            (Ok(_), _) if is_look && not_ours.contains(&path.directory) => {
-                self.left_alone += 1;
-                self.ended(at, true, ctx);
+            (Ok(_), _) if is_check && excluded_dirs.contains(&path.directory) => {
+                self.skipped += 1;
+                self.on_map_finished(index, true, ctx);
             }
-            (Ok(ClientResponse::FileInfo(Some(_))), _) if is_look => {
+            (Ok(ClientResponse::FileInfo(Some(_))), _) if is_check => {
                 let call = self.hdfs.call(ClientRequest::Delete { path }, ctx);
-                self.maps[at] = Some(Map { step: Step::Deletes(call), ..map });
+                self.maps[index] = Some(MapTask { step: Step::Deleting(call), ..map });
             }
-            (Ok(_), Some(status)) if !matches!(step, Step::MakesDirectory(_)) => {
+            (Ok(_), Some(status)) if !matches!(step, Step::CreatingDirectory(_)) => {
                 let step = if status.directory {
                     let request = ClientRequest::Mkdirs { path, content: status.content };
-                    Step::MakesDirectory(self.hdfs.call(request, ctx))
+                    Step::CreatingDirectory(self.hdfs.call(request, ctx))
                 } else {
                     self.hdfs.read_source(
-                        at as u64,
+                        index as u64,
                         Some(self.snapshot),
                         (path, status.content),
                         ctx,
                     );
-                    Step::Reads
+                    Step::Reading
                 };
-                self.maps[at] = Some(Map { step, ..map });
+                self.maps[index] = Some(MapTask { step, ..map });
             }
             (Err(_), _) if map.failures + TRIES < ATTEMPTS => {
-                self.maps[at] = Some(self.look((path, now), map.failures + TRIES, ctx));
+                self.maps[index] =
+                    Some(self.check_target((path, new_status), map.failures + TRIES, ctx));
             }
-            (result, _) => self.ended(at, result.is_ok(), ctx),
+            (result, _) => self.on_map_finished(index, result.is_ok(), ctx),
         }
     }
 
-    fn on_stream(&mut self, at: usize, found: Found, ctx: &mut Ctx<'_>) {
-        let Some(map @ Map { path, now: Some(now), step, failures }) = self.maps[at] else {
+    fn on_stream(&mut self, index: usize, found: Found, ctx: &mut Ctx<'_>) {
+        let Some(map @ MapTask { path, new_status: Some(new_status), step, failures }) =
+            self.maps[index]
+        else {
             return;
         };
         match (step, found) {
-            (Step::Reads, Found::Content) => {
-                self.hdfs.write(at as u64, (path, now.content), ctx);
-                self.maps[at] = Some(Map { step: Step::Writes, ..map });
+            (Step::Reading, Found::Content) => {
+                self.hdfs.write(index as u64, (path, new_status.content), ctx);
+                self.maps[index] = Some(MapTask { step: Step::Writing, ..map });
             }
             (_, Found::Absent | Found::Unknown) if failures + 1 < ATTEMPTS => {
-                self.maps[at] = Some(self.look((path, map.now), failures + 1, ctx));
+                self.maps[index] =
+                    Some(self.check_target((path, map.new_status), failures + 1, ctx));
             }
-            (_, found) => self.ended(at, found == Found::Content, ctx),
+            (_, found) => self.on_map_finished(index, found == Found::Content, ctx),
         }
     }
 
-    fn ended(&mut self, at: usize, good: bool, ctx: &mut Ctx<'_>) {
-        self.failed |= !good;
-        self.take_next(at, ctx);
-        self.finish(ctx);
+    fn on_map_finished(&mut self, index: usize, succeeded: bool, ctx: &mut Ctx<'_>) {
+        self.failed |= !succeeded;
+        self.take_next(index, ctx);
+        self.finish_if_done(ctx);
     }
 
-    fn take_next(&mut self, at: usize, ctx: &mut Ctx<'_>) {
+    fn take_next(&mut self, index: usize, ctx: &mut Ctx<'_>) {
         if self.failed {
             self.changed.clear();
         }
         let next = self.changed.pop_front();
-        self.maps[at] = next.map(|changed| self.look(changed, 0, ctx));
+        self.maps[index] = next.map(|changed| self.check_target(changed, 0, ctx));
     }
 
-    fn look(&mut self, (path, now): Changed, failures: u32, ctx: &mut Ctx<'_>) -> Map {
+    fn check_target(
+        &mut self,
+        (path, new_status): Changed,
+        failures: u32,
+        ctx: &mut Ctx<'_>,
+    ) -> MapTask {
         let call = self.hdfs.call(ClientRequest::GetFileInfo { path }, ctx);
-        Map { path, now, step: Step::Looks(call), failures }
+        MapTask { path, new_status, step: Step::Checking(call), failures }
     }
 
-    fn finish(&mut self, ctx: &mut Ctx<'_>) {
-        if self.doing != Doing::Copies || self.maps.iter().any(Option::is_some) {
+    fn finish_if_done(&mut self, ctx: &mut Ctx<'_>) {
+        if self.phase != Phase::Copying || self.maps.iter().any(Option::is_some) {
             return;
         }
         if self.failed {
-            return self.end(ctx);
+            return self.end_run(ctx);
         }
-        if let count @ 1.. = std::mem::take(&mut self.left_alone) {
-            ctx.note(Fact::Noted { name: LEFT_ALONE.note(), fields: [count, 0, 0, 0] });
+        if let count @ 1.. = std::mem::take(&mut self.skipped) {
+            ctx.record(HistoryEvent::Noted {
+                name: SKIPPED.event_name(),
+                fields: [count, 0, 0, 0],
+            });
         }
         let request = ClientRequest::CreateSnapshot { snapshot: self.snapshot };
-        self.doing = Doing::Ends(self.hdfs.call(request, ctx));
+        self.phase = Phase::SnapshottingTarget(self.hdfs.call(request, ctx));
     }
 }
 
@@ -463,11 +477,11 @@ impl Process for DistCp {
     fn step(&mut self, input: Input, ctx: &mut Ctx<'_>) {
         match input {
             Input::Started => self.on_started(ctx),
-            Input::Timer(Tag { kind: ROUND, .. }) => self.begin(ctx),
+            Input::Timer(Tag { kind: SCHEDULE, .. }) => self.on_schedule(ctx),
             Input::Timer(Tag { kind: STARTED, .. }) => {
                 let (from, to) = (self.common, Some(self.snapshot));
                 let request = ClientRequest::GetSnapshotDiffReport { from, to };
-                self.doing = Doing::Asks(self.hdfs.call_source(request, ctx));
+                self.phase = Phase::DiffingSource(self.hdfs.call_source(request, ctx));
             }
             Input::Timer(tag) => {
                 self.hdfs.on_timer(tag, ctx);
@@ -476,21 +490,21 @@ impl Process for DistCp {
                 let taken = self.hdfs.on_connection(conn, event, ctx);
                 if let (false, ConnEvent::Message(slot)) = (taken, event) {
                     if !ctx.is::<CopyJob>(slot) {
-                        ctx.discard(slot); // it comes after its connection was given up
+                        ctx.discard(slot); // arrived after its connection was closed
                     } else if ctx.take::<CopyJob>(slot) == JobMessage::Run {
-                        self.on_asked(Some(conn), ctx);
+                        self.on_run_request(Some(conn), ctx);
                     }
                 }
             }
             Input::Admin(slot) => {
                 ctx.take::<CopyJob>(slot);
-                self.on_asked(None, ctx);
+                self.on_run_request(None, ctx);
             }
             Input::Disk(..) | Input::Granted(_) | Input::Flow(..) => {}
         }
         while let Some(ended) = self.hdfs.ended(ctx) {
             match ended {
-                Ended::Call(call, result) => self.on_called(call, &result, ctx),
+                Ended::Call(call, result) => self.on_response(call, &result, ctx),
                 Ended::Stream(key, found) => {
                     self.on_stream(usize::try_from(key).expect("a map"), found, ctx);
                 }
@@ -499,12 +513,12 @@ impl Process for DistCp {
     }
 
     fn is_on_errand(&self) -> bool {
-        self.asked.iter().any(|(caller, _)| caller.is_none())
+        self.requests.iter().any(|(caller, _)| caller.is_none())
     }
 
     fn tag_name(&self, tag: Tag) -> &'static str {
         match tag.kind {
-            ROUND => "interval of DistCp",
+            SCHEDULE => "interval of DistCp",
             STARTED => "start of a YARN job",
             _ => self.hdfs.tag_name(tag).unwrap_or("DistCp timer"),
         }

@@ -1,10 +1,9 @@
-//! Dual ingest: a writer that has another site store each of its files as well.
+//! Dual ingest: a writer queues each of its files for a second site and resolves name conflicts
+//! there.
 //!
-//! Here: names of files, the queue for the other site, what becomes of a name that is taken there.
-//! Never here: when a file is written and looked for (`file_client`).
-//! Modelled on: Flume's replicating channel selector with a channel and an HDFS sink for each site;
-//! two databases that both take writes, whose counters meet.
-//! Left out: a writer that dies has its queue in memory.
+//! This resembles Flume's replicating channel selector with one channel and HDFS sink per site.
+//! Conflicts arise as in two writable databases whose counters collide. The queue is in memory and
+//! is lost if the writer crashes.
 
 use std::collections::VecDeque;
 
@@ -18,9 +17,9 @@ use crate::engine::config::key_table;
 use crate::engine::ctx::Ctx;
 use crate::engine::process::Tag;
 use crate::engine::time::SimDuration;
-use crate::history::{ContentHash, Fact, OpId, Position, ResourceName, ServiceName};
+use crate::history::{ContentHash, HistoryEvent, OpId, Position, ResourceName, ServiceName};
 use crate::mutation;
-use crate::systems::NoteSpec;
+use crate::systems::EventSpec;
 use crate::systems::hdfs::keys::HADOOP_3_4;
 
 key_table! {
@@ -43,48 +42,46 @@ key_table! {
     }
 }
 
-/// The later of two files with one name is put in the place of the other.
-pub const OVERWRITES: NoteSpec = NoteSpec {
+pub const OVERWRITES: EventSpec = EventSpec {
     name: "dual-ingest/overwrites",
     phrase: "overwrote an older version of file {0} at the other site",
     headline: false,
 };
-/// It is the earlier one.
-pub const GIVES_WAY: NoteSpec = NoteSpec {
+pub const DISCARDED: EventSpec = EventSpec {
     name: "dual-ingest/gives-way",
     phrase: "discarded file {0} because the other site has a newer version",
     headline: false,
 };
-/// There is one of that name.
-pub const REFUSED: NoteSpec = NoteSpec {
+pub const REFUSED: EventSpec = EventSpec {
     name: "dual-ingest/refused",
     phrase: "could not write file {0} to the other site (name conflict)",
     headline: false,
 };
 
-/// The directory that writers of all sites share; no process has that number.
+/// The directory shared by writers at all sites, outside the range of per-client directories.
 const SHARED: u64 = 1 << 33;
-/// Behind the milliseconds of its clock a writer has so many bits for itself and its count.
+/// Low bits of the content value, identifying the writer and operation. The rest is wall-clock time
+/// in ms.
 const WRITER_BITS: u32 = 24;
 
-/// The other site did not answer, or somebody writes there.
-const PAUSE: SimDuration = SimDuration::from_secs(10);
-/// What has not been closed after so many looks was left behind by a write that failed.
-const LOOKS_MAX: u32 = 6;
+/// Applies when the other site is unreachable or the file is open there.
+const RETRY_DELAY: SimDuration = SimDuration::from_secs(10);
+/// A file still open after this many checks is treated as left over from a failed write.
+const MAX_CHECKS: u32 = 6;
 
-/// What is done about names that both sites may give.
+/// The policy for file names that both sites may assign.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Conflicts {
-    /// There are none.
+    /// Each writer has its own paths, so names never conflict.
     OwnPaths,
-    /// By the writers' clocks.
+    /// The later write wins, by the writers' clocks.
     LastWriterWins,
-    /// Whoever comes second is refused.
+    /// The second write is rejected.
     Reject,
 }
 
 impl Conflicts {
-    /// As a configuration says it.
+    /// Parses a value of `hadr.dual-ingest.conflicts`.
     pub fn named(name: &str) -> Option<Conflicts> {
         match name {
             "own-paths" => Some(Conflicts::OwnPaths),
@@ -95,41 +92,39 @@ impl Conflicts {
     }
 }
 
-/// What the first file of the queue waits for.
+/// The state of the file at the head of the queue.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Step {
-    /// What lies there?
-    Looks(CallId),
-    Deletes(CallId),
-    Writes,
-    /// It is there already: whole?
-    Verifies,
-    Pauses,
+    Checking(CallId),
+    Deleting(CallId),
+    Writing,
+    /// Reading an existing file to verify that it is complete.
+    Verifying,
+    BackingOff,
 }
 
-/// The second way of one writer.
+/// One writer's replication queue for the other site.
 #[derive(Clone, Debug)]
 pub struct DualIngest {
     conflicts: Conflicts,
     service: ServiceName,
-    /// The names that both sites give.
+    /// The history resource for the shared file names.
     names: ResourceName,
-    /// The last number that it has tried.
+    /// The last sequential name tried.
     last: u64,
-    /// Files with a number for a name.
+    /// Files with sequential names.
     numbered: OrdMap<OpId, File>,
     queue: VecDeque<(OpId, File)>,
     step: Option<Step>,
-    looks: u32,
+    checks: u32,
 }
 
 impl DualIngest {
     /// The key of its stream.
     pub(super) const STREAM: u64 = 1 << 17;
-    /// The kind of its timer.
-    pub(super) const AGAIN: u32 = 3;
+    /// Timer kind.
+    pub(super) const RETRY: u32 = 3;
 
-    /// With an empty queue.
     pub const fn new(
         conflicts: Conflicts,
         service: ServiceName,
@@ -143,19 +138,19 @@ impl DualIngest {
             numbered: OrdMap::new(),
             queue: VecDeque::new(),
             step: None,
-            looks: 0,
+            checks: 0,
         }
     }
 
-    /// Whether files have numbers for names, which can be taken.
-    pub(super) fn numbers(&self) -> bool {
+    /// Whether files get sequential names, which can conflict.
+    pub(super) fn uses_shared_names(&self) -> bool {
         self.conflicts != Conflicts::OwnPaths
     }
 
-    /// Gives a file the next number for a name, unless its writer has paths of his own. Its content
-    /// begins with the time, so that of two the later one is greater.
-    pub(super) fn name(&mut self, op: OpId, ctx: &Ctx<'_>) {
-        if self.numbers() {
+    /// Assigns the next sequential name, unless the policy is `OwnPaths`. The content starts with a
+    /// timestamp, so a later write compares greater.
+    pub(super) fn assign_name(&mut self, op: OpId, ctx: &Ctx<'_>) {
+        if self.uses_shared_names() {
             self.last += 1;
             let millis = ctx.now().wall.as_nanos() / 1_000_000;
             let writer = u64::from(ctx.me().0) << 12 | op.0 & 0xfff;
@@ -164,41 +159,41 @@ impl DualIngest {
         }
     }
 
-    /// The file of an operation; none: the writer's own.
+    /// The file assigned to `op`, or `None` if it uses the writer's own path.
     pub(super) fn file_of(&self, op: OpId) -> Option<File> {
         self.numbered.get(&op).copied()
     }
 
-    /// Its own site has the file: the other one gets it in its turn.
-    pub(super) fn stored(&mut self, file: (OpId, File), hdfs: &mut DfsClient, ctx: &mut Ctx<'_>) {
+    /// Queues a file that the local site has stored.
+    pub(super) fn enqueue(&mut self, file: (OpId, File), hdfs: &mut DfsClient, ctx: &mut Ctx<'_>) {
         if !mutation!("sites/no-dual-ingest") {
             self.queue.push_back(file);
         }
         if self.step.is_none() {
-            self.look(hdfs, ctx);
+            self.check_remote(hdfs, ctx);
         }
     }
 
-    pub(super) fn look(&mut self, hdfs: &mut DfsClient, ctx: &mut Ctx<'_>) {
+    pub(super) fn check_remote(&mut self, hdfs: &mut DfsClient, ctx: &mut Ctx<'_>) {
         self.step = self.queue.front().map(|(_, (path, _))| {
             let request = ClientRequest::GetFileInfo { path: *path };
-            Step::Looks(hdfs.call_source(request, ctx))
+            Step::Checking(hdfs.call_source(request, ctx))
         });
     }
 
     fn done(&mut self, hdfs: &mut DfsClient, ctx: &mut Ctx<'_>) {
         self.queue.pop_front();
-        self.looks = 0;
-        self.look(hdfs, ctx);
+        self.checks = 0;
+        self.check_remote(hdfs, ctx);
     }
 
     fn pause(&mut self, ctx: &mut Ctx<'_>) {
-        ctx.arm(PAUSE, Tag::new(Self::AGAIN));
-        self.step = Some(Step::Pauses);
+        ctx.arm(RETRY_DELAY, Tag::new(Self::RETRY));
+        self.step = Some(Step::BackingOff);
     }
 
-    /// A call has ended that may be its own.
-    pub(super) fn on_called(
+    /// Handles a completed call, ignoring unrelated ones.
+    pub(super) fn on_response(
         &mut self,
         call: CallId,
         result: &Result<ClientResponse, Failure>,
@@ -207,75 +202,80 @@ impl DualIngest {
     ) {
         let Some((op, (path, content))) = self.queue.front().copied() else { return };
         match (self.step, result) {
-            (Some(Step::Looks(waits)), Ok(ClientResponse::FileInfo(there))) if waits == call => {
-                match there.map(|status| status.content) {
+            (Some(Step::Checking(pending)), Ok(ClientResponse::FileInfo(existing)))
+                if pending == call =>
+            {
+                match existing.map(|status| status.content) {
                     None => self.write(hdfs, ctx),
-                    Some(there) if there == content => {
+                    Some(existing) if existing == content => {
                         hdfs.read_source(Self::STREAM, None, (path, content), ctx);
-                        self.step = Some(Step::Verifies);
+                        self.step = Some(Step::Verifying);
                     }
-                    Some(ContentHash(0)) if self.looks < LOOKS_MAX => {
-                        self.looks += 1;
+                    Some(ContentHash(0)) if self.checks < MAX_CHECKS => {
+                        self.checks += 1;
                         self.pause(ctx);
                     }
                     Some(ContentHash(0)) => self.delete(path, hdfs, ctx),
-                    Some(there) => self.meet((op, path), there < content, hdfs, ctx),
+                    Some(existing) => {
+                        self.resolve_conflict((op, path), existing < content, hdfs, ctx)
+                    }
                 }
             }
-            (Some(Step::Deletes(waits)), Ok(_)) if waits == call => self.write(hdfs, ctx),
-            (Some(Step::Looks(waits) | Step::Deletes(waits)), _) if waits == call => {
+            (Some(Step::Deleting(pending)), Ok(_)) if pending == call => self.write(hdfs, ctx),
+            (Some(Step::Checking(pending) | Step::Deleting(pending)), _) if pending == call => {
                 self.pause(ctx);
             }
             (Some(_) | None, _) => {}
         }
     }
 
-    /// Both sites have given the name.
-    fn meet(
+    fn resolve_conflict(
         &mut self,
         (op, path): (OpId, FilePath),
         is_later: bool,
         hdfs: &mut DfsClient,
         ctx: &mut Ctx<'_>,
     ) {
-        ctx.note(Fact::Collided { resource: self.names, position: Position(path.name) });
-        let mut say = |note: NoteSpec| {
-            ctx.note(Fact::Noted { name: note.note(), fields: [path.name, 0, 0, 0] });
+        ctx.record(HistoryEvent::Collided { resource: self.names, position: Position(path.name) });
+        let mut record = |event: EventSpec| {
+            ctx.record(HistoryEvent::Noted {
+                name: event.event_name(),
+                fields: [path.name, 0, 0, 0],
+            });
         };
         match (self.conflicts, is_later) {
             (Conflicts::LastWriterWins, true) => {
-                say(OVERWRITES);
+                record(OVERWRITES);
                 return self.delete(path, hdfs, ctx);
             }
-            (Conflicts::LastWriterWins, false) => say(GIVES_WAY),
+            (Conflicts::LastWriterWins, false) => record(DISCARDED),
             (Conflicts::Reject | Conflicts::OwnPaths, _) => {
-                say(REFUSED);
-                ctx.note(Fact::Found { service: self.service, op, parts: 1, of: 2 });
+                record(REFUSED);
+                ctx.record(HistoryEvent::Found { service: self.service, op, parts: 1, of: 2 });
             }
         }
         self.done(hdfs, ctx);
     }
 
     fn delete(&mut self, path: FilePath, hdfs: &mut DfsClient, ctx: &mut Ctx<'_>) {
-        self.step = Some(Step::Deletes(hdfs.call_source(ClientRequest::Delete { path }, ctx)));
+        self.step = Some(Step::Deleting(hdfs.call_source(ClientRequest::Delete { path }, ctx)));
     }
 
     fn write(&mut self, hdfs: &mut DfsClient, ctx: &mut Ctx<'_>) {
         if let Some((_, file)) = self.queue.front() {
             hdfs.write_source(Self::STREAM, *file, ctx);
-            self.step = Some(Step::Writes);
+            self.step = Some(Step::Writing);
         }
     }
 
-    /// Its stream is over.
     pub(super) fn on_stream(&mut self, found: Found, hdfs: &mut DfsClient, ctx: &mut Ctx<'_>) {
         let first = self.queue.front().map(|(_, (path, _))| *path);
         match (self.step, found) {
             (_, Found::Content) => self.done(hdfs, ctx),
-            (Some(Step::Verifies), Found::Absent) => {
+            (Some(Step::Verifying), Found::Absent) => {
                 self.delete(first.expect("it was read"), hdfs, ctx);
             }
-            (_, Found::Absent) => self.look(hdfs, ctx), // somebody was faster
+            (_, Found::Absent) => self.check_remote(hdfs, ctx), // another writer created it first
             (_, Found::Unknown) => self.pause(ctx),
         }
     }

@@ -1,8 +1,6 @@
-//! Edit files: an edit as a record on a disk, of a NameNode or of a JournalNode.
+//! Stores edits as disk records on NameNodes and JournalNodes.
 //!
-//! Here: its size there.
-//! Never here: which files there are (each daemon's own).
-//! Modelled on: Hadoop `EditLogFileOutputStream` (preallocation costs no time here).
+//! Upstream: Hadoop `EditLogFileOutputStream`. Preallocation takes no simulated time.
 
 use crate::engine::volume::Record;
 use crate::protocols::namenode::edit::Edit;

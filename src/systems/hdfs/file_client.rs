@@ -1,37 +1,33 @@
-//! File client: a process that writes files with data, reads them, and looks for them at the end.
+//! A client process that writes and reads file data, like `TestDFSIO` with small files.
 //!
-//! Here: operations as facts, the files that readers read, the audit.
-//! Never here: DataNodes and NameNodes that fail (`streams`, `clients::retry`).
-//! Modelled on: `TestDFSIO`, with small files; DESIGN, RPO by audit.
+//! It measures data loss by reading back every acknowledged file.
 
 use std::collections::VecDeque;
 
 use super::api::client_admin::{AUDIT_ENDED, ClientAdmin, ClientCommand};
 use super::api::client_namenode::{ClientRequest, FilePath, is_from_an_active};
-use super::api::led::Led;
-use super::damage::Damage;
+use super::api::site_tracker::SiteTracker;
 use super::dual_ingest::DualIngest;
 use super::file_system::ClientOptions;
+use super::repair_tracker::RepairTracker;
 use super::restore::{File, Restore};
-use super::streams::{AUDITORS, DfsClient, Ended, Found, LOOK_AGAIN_AFTER, StreamOptions};
+use super::streams::{AUDIT_RETRY_DELAY, AUDITORS, DfsClient, Ended, Found, StreamOptions};
 use crate::clients::hadoop_ipc::CallId;
 use crate::engine::ctx::Ctx;
-use crate::engine::dice::{self, below};
 use crate::engine::process::{ConnEvent, Input, Process, Tag};
+use crate::engine::rng::{self, below};
 use crate::engine::time::SimDuration;
-use crate::history::{Fact, OpId, Outcome, ServiceName};
-use crate::systems::{NoteSpec, Operation, Operations};
+use crate::history::{HistoryEvent, OpId, Outcome, ServiceName};
+use crate::systems::{EventSpec, Operation, Operations};
 
-const READ_TARGET: dice::Purpose = dice::Purpose::named("hdfs-client/file-to-read");
+const READ_TARGET: rng::Purpose = rng::Purpose::named("hdfs-client/file-to-read");
 
-/// A job with a wrong path has run.
-pub const DELETED: NoteSpec = NoteSpec {
+pub const DELETED: EventSpec = EventSpec {
     name: "hdfs-client/deleted",
     phrase: "deleted its {0} files, bypassing the trash",
     headline: true,
 };
-/// Somebody has done the same by hand.
-pub const REMOVED: NoteSpec = NoteSpec {
+pub const REMOVED: EventSpec = EventSpec {
     name: "hdfs-client/removed",
     phrase: "removed its {0} files with `hdfs dfs -rm`",
     headline: true,
@@ -41,16 +37,16 @@ pub const REMOVED: NoteSpec = NoteSpec {
 const FILES_TO_READ: usize = 16;
 const COUNT_BITS: u32 = 32;
 
-/// Another try to write a file to read.
-const AGAIN: u32 = 1;
-/// The audit looks again for what it did not find.
-const LOOK_AGAIN: u32 = 2;
-const AGAIN_AFTER: SimDuration = SimDuration::from_secs(1);
-/// The audit of a writer whose files others may overwrite.
+/// Retries writing a read target.
+const RETRY_PREPARE: u32 = 1;
+/// Starts the audit's second pass.
+const RETRY_AUDIT: u32 = 2;
+const PREPARE_RETRY_DELAY: SimDuration = SimDuration::from_secs(1);
+/// Starts the delayed audit of a dual-ingest writer.
 const AUDIT: u32 = 4;
-/// By then all queues are empty that ever will be: who calls a site that was cut off hears of it
-/// again after `ipc.client.rpc-timeout.ms` at most.
-const AUDIT_AFTER: SimDuration = SimDuration::from_secs(300);
+/// Long enough for dual-ingest queues to drain: a call to a partitioned site blocks for at most
+/// `ipc.client.rpc-timeout.ms`.
+const AUDIT_DELAY: SimDuration = SimDuration::from_secs(300);
 
 /// What a stream is for.
 #[derive(Clone, Copy, Debug)]
@@ -58,56 +54,55 @@ enum Purpose {
     Operation(Operation),
     /// A file that will be read, not measured.
     Prepare(OpId),
-    /// The oldest file is read before it is deleted: no audit can look for it later.
+    /// Audits the oldest file before deleting it, since the final audit cannot.
     Retire(OpId),
     Audit(OpId),
-    /// What its own site has answered of a file that the other one may have.
+    /// Audits a file at the other site. Holds the local site's result.
     AuditOther(OpId, Found),
 }
 
-/// How far the audit is. Each look is for what the one before did not find.
+/// Each pass retries the files that the previous one did not find.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Look {
+enum AuditPass {
     First,
     Second,
-    /// A deposed NameNode answers reads until it tries a write: this call is one.
+    /// A write to confirm that the NameNode is active, since a deposed one keeps serving reads
+    /// until it attempts a write.
     Barrier(CallId),
-    /// What is absent now is lost.
+    /// Files still missing in this pass are lost.
     Last,
 }
 
-/// A client process.
 #[derive(Clone)]
 pub struct FileClient {
     service: ServiceName,
     writes: bool,
     hdfs: DfsClient,
     operations: Operations,
-    /// What each stream is for: one for each thread, one that prepares or retires files, then
-    /// the auditors'.
+    /// Stream slots: one per thread, one to prepare or retire files, then the auditors.
     streams: Vec<Option<Purpose>>,
     threads: usize,
     /// Files to read.
     prepared: Vec<OpId>,
-    /// How many were begun.
+    /// Attempts to write a read target so far.
     preparations: u32,
     acknowledged: VecDeque<OpId>,
-    /// Of so many files the oldest is deleted; 0: none is.
-    kept: usize,
-    /// Calls that nobody measures, one after another.
-    chores: VecDeque<ClientRequest>,
-    chore: Option<CallId>,
-    /// `hdfs dfs -rm` deletes nothing.
+    /// The oldest file is deleted above this count. 0 keeps all files.
+    max_files: usize,
+    /// Unmeasured calls, issued one at a time.
+    background_requests: VecDeque<ClientRequest>,
+    background_call: Option<CallId>,
+    /// Whether `hdfs dfs -rm` uses the trash.
     has_trash: bool,
     restore: Option<Restore>,
-    damage: Option<Damage>,
-    /// None: nobody leads it anywhere.
-    led: Option<Led>,
-    /// None: one site is enough.
+    repair_tracker: Option<RepairTracker>,
+    /// Set if the client can be rerouted to another site.
+    site_tracker: Option<SiteTracker>,
+    /// Set if files are also written to a second site.
     dual: Option<DualIngest>,
-    look: Look,
-    /// What this look has not found.
-    doubted: Vec<OpId>,
+    audit_pass: AuditPass,
+    /// Files not found in the current pass.
+    unconfirmed: Vec<OpId>,
     audited: [u64; 2],
 }
 
@@ -115,7 +110,7 @@ const fn path_of(op: OpId) -> FilePath {
     FilePath { directory: op.0 >> COUNT_BITS, name: op.0 & ((1 << COUNT_BITS) - 1) }
 }
 
-/// A number that no operation has, and no other start of this process.
+/// An id for an unmeasured operation, unique across restarts.
 fn spare_op(nth: u32, ctx: &Ctx<'_>) -> OpId {
     OpId(u64::from(ctx.me().0) << COUNT_BITS | u64::from(u32::MAX - (ctx.starts() << 16 | nth)))
 }
@@ -131,13 +126,13 @@ impl FileClient {
         FileClient {
             service,
             writes,
-            kept: usize::try_from(stream_options.files_kept).unwrap_or(usize::MAX),
+            max_files: usize::try_from(stream_options.files_kept).unwrap_or(usize::MAX),
             has_trash: stream_options.has_trash,
-            chores: VecDeque::new(),
-            chore: None,
+            background_requests: VecDeque::new(),
+            background_call: None,
             restore: None,
-            damage: None,
-            led: None,
+            repair_tracker: None,
+            site_tracker: None,
             dual: None,
             hdfs: DfsClient::new(options, stream_options),
             operations,
@@ -146,19 +141,19 @@ impl FileClient {
             prepared: Vec::new(),
             preparations: 0,
             acknowledged: VecDeque::new(),
-            look: Look::First,
-            doubted: Vec::new(),
+            audit_pass: AuditPass::First,
+            unconfirmed: Vec::new(),
             audited: [0; 2],
         }
     }
 
-    /// The same, whom a name leads to its NameNodes.
+    /// Tracks the serving site, for a client that reaches its NameNodes through DNS names.
     #[must_use]
-    pub fn led(self, led: Led) -> FileClient {
-        FileClient { led: Some(led), ..self }
+    pub fn site_tracker(self, site_tracker: SiteTracker) -> FileClient {
+        FileClient { site_tracker: Some(site_tracker), ..self }
     }
 
-    /// The same, whose files go to the `other` site as well.
+    /// Also writes each file to the `other` site.
     #[must_use]
     pub fn with_other(self, other: ClientOptions, dual: DualIngest) -> FileClient {
         FileClient { hdfs: self.hdfs.with_source(other), dual: Some(dual), ..self }
@@ -169,15 +164,15 @@ impl FileClient {
         named.unwrap_or_else(|| (path_of(op), Operations::content_of(op)))
     }
 
-    fn write(&mut self, at: usize, (op, purpose): (OpId, Purpose), ctx: &mut Ctx<'_>) {
-        self.hdfs.write(at as u64, self.file_of(op), ctx);
-        self.streams[at] = Some(purpose);
+    fn write(&mut self, index: usize, (op, purpose): (OpId, Purpose), ctx: &mut Ctx<'_>) {
+        self.hdfs.write(index as u64, self.file_of(op), ctx);
+        self.streams[index] = Some(purpose);
     }
 
-    fn read(&mut self, at: usize, (op, purpose): (OpId, Purpose), ctx: &mut Ctx<'_>) {
-        let key = (at as u64, matches!(purpose, Purpose::Audit(_) | Purpose::Retire(_)));
+    fn read(&mut self, index: usize, (op, purpose): (OpId, Purpose), ctx: &mut Ctx<'_>) {
+        let key = (index as u64, matches!(purpose, Purpose::Audit(_) | Purpose::Retire(_)));
         self.hdfs.read(key, self.file_of(op), ctx);
-        self.streams[at] = Some(purpose);
+        self.streams[index] = Some(purpose);
     }
 
     fn prepare(&mut self, ctx: &mut Ctx<'_>) {
@@ -192,32 +187,38 @@ impl FileClient {
         let purpose = Purpose::Operation(operation);
         if self.writes {
             if let Some(dual) = &mut self.dual {
-                dual.name(operation.op, ctx);
+                dual.assign_name(operation.op, ctx);
             }
             return self.write(thread, (operation.op, purpose), ctx);
         }
-        let word = ctx.dice(READ_TARGET, operation.op.0).first();
-        let nth = usize::try_from(below(word, self.prepared.len().max(1) as u64));
-        // Before there is any it looks for one that is not there, and fails.
+        let random = ctx.random(READ_TARGET, operation.op.0).first();
+        let nth = usize::try_from(below(random, self.prepared.len().max(1) as u64));
+        // Until a read target exists, this reads a missing file and fails.
         let file = self.prepared.get(nth.expect("below a length")).copied();
         self.read(thread, (file.unwrap_or(operation.op), purpose), ctx);
     }
 
-    fn on_ended(&mut self, at: usize, purpose: Purpose, found: Found, ctx: &mut Ctx<'_>) {
+    fn on_stream_finished(
+        &mut self,
+        index: usize,
+        purpose: Purpose,
+        found: Found,
+        ctx: &mut Ctx<'_>,
+    ) {
         match purpose {
             Purpose::Prepare(op) => {
                 if found == Found::Content {
                     self.prepared.push(op);
                     self.prepare(ctx);
                 } else {
-                    ctx.arm(AGAIN_AFTER, Tag::new(AGAIN));
+                    ctx.arm(PREPARE_RETRY_DELAY, Tag::new(RETRY_PREPARE));
                 }
             }
             Purpose::Operation(operation)
                 if found == Found::Absent
-                    && self.dual.as_ref().is_some_and(DualIngest::numbers) =>
+                    && self.dual.as_ref().is_some_and(DualIngest::uses_shared_names) =>
             {
-                self.begin(at, operation, ctx); // the name is taken: the next one
+                self.begin(index, operation, ctx); // the name is taken, so try the next
             }
             Purpose::Operation(operation) => {
                 let outcome = match found {
@@ -225,148 +226,160 @@ impl FileClient {
                     Found::Absent | Found::Unknown if self.writes => Outcome::Unknown,
                     Found::Absent | Found::Unknown => Outcome::Failed,
                 };
-                if let (Some(led), Found::Content) = (&self.led, found) {
-                    led.was_served(self.writes, ctx);
+                if let (Some(tracker), Found::Content) = (&self.site_tracker, found) {
+                    tracker.record_served(self.writes, ctx);
                 }
                 if self.writes && found == Found::Content {
                     let file = (operation.op, self.file_of(operation.op));
                     if let Some(dual) = &mut self.dual {
-                        dual.stored(file, &mut self.hdfs, ctx);
+                        dual.enqueue(file, &mut self.hdfs, ctx);
                     }
                     self.acknowledged.push_back(operation.op);
                     self.retire(ctx);
                 }
-                if let Some(next) = self.operations.ended(at, operation, outcome, ctx) {
-                    self.begin(at, next, ctx);
+                if let Some(next) = self.operations.ended(index, operation, outcome, ctx) {
+                    self.begin(index, next, ctx);
                 }
             }
-            Purpose::Retire(_) if self.kept == 0 => {} // the audit has taken it over
+            Purpose::Retire(_) if self.max_files == 0 => {} // the final audit now covers it
             Purpose::Retire(op) => {
                 self.acknowledged.pop_front();
                 if found == Found::Content {
-                    ctx.note(Fact::Audited { service: self.service, op, present: true });
-                    self.chores.push_back(ClientRequest::Delete { path: self.file_of(op).0 });
+                    ctx.record(HistoryEvent::Audited { service: self.service, op, present: true });
+                    self.background_requests
+                        .push_back(ClientRequest::Delete { path: self.file_of(op).0 });
                 } else {
-                    self.doubted.push(op);
+                    self.unconfirmed.push(op);
                 }
                 self.retire(ctx);
             }
             Purpose::Audit(op) if found != Found::Content && self.dual.is_some() => {
-                self.hdfs.read_source(at as u64, None, self.file_of(op), ctx);
-                self.streams[at] = Some(Purpose::AuditOther(op, found));
+                self.hdfs.read_source(index as u64, None, self.file_of(op), ctx);
+                self.streams[index] = Some(Purpose::AuditOther(op, found));
             }
             Purpose::AuditOther(op, own) if found != Found::Content => {
-                self.on_audited(at, (op, own), ctx);
+                self.on_audited(index, (op, own), ctx);
             }
             Purpose::Audit(op) | Purpose::AuditOther(op, _) => {
-                self.on_audited(at, (op, found), ctx)
+                self.on_audited(index, (op, found), ctx)
             }
         }
     }
 
-    /// Begins with the oldest file, if there are more than it keeps.
+    /// Starts retiring the oldest file if there are too many.
     fn retire(&mut self, ctx: &mut Ctx<'_>) {
-        if (1..self.acknowledged.len()).contains(&self.kept) && self.streams[self.threads].is_none()
+        if (1..self.acknowledged.len()).contains(&self.max_files)
+            && self.streams[self.threads].is_none()
         {
             let op = self.acknowledged[0];
             self.read(self.threads, (op, Purpose::Retire(op)), ctx);
         }
     }
 
-    fn on_audited(&mut self, at: usize, (op, found): (OpId, Found), ctx: &mut Ctx<'_>) {
+    fn on_audited(&mut self, index: usize, (op, found): (OpId, Found), ctx: &mut Ctx<'_>) {
         let present = found == Found::Content;
         match found {
-            Found::Unknown if self.look == Look::First => self.doubted.push(op),
+            Found::Unknown if self.audit_pass == AuditPass::First => self.unconfirmed.push(op),
             Found::Unknown => {}
-            Found::Absent if self.look != Look::Last => self.doubted.push(op),
+            Found::Absent if self.audit_pass != AuditPass::Last => self.unconfirmed.push(op),
             Found::Absent | Found::Content => {
                 self.audited[usize::from(present)] += 1;
-                ctx.note(Fact::Audited { service: self.service, op, present });
+                ctx.record(HistoryEvent::Audited { service: self.service, op, present });
             }
         }
-        self.audit(at, ctx);
+        self.audit(index, ctx);
     }
 
-    /// The next acknowledged write is read back; whoever finds none left and is last ends it.
-    fn audit(&mut self, at: usize, ctx: &mut Ctx<'_>) {
+    /// Reads back the next acknowledged write. The last auditor to finish ends the pass.
+    fn audit(&mut self, index: usize, ctx: &mut Ctx<'_>) {
         if let Some(op) = self.acknowledged.pop_front() {
-            return self.read(at, (op, Purpose::Audit(op)), ctx);
+            return self.read(index, (op, Purpose::Audit(op)), ctx);
         }
         if self.streams[self.threads + 1..].iter().any(Option::is_some) {
             return;
         }
-        self.acknowledged = std::mem::take(&mut self.doubted).into();
+        self.acknowledged = std::mem::take(&mut self.unconfirmed).into();
         if self.acknowledged.is_empty() {
             let [absent, present] = self.audited;
             let fields = [absent + present, absent, 0, 0];
-            ctx.note(Fact::Noted { name: AUDIT_ENDED, fields });
-        } else if self.look == Look::First {
-            self.look = Look::Second;
-            ctx.arm(LOOK_AGAIN_AFTER, Tag::new(LOOK_AGAIN));
+            ctx.record(HistoryEvent::Noted { name: AUDIT_ENDED, fields });
+        } else if self.audit_pass == AuditPass::First {
+            self.audit_pass = AuditPass::Second;
+            ctx.arm(AUDIT_RETRY_DELAY, Tag::new(RETRY_AUDIT));
         } else {
-            let op = spare_op(0, ctx); // who writes prepares nothing
+            let op = spare_op(0, ctx); // unused, since writers prepare no files
             let (path, content) = (path_of(op), Operations::content_of(op));
-            self.look = Look::Barrier(self.hdfs.call(ClientRequest::Mkdirs { path, content }, ctx));
+            self.audit_pass =
+                AuditPass::Barrier(self.hdfs.call(ClientRequest::Mkdirs { path, content }, ctx));
         }
     }
 
-    /// As many auditors begin as there is work for.
+    /// Starts an audit pass with at most one auditor per file.
     fn begin_audit(&mut self, ctx: &mut Ctx<'_>) {
         self.hdfs.disable_observer_reads();
-        self.kept = 0;
-        self.acknowledged.extend(self.doubted.drain(..)); // what could not be read in its turn
+        self.max_files = 0;
+        // includes files that could not be retired
+        self.acknowledged.extend(self.unconfirmed.drain(..));
         let first = self.threads + 1;
         let last = (first + self.acknowledged.len()).clamp(first + 1, self.streams.len());
-        (first..last).for_each(|at| self.audit(at, ctx));
+        (first..last).for_each(|index| self.audit(index, ctx));
     }
 
     /// Files that it has written and not deleted itself.
     fn files(&self) -> impl Iterator<Item = OpId> {
-        self.doubted.iter().chain(&self.acknowledged).chain(&self.prepared).copied()
+        self.unconfirmed.iter().chain(&self.acknowledged).chain(&self.prepared).copied()
     }
 
-    fn do_to_all(&mut self, request: impl Fn(FilePath) -> ClientRequest) -> u64 {
-        let chores: Vec<_> = self.files().map(|op| request(self.file_of(op).0)).collect();
-        let count = chores.len() as u64;
-        self.chores.extend(chores);
+    fn enqueue_for_all_files(&mut self, request: impl Fn(FilePath) -> ClientRequest) -> u64 {
+        let background_requests: Vec<_> =
+            self.files().map(|op| request(self.file_of(op).0)).collect();
+        let count = background_requests.len() as u64;
+        self.background_requests.extend(background_requests);
         count
     }
 
-    fn miss_all(&mut self, ctx: &mut Ctx<'_>) {
+    fn track_deletion(&mut self, ctx: &mut Ctx<'_>) {
         let all = self.files().map(|op| self.file_of(op).0).collect();
-        self.damage = Some(Damage::new(self.service, (all, self.damage.take()), ctx));
+        self.repair_tracker =
+            Some(RepairTracker::new(self.service, (all, self.repair_tracker.take()), ctx));
     }
 
     fn restore(&mut self, ctx: &mut Ctx<'_>) {
         let wanted = self.files().map(|op| self.file_of(op)).collect();
-        self.restore = Some(Restore::of(wanted, &mut self.hdfs, ctx));
+        self.restore = Some(Restore::start(wanted, &mut self.hdfs, ctx));
     }
 
     fn on_command(&mut self, command: ClientCommand, ctx: &mut Ctx<'_>) {
         match command {
             ClientCommand::StopLoad => self.operations.stop(),
             ClientCommand::Audit if self.dual.is_some() => {
-                ctx.arm(AUDIT_AFTER, Tag::new(AUDIT));
+                ctx.arm(AUDIT_DELAY, Tag::new(AUDIT));
             }
             ClientCommand::Audit => self.begin_audit(ctx),
             ClientCommand::DeleteWritten => {
-                self.miss_all(ctx);
-                // `FileSystem.delete`, which knows no trash.
-                let count = self.do_to_all(|path| ClientRequest::Delete { path });
-                ctx.note(Fact::Noted { name: DELETED.note(), fields: [count, 0, 0, 0] });
+                self.track_deletion(ctx);
+                // `FileSystem.delete` bypasses the trash.
+                let count = self.enqueue_for_all_files(|path| ClientRequest::Delete { path });
+                ctx.record(HistoryEvent::Noted {
+                    name: DELETED.event_name(),
+                    fields: [count, 0, 0, 0],
+                });
             }
             ClientCommand::RemoveWritten => {
-                self.miss_all(ctx);
-                let count = self.do_to_all(match self.has_trash {
+                self.track_deletion(ctx);
+                let count = self.enqueue_for_all_files(match self.has_trash {
                     true => |path| ClientRequest::MoveToTrash { path },
                     false => |path| ClientRequest::Delete { path },
                 });
-                ctx.note(Fact::Noted { name: REMOVED.note(), fields: [count, 0, 0, 0] });
+                ctx.record(HistoryEvent::Noted {
+                    name: REMOVED.event_name(),
+                    fields: [count, 0, 0, 0],
+                });
             }
             ClientCommand::Restore if self.restore.is_none() => self.restore(ctx),
-            ClientCommand::Restore => {} // it goes on
+            ClientCommand::Restore => {} // already in progress
             ClientCommand::SetReplication(copies) => {
-                self.do_to_all(|path| ClientRequest::SetReplication { path, copies });
+                self.enqueue_for_all_files(|path| ClientRequest::SetReplication { path, copies });
             }
         }
     }
@@ -379,15 +392,17 @@ impl FileClient {
                     self.begin(thread, operation, ctx);
                 }
             }
-            AGAIN => self.prepare(ctx),
-            // What is not deleted yet has not come back.
-            Damage::LOOK if self.chore.is_some() => {
-                self.damage.iter().for_each(|one| one.wait(ctx))
+            RETRY_PREPARE => self.prepare(ctx),
+            // Wait for pending deletions, or their files would appear restored.
+            RepairTracker::POLL if self.background_call.is_some() => {
+                self.repair_tracker.iter().for_each(|tracker| tracker.schedule_poll(ctx))
             }
-            Damage::LOOK => self.damage.iter_mut().for_each(|one| one.look(&mut self.hdfs, ctx)),
-            AUDIT | LOOK_AGAIN => self.begin_audit(ctx),
-            DualIngest::AGAIN => {
-                self.dual.iter_mut().for_each(|dual| dual.look(&mut self.hdfs, ctx));
+            RepairTracker::POLL => {
+                self.repair_tracker.iter_mut().for_each(|tracker| tracker.poll(&mut self.hdfs, ctx))
+            }
+            AUDIT | RETRY_AUDIT => self.begin_audit(ctx),
+            DualIngest::RETRY => {
+                self.dual.iter_mut().for_each(|dual| dual.check_remote(&mut self.hdfs, ctx));
             }
             _ => {
                 self.hdfs.on_timer(tag, ctx);
@@ -405,10 +420,10 @@ impl Process for FileClient {
                 self.prepare(ctx);
             }
             Input::Connection(conn, event) => {
-                self.led.iter_mut().for_each(|led| led.hears(conn, ctx));
+                self.site_tracker.iter_mut().for_each(|tracker| tracker.on_message(conn, ctx));
                 let taken = self.hdfs.on_connection(conn, event, ctx);
                 if let (false, ConnEvent::Message(slot)) = (taken, event) {
-                    ctx.discard(slot); // it comes after its connection was given up
+                    ctx.discard(slot); // arrived after its connection was closed
                 }
             }
             Input::Timer(tag) => self.on_timer(tag, ctx),
@@ -429,13 +444,15 @@ impl Process for FileClient {
                     restore.on_stream(key - Restore::STREAMS, found, &mut self.hdfs, ctx);
                 }
                 Ended::Stream(key, found) => {
-                    let at = usize::try_from(key).expect("a stream's place");
-                    let purpose = self.streams[at].take().expect("a stream has a purpose");
-                    self.on_ended(at, purpose, found, ctx);
+                    let index = usize::try_from(key).expect("a stream's place");
+                    let purpose = self.streams[index].take().expect("a stream has a purpose");
+                    self.on_stream_finished(index, purpose, found, ctx);
                 }
-                Ended::Call(call, _) if self.chore == Some(call) => self.chore = None,
-                Ended::Call(call, result) if self.look == Look::Barrier(call) => {
-                    self.look = Look::Last;
+                Ended::Call(call, _) if self.background_call == Some(call) => {
+                    self.background_call = None
+                }
+                Ended::Call(call, result) if self.audit_pass == AuditPass::Barrier(call) => {
+                    self.audit_pass = AuditPass::Last;
                     if !is_from_an_active(&result) {
                         self.acknowledged.clear(); // not audited
                     }
@@ -443,32 +460,35 @@ impl Process for FileClient {
                 }
                 Ended::Call(call, result) => {
                     if let Some(restore) = &mut self.restore {
-                        restore.on_called(call, &result, &mut self.hdfs, ctx);
+                        restore.on_response(call, &result, &mut self.hdfs, ctx);
                     }
-                    if let Some(damage) = &mut self.damage {
-                        damage.on_called(call, &result, &mut self.hdfs, ctx);
+                    if let Some(repair_tracker) = &mut self.repair_tracker {
+                        repair_tracker.on_response(call, &result, &mut self.hdfs, ctx);
                     }
                     if let Some(dual) = &mut self.dual {
-                        dual.on_called(call, &result, &mut self.hdfs, ctx);
+                        dual.on_response(call, &result, &mut self.hdfs, ctx);
                     }
                 }
             }
         }
-        if let Some(restore) = self.restore.take_if(|restore| restore.is_over())
-            && let Some(damage) = &mut self.damage
+        if let Some(restore) = self.restore.take_if(|restore| restore.is_finished())
+            && let Some(repair_tracker) = &mut self.repair_tracker
         {
-            damage.restored(restore.into_outcome(), ctx);
+            repair_tracker.on_restore_finished(restore.into_outcome(), ctx);
         }
-        if self.chore.is_none()
-            && let Some(request) = self.chores.pop_front()
+        if self.background_call.is_none()
+            && let Some(request) = self.background_requests.pop_front()
         {
-            self.chore = Some(self.hdfs.call(request, ctx));
+            self.background_call = Some(self.hdfs.call(request, ctx));
         }
     }
 
     fn tag_name(&self, tag: Tag) -> &'static str {
-        let own =
-            if tag.kind == Damage::LOOK { "waiting for files" } else { Operations::THINK_TIME };
+        let own = if tag.kind == RepairTracker::POLL {
+            "waiting for files"
+        } else {
+            Operations::THINK_TIME
+        };
         self.hdfs.tag_name(tag).unwrap_or(own)
     }
 }

@@ -1,8 +1,6 @@
-//! File system: how a process finds and calls the NameNodes of a nameservice.
+//! Builds a client's NameNode proxy and retry policy from its configuration.
 //!
-//! Here: what `NameNodeProxiesClient` reads of a configuration, the proxy that comes of it.
-//! Never here: what is asked.
-//! Modelled on: Hadoop `hdfs/NameNodeProxiesClient.java`.
+//! Upstream: Hadoop `hdfs/NameNodeProxiesClient.java`.
 
 use super::keys;
 use crate::clients::hadoop_ipc::{CallPolicy, LinearRetry, ServerAddress};
@@ -13,14 +11,14 @@ use crate::clients::retry::{
 };
 use crate::engine::config::Config;
 use crate::engine::ctx::Ctx;
-use crate::engine::dice::{self, below};
+use crate::engine::rng::{self, below};
 use crate::mutation;
-use crate::protocols::{Bug, Difficulty, with_planted};
+use crate::protocols::{Bug, Difficulty, with_injected_bugs};
 
-const NAMENODE_ORDER: dice::Purpose = dice::Purpose::named("hdfs-client/namenode-order");
-const OBSERVER_ORDER: dice::Purpose = dice::Purpose::named("hdfs-client/observer-order");
+const NAMENODE_ORDER: rng::Purpose = rng::Purpose::named("hdfs-client/namenode-order");
+const OBSERVER_ORDER: rng::Purpose = rng::Purpose::named("hdfs-client/observer-order");
 
-/// What clients once got wrong.
+/// Known client bugs.
 pub(super) const BUGS: [Bug<ObserverOptions>; 1] = [Bug {
     name: "HDFS-13688",
     entry: "H32",
@@ -32,7 +30,8 @@ pub(super) const BUGS: [Bug<ObserverOptions>; 1] = [Bug {
 /// How a client finds the active NameNode.
 #[derive(Clone, Copy, Debug)]
 enum Provider {
-    /// With observers it stands behind `ObserverReadProxyProvider`.
+    /// `ConfiguredFailoverProxyProvider`, wrapped in `ObserverReadProxyProvider` if `observers` is
+    /// set.
     Configured {
         random_order: bool,
         observers: Option<ObserverOptions>,
@@ -48,14 +47,16 @@ pub struct ClientOptions {
     refused: Option<LinearRetry>,
     retry: FailoverOnNetworkException,
     provider: Provider,
-    /// Why none can be made.
-    pub(super) refusal: Option<&'static str>,
+    /// The error that prevents creating a `FileSystem`, if any.
+    pub(super) startup_error: Option<&'static str>,
 }
 
 impl ClientOptions {
-    /// Reads what `NameNodeProxiesClient` reads. Refused connects are retried only by
-    /// `dfs.client.retry.policy.*`, whatever `dfs.client.failover.connection.retries` says. With
-    /// one NameNode nothing else is (`createNonHAProxy`), but for connects that timed out.
+    /// Reads the same keys as `NameNodeProxiesClient`.
+    ///
+    /// Refused connections are retried only under `dfs.client.retry.policy.*`, regardless of
+    /// `dfs.client.failover.connection.retries`. With a single NameNode (`createNonHAProxy`), the
+    /// only other retries are for connect timeouts.
     pub fn new(config: &Config, namenodes: Vec<ServerAddress>) -> ClientOptions {
         let count = |key| u32::try_from(config.get(key)).unwrap_or(u32::MAX);
         let (on_timeouts, max_failovers) =
@@ -73,7 +74,7 @@ impl ClientOptions {
             syncs_first: true,
         });
         ClientOptions {
-            refusal: refusal(config).filter(|_| 1 < namenodes.len()),
+            startup_error: startup_error(config).filter(|_| 1 < namenodes.len()),
             namenodes,
             policy: CallPolicy::of_client(config).with_retries(on_timeouts, 0),
             refused: linear_retry(config),
@@ -92,15 +93,18 @@ impl ClientOptions {
         }
     }
 
-    /// The same with `RequestHedgingProxyProvider`.
+    /// Switches to `RequestHedgingProxyProvider`.
     pub(super) fn hedging(self) -> ClientOptions {
         ClientOptions { provider: Provider::Hedging, ..self }
     }
 
-    /// The same with those of [`BUGS`] that are to be planted.
-    pub(super) fn with_planted(mut self, planted: impl Fn(&str) -> bool) -> ClientOptions {
+    /// Injects the selected [`BUGS`].
+    pub(super) fn with_injected_bugs(
+        mut self,
+        is_injected: impl Fn(&str) -> bool,
+    ) -> ClientOptions {
         if let Provider::Configured { observers: Some(options), .. } = &mut self.provider {
-            *options = with_planted(*options, &BUGS, planted);
+            *options = with_injected_bugs(*options, &BUGS, is_injected);
         }
         self
     }
@@ -120,14 +124,15 @@ impl ClientOptions {
                 let order = |purpose| {
                     let mut order: Vec<usize> = (0..count).collect();
                     if random_order {
-                        let word = |step| ctx.dice(purpose, u64::from(id.0) << 8 | step).first();
-                        shuffle(&mut order, word);
+                        let random =
+                            |step| ctx.random(purpose, u64::from(id.0) << 8 | step).first();
+                        shuffle(&mut order, random);
                     }
                     order
                 };
                 let reads = |options| Box::new(ObserverRead::new(options, order(OBSERVER_ORDER)));
-                let in_turn = ConfiguredFailover::new(order(NAMENODE_ORDER));
-                (ProxyProvider::Configured(in_turn), observers.map(reads))
+                let failover = ConfiguredFailover::new(order(NAMENODE_ORDER));
+                (ProxyProvider::Configured(failover), observers.map(reads))
             }
         };
         Proxy {
@@ -142,17 +147,18 @@ impl ClientOptions {
     }
 }
 
-/// `RetryUtils.getMultipleLinearRandomRetry`: stages that cannot be read are the stock ones.
+/// `RetryUtils.getMultipleLinearRandomRetry`. An invalid spec falls back to the default.
 pub fn linear_retry(config: &Config) -> Option<LinearRetry> {
     if !config.get(keys::DFS_CLIENT_RETRY_POLICY_ENABLED) {
         return None;
     }
-    let stages = |of: &Config| LinearRetry::parse(&of.get(keys::DFS_CLIENT_RETRY_POLICY_SPEC));
-    stages(config).or_else(|| stages(&Config::stock(config.profile())))
+    let stages =
+        |source: &Config| LinearRetry::parse(&source.get(keys::DFS_CLIENT_RETRY_POLICY_SPEC));
+    stages(config).or_else(|| stages(&Config::defaults(config.profile())))
 }
 
-/// `getFailoverProxyProviderClass`: the key counts only with the nameservice behind it.
-fn refusal(config: &Config) -> Option<&'static str> {
+/// `getFailoverProxyProviderClass`: the key only takes effect with a nameservice suffix.
+fn startup_error(config: &Config) -> Option<&'static str> {
     if mutation!(
         "hdfs-client/provider-optional",
         !config.get(keys::HADR_CLIENT_NEEDS_PROVIDER),
@@ -161,18 +167,18 @@ fn refusal(config: &Config) -> Option<&'static str> {
         return None;
     }
     let key = keys::DFS_CLIENT_FAILOVER_PROXY_PROVIDER;
-    match config.said(key).filter(|(name, _)| *name != key.name) {
+    match config.explicit_setting(key).filter(|(name, _)| *name != key.name) {
         None => Some("UnknownHostException: cannot resolve the nameservice"),
         Some((_, class)) => (!class.contains('.'))
             .then_some("ClassNotFoundException: cannot load the failover proxy provider"),
     }
 }
 
-/// Fisher and Yates; `word` draws for a step.
-fn shuffle(order: &mut [usize], word: impl Fn(u64) -> u64) {
+/// Fisher-Yates shuffle. `random` supplies the bits for each step.
+fn shuffle(order: &mut [usize], random: impl Fn(u64) -> u64) {
     for (step, last) in (1..order.len()).rev().enumerate() {
         let bound = last as u64 + 1;
-        let with = usize::try_from(below(word(step as u64), bound)).expect("below a length");
+        let with = usize::try_from(below(random(step as u64), bound)).expect("below a length");
         order.swap(last, with);
     }
 }

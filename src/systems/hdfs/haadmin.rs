@@ -1,9 +1,7 @@
-//! Haadmin: the operator's tool for changing who is active.
+//! `hdfs haadmin`: graceful and manual failover, and explicit state transitions.
 //!
-//! Here: `-failover` through the controllers or by hand, `-transitionToActive/Standby/Observer`.
-//! Never here: why an operator gives a command.
-//! Modelled on: Hadoop `DFSHAAdmin.java`, `HAAdmin.java`, `FailoverController.java` (3.4.1).
-//! Left out: reports (`-getServiceState`, `-checkHealth`), the prompt before a forced transition.
+//! Upstream: Hadoop `DFSHAAdmin.java`, `HAAdmin.java`, `FailoverController.java` (3.4.1). Not
+//! modelled: `-getServiceState`, `-checkHealth`, and the prompt before a forced transition.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -18,19 +16,19 @@ use crate::engine::config::Config;
 use crate::engine::ctx::Ctx;
 use crate::engine::process::{ConnEvent, Input, Interface, Process, Tag};
 use crate::engine::time::SimDuration;
-use crate::history::{Fact, NoteName};
+use crate::history::{EventName, HistoryEvent};
 use crate::protocols::Outbox;
 use crate::protocols::elector::manual::{Effect, Input as Step, ManualFailover, Node};
 use crate::protocols::elector::{Fenced, Rules};
-use crate::systems::NoteSpec;
+use crate::systems::EventSpec;
 
-/// What an operator types. Nodes are indices in the nameservice.
+/// A `haadmin` command. Nodes are indices within the nameservice.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum HaAdminCommand {
     /// `-failover [-forcefence] [-forceactive] <from> <to>`.
     Failover {
-        /// The active, and the node to become active; none: the operator asks all nodes first
-        /// (`-getAllServiceState`) and takes the active and the first standby.
+        /// The source and target. If `None`, runs `-getAllServiceState` and uses the active and the
+        /// first standby.
         between: Option<(usize, usize)>,
         /// `-forcefence`; only without automatic failover.
         force_fence: bool,
@@ -39,26 +37,24 @@ pub enum HaAdminCommand {
     },
     /// `-transitionToActive [-forceactive] [-forcemanual] <node>`.
     TransitionToActive {
-        /// Which; none: the operator asks all nodes first, and takes the first standby if none is
-        /// active, with `-forceactive` if one has not answered.
+        /// If `None`, queries all nodes and picks the first standby if none is active, adding
+        /// `-forceactive` if any node did not respond.
         node: Option<usize>,
-        /// `-forceactive`: although another is active, or does not answer.
+        /// `-forceactive`: proceed even if another node is active or unreachable.
         force_active: bool,
-        /// `-forcemanual`: although failover is automatic.
+        /// `-forcemanual`: proceed even if automatic failover is enabled.
         force_manual: bool,
     },
     /// `-transitionToStandby [-forcemanual] <node>`.
     TransitionToStandby {
-        /// Which.
         node: usize,
-        /// `-forcemanual`: although failover is automatic.
+        /// `-forcemanual`: proceed even if automatic failover is enabled.
         force_manual: bool,
     },
     /// `-transitionToObserver [-forcemanual] <node>`.
     TransitionToObserver {
-        /// Which.
         node: usize,
-        /// `-forcemanual`: although failover is automatic.
+        /// `-forcemanual`: proceed even if automatic failover is enabled.
         force_manual: bool,
     },
 }
@@ -84,11 +80,10 @@ impl Interface for HaAdminConsole {
     }
 }
 
-pub(super) const DONE: NoteName = NoteName::named("haadmin/done");
+pub(super) const DONE: EventName = EventName::named("haadmin/done");
 
-/// Every note.
-pub const NOTES: &[NoteSpec] =
-    &[NoteSpec { name: "haadmin/done", phrase: "command {0:failed|succeeded}", headline: true }];
+pub const EVENTS: &[EventSpec] =
+    &[EventSpec { name: "haadmin/done", phrase: "command {0:failed|succeeded}", headline: true }];
 
 const HA_CALLS: u32 = 0x100;
 const ZKFC_CALLS: u32 = 0x110;
@@ -96,20 +91,19 @@ const FENCER: u32 = 0x120;
 /// The tool's JVM is up.
 const LAUNCHED: u32 = 1;
 
-/// What the tool reads.
 #[derive(Clone, Debug)]
 pub struct HaAdminSettings {
     nodes: Vec<HaTarget>,
     automatic: bool,
     pub(super) fencer: Arc<FencerSettings>,
-    /// `getProxy(conf, rpcTimeoutToNewActive)`; of `gracefulFailover` too.
+    /// `getProxy(conf, rpcTimeoutToNewActive)`, also used for `gracefulFailover`.
     promotion: CallPolicy,
     /// `getProxy(conf, rpcTimeoutForChecks)`.
     checks: CallPolicy,
     /// `isOtherTargetNodeActive`
     others: CallPolicy,
-    /// `getProxy(conf, 0)`: transitions by command wait for ever.
-    patient: CallPolicy,
+    /// `getProxy(conf, 0)`: explicit transitions have no timeout.
+    no_timeout: CallPolicy,
     /// From the command line to the first call.
     jvm_start: SimDuration,
     rules: Rules,
@@ -119,7 +113,7 @@ impl HaAdminSettings {
     /// Reads a configuration scoped to the nameservice.
     ///
     /// # Errors
-    /// The outcomes of fencing commands cannot be read.
+    /// The shell command outcomes are malformed.
     pub fn from_config(
         config: &Config,
         nodes: &[HaTarget],
@@ -136,14 +130,14 @@ impl HaAdminSettings {
             promotion: proxy(config.get(keys::HA_FAILOVER_CONTROLLER_NEW_ACTIVE_RPC_TIMEOUT_MS)),
             checks: proxy(config.get(keys::HA_FAILOVER_CONTROLLER_CLI_CHECK_RPC_TIMEOUT_MS)),
             others: proxy(SimDuration::from_secs(5)),
-            patient: proxy(SimDuration::ZERO),
+            no_timeout: proxy(SimDuration::ZERO),
             jvm_start: config.get(keys::HADR_HAADMIN_JVM_START),
             rules,
         })
     }
 }
 
-/// The tool, one command after another.
+/// The `haadmin` process. Runs queued commands one at a time.
 #[derive(Clone)]
 pub struct HaAdmin {
     settings: Arc<HaAdminSettings>,
@@ -151,28 +145,39 @@ pub struct HaAdmin {
     zkfc: IpcClient<ZkfcProtocol>,
     fencer: Fencer,
     waiting: VecDeque<HaAdminCommand>,
-    doing: Option<Doing>,
+    current: Option<CommandState>,
 }
 
-/// The command under way and what it waits for.
+/// The state of the running command.
 #[derive(Clone)]
-enum Doing {
-    /// Its JVM starts.
+enum CommandState {
     Launching(HaAdminCommand),
     /// A controller's `gracefulFailover`.
     Graceful(CallId),
-    /// A failover by hand; none: it waits for the fencer.
-    Manual { failover: ManualFailover, from: usize, to: usize, call: Option<(CallId, HaRequest)> },
+    /// A manual failover. `call` is `None` while fencing.
+    Manual {
+        failover: ManualFailover,
+        from: usize,
+        to: usize,
+        call: Option<(CallId, HaRequest)>,
+    },
     /// `isOtherTargetNodeActive`, one node after another.
-    Looking { node: usize, source: RequestSource, left: VecDeque<usize>, call: CallId },
+    CheckingOthers {
+        node: usize,
+        source: RequestSource,
+        remaining: VecDeque<usize>,
+        call: CallId,
+    },
     /// `-getAllServiceState` before a failover.
-    Surveying { command: HaAdminCommand, states: Vec<Option<ServiceState>>, call: CallId },
-    /// A transition.
+    QueryingStates {
+        command: HaAdminCommand,
+        states: Vec<Option<ServiceState>>,
+        call: CallId,
+    },
     Transition(CallId),
 }
 
 impl HaAdmin {
-    /// A tool that waits for commands.
     pub fn new(settings: Arc<HaAdminSettings>) -> HaAdmin {
         let fencer = Fencer::new(settings.fencer.clone(), RequestSource::User, FENCER);
         HaAdmin {
@@ -181,15 +186,15 @@ impl HaAdmin {
             zkfc: IpcClient::new(ZKFC_CALLS),
             fencer,
             waiting: VecDeque::new(),
-            doing: None,
+            current: None,
         }
     }
 
-    fn next(&mut self, ctx: &mut Ctx<'_>) {
-        while self.doing.is_none()
+    fn launch_next(&mut self, ctx: &mut Ctx<'_>) {
+        while self.current.is_none()
             && let Some(command) = self.waiting.pop_front()
         {
-            self.doing = Some(Doing::Launching(command));
+            self.current = Some(CommandState::Launching(command));
             ctx.work(self.settings.jvm_start);
             ctx.arm(SimDuration::ZERO, Tag::new(LAUNCHED));
         }
@@ -200,7 +205,7 @@ impl HaAdmin {
         match command {
             HaAdminCommand::Failover { between: None, .. }
             | HaAdminCommand::TransitionToActive { node: None, .. } => {
-                self.survey(command, Vec::new(), ctx);
+                self.query_states(command, Vec::new(), ctx);
             }
             HaAdminCommand::Failover { between: Some((_, to)), force_fence, force_active }
                 if automatic =>
@@ -209,7 +214,7 @@ impl HaAdmin {
                     Some(zkfc) if !force_fence && !force_active => {
                         let to = key(zkfc, self.settings.promotion);
                         let call = self.zkfc.call(to, ZkfcRequest::GracefulFailover, ctx);
-                        self.doing = Some(Doing::Graceful(call));
+                        self.current = Some(CommandState::Graceful(call));
                     }
                     Some(_) | None => self.end(false, ctx), // the flags are not supported
                 }
@@ -219,8 +224,8 @@ impl HaAdmin {
             }
             HaAdminCommand::Failover { between: Some((from, to)), force_fence, force_active } => {
                 let failover = ManualFailover::new(force_fence, force_active);
-                self.doing = Some(Doing::Manual { failover, from, to, call: None });
-                self.go_on(Step::Start, ctx);
+                self.current = Some(CommandState::Manual { failover, from, to, call: None });
+                self.advance(Step::Start, ctx);
             }
             HaAdminCommand::TransitionToActive { force_manual: false, .. }
             | HaAdminCommand::TransitionToStandby { force_manual: false, .. }
@@ -231,9 +236,9 @@ impl HaAdmin {
             }
             HaAdminCommand::TransitionToActive { node: Some(node), force_active, force_manual } => {
                 let nodes = 0..self.settings.nodes.len();
-                let asks = self.settings.rules.asks_others && !force_active;
-                let others = nodes.filter(|other| *other != node && asks);
-                self.look(node, source(force_manual), others.collect(), ctx);
+                let checks_others = self.settings.rules.asks_others && !force_active;
+                let others = nodes.filter(|other| *other != node && checks_others);
+                self.check_others(node, source(force_manual), others.collect(), ctx);
             }
             HaAdminCommand::TransitionToStandby { node, force_manual } => {
                 let request = HaRequest::TransitionToStandby { source: source(force_manual) };
@@ -247,12 +252,12 @@ impl HaAdmin {
     }
 
     fn transition(&mut self, node: usize, request: HaRequest, ctx: &mut Ctx<'_>) {
-        let to = key(self.settings.nodes[node].namenode, self.settings.patient);
-        self.doing = Some(Doing::Transition(self.ha.call(to, request, ctx)));
+        let to = key(self.settings.nodes[node].namenode, self.settings.no_timeout);
+        self.current = Some(CommandState::Transition(self.ha.call(to, request, ctx)));
     }
 
-    /// `-getAllServiceState`, one node after another; then what there is to do.
-    fn survey(
+    /// Runs `-getAllServiceState` on each node in turn, then picks the command's targets.
+    fn query_states(
         &mut self,
         command: HaAdminCommand,
         states: Vec<Option<ServiceState>>,
@@ -261,7 +266,7 @@ impl HaAdmin {
         if let Some(node) = self.settings.nodes.get(states.len()) {
             let to = key(node.namenode, self.settings.checks);
             let call = self.ha.call(to, HaRequest::GetServiceStatus, ctx);
-            self.doing = Some(Doing::Surveying { command, states, call });
+            self.current = Some(CommandState::QueryingStates { command, states, call });
             return;
         }
         let first = |state| states.iter().position(|known| *known == Some(state));
@@ -287,29 +292,31 @@ impl HaAdmin {
     }
 
     /// `isOtherTargetNodeActive`; a node that does not answer may be active.
-    fn look(
+    fn check_others(
         &mut self,
         node: usize,
         source: RequestSource,
-        mut left: VecDeque<usize>,
+        mut remaining: VecDeque<usize>,
         ctx: &mut Ctx<'_>,
     ) {
-        self.doing = Some(match left.pop_front() {
+        self.current = Some(match remaining.pop_front() {
             Some(other) => {
                 let to = key(self.settings.nodes[other].namenode, self.settings.others);
                 let call = self.ha.call(to, HaRequest::GetServiceStatus, ctx);
-                Doing::Looking { node, source, left, call }
+                CommandState::CheckingOthers { node, source, remaining, call }
             }
             None => {
-                let to = key(self.settings.nodes[node].namenode, self.settings.patient);
+                let to = key(self.settings.nodes[node].namenode, self.settings.no_timeout);
                 let request = HaRequest::TransitionToActive { source };
-                Doing::Transition(self.ha.call(to, request, ctx))
+                CommandState::Transition(self.ha.call(to, request, ctx))
             }
         });
     }
 
-    fn go_on(&mut self, step: Step, ctx: &mut Ctx<'_>) {
-        let Some(Doing::Manual { failover, from, to, call }) = &mut self.doing else { return };
+    fn advance(&mut self, step: Step, ctx: &mut Ctx<'_>) {
+        let Some(CommandState::Manual { failover, from, to, call }) = &mut self.current else {
+            return;
+        };
         let nodes = |node| &self.settings.nodes[if node == Node::From { *from } else { *to }];
         let policy = self.settings.promotion;
         let source = RequestSource::User;
@@ -326,14 +333,14 @@ impl HaAdmin {
                     *call = None;
                     return self.fencer.start(nodes(source), manual, &mut self.ha, ctx);
                 }
-                Effect::Ended(worked) => return self.end(worked, ctx),
+                Effect::Ended(succeeded) => return self.end(succeeded, ctx),
             };
-            let made = self.ha.call(key(nodes(node).namenode, policy), request, ctx);
-            *call = Some((made, request));
+            let call_id = self.ha.call(key(nodes(node).namenode, policy), request, ctx);
+            *call = Some((call_id, request));
         }
     }
 
-    fn on_called(&mut self, done: &Completion<HaService>, ctx: &mut Ctx<'_>) {
+    fn on_ha_response(&mut self, done: &Completion<HaService>, ctx: &mut Ctx<'_>) {
         let reply = match done.outcome {
             CallOutcome::Reply(response) => Some(response),
             CallOutcome::Remote(_) | CallOutcome::Failed(_) => None,
@@ -342,8 +349,8 @@ impl HaAdmin {
             Some(HaResponse::Status(status)) => Some((status.state, status.not_ready.is_none())),
             Some(HaResponse::Done) | None => None,
         };
-        match self.doing.take() {
-            Some(Doing::Manual { failover, from, to, call: Some((call, request)) })
+        match self.current.take() {
+            Some(CommandState::Manual { failover, from, to, call: Some((call, request)) })
                 if call == done.call =>
             {
                 let step = match request {
@@ -353,43 +360,49 @@ impl HaAdmin {
                     | HaRequest::TransitionToObserver { .. }
                     | HaRequest::TransitionToStandby { .. } => Step::Promoted(reply.is_some()),
                 };
-                self.doing = Some(Doing::Manual { failover, from, to, call: None });
-                self.go_on(step, ctx);
+                self.current = Some(CommandState::Manual { failover, from, to, call: None });
+                self.advance(step, ctx);
             }
-            Some(Doing::Looking { node, source, left, call }) if call == done.call => {
+            Some(CommandState::CheckingOthers { node, source, remaining, call })
+                if call == done.call =>
+            {
                 match status {
                     Some((ServiceState::Active, _)) | None => self.end(false, ctx),
-                    Some(_) => self.look(node, source, left, ctx),
+                    Some(_) => self.check_others(node, source, remaining, ctx),
                 }
             }
-            Some(Doing::Surveying { command, mut states, call }) if call == done.call => {
+            Some(CommandState::QueryingStates { command, mut states, call })
+                if call == done.call =>
+            {
                 states.push(status.map(|(state, _)| state));
-                self.survey(command, states, ctx);
+                self.query_states(command, states, ctx);
             }
-            Some(Doing::Transition(call)) if call == done.call => self.end(reply.is_some(), ctx),
-            other => self.doing = other,
+            Some(CommandState::Transition(call)) if call == done.call => {
+                self.end(reply.is_some(), ctx)
+            }
+            other => self.current = other,
         }
     }
 
-    fn on_zkfc_called(&mut self, done: &Completion<ZkfcProtocol>, ctx: &mut Ctx<'_>) {
-        let worked = match done.outcome {
+    fn on_zkfc_response(&mut self, done: &Completion<ZkfcProtocol>, ctx: &mut Ctx<'_>) {
+        let succeeded = match done.outcome {
             CallOutcome::Reply(_) => true,
             CallOutcome::Remote(_) | CallOutcome::Failed(_) => false,
         };
-        if let Some(Doing::Graceful(call)) = self.doing
+        if let Some(CommandState::Graceful(call)) = self.current
             && call == done.call
         {
-            self.end(worked, ctx);
+            self.end(succeeded, ctx);
         }
     }
 
     fn on_fenced(&mut self, fenced: Fenced, ctx: &mut Ctx<'_>) {
-        self.go_on(Step::Fenced(fenced), ctx);
+        self.advance(Step::Fenced(fenced), ctx);
     }
 
-    fn end(&mut self, worked: bool, ctx: &mut Ctx<'_>) {
-        self.doing = None;
-        ctx.note(Fact::Noted { name: DONE, fields: [worked.into(), 0, 0, 0] });
+    fn end(&mut self, succeeded: bool, ctx: &mut Ctx<'_>) {
+        self.current = None;
+        ctx.record(HistoryEvent::Noted { name: DONE, fields: [succeeded.into(), 0, 0, 0] });
     }
 }
 
@@ -406,11 +419,11 @@ impl Process for HaAdmin {
                     || self.zkfc.on_connection(conn, event, ctx)
                     || self.fencer.on_connection(conn, event, ctx);
                 if let (false, ConnEvent::Message(slot)) = (taken, event) {
-                    ctx.discard(slot); // said on a connection that was given up
+                    ctx.discard(slot); // arrived after its connection was closed
                 }
             }
             Input::Timer(tag) if tag.kind == LAUNCHED => {
-                if let Some(Doing::Launching(command)) = self.doing.take() {
+                if let Some(CommandState::Launching(command)) = self.current.take() {
                     self.begin(command, ctx);
                 }
             }
@@ -421,18 +434,18 @@ impl Process for HaAdmin {
             }
             Input::Started | Input::Disk(..) | Input::Granted(_) | Input::Flow(..) => {}
         }
-        self.next(ctx);
+        self.launch_next(ctx);
         loop {
             if let Some(done) = self.ha.completed() {
                 if !self.fencer.on_completed(&done, ctx) {
-                    self.on_called(&done, ctx);
+                    self.on_ha_response(&done, ctx);
                 }
             } else if let Some(done) = self.zkfc.completed() {
-                self.on_zkfc_called(&done, ctx);
+                self.on_zkfc_response(&done, ctx);
             } else if let Some(fenced) = self.fencer.take_ended() {
                 self.on_fenced(fenced, ctx);
-            } else if self.doing.is_none() && !self.waiting.is_empty() {
-                self.next(ctx);
+            } else if self.current.is_none() && !self.waiting.is_empty() {
+                self.launch_next(ctx);
             } else {
                 return;
             }
@@ -440,7 +453,7 @@ impl Process for HaAdmin {
     }
 
     fn is_on_errand(&self) -> bool {
-        self.doing.is_some()
+        self.current.is_some()
     }
 
     fn tag_name(&self, tag: Tag) -> &'static str {

@@ -1,8 +1,6 @@
-//! Image transfer: fetching and handing out images and edits over HTTP.
+//! HTTP transfer of images and edits, with idle timeouts and bandwidth limits.
 //!
-//! Here: one GET and one PUT with their time-outs of silence; bodies that flow in parts.
-//! Never here: what is done with an image; who may take one.
-//! Modelled on: Hadoop `TransferFsImage.getFileClient`, `ImageServlet.doGet` (3.4.1).
+//! Upstream: Hadoop `TransferFsImage.getFileClient`, `ImageServlet.doGet` (3.4.1).
 
 use std::sync::Arc;
 
@@ -17,42 +15,38 @@ use crate::systems::hdfs::api::namenode_protocol::HTTP_PORT;
 use crate::systems::hdfs::api::nn_http::{NnHttp, NnHttpMessage, PART_BYTES, Status};
 use crate::systems::hdfs::namenode::storage;
 
-/// How a GET goes.
+/// The result of passing an input to an [`HttpGet`].
 #[derive(Clone, Debug)]
 pub(crate) enum GetStep {
-    /// The input was not its.
-    NotMine,
-    /// It goes on.
-    Goes,
-    /// It is over: the body, or nothing.
+    Unrelated,
+    InProgress,
+    /// Finished with the body, or `None` on failure.
     Ended(Option<NnHttpMessage>),
 }
 
-/// One GET under way.
 #[derive(Clone, Debug)]
 pub(crate) struct HttpGet {
     conn: Conn,
     request: NnHttpMessage,
-    silence: SimDuration,
+    idle_timeout: SimDuration,
     tag: Tag,
     timer: Timer,
 }
 
 impl HttpGet {
-    /// Asks `(process, port)`; after `silence` without a byte the timer `tag` goes off.
+    /// Starts a request. The timer `tag` fires after `idle_timeout` without data.
     pub(crate) fn start(
         (process, port): (ProcessId, u16),
         request: NnHttpMessage,
-        silence: SimDuration,
+        idle_timeout: SimDuration,
         tag: Tag,
         ctx: &mut Ctx<'_>,
     ) -> HttpGet {
         let conn = ctx.connect::<NnHttp>(process, Port(port));
-        let timer = ctx.arm(silence, tag);
-        HttpGet { conn, request, silence, tag, timer }
+        let timer = ctx.arm(idle_timeout, tag);
+        HttpGet { conn, request, idle_timeout, tag, timer }
     }
 
-    /// A connection's input.
     pub(crate) fn on_connection(
         &mut self,
         conn: Conn,
@@ -60,15 +54,15 @@ impl HttpGet {
         ctx: &mut Ctx<'_>,
     ) -> GetStep {
         if conn != self.conn {
-            return GetStep::NotMine;
+            return GetStep::Unrelated;
         }
         match event {
             ConnEvent::Connected => {
                 ctx.send::<NnHttp>(conn, self.request.clone());
-                self.heard(ctx)
+                self.on_progress(ctx)
             }
             ConnEvent::Message(slot) => match ctx.take::<NnHttp>(slot) {
-                NnHttpMessage::Answer(Status::Ok) | NnHttpMessage::Part => self.heard(ctx),
+                NnHttpMessage::Answer(Status::Ok) | NnHttpMessage::Part => self.on_progress(ctx),
                 body @ (NnHttpMessage::ImageBody(_) | NnHttpMessage::EditsBody(_)) => {
                     self.stop(ctx);
                     GetStep::Ended(Some(body))
@@ -92,39 +86,35 @@ impl HttpGet {
                 ctx.cancel(self.timer);
                 GetStep::Ended(None)
             }
-            ConnEvent::Accepted { .. } | ConnEvent::Drained => GetStep::Goes,
+            ConnEvent::Accepted { .. } | ConnEvent::Drained => GetStep::InProgress,
         }
     }
 
-    fn heard(&mut self, ctx: &mut Ctx<'_>) -> GetStep {
-        ctx.rearm(&mut self.timer, self.silence, self.tag);
-        GetStep::Goes
+    fn on_progress(&mut self, ctx: &mut Ctx<'_>) -> GetStep {
+        ctx.rearm(&mut self.timer, self.idle_timeout, self.tag);
+        GetStep::InProgress
     }
 
-    /// Gives it up, as when its timer went off.
+    /// Cancels the timer and closes the connection.
     pub(crate) fn stop(&self, ctx: &mut Ctx<'_>) {
         ctx.cancel(self.timer);
         ctx.close(self.conn);
     }
 }
 
-/// How a PUT goes.
+/// The result of passing an input to an [`HttpPut`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum PutStep {
-    /// The input was not its.
-    NotMine,
-    /// It goes on.
-    Goes,
-    /// The receiver has the image, or does not want it.
-    Answered {
-        /// Whether it has it.
+    Unrelated,
+    InProgress,
+    Completed {
         accepted: bool,
     },
-    /// The connection broke, or nothing was heard for too long.
-    Broken,
+    /// The connection failed or timed out.
+    Failed,
 }
 
-/// One PUT of an image under way.
+/// An image upload in progress.
 #[derive(Clone, Debug)]
 pub(crate) struct HttpPut {
     conn: Conn,
@@ -133,37 +123,34 @@ pub(crate) struct HttpPut {
     bytes: u64,
     rate: Option<u64>,
     flow: Option<FlowId>,
-    silence: SimDuration,
+    idle_timeout: SimDuration,
     tag: Tag,
     timer: Timer,
 }
 
 impl HttpPut {
-    /// Offers `image`, of `bytes`, to a NameNode; it flows at no more than `rate` if it is wanted.
-    /// After `silence` the timer `tag` goes off.
+    /// Offers an image to a NameNode and, if accepted, uploads it at up to `rate` bytes/s. The
+    /// timer `tag` fires after `idle_timeout` without progress.
     pub(crate) fn start(
         peer: ProcessId,
         (image, bytes): (Arc<Image>, u64),
         rate: Option<u64>,
-        (silence, tag): (SimDuration, Tag),
+        (idle_timeout, tag): (SimDuration, Tag),
         ctx: &mut Ctx<'_>,
     ) -> HttpPut {
         let conn = ctx.connect::<NnHttp>(peer, Port(HTTP_PORT));
-        let timer = ctx.arm(silence, tag);
-        HttpPut { conn, peer, image, bytes, rate, flow: None, silence, tag, timer }
+        let timer = ctx.arm(idle_timeout, tag);
+        HttpPut { conn, peer, image, bytes, rate, flow: None, idle_timeout, tag, timer }
     }
 
-    /// The image's transaction.
     pub(crate) fn txid(&self) -> u64 {
         self.image.txid
     }
 
-    /// The tag of its timer.
     pub(crate) const fn tag(&self) -> Tag {
         self.tag
     }
 
-    /// A connection's input.
     pub(crate) fn on_connection(
         &mut self,
         conn: Conn,
@@ -171,23 +158,23 @@ impl HttpPut {
         ctx: &mut Ctx<'_>,
     ) -> PutStep {
         if conn != self.conn {
-            return PutStep::NotMine;
+            return PutStep::Unrelated;
         }
         match event {
             ConnEvent::Connected => {
                 let (txid, bytes) = (self.image.txid, self.bytes);
                 ctx.send::<NnHttp>(conn, NnHttpMessage::PutImage { txid, bytes });
-                PutStep::Goes
+                PutStep::InProgress
             }
             ConnEvent::Message(slot) => {
                 let wanted = matches!(ctx.take::<NnHttp>(slot), NnHttpMessage::Answer(Status::Ok));
                 if wanted && self.flow.is_none() {
                     ctx.cancel(self.timer);
                     self.flow = Some(ctx.start_flow(self.peer, self.bytes, self.rate));
-                    return PutStep::Goes;
+                    return PutStep::InProgress;
                 }
                 self.stop(ctx);
-                PutStep::Answered { accepted: wanted }
+                PutStep::Completed { accepted: wanted }
             }
             ConnEvent::Refused
             | ConnEvent::Unreachable
@@ -195,13 +182,12 @@ impl HttpPut {
             | ConnEvent::Reset
             | ConnEvent::Closed => {
                 self.stop(ctx);
-                PutStep::Broken
+                PutStep::Failed
             }
-            ConnEvent::Accepted { .. } | ConnEvent::Drained => PutStep::Goes,
+            ConnEvent::Accepted { .. } | ConnEvent::Drained => PutStep::InProgress,
         }
     }
 
-    /// A flow's input.
     pub(crate) fn on_flow(
         &mut self,
         flow: FlowId,
@@ -209,26 +195,26 @@ impl HttpPut {
         ctx: &mut Ctx<'_>,
     ) -> PutStep {
         if self.flow != Some(flow) {
-            return PutStep::NotMine;
+            return PutStep::Unrelated;
         }
         match progress {
             FlowProgress::Done => {
                 ctx.send::<NnHttp>(self.conn, NnHttpMessage::ImageBody(Arc::clone(&self.image)));
-                self.timer = ctx.arm(self.silence, self.tag);
+                self.timer = ctx.arm(self.idle_timeout, self.tag);
             }
-            FlowProgress::Stalled => self.timer = ctx.arm(self.silence, self.tag),
+            FlowProgress::Stalled => self.timer = ctx.arm(self.idle_timeout, self.tag),
             FlowProgress::Resumed => {
                 ctx.cancel(self.timer);
             }
             FlowProgress::Failed => {
                 self.stop(ctx);
-                return PutStep::Broken;
+                return PutStep::Failed;
             }
         }
-        PutStep::Goes
+        PutStep::InProgress
     }
 
-    /// Gives it up, as when its timer went off.
+    /// Cancels the upload and closes the connection.
     pub(crate) fn stop(&self, ctx: &mut Ctx<'_>) {
         ctx.cancel(self.timer);
         if let Some(flow) = self.flow {
@@ -247,14 +233,14 @@ struct Body {
     message: NnHttpMessage,
 }
 
-/// Bodies on their way out.
+/// Response bodies being sent.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Bodies {
-    flowing: OrdMap<FlowId, Body>,
+    in_flight: OrdMap<FlowId, Body>,
 }
 
 impl Bodies {
-    /// Sends `bytes` at no more than `rate`, and then the message that hands them over.
+    /// Transfers `bytes` at up to `rate` bytes/s, then sends `message` with the content.
     pub(crate) fn send(
         &mut self,
         (conn, to): (Conn, ProcessId),
@@ -266,27 +252,28 @@ impl Bodies {
     }
 
     fn next_part(&mut self, mut body: Body, ctx: &mut Ctx<'_>) {
-        // A throttler sends twice a second: whoever waits is not left in silence by a low rate.
+        // Upstream's throttler sends twice a second, so a low rate must not trigger the receiver's
+        // idle timeout.
         let throttled = body.rate.filter(|rate| *rate != 0).unwrap_or(PART_BYTES);
         let part = body.bytes_left.min(throttled.min(PART_BYTES));
         body.bytes_left -= part;
         let flow = ctx.start_flow(body.to, part, body.rate);
-        self.flowing.insert(flow, body);
+        self.in_flight.insert(flow, body);
     }
 
-    /// A flow's input. False: it is none of these.
+    /// Handles flow progress. Returns false for an unrelated flow.
     pub(crate) fn on_flow(
         &mut self,
         flow: FlowId,
         progress: FlowProgress,
         ctx: &mut Ctx<'_>,
     ) -> bool {
-        if !self.flowing.contains_key(&flow) {
+        if !self.in_flight.contains_key(&flow) {
             return false;
         }
         match progress {
             FlowProgress::Done => {
-                let body = self.flowing.remove(&flow).expect("it is there");
+                let body = self.in_flight.remove(&flow).expect("it is there");
                 if body.bytes_left == 0 {
                     ctx.send::<NnHttp>(body.conn, body.message);
                 } else {
@@ -295,34 +282,34 @@ impl Bodies {
                 }
             }
             FlowProgress::Failed => {
-                self.flowing.remove(&flow);
+                self.in_flight.remove(&flow);
             }
             FlowProgress::Stalled | FlowProgress::Resumed => {}
         }
         true
     }
 
-    /// A connection is gone, and what flowed to it.
-    pub(crate) fn closed(&mut self, conn: Conn, ctx: &mut Ctx<'_>) {
-        self.flowing.retain(|flow, body| {
-            let gone = body.conn == conn;
-            if gone {
+    /// Cancels the flows of a closed connection.
+    pub(crate) fn on_closed(&mut self, conn: Conn, ctx: &mut Ctx<'_>) {
+        self.in_flight.retain(|flow, body| {
+            let is_closed = body.conn == conn;
+            if is_closed {
                 ctx.stop_flow(*flow);
             }
-            !gone
+            !is_closed
         });
     }
 }
 
-/// What a Secondary NameNode or a backup serves: its newest image.
+/// Serves the latest image of a Secondary NameNode or backup.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Shelf {
+pub(crate) struct ImageServer {
     connections: OrdMap<Conn, ProcessId>,
     pub(crate) bodies: Bodies,
 }
 
-impl Shelf {
-    /// A connection's input. False: it is none of the shelf's.
+impl ImageServer {
+    /// Handles a connection event. Returns false for an unrelated connection.
     pub(crate) fn on_connection(
         &mut self,
         conn: Conn,
@@ -337,8 +324,9 @@ impl Shelf {
         let Some(from) = self.connections.get(&conn).copied() else { return false };
         match event {
             ConnEvent::Message(slot) => {
-                let asked = matches!(ctx.take::<NnHttp>(slot), NnHttpMessage::GetImage { .. });
-                match storage::newest(ctx).filter(|_| asked) {
+                let is_image_request =
+                    matches!(ctx.take::<NnHttp>(slot), NnHttpMessage::GetImage { .. });
+                match storage::newest(ctx).filter(|_| is_image_request) {
                     Some(image) => {
                         let bytes = image.bytes(inode_bytes);
                         ctx.send::<NnHttp>(conn, NnHttpMessage::Answer(Status::Ok));
@@ -350,7 +338,7 @@ impl Shelf {
             }
             ConnEvent::Closed | ConnEvent::Reset | ConnEvent::TimedOut | ConnEvent::Unreachable => {
                 self.connections.remove(&conn);
-                self.bodies.closed(conn, ctx);
+                self.bodies.on_closed(conn, ctx);
             }
             ConnEvent::Accepted { .. }
             | ConnEvent::Connected

@@ -1,8 +1,6 @@
-//! Journal roles: how a scenario places JournalNodes, and what a NameNode learns of its log.
+//! Registers the `journalnode` role and assigns JournalNodes to nameservices.
 //!
-//! Here: which JournalNodes keep which nameservice's log; the bugs that can be planted in it.
-//! Never here: what a JournalNode does (`journalnode`), what a NameNode writes.
-//! Modelled on: Hadoop `dfs.namenode.shared.edits.dir`, `QuorumJournalManager.createLoggers`.
+//! Upstream: Hadoop `dfs.namenode.shared.edits.dir`, `QuorumJournalManager.createLoggers`.
 
 use super::api::qjournal::JournalId;
 use super::journalnode::{JournalNode, JournalNodeSetup, JournalSetup};
@@ -11,13 +9,12 @@ use crate::engine::id::ProcessId;
 use crate::engine::process::Process;
 use crate::history::ResourceName;
 use crate::protocols::qjm::bugs::{BUGS, Rules};
-use crate::protocols::with_planted;
-use crate::systems::{Build, Placed, PlantSpec, Population, RoleSpec};
+use crate::protocols::with_injected_bugs;
+use crate::systems::{BugSpec, Build, Placed, Population, RoleSpec};
 
 const NAMENODE: &str = "namenode";
 const JOURNALNODE: &str = "journalnode";
 
-/// Who keeps the shared log.
 pub const ROLES: [RoleSpec; 1] = [RoleSpec {
     name: JOURNALNODE,
     short: "jn",
@@ -29,11 +26,11 @@ pub const ROLES: [RoleSpec; 1] = [RoleSpec {
     build: journal_node,
 }];
 
-/// Bugs of the shared log's history.
-pub const PLANTS: [PlantSpec; BUGS.len()] = PlantSpec::of(&BUGS);
+/// Known QJM bugs.
+pub const BUG_SPECS: [BugSpec; BUGS.len()] = BugSpec::of(&BUGS);
 
 fn rules(build: &Build<'_>) -> Rules {
-    with_planted(Rules::HONEST, &BUGS, |name| build.planted(name))
+    with_injected_bugs(Rules::CORRECT, &BUGS, |name| build.is_injected(name))
 }
 
 /// The nameservices in the order in which their NameNodes are placed.
@@ -47,19 +44,19 @@ pub(super) fn nameservices(population: &Population) -> Vec<Option<&str>> {
     groups
 }
 
-/// The log of a nameservice as the history knows it, which is also what its active role is of.
+/// The history resource for a nameservice's edit log and active role.
 pub fn shared_log(build: &mut Build<'_>, group: Option<&str>) -> ResourceName {
     build.resource(group.unwrap_or("hdfs"))
 }
 
 /// A nameservice's journal and its namespace id.
 fn identity(population: &Population, group: Option<&str>) -> Option<(JournalId, u64)> {
-    let place = nameservices(population).iter().position(|known| *known == group)?;
-    let id = JournalId(u16::try_from(place).ok()?);
+    let index = nameservices(population).iter().position(|known| *known == group)?;
+    let id = JournalId(u16::try_from(index).ok()?);
     Some((id, u64::from(id.0) + 1))
 }
 
-/// What a NameNode is told of its shared log; none, if no JournalNodes are placed for it.
+/// Builds a NameNode's QJM setup, or `None` if it has no JournalNodes.
 pub fn quorum_journal(build: &mut Build<'_>, namenode: &Placed) -> Option<QuorumJournalSetup> {
     let group = namenode.group.as_deref();
     let nodes = build.population.serving(JOURNALNODE, group);
@@ -117,7 +114,7 @@ mod tests {
             rack: RackId(0),
             region: 0,
             group: group.map(str::to_string),
-            config: Config::stock(HADOOP_3_4),
+            config: Config::defaults(HADOOP_3_4),
             load: None,
         }
     }

@@ -1,8 +1,6 @@
-//! Keys of HDFS: what an operator may say about its high availability.
+//! All HDFS configuration keys, with one table per component. IPC keys are in `hadoop_ipc_keys`.
 //!
-//! Here: the tables of journal, NameNode, failover and client, under one roof.
-//! Never here: keys of the IPC library (`clients::hadoop_ipc_keys`).
-//! Modelled on: Hadoop `DFSConfigKeys`; one table per daemon that reads it.
+//! Upstream: Hadoop `DFSConfigKeys`.
 
 pub mod client;
 pub mod datanode;
@@ -11,7 +9,7 @@ pub mod journal;
 pub mod namenode;
 
 pub use self::{client::*, datanode::*, failover::*, journal::*, namenode::*};
-pub use crate::clients::hadoop_ipc_keys::{HADOOP_3_3, HADOOP_3_4, HADOOP_3_4_MENDED};
+pub use crate::clients::hadoop_ipc_keys::{HADOOP_3_3, HADOOP_3_4, HADOOP_3_4_PATCHED};
 
 use crate::engine::config::{Config, Key, KeySpec};
 
@@ -53,13 +51,13 @@ const fn joined() -> [&'static dyn Key; ROWS] {
     rows
 }
 
-/// Every row of HDFS, table by table.
+/// Every HDFS key.
 pub const ALL: &[&dyn Key] = &joined();
 
-/// A count that is fixed in 3.3, at what has become its key's stock value.
+/// Reads a key introduced in 3.4. In 3.3 the value is hard-coded to the key's default.
 pub(super) fn since_3_4(config: &Config, key: &KeySpec<u64>) -> u64 {
     match config.profile() == HADOOP_3_3 {
-        true => Config::stock(HADOOP_3_4).get(key),
+        true => Config::defaults(HADOOP_3_4).get(key),
         false => config.get(key),
     }
 }

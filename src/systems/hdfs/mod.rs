@@ -1,16 +1,12 @@
-//! HDFS: NameNodes, JournalNodes, failover controllers and their clients.
+//! HDFS processes: NameNodes, JournalNodes, DataNodes, failover controllers and clients.
 //!
-//! Here: the processes, their interfaces, keys, services and role selectors.
-//! Never here: a verdict, a measure, a word about faults.
-//! Modelled on: Hadoop 3.3.6 and 3.4.1; fidelity notes in docs/systems/README.md, a section a
-//! daemon.
+//! Upstream: Hadoop 3.3.6 and 3.4.1. See docs/systems/README.md for fidelity notes on each daemon.
 
 pub mod api;
 pub mod client;
 pub mod client_load;
 pub mod clients;
 pub mod controllers;
-mod damage;
 pub mod datanode;
 pub mod datanode_roles;
 pub mod distcp;
@@ -28,6 +24,7 @@ pub mod namenode;
 pub mod namenode_roles;
 pub mod nfs;
 pub mod quorum_journal;
+mod repair_tracker;
 mod restore;
 pub mod secondary;
 pub mod secondary_backup;

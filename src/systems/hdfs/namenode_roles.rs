@@ -1,16 +1,13 @@
-//! NameNode roles: how a scenario places NameNodes, and who keeps their edits and images.
+//! Registers the `namenode`, `filer`, `secondary-namenode` and `fsimage-backup` roles.
 //!
-//! Here: `namenode`, `filer`, `secondary-namenode`, `fsimage-backup`; what keeps a nameservice's
-//! edits; sizes, marks, notes, selectors.
-//! Never here: what a NameNode does (`namenode`), where JournalNodes stand (`journal_roles`).
-//! Modelled on: Hadoop `dfs.nameservices`, `dfs.ha.namenodes`, `dfs.namenode.shared.edits.dir`.
+//! Upstream: Hadoop `dfs.nameservices`, `dfs.ha.namenodes`, `dfs.namenode.shared.edits.dir`.
 
 use super::api::namenode_protocol::{HTTP_PORT, SECONDARY_HTTP_PORT};
-use super::datanode_roles::blocks_of;
+use super::datanode_roles::blocks_setup;
 use super::journal_roles::{quorum_journal, shared_log};
 use super::keys;
 use super::namenode::{
-    ImageSource, LOCAL_EDITS_DIRS_MAX, NameNode, NameNodeSetup, SHARED_JOURNAL_TAGS, marks,
+    ImageSource, LOCAL_EDITS_DIRS_MAX, NameNode, NameNodeSetup, SHARED_JOURNAL_TAGS, tracepoints,
 };
 use super::nfs::{Filer, NfsJournal, journal};
 use super::quorum_journal::QuorumJournal;
@@ -22,9 +19,10 @@ use crate::engine::process::Process;
 use crate::history;
 use crate::protocols::namenode::bugs::BUGS;
 use crate::protocols::namenode::rules::Rules;
-use crate::protocols::with_planted;
+use crate::protocols::with_injected_bugs;
 use crate::systems::{
-    Build, MarkSpec, NoteSpec, Placed, PlantSpec, RoleSpec, SelectorSpec, SizeSpec, Who,
+    BugSpec, Build, EventSpec, Placed, RoleSpec, SelectionRule, SelectorSpec, SizeSpec,
+    TracepointSpec,
 };
 
 const NAMENODE: &str = "namenode";
@@ -33,10 +31,9 @@ const SECONDARY: &str = "secondary-namenode";
 const BACKUP: &str = "fsimage-backup";
 const INODES: &str = "namespace-inodes";
 
-/// Who tells at the end of a run what it holds.
+/// Roles that report their state at the end of a run.
 pub const INSPECTED: [&str; 2] = [NAMENODE, "datanode"];
 
-/// Who keeps the namespace, and on what.
 pub const ROLES: [RoleSpec; 4] = [
     RoleSpec {
         name: NAMENODE,
@@ -80,48 +77,44 @@ pub const ROLES: [RoleSpec; 4] = [
     },
 ];
 
-/// Bugs of the NameNodes' history.
-pub const PLANTS: [PlantSpec; BUGS.len()] = PlantSpec::of(&BUGS);
+/// Known NameNode bugs.
+pub const BUG_SPECS: [BugSpec; BUGS.len()] = BugSpec::of(&BUGS);
 
-/// How large a namespace is.
 pub const SIZES: [SizeSpec; 1] = [SizeSpec {
     name: INODES,
     default: 10_000,
     meaning: "initial number of files and directories in a namespace",
 }];
 
-/// Protocol steps.
-pub const MARKS: [MarkSpec; marks::MARKS.len() + 1] = {
-    let mut all = [journal::RECOVERED; marks::MARKS.len() + 1];
+pub const TRACEPOINTS: [TracepointSpec; tracepoints::TRACEPOINTS.len() + 1] = {
+    let mut all = [journal::RECOVERED; tracepoints::TRACEPOINTS.len() + 1];
     let mut at = 0;
-    while at < marks::MARKS.len() {
-        all[at] = marks::MARKS[at];
+    while at < tracepoints::TRACEPOINTS.len() {
+        all[at] = tracepoints::TRACEPOINTS[at];
         at += 1;
     }
     all
 };
 
-/// Lines of the timeline.
-pub const NOTES: [NoteSpec; marks::NOTES.len()] = marks::NOTES;
+pub const EVENTS: [EventSpec; tracepoints::EVENTS.len()] = tracepoints::EVENTS;
 
-/// Who plays which part.
 pub const SELECTORS: [SelectorSpec; 2] = [
     SelectorSpec {
         name: "active-namenode",
         of: NAMENODE,
-        who: Who::Holds(history::Role::Active),
+        who: SelectionRule::Holds(history::Role::Active),
         meaning: "a NameNode that considers itself active",
     },
     SelectorSpec {
         name: "standby-namenode",
         of: NAMENODE,
-        who: Who::Holds(history::Role::Standby),
+        who: SelectionRule::Holds(history::Role::Standby),
         meaning: "a standby or observer NameNode",
     },
 ];
 
-/// `getNamespaceEditsDirs`, `getRequiredNamespaceEditsDirs`: whether each local one is required.
-/// The shared journal may be named among them, and is not written twice.
+/// `getNamespaceEditsDirs`, `getRequiredNamespaceEditsDirs`: returns whether each local directory
+/// is required. Skips the shared journal if it is also listed.
 fn local_edits_dirs(config: &Config, shares_edits: bool) -> Result<Vec<bool>, String> {
     let given = config.get(keys::DFS_NAMENODE_EDITS_DIR);
     let dirs =
@@ -142,7 +135,7 @@ fn local_edits_dirs(config: &Config, shares_edits: bool) -> Result<Vec<bool>, St
 }
 
 /// `QuorumJournalManager.setOutputBufferCapacity`.
-fn buffer_fits_a_call(config: &Config) -> Result<(), String> {
+fn check_buffer_capacity(config: &Config) -> Result<(), String> {
     let (buffer, call) = (config.get(keys::HADR_NAMENODE_EDIT_BUFFER), IPC_MAXIMUM_DATA_LENGTH);
     if buffer < config.get(call) {
         return Ok(());
@@ -154,23 +147,23 @@ fn buffer_fits_a_call(config: &Config) -> Result<(), String> {
     ))
 }
 
-/// A list of paths or URIs, each as the path that it means.
+/// Parses a comma-separated list of paths or URIs into normalized paths.
 pub fn directories(list: &str) -> Vec<&str> {
     let dirs = list.split(',').map(str::trim).filter(|dir| !dir.is_empty());
     dirs.map(|dir| dir.strip_prefix("file://").unwrap_or(dir).trim_end_matches('/')).collect()
 }
 
-/// Another NameNode of the nameservice first, then whoever keeps copies.
+/// Peer NameNodes first, then Secondary NameNodes, then backups.
 fn image_sources(build: &Build<'_>, placed: &Placed) -> Vec<ImageSource> {
     let group = placed.group.as_deref();
-    let of = |role, port| {
+    let sources_of = |role, port| {
         let found = build.population.of_group(role, group);
         let others = found.filter(|other| other.process != placed.process);
         others.map(move |other| ImageSource { process: other.process, port })
     };
-    of(NAMENODE, HTTP_PORT)
-        .chain(of(SECONDARY, SECONDARY_HTTP_PORT))
-        .chain(of(BACKUP, SECONDARY_HTTP_PORT))
+    sources_of(NAMENODE, HTTP_PORT)
+        .chain(sources_of(SECONDARY, SECONDARY_HTTP_PORT))
+        .chain(sources_of(BACKUP, SECONDARY_HTTP_PORT))
         .collect()
 }
 
@@ -189,8 +182,8 @@ fn namenode(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, 
             "at most {LOCAL_EDITS_DIRS_MAX} local edits directories are supported"
         ));
     }
-    let alone = peers.is_empty();
-    let blocks = blocks_of(build, group, &config);
+    let is_non_ha = peers.is_empty();
+    let blocks = blocks_setup(build, group, &config);
     let setup = NameNodeSetup {
         config,
         resource: shared_log(build, group),
@@ -199,7 +192,7 @@ fn namenode(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, 
         blocks,
         local_edits_dirs,
         sources: image_sources(build, placed),
-        rules: with_planted(Rules::HONEST, &BUGS, |name| build.planted(name)),
+        rules: with_injected_bugs(Rules::CORRECT, &BUGS, |name| build.is_injected(name)),
     };
     if let Some(filer) = build.population.of_group(FILER, group).next() {
         let shared = NfsJournal::new(filer.process);
@@ -207,11 +200,11 @@ fn namenode(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, 
     }
     match quorum_journal(build, placed) {
         Some(journal) => {
-            buffer_fits_a_call(&setup.config)?;
+            check_buffer_capacity(&setup.config)?;
             let shared = QuorumJournal::new(journal, SHARED_JOURNAL_TAGS);
             Ok(Box::new(NameNode::new(setup, Some(shared))))
         }
-        None if alone => Ok(Box::new(NameNode::<NfsJournal>::new(setup, None))),
+        None if is_non_ha => Ok(Box::new(NameNode::<NfsJournal>::new(setup, None))),
         None => Err("HA NameNodes require shared edits; add journalnodes or a filer".into()),
     }
 }

@@ -1,9 +1,8 @@
-//! Secondary NameNode: merges the edits of a single NameNode into its image, now and then.
+//! The Secondary NameNode, which periodically checkpoints a non-HA NameNode: roll, fetch, merge,
+//! save and upload.
 //!
-//! Here: its rounds: roll, fetch, merge, save, upload.
-//! Never here: a promotion; it serves no client.
-//! Modelled on: Hadoop `SecondaryNameNode.doWork/doCheckpoint`, `CheckpointConf` (3.4.1).
-//! Left out: the reload of the image after a failed merge takes no shorter way here.
+//! Upstream: Hadoop `SecondaryNameNode.doWork/doCheckpoint`, `CheckpointConf` (3.4.1). After a
+//! failed merge, the model reloads the image in full.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -13,7 +12,7 @@ use super::api::namenode_protocol::{
     SECONDARY_HTTP_PORT, SegmentRange,
 };
 use super::api::nn_http::{NnHttp, NnHttpMessage};
-use super::image_transfer::{GetStep, HttpGet, HttpPut, PutStep, Shelf};
+use super::image_transfer::{GetStep, HttpGet, HttpPut, ImageServer, PutStep};
 use super::keys;
 use super::namenode::options::Options;
 use super::namenode::storage::{self, ImageRecord};
@@ -25,7 +24,7 @@ use crate::engine::flow::FlowProgress;
 use crate::engine::id::{FlowId, ProcessId};
 use crate::engine::process::{Conn, ConnEvent, DiskOutcome, Input, Port, Process, Tag};
 use crate::engine::time::{Monotonic, SimDuration};
-use crate::history::{Fact, Position, ResourceName};
+use crate::history::{HistoryEvent, Position, ResourceName};
 use crate::mutation;
 use crate::protocols::namenode::edit::{Edit, EditOp};
 use crate::protocols::namenode::image::Image;
@@ -35,24 +34,22 @@ const JVM_START: u32 = 1;
 const PERIOD: u32 = 2;
 const MERGED: u32 = 3;
 const SAVED: u32 = 4;
-const GET_SILENCE: u32 = 5;
-const PUT_SILENCE: u32 = 6;
+const GET_TIMEOUT: u32 = 5;
+const PUT_TIMEOUT: u32 = 6;
 const IPC: u32 = 10;
 
-/// Where a Secondary NameNode stands, as the builder of a world knows it.
+/// Everything needed to build a Secondary NameNode.
 #[derive(Clone, Debug)]
 pub struct SecondarySetup {
-    /// What the operator wrote.
     pub config: Config,
-    /// The namespace in the history.
+    /// The namespace's resource name in the history.
     pub resource: ResourceName,
     /// Its NameNode.
     pub namenode: ProcessId,
 }
 
-/// What it does.
 #[derive(Clone, Debug)]
-enum Doing {
+enum Phase {
     Asleep,
     /// `getTransactionID`.
     Counting(CallId),
@@ -84,31 +81,29 @@ pub struct SecondaryNameNode {
     policy: CallPolicy,
     merge_errors_max: u64,
     client: IpcClient<NamenodeProtocol>,
-    shelf: Shelf,
-    doing: Doing,
-    /// `lastCheckpointTime`: none since it was started.
+    image_server: ImageServer,
+    phase: Phase,
+    /// `lastCheckpointTime`, or `None` before this incarnation's first checkpoint.
     last_checkpoint: Option<Monotonic>,
-    /// When the round that runs began.
-    began: Monotonic,
+    round_started_at: Monotonic,
     image: Option<Arc<Image>>,
-    /// `lastAppliedTxId`: it has that image in memory, and loads only another one.
+    /// `lastAppliedTxId`. The image at this txid is in memory and need not be reloaded.
     loaded: Option<u64>,
     edits: Vec<Edit>,
     merge_errors: u64,
 }
 
 impl SecondaryNameNode {
-    /// The blueprint of a Secondary NameNode.
     pub fn new(setup: SecondarySetup) -> SecondaryNameNode {
         SecondaryNameNode {
-            options: Arc::new(Options::read(&setup.config, Rules::HONEST)),
+            options: Arc::new(Options::read(&setup.config, Rules::CORRECT)),
             policy: CallPolicy::generic(&setup.config),
             merge_errors_max: setup.config.get(keys::DFS_NAMENODE_CHECKPOINT_MAX_RETRIES),
             client: IpcClient::new(IPC),
-            shelf: Shelf::default(),
-            doing: Doing::Asleep,
+            image_server: ImageServer::default(),
+            phase: Phase::Asleep,
             last_checkpoint: None,
-            began: Monotonic::default(),
+            round_started_at: Monotonic::default(),
             image: None,
             loaded: None,
             edits: Vec::new(),
@@ -117,37 +112,37 @@ impl SecondaryNameNode {
         }
     }
 
-    fn ask(&mut self, request: NamenodeRequest, ctx: &mut Ctx<'_>) -> CallId {
+    fn call_namenode(&mut self, request: NamenodeRequest, ctx: &mut Ctx<'_>) -> CallId {
         let server = ServerAddress { process: self.setup.namenode, port: NAMENODE_PORT };
         let key = ConnectionKey { server, user: 0, policy: self.policy };
         self.client.call(key, request, ctx)
     }
 
     fn sleep(&mut self, ctx: &mut Ctx<'_>) {
-        self.doing = Doing::Asleep;
+        self.phase = Phase::Asleep;
         ctx.arm(self.options.checkpoint.check_period, Tag::new(PERIOD));
     }
 
-    /// Awake: is it time, or must the transactions be counted?
-    fn on_awake(&mut self, ctx: &mut Ctx<'_>) {
-        self.began = ctx.now().monotonic;
-        let call = self.ask(NamenodeRequest::GetTransactionId, ctx);
-        self.doing = Doing::Counting(call);
+    /// Fetches the current txid to decide whether a checkpoint is due.
+    fn on_check_timer(&mut self, ctx: &mut Ctx<'_>) {
+        self.round_started_at = ctx.now().monotonic;
+        let call = self.call_namenode(NamenodeRequest::GetTransactionId, ctx);
+        self.phase = Phase::Counting(call);
     }
 
     fn is_due(&self, last_txid: u64) -> bool {
-        let own = self.image.as_ref().map_or(0, |image| image.txid);
-        let by_count = self.options.checkpoint.txns <= last_txid.saturating_sub(own);
+        let local_txid = self.image.as_ref().map_or(0, |image| image.txid);
+        let by_count = self.options.checkpoint.txns <= last_txid.saturating_sub(local_txid);
         let by_time = self
             .last_checkpoint
-            .is_none_or(|last| self.options.checkpoint.period <= self.began.since(last));
+            .is_none_or(|last| self.options.checkpoint.period <= self.round_started_at.since(last));
         by_count || by_time
     }
 
-    fn on_answers(&mut self, ctx: &mut Ctx<'_>) {
+    fn drain_completed(&mut self, ctx: &mut Ctx<'_>) {
         while let Some(completion) = self.client.completed() {
-            let (Doing::Counting(call) | Doing::Rolling(call) | Doing::Listing { call, .. }) =
-                self.doing
+            let (Phase::Counting(call) | Phase::Rolling(call) | Phase::Listing { call, .. }) =
+                self.phase
             else {
                 continue;
             };
@@ -155,34 +150,34 @@ impl SecondaryNameNode {
                 continue;
             }
             match completion.outcome {
-                CallOutcome::Reply(response) => self.on_answer(response, ctx),
+                CallOutcome::Reply(response) => self.on_response(response, ctx),
                 CallOutcome::Remote(_) | CallOutcome::Failed(_) => self.sleep(ctx),
             }
         }
     }
 
-    fn on_answer(&mut self, response: NamenodeResponse, ctx: &mut Ctx<'_>) {
-        match (&self.doing, response) {
-            (Doing::Counting(_), NamenodeResponse::TxId(txid))
+    fn on_response(&mut self, response: NamenodeResponse, ctx: &mut Ctx<'_>) {
+        match (&self.phase, response) {
+            (Phase::Counting(_), NamenodeResponse::TxId(txid))
                 if mutation!("namenode/checkpoint-every-poll", self.is_due(txid), true) =>
             {
-                let call = self.ask(NamenodeRequest::RollEditLog, ctx);
-                self.doing = Doing::Rolling(call);
+                let call = self.call_namenode(NamenodeRequest::RollEditLog, ctx);
+                self.phase = Phase::Rolling(call);
             }
-            (Doing::Rolling(_), NamenodeResponse::Rolled { checkpoint, .. }) => {
+            (Phase::Rolling(_), NamenodeResponse::Rolled { checkpoint, .. }) => {
                 let since = checkpoint + 1;
-                let call = self.ask(NamenodeRequest::GetEditLogManifest { since }, ctx);
-                self.doing = Doing::Listing { call, checkpoint };
+                let call = self.call_namenode(NamenodeRequest::GetEditLogManifest { since }, ctx);
+                self.phase = Phase::Listing { call, checkpoint };
             }
-            (Doing::Listing { checkpoint, .. }, NamenodeResponse::Manifest(segments)) => {
+            (Phase::Listing { checkpoint, .. }, NamenodeResponse::Manifest(segments)) => {
                 let segments: VecDeque<SegmentRange> = segments.into();
-                let own = self.image.as_ref().map(|image| image.txid);
+                let local_txid = self.image.as_ref().map(|image| image.txid);
                 self.edits.clear();
-                if own == Some(*checkpoint) {
+                if local_txid == Some(*checkpoint) {
                     self.fetch_next(segments, ctx); // "Image has not changed. Will not download"
                 } else {
                     let get = self.get(NnHttpMessage::GetImage { bootstrap_standby: false }, ctx);
-                    self.doing = Doing::FetchingImage { get, segments };
+                    self.phase = Phase::FetchingImage { get, segments };
                 }
             }
             _ => self.sleep(ctx),
@@ -190,7 +185,7 @@ impl SecondaryNameNode {
     }
 
     fn get(&self, request: NnHttpMessage, ctx: &mut Ctx<'_>) -> HttpGet {
-        let (from, tag) = ((self.setup.namenode, HTTP_PORT), Tag::new(GET_SILENCE));
+        let (from, tag) = ((self.setup.namenode, HTTP_PORT), Tag::new(GET_TIMEOUT));
         HttpGet::start(from, request, self.options.image_timeout, tag, ctx)
     }
 
@@ -198,66 +193,66 @@ impl SecondaryNameNode {
         match segments.pop_front() {
             Some(SegmentRange { first, last }) => {
                 let get = self.get(NnHttpMessage::GetEdits { first, last }, ctx);
-                self.doing = Doing::FetchingEdits { get, segments };
+                self.phase = Phase::FetchingEdits { get, segments };
             }
             None => self.merge(ctx),
         }
     }
 
-    /// A connection's input. False: no transfer waits for it.
+    /// Handles a connection event. Returns false if it belongs to no transfer.
     fn on_transfer(&mut self, conn: Conn, event: ConnEvent, ctx: &mut Ctx<'_>) -> bool {
-        let (get, image) = match &mut self.doing {
-            Doing::FetchingImage { get, .. } => (get, true),
-            Doing::FetchingEdits { get, .. } => (get, false),
-            Doing::Uploading(put) => {
+        let (get, image) = match &mut self.phase {
+            Phase::FetchingImage { get, .. } => (get, true),
+            Phase::FetchingEdits { get, .. } => (get, false),
+            Phase::Uploading(put) => {
                 let step = put.on_connection(conn, event, ctx);
                 return self.on_upload(step, ctx);
             }
-            Doing::Asleep
-            | Doing::Counting(_)
-            | Doing::Rolling(_)
-            | Doing::Listing { .. }
-            | Doing::Merging
-            | Doing::Saving(_) => return false,
+            Phase::Asleep
+            | Phase::Counting(_)
+            | Phase::Rolling(_)
+            | Phase::Listing { .. }
+            | Phase::Merging
+            | Phase::Saving(_) => return false,
         };
         match get.on_connection(conn, event, ctx) {
-            GetStep::NotMine => return false,
-            GetStep::Goes => {}
+            GetStep::Unrelated => return false,
+            GetStep::InProgress => {}
             GetStep::Ended(Some(NnHttpMessage::ImageBody(body))) if image => {
                 self.image = Some(body);
-                self.fetched(ctx);
+                self.on_fetched(ctx);
             }
             GetStep::Ended(Some(NnHttpMessage::EditsBody(body))) if !image => {
                 self.edits.extend(body.iter().copied());
-                self.fetched(ctx);
+                self.on_fetched(ctx);
             }
             GetStep::Ended(_) => self.sleep(ctx),
         }
         true
     }
 
-    fn fetched(&mut self, ctx: &mut Ctx<'_>) {
-        let doing = std::mem::replace(&mut self.doing, Doing::Merging);
-        let (Doing::FetchingImage { segments, .. } | Doing::FetchingEdits { segments, .. }) = doing
+    fn on_fetched(&mut self, ctx: &mut Ctx<'_>) {
+        let phase = std::mem::replace(&mut self.phase, Phase::Merging);
+        let (Phase::FetchingImage { segments, .. } | Phase::FetchingEdits { segments, .. }) = phase
         else {
             return;
         };
         self.fetch_next(segments, ctx);
     }
 
-    /// `doMerge`: replays the edits, then writes the image; a core is busy so long.
+    /// `doMerge`: spends the CPU time to replay the edits and write the image.
     fn merge(&mut self, ctx: &mut Ctx<'_>) {
-        self.doing = Doing::Merging;
+        self.phase = Phase::Merging;
         let costs = &self.options.costs;
         let loads = self.image.as_ref().filter(|image| self.loaded.take() != Some(image.txid));
         let inodes = loads.map_or(0, |image| image.namespace.inodes());
         let bytes = self.image.as_ref().map_or(0, |image| image.bytes(costs.image_inode_bytes));
-        let span = costs
+        let duration = costs
             .replay
             .times(self.edits.len() as u64)
             .saturating_add(costs.image_load.times(inodes))
-            .saturating_add(costs.write_span(bytes));
-        ctx.work(span);
+            .saturating_add(costs.write_time(bytes));
+        ctx.work(duration);
         ctx.arm(SimDuration::ZERO, Tag::new(MERGED));
     }
 
@@ -268,7 +263,7 @@ impl SecondaryNameNode {
                 (self.loaded, self.merge_errors) = (Some(image.txid), 0);
                 let record = ImageRecord(Arc::clone(&image));
                 ctx.replace(storage::file(image.txid), record, Tag::new(SAVED));
-                self.doing = Doing::Saving(image);
+                self.phase = Phase::Saving(image);
             }
             None => {
                 self.merge_errors += 1;
@@ -281,31 +276,31 @@ impl SecondaryNameNode {
     }
 
     fn on_saved(&mut self, done: bool, ctx: &mut Ctx<'_>) {
-        let Doing::Saving(image) = std::mem::replace(&mut self.doing, Doing::Asleep) else {
+        let Phase::Saving(image) = std::mem::replace(&mut self.phase, Phase::Asleep) else {
             return;
         };
         if !done {
             return self.sleep(ctx);
         }
         let (resource, position) = (self.setup.resource, Position(image.txid));
-        ctx.note(Fact::CopyShipped { resource, position });
+        ctx.record(HistoryEvent::CopyShipped { resource, position });
         self.image = Some(Arc::clone(&image));
         storage::purge_images(&self.options.retention, ctx);
         let bytes = image.bytes(self.options.costs.image_inode_bytes);
-        let silence = (self.options.image_timeout, Tag::new(PUT_SILENCE));
+        let timeout = (self.options.image_timeout, Tag::new(PUT_TIMEOUT));
         let rate = self.options.image_rate;
-        let put = HttpPut::start(self.setup.namenode, (image, bytes), rate, silence, ctx);
-        self.doing = Doing::Uploading(put);
+        let put = HttpPut::start(self.setup.namenode, (image, bytes), rate, timeout, ctx);
+        self.phase = Phase::Uploading(put);
     }
 
-    /// The upload has ended, well or not; the copy here stays.
+    /// Handles an upload's result. The local image is kept even if it failed.
     fn on_upload(&mut self, step: PutStep, ctx: &mut Ctx<'_>) -> bool {
         match step {
-            PutStep::NotMine => return false,
-            PutStep::Goes => {}
-            PutStep::Broken => self.sleep(ctx),
-            PutStep::Answered { .. } => {
-                self.last_checkpoint = Some(self.began);
+            PutStep::Unrelated => return false,
+            PutStep::InProgress => {}
+            PutStep::Failed => self.sleep(ctx),
+            PutStep::Completed { .. } => {
+                self.last_checkpoint = Some(self.round_started_at);
                 self.sleep(ctx);
             }
         }
@@ -313,49 +308,49 @@ impl SecondaryNameNode {
     }
 
     fn on_flow(&mut self, flow: FlowId, progress: FlowProgress, ctx: &mut Ctx<'_>) {
-        if self.shelf.bodies.on_flow(flow, progress, ctx) {
+        if self.image_server.bodies.on_flow(flow, progress, ctx) {
             return;
         }
-        if let Doing::Uploading(put) = &mut self.doing {
+        if let Phase::Uploading(put) = &mut self.phase {
             let step = put.on_flow(flow, progress, ctx);
             self.on_upload(step, ctx);
         }
     }
 
-    fn on_silence(&mut self, ctx: &mut Ctx<'_>) {
-        match &self.doing {
-            Doing::FetchingImage { get, .. } | Doing::FetchingEdits { get, .. } => get.stop(ctx),
-            Doing::Uploading(put) => put.stop(ctx),
-            Doing::Asleep
-            | Doing::Counting(_)
-            | Doing::Rolling(_)
-            | Doing::Listing { .. }
-            | Doing::Merging
-            | Doing::Saving(_) => return,
+    fn on_transfer_timeout(&mut self, ctx: &mut Ctx<'_>) {
+        match &self.phase {
+            Phase::FetchingImage { get, .. } | Phase::FetchingEdits { get, .. } => get.stop(ctx),
+            Phase::Uploading(put) => put.stop(ctx),
+            Phase::Asleep
+            | Phase::Counting(_)
+            | Phase::Rolling(_)
+            | Phase::Listing { .. }
+            | Phase::Merging
+            | Phase::Saving(_) => return,
         }
         self.sleep(ctx);
     }
 
     fn on_connection(&mut self, conn: Conn, event: ConnEvent, ctx: &mut Ctx<'_>) {
         let costs = (self.options.costs.image_inode_bytes, self.options.image_rate);
-        let _taken = self.shelf.on_connection(conn, event, costs, ctx)
+        let _taken = self.image_server.on_connection(conn, event, costs, ctx)
             || self.client.on_connection(conn, event, ctx)
             || self.on_transfer(conn, event, ctx);
     }
 }
 
-/// The image with the edits that follow it. `None`: they do not fit.
+/// Applies `edits` to `image`. Returns `None` on a gap or an inconsistent edit.
 pub(super) fn merged(image: &Image, edits: &[Edit]) -> Option<Image> {
     let mut merged = image.clone();
     for edit in edits.iter().filter(|edit| image.txid < edit.txid) {
-        let fits = match edit.op {
+        let applied = match edit.op {
             EditOp::StartLogSegment | EditOp::EndLogSegment => true,
             EditOp::Change(change) => {
                 merged.open_files.apply(change, edit.call);
                 merged.namespace.apply(change)
             }
         };
-        if !fits || edit.txid != merged.txid + 1 {
+        if !applied || edit.txid != merged.txid + 1 {
             return None;
         }
         merged.txid = edit.txid;
@@ -375,9 +370,9 @@ impl Process for SecondaryNameNode {
                     ctx.listen::<NnHttp>(Port(SECONDARY_HTTP_PORT));
                     self.sleep(ctx);
                 }
-                PERIOD => self.on_awake(ctx),
+                PERIOD => self.on_check_timer(ctx),
                 MERGED => self.on_merged(ctx),
-                GET_SILENCE | PUT_SILENCE => self.on_silence(ctx),
+                GET_TIMEOUT | PUT_TIMEOUT => self.on_transfer_timeout(ctx),
                 _ => {
                     self.client.on_timer(tag, ctx);
                 }
@@ -388,7 +383,7 @@ impl Process for SecondaryNameNode {
             Input::Admin(slot) => ctx.discard(slot),
             Input::Granted(_) => {}
         }
-        self.on_answers(ctx);
+        self.drain_completed(ctx);
     }
 
     fn tag_name(&self, tag: Tag) -> &'static str {
@@ -397,7 +392,7 @@ impl Process for SecondaryNameNode {
             PERIOD => "secondary check period",
             MERGED => "merge",
             SAVED => "image sync",
-            GET_SILENCE | PUT_SILENCE => "image transfer time-out",
+            GET_TIMEOUT | PUT_TIMEOUT => "image transfer time-out",
             _ => self.client.tag_name(tag).unwrap_or("secondary timer"),
         }
     }

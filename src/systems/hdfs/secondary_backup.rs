@@ -1,18 +1,17 @@
-//! Image backup: an operator's job that fetches the newest image, now and then, to another place.
+//! A periodic backup of the latest image and, optionally, later finalized segments.
 //!
-//! Here: its rounds, for an image or for the segments that follow; the copies that it hands out.
-//! Never here: the open segment: what was not rolled is lost with the rest. JournalNodes: only they
-//! finalize the last segment of an active that died, so nothing follows until the next image.
-//! Modelled on: `hdfs dfsadmin -fetchImage` from cron (article B, 5.4); a copy of the finalized
-//! `edits_*` files of the NameNodes' own directories.
-//! Left out: the active is not asked for first; NameNodes are asked in turn. Segments are kept
-//! merged into the image, so a restore takes no time to replay them.
+//! Equivalent to running `hdfs dfsadmin -fetchImage` from cron and copying the NameNodes' local
+//! `edits_*` files. The open segment is never backed up. If an active crashes, only the
+//! JournalNodes finalize its last segment, so the backup stalls until the next image.
+//!
+//! NameNodes are tried in turn instead of looking up the active. Segments are merged into the
+//! stored image, so a restore spends no time on replay.
 
 use std::sync::Arc;
 
 use super::api::namenode_protocol::{HTTP_PORT, SECONDARY_HTTP_PORT};
 use super::api::nn_http::{NnHttp, NnHttpMessage};
-use super::image_transfer::{GetStep, HttpGet, Shelf};
+use super::image_transfer::{GetStep, HttpGet, ImageServer};
 use super::namenode::options::Options;
 use super::namenode::storage::{self, ImageRecord};
 use super::secondary::merged;
@@ -21,7 +20,7 @@ use crate::engine::ctx::Ctx;
 use crate::engine::id::ProcessId;
 use crate::engine::process::{DiskOutcome, Input, Port, Process, Tag};
 use crate::engine::time::{Monotonic, SimDuration};
-use crate::history::{Fact, Position, ResourceName};
+use crate::history::{HistoryEvent, Position, ResourceName};
 use crate::protocols::namenode::image::Image;
 use crate::protocols::namenode::rules::Rules;
 use crate::systems::hdfs::keys::HADOOP_3_4;
@@ -47,7 +46,7 @@ key_table! {
 }
 
 const PERIOD: u32 = 1;
-const SILENCE: u32 = 2;
+const TRANSFER_TIMEOUT: u32 = 2;
 const SAVED: u32 = 3;
 
 /// A backup of images.
@@ -55,24 +54,23 @@ const SAVED: u32 = 3;
 pub struct ImageBackup {
     resource: ResourceName,
     namenodes: Vec<ProcessId>,
-    /// From one round to the next.
+    /// The interval between rounds.
     period: SimDuration,
-    /// From one image to the next; rounds in between fetch segments.
+    /// The interval between image fetches. Other rounds fetch segments.
     image_period: SimDuration,
-    /// When the last image came, in this life.
+    /// When this incarnation last fetched an image.
     imaged_at: Option<Monotonic>,
-    /// What this round's segments are added to; none: it fetches an image.
-    copy: Option<Arc<Image>>,
+    /// The image into which this round merges segments, or `None` if it fetches an image.
+    base: Option<Arc<Image>>,
     options: Arc<Options>,
-    shelf: Shelf,
-    /// The fetch under way, from the n-th NameNode.
+    image_server: ImageServer,
+    /// The current fetch and the index of its NameNode.
     fetch: Option<(usize, HttpGet)>,
-    /// What is being saved.
+    /// The txid of the image being saved.
     saving: Option<u64>,
 }
 
 impl ImageBackup {
-    /// The blueprint of a backup of the namespace that `namenodes` keep.
     pub fn new(config: &Config, resource: ResourceName, namenodes: Vec<ProcessId>) -> ImageBackup {
         let image_period = config.get(HADR_FSIMAGE_BACKUP_PERIOD);
         let edits_period = config.get(HADR_FSIMAGE_BACKUP_EDITS_PERIOD);
@@ -86,9 +84,9 @@ impl ImageBackup {
             },
             image_period,
             imaged_at: None,
-            copy: None,
-            options: Arc::new(Options::read(config, Rules::HONEST)),
-            shelf: Shelf::default(),
+            base: None,
+            options: Arc::new(Options::read(config, Rules::CORRECT)),
+            image_server: ImageServer::default(),
             fetch: None,
             saving: None,
         }
@@ -97,26 +95,26 @@ impl ImageBackup {
     fn begin_round(&mut self, ctx: &mut Ctx<'_>) {
         let now = ctx.now().monotonic;
         let is_fresh = self.imaged_at.is_some_and(|at| now.since(at) < self.image_period);
-        self.copy = storage::newest(ctx).filter(|_| is_fresh);
+        self.base = storage::newest(ctx).filter(|_| is_fresh);
         self.fetch_from(0, ctx);
     }
 
     fn fetch_from(&mut self, at: usize, ctx: &mut Ctx<'_>) {
         let Some(namenode) = self.namenodes.get(at) else {
             let kept = storage::newest(ctx).map(|image| image.txid);
-            match self.copy.take().filter(|copy| kept < Some(copy.txid)) {
-                Some(copy) => self.save(copy, ctx),
+            match self.base.take().filter(|base| kept < Some(base.txid)) {
+                Some(base) => self.save(base, ctx),
                 None => _ = ctx.arm(self.period, Tag::new(PERIOD)),
             }
             return;
         };
-        let (from, silence) = ((*namenode, HTTP_PORT), self.options.image_timeout);
-        let request = match &self.copy {
-            // Wherever it ends: a listing of the directory has told.
-            Some(copy) => NnHttpMessage::GetEdits { first: copy.txid + 1, last: u64::MAX },
+        let (from, idle_timeout) = ((*namenode, HTTP_PORT), self.options.image_timeout);
+        let request = match &self.base {
+            // A real job would know the last txid from a directory listing.
+            Some(base) => NnHttpMessage::GetEdits { first: base.txid + 1, last: u64::MAX },
             None => NnHttpMessage::GetImage { bootstrap_standby: false },
         };
-        let get = HttpGet::start(from, request, silence, Tag::new(SILENCE), ctx);
+        let get = HttpGet::start(from, request, idle_timeout, Tag::new(TRANSFER_TIMEOUT), ctx);
         self.fetch = Some((at, get));
     }
 
@@ -127,11 +125,11 @@ impl ImageBackup {
             self.imaged_at = Some(ctx.now().monotonic);
             return self.save(image, ctx);
         }
-        if let (Some(NnHttpMessage::EditsBody(edits)), Some(copy)) = (body, &self.copy)
-            && let Some(longer) = merged(copy, &edits).filter(|longer| copy.txid < longer.txid)
+        if let (Some(NnHttpMessage::EditsBody(edits)), Some(base)) = (body, &self.base)
+            && let Some(longer) = merged(base, &edits).filter(|longer| base.txid < longer.txid)
         {
-            self.copy = Some(Arc::new(longer));
-            return self.fetch_from(0, ctx); // a segment lies with whoever was active then
+            self.base = Some(Arc::new(longer));
+            return self.fetch_from(0, ctx); // the next segment may be on any NameNode
         }
         self.fetch_from(at + 1, ctx);
     }
@@ -144,7 +142,7 @@ impl ImageBackup {
     fn on_saved(&mut self, done: bool, ctx: &mut Ctx<'_>) {
         if let Some(txid) = self.saving.take().filter(|_| done) {
             let (resource, position) = (self.resource, Position(txid));
-            ctx.note(Fact::CopyShipped { resource, position });
+            ctx.record(HistoryEvent::CopyShipped { resource, position });
             storage::purge_images(&self.options.retention, ctx);
         }
         ctx.arm(self.period, Tag::new(PERIOD));
@@ -167,7 +165,7 @@ impl Process for ImageBackup {
             }
             Input::Connection(conn, event) => {
                 let sizes = (self.options.costs.image_inode_bytes, self.options.image_rate);
-                if self.shelf.on_connection(conn, event, sizes, ctx) {
+                if self.image_server.on_connection(conn, event, sizes, ctx) {
                     return;
                 }
                 if let Some((_, get)) = &mut self.fetch {
@@ -177,7 +175,7 @@ impl Process for ImageBackup {
             }
             Input::Disk(_, outcome) => self.on_saved(outcome == DiskOutcome::Done, ctx),
             Input::Flow(flow, progress) => {
-                self.shelf.bodies.on_flow(flow, progress, ctx);
+                self.image_server.bodies.on_flow(flow, progress, ctx);
             }
             Input::Admin(slot) => ctx.discard(slot),
             Input::Granted(_) => {}
@@ -187,7 +185,7 @@ impl Process for ImageBackup {
     fn tag_name(&self, tag: Tag) -> &'static str {
         match tag.kind {
             PERIOD => "image backup period",
-            SILENCE => "image transfer time-out",
+            TRANSFER_TIMEOUT => "image transfer time-out",
             _ => "image sync",
         }
     }

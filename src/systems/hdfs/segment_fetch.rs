@@ -1,9 +1,7 @@
-//! Segment fetch: one log segment over HTTP from a JournalNode.
+//! Downloads one edit log segment from a JournalNode over HTTP.
 //!
-//! Here: connect, ask, collect; the limits of opening and of silence.
-//! Never here: what is done with the edits; another source after a failure (the caller's).
-//! Modelled on: Hadoop `TransferFsImage.doGetUrl`, `EditLogFileInputStream.URLLog` (3.4.1).
-//! Left out: checksums of the body; keep-alive connections.
+//! Upstream: Hadoop `TransferFsImage.doGetUrl`, `EditLogFileInputStream.URLLog` (3.4.1). Not
+//! modelled: body checksums, keep-alive connections.
 
 use std::sync::Arc;
 
@@ -15,42 +13,38 @@ use crate::engine::process::{Conn, ConnEvent, Port, Tag, Timer};
 use crate::engine::time::SimDuration;
 use crate::protocols::namenode::edit::Edit;
 
-/// How long a fetch waits.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct FetchTimeouts {
-    /// For the connection.
+    /// Connect timeout.
     pub open: SimDuration,
-    /// For the next part of the answer.
+    /// Timeout for each chunk of the response.
     pub read: SimDuration,
 }
 
 /// Why a fetch failed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum FetchFailure {
-    /// Nobody listens, or no route.
+    /// The connection was refused or the host is unreachable.
     NoConnection,
-    /// No connection within the limit.
     OpenTimedOut,
-    /// Silence for longer than the limit.
     ReadTimedOut,
-    /// The source has no such segment, or not one alone.
+    /// The segment is missing or ambiguous on the source.
     NotFound,
-    /// The connection broke off.
+    /// The connection failed during the transfer.
     Broken,
 }
 
-/// What an input did to a fetch.
+/// The result of passing an input to a [`SegmentFetch`].
 #[derive(Clone, Debug)]
 pub enum FetchStep {
-    /// Nothing: it is none of this fetch's.
+    /// The input is unrelated to this fetch.
     NotMine,
-    /// It goes on.
+    /// The fetch is still in progress.
     Goes,
-    /// It is over.
     Ended(Result<Arc<[Edit]>, FetchFailure>),
 }
 
-/// One fetch under way.
+/// A segment download in progress.
 #[derive(Clone, Debug)]
 pub struct SegmentFetch {
     conn: Conn,
@@ -82,7 +76,6 @@ impl SegmentFetch {
         }
     }
 
-    /// A connection's input.
     pub fn on_connection(&mut self, conn: Conn, event: ConnEvent, ctx: &mut Ctx<'_>) -> FetchStep {
         if conn != self.conn {
             return FetchStep::NotMine;
@@ -92,12 +85,12 @@ impl SegmentFetch {
             ConnEvent::Connected => {
                 self.connected = true;
                 ctx.send::<JournalHttp>(conn, JournalHttpMessage::Get(self.wanted));
-                self.goes(ctx)
+                self.await_next_chunk(ctx)
             }
             ConnEvent::Message(slot) => match ctx.take::<JournalHttp>(slot) {
                 JournalHttpMessage::Part(edits) => {
                     self.edits.extend_from_slice(&edits);
-                    self.goes(ctx)
+                    self.await_next_chunk(ctx)
                 }
                 JournalHttpMessage::End => {
                     ctx.close(conn);
@@ -107,9 +100,9 @@ impl SegmentFetch {
                     ctx.close(conn);
                     FetchStep::Ended(Err(FetchFailure::NotFound))
                 }
-                JournalHttpMessage::Get(_) => self.goes(ctx), // no server sends it
+                JournalHttpMessage::Get(_) => self.await_next_chunk(ctx), // no server sends it
             },
-            ConnEvent::Drained | ConnEvent::Accepted { .. } => self.goes(ctx),
+            ConnEvent::Drained | ConnEvent::Accepted { .. } => self.await_next_chunk(ctx),
             ConnEvent::Refused | ConnEvent::Unreachable | ConnEvent::TimedOut
                 if !self.connected =>
             {
@@ -123,23 +116,23 @@ impl SegmentFetch {
         }
     }
 
-    fn goes(&mut self, ctx: &mut Ctx<'_>) -> FetchStep {
+    fn await_next_chunk(&mut self, ctx: &mut Ctx<'_>) -> FetchStep {
         self.timer = ctx.arm(self.timeouts.read, self.tag);
         FetchStep::Goes
     }
 
-    /// The time is up; the caller knows its tag.
+    /// Aborts the fetch on timeout. The caller must check the timer's tag.
     pub fn on_timer(&self, ctx: &mut Ctx<'_>) -> FetchFailure {
         ctx.abort(self.conn);
         if self.connected { FetchFailure::ReadTimedOut } else { FetchFailure::OpenTimedOut }
     }
 
-    /// What had come when it failed.
+    /// The edits received before a failure.
     pub fn into_received(self) -> Vec<Edit> {
         self.edits
     }
 
-    /// Gives the fetch up.
+    /// Cancels the fetch.
     pub fn stop(&self, ctx: &mut Ctx<'_>) {
         ctx.cancel(self.timer);
         ctx.abort(self.conn);

@@ -1,18 +1,16 @@
-//! Snapshot policy: takes a snapshot of its nameservice now and then, and forgets the oldest.
+//! A job that takes periodic snapshots and deletes the oldest.
 //!
-//! Here: the schedule.
-//! Never here: what a snapshot holds (`protocols::namenode::snapshots`); who reads one (`restore`).
-//! Modelled on: `hdfs dfs -createSnapshot` and `-deleteSnapshot` under cron; HDFS has no schedule
-//! of its own.
+//! HDFS has no snapshot scheduler, so this represents `hdfs dfs -createSnapshot` and
+//! `-deleteSnapshot` run from cron.
 
 use super::api::client_namenode::{ClientRequest, ClientResponse};
 use super::streams::{DfsClient, Ended};
 use crate::clients::hadoop_ipc::CallId;
 use crate::engine::config::{Config, key_table};
 use crate::engine::ctx::Ctx;
-use crate::engine::dice;
 use crate::engine::distributions::uniform;
 use crate::engine::process::{ConnEvent, Input, Process, Tag};
+use crate::engine::rng;
 use crate::engine::time::SimDuration;
 use crate::systems::hdfs::keys::HADOOP_3_4;
 
@@ -35,19 +33,19 @@ key_table! {
     }
 }
 
-const ROUND: u32 = 1;
+const SCHEDULE: u32 = 1;
 
-const FIRST_ROUND: dice::Purpose = dice::Purpose::named("snapshot-policy/first-round");
+const FIRST_ROUND: rng::Purpose = rng::Purpose::named("snapshot-policy/first-round");
 
 /// The schedule of one nameservice.
 #[derive(Clone)]
 pub struct SnapshotPolicy {
     interval: SimDuration,
-    kept: u64,
+    retained: u64,
     hdfs: DfsClient,
     rounds: u64,
-    /// Asks which snapshots there are.
-    lists: Option<CallId>,
+    /// The pending `getSnapshotListing` call.
+    listing: Option<CallId>,
 }
 
 impl SnapshotPolicy {
@@ -55,26 +53,27 @@ impl SnapshotPolicy {
     pub fn new(config: &Config, hdfs: DfsClient) -> SnapshotPolicy {
         SnapshotPolicy {
             interval: config.get(HADR_SNAPSHOT_POLICY_INTERVAL).max(SimDuration::from_secs(1)),
-            kept: config.get(HADR_SNAPSHOT_POLICY_KEPT).max(1),
+            retained: config.get(HADR_SNAPSHOT_POLICY_KEPT).max(1),
             hdfs,
             rounds: 0,
-            lists: None,
+            listing: None,
         }
     }
 
-    fn begin(&mut self, ctx: &mut Ctx<'_>) {
-        ctx.arm(self.interval, Tag::new(ROUND));
+    fn take_snapshot(&mut self, ctx: &mut Ctx<'_>) {
+        ctx.arm(self.interval, Tag::new(SCHEDULE));
         self.rounds += 1;
         let snapshot = u64::from(ctx.me().0) << 32 | u64::from(ctx.starts()) << 24 | self.rounds;
         self.hdfs.call(ClientRequest::CreateSnapshot { snapshot }, ctx);
-        self.lists = Some(self.hdfs.call(ClientRequest::GetSnapshotListing, ctx));
+        self.listing = Some(self.hdfs.call(ClientRequest::GetSnapshotListing, ctx));
     }
 
-    /// Forgets the oldest of its own.
+    /// Deletes this job's snapshots beyond the retention count.
     fn on_listed(&mut self, all: &[u64], ctx: &mut Ctx<'_>) {
         let is_own = |snapshot: &&u64| **snapshot >> 32 == u64::from(ctx.me().0);
         let own: Vec<u64> = all.iter().filter(is_own).copied().collect();
-        let surplus = own.len().saturating_sub(usize::try_from(self.kept).unwrap_or(usize::MAX));
+        let surplus =
+            own.len().saturating_sub(usize::try_from(self.retained).unwrap_or(usize::MAX));
         for snapshot in &own[..surplus] {
             self.hdfs.call(ClientRequest::DeleteSnapshot { snapshot: *snapshot }, ctx);
         }
@@ -86,17 +85,17 @@ impl Process for SnapshotPolicy {
         match input {
             Input::Started => {
                 self.hdfs.start(ctx);
-                let word = ctx.dice(FIRST_ROUND, u64::from(ctx.starts())).first();
-                ctx.arm(uniform(SimDuration::ZERO, self.interval, word), Tag::new(ROUND));
+                let random = ctx.random(FIRST_ROUND, u64::from(ctx.starts())).first();
+                ctx.arm(uniform(SimDuration::ZERO, self.interval, random), Tag::new(SCHEDULE));
             }
-            Input::Timer(Tag { kind: ROUND, .. }) => self.begin(ctx),
+            Input::Timer(Tag { kind: SCHEDULE, .. }) => self.take_snapshot(ctx),
             Input::Timer(tag) => {
                 self.hdfs.on_timer(tag, ctx);
             }
             Input::Connection(conn, event) => {
                 let taken = self.hdfs.on_connection(conn, event, ctx);
                 if let (false, ConnEvent::Message(slot)) = (taken, event) {
-                    ctx.discard(slot); // it comes after its connection was given up
+                    ctx.discard(slot); // arrived after its connection was closed
                 }
             }
             Input::Admin(slot) => ctx.discard(slot),
@@ -104,7 +103,7 @@ impl Process for SnapshotPolicy {
         }
         while let Some(ended) = self.hdfs.ended(ctx) {
             if let Ended::Call(call, Ok(ClientResponse::Listing { entries, .. })) = ended
-                && self.lists == Some(call)
+                && self.listing == Some(call)
             {
                 let all: Vec<u64> = entries.iter().map(|(name, _)| *name).collect();
                 self.on_listed(&all, ctx);
@@ -114,7 +113,7 @@ impl Process for SnapshotPolicy {
 
     fn tag_name(&self, tag: Tag) -> &'static str {
         match tag.kind {
-            ROUND => "interval of snapshots",
+            SCHEDULE => "interval of snapshots",
             _ => self.hdfs.tag_name(tag).unwrap_or("snapshot timer"),
         }
     }

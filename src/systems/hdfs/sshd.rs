@@ -1,9 +1,7 @@
-//! Sshd: the agent on a NameNode's host through which `sshfence` kills.
+//! The SSH daemon on a NameNode host, which runs `fuser -v -k -n tcp` and `nc -z` for `sshfence`.
 //!
-//! Here: logging in, and the two commands that fencing runs.
-//! Never here: what their exit status means (`protocols::elector::fencing`).
-//! Modelled on: OpenSSH as `SshFenceByTcpPort` uses it; `fuser -v -k -n tcp`, `nc -z`.
-//! Left out: key exchange round by round, host keys, limits on sessions.
+//! Upstream: OpenSSH as used by `SshFenceByTcpPort`. Not modelled: key exchange round trips, host
+//! keys, session limits.
 
 use super::keys;
 use crate::collections::OrdMap;
@@ -12,25 +10,25 @@ use crate::engine::ctx::Ctx;
 use crate::engine::process::{Conn, ConnEvent, Input, Interface, Port, Process, Tag};
 use crate::engine::time::SimDuration;
 
-/// What is spoken with sshd.
+/// The SSH interface.
 pub struct Ssh;
 
 /// A command that fencing runs on the old active's host.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SshCommand {
-    /// `fuser -v -k -n tcp <port>`: 0 if it killed whoever has the port, 1 if nobody has.
+    /// `fuser -v -k -n tcp <port>`: exits with 0 if it killed the port's owner, or 1 if there is
+    /// none.
     Fuser {
         /// The NameNode's port.
         port: Port,
     },
-    /// `nc -z <host> <port>`: 0 if somebody listens. A stopped process still does.
+    /// `nc -z <host> <port>`: exits with 0 if a process is listening, even a paused one.
     Nc {
         /// The NameNode's port.
         port: Port,
     },
 }
 
-/// Messages.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SshMessage {
     /// Client: log in.
@@ -44,11 +42,8 @@ pub enum SshMessage {
     AuthFailed,
     /// Client: run this.
     Exec(SshCommand),
-    /// Server: it ended.
-    Exited {
-        /// Its exit status.
-        status: i32,
-    },
+    /// Server: the command finished.
+    Exited { status: i32 },
 }
 
 impl Interface for Ssh {
@@ -68,7 +63,7 @@ impl Interface for Ssh {
 
     fn bytes(message: &SshMessage) -> u32 {
         match message {
-            SshMessage::Open { .. } => 3_000, // both sides of a key exchange, about
+            SshMessage::Open { .. } => 3_000, // approximate size of a full key exchange
             SshMessage::Opened
             | SshMessage::AuthFailed
             | SshMessage::Exec(_)
@@ -81,8 +76,8 @@ impl Interface for Ssh {
 #[derive(Clone)]
 pub struct Sshd {
     port: Port,
-    /// Of logging in and of each command.
-    span: SimDuration,
+    /// Duration of a login and of each command.
+    command_duration: SimDuration,
     count: u64,
     running: OrdMap<u64, (Conn, SshMessage)>,
 }
@@ -90,13 +85,13 @@ pub struct Sshd {
 impl Sshd {
     /// A daemon listening on `port`.
     pub fn new(config: &Config, port: Port) -> Sshd {
-        let span = config.get(keys::HADR_FENCING_COMMAND_SPAN);
-        Sshd { port, span, count: 0, running: OrdMap::new() }
+        let command_duration = config.get(keys::HADR_FENCING_COMMAND_SPAN);
+        Sshd { port, command_duration, count: 0, running: OrdMap::new() }
     }
 
-    fn answer(asked: SshMessage, ctx: &mut Ctx<'_>) -> Option<SshMessage> {
+    fn execute(request: SshMessage, ctx: &mut Ctx<'_>) -> Option<SshMessage> {
         let status = |zero: bool| Some(SshMessage::Exited { status: i32::from(!zero) });
-        match asked {
+        match request {
             SshMessage::Open { authorized: true } => Some(SshMessage::Opened),
             SshMessage::Open { authorized: false } => Some(SshMessage::AuthFailed),
             SshMessage::Exec(SshCommand::Fuser { port }) => status(ctx.kill_listener(port)),
@@ -111,17 +106,18 @@ impl Process for Sshd {
         match input {
             Input::Started => ctx.listen::<Ssh>(self.port),
             Input::Connection(conn, ConnEvent::Message(slot)) => {
-                let asked = ctx.take::<Ssh>(slot);
+                let request = ctx.take::<Ssh>(slot);
                 self.count += 1;
-                self.running.insert(self.count, (conn, asked));
-                ctx.arm(self.span, Tag::with(0, self.count));
+                self.running.insert(self.count, (conn, request));
+                ctx.arm(self.command_duration, Tag::with(0, self.count));
             }
-            // A command goes on without its client, as a shell does until it writes.
+            // A command runs even if the client has disconnected, as a shell does until it writes
+            // output.
             Input::Timer(tag) => {
-                if let Some((conn, asked)) = self.running.remove(&tag.arg)
-                    && let Some(answer) = Sshd::answer(asked, ctx)
+                if let Some((conn, request)) = self.running.remove(&tag.arg)
+                    && let Some(response) = Sshd::execute(request, ctx)
                 {
-                    ctx.send::<Ssh>(conn, answer);
+                    ctx.send::<Ssh>(conn, response);
                 }
             }
             Input::Connection(

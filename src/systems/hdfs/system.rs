@@ -1,17 +1,13 @@
-//! System: all that scenarios, runners, lists and reports know of HDFS.
-//!
-//! Here: the tables of its rooms, put together; selectors that concern several of them.
-//! Never here: behaviour.
-//! Modelled on: DESIGN, Registry.
+//! The registry entry for HDFS, combining the tables of all its modules.
 
-use super::keys::{self, HADOOP_3_3, HADOOP_3_4, HADOOP_3_4_MENDED};
+use super::keys::{self, HADOOP_3_3, HADOOP_3_4, HADOOP_3_4_PATCHED};
 use super::{
     api, clients, controllers, datanode_roles, fencing, haadmin, journal_roles, journalnode,
     namenode, namenode_roles, quorum_journal, streams, zkfc,
 };
 use crate::clients::hadoop_ipc_keys;
 use crate::history;
-use crate::systems::{KeySection, SelectorSpec, System, Who};
+use crate::systems::{KeySection, SelectionRule, SelectorSpec, System};
 
 /// HDFS high availability.
 pub const SYSTEM: System = System {
@@ -29,15 +25,15 @@ pub const SYSTEM: System = System {
         KeySection {
             name: "core",
             family: "hadoop",
-            profiles: &[HADOOP_3_4, HADOOP_3_3, HADOOP_3_4_MENDED],
-            mended: &[(HADOOP_3_4, HADOOP_3_4_MENDED)],
+            profiles: &[HADOOP_3_4, HADOOP_3_3, HADOOP_3_4_PATCHED],
+            mended: &[(HADOOP_3_4, HADOOP_3_4_PATCHED)],
             keys: hadoop_ipc_keys::ALL,
         },
         KeySection {
             name: "hdfs",
             family: "hadoop",
-            profiles: &[HADOOP_3_4, HADOOP_3_3, HADOOP_3_4_MENDED],
-            mended: &[(HADOOP_3_4, HADOOP_3_4_MENDED)],
+            profiles: &[HADOOP_3_4, HADOOP_3_3, HADOOP_3_4_PATCHED],
+            mended: &[(HADOOP_3_4, HADOOP_3_4_PATCHED)],
             keys: keys::ALL,
         },
     ],
@@ -45,20 +41,20 @@ pub const SYSTEM: System = System {
     rests_on: &["sites", "dns"],
     sizes: &[&namenode_roles::SIZES, &datanode_roles::SIZES, &controllers::SIZES],
     marks: &[
-        &namenode_roles::MARKS,
-        quorum_journal::marks::MARKS,
-        journalnode::marks::MARKS,
-        zkfc::MARKS,
+        &namenode_roles::TRACEPOINTS,
+        quorum_journal::tracepoints::TRACEPOINTS,
+        journalnode::tracepoints::TRACEPOINTS,
+        zkfc::TRACEPOINTS,
         &[streams::STREAMING],
     ],
     notes: &[
-        &namenode_roles::NOTES,
-        quorum_journal::marks::NOTES,
-        journalnode::marks::NOTES,
-        zkfc::NOTES,
-        haadmin::NOTES,
-        &datanode_roles::NOTES,
-        &clients::NOTES,
+        &namenode_roles::EVENTS,
+        quorum_journal::tracepoints::EVENTS,
+        journalnode::tracepoints::EVENTS,
+        zkfc::EVENTS,
+        haadmin::EVENTS,
+        &datanode_roles::EVENTS,
+        &clients::EVENTS,
     ],
     milestones: zkfc::MILESTONES,
     waits: &[],
@@ -69,11 +65,11 @@ pub const SYSTEM: System = System {
         &[fencing::script::CHANGE, namenode::INITIALIZE_SHARED_EDITS],
     ],
     plants: &[
-        &journal_roles::PLANTS,
-        &namenode_roles::PLANTS,
-        &datanode_roles::PLANTS,
-        &controllers::PLANTS,
-        &clients::PLANTS,
+        &journal_roles::BUG_SPECS,
+        &namenode_roles::BUG_SPECS,
+        &datanode_roles::BUG_SPECS,
+        &controllers::BUG_SPECS,
+        &clients::BUG_SPECS,
     ],
     parts: &[],
     same_files: &["namenode", "secondary-namenode", "fsimage-backup"],
@@ -86,33 +82,33 @@ const SELECTORS: [SelectorSpec; 5] = [
     SelectorSpec {
         name: "jn-storing",
         of: "journalnode",
-        who: Who::Stores,
+        who: SelectionRule::Stores,
         meaning: "the JournalNode that stored edits most recently (pick = \"oldest\": least \
                   recently)",
     },
     SelectorSpec {
         name: "active-zkfc",
         of: "zkfc",
-        who: Who::Holds(history::Role::Controller),
+        who: SelectionRule::Holds(history::Role::Controller),
         meaning: "the ZKFC that holds the election lock",
     },
     SelectorSpec {
         name: "standby-zkfc",
         of: "zkfc",
-        who: Who::HoldsNot(history::Role::Controller),
+        who: SelectionRule::HoldsNot(history::Role::Controller),
         meaning: "the ZKFCs that do not hold the election lock",
     },
     SelectorSpec {
         name: "jn-minority",
         of: "journalnode",
-        who: Who::Minority,
+        who: SelectionRule::Minority,
         meaning: "the largest minority of JournalNodes in each quorum (the quorum survives their \
                   loss)",
     },
     SelectorSpec {
         name: "jn-majority",
         of: "journalnode",
-        who: Who::Majority,
+        who: SelectionRule::Majority,
         meaning: "the smallest majority of JournalNodes in each quorum (their loss breaks the \
                   quorum)",
     },

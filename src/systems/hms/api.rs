@@ -1,10 +1,6 @@
-//! API of the Metastore: its port, how it is called, what a measuring client is asked.
-//!
-//! Here: what others may name.
-//! Never here: how a call is carried out.
-//! Modelled on: `metastore.thrift.port`.
+//! The Metastore's public interface: port, wire types and commands for workload clients.
 
-pub use super::changes::{changed_table, object_of};
+pub use super::alter_client::{changed_table, object_of};
 pub use super::client::{TableCalls, TableClient};
 pub use super::clients::{TABLE_CLIENT, changed_tables, metastore_options};
 pub use crate::clients::jdbc::driver;
@@ -12,22 +8,23 @@ pub use crate::clients::metastore::wire::{
     CompactionRequest, HmsRequest, HmsResponse, TableName, ThriftHiveMetastore, TxnRequest,
 };
 use crate::engine::process::{Interface, Port};
-use crate::history::NoteName;
+use crate::history::EventName;
 
 /// `metastore.thrift.port`
 pub const HMS_PORT: Port = Port(9083);
 
-/// Whoever runs a scenario, and its clients.
+/// The interface through which the runner controls workload clients.
 pub struct HmsClientAdmin;
 
-/// What they are asked.
+/// A command for a workload client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum HmsClientCommand {
-    /// To begin nothing more.
+    /// Start no more operations.
     StopLoad,
-    /// To look for every table that was acknowledged.
+    /// Check that every acknowledged table exists.
     Audit,
-    /// To look for the oldest of them before each further one, until it was gone and is back.
+    /// Check the oldest acknowledged table before each operation, until it has disappeared and
+    /// reappeared.
     Watch,
 }
 
@@ -48,5 +45,5 @@ impl Interface for HmsClientAdmin {
     }
 }
 
-/// An audit is over.
-pub const AUDIT_ENDED: NoteName = NoteName::named("hms-client/audit-ended");
+/// Recorded when an audit ends.
+pub const AUDIT_ENDED: EventName = EventName::named("hms-client/audit-ended");

@@ -1,29 +1,26 @@
-//! Bugs: what Metastores once got wrong, each as the rules that bring it back.
-//!
-//! Here: the rules of calls and of house-keeping, names and values.
-//! Never here: who plants one.
-//! Modelled on: Hive's issues; reference/bugs.md, V01 to V03.
+//! Known Metastore bugs from Hive's issue tracker, and the rules that reintroduce them.
 
 use crate::protocols::{Bug, Difficulty};
 
-/// How a Metastore decides.
+/// Metastore behaviour that injected bugs can change.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Rules {
-    /// The row with the last event's number is locked before it is read.
+    /// Whether the notification sequence row is locked before it is read.
     pub locks_sequence: bool,
-    /// Who cannot take part in the election of who keeps the house ends itself.
+    /// Whether a Metastore exits if it cannot join the housekeeping leader election.
     pub aborts_without_election: bool,
-    /// An initiator that starts leaves their jobs to the workers of its host, which may live.
+    /// Whether a starting initiator leaves jobs with the workers on its host, which may still be
+    /// running.
     pub spares_local_workers: bool,
 }
 
 impl Rules {
-    /// As it is meant.
-    pub const HONEST: Rules =
+    /// The rules without injected bugs.
+    pub const CORRECT: Rules =
         Rules { locks_sequence: true, aborts_without_election: true, spares_local_workers: true };
 }
 
-/// Those that are one changed rule.
+/// The injectable bugs. Each changes one rule.
 pub const BUGS: [Bug<Rules>; 3] = [
     Bug {
         name: "HIVE-16886",

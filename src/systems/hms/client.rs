@@ -1,57 +1,54 @@
-//! Client: threads that make tables, read them back, and look for them when all is over.
+//! A workload that creates tables, reads them back and audits them at the end of the run.
 //!
-//! Here: operations as facts, the audit, whether a damaged table is back.
-//! Never here: time-outs and repeated calls (`clients::metastore`).
-//! Modelled on: the Metastore calibration's clients: each thread has a `RetryingMetaStoreClient`.
+//! Each thread has its own `RetryingMetaStoreClient`, like the clients used for calibration.
 
 use super::api::{
     AUDIT_ENDED, HmsClientAdmin, HmsClientCommand, HmsRequest, HmsResponse, TableName,
 };
-use crate::clients::metastore::{Called, MetaStoreClient};
+use crate::clients::metastore::{CallResult, MetaStoreClient};
 use crate::collections::OrdSet;
 use crate::engine::ctx::Ctx;
 use crate::engine::process::{Conn, ConnEvent, Input, Process, Tag, Timer};
 use crate::engine::time::{Monotonic, SimDuration};
-use crate::history::{Fact, OpId, Outcome, ServiceName};
+use crate::history::{HistoryEvent, OpId, Outcome, ServiceName};
 use crate::mutation;
 use crate::systems::{Operation, Operations};
 
-/// The first kind of its threads' timers, each with [`TableCalls::TIMER_KINDS`].
-pub(super) const LIBRARY: u32 = 0x10;
+/// The first timer kind of the threads. Each uses [`TableCalls::TIMER_KINDS`] kinds.
+pub(super) const CLIENT_TIMER_BASE: u32 = 0x10;
 const COUNT_BITS: u32 = 32;
 
-/// What a thread is at.
 #[derive(Clone, Copy, Debug)]
-enum Doing {
-    /// Looks for an old table, before this one is made.
-    Look(Operation),
+enum ThreadState {
+    /// Checking the watched table before running this operation.
+    CheckWatched(Operation),
     Create(Operation),
     ReadBack(Operation),
     Audit,
-    /// The audit makes its own table, and then reads on from here.
-    Spare(u64),
+    /// Creating the audit's sentinel table, before resuming at this position.
+    CreateSentinel(u64),
 }
 
-/// How a thread calls the Metastore: by itself, or by way of somebody.
+/// A thread's access to the Metastore, either direct or through another service.
 pub trait TableCalls: Clone + Send + 'static {
     /// Tag kinds that belong to each thread.
     const TIMER_KINDS: u32 = MetaStoreClient::TIMER_KINDS;
-    /// Whether tables' events can be asked for.
+    /// Whether notification events can be fetched.
     const TELLS_EVENTS: bool = false;
     /// The first of the tag kinds of a thread.
     fn base_kind(thread: u32) -> u32 {
-        LIBRARY + thread * Self::TIMER_KINDS
+        CLIENT_TIMER_BASE + thread * Self::TIMER_KINDS
     }
-    /// One call at a time.
+    /// Starts a call. Only one may be in flight.
     fn call(&mut self, request: HmsRequest, ctx: &mut Ctx<'_>);
-    /// Between two calls: the next one has a new session with the Metastore, if it has its own.
+    /// Makes the next call use a new Metastore session, if this client owns one. Call it only
+    /// between calls.
     fn end_session(&mut self, _ctx: &mut Ctx<'_>) {}
-    /// `false`: the connection is not its own.
+    /// Returns `false` if the connection does not belong to this client.
     fn on_connection(&mut self, conn: Conn, event: ConnEvent, ctx: &mut Ctx<'_>) -> bool;
-    /// One of its timers went off.
     fn on_timer(&mut self, _tag: Tag, _ctx: &mut Ctx<'_>) {}
-    /// The call that has ended.
-    fn ended(&mut self) -> Option<Called>;
+    /// Takes the result of a finished call.
+    fn ended(&mut self) -> Option<CallResult>;
     /// The name of one of its timers.
     fn tag_name(&self, _tag: Tag) -> Option<&'static str> {
         None
@@ -77,7 +74,7 @@ impl TableCalls for MetaStoreClient {
         self.on_timer(tag, ctx);
     }
 
-    fn ended(&mut self) -> Option<Called> {
+    fn ended(&mut self) -> Option<CallResult> {
         self.ended()
     }
 
@@ -87,29 +84,30 @@ impl TableCalls for MetaStoreClient {
 }
 
 const AUDIT: u32 = 1;
-/// For a statement that is slow, not for one that hangs.
-const AUDIT_WAITS: SimDuration = SimDuration::from_secs(30);
-/// The audit's own table, behind all others. A server that is behind, or deposed, answers reads
-/// too; only a list that ends with this one is believed to lack anything.
-const SPARE: u32 = u32::MAX;
-/// So many last pages without it are read; behind a balancer each may be another server's.
-const DOUBTS_MAX: u32 = 8;
+/// How long the audit waits for a free thread: enough for a slow statement, but not for a hung one.
+const AUDIT_START_TIMEOUT: SimDuration = SimDuration::from_secs(30);
+/// A table that the audit creates and that sorts last. Stale or deposed servers also answer reads,
+/// so only a listing that includes it proves that a table is missing.
+const SENTINEL: u32 = u32::MAX;
+/// Maximum reads of a last page that lacks the sentinel. Behind a load balancer, each may reach a
+/// different server.
+const STALE_READS_MAX: u32 = 8;
 
 /// A table that may have been damaged.
 #[derive(Clone, Copy, Debug)]
 struct Watched {
     name: TableName,
     since: Monotonic,
-    was_gone: bool,
+    was_missing: bool,
 }
 
 #[derive(Clone)]
 struct Thread<C> {
     metastore: C,
-    doing: Option<Doing>,
+    state: Option<ThreadState>,
 }
 
-/// A client process.
+/// A client process that creates and audits tables.
 #[derive(Clone)]
 pub struct TableClient<C> {
     service: ServiceName,
@@ -117,21 +115,21 @@ pub struct TableClient<C> {
     threads: Vec<Thread<C>>,
     acknowledged: OrdSet<u32>,
     watched: Option<Watched>,
-    /// An audit begins when a thread is free, and gives up if none is by then.
+    /// The timeout of an audit that is waiting for a free thread.
     audit: Option<Timer>,
     absent: u64,
     present: u64,
-    /// All that the audit has met.
+    /// Tables that the audit has listed.
     tables: OrdSet<u32>,
-    /// And those that have their event; none: not read yet.
+    /// Tables that have a notification event. `None` until events are read.
     events: Option<OrdSet<u32>>,
-    /// Those that were being made while it read: it may have seen one part before the other came.
-    overtaken: OrdSet<u32>,
-    /// Where the page that it reads begins.
+    /// Tables created during the audit, which may appear only partially.
+    concurrent: OrdSet<u32>,
+    /// Start of the page being read.
     page: u64,
-    /// Pages that it has not believed.
-    doubts: u32,
-    /// The audit has left a session that failed it.
+    /// Pages rejected as possibly stale.
+    stale_reads: u32,
+    /// The audit has already replaced a failing session.
     has_new_session: bool,
 }
 
@@ -147,7 +145,7 @@ fn op_of(name: TableName) -> OpId {
 impl<C: TableCalls> TableClient<C> {
     /// A client process with a thread for each of `calls`.
     pub fn new(service: ServiceName, operations: Operations, calls: Vec<C>) -> TableClient<C> {
-        let threads = calls.into_iter().map(|metastore| Thread { metastore, doing: None });
+        let threads = calls.into_iter().map(|metastore| Thread { metastore, state: None });
         TableClient {
             service,
             operations,
@@ -159,9 +157,9 @@ impl<C: TableCalls> TableClient<C> {
             present: 0,
             tables: OrdSet::new(),
             events: None,
-            overtaken: OrdSet::new(),
+            concurrent: OrdSet::new(),
             page: 0,
-            doubts: 0,
+            stale_reads: 0,
             has_new_session: false,
         }
     }
@@ -171,74 +169,81 @@ impl<C: TableCalls> TableClient<C> {
             return self.create(thread, operation, ctx);
         };
         let thread = &mut self.threads[thread];
-        thread.doing = Some(Doing::Look(operation));
+        thread.state = Some(ThreadState::CheckWatched(operation));
         thread.metastore.call(HmsRequest::GetTable(name), ctx);
     }
 
-    fn on_looked(&mut self, reply: &HmsResponse, ctx: &mut Ctx<'_>) {
-        let is_there = matches!(reply, HmsResponse::Table(_));
-        if let Some(back) = self.watched.take_if(|watched| watched.was_gone && is_there) {
-            let after = ctx.now().monotonic.since(back.since);
-            ctx.note(Fact::Repaired { service: self.service, after });
+    fn on_watch_reply(&mut self, reply: &HmsResponse, ctx: &mut Ctx<'_>) {
+        let is_present = matches!(reply, HmsResponse::Table(_));
+        if let Some(restored) = self.watched.take_if(|watched| watched.was_missing && is_present) {
+            let after = ctx.now().monotonic.since(restored.since);
+            ctx.record(HistoryEvent::Repaired { service: self.service, after });
         } else if let Some(watched) = &mut self.watched {
-            watched.was_gone |= *reply == HmsResponse::NoSuchObject;
+            watched.was_missing |= *reply == HmsResponse::NoSuchObject;
         }
     }
 
     fn create(&mut self, thread: usize, operation: Operation, ctx: &mut Ctx<'_>) {
         if self.is_auditing() {
-            self.overtaken.insert(name_of(operation.op).table);
+            self.concurrent.insert(name_of(operation.op).table);
         }
         let thread = &mut self.threads[thread];
-        thread.doing = Some(Doing::Create(operation));
+        thread.state = Some(ThreadState::Create(operation));
         let (name, content) = (name_of(operation.op), Operations::content_of(operation.op).0);
         thread.metastore.call(HmsRequest::CreateTable(name, content), ctx);
     }
 
-    fn on_called(&mut self, thread: usize, called: Called, ctx: &mut Ctx<'_>) {
-        let Some(doing) = self.threads[thread].doing.take() else { return };
-        match doing {
-            Doing::Look(operation) => {
-                called.reply.iter().for_each(|reply| self.on_looked(reply, ctx));
+    fn on_call_result(&mut self, thread: usize, result: CallResult, ctx: &mut Ctx<'_>) {
+        let Some(state) = self.threads[thread].state.take() else { return };
+        match state {
+            ThreadState::CheckWatched(operation) => {
+                result.reply.iter().for_each(|reply| self.on_watch_reply(reply, ctx));
                 self.create(thread, operation, ctx);
             }
-            Doing::Create(operation) if called.reply == Some(HmsResponse::Done) => {
+            ThreadState::Create(operation) if result.reply == Some(HmsResponse::Done) => {
                 let at = &mut self.threads[thread];
-                at.doing = Some(Doing::ReadBack(operation));
+                at.state = Some(ThreadState::ReadBack(operation));
                 at.metastore.call(HmsRequest::GetTable(name_of(operation.op)), ctx);
             }
-            Doing::Create(operation) => {
-                let outcome = match called.maybe_executed {
+            ThreadState::Create(operation) => {
+                let outcome = match result.maybe_executed {
                     true => Outcome::Unknown,
                     false => Outcome::Failed,
                 };
-                self.ends(thread, operation, outcome, ctx);
+                self.finish_operation(thread, operation, outcome, ctx);
             }
-            Doing::ReadBack(operation) => {
-                let found = called.reply
+            ThreadState::ReadBack(operation) => {
+                let found = result.reply
                     == Some(HmsResponse::Table(Operations::content_of(operation.op).0));
                 let outcome = if found { Outcome::Served } else { Outcome::Unknown };
-                // An audit that runs may be past its page; nor is the write due then.
+                // A running audit may have passed this table's page, and need not find the write.
                 if found && !self.is_auditing() {
                     self.acknowledged.insert(name_of(operation.op).table);
                 }
-                self.ends(thread, operation, outcome, ctx);
+                self.finish_operation(thread, operation, outcome, ctx);
             }
-            // A session that is stuck is an outage, and no reason not to know what was lost.
-            Doing::Audit
-                if called.reply == Some(HmsResponse::MetaException) && !self.has_new_session =>
+            // A stuck session is an outage, but must not prevent measuring data loss.
+            ThreadState::Audit
+                if result.reply == Some(HmsResponse::MetaException) && !self.has_new_session =>
             {
                 self.has_new_session = true;
-                let free = self.threads.iter_mut().filter(|thread| thread.doing.is_none());
+                let free = self.threads.iter_mut().filter(|thread| thread.state.is_none());
                 free.for_each(|thread| thread.metastore.end_session(ctx));
                 self.read_page(self.page, ctx);
             }
-            Doing::Audit => self.on_page(called.reply, ctx),
-            Doing::Spare(from) => self.read_page(from, ctx), // which tells whether it was made
+            ThreadState::Audit => self.on_page(result.reply, ctx),
+            // the listing shows whether it was created
+            ThreadState::CreateSentinel(from) => self.read_page(from, ctx),
         }
     }
 
-    fn ends(&mut self, thread: usize, operation: Operation, outcome: Outcome, ctx: &mut Ctx<'_>) {
+    fn finish_operation(
+        &mut self,
+        thread: usize,
+        operation: Operation,
+        outcome: Outcome,
+        ctx: &mut Ctx<'_>,
+    ) {
         if let Some(next) = self.operations.ended(thread, operation, outcome, ctx) {
             self.begin(thread, next, ctx);
         } else if let Some(audit) = self.audit.take() {
@@ -248,19 +253,21 @@ impl<C: TableCalls> TableClient<C> {
     }
 
     fn is_auditing(&self) -> bool {
-        self.threads.iter().any(|it| matches!(it.doing, Some(Doing::Audit | Doing::Spare(_))))
+        self.threads.iter().any(|thread| {
+            matches!(thread.state, Some(ThreadState::Audit | ThreadState::CreateSentinel(_)))
+        })
     }
 
-    /// Reads on from a table of this process, or behind an event.
+    /// Requests the page that starts at table `from`, or after event `from`.
     fn read_page(&mut self, from: u64, ctx: &mut Ctx<'_>) {
         for thread in &self.threads {
-            if let Some(Doing::Create(operation)) = thread.doing {
-                self.overtaken.insert(name_of(operation.op).table);
+            if let Some(ThreadState::Create(operation)) = thread.state {
+                self.concurrent.insert(name_of(operation.op).table);
             }
         }
-        let free = self.threads.iter_mut().find(|thread| thread.doing.is_none());
+        let free = self.threads.iter_mut().find(|thread| thread.state.is_none());
         let Some(thread) = free else { return self.end_audit(ctx) };
-        (thread.doing, self.page) = (Some(Doing::Audit), from);
+        (thread.state, self.page) = (Some(ThreadState::Audit), from);
         let request = match self.events {
             None => {
                 let table = u32::try_from(from).unwrap_or(u32::MAX);
@@ -271,43 +278,43 @@ impl<C: TableCalls> TableClient<C> {
         thread.metastore.call(request, ctx);
     }
 
-    /// A last page lacks something, and the audit's own table: that is made, and the page is read
-    /// again.
-    fn doubt(&mut self, ctx: &mut Ctx<'_>) {
-        self.doubts += 1;
-        let free = self.threads.iter_mut().find(|thread| thread.doing.is_none());
-        match (self.doubts, free) {
+    /// Handles a last page that lacks both an expected entry and the sentinel: creates the sentinel
+    /// and reads the page again.
+    fn retry_stale_page(&mut self, ctx: &mut Ctx<'_>) {
+        self.stale_reads += 1;
+        let free = self.threads.iter_mut().find(|thread| thread.state.is_none());
+        match (self.stale_reads, free) {
             (1, Some(thread)) => {
-                thread.doing = Some(Doing::Spare(self.page));
-                let op = op_of(TableName { database: ctx.me().0, table: SPARE });
+                thread.state = Some(ThreadState::CreateSentinel(self.page));
+                let op = op_of(TableName { database: ctx.me().0, table: SENTINEL });
                 let request = HmsRequest::CreateTable(name_of(op), Operations::content_of(op).0);
                 thread.metastore.call(request, ctx);
             }
-            (..DOUBTS_MAX, _) => self.read_page(self.page, ctx),
-            _ => self.give_audit_up(ctx),
+            (..STALE_READS_MAX, _) => self.read_page(self.page, ctx),
+            _ => self.abort_audit(ctx),
         }
     }
 
-    fn give_audit_up(&mut self, ctx: &mut Ctx<'_>) {
+    fn abort_audit(&mut self, ctx: &mut Ctx<'_>) {
         self.tables.clear();
         self.end_audit(ctx);
     }
 
     fn end_audit(&mut self, ctx: &mut Ctx<'_>) {
-        // What nobody answered for is not read.
-        let left = std::mem::take(&mut self.acknowledged).len() as u64;
+        // Tables that no response covered count as unreadable.
+        let unread = std::mem::take(&mut self.acknowledged).len() as u64;
         let (tables, events) =
             (std::mem::take(&mut self.tables), self.events.take().unwrap_or_default());
-        let halves: Vec<u32> = match C::TELLS_EVENTS {
+        let partial: Vec<u32> = match C::TELLS_EVENTS {
             true => tables.difference(&events).copied().collect(),
             false => Vec::new(),
         };
-        for table in &halves {
+        for table in &partial {
             let op = op_of(TableName { database: ctx.me().0, table: *table });
-            ctx.note(Fact::Found { service: self.service, op, parts: 1, of: 2 });
+            ctx.record(HistoryEvent::Found { service: self.service, op, parts: 1, of: 2 });
         }
-        let fields = [self.present + self.absent, self.absent, left, halves.len() as u64];
-        ctx.note(Fact::Noted { name: AUDIT_ENDED, fields });
+        let fields = [self.present + self.absent, self.absent, unread, partial.len() as u64];
+        ctx.record(HistoryEvent::Noted { name: AUDIT_ENDED, fields });
     }
 
     fn on_page(&mut self, reply: Option<HmsResponse>, ctx: &mut Ctx<'_>) {
@@ -315,47 +322,52 @@ impl<C: TableCalls> TableClient<C> {
             (Some(HmsResponse::Events(page, more)), Some(events)) => {
                 let mine = page.iter().filter(|(_, name)| name.database == ctx.me().0);
                 events.extend(mine.map(|(_, name)| name.table));
-                let is_believed = events.contains(&SPARE) || self.tables.is_subset(events);
+                let is_trusted = events.contains(&SENTINEL) || self.tables.is_subset(events);
                 return match page.last().filter(|_| more) {
                     Some((number, _)) => self.read_page(*number, ctx),
-                    None if is_believed => self.end_audit(ctx),
-                    None => self.doubt(ctx),
+                    None if is_trusted => self.end_audit(ctx),
+                    None => self.retry_stale_page(ctx),
                 };
             }
             (Some(HmsResponse::Tables(rows, more)), None) => (rows, more),
-            (_, _) => return self.give_audit_up(ctx),
+            (_, _) => return self.abort_audit(ctx),
         };
         let database = ctx.me().0;
-        let is_there = |table: &u32| {
+        let is_present = |table: &u32| {
             let name = TableName { database, table: *table };
             rows.binary_search(&(name, Operations::content_of(op_of(name)).0)).is_ok()
         };
-        // No server that is behind explains a table with other rows.
-        let is_whole = |table: &u32| {
+        // Staleness cannot explain wrong content, so such a table needs no second read.
+        let is_complete = |table: &u32| {
             let at = rows.binary_search_by_key(&TableName { database, table: *table }, |row| row.0);
-            at.is_ok_and(|at| rows[at].1 != TableName::HALF)
+            at.is_ok_and(|at| rows[at].1 != TableName::PARTIAL)
         };
         if !more
-            && mutation!("hms/trust-any-listing", !is_there(&SPARE), false)
-            && !self.acknowledged.iter().all(is_whole)
+            && mutation!("hms/trust-any-listing", !is_present(&SENTINEL), false)
+            && !self.acknowledged.iter().all(is_complete)
         {
-            return self.doubt(ctx);
+            return self.retry_stale_page(ctx);
         }
-        let is_judged = |table: u32| table != SPARE && !self.overtaken.contains(&table);
-        let written = rows.iter().filter(|(name, _)| is_judged(name.table));
-        for (name, _) in written.clone().filter(|(_, content)| *content == TableName::HALF) {
-            ctx.note(Fact::Found { service: self.service, op: op_of(*name), parts: 1, of: 2 });
+        let is_audited = |table: u32| table != SENTINEL && !self.concurrent.contains(&table);
+        let written = rows.iter().filter(|(name, _)| is_audited(name.table));
+        for (name, _) in written.clone().filter(|(_, content)| *content == TableName::PARTIAL) {
+            ctx.record(HistoryEvent::Found {
+                service: self.service,
+                op: op_of(*name),
+                parts: 1,
+                of: 2,
+            });
         }
         let last = rows.last().map(|(name, _)| name.table).filter(|_| more);
         self.tables.extend(written.map(|(name, _)| name.table));
-        let looked_for: Vec<u32> =
+        let expected: Vec<u32> =
             self.acknowledged.range(..=last.unwrap_or(u32::MAX)).copied().collect();
-        for table in looked_for {
+        for table in expected {
             self.acknowledged.remove(&table);
-            let (op, present) = (op_of(TableName { database, table }), is_there(&table));
+            let (op, present) = (op_of(TableName { database, table }), is_present(&table));
             self.present += u64::from(present);
             self.absent += u64::from(!present);
-            ctx.note(Fact::Audited { service: self.service, op, present });
+            ctx.record(HistoryEvent::Audited { service: self.service, op, present });
         }
         match last {
             Some(last) => self.read_page(u64::from(last) + 1, ctx),
@@ -376,7 +388,7 @@ impl<C: TableCalls> Process for TableClient<C> {
                 let mut threads = self.threads.iter_mut();
                 let taken = threads.any(|thread| thread.metastore.on_connection(conn, event, ctx));
                 if let (false, ConnEvent::Message(slot)) = (taken, event) {
-                    ctx.discard(slot); // it comes after its connection was given up
+                    ctx.discard(slot); // arrived on an abandoned connection
                 }
             }
             Input::Timer(Tag { kind: AUDIT, .. }) => {
@@ -390,7 +402,7 @@ impl<C: TableCalls> Process for TableClient<C> {
                 }
             }
             Input::Timer(tag) => {
-                let kind = tag.kind - LIBRARY;
+                let kind = tag.kind - CLIENT_TIMER_BASE;
                 let thread = (kind / C::TIMER_KINDS) as usize;
                 self.threads[thread].metastore.on_timer(tag, ctx);
             }
@@ -400,20 +412,22 @@ impl<C: TableCalls> Process for TableClient<C> {
                     self.watched = self.acknowledged.first().map(|table| Watched {
                         name: TableName { database: ctx.me().0, table: *table },
                         since: ctx.now().monotonic,
-                        was_gone: false,
+                        was_missing: false,
                     });
                 }
                 HmsClientCommand::Audit if self.acknowledged.is_empty() => self.end_audit(ctx),
-                HmsClientCommand::Audit if self.threads.iter().all(|one| one.doing.is_some()) => {
-                    self.audit = Some(ctx.arm(AUDIT_WAITS, Tag::new(AUDIT)));
+                HmsClientCommand::Audit
+                    if self.threads.iter().all(|thread| thread.state.is_some()) =>
+                {
+                    self.audit = Some(ctx.arm(AUDIT_START_TIMEOUT, Tag::new(AUDIT)));
                 }
                 HmsClientCommand::Audit => self.read_page(0, ctx),
             },
             Input::Disk(..) | Input::Granted(_) | Input::Flow(..) => {}
         }
         for thread in 0..self.threads.len() {
-            while let Some(called) = self.threads[thread].metastore.ended() {
-                self.on_called(thread, called, ctx);
+            while let Some(result) = self.threads[thread].metastore.ended() {
+                self.on_call_result(thread, result, ctx);
             }
         }
     }

@@ -1,11 +1,7 @@
-//! Clients: the role and the service by which a scenario places users of the Metastore.
-//!
-//! Here: `hms-client`, `hms-ddl`, `hms-alter`, `hive-insert`, their notes.
-//! Never here: what a client does (`client`).
-//! Modelled on: DESIGN, Registry.
+//! Registers the `hms-client` role and the `hms-ddl`, `hms-alter` and `hive-insert` services.
 
+use super::alter_client::AlterClient;
 use super::api::{AUDIT_ENDED, HMS_PORT, HmsClientAdmin, HmsClientCommand};
-use super::changes::Changer;
 use super::client::{TableCalls, TableClient};
 use super::inserts::Inserter;
 use super::keys;
@@ -13,29 +9,29 @@ use super::local::LocalMetastore;
 use super::system::{DATABASE, METASTORE, handler_options};
 use crate::clients::metastore::transactions::TxnOptions;
 use crate::clients::metastore::{MetaStoreClient, MetaStoreOptions};
-use crate::engine::config::{Config, KeySpec, Unit, parse_span};
+use crate::engine::config::{Config, KeySpec, Unit, parse_duration};
 use crate::engine::id::ProcessId;
 use crate::engine::process::{Port, Process};
 use crate::engine::world::World;
 use crate::history::ServiceName;
 use crate::systems::Operations;
 use crate::systems::{
-    Build, ClientSpec, CommandSpec, Load, NoteSpec, Placed, Population, RoleSpec, ServiceSpec,
+    Build, ClientSpec, CommandSpec, EventSpec, Load, Placed, Population, RoleSpec, ServiceSpec,
 };
 
 const CLIENT: &str = "hms-client";
 const DDL: &str = "hms-ddl";
 const ALTER: &str = "hms-alter";
 const INSERT: &str = "hive-insert";
-/// What stands before the Metastores, if anything does.
-const FRONTS: [&str; 4] = ["metastore-proxy", "metastore-address", "metastore-lvs", NAME];
-/// It says where they are, and passes nothing on.
+/// Roles that can front the Metastores, in order of precedence.
+const FRONTEND_ROLES: [&str; 4] = ["metastore-proxy", "metastore-address", "metastore-lvs", NAME];
+/// A DNS name, which resolves to Metastores but forwards no traffic.
 const NAME: &str = "metastore-name";
 
-/// How processes are asked whose operations are tables.
+/// Runner hooks for clients that operate on tables.
 pub const TABLE_CLIENT: ClientSpec = ClientSpec { stop_load, audit, audit_ended: AUDIT_ENDED };
 
-/// Beside a mistake in the database, so that the time until its repair is measured.
+/// Used with `database-damage` to measure the time until repair.
 pub(super) const WATCH: CommandSpec = CommandSpec {
     name: "hms-watch-written",
     meaning: "makes clients that create tables also check their oldest table; from then on, a \
@@ -51,7 +47,6 @@ pub(super) const WATCH: CommandSpec = CommandSpec {
     },
 };
 
-/// Who uses a Metastore.
 pub(super) const ROLES: [RoleSpec; 1] = [RoleSpec {
     name: CLIENT,
     short: "hmsclient",
@@ -63,7 +58,6 @@ pub(super) const ROLES: [RoleSpec; 1] = [RoleSpec {
     build: client,
 }];
 
-/// What they call.
 pub(super) const SERVICES: [ServiceSpec; 3] = [
     ServiceSpec {
         name: DDL,
@@ -94,8 +88,7 @@ pub(super) const SERVICES: [ServiceSpec; 3] = [
     },
 ];
 
-/// What their timeline says.
-pub(super) const NOTES: [NoteSpec; 1] = [NoteSpec {
+pub(super) const NOTES: [EventSpec; 1] = [EventSpec {
     name: "hms-client/audit-ended",
     phrase: "audit finished: {0} tables checked, {1} missing, {2} unreadable, {3} without a \
              notification event",
@@ -122,23 +115,23 @@ fn client(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, St
     let (operations, threads) = Operations::of(service, load.service == DDL, load);
     let operations = operations.once_settled(load);
     if load.service == INSERT {
-        let takes = placed.config.get(keys::HADR_HIVE_JOB);
+        let job_duration = placed.config.get(keys::HADR_HIVE_JOB);
         let options = TxnOptions {
             metastore: metastore_options(build.population, &placed.config)?,
             timeout: placed.config.get(keys::TXN_TIMEOUT),
             lock_retries: count(&placed.config, keys::LOCK_NUMRETRIES),
             lock_pause: placed.config.get(keys::LOCK_SLEEP_BETWEEN_RETRIES),
         };
-        return Ok(Box::new(Inserter::new((operations, threads), takes, &options)));
+        return Ok(Box::new(Inserter::new((operations, threads), job_duration, &options)));
     }
     if build.population.of_role(METASTORE).next().is_none() {
-        // As with an empty metastore.thrift.uris: each process has its own.
+        // As with an empty `metastore.thrift.uris`, each process embeds its own Metastore.
         let thread = |n| {
             let base_kind = LocalMetastore::base_kind(n);
             Ok(LocalMetastore::new(handler_options(build, placed, base_kind)?))
         };
         let calls = (0..threads).map(thread).collect::<Result<_, String>>()?;
-        return Ok(made_of((service, operations), load, changed_before(build, placed), calls));
+        return Ok(build_client((service, operations), load, changed_before(build, placed), calls));
     }
     let options = metastore_options(build.population, &placed.config)?;
     let thread = |n: u32| {
@@ -146,22 +139,22 @@ fn client(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, St
         MetaStoreClient::new(MetaStoreOptions { base_kind, ..options.clone() })
     };
     let calls = (0..threads).map(thread).collect();
-    Ok(made_of((service, operations), load, changed_before(build, placed), calls))
+    Ok(build_client((service, operations), load, changed_before(build, placed), calls))
 }
 
-fn made_of<C: TableCalls>(
+fn build_client<C: TableCalls>(
     (service, operations): (ServiceName, Operations),
     load: &Load,
     changed_before: u32,
     calls: Vec<C>,
 ) -> Box<dyn Process> {
     match load.service == ALTER {
-        true => Box::new(Changer::new(operations, changed_before, calls)),
+        true => Box::new(AlterClient::new(operations, changed_before, calls)),
         false => Box::new(TableClient::new(service, operations, calls)),
     }
 }
 
-/// Whether anybody has transactions and locks, which somebody has to take from who is silent.
+/// Whether any workload uses transactions and locks, which housekeeping must time out.
 pub(super) fn has_transactions(population: &Population) -> bool {
     let mut loads = population.of_role(CLIENT).filter_map(|client| client.load.as_ref());
     loads.any(|load| load.service == INSERT)
@@ -183,36 +176,37 @@ fn changed_before(build: &Build<'_>, placed: &Placed) -> u32 {
     changed_by(clients.take_while(|client| client.process != placed.process))
 }
 
-/// How many tables others change while somebody reads them.
+/// The number of tables that `hms-alter` workloads change.
 pub fn changed_tables(population: &Population) -> u32 {
     changed_by(population.of_role(CLIENT))
 }
 
-/// What whoever calls the Metastores of a scenario is made with.
+/// Client options for calling a scenario's Metastores.
 ///
 /// # Errors
-/// If there are none.
+/// Fails if there is no Metastore or the address cache TTL is invalid.
 pub fn metastore_options(
     population: &Population,
     config: &Config,
 ) -> Result<MetaStoreOptions, String> {
-    let at = |role| population.of_role(role).map(|server| (server.process, HMS_PORT));
-    let front = FRONTS.into_iter().find(|role| at(role).next().is_some());
-    let uris: Vec<_> = at(front.unwrap_or(METASTORE)).collect();
+    let addresses = |role| population.of_role(role).map(|server| (server.process, HMS_PORT));
+    let front = FRONTEND_ROLES.into_iter().find(|role| addresses(role).next().is_some());
+    let uris: Vec<_> = addresses(front.unwrap_or(METASTORE)).collect();
     options_of(config, (uris, front == Some(NAME)))
 }
 
-/// The same for the Metastores of one group, called one by one.
+/// Client options for calling one group's Metastores directly.
 pub(super) fn options_of_group(
     build: &Build<'_>,
     group: Option<&str>,
     placed: &Placed,
 ) -> Result<MetaStoreOptions, String> {
-    let at = build.population.of_group(METASTORE, group).map(|server| (server.process, HMS_PORT));
-    options_of(&placed.config, (at.collect(), false))
+    let addresses =
+        build.population.of_group(METASTORE, group).map(|server| (server.process, HMS_PORT));
+    options_of(&placed.config, (addresses.collect(), false))
 }
 
-/// `is_name`: the address is that of a name server.
+/// `is_name` means that the address is a name server's.
 fn options_of(
     config: &Config,
     (uris, is_name): (Vec<(ProcessId, Port)>, bool),
@@ -220,9 +214,9 @@ fn options_of(
     let Some((first, _)) = uris.first().copied() else {
         return Err("it requires a Metastore; add one to the scenario".to_owned());
     };
-    let keeps = match config.get(keys::ADDRESS_CACHE_TTL).as_str() {
+    let cache_ttl = match config.get(keys::ADDRESS_CACHE_TTL).as_str() {
         "-1" => None,
-        text => Some(parse_span(text, Some(Unit::Secs))?),
+        text => Some(parse_duration(text, Some(Unit::Secs))?),
     };
     Ok(MetaStoreOptions {
         uris,
@@ -233,7 +227,7 @@ fn options_of(
         socket_timeout: config.get(keys::CLIENT_SOCKET_TIMEOUT),
         socket_lifetime: config.get(keys::CLIENT_SOCKET_LIFETIME),
         connection_timeout: config.get(keys::CLIENT_CONNECTION_TIMEOUT),
-        name: is_name.then_some((first, keeps)),
+        name: is_name.then_some((first, cache_ttl)),
         base_kind: 0,
     })
 }

@@ -1,60 +1,60 @@
-//! Compaction queue: whose turn it is to merge the files of a table, as a row of the database.
+//! The compaction queue, as one database row for a table that always needs compacting.
 //!
-//! Here: initiated, working, done, and back; of one table, which always has enough to merge.
-//! Never here: who asks when (`housekeeping`, `compactor`).
-//! Modelled on: Hive 4.0.1 `CompactionTxnHandler`, `Initiator`.
-//! Left out: which tables have too many deltas; pools; the cleaner.
+//! Follows Hive 4.0.1 `CompactionTxnHandler` and `Initiator`. Delta thresholds, pools and the
+//! cleaner are not modelled.
 
 use super::api::{CompactionRequest, HmsResponse};
 use super::script::Next;
-use super::txns::{answer, change};
+use super::txns::{change, respond};
 use crate::clients::jdbc::wire::{Reply, Row, Statement};
 use crate::engine::id::HostId;
 use crate::mutation;
 
-/// `CQ_ID` above `CQ_STATE`: [`DONE`], [`INITIATED`], or else the host that is at work.
+/// `CQ_ID` in the high 32 bits and `CQ_STATE` in the low ones: [`DONE`], [`INITIATED`] or the
+/// worker's host.
 const QUEUE: Row = Row { table: 10, id: 0 };
-/// `CQ_START`, by the number of the compaction.
+/// `CQ_START`, keyed by compaction ID.
 const CQ_START: u16 = 11;
 
 const DONE: u32 = u32::MAX;
 const INITIATED: u32 = u32::MAX - 1;
 
-/// Of every call.
+/// The first statement of every call.
 pub(super) const FIRST: Statement = Statement::Lock(QUEUE);
 
 fn put(id: u64, state: u32) -> Statement {
     Statement::Put(QUEUE, id << 32 | u64::from(state))
 }
 
-/// Nobody is at work on it any more.
-fn take_back(id: u64, state: u32) -> Next {
+/// Unassigns a compaction and sets its state.
+fn unassign(id: u64, state: u32) -> Next {
     change(
         [put(id, state), Statement::Delete(Row { table: CQ_START, id })],
-        answer(HmsResponse::Done),
+        respond(HmsResponse::Done),
     )
 }
 
-/// What follows the reply to a statement.
 #[expect(clippy::cast_possible_truncation, reason = "two halves of a word")]
-pub(super) fn go_on(request: CompactionRequest, reply: Reply) -> Next {
-    let done = answer(HmsResponse::Done);
-    if let Reply::Rows(late) = reply {
-        return mutation!("hms/no-compaction-timeout", late.first(), None)
-            .map_or(done, |(row, _)| take_back(row.id, INITIATED));
+pub(super) fn on_reply(request: CompactionRequest, reply: Reply) -> Next {
+    let done = respond(HmsResponse::Done);
+    if let Reply::Rows(timed_out) = reply {
+        return mutation!("hms/no-compaction-timeout", timed_out.first(), None)
+            .map_or(done, |(row, _)| unassign(row.id, INITIATED));
     }
     let Reply::Found(row) = reply else { return Next::Fail };
     let (id, state) = row.map_or((0, DONE), |row| (row >> 32, row as u32));
     match (request, state) {
         (CompactionRequest::Initiate(_), DONE) => change([put(id + 1, INITIATED)], done),
-        (CompactionRequest::Initiate(age), _) => Next::Ask(Statement::Stale(CQ_START, age), 1),
+        (CompactionRequest::Initiate(age), _) => Next::Query(Statement::Stale(CQ_START, age), 1),
         (CompactionRequest::FindNext(HostId(host)), INITIATED) => {
-            let begins = [put(id, host), Statement::Stamp(Row { table: CQ_START, id })];
-            change(begins, answer(HmsResponse::Compaction(id as u32)))
+            let assignment = [put(id, host), Statement::Stamp(Row { table: CQ_START, id })];
+            change(assignment, respond(HmsResponse::Compaction(id as u32)))
         }
-        // Whoever says so: nobody asks whether it is still his.
-        (CompactionRequest::MarkCompacted(his), _) if u64::from(his) == id => take_back(id, DONE),
-        (CompactionRequest::Revoke(HostId(host)), _) if host == state => take_back(id, INITIATED),
+        // There is no check that the caller still owns the compaction.
+        (CompactionRequest::MarkCompacted(completed), _) if u64::from(completed) == id => {
+            unassign(id, DONE)
+        }
+        (CompactionRequest::Revoke(HostId(host)), _) if host == state => unassign(id, INITIATED),
         (_, _) => done,
     }
 }

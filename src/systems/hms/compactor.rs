@@ -1,30 +1,26 @@
-//! Compactor: a worker in a `HiveServer2`, which merges files when a Metastore gives it some.
+//! A compaction worker in a `HiveServer2`, which polls the Metastore for jobs.
 //!
-//! Here: asking, the job, saying that it is done.
-//! Never here: whose turn it is (`compaction_queue`).
-//! Modelled on: Hive 4.0.1 `compactor.Worker`, with `hive.metastore.runworker.in = hs2`.
-//! Left out: the job's files and its transaction; longer sleeps after errors; `mark_failed`.
+//! Follows Hive 4.0.1 `compactor.Worker` with `hive.metastore.runworker.in = hs2`. Not modelled:
+//! the job's files and transaction, backoff after errors, and `mark_failed`.
 
 use super::api::{CompactionRequest, HmsRequest, HmsResponse, TxnRequest};
-use super::client::LIBRARY;
+use super::client::CLIENT_TIMER_BASE;
 use super::keys;
 use crate::clients::metastore::{MetaStoreClient, MetaStoreOptions};
 use crate::engine::ctx::Ctx;
 use crate::engine::id::HostId;
 use crate::engine::process::{ConnEvent, Input, Process, Tag};
 use crate::engine::time::SimDuration;
-use crate::history::{Fact, Position, ResourceName};
-use crate::systems::{NoteSpec, Placed};
+use crate::history::{HistoryEvent, Position, ResourceName};
+use crate::systems::{EventSpec, Placed};
 
-/// A worker has a job.
-pub(super) const BEGINS: NoteSpec =
-    NoteSpec { name: "compactor/begins", phrase: "started compaction {0}", headline: false };
+pub(super) const COMPACTION_STARTED: EventSpec =
+    EventSpec { name: "compactor/begins", phrase: "started compaction {0}", headline: false };
 
 const SLEEP: u32 = 1;
-/// Its argument is the compaction.
+/// The argument is the compaction ID.
 const JOB: u32 = 2;
 
-/// A worker.
 #[derive(Clone)]
 pub(super) struct Compactor {
     metastore: MetaStoreClient,
@@ -42,7 +38,10 @@ impl Compactor {
         compactions: ResourceName,
     ) -> Compactor {
         Compactor {
-            metastore: MetaStoreClient::new(MetaStoreOptions { base_kind: LIBRARY, ..options }),
+            metastore: MetaStoreClient::new(MetaStoreOptions {
+                base_kind: CLIENT_TIMER_BASE,
+                ..options
+            }),
             compactions,
             host: placed.host,
             sleep: placed.config.get(keys::COMPACTOR_WORKER_SLEEP_TIME),
@@ -63,9 +62,9 @@ impl Process for Compactor {
                 self.call(CompactionRequest::FindNext(self.host), ctx);
             }
             Input::Timer(Tag { kind: JOB, arg: request }) => {
-                // Each job writes a directory of its own; here the time names it.
+                // Each job writes its own directory, identified here by the time.
                 let position = Position(ctx.now().wall.as_nanos() / 1_000);
-                ctx.note(Fact::Executed {
+                ctx.record(HistoryEvent::Executed {
                     resource: self.compactions,
                     position,
                     client: 0,
@@ -87,13 +86,17 @@ impl Process for Compactor {
             Input::Admin(slot) => ctx.discard(slot),
             Input::Disk(..) | Input::Granted(_) | Input::Flow(..) => {}
         }
-        let Some(called) = self.metastore.ended() else { return };
-        if let Some(HmsResponse::Compaction(id)) = called.reply {
-            ctx.note(Fact::Noted { name: BEGINS.note(), fields: [id.into(), 0, 0, 0] });
+        let Some(result) = self.metastore.ended() else { return };
+        if let Some(HmsResponse::Compaction(id)) = result.reply {
+            ctx.record(HistoryEvent::Noted {
+                name: COMPACTION_STARTED.event_name(),
+                fields: [id.into(), 0, 0, 0],
+            });
             if self.job < self.timeout {
                 ctx.arm(self.job, Tag::with(JOB, id.into()));
             } else {
-                ctx.arm(self.timeout + self.sleep, Tag::new(SLEEP)); // it cancels its own job
+                // the job is cancelled at the timeout
+                ctx.arm(self.timeout + self.sleep, Tag::new(SLEEP));
             }
         } else {
             ctx.arm(self.sleep, Tag::new(SLEEP));

@@ -1,8 +1,6 @@
-//! Exhaustive: two Metastores before one store, in every order, with a crash after every statement.
+//! Explores every interleaving of two Metastores on one store, with a crash after any statement.
 //!
-//! Here: rows, their locks, and what is left when all calls have ended.
-//! Never here: pools, time-outs, a wire.
-//! Modelled on: TLC's breadth; InnoDB at READ COMMITTED, and a store that commits each row.
+//! The store is either InnoDB at READ COMMITTED or one that commits each row separately.
 
 use super::api::{HmsRequest, HmsResponse, TableName};
 use super::bugs::{BUGS, Rules};
@@ -10,17 +8,16 @@ use super::script::{self, Next};
 use crate::clients::jdbc::wire::{Reply, Row, SqlError, Statement};
 use crate::collections::OrdMap;
 use crate::mutation;
-use crate::protocols::with_planted;
+use crate::protocols::with_injected_bugs;
 
-/// A call at a Metastore.
 #[derive(Clone)]
 struct Call {
     request: HmsRequest,
     next: Next,
-    /// Its transaction.
+    /// Uncommitted changes.
     changes: Vec<(Row, u64)>,
     locks: Vec<Row>,
-    /// Its Metastore can still die under it; the client then calls the other one.
+    /// Whether the call's Metastore may still crash, making the client retry on the other one.
     may_crash: bool,
     ended: Option<HmsResponse>,
 }
@@ -42,32 +39,32 @@ struct Store {
     crashed: bool,
 }
 
-/// What was left behind in all orders.
+/// Anomalies counted over all interleavings.
 #[derive(Debug, Default, PartialEq, Eq)]
-struct Left {
-    /// Orders in which a table has no event although nobody crashed.
-    halves_without_crash: u32,
-    halves: u32,
-    /// Orders in which two events have one number.
-    twins: u32,
-    orders: u32,
+struct Anomalies {
+    /// Interleavings that leave a table without an event even though nothing crashed.
+    partial_without_crash: u32,
+    partial: u32,
+    /// Interleavings in which two events share an ID.
+    duplicate_ids: u32,
+    interleavings: u32,
 }
 
 impl Store {
-    /// One statement of a call. False: it waits for a lock.
-    fn step(&mut self, who: usize) -> bool {
-        let other_locks = self.calls[1 - who].locks.clone();
-        let call = &mut self.calls[who];
-        let (asked, answer) = match &call.next {
-            Next::Ask(asked, _) => (*asked, None),
-            Next::Answer(answer, end) => (*end, Some(answer.clone())),
+    /// Runs one statement of a call. Returns `false` if it blocks on a lock.
+    fn step(&mut self, index: usize) -> bool {
+        let other_locks = self.calls[1 - index].locks.clone();
+        let call = &mut self.calls[index];
+        let (statement, response) = match &call.next {
+            Next::Query(statement, _) => (*statement, None),
+            Next::Respond(response, end) => (*end, Some(response.clone())),
             Next::Change(..) | Next::Fail => panic!("no such call, and no statement fails"),
         };
         let read = |row: Row| {
             let own = call.changes.iter().rev().find(|(changed, _)| *changed == row);
             own.map(|(_, content)| *content).or_else(|| self.rows.get(&row).copied())
         };
-        let reply = match asked {
+        let reply = match statement {
             Statement::Lock(row) | Statement::Insert(row, _) | Statement::Put(row, _)
                 if other_locks.contains(&row) =>
             {
@@ -107,91 +104,95 @@ impl Store {
             | Statement::WaitFor(_)
             | Statement::FlushLogs => Reply::Done,
         };
-        let is_write = matches!(asked, Statement::Insert(..) | Statement::Put(..));
-        if answer.is_some()
+        let is_write = matches!(statement, Statement::Insert(..) | Statement::Put(..));
+        if response.is_some()
             || is_write && mutation!("hms/always-transactional", !self.has_transactions, false)
         {
             self.rows.extend(call.changes.drain(..));
             call.locks.clear();
         }
-        call.ended = answer;
+        call.ended = response;
         if call.ended.is_none() {
-            call.next = script::go_on((call.request, self.rules), asked, reply);
+            call.next = script::on_reply((call.request, self.rules), statement, reply);
         }
         true
     }
 
-    /// The Metastore of a call dies; its client makes the call again, at the other one.
-    fn crash(&mut self, who: usize) {
-        let call = &mut self.calls[who];
+    /// Crashes a call's Metastore. The client retries on the other one.
+    fn crash(&mut self, index: usize) {
+        let call = &mut self.calls[index];
         let HmsRequest::CreateTable(TableName { table, .. }, _) = call.request else { return };
         *call = Call::new(table, false);
         self.crashed = true;
     }
 
-    fn explore(&self, left: &mut Left) {
-        let running = (0..2).filter(|who| self.calls[*who].ended.is_none());
-        let mut is_over = true;
-        for who in running {
-            is_over = false;
+    fn explore(&self, anomalies: &mut Anomalies) {
+        let running = (0..2).filter(|index| self.calls[*index].ended.is_none());
+        let mut is_finished = true;
+        for index in running {
+            is_finished = false;
             let mut next = self.clone();
-            if next.step(who) {
-                next.explore(left);
+            if next.step(index) {
+                next.explore(anomalies);
             }
-            if self.calls[who].may_crash {
+            if self.calls[index].may_crash {
                 let mut next = self.clone();
-                next.crash(who);
-                next.explore(left);
+                next.crash(index);
+                next.explore(anomalies);
             }
         }
-        if is_over {
-            self.look(left);
+        if is_finished {
+            self.count_anomalies(anomalies);
         }
     }
 
-    fn look(&self, left: &mut Left) {
-        let number_of = |row: &Row| script::number_in(Statement::Insert(*row, 0));
+    fn count_anomalies(&self, anomalies: &mut Anomalies) {
+        let number_of = |row: &Row| script::inserted_event_id(Statement::Insert(*row, 0));
         let mut numbers: Vec<u64> = self.rows.keys().filter_map(number_of).collect();
         let tables = self.rows.values().filter(|content| **content == 9).count();
-        let is_half = numbers.len() < tables;
-        left.orders += 1;
-        left.halves += u32::from(is_half);
-        left.halves_without_crash += u32::from(is_half && !self.crashed);
+        let is_partial = numbers.len() < tables;
+        anomalies.interleavings += 1;
+        anomalies.partial += u32::from(is_partial);
+        anomalies.partial_without_crash += u32::from(is_partial && !self.crashed);
         numbers.sort_unstable();
-        left.twins += u32::from(numbers.windows(2).any(|pair| pair[0] == pair[1]));
+        anomalies.duplicate_ids += u32::from(numbers.windows(2).any(|pair| pair[0] == pair[1]));
     }
 }
 
-/// Two calls for these tables; the Metastore of the first may die.
-fn explore(tables: [u32; 2], has_transactions: bool, rules: Rules) -> Left {
+/// Explores two calls that create these tables. The first call's Metastore may crash.
+fn explore(tables: [u32; 2], has_transactions: bool, rules: Rules) -> Anomalies {
     let calls = [Call::new(tables[0], true), Call::new(tables[1], false)];
     let rows = OrdMap::new();
-    let mut left = Left::default();
-    Store { has_transactions, rules, rows, calls, crashed: false }.explore(&mut left);
-    assert!(20 < left.orders, "{left:?}");
-    left
+    let mut anomalies = Anomalies::default();
+    Store { has_transactions, rules, rows, calls, crashed: false }.explore(&mut anomalies);
+    assert!(20 < anomalies.interleavings, "{anomalies:?}");
+    anomalies
 }
 
 #[test]
-fn a_table_is_made_with_its_event_or_not_at_all() {
+fn table_and_event_are_created_atomically() {
     for tables in [[1, 2], [1, 1]] {
-        let left = explore(tables, true, Rules::HONEST);
-        assert_eq!((left.halves, left.twins), (0, 0), "{left:?}");
+        let anomalies = explore(tables, true, Rules::CORRECT);
+        assert_eq!((anomalies.partial, anomalies.duplicate_ids), (0, 0), "{anomalies:?}");
     }
 }
 
 #[test]
-fn without_transactions_a_crash_between_two_rows_leaves_a_table_without_its_event() {
+fn crash_without_transactions_loses_event() {
     for tables in [[1, 2], [1, 1]] {
-        let left = explore(tables, false, Rules::HONEST);
-        assert!(0 < left.halves, "the repeated call finds the table, and makes no event");
-        assert_eq!((left.halves_without_crash, left.twins), (0, 0), "{left:?}");
+        let anomalies = explore(tables, false, Rules::CORRECT);
+        assert!(0 < anomalies.partial, "the repeated call finds the table, and makes no event");
+        assert_eq!(
+            (anomalies.partial_without_crash, anomalies.duplicate_ids),
+            (0, 0),
+            "{anomalies:?}"
+        );
     }
 }
 
 /// HIVE-16886
 #[test]
-fn a_number_that_is_read_without_a_lock_is_given_out_twice() {
-    let rules = with_planted(Rules::HONEST, &BUGS, |name| name == "HIVE-16886");
-    assert!(0 < explore([1, 2], true, rules).twins);
+fn unlocked_sequence_read_duplicates_event_id() {
+    let rules = with_injected_bugs(Rules::CORRECT, &BUGS, |name| name == "HIVE-16886");
+    assert!(0 < explore([1, 2], true, rules).duplicate_ids);
 }

@@ -1,8 +1,7 @@
-//! Handler: a call from its arrival to its answer, in a Metastore or in its client's own process.
+//! Executes Metastore calls, in a server or embedded in a client: borrows connections, runs
+//! statements and retries.
 //!
-//! Here: a borrowed connection, statement after statement, and the repetitions.
-//! Never here: which statements a call has (`script`, `object_store`), the pool, who called.
-//! Modelled on: Hive 4.0.1 `RetryingHMSHandler`, `HMSHandler`.
+//! Follows Hive 4.0.1 `RetryingHMSHandler` and `HMSHandler`.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -10,51 +9,51 @@ use std::sync::Arc;
 use super::api::{HmsRequest, HmsResponse};
 use super::bugs::Rules;
 use super::keys;
-use super::object_store::{self, Loss, PRIMARY, RESET, SECONDARY_SIZE, Trip};
+use super::object_store::{self, FailureMode, PRIMARY, RESET, RoundTrip, SECONDARY_SIZE};
 use super::script::{self, Next};
 use crate::clients::jdbc::driver::{self, Driver};
 use crate::clients::jdbc::wire::{MySql, Packet, Reply, Statement};
-use crate::clients::jdbc::{Lent, Pool, PoolOptions, Ticket};
+use crate::clients::jdbc::{Pool, PoolEvent, PoolOptions, Ticket};
 use crate::collections::OrdMap;
 use crate::engine::config::Config;
 use crate::engine::ctx::Ctx;
 use crate::engine::id::ProcessId;
 use crate::engine::process::{Conn, ConnEvent, Port, Tag};
 use crate::engine::time::SimDuration;
-use crate::history::{Fact, ResourceName};
+use crate::history::{HistoryEvent, ResourceName};
 use crate::mutation;
-use crate::systems::NoteSpec;
+use crate::systems::EventSpec;
 
-/// A connection was lost while the pool took it back.
-pub(super) const STUCK: NoteSpec = NoteSpec {
+/// A connection failed while it was being returned to the pool.
+pub(super) const STUCK: EventSpec = EventSpec {
     name: "hms/session-stuck",
     phrase: "session stuck on a dead database connection until its client reconnects",
     headline: true,
 };
 
-/// A client's connection, whose thread has an `ObjectStore` of its own; none: no Thrift.
+/// A client connection, whose thread has its own `ObjectStore`. `None` for calls without Thrift.
 type Session = Option<Conn>;
 
-/// What that thread keeps from call to call.
+/// State that a session's thread keeps between calls.
 #[derive(Clone, Copy, Debug, Default)]
-struct Kept {
-    /// What each pool has lent it last.
+struct SessionState {
+    /// The connection last borrowed from each pool.
     last: [Option<Conn>; 2],
     is_stuck: bool,
 }
 
-/// What a Metastore is made with.
 #[derive(Clone, Debug)]
 pub(super) struct HmsOptions {
     pub(super) retry_attempts: u64,
     retry_interval: SimDuration,
     call_work: SimDuration,
-    /// Who numbers events, in the history.
+    /// The event ID sequence's name in the history.
     events: ResourceName,
     rules: Rules,
-    /// Rows are written together or not at all; else each by itself.
+    /// Whether a call's rows commit atomically rather than one by one.
     has_transactions: bool,
-    /// Not so with PostgreSQL, whose driver keeps `autocommit` and whose isolation is Hive's.
+    /// False for PostgreSQL, whose driver tracks `autocommit` locally and whose isolation level
+    /// matches Hive's.
     sends_resets: bool,
     sessions_stick: bool,
     /// The first of [`Handler::TIMER_KINDS`] tag kinds that belong to it.
@@ -63,10 +62,10 @@ pub(super) struct HmsOptions {
 }
 
 impl HmsOptions {
-    /// Reads a configuration; the databases in the order of the JDBC address.
+    /// Reads the options. `databases` is in JDBC URL order.
     ///
     /// # Errors
-    /// Options of that address that its driver would refuse.
+    /// Fails if the driver would reject the URL's options.
     pub(super) fn read(
         config: &Config,
         databases: Vec<(ProcessId, Port)>,
@@ -74,7 +73,7 @@ impl HmsOptions {
         base_kind: u32,
     ) -> Result<HmsOptions, String> {
         let size = config.get(keys::CONNECTION_POOLING_MAX_CONNECTIONS);
-        let patience = config.get(keys::CONNECTION_TIMEOUT);
+        let connection_timeout = config.get(keys::CONNECTION_TIMEOUT);
         let url = config.get(keys::CONNECT_URL_KEY);
         Ok(HmsOptions {
             retry_attempts: config.get(keys::HMSHANDLER_RETRY_ATTEMPTS),
@@ -84,64 +83,64 @@ impl HmsOptions {
             rules,
             has_transactions: config.get(keys::RAW_STORE_IMPL).ends_with(".ObjectStore"),
             sends_resets: !driver::is_postgres(&url),
-            sessions_stick: config.profile() != keys::HIVE_4_0_MENDED,
+            sessions_stick: config.profile() != keys::HIVE_4_0_PATCHED,
             base_kind,
             pool: PoolOptions {
                 servers: databases,
                 size: usize::try_from(size).expect("a pool is small"),
-                patience,
+                patience: connection_timeout,
                 attempt_work: config.get(keys::HADR_CALL_WORK),
                 lifetime: config.get(keys::CONNECTION_LIFETIME),
-                driver: Driver::read(&url, patience)?,
+                driver: Driver::read(&url, connection_timeout)?,
                 base_kind: base_kind + 1,
             },
         })
     }
 
-    fn trips(&self, request: HmsRequest) -> Option<[&'static [Trip]; 2]> {
+    fn trips(&self, request: HmsRequest) -> Option<[&'static [RoundTrip]; 2]> {
         object_store::trips(request).filter(|_| self.has_transactions)
     }
 }
 
-/// A thread at work, for somebody.
+/// A thread that is executing a call.
 #[derive(Clone, Debug)]
 struct Worker<W> {
-    whom: W,
+    caller: W,
     session: Session,
     request: HmsRequest,
     failures: u64,
     database: Option<Conn>,
-    /// Which pool has lent that, or is to.
+    /// The pool that provides the connection.
     pool: usize,
-    /// What is left before its transaction or, once it has its answer, behind that. The first is
-    /// under way.
-    trips: &'static [Trip],
-    asked: Statement,
-    /// The look for a database has failed once.
-    looks_again: bool,
-    /// What follows if this change is done.
+    /// Round trips remaining before the transaction, or after it once `response` is set. The first
+    /// is in flight.
+    trips: &'static [RoundTrip],
+    last_statement: Statement,
+    /// The database lookup has already failed once.
+    lookup_retried: bool,
+    /// The next step if the current change succeeds.
     then: Option<Next>,
-    /// Where it goes on once this one row is committed.
+    /// The statement and reply to resume from once a single row is committed.
     written: Option<(Statement, Reply)>,
-    /// The number of the event that it has written.
+    /// The ID of the event that the call wrote.
     event: Option<u64>,
-    /// What is heard once the transaction has ended.
-    answer: Option<HmsResponse>,
+    /// The response to send when the transaction ends.
+    response: Option<HmsResponse>,
 }
 
-/// Threads that work for callers `W`.
+/// Handler threads. `W` identifies a caller.
 #[derive(Clone, Debug)]
 pub(super) struct Handler<W> {
     options: Arc<HmsOptions>,
     pools: [Pool; 2],
     workers: OrdMap<Ticket, Worker<W>>,
-    sessions: OrdMap<Session, Kept>,
+    sessions: OrdMap<Session, SessionState>,
     last: u64,
-    answered: VecDeque<(W, HmsResponse)>,
+    responses: VecDeque<(W, HmsResponse)>,
 }
 
 impl<W> Handler<W> {
-    /// Tag kinds that belong to one handler: its pause, and its pools'.
+    /// Timer kinds per handler: the retry interval and those of both pools.
     pub(super) const TIMER_KINDS: u32 = 1 + 2 * Pool::TIMER_KINDS;
 
     pub(super) fn new(options: Arc<HmsOptions>) -> Handler<W> {
@@ -156,7 +155,7 @@ impl<W> Handler<W> {
             workers: OrdMap::new(),
             sessions: OrdMap::new(),
             last: 0,
-            answered: VecDeque::new(),
+            responses: VecDeque::new(),
         }
     }
 
@@ -164,54 +163,54 @@ impl<W> Handler<W> {
         self.pools.iter_mut().for_each(|pool| pool.start(ctx));
     }
 
-    /// Whether it has reached the database at the first attempt; none: that is under way.
+    /// Whether the first connection attempt succeeded, or `None` while it is in progress.
     pub(super) const fn has_started(&self) -> Option<bool> {
         self.pools[PRIMARY].has_started()
     }
 
-    /// Who hears what.
-    pub(super) fn answered(&mut self) -> Option<(W, HmsResponse)> {
-        self.answered.pop_front()
+    /// Takes the next completed response and its caller.
+    pub(super) fn poll_response(&mut self) -> Option<(W, HmsResponse)> {
+        self.responses.pop_front()
     }
 
     pub(super) fn call(
         &mut self,
-        whom: W,
+        caller: W,
         session: Session,
         request: HmsRequest,
         ctx: &mut Ctx<'_>,
     ) {
         if request == HmsRequest::SetUgi {
             ctx.work(self.options.call_work);
-            return self.answered.push_back((whom, HmsResponse::Done));
+            return self.responses.push_back((caller, HmsResponse::Done));
         }
         self.last += 1;
         let ticket = Ticket(self.last);
         let worker = Worker {
-            whom,
+            caller,
             session,
             request,
             failures: 0,
             database: None,
             pool: PRIMARY,
             trips: &[],
-            asked: Statement::Ping,
-            looks_again: false,
+            last_statement: Statement::Ping,
+            lookup_retried: false,
             then: None,
             written: None,
             event: None,
-            answer: None,
+            response: None,
         };
         self.workers.insert(ticket, worker);
         self.attempt(ticket, ctx);
     }
 
-    /// `cleanupHandlerContext`: its `ObjectStore` is shut down.
+    /// `cleanupHandlerContext`: shuts down the session's `ObjectStore`.
     pub(super) fn end_session(&mut self, session: Session) {
         self.sessions.remove(&session);
     }
 
-    /// The call from its beginning.
+    /// Starts or restarts a call.
     fn attempt(&mut self, ticket: Ticket, ctx: &mut Ctx<'_>) {
         let worker = self.workers.get_mut(&ticket).expect("it is at work");
         [worker.trips, _] = self.options.trips(worker.request).unwrap_or_default();
@@ -221,26 +220,28 @@ impl<W> Handler<W> {
     fn borrow(&mut self, ticket: Ticket, ctx: &mut Ctx<'_>) {
         let worker = self.workers.get_mut(&ticket).expect("it is at work");
         worker.pool = worker.trips.first().map_or(PRIMARY, |trip| trip.pool);
-        let kept = self.sessions.get(&worker.session).copied().unwrap_or_default();
-        match kept.is_stuck && self.options.trips(worker.request).is_some() {
-            true => self.fails(ticket, ctx),
-            false => self.pools[worker.pool].borrow(ticket, kept.last[worker.pool], ctx),
+        let state = self.sessions.get(&worker.session).copied().unwrap_or_default();
+        match state.is_stuck && self.options.trips(worker.request).is_some() {
+            true => self.on_failure(ticket, ctx),
+            false => self.pools[worker.pool].borrow(ticket, state.last[worker.pool], ctx),
         }
     }
 
-    /// Threads that have waited for a connection go on. Whether one did.
-    pub(super) fn goes_on(&mut self, ctx: &mut Ctx<'_>) -> bool {
-        match self.pools.iter_mut().find_map(Pool::told) {
-            Some(Lent::Connection(ticket, conn)) => self.begin(ticket, conn, ctx),
-            Some(Lent::Broken(ticket) | Lent::Silent(ticket) | Lent::Nothing(ticket)) => {
-                self.fails(ticket, ctx);
+    /// Handles one pool event. Returns `false` if there was none.
+    pub(super) fn poll_pools(&mut self, ctx: &mut Ctx<'_>) -> bool {
+        match self.pools.iter_mut().find_map(Pool::next_event) {
+            Some(PoolEvent::Connection(ticket, conn)) => self.begin(ticket, conn, ctx),
+            Some(
+                PoolEvent::Broken(ticket) | PoolEvent::Silent(ticket) | PoolEvent::Nothing(ticket),
+            ) => {
+                self.on_failure(ticket, ctx);
             }
             None => return false,
         }
         true
     }
 
-    /// `false`: the connection is not to a database.
+    /// Returns `false` if `conn` is not a database connection.
     pub(super) fn on_connection(
         &mut self,
         conn: Conn,
@@ -283,10 +284,10 @@ impl<W> Handler<W> {
         self.next_trip(ticket, ctx);
     }
 
-    /// Behind the last one the transaction begins, or the call ends.
+    /// Starts the next round trip. After the last one, begins the transaction or ends the call.
     fn next_trip(&mut self, ticket: Ticket, ctx: &mut Ctx<'_>) {
         let worker = self.workers.get_mut(&ticket).expect("it is at work");
-        if let [Trip { statement: Statement::Set, .. }, rest @ ..] = worker.trips
+        if let [RoundTrip { statement: Statement::Set, .. }, rest @ ..] = worker.trips
             && !self.options.sends_resets
         {
             worker.trips = rest;
@@ -294,93 +295,95 @@ impl<W> Handler<W> {
         let next = match worker.trips.first() {
             Some(trip) if mutation!("hms/single-pool", trip.pool != worker.pool, false) => {
                 let database = worker.database.take().expect("it has just been answered");
-                self.pools[worker.pool].give_back(database, ctx);
+                self.pools[worker.pool].release(database, ctx);
                 return self.borrow(ticket, ctx);
             }
-            Some(trip) => Next::Ask(trip.statement, trip.count),
-            None if worker.answer.is_some() => return self.end(ticket, ctx),
+            Some(trip) => Next::Query(trip.statement, trip.count),
+            None if worker.response.is_some() => return self.end(ticket, ctx),
             None => {
-                ctx.work(self.options.call_work); // on the wire, nearly all of it lies in here
+                // wire traces show nearly all processing time here
+                ctx.work(self.options.call_work);
                 script::begin(worker.request)
             }
         };
-        self.go_on(ticket, next, ctx);
+        self.advance(ticket, next, ctx);
     }
 
     fn on_database(&mut self, ticket: Ticket, event: ConnEvent, ctx: &mut Ctx<'_>) {
         let ConnEvent::Message(slot) = event else {
             if !matches!(event, ConnEvent::Drained | ConnEvent::Connected) {
-                self.fails(ticket, ctx);
+                self.on_failure(ticket, ctx);
             }
             return;
         };
         let Packet::Reply(reply) = ctx.take::<MySql>(slot) else { return };
         let worker = self.workers.get_mut(&ticket).expect("it asked");
         if let [_, rest @ ..] = worker.trips {
-            (worker.trips, worker.looks_again) = (rest, false);
+            (worker.trips, worker.lookup_retried) = (rest, false);
             return self.next_trip(ticket, ctx);
         }
-        if worker.answer.is_some() {
+        if worker.response.is_some() {
             return match matches!(reply, Reply::Failed(_)) {
-                true => self.go_on(ticket, Next::Fail, ctx),
+                true => self.advance(ticket, Next::Fail, ctx),
                 false => self.on_transaction_ended(ticket, ctx),
             };
         }
         if let Some(then) = worker.then.take() {
             let next = if reply == Reply::Done { then } else { Next::Fail };
-            return self.go_on(ticket, next, ctx);
+            return self.advance(ticket, next, ctx);
         }
-        let is_write = matches!(worker.asked, Statement::Insert(..) | Statement::Put(..));
+        let is_write = matches!(worker.last_statement, Statement::Insert(..) | Statement::Put(..));
         if !self.options.has_transactions && is_write && reply == Reply::Done {
-            worker.written = Some((worker.asked, reply));
-            return self.go_on(ticket, Next::Ask(Statement::Commit, 1), ctx);
+            worker.written = Some((worker.last_statement, reply));
+            return self.advance(ticket, Next::Query(Statement::Commit, 1), ctx);
         }
         if worker.written.take_if(|_| matches!(reply, Reply::Failed(_))).is_some() {
-            return self.go_on(ticket, Next::Fail, ctx);
+            return self.advance(ticket, Next::Fail, ctx);
         }
-        let (asked, reply) = worker.written.take().unwrap_or((worker.asked, reply));
-        let next = script::go_on((worker.request, self.options.rules), asked, reply);
-        self.go_on(ticket, next, ctx);
+        let (last_statement, reply) =
+            worker.written.take().unwrap_or((worker.last_statement, reply));
+        let next = script::on_reply((worker.request, self.options.rules), last_statement, reply);
+        self.advance(ticket, next, ctx);
     }
 
-    fn go_on(&mut self, ticket: Ticket, next: Next, ctx: &mut Ctx<'_>) {
+    fn advance(&mut self, ticket: Ticket, next: Next, ctx: &mut Ctx<'_>) {
         let worker = self.workers.get_mut(&ticket).expect("it is at work");
         let (statement, count) = match next {
-            Next::Ask(statement, count) => (statement, count),
+            Next::Query(statement, count) => (statement, count),
             Next::Change(mut changes, then) => {
                 let Some(change) = changes.pop_front() else {
-                    return self.go_on(ticket, *then, ctx);
+                    return self.advance(ticket, *then, ctx);
                 };
                 worker.then = Some(Next::Change(changes, then));
                 (change, 1)
             }
-            Next::Answer(answer, end) => {
-                worker.answer = Some(answer);
+            Next::Respond(response, end) => {
+                worker.response = Some(response);
                 (end, 1)
             }
             Next::Fail => {
                 if let Some(database) = worker.database.take() {
                     self.pools[worker.pool].roll_back(database, ctx);
                 }
-                return self.fails(ticket, ctx);
+                return self.on_failure(ticket, ctx);
             }
         };
-        worker.asked = statement;
-        worker.event = script::number_in(statement).or(worker.event);
+        worker.last_statement = statement;
+        worker.event = script::inserted_event_id(statement).or(worker.event);
         if let Some(database) = worker.database {
-            self.pools[worker.pool].ask(database, (statement, count), ctx);
+            self.pools[worker.pool].execute(database, (statement, count), ctx);
         }
     }
 
     fn on_transaction_ended(&mut self, ticket: Ticket, ctx: &mut Ctx<'_>) {
         let worker = self.workers.get_mut(&ticket).expect("it is at work");
-        if let (Some(HmsResponse::Done), Some(number)) = (&worker.answer, worker.event) {
+        if let (Some(HmsResponse::Done), Some(number)) = (&worker.response, worker.event) {
             let resource = self.options.events;
-            ctx.note(Fact::Issued { resource, among: 0, number });
+            ctx.record(HistoryEvent::Issued { resource, among: 0, number });
         }
         worker.trips = match self.options.trips(worker.request) {
-            Some(_) if worker.asked == Statement::Rollback => &[RESET],
-            Some([_, behind]) => behind,
+            Some(_) if worker.last_statement == Statement::Rollback => &[RESET],
+            Some([_, after]) => after,
             None => &[],
         };
         self.next_trip(ticket, ctx);
@@ -389,51 +392,52 @@ impl<W> Handler<W> {
     fn end(&mut self, ticket: Ticket, ctx: &mut Ctx<'_>) {
         let worker = self.workers.remove(&ticket).expect("it was at work");
         if let Some(database) = worker.database {
-            self.pools[worker.pool].give_back(database, ctx);
+            self.pools[worker.pool].release(database, ctx);
         }
-        let answer = worker.answer.unwrap_or(HmsResponse::MetaException);
-        self.answered.push_back((worker.whom, answer));
+        let response = worker.response.unwrap_or(HmsResponse::MetaException);
+        self.responses.push_back((worker.caller, response));
     }
 
-    /// Its connection is lost, or it has got none.
-    fn fails(&mut self, ticket: Ticket, ctx: &mut Ctx<'_>) {
+    /// Handles a lost connection or a failure to borrow one.
+    fn on_failure(&mut self, ticket: Ticket, ctx: &mut Ctx<'_>) {
         let Some(worker) = self.workers.get_mut(&ticket) else { return };
-        (worker.answer, worker.written, worker.event) = (None, None, None);
+        (worker.response, worker.written, worker.event) = (None, None, None);
         worker.then = None;
         if let Some(database) = worker.database.take() {
             self.pools[worker.pool].evict(database, ctx);
         }
-        match worker.trips.first().map_or(Loss::Repeats, |trip| trip.loss) {
-            Loss::FallsBack if !worker.looks_again => {
-                worker.looks_again = true;
+        match worker.trips.first().map_or(FailureMode::Retries, |trip| trip.loss) {
+            FailureMode::FallsBack if !worker.lookup_retried => {
+                worker.lookup_retried = true;
                 self.borrow(ticket, ctx);
             }
-            Loss::FallsBack | Loss::NoDatabase => {
+            FailureMode::FallsBack | FailureMode::NoDatabase => {
                 if let HmsRequest::CreateTable(..) = worker.request {
-                    worker.answer = Some(HmsResponse::InvalidObject);
+                    worker.response = Some(HmsResponse::InvalidObject);
                     return self.end(ticket, ctx);
                 }
-                // Other calls do without, and begin their next transaction.
-                let behind = worker.trips.splitn(2, |trip| *trip == RESET).nth(1);
-                worker.trips = behind.unwrap_or_default();
+                // Other calls continue with their next transaction.
+                let after = worker.trips.splitn(2, |trip| *trip == RESET).nth(1);
+                worker.trips = after.unwrap_or_default();
                 self.borrow(ticket, ctx);
             }
-            Loss::Fails => self.end(ticket, ctx),
-            Loss::Sticks
+            FailureMode::Fails => self.end(ticket, ctx),
+            FailureMode::Sticks
                 if mutation!("hms/drop-dead-connection", self.options.sessions_stick, false) =>
             {
                 self.sessions.entry(worker.session).or_default().is_stuck = true;
-                ctx.note(Fact::Noted { name: STUCK.note(), fields: [0; 4] });
-                self.repeat(ticket, ctx);
+                ctx.record(HistoryEvent::Noted { name: STUCK.event_name(), fields: [0; 4] });
+                self.retry(ticket, ctx);
             }
-            Loss::Sticks | Loss::Repeats => self.repeat(ticket, ctx),
+            FailureMode::Sticks | FailureMode::Retries => self.retry(ticket, ctx),
         }
     }
 
-    /// `RetryingHMSHandler`: all again, with whichever connection; at last `MetaException`.
-    fn repeat(&mut self, ticket: Ticket, ctx: &mut Ctx<'_>) {
+    /// `RetryingHMSHandler`: retries the whole call on any connection, and finally returns
+    /// `MetaException`.
+    fn retry(&mut self, ticket: Ticket, ctx: &mut Ctx<'_>) {
         let worker = self.workers.get_mut(&ticket).expect("it is at work");
-        worker.looks_again = false;
+        worker.lookup_retried = false;
         worker.failures += 1;
         if mutation!("hms/no-handler-retry", worker.failures <= self.options.retry_attempts, false)
         {

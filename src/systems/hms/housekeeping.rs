@@ -1,30 +1,27 @@
-//! Housekeeping: which Metastore keeps the house, and what that one does.
+//! Election of the housekeeping leader, and the leader's periodic tasks.
 //!
-//! The lease is a lock like any other's, on a table that does not exist: who holds it makes
-//! heartbeats, the others wait behind it. Since it would expire only if somebody looked, those who
-//! wait look as well.
+//! The lease is an ordinary Hive lock on a non-existent table. Its holder sends heartbeats and the
+//! others queue behind it. A lock expires only when a timeout pass runs, so waiting Metastores run
+//! that pass too.
 //!
-//! Here: the election, rounds over what has not been heard of.
-//! Never here: how a lock expires (`txns`), who calls a Metastore from outside (`server`).
-//! Modelled on: Hive 4.0.1 `LeaderElectionContext`, `StaticLeaderElection`, `LeaseLeaderElection`,
-//! `HouseKeepingTasks`, `AcidHouseKeeperService`.
-//! Left out: the two other leases (of compaction, which the keeper of the house initiates here, and
-//! of tasks that local Metastores have too); cleaning of the notification log.
+//! Follows Hive 4.0.1 `LeaderElectionContext`, `StaticLeaderElection`, `LeaseLeaderElection`,
+//! `HouseKeepingTasks` and `AcidHouseKeeperService`. Not modelled: notification log cleaning, and
+//! the separate leases for compaction (initiated here by the housekeeping leader) and for tasks
+//! that embedded Metastores also run.
 
 use super::api::{CompactionRequest, HmsResponse, TableName, TxnRequest};
 use super::txns::number_of;
 use crate::engine::ctx::Ctx;
-use crate::engine::dice::Purpose;
 use crate::engine::distributions::uniform;
 use crate::engine::id::HostId;
 use crate::engine::process::{Tag, Timer};
+use crate::engine::rng::Purpose;
 use crate::engine::time::SimDuration;
-use crate::history::{Fact, ResourceName, Role, Term};
+use crate::history::{HistoryEvent, ResourceName, Role, Term};
 use crate::mutation;
-use crate::systems::NoteSpec;
+use crate::systems::EventSpec;
 
-/// A Metastore has the lease.
-pub(super) const LEADS: NoteSpec = NoteSpec {
+pub(super) const BECAME_LEADER: EventSpec = EventSpec {
     name: "metastore/keeps-house",
     phrase: "became the housekeeping leader",
     headline: false,
@@ -33,21 +30,20 @@ pub(super) const LEADS: NoteSpec = NoteSpec {
 const FIRST_HEARTBEAT: Purpose = Purpose::named("metastore/first-heartbeat");
 
 /// `sys.metastore_housekeeping_leader`
-const MUTEX: TableName = TableName { database: TableName::STOCK + 1, table: 0 };
+const MUTEX: TableName = TableName { database: TableName::PREEXISTING + 1, table: 0 };
 
-const ROUND: u32 = 0;
+const HOUSEKEEPER: u32 = 0;
 const LEASE: u32 = 1;
 const INITIATE: u32 = 2;
 
-/// `nextSleep`: slept before the lock is asked for again; twice as much each time.
+/// `nextSleep`: the initial delay before requesting the lock again. Doubles with each attempt.
 const BACKOFF: SimDuration = SimDuration::from_millis(100);
 
-/// How a leader is found.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Election {
-    /// `host`: as configured, for good; whether it is this one.
+    /// `host`: the leader is fixed by configuration. `true` if it is this Metastore.
     Host(bool),
-    /// `lock`: who has the lease of this leadership.
+    /// `lock`: the lease holder leads. Carries the lease's name in the history.
     Lock(ResourceName),
 }
 
@@ -58,13 +54,12 @@ pub(super) struct Initiator {
     pub(super) interval: SimDuration,
     /// `hive.compactor.worker.timeout`
     pub(super) timeout: SimDuration,
-    /// When it starts, it takes the workers of this host for dead.
+    /// The host whose workers lose their jobs when the initiator starts.
     pub(super) revokes: Option<HostId>,
 }
 
-/// What a Metastore keeps the house with.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct HouseOptions {
+pub(super) struct HousekeepingOptions {
     pub(super) election: Election,
     /// `metastore.housekeeping.threads.on`
     pub(super) has_threads: bool,
@@ -76,91 +71,91 @@ pub(super) struct HouseOptions {
     pub(super) lock_retries: u32,
     /// `metastore.lock.sleep.between.retries`
     pub(super) lock_pause: SimDuration,
-    /// Who cannot take part in the election ends itself.
+    /// Whether to exit if the election cannot be joined.
     pub(super) aborts: bool,
-    /// None: nobody compacts.
+    /// `None` if there are no compaction workers.
     pub(super) initiator: Option<Initiator>,
     /// The first of [`Housekeeping::TIMER_KINDS`] tag kinds that belong to it.
     pub(super) base_kind: u32,
 }
 
-/// A thread of it, each with one call at a time.
+/// A background thread, with at most one call in flight.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Duty {
-    /// Keeping the house.
-    Round,
+pub(super) enum Task {
+    /// Expiring transactions and locks.
+    Housekeeper,
     /// Taking part in the election.
     Lease,
     /// Initiating compactions.
     Initiate,
 }
 
-/// What the thread of the election is at.
+/// The state of the election thread.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Lease {
     /// Nothing to elect, or the thread has ended.
-    Nothing,
-    /// It asks for the lock for the n-th time; how long it sleeps if that fails.
-    Asks(u32, SimDuration),
+    Inactive,
+    /// Requesting the lock: the attempt number, and the delay if it fails.
+    Requesting(u32, SimDuration),
     /// `Heartbeater`, with this lock.
-    Holds(u64),
-    /// `NonLeaderWatcher`, with this lock and at its n-th turn.
-    Waits(u64, u32),
+    Holding(u64),
+    /// `NonLeaderWatcher`, with the queued lock and the iteration number.
+    Waiting(u64, u32),
 }
 
-/// What a Metastore asks itself for.
-type Call = (Duty, TxnRequest);
+/// A call to the Metastore's own handler.
+type Call = (Task, TxnRequest);
 
-/// One life of a Metastore's.
 #[derive(Clone, Debug)]
 pub(super) struct Housekeeping {
-    options: HouseOptions,
+    options: HousekeepingOptions,
     lease: Lease,
     role: Option<(Role, Term)>,
-    /// The next round, as long as the house is this one's.
-    round: Option<Timer>,
-    is_at_it: bool,
-    /// The initiator's next round.
+    /// The timer of the next pass. `Some` only on the leader.
+    pass_timer: Option<Timer>,
+    pass_in_flight: bool,
+    /// The timer of the initiator's next run.
     initiate: Timer,
 }
 
 impl Housekeeping {
-    /// Tag kinds that belong to it.
     pub(super) const TIMER_KINDS: u32 = 3;
 
-    pub(super) const fn new(options: HouseOptions) -> Housekeeping {
+    pub(super) const fn new(options: HousekeepingOptions) -> Housekeeping {
         Housekeeping {
             options,
-            lease: Lease::Nothing,
+            lease: Lease::Inactive,
             role: None,
-            round: None,
-            is_at_it: false,
+            pass_timer: None,
+            pass_in_flight: false,
             initiate: Timer::NONE,
         }
     }
 
-    /// The Metastore is ready.
     pub(super) fn start(&mut self, ctx: &mut Ctx<'_>) -> Option<Call> {
         match self.options.election {
             Election::Host(false) => {}
-            Election::Host(true) => self.keep_house(ctx),
-            Election::Lock(_) => return Some(self.ask(1, BACKOFF)),
+            Election::Host(true) => self.start_leader_tasks(ctx),
+            Election::Lock(_) => return Some(self.try_be_leader(1, BACKOFF)),
         }
         None
     }
 
-    fn arm(&self, kind: u32, span: SimDuration, ctx: &mut Ctx<'_>) -> Timer {
-        ctx.arm(span, Tag::new(self.options.base_kind + kind))
+    fn arm(&self, kind: u32, delay: SimDuration, ctx: &mut Ctx<'_>) -> Timer {
+        ctx.arm(delay, Tag::new(self.options.base_kind + kind))
     }
 
-    fn arm_round(&mut self, ctx: &mut Ctx<'_>) {
+    fn schedule_pass(&mut self, ctx: &mut Ctx<'_>) {
         let is_on = self.options.has_threads;
-        self.round =
-            Some(if is_on { self.arm(ROUND, self.options.interval, ctx) } else { Timer::NONE });
+        self.pass_timer = Some(if is_on {
+            self.arm(HOUSEKEEPER, self.options.interval, ctx)
+        } else {
+            Timer::NONE
+        });
     }
 
-    fn keep_house(&mut self, ctx: &mut Ctx<'_>) {
-        self.arm_round(ctx);
+    fn start_leader_tasks(&mut self, ctx: &mut Ctx<'_>) {
+        self.schedule_pass(ctx);
         if self.options.initiator.is_some() {
             let first = Tag::with(self.options.base_kind + INITIATE, 1);
             self.initiate = ctx.arm(SimDuration::ZERO, first);
@@ -168,44 +163,47 @@ impl Housekeeping {
     }
 
     /// `tryBeLeader`
-    fn ask(&mut self, times: u32, sleeps: SimDuration) -> Call {
-        self.lease = Lease::Asks(times, sleeps);
-        (Duty::Lease, TxnRequest::Lock(MUTEX, 0))
+    fn try_be_leader(&mut self, attempt: u32, backoff: SimDuration) -> Call {
+        self.lease = Lease::Requesting(attempt, backoff);
+        (Task::Lease, TxnRequest::Lock(MUTEX, 0))
     }
 
-    /// `doWork`: it has the lock, or waits for it.
-    fn takes_part(&mut self, (lock, leads): (u64, bool), ctx: &mut Ctx<'_>) -> Option<Call> {
-        let role = if leads { Role::Active } else { Role::Standby };
+    /// `doWork`: becomes the leader or a watcher, depending on whether the lock was granted.
+    fn on_lock_state(&mut self, (lock, is_leader): (u64, bool), ctx: &mut Ctx<'_>) -> Option<Call> {
+        let role = if is_leader { Role::Active } else { Role::Standby };
         if let Election::Lock(resource) = self.options.election
             && self.role.is_none_or(|(was, _)| was != role)
         {
             let term = Term(number_of(lock));
             if let Some((role, term)) = self.role.replace((role, term)) {
-                ctx.note(Fact::RoleLost { resource, role, term });
+                ctx.record(HistoryEvent::RoleLost { resource, role, term });
             }
-            ctx.note(Fact::RoleClaimed { resource, role, term });
-            if let Some(round) = self.round.take() {
-                ctx.cancel(round);
+            ctx.record(HistoryEvent::RoleClaimed { resource, role, term });
+            if let Some(pass_timer) = self.pass_timer.take() {
+                ctx.cancel(pass_timer);
                 ctx.cancel(self.initiate);
             }
-            if leads {
-                ctx.note(Fact::Noted { name: LEADS.note(), fields: [0; 4] });
-                self.keep_house(ctx);
+            if is_leader {
+                ctx.record(HistoryEvent::Noted {
+                    name: BECAME_LEADER.event_name(),
+                    fields: [0; 4],
+                });
+                self.start_leader_tasks(ctx);
             }
         }
-        if !leads {
-            return Some(self.turn(lock, 0));
+        if !is_leader {
+            return Some(self.watch(lock, 0));
         }
-        self.lease = Lease::Holds(lock);
-        let word = ctx.dice(FIRST_HEARTBEAT, number_of(lock)).first();
+        self.lease = Lease::Holding(lock);
+        let random = ctx.random(FIRST_HEARTBEAT, number_of(lock)).first();
         let latest = self.options.timeout.scaled(3, 8);
-        self.arm(LEASE, uniform(SimDuration::ZERO, latest, word), ctx);
+        self.arm(LEASE, uniform(SimDuration::ZERO, latest, random), ctx);
         None
     }
 
-    /// Who waits takes away what is silent at each third turn, the leader's lock too.
-    fn turn(&mut self, lock: u64, nth: u32) -> Call {
-        self.lease = Lease::Waits(lock, nth);
+    /// Every third iteration, a watcher expires timed-out locks, including the leader's.
+    fn watch(&mut self, lock: u64, nth: u32) -> Call {
+        self.lease = Lease::Waiting(lock, nth);
         let request = match nth % 3 {
             0 => mutation!(
                 "hms/no-lock-expiry",
@@ -214,83 +212,83 @@ impl Housekeeping {
             ),
             _ => TxnRequest::CheckLock(lock),
         };
-        (Duty::Lease, request)
+        (Task::Lease, request)
     }
 
-    /// One of its timers went off.
     pub(super) fn on_timer(&mut self, tag: Tag, ctx: &mut Ctx<'_>) -> Option<Call> {
-        if tag.kind == self.options.base_kind + ROUND {
-            self.arm_round(ctx);
-            let is_free = !std::mem::replace(&mut self.is_at_it, true);
+        if tag.kind == self.options.base_kind + HOUSEKEEPER {
+            self.schedule_pass(ctx);
+            let is_free = !std::mem::replace(&mut self.pass_in_flight, true);
             let request = TxnRequest::PerformTimeOuts(self.options.timeout);
-            return is_free.then_some((Duty::Round, request));
+            return is_free.then_some((Task::Housekeeper, request));
         }
         if tag.kind == self.options.base_kind + INITIATE {
             let Initiator { timeout, revokes, .. } = self.options.initiator?;
             let revoke = revokes.filter(|_| tag.arg == 1).map(CompactionRequest::Revoke);
             let request = revoke.unwrap_or(CompactionRequest::Initiate(timeout));
-            return Some((Duty::Initiate, TxnRequest::Compaction(request)));
+            return Some((Task::Initiate, TxnRequest::Compaction(request)));
         }
         match self.lease {
-            Lease::Nothing => None,
-            Lease::Asks(times, slept) => {
-                Some(self.ask(times + 1, slept.times(2).min(self.options.lock_pause)))
+            Lease::Inactive => None,
+            Lease::Requesting(attempt, backoff) => {
+                Some(self.try_be_leader(attempt + 1, backoff.times(2).min(self.options.lock_pause)))
             }
-            Lease::Holds(lock) => Some((Duty::Lease, TxnRequest::Heartbeat(0, lock))),
-            Lease::Waits(lock, turn) => Some(self.turn(lock, turn + 1)),
+            Lease::Holding(lock) => Some((Task::Lease, TxnRequest::Heartbeat(0, lock))),
+            Lease::Waiting(lock, iteration) => Some(self.watch(lock, iteration + 1)),
         }
     }
 
-    /// What it asked for has ended.
-    pub(super) fn on_answer(
+    pub(super) fn on_response(
         &mut self,
-        duty: Duty,
-        answer: &HmsResponse,
+        task: Task,
+        response: &HmsResponse,
         ctx: &mut Ctx<'_>,
     ) -> Option<Call> {
-        if duty == Duty::Round {
-            self.is_at_it = false;
+        if task == Task::Housekeeper {
+            self.pass_in_flight = false;
             return None;
         }
-        if duty == Duty::Initiate {
-            let initiator = self.options.initiator.filter(|_| self.round.is_some())?;
+        if task == Task::Initiate {
+            let initiator = self.options.initiator.filter(|_| self.pass_timer.is_some())?;
             ctx.cancel(self.initiate);
             self.initiate = self.arm(INITIATE, initiator.interval, ctx);
             return None;
         }
-        let span = match (self.lease, answer) {
-            (Lease::Asks(..), HmsResponse::Lock(lock, leads)) => {
-                return self.takes_part((*lock, *leads), ctx);
+        let delay = match (self.lease, response) {
+            (Lease::Requesting(..), HmsResponse::Lock(lock, is_leader)) => {
+                return self.on_lock_state((*lock, *is_leader), ctx);
             }
-            (Lease::Waits(..), HmsResponse::Lock(lock, true)) => {
-                return self.takes_part((*lock, true), ctx);
+            (Lease::Waiting(..), HmsResponse::Lock(lock, true)) => {
+                return self.on_lock_state((*lock, true), ctx);
             }
-            (Lease::Waits(..) | Lease::Holds(_), HmsResponse::NoSuchLock) => {
-                return Some(self.ask(1, BACKOFF));
+            (Lease::Waiting(..) | Lease::Holding(_), HmsResponse::NoSuchLock) => {
+                return Some(self.try_be_leader(1, BACKOFF));
             }
-            (Lease::Asks(times, sleeps), _) if times < self.options.lock_retries => sleeps,
-            (Lease::Asks(..), _) if self.role.is_some() => {
-                self.lease = Lease::Asks(0, BACKOFF); // the watcher tries again at its next turn
+            (Lease::Requesting(attempt, backoff), _) if attempt < self.options.lock_retries => {
+                backoff
+            }
+            (Lease::Requesting(..), _) if self.role.is_some() => {
+                // the watcher retries in its next iteration
+                self.lease = Lease::Requesting(0, BACKOFF);
                 self.options.lock_pause
             }
-            (Lease::Asks(..) | Lease::Nothing, _) => {
-                self.lease = Lease::Nothing;
+            (Lease::Requesting(..) | Lease::Inactive, _) => {
+                self.lease = Lease::Inactive;
                 if self.options.aborts {
                     ctx.exit("could not join the housekeeping leader election");
                 }
                 return None;
             }
-            (Lease::Holds(_), _) => self.options.timeout.scaled(1, 2),
-            (Lease::Waits(..), _) => self.options.lock_pause,
+            (Lease::Holding(_), _) => self.options.timeout.scaled(1, 2),
+            (Lease::Waiting(..), _) => self.options.lock_pause,
         };
-        self.arm(LEASE, span, ctx);
+        self.arm(LEASE, delay, ctx);
         None
     }
 
-    /// What its timers are called.
     pub(super) const fn tag_name(&self, tag: Tag) -> Option<&'static str> {
         match tag.kind.checked_sub(self.options.base_kind) {
-            Some(ROUND) => Some("housekeeping interval"),
+            Some(HOUSEKEEPER) => Some("housekeeping interval"),
             Some(LEASE) => Some("housekeeping lease"),
             Some(INITIATE) => Some("compaction check interval"),
             Some(_) | None => None,

@@ -1,21 +1,19 @@
-//! Inserts: threads whose statements overwrite whole tables, each under a transaction of Hive.
+//! A workload of `INSERT OVERWRITE` statements on transactional tables: lock exclusively, run a
+//! job, commit.
 //!
-//! Here: a statement from its lock to its commit, and the job that it waits for between.
-//! Never here: locks and heartbeats (`clients::metastore::transactions`).
-//! Modelled on: INSERT OVERWRITE of a transactional table, which locks that exclusively.
-//! Left out: the files that the job writes, `HiveServer2` itself: its sessions are these threads.
+//! The threads stand for `HiveServer2` sessions. The server itself and the job's files are not
+//! modelled.
 
 use super::api::{AUDIT_ENDED, HmsClientAdmin, HmsClientCommand, changed_table};
-use super::client::LIBRARY;
-use crate::clients::metastore::transactions::{Told, TxnManager, TxnOptions};
+use super::client::CLIENT_TIMER_BASE;
+use crate::clients::metastore::transactions::{TxnEvent, TxnManager, TxnOptions};
 use crate::engine::ctx::Ctx;
 use crate::engine::process::{ConnEvent, Input, Process, Tag, Timer};
 use crate::engine::time::SimDuration;
-use crate::history::{Fact, Outcome};
-use crate::systems::{MarkSpec, Operation, Operations};
+use crate::history::{HistoryEvent, Outcome};
+use crate::systems::{Operation, Operations, TracepointSpec};
 
-/// A job begins.
-pub(super) const LOCKED: MarkSpec = MarkSpec {
+pub(super) const LOCKED: TracepointSpec = TracepointSpec {
     name: "hive/table-locked",
     ends_phase: None,
     meaning: "a Hive statement has locked the table that it will overwrite",
@@ -27,55 +25,54 @@ const JOB: u32 = 1;
 #[derive(Clone)]
 struct Thread {
     transactions: TxnManager,
-    doing: Option<Operation>,
+    in_flight: Option<Operation>,
     job: Option<Timer>,
 }
 
-/// A client process: the n-th threads of all of them write the same table.
+/// A client process. Thread N of every such process writes the same table.
 #[derive(Clone)]
 pub(super) struct Inserter {
     operations: Operations,
-    /// How long a job runs.
-    takes: SimDuration,
+    job_duration: SimDuration,
     threads: Vec<Thread>,
 }
 
 impl Inserter {
     pub(super) fn new(
         (operations, threads): (Operations, u32),
-        takes: SimDuration,
+        job_duration: SimDuration,
         options: &TxnOptions,
     ) -> Inserter {
         let thread = |nth| {
             let mut options = options.clone();
-            options.metastore.base_kind = LIBRARY + nth * TxnManager::TIMER_KINDS;
-            Thread { transactions: TxnManager::new(options), doing: None, job: None }
+            options.metastore.base_kind = CLIENT_TIMER_BASE + nth * TxnManager::TIMER_KINDS;
+            Thread { transactions: TxnManager::new(options), in_flight: None, job: None }
         };
-        Inserter { operations, takes, threads: (0..threads).map(thread).collect() }
+        Inserter { operations, job_duration, threads: (0..threads).map(thread).collect() }
     }
 
     fn begin(&mut self, nth: usize, operation: Operation, ctx: &mut Ctx<'_>) {
         let table = changed_table(u32::try_from(nth).expect("threads are few"));
-        self.threads[nth].doing = Some(operation);
+        self.threads[nth].in_flight = Some(operation);
         self.threads[nth].transactions.begin(table, ctx);
     }
 
-    fn on_told(&mut self, nth: usize, told: Told, ctx: &mut Ctx<'_>) {
+    fn on_txn_event(&mut self, nth: usize, event: TxnEvent, ctx: &mut Ctx<'_>) {
         let thread = &mut self.threads[nth];
-        let outcome = match told {
-            Told::Locked => {
-                ctx.mark(LOCKED.mark());
-                thread.job = Some(ctx.arm(self.takes, Tag::with(JOB, nth as u64)));
+        let outcome = match event {
+            TxnEvent::Locked => {
+                ctx.tracepoint(LOCKED.tracepoint());
+                thread.job = Some(ctx.arm(self.job_duration, Tag::with(JOB, nth as u64)));
                 return;
             }
-            Told::Committed => Outcome::Served,
-            Told::Failed { maybe_committed: true } => Outcome::Unknown,
-            Told::Failed { maybe_committed: false } => Outcome::Failed,
+            TxnEvent::Committed => Outcome::Served,
+            TxnEvent::Failed { maybe_committed: true } => Outcome::Unknown,
+            TxnEvent::Failed { maybe_committed: false } => Outcome::Failed,
         };
         if let Some(job) = thread.job.take() {
-            ctx.cancel(job); // `checkHeartbeaterLockException`: it is killed
+            ctx.cancel(job); // `checkHeartbeaterLockException` kills the job
         }
-        let Some(operation) = thread.doing.take() else { return };
+        let Some(operation) = thread.in_flight.take() else { return };
         if let Some(next) = self.operations.ended(nth, operation, outcome, ctx) {
             self.begin(nth, next, ctx);
         }
@@ -88,9 +85,10 @@ impl Process for Inserter {
             Input::Started => self.operations.start(ctx),
             Input::Connection(conn, event) => {
                 let mut threads = self.threads.iter_mut();
-                let taken = threads.any(|one| one.transactions.on_connection(conn, event, ctx));
+                let taken =
+                    threads.any(|thread| thread.transactions.on_connection(conn, event, ctx));
                 if let (false, ConnEvent::Message(slot)) = (taken, event) {
-                    ctx.discard(slot); // it comes after its connection was given up
+                    ctx.discard(slot); // arrived on an abandoned connection
                 }
             }
             Input::Timer(Tag { kind: Operations::NEXT, arg }) => {
@@ -105,22 +103,22 @@ impl Process for Inserter {
                 thread.transactions.commit(ctx);
             }
             Input::Timer(tag) => {
-                let thread = ((tag.kind - LIBRARY) / TxnManager::TIMER_KINDS) as usize;
+                let thread = ((tag.kind - CLIENT_TIMER_BASE) / TxnManager::TIMER_KINDS) as usize;
                 self.threads[thread].transactions.on_timer(tag, ctx);
             }
             Input::Admin(slot) => match ctx.take::<HmsClientAdmin>(slot) {
                 HmsClientCommand::Watch => {}
                 HmsClientCommand::StopLoad => self.operations.stop(),
-                // What one has written the next one overwrites.
+                // Nothing to audit: each statement overwrites the previous one.
                 HmsClientCommand::Audit => {
-                    ctx.note(Fact::Noted { name: AUDIT_ENDED, fields: [0; 4] });
+                    ctx.record(HistoryEvent::Noted { name: AUDIT_ENDED, fields: [0; 4] });
                 }
             },
             Input::Disk(..) | Input::Granted(_) | Input::Flow(..) => {}
         }
         for thread in 0..self.threads.len() {
-            while let Some(told) = self.threads[thread].transactions.told() {
-                self.on_told(thread, told, ctx);
+            while let Some(event) = self.threads[thread].transactions.next_event() {
+                self.on_txn_event(thread, event, ctx);
             }
         }
     }
@@ -130,7 +128,7 @@ impl Process for Inserter {
         match tag.kind {
             Operations::NEXT => Operations::THINK_TIME,
             JOB => "job",
-            _ => threads.find_map(|one| one.transactions.tag_name(tag)).unwrap_or("timer"),
+            _ => threads.find_map(|thread| thread.transactions.tag_name(tag)).unwrap_or("timer"),
         }
     }
 }

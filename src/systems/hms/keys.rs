@@ -1,18 +1,14 @@
-//! Keys of the Metastore: what an operator may say in hive-site.xml, for servers and clients.
-//!
-//! Here: one row per key that is read; `metastore.` names with the `hive.metastore.` that Hive
-//! still takes.
-//! Never here: the list of Metastores (topology), how a key is read.
-//! Modelled on: Hive 4.0.1 `MetastoreConf`.
+//! Metastore server and client keys in `hive-site.xml`, from Hive 4.0.1 `MetastoreConf`. The older
+//! `hive.metastore.` names are also accepted.
 
 use crate::engine::config::{Profile, key_table};
 use crate::engine::time::SimDuration;
 
-/// Stock values of Hive 4.0.1.
+/// Defaults of Hive 4.0.1.
 pub const HIVE_4_0: Profile = Profile("hive-4.0");
-/// The same, but no session keeps a dead connection (docs/upstream-bugs/README.md); there is no
-/// such release.
-pub const HIVE_4_0_MENDED: Profile = Profile("hive-4.0-mended");
+/// Hive 4.0.1 patched so that no session keeps a dead connection (docs/upstream-bugs/README.md). No
+/// such release exists.
+pub const HIVE_4_0_PATCHED: Profile = Profile("hive-4.0-mended");
 
 const fn s(s: u64) -> SimDuration {
     SimDuration::from_secs(s)

@@ -1,20 +1,18 @@
-//! Local: a Metastore in its client's own process.
+//! A Metastore embedded in its client's process.
 //!
-//! Here: a handler and its pool in the place of a connection.
-//! Never here: what a call does (`handler`).
-//! Modelled on: Hive 4.0.1 `HiveMetaStoreClient` without `metastore.thrift.uris`: no Thrift, so
-//! nothing is reconnected and `RetryingMetaStoreClient` repeats nothing; the handler still does.
-//! Left out: threads of a process share one pool upstream; here each has its own.
+//! Follows Hive 4.0.1 `HiveMetaStoreClient` without `metastore.thrift.uris`. Without Thrift,
+//! `RetryingMetaStoreClient` neither reconnects nor retries, but the handler still retries. Each
+//! thread has its own pool here, whereas upstream threads share one.
 
 use std::sync::Arc;
 
 use super::api::{HmsRequest, TableCalls};
 use super::handler::{Handler, HmsOptions};
-use crate::clients::metastore::Called;
+use crate::clients::metastore::CallResult;
 use crate::engine::ctx::Ctx;
 use crate::engine::process::{Conn, ConnEvent, Tag};
 
-/// One thread's.
+/// The embedded Metastore of one client thread.
 #[derive(Clone)]
 pub(super) struct LocalMetastore {
     handler: Handler<()>,
@@ -36,7 +34,7 @@ impl TableCalls for LocalMetastore {
             self.handler.start(ctx);
         }
         self.handler.call((), None, request, ctx);
-        while self.handler.goes_on(ctx) {}
+        while self.handler.poll_pools(ctx) {}
     }
 
     fn end_session(&mut self, _: &mut Ctx<'_>) {
@@ -45,18 +43,18 @@ impl TableCalls for LocalMetastore {
 
     fn on_connection(&mut self, conn: Conn, event: ConnEvent, ctx: &mut Ctx<'_>) -> bool {
         let is_mine = self.handler.on_connection(conn, event, ctx);
-        while self.handler.goes_on(ctx) {}
+        while self.handler.poll_pools(ctx) {}
         is_mine
     }
 
     fn on_timer(&mut self, tag: Tag, ctx: &mut Ctx<'_>) {
         self.handler.on_timer(tag, ctx);
-        while self.handler.goes_on(ctx) {}
+        while self.handler.poll_pools(ctx) {}
     }
 
-    fn ended(&mut self) -> Option<Called> {
-        let ((), reply) = self.handler.answered()?;
-        Some(Called { reply: Some(reply), maybe_executed: false })
+    fn ended(&mut self) -> Option<CallResult> {
+        let ((), reply) = self.handler.poll_response()?;
+        Some(CallResult { reply: Some(reply), maybe_executed: false })
     }
 
     fn tag_name(&self, tag: Tag) -> Option<&'static str> {

@@ -1,12 +1,9 @@
-//! Hive Metastore: servers without a state of their own before a database, and their clients.
-//!
-//! Here: the server's process, what a call does to the database, the measuring client, the rows.
-//! Never here: how a client finds a server (`clients::metastore`), the database (`systems::rdbms`).
-//! Modelled on: Hive 4.0.1 standalone-metastore.
+//! The Hive Metastore: stateless servers in front of a database, and their workloads. Follows Hive
+//! 4.0.1 standalone-metastore.
 
+mod alter_client;
 pub mod api;
 pub mod bugs;
-mod changes;
 mod client;
 mod clients;
 mod compaction_queue;

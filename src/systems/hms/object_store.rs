@@ -1,10 +1,9 @@
-//! Object store: what a call says to its database before and behind its own transaction.
+//! The database round trips before and after a call's main transaction, and the effect of losing
+//! the connection in each.
 //!
-//! Here: those round trips, and what follows if the connection is lost in each.
-//! Never here: the transaction itself (`script`), connections (`handler`).
-//! Modelled on: Hive 4.0.1 `ObjectStore`, DataNucleus 5.2.10, HikariCP `resetConnectionState`, as
-//! seen on the wire (docs/findings/stuck-session.sh).
-//! Left out: blocks of identifiers; each transaction borrows its connection anew upstream.
+//! Follows wire traces (docs/findings/stuck-session.sh) of Hive 4.0.1 `ObjectStore`, DataNucleus
+//! 5.2.10 and HikariCP `resetConnectionState`. ID block allocation and borrowing a new connection
+//! for each transaction are not modelled.
 
 use super::api::HmsRequest;
 use super::script::{DATABASE, SKEWED_COLUMNS};
@@ -12,76 +11,79 @@ use crate::clients::jdbc::wire::Statement;
 
 /// The pool `objectstore`.
 pub(super) const PRIMARY: usize = 0;
-/// `objectstore-secondary`, for what is read outside a transaction.
+/// The pool `objectstore-secondary`, for reads outside a transaction.
 pub(super) const SECONDARY: usize = 1;
-/// Its connections (`PersistenceManagerProvider.initPMF`).
+/// Set by `PersistenceManagerProvider.initPMF`.
 pub(super) const SECONDARY_SIZE: usize = 2;
 
-/// What follows when a statement loses its connection.
+/// The effect of losing the connection during a statement.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Loss {
-    /// `GetHelper`: direct SQL has failed, and JDO asks at once. A second time: `NoDatabase`.
+pub(super) enum FailureMode {
+    /// `GetHelper` falls back from direct SQL to JDO at once. A second loss acts as `NoDatabase`.
     FallsBack,
-    /// `getDatabase` takes any failure for a database that is not there.
+    /// `getDatabase` reports any failure as a missing database.
     NoDatabase,
-    /// Direct SQL cannot return to its savepoint: an exception that nobody repeats.
+    /// Direct SQL cannot roll back to its savepoint, and the exception is not retried.
     Fails,
-    /// `RetryingHMSHandler` does all again.
-    Repeats,
-    /// `ManagedConnectionImpl.close` does not come to its end: the session keeps the connection.
+    /// `RetryingHMSHandler` retries the call.
+    Retries,
+    /// `ManagedConnectionImpl.close` does not complete, so the session keeps the dead connection.
     Sticks,
 }
 
-/// A round trip that changes nothing, and whose answer decides nothing.
+/// A round trip that changes nothing and whose result is ignored.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Trip {
+pub(super) struct RoundTrip {
     pub(super) statement: Statement,
-    /// For so many real ones in a row, whose loss does the same.
+    /// The number of consecutive real statements, with the same failure mode, that it stands for.
     pub(super) count: u16,
-    pub(super) loss: Loss,
+    pub(super) loss: FailureMode,
     pub(super) pool: usize,
 }
 
-const fn trip(statement: Statement, count: u16, loss: Loss) -> Trip {
-    Trip { statement, count, loss, pool: PRIMARY }
+const fn trip(statement: Statement, count: u16, loss: FailureMode) -> RoundTrip {
+    RoundTrip { statement, count, loss, pool: PRIMARY }
 }
 
-const LOOK: Trip = trip(Statement::Read(DATABASE), 6, Loss::FallsBack);
-const LOOKED: Trip = trip(Statement::Commit, 1, Loss::NoDatabase);
-/// The pool takes a connection back: `autocommit` and the isolation are as they were.
-pub(super) const RESET: Trip = trip(Statement::Set, 2, Loss::Sticks);
+const LOOKUP: RoundTrip = trip(Statement::Read(DATABASE), 6, FailureMode::FallsBack);
+const LOOKUP_COMMIT: RoundTrip = trip(Statement::Commit, 1, FailureMode::NoDatabase);
+/// Restores `autocommit` and the isolation level when a connection returns to the pool.
+pub(super) const RESET: RoundTrip = trip(Statement::Set, 2, FailureMode::Sticks);
 
-#[rustfmt::skip] // a transaction a line
-const BEFORE_CREATE: [Trip; 13] = [
-    LOOK, LOOKED, RESET,
-    trip(Statement::Commit, 5, Loss::Repeats), RESET, // is the name free? `script` asks in earnest
-    LOOK, LOOKED, RESET,
-    LOOK, LOOKED, RESET,
-    // Its own begins: no other connection can return to a savepoint.
-    Trip { count: 3, ..LOOK }, Trip { count: 4, loss: Loss::NoDatabase, ..LOOK },
+#[rustfmt::skip] // one transaction per line
+const BEFORE_CREATE: [RoundTrip; 13] = [
+    LOOKUP, LOOKUP_COMMIT, RESET,
+    // name check; `script` does the real one
+    trip(Statement::Commit, 5, FailureMode::Retries), RESET,
+    LOOKUP, LOOKUP_COMMIT, RESET,
+    LOOKUP, LOOKUP_COMMIT, RESET,
+    // The main transaction begins. Another connection cannot roll back to its savepoint.
+    RoundTrip { count: 3, ..LOOKUP }, RoundTrip { count: 4, loss: FailureMode::NoDatabase, ..LOOKUP },
 ];
 
-const BEHIND_CREATE: [Trip; 4] = [
+const AFTER_CREATE: [RoundTrip; 4] = [
     RESET,
-    Trip { pool: SECONDARY, ..trip(Statement::Read(SKEWED_COLUMNS), 4, Loss::Repeats) },
-    Trip { pool: SECONDARY, ..trip(Statement::Commit, 1, Loss::Sticks) },
-    Trip { pool: SECONDARY, ..RESET },
+    RoundTrip { pool: SECONDARY, ..trip(Statement::Read(SKEWED_COLUMNS), 4, FailureMode::Retries) },
+    RoundTrip { pool: SECONDARY, ..trip(Statement::Commit, 1, FailureMode::Sticks) },
+    RoundTrip { pool: SECONDARY, ..RESET },
 ];
 
 #[rustfmt::skip]
-const BEFORE_PARTITION: [Trip; 5] = [
-    LOOK, LOOKED, RESET,
-    // Its own: the table by JDO; then the database, and all rows but one, by direct SQL.
-    Trip { count: 19, loss: Loss::Repeats, ..LOOK }, Trip { count: 10, loss: Loss::Fails, ..LOOK },
+const BEFORE_PARTITION: [RoundTrip; 5] = [
+    LOOKUP, LOOKUP_COMMIT, RESET,
+    // The main transaction: the table through JDO, then the database and all rows but one through
+    // direct SQL.
+    RoundTrip { count: 19, loss: FailureMode::Retries, ..LOOKUP }, RoundTrip { count: 10, loss: FailureMode::Fails, ..LOOKUP },
 ];
 
-/// What stands before and behind the transaction of a call; none: it does not use this store.
-pub(super) const fn trips(request: HmsRequest) -> Option<[&'static [Trip]; 2]> {
+/// The round trips before and after a call's transaction, or `None` if it does not use
+/// `ObjectStore`.
+pub(super) const fn trips(request: HmsRequest) -> Option<[&'static [RoundTrip]; 2]> {
     match request {
-        HmsRequest::CreateTable(..) => Some([&BEFORE_CREATE, &BEHIND_CREATE]),
+        HmsRequest::CreateTable(..) => Some([&BEFORE_CREATE, &AFTER_CREATE]),
         HmsRequest::AddPartition(..) => Some([&BEFORE_PARTITION, &[RESET]]),
-        HmsRequest::GetTable(_) => Some([&[LOOK, LOOKED, RESET], &[RESET]]),
-        // Not measured; every transaction ends so.
+        HmsRequest::GetTable(_) => Some([&[LOOKUP, LOOKUP_COMMIT, RESET], &[RESET]]),
+        // Not measured, but every transaction ends with a reset.
         HmsRequest::AlterTable(..)
         | HmsRequest::GetTables(_)
         | HmsRequest::GetAllTables(_)
@@ -96,9 +98,9 @@ mod tests {
     use super::super::api::TableName;
     use super::*;
 
-    /// In which order a whole Metastore meets them: tests/it/metastore.rs.
+    /// tests/it/metastore.rs checks the order in a complete Metastore.
     #[test]
-    fn sessions_stick_at_as_many_statements_as_real_ones_and_at_the_same() {
+    fn stuck_session_statements_match_measurements() {
         let name = TableName { database: 0, table: 0 };
         let calls = [
             ("create_table", HmsRequest::CreateTable(name, 0)),
@@ -109,12 +111,13 @@ mod tests {
             let lines = include_str!("../../../tests/data/fidelity/cut-statements.tsv").lines();
             let lines = lines.filter(|line| line.starts_with(call));
             let real = Vec::from_iter(lines.map(|line| line.split('\t').nth(4) != Some("ok")));
-            let [before, behind] = trips(request).expect("it uses the store").map(|trips| {
-                let sticks = |trip: &Trip| vec![trip.loss == Loss::Sticks; trip.count.into()];
+            let [before, after] = trips(request).expect("it uses the store").map(|trips| {
+                let sticks =
+                    |trip: &RoundTrip| vec![trip.loss == FailureMode::Sticks; trip.count.into()];
                 Vec::from_iter(trips.iter().flat_map(sticks))
             });
-            let own = vec![false; real.len() - before.len() - behind.len()];
-            assert_eq!([before, own, behind].concat(), real, "{call}");
+            let own = vec![false; real.len() - before.len() - after.len()];
+            assert_eq!([before, own, after].concat(), real, "{call}");
         }
     }
 }

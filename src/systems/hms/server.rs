@@ -1,16 +1,14 @@
-//! Server: a Metastore, a thread for each connection.
+//! The Metastore server process: start-up, the Thrift port and routing of responses.
 //!
-//! Here: its start, its port, who gets which answer.
-//! Never here: what a call does (`handler`), what it does by itself (`housekeeping`).
-//! Modelled on: Hive 4.0.1 `HiveMetaStore`, `TThreadPoolServer`.
-//! Left out: `metastore.server.max.threads`, delegation tokens, the second pool of `TxnHandler`,
-//! `CachedStore`.
+//! Follows Hive 4.0.1 `HiveMetaStore` and `TThreadPoolServer`, with one thread per connection. Not
+//! modelled: `metastore.server.max.threads`, delegation tokens, the second pool of `TxnHandler`,
+//! and `CachedStore`.
 
 use std::sync::Arc;
 
 use super::api::{HMS_PORT, HmsRequest, HmsResponse, ThriftHiveMetastore, TxnRequest};
 use super::handler::{Handler, HmsOptions};
-use super::housekeeping::{Duty, HouseOptions, Housekeeping};
+use super::housekeeping::{Housekeeping, HousekeepingOptions, Task};
 use super::warehouse::Warehouse;
 use crate::clients::metastore::wire::HmsMessage;
 use crate::engine::ctx::Ctx;
@@ -19,56 +17,54 @@ use crate::engine::time::SimDuration;
 use crate::mutation;
 use crate::systems::hdfs::api::DfsClient;
 
-/// `signalOtherThreadsToStart` looks so often whether the port is open.
-const THREADS_AFTER: SimDuration = SimDuration::from_secs(1);
+/// The interval at which `signalOtherThreadsToStart` checks whether the port is open.
+const THREADS_START_DELAY: SimDuration = SimDuration::from_secs(1);
 
 const THREADS: u32 = 0;
 const START: u32 = 1;
 /// The first tag kind of its housekeeping.
-pub(super) const HOUSE: u32 = 2;
+pub(super) const HOUSEKEEPING: u32 = 2;
 /// The first tag kind of its handler.
-pub(super) const HANDLER: u32 = HOUSE + Housekeeping::TIMER_KINDS;
+pub(super) const HANDLER: u32 = HOUSEKEEPING + Housekeeping::TIMER_KINDS;
 
-/// `HikariPool.checkFailFast` sleeps so long before it gives up.
+/// How long `HikariPool.checkFailFast` sleeps before it fails.
 const FAIL_FAST_PAUSE: SimDuration = SimDuration::from_secs(1);
 
-/// Whom a call is for.
 #[derive(Clone, Copy, Debug)]
 enum Caller {
     /// A connection, and the number of the call on it.
     Client(Conn, u32),
-    Itself(Duty),
+    Internal(Task),
 }
 
-/// A call that waits for its directory: its connection, its number there, what it wants.
+/// A call waiting for its directory: connection, sequence number and request.
 type Waiting = (Conn, u32, HmsRequest);
 
-/// A Metastore.
 #[derive(Clone)]
 pub(super) struct Metastore {
     options: Arc<HmsOptions>,
     start: SimDuration,
-    house: Option<Housekeeping>,
+    housekeeping: Option<Housekeeping>,
     handler: Option<Handler<Caller>>,
-    /// How often it has not reached its database at its start.
+    /// Failed attempts to reach the database during start-up.
     failures: u64,
     is_open: bool,
-    /// None: the design has no HDFS.
+    /// `None` if the scenario has no HDFS.
     warehouse: Option<Warehouse<Waiting>>,
 }
 
 impl Metastore {
-    /// The blueprint of a Metastore, which takes so long to start.
+    /// Creates a Metastore whose start-up takes `start`.
     pub(super) fn new(
         options: HmsOptions,
-        house: Option<HouseOptions>,
+        housekeeping: Option<HousekeepingOptions>,
         warehouse: Option<Warehouse<Waiting>>,
         start: SimDuration,
     ) -> Metastore {
         Metastore {
             options: Arc::new(options),
             start,
-            house: house.map(Housekeeping::new),
+            housekeeping: housekeeping.map(Housekeeping::new),
             handler: None,
             failures: 0,
             is_open: false,
@@ -80,8 +76,9 @@ impl Metastore {
         self.warehouse.as_mut().map(|warehouse| &mut warehouse.hdfs)
     }
 
-    /// `HMSHandler.init` comes before the port; `PersistenceManagerProvider.retry` makes a pool
-    /// for each attempt. Who sets a cluster up has seen to the order.
+    /// Opens the port once `HMSHandler.init` succeeds. `PersistenceManagerProvider.retry` creates a
+    /// pool per attempt. On the first start, the operator is assumed to have started the database
+    /// already.
     fn open(&mut self, ctx: &mut Ctx<'_>) {
         let Some(handler) = self.handler.as_ref().filter(|_| !self.is_open) else { return };
         match if ctx.starts() == 1 { Some(true) } else { handler.has_started() } {
@@ -89,7 +86,7 @@ impl Metastore {
                 self.is_open = true;
                 self.hdfs().into_iter().for_each(|hdfs| hdfs.start(ctx));
                 ctx.listen::<ThriftHiveMetastore>(HMS_PORT);
-                ctx.arm(THREADS_AFTER, Tag::new(THREADS));
+                ctx.arm(THREADS_START_DELAY, Tag::new(THREADS));
             }
             Some(false) if self.failures + 1 < self.options.retry_attempts => {
                 (self.failures, self.handler) = (self.failures + 1, None);
@@ -109,12 +106,12 @@ impl Metastore {
             && let ConnEvent::Message(slot) = event
         {
             if !ctx.is::<ThriftHiveMetastore>(slot) {
-                ctx.discard(slot); // of a database or a NameNode that was given up
+                ctx.discard(slot); // from an abandoned database or NameNode connection
             } else if let HmsMessage::Call(number, request) = ctx.take::<ThriftHiveMetastore>(slot)
             {
                 match (
                     mutation!("hms/no-table-directory", self.warehouse.as_mut(), None),
-                    request.makes(),
+                    request.created_table(),
                 ) {
                     (Some(warehouse), Some(_)) => {
                         warehouse.mkdirs((conn, number, request), ctx);
@@ -125,12 +122,12 @@ impl Metastore {
         }
     }
 
-    /// Tables that have their directory get their row.
-    fn leave_warehouse(&mut self, ctx: &mut Ctx<'_>) {
+    /// Passes calls whose directory now exists to the handler.
+    fn poll_warehouse(&mut self, ctx: &mut Ctx<'_>) {
         let (Some(warehouse), Some(handler)) = (&mut self.warehouse, &mut self.handler) else {
             return;
         };
-        while let Some(((conn, number, request), has_directory)) = warehouse.ended(ctx) {
+        while let Some(((conn, number, request), has_directory)) = warehouse.poll(ctx) {
             if has_directory {
                 handler.call(Caller::Client(conn, number), Some(conn), request, ctx);
             } else {
@@ -140,26 +137,27 @@ impl Metastore {
         }
     }
 
-    /// What it asks itself for.
-    fn call(&mut self, call: Option<(Duty, TxnRequest)>, ctx: &mut Ctx<'_>) {
-        if let (Some((duty, request)), Some(handler)) = (call, &mut self.handler) {
-            handler.call(Caller::Itself(duty), None, HmsRequest::Txn(request), ctx);
+    /// Submits a housekeeping call to the handler.
+    fn call(&mut self, call: Option<(Task, TxnRequest)>, ctx: &mut Ctx<'_>) {
+        if let (Some((task, request)), Some(handler)) = (call, &mut self.handler) {
+            handler.call(Caller::Internal(task), None, HmsRequest::Txn(request), ctx);
         }
     }
 
-    /// Whatever is done is told, and whoever can go on does.
-    fn answer(&mut self, ctx: &mut Ctx<'_>) {
+    /// Delivers completed responses and resumes unblocked calls.
+    fn dispatch_responses(&mut self, ctx: &mut Ctx<'_>) {
         while let Some(handler) = &mut self.handler {
-            match handler.answered() {
+            match handler.poll_response() {
                 Some((Caller::Client(conn, number), response)) => {
                     ctx.send::<ThriftHiveMetastore>(conn, HmsMessage::Reply(number, response));
                 }
-                Some((Caller::Itself(duty), response)) => {
-                    let house = self.house.as_mut();
-                    let call = house.and_then(|house| house.on_answer(duty, &response, ctx));
+                Some((Caller::Internal(task), response)) => {
+                    let housekeeping = self.housekeeping.as_mut();
+                    let call = housekeeping
+                        .and_then(|housekeeping| housekeeping.on_response(task, &response, ctx));
                     self.call(call, ctx);
                 }
-                None if handler.goes_on(ctx) => {}
+                None if handler.poll_pools(ctx) => {}
                 None => return,
             }
         }
@@ -178,35 +176,45 @@ impl Process for Metastore {
                 self.handler = Some(handler);
             }
             (Input::Timer(Tag { kind: THREADS, .. }), _) => {
-                let call = self.house.as_mut().and_then(|house| house.start(ctx));
+                let call =
+                    self.housekeeping.as_mut().and_then(|housekeeping| housekeeping.start(ctx));
                 self.call(call, ctx);
             }
             (Input::Admin(slot), _) => ctx.discard(slot), // it takes no commands
             (Input::Connection(conn, event), Some(_)) => self.on_connection(conn, event, ctx),
             (Input::Timer(tag), Some(_)) if tag.kind < HANDLER => {
-                let call = self.house.as_mut().and_then(|house| house.on_timer(tag, ctx));
+                let call = self
+                    .housekeeping
+                    .as_mut()
+                    .and_then(|housekeeping| housekeeping.on_timer(tag, ctx));
                 self.call(call, ctx);
             }
             (Input::Timer(tag), Some(handler)) => {
-                if !self.warehouse.as_mut().is_some_and(|one| one.hdfs.on_timer(tag, ctx)) {
+                if !self
+                    .warehouse
+                    .as_mut()
+                    .is_some_and(|warehouse| warehouse.hdfs.on_timer(tag, ctx))
+                {
                     handler.on_timer(tag, ctx);
                 }
             }
             (Input::Disk(..) | Input::Granted(_) | Input::Flow(..), _) | (_, None) => {}
         }
         self.open(ctx);
-        self.leave_warehouse(ctx);
-        self.answer(ctx);
+        self.poll_warehouse(ctx);
+        self.dispatch_responses(ctx);
     }
 
     fn tag_name(&self, tag: Tag) -> &'static str {
         match tag.kind {
             START | THREADS => "metastore start",
             _ => {
-                let house = self.house.as_ref().and_then(|house| house.tag_name(tag));
-                let handler = || self.handler.as_ref().and_then(|one| one.tag_name(tag));
-                let hdfs = || self.warehouse.as_ref().and_then(|one| one.hdfs.tag_name(tag));
-                house.or_else(hdfs).or_else(handler).unwrap_or("timer")
+                let housekeeping =
+                    self.housekeeping.as_ref().and_then(|housekeeping| housekeeping.tag_name(tag));
+                let handler = || self.handler.as_ref().and_then(|handler| handler.tag_name(tag));
+                let hdfs =
+                    || self.warehouse.as_ref().and_then(|warehouse| warehouse.hdfs.tag_name(tag));
+                housekeeping.or_else(hdfs).or_else(handler).unwrap_or("timer")
             }
         }
     }

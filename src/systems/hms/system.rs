@@ -1,35 +1,32 @@
-//! System: what the Metastore registers.
-//!
-//! Here: the rows, and how each process is made.
-//! Never here: behaviour.
-//! Modelled on: DESIGN, Registry.
+//! Registers the Metastore's roles, keys, events and commands, and builds its processes.
 
 use super::bugs::{BUGS, Rules};
 use super::clients;
 use super::compactor::{self, Compactor};
 use super::handler::{self, HmsOptions};
-use super::housekeeping::{self, Election, HouseOptions, Initiator};
+use super::housekeeping::{self, Election, HousekeepingOptions, Initiator};
 use super::inserts;
-use super::keys::{self, HIVE_4_0, HIVE_4_0_MENDED};
+use super::keys::{self, HIVE_4_0, HIVE_4_0_PATCHED};
 use super::repl::{self, HiveRepl};
-use super::server::{HANDLER, HOUSE, Metastore};
+use super::server::{HANDLER, HOUSEKEEPING, Metastore};
 use super::warehouse::Warehouse;
 use crate::clients::metastore::wire;
 use crate::engine::process::Process;
 use crate::history::Role;
-use crate::protocols::with_planted;
+use crate::protocols::with_injected_bugs;
 use crate::systems::hdfs::api::default_file_system;
 use crate::systems::rdbms::api::MYSQL_PORT;
 use crate::systems::{
-    Build, InterfaceSpec, KeySection, Placed, PlantSpec, RoleSpec, SelectorSpec, System, Who,
+    BugSpec, Build, InterfaceSpec, KeySection, Placed, RoleSpec, SelectionRule, SelectorSpec,
+    System,
 };
 
 /// The role of Metastores.
 pub const METASTORE: &str = "metastore";
 pub(super) const DATABASE: &str = "database";
 const COMPACTOR: &str = "hive-compactor";
-/// What stands before the databases, if anything does.
-const DATABASE_FRONTS: [&str; 2] = ["database-proxy", "database-address"];
+/// Roles that can front the databases, in order of precedence.
+const DATABASE_FRONTENDS: [&str; 2] = ["database-proxy", "database-address"];
 
 const ROLES: [RoleSpec; 3] = [
     RoleSpec {
@@ -67,9 +64,9 @@ const ROLES: [RoleSpec; 3] = [
     },
 ];
 
-const PLANTS: [PlantSpec; BUGS.len()] = PlantSpec::of(&BUGS);
+const PLANTS: [BugSpec; BUGS.len()] = BugSpec::of(&BUGS);
 
-/// The Metastore.
+/// The Metastore's registry entry.
 pub const SYSTEM: System = System {
     name: "hms",
     model_version: 13,
@@ -94,8 +91,8 @@ pub const SYSTEM: System = System {
     sections: &[KeySection {
         name: "hive",
         family: "hive",
-        profiles: &[HIVE_4_0, HIVE_4_0_MENDED],
-        mended: &[(HIVE_4_0, HIVE_4_0_MENDED)],
+        profiles: &[HIVE_4_0, HIVE_4_0_PATCHED],
+        mended: &[(HIVE_4_0, HIVE_4_0_PATCHED)],
         keys: keys::ALL,
     }],
     services: &[&clients::SERVICES],
@@ -104,7 +101,7 @@ pub const SYSTEM: System = System {
     marks: &[&[inserts::LOCKED]],
     notes: &[
         &clients::NOTES,
-        &[housekeeping::LEADS, compactor::BEGINS, handler::STUCK],
+        &[housekeeping::BECAME_LEADER, compactor::COMPACTION_STARTED, handler::STUCK],
         &[repl::LOADED, repl::STUCK, repl::BOOTSTRAP, repl::FAILED],
     ],
     milestones: &[],
@@ -113,17 +110,17 @@ pub const SYSTEM: System = System {
         SelectorSpec {
             name: "busiest-metastore",
             of: METASTORE,
-            who: Who::Busiest,
+            who: SelectionRule::Busiest,
             meaning: "the Metastore with the most clients",
         },
         SelectorSpec {
             name: "housekeeping-leader",
             of: METASTORE,
-            who: Who::Holds(Role::Active),
+            who: SelectionRule::Holds(Role::Active),
             meaning: "the Metastore that holds the housekeeping lease",
         },
     ]],
-    commands: &[&[clients::WATCH, repl::BEGIN_ANEW]],
+    commands: &[&[clients::WATCH, repl::BOOTSTRAP_COMMAND]],
     plants: &[&PLANTS],
     parts: &[],
     same_files: &[],
@@ -134,16 +131,24 @@ pub const SYSTEM: System = System {
 
 fn metastore(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, String> {
     let options = handler_options(build, placed, HANDLER)?;
-    let house = house_options(build, placed)?;
+    let housekeeping = housekeeping_options(build, placed)?;
     let hdfs = default_file_system(build.population, placed.group.as_deref());
     let hedges = placed.config.get(keys::HADR_HEDGES);
     let hdfs = hdfs.map(|hdfs| if hedges { hdfs.with_hedging() } else { hdfs });
     let warehouse = hdfs.map(|hdfs| Warehouse::new(hdfs, placed.config.get(keys::EXECUTE_SETUGI)));
-    Ok(Box::new(Metastore::new(options, house, warehouse, placed.config.get(keys::HADR_START))))
+    Ok(Box::new(Metastore::new(
+        options,
+        housekeeping,
+        warehouse,
+        placed.config.get(keys::HADR_START),
+    )))
 }
 
-/// None: there is no house to keep.
-fn house_options(build: &mut Build<'_>, placed: &Placed) -> Result<Option<HouseOptions>, String> {
+/// Returns `None` if housekeeping has nothing to do.
+fn housekeeping_options(
+    build: &mut Build<'_>,
+    placed: &Placed,
+) -> Result<Option<HousekeepingOptions>, String> {
     let config = &placed.config;
     let election = match config.get(keys::HOUSEKEEPING_LEADER_ELECTION).as_str() {
         "lock" => Election::Lock(match placed.group.as_deref() {
@@ -168,7 +173,7 @@ fn house_options(build: &mut Build<'_>, placed: &Placed) -> Result<Option<HouseO
     if matches!(election, Election::Host(_)) && !has_work {
         return Ok(None);
     }
-    Ok(Some(HouseOptions {
+    Ok(Some(HousekeepingOptions {
         election,
         has_threads: config.get(keys::HOUSEKEEPING_THREADS_ON),
         interval: config.get(keys::ACID_HOUSEKEEPER_INTERVAL),
@@ -177,12 +182,12 @@ fn house_options(build: &mut Build<'_>, placed: &Placed) -> Result<Option<HouseO
         lock_pause: config.get(keys::LOCK_SLEEP_BETWEEN_RETRIES),
         aborts: rules(build).aborts_without_election,
         initiator,
-        base_kind: HOUSE,
+        base_kind: HOUSEKEEPING,
     }))
 }
 
 fn rules(build: &Build<'_>) -> Rules {
-    with_planted(Rules::HONEST, &BUGS, |name| build.planted(name))
+    with_injected_bugs(Rules::CORRECT, &BUGS, |name| build.is_injected(name))
 }
 
 fn hive_repl(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, String> {
@@ -196,7 +201,7 @@ fn hive_repl(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>,
     Ok(Box::new(HiveRepl::new(&placed.config, [source, target])))
 }
 
-/// What a handler is made with, in whichever process.
+/// Handler options for a server or an embedded Metastore.
 pub(super) fn handler_options(
     build: &mut Build<'_>,
     placed: &Placed,
@@ -204,7 +209,7 @@ pub(super) fn handler_options(
 ) -> Result<HmsOptions, String> {
     let group = placed.group.as_deref();
     let serving = |role| build.population.serving(role, group);
-    let front = DATABASE_FRONTS.into_iter().find(|role| !serving(*role).is_empty());
+    let front = DATABASE_FRONTENDS.into_iter().find(|role| !serving(*role).is_empty());
     let named = |name: &str| {
         let found = serving(DATABASE).into_iter().find(|server| server.name == name.trim());
         found.ok_or_else(|| format!("{}: \"{name}\" is not a database", keys::HADR_DATABASES.name))

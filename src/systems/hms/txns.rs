@@ -1,14 +1,11 @@
-//! Transactions: what Hive's own transactions and locks are in the database.
+//! Hive transactions and locks, as database rows and statements.
 //!
-//! A lock is acquired when no older one is on the same table. Whoever has one makes heartbeats,
-//! which the database's clock stamps; who is silent for too long loses it.
+//! A lock is granted when no older lock exists on the same table. Its holder sends heartbeats,
+//! stamped with the database's clock, and loses the lock if they time out.
 //!
-//! Here: their rows, and the statements of each call.
-//! Never here: who makes heartbeats (`clients::metastore`), who looks for those that are missing
-//! (`housekeeping`).
-//! Modelled on: Hive 4.0.1 `TxnHandler`, `DefaultTxnLockManager`, `PerformTimeoutsFunction`.
-//! Left out: shared locks, several locks of one transaction, write ids, the event of a commit, the
-//! clean-up of aborted transactions.
+//! Follows Hive 4.0.1 `TxnHandler`, `DefaultTxnLockManager` and `PerformTimeoutsFunction`. Not
+//! modelled: shared locks, several locks per transaction, write IDs, commit events and clean-up of
+//! aborted transactions.
 
 use super::api::{HmsResponse, TableName, TxnRequest};
 use super::compaction_queue;
@@ -19,13 +16,14 @@ use crate::mutation;
 
 const NEXT_TXN_ID: Row = Row { table: 4, id: 0 };
 const NEXT_LOCK_ID: Row = Row { table: 5, id: 0 };
-/// What each transaction is: [`OPEN`], [`ABORTED`], [`COMMITTED`], or else open with this lock.
+/// Each transaction's state: [`OPEN`], [`ABORTED`], [`COMMITTED`], or the ID of its lock while
+/// open.
 const TXNS: u16 = 6;
-/// Which transaction has each lock; 0: none.
+/// The transaction that owns each lock, or 0 for none.
 const HIVE_LOCKS: u16 = 7;
-/// Columns that hold heartbeats are tables of their own here.
+/// Heartbeat columns are modelled as separate tables.
 const TXN_LAST_HEARTBEAT: u16 = 8;
-/// Of locks without a transaction; the others live as long as theirs.
+/// For locks without a transaction. Other locks expire with their transaction.
 const HL_LAST_HEARTBEAT: u16 = 9;
 
 const OPEN: u64 = 0;
@@ -36,37 +34,37 @@ const fn row(table: u16, id: u64) -> Row {
     Row { table, id }
 }
 
-/// The n-th lock of all, on this table: those of one table stand together, the oldest first.
-const fn nth_lock(name: TableName, number: u64) -> u64 {
+/// Builds a lock ID that sorts by table, then oldest first.
+const fn lock_id(name: TableName, number: u64) -> u64 {
     (name.database as u64 & 0xf) << 60 | (name.table as u64 & 0xfff_ffff) << 32 | number
 }
 
-/// Which of all locks it is.
+/// A lock's global sequence number.
 pub(super) const fn number_of(lock: u64) -> u64 {
     lock & u32::MAX as u64
 }
 
-/// Reads the locks on the same table; no more can be older than there were before it.
-fn look_around(lock: u64) -> Next {
+/// Scans the locks on the same table. The sequence number bounds how many can be older.
+fn check_lock(lock: u64) -> Next {
     let number = number_of(lock);
     let limit = u32::try_from(number).expect("it is masked");
-    Next::Ask(Statement::Scan(row(HIVE_LOCKS, lock - number), limit), 1)
+    Next::Query(Statement::Scan(row(HIVE_LOCKS, lock - number), limit), 1)
 }
 
-const fn look_for_silent(age: SimDuration) -> Next {
-    Next::Ask(Statement::Stale(TXN_LAST_HEARTBEAT, age), 1)
+const fn find_timed_out(age: SimDuration) -> Next {
+    Next::Query(Statement::Stale(TXN_LAST_HEARTBEAT, age), 1)
 }
 
 pub(super) fn change(statements: impl IntoIterator<Item = Statement>, then: Next) -> Next {
     Next::Change(statements.into_iter().collect(), Box::new(then))
 }
 
-pub(super) const fn answer(response: HmsResponse) -> Next {
-    Next::Answer(response, Statement::Commit)
+pub(super) const fn respond(response: HmsResponse) -> Next {
+    Next::Respond(response, Statement::Commit)
 }
 
-const fn refuse(why: HmsResponse) -> Next {
-    Next::Answer(why, Statement::Rollback)
+const fn refuse(error: HmsResponse) -> Next {
+    Next::Respond(error, Statement::Rollback)
 }
 
 /// The first statement.
@@ -84,12 +82,12 @@ pub(super) const fn begin(request: TxnRequest) -> Next {
         TxnRequest::PerformTimeOuts(age) => Statement::Stale(HL_LAST_HEARTBEAT, age),
         TxnRequest::Compaction(_) => compaction_queue::FIRST,
     };
-    Next::Ask(first, 1)
+    Next::Query(first, 1)
 }
 
-/// What follows the reply to a statement.
-pub(super) fn go_on(request: TxnRequest, asked: Statement, reply: Reply) -> Next {
-    match (asked, reply) {
+/// Chooses the next step from a statement's reply.
+pub(super) fn on_reply(request: TxnRequest, statement: Statement, reply: Reply) -> Next {
+    match (statement, reply) {
         (Statement::Lock(NEXT_TXN_ID), Reply::Found(last)) => {
             let txn = last.unwrap_or(0) + 1;
             let opens = [
@@ -97,18 +95,18 @@ pub(super) fn go_on(request: TxnRequest, asked: Statement, reply: Reply) -> Next
                 Statement::Insert(row(TXNS, txn), OPEN),
                 Statement::Stamp(row(TXN_LAST_HEARTBEAT, txn)),
             ];
-            change(opens, answer(HmsResponse::Txn(txn)))
+            change(opens, respond(HmsResponse::Txn(txn)))
         }
         (Statement::Lock(NEXT_LOCK_ID), Reply::Found(last)) => {
             let TxnRequest::Lock(name, txn) = request else { return Next::Fail };
             let number = last.unwrap_or(0) + 1;
-            let lock = nth_lock(name, number);
-            let lives = match txn {
+            let lock = lock_id(name, number);
+            let keep_alive = match txn {
                 0 => Statement::Stamp(row(HL_LAST_HEARTBEAT, lock)),
                 _ => Statement::Put(row(TXNS, txn), lock),
             };
-            let waits = Statement::Insert(row(HIVE_LOCKS, lock), txn);
-            change([Statement::Put(NEXT_LOCK_ID, number), waits, lives], look_around(lock))
+            let enqueue = Statement::Insert(row(HIVE_LOCKS, lock), txn);
+            change([Statement::Put(NEXT_LOCK_ID, number), enqueue, keep_alive], check_lock(lock))
         }
         (Statement::Lock(Row { table: TXNS, id: txn }), Reply::Found(state)) => match state {
             Some(ABORTED | COMMITTED) | None => on_ended(request, state),
@@ -121,7 +119,7 @@ pub(super) fn go_on(request: TxnRequest, asked: Statement, reply: Reply) -> Next
                 Some(txn) => row(TXN_LAST_HEARTBEAT, txn),
             };
             let is_checked = matches!(request, TxnRequest::CheckLock(_));
-            let then = if is_checked { look_around(lock) } else { answer(HmsResponse::Done) };
+            let then = if is_checked { check_lock(lock) } else { respond(HmsResponse::Done) };
             change([Statement::Stamp(stamped)], then)
         }
         (Statement::Scan(first, number), Reply::Rows(locks)) => {
@@ -131,16 +129,17 @@ pub(super) fn go_on(request: TxnRequest, asked: Statement, reply: Reply) -> Next
                 locks.iter().all(|(other, _)| lock <= other.id),
                 locks.len() < usize::MAX
             );
-            answer(HmsResponse::Lock(lock, is_acquired))
+            respond(HmsResponse::Lock(lock, is_acquired))
         }
         (Statement::Stale(HL_LAST_HEARTBEAT, age), Reply::Rows(locks)) => {
             let tables = [HIVE_LOCKS, HL_LAST_HEARTBEAT];
-            let gone = locks.iter().flat_map(|(lock, _)| tables.map(|table| row(table, lock.id)));
-            change(gone.map(Statement::Delete), look_for_silent(age))
+            let expired =
+                locks.iter().flat_map(|(lock, _)| tables.map(|table| row(table, lock.id)));
+            change(expired.map(Statement::Delete), find_timed_out(age))
         }
         (Statement::Stale(..), Reply::Rows(txns)) => match txns.first() {
-            Some((txn, _)) => Next::Ask(Statement::Lock(row(TXNS, txn.id)), 1),
-            None => answer(HmsResponse::Done),
+            Some((txn, _)) => Next::Query(Statement::Lock(row(TXNS, txn.id)), 1),
+            None => respond(HmsResponse::Done),
         },
         (_, _) => Next::Fail,
     }
@@ -149,8 +148,10 @@ pub(super) fn go_on(request: TxnRequest, asked: Statement, reply: Reply) -> Next
 /// The transaction was aborted or committed, or the database has lost it.
 const fn on_ended(request: TxnRequest, state: Option<u64>) -> Next {
     match (request, state) {
-        (TxnRequest::PerformTimeOuts(age), _) => look_for_silent(age), // somebody was faster
-        (TxnRequest::Commit(_), Some(COMMITTED)) => answer(HmsResponse::Done), // it was repeated
+        // ended concurrently
+        (TxnRequest::PerformTimeOuts(age), _) => find_timed_out(age),
+        // a retried commit
+        (TxnRequest::Commit(_), Some(COMMITTED)) => respond(HmsResponse::Done),
         (_, Some(ABORTED)) => refuse(HmsResponse::TxnAborted),
         (_, _) => refuse(HmsResponse::NoSuchTxn),
     }
@@ -165,17 +166,17 @@ fn on_open(request: TxnRequest, (txn, lock): (u64, u64)) -> Next {
     };
     let aborted = Statement::Put(row(TXNS, txn), ABORTED);
     match (request, lock) {
-        (TxnRequest::Lock(..), OPEN) => Next::Ask(Statement::Lock(NEXT_LOCK_ID), 1),
-        (TxnRequest::Lock(..), lock) => look_around(lock), // the call was repeated
+        (TxnRequest::Lock(..), OPEN) => Next::Query(Statement::Lock(NEXT_LOCK_ID), 1),
+        (TxnRequest::Lock(..), lock) => check_lock(lock), // a retried call
         (TxnRequest::Commit(_), _) => {
-            change(ends(Statement::Put(row(TXNS, txn), COMMITTED)), answer(HmsResponse::Done))
+            change(ends(Statement::Put(row(TXNS, txn), COMMITTED)), respond(HmsResponse::Done))
         }
-        (TxnRequest::Abort(_), _) => change(ends(aborted), answer(HmsResponse::Done)),
-        // One by one: who else is silent is read when this is committed.
+        (TxnRequest::Abort(_), _) => change(ends(aborted), respond(HmsResponse::Done)),
+        // Abort one transaction at a time, and scan again after committing.
         (TxnRequest::PerformTimeOuts(age), _) => {
-            change(ends(aborted).chain([Statement::Commit]), look_for_silent(age))
+            change(ends(aborted).chain([Statement::Commit]), find_timed_out(age))
         }
-        (_, _) => change([Statement::Stamp(heartbeat)], answer(HmsResponse::Done)),
+        (_, _) => change([Statement::Stamp(heartbeat)], respond(HmsResponse::Done)),
     }
 }
 
@@ -186,23 +187,23 @@ mod tests {
     use super::*;
     use crate::collections::{OrdMap, OrdSet};
 
-    const TABLE: TableName = TableName { database: TableName::STOCK, table: 3 };
+    const TABLE: TableName = TableName { database: TableName::PREEXISTING, table: 3 };
 
-    /// The database: each call is a transaction, and each stamp is as old as somebody wants.
+    /// A stub database in which each call is atomic and every heartbeat counts as expired.
     type Rows = OrdMap<Row, u64>;
 
-    fn execute(rows: &mut Rows, asked: Statement) -> Reply {
-        let of = |rows: &Rows, table| {
+    fn execute(rows: &mut Rows, statement: Statement) -> Reply {
+        let rows_of = |rows: &Rows, table| {
             rows.range(row(table, 0)..=row(table, u64::MAX)).map(own).collect()
         };
-        match asked {
+        match statement {
             Statement::Lock(row) => return Reply::Found(rows.get(&row).copied()),
             Statement::Scan(Row { table, id }, _) => {
                 return Reply::Rows(
                     rows.range(row(table, id)..row(table + 1, 0)).map(own).collect(),
                 );
             }
-            Statement::Stale(table, _) => return Reply::Rows(of(rows, table)),
+            Statement::Stale(table, _) => return Reply::Rows(rows_of(rows, table)),
             Statement::Insert(row, content) | Statement::Put(row, content) => {
                 rows.insert(row, content);
             }
@@ -221,26 +222,26 @@ mod tests {
         let mut next = begin(request);
         loop {
             next = match next {
-                Next::Ask(asked, _) => go_on(request, asked, execute(rows, asked)),
+                Next::Query(statement, _) => on_reply(request, statement, execute(rows, statement)),
                 Next::Change(changes, then) => {
                     let done =
                         changes.into_iter().all(|change| execute(rows, change) == Reply::Done);
                     assert!(done);
                     *then
                 }
-                Next::Answer(answer, _) => return answer,
+                Next::Respond(response, _) => return response,
                 Next::Fail => panic!("{request:?}"),
             }
         }
     }
 
-    /// A statement, and how far it is.
+    /// The progress of one Hive statement.
     #[derive(Clone, Copy, PartialEq, Eq)]
     enum Writer {
-        Begins,
+        New,
         Opened(u64),
-        Waits(u64, u64),
-        Writes(u64),
+        Waiting(u64, u64),
+        Writing(u64),
         Ended(bool),
     }
 
@@ -248,54 +249,54 @@ mod tests {
     struct World {
         rows: Rows,
         writers: [Writer; 2],
-        /// Who had the table last.
+        /// The writer that last acquired the lock.
         last: Option<usize>,
-        /// How often all are taken for silent yet.
-        silences: u32,
+        /// Remaining timeout passes, each of which expires everything.
+        timeouts: u32,
     }
 
     impl World {
-        fn step(&mut self, who: usize) {
-            let next = match self.writers[who] {
-                Writer::Begins => match call(&mut self.rows, TxnRequest::Open) {
+        fn step(&mut self, index: usize) {
+            let next = match self.writers[index] {
+                Writer::New => match call(&mut self.rows, TxnRequest::Open) {
                     HmsResponse::Txn(txn) => Writer::Opened(txn),
                     other => panic!("{other:?}"),
                 },
                 Writer::Opened(txn) => self.locked(txn, TxnRequest::Lock(TABLE, txn)),
-                Writer::Waits(txn, lock) => self.locked(txn, TxnRequest::CheckLock(lock)),
-                Writer::Writes(txn) => {
+                Writer::Waiting(txn, lock) => self.locked(txn, TxnRequest::CheckLock(lock)),
+                Writer::Writing(txn) => {
                     let is_done =
                         call(&mut self.rows, TxnRequest::Commit(txn)) == HmsResponse::Done;
-                    assert!(!is_done || self.last == Some(who), "both have written");
+                    assert!(!is_done || self.last == Some(index), "both have written");
                     Writer::Ended(is_done)
                 }
                 ended @ Writer::Ended(_) => ended,
             };
-            if matches!(next, Writer::Writes(_)) {
-                self.last = Some(who);
+            if matches!(next, Writer::Writing(_)) {
+                self.last = Some(index);
             }
-            self.writers[who] = next;
+            self.writers[index] = next;
         }
 
         fn locked(&mut self, txn: u64, request: TxnRequest) -> Writer {
             match call(&mut self.rows, request) {
-                HmsResponse::Lock(_, true) => Writer::Writes(txn),
-                HmsResponse::Lock(lock, false) => Writer::Waits(txn, lock),
+                HmsResponse::Lock(_, true) => Writer::Writing(txn),
+                HmsResponse::Lock(lock, false) => Writer::Waiting(txn, lock),
                 HmsResponse::TxnAborted | HmsResponse::NoSuchLock => Writer::Ended(false),
                 other => panic!("{other:?}"),
             }
         }
 
         fn explore(&self, ends: &mut OrdSet<[bool; 2]>) {
-            for who in 0..2 {
+            for index in 0..2 {
                 let mut next = self.clone();
-                next.step(who);
+                next.step(index);
                 if next.writers != self.writers {
                     next.explore(ends);
                 }
             }
-            if 0 < self.silences {
-                let mut next = World { silences: self.silences - 1, ..self.clone() };
+            if 0 < self.timeouts {
+                let mut next = World { timeouts: self.timeouts - 1, ..self.clone() };
                 call(&mut next.rows, TxnRequest::PerformTimeOuts(SimDuration::ZERO));
                 next.explore(ends);
             }
@@ -307,27 +308,30 @@ mod tests {
         }
     }
 
-    /// Whoever is taken for silent, and whenever.
+    /// Explores timeouts at every point of two concurrent writers.
     #[test]
-    fn of_two_statements_that_have_a_table_at_once_one_is_not_committed() {
-        let (rows, writers) = (Rows::new(), [Writer::Begins; 2]);
+    fn overlapping_lock_holders_cannot_both_commit() {
+        let (rows, writers) = (Rows::new(), [Writer::New; 2]);
         let mut ends = OrdSet::new();
-        World { rows, writers, last: None, silences: 2 }.explore(&mut ends);
+        World { rows, writers, last: None, timeouts: 2 }.explore(&mut ends);
         assert_eq!(ends.len(), 4, "{ends:?}");
     }
 
     #[test]
-    fn who_makes_heartbeats_hears_that_it_was_taken_for_silent() {
+    fn heartbeat_fails_after_txn_timeout() {
         let mut rows = Rows::new();
         assert_eq!(call(&mut rows, TxnRequest::Open), HmsResponse::Txn(1));
         let HmsResponse::Lock(lease, true) = call(&mut rows, TxnRequest::Lock(TABLE, 0)) else {
             panic!("nobody else has it")
         };
-        let beats = [TxnRequest::Heartbeat(1, 0), TxnRequest::Heartbeat(0, lease)];
-        assert_eq!(beats.map(|beat| call(&mut rows, beat)), [HmsResponse::Done, HmsResponse::Done]);
+        let heartbeats = [TxnRequest::Heartbeat(1, 0), TxnRequest::Heartbeat(0, lease)];
+        assert_eq!(
+            heartbeats.map(|heartbeat| call(&mut rows, heartbeat)),
+            [HmsResponse::Done, HmsResponse::Done]
+        );
         call(&mut rows, TxnRequest::PerformTimeOuts(SimDuration::ZERO));
-        let gone = [HmsResponse::TxnAborted, HmsResponse::NoSuchLock];
-        assert_eq!(beats.map(|beat| call(&mut rows, beat)), gone);
+        let expired = [HmsResponse::TxnAborted, HmsResponse::NoSuchLock];
+        assert_eq!(heartbeats.map(|heartbeat| call(&mut rows, heartbeat)), expired);
         assert_eq!(call(&mut rows, TxnRequest::Heartbeat(7, 0)), HmsResponse::NoSuchTxn);
     }
 }

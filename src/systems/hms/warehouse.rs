@@ -1,10 +1,8 @@
-//! Warehouse: a new table has its directory in HDFS before it has its row.
+//! Creates a new table's HDFS directory before its row is written.
 //!
-//! Here: calls that wait for a NameNode.
-//! Never here: how a NameNode is found (`hdfs::api::DfsClient`), the row (`script`).
-//! Modelled on: Hive 4.0.1 `HMSHandler.create_table_core`, `Warehouse.isDir`, `Warehouse.mkdirs`.
-//! Left out: one directory stands for all, so that only the first is an edit. Upstream the thread
-//! holds a connection to the database meanwhile.
+//! Follows Hive 4.0.1 `HMSHandler.create_table_core`, `Warehouse.isDir` and `Warehouse.mkdirs`. One
+//! directory stands for all tables, so only the first call causes an edit. Unlike upstream, the
+//! thread holds no database connection meanwhile.
 
 use crate::clients::hadoop_ipc::CallId;
 use crate::collections::OrdMap;
@@ -13,7 +11,8 @@ use crate::history::ContentHash;
 use crate::systems::hdfs::api::client_namenode::{ClientRequest, FilePath};
 use crate::systems::hdfs::api::{DfsClient, Ended};
 
-/// `metastore.warehouse.dir`; clients' directories have the numbers of processes and databases.
+/// `metastore.warehouse.dir`. The ID avoids client directories, which use process and database
+/// numbers.
 const DIRECTORY: FilePath = FilePath { directory: 1 << 36, name: 0 };
 
 /// A Metastore's file system, and the calls `C` that wait for it.
@@ -21,26 +20,26 @@ const DIRECTORY: FilePath = FilePath { directory: 1 << 36, name: 0 };
 pub(super) struct Warehouse<C> {
     pub(super) hdfs: DfsClient,
     /// `TUGIBasedProcessor` closes a user's file systems after each call.
-    forgets: bool,
+    closes_after_call: bool,
     waiting: OrdMap<CallId, C>,
 }
 
 impl<C> Warehouse<C> {
-    pub(super) const fn new(hdfs: DfsClient, forgets: bool) -> Warehouse<C> {
-        Warehouse { hdfs, forgets, waiting: OrdMap::new() }
+    pub(super) const fn new(hdfs: DfsClient, closes_after_call: bool) -> Warehouse<C> {
+        Warehouse { hdfs, closes_after_call, waiting: OrdMap::new() }
     }
 
     pub(super) fn mkdirs(&mut self, call: C, ctx: &mut Ctx<'_>) {
         let request = ClientRequest::Mkdirs { path: DIRECTORY, content: ContentHash(0) };
-        let id = match self.forgets {
-            true => self.hdfs.call_afresh(request, ctx),
+        let id = match self.closes_after_call {
+            true => self.hdfs.call_with_new_proxy(request, ctx),
             false => self.hdfs.call(request, ctx),
         };
         self.waiting.insert(id, call);
     }
 
-    /// The next call that has waited, and whether it has its directory.
-    pub(super) fn ended(&mut self, ctx: &mut Ctx<'_>) -> Option<(C, bool)> {
+    /// Takes the next finished call, and whether its directory exists.
+    pub(super) fn poll(&mut self, ctx: &mut Ctx<'_>) -> Option<(C, bool)> {
         let Ended::Call(id, result) = self.hdfs.ended(ctx)? else { unreachable!("no streams") };
         Some((self.waiting.remove(&id).expect("it has asked"), result.is_ok()))
     }

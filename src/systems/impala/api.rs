@@ -1,22 +1,18 @@
-//! API of Impala: ports and messages.
-//!
-//! Here: what statestoreds, daemons and clients say to each other.
-//! Never here: when.
-//! Modelled on: `StatestoreService.thrift`, `control_service.proto`, `data_stream_service.proto`,
-//! HiveServer2's protocol.
+//! Impala's ports and messages, after `StatestoreService.thrift`, `control_service.proto`,
+//! `data_stream_service.proto` and the HiveServer2 protocol.
 
 use std::sync::Arc;
 
 use crate::collections::{OrdMap, OrdSet};
 use crate::engine::id::ProcessId;
-use crate::engine::process::{Gate, Interface, Port, Turn};
-use crate::history::NoteName;
+use crate::engine::process::{Gate, Interface, Port, RpcRole};
+use crate::history::EventName;
 use crate::protocols::gossip::phi;
 use crate::protocols::gossip::swim::{self, Packet};
 use crate::systems::hms::api::{HmsRequest, HmsResponse, TableName};
 
 pub use super::table_names::TableNames;
-pub use super::topic::{Delta, Known};
+pub use super::topic::{Delta, TableState};
 
 /// `state_store_port`
 pub const STATESTORE_PORT: Port = Port(24000);
@@ -33,13 +29,14 @@ pub const GOSSIP_PORT: Port = Port(7946);
 /// `hs2_port`
 pub const HS2_PORT: Port = Port(21050);
 
-/// A process has what the active catalogd knows since its last reset: that one first, then a
-/// statestored, then a coordinator that waits for the topic.
+/// Opens when a process has the active catalogd's metadata since its last reset: first the
+/// catalogd, then a statestored, then a coordinator that waits for the topic.
 pub const HAS_CATALOG: Gate = Gate::named("impala/has-catalog");
-/// The active catalogd has ended a statestored's connection: heartbeats before explain nothing.
+/// Opens when the active catalogd closes a statestored's connection. Earlier heartbeats are not on
+/// the critical path.
 pub const CATALOGD_HUNG_UP: Gate = Gate::named("statestore/catalogd-hung-up");
 
-/// What every message takes; topics are small.
+/// The size of every message. Topics are assumed to be small.
 const BYTES: u32 = 200;
 
 macro_rules! interface {
@@ -72,14 +69,14 @@ macro_rules! interface {
                 None$(.or(matches!(message, $gated).then_some($gate)))+
             })?
 
-            fn turn(message: &$message) -> Option<Turn> {
+            fn turn(message: &$message) -> Option<RpcRole> {
                 message.turn()
             }
         }
     };
 }
 
-/// Which registration of which life of a statestored a message belongs to.
+/// Identifies a registration with one incarnation of a statestored.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Registration {
     /// `statestore_id`
@@ -108,30 +105,29 @@ interface! {
     }
 }
 
-/// What is said there.
+/// A message of `StatestoreService`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum StatestoreMessage {
     /// `RegisterSubscriber`
     Register {
-        /// It is a catalogd, and no daemon.
+        /// Whether the subscriber is a catalogd rather than an impalad.
         is_catalogd: bool,
     },
-    /// Its answer.
+    /// The response to `Register`.
     Registered {
-        /// As what.
         registration: Registration,
         /// Whether this statestored is active.
         is_active: bool,
-        /// The active catalogd, if this one is.
+        /// The active catalogd, if this statestored is active.
         catalogd: Option<ActiveCatalogd>,
     },
 }
 
 impl StatestoreMessage {
-    const fn turn(self) -> Option<Turn> {
+    const fn turn(self) -> Option<RpcRole> {
         Some(match self {
-            StatestoreMessage::Register { .. } => Turn::Asks(0),
-            StatestoreMessage::Registered { .. } => Turn::Answers(0),
+            StatestoreMessage::Register { .. } => RpcRole::Asks(0),
+            StatestoreMessage::Registered { .. } => RpcRole::Answers(0),
         })
     }
 }
@@ -158,96 +154,94 @@ interface! {
     }
 }
 
-/// What is said there.
+/// A message of `StatestoreSubscriber`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum SubscriberMessage {
     /// `Heartbeat`
     Heartbeat {
-        /// Whom it is for.
         registration: Registration,
-        /// `request_statestore_conn_state`: whether the other statestored is heard.
+        /// `request_statestore_conn_state`: requests the state of the connection to the other
+        /// statestored.
         asks: bool,
     },
-    /// Its answer.
+    /// The response to `Heartbeat`.
     Alive {
-        /// The other statestored is not heard.
+        /// The subscriber has lost contact with the other statestored.
         misses_other: bool,
     },
     /// `UpdateState` of the topics `impala-membership` and `impala-request-queue`.
     UpdateState {
-        /// Whom it is for.
         registration: Registration,
         /// All members.
         members: Arc<OrdSet<ProcessId>>,
-        /// What their coordinators have to do, if their number is limited.
+        /// Each coordinator's load, if admission control is enabled.
         loads: Arc<OrdMap<ProcessId, Load>>,
-        /// It follows an earlier update, and is no beginning.
+        /// Whether this update follows an earlier one.
         is_delta: bool,
     },
-    /// Its answer.
+    /// The response to `UpdateState`.
     Updated {
         /// The subscriber publishes its own entry.
         publishes: bool,
-        /// It did not look, or has no entry yet: it is to be asked again.
+        /// The subscriber skipped the update or has no entry yet, so it must be sent again.
         skipped: bool,
-        /// Its own load, if that has changed.
+        /// The subscriber's load, if it has changed.
         load: Option<Load>,
     },
-    /// A subscriber's load has changed. Upstream a statestored asks every 100 ms whether it has;
-    /// here it does when it is told that it is worth it.
+    /// A subscriber's load has changed. Upstream polls every 100 ms; the model polls only after
+    /// this hint.
     HasLoad,
     /// `UpdateState` of the topic `catalog-update`.
     UpdateCatalog {
-        /// Whom it is for.
         registration: Registration,
-        /// How far the topic is.
+        /// The current topic version.
         version: u64,
-        /// `min_subscriber_topic_version`: how far everybody is.
+        /// `min_subscriber_topic_version`: the version that all subscribers have reached.
         everywhere: u64,
-        /// What the subscriber lacks.
+        /// The entries that the subscriber lacks.
         delta: Delta,
     },
-    /// Its answer.
+    /// The response to `UpdateCatalog`.
     HasCatalog {
-        /// How far the subscriber is.
+        /// The subscriber's topic version.
         version: u64,
-        /// How far the catalogd is that answers; zero: it is none.
+        /// The responding catalogd's published version, or 0 from other subscribers.
         published: u64,
-        /// What it has changed since the version that it was told.
+        /// The catalogd's changes since the version in the request.
         delta: Delta,
     },
     /// `UpdateCatalogd`: another catalogd is active.
     UpdateCatalogd(Registration, ActiveCatalogd),
     /// `UpdateStatestoredRole`: the sender is active from now on, and so is this catalogd.
     UpdateStatestoredRole(Registration, Option<ActiveCatalogd>),
-    /// Its answer.
+    /// Acknowledges a role notification.
     Heard,
 }
 
 impl SubscriberMessage {
-    /// The answer of a subscriber that has nothing to publish.
+    /// The response of a subscriber that has nothing to publish.
     pub const fn updated(skipped: bool) -> SubscriberMessage {
         SubscriberMessage::Updated { publishes: false, skipped, load: None }
     }
 
-    const fn turn(&self) -> Option<Turn> {
+    const fn turn(&self) -> Option<RpcRole> {
         Some(match self {
             SubscriberMessage::Heartbeat { .. }
             | SubscriberMessage::UpdateState { .. }
             | SubscriberMessage::UpdateCatalog { .. }
             | SubscriberMessage::UpdateCatalogd(..)
-            | SubscriberMessage::UpdateStatestoredRole(..) => Turn::Asks(0),
+            | SubscriberMessage::UpdateStatestoredRole(..) => RpcRole::Asks(0),
             SubscriberMessage::Alive { .. }
             | SubscriberMessage::Updated { .. }
             | SubscriberMessage::HasCatalog { .. }
-            | SubscriberMessage::Heard => Turn::Answers(0),
+            | SubscriberMessage::Heard => RpcRole::Answers(0),
             SubscriberMessage::HasLoad => return None,
         })
     }
 }
 
 interface! {
-    /// Two statestoreds.
+    /// The protocol between the two statestoreds.
     StatestoreHaService(HaMessage) {
         HaMessage::Handshake(_) => "StatestoreHaHandshake",
         HaMessage::Answer { .. } => "answer",
@@ -256,35 +250,35 @@ interface! {
     }
 }
 
-/// What they say.
+/// A message of `StatestoreHaService`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum HaMessage {
-    /// `StatestoreHaHandshake`: my id, and whether I am forced to be active.
+    /// `StatestoreHaHandshake`: the sender's ID, and whether it is forced active.
     Handshake((u64, bool)),
-    /// Its answer.
+    /// The response to `Handshake`.
     Answer {
-        /// Who answers.
+        /// The responder's ID.
         id: u64,
-        /// Whether that one is active.
+        /// Whether the responder is active.
         is_active: bool,
     },
     /// `StatestoreHaHeartbeat`
     Heartbeat,
-    /// Its answer.
+    /// The response to `Heartbeat`.
     Heard,
 }
 
 impl HaMessage {
-    const fn turn(self) -> Option<Turn> {
+    const fn turn(self) -> Option<RpcRole> {
         Some(match self {
-            HaMessage::Handshake(_) | HaMessage::Heartbeat => Turn::Asks(0),
-            HaMessage::Answer { .. } | HaMessage::Heard => Turn::Answers(0),
+            HaMessage::Handshake(_) | HaMessage::Heartbeat => RpcRole::Asks(0),
+            HaMessage::Answer { .. } | HaMessage::Heard => RpcRole::Answers(0),
         })
     }
 }
 
 interface! {
-    /// Daemons that keep the list of members among themselves.
+    /// Gossip-based membership between daemons.
     GossipService(GossipMessage) {
         GossipMessage::Swim(Packet { purpose: swim::Purpose::Gossip, .. }) => "gossip",
         GossipMessage::Swim(Packet { purpose: swim::Purpose::Ping(_), .. }) => "ping",
@@ -302,18 +296,18 @@ interface! {
     }
 }
 
-/// What they say.
+/// A message of `GossipService`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum GossipMessage {
-    /// As memberlist.
+    /// SWIM, as in memberlist.
     Swim(Packet),
-    /// As Cassandra.
+    /// Phi accrual gossip, as in Cassandra.
     Phi(phi::Message),
 }
 
 impl GossipMessage {
-    /// Whether somebody has to answer.
-    pub const fn asks(&self) -> bool {
+    /// Whether the message expects a response.
+    pub const fn expects_response(&self) -> bool {
         match self {
             GossipMessage::Swim(Packet { purpose, .. }) => match purpose {
                 swim::Purpose::Ping(_) | swim::Purpose::IndirectPing(..) | swim::Purpose::Push => {
@@ -332,17 +326,17 @@ impl GossipMessage {
     }
 
     #[expect(clippy::unused_self, reason = "every message says whether it asks")]
-    const fn turn(&self) -> Option<Turn> {
+    const fn turn(&self) -> Option<RpcRole> {
         None
     }
 }
 
-/// A query's number: unique in a run.
+/// A query ID, unique within a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct QueryId(pub u64);
 
 interface! {
-    /// Daemons among themselves, over KRPC.
+    /// KRPC between daemons.
     ControlService(ControlMessage) {
         ControlMessage::Execute { .. } => "ExecQueryFInstances",
         ControlMessage::Executing(..) => "executing",
@@ -357,58 +351,56 @@ interface! {
 
 /// How a fragment ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Ending {
-    /// All rows are passed on or written.
+pub enum FragmentOutcome {
+    /// All rows were sent or written.
     Well,
-    /// Rows could not be passed on to that daemon.
+    /// Rows could not be sent to this daemon.
     Unreachable(ProcessId),
-    /// HDFS gave or took no data.
+    /// An HDFS read or write failed.
     NoData,
 }
 
-/// What they say.
+/// A message of `ControlService`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ControlMessage {
     /// `ExecQueryFInstances`
     Execute {
-        /// Of which query.
         query: QueryId,
-        /// Who gets the fragment's rows; none: there is no other fragment.
+        /// The daemon that receives the fragment's rows, or `None` if there is no other fragment.
         next: Option<ProcessId>,
-        /// What it writes into a file at the end: the rows of an insert go to one of all fragments,
-        /// by their partition.
+        /// The content to write to a file at the end. An insert's rows go to one fragment, chosen
+        /// by partition.
         writes: Option<u64>,
     },
-    /// Its answer, and whose.
+    /// The response to `Execute`, with the executor.
     Executing(QueryId, ProcessId),
-    /// `TransmitData`: rows for the next fragment, which answers when it has taken the last.
+    /// `TransmitData`: rows for the next fragment, which responds after the last batch.
     TransmitData(QueryId),
-    /// `EndDataStream`: there are no more.
+    /// `EndDataStream`: no more rows follow.
     EndDataStream(QueryId),
-    /// Its answer.
+    /// The response to `EndDataStream`.
     Taken(QueryId),
     /// `ReportExecStatus`: a fragment has ended.
     Report {
-        /// Of which query.
         query: QueryId,
-        /// How.
-        ending: Ending,
+        /// The fragment's outcome.
+        ending: FragmentOutcome,
     },
-    /// Its answer.
+    /// The response to `Report`.
     Reported(QueryId),
     /// `CancelQueryFInstances`
     Cancel(QueryId),
 }
 
 impl ControlMessage {
-    const fn turn(self) -> Option<Turn> {
+    const fn turn(self) -> Option<RpcRole> {
         #[expect(clippy::cast_possible_truncation, reason = "the rest tells the coordinator")]
         const fn number(query: QueryId) -> u32 {
             query.0 as u32
         }
         Some(match self {
-            ControlMessage::Execute { query, .. } => Turn::Asks(number(query)),
-            ControlMessage::Report { query, .. } => Turn::CallsBack(number(query)),
+            ControlMessage::Execute { query, .. } => RpcRole::Asks(number(query)),
+            ControlMessage::Report { query, .. } => RpcRole::CallsBack(number(query)),
             ControlMessage::Executing(..)
             | ControlMessage::TransmitData(_)
             | ControlMessage::EndDataStream(_)
@@ -420,7 +412,7 @@ impl ControlMessage {
 }
 
 interface! {
-    /// A client and a coordinator.
+    /// The protocol between a client and a coordinator.
     ImpalaHiveServer2(Sql) {
         Sql::Execute(..) => "ExecuteStatement",
         Sql::Poll => "GetOperationStatus",
@@ -431,48 +423,48 @@ interface! {
     gates { Sql::Done(..) => HAS_CATALOG }
 }
 
-/// What a client wants.
+/// A client's SQL statement.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Statement {
-    /// Rows of a table, from all executors.
+    /// Scans a table on all executors.
     Select(TableName),
     /// DESCRIBE: a table's definition.
     Describe(TableName),
-    /// Something that the Metastore has to do or to know, by way of the catalogd.
+    /// A Metastore operation, run through the catalogd.
     Ddl(HmsRequest),
-    /// Rows of all executors into a file, and a partition that points at it.
+    /// Writes rows from all executors to a file and adds a partition for it.
     Insert(TableName, u64),
-    /// Which files inserts have left, from this one on.
+    /// Lists the files written by inserts, starting at this name.
     Files(TableName),
 }
 
-/// What they say of a client's statement, by its number.
+/// A message of `ImpalaHiveServer2`. Statements are identified by sequence number.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Sql {
     /// `ExecuteStatement` and `FetchResults`
     Execute(u32, Statement),
     /// `GetOperationStatus`
     Poll,
-    /// Its answer.
+    /// The response to `Poll`.
     Running,
-    /// It is done; what the Metastore said, if it was asked.
+    /// The statement succeeded, with the Metastore's response if there was one.
     Done(u32, Option<HmsResponse>),
-    /// It was cancelled, or somebody whom it needs has failed.
+    /// The statement was cancelled or a dependency failed.
     Failed(u32),
 }
 
 impl Sql {
-    const fn turn(&self) -> Option<Turn> {
+    const fn turn(&self) -> Option<RpcRole> {
         Some(match self {
-            Sql::Execute(number, _) => Turn::Asks(*number),
-            Sql::Done(number, _) | Sql::Failed(number) => Turn::Answers(*number),
+            Sql::Execute(number, _) => RpcRole::Asks(*number),
+            Sql::Done(number, _) | Sql::Failed(number) => RpcRole::Answers(*number),
             Sql::Poll | Sql::Running => return None,
         })
     }
 }
 
 interface! {
-    /// A coordinator and the catalogd.
+    /// The protocol between a coordinator and the catalogd.
     CatalogService(CatalogMessage) {
         CatalogMessage::ExecDdl(..) => "ExecDdl",
         CatalogMessage::ResetMetadata => "ResetMetadata",
@@ -485,10 +477,10 @@ interface! {
     gates { CatalogMessage::Done(..) | CatalogMessage::Tables(..) => HAS_CATALOG }
 }
 
-/// What they say.
+/// A message of `CatalogService`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum CatalogMessage {
-    /// `ExecDdl`; and whether to answer when all coordinators know it.
+    /// `ExecDdl`, and whether `SYNC_DDL` is set.
     ExecDdl(HmsRequest, bool),
     /// `ResetMetadata` of everything: INVALIDATE METADATA.
     ResetMetadata,
@@ -496,11 +488,11 @@ pub enum CatalogMessage {
     GetTables(u32),
     /// `GetPartialCatalogObject`: a table's definition and files.
     GetTable(TableName),
-    /// `PrioritizeLoad`: a table is to be loaded, and will come with the topic.
+    /// `PrioritizeLoad`: requests a table, which then arrives through the topic.
     PrioritizeLoad(TableName),
-    /// What the Metastore said, now or before; and since which reset the catalogd knows things.
+    /// The version of the catalogd's last reset, and the Metastore's response, which may be cached.
     Done(u64, HmsResponse),
-    /// The names; none: of a database that was there before the run.
+    /// The reset version and the table names, or `None` for a pre-existing database.
     Tables(u64, Option<TableNames>),
     /// The catalogd is a standby.
     InStandbyMode,
@@ -509,65 +501,65 @@ pub enum CatalogMessage {
 }
 
 impl CatalogMessage {
-    const fn turn(&self) -> Option<Turn> {
+    const fn turn(&self) -> Option<RpcRole> {
         Some(match self {
             CatalogMessage::ExecDdl(..)
             | CatalogMessage::ResetMetadata
             | CatalogMessage::PrioritizeLoad(_)
             | CatalogMessage::GetTables(_)
-            | CatalogMessage::GetTable(_) => Turn::Asks(0),
+            | CatalogMessage::GetTable(_) => RpcRole::Asks(0),
             CatalogMessage::Done(..)
             | CatalogMessage::Tables(..)
             | CatalogMessage::InStandbyMode
-            | CatalogMessage::Failed => Turn::Answers(0),
+            | CatalogMessage::Failed => RpcRole::Answers(0),
         })
     }
 }
 
 interface! {
-    /// An operator, and an impalad.
+    /// The operator interface of an impalad.
     ImpalaAdmin(ImpalaCommand) {
         ImpalaCommand::InvalidateMetadata => "invalidate-metadata",
     }
 }
 
-/// What it is told.
+/// An operator command for an impalad.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ImpalaCommand {
-    /// INVALIDATE METADATA, of everything.
+    /// A global `INVALIDATE METADATA`.
     InvalidateMetadata,
 }
 
 impl ImpalaCommand {
     #[expect(clippy::unused_self, reason = "every message says whether it asks")]
-    const fn turn(self) -> Option<Turn> {
+    const fn turn(self) -> Option<RpcRole> {
         None
     }
 }
 
 interface! {
-    /// Whoever runs a scenario, and its clients.
+    /// The interface through which the runner controls SQL clients.
     SqlClientAdmin(SqlClientCommand) {
         SqlClientCommand::StopLoad => "stop-load",
         SqlClientCommand::Audit => "audit",
     }
 }
 
-/// What they are asked.
+/// A command for a SQL client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SqlClientCommand {
-    /// To begin nothing more.
+    /// Start no more operations.
     StopLoad,
-    /// To look for what was acknowledged: queries leave nothing.
+    /// Audit acknowledged writes. Ends immediately, because queries write nothing.
     Audit,
 }
 
 impl SqlClientCommand {
     #[expect(clippy::unused_self, reason = "every message says whether it asks")]
-    const fn turn(self) -> Option<Turn> {
+    const fn turn(self) -> Option<RpcRole> {
         None
     }
 }
 
-/// An audit is over.
-pub const AUDIT_ENDED: NoteName = NoteName::named("sql-client/audit-ended");
+/// Recorded when an audit ends.
+pub const AUDIT_ENDED: EventName = EventName::named("sql-client/audit-ended");

@@ -1,45 +1,39 @@
-//! Call: one Thrift call at a time to one address, with a time-out.
+//! A Thrift client for one address, with one call at a time and a timeout.
 //!
-//! Here: opening a connection, repeating a call once whose connection had broken.
-//! Never here: what is called.
-//! Modelled on: Impala `be/src/runtime/client-cache.h`, `DoRpc`: a call that could not be sent, or
-//! whose peer reset the connection, is repeated once over a new one; a time-out is not.
+//! As in `DoRpc` (Impala `be/src/runtime/client-cache.h`), a call whose connection is reset is
+//! retried once on a new one. A timeout is not retried.
 
 use crate::engine::ctx::Ctx;
 use crate::engine::id::ProcessId;
 use crate::engine::process::{Conn, ConnEvent, Interface, Port, Tag, Timer};
 use crate::engine::time::SimDuration;
 
-/// How a call ended.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum Called<M> {
-    /// With this answer.
-    Answer(M),
-    /// Not well.
+pub(super) enum CallResult<M> {
+    Response(M),
     Failed {
-        /// There was a connection to send it over.
+        /// Whether the request was written to an open connection.
         was_sent: bool,
     },
 }
 
-/// A caller.
 #[derive(Clone, Debug)]
-pub(super) struct Caller<I: Interface> {
+pub(super) struct RpcClient<I: Interface> {
     to: ProcessId,
     port: Port,
-    /// Its time-out's.
+    /// The tag of the timeout timer.
     tag: Tag,
     conn: Option<Conn>,
     is_open: bool,
     call: Option<I::Message>,
     was_sent: bool,
-    repeated: bool,
-    limit: Timer,
+    retried: bool,
+    timer: Timer,
 }
 
-impl<I: Interface> Caller<I> {
-    pub(super) const fn new(to: ProcessId, port: Port, tag: Tag) -> Caller<I> {
-        Caller {
+impl<I: Interface> RpcClient<I> {
+    pub(super) const fn new(to: ProcessId, port: Port, tag: Tag) -> RpcClient<I> {
+        RpcClient {
             to,
             port,
             tag,
@@ -47,17 +41,17 @@ impl<I: Interface> Caller<I> {
             is_open: false,
             call: None,
             was_sent: false,
-            repeated: false,
-            limit: Timer::NONE,
+            retried: false,
+            timer: Timer::NONE,
         }
     }
 
-    /// Its next call goes over a connection that is open already.
+    /// Reuses an open connection for the next call.
     pub(super) const fn adopt(&mut self, conn: Conn) {
         (self.conn, self.is_open) = (Some(conn), true);
     }
 
-    /// Whom it has called, and the connection for somebody else.
+    /// Returns the peer and the connection for reuse.
     pub(super) fn release(self) -> Option<(ProcessId, Conn)> {
         Some((self.to, self.conn?))
     }
@@ -66,14 +60,13 @@ impl<I: Interface> Caller<I> {
         self.to
     }
 
-    /// Whether a call is under way.
     pub(super) const fn is_busy(&self) -> bool {
         self.call.is_some()
     }
 
     pub(super) fn call(&mut self, message: I::Message, timeout: SimDuration, ctx: &mut Ctx<'_>) {
-        (self.was_sent, self.repeated) = (false, false);
-        self.limit = ctx.arm(timeout, self.tag);
+        (self.was_sent, self.retried) = (false, false);
+        self.timer = ctx.arm(timeout, self.tag);
         self.call = Some(message);
         self.send(ctx);
     }
@@ -90,23 +83,23 @@ impl<I: Interface> Caller<I> {
         }
     }
 
-    /// `None`: no call has ended.
+    /// Returns the result if the event ends a call.
     pub(super) fn on_connection(
         &mut self,
         conn: Conn,
         event: ConnEvent,
         ctx: &mut Ctx<'_>,
-    ) -> Option<Called<I::Message>> {
-        debug_assert!(self.has(conn));
+    ) -> Option<CallResult<I::Message>> {
+        debug_assert!(self.owns(conn));
         match event {
             ConnEvent::Connected => {
                 self.is_open = true;
                 self.send(ctx);
             }
             ConnEvent::Message(slot) => {
-                let answer = ctx.take::<I>(slot);
-                ctx.cancel(self.limit);
-                return self.call.take().map(|_| Called::Answer(answer));
+                let response = ctx.take::<I>(slot);
+                ctx.cancel(self.timer);
+                return self.call.take().map(|_| CallResult::Response(response));
             }
             ConnEvent::Refused
             | ConnEvent::Unreachable
@@ -116,32 +109,30 @@ impl<I: Interface> Caller<I> {
                 self.conn = None;
                 let was_open = std::mem::replace(&mut self.is_open, false);
                 let is_reset = was_open && !matches!(event, ConnEvent::TimedOut);
-                if is_reset && !std::mem::replace(&mut self.repeated, true) {
+                if is_reset && !std::mem::replace(&mut self.retried, true) {
                     self.send(ctx);
                     return None;
                 }
-                ctx.cancel(self.limit);
-                return self.call.take().map(|_| Called::Failed { was_sent: self.was_sent });
+                ctx.cancel(self.timer);
+                return self.call.take().map(|_| CallResult::Failed { was_sent: self.was_sent });
             }
             ConnEvent::Accepted { .. } | ConnEvent::Drained => {}
         }
         None
     }
 
-    /// Whether a connection is this caller's.
-    pub(super) fn has(&self, conn: Conn) -> bool {
+    pub(super) fn owns(&self, conn: Conn) -> bool {
         self.conn == Some(conn)
     }
 
-    /// The call has taken too long.
-    pub(super) fn on_timeout(&mut self, ctx: &mut Ctx<'_>) -> Called<I::Message> {
+    pub(super) fn on_timeout(&mut self, ctx: &mut Ctx<'_>) -> CallResult<I::Message> {
         self.close(ctx);
-        Called::Failed { was_sent: self.was_sent }
+        CallResult::Failed { was_sent: self.was_sent }
     }
 
-    /// Gives everything up.
+    /// Abandons the call and closes the connection.
     pub(super) fn close(&mut self, ctx: &mut Ctx<'_>) {
-        ctx.cancel(self.limit);
+        ctx.cancel(self.timer);
         (self.call, self.is_open) = (None, false);
         if let Some(conn) = self.conn.take() {
             ctx.abort(conn);

@@ -1,12 +1,8 @@
-//! Catalog: a coordinator's metadata, of one kind or the other.
-//!
-//! Here: which kind it is, and what both are asked.
-//! Never here: what either does (`local_catalog`, `impalad_catalog`).
-//! Modelled on: Impala `FeCatalogManager`.
+//! Dispatches to a coordinator's local or full catalog, like Impala's `FeCatalogManager`.
 
 use super::api::{CatalogMessage, Delta, Statement};
 use super::catalog_calls::CatalogCalls;
-use super::files::Asked;
+use super::files::ReplyTo;
 use super::impalad_catalog::ImpaladCatalog;
 use super::keys;
 use super::local_catalog::LocalCatalog;
@@ -17,18 +13,19 @@ use crate::engine::process::Tag;
 use crate::systems::hms::api::TableName;
 
 /// A statement and its table.
-pub(super) type Needs = (Asked, Statement, TableName);
+pub(super) type PlanRequest = (ReplyTo, Statement, TableName);
 
-/// A statement and the definition of its table; none: it is not there. `Err`: nobody could say.
-pub(super) type Planned = (Asked, Statement, Result<Option<u64>, ()>);
+/// A statement and its table's definition: `Ok(None)` if the table does not exist, `Err` if the
+/// lookup failed.
+pub(super) type PlanResult = (ReplyTo, Statement, Result<Option<u64>, ()>);
 
-/// The way to the active catalogd, if one is known.
-pub(super) struct Catalogd<'a> {
+/// Access to the active catalogd, if one is known.
+pub(super) struct CatalogdClient<'a> {
     pub calls: &'a mut CatalogCalls,
     pub process: Option<ProcessId>,
 }
 
-/// By `use_local_catalog`.
+/// Selected by `use_local_catalog`.
 #[derive(Clone, Debug)]
 pub(super) enum Catalog {
     Local(LocalCatalog),
@@ -46,7 +43,7 @@ impl Catalog {
         ))
     }
 
-    /// `isReady`: it has heard of a catalogd.
+    /// `isReady`: whether a catalogd's first update has arrived.
     pub(super) const fn is_ready(&self) -> bool {
         match self {
             Catalog::Local(catalog) => catalog.is_ready(),
@@ -54,62 +51,79 @@ impl Catalog {
         }
     }
 
-    /// A statement needs a table: [`Catalog::planned`] says when it is there.
-    pub(super) fn plan(&mut self, needs: Needs, catalogd: &mut Catalogd<'_>, ctx: &mut Ctx<'_>) {
-        match self {
-            Catalog::Local(catalog) => catalog.plan(needs, catalogd, ctx),
-            Catalog::Full(catalog) => catalog.plan(needs, catalogd, ctx),
-        }
-    }
-
-    /// The next statement that has what it needs, or never will.
-    pub(super) fn planned(&mut self) -> Option<Planned> {
-        match self {
-            Catalog::Local(catalog) => catalog.planned(),
-            Catalog::Full(catalog) => catalog.planned(),
-        }
-    }
-
-    /// A call of its own has ended; no answer: the catalogd could not be asked.
-    pub(super) fn on_answer(
+    /// Requests a statement's table. `poll_planned` returns the result.
+    pub(super) fn plan(
         &mut self,
-        number: u64,
-        answer: Option<CatalogMessage>,
-        catalogd: &mut Catalogd<'_>,
+        request: PlanRequest,
+        catalogd: &mut CatalogdClient<'_>,
         ctx: &mut Ctx<'_>,
     ) {
         match self {
-            Catalog::Local(catalog) => catalog.on_fetched(number, answer, catalogd, ctx),
+            Catalog::Local(catalog) => catalog.plan(request, catalogd, ctx),
+            Catalog::Full(catalog) => catalog.plan(request, catalogd, ctx),
+        }
+    }
+
+    /// Takes the next statement whose lookup has finished.
+    pub(super) fn poll_planned(&mut self) -> Option<PlanResult> {
+        match self {
+            Catalog::Local(catalog) => catalog.poll_planned(),
+            Catalog::Full(catalog) => catalog.poll_planned(),
+        }
+    }
+
+    /// Handles the result of a fetch. `None` means that the call failed.
+    pub(super) fn on_response(
+        &mut self,
+        number: u64,
+        response: Option<CatalogMessage>,
+        catalogd: &mut CatalogdClient<'_>,
+        ctx: &mut Ctx<'_>,
+    ) {
+        match self {
+            Catalog::Local(catalog) => catalog.on_fetched(number, response, catalogd, ctx),
             Catalog::Full(catalog) => {
-                catalog.on_asked(number, matches!(answer, Some(CatalogMessage::Done(..))), ctx);
+                catalog.on_load_response(
+                    number,
+                    matches!(response, Some(CatalogMessage::Done(..))),
+                    ctx,
+                );
             }
         }
     }
 
-    /// The catalogd has carried out a statement under this reset, which may have made a table.
-    pub(super) fn on_carried_out(&mut self, reset: u64, made: Option<TableName>) {
+    /// Records a DDL statement executed under catalog version `reset`, and any table that it
+    /// created.
+    pub(super) fn on_ddl_executed(&mut self, reset: u64, created: Option<TableName>) {
         match self {
             Catalog::Local(catalog) => {
                 catalog.witness(reset);
-                made.into_iter().for_each(|table| catalog.forget(table));
+                created.into_iter().for_each(|table| catalog.invalidate(table));
             }
-            Catalog::Full(catalog) => made.into_iter().for_each(|table| catalog.made(reset, table)),
+            Catalog::Full(catalog) => {
+                created.into_iter().for_each(|table| catalog.add_created(reset, table))
+            }
         }
     }
 
-    /// The statestored tells what the catalogd has published.
-    pub(super) fn update(&mut self, delta: &Delta, catalogd: &mut Catalogd<'_>, ctx: &mut Ctx<'_>) {
+    /// Applies a catalog topic update.
+    pub(super) fn update(
+        &mut self,
+        delta: &Delta,
+        catalogd: &mut CatalogdClient<'_>,
+        ctx: &mut Ctx<'_>,
+    ) {
         match self {
             Catalog::Local(catalog) => catalog.update(delta),
             Catalog::Full(catalog) => catalog.update(delta, catalogd, ctx),
         }
     }
 
-    /// `false`: the timer is not one of its own.
+    /// Returns `false` for an unrelated timer.
     pub(super) fn on_timer(
         &mut self,
         tag: Tag,
-        catalogd: &mut Catalogd<'_>,
+        catalogd: &mut CatalogdClient<'_>,
         ctx: &mut Ctx<'_>,
     ) -> bool {
         match self {

@@ -1,125 +1,128 @@
-//! Catalog calls: what a coordinator asks of the catalogd.
+//! A coordinator's RPCs to the catalogd, with retries and a connection cache (`ClientCache`). Every
+//! retry goes to the catalogd that was active at the first attempt.
 //!
-//! Here: repeated attempts, all at the catalogd that was active when the first was made; the
-//! connections that are kept for the next call (`ClientCache`).
-//! Never here: what is asked, what the catalogd does.
-//! Modelled on: Impala `catalog-op-executor.cc`, `CatalogServiceConnection::DoRpcWithRetry`,
-//! IMPALA-14228.
-//! Left out: the shorter time-out of calls that load no table, and their own connections.
+//! Follows Impala `catalog-op-executor.cc`, `CatalogServiceConnection::DoRpcWithRetry` and
+//! IMPALA-14228. The shorter timeout and separate connections of calls that load no table are not
+//! modelled.
 
 use std::collections::VecDeque;
 
 use super::api::{CATALOG_SERVICE_PORT, CatalogMessage, CatalogService};
-use super::call::{Called, Caller};
-use super::files::Asked;
+use super::call::{CallResult, RpcClient};
+use super::files::ReplyTo;
 use crate::collections::OrdMap;
 use crate::engine::ctx::Ctx;
 use crate::engine::id::ProcessId;
 use crate::engine::process::{Conn, ConnEvent, Tag};
 use crate::engine::time::SimDuration;
 
-const AGAIN: u32 = 0x30;
-const OVER: u32 = 0x31;
+const RETRY: u32 = 0x30;
+const TIMEOUT: u32 = 0x31;
 
-/// For whom it is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum For {
-    /// A client's statement that the catalogd carries out.
-    Statement(Asked),
+pub(super) enum Origin {
+    /// A client's DDL statement.
+    Statement(ReplyTo),
     /// An insert's partition. `ClientRequestState::UpdateCatalog` makes one attempt.
-    Insert(Asked),
-    /// A piece of metadata, by its number.
+    Insert(ReplyTo),
+    /// A metadata fetch, by number.
     Fetch(u64),
-    /// The operator.
-    Nobody,
+    Operator,
 }
 
-/// A call that has ended, and its answer; none: all attempts have failed.
-pub(super) type Ended = (For, CatalogMessage, Option<CatalogMessage>);
+/// A finished call's origin, request and response. The response is `None` if all attempts failed.
+pub(super) type CompletedCall = (Origin, CatalogMessage, Option<CatalogMessage>);
 
 #[derive(Clone, Debug)]
 struct Call {
-    whom: For,
+    origin: Origin,
     message: CatalogMessage,
-    caller: Caller<CatalogService>,
+    client: RpcClient<CatalogService>,
     attempts: u64,
 }
 
-/// All that a coordinator has under way.
 #[derive(Clone, Debug)]
 pub(super) struct CatalogCalls {
     attempts: u64,
-    pause: SimDuration,
-    /// How long an attempt may take.
-    limit: SimDuration,
-    under_way: OrdMap<u64, Call>,
-    /// The oldest first. Nobody closes one because its catalogd is no longer active.
+    retry_interval: SimDuration,
+    /// Applies to each attempt.
+    timeout: SimDuration,
+    in_flight: OrdMap<u64, Call>,
+    /// Cached connections, oldest first. They stay open when their catalogd stops being active.
     idle: Vec<(ProcessId, Conn)>,
     last: u64,
-    ended: VecDeque<Ended>,
+    completed: VecDeque<CompletedCall>,
 }
 
 impl CatalogCalls {
-    pub(super) const fn new(attempts: u64, pause: SimDuration, limit: SimDuration) -> CatalogCalls {
+    pub(super) const fn new(
+        attempts: u64,
+        retry_interval: SimDuration,
+        timeout: SimDuration,
+    ) -> CatalogCalls {
         CatalogCalls {
             attempts,
-            pause,
-            limit,
-            under_way: OrdMap::new(),
+            retry_interval,
+            timeout,
+            in_flight: OrdMap::new(),
             idle: Vec::new(),
             last: 0,
-            ended: VecDeque::new(),
+            completed: VecDeque::new(),
         }
     }
 
     pub(super) fn call(
         &mut self,
-        whom: For,
+        origin: Origin,
         message: CatalogMessage,
         catalogd: Option<ProcessId>,
         ctx: &mut Ctx<'_>,
     ) {
         let Some(catalogd) = catalogd else {
-            return self.ended.push_back((whom, message, None));
+            return self.completed.push_back((origin, message, None));
         };
         self.last += 1;
-        let caller = Caller::new(catalogd, CATALOG_SERVICE_PORT, Tag::with(OVER, self.last));
-        self.under_way.insert(self.last, Call { whom, message, caller, attempts: 0 });
+        let client = RpcClient::new(catalogd, CATALOG_SERVICE_PORT, Tag::with(TIMEOUT, self.last));
+        self.in_flight.insert(self.last, Call { origin, message, client, attempts: 0 });
         self.attempt(self.last, ctx);
     }
 
     fn attempt(&mut self, number: u64, ctx: &mut Ctx<'_>) {
-        let Some(Call { caller, message, .. }) = self.under_way.get_mut(&number) else { return };
-        if let Some(at) = self.idle.iter().position(|(to, _)| *to == caller.callee()) {
-            caller.adopt(self.idle.remove(at).1);
+        let Some(Call { client, message, .. }) = self.in_flight.get_mut(&number) else { return };
+        if let Some(at) = self.idle.iter().position(|(to, _)| *to == client.callee()) {
+            client.adopt(self.idle.remove(at).1);
         }
-        caller.call(message.clone(), self.limit, ctx);
+        client.call(message.clone(), self.timeout, ctx);
     }
 
-    /// The next call that has ended.
-    pub(super) fn ended(&mut self) -> Option<Ended> {
-        self.ended.pop_front()
+    pub(super) fn poll(&mut self) -> Option<CompletedCall> {
+        self.completed.pop_front()
     }
 
-    fn on_called(&mut self, number: u64, called: Called<CatalogMessage>, ctx: &mut Ctx<'_>) {
-        let Some(mut call) = self.under_way.remove(&number) else { return };
-        let answer = match called {
-            Called::Answer(answer) => Some(answer),
-            Called::Failed { .. } => {
+    fn on_call_result(
+        &mut self,
+        number: u64,
+        result: CallResult<CatalogMessage>,
+        ctx: &mut Ctx<'_>,
+    ) {
+        let Some(mut call) = self.in_flight.remove(&number) else { return };
+        let response = match result {
+            CallResult::Response(response) => Some(response),
+            CallResult::Failed { .. } => {
                 call.attempts += 1;
-                if call.attempts < self.attempts && !matches!(call.whom, For::Insert(_)) {
-                    self.under_way.insert(number, call);
-                    ctx.arm(self.pause, Tag::with(AGAIN, number));
+                if call.attempts < self.attempts && !matches!(call.origin, Origin::Insert(_)) {
+                    self.in_flight.insert(number, call);
+                    ctx.arm(self.retry_interval, Tag::with(RETRY, number));
                     return;
                 }
                 None
             }
         };
-        self.idle.extend(call.caller.release());
-        self.ended.push_back((call.whom, call.message, answer));
+        self.idle.extend(call.client.release());
+        self.completed.push_back((call.origin, call.message, response));
     }
 
-    /// `false`: the connection is not one of these.
+    /// Returns `false` for an unrelated connection.
     pub(super) fn on_connection(
         &mut self,
         conn: Conn,
@@ -140,26 +143,26 @@ impl CatalogCalls {
             }
             return true;
         }
-        let mut under_way = self.under_way.iter_mut();
-        let Some((number, call)) = under_way.find(|(_, call)| call.caller.has(conn)) else {
+        let mut in_flight = self.in_flight.iter_mut();
+        let Some((number, call)) = in_flight.find(|(_, call)| call.client.owns(conn)) else {
             return false;
         };
         let number = *number;
-        if let Some(called) = call.caller.on_connection(conn, event, ctx) {
-            self.on_called(number, called, ctx);
+        if let Some(result) = call.client.on_connection(conn, event, ctx) {
+            self.on_call_result(number, result, ctx);
         }
         true
     }
 
-    /// `false`: the timer is not one of these.
+    /// Returns `false` for an unrelated timer.
     pub(super) fn on_timer(&mut self, Tag { kind, arg }: Tag, ctx: &mut Ctx<'_>) -> bool {
-        match (kind, self.under_way.get_mut(&arg)) {
-            (AGAIN, _) => self.attempt(arg, ctx),
-            (OVER, Some(call)) => {
-                let called = call.caller.on_timeout(ctx);
-                self.on_called(arg, called, ctx);
+        match (kind, self.in_flight.get_mut(&arg)) {
+            (RETRY, _) => self.attempt(arg, ctx),
+            (TIMEOUT, Some(call)) => {
+                let result = call.client.on_timeout(ctx);
+                self.on_call_result(arg, result, ctx);
             }
-            (OVER, None) => {}
+            (TIMEOUT, None) => {}
             _ => return false,
         }
         true
@@ -167,8 +170,8 @@ impl CatalogCalls {
 
     pub(super) const fn tag_name(tag: Tag) -> Option<&'static str> {
         Some(match tag.kind {
-            AGAIN => "catalogd retry",
-            OVER => "catalogd time-out",
+            RETRY => "catalogd retry",
+            TIMEOUT => "catalogd time-out",
             _ => return None,
         })
     }

@@ -1,49 +1,44 @@
-//! Client: threads that query.
-//!
-//! Here: queries as operations, which tables they need, what an answer says of one.
-//! Never here: connections (`session`), which address (`clients`).
-//! Modelled on: users who ask again at their next turn.
+//! The query workload. A failed query is not retried; its thread moves on to the next operation.
 
 use super::api::{AUDIT_ENDED, SqlClientAdmin, SqlClientCommand, Statement};
-use super::session::{Ended, Session};
+use super::session::{Session, StatementResult};
 use crate::engine::ctx::Ctx;
-use crate::engine::dice::{Purpose, below};
 use crate::engine::digest::hash;
 use crate::engine::process::{ConnEvent, Input, Process, Tag};
-use crate::history::{Action, ContentHash, Fact, OpId, Outcome, Position, SessionName};
+use crate::engine::rng::{Purpose, below};
+use crate::history::{Action, ContentHash, HistoryEvent, OpId, Outcome, Position, SessionName};
 use crate::systems::hms::api::{HmsResponse, TableCalls, TableName, changed_table, object_of};
 use crate::systems::{Operation, Operations};
 
 const TABLE: Purpose = Purpose::named("sql-client/table");
-/// Databases that were there before the run, and that nobody changes. Tables that are loaded for
-/// the first time have one of their own: coordinators forget the names of all tables in it.
-const KNOWN: u32 = TableName::STOCK + 1;
-const NEW: u32 = TableName::STOCK + 2;
+/// Pre-existing databases that never change. First-time loads use a separate one, because each load
+/// invalidates the coordinators' list of that database's tables.
+const KNOWN: u32 = TableName::PREEXISTING + 1;
+const NEW: u32 = TableName::PREEXISTING + 2;
 
-/// What queries are about.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum About {
-    /// Rows of the client's own table, always the same.
+pub(super) enum QueryTarget {
+    /// Always scans the client's own table.
     Known,
-    /// Rows of a table that nobody has asked for.
+    /// Scans a table that has never been loaded.
     New,
-    /// Definitions of tables, so many, that others change.
+    /// Describes one of this many tables that another workload alters.
     Changed(u32),
 }
 
-impl About {
+impl QueryTarget {
     fn statement(self, op: OpId, ctx: &Ctx<'_>) -> Statement {
-        let of = |database, word: u64| {
-            let bytes = hash(&word.to_le_bytes()).to_le_bytes();
+        let select = |database, key: u64| {
+            let bytes = hash(&key.to_le_bytes()).to_le_bytes();
             let table = u32::from_le_bytes([bytes[0], bytes[1], bytes[2], bytes[3]]);
             Statement::Select(TableName { database, table })
         };
         match self {
-            About::Known => of(KNOWN, u64::from(ctx.me().0) << 32),
-            About::New => of(NEW, op.0),
-            About::Changed(tables) => {
-                let drawn = below(ctx.dice(TABLE, op.0).first(), u64::from(tables));
-                Statement::Describe(changed_table(u32::try_from(drawn).expect("one of them")))
+            QueryTarget::Known => select(KNOWN, u64::from(ctx.me().0) << 32),
+            QueryTarget::New => select(NEW, op.0),
+            QueryTarget::Changed(tables) => {
+                let index = below(ctx.random(TABLE, op.0).first(), u64::from(tables));
+                Statement::Describe(changed_table(u32::try_from(index).expect("one of them")))
             }
         }
     }
@@ -52,53 +47,58 @@ impl About {
 #[derive(Clone, Debug)]
 struct Thread {
     session: Session,
-    doing: Option<Operation>,
-    /// The last table that it has asked for.
+    in_flight: Option<Operation>,
+    /// The table last described.
     table: u32,
 }
 
 impl Thread {
-    /// What must not go back: a connection's view of one table.
+    /// The scope of monotonic reads: one connection's view of one table.
     const fn session_name(&self, nth: usize) -> SessionName {
         SessionName((nth as u64) << 48 | self.session.count() << 32 | self.table as u64)
     }
 }
 
-/// A client process.
 #[derive(Clone)]
 pub(super) struct SqlClient {
-    about: About,
+    target: QueryTarget,
     operations: Operations,
     threads: Vec<Thread>,
 }
 
 impl SqlClient {
     /// A thread for each session.
-    pub(super) fn new(about: About, operations: Operations, sessions: Vec<Session>) -> SqlClient {
-        let threads = sessions.into_iter().map(|session| Thread { session, doing: None, table: 0 });
-        SqlClient { about, operations, threads: threads.collect() }
+    pub(super) fn new(
+        target: QueryTarget,
+        operations: Operations,
+        sessions: Vec<Session>,
+    ) -> SqlClient {
+        let threads =
+            sessions.into_iter().map(|session| Thread { session, in_flight: None, table: 0 });
+        SqlClient { target, operations, threads: threads.collect() }
     }
 
     fn query(&mut self, thread: usize, operation: Operation, ctx: &mut Ctx<'_>) {
         let op = operation.op;
-        let statement = self.about.statement(op, ctx);
+        let statement = self.target.statement(op, ctx);
         if let Statement::Describe(table) = statement {
             self.threads[thread].table = table.table;
             let (object, content) = (object_of(table), ContentHash::default());
-            ctx.note(Fact::Touched { op, object, action: Action::Read, content });
+            ctx.record(HistoryEvent::Touched { op, object, action: Action::Read, content });
         }
         let thread = &mut self.threads[thread];
-        thread.doing = Some(operation);
+        thread.in_flight = Some(operation);
         thread.session.execute(statement, ctx);
     }
 }
 
-/// How a query ended. Definitions are numbers that grow, and so tell which state was read.
-fn outcome(ended: &Ended, op: OpId, session: SessionName, ctx: &mut Ctx<'_>) -> Outcome {
-    match ended {
+/// Classifies a query's result. Definitions are increasing numbers, so they identify the version
+/// read.
+fn outcome(result: &StatementResult, op: OpId, session: SessionName, ctx: &mut Ctx<'_>) -> Outcome {
+    match result {
         Ok(Some(HmsResponse::Table(definition))) => {
             let (position, content) = (Position(*definition), ContentHash(*definition));
-            ctx.note(Fact::Answered { op, session, position, content });
+            ctx.record(HistoryEvent::Answered { op, session, position, content });
             Outcome::Served
         }
         Ok(None) => Outcome::Served,
@@ -129,17 +129,17 @@ impl Process for SqlClient {
             Input::Admin(slot) => match ctx.take::<SqlClientAdmin>(slot) {
                 SqlClientCommand::StopLoad => self.operations.stop(),
                 SqlClientCommand::Audit => {
-                    ctx.note(Fact::Noted { name: AUDIT_ENDED, fields: [0; 4] });
+                    ctx.record(HistoryEvent::Noted { name: AUDIT_ENDED, fields: [0; 4] });
                 }
             },
             Input::Disk(..) | Input::Granted(_) | Input::Flow(..) => {}
         }
         for at in 0..self.threads.len() {
             let thread = &mut self.threads[at];
-            let Some(ended) = thread.session.take_ended() else { continue };
-            let Some(operation) = thread.doing.take() else { continue };
+            let Some(result) = thread.session.take_result() else { continue };
+            let Some(operation) = thread.in_flight.take() else { continue };
             let session = thread.session_name(at);
-            let outcome = outcome(&ended, operation.op, session, ctx);
+            let outcome = outcome(&result, operation.op, session, ctx);
             if let Some(next) = self.operations.ended(at, operation, outcome, ctx) {
                 self.query(at, next, ctx);
             }

@@ -1,11 +1,7 @@
-//! Clients: the role and the service by which a scenario places users of Impala.
-//!
-//! Here: `sql-query` and its like, `sql-ddl`, `sql-insert`, who calls them.
-//! Never here: what a client does (`client`).
-//! Modelled on: DESIGN, Registry.
+//! Registers Impala's client roles and the `sql-*` services.
 
 use super::api::{AUDIT_ENDED, SqlClientAdmin, SqlClientCommand};
-use super::client::{About, SqlClient};
+use super::client::{QueryTarget, SqlClient};
 use super::inserts::Inserts;
 use super::session::Session;
 use super::system::{CATALOGD, IMPALAD};
@@ -14,7 +10,7 @@ use crate::engine::world::World;
 use crate::history::ServiceName;
 use crate::systems::hms::api::{TABLE_CLIENT, TableClient, changed_tables};
 use crate::systems::{
-    Address, Build, ClientSpec, NoteSpec, Operations, Placed, RoleSpec, ServiceSpec,
+    Address, Build, ClientSpec, EventSpec, Operations, Placed, RoleSpec, ServiceSpec,
 };
 
 const CLIENT: &str = "sql-client";
@@ -24,11 +20,10 @@ const DESCRIBE: &str = "sql-describe";
 const DDL_CLIENT: &str = "sql-ddl-client";
 const DDL: &str = "sql-ddl";
 const INSERT: &str = "sql-insert";
-/// What stands before the daemons, if anything does.
-const FRONTS: [&str; 3] = [NAME, "impala-proxy", IMPALAD];
+/// Roles that clients connect to, in order of precedence.
+const ENDPOINT_ROLES: [&str; 3] = [NAME, "impala-proxy", IMPALAD];
 const NAME: &str = "impala-name";
 
-/// Who uses Impala.
 pub(super) const ROLES: [RoleSpec; 3] = [
     RoleSpec {
         name: CLIENT,
@@ -42,8 +37,8 @@ pub(super) const ROLES: [RoleSpec; 3] = [
         build: |build, placed| {
             let services = [QUERY, FIRST_QUERY, DESCRIBE];
             let (_, operations, servers) = threads(&services, build, placed)?;
-            let about = match placed.load.as_ref().map(|load| load.service.as_str()) {
-                Some(FIRST_QUERY) => About::New,
+            let target = match placed.load.as_ref().map(|load| load.service.as_str()) {
+                Some(FIRST_QUERY) => QueryTarget::New,
                 Some(DESCRIBE) => match changed_tables(build.population) {
                     0 => {
                         return Err(
@@ -51,12 +46,12 @@ pub(super) const ROLES: [RoleSpec; 3] = [
                                 .to_owned(),
                         );
                     }
-                    tables => About::Changed(tables),
+                    tables => QueryTarget::Changed(tables),
                 },
-                Some(_) | None => About::Known,
+                Some(_) | None => QueryTarget::Known,
             };
             let sessions = servers.into_iter().zip(0..).map(Session::new).collect();
-            Ok(Box::new(SqlClient::new(about, operations, sessions)))
+            Ok(Box::new(SqlClient::new(target, operations, sessions)))
         },
     },
     RoleSpec {
@@ -92,7 +87,6 @@ pub(super) const ROLES: [RoleSpec; 3] = [
     },
 ];
 
-/// What they call.
 pub(super) const SERVICES: [ServiceSpec; 5] = [
     ServiceSpec {
         name: QUERY,
@@ -142,8 +136,7 @@ pub(super) const SERVICES: [ServiceSpec; 5] = [
     },
 ];
 
-/// What their timeline says.
-pub(super) const NOTES: [NoteSpec; 1] = [NoteSpec {
+pub(super) const NOTES: [EventSpec; 1] = [EventSpec {
     name: "sql-client/audit-ended",
     phrase: "audit skipped: queries write no data",
     headline: false,
@@ -157,7 +150,7 @@ fn audit(world: &mut World, client: ProcessId) -> bool {
     world.command::<SqlClientAdmin>(client, SqlClientCommand::Audit)
 }
 
-/// What a client process does, and the address that each of its threads has.
+/// Returns a client's service, its operations and each thread's server address.
 fn threads(
     services: &[&str],
     build: &mut Build<'_>,
@@ -172,7 +165,7 @@ fn threads(
         ));
     }
     let at = |front| build.population.serving(front, placed.group.as_deref());
-    let servers = FRONTS.into_iter().map(at).find(|servers| !servers.is_empty());
+    let servers = ENDPOINT_ROLES.into_iter().map(at).find(|servers| !servers.is_empty());
     let servers = servers.ok_or("it requires an impalad; add one to the scenario")?;
     let servers = servers.into_iter().map(|server| server.process);
     // Each thread has one host in its URL; the threads of all clients are spread over them.

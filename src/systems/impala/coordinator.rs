@@ -1,14 +1,12 @@
-//! Coordinator: queries of clients, each spread over the executors that are known.
+//! Schedules query fragments on the known executors, and handles query failure and retry.
 //!
-//! Here: where fragments go, when a query has failed, whether it is tried again.
-//! Never here: what a fragment does (`executor`), how many queries may run (`admission`).
-//! Modelled on: Impala `coordinator.cc`, `query-driver.cc`, `ImpalaServer::
-//! CancelQueriesOnFailedBackends`.
-//! Left out: reports of fragments that are still at work; a client that waits to close its query.
+//! Follows Impala `coordinator.cc`, `query-driver.cc` and
+//! `ImpalaServer::CancelQueriesOnFailedBackends`. Progress reports from running fragments, and
+//! clients that delay closing a query, are not modelled.
 
 use super::admission::{Admission, Decision};
-use super::api::{ControlMessage, Ending, ImpalaHiveServer2, Load, QueryId, Sql};
-use super::files::{Asked, Insert};
+use super::api::{ControlMessage, FragmentOutcome, ImpalaHiveServer2, Load, QueryId, Sql};
+use super::files::{Insert, ReplyTo};
 use super::links::Peers;
 use super::membership::Membership;
 use super::system::{BLACKLISTED, BLACKLISTS, CANCELLED};
@@ -17,46 +15,48 @@ use crate::engine::ctx::Ctx;
 use crate::engine::id::ProcessId;
 use crate::engine::process::{Tag, Timer};
 use crate::engine::time::{Monotonic, SimDuration};
-use crate::history::Fact;
+use crate::history::HistoryEvent;
 use crate::mutation;
 use crate::systems::hms::api::TableName;
 
-/// The kind of the timer for [`Coordinator::look_for_silence`].
-pub(super) const SILENCE: u32 = 0x50;
-/// The kind of the timer for [`Coordinator::give_up`].
-pub(super) const QUEUED: u32 = 0x51;
+/// The timer kind for `Coordinator::check_unresponsive`.
+pub(super) const UNRESPONSIVE_CHECK: u32 = 0x50;
+/// The timer kind for `Coordinator::on_queue_timeout`.
+pub(super) const QUEUE_TIMEOUT: u32 = 0x51;
 /// The kind of the timer for [`Coordinator::on_exec_timeout`].
-pub(super) const EXEC: u32 = 0x52;
+pub(super) const EXEC_TIMEOUT: u32 = 0x52;
 
-/// How far an executor is with its fragment.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Stage {
-    Asked,
+enum FragmentState {
+    Requested,
     Executing,
     Finished,
 }
 
 #[derive(Clone, Debug)]
 pub(super) struct Query {
-    asked: Asked,
-    /// What becomes of its rows; none: the client gets them.
+    reply_to: ReplyTo,
+    /// The insert's target and content, or `None` if the rows go to the client.
     insert: Option<(TableName, u64)>,
-    executors: OrdMap<ProcessId, Stage>,
-    began: Monotonic,
-    /// Until all executors have taken their fragments.
-    limit: Timer,
-    /// No try comes after this one.
-    is_last: bool,
-    /// `blacklisted_executor_addresses`: who has failed it. They count without any blacklist too.
-    avoids: Vec<ProcessId>,
-    /// Its client has an error or another try, and `StartBackendExec` still waits.
+    executors: OrdMap<ProcessId, FragmentState>,
+    started: Monotonic,
+    /// The deadline for all executors to accept their fragments.
+    exec_timer: Timer,
+    is_last_attempt: bool,
+    /// `blacklisted_executor_addresses`: executors that failed this query. Applies even when
+    /// blacklisting is disabled.
+    excluded: Vec<ProcessId>,
+    /// The query has already failed or been retried, but `StartBackendExec` is still waiting.
     is_cancelled: bool,
 }
 
 impl Query {
-    /// Executors that have not taken their fragments.
+    /// Executors that have not accepted their fragments.
     fn awaited(&self) -> impl Iterator<Item = ProcessId> {
-        self.executors.iter().filter(|(_, stage)| **stage == Stage::Asked).map(|(one, _)| *one)
+        self.executors
+            .iter()
+            .filter(|(_, state)| **state == FragmentState::Requested)
+            .map(|(process, _)| *process)
     }
 }
 
@@ -66,10 +66,10 @@ pub(super) struct Coordinator {
     /// `retry_failed_queries`
     retries: bool,
     /// How long an executor may take to accept its fragment.
-    exec_max: SimDuration,
-    /// How long an executor may say nothing of its fragment.
-    silence_max: SimDuration,
-    /// None: any number of queries may run.
+    exec_timeout: SimDuration,
+    /// How long an executor may go without reporting.
+    report_timeout: SimDuration,
+    /// `None` without admission control.
     admission: Option<Admission<Query>>,
     queries: OrdMap<QueryId, Query>,
     last: u64,
@@ -78,47 +78,53 @@ pub(super) struct Coordinator {
 impl Coordinator {
     pub(super) const fn new(
         retries: bool,
-        exec_max: SimDuration,
-        silence_max: SimDuration,
+        exec_timeout: SimDuration,
+        report_timeout: SimDuration,
         admission: Option<Admission<Query>>,
     ) -> Coordinator {
-        Coordinator { retries, exec_max, silence_max, admission, queries: OrdMap::new(), last: 0 }
+        Coordinator {
+            retries,
+            exec_timeout,
+            report_timeout,
+            admission,
+            queries: OrdMap::new(),
+            last: 0,
+        }
     }
 
-    /// `GetMaxReportRetryMs`, checked ten times as often: an executor that was cut off while it had
-    /// a fragment will never say how it ended. Such a query is not tried again.
-    pub(super) fn look_for_silence(&mut self, peers: &mut Peers, ctx: &mut Ctx<'_>) {
-        ctx.arm(self.silence_max.scaled(1, 10), Tag::new(SILENCE));
+    /// Fails, without retry, queries that exceed `GetMaxReportRetryMs`, because a partitioned
+    /// executor never reports. Runs ten times per timeout.
+    pub(super) fn check_unresponsive(&mut self, peers: &mut Peers, ctx: &mut Ctx<'_>) {
+        ctx.arm(self.report_timeout.scaled(1, 10), Tag::new(UNRESPONSIVE_CHECK));
         let now = ctx.now().monotonic;
-        let mut over = Vec::new();
+        let mut timed_out = Vec::new();
         for (id, query) in &mut self.queries {
             // `GetCoordinator` is null until `Exec` has returned.
-            if query.awaited().next().is_none() && self.silence_max <= now.since(query.began) {
-                query.is_last = true;
-                over.push(*id);
+            if query.awaited().next().is_none() && self.report_timeout <= now.since(query.started) {
+                query.is_last_attempt = true;
+                timed_out.push(*id);
             }
         }
-        for id in over {
+        for id in timed_out {
             self.fail(id, peers, ctx);
         }
     }
 
-    /// A client asks.
     pub(super) fn execute(
         &mut self,
-        asked: Asked,
+        reply_to: ReplyTo,
         insert: Option<(TableName, u64)>,
         peers: &mut Peers,
         ctx: &mut Ctx<'_>,
     ) {
         let query = Query {
-            asked,
+            reply_to,
             insert,
             executors: OrdMap::new(),
-            began: ctx.now().monotonic,
-            limit: Timer::NONE,
-            is_last: !self.retries || insert.is_some(),
-            avoids: Vec::new(),
+            started: ctx.now().monotonic,
+            exec_timer: Timer::NONE,
+            is_last_attempt: !self.retries || insert.is_some(),
+            excluded: Vec::new(),
             is_cancelled: false,
         };
         self.submit(query, peers, ctx);
@@ -129,19 +135,19 @@ impl Coordinator {
         match admission.submit(query) {
             Decision::Admitted(query) => self.begin(query, peers, ctx),
             Decision::Queued(number) => {
-                ctx.arm(admission.timeout, Tag::with(QUEUED, number));
+                ctx.arm(admission.timeout, Tag::with(QUEUE_TIMEOUT, number));
             }
-            Decision::Rejected(query) => fail(query.asked, ctx),
+            Decision::Rejected(query) => fail(query.reply_to, ctx),
         }
     }
 
-    /// A query has waited for too long until it may begin.
-    pub(super) fn give_up(&mut self, number: u64, ctx: &mut Ctx<'_>) {
-        let waits = self.admission.as_mut().and_then(|admission| admission.give_up(number));
-        waits.into_iter().for_each(|query| fail(query.asked, ctx));
+    pub(super) fn on_queue_timeout(&mut self, number: u64, ctx: &mut Ctx<'_>) {
+        let expired = self.admission.as_mut().and_then(|admission| admission.expire(number));
+        expired.into_iter().for_each(|query| fail(query.reply_to, ctx));
     }
 
-    /// Queries that may begin by now do. Gives whether others have to hear of the load.
+    /// Starts the queued queries that can be admitted. Returns whether the local load needs
+    /// publishing.
     pub(super) fn dequeue(&mut self, peers: &mut Peers, ctx: &mut Ctx<'_>) -> bool {
         let Some(admission) = &mut self.admission else { return false };
         for query in admission.dequeue() {
@@ -150,31 +156,35 @@ impl Coordinator {
         self.admission.as_ref().is_some_and(Admission::is_changed)
     }
 
-    /// What the topic says of the others' load. Gives the own one if they have to be told.
-    pub(super) fn hear(&mut self, loads: &OrdMap<ProcessId, Load>, me: ProcessId) -> Option<Load> {
+    /// Applies the other coordinators' load. Returns the local load if it needs publishing.
+    pub(super) fn exchange_load(
+        &mut self,
+        loads: &OrdMap<ProcessId, Load>,
+        me: ProcessId,
+    ) -> Option<Load> {
         let admission = self.admission.as_mut()?;
-        admission.hear(loads, me);
+        admission.update_remote_stats(loads, me);
         admission.publish()
     }
 
-    /// A query that was admitted is over.
+    /// Removes an admitted query and frees its slot.
     fn end(&mut self, id: QueryId, ctx: &mut Ctx<'_>) -> Option<Query> {
         let query = self.queries.remove(&id)?;
-        ctx.cancel(query.limit);
+        ctx.cancel(query.exec_timer);
         self.admission.iter_mut().for_each(Admission::release);
         Some(query)
     }
 
     fn begin(&mut self, mut query: Query, peers: &mut Peers, ctx: &mut Ctx<'_>) {
-        query.began = ctx.now().monotonic;
+        query.started = ctx.now().monotonic;
         self.last += 1;
-        let life = u64::from(ctx.me().0) << 40 | u64::from(ctx.starts()) << 28;
-        let id = QueryId(life + self.last);
+        let id_base = u64::from(ctx.me().0) << 40 | u64::from(ctx.starts()) << 28;
+        let id = QueryId(id_base + self.last);
         let mut executors = peers.membership.executors(ctx.now().monotonic);
-        executors.retain(|executor| !query.avoids.contains(executor));
+        executors.retain(|executor| !query.excluded.contains(executor));
         if executors.is_empty() {
             self.admission.iter_mut().for_each(Admission::release);
-            return fail(query.asked, ctx);
+            return fail(query.reply_to, ctx);
         }
         // The rows of a partition go to one writer, by their hash.
         let writer = query.insert.map(|(_, content)| (content, content % executors.len() as u64));
@@ -185,12 +195,13 @@ impl Coordinator {
             let writes = writes.map(|(content, _)| content);
             peers.links.send(*executor, ControlMessage::Execute { query: id, next, writes }, ctx);
         }
-        query.executors = executors.into_iter().map(|one| (one, Stage::Asked)).collect();
-        query.limit = ctx.arm(self.exec_max, Tag::with(EXEC, id.0));
+        query.executors =
+            executors.into_iter().map(|process| (process, FragmentState::Requested)).collect();
+        query.exec_timer = ctx.arm(self.exec_timeout, Tag::with(EXEC_TIMEOUT, id.0));
         self.queries.insert(id, query);
     }
 
-    /// An executor has taken its fragment.
+    /// Records that an executor accepted its fragment.
     pub(super) fn on_executing(
         &mut self,
         (id, executor): (QueryId, ProcessId),
@@ -198,65 +209,74 @@ impl Coordinator {
         ctx: &mut Ctx<'_>,
     ) {
         let Some(query) = self.queries.get_mut(&id) else { return };
-        // Its report comes over another connection, and may have come first.
-        if let Some(stage @ Stage::Asked) = query.executors.get_mut(&executor) {
-            *stage = Stage::Executing;
+        // The report uses another connection and may have arrived first.
+        if let Some(state @ FragmentState::Requested) = query.executors.get_mut(&executor) {
+            *state = FragmentState::Executing;
         }
         if query.is_cancelled && query.awaited().next().is_none() {
             self.fail(id, peers, ctx);
         }
     }
 
-    /// Whoever has not taken its fragment by now is to blame.
+    /// Blacklists executors that have not accepted their fragments, and fails the query.
     pub(super) fn on_exec_timeout(&mut self, id: QueryId, peers: &mut Peers, ctx: &mut Ctx<'_>) {
         let Some(query) = self.queries.get_mut(&id) else { return };
-        let silent: Vec<ProcessId> = query.awaited().collect();
-        if !silent.is_empty() {
-            silent.iter().for_each(|one| blacklist(*one, &mut peers.membership, ctx));
-            query.avoids.extend(silent);
+        let unresponsive: Vec<ProcessId> = query.awaited().collect();
+        if !unresponsive.is_empty() {
+            unresponsive.iter().for_each(|process| blacklist(*process, &mut peers.membership, ctx));
+            query.excluded.extend(unresponsive);
             self.fail(id, peers, ctx);
         }
     }
 
-    /// A fragment has ended. Gives an insert whose rows are all written.
+    /// Handles a fragment's final report. Returns the insert if all its rows are now written.
     pub(super) fn on_report(
         &mut self,
         (id, executor): (QueryId, ProcessId),
-        ending: Ending,
+        outcome: FragmentOutcome,
         peers: &mut Peers,
         ctx: &mut Ctx<'_>,
     ) -> Option<Insert> {
         let query = self.queries.get_mut(&id)?;
-        query.executors.insert(executor, Stage::Finished);
-        match ending {
-            Ending::Well => {}
-            Ending::Unreachable(daemon) if daemon != ctx.me() => {
+        query.executors.insert(executor, FragmentState::Finished);
+        match outcome {
+            FragmentOutcome::Well => {}
+            FragmentOutcome::Unreachable(daemon) if daemon != ctx.me() => {
                 if !mutation!("impala/no-blacklisting") {
                     blacklist(daemon, &mut peers.membership, ctx);
                 }
-                query.avoids.push(daemon);
+                query.excluded.push(daemon);
             }
-            // Another try would have the same coordinator, and find no more.
-            Ending::Unreachable(_) | Ending::NoData => query.is_last = true,
+            // A retry would use the same coordinator and data, and fail again.
+            FragmentOutcome::Unreachable(_) | FragmentOutcome::NoData => {
+                query.is_last_attempt = true
+            }
         }
-        if ending != Ending::Well || query.is_cancelled && query.awaited().next().is_none() {
+        if outcome != FragmentOutcome::Well
+            || query.is_cancelled && query.awaited().next().is_none()
+        {
             self.fail(id, peers, ctx);
-        } else if query.executors.values().all(|stage| *stage == Stage::Finished) {
-            let Query { asked, insert, .. } = self.end(id, ctx)?;
+        } else if query.executors.values().all(|state| *state == FragmentState::Finished) {
+            let Query { reply_to, insert, .. } = self.end(id, ctx)?;
             if let Some((name, content)) = insert {
-                return Some(Insert { asked, name, content, query: id });
+                return Some(Insert { asked: reply_to, name, content, query: id });
             }
-            ctx.send::<ImpalaHiveServer2>(asked.0, Sql::Done(asked.1, None));
+            ctx.send::<ImpalaHiveServer2>(reply_to.0, Sql::Done(reply_to.1, None));
         }
         None
     }
 
-    /// A daemon cannot be reached: fragments that it has not taken will not be executed.
-    pub(super) fn on_broken(&mut self, executor: ProcessId, peers: &mut Peers, ctx: &mut Ctx<'_>) {
+    /// Fails the queries whose fragments an unreachable executor has not accepted.
+    pub(super) fn on_link_failed(
+        &mut self,
+        executor: ProcessId,
+        peers: &mut Peers,
+        ctx: &mut Ctx<'_>,
+    ) {
         let mut failed = Vec::new();
         for (id, query) in &mut self.queries {
-            if query.awaited().any(|one| one == executor) {
-                query.avoids.push(executor);
+            if query.awaited().any(|process| process == executor) {
+                query.excluded.push(executor);
                 failed.push(*id);
             }
         }
@@ -268,33 +288,33 @@ impl Coordinator {
         }
     }
 
-    fn without(&self, peers: &Peers) -> impl Iterator<Item = QueryId> {
-        let is_gone = |(executor, stage): (&ProcessId, &Stage)| {
-            *stage != Stage::Finished && !peers.membership.has(*executor)
+    fn queries_on_lost_executors(&self, peers: &Peers) -> impl Iterator<Item = QueryId> {
+        let is_gone = |(executor, state): (&ProcessId, &FragmentState)| {
+            *state != FragmentState::Finished && !peers.membership.has(*executor)
         };
         let queries = self.queries.iter().filter(|(_, query)| !query.is_cancelled);
         queries.filter(move |(_, query)| query.executors.iter().any(is_gone)).map(|(id, _)| *id)
     }
 
-    /// Whether a query needs somebody who is no longer a member.
-    pub(super) fn misses(&self, peers: &Peers) -> bool {
-        self.without(peers).next().is_some()
+    /// Whether any query depends on an executor that is no longer a member.
+    pub(super) fn has_lost_executors(&self, peers: &Peers) -> bool {
+        self.queries_on_lost_executors(peers).next().is_some()
     }
 
-    /// Queries that do are cancelled. One that is not yet started everywhere keeps its place in the
-    /// pool: `StartBackendExec` waits for its calls whatever happens.
+    /// Cancels queries on lost executors. One that is still starting keeps its admission slot,
+    /// because `StartBackendExec` always waits for its RPCs.
     pub(super) fn on_members(&mut self, peers: &mut Peers, ctx: &mut Ctx<'_>) {
-        let failed: Vec<QueryId> = self.without(peers).collect();
+        let failed: Vec<QueryId> = self.queries_on_lost_executors(peers).collect();
         if !failed.is_empty() {
             let fields = [failed.len() as u64, 0, 0, 0];
-            ctx.note(Fact::Noted { name: CANCELLED.note(), fields });
+            ctx.record(HistoryEvent::Noted { name: CANCELLED.event_name(), fields });
         }
         for id in failed {
             match self.queries.get_mut(&id) {
                 Some(query) if query.awaited().next().is_some() => {
-                    let told = query.clone();
+                    let attempt = query.clone();
                     query.is_cancelled = true;
-                    self.retry_or_fail(told, peers, ctx);
+                    self.retry_or_fail(attempt, peers, ctx);
                 }
                 _ => self.fail(id, peers, ctx),
             }
@@ -303,8 +323,8 @@ impl Coordinator {
 
     fn fail(&mut self, id: QueryId, peers: &mut Peers, ctx: &mut Ctx<'_>) {
         let Some(query) = self.end(id, ctx) else { return };
-        for (executor, stage) in &query.executors {
-            if *stage != Stage::Finished && peers.membership.has(*executor) {
+        for (executor, state) in &query.executors {
+            if *state != FragmentState::Finished && peers.membership.has(*executor) {
                 peers.links.send(*executor, ControlMessage::Cancel(id), ctx);
             }
         }
@@ -314,21 +334,21 @@ impl Coordinator {
     }
 
     fn retry_or_fail(&mut self, query: Query, peers: &mut Peers, ctx: &mut Ctx<'_>) {
-        match query.is_last {
-            true => fail(query.asked, ctx),
-            false => self.submit(Query { is_last: true, ..query }, peers, ctx),
+        match query.is_last_attempt {
+            true => fail(query.reply_to, ctx),
+            false => self.submit(Query { is_last_attempt: true, ..query }, peers, ctx),
         }
     }
 }
 
-fn fail((client, number): Asked, ctx: &mut Ctx<'_>) {
+fn fail((client, number): ReplyTo, ctx: &mut Ctx<'_>) {
     ctx.send::<ImpalaHiveServer2>(client, Sql::Failed(number));
 }
 
 fn blacklist(daemon: ProcessId, membership: &mut Membership, ctx: &mut Ctx<'_>) {
     if membership.blacklist(daemon, ctx.now().monotonic) {
-        ctx.mark(BLACKLISTED.mark());
+        ctx.tracepoint(BLACKLISTED.tracepoint());
         let fields = [u64::from(daemon.0), 0, 0, 0];
-        ctx.note(Fact::Noted { name: BLACKLISTS.note(), fields });
+        ctx.record(HistoryEvent::Noted { name: BLACKLISTS.event_name(), fields });
     }
 }

@@ -1,9 +1,7 @@
-//! Daemon: an impalad, which coordinates queries and executes fragments.
+//! The impalad process, which routes inputs to its coordinator, executor, catalog and subscriber.
 //!
-//! Here: which part of it an input concerns.
-//! Never here: what the parts do.
-//! Modelled on: Impala `impala-server.cc`, `exec-env.cc`.
-//! Left out: daemons that only coordinate or only execute; graceful shutdown.
+//! Follows Impala `impala-server.cc` and `exec-env.cc`. Dedicated coordinators, dedicated executors
+//! and graceful shutdown are not modelled.
 
 use super::admission::Admission;
 use super::api::{
@@ -11,14 +9,14 @@ use super::api::{
     ImpalaCommand, ImpalaHiveServer2, KRPC_PORT, QueryId, Sql, Statement, StatestoreSubscriber,
     SubscriberMessage,
 };
-use super::catalog::{Catalog, Catalogd, Planned};
-use super::catalog_calls::{CatalogCalls, For};
-use super::coordinator::{Coordinator, EXEC, QUEUED, SILENCE};
-use super::executor::{Executor, REPORT, WORKED, Wish};
-use super::files::{Asked, Done, Files, PREPARE};
+use super::catalog::{Catalog, CatalogdClient, PlanResult};
+use super::catalog_calls::{CatalogCalls, Origin};
+use super::coordinator::{Coordinator, EXEC_TIMEOUT, QUEUE_TIMEOUT, UNRESPONSIVE_CHECK};
+use super::executor::{Executor, IoRequest, REPORT, WORK_DONE};
+use super::files::{Files, IoResult, PREPARE, ReplyTo};
 use super::gossip::Gossip;
 use super::keys;
-use super::links::{Came, Links, Peers};
+use super::links::{LinkEvent, Links, Peers};
 use super::membership::Membership;
 use super::subscriber::{Subscriber, Update};
 use crate::collections::OrdMap;
@@ -27,40 +25,39 @@ use crate::engine::ctx::Ctx;
 use crate::engine::id::ProcessId;
 use crate::engine::process::{Conn, ConnEvent, Input, Process, Tag};
 use crate::engine::time::SimDuration;
-use crate::history::{Fact, Role};
+use crate::history::{HistoryEvent, Role};
 use crate::mutation;
 use crate::protocols::statestore::bugs::Rules;
 use crate::systems::hdfs::api::DfsClient;
 use crate::systems::hms::api::{HmsRequest, HmsResponse};
 
 const READY: u32 = 1;
-const BELIEVE: u32 = 2;
+const GRACE_EXPIRED: u32 = 2;
 
-/// An impalad.
 #[derive(Clone)]
 pub(super) struct Impalad {
     start: SimDuration,
     subscriber: Subscriber,
-    /// None: a statestored keeps the list of members.
+    /// `None` if a statestored maintains the membership.
     gossip: Option<Gossip>,
     peers: Peers,
     coordinator: Coordinator,
     executor: Executor,
     /// `SYNC_DDL`
-    is_synced: bool,
+    sync_ddl: bool,
     calls: CatalogCalls,
-    /// None: there is no catalogd, and queries need no metadata.
+    /// `None` if there is no catalogd, in which case queries need no metadata.
     catalog: Option<Catalog>,
     files: Files,
-    /// Who has connected, and to which port.
+    /// The peer of each inbound connection.
     inbound: OrdMap<Conn, ProcessId>,
     has_grace: bool,
-    /// `AreServicesReady`: it knows of a catalogd, and may become a member.
+    /// `AreServicesReady`: the catalog is available, so the daemon may join the membership.
     is_ready: bool,
     /// Clients may connect.
     is_open: bool,
-    /// The active catalogd, as it was last noted.
-    believed: Option<ProcessId>,
+    /// The active catalogd last recorded in the history.
+    recorded_catalogd: Option<ProcessId>,
 }
 
 impl Impalad {
@@ -74,12 +71,16 @@ impl Impalad {
         // `GetBlacklistTimeoutMs`
         let detection =
             config.get(keys::HEARTBEAT_FREQUENCY).times(config.get(keys::MAX_MISSED_HEARTBEATS));
-        let listed = config.get(keys::BLACKLISTING_ENABLED).then(|| detection.scaled(6, 5));
+        let blacklist_timeout =
+            config.get(keys::BLACKLISTING_ENABLED).then(|| detection.scaled(6, 5));
         Ok(Impalad {
             start: config.get(keys::HADR_IMPALAD_START),
             subscriber,
             gossip,
-            peers: Peers { membership: Membership::new(me, listed), links: Links::default() },
+            peers: Peers {
+                membership: Membership::new(me, blacklist_timeout),
+                links: Links::default(),
+            },
             coordinator: Coordinator::new(
                 config.get(keys::RETRY_FAILED_QUERIES),
                 config.get(keys::BACKEND_CLIENT_TIMEOUT),
@@ -87,7 +88,7 @@ impl Impalad {
                 Admission::read(config)?,
             ),
             executor: Executor::new(config.get(keys::HADR_FRAGMENT_WORK)),
-            is_synced: config.get(keys::SYNC_DDL),
+            sync_ddl: config.get(keys::SYNC_DDL),
             calls: CatalogCalls::new(
                 config.get(keys::CATALOG_CLIENT_RETRIES),
                 config.get(keys::CATALOG_CLIENT_RETRY_INTERVAL),
@@ -99,11 +100,11 @@ impl Impalad {
             has_grace: rules.has_grace,
             is_ready: false,
             is_open: false,
-            believed: None,
+            recorded_catalogd: None,
         })
     }
 
-    /// The same in a design that has no catalogd.
+    /// Disables the catalog, for scenarios without a catalogd.
     pub(super) fn without_catalogd(self) -> Impalad {
         Impalad { catalog: None, ..self }
     }
@@ -111,16 +112,16 @@ impl Impalad {
     fn start(&mut self, ctx: &mut Ctx<'_>) {
         ctx.listen::<ControlService>(KRPC_PORT);
         self.files.start(ctx);
-        self.coordinator.look_for_silence(&mut self.peers, ctx);
+        self.coordinator.check_unresponsive(&mut self.peers, ctx);
         self.subscriber.start(ctx);
         if let Some(gossip) = &mut self.gossip {
             gossip.start(ctx);
         }
-        self.look_for_catalog(ctx);
+        self.check_ready(ctx);
     }
 
-    /// `Frontend::WaitForCatalog`: nobody is served before it knows of a catalogd.
-    fn look_for_catalog(&mut self, ctx: &mut Ctx<'_>) {
+    /// `Frontend::WaitForCatalog`: clients are not served until the catalog is available.
+    fn check_ready(&mut self, ctx: &mut Ctx<'_>) {
         let catalog = self.catalog.as_ref().filter(|_| self.subscriber.has_topics());
         if !self.is_ready
             && mutation!("impala/serve-before-catalog", catalog.is_none_or(Catalog::is_ready), true)
@@ -133,8 +134,8 @@ impl Impalad {
         }
     }
 
-    /// Upstream takes queries a moment sooner, and lets them wait until it is a member itself:
-    /// others cancel what they do for somebody who is none.
+    /// Opens the client port. Upstream opens it slightly earlier but holds queries until the daemon
+    /// is a member, because executors cancel a non-member's fragments.
     fn open(&mut self, ctx: &mut Ctx<'_>) {
         if !std::mem::replace(&mut self.is_open, true) {
             ctx.listen::<ImpalaHiveServer2>(HS2_PORT);
@@ -143,39 +144,39 @@ impl Impalad {
 
     fn on_gossip(&mut self, ctx: &mut Ctx<'_>) {
         let Some(gossip) = &mut self.gossip else { return };
-        for (members, gone) in gossip.changes(ctx) {
+        for (members, departed) in gossip.changes(ctx) {
             self.peers.membership.update(members, true, false);
             self.coordinator.on_members(&mut self.peers, ctx);
-            self.executor.on_gone(&gone);
+            self.executor.on_departed(&departed);
         }
     }
 
     fn on_update(&mut self, update: Update, ctx: &mut Ctx<'_>) {
-        let load = self.coordinator.hear(&update.loads, ctx.me());
+        let load = self.coordinator.exchange_load(&update.loads, ctx.me());
         if self.gossip.is_some() {
             let updated = SubscriberMessage::Updated { publishes: false, skipped: false, load };
             return ctx.send::<StatestoreSubscriber>(update.conn, updated);
         }
         let grace = self.subscriber.grace(ctx.now().monotonic);
-        let waits = !grace.is_zero() && self.has_grace;
-        let is_missing = self.peers.membership.update(update.members, update.is_delta, waits);
+        let in_grace = !grace.is_zero() && self.has_grace;
+        let is_missing = self.peers.membership.update(update.members, update.is_delta, in_grace);
         let (publishes, skipped) = (is_missing && self.is_ready, is_missing && !self.is_ready);
         if !is_missing {
             self.open(ctx);
         }
         let updated = SubscriberMessage::Updated { publishes, skipped, load };
         ctx.send::<StatestoreSubscriber>(update.conn, updated);
-        if waits {
-            ctx.arm(grace, Tag::new(BELIEVE));
+        if in_grace {
+            ctx.arm(grace, Tag::new(GRACE_EXPIRED));
         } else {
             self.on_members(ctx);
         }
     }
 
     fn on_members(&mut self, ctx: &mut Ctx<'_>) {
-        if self.coordinator.misses(&self.peers) {
-            let (clock, patience) = (ctx.now().monotonic, self.subscriber.grace_period());
-            ctx.note(Fact::GaveUp { clock, patience });
+        if self.coordinator.has_lost_executors(&self.peers) {
+            let (clock, grace_period) = (ctx.now().monotonic, self.subscriber.grace_period());
+            ctx.record(HistoryEvent::GaveUp { clock, patience: grace_period });
         }
         self.coordinator.on_members(&mut self.peers, ctx);
         self.executor.on_members(&self.peers.membership);
@@ -203,11 +204,11 @@ impl Impalad {
             return;
         }
         match self.peers.links.on_connection(conn, event, ctx) {
-            Some(Came::Nothing) => {}
-            Some(Came::Broken(daemon)) => {
+            Some(LinkEvent::Handled) => {}
+            Some(LinkEvent::Broken(daemon)) => {
                 let Impalad { coordinator, peers, executor, .. } = self;
-                coordinator.on_broken(daemon, peers, ctx);
-                executor.on_broken(daemon, &mut peers.links, ctx);
+                coordinator.on_link_failed(daemon, peers, ctx);
+                executor.on_link_failed(daemon, &mut peers.links, ctx);
             }
             None => self.on_inbound(conn, event, ctx),
         }
@@ -237,54 +238,54 @@ impl Impalad {
         }
     }
 
-    fn execute(&mut self, asked: Asked, statement: Statement, ctx: &mut Ctx<'_>) {
+    fn execute(&mut self, reply_to: ReplyTo, statement: Statement, ctx: &mut Ctx<'_>) {
         let catalogd =
-            &mut Catalogd { calls: &mut self.calls, process: self.subscriber.catalogd() };
+            &mut CatalogdClient { calls: &mut self.calls, process: self.subscriber.catalogd() };
         match statement {
             Statement::Select(table) | Statement::Describe(table) => match &mut self.catalog {
                 Some(catalog) => {
-                    catalog.plan((asked, statement, table), catalogd, ctx);
+                    catalog.plan((reply_to, statement, table), catalogd, ctx);
                 }
-                None => self.coordinator.execute(asked, None, &mut self.peers, ctx),
+                None => self.coordinator.execute(reply_to, None, &mut self.peers, ctx),
             },
             Statement::Insert(name, content) => {
-                self.coordinator.execute(asked, Some((name, content)), &mut self.peers, ctx);
+                self.coordinator.execute(reply_to, Some((name, content)), &mut self.peers, ctx);
             }
-            Statement::Ddl(request) => self.ask_catalogd(For::Statement(asked), request, ctx),
-            Statement::Files(from) => self.files.list(asked, from, ctx),
+            Statement::Ddl(request) => self.exec_ddl(Origin::Statement(reply_to), request, ctx),
+            Statement::Files(from) => self.files.list(reply_to, from, ctx),
         }
     }
 
-    fn ask_catalogd(&mut self, whom: For, request: HmsRequest, ctx: &mut Ctx<'_>) {
-        let is_change = request.makes().is_some();
-        let message = CatalogMessage::ExecDdl(request, self.is_synced && is_change);
-        self.calls.call(whom, message, self.subscriber.catalogd(), ctx);
+    fn exec_ddl(&mut self, origin: Origin, request: HmsRequest, ctx: &mut Ctx<'_>) {
+        let is_change = request.created_table().is_some();
+        let message = CatalogMessage::ExecDdl(request, self.sync_ddl && is_change);
+        self.calls.call(origin, message, self.subscriber.catalogd(), ctx);
     }
 
-    /// What the catalogd has answered and published, and statements that have their metadata.
+    /// Processes topic updates, catalogd responses and statements whose metadata has arrived.
     fn serve_statements(&mut self, ctx: &mut Ctx<'_>) {
         if let Some(delta) = self.subscriber.news.take() {
             let catalogd =
-                &mut Catalogd { calls: &mut self.calls, process: self.subscriber.catalogd() };
+                &mut CatalogdClient { calls: &mut self.calls, process: self.subscriber.catalogd() };
             self.catalog.iter_mut().for_each(|catalog| catalog.update(&delta, catalogd, ctx));
-            self.look_for_catalog(ctx);
+            self.check_ready(ctx);
         }
         loop {
-            if let Some((whom, message, answer)) = self.calls.ended() {
-                match (whom, &mut self.catalog) {
-                    (For::Fetch(number), Some(catalog)) => {
-                        let catalogd = &mut Catalogd {
+            if let Some((origin, message, reply)) = self.calls.poll() {
+                match (origin, &mut self.catalog) {
+                    (Origin::Fetch(number), Some(catalog)) => {
+                        let catalogd = &mut CatalogdClient {
                             calls: &mut self.calls,
                             process: self.subscriber.catalogd(),
                         };
-                        catalog.on_answer(number, answer, catalogd, ctx);
+                        catalog.on_response(number, reply, catalogd, ctx);
                     }
-                    (For::Statement(asked) | For::Insert(asked), _) => {
-                        self.on_carried_out(asked, &message, answer, ctx);
+                    (Origin::Statement(reply_to) | Origin::Insert(reply_to), _) => {
+                        self.on_ddl_response(reply_to, &message, reply, ctx);
                     }
-                    (For::Fetch(_) | For::Nobody, _) => {}
+                    (Origin::Fetch(_) | Origin::Operator, _) => {}
                 }
-            } else if let Some(planned) = self.catalog.as_mut().and_then(Catalog::planned) {
+            } else if let Some(planned) = self.catalog.as_mut().and_then(Catalog::poll_planned) {
                 self.on_planned(planned, ctx);
             } else {
                 return;
@@ -292,98 +293,99 @@ impl Impalad {
         }
     }
 
-    /// The coordinator that asked for a change is the first to know of it.
-    fn on_carried_out(
+    /// Applies a DDL result locally before replying, so that this coordinator sees its own change.
+    fn on_ddl_response(
         &mut self,
-        (client, number): Asked,
+        (client, number): ReplyTo,
         message: &CatalogMessage,
-        answer: Option<CatalogMessage>,
+        reply: Option<CatalogMessage>,
         ctx: &mut Ctx<'_>,
     ) {
-        let Some(CatalogMessage::Done(reset, response)) = answer else {
+        let Some(CatalogMessage::Done(reset, response)) = reply else {
             return ctx.send::<ImpalaHiveServer2>(client, Sql::Failed(number));
         };
         if let Some(catalog) = &mut self.catalog {
-            let made = if let CatalogMessage::ExecDdl(request, _) = message {
-                request.makes()
+            let created = if let CatalogMessage::ExecDdl(request, _) = message {
+                request.created_table()
             } else {
                 None
             };
-            catalog.on_carried_out(reset, made);
+            catalog.on_ddl_executed(reset, created);
         }
         ctx.send::<ImpalaHiveServer2>(client, Sql::Done(number, Some(response)));
     }
 
-    fn on_planned(&mut self, (asked, statement, found): Planned, ctx: &mut Ctx<'_>) {
-        let answer = match (statement, found) {
+    fn on_planned(&mut self, (reply_to, statement, found): PlanResult, ctx: &mut Ctx<'_>) {
+        let reply = match (statement, found) {
             (Statement::Describe(_), Ok(found)) => {
                 let response = found.map_or(HmsResponse::NoSuchObject, HmsResponse::Table);
-                Sql::Done(asked.1, Some(response))
+                Sql::Done(reply_to.1, Some(response))
             }
             (_, Ok(Some(_))) => {
-                return self.coordinator.execute(asked, None, &mut self.peers, ctx);
+                return self.coordinator.execute(reply_to, None, &mut self.peers, ctx);
             }
-            (_, Ok(None) | Err(())) => Sql::Failed(asked.1),
+            (_, Ok(None) | Err(())) => Sql::Failed(reply_to.1),
         };
-        ctx.send::<ImpalaHiveServer2>(asked.0, answer);
+        ctx.send::<ImpalaHiveServer2>(reply_to.0, reply);
     }
 
-    /// What fragments want of HDFS, and what has come of it.
+    /// Passes the fragments' I/O requests to HDFS and delivers the results.
     fn serve_fragments(&mut self, ctx: &mut Ctx<'_>) {
         loop {
-            while let Some(wish) = self.executor.wish() {
-                match wish {
-                    Wish::Scan(query) => self.files.scan(query, ctx),
-                    Wish::Write(rows, coordinator) => self.files.write(rows, coordinator, ctx),
+            while let Some(request) = self.executor.poll_io() {
+                match request {
+                    IoRequest::Scan(query) => self.files.scan(query, ctx),
+                    IoRequest::Write(rows, coordinator) => self.files.write(rows, coordinator, ctx),
                 }
             }
-            let Some(done) = self.files.done(ctx) else { return };
+            let Some(done) = self.files.poll(ctx) else { return };
             let links = &mut self.peers.links;
             match done {
-                Done::Scanned(query, is_well) => {
-                    self.executor.on_scanned((query, is_well), links, ctx);
+                IoResult::Scanned(query, succeeded) => {
+                    self.executor.on_scanned((query, succeeded), links, ctx);
                 }
-                Done::Written(query, is_well) => {
-                    self.executor.on_written((query, is_well), links, ctx);
+                IoResult::Written(query, succeeded) => {
+                    self.executor.on_written((query, succeeded), links, ctx);
                 }
-                Done::Inserted(insert) => {
+                IoResult::Inserted(insert) => {
                     let partition = HmsRequest::AddPartition(insert.name, insert.content);
-                    self.ask_catalogd(For::Insert(insert.asked), partition, ctx);
+                    self.exec_ddl(Origin::Insert(insert.asked), partition, ctx);
                 }
             }
         }
     }
 
-    /// Another daemon calls, or answers.
     fn on_control(&mut self, conn: Conn, message: ControlMessage, ctx: &mut Ctx<'_>) {
         let Impalad { coordinator, peers, executor, files, inbound, .. } = self;
-        let answer = match message {
+        let reply = match message {
             ControlMessage::Execute { query, next, writes } => {
                 let Some(&from) = inbound.get(&conn) else { return };
                 executor.execute((query, next, writes), from, &mut peers.links, ctx);
                 ControlMessage::Executing(query, ctx.me())
             }
             ControlMessage::EndDataStream(query) => {
-                executor.on_fed(query, &mut peers.links, ctx);
+                executor.on_input_done(query, &mut peers.links, ctx);
                 ControlMessage::Taken(query)
             }
-            ControlMessage::Report { query, ending } => {
+            ControlMessage::Report { query, ending: outcome } => {
                 let Some(&from) = inbound.get(&conn) else { return };
-                if let Some(insert) = coordinator.on_report((query, from), ending, peers, ctx) {
+                if let Some(insert) = coordinator.on_report((query, from), outcome, peers, ctx) {
                     files.finish(insert, ctx);
                 }
                 ControlMessage::Reported(query)
             }
             ControlMessage::Cancel(query) | ControlMessage::Reported(query) => {
-                return executor.forget(query);
+                return executor.remove(query);
             }
             ControlMessage::Executing(query, by) => {
                 return coordinator.on_executing((query, by), peers, ctx);
             }
-            ControlMessage::Taken(query) => return executor.on_taken(query, &mut peers.links, ctx),
+            ControlMessage::Taken(query) => {
+                return executor.on_output_acked(query, &mut peers.links, ctx);
+            }
             ControlMessage::TransmitData(_) => return,
         };
-        ctx.send::<ControlService>(conn, answer);
+        ctx.send::<ControlService>(conn, reply);
     }
 }
 
@@ -396,25 +398,29 @@ impl Process for Impalad {
             Input::Connection(conn, event) => self.on_connection(conn, event, ctx),
             Input::Timer(tag) => match tag.kind {
                 READY => self.start(ctx),
-                BELIEVE if self.subscriber.grace(ctx.now().monotonic).is_zero() => {
-                    self.peers.membership.believe();
+                GRACE_EXPIRED if self.subscriber.grace(ctx.now().monotonic).is_zero() => {
+                    self.peers.membership.end_grace_period();
                     self.on_members(ctx);
                 }
-                BELIEVE => {}
+                GRACE_EXPIRED => {}
                 PREPARE => self.files.prepare(ctx),
-                SILENCE => self.coordinator.look_for_silence(&mut self.peers, ctx),
-                EXEC => self.coordinator.on_exec_timeout(QueryId(tag.arg), &mut self.peers, ctx),
-                QUEUED => self.coordinator.give_up(tag.arg, ctx),
-                WORKED => self.executor.on_worked(QueryId(tag.arg), &mut self.peers.links, ctx),
-                REPORT => self.executor.report_again(QueryId(tag.arg), &mut self.peers.links, ctx),
+                UNRESPONSIVE_CHECK => self.coordinator.check_unresponsive(&mut self.peers, ctx),
+                EXEC_TIMEOUT => {
+                    self.coordinator.on_exec_timeout(QueryId(tag.arg), &mut self.peers, ctx)
+                }
+                QUEUE_TIMEOUT => self.coordinator.on_queue_timeout(tag.arg, ctx),
+                WORK_DONE => {
+                    self.executor.on_work_done(QueryId(tag.arg), &mut self.peers.links, ctx)
+                }
+                REPORT => self.executor.resend_report(QueryId(tag.arg), &mut self.peers.links, ctx),
                 _ => {
                     let Impalad { gossip, subscriber, calls, catalog, files, .. } = self;
                     let process = subscriber.catalogd();
-                    let _taken = gossip.as_mut().is_some_and(|one| one.on_timer(tag, ctx))
+                    let _taken = gossip.as_mut().is_some_and(|gossip| gossip.on_timer(tag, ctx))
                         || subscriber.on_timer(tag, ctx)
                         || calls.on_timer(tag, ctx)
-                        || catalog.as_mut().is_some_and(|one| {
-                            one.on_timer(tag, &mut Catalogd { calls, process }, ctx)
+                        || catalog.as_mut().is_some_and(|catalog| {
+                            catalog.on_timer(tag, &mut CatalogdClient { calls, process }, ctx)
                         })
                         || files.on_timer(tag, ctx);
                 }
@@ -422,33 +428,33 @@ impl Process for Impalad {
             Input::Admin(slot) => match ctx.take::<ImpalaAdmin>(slot) {
                 ImpalaCommand::InvalidateMetadata => {
                     let catalogd = self.subscriber.catalogd();
-                    self.calls.call(For::Nobody, CatalogMessage::ResetMetadata, catalogd, ctx);
+                    self.calls.call(Origin::Operator, CatalogMessage::ResetMetadata, catalogd, ctx);
                 }
             },
             Input::Disk(..) | Input::Granted(_) | Input::Flow(..) => {}
         }
         self.on_gossip(ctx);
         if let Some(process) = self.subscriber.catalogd()
-            && self.believed.replace(process) != Some(process)
+            && self.recorded_catalogd.replace(process) != Some(process)
         {
-            ctx.note(Fact::Believed { process, role: Some(Role::Active) });
+            ctx.record(HistoryEvent::Believed { process, role: Some(Role::Active) });
         }
         self.serve_statements(ctx);
         self.serve_fragments(ctx);
         if self.coordinator.dequeue(&mut self.peers, ctx) {
-            self.subscriber.has_load(ctx);
+            self.subscriber.notify_load_changed(ctx);
         }
     }
 
     fn tag_name(&self, tag: Tag) -> &'static str {
         match tag.kind {
             READY => "impalad start",
-            BELIEVE => "post-recovery grace period",
-            WORKED => "fragment",
+            GRACE_EXPIRED => "post-recovery grace period",
+            WORK_DONE => "fragment",
             REPORT => "status report interval",
-            SILENCE => "silent executor check",
-            EXEC => "backend RPC time-out",
-            QUEUED => "admission queue time-out",
+            UNRESPONSIVE_CHECK => "silent executor check",
+            EXEC_TIMEOUT => "backend RPC time-out",
+            QUEUE_TIMEOUT => "admission queue time-out",
             _ => Subscriber::tag_name(tag)
                 .or(CatalogCalls::tag_name(tag))
                 .or(Catalog::tag_name(tag))

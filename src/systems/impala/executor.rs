@@ -1,13 +1,11 @@
-//! Executor: fragments of queries, which pass rows on to each other.
+//! Executes query fragments and reports their outcome.
 //!
-//! Here: work, the stream to the next fragment, the report of the end.
-//! Never here: who gets which fragment (`coordinator`); how data are read and written (`files`).
-//! Modelled on: Impala `fragment-instance-state.cc`, `krpc-data-stream-sender.cc`. Each fragment
-//! passes its rows on to one other, not to all.
+//! Follows Impala `fragment-instance-state.cc` and `krpc-data-stream-sender.cc`, except that each
+//! fragment streams to one other fragment rather than to all.
 
 use std::collections::VecDeque;
 
-use super::api::{ControlMessage, Ending, QueryId};
+use super::api::{ControlMessage, FragmentOutcome, QueryId};
 use super::links::Links;
 use super::membership::Membership;
 use crate::collections::{OrdMap, OrdSet};
@@ -16,36 +14,36 @@ use crate::engine::id::ProcessId;
 use crate::engine::process::Tag;
 use crate::engine::time::SimDuration;
 
-/// A fragment's work is done; of which query.
-pub(super) const WORKED: u32 = 0x20;
-/// `status_report_interval_ms`: reports that were not answered are sent again.
+/// A fragment's computation has finished. The argument is the query ID.
+pub(super) const WORK_DONE: u32 = 0x20;
+/// `status_report_interval_ms`: resends unacknowledged reports.
 pub(super) const REPORT: u32 = 0x21;
 
 const REPORT_PERIOD: SimDuration = SimDuration::from_secs(5);
-/// Streams that ended before their receiver had begun. Upstream forgets them after two minutes.
+/// Maximum remembered streams that ended before their receiver started. Upstream expires them after
+/// two minutes.
 const EARLY_MAX: usize = 1_000;
 
 #[derive(Clone, Copy, Debug)]
 struct Fragment {
     coordinator: ProcessId,
     next: Option<ProcessId>,
-    /// What it has to write yet.
+    /// Content still to be written.
     writes: Option<u64>,
-    /// It has all rows that it gets.
-    is_fed: bool,
-    has_worked: bool,
-    /// The next fragment has all rows of this one.
-    is_taken: bool,
-    /// It has ended, and says so.
-    report: Option<Ending>,
+    /// All input rows have arrived.
+    input_done: bool,
+    work_done: bool,
+    /// The next fragment has acknowledged all rows.
+    output_acked: bool,
+    /// The outcome being reported, once the fragment has ended.
+    report: Option<FragmentOutcome>,
 }
 
-/// What a fragment wants of HDFS.
+/// A fragment's request to HDFS.
 #[derive(Clone, Copy, Debug)]
-pub(super) enum Wish {
-    /// The rows that it begins with.
+pub(super) enum IoRequest {
     Scan(QueryId),
-    /// That an insert's rows are written, which its coordinator will move.
+    /// Write an insert's rows to a staging file of this coordinator.
     Write((QueryId, u64), ProcessId),
 }
 
@@ -55,12 +53,17 @@ pub(super) struct Executor {
     work: SimDuration,
     fragments: OrdMap<QueryId, Fragment>,
     early: OrdSet<QueryId>,
-    wishes: VecDeque<Wish>,
+    io_requests: VecDeque<IoRequest>,
 }
 
 impl Executor {
     pub(super) const fn new(work: SimDuration) -> Executor {
-        Executor { work, fragments: OrdMap::new(), early: OrdSet::new(), wishes: VecDeque::new() }
+        Executor {
+            work,
+            fragments: OrdMap::new(),
+            early: OrdSet::new(),
+            io_requests: VecDeque::new(),
+        }
     }
 
     pub(super) fn execute(
@@ -74,62 +77,64 @@ impl Executor {
             coordinator,
             next,
             writes,
-            is_fed: next.is_none() || self.early.remove(&query),
-            has_worked: false,
-            is_taken: next.is_none(),
+            input_done: next.is_none() || self.early.remove(&query),
+            work_done: false,
+            output_acked: next.is_none(),
             report: None,
         };
         self.fragments.insert(query, fragment);
         if let Some(next) = next {
             links.send(next, ControlMessage::TransmitData(query), ctx);
         }
-        self.wishes.push_back(Wish::Scan(query));
+        self.io_requests.push_back(IoRequest::Scan(query));
     }
 
-    /// What a fragment wants next.
-    pub(super) fn wish(&mut self) -> Option<Wish> {
-        self.wishes.pop_front()
+    pub(super) fn poll_io(&mut self) -> Option<IoRequest> {
+        self.io_requests.pop_front()
     }
 
-    /// A fragment has the rows that it begins with, if `is_well`.
     pub(super) fn on_scanned(
         &mut self,
-        (query, is_well): (QueryId, bool),
+        (query, succeeded): (QueryId, bool),
         links: &mut Links,
         ctx: &mut Ctx<'_>,
     ) {
-        if !is_well {
-            self.end(query, Ending::NoData, links, ctx);
+        if !succeeded {
+            self.end(query, FragmentOutcome::NoData, links, ctx);
         } else if self.fragments.contains_key(&query) {
-            let span = ctx.stretched(self.work);
-            ctx.arm(span, Tag::with(WORKED, query.0));
+            let duration = ctx.stretched(self.work);
+            ctx.arm(duration, Tag::with(WORK_DONE, query.0));
         }
     }
 
-    /// An insert's rows are in a file, if `is_well`.
     pub(super) fn on_written(
         &mut self,
-        (query, is_well): (QueryId, bool),
+        (query, succeeded): (QueryId, bool),
         links: &mut Links,
         ctx: &mut Ctx<'_>,
     ) {
-        self.end(query, if is_well { Ending::Well } else { Ending::NoData }, links, ctx);
+        self.end(
+            query,
+            if succeeded { FragmentOutcome::Well } else { FragmentOutcome::NoData },
+            links,
+            ctx,
+        );
     }
 
-    pub(super) fn on_worked(&mut self, query: QueryId, links: &mut Links, ctx: &mut Ctx<'_>) {
+    pub(super) fn on_work_done(&mut self, query: QueryId, links: &mut Links, ctx: &mut Ctx<'_>) {
         let Some(fragment) = self.fragments.get_mut(&query) else { return };
-        fragment.has_worked = true;
+        fragment.work_done = true;
         if let Some(next) = fragment.next {
             links.send(next, ControlMessage::EndDataStream(query), ctx);
         }
-        self.look(query, links, ctx);
+        self.try_finish(query, links, ctx);
     }
 
-    /// Another fragment has sent all its rows.
-    pub(super) fn on_fed(&mut self, query: QueryId, links: &mut Links, ctx: &mut Ctx<'_>) {
+    /// Handles the end of the input stream.
+    pub(super) fn on_input_done(&mut self, query: QueryId, links: &mut Links, ctx: &mut Ctx<'_>) {
         if let Some(fragment) = self.fragments.get_mut(&query) {
-            fragment.is_fed = true;
-            return self.look(query, links, ctx);
+            fragment.input_done = true;
+            return self.try_finish(query, links, ctx);
         }
         self.early.insert(query);
         if EARLY_MAX < self.early.len() {
@@ -137,43 +142,53 @@ impl Executor {
         }
     }
 
-    /// The next fragment has them.
-    pub(super) fn on_taken(&mut self, query: QueryId, links: &mut Links, ctx: &mut Ctx<'_>) {
+    pub(super) fn on_output_acked(&mut self, query: QueryId, links: &mut Links, ctx: &mut Ctx<'_>) {
         if let Some(fragment) = self.fragments.get_mut(&query) {
-            fragment.is_taken = true;
-            self.look(query, links, ctx);
+            fragment.output_acked = true;
+            self.try_finish(query, links, ctx);
         }
     }
 
-    fn look(&mut self, query: QueryId, links: &mut Links, ctx: &mut Ctx<'_>) {
+    fn try_finish(&mut self, query: QueryId, links: &mut Links, ctx: &mut Ctx<'_>) {
         let Some(fragment) = self.fragments.get_mut(&query) else { return };
-        if fragment.has_worked && fragment.is_fed && fragment.is_taken {
+        if fragment.work_done && fragment.input_done && fragment.output_acked {
             match fragment.writes.take() {
                 Some(content) => {
-                    let wish = Wish::Write((query, content), fragment.coordinator);
-                    self.wishes.push_back(wish);
+                    let request = IoRequest::Write((query, content), fragment.coordinator);
+                    self.io_requests.push_back(request);
                 }
-                None => self.end(query, Ending::Well, links, ctx),
+                None => self.end(query, FragmentOutcome::Well, links, ctx),
             }
         }
     }
 
-    fn end(&mut self, query: QueryId, ending: Ending, links: &mut Links, ctx: &mut Ctx<'_>) {
+    fn end(
+        &mut self,
+        query: QueryId,
+        outcome: FragmentOutcome,
+        links: &mut Links,
+        ctx: &mut Ctx<'_>,
+    ) {
         let Some(fragment) = self.fragments.get_mut(&query) else { return };
-        fragment.report = Some(ending);
-        links.send(fragment.coordinator, ControlMessage::Report { query, ending }, ctx);
+        fragment.report = Some(outcome);
+        links.send(fragment.coordinator, ControlMessage::Report { query, ending: outcome }, ctx);
     }
 
-    /// A daemon cannot be reached. Reports to it are sent again later, rows are lost.
-    pub(super) fn on_broken(&mut self, daemon: ProcessId, links: &mut Links, ctx: &mut Ctx<'_>) {
+    /// Fails the streams to an unreachable daemon and schedules its reports for resending.
+    pub(super) fn on_link_failed(
+        &mut self,
+        daemon: ProcessId,
+        links: &mut Links,
+        ctx: &mut Ctx<'_>,
+    ) {
         let fragments = self.fragments.iter();
         let streams = |fragment: &Fragment| {
-            fragment.next == Some(daemon) && !fragment.is_taken && fragment.report.is_none()
+            fragment.next == Some(daemon) && !fragment.output_acked && fragment.report.is_none()
         };
         let lost: Vec<QueryId> =
             fragments.filter(|(_, fragment)| streams(fragment)).map(|(query, _)| *query).collect();
         for query in lost {
-            self.end(query, Ending::Unreachable(daemon), links, ctx);
+            self.end(query, FragmentOutcome::Unreachable(daemon), links, ctx);
         }
         for (query, fragment) in &self.fragments {
             if fragment.coordinator == daemon && fragment.report.is_some() {
@@ -182,23 +197,24 @@ impl Executor {
         }
     }
 
-    pub(super) fn report_again(&self, query: QueryId, links: &mut Links, ctx: &mut Ctx<'_>) {
+    pub(super) fn resend_report(&self, query: QueryId, links: &mut Links, ctx: &mut Ctx<'_>) {
         let fragment = self.fragments.get(&query);
-        if let Some(Fragment { coordinator, report: Some(ending), .. }) = fragment {
-            let report = ControlMessage::Report { query, ending: *ending };
+        if let Some(Fragment { coordinator, report: Some(outcome), .. }) = fragment {
+            let report = ControlMessage::Report { query, ending: *outcome };
             links.send(*coordinator, report, ctx);
         }
     }
 
-    /// It is cancelled, or its report has arrived.
-    pub(super) fn forget(&mut self, query: QueryId) {
+    /// Drops a fragment that was cancelled or whose report was acknowledged.
+    pub(super) fn remove(&mut self, query: QueryId) {
         self.fragments.remove(&query);
         self.early.remove(&query);
     }
 
-    /// The same, where a coordinator may be a member that this daemon has not heard of yet.
-    pub(super) fn on_gone(&mut self, gone: &OrdSet<ProcessId>) {
-        self.fragments.retain(|_, fragment| !gone.contains(&fragment.coordinator));
+    /// Cancels the fragments of departed coordinators. With gossip, an unknown coordinator may be a
+    /// new member.
+    pub(super) fn on_departed(&mut self, departed: &OrdSet<ProcessId>) {
+        self.fragments.retain(|_, fragment| !departed.contains(&fragment.coordinator));
     }
 
     /// Fragments of coordinators that are no longer members are cancelled.

@@ -1,9 +1,8 @@
-//! Gossip: a daemon's view of the others where no statestored keeps one.
+//! Runs a gossip membership protocol in an impalad. This is a design alternative that no Impala
+//! release has.
 //!
-//! Here: when the protocol is woken, its draws, the way of its packets.
-//! Never here: what members tell each other (`protocols::gossip`).
-//! Modelled on: no release of Impala does this. hashicorp/memberlist's packets are UDP: here a
-//! connection that has not brought an answer in time is dropped, and what it held is lost.
+//! hashicorp/memberlist uses UDP. To approximate it, a connection that yields no response in time
+//! is dropped with its queued messages.
 
 use std::sync::Arc;
 
@@ -13,23 +12,22 @@ use super::system::{GOSSIPED, MISSES};
 use crate::collections::{OrdMap, OrdSet};
 use crate::engine::config::Config;
 use crate::engine::ctx::Ctx;
-use crate::engine::dice::{self, Purpose};
 use crate::engine::id::ProcessId;
 use crate::engine::process::{Conn, ConnEvent, Tag, Timer};
+use crate::engine::rng::{self, Purpose};
 use crate::engine::time::{Monotonic, SimDuration};
-use crate::history::Fact;
-use crate::protocols::gossip::Post;
+use crate::history::HistoryEvent;
+use crate::protocols::gossip::Outgoing;
 use crate::protocols::gossip::phi::{self, Phi};
 use crate::protocols::gossip::swim::{self, Swim};
 
-const DRAWS: Purpose = Purpose::named("impalad/gossip");
+const RNG_PURPOSE: Purpose = Purpose::named("impalad/gossip");
 
 const DUE: u32 = 0x60;
 
-/// The first daemons: whoever knows nobody asks them. Cassandra's manual wants two or three.
+/// The number of seed daemons. Cassandra's manual recommends two or three.
 const SEEDS: usize = 3;
 
-/// Which protocol, and how it is told to behave.
 #[derive(Clone, Copy, Debug)]
 enum Settings {
     Swim(swim::Settings),
@@ -42,20 +40,18 @@ enum Detector {
     Phi(Phi),
 }
 
-/// All who live, and who does no more.
+/// The live members, and those that have departed.
 pub(super) type Change = (Arc<OrdSet<ProcessId>>, OrdSet<ProcessId>);
 
-/// The way to another member.
 #[derive(Clone, Debug)]
 struct Link {
     conn: Conn,
     is_open: bool,
-    held: Vec<GossipMessage>,
-    /// Since when something is awaited over it.
-    waits: Option<Monotonic>,
+    queued: Vec<GossipMessage>,
+    /// When the oldest unanswered request was sent.
+    awaiting_since: Option<Monotonic>,
 }
 
-/// The view, and who has it.
 #[derive(Clone, Debug)]
 pub(super) struct Gossip {
     settings: Settings,
@@ -63,13 +59,14 @@ pub(super) struct Gossip {
     detector: Option<Detector>,
     links: OrdMap<ProcessId, Link>,
     inbound: OrdMap<Conn, ProcessId>,
-    draws: u64,
+    rng_ordinal: u64,
     timer: Timer,
     live: OrdMap<ProcessId, u64>,
 }
 
 impl Gossip {
-    /// `None`: a statestored keeps the list. `Err`: there is no such way.
+    /// Returns `None` if a statestored maintains the membership, and an error for an unknown
+    /// protocol.
     pub(super) fn read(config: &Config, others: Vec<ProcessId>) -> Result<Option<Gossip>, String> {
         let settings = match config.get(keys::HADR_MEMBERSHIP).as_str() {
             "statestore" => return Ok(None),
@@ -80,7 +77,7 @@ impl Gossip {
             }),
             "phi" => Settings::Phi(phi::Settings {
                 threshold: config.get(keys::HADR_PHI_CONVICT_THRESHOLD),
-                ..phi::Settings::STOCK
+                ..phi::Settings::DEFAULT
             }),
             other => {
                 return Err(format!(
@@ -94,7 +91,7 @@ impl Gossip {
             detector: None,
             links: OrdMap::new(),
             inbound: OrdMap::new(),
-            draws: 0,
+            rng_ordinal: 0,
             timer: Timer::NONE,
             live: OrdMap::new(),
         }))
@@ -103,10 +100,11 @@ impl Gossip {
     pub(super) fn start(&mut self, ctx: &mut Ctx<'_>) {
         ctx.listen::<GossipService>(GOSSIP_PORT);
         let (me, now) = ((ctx.me(), u64::from(ctx.starts())), ctx.now().monotonic);
-        let Gossip { settings, others, draws, .. } = self;
+        let Gossip { settings, others, rng_ordinal, .. } = self;
         self.detector = Some(match settings {
             Settings::Swim(settings) => {
-                let swim = Swim::new(me, *settings, others, now, &mut draw(draws, ctx));
+                let swim =
+                    Swim::new(me, *settings, others, now, &mut random_source(rng_ordinal, ctx));
                 Detector::Swim(Box::new(swim))
             }
             Settings::Phi(settings) => {
@@ -120,45 +118,45 @@ impl Gossip {
 
     fn wake(&mut self, ctx: &mut Ctx<'_>) {
         let now = ctx.now().monotonic;
-        let post = match &mut self.detector {
+        let out = match &mut self.detector {
             Some(Detector::Swim(swim)) => {
-                let mut post = Vec::new();
-                swim.wake(now, &mut draw(&mut self.draws, ctx), &mut post);
-                wrap(post, GossipMessage::Swim)
+                let mut out = Vec::new();
+                swim.wake(now, &mut random_source(&mut self.rng_ordinal, ctx), &mut out);
+                wrap(out, GossipMessage::Swim)
             }
             Some(Detector::Phi(phi)) => {
-                let mut post = Vec::new();
-                phi.wake(now, &mut draw(&mut self.draws, ctx), &mut post);
-                wrap(post, GossipMessage::Phi)
+                let mut out = Vec::new();
+                phi.wake(now, &mut random_source(&mut self.rng_ordinal, ctx), &mut out);
+                wrap(out, GossipMessage::Phi)
             }
             None => return,
         };
-        self.send_all(post, ctx);
+        self.send_all(out, ctx);
     }
 
-    fn hear(&mut self, from: ProcessId, message: GossipMessage, ctx: &mut Ctx<'_>) {
+    fn on_message(&mut self, from: ProcessId, message: GossipMessage, ctx: &mut Ctx<'_>) {
         let now = ctx.now().monotonic;
         if let Some(link) = self.links.get_mut(&from) {
-            link.waits = None;
+            link.awaiting_since = None;
         }
-        let post = match (&mut self.detector, message) {
+        let out = match (&mut self.detector, message) {
             (Some(Detector::Swim(swim)), GossipMessage::Swim(packet)) => {
-                let mut post = Vec::new();
-                swim.hear((from, packet), now, &mut post);
-                wrap(post, GossipMessage::Swim)
+                let mut out = Vec::new();
+                swim.hear((from, packet), now, &mut out);
+                wrap(out, GossipMessage::Swim)
             }
             (Some(Detector::Phi(phi)), GossipMessage::Phi(message)) => {
-                let mut post = Vec::new();
-                phi.hear((from, message), now, &mut post);
-                wrap(post, GossipMessage::Phi)
+                let mut out = Vec::new();
+                phi.hear((from, message), now, &mut out);
+                wrap(out, GossipMessage::Phi)
             }
             _ => return,
         };
-        self.send_all(post, ctx);
+        self.send_all(out, ctx);
     }
 
-    fn send_all(&mut self, post: Post<GossipMessage>, ctx: &mut Ctx<'_>) {
-        for (to, message) in post {
+    fn send_all(&mut self, out: Outgoing<GossipMessage>, ctx: &mut Ctx<'_>) {
+        for (to, message) in out {
             self.send(to, message, ctx);
         }
         let due = match &self.detector {
@@ -168,13 +166,13 @@ impl Gossip {
         };
         ctx.cancel(self.timer);
         let now = ctx.now().monotonic;
-        let span = if now < due { due.since(now) } else { SimDuration::ZERO };
-        self.timer = ctx.arm(span, Tag::new(DUE));
+        let delay = if now < due { due.since(now) } else { SimDuration::ZERO };
+        self.timer = ctx.arm(delay, Tag::new(DUE));
     }
 
-    /// How long an answer is waited for: memberlist's packet is lost then, and Cassandra gives a
-    /// connection up (`internode_tcp_connect_timeout_in_ms`).
-    const fn patience(&self) -> SimDuration {
+    /// The time after which memberlist considers a packet lost, or Cassandra abandons a connection
+    /// (`internode_tcp_connect_timeout_in_ms`).
+    const fn response_timeout(&self) -> SimDuration {
         match &self.settings {
             Settings::Swim(settings) => settings.probe_timeout,
             Settings::Phi(_) => SimDuration::from_secs(2),
@@ -183,31 +181,33 @@ impl Gossip {
 
     fn send(&mut self, to: ProcessId, message: GossipMessage, ctx: &mut Ctx<'_>) {
         let now = ctx.now().monotonic;
-        let patience = self.patience();
-        let is_late = |link: &Link| link.waits.is_some_and(|since| patience <= now.since(since));
+        let response_timeout = self.response_timeout();
+        let is_late = |link: &Link| {
+            link.awaiting_since.is_some_and(|since| response_timeout <= now.since(since))
+        };
         if self.links.get(&to).is_some_and(is_late)
             && let Some(link) = self.links.remove(&to)
         {
             ctx.abort(link.conn);
         }
-        let asks = message.asks();
+        let expects_response = message.expects_response();
         let link = self.links.entry(to).or_insert_with(|| Link {
             conn: ctx.connect::<GossipService>(to, GOSSIP_PORT),
             is_open: false,
-            held: Vec::new(),
-            waits: Some(now),
+            queued: Vec::new(),
+            awaiting_since: Some(now),
         });
-        if asks {
-            link.waits.get_or_insert(now);
+        if expects_response {
+            link.awaiting_since.get_or_insert(now);
         }
         if link.is_open {
             ctx.send::<GossipService>(link.conn, message);
         } else {
-            link.held.push(message);
+            link.queued.push(message);
         }
     }
 
-    /// `false`: the connection is not one of these.
+    /// Returns `false` for an unrelated connection.
     pub(super) fn on_connection(
         &mut self,
         conn: Conn,
@@ -223,7 +223,7 @@ impl Gossip {
             ConnEvent::Connected => {
                 if let Some(link) = to.and_then(|to| self.links.get_mut(&to)) {
                     link.is_open = true;
-                    for message in std::mem::take(&mut link.held) {
+                    for message in std::mem::take(&mut link.queued) {
                         ctx.send::<GossipService>(conn, message);
                     }
                 }
@@ -231,7 +231,7 @@ impl Gossip {
             ConnEvent::Message(slot) => {
                 let message = ctx.take::<GossipService>(slot);
                 if let Some(from) = self.inbound.get(&conn).copied() {
-                    self.hear(from, message, ctx);
+                    self.on_message(from, message, ctx);
                 }
             }
             ConnEvent::Accepted { .. } | ConnEvent::Drained => {}
@@ -247,7 +247,7 @@ impl Gossip {
         true
     }
 
-    /// `false`: the timer is not one of these.
+    /// Returns `false` for an unrelated timer.
     pub(super) fn on_timer(&mut self, tag: Tag, ctx: &mut Ctx<'_>) -> bool {
         if tag.kind == DUE {
             self.wake(ctx);
@@ -255,8 +255,7 @@ impl Gossip {
         tag.kind == DUE
     }
 
-    /// The lists that are new since the last call, and who is gone: whoever has begun another life
-    /// was gone in between.
+    /// The membership changes since the last call. A restarted member departs and then rejoins.
     pub(super) fn changes(&mut self, ctx: &mut Ctx<'_>) -> Vec<Change> {
         let live: OrdMap<ProcessId, u64> = match &self.detector {
             Some(Detector::Swim(swim)) => swim.live(),
@@ -268,17 +267,20 @@ impl Gossip {
         if live == self.live {
             return Vec::new();
         }
-        let was = std::mem::replace(&mut self.live, live);
-        let stayed = |(member, life): &(&ProcessId, &u64)| self.live.get(member) == Some(life);
-        let stayed: OrdSet<ProcessId> = was.iter().filter(stayed).map(|(one, _)| *one).collect();
-        let gone: OrdSet<ProcessId> = was.into_keys().filter(|one| !stayed.contains(one)).collect();
-        for gone in &gone {
-            ctx.mark(GOSSIPED.mark());
-            let fields = [u64::from(gone.0), 0, 0, 0];
-            ctx.note(Fact::Noted { name: MISSES.note(), fields });
+        let previous = std::mem::replace(&mut self.live, live);
+        let stayed =
+            |(member, generation): &(&ProcessId, &u64)| self.live.get(member) == Some(generation);
+        let stayed: OrdSet<ProcessId> =
+            previous.iter().filter(stayed).map(|(process, _)| *process).collect();
+        let departed: OrdSet<ProcessId> =
+            previous.into_keys().filter(|process| !stayed.contains(process)).collect();
+        for departed in &departed {
+            ctx.tracepoint(GOSSIPED.tracepoint());
+            let fields = [u64::from(departed.0), 0, 0, 0];
+            ctx.record(HistoryEvent::Noted { name: MISSES.event_name(), fields });
         }
         let live = self.live.keys().copied().collect();
-        vec![(Arc::new(stayed), gone), (Arc::new(live), OrdSet::new())]
+        vec![(Arc::new(stayed), departed), (Arc::new(live), OrdSet::new())]
     }
 
     pub(super) const fn tag_name(tag: Tag) -> Option<&'static str> {
@@ -289,16 +291,19 @@ impl Gossip {
     }
 }
 
-fn wrap<M>(post: Post<M>, message: fn(M) -> GossipMessage) -> Post<GossipMessage> {
-    post.into_iter().map(|(to, packet)| (to, message(packet))).collect()
+fn wrap<M>(out: Outgoing<M>, message: fn(M) -> GossipMessage) -> Outgoing<GossipMessage> {
+    out.into_iter().map(|(to, packet)| (to, message(packet))).collect()
 }
 
-/// Draws are numbered over a daemon's life.
-fn draw<'a>(draws: &'a mut u64, ctx: &'a Ctx<'_>) -> impl FnMut(usize) -> usize + 'a {
-    let life = u64::from(ctx.starts()) << 40;
+/// A random source whose samples are numbered within the daemon's incarnation.
+fn random_source<'a>(
+    rng_ordinal: &'a mut u64,
+    ctx: &'a Ctx<'_>,
+) -> impl FnMut(usize) -> usize + 'a {
+    let generation = u64::from(ctx.starts()) << 40;
     move |bound| {
-        *draws += 1;
-        let word = ctx.dice(DRAWS, life + *draws).first();
-        usize::try_from(dice::below(word, bound as u64)).expect("below a usize")
+        *rng_ordinal += 1;
+        let random = ctx.random(RNG_PURPOSE, generation + *rng_ordinal).first();
+        usize::try_from(rng::below(random, bound as u64)).expect("below a usize")
     }
 }

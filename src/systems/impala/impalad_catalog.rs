@@ -1,19 +1,18 @@
-//! Impalad catalog: a coordinator's copy of all that the catalogd knows.
+//! A coordinator's full replica of the catalog, used without `use_local_catalog` (the default up to
+//! Impala 4.5).
 //!
-//! It asks for no table, only for one to be loaded: tables come by way of the statestored. So it
-//! does better than a local catalog without the catalogd, and worse without the statestored.
+//! The coordinator only asks the catalogd to load a table; the table itself arrives through the
+//! statestored. This tolerates a catalogd outage better than the local catalog does, and a
+//! statestored outage worse.
 //!
-//! Here: the copy, statements that wait for a table to be in it.
-//! Never here: how the catalogd is reached (`catalog_calls`).
-//! Modelled on: Impala `ImpaladCatalog`, `StmtMetadataLoader.loadTables`: without
-//! `use_local_catalog`, stock up to 4.5.
-//! Left out: the time that large topics take; a statement's wait for the topic of a new catalogd.
+//! Follows `ImpaladCatalog` and `StmtMetadataLoader.loadTables`. The transfer time of large topics,
+//! and a statement's wait for a new catalogd's topic, are not modelled.
 
 use std::collections::VecDeque;
 
-use super::api::{CatalogMessage, Delta, HAS_CATALOG, Known};
-use super::catalog::{Catalogd, Needs, Planned};
-use super::catalog_calls::For;
+use super::api::{CatalogMessage, Delta, HAS_CATALOG, TableState};
+use super::catalog::{CatalogdClient, PlanRequest, PlanResult};
+use super::catalog_calls::Origin;
 use crate::collections::OrdMap;
 use crate::engine::ctx::Ctx;
 use crate::engine::process::{Tag, Timer};
@@ -21,31 +20,30 @@ use crate::engine::time::SimDuration;
 use crate::mutation;
 use crate::systems::hms::api::TableName;
 
-const ASK_AGAIN: u32 = 0x33;
+const RETRY_LOAD: u32 = 0x33;
 
 /// `RETRY_LOAD_NUM_CATALOG_UPDATES` waits of `MAX_CATALOG_UPDATE_WAIT_TIME_MS` each.
-const ASK_AGAIN_AFTER: SimDuration = SimDuration::from_secs(20 * 2);
+const RETRY_LOAD_AFTER: SimDuration = SimDuration::from_secs(20 * 2);
 
 #[derive(Clone, Copy, Debug)]
 struct Waiting {
-    needs: Needs,
-    /// Under which reset it has asked.
+    request: PlanRequest,
+    /// The catalog's reset version when the load was requested.
     reset: u64,
-    /// None: its call is under way, and it looks at nothing.
+    /// `None` while the request is in flight, during which topic updates do not wake the statement.
     timer: Option<Timer>,
 }
 
-/// The copy.
 #[derive(Clone, Debug, Default)]
 pub(super) struct ImpaladCatalog {
     reset: u64,
-    /// Stock tables are known by name without being here.
-    tables: OrdMap<TableName, Known>,
-    /// Own tables, made under a reset whose topic is still to come.
+    /// Pre-existing tables are known by name even without an entry.
+    tables: OrdMap<TableName, TableState>,
+    /// Tables created through this coordinator under a reset whose topic has not arrived.
     early: Vec<(u64, TableName)>,
     waiting: OrdMap<u64, Waiting>,
     last: u64,
-    planned: VecDeque<Planned>,
+    planned: VecDeque<PlanResult>,
 }
 
 impl ImpaladCatalog {
@@ -53,84 +51,94 @@ impl ImpaladCatalog {
         self.reset != 0
     }
 
-    pub(super) fn planned(&mut self) -> Option<Planned> {
+    pub(super) fn poll_planned(&mut self) -> Option<PlanResult> {
         self.planned.pop_front()
     }
 
-    pub(super) fn plan(&mut self, needs: Needs, catalogd: &mut Catalogd<'_>, ctx: &mut Ctx<'_>) {
-        // What failed for an earlier statement is tried again.
-        if let Some(known @ Known::Failed) = self.tables.get_mut(&needs.2) {
-            *known = Known::Name;
+    pub(super) fn plan(
+        &mut self,
+        request: PlanRequest,
+        catalogd: &mut CatalogdClient<'_>,
+        ctx: &mut Ctx<'_>,
+    ) {
+        // Retry a load that failed for an earlier statement.
+        if let Some(known @ TableState::Failed) = self.tables.get_mut(&request.2) {
+            *known = TableState::Name;
         }
-        if !self.ends(needs) {
+        if !self.try_resolve(request) {
             self.last += 1;
-            self.waiting.insert(self.last, Waiting { needs, reset: self.reset, timer: None });
-            let message = CatalogMessage::PrioritizeLoad(needs.2);
-            catalogd.calls.call(For::Fetch(self.last), message, catalogd.process, ctx);
+            self.waiting.insert(self.last, Waiting { request, reset: self.reset, timer: None });
+            let message = CatalogMessage::PrioritizeLoad(request.2);
+            catalogd.calls.call(Origin::Fetch(self.last), message, catalogd.process, ctx);
         }
     }
 
-    /// `getMissingTables`: whether a statement has nothing to wait for.
-    fn ends(&mut self, (asked, statement, table): Needs) -> bool {
+    /// `getMissingTables`: completes the lookup if possible, and returns whether it did.
+    fn try_resolve(&mut self, (reply_to, statement, table): PlanRequest) -> bool {
         let found = match self.tables.get(&table) {
-            Some(Known::Loaded(definition)) => Ok(Some(*definition)),
-            Some(Known::Failed) => Err(()),
-            None if table.database < TableName::STOCK => Ok(None),
-            Some(Known::Name) | None => {
+            Some(TableState::Loaded(definition)) => Ok(Some(*definition)),
+            Some(TableState::Failed) => Err(()),
+            None if table.database < TableName::PREEXISTING => Ok(None),
+            Some(TableState::Name) | None => {
                 mutation!("impala/no-wait-for-table", return false, Ok(Some(0)))
             }
         };
-        self.planned.push_back((asked, statement, found));
+        self.planned.push_back((reply_to, statement, found));
         true
     }
 
-    /// The catalogd will load the table, or could not be asked.
-    pub(super) fn on_asked(&mut self, number: u64, is_heard: bool, ctx: &mut Ctx<'_>) {
+    /// Handles the result of `PrioritizeLoad`.
+    pub(super) fn on_load_response(&mut self, number: u64, accepted: bool, ctx: &mut Ctx<'_>) {
         let Some(waiting) = self.waiting.remove(&number) else { return };
-        let (asked, statement, _) = waiting.needs;
-        if !is_heard {
-            self.planned.push_back((asked, statement, Err(())));
-        } else if !self.ends(waiting.needs) {
-            let timer = Some(ctx.arm(ASK_AGAIN_AFTER, Tag::with(ASK_AGAIN, number)));
+        let (reply_to, statement, _) = waiting.request;
+        if !accepted {
+            self.planned.push_back((reply_to, statement, Err(())));
+        } else if !self.try_resolve(waiting.request) {
+            let timer = Some(ctx.arm(RETRY_LOAD_AFTER, Tag::with(RETRY_LOAD, number)));
             self.waiting.insert(number, Waiting { timer, ..waiting });
         }
     }
 
-    /// `false`: the timer is not one of these.
+    /// Returns `false` for an unrelated timer.
     pub(super) fn on_timer(
         &mut self,
         tag: Tag,
-        catalogd: &mut Catalogd<'_>,
+        catalogd: &mut CatalogdClient<'_>,
         ctx: &mut Ctx<'_>,
     ) -> bool {
-        if tag.kind == ASK_AGAIN
+        if tag.kind == RETRY_LOAD
             && let Some(waiting) = self.waiting.remove(&tag.arg)
         {
-            self.plan(waiting.needs, catalogd, ctx);
+            self.plan(waiting.request, catalogd, ctx);
         }
-        tag.kind == ASK_AGAIN
+        tag.kind == RETRY_LOAD
     }
 
-    /// `ProcessCatalogUpdateResult`: a statement of this coordinator has made a table.
-    pub(super) fn made(&mut self, reset: u64, table: TableName) {
-        self.tables.entry(table).or_insert(Known::Name);
+    /// `ProcessCatalogUpdateResult`: adds a table created through this coordinator.
+    pub(super) fn add_created(&mut self, reset: u64, table: TableName) {
+        self.tables.entry(table).or_insert(TableState::Name);
         self.early.extend((reset != self.reset).then_some((reset, table)));
     }
 
     /// `updateCatalog`
-    pub(super) fn update(&mut self, delta: &Delta, catalogd: &mut Catalogd<'_>, ctx: &mut Ctx<'_>) {
+    pub(super) fn update(
+        &mut self,
+        delta: &Delta,
+        catalogd: &mut CatalogdClient<'_>,
+        ctx: &mut Ctx<'_>,
+    ) {
         if delta.reset != self.reset && delta.reset != 0 {
             self.reset = delta.reset;
             ctx.open_gate(HAS_CATALOG);
             self.early.retain(|(reset, _)| delta.reset == *reset);
-            self.tables = self.early.iter().map(|(_, table)| (*table, Known::Name)).collect();
+            self.tables = self.early.iter().map(|(_, table)| (*table, TableState::Name)).collect();
         }
         self.tables.extend(delta.tables.iter().map(|(_, table)| *table));
-        for (number, Waiting { needs, reset, timer }) in self.waiting.clone() {
+        for (number, Waiting { request, reset, timer }) in self.waiting.clone() {
             let Some(timer) = timer else { continue };
             if reset != self.reset {
-                self.plan(needs, catalogd, ctx); // what was being loaded is forgotten
-            } else if !self.ends(needs) {
+                self.plan(request, catalogd, ctx); // the reset discarded pending loads
+            } else if !self.try_resolve(request) {
                 continue;
             }
             ctx.cancel(timer);
@@ -139,6 +147,6 @@ impl ImpaladCatalog {
     }
 
     pub(super) fn tag_name(tag: Tag) -> Option<&'static str> {
-        (tag.kind == ASK_AGAIN).then_some("wait for a table in the topic")
+        (tag.kind == RETRY_LOAD).then_some("wait for a table in the topic")
     }
 }

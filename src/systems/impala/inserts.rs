@@ -1,90 +1,90 @@
-//! Inserts: a client's partitions, each of which points at a file.
-//!
-//! Here: how they are made by way of a coordinator, and whether both halves are there later.
-//! Never here: connections (`session`).
-//! Modelled on: an audit that reads the Metastore, and then the files behind it.
+//! The insert workload. Each insert creates a file and a partition, and the audit checks that both
+//! exist.
 
 use super::api::Statement;
-use super::session::{Ended, Session, called};
+use super::session::{Session, StatementResult, to_call_result};
 use super::system::{WITHOUT_FILE, WITHOUT_PARTITION};
-use crate::clients::metastore::Called;
+use crate::clients::metastore::CallResult;
 use crate::engine::ctx::Ctx;
 use crate::engine::id::ProcessId;
 use crate::engine::process::{Conn, ConnEvent, Tag};
-use crate::history::Fact;
+use crate::history::HistoryEvent;
 use crate::systems::hms::api::{HmsRequest, HmsResponse, TableCalls, TableName};
 
 /// Partitions, and whether there are more.
 type Page = (Vec<(TableName, u64)>, bool);
 
-/// A look at what is there.
 #[derive(Clone, Debug)]
 enum Audit {
-    /// The Metastore is asked for its partitions from here on.
+    /// Listing the Metastore's partitions from this name.
     Partitions(TableName),
-    /// It has these; the NameNode is asked for their files.
+    /// Listing the files of these partitions on the NameNode.
     Files(Page),
 }
 
-/// A thread's way to insert.
+/// One thread's insert client.
 #[derive(Clone, Debug)]
 pub(super) struct Inserts {
     session: Session,
     audit: Option<Audit>,
-    ended: Option<Called>,
+    result: Option<CallResult>,
 }
 
-/// What either store has, as far as both answers go; what only one has says so. And how many
-/// partitions have no file, and how many files no partition.
+/// Joins partitions with files over the range that both pages cover, marking unmatched entries
+/// `TableName::HALF`. Also returns the numbers of partitions without a file and of files without a
+/// partition.
 fn compare((mut partitions, more): Page, (mut files, more_files): Page) -> (Page, [u64; 2]) {
     if let (true, Some((last, _))) = (more_files, files.last()) {
         partitions.retain(|(name, _)| name <= last);
     }
     let more = more || more_files;
     if let (true, Some((last, _))) = (more, partitions.last()) {
-        files.retain(|(name, _)| name <= last); // the others come with the next page
+        files.retain(|(name, _)| name <= last); // the rest belong to the next page
     }
-    let mut without = 0;
+    let mut missing_files = 0;
     for (name, content) in &mut partitions {
         match files.binary_search_by_key(name, |(file, _)| *file) {
-            // Its rows are what the file holds.
-            Ok(at) if *content != TableName::HALF => *content = files[at].1,
+            // The file determines the partition's content.
+            Ok(at) if *content != TableName::PARTIAL => *content = files[at].1,
             Ok(_) => {}
             Err(_) => {
-                *content = TableName::HALF;
-                without += 1;
+                *content = TableName::PARTIAL;
+                missing_files += 1;
             }
         }
     }
     files.retain(|(file, _)| partitions.binary_search_by_key(file, |(name, _)| *name).is_err());
-    partitions.extend(files.iter().map(|(name, _)| (*name, TableName::HALF)));
+    partitions.extend(files.iter().map(|(name, _)| (*name, TableName::PARTIAL)));
     partitions.sort_unstable();
-    ((partitions, more), [without, files.len() as u64])
+    ((partitions, more), [missing_files, files.len() as u64])
 }
 
 impl Inserts {
     pub(super) fn new(thread: (ProcessId, u32)) -> Inserts {
-        Inserts { session: Session::new(thread), audit: None, ended: None }
+        Inserts { session: Session::new(thread), audit: None, result: None }
     }
 
-    fn on_ended(&mut self, ended: Ended, ctx: &mut Ctx<'_>) {
-        let ended = match (self.audit.take(), ended) {
+    fn on_result(&mut self, result: StatementResult, ctx: &mut Ctx<'_>) {
+        let result = match (self.audit.take(), result) {
             (Some(Audit::Partitions(from)), Ok(Some(HmsResponse::Tables(partitions, more)))) => {
                 self.audit = Some(Audit::Files((partitions, more)));
                 return self.session.execute(Statement::Files(from), ctx);
             }
             (Some(Audit::Files(partitions)), Ok(Some(HmsResponse::Tables(files, more)))) => {
-                let ((both, more), halves) = compare(partitions, (files, more));
-                for (count, note) in halves.into_iter().zip([WITHOUT_FILE, WITHOUT_PARTITION]) {
+                let ((both, more), unmatched) = compare(partitions, (files, more));
+                for (count, event) in unmatched.into_iter().zip([WITHOUT_FILE, WITHOUT_PARTITION]) {
                     if 0 < count {
-                        ctx.note(Fact::Noted { name: note.note(), fields: [count, 0, 0, 0] });
+                        ctx.record(HistoryEvent::Noted {
+                            name: event.event_name(),
+                            fields: [count, 0, 0, 0],
+                        });
                     }
                 }
                 Ok(Some(HmsResponse::Tables(both, more)))
             }
-            (_, ended) => ended,
+            (_, result) => result,
         };
-        self.ended = Some(called(ended));
+        self.result = Some(to_call_result(result));
     }
 }
 
@@ -101,8 +101,8 @@ impl TableCalls for Inserts {
 
     fn on_connection(&mut self, conn: Conn, event: ConnEvent, ctx: &mut Ctx<'_>) -> bool {
         let is_mine = self.session.on_event(conn, event, ctx);
-        if let Some(ended) = self.session.take_ended() {
-            self.on_ended(ended, ctx);
+        if let Some(result) = self.session.take_result() {
+            self.on_result(result, ctx);
         }
         is_mine
     }
@@ -111,8 +111,8 @@ impl TableCalls for Inserts {
         self.session.on_timer(tag, ctx);
     }
 
-    fn ended(&mut self) -> Option<Called> {
-        self.ended.take()
+    fn ended(&mut self) -> Option<CallResult> {
+        self.result.take()
     }
 
     fn tag_name(&self, tag: Tag) -> Option<&'static str> {
@@ -129,15 +129,18 @@ mod tests {
     }
 
     #[test]
-    fn neither_a_partition_nor_its_file_counts_without_the_other() {
+    fn audit_flags_unmatched_partitions_and_files() {
         let partitions = (vec![(name(1), 11), (name(2), 12), (name(4), 14)], false);
-        let (both, halves) = compare(partitions, (vec![(name(1), 11), (name(3), 13)], true));
+        let (both, unmatched) = compare(partitions, (vec![(name(1), 11), (name(3), 13)], true));
         assert_eq!(
-            (both, halves),
-            ((vec![(name(1), 11), (name(2), TableName::HALF)], true), [1, 0])
+            (both, unmatched),
+            ((vec![(name(1), 11), (name(2), TableName::PARTIAL)], true), [1, 0])
         );
         let files = vec![(name(1), 11), (name(3), 13)];
-        let (both, halves) = compare((vec![(name(1), 11)], false), (files, false));
-        assert_eq!((both.0, halves), (vec![(name(1), 11), (name(3), TableName::HALF)], [0, 1]));
+        let (both, unmatched) = compare((vec![(name(1), 11)], false), (files, false));
+        assert_eq!(
+            (both.0, unmatched),
+            (vec![(name(1), 11), (name(3), TableName::PARTIAL)], [0, 1])
+        );
     }
 }

@@ -1,14 +1,12 @@
-//! Keys of Impala: flags that an operator may give its daemons.
+//! Impala's daemon flags and query options.
 //!
-//! Here: one row per flag that is read, by statestoreds and impalads.
-//! Never here: hosts (topology), how a key is read.
-//! Modelled on: Impala at `b21595276c`: `statestore.cc`, `statestore-subscriber.cc`,
-//! `executor-blacklist.cc`, `Query.thrift`.
+//! Taken from Impala at `b21595276c`: `statestore.cc`, `statestore-subscriber.cc`,
+//! `executor-blacklist.cc` and `Query.thrift`.
 
 use crate::engine::config::{Profile, key_table};
 use crate::engine::time::SimDuration;
 
-/// Stock values of Impala 5.0.
+/// Defaults of Impala 5.0.
 pub const IMPALA_5_0: Profile = Profile("impala-5.0");
 
 const fn s(s: u64) -> SimDuration {

@@ -1,18 +1,15 @@
-//! Local catalog: the metadata that a coordinator keeps.
+//! A coordinator's on-demand metadata cache, used with `use_local_catalog` (the default since
+//! Impala 5.0).
 //!
-//! Here: names and tables that somebody has needed, what makes them void, statements that wait
-//! until theirs are there.
-//! Never here: how the catalogd is reached (`catalog_calls`).
-//! Modelled on: Impala `CatalogdMetaProvider`, `LocalDb`, `Frontend.RetryTracker`: with
-//! `use_local_catalog`, stock since 5.0.
-//! Left out: the size of the cache; partitions, which are fetched one by one.
+//! Follows `CatalogdMetaProvider`, `LocalDb` and `Frontend.RetryTracker`. The cache size limit and
+//! per-partition fetches are not modelled.
 
 use std::collections::VecDeque;
 
 use super::api::{CatalogMessage, Delta, Statement};
-use super::catalog::{Catalogd, Needs, Planned};
-use super::catalog_calls::For;
-use super::files::Asked;
+use super::catalog::{CatalogdClient, PlanRequest, PlanResult};
+use super::catalog_calls::Origin;
+use super::files::ReplyTo;
 use super::table_names::TableNames;
 use crate::collections::OrdMap;
 use crate::engine::ctx::Ctx;
@@ -23,13 +20,12 @@ use crate::systems::hms::api::{HmsResponse, TableName};
 
 const REPLAN: u32 = 0x32;
 
-/// `Frontend.RetryTracker`: a statement whose metadata changed under it waits so long for each
-/// attempt that it has made, from the second on.
+/// `Frontend.RetryTracker`: from the second retry on, the delay is this times the number of
+/// attempts.
 const REPLAN_AFTER: SimDuration = SimDuration::from_millis(200);
 
-/// What the catalogd is asked for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Piece {
+enum CacheKey {
     /// The names of a database's tables.
     Names(u32),
     Table(TableName),
@@ -37,8 +33,8 @@ enum Piece {
 
 #[derive(Clone, Debug)]
 struct Fetch {
-    piece: Piece,
-    /// It was not made void since it was asked for.
+    key: CacheKey,
+    /// Not invalidated since the fetch started.
     is_current: bool,
     statements: Vec<Plan>,
 }
@@ -46,40 +42,39 @@ struct Fetch {
 /// A statement that needs a table.
 #[derive(Clone, Copy, Debug)]
 struct Plan {
-    asked: Asked,
+    reply_to: ReplyTo,
     statement: Statement,
     table: TableName,
     attempts: u64,
 }
 
 impl Plan {
-    /// Whether its table is one of a database's; none: these are not told.
+    /// Whether the table is in `names`. `None`, for a pre-existing database, matches any table.
     fn is_among(&self, names: Option<&TableNames>) -> bool {
         names.is_none_or(|names| names.contains(self.table.table))
     }
 }
 
 #[derive(Clone, Debug)]
-struct Kept<T> {
+struct CacheEntry<T> {
     content: T,
-    used: Monotonic,
+    last_used: Monotonic,
 }
 
-/// The cache.
 #[derive(Clone, Debug)]
 pub(super) struct LocalCatalog {
-    /// `local_catalog_cache_expiration_s`, since it was last used.
+    /// `local_catalog_cache_expiration_s`, measured from an entry's last use.
     expiration: SimDuration,
     /// `local_catalog_max_fetch_retries`
     attempts: u64,
-    /// Since which reset the catalogd knows what is kept here.
+    /// The catalogd reset version that the cache belongs to.
     reset: u64,
-    names: OrdMap<u32, Kept<Option<TableNames>>>,
-    tables: OrdMap<TableName, Kept<u64>>,
+    names: OrdMap<u32, CacheEntry<Option<TableNames>>>,
+    tables: OrdMap<TableName, CacheEntry<u64>>,
     fetches: OrdMap<u64, Fetch>,
     paused: OrdMap<u64, Plan>,
     last: u64,
-    planned: VecDeque<Planned>,
+    planned: VecDeque<PlanResult>,
 }
 
 impl LocalCatalog {
@@ -97,130 +92,137 @@ impl LocalCatalog {
         }
     }
 
-    /// `isReady`: it has heard of a catalogd.
+    /// `isReady`: whether a catalogd's first update has arrived.
     pub(super) const fn is_ready(&self) -> bool {
         self.reset != 0
     }
 
-    /// A statement needs a table: [`LocalCatalog::planned`] says when it is there.
+    /// Requests a statement's table. `poll_planned` returns the result.
     pub(super) fn plan(
         &mut self,
-        (asked, statement, table): Needs,
-        catalogd: &mut Catalogd<'_>,
+        (reply_to, statement, table): PlanRequest,
+        catalogd: &mut CatalogdClient<'_>,
         ctx: &mut Ctx<'_>,
     ) {
-        self.look_up(Plan { asked, statement, table, attempts: 0 }, catalogd, ctx);
+        self.look_up(Plan { reply_to, statement, table, attempts: 0 }, catalogd, ctx);
     }
 
-    /// The next statement that has what it needs, or never will.
-    pub(super) fn planned(&mut self) -> Option<Planned> {
+    /// Takes the next statement whose lookup has finished.
+    pub(super) fn poll_planned(&mut self) -> Option<PlanResult> {
         self.planned.pop_front()
     }
 
-    fn look_up(&mut self, plan: Plan, catalogd: &mut Catalogd<'_>, ctx: &mut Ctx<'_>) {
+    fn look_up(&mut self, plan: Plan, catalogd: &mut CatalogdClient<'_>, ctx: &mut Ctx<'_>) {
         let (now, expiration) = (ctx.now().monotonic, self.expiration);
         let names = self.names.get_mut(&plan.table.database);
-        let names = names.filter(|names| now.since(names.used) < expiration);
+        let names = names.filter(|names| now.since(names.last_used) < expiration);
         let Some(names) = names else {
-            return self.fetch(Piece::Names(plan.table.database), plan, catalogd, ctx);
+            return self.fetch(CacheKey::Names(plan.table.database), plan, catalogd, ctx);
         };
-        names.used = now;
-        let is_named = plan.is_among(names.content.as_ref());
-        self.look_up_table(plan, is_named, catalogd, ctx);
+        names.last_used = now;
+        let exists = plan.is_among(names.content.as_ref());
+        self.look_up_table(plan, exists, catalogd, ctx);
     }
 
     fn look_up_table(
         &mut self,
         plan: Plan,
-        is_named: bool,
-        catalogd: &mut Catalogd<'_>,
+        exists: bool,
+        catalogd: &mut CatalogdClient<'_>,
         ctx: &mut Ctx<'_>,
     ) {
         let (now, expiration) = (ctx.now().monotonic, self.expiration);
-        let Plan { asked, statement, table, .. } = plan;
-        if !is_named {
-            return self.planned.push_back((asked, statement, Ok(None)));
+        let Plan { reply_to, statement, table, .. } = plan;
+        if !exists {
+            return self.planned.push_back((reply_to, statement, Ok(None)));
         }
-        let kept = self.tables.get_mut(&table);
-        let Some(kept) = kept.filter(|kept| now.since(kept.used) < expiration) else {
-            return self.fetch(Piece::Table(table), plan, catalogd, ctx);
+        let entry = self.tables.get_mut(&table);
+        let Some(entry) = entry.filter(|entry| now.since(entry.last_used) < expiration) else {
+            return self.fetch(CacheKey::Table(table), plan, catalogd, ctx);
         };
-        kept.used = now;
-        self.planned.push_back((asked, statement, Ok(Some(kept.content))));
+        entry.last_used = now;
+        self.planned.push_back((reply_to, statement, Ok(Some(entry.content))));
     }
 
-    fn fetch(&mut self, piece: Piece, plan: Plan, catalogd: &mut Catalogd<'_>, ctx: &mut Ctx<'_>) {
+    fn fetch(
+        &mut self,
+        key: CacheKey,
+        plan: Plan,
+        catalogd: &mut CatalogdClient<'_>,
+        ctx: &mut Ctx<'_>,
+    ) {
         let mut fetches = self.fetches.values_mut();
-        if let Some(fetch) = fetches.find(|fetch| fetch.is_current && fetch.piece == piece) {
+        if let Some(fetch) = fetches.find(|fetch| fetch.is_current && fetch.key == key) {
             return fetch.statements.push(plan);
         }
         self.last += 1;
-        self.fetches.insert(self.last, Fetch { piece, is_current: true, statements: vec![plan] });
-        let message = match piece {
-            Piece::Names(database) => CatalogMessage::GetTables(database),
-            Piece::Table(table) => CatalogMessage::GetTable(table),
+        self.fetches.insert(self.last, Fetch { key, is_current: true, statements: vec![plan] });
+        let message = match key {
+            CacheKey::Names(database) => CatalogMessage::GetTables(database),
+            CacheKey::Table(table) => CatalogMessage::GetTable(table),
         };
-        catalogd.calls.call(For::Fetch(self.last), message, catalogd.process, ctx);
+        catalogd.calls.call(Origin::Fetch(self.last), message, catalogd.process, ctx);
     }
 
-    /// A piece has come, or the catalogd could not be asked.
+    /// Handles the result of a fetch. `None` means that the call failed.
     pub(super) fn on_fetched(
         &mut self,
         number: u64,
-        answer: Option<CatalogMessage>,
-        catalogd: &mut Catalogd<'_>,
+        response: Option<CatalogMessage>,
+        catalogd: &mut CatalogdClient<'_>,
         ctx: &mut Ctx<'_>,
     ) {
         let Some(fetch) = self.fetches.remove(&number) else { return };
-        let used = ctx.now().monotonic;
-        let is_consistent = match (answer.clone(), fetch.piece) {
-            (Some(CatalogMessage::Tables(reset, names)), Piece::Names(database)) => {
+        let last_used = ctx.now().monotonic;
+        let is_consistent = match (response.clone(), fetch.key) {
+            (Some(CatalogMessage::Tables(reset, names)), CacheKey::Names(database)) => {
                 let is_new = self.witness(reset);
                 if fetch.is_current && !is_new {
-                    self.names.insert(database, Kept { content: names, used });
+                    self.names.insert(database, CacheEntry { content: names, last_used });
                 }
                 !is_new
             }
             (
                 Some(CatalogMessage::Done(reset, HmsResponse::Table(content))),
-                Piece::Table(name),
+                CacheKey::Table(name),
             ) => {
                 let is_new = self.witness(reset);
                 if fetch.is_current && !is_new {
-                    self.tables.insert(name, Kept { content, used });
+                    self.tables.insert(name, CacheEntry { content, last_used });
                 }
                 !is_new
             }
-            (Some(CatalogMessage::Done(reset, _)), Piece::Table(name)) => {
+            (Some(CatalogMessage::Done(reset, _)), CacheKey::Table(name)) => {
                 self.witness(reset);
-                self.forget(name);
+                self.invalidate(name);
                 false
             }
             (Some(CatalogMessage::InStandbyMode), _) => false,
             (_, _) => {
-                let failed = |plan: Plan| (plan.asked, plan.statement, Err(()));
+                let failed = |plan: Plan| (plan.reply_to, plan.statement, Err(()));
                 return self.planned.extend(fetch.statements.into_iter().map(failed));
             }
         };
-        // `loadWithCaching`: what was made void meanwhile is not kept, and serves who has waited.
+        // `loadWithCaching`: a result invalidated in flight is not cached, but still serves its
+        // waiters.
         for plan in fetch.statements {
-            match answer.as_ref().filter(|_| is_consistent) {
+            match response.as_ref().filter(|_| is_consistent) {
                 Some(CatalogMessage::Tables(_, names)) => {
                     self.look_up_table(plan, plan.is_among(names.as_ref()), catalogd, ctx);
                 }
                 Some(CatalogMessage::Done(_, HmsResponse::Table(content))) => {
-                    self.planned.push_back((plan.asked, plan.statement, Ok(Some(*content))));
+                    self.planned.push_back((plan.reply_to, plan.statement, Ok(Some(*content))));
                 }
-                _ => self.plan_again(plan, ctx),
+                _ => self.replan(plan, ctx),
             }
         }
     }
 
     /// `InconsistentMetadataFetchException`
-    fn plan_again(&mut self, mut plan: Plan, ctx: &mut Ctx<'_>) {
+    fn replan(&mut self, mut plan: Plan, ctx: &mut Ctx<'_>) {
         plan.attempts += 1;
         if self.attempts < plan.attempts {
-            return self.planned.push_back((plan.asked, plan.statement, Err(())));
+            return self.planned.push_back((plan.reply_to, plan.statement, Err(())));
         }
         let pause = if plan.attempts < 2 { 0 } else { plan.attempts };
         self.last += 1;
@@ -228,11 +230,11 @@ impl LocalCatalog {
         ctx.arm(REPLAN_AFTER.times(pause), Tag::with(REPLAN, self.last));
     }
 
-    /// `false`: the timer is not one of these.
+    /// Returns `false` for an unrelated timer.
     pub(super) fn on_timer(
         &mut self,
         Tag { kind, arg }: Tag,
-        catalogd: &mut Catalogd<'_>,
+        catalogd: &mut CatalogdClient<'_>,
         ctx: &mut Ctx<'_>,
     ) -> bool {
         if kind != REPLAN {
@@ -244,10 +246,11 @@ impl LocalCatalog {
         true
     }
 
-    /// `witnessCatalogServiceId`: whether all is void that was heard before.
+    /// `witnessCatalogServiceId`: clears the cache if the reset version changed, and returns
+    /// whether it did.
     pub(super) fn witness(&mut self, reset: u64) -> bool {
         if reset == self.reset || reset == 0 {
-            return false; // zero: a statestored that has not heard of any catalogd
+            return false; // zero: the statestored has no catalog yet
         }
         let is_first = std::mem::replace(&mut self.reset, reset) == 0;
         if !is_first {
@@ -258,16 +261,16 @@ impl LocalCatalog {
         !is_first
     }
 
-    /// `invalidateCacheForObject`: a table has changed. Its database may have another list of them.
-    pub(super) fn forget(&mut self, name: TableName) {
+    /// `invalidateCacheForObject`: invalidates a table and its database's table list.
+    pub(super) fn invalidate(&mut self, name: TableName) {
         self.tables.remove(&name);
         self.names.remove(&name.database);
         for fetch in self.fetches.values_mut() {
-            let is_void = match fetch.piece {
-                Piece::Names(database) => database == name.database,
-                Piece::Table(table) => table == name,
+            let is_stale = match fetch.key {
+                CacheKey::Names(database) => database == name.database,
+                CacheKey::Table(table) => table == name,
             };
-            fetch.is_current &= !is_void;
+            fetch.is_current &= !is_stale;
         }
     }
 
@@ -275,7 +278,7 @@ impl LocalCatalog {
     pub(super) fn update(&mut self, delta: &Delta) {
         self.witness(delta.reset);
         if !mutation!("impala/ignore-topic-invalidation") {
-            delta.tables.iter().for_each(|(_, (name, _))| self.forget(*name));
+            delta.tables.iter().for_each(|(_, (name, _))| self.invalidate(*name));
         }
     }
 

@@ -1,8 +1,5 @@
-//! Membership: which daemons a coordinator gives work to.
-//!
-//! Here: the list as it was last told, the list that is not believed yet, the blacklist.
-//! Never here: how the list comes (`subscriber`).
-//! Modelled on: Impala `cluster-membership-mgr.cc`, `executor-blacklist.cc`.
+//! A daemon's view of the cluster membership, and its executor blacklist. Follows Impala
+//! `cluster-membership-mgr.cc` and `executor-blacklist.cc`.
 
 use std::sync::Arc;
 
@@ -14,41 +11,46 @@ use crate::mutation;
 /// `PROBATION_TIMEOUT_MULTIPLIER`
 const PROBATION: u64 = 5;
 
-/// An entry of the blacklist.
 #[derive(Clone, Copy, Debug)]
-struct Listed {
+struct BlacklistEntry {
     since: Monotonic,
     /// `num_consecutive_blacklistings`
-    times: u64,
+    count: u64,
 }
 
 /// `ClusterMembershipMgr::Snapshot`
 #[derive(Clone, Debug, Default)]
 struct Snapshot {
     members: Arc<OrdSet<ProcessId>>,
-    blacklist: OrdMap<ProcessId, Listed>,
+    blacklist: OrdMap<ProcessId, BlacklistEntry>,
 }
 
-/// What a daemon knows of the others.
 #[derive(Clone, Debug)]
 pub(super) struct Membership {
     me: ProcessId,
-    /// How long an executor is listed for the first time; none: there is no blacklist.
-    listed: Option<SimDuration>,
-    /// `ExecutorBlacklist::Maintenance` is part of an update: nothing runs out later than this.
-    /// None: no updates are needed.
+    /// The duration of a first blacklisting. `None` disables the blacklist.
+    base_timeout: Option<SimDuration>,
+    /// The time up to which entries age, because `ExecutorBlacklist::Maintenance` runs only on
+    /// topic updates. `None` if ageing needs no updates.
     pub(super) maintained: Option<Monotonic>,
     current: Snapshot,
-    /// `recovering_membership_`: told soon after the statestore came back, and not believed yet.
+    /// `recovering_membership_`: received during the post-recovery grace period and not yet in
+    /// effect.
     recovering: Option<Snapshot>,
 }
 
 impl Membership {
-    pub(super) fn new(me: ProcessId, listed: Option<SimDuration>) -> Membership {
-        Membership { me, listed, maintained: None, current: Snapshot::default(), recovering: None }
+    pub(super) fn new(me: ProcessId, base_timeout: Option<SimDuration>) -> Membership {
+        Membership {
+            me,
+            base_timeout,
+            maintained: None,
+            current: Snapshot::default(),
+            recovering: None,
+        }
     }
 
-    /// The statestore tells the list. Gives whether this daemon has to publish itself.
+    /// Applies a membership update. Returns whether this daemon must publish its own entry.
     pub(super) fn update(
         &mut self,
         members: Arc<OrdSet<ProcessId>>,
@@ -68,8 +70,8 @@ impl Membership {
         publishes
     }
 
-    /// The grace period is over: what was told during it is believed.
-    pub(super) fn believe(&mut self) {
+    /// Adopts the membership received during the grace period.
+    pub(super) fn end_grace_period(&mut self) {
         self.current = self.recovering.take().unwrap_or_else(|| std::mem::take(&mut self.current));
     }
 
@@ -78,40 +80,48 @@ impl Membership {
         daemon == self.me || self.current.members.contains(&daemon)
     }
 
-    /// Who can be given work.
+    /// The members that are not blacklisted.
     pub(super) fn executors(&self, now: Monotonic) -> Vec<ProcessId> {
-        let listed = |daemon: &ProcessId| {
+        let is_blacklisted = |daemon: &ProcessId| {
             let entry = self.current.blacklist.get(daemon);
-            entry.is_some_and(|entry| self.age(entry, now) <= self.span(entry.times))
+            entry.is_some_and(|entry| self.age(entry, now) <= self.blacklist_timeout(entry.count))
         };
-        self.current.members.iter().copied().filter(|daemon| !listed(daemon)).collect()
+        self.current.members.iter().copied().filter(|daemon| !is_blacklisted(daemon)).collect()
     }
 
-    fn age(&self, entry: &Listed, now: Monotonic) -> SimDuration {
+    fn age(&self, entry: &BlacklistEntry, now: Monotonic) -> SimDuration {
         self.maintained.map_or(now, |until| until.min(now)).since(entry.since)
     }
 
-    fn span(&self, times: u64) -> SimDuration {
-        self.listed.unwrap_or(SimDuration::ZERO).times(times)
+    fn blacklist_timeout(&self, count: u64) -> SimDuration {
+        self.base_timeout.unwrap_or(SimDuration::ZERO).times(count)
     }
 
-    /// `BlacklistExecutor`. During a grace period it changes the list that is not believed yet, and
-    /// the daemon is given work all the same. `false`: nothing is listed.
+    /// `BlacklistExecutor`. During a grace period this changes only the pending snapshot, so the
+    /// executor still gets work. Returns `false` if nothing changed.
     pub(super) fn blacklist(&mut self, daemon: ProcessId, now: Monotonic) -> bool {
-        if self.listed.is_none() || daemon == self.me || !self.current.members.contains(&daemon) {
+        if self.base_timeout.is_none()
+            || daemon == self.me
+            || !self.current.members.contains(&daemon)
+        {
             return false;
         }
         let known =
             self.recovering.as_ref().unwrap_or(&self.current).blacklist.get(&daemon).copied();
-        let times = match known {
-            Some(entry) if self.age(&entry, now) <= self.span(entry.times) => return false,
-            Some(entry) if self.age(&entry, now) <= self.span(entry.times).times(PROBATION) => {
-                mutation!("impala/constant-blacklist-timeout", entry.times + 1, 1)
+        let count = match known {
+            Some(entry) if self.age(&entry, now) <= self.blacklist_timeout(entry.count) => {
+                return false;
+            }
+            Some(entry)
+                if self.age(&entry, now)
+                    <= self.blacklist_timeout(entry.count).times(PROBATION) =>
+            {
+                mutation!("impala/constant-blacklist-timeout", entry.count + 1, 1)
             }
             _ => 1,
         };
         let snapshot = self.recovering.as_mut().unwrap_or(&mut self.current);
-        snapshot.blacklist.insert(daemon, Listed { since: now, times });
+        snapshot.blacklist.insert(daemon, BlacklistEntry { since: now, count });
         true
     }
 }
@@ -139,7 +149,7 @@ mod tests {
     }
 
     #[test]
-    fn who_fails_on_probation_is_listed_for_longer() {
+    fn failure_on_probation_extends_blacklisting() {
         let mut membership = new();
         assert!(membership.blacklist(OTHER, at(0)));
         assert!(!membership.blacklist(OTHER, at(1)));
@@ -148,12 +158,12 @@ mod tests {
         assert!(membership.blacklist(OTHER, at(13)));
         assert_eq!(membership.executors(at(37)), [ME]);
         assert_eq!(membership.executors(at(38)), [ME, OTHER]);
-        assert!(membership.blacklist(OTHER, at(200))); // it has proved itself meanwhile
+        assert!(membership.blacklist(OTHER, at(200))); // probation has ended
         assert_eq!(membership.executors(at(213)), [ME, OTHER]);
     }
 
     #[test]
-    fn without_updates_nobody_leaves_the_blacklist() {
+    fn blacklist_expires_only_on_updates() {
         let mut membership = new();
         membership.maintained = Some(at(5));
         assert!(membership.blacklist(OTHER, at(10)));
@@ -163,13 +173,13 @@ mod tests {
     }
 
     #[test]
-    fn soon_after_a_return_of_the_statestore_nobody_is_missed_and_nobody_blacklisted() {
+    fn grace_period_defers_removal_and_blacklisting() {
         let mut membership = new();
         membership.update(Arc::new(OrdSet::from([ME])), false, true);
         assert!(membership.has(OTHER));
         membership.blacklist(OTHER, at(5));
         assert_eq!(membership.executors(at(5)), [ME, OTHER]);
-        membership.believe();
+        membership.end_grace_period();
         assert!(!membership.has(OTHER));
     }
 }

@@ -1,8 +1,4 @@
-//! Impala: statestoreds, daemons that plan and execute queries, and who asks them.
-//!
-//! Here: the processes, what they say to each other, flags, the registered rows.
-//! Never here: which of two statestoreds is active (`protocols::statestore`).
-//! Modelled on: Apache Impala at `b21595276c` (reference/impala-hms.md).
+//! Apache Impala (at `b21595276c`): statestoreds, catalogds, impalads and their clients.
 
 mod admission;
 pub mod api;

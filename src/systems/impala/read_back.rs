@@ -1,35 +1,34 @@
-//! Read back: whether the files that an audit has listed can still be read.
+//! Verifies that the files listed by an audit are readable, because a NameNode also lists files
+//! whose blocks are lost.
 //!
-//! Here: one page of files, read a few at a time, and once more what the first look missed.
-//! Never here: what a missing file means for its insert (`inserts`).
-//! Modelled on: the audit of `hdfs::file_client`; a NameNode lists a file whose blocks are gone.
+//! Like the HDFS file audit, it reads a few files at a time and retries failures once.
 
-use super::files::{Asked, path_of};
+use super::files::{ReplyTo, path_of};
 use crate::collections::OrdMap;
 use crate::engine::ctx::Ctx;
 use crate::engine::process::Tag;
 use crate::history::ContentHash;
-use crate::systems::hdfs::api::{AUDITORS, DfsClient, Found, LOOK_AGAIN_AFTER};
+use crate::systems::hdfs::api::{AUDIT_RETRY_DELAY, AUDITORS, DfsClient, Found};
 use crate::systems::hms::api::{HmsResponse, TableName};
 
-/// The timer for [`ReadBack::look`].
-pub(super) const LOOK_AGAIN: u32 = 0x41;
-/// Keys of its streams: this bit, which no query has, the page's number, and the file's place.
+/// The timer for `ReadBack::read_next`.
+pub(super) const SECOND_PASS: u32 = 0x41;
+/// A stream key combines this bit, which no query ID has, with the page number and the file's
+/// index.
 const STREAMS: u64 = 1 << 63;
-const PLACE_BITS: u32 = 16;
+const INDEX_BITS: u32 = 16;
 
-/// A page of files.
 #[derive(Clone, Debug)]
 struct Page {
-    asked: Asked,
+    reply_to: ReplyTo,
     files: Vec<(TableName, u64)>,
     more: bool,
-    /// Places of those that this look has not begun with.
+    /// Indices of the files not yet started in this pass.
     waiting: Vec<usize>,
     reading: usize,
-    /// What the first look has missed; none: this is the second.
-    doubted: Option<Vec<usize>>,
-    /// Of one of them nobody tells.
+    /// Files that failed in the first pass. `None` during the second.
+    to_retry: Option<Vec<usize>>,
+    /// The state of at least one file could not be determined.
     is_unknown: bool,
 }
 
@@ -41,67 +40,65 @@ pub(super) struct ReadBack {
 }
 
 impl ReadBack {
-    /// Begins with a page.
     pub(super) fn begin(
         &mut self,
-        asked: Asked,
+        reply_to: ReplyTo,
         (files, more): (Vec<(TableName, u64)>, bool),
         hdfs: &mut DfsClient,
         ctx: &mut Ctx<'_>,
     ) {
         self.last += 1;
-        let (waiting, doubted) = ((0..files.len()).collect(), Some(Vec::new()));
-        let page = Page { asked, files, more, waiting, reading: 0, doubted, is_unknown: false };
+        let (waiting, to_retry) = ((0..files.len()).collect(), Some(Vec::new()));
+        let page = Page { reply_to, files, more, waiting, reading: 0, to_retry, is_unknown: false };
         self.pages.insert(self.last, page);
-        self.look(self.last, hdfs, ctx);
+        self.read_next(self.last, hdfs, ctx);
     }
 
-    /// Reads as many files of a page as may be read at a time.
-    pub(super) fn look(&mut self, number: u64, hdfs: &mut DfsClient, ctx: &mut Ctx<'_>) {
+    /// Starts reads up to the concurrency limit.
+    pub(super) fn read_next(&mut self, number: u64, hdfs: &mut DfsClient, ctx: &mut Ctx<'_>) {
         let page = self.pages.get_mut(&number).expect("a page is kept until it is read");
         while page.reading < AUDITORS
-            && let Some(place) = page.waiting.pop()
+            && let Some(index) = page.waiting.pop()
         {
             page.reading += 1;
-            let (name, content) = page.files[place];
-            let key = STREAMS | number << PLACE_BITS | place as u64;
+            let (name, content) = page.files[index];
+            let key = STREAMS | number << INDEX_BITS | index as u64;
             hdfs.read((key, true), (path_of(name), ContentHash(content)), ctx);
         }
     }
 
-    /// Whether a stream is one of these.
     pub(super) const fn owns(key: u64) -> bool {
         STREAMS <= key
     }
 
-    /// A stream has ended. With its page's last: who has asked, and the page, where a file that
-    /// cannot be read has another content; none if that is not known of one.
+    /// Handles a finished read. After a page's last read, returns the requester and the page, with
+    /// the content of unreadable files inverted. The page is `None` if any file's state is unknown.
     pub(super) fn on_stream(
         &mut self,
         (key, found): (u64, Found),
         hdfs: &mut DfsClient,
         ctx: &mut Ctx<'_>,
-    ) -> Option<(Asked, Option<HmsResponse>)> {
-        let number = (key - STREAMS) >> PLACE_BITS;
-        let place = usize::try_from(key % (1 << PLACE_BITS)).expect("a place on a page");
+    ) -> Option<(ReplyTo, Option<HmsResponse>)> {
+        let number = (key - STREAMS) >> INDEX_BITS;
+        let index = usize::try_from(key % (1 << INDEX_BITS)).expect("a place on a page");
         let page = self.pages.get_mut(&number).expect("a page is kept until it is read");
         page.reading -= 1;
-        match (found, &mut page.doubted) {
+        match (found, &mut page.to_retry) {
             (Found::Content, _) => {}
-            (Found::Absent | Found::Unknown, Some(doubted)) => doubted.push(place),
-            (Found::Absent, None) => page.files[place].1 = !page.files[place].1,
+            (Found::Absent | Found::Unknown, Some(to_retry)) => to_retry.push(index),
+            (Found::Absent, None) => page.files[index].1 = !page.files[index].1,
             (Found::Unknown, None) => page.is_unknown = true,
         }
         if page.reading != 0 || !page.waiting.is_empty() {
-            self.look(number, hdfs, ctx);
+            self.read_next(number, hdfs, ctx);
             return None;
         }
-        if let Some(doubted) = page.doubted.take().filter(|doubted| !doubted.is_empty()) {
-            page.waiting = doubted;
-            ctx.arm(LOOK_AGAIN_AFTER, Tag::with(LOOK_AGAIN, number));
+        if let Some(to_retry) = page.to_retry.take().filter(|to_retry| !to_retry.is_empty()) {
+            page.waiting = to_retry;
+            ctx.arm(AUDIT_RETRY_DELAY, Tag::with(SECOND_PASS, number));
             return None;
         }
-        let Page { asked, files, more, is_unknown, .. } = self.pages.remove(&number)?;
-        Some((asked, (!is_unknown).then_some(HmsResponse::Tables(files, more))))
+        let Page { reply_to, files, more, is_unknown, .. } = self.pages.remove(&number)?;
+        Some((reply_to, (!is_unknown).then_some(HmsResponse::Tables(files, more))))
     }
 }

@@ -1,35 +1,32 @@
-//! Session: a client's connection to a coordinator, one statement at a time.
+//! A client's connection to a coordinator, running one statement at a time.
 //!
-//! Here: opening it, numbering statements, asking whether one still runs.
-//! Never here: which address, what a failure means for whoever asks.
-//! Modelled on: a JDBC client of HiveServer2's protocol: one host in its URL, no time-out, and no
-//! statement is repeated.
-//! Left out: that nobody polls while a statement is planned.
+//! Models a HiveServer2 JDBC client with one host in its URL, no timeout and no retries. Unlike a
+//! real client, it also polls during planning.
 
 use super::api::{HS2_PORT, ImpalaHiveServer2, Sql, Statement};
-use crate::clients::metastore::Called;
+use crate::clients::metastore::CallResult;
 use crate::engine::ctx::Ctx;
 use crate::engine::id::ProcessId;
 use crate::engine::process::{Conn, ConnEvent, Tag, Timer};
 use crate::engine::time::SimDuration;
 use crate::systems::hms::api::{HmsRequest, HmsResponse, TableCalls};
 
-/// impala-shell's longest pause. By a poll a client notices that its coordinator's host is gone.
-const POLL: SimDuration = SimDuration::from_secs(1);
+/// impala-shell's longest poll interval. Polling is how a client detects the loss of its
+/// coordinator's host.
+const POLL_INTERVAL: SimDuration = SimDuration::from_secs(1);
 
-/// How a statement ended. `Err`: an error, or no connection.
-pub(super) type Ended = Result<Option<HmsResponse>, ()>;
+/// `Err` means a statement error or a failed connection.
+pub(super) type StatementResult = Result<Option<HmsResponse>, ()>;
 
-/// The connection.
 #[derive(Clone, Debug)]
 pub(super) struct Session {
     server: ProcessId,
     count: u64,
     conn: Option<Conn>,
     is_open: bool,
-    asked: Option<Statement>,
+    pending: Option<Statement>,
     number: u32,
-    ended: Option<Ended>,
+    result: Option<StatementResult>,
     poll: (Tag, Timer),
 }
 
@@ -40,26 +37,26 @@ impl Session {
             count: 0,
             conn: None,
             is_open: false,
-            asked: None,
+            pending: None,
             number: 0,
-            ended: None,
+            result: None,
             poll: (Tag::new(Session::base_kind(thread)), Timer::NONE),
         }
     }
 
-    /// How many connections there were: each is a session of its own.
+    /// The number of connections opened. Each is a separate session.
     pub(super) const fn count(&self) -> u64 {
         self.count
     }
 
     pub(super) fn execute(&mut self, statement: Statement, ctx: &mut Ctx<'_>) {
         self.number += 1;
-        self.asked = Some(statement);
+        self.pending = Some(statement);
         self.send(ctx);
     }
 
     fn send(&mut self, ctx: &mut Ctx<'_>) {
-        match (self.conn, self.asked) {
+        match (self.conn, self.pending) {
             (None, _) => {
                 self.count += 1;
                 self.conn = Some(ctx.connect::<ImpalaHiveServer2>(self.server, HS2_PORT));
@@ -74,24 +71,23 @@ impl Session {
 
     fn poll_later(&mut self, ctx: &mut Ctx<'_>) {
         ctx.cancel(self.poll.1);
-        if self.asked.is_some() {
-            self.poll.1 = ctx.arm(POLL, self.poll.0);
+        if self.pending.is_some() {
+            self.poll.1 = ctx.arm(POLL_INTERVAL, self.poll.0);
         }
     }
 
-    fn end(&mut self, ended: Ended, ctx: &mut Ctx<'_>) {
+    fn end(&mut self, result: StatementResult, ctx: &mut Ctx<'_>) {
         ctx.cancel(self.poll.1);
-        if self.asked.take().is_some() {
-            self.ended = Some(ended);
+        if self.pending.take().is_some() {
+            self.result = Some(result);
         }
     }
 
-    /// The statement that has ended.
-    pub(super) const fn take_ended(&mut self) -> Option<Ended> {
-        self.ended.take()
+    pub(super) const fn take_result(&mut self) -> Option<StatementResult> {
+        self.result.take()
     }
 
-    /// `false`: the connection is not this one.
+    /// Returns `false` for an unrelated connection.
     pub(super) fn on_event(&mut self, conn: Conn, event: ConnEvent, ctx: &mut Ctx<'_>) -> bool {
         if self.conn != Some(conn) {
             return false;
@@ -102,7 +98,7 @@ impl Session {
                 self.send(ctx);
             }
             ConnEvent::Message(slot) => match ctx.take::<ImpalaHiveServer2>(slot) {
-                Sql::Done(_, said) => self.end(Ok(said), ctx),
+                Sql::Done(_, response) => self.end(Ok(response), ctx),
                 Sql::Running => self.poll_later(ctx),
                 Sql::Failed(_) | Sql::Execute(..) | Sql::Poll => self.end(Err(()), ctx),
             },
@@ -138,8 +134,8 @@ impl TableCalls for Session {
         }
     }
 
-    fn ended(&mut self) -> Option<Called> {
-        self.take_ended().map(called)
+    fn ended(&mut self) -> Option<CallResult> {
+        self.take_result().map(to_call_result)
     }
 
     fn tag_name(&self, tag: Tag) -> Option<&'static str> {
@@ -147,9 +143,9 @@ impl TableCalls for Session {
     }
 }
 
-/// The same, as a client of the Metastore hears it.
-pub(super) fn called(ended: Ended) -> Called {
-    // An error does not say how far the statement came.
-    let reply = ended.ok().flatten();
-    Called { maybe_executed: reply.is_none(), reply }
+/// Converts a statement's result to that of a Metastore call.
+pub(super) fn to_call_result(result: StatementResult) -> CallResult {
+    // A failed statement may still have taken effect.
+    let reply = result.ok().flatten();
+    CallResult { maybe_executed: reply.is_none(), reply }
 }

@@ -1,10 +1,8 @@
-//! Subscriber: a daemon's side of one or two statestoreds.
+//! A daemon's subscription to one or two statestoreds: registration, failure detection, failover
+//! and the post-recovery grace period.
 //!
-//! Here: registration, how long silence is borne, which statestored is listened to, the time after
-//! a return in which the list of members is not believed.
-//! Never here: the list itself (`membership`).
-//! Modelled on: Impala `be/src/statestore/statestore-subscriber.cc`; `GetProtocolVersion` and
-//! `RegisterSubscriber` are one call.
+//! Follows Impala `be/src/statestore/statestore-subscriber.cc`, with `GetProtocolVersion` and
+//! `RegisterSubscriber` merged into one call.
 
 use std::sync::Arc;
 
@@ -12,37 +10,36 @@ use super::api::{
     ActiveCatalogd, Delta, Load, Registration, STATESTORE_PORT, SUBSCRIBER_PORT, StatestoreMessage,
     StatestoreService, StatestoreSubscriber, SubscriberMessage,
 };
-use super::call::{Called, Caller};
+use super::call::{CallResult, RpcClient};
 use super::keys;
 use super::topic::{Outbox, Topic};
 use crate::collections::{OrdMap, OrdSet};
 use crate::engine::config::Config;
 use crate::engine::ctx::Ctx;
-use crate::engine::dice::Purpose;
 use crate::engine::distributions::uniform;
 use crate::engine::id::ProcessId;
 use crate::engine::process::{Conn, ConnEvent, Tag};
+use crate::engine::rng::Purpose;
 use crate::engine::time::{Monotonic, SimDuration};
-use crate::history::Fact;
+use crate::history::HistoryEvent;
 use crate::mutation;
 use crate::protocols::statestore::bugs::Rules;
 
 /// `SLEEP_INTERVAL_MS`
 const POLL_PERIOD: SimDuration = SimDuration::from_secs(5);
 /// `statestore_client_rpc_timeout_ms`
-const REGISTER_MAX: SimDuration = SimDuration::from_secs(300);
+const REGISTER_RPC_TIMEOUT: SimDuration = SimDuration::from_secs(300);
 
 const POLL_PHASE: Purpose = Purpose::named("subscriber/poll-phase");
 
-/// Kinds of its timers; their argument is the statestored.
+/// Timer kinds. The argument is the statestored's index.
 const POLL: u32 = 0x10;
-const AGAIN: u32 = 0x11;
-const OVER: u32 = 0x12;
+const RETRY: u32 = 0x11;
+const TIMEOUT: u32 = 0x12;
 
-/// What a subscriber is made with.
 #[derive(Clone, Debug)]
 pub(super) struct Options {
-    silence_max: SimDuration,
+    timeout: SimDuration,
     attempts: u64,
     retry: SimDuration,
     grace: SimDuration,
@@ -53,7 +50,7 @@ pub(super) struct Options {
 impl Options {
     pub(super) fn read(config: &Config, rules: Rules) -> Options {
         Options {
-            silence_max: config.get(keys::SUBSCRIBER_TIMEOUT),
+            timeout: config.get(keys::SUBSCRIBER_TIMEOUT),
             attempts: config.get(keys::SUBSCRIBER_CNXN_ATTEMPTS),
             retry: config.get(keys::SUBSCRIBER_CNXN_RETRY_INTERVAL),
             grace: config.get(keys::RECOVERY_GRACE_PERIOD),
@@ -66,19 +63,20 @@ impl Options {
 /// `StatestoreStub`: one statestored, as the subscriber sees it.
 #[derive(Clone, Debug)]
 struct Stub {
-    caller: Caller<StatestoreService>,
+    caller: RpcClient<StatestoreService>,
     registration: Option<Registration>,
     is_registered: bool,
-    /// The daemon starts, and has not tried this one to the end yet.
+    /// The initial registration has not yet succeeded or run out of attempts.
     is_starting: bool,
-    /// The connection was lost once: after a return, others may still be missing from the list.
+    /// The connection has been lost before, so the membership may be incomplete after
+    /// re-registering.
     was_lost: bool,
-    /// `lock_` is held while it registers: who asks about this statestored waits.
+    /// `lock_` is held during registration, which blocks queries about this statestored.
     is_locked: bool,
     attempts: u64,
     /// The failure detector's last heartbeat.
-    heard: Option<Monotonic>,
-    /// Until then the list of members is not believed.
+    last_heartbeat: Option<Monotonic>,
+    /// Membership updates are not trusted until then.
     grace_end: Option<Monotonic>,
 }
 
@@ -91,7 +89,6 @@ pub(super) struct Update {
     pub is_delta: bool,
 }
 
-/// The subscriber.
 #[derive(Clone, Debug)]
 pub(super) struct Subscriber {
     options: Options,
@@ -99,20 +96,22 @@ pub(super) struct Subscriber {
     stubs: Vec<Stub>,
     /// `active_statestore_`
     active: Option<usize>,
-    /// The active catalogd, as the active statestored says; version zero after a registration.
+    /// The active catalogd according to the active statestored. A registration may reset the
+    /// version to 0.
     catalogd: Option<ActiveCatalogd>,
-    /// What the catalogd has published whose subscriber this is, and how far everybody is.
+    /// The topic published by this subscriber, if it is a catalogd.
     pub topic: Topic,
     outbox: Outbox,
     pub everywhere: u64,
-    /// Until when it is sent the list of members and believes it. Updates that say nothing are left
-    /// out; they come as long as heartbeats of the active statestored do.
+    /// The time up to which membership updates count as received. Empty updates are not simulated,
+    /// but assumed to accompany the active statestored's heartbeats.
     pub updated: Monotonic,
-    /// What a coordinator has heard of the catalog, and not looked at yet.
+    /// A catalog update that the coordinator has not applied yet.
     pub news: Option<Delta>,
     inbound: OrdSet<Conn>,
-    /// Over what the list of members came last, and whether it has been told of a load since.
-    asks: Option<(Conn, bool)>,
+    /// The connection of the last membership update, and whether `HasLoad` has been sent on it
+    /// since.
+    update_conn: Option<(Conn, bool)>,
     /// Heartbeats that ask about a statestored whose lock is held.
     waiting: Vec<(usize, Conn)>,
 }
@@ -123,15 +122,15 @@ impl Subscriber {
         statestoreds: &[ProcessId],
         is_catalogd: bool,
     ) -> Subscriber {
-        let stub = |(at, statestored): (u64, &ProcessId)| Stub {
-            caller: Caller::new(*statestored, STATESTORE_PORT, Tag::with(OVER, at)),
+        let stub = |(index, statestored): (u64, &ProcessId)| Stub {
+            caller: RpcClient::new(*statestored, STATESTORE_PORT, Tag::with(TIMEOUT, index)),
             registration: None,
             is_registered: false,
             is_starting: true,
             was_lost: false,
             is_locked: false,
             attempts: 0,
-            heard: None,
+            last_heartbeat: None,
             grace_end: None,
         };
         Subscriber {
@@ -146,28 +145,28 @@ impl Subscriber {
             updated: Monotonic::default(),
             news: None,
             inbound: OrdSet::new(),
-            asks: None,
+            update_conn: None,
             waiting: Vec::new(),
         }
     }
 
-    /// A daemon without a statestored: `catalog_service_host` says where the catalogd is.
-    pub(super) fn alone(options: Options, catalogd: Option<ProcessId>) -> Subscriber {
+    /// Creates a subscriber without a statestored. The catalogd comes from `catalog_service_host`.
+    pub(super) fn standalone(options: Options, catalogd: Option<ProcessId>) -> Subscriber {
         let catalogd = catalogd.map(|catalogd| (catalogd, 0));
         Subscriber { catalogd, ..Subscriber::new(options, &[], false) }
     }
 
-    /// Whether a statestored tells it of the catalog.
+    /// Whether there is a statestored to deliver topics.
     pub(super) const fn has_topics(&self) -> bool {
         !self.stubs.is_empty()
     }
 
-    /// Whether `Start` has returned: it has tried every statestored to the end.
+    /// Whether `Start` has returned, after attempting to register with every statestored.
     pub(super) fn has_started(&self) -> bool {
         self.stubs.iter().all(|stub| !stub.is_starting)
     }
 
-    /// Registers with the first statestored, and when that has ended with the other.
+    /// Registers with each statestored in turn.
     pub(super) fn start(&mut self, ctx: &mut Ctx<'_>) {
         if self.stubs.is_empty() {
             return;
@@ -176,71 +175,83 @@ impl Subscriber {
         self.register(0, ctx);
     }
 
-    fn register(&mut self, at: usize, ctx: &mut Ctx<'_>) {
-        let stub = &mut self.stubs[at];
+    fn register(&mut self, index: usize, ctx: &mut Ctx<'_>) {
+        let stub = &mut self.stubs[index];
         (stub.is_locked, stub.attempts, stub.registration) = (true, 0, None);
         stub.caller.call(
             StatestoreMessage::Register { is_catalogd: self.is_catalogd },
-            REGISTER_MAX,
+            REGISTER_RPC_TIMEOUT,
             ctx,
         );
     }
 
-    fn on_called(&mut self, at: usize, called: &Called<StatestoreMessage>, ctx: &mut Ctx<'_>) {
+    fn on_register_result(
+        &mut self,
+        index: usize,
+        result: &CallResult<StatestoreMessage>,
+        ctx: &mut Ctx<'_>,
+    ) {
         let now = ctx.now().monotonic;
-        let stub = &mut self.stubs[at];
-        if let Called::Answer(StatestoreMessage::Registered { registration, is_active, catalogd }) =
-            called
+        let stub = &mut self.stubs[index];
+        if let CallResult::Response(StatestoreMessage::Registered {
+            registration,
+            is_active,
+            catalogd,
+        }) = result
         {
-            (stub.registration, stub.heard) = (Some(*registration), Some(now));
+            (stub.registration, stub.last_heartbeat) = (Some(*registration), Some(now));
             stub.is_registered = true;
             stub.grace_end = stub.was_lost.then(|| now + self.options.grace);
-            if self.active == Some(at) {
-                ctx.note(Fact::Listening { clock: now });
+            if self.active == Some(index) {
+                ctx.record(HistoryEvent::Listening { clock: now });
             }
-            self.unlock(at, ctx);
+            self.unlock(index, ctx);
             if *is_active {
-                self.follow(at, *catalogd, ctx);
+                self.follow(index, *catalogd, ctx);
             }
         } else {
             stub.attempts += 1;
             if stub.attempts < self.options.attempts {
-                ctx.arm(self.options.retry, Tag::with(AGAIN, at as u64));
+                ctx.arm(self.options.retry, Tag::with(RETRY, index as u64));
                 return;
             }
         }
-        let was_starting = std::mem::replace(&mut self.stubs[at].is_starting, false);
-        let word = ctx.dice(POLL_PHASE, at as u64).first();
-        // After a while of running, heartbeats and polls are at any phase of each other.
-        let poll =
-            if was_starting { uniform(SimDuration::ZERO, POLL_PERIOD, word) } else { POLL_PERIOD };
-        ctx.arm(poll, Tag::with(POLL, at as u64));
-        if was_starting && at + 1 < self.stubs.len() {
-            self.register(at + 1, ctx);
+        let was_starting = std::mem::replace(&mut self.stubs[index].is_starting, false);
+        let random = ctx.random(POLL_PHASE, index as u64).first();
+        // Randomise the phase, as in a long-running daemon whose polls have drifted from the
+        // heartbeats.
+        let poll = if was_starting {
+            uniform(SimDuration::ZERO, POLL_PERIOD, random)
+        } else {
+            POLL_PERIOD
+        };
+        ctx.arm(poll, Tag::with(POLL, index as u64));
+        if was_starting && index + 1 < self.stubs.len() {
+            self.register(index + 1, ctx);
         }
     }
 
-    /// The statestored `at` says that it is active.
-    fn follow(&mut self, at: usize, catalogd: Option<ActiveCatalogd>, ctx: &mut Ctx<'_>) {
-        if self.active.is_some_and(|active| active != at) {
+    /// Switches to a statestored that reports itself active.
+    fn follow(&mut self, index: usize, catalogd: Option<ActiveCatalogd>, ctx: &mut Ctx<'_>) {
+        if self.active.is_some_and(|active| active != index) {
             let now = ctx.now().monotonic;
-            ctx.note(Fact::Listening { clock: now });
-            self.stubs[at].grace_end = Some(now + self.options.grace);
+            ctx.record(HistoryEvent::Listening { clock: now });
+            self.stubs[index].grace_end = Some(now + self.options.grace);
         }
-        self.active = Some(at);
+        self.active = Some(index);
         let known = self.catalogd.map(|(known, _)| (known, 0));
         self.catalogd = catalogd.or(known);
     }
 
-    /// This daemon has another load: the statestored is to ask for it when it next would.
-    pub(super) fn has_load(&mut self, ctx: &mut Ctx<'_>) {
-        if let Some((conn, is_told @ false)) = &mut self.asks {
-            *is_told = true;
+    /// Prompts the statestored to collect the changed load with its next update.
+    pub(super) fn notify_load_changed(&mut self, ctx: &mut Ctx<'_>) {
+        if let Some((conn, is_notified @ false)) = &mut self.update_conn {
+            *is_notified = true;
             ctx.send::<StatestoreSubscriber>(*conn, SubscriberMessage::HasLoad);
         }
     }
 
-    /// This catalogd has become active: all of its topic is sent anew.
+    /// Resends the whole topic after this catalogd becomes active.
     pub(super) fn publish_all(&mut self) {
         self.outbox.begin(&self.topic);
     }
@@ -250,40 +261,41 @@ impl Subscriber {
         self.catalogd.map(|(catalogd, _)| catalogd)
     }
 
-    fn unlock(&mut self, at: usize, ctx: &mut Ctx<'_>) {
-        self.stubs[at].is_locked = false;
-        let misses_other = self.misses(at, ctx.now().monotonic);
-        for (_, conn) in self.waiting.extract_if(.., |(about, _)| *about == at) {
+    fn unlock(&mut self, index: usize, ctx: &mut Ctx<'_>) {
+        self.stubs[index].is_locked = false;
+        let misses_other = self.is_timed_out(index, ctx.now().monotonic);
+        for (_, conn) in self.waiting.extract_if(.., |(about, _)| *about == index) {
             ctx.send::<StatestoreSubscriber>(conn, SubscriberMessage::Alive { misses_other });
         }
     }
 
-    fn misses(&self, at: usize, now: Monotonic) -> bool {
-        let heard = self.stubs[at].heard;
-        heard.is_some_and(|heard| self.options.silence_max <= now.since(heard))
+    fn is_timed_out(&self, index: usize, now: Monotonic) -> bool {
+        let last_heartbeat = self.stubs[index].last_heartbeat;
+        last_heartbeat
+            .is_some_and(|last_heartbeat| self.options.timeout <= now.since(last_heartbeat))
     }
 
     /// `RecoveryModeChecker`
-    fn poll(&mut self, at: usize, ctx: &mut Ctx<'_>) {
-        let lost = self.misses(at, ctx.now().monotonic);
-        if lost || !self.stubs[at].is_registered {
-            self.stubs[at].was_lost = true;
-            self.register(at, ctx);
+    fn poll(&mut self, index: usize, ctx: &mut Ctx<'_>) {
+        let lost = self.is_timed_out(index, ctx.now().monotonic);
+        if lost || !self.stubs[index].is_registered {
+            self.stubs[index].was_lost = true;
+            self.register(index, ctx);
         } else {
-            ctx.arm(POLL_PERIOD, Tag::with(POLL, at as u64));
+            ctx.arm(POLL_PERIOD, Tag::with(POLL, index as u64));
         }
     }
 
     fn stub_of(&self, registration: Registration) -> Option<usize> {
-        let is = |stub: &Stub| stub.registration == Some(registration);
-        self.stubs.iter().position(is)
+        let is_match = |stub: &Stub| stub.registration == Some(registration);
+        self.stubs.iter().position(is_match)
     }
 
-    /// Whether a message comes from the active statestored, and nobody registers there just now.
-    fn listens_to(&self, registration: Registration) -> bool {
+    /// Whether a message is from the active statestored, with no registration in progress.
+    fn accepts_from(&self, registration: Registration) -> bool {
         let from = self.stub_of(registration);
         self.has_started()
-            && from.is_some_and(|at| self.active == Some(at) && !self.stubs[at].is_locked)
+            && from.is_some_and(|index| self.active == Some(index) && !self.stubs[index].is_locked)
     }
 
     fn on_message(
@@ -293,38 +305,45 @@ impl Subscriber {
         ctx: &mut Ctx<'_>,
     ) -> Option<Update> {
         let now = ctx.now().monotonic;
-        let answer = match message {
-            SubscriberMessage::Heartbeat { registration, asks } => {
+        let response = match message {
+            SubscriberMessage::Heartbeat { registration, asks: wants_conn_state } => {
                 let known = self.stub_of(registration);
-                if let Some(at) = known {
-                    self.stubs[at].heard = Some(now);
+                if let Some(index) = known {
+                    self.stubs[index].last_heartbeat = Some(now);
                 }
-                if !asks && self.listens_to(registration) && self.grace(now).is_zero() {
+                if !wants_conn_state && self.accepts_from(registration) && self.grace(now).is_zero()
+                {
                     self.updated = now + self.options.heartbeat;
                 }
-                let other =
-                    known.map(|at| 1 - at).filter(|other| asks && *other < self.stubs.len());
+                let other = known
+                    .map(|index| 1 - index)
+                    .filter(|other| wants_conn_state && *other < self.stubs.len());
                 if let Some(other) = other.filter(|other| {
                     mutation!("impala/reply-while-registering", self.stubs[*other].is_locked, false)
                 }) {
                     self.waiting.push((other, conn));
                     return None;
                 }
-                let misses_other = other.is_some_and(|other| self.misses(other, now));
+                let misses_other = other.is_some_and(|other| self.is_timed_out(other, now));
                 SubscriberMessage::Alive { misses_other }
             }
             SubscriberMessage::UpdateState { registration, members, loads, is_delta } => {
-                if self.listens_to(registration) {
-                    self.asks = Some((conn, false));
+                if self.accepts_from(registration) {
+                    self.update_conn = Some((conn, false));
                     return Some(Update { conn, members, loads, is_delta });
                 }
                 SubscriberMessage::updated(true)
             }
-            SubscriberMessage::UpdateCatalog { registration, version, everywhere, delta } => {
-                if self.listens_to(registration) {
-                    self.everywhere = everywhere;
+            SubscriberMessage::UpdateCatalog {
+                registration,
+                version,
+                everywhere: min_version,
+                delta,
+            } => {
+                if self.accepts_from(registration) {
+                    self.everywhere = min_version;
                     let (published, delta) = if self.is_catalogd {
-                        self.outbox.answer(version, &self.topic).unwrap_or_default()
+                        self.outbox.on_poll(version, &self.topic).unwrap_or_default()
                     } else {
                         self.news = Some(delta);
                         Default::default()
@@ -336,16 +355,16 @@ impl Subscriber {
                 }
             }
             SubscriberMessage::UpdateCatalogd(registration, catalogd) => {
-                let is_heard = self.listens_to(registration);
+                let is_accepted = self.accepts_from(registration);
                 let version = self.catalogd.map_or(0, |(_, version)| version);
-                if is_heard && version < catalogd.1 {
+                if is_accepted && version < catalogd.1 {
                     self.catalogd = Some(catalogd);
                 }
-                SubscriberMessage::updated(!is_heard)
+                SubscriberMessage::updated(!is_accepted)
             }
             SubscriberMessage::UpdateStatestoredRole(registration, catalogd) => {
-                if let Some(at) = self.stub_of(registration) {
-                    self.follow(at, catalogd, ctx);
+                if let Some(index) = self.stub_of(registration) {
+                    self.follow(index, catalogd, ctx);
                 }
                 SubscriberMessage::Heard
             }
@@ -355,20 +374,20 @@ impl Subscriber {
             | SubscriberMessage::HasCatalog { .. }
             | SubscriberMessage::Heard => return None,
         };
-        ctx.send::<StatestoreSubscriber>(conn, answer);
+        ctx.send::<StatestoreSubscriber>(conn, response);
         None
     }
 
-    /// `Err`: the connection is not one of these. An update waits for its answer.
+    /// Returns an update that the caller must answer, if any, or `Err` for an unrelated connection.
     pub(super) fn on_connection(
         &mut self,
         conn: Conn,
         event: ConnEvent,
         ctx: &mut Ctx<'_>,
     ) -> Result<Option<Update>, ()> {
-        if let Some(at) = self.stubs.iter().position(|stub| stub.caller.has(conn)) {
-            let called = self.stubs[at].caller.on_connection(conn, event, ctx);
-            called.iter().for_each(|called| self.on_called(at, called, ctx));
+        if let Some(index) = self.stubs.iter().position(|stub| stub.caller.owns(conn)) {
+            let result = self.stubs[index].caller.on_connection(conn, event, ctx);
+            result.iter().for_each(|result| self.on_register_result(index, result, ctx));
             return Ok(None);
         }
         match event {
@@ -387,41 +406,41 @@ impl Subscriber {
             | ConnEvent::Reset
             | ConnEvent::Closed => {
                 self.inbound.remove(&conn);
-                self.asks = self.asks.filter(|(asks, _)| *asks != conn);
+                self.update_conn = self.update_conn.filter(|(update_conn, _)| *update_conn != conn);
                 self.waiting.retain(|(_, waiting)| *waiting != conn);
             }
         }
         Ok(None)
     }
 
-    /// `false`: the timer is not one of these.
+    /// Returns `false` for an unrelated timer.
     pub(super) fn on_timer(&mut self, Tag { kind, arg }: Tag, ctx: &mut Ctx<'_>) -> bool {
-        let at = usize::try_from(arg).unwrap_or(usize::MAX);
+        let index = usize::try_from(arg).unwrap_or(usize::MAX);
         match kind {
-            POLL => self.poll(at, ctx),
-            AGAIN => {
-                let stub = &mut self.stubs[at];
+            POLL => self.poll(index, ctx),
+            RETRY => {
+                let stub = &mut self.stubs[index];
                 stub.caller.call(
                     StatestoreMessage::Register { is_catalogd: self.is_catalogd },
-                    REGISTER_MAX,
+                    REGISTER_RPC_TIMEOUT,
                     ctx,
                 );
             }
-            OVER => {
-                let called = self.stubs[at].caller.on_timeout(ctx);
-                self.on_called(at, &called, ctx);
+            TIMEOUT => {
+                let result = self.stubs[index].caller.on_timeout(ctx);
+                self.on_register_result(index, &result, ctx);
             }
             _ => return false,
         }
         true
     }
 
-    /// How long others may take to register anew.
+    /// The time allowed for other daemons to re-register.
     pub(super) const fn grace_period(&self) -> SimDuration {
         self.options.grace
     }
 
-    /// `IsInPostRecoveryGracePeriod`: how long the list of members is not to be believed.
+    /// `IsInPostRecoveryGracePeriod`: the remaining grace period.
     pub(super) fn grace(&self, now: Monotonic) -> SimDuration {
         let end = self.active.and_then(|active| self.stubs[active].grace_end);
         end.filter(|end| now < *end).map_or(SimDuration::ZERO, |end| end.since(now))
@@ -430,8 +449,8 @@ impl Subscriber {
     pub(super) const fn tag_name(tag: Tag) -> Option<&'static str> {
         Some(match tag.kind {
             POLL => "statestore subscriber poll",
-            AGAIN => "statestore registration retry",
-            OVER => "statestore registration time-out",
+            RETRY => "statestore registration retry",
+            TIMEOUT => "statestore registration time-out",
             _ => return None,
         })
     }

@@ -1,8 +1,4 @@
-//! System: what Impala registers.
-//!
-//! Here: the rows, and how each process is made.
-//! Never here: behaviour.
-//! Modelled on: DESIGN, Registry.
+//! Registers Impala's roles, keys, events and commands, and builds its processes.
 
 use super::api::{
     CatalogService, ControlService, GossipService, ImpalaAdmin, ImpalaCommand, ImpalaHiveServer2,
@@ -13,32 +9,32 @@ use super::clients;
 use super::daemon::Impalad;
 use super::gossip::Gossip;
 use super::keys::{self, IMPALA_5_0};
-use super::statestored::{Backup, LIBRARY, Options, Statestored};
+use super::statestored::{HaMode, Options, Statestored, ZOOKEEPER_TIMER_BASE};
 use super::subscriber::{self, Subscriber};
 use crate::clients::zookeeper::ZkOptions;
 use crate::engine::id::ProcessId;
 use crate::engine::process::Process;
 use crate::history::{ResourceName, Role};
 use crate::protocols::statestore::bugs::{BUGS, Rules};
-use crate::protocols::with_planted;
+use crate::protocols::with_injected_bugs;
 use crate::systems::hdfs::api::file_system;
 use crate::systems::hms::api::metastore_options;
 use crate::systems::zookeeper::api::CLIENT_PORT as ZOOKEEPER_PORT;
 use crate::systems::{
-    Address, Build, CommandSpec, InterfaceSpec, KeySection, MarkSpec, NoteSpec, Placed, PlantSpec,
-    RoleSpec, SelectorSpec, SizeSpec, System, Who,
+    Address, BugSpec, Build, CommandSpec, EventSpec, InterfaceSpec, KeySection, Placed, RoleSpec,
+    SelectionRule, SelectorSpec, SizeSpec, System, TracepointSpec,
 };
 
 const METASTORE: &str = "metastore";
 const ZOOKEEPER: &str = "zookeeper";
 const CATALOG_TABLES: &str = "catalog-tables";
 
-/// The role of daemons.
+/// The role of impalads.
 pub const IMPALAD: &str = "impalad";
 /// The role of statestoreds.
 pub const STATESTORED: &str = "statestored";
 
-/// The role of the address that they share.
+/// The role of the statestoreds' shared address.
 const STATESTORE_ADDRESS: &str = "statestore-address";
 
 /// The role of catalogds.
@@ -89,93 +85,93 @@ const ROLES: [RoleSpec; 4] = [
     },
 ];
 
-/// A statestored serves.
-pub const ACTIVE: MarkSpec = MarkSpec {
+/// A statestored became active.
+pub const ACTIVE: TracepointSpec = TracepointSpec {
     name: "statestore/active",
     ends_phase: Some("statestore election"),
     meaning: "a statestored becomes active",
 };
-/// A member is taken off the list.
-pub const REMOVED: MarkSpec = MarkSpec {
+/// A statestored removed a member.
+pub const REMOVED: TracepointSpec = TracepointSpec {
     name: "statestore/removed",
     ends_phase: Some("membership removal"),
     meaning: "a statestored removes a daemon from the cluster membership",
 };
-/// The same, where no statestored keeps the list.
-pub const GOSSIPED: MarkSpec = MarkSpec {
+/// A daemon removed a peer from its gossip membership.
+pub const GOSSIPED: TracepointSpec = TracepointSpec {
     name: "gossip/removed",
     ends_phase: Some("membership removal"),
     meaning: "a daemon removes a peer from its gossip membership list",
 };
-/// The active catalogd is given up.
-pub const CATALOGD_GONE: MarkSpec = MarkSpec {
+/// A statestored declared the active catalogd dead.
+pub const CATALOGD_GONE: TracepointSpec = TracepointSpec {
     name: "statestore/catalogd-gone",
     ends_phase: Some("detection"),
     meaning: "a statestored declares the active catalogd dead and designates another",
 };
-/// A catalogd serves.
-pub const CATALOG_ACTIVE: MarkSpec = MarkSpec {
+/// A catalogd started serving.
+pub const CATALOG_ACTIVE: TracepointSpec = TracepointSpec {
     name: "catalogd/serves",
     ends_phase: Some("event catch-up"),
     meaning: "a newly active catalogd starts serving",
 };
-/// An executor is given no work.
-pub const BLACKLISTED: MarkSpec = MarkSpec {
+/// A coordinator blacklisted an executor.
+pub const BLACKLISTED: TracepointSpec = TracepointSpec {
     name: "impala/blacklisted",
     ends_phase: Some("blacklisting"),
     meaning: "a coordinator blacklists an unreachable executor",
 };
 
-/// The same.
-pub const RESET: NoteSpec = NoteSpec {
+/// A newly active catalogd finished its metadata reset.
+pub const RESET: EventSpec = EventSpec {
     name: "catalogd/reset",
     phrase: "reloaded the table list and started serving",
     headline: true,
 };
-/// A catalogd that has become active keeps what it knows.
-pub const CAUGHT_UP: NoteSpec = NoteSpec {
+/// A newly active catalogd kept its cache and started catching up with events.
+pub const CAUGHT_UP: EventSpec = EventSpec {
     name: "catalogd/catches-up",
     phrase: "started catching up to Metastore event {0} before serving",
     headline: true,
 };
-/// A subscriber has failed.
-pub const GONE: NoteSpec =
-    NoteSpec { name: "statestore/gone", phrase: "marked {0p} as failed", headline: true };
-/// A member has failed, as one daemon sees it.
-pub const MISSES: NoteSpec = NoteSpec {
+/// A statestored marked a subscriber as failed.
+pub const GONE: EventSpec =
+    EventSpec { name: "statestore/gone", phrase: "marked {0p} as failed", headline: true };
+/// Gossip marked a member as failed on one daemon.
+pub const MISSES: EventSpec = EventSpec {
     name: "gossip/gone",
     phrase: "removed {0p} from its gossip membership list",
     headline: false,
 };
-/// A standby has made up its mind.
-pub const TAKES_OVER: NoteSpec = NoteSpec {
+/// A standby statestored took over.
+pub const TAKES_OVER: EventSpec = EventSpec {
     name: "statestore/takes-over",
     phrase: "took over: {0} of {1} subscribers lost contact with the active statestored",
     headline: true,
 };
-/// One of two active ones gives way.
-pub const YIELDS: NoteSpec = NoteSpec {
+/// An active statestored stepped down.
+pub const YIELDS: EventSpec = EventSpec {
     name: "statestore/yields",
     phrase: "stepped down until its peer confirms which statestored is active",
     headline: false,
 };
-/// An executor gets no work.
-pub const BLACKLISTS: NoteSpec =
-    NoteSpec { name: "impala/blacklists", phrase: "blacklisted {0p}", headline: true };
-/// An audit has found partitions that point at nothing: metadata are newer than data.
-pub const WITHOUT_FILE: NoteSpec = NoteSpec {
+/// A coordinator blacklisted an executor.
+pub const BLACKLISTS: EventSpec =
+    EventSpec { name: "impala/blacklists", phrase: "blacklisted {0p}", headline: true };
+/// An audit found partitions without files: the metadata is newer than the data.
+pub const WITHOUT_FILE: EventSpec = EventSpec {
     name: "sql-insert/without-file",
     phrase: "found {0} partitions with missing files",
     headline: true,
 };
-/// It has found files at which nothing points: data are newer than metadata.
-pub const WITHOUT_PARTITION: NoteSpec = NoteSpec {
+/// An audit found files without partitions: the data is newer than the metadata.
+pub const WITHOUT_PARTITION: EventSpec = EventSpec {
     name: "sql-insert/without-partition",
     phrase: "found {0} files that belong to no partition",
     headline: true,
 };
-/// Queries end with a daemon.
-pub const CANCELLED: NoteSpec = NoteSpec {
+/// A coordinator cancelled queries on failed daemons.
+pub const CANCELLED: EventSpec = EventSpec {
     name: "impala/cancelled",
     phrase: "cancelled {0} queries running on failed daemons",
     headline: true,
@@ -195,13 +191,13 @@ const INVALIDATE: CommandSpec = CommandSpec {
     },
 };
 
-const PLANTS: [PlantSpec; BUGS.len()] = PlantSpec::of(&BUGS);
+const PLANTS: [BugSpec; BUGS.len()] = BugSpec::of(&BUGS);
 
 fn rules(build: &Build<'_>) -> Rules {
-    with_planted(Rules::HONEST, &BUGS, |name| build.planted(name))
+    with_injected_bugs(Rules::CORRECT, &BUGS, |name| build.is_injected(name))
 }
 
-/// Impala.
+/// Impala's registry entry.
 pub const SYSTEM: System = System {
     name: "impala",
     model_version: 14,
@@ -273,25 +269,25 @@ pub const SYSTEM: System = System {
         &[WITHOUT_FILE, WITHOUT_PARTITION],
         &clients::NOTES,
     ],
-    milestones: &[(RESET.note(), "metadata reset")],
+    milestones: &[(RESET.event_name(), "metadata reset")],
     waits: &[],
     selectors: &[&[
         SelectorSpec {
             name: "busiest-impalad",
             of: IMPALAD,
-            who: Who::Busiest,
+            who: SelectionRule::Busiest,
             meaning: "the impalad with the most incoming connections",
         },
         SelectorSpec {
             name: "active-statestored",
             of: STATESTORED,
-            who: Who::Holds(Role::Active),
+            who: SelectionRule::Holds(Role::Active),
             meaning: "a statestored that considers itself active",
         },
         SelectorSpec {
             name: "active-catalogd",
             of: CATALOGD,
-            who: Who::Holds(Role::Active),
+            who: SelectionRule::Holds(Role::Active),
             meaning: "a catalogd that considers itself active",
         },
     ]],
@@ -304,33 +300,32 @@ pub const SYSTEM: System = System {
     companions: |_| Vec::new(),
 };
 
-/// What a cluster's daemons share; of several clusters, each has its own.
-fn resource(of: &str, build: &mut Build<'_>, placed: &Placed) -> ResourceName {
+/// A role's resource name, scoped to the process's cluster.
+fn resource(role: &str, build: &mut Build<'_>, placed: &Placed) -> ResourceName {
     match &placed.group {
-        Some(group) => build.resource(&format!("{of}/{group}")),
-        None => build.resource(of),
+        Some(group) => build.resource(&format!("{role}/{group}")),
+        None => build.resource(role),
     }
 }
 
-/// The processes of a role in the cluster of one.
+/// The processes of a role in the same cluster as `placed`.
 fn peers(role: &str, build: &Build<'_>, placed: &Placed) -> Vec<ProcessId> {
     let serving = build.population.serving(role, placed.group.as_deref());
-    serving.into_iter().map(|one| one.process).collect()
+    serving.into_iter().map(|placed| placed.process).collect()
 }
 
-/// Where daemons register.
+/// The addresses at which daemons register.
 fn statestoreds(build: &Build<'_>, placed: &Placed) -> Vec<ProcessId> {
-    let at = |role| peers(role, build, placed);
-    let address = at(STATESTORE_ADDRESS);
-    if address.is_empty() { at(STATESTORED) } else { address }
+    let of_role = |role| peers(role, build, placed);
+    let address = of_role(STATESTORE_ADDRESS);
+    if address.is_empty() { of_role(STATESTORED) } else { address }
 }
 
-/// The lease in ZooKeeper, or the other one of a pair.
-fn backup(build: &Build<'_>, placed: &Placed) -> Result<Backup, String> {
+fn ha_mode(build: &Build<'_>, placed: &Placed) -> Result<HaMode, String> {
     let Some(address) = peers(STATESTORE_ADDRESS, build, placed).first().copied() else {
         let all = peers(STATESTORED, build, placed);
         let peer = all.into_iter().find(|other| *other != placed.process);
-        return Ok(peer.map_or(Backup::None, Backup::Peer));
+        return Ok(peer.map_or(HaMode::None, HaMode::Peer));
     };
     let servers = build.population.serving_or_first(ZOOKEEPER, placed.group.as_deref());
     let servers: Vec<_> = servers.iter().map(|server| (server.process, ZOOKEEPER_PORT)).collect();
@@ -341,8 +336,8 @@ fn backup(build: &Build<'_>, placed: &Placed) -> Result<Backup, String> {
         );
     }
     let session_timeout = placed.config.get(keys::HADR_STATESTORED_LEASE);
-    Ok(Backup::Lease(
-        ZkOptions { servers, session_timeout, base_kind: LIBRARY, silence_max: None },
+    Ok(HaMode::Lease(
+        ZkOptions { servers, session_timeout, base_kind: ZOOKEEPER_TIMER_BASE, silence_max: None },
         address,
     ))
 }
@@ -351,20 +346,20 @@ fn statestored(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process
     if 2 < peers(STATESTORED, build, placed).len() {
         return Err("at most two statestoreds are supported (active and standby)".to_owned());
     }
-    let backup = backup(build, placed)?;
+    let ha_mode = ha_mode(build, placed)?;
     let catalogds = peers(CATALOGD, build, placed).len();
     if 2 < catalogds {
         return Err("at most two catalogds are supported (active and standby)".to_owned());
     }
     let rules = rules(build);
     let resource = resource(STATESTORED, build, placed);
-    let options = Options::read(&placed.config, resource, backup, catalogds, rules);
+    let options = Options::read(&placed.config, resource, ha_mode, catalogds, rules);
     Ok(Box::new(Statestored::new(options)))
 }
 
 fn catalogd(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, String> {
     let thousands = build.size(CATALOG_TABLES).div_ceil(1_000);
-    // It reads the same hive-site.xml as the Metastores.
+    // The catalogd reads the same `hive-site.xml` as the Metastores.
     let hive = build.population.of_role(METASTORE).next().map(|first| first.config.clone());
     let hive = hive.ok_or("it requires a Metastore; add one to the scenario")?;
     let count = |key| usize::try_from(placed.config.get(key)).expect("threads are few").max(1);
@@ -390,27 +385,28 @@ fn catalogd(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, 
                      statestored"
                 .to_owned());
         }
-        [] => Subscriber::alone(registration, Some(placed.process)),
+        [] => Subscriber::standalone(registration, Some(placed.process)),
         ref statestoreds => Subscriber::new(registration, statestoreds, true),
     };
     Ok(Box::new(Catalogd::new(subscriber, options)))
 }
 
-/// Of a catalogd. Upstream a coordinator for whom nothing is published never opens its port.
+/// Whether a catalogd publishes the full topic. A mode that does not suit a coordinator is an
+/// error, because upstream that coordinator never opens its port.
 fn has_full_topic(build: &Build<'_>, placed: &Placed) -> Result<bool, String> {
     let mode = placed.config.get(keys::CATALOG_TOPIC_MODE);
     for daemon in build.population.serving(IMPALAD, placed.group.as_deref()) {
         let is_local = daemon.config.get(keys::USE_LOCAL_CATALOG);
-        let has = format!("{} has use_local_catalog = {is_local}", daemon.name);
-        let wanted = if is_local { "minimal" } else { "full" };
-        if mode != wanted && mode != "mixed" {
+        let setting = format!("{} has use_local_catalog = {is_local}", daemon.name);
+        let required = if is_local { "minimal" } else { "full" };
+        if mode != required && mode != "mixed" {
             return Err(format!(
-                "{has}: expected catalog_topic_mode {wanted} or mixed, not {mode}"
+                "{setting}: expected catalog_topic_mode {required} or mixed, not {mode}"
             ));
         }
         if !is_local && statestoreds(build, placed).is_empty() {
             return Err(format!(
-                "{has}, which requires a statestored to deliver metadata; add one"
+                "{setting}, which requires a statestored to deliver metadata; add one"
             ));
         }
     }
@@ -426,9 +422,9 @@ fn impalad(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, S
         ([], None) => return Err("it requires a statestored; add one to the scenario".to_owned()),
         ([], Some(_)) => {
             let catalogd = peers(CATALOGD, build, placed).first().copied();
-            Subscriber::alone(registration, catalogd)
+            Subscriber::standalone(registration, catalogd)
         }
-        // Of daemons that gossip a statestored still hears, and tells them of the catalogd.
+        // Gossiping daemons still subscribe, to learn about the catalogd.
         (statestoreds, _) => Subscriber::new(registration, statestoreds, false),
     };
     let hdfs = file_system(build.population, placed.group.as_deref());

@@ -1,12 +1,9 @@
-//! Table names: the list of a database, which a catalogd hands out anew after each new table.
-//!
-//! Here: a sorted row of numbers, shared until it changes and then copied in one piece.
-//! Never here: who keeps it for how long (`catalogd`, `local_catalog`).
-//! Modelled on: Impala `CatalogdMetaProvider.loadTableList`.
+//! A database's table list (Impala `CatalogdMetaProvider.loadTableList`). It is copy-on-write,
+//! because the catalogd serves it again after every new table.
 
 use std::sync::Arc;
 
-/// The tables of one database, by their numbers.
+/// The sorted table numbers of one database.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct TableNames(Arc<Vec<u32>>);
 
@@ -20,14 +17,14 @@ impl TableNames {
     }
 
     pub(super) fn insert(&mut self, table: u32) {
-        if let Err(place) = self.0.binary_search(&table) {
-            Arc::make_mut(&mut self.0).insert(place, table);
+        if let Err(index) = self.0.binary_search(&table) {
+            Arc::make_mut(&mut self.0).insert(index, table);
         }
     }
 
     pub(super) fn remove(&mut self, table: u32) {
-        if let Ok(place) = self.0.binary_search(&table) {
-            Arc::make_mut(&mut self.0).remove(place);
+        if let Ok(index) = self.0.binary_search(&table) {
+            Arc::make_mut(&mut self.0).remove(index);
         }
     }
 }

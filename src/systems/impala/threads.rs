@@ -1,65 +1,59 @@
-//! Threads: a pool of them that calls subscribers, one after another.
+//! A statestored's thread pool for calls to subscribers.
 //!
-//! A subscriber that does not answer holds a thread until the call's time-out: when many are silent
-//! at once, the others wait.
+//! An unresponsive subscriber blocks a thread until its call times out. If enough fail at once,
+//! calls to the rest are delayed.
 //!
-//! Here: who is due, who is being called, a connection for each.
-//! Never here: what is said.
-//! Modelled on: Impala `ThreadPool<ScheduledSubscriberUpdate>`, `ClientCache`.
+//! Follows Impala `ThreadPool<ScheduledSubscriberUpdate>` and `ClientCache`.
 
 use std::collections::VecDeque;
 
 use super::api::{SUBSCRIBER_PORT, StatestoreSubscriber, SubscriberMessage};
-use super::call::{Called, Caller};
+use super::call::{CallResult, RpcClient};
 use crate::collections::OrdMap;
 use crate::engine::ctx::Ctx;
 use crate::engine::id::ProcessId;
 use crate::engine::process::{Conn, ConnEvent, Tag};
 use crate::engine::time::SimDuration;
 
-/// The pool. Subscribers are named by their registration.
+/// Subscribers are identified by registration ID.
 #[derive(Clone, Debug)]
 pub(super) struct Threads {
     count: usize,
     timeout: SimDuration,
-    /// The kind of its time-outs.
-    over: u32,
-    callers: OrdMap<u64, Caller<StatestoreSubscriber>>,
+    timeout_kind: u32,
+    clients: OrdMap<u64, RpcClient<StatestoreSubscriber>>,
     due: VecDeque<u64>,
 }
 
 impl Threads {
-    pub(super) const fn new(count: usize, timeout: SimDuration, over: u32) -> Threads {
-        Threads { count, timeout, over, callers: OrdMap::new(), due: VecDeque::new() }
+    pub(super) const fn new(count: usize, timeout: SimDuration, timeout_kind: u32) -> Threads {
+        Threads { count, timeout, timeout_kind, clients: OrdMap::new(), due: VecDeque::new() }
     }
 
-    /// Somebody has to be called.
-    pub(super) fn is_due(&mut self, registration: u64) {
+    /// Queues a call unless one is already queued.
+    pub(super) fn enqueue(&mut self, registration: u64) {
         if !self.due.contains(&registration) {
             self.due.push_back(registration);
         }
     }
 
-    /// Whether somebody is being called.
     pub(super) fn is_calling(&self, registration: u64) -> bool {
-        self.callers.get(&registration).is_some_and(Caller::is_busy)
+        self.clients.get(&registration).is_some_and(RpcClient::is_busy)
     }
 
-    /// Whom a registration's calls go to.
     pub(super) fn callee(&self, registration: u64) -> Option<ProcessId> {
-        self.callers.get(&registration).map(Caller::callee)
+        self.clients.get(&registration).map(RpcClient::callee)
     }
 
-    /// Whom a connection is for.
-    pub(super) fn whose(&self, conn: Conn) -> Option<u64> {
-        let mut callers = self.callers.iter();
-        callers.find(|(_, caller)| caller.has(conn)).map(|(registration, _)| *registration)
+    pub(super) fn registration_of(&self, conn: Conn) -> Option<u64> {
+        let mut clients = self.clients.iter();
+        clients.find(|(_, client)| client.owns(conn)).map(|(registration, _)| *registration)
     }
 
-    /// Who is next, if a thread is free.
+    /// Takes the next queued subscriber if a thread is free.
     pub(super) fn next(&mut self) -> Option<u64> {
-        self.due.front()?; // asked after every step
-        let busy = self.callers.values().filter(|caller| caller.is_busy()).count();
+        self.due.front()?; // fast path: this runs after every step
+        let busy = self.clients.values().filter(|client| client.is_busy()).count();
         if busy < self.count { self.due.pop_front() } else { None }
     }
 
@@ -70,38 +64,39 @@ impl Threads {
         message: SubscriberMessage,
         ctx: &mut Ctx<'_>,
     ) {
-        let tag = Tag::with(self.over, registration);
-        let caller = self.callers.entry(registration);
-        let caller = caller.or_insert_with(|| Caller::new(to, SUBSCRIBER_PORT, tag));
-        caller.call(message, self.timeout, ctx);
+        let tag = Tag::with(self.timeout_kind, registration);
+        let client = self.clients.entry(registration);
+        let client = client.or_insert_with(|| RpcClient::new(to, SUBSCRIBER_PORT, tag));
+        client.call(message, self.timeout, ctx);
     }
 
-    /// `None`: the connection is not one of these.
+    /// Returns `None` for an unrelated connection.
     pub(super) fn on_connection(
         &mut self,
         conn: Conn,
         event: ConnEvent,
         ctx: &mut Ctx<'_>,
-    ) -> Option<(u64, Option<Called<SubscriberMessage>>)> {
-        let (registration, caller) = self.callers.iter_mut().find(|(_, one)| one.has(conn))?;
-        Some((*registration, caller.on_connection(conn, event, ctx)))
+    ) -> Option<(u64, Option<CallResult<SubscriberMessage>>)> {
+        let (registration, client) =
+            self.clients.iter_mut().find(|(_, client)| client.owns(conn))?;
+        Some((*registration, client.on_connection(conn, event, ctx)))
     }
 
     pub(super) fn on_timeout(
         &mut self,
         registration: u64,
         ctx: &mut Ctx<'_>,
-    ) -> Option<Called<SubscriberMessage>> {
-        Some(self.callers.get_mut(&registration)?.on_timeout(ctx))
+    ) -> Option<CallResult<SubscriberMessage>> {
+        Some(self.clients.get_mut(&registration)?.on_timeout(ctx))
     }
 
-    /// Somebody is unregistered. A thread that is calling it goes on waiting.
-    pub(super) fn forget(&mut self, registration: u64, ctx: &mut Ctx<'_>) {
+    /// Removes an unregistered subscriber. A call in flight still blocks its thread.
+    pub(super) fn remove(&mut self, registration: u64, ctx: &mut Ctx<'_>) {
         self.due.retain(|due| *due != registration);
         if !self.is_calling(registration)
-            && let Some(mut caller) = self.callers.remove(&registration)
+            && let Some(mut client) = self.clients.remove(&registration)
         {
-            caller.close(ctx);
+            client.close(ctx);
         }
     }
 }

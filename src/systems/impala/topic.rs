@@ -1,48 +1,46 @@
-//! Topic: `catalog-update`, tables by the version of their last change.
+//! The `catalog-update` topic: tables indexed by the version of their last change.
 //!
-//! Here: what a catalogd publishes, a statestored keeps, and whoever lacks it is told; what waits
-//! to be asked for.
-//! Never here: who is told when.
-//! Modelled on: Impala `CatalogServiceCatalog.getCatalogDelta`, `catalog-server.cc`. In the minimal
-//! mode coordinators forget what is named; in the full one they keep what it is like.
-//! Left out: deletions, functions, privileges.
+//! In minimal mode an entry invalidates a coordinator's cache; in full mode it carries the
+//! definition.
+//!
+//! Follows Impala `CatalogServiceCatalog.getCatalogDelta` and `catalog-server.cc`. Deletions,
+//! functions and privileges are not modelled.
 
 use crate::collections::OrdMap;
 use crate::mutation;
 use crate::systems::hms::api::TableName;
 
-/// What a catalogd knows of a table.
+/// A table's load state in the catalog.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Known {
-    /// `IncompleteTable`: that it is there.
+pub enum TableState {
+    /// `IncompleteTable`: only the name is known.
     Name,
-    /// Its definition.
+    /// Loaded, with this definition.
     Loaded(u64),
-    /// That it could not be loaded.
+    /// Loading failed.
     Failed,
 }
 
-/// What changed since a version.
+/// The changes since a topic version.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Delta {
-    /// `catalog_service_id` and `last_reset_catalog_version`: nothing holds that was heard under
-    /// another one.
+    /// `catalog_service_id` and `last_reset_catalog_version`. A new value invalidates everything
+    /// received earlier.
     pub reset: u64,
     /// Tables, and the versions of their changes.
-    pub tables: Vec<(u64, (TableName, Known))>,
+    pub tables: Vec<(u64, (TableName, TableState))>,
 }
 
-/// The topic.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Topic {
     reset: u64,
     last: u64,
-    versions: OrdMap<u64, (TableName, Known)>,
+    versions: OrdMap<u64, (TableName, TableState)>,
     tables: OrdMap<TableName, u64>,
 }
 
 impl Topic {
-    /// Its version.
+    /// The latest version.
     pub(super) const fn last(&self) -> u64 {
         self.last
     }
@@ -51,49 +49,48 @@ impl Topic {
         self.reset
     }
 
-    /// All begins anew, with a version that is at least this one.
+    /// Clears the topic and restarts it at `version` or later.
     pub(super) fn begin(&mut self, version: u64) {
         let last = version.max(self.last + 1);
         *self = Topic { reset: last, last, ..Topic::default() };
     }
 
-    /// A table has changed.
-    pub(super) fn publish(&mut self, table: (TableName, Known), version: u64) {
+    pub(super) fn publish(&mut self, table: (TableName, TableState), version: u64) {
         self.last = version.max(self.last + 1);
-        self.keep(self.last, table);
+        self.insert(self.last, table);
     }
 
-    fn keep(&mut self, version: u64, table: (TableName, Known)) {
+    fn insert(&mut self, version: u64, table: (TableName, TableState)) {
         if let Some(older) = self.tables.insert(table.0, version) {
             self.versions.remove(&older);
         }
         self.versions.insert(version, table);
     }
 
-    /// What somebody lacks who has this version.
+    /// The changes after `version`.
     pub(super) fn after(&self, version: u64) -> Delta {
         let newer = self.versions.range(version + 1..);
         Delta { reset: self.reset, tables: newer.map(|(at, table)| (*at, *table)).collect() }
     }
 
-    /// What a catalogd has published up to a version.
-    pub(super) fn take(&mut self, last: u64, delta: &Delta) {
+    /// Applies a catalogd's changes up to version `last`.
+    pub(super) fn apply(&mut self, last: u64, delta: &Delta) {
         if mutation!("impala/keep-old-catalog", self.reset != delta.reset, false) {
             *self = Topic { reset: delta.reset, ..Topic::default() };
         }
         self.last = last;
-        delta.tables.iter().for_each(|(version, table)| self.keep(*version, *table));
+        delta.tables.iter().for_each(|(version, table)| self.insert(*version, *table));
     }
 }
 
-/// What a catalogd has ready for the next time that a statestored asks.
+/// The update that a catalogd has prepared for the statestored's next poll.
 #[derive(Clone, Debug)]
 pub(super) struct Outbox {
     /// `Rules::notices_restart`
     notices_restart: bool,
     /// `last_sent_catalog_version_`
     sent: u64,
-    /// `catalog_objects_min_version_`: the changes after this one were gathered last.
+    /// `catalog_objects_min_version_`: the base version of the last gathered update.
     after: u64,
     /// `pending_topic_updates_`, up to a version.
     pending: Option<(u64, Delta)>,
@@ -104,7 +101,7 @@ impl Outbox {
         Outbox { notices_restart, sent: 0, after: 0, pending: None }
     }
 
-    /// The catalogd has become active: all that it has is sent anew.
+    /// Prepares a full update, for a catalogd that has become active.
     pub(super) fn begin(&mut self, topic: &Topic) {
         self.sent = 0;
         self.gather(topic);
@@ -119,9 +116,9 @@ impl Outbox {
         }
     }
 
-    /// `UpdateCatalogTopicCallback`: a statestored asks whose topic has this version, and gets what
-    /// was gathered when it asked before. `None`: there is nothing.
-    pub(super) fn answer(&mut self, version: u64, topic: &Topic) -> Option<(u64, Delta)> {
+    /// `UpdateCatalogTopicCallback`: returns the update gathered at the previous poll, if any.
+    /// `version` is the statestored's topic version.
+    pub(super) fn on_poll(&mut self, version: u64, topic: &Topic) -> Option<(u64, Delta)> {
         let has_sent = if self.notices_restart { self.sent } else { self.after };
         let sent = if version == 0 && has_sent != 0 {
             self.sent = 0;
@@ -139,12 +136,12 @@ impl Outbox {
 mod tests {
     use super::*;
 
-    const fn table(table: u32) -> (TableName, Known) {
-        (TableName { database: 1, table }, Known::Name)
+    const fn table(table: u32) -> (TableName, TableState) {
+        (TableName { database: 1, table }, TableState::Name)
     }
 
     #[test]
-    fn who_lacks_a_change_is_told_of_the_last_one_of_each_table() {
+    fn delta_holds_latest_change_per_table() {
         let (mut catalogd, mut statestored) = (Topic::default(), Topic::default());
         catalogd.begin(10);
         for (name, version) in [(1, 11), (2, 12), (1, 5)] {
@@ -152,17 +149,17 @@ mod tests {
         }
         let delta = catalogd.after(statestored.last());
         assert_eq!(delta.tables, [(12, table(2)), (13, table(1))]);
-        statestored.take(catalogd.last(), &delta);
+        statestored.apply(catalogd.last(), &delta);
         assert_eq!(statestored.after(12).tables, [(13, table(1))]);
-        // Another catalogd knows nothing of what was published before.
+        // A new catalogd's reset discards the earlier entries.
         catalogd.begin(20);
-        statestored.take(catalogd.last(), &catalogd.after(statestored.last()));
+        statestored.apply(catalogd.last(), &catalogd.after(statestored.last()));
         assert_eq!(statestored.after(0), Delta { reset: 20, tables: vec![] });
     }
 
-    /// What a new statestored has when it has asked three times. The catalogd had sent everything
-    /// to the old one, and then, or not, a change.
-    fn told_after_a_restart(notices_restart: bool, is_changed: bool) -> Topic {
+    /// A new statestored's topic after three polls. The old one had received a full update and, if
+    /// `is_changed`, one more change.
+    fn topic_after_restart(notices_restart: bool, is_changed: bool) -> Topic {
         let (mut catalogd, mut outbox) = (Topic::default(), Outbox::new(notices_restart));
         catalogd.begin(10);
         catalogd.publish(table(1), 11);
@@ -172,36 +169,36 @@ mod tests {
             if at == 1 && is_changed {
                 catalogd.publish(table(2), 12);
             }
-            let told = outbox.answer(old.last(), &catalogd);
-            told.iter().for_each(|(last, delta)| old.take(*last, delta));
+            let update = outbox.on_poll(old.last(), &catalogd);
+            update.iter().for_each(|(last, delta)| old.apply(*last, delta));
         }
         assert_eq!(old.last(), catalogd.last());
         let mut new = Topic::default();
         for _ in 0..3 {
-            let told = outbox.answer(new.last(), &catalogd);
-            told.iter().for_each(|(last, delta)| new.take(*last, delta));
+            let update = outbox.on_poll(new.last(), &catalogd);
+            update.iter().for_each(|(last, delta)| new.apply(*last, delta));
         }
         new
     }
 
     #[test]
-    fn a_statestored_that_has_lost_its_topic_is_told_all_of_it() {
+    fn restarted_statestored_gets_full_topic() {
         for is_changed in [false, true] {
-            assert_eq!(told_after_a_restart(true, is_changed).after(0).reset, 10);
+            assert_eq!(topic_after_restart(true, is_changed).after(0).reset, 10);
         }
-        // IMPALA-6793: unless the last update was a full one.
-        assert_eq!(told_after_a_restart(false, true).after(0).reset, 10);
-        assert_eq!(told_after_a_restart(false, false).last(), 0);
+        // IMPALA-6793: the restart goes unnoticed only if the last update was a full one.
+        assert_eq!(topic_after_restart(false, true).after(0).reset, 10);
+        assert_eq!(topic_after_restart(false, false).last(), 0);
     }
 
     #[test]
-    fn a_change_is_gathered_at_one_question_and_sent_at_the_next() {
+    fn change_is_sent_one_poll_after_gathering() {
         let (mut catalogd, mut outbox) = (Topic::default(), Outbox::new(true));
         catalogd.begin(10);
         outbox.begin(&catalogd);
-        assert_eq!(outbox.answer(0, &catalogd).map(|(last, _)| last), Some(10));
+        assert_eq!(outbox.on_poll(0, &catalogd).map(|(last, _)| last), Some(10));
         catalogd.publish(table(1), 11);
-        assert_eq!(outbox.answer(10, &catalogd), None);
-        assert_eq!(outbox.answer(10, &catalogd).map(|(last, _)| last), Some(11));
+        assert_eq!(outbox.on_poll(10, &catalogd), None);
+        assert_eq!(outbox.on_poll(10, &catalogd).map(|(last, _)| last), Some(11));
     }
 }

@@ -1,8 +1,4 @@
-//! API of keepalived: what its daemons say to each other.
-//!
-//! Here: what others may name.
-//! Never here: what follows from it.
-//! Modelled on: RFC 3768.
+//! VRRP messages between keepalived daemons (RFC 3768).
 
 use crate::engine::id::ProcessId;
 use crate::engine::process::{Interface, Port};
@@ -10,17 +6,17 @@ use crate::engine::process::{Interface, Port};
 /// IP protocol 112, which has no ports.
 pub const VRRP_PORT: Port = Port(112);
 
-/// Packets to all routers. Each travels on a connection of its own here, so that a cut leaves none
-/// behind to arrive later.
+/// VRRP multicast. Each packet uses its own connection, so that none is delivered late after a
+/// partition heals.
 #[derive(Clone, Copy, Debug)]
 pub struct Vrrp;
 
-/// Somebody has the address.
+/// Announces that the sender holds the virtual address.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Advertisement {
-    /// The packet's source; its number stands for the host's own address.
+    /// The sender. Its process ID stands for the host's IP address.
     pub from: ProcessId,
-    /// How much he is entitled to it.
+    /// The sender's VRRP priority.
     pub priority: u8,
 }
 

@@ -1,84 +1,80 @@
-//! Checker: whether a real server counts as up, and which of them are in the table.
+//! The `TCP_CHECK` state of real servers, and which of them belong in the IPVS table.
 //!
-//! Here: the count of failures of one `TCP_CHECK`; the sorry server.
-//! Never here: connections, timers, the kernel's table itself (`director`).
-//! Modelled on: keepalived 2.3 `check_tcp.c` (`tcp_epilog`), `ipwrapper.c` (`perform_svr_state`,
-//! `update_quorum_state`).
-//! Left out: `hysteresis`, weights, `omega`, what scripts are told.
+//! Follows keepalived 2.3 `check_tcp.c` (`tcp_epilog`) and `ipwrapper.c` (`perform_svr_state`,
+//! `update_quorum_state`). `hysteresis`, weights, `omega` and notify scripts are not modelled.
 
-use crate::engine::Standing;
+use crate::engine::BackendStatus;
 use crate::engine::time::SimDuration;
 use crate::mutation;
 
-/// How servers are checked.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Patience {
+pub(super) struct CheckOptions {
     /// `delay_loop`
     pub(super) delay_loop: SimDuration,
     /// `retry`
     pub(super) retry: u64,
     /// `delay_before_retry`
     pub(super) delay_before_retry: SimDuration,
-    /// `alpha`: a server is down until a check says otherwise.
+    /// `alpha`: a server is down until a check succeeds.
     pub(super) alpha: bool,
 }
 
 /// The checks of one server.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Checker {
-    patience: Patience,
+    options: CheckOptions,
     is_up: bool,
     has_run: bool,
     retried: u64,
 }
 
 impl Checker {
-    /// One that has not run. At first one failure is enough.
-    pub(super) const fn new(patience: Patience) -> Checker {
-        Checker { patience, is_up: !patience.alpha, has_run: false, retried: patience.retry }
+    /// Starts with the retries used up, so that a failed first check marks the server down.
+    pub(super) const fn new(options: CheckOptions) -> Checker {
+        Checker { options, is_up: !options.alpha, has_run: false, retried: options.retry }
     }
 
     pub(super) const fn is_up(&self) -> bool {
         self.is_up
     }
 
-    /// A check has ended; returns the time until the next.
-    pub(super) fn ended(&mut self, good: bool) -> SimDuration {
+    /// Records a check's result and returns the delay until the next.
+    pub(super) fn on_result(&mut self, passed: bool) -> SimDuration {
         let counts = self.is_up || !self.has_run;
         self.has_run = true;
-        if !good
+        if !passed
             && self.is_up
-            && mutation!("keepalived/no-check-retry", self.retried < self.patience.retry, false)
+            && mutation!("keepalived/no-check-retry", self.retried < self.options.retry, false)
         {
             self.retried += 1;
-            return self.patience.delay_before_retry;
+            return self.options.delay_before_retry;
         }
-        if good || counts {
-            (self.is_up, self.retried) = (good, 0);
+        if passed || counts {
+            (self.is_up, self.retried) = (passed, 0);
         }
-        self.patience.delay_loop
+        self.options.delay_loop
     }
 }
 
-/// What becomes of servers that are not up.
+/// The policy for failed servers.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Pool {
-    /// `quorum`: with fewer the sorry server takes their place, if there is one.
+    /// `quorum`: with fewer servers up, the sorry server replaces them, if configured.
     pub(super) quorum: u64,
-    /// `inhibit_on_failure`: they stay in the table with weight 0.
+    /// `inhibit_on_failure`: failed servers stay in the table with weight 0.
     pub(super) inhibits: bool,
     pub(super) has_sorry_server: bool,
 }
 
 impl Pool {
-    /// How each server stands in the table, and last the sorry server.
-    pub(super) fn standings(self, up: &[bool]) -> (Vec<Standing>, Standing) {
+    /// The table status of each real server, and of the sorry server.
+    pub(super) fn statuses(self, up: &[bool]) -> (Vec<BackendStatus>, BackendStatus) {
         let alive = up.iter().filter(|up| **up).count() as u64;
         let is_sorry = self.has_sorry_server && alive < self.quorum.max(1);
-        let gone = if self.inhibits { Standing::Quiescent } else { Standing::Out };
-        let of = |up: &bool| if *up && !is_sorry { Standing::Serves } else { gone };
-        let sorry = if is_sorry { Standing::Serves } else { Standing::Out };
-        (up.iter().map(of).collect(), sorry)
+        let down = if self.inhibits { BackendStatus::Quiescent } else { BackendStatus::Out };
+        let status_of = |up: &bool| if *up && !is_sorry { BackendStatus::Serves } else { down };
+        let sorry = if is_sorry { BackendStatus::Serves } else { BackendStatus::Out };
+        (up.iter().map(status_of).collect(), sorry)
     }
 }
 
@@ -90,35 +86,39 @@ mod tests {
         SimDuration::from_secs(s)
     }
 
-    const STOCK: Patience =
-        Patience { delay_loop: s(60), retry: 1, delay_before_retry: s(1), alpha: false };
+    const DEFAULT: CheckOptions =
+        CheckOptions { delay_loop: s(60), retry: 1, delay_before_retry: s(1), alpha: false };
 
     #[test]
-    fn a_server_is_down_after_a_repetition_and_up_after_one_good_check() {
-        let mut one = Checker::new(STOCK);
-        assert_eq!((one.ended(true), one.is_up()), (s(60), true));
-        assert_eq!((one.ended(false), one.is_up()), (s(1), true));
-        assert_eq!((one.ended(false), one.is_up()), (s(60), false));
-        assert_eq!((one.ended(false), one.is_up()), (s(60), false), "nobody hurries now");
-        assert_eq!((one.ended(true), one.is_up()), (s(60), true));
+    fn marks_down_after_retry_and_up_after_one_success() {
+        let mut checker = Checker::new(DEFAULT);
+        assert_eq!((checker.on_result(true), checker.is_up()), (s(60), true));
+        assert_eq!((checker.on_result(false), checker.is_up()), (s(1), true));
+        assert_eq!((checker.on_result(false), checker.is_up()), (s(60), false));
+        assert_eq!(
+            (checker.on_result(false), checker.is_up()),
+            (s(60), false),
+            "nobody hurries now"
+        );
+        assert_eq!((checker.on_result(true), checker.is_up()), (s(60), true));
     }
 
     #[test]
-    fn the_first_check_needs_no_repetition() {
-        let mut one = Checker::new(STOCK);
-        assert_eq!((one.ended(false), one.is_up()), (s(60), false));
-        let mut pessimist = Checker::new(Patience { alpha: true, ..STOCK });
-        assert!(!pessimist.is_up());
-        assert_eq!((pessimist.ended(true), pessimist.is_up()), (s(60), true));
+    fn first_check_is_not_retried() {
+        let mut checker = Checker::new(DEFAULT);
+        assert_eq!((checker.on_result(false), checker.is_up()), (s(60), false));
+        let mut alpha_checker = Checker::new(CheckOptions { alpha: true, ..DEFAULT });
+        assert!(!alpha_checker.is_up());
+        assert_eq!((alpha_checker.on_result(true), alpha_checker.is_up()), (s(60), true));
     }
 
     #[test]
-    fn below_the_quorum_the_sorry_server_stands_alone() {
-        use Standing::{Out, Quiescent, Serves};
+    fn sorry_server_replaces_pool_below_quorum() {
+        use BackendStatus::{Out, Quiescent, Serves};
         let pool = Pool { quorum: 2, inhibits: false, has_sorry_server: true };
-        assert_eq!(pool.standings(&[true, true]), (vec![Serves, Serves], Out));
-        assert_eq!(pool.standings(&[true, false]), (vec![Out, Out], Serves));
+        assert_eq!(pool.statuses(&[true, true]), (vec![Serves, Serves], Out));
+        assert_eq!(pool.statuses(&[true, false]), (vec![Out, Out], Serves));
         let alone = Pool { has_sorry_server: false, inhibits: true, ..pool };
-        assert_eq!(alone.standings(&[true, false]), (vec![Serves, Quiescent], Out));
+        assert_eq!(alone.statuses(&[true, false]), (vec![Serves, Quiescent], Out));
     }
 }

@@ -1,8 +1,5 @@
-//! Daemon: packets, timers and checks around an instance of VRRP.
-//!
-//! Here: what each effect of the protocol is to a process.
-//! Never here: who has the address (`protocols::vrrp`).
-//! Modelled on: keepalived 2.3 `vrrp_scheduler.c`, `vrrp_track.c`; a script that connects.
+//! The keepalived process, which drives a VRRP instance with packets, timers and a TCP connect
+//! script. Follows keepalived 2.3 `vrrp_scheduler.c` and `vrrp_track.c`.
 
 use super::api::{Advertisement, VRRP_PORT, Vrrp};
 use super::keys;
@@ -13,57 +10,56 @@ use crate::engine::ctx::Ctx;
 use crate::engine::id::ProcessId;
 use crate::engine::process::{Conn, ConnEvent, Input, Interface, Port, Process, Tag, Timer};
 use crate::engine::time::SimDuration;
-use crate::history::Fact;
+use crate::history::HistoryEvent;
 use crate::mutation;
 use crate::protocols::vrrp::{self, Effect, Instance, State};
 
 const ADVERT: u32 = 1;
 const MASTER_DOWN: u32 = 2;
 const CHECK: u32 = 3;
-const CHECK_OVER: u32 = 4;
+const CHECK_TIMEOUT: u32 = 4;
 const PREEMPTION: u32 = 5;
 
-/// What stands where.
 #[derive(Clone, Debug)]
-pub(super) struct Places {
+pub(super) struct Endpoints {
     /// The virtual address.
     pub(super) address: ProcessId,
-    /// Who has it if this host does.
+    /// The server that receives the address while this host is master.
     pub(super) server: ProcessId,
-    /// Where a script connects to that server; none: there is no script.
+    /// The port that the check script connects to, or `None` without a script.
     pub(super) tracked: Option<Port>,
     /// The daemons of the other hosts.
     pub(super) peers: Vec<ProcessId>,
 }
 
-/// A daemon beside a server that speaks `I`, or on a director.
+/// A daemon on a director, or on the host of a server with interface `I`.
 #[derive(Clone)]
 pub(super) struct Keepalived<I> {
-    places: Places,
+    endpoints: Endpoints,
     instance: Instance,
     advert: SimDuration,
     interval: SimDuration,
     timer: Timer,
     preemption: Timer,
     check: Option<(Conn, Timer)>,
-    /// What the last advertisement travels on.
+    /// The connections that carry the last advertisement.
     sent: Vec<Conn>,
     interface: std::marker::PhantomData<I>,
 }
 
 impl<I: Interface> Keepalived<I> {
-    pub(super) fn new(config: &Config, places: Places) -> Keepalived<I> {
+    pub(super) fn new(config: &Config, endpoints: Endpoints) -> Keepalived<I> {
         let advert = config.get(keys::ADVERT_INT);
         let options = vrrp::Options {
             priority: u8::try_from(config.get(keys::PRIORITY)).unwrap_or(u8::MAX - 1).max(1),
             advert,
             preempts: !config.get(keys::NOPREEMPT),
             preempt_delay: config.get(keys::PREEMPT_DELAY),
-            rise: if places.tracked.is_some() { config.get(keys::SCRIPT_RISE) } else { 1 },
+            rise: if endpoints.tracked.is_some() { config.get(keys::SCRIPT_RISE) } else { 1 },
             fall: config.get(keys::SCRIPT_FALL),
         };
         Keepalived {
-            places,
+            endpoints,
             instance: Instance::new(options),
             advert,
             interval: config.get(keys::SCRIPT_INTERVAL),
@@ -75,7 +71,7 @@ impl<I: Interface> Keepalived<I> {
         }
     }
 
-    fn steps(&mut self, input: vrrp::Input, ctx: &mut Ctx<'_>) {
+    fn step_vrrp(&mut self, input: vrrp::Input, ctx: &mut Ctx<'_>) {
         let before = self.instance.state();
         for effect in self.instance.step(input) {
             match effect {
@@ -85,11 +81,11 @@ impl<I: Interface> Keepalived<I> {
                     self.claim(Claim::Leaves, ctx);
                     ctx.cancel(self.timer);
                 }
-                Effect::WaitForMaster(span) => {
-                    ctx.rearm(&mut self.timer, span, Tag::new(MASTER_DOWN));
+                Effect::WaitForMaster(delay) => {
+                    ctx.rearm(&mut self.timer, delay, Tag::new(MASTER_DOWN));
                 }
-                Effect::DelayPreemption(span) => {
-                    ctx.rearm(&mut self.preemption, span, Tag::new(PREEMPTION));
+                Effect::DelayPreemption(delay) => {
+                    ctx.rearm(&mut self.preemption, delay, Tag::new(PREEMPTION));
                 }
             }
         }
@@ -97,20 +93,20 @@ impl<I: Interface> Keepalived<I> {
         if before != after && [before, after].contains(&State::Master) {
             let is_master = after == State::Master;
             if is_master {
-                ctx.mark(TAKEN.mark());
+                ctx.tracepoint(TAKEN.tracepoint());
             }
-            let name = if is_master { MASTER.note() } else { BACKUP.note() };
-            ctx.note(Fact::Noted { name, fields: [0; 4] });
+            let name = if is_master { MASTER.event_name() } else { BACKUP.event_name() };
+            ctx.record(HistoryEvent::Noted { name, fields: [0; 4] });
         }
     }
 
     fn claim(&self, claim: Claim, ctx: &mut Ctx<'_>) {
-        ctx.claim_address(self.places.address, self.places.server, claim);
+        ctx.claim_address(self.endpoints.address, self.endpoints.server, claim);
     }
 
     fn advertise(&mut self, priority: u8, ctx: &mut Ctx<'_>) {
         self.sent.drain(..).for_each(|conn| ctx.abort(conn));
-        for peer in &self.places.peers {
+        for peer in &self.endpoints.peers {
             let conn = ctx.connect::<Vrrp>(*peer, VRRP_PORT);
             ctx.send::<Vrrp>(conn, Advertisement { from: ctx.me(), priority });
             self.sent.push(conn);
@@ -122,14 +118,14 @@ impl<I: Interface> Keepalived<I> {
         }
     }
 
-    fn checked(&mut self, good: bool, ctx: &mut Ctx<'_>) {
-        if let Some((conn, limit)) = self.check.take() {
-            ctx.cancel(limit);
+    fn on_check_result(&mut self, passed: bool, ctx: &mut Ctx<'_>) {
+        if let Some((conn, timeout)) = self.check.take() {
+            ctx.cancel(timeout);
             ctx.abort(conn);
         }
         ctx.arm(self.interval, Tag::new(CHECK));
-        self.steps(
-            vrrp::Input::Checked(mutation!("keepalived/ignore-failed-check", good, true)),
+        self.step_vrrp(
+            vrrp::Input::Checked(mutation!("keepalived/ignore-failed-check", passed, true)),
             ctx,
         );
     }
@@ -140,9 +136,9 @@ impl<I: Interface> Keepalived<I> {
             ConnEvent::Message(slot) if is_check => ctx.discard(slot),
             ConnEvent::Message(slot) => {
                 let Advertisement { from, priority } = ctx.take::<Vrrp>(slot);
-                self.steps(vrrp::Input::Advert(priority, ctx.me() < from), ctx);
+                self.step_vrrp(vrrp::Input::Advert(priority, ctx.me() < from), ctx);
             }
-            ConnEvent::Connected if is_check => self.checked(true, ctx),
+            ConnEvent::Connected if is_check => self.on_check_result(true, ctx),
             ConnEvent::Accepted { .. } | ConnEvent::Drained | ConnEvent::Connected => {}
             ConnEvent::Refused
             | ConnEvent::Unreachable
@@ -150,7 +146,7 @@ impl<I: Interface> Keepalived<I> {
             | ConnEvent::Reset
             | ConnEvent::Closed => {
                 if is_check {
-                    self.checked(false, ctx);
+                    self.on_check_result(false, ctx);
                 } else {
                     ctx.close(conn);
                 }
@@ -164,22 +160,22 @@ impl<I: Interface + Clone + Send> Process for Keepalived<I> {
         match input {
             Input::Started => {
                 ctx.listen::<Vrrp>(VRRP_PORT);
-                match self.places.tracked {
+                match self.endpoints.tracked {
                     Some(_) => _ = ctx.arm(SimDuration::ZERO, Tag::new(CHECK)),
-                    None => self.steps(vrrp::Input::Checked(true), ctx),
+                    None => self.step_vrrp(vrrp::Input::Checked(true), ctx),
                 }
             }
             Input::Connection(conn, event) => self.on_connection(conn, event, ctx),
             Input::Timer(Tag { kind, .. }) => match kind {
-                ADVERT => self.steps(vrrp::Input::AdvertDue, ctx),
-                MASTER_DOWN => self.steps(vrrp::Input::MasterDown, ctx),
-                PREEMPTION => self.steps(vrrp::Input::PreemptionDue, ctx),
+                ADVERT => self.step_vrrp(vrrp::Input::AdvertDue, ctx),
+                MASTER_DOWN => self.step_vrrp(vrrp::Input::MasterDown, ctx),
+                PREEMPTION => self.step_vrrp(vrrp::Input::PreemptionDue, ctx),
                 CHECK => {
-                    let Some(port) = self.places.tracked else { return };
-                    let conn = ctx.connect::<I>(self.places.server, port);
-                    self.check = Some((conn, ctx.arm(self.interval, Tag::new(CHECK_OVER))));
+                    let Some(port) = self.endpoints.tracked else { return };
+                    let conn = ctx.connect::<I>(self.endpoints.server, port);
+                    self.check = Some((conn, ctx.arm(self.interval, Tag::new(CHECK_TIMEOUT))));
                 }
-                _ => self.checked(false, ctx),
+                _ => self.on_check_result(false, ctx),
             },
             Input::Admin(slot) => ctx.discard(slot),
             Input::Disk(..) | Input::Granted(_) | Input::Flow(..) => {}
@@ -192,7 +188,7 @@ impl<I: Interface + Clone + Send> Process for Keepalived<I> {
             MASTER_DOWN => "VRRP master down interval",
             PREEMPTION => "keepalived preempt_delay",
             CHECK => "keepalived script interval",
-            CHECK_OVER => "keepalived script time-out",
+            CHECK_TIMEOUT => "keepalived script time-out",
             _ => "timer",
         }
     }

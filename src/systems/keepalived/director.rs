@@ -1,31 +1,30 @@
-//! Director: a host whose kernel leads connections to the servers that answer its checks.
+//! An LVS director, which maintains the IPVS table from `TCP_CHECK` results. The simulated kernel
+//! forwards the connections.
 //!
-//! Here: `TCP_CHECK`s, and the table that follows from them.
-//! Never here: the connections themselves, which pass the kernel alone (`engine::tcp::ipvs`).
-//! Modelled on: keepalived 2.3, its process for health checks beside the one for VRRP.
+//! Follows the health check process of keepalived 2.3, which runs alongside its VRRP process.
 
-use super::checker::{Checker, Patience, Pool};
+use super::checker::{CheckOptions, Checker, Pool};
 use super::daemon::Keepalived;
 use super::keys;
 use super::system::{REAL_SERVER_DOWN, REAL_SERVER_UP};
 use crate::engine::config::Config;
 use crate::engine::ctx::Ctx;
-use crate::engine::dice::{Purpose, below};
 use crate::engine::id::ProcessId;
 use crate::engine::process::{Conn, ConnEvent, Input, Interface, Port, Process, Tag, Timer};
+use crate::engine::rng::{Purpose, below};
 use crate::engine::time::SimDuration;
-use crate::engine::{Scheduler, Standing, VirtualServer};
-use crate::history::Fact;
+use crate::engine::{BackendStatus, Scheduler, VirtualServer};
+use crate::history::HistoryEvent;
 
 const WARMUP: Purpose = Purpose::named("keepalived/warmup");
 /// `BOOTSTRAP_DELAY`
 const BOOTSTRAP: SimDuration = SimDuration::from_secs(1);
 
-/// Behind those of the daemon for VRRP.
+/// Numbered after the VRRP daemon's timers.
 const CHECK: u32 = 11;
-const CHECK_OVER: u32 = 12;
+const CHECK_TIMEOUT: u32 = 12;
 
-/// What stands behind the address.
+/// The backends of the virtual server.
 #[derive(Clone, Debug)]
 pub(super) struct Servers {
     pub(super) port: Port,
@@ -50,7 +49,7 @@ pub(super) struct Director<I> {
     sorry: Option<ProcessId>,
     pool: Pool,
     delay_loop: SimDuration,
-    connect_max: SimDuration,
+    connect_timeout: SimDuration,
 }
 
 impl<I: Interface> Director<I> {
@@ -65,13 +64,13 @@ impl<I: Interface> Director<I> {
             other => return Err(format!("lb_algo must be rr, lc or wlc, not {other}")),
         };
         let delay_loop = config.get(keys::DELAY_LOOP);
-        let patience = Patience {
+        let options = CheckOptions {
             delay_loop,
             retry: config.get(keys::RETRY),
             delay_before_retry: config.get(keys::DELAY_BEFORE_RETRY),
             alpha: config.get(keys::ALPHA),
         };
-        let checker = Checker::new(patience);
+        let checker = Checker::new(options);
         let real = servers.real.into_iter();
         Ok(Director {
             vrrp,
@@ -90,17 +89,17 @@ impl<I: Interface> Director<I> {
                 has_sorry_server: servers.sorry.is_some(),
             },
             delay_loop,
-            connect_max: config.get(keys::CONNECT_TIMEOUT),
+            connect_timeout: config.get(keys::CONNECT_TIMEOUT),
         })
     }
 
-    /// Tells the kernel who is in the table, if that has changed.
-    fn fill_table(&mut self, ctx: &mut Ctx<'_>) {
+    /// Updates the kernel's table if it has changed.
+    fn update_table(&mut self, ctx: &mut Ctx<'_>) {
         let up: Vec<bool> = self.real.iter().map(|server| server.checker.is_up()).collect();
-        let (standings, sorry) = self.pool.standings(&up);
-        let real = self.real.iter().map(|server| server.process).zip(standings);
+        let (statuses, sorry) = self.pool.statuses(&up);
+        let real = self.real.iter().map(|server| server.process).zip(statuses);
         let servers = real.chain(self.sorry.map(|server| (server, sorry)));
-        let servers: Vec<(ProcessId, Standing)> = servers.collect();
+        let servers: Vec<(ProcessId, BackendStatus)> = servers.collect();
         if servers != self.table.servers {
             self.table.servers = servers;
             ctx.balance(self.table.clone());
@@ -109,32 +108,33 @@ impl<I: Interface> Director<I> {
 
     fn check(&mut self, server: usize, ctx: &mut Ctx<'_>) {
         let conn = ctx.connect::<I>(self.real[server].process, self.table.port);
-        let limit = ctx.arm(self.connect_max, Tag::with(CHECK_OVER, server as u64));
-        self.real[server].check = Some((conn, limit));
+        let timeout = ctx.arm(self.connect_timeout, Tag::with(CHECK_TIMEOUT, server as u64));
+        self.real[server].check = Some((conn, timeout));
     }
 
-    fn checked(&mut self, server: usize, good: bool, ctx: &mut Ctx<'_>) {
+    fn on_check_result(&mut self, server: usize, passed: bool, ctx: &mut Ctx<'_>) {
         let state = &mut self.real[server];
-        if let Some((conn, limit)) = state.check.take() {
-            ctx.cancel(limit);
+        if let Some((conn, timeout)) = state.check.take() {
+            ctx.cancel(timeout);
             ctx.close(conn);
         }
         let was_up = state.checker.is_up();
-        let next = state.checker.ended(good);
+        let next = state.checker.on_result(passed);
         ctx.arm(next, Tag::with(CHECK, server as u64));
         if was_up != state.checker.is_up() {
-            let name = if good { REAL_SERVER_UP.note() } else { REAL_SERVER_DOWN.note() };
-            ctx.note(Fact::Noted { name, fields: [u64::from(state.process.0), 0, 0, 0] });
-            self.fill_table(ctx);
+            let name =
+                if passed { REAL_SERVER_UP.event_name() } else { REAL_SERVER_DOWN.event_name() };
+            ctx.record(HistoryEvent::Noted { name, fields: [u64::from(state.process.0), 0, 0, 0] });
+            self.update_table(ctx);
         }
     }
 
-    /// A random part of `delay_loop` passes before the first check of each server.
+    /// Schedules each server's first check at a random point within `delay_loop`.
     fn start(&mut self, ctx: &mut Ctx<'_>) {
-        self.fill_table(ctx);
+        self.update_table(ctx);
         for server in 0..self.real.len() as u64 {
             let ordinal = u64::from(ctx.starts()) << 32 | server;
-            let warm_up = below(ctx.dice(WARMUP, ordinal).first(), self.delay_loop.as_nanos());
+            let warm_up = below(ctx.random(WARMUP, ordinal).first(), self.delay_loop.as_nanos());
             let first = BOOTSTRAP + SimDuration::from_nanos(warm_up);
             ctx.arm(first, Tag::with(CHECK, server));
         }
@@ -143,13 +143,13 @@ impl<I: Interface> Director<I> {
     fn on_check(&mut self, server: usize, event: ConnEvent, ctx: &mut Ctx<'_>) {
         match event {
             ConnEvent::Message(slot) => ctx.discard(slot),
-            ConnEvent::Connected => self.checked(server, true, ctx),
+            ConnEvent::Connected => self.on_check_result(server, true, ctx),
             ConnEvent::Accepted { .. } | ConnEvent::Drained => {}
             ConnEvent::Refused
             | ConnEvent::Unreachable
             | ConnEvent::TimedOut
             | ConnEvent::Reset
-            | ConnEvent::Closed => self.checked(server, false, ctx),
+            | ConnEvent::Closed => self.on_check_result(server, false, ctx),
         }
     }
 }
@@ -158,16 +158,17 @@ impl<I: Interface + Clone + Send> Process for Director<I> {
     fn step(&mut self, input: Input, ctx: &mut Ctx<'_>) {
         match input {
             Input::Started => self.start(ctx),
-            Input::Timer(Tag { kind, arg }) if [CHECK, CHECK_OVER].contains(&kind) => {
+            Input::Timer(Tag { kind, arg }) if [CHECK, CHECK_TIMEOUT].contains(&kind) => {
                 let server = usize::try_from(arg).expect("a server");
                 return match kind {
                     CHECK => self.check(server, ctx),
-                    _ => self.checked(server, false, ctx),
+                    _ => self.on_check_result(server, false, ctx),
                 };
             }
             Input::Connection(conn, event) => {
-                let is_its = |server: &RealServer| server.check.is_some_and(|one| one.0 == conn);
-                if let Some(server) = self.real.iter().position(is_its) {
+                let owns_conn =
+                    |server: &RealServer| server.check.is_some_and(|check| check.0 == conn);
+                if let Some(server) = self.real.iter().position(owns_conn) {
                     return self.on_check(server, event, ctx);
                 }
             }
@@ -189,7 +190,7 @@ impl<I: Interface + Clone + Send> Process for Director<I> {
     fn tag_name(&self, tag: Tag) -> &'static str {
         match (tag.kind, &self.vrrp) {
             (CHECK, _) => "keepalived delay_loop",
-            (CHECK_OVER, _) => "keepalived connect_timeout",
+            (CHECK_TIMEOUT, _) => "keepalived connect_timeout",
             (_, Some(vrrp)) => vrrp.tag_name(tag),
             (_, None) => "timer",
         }

@@ -1,14 +1,12 @@
-//! Keys of keepalived: what an operator may say in keepalived.conf.
+//! Configuration keys of `keepalived.conf`. Script keys are prefixed with their block's name.
 //!
-//! Here: one row per keyword that is read; those of a script have its block's name before them.
-//! Never here: peers, addresses and real servers (topology), how a key is read.
-//! Modelled on: keepalived 2.3 `vrrp_parser.c`, `check_parser.c`; the stock values of a virtual
-//! server and its `TCP_CHECK` stand in `check_data.c` (`alloc_vs`) and `check_api.c`.
+//! Follows keepalived 2.3 `vrrp_parser.c` and `check_parser.c`. Virtual server and `TCP_CHECK`
+//! defaults come from `check_data.c` (`alloc_vs`) and `check_api.c`.
 
 use crate::engine::config::{Profile, key_table};
 use crate::engine::time::SimDuration;
 
-/// Stock values of keepalived 2.3.
+/// Defaults of keepalived 2.3.
 pub const KEEPALIVED_2_3: Profile = Profile("keepalived-2.3");
 
 const fn s(s: u64) -> SimDuration {

@@ -1,9 +1,5 @@
-//! Keepalived: a virtual address that goes to a host whose server answers, or behind which all
-//! servers stand that do (LVS).
-//!
-//! Here: the daemon beside each Metastore, the directors before them, keys and roles.
-//! Never here: who has the address (`protocols::vrrp`), how packets pass (`engine::tcp::ipvs`).
-//! Modelled on: keepalived 2.3.
+//! keepalived 2.3: a virtual IP that either moves to a host with a healthy server (VRRP) or
+//! balances across all healthy servers (LVS).
 
 pub mod api;
 mod checker;

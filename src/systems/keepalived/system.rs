@@ -1,10 +1,6 @@
-//! System: what keepalived registers.
-//!
-//! Here: the virtual address of the Metastores, a daemon beside each of them, directors.
-//! Never here: behaviour.
-//! Modelled on: DESIGN, Registry.
+//! Registers the Metastores' virtual address, their keepalived daemons and LVS directors.
 
-use super::daemon::{Keepalived, Places};
+use super::daemon::{Endpoints, Keepalived};
 use super::director::{Director, Servers};
 use super::keys::{self, KEEPALIVED_2_3};
 use crate::engine::ctx::Ctx;
@@ -12,7 +8,7 @@ use crate::engine::id::ProcessId;
 use crate::engine::process::{Input, Port, Process};
 use crate::systems::hms::api::{HMS_PORT, ThriftHiveMetastore};
 use crate::systems::{
-    Build, InterfaceSpec, KeySection, MarkSpec, NoteSpec, Placed, RoleSpec, System,
+    Build, EventSpec, InterfaceSpec, KeySection, Placed, RoleSpec, System, TracepointSpec,
 };
 
 const METASTORE: &str = "metastore";
@@ -54,26 +50,29 @@ const ROLES: [RoleSpec; 3] = [
     },
 ];
 
-/// A host has the address.
-pub const TAKEN: MarkSpec = MarkSpec {
+/// The tracepoint at which a host acquires the virtual address.
+pub const TAKEN: TracepointSpec = TracepointSpec {
     name: "vrrp/master",
     ends_phase: Some("address takeover"),
     meaning: "a host acquires a virtual IP",
 };
-/// The same, for people.
-pub const MASTER: NoteSpec =
-    NoteSpec { name: "vrrp/master", phrase: "acquired the virtual IP", headline: true };
-/// It has it no longer.
-pub const BACKUP: NoteSpec =
-    NoteSpec { name: "vrrp/backup", phrase: "released the virtual IP", headline: true };
-/// A real server is left out.
-pub const REAL_SERVER_DOWN: NoteSpec =
-    NoteSpec { name: "lvs/down", phrase: "marked {0p} DOWN (health check failed)", headline: true };
-/// It takes part again.
-pub const REAL_SERVER_UP: NoteSpec =
-    NoteSpec { name: "lvs/up", phrase: "marked {0p} UP (health check passed)", headline: true };
+/// A host acquired the virtual address.
+pub const MASTER: EventSpec =
+    EventSpec { name: "vrrp/master", phrase: "acquired the virtual IP", headline: true };
+/// A host released the virtual address.
+pub const BACKUP: EventSpec =
+    EventSpec { name: "vrrp/backup", phrase: "released the virtual IP", headline: true };
+/// A real server was marked down.
+pub const REAL_SERVER_DOWN: EventSpec = EventSpec {
+    name: "lvs/down",
+    phrase: "marked {0p} DOWN (health check failed)",
+    headline: true,
+};
+/// A real server was marked up.
+pub const REAL_SERVER_UP: EventSpec =
+    EventSpec { name: "lvs/up", phrase: "marked {0p} UP (health check passed)", headline: true };
 
-/// Keepalived.
+/// The registry entry for keepalived.
 pub const SYSTEM: System = System {
     name: "keepalived",
     model_version: 3,
@@ -107,7 +106,7 @@ pub const SYSTEM: System = System {
     companions: |_| Vec::new(),
 };
 
-/// Nobody's, until a daemon brings it to a host.
+/// The virtual address, unassigned until a daemon claims it.
 #[derive(Clone)]
 struct Address;
 
@@ -129,7 +128,7 @@ fn daemon(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, St
     Ok(Box::new(daemon.ok_or_else(|| format!("it requires a {ADDRESS}; add one to the scenario"))?))
 }
 
-/// Who brings the virtual address to a server, if there is one.
+/// Builds the VRRP instance for a server. Returns `None` if there is no virtual address.
 fn vrrp(
     build: &Build<'_>,
     placed: &Placed,
@@ -138,7 +137,7 @@ fn vrrp(
     let address = build.population.of_role(ADDRESS).next()?.process;
     let peers = build.population.of_role(&placed.role).map(|peer| peer.process);
     let peers = peers.filter(|peer| *peer != placed.process).collect();
-    Some(Keepalived::new(&placed.config, Places { address, server, tracked, peers }))
+    Some(Keepalived::new(&placed.config, Endpoints { address, server, tracked, peers }))
 }
 
 fn director(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, String> {

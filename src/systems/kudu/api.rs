@@ -1,24 +1,21 @@
-//! API of Kudu: its ports and calls for clients, and what a measuring client is asked.
-//!
-//! Here: what others may name.
-//! Never here: what servers say to each other (`consensus_api`).
-//! Modelled on: `rpc_bind_addresses`.
+//! Kudu's public interface: ports (`rpc_bind_addresses`), client RPCs and commands for workload
+//! clients.
 
 pub use crate::clients::kudu::wire::{
     MASTER_PORT, MasterService, TSERVER_PORT, TabletServerService,
 };
 use crate::engine::process::Interface;
-use crate::history::NoteName;
+use crate::history::EventName;
 
-/// Whoever runs a scenario, and its clients.
+/// The interface through which the runner controls Kudu clients.
 pub struct KuduClientAdmin;
 
-/// What they are asked.
+/// A command for a Kudu client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum KuduClientCommand {
-    /// To begin nothing more.
+    /// Start no more operations.
     StopLoad,
-    /// To look for every row that was acknowledged.
+    /// Check that every acknowledged row exists.
     Audit,
 }
 
@@ -38,5 +35,5 @@ impl Interface for KuduClientAdmin {
     }
 }
 
-/// An audit is over.
-pub const AUDIT_ENDED: NoteName = NoteName::named("kudu-client/audit-ended");
+/// Recorded when an audit ends.
+pub const AUDIT_ENDED: EventName = EventName::named("kudu-client/audit-ended");

@@ -1,10 +1,10 @@
-//! Backup: a job that brings to one Kudu the rows that have come to another, now and then.
+//! A job that periodically copies new rows from one Kudu cluster to another.
 //!
-//! Here: its rounds: Spark starts, rows are scanned, those that are new are written.
-//! Whoever moves users between sites asks for one out of turn.
-//! Never here: how a cluster is called (`clients::kudu`); who uses the copy.
-//! Modelled on: `KuduBackup` with a diff scan, and `KuduRestore`, as a scheduler runs them.
-//! Left out: files between the two; deleted rows. What a diff scan would leave out travels.
+//! Each run starts Spark, scans the source and writes the new rows. A site switchover can request
+//! an extra run. Follows `KuduBackup` with a diff scan and `KuduRestore`, as run by a scheduler.
+//!
+//! Intermediate files and deleted rows are not modelled. Rows that a diff scan would skip still
+//! cross the network.
 
 use super::keys;
 use crate::clients::kudu::wire::{PAGE, Row, Tablet, TabletRequest, TabletResponse};
@@ -12,23 +12,23 @@ use crate::clients::kudu::{Done, KuduClient, KuduClientOptions};
 use crate::collections::{OrdMap, OrdSet};
 use crate::engine::config::Config;
 use crate::engine::ctx::Ctx;
-use crate::engine::dice::Purpose;
 use crate::engine::distributions::uniform;
 use crate::engine::process::{Conn, ConnEvent, Input, Process, Tag};
+use crate::engine::rng::Purpose;
 use crate::engine::time::{Monotonic, SimDuration};
-use crate::history::Fact;
+use crate::history::HistoryEvent;
 use crate::mutation;
-use crate::systems::NoteSpec;
+use crate::systems::EventSpec;
 use crate::systems::hdfs::api::copy_job::{CopyJob, JOB_PORT, JobMessage};
 
-/// A round is over.
-pub(super) const RESTORED: NoteSpec = NoteSpec {
+/// Recorded when a backup run succeeds.
+pub(super) const RESTORED: EventSpec = EventSpec {
     name: "kudu-backup/restored",
     phrase: "copied {0} new rows; the target is {1s} s behind the source",
     headline: false,
 };
-/// It is not.
-pub(super) const FAILED: NoteSpec = NoteSpec {
+/// Recorded when a backup run fails.
+pub(super) const FAILED: EventSpec = EventSpec {
     name: "kudu-backup/failed",
     phrase: "backup run failed; the next run will retry from the same point",
     headline: true,
@@ -36,82 +36,82 @@ pub(super) const FAILED: NoteSpec = NoteSpec {
 
 const ROUND: u32 = 1;
 const STARTED: u32 = 2;
-/// Timers of the two clients.
+/// First timer kind of the source client. The target client's kinds follow.
 pub(super) const SOURCE: u32 = 0x100;
 pub(super) const TARGET: u32 = SOURCE + KuduClient::TIMER_KINDS;
 
 const FIRST_ROUND: Purpose = Purpose::named("kudu-backup/first-round");
 const JOB_START: Purpose = Purpose::named("kudu-backup/job-start");
 
-/// Rows written at one time.
+/// Maximum number of concurrent row writes.
 const WRITERS: usize = 100;
 
 /// The job and its schedule.
 #[derive(Clone)]
 pub(super) struct KuduBackup {
-    /// None: it runs when somebody asks.
+    /// `None` if the job runs only on request.
     interval: Option<SimDuration>,
-    start: SimDuration,
+    startup_time: SimDuration,
     tablets: Tablet,
     source: KuduClient,
     target: KuduClient,
     began: Monotonic,
-    /// Scans and writes under way, by their numbers; empty: no round is.
+    /// Scans in flight, by request number.
     scans: OrdMap<u64, Tablet>,
     writes: OrdSet<u64>,
-    starts: bool,
+    is_starting: bool,
     found: Vec<(Tablet, Row)>,
-    /// Keys that the copy has.
+    /// Keys already written to the target.
     copied: OrdSet<u64>,
-    last: u64,
+    last_scan_id: u64,
     count: u64,
     failed: bool,
-    /// Who has asked for a round, and who is told of the one under way.
-    asking: Vec<Conn>,
-    told: Vec<Conn>,
+    /// Connections that requested a run that has not started yet.
+    next_run_waiters: Vec<Conn>,
+    current_run_waiters: Vec<Conn>,
 }
 
 impl KuduBackup {
     pub(super) fn new(
         config: &Config,
-        is_way_back: bool,
+        is_failback: bool,
         tablets: Tablet,
         [source, target]: [KuduClientOptions; 2],
     ) -> KuduBackup {
         KuduBackup {
-            interval: (!is_way_back).then(|| config.get(keys::HADR_KUDU_BACKUP_INTERVAL)),
-            start: config.get(keys::HADR_KUDU_BACKUP_START),
+            interval: (!is_failback).then(|| config.get(keys::HADR_KUDU_BACKUP_INTERVAL)),
+            startup_time: config.get(keys::HADR_KUDU_BACKUP_START),
             tablets,
             source: KuduClient::new(source),
             target: KuduClient::new(target),
             began: Monotonic::from_nanos(0),
             scans: OrdMap::new(),
             writes: OrdSet::new(),
-            starts: false,
+            is_starting: false,
             found: Vec::new(),
             copied: OrdSet::new(),
-            last: 0,
+            last_scan_id: 0,
             count: 0,
             failed: false,
-            asking: Vec::new(),
-            told: Vec::new(),
+            next_run_waiters: Vec::new(),
+            current_run_waiters: Vec::new(),
         }
     }
 
-    /// A scheduler does not begin a round while the last one goes on.
+    /// Starts a run unless the previous one is still in progress, as a scheduler would.
     fn begin(&mut self, ctx: &mut Ctx<'_>) {
-        if !self.starts && self.scans.is_empty() && self.writes.is_empty() {
-            self.starts = true;
-            let word = ctx.dice(JOB_START, self.last).first();
-            let shortest = SimDuration::from_nanos(self.start.as_nanos() / 3);
-            ctx.arm(uniform(shortest, self.start, word), Tag::new(STARTED));
+        if !self.is_starting && self.scans.is_empty() && self.writes.is_empty() {
+            self.is_starting = true;
+            let random = ctx.random(JOB_START, self.last_scan_id).first();
+            let shortest = SimDuration::from_nanos(self.startup_time.as_nanos() / 3);
+            ctx.arm(uniform(shortest, self.startup_time, random), Tag::new(STARTED));
         }
     }
 
     fn scan(&mut self, tablet: Tablet, from: u64, ctx: &mut Ctx<'_>) {
-        self.last += 1;
-        self.scans.insert(self.last, tablet);
-        self.source.begin(self.last, TabletRequest::Scan(tablet, from), ctx);
+        self.last_scan_id += 1;
+        self.scans.insert(self.last_scan_id, tablet);
+        self.source.begin(self.last_scan_id, TabletRequest::Scan(tablet, from), ctx);
     }
 
     fn on_scanned(&mut self, number: u64, done: Done, ctx: &mut Ctx<'_>) {
@@ -150,12 +150,15 @@ impl KuduBackup {
         if self.writes.is_empty() {
             let age = ctx.now().monotonic.since(self.began);
             let failed = std::mem::take(&mut self.failed);
-            let note = if failed { FAILED } else { RESTORED };
-            ctx.note(Fact::Noted { name: note.note(), fields: [self.count, age.as_nanos(), 0, 0] });
-            for conn in self.told.drain(..) {
+            let event = if failed { FAILED } else { RESTORED };
+            ctx.record(HistoryEvent::Noted {
+                name: event.event_name(),
+                fields: [self.count, age.as_nanos(), 0, 0],
+            });
+            for conn in self.current_run_waiters.drain(..) {
                 ctx.send::<CopyJob>(conn, JobMessage::Ended(!failed));
             }
-            if !self.asking.is_empty() {
+            if !self.next_run_waiters.is_empty() {
                 self.begin(ctx);
             }
         }
@@ -163,9 +166,9 @@ impl KuduBackup {
 
     fn on_written(&mut self, key: u64, done: &Done, ctx: &mut Ctx<'_>) {
         if self.writes.remove(&key) {
-            let is_there = *done == Done::Answered(TabletResponse::Written);
-            self.failed |= !is_there;
-            self.copied.extend(is_there.then_some(key));
+            let is_written = *done == Done::Answered(TabletResponse::Written);
+            self.failed |= !is_written;
+            self.copied.extend(is_written.then_some(key));
             self.write(ctx);
         }
     }
@@ -177,8 +180,8 @@ impl Process for KuduBackup {
             Input::Started => {
                 ctx.listen::<CopyJob>(JOB_PORT);
                 if let Some(interval) = self.interval {
-                    let word = ctx.dice(FIRST_ROUND, u64::from(ctx.starts())).first();
-                    ctx.arm(uniform(SimDuration::ZERO, interval, word), Tag::new(ROUND));
+                    let random = ctx.random(FIRST_ROUND, u64::from(ctx.starts())).first();
+                    ctx.arm(uniform(SimDuration::ZERO, interval, random), Tag::new(ROUND));
                 }
             }
             Input::Timer(Tag { kind: ROUND, .. }) => {
@@ -186,15 +189,15 @@ impl Process for KuduBackup {
                 self.begin(ctx);
             }
             Input::Timer(Tag { kind: STARTED, .. }) => {
-                self.told.append(&mut self.asking);
-                (self.starts, self.began) = (false, ctx.now().monotonic);
+                self.current_run_waiters.append(&mut self.next_run_waiters);
+                (self.is_starting, self.began) = (false, ctx.now().monotonic);
                 (1..=self.tablets).for_each(|tablet| self.scan(tablet, 0, ctx));
             }
             Input::Timer(tag) if tag.kind < TARGET => self.source.on_timer(tag, ctx),
             Input::Timer(tag) => self.target.on_timer(tag, ctx),
             Input::Connection(conn, ConnEvent::Message(slot)) if ctx.is::<CopyJob>(slot) => {
                 if ctx.take::<CopyJob>(slot) == JobMessage::Run {
-                    self.asking.push(conn);
+                    self.next_run_waiters.push(conn);
                     self.begin(ctx);
                 }
             }
@@ -202,7 +205,7 @@ impl Process for KuduBackup {
                 let is_own = self.source.on_connection(conn, event, ctx)
                     || self.target.on_connection(conn, event, ctx);
                 if let (false, ConnEvent::Message(slot)) = (is_own, event) {
-                    ctx.discard(slot); // it comes after its connection was given up
+                    ctx.discard(slot); // Arrived after its connection was abandoned.
                 }
             }
             Input::Admin(slot) => ctx.discard(slot),

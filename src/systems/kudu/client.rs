@@ -1,8 +1,6 @@
-//! Client: threads that write rows into a table, and look for them when all is over.
+//! A client that upserts rows and audits them at the end of the run.
 //!
-//! Here: operations as facts, the audit.
-//! Never here: time-outs and repeated calls (`clients::kudu`).
-//! Modelled on: sessions that flush each row (`AUTO_FLUSH_SYNC`).
+//! Sessions flush every row (`AUTO_FLUSH_SYNC`). Timeouts and retries are in `clients::kudu`.
 
 use super::api::{AUDIT_ENDED, KuduClientAdmin, KuduClientCommand};
 use crate::clients::kudu::wire::{PAGE, Row, Tablet, TabletRequest, TabletResponse};
@@ -11,32 +9,31 @@ use crate::collections::{OrdMap, OrdSet};
 use crate::engine::ctx::Ctx;
 use crate::engine::digest::hash;
 use crate::engine::process::{ConnEvent, Input, Process, Tag};
-use crate::history::{Fact, OpId, Outcome, ServiceName};
+use crate::history::{HistoryEvent, OpId, Outcome, ServiceName};
 use crate::mutation;
 use crate::systems::{Operation, Operations};
 
-/// The first kind of its library's timers.
-pub(super) const LIBRARY: u32 = 0x10;
+/// First timer kind of the client library.
+pub(super) const LIBRARY_TIMER_BASE: u32 = 0x10;
 const COUNT_BITS: u32 = 32;
-/// Operations of the audit have numbers of their own.
+/// Flag that distinguishes the audit's request numbers.
 const AUDIT: u64 = 1 << 63;
 
-/// A client process.
 #[derive(Clone)]
 pub(super) struct UpsertClient {
     service: ServiceName,
     operations: Operations,
     kudu: KuduClient,
-    /// Of the table.
+    /// Number of tablets in the table.
     tablets: Tablet,
-    /// Which thread writes what.
-    doing: OrdMap<u64, (usize, Operation)>,
+    /// Writes in flight and their threads, by request number.
+    in_flight: OrdMap<u64, (usize, Operation)>,
     acknowledged: OrdSet<OpId>,
-    /// Which tablet the audit reads, from which key; none: there is none.
-    reads: Option<(Tablet, u64)>,
-    /// Whose leader has taken a write of the audit. One that was deposed answers scans, but no
-    /// majority lets it write.
-    believed: Option<Tablet>,
+    /// The tablet and start key that the audit is scanning, if an audit is running.
+    audit_cursor: Option<(Tablet, u64)>,
+    /// The tablet whose leader has accepted the audit's probe write. A deposed leader still answers
+    /// scans, but cannot get a majority for a write.
+    verified_tablet: Option<Tablet>,
     present: u64,
     absent: u64,
 }
@@ -53,16 +50,16 @@ impl UpsertClient {
             operations,
             kudu,
             tablets,
-            doing: OrdMap::new(),
+            in_flight: OrdMap::new(),
             acknowledged: OrdSet::new(),
-            reads: None,
-            believed: None,
+            audit_cursor: None,
+            verified_tablet: None,
             present: 0,
             absent: 0,
         }
     }
 
-    /// The table is divided by hashes of its keys.
+    /// The table is hash-partitioned by key.
     fn tablet_of(&self, op: OpId) -> Tablet {
         let bucket = hash(&op.0.to_le_bytes()) % u64::from(self.tablets);
         1 + Tablet::try_from(bucket).expect("a tablet")
@@ -70,13 +67,13 @@ impl UpsertClient {
 
     fn write(&mut self, thread: usize, operation: Operation, ctx: &mut Ctx<'_>) {
         let op = operation.op;
-        self.doing.insert(op.0, (thread, operation));
+        self.in_flight.insert(op.0, (thread, operation));
         let row = (op.0, Operations::content_of(op).0);
         self.kudu.begin(op.0, TabletRequest::Write(self.tablet_of(op), row), ctx);
     }
 
     fn on_done(&mut self, number: u64, done: Done, ctx: &mut Ctx<'_>) {
-        let Some((thread, operation)) = self.doing.remove(&number) else {
+        let Some((thread, operation)) = self.in_flight.remove(&number) else {
             return self.on_page(done, ctx);
         };
         let outcome = match done {
@@ -84,8 +81,8 @@ impl UpsertClient {
             Done::Answered(_) | Done::TimedOut(false) => Outcome::Failed,
             Done::TimedOut(true) => Outcome::Unknown,
         };
-        // An audit that runs may be past its page; nor is the write due then.
-        if outcome == Outcome::Served && self.reads.is_none() {
+        // Exclude writes acknowledged during an audit, which may already have scanned their page.
+        if outcome == Outcome::Served && self.audit_cursor.is_none() {
             self.acknowledged.insert(operation.op);
         }
         if let Some(next) = self.operations.ended(thread, operation, outcome, ctx) {
@@ -93,10 +90,10 @@ impl UpsertClient {
         }
     }
 
-    /// Reads on in a tablet from a key.
+    /// Scans the next page of `tablet`, starting at key `from`.
     fn read_page(&mut self, tablet: Tablet, from: u64, ctx: &mut Ctx<'_>) {
         if tablet <= self.tablets {
-            self.reads = Some((tablet, from));
+            self.audit_cursor = Some((tablet, from));
             self.kudu.begin(AUDIT | from, TabletRequest::Scan(tablet, from), ctx);
         } else {
             self.end_audit(ctx);
@@ -104,32 +101,36 @@ impl UpsertClient {
     }
 
     fn on_page(&mut self, done: Done, ctx: &mut Ctx<'_>) {
-        let Some((tablet, from)) = self.reads.take() else { return };
+        let Some((tablet, from)) = self.audit_cursor.take() else { return };
         let first = u64::from(ctx.me().0) << COUNT_BITS;
         let end = first + (1 << COUNT_BITS);
         let rows = match done {
             Done::Answered(TabletResponse::Rows(rows)) => rows,
             Done::Answered(TabletResponse::Written) => {
-                self.believed = Some(tablet);
+                self.verified_tablet = Some(tablet);
                 return self.read_page(tablet, from, ctx);
             }
-            // What it holds is not read.
+            // The rest of this tablet counts as unreadable.
             Done::Answered(_) | Done::TimedOut(_) => return self.read_page(tablet + 1, first, ctx),
         };
         let last = rows.last().map(|(key, _)| *key).filter(|key| PAGE <= rows.len() && *key < end);
         let found = self.compare(tablet, &rows, last.map_or(end, |last| last + 1));
-        if mutation!("kudu/trust-any-scan", self.believed != Some(tablet), false)
+        if mutation!("kudu/trust-any-scan", self.verified_tablet != Some(tablet), false)
             && found.iter().any(|(_, present)| !present)
         {
-            self.reads = Some((tablet, from));
-            let spare = (end - 1, 0); // no operation has that number
-            return self.kudu.begin(AUDIT | spare.0, TabletRequest::Write(tablet, spare), ctx);
+            self.audit_cursor = Some((tablet, from));
+            let probe_row = (end - 1, 0); // No operation uses this key.
+            return self.kudu.begin(
+                AUDIT | probe_row.0,
+                TabletRequest::Write(tablet, probe_row),
+                ctx,
+            );
         }
         for (op, present) in found {
             self.acknowledged.remove(&op);
             self.present += u64::from(present);
             self.absent += u64::from(!present);
-            ctx.note(Fact::Audited { service: self.service, op, present });
+            ctx.record(HistoryEvent::Audited { service: self.service, op, present });
         }
         match last {
             Some(last) => self.read_page(tablet, last + 1, ctx),
@@ -137,19 +138,20 @@ impl UpsertClient {
         }
     }
 
-    /// Whether each row that belongs on a page, which ends before `reached`, is there.
+    /// Returns whether each acknowledged row of `tablet` with a key below `reached` is in `rows`.
     fn compare(&self, tablet: Tablet, rows: &[Row], reached: u64) -> Vec<(OpId, bool)> {
-        let looked_for = self.acknowledged.range(..OpId(reached));
-        let here = looked_for.filter(|op| self.tablet_of(**op) == tablet);
-        let is_there = |op: OpId| rows.binary_search(&(op.0, Operations::content_of(op).0)).is_ok();
-        here.map(|op| (*op, is_there(*op))).collect()
+        let expected = self.acknowledged.range(..OpId(reached));
+        let in_tablet = expected.filter(|op| self.tablet_of(**op) == tablet);
+        let is_present =
+            |op: OpId| rows.binary_search(&(op.0, Operations::content_of(op).0)).is_ok();
+        in_tablet.map(|op| (*op, is_present(*op))).collect()
     }
 
     fn end_audit(&mut self, ctx: &mut Ctx<'_>) {
-        // What nobody answered for is not read.
-        let left = std::mem::take(&mut self.acknowledged).len() as u64;
-        let fields = [self.present + self.absent, self.absent, left, 0];
-        ctx.note(Fact::Noted { name: AUDIT_ENDED, fields });
+        // The remaining rows could not be read.
+        let unreadable = std::mem::take(&mut self.acknowledged).len() as u64;
+        let fields = [self.present + self.absent, self.absent, unreadable, 0];
+        ctx.record(HistoryEvent::Noted { name: AUDIT_ENDED, fields });
     }
 }
 
@@ -160,7 +162,7 @@ impl Process for UpsertClient {
             Input::Connection(conn, event) => {
                 let is_own = self.kudu.on_connection(conn, event, ctx);
                 if let (false, ConnEvent::Message(slot)) = (is_own, event) {
-                    ctx.discard(slot); // it comes after its connection was given up
+                    ctx.discard(slot); // Arrived after its connection was abandoned.
                 }
             }
             Input::Timer(Tag { kind: Operations::NEXT, arg }) => {

@@ -1,12 +1,8 @@
-//! Clients: the role and the service by which a scenario places users of Kudu.
-//!
-//! Here: `kudu-client`, `kudu-upsert`, their notes.
-//! Never here: what a client does (`client`).
-//! Modelled on: DESIGN, Registry.
+//! Registers Kudu's client roles, the `kudu-upsert` service and their events.
 
 use super::api::{AUDIT_ENDED, KuduClientAdmin, KuduClientCommand};
 use super::backup::{FAILED, KuduBackup, RESTORED, SOURCE, TARGET};
-use super::client::{LIBRARY, UpsertClient};
+use super::client::{LIBRARY_TIMER_BASE, UpsertClient};
 use super::keys;
 use super::system::{MASTER, TABLETS, TSERVER, tablets};
 use crate::clients::kudu::{KuduClient, KuduClientOptions};
@@ -14,14 +10,13 @@ use crate::engine::id::ProcessId;
 use crate::engine::process::Process;
 use crate::engine::world::World;
 use crate::systems::{
-    Address, Build, ClientSpec, NoteSpec, Operations, Placed, RoleSpec, ServiceSpec,
+    Address, Build, ClientSpec, EventSpec, Operations, Placed, RoleSpec, ServiceSpec,
 };
 
 const CLIENT: &str = "kudu-client";
 const UPSERT: &str = "kudu-upsert";
 const NAME: &str = "kudu-master-name";
 
-/// Who uses Kudu.
 pub(super) const ROLES: [RoleSpec; 3] = [
     RoleSpec {
         name: CLIENT,
@@ -55,7 +50,6 @@ pub(super) const ROLES: [RoleSpec; 3] = [
     },
 ];
 
-/// What they call.
 pub(super) const SERVICES: [ServiceSpec; 1] = [ServiceSpec {
     name: UPSERT,
     client_role: CLIENT,
@@ -66,9 +60,8 @@ pub(super) const SERVICES: [ServiceSpec; 1] = [ServiceSpec {
     meaning: "row upserts into a Kudu table",
 }];
 
-/// What their timeline says.
-pub(super) const NOTES: [NoteSpec; 3] = [
-    NoteSpec {
+pub(super) const EVENTS: [EventSpec; 3] = [
+    EventSpec {
         name: "kudu-client/audit-ended",
         phrase: "audit finished: {0} rows checked, {1} missing, {2} unreadable",
         headline: false,
@@ -85,7 +78,7 @@ fn audit(world: &mut World, client: ProcessId) -> bool {
     world.command::<KuduClientAdmin>(client, KuduClientCommand::Audit)
 }
 
-/// A client of these masters, or names that lead to masters.
+/// Builds client options. `masters` are the masters or the DNS names that resolve to them.
 fn options(
     masters: Vec<&Placed>,
     placed: &Placed,
@@ -97,17 +90,20 @@ fn options(
     }
     let timeout = placed.config.get(keys::DEFAULT_RPC_TIMEOUT);
     let locations_live = placed.config.get(keys::TABLE_LOCATIONS_TTL);
-    let said = placed.config.get(keys::OPERATION_TIMEOUT);
-    let operation_timeout = if said.is_zero() { timeout } else { said };
+    let configured = placed.config.get(keys::OPERATION_TIMEOUT);
+    let operation_timeout = if configured.is_zero() { timeout } else { configured };
     Ok(KuduClientOptions { masters, timeout, operation_timeout, locations_live, base_kind })
 }
 
 fn backup(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, String> {
-    let (named, own) = (placed.config.get(keys::HADR_KUDU_BACKUP_SOURCE), placed.group.as_deref());
-    let is_way_back = Some(named.as_str()) == own;
+    let (source_group, own) =
+        (placed.config.get(keys::HADR_KUDU_BACKUP_SOURCE), placed.group.as_deref());
+    let is_failback = Some(source_group.as_str()) == own;
     let groups = build.population.of_role(MASTER).map(|master| master.group.as_deref());
-    let is_meant = |group: &Option<&str>| named.is_empty() || is_way_back || *group == Some(&named);
-    let Some(source) = groups.filter(is_meant).find(|group| *group != own) else {
+    let is_candidate = |group: &Option<&str>| {
+        source_group.is_empty() || is_failback || *group == Some(&source_group)
+    };
+    let Some(source) = groups.filter(is_candidate).find(|group| *group != own) else {
         let key = keys::HADR_KUDU_BACKUP_SOURCE.name;
         return Err(format!("{key} must name another group of {MASTER}s"));
     };
@@ -115,7 +111,7 @@ fn backup(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, St
     let source = options(of(source), placed, SOURCE)?;
     let target = options(of(own), placed, TARGET)?;
     let tablets = tablets(build.size(TABLETS))?;
-    Ok(Box::new(KuduBackup::new(&placed.config, is_way_back, tablets, [source, target])))
+    Ok(Box::new(KuduBackup::new(&placed.config, is_failback, tablets, [source, target])))
 }
 
 fn client(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, String> {
@@ -128,7 +124,7 @@ fn client(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, St
     let group = placed.group.as_deref();
     let names = build.population.serving(NAME, group);
     let masters = if names.is_empty() { build.population.serving(MASTER, group) } else { names };
-    let kudu = KuduClient::new(options(masters, placed, LIBRARY)?);
+    let kudu = KuduClient::new(options(masters, placed, LIBRARY_TIMER_BASE)?);
     let service = build.service(UPSERT);
     let (operations, _threads) = Operations::of(service, true, load);
     let tablets = tablets(build.size(TABLETS))?;

@@ -1,14 +1,15 @@
-//! Consensus: the replicas of one server, on its disk and in touch with their peers.
+//! Hosts the Raft replicas of one server: executes their effects and handles RPCs to peers.
 //!
-//! Here: each effect of a replica, carried out; calls to other servers and how they end.
-//! Never here: what a log is kept for (`tserver`, `master`), any decision (`protocols::raft`).
-//! Modelled on: Kudu `consensus/log.cc`, `consensus_meta.cc`, `consensus_peers.cc`.
+//! All protocol decisions are in `protocols::raft`. Follows Kudu `consensus/log.cc`,
+//! `consensus_meta.cc` and `consensus_peers.cc`.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-use super::consensus_api::{Ask, CONSENSUS_PORT, ConsensusService, Copied, Op, Told};
-use super::hosted::{Asker, Hosted, Stage};
+use super::consensus_api::{
+    CONSENSUS_PORT, ConsensusService, Copied, Op, ServerRequest, ServerResponse,
+};
+use super::hosted_replica::{Caller, HostAction, HostedReplica};
 use super::keys;
 use crate::clients::krpc::{Calls, Ended, Krpc, Packet};
 use crate::clients::kudu::wire::Tablet;
@@ -21,13 +22,13 @@ use crate::engine::time::{Monotonic, SimDuration};
 use crate::history::ResourceName;
 use crate::mutation;
 use crate::protocols::raft::{
-    Answer, Ballot, Change, Config as Group, Effects, Entry, OpId, Reign, Replica, Request, Rules,
-    Server, Settings, Silence,
+    Ballot, Change, Config as Group, Effects, Entry, LeaderEpoch, OpId, Replica, Request, Response,
+    RpcFailure, Rules, Server, Settings,
 };
 
-pub(super) const WATCH: u32 = 0x20;
-pub(super) const PATIENCE: u32 = 0x21;
-pub(super) const BEAT: u32 = 0x22;
+pub(super) const FAILURE_DETECTOR: u32 = 0x20;
+pub(super) const VOTE_TIMEOUT: u32 = 0x21;
+pub(super) const PEER_HEARTBEAT: u32 = 0x22;
 pub(super) const SAVED: u32 = 0x23;
 pub(super) const FLUSHED: u32 = 0x24;
 pub(super) const LOGGED: u32 = 0x25;
@@ -35,17 +36,16 @@ const CALLS: u32 = 0x26;
 
 /// Operations that fit into `consensus_max_batch_size_bytes`.
 const BATCH_MAX: usize = 3_000;
-/// `tablet_copy_idle_timeout_sec`. Who asks again then joins the copy that is under way.
-const COPY_MAX: SimDuration = SimDuration::from_secs(600);
+/// `tablet_copy_idle_timeout_sec`. A retry after this timeout joins the copy in progress.
+const COPY_TIMEOUT: SimDuration = SimDuration::from_secs(600);
 
-/// What a server's replicas are made with.
 #[derive(Clone, Debug)]
 pub(super) struct ConsensusOptions {
     pub(super) settings: Settings,
     rpc_timeout: SimDuration,
     pub(super) syncs_log: bool,
     pub(super) syncs_votes: bool,
-    /// Each tablet's log in the history.
+    /// The history resource of each tablet's log.
     pub(super) resources: Vec<ResourceName>,
 }
 
@@ -56,14 +56,14 @@ impl ConsensusOptions {
     ) -> Result<ConsensusOptions, String> {
         let heartbeat = config.get(keys::RAFT_HEARTBEAT_INTERVAL);
         let periods = config.get(keys::LEADER_FAILURE_MAX_MISSED_HEARTBEAT_PERIODS);
-        let wrong = || {
+        let invalid = || {
             format!(
                 "invalid leader_failure_max_missed_heartbeat_periods {periods:?}; expected a \
                  number such as 3 or 2.5"
             )
         };
         let (whole, tenths) = periods.split_once('.').unwrap_or((&periods, "0"));
-        let digit = |text: &str| text.parse::<u64>().map_err(|_| wrong());
+        let digit = |text: &str| text.parse::<u64>().map_err(|_| invalid());
         let tenths = 10 * digit(whole)? + digit(tenths.get(..1).unwrap_or("0"))?;
         Ok(ConsensusOptions {
             settings: Settings {
@@ -73,7 +73,7 @@ impl ConsensusOptions {
                 asks_before: config.get(keys::RAFT_ENABLE_PRE_ELECTION),
                 unavailable_max: config.get(keys::FOLLOWER_UNAVAILABLE_CONSIDERED_FAILED),
                 batch_max: BATCH_MAX,
-                rules: Rules::HONEST,
+                rules: Rules::CORRECT,
             },
             rpc_timeout: config.get(keys::CONSENSUS_RPC_TIMEOUT),
             syncs_log: mutation!("kudu/always-fsync", config.get(keys::LOG_FORCE_FSYNC_ALL), true),
@@ -83,44 +83,43 @@ impl ConsensusOptions {
     }
 }
 
-/// What the server around it hears.
+/// A notification from a replica to the server that hosts it.
 #[derive(Clone, Debug)]
-pub(super) enum Heard {
-    /// An operation is safe.
+pub(super) enum ReplicaEvent {
     Committed(Entry<Op>),
-    /// Its replica leads from now on.
-    Leads,
-    /// Masters should know that something has changed.
+    /// The replica became leader.
+    BecameLeader,
+    /// The replica's state changed and must be reported to the masters.
     Changed,
 }
 
-/// What was asked of whom.
+/// An RPC awaiting its response.
 #[derive(Clone, Copy, Debug)]
-enum Asked {
-    Update(Tablet, Server, Reign),
+enum PendingCall {
+    Update(Tablet, Server, LeaderEpoch),
     Vote(Tablet, Server, Ballot),
     Fetch(Tablet),
     Heartbeat(ProcessId),
-    /// A master's order to change a group: without an answer it is given again.
+    /// A master's configuration change, which is retried if there is no response.
     Change(Tablet),
-    /// Whatever comes of it shows in the next report.
-    Order,
+    /// A command whose response is ignored, because its result appears in the next tablet report.
+    Command,
 }
 
 /// The replicas of a server.
 #[derive(Clone)]
 pub(super) struct Consensus {
     pub(super) options: Arc<ConsensusOptions>,
-    /// Of a master: tablets whose leader has not answered an order to change the group.
-    pub(super) unchanged: Vec<Tablet>,
+    /// On a master: tablets whose leader did not respond to a configuration change.
+    pub(super) failed_changes: Vec<Tablet>,
     calls: Calls<ConsensusService>,
-    asked: OrdMap<u32, Asked>,
-    pub(super) replicas: OrdMap<Tablet, Hosted>,
-    /// Empty between two steps: room for what a replica asks.
+    pending: OrdMap<u32, PendingCall>,
+    pub(super) replicas: OrdMap<Tablet, HostedReplica>,
+    /// Reusable buffer, empty between steps.
     effects: Effects<Op>,
-    pub(super) heard: VecDeque<(Tablet, Heard)>,
-    /// Masters that have answered a heartbeat, and whether they lead.
-    pub(super) masters: VecDeque<(ProcessId, Option<bool>)>,
+    pub(super) events: VecDeque<(Tablet, ReplicaEvent)>,
+    /// Completed heartbeats: whether each master is the leader, or `None` if the call failed.
+    pub(super) heartbeat_results: VecDeque<(ProcessId, Option<bool>)>,
 }
 
 pub(super) const fn server(process: ProcessId) -> Server {
@@ -128,151 +127,163 @@ pub(super) const fn server(process: ProcessId) -> Server {
 }
 
 impl Consensus {
-    /// Of a server that starts: replicas are where it left them.
+    /// Starts all replicas stored on the volume.
     pub(super) fn start(options: Arc<ConsensusOptions>, ctx: &mut Ctx<'_>) -> Consensus {
         let mut consensus = Consensus {
-            unchanged: Vec::new(),
+            failed_changes: Vec::new(),
             options,
             calls: Calls::new(CALLS),
-            asked: OrdMap::new(),
+            pending: OrdMap::new(),
             replicas: OrdMap::new(),
             effects: Effects::new(),
-            heard: VecDeque::new(),
-            masters: VecDeque::new(),
+            events: VecDeque::new(),
+            heartbeat_results: VecDeque::new(),
         };
-        for tablet in Hosted::stored(ctx) {
-            consensus.run(tablet, ctx);
+        for tablet in HostedReplica::stored(ctx) {
+            consensus.start_replica(tablet, ctx);
         }
         consensus
     }
 
-    /// Starts a replica with what is on the disk.
-    fn run(&mut self, tablet: Tablet, ctx: &mut Ctx<'_>) {
-        let (hosted, done) = Hosted::load(tablet, &self.options, ctx);
-        self.heard.extend(done.into_iter().map(|entry| (tablet, Heard::Committed(entry))));
+    /// Starts a replica from its persistent state.
+    fn start_replica(&mut self, tablet: Tablet, ctx: &mut Ctx<'_>) {
+        let (hosted, applied) = HostedReplica::load(tablet, &self.options, ctx);
+        self.events
+            .extend(applied.into_iter().map(|entry| (tablet, ReplicaEvent::Committed(entry))));
         self.replicas.insert(tablet, hosted);
-        self.with(tablet, None, ctx, |replica, now, out| replica.start(now, out));
+        self.with_replica(tablet, None, ctx, |replica, now, out| replica.start(now, out));
     }
 
-    /// `CreateTablet`: its first replicas are empty.
+    /// `CreateTablet`: creates an empty replica unless one exists.
     pub(super) fn create(&mut self, tablet: Tablet, group: Group, ctx: &mut Ctx<'_>) {
         if !self.replicas.contains_key(&tablet) {
-            Hosted::store_new(tablet, group, ctx);
-            self.run(tablet, ctx);
+            HostedReplica::store_new(tablet, group, ctx);
+            self.start_replica(tablet, ctx);
         }
     }
 
-    /// Lets a replica do something, and carries out what it asks for.
-    pub(super) fn with<T>(
+    /// Calls `action` on the tablet's replica and executes the resulting effects.
+    pub(super) fn with_replica<T>(
         &mut self,
         tablet: Tablet,
-        asker: Option<Asker>,
+        caller: Option<Caller>,
         ctx: &mut Ctx<'_>,
-        does: impl FnOnce(&mut Replica<Op>, Monotonic, &mut Effects<Op>) -> T,
+        action: impl FnOnce(&mut Replica<Op>, Monotonic, &mut Effects<Op>) -> T,
     ) -> Option<T> {
         let hosted = self.replicas.get_mut(&tablet)?;
-        let done = does(&mut hosted.replica, ctx.now().monotonic, &mut self.effects);
-        hosted.queue.extend(self.effects.drain(..).map(|effect| (effect, asker)));
-        self.carry_on(tablet, ctx);
-        Some(done)
+        let result = action(&mut hosted.replica, ctx.now().monotonic, &mut self.effects);
+        hosted.queue.extend(self.effects.drain(..).map(|effect| (effect, caller)));
+        self.drain_effects(tablet, ctx);
+        Some(result)
     }
 
-    /// What a replica has asked for, until something has to reach the disk first.
-    fn carry_on(&mut self, tablet: Tablet, ctx: &mut Ctx<'_>) {
+    /// Executes queued effects until one has to wait for the disk.
+    fn drain_effects(&mut self, tablet: Tablet, ctx: &mut Ctx<'_>) {
         while let Some(hosted) = self.replicas.get_mut(&tablet)
-            && let Some(stage) = hosted.carry_out_next(&self.options, ctx)
+            && let Some(action) = hosted.execute_next(&self.options, ctx)
         {
-            match stage {
-                Stage::Nothing => {}
-                Stage::Ask(to, request) => {
-                    let asked = match &request {
-                        Request::Update(update) => Asked::Update(tablet, to, update.reign),
-                        Request::Vote(ballot, _) => Asked::Vote(tablet, to, *ballot),
+            match action {
+                HostAction::Nothing => {}
+                HostAction::Send(to, request) => {
+                    let pending = match &request {
+                        Request::Update(update) => PendingCall::Update(tablet, to, update.reign),
+                        Request::Vote(ballot, _) => PendingCall::Vote(tablet, to, *ballot),
                     };
-                    let ask = Ask::Consensus(tablet, server(ctx.me()), request);
-                    self.ask(ProcessId(to.0), ask, asked, ctx);
+                    let rpc = ServerRequest::Consensus(tablet, server(ctx.me()), request);
+                    self.rpc(ProcessId(to.0), rpc, pending, ctx);
                 }
-                Stage::Copy(to) => {
-                    let ask = Ask::StartCopy(tablet, server(ctx.me()));
-                    self.ask(ProcessId(to.0), ask, Asked::Order, ctx);
+                HostAction::Copy(to) => {
+                    let rpc = ServerRequest::StartCopy(tablet, server(ctx.me()));
+                    self.rpc(ProcessId(to.0), rpc, PendingCall::Command, ctx);
                 }
-                Stage::Heard(heard) => self.heard.push_back((tablet, heard)),
+                HostAction::Notify(event) => self.events.push_back((tablet, event)),
             }
         }
     }
 
-    fn ask(&mut self, to: ProcessId, ask: Ask, asked: Asked, ctx: &mut Ctx<'_>) {
-        let patience = match asked {
-            Asked::Fetch(_) => COPY_MAX,
-            Asked::Update(..)
-            | Asked::Vote(..)
-            | Asked::Change(_)
-            | Asked::Order
-            | Asked::Heartbeat(_) => self.options.rpc_timeout,
+    fn rpc(&mut self, to: ProcessId, rpc: ServerRequest, pending: PendingCall, ctx: &mut Ctx<'_>) {
+        let timeout = match pending {
+            PendingCall::Fetch(_) => COPY_TIMEOUT,
+            PendingCall::Update(..)
+            | PendingCall::Vote(..)
+            | PendingCall::Change(_)
+            | PendingCall::Command
+            | PendingCall::Heartbeat(_) => self.options.rpc_timeout,
         };
-        let call = self.calls.call((to, CONSENSUS_PORT), ask, patience, ctx);
-        self.asked.insert(call, asked);
+        let call = self.calls.call((to, CONSENSUS_PORT), rpc, timeout, ctx);
+        self.pending.insert(call, pending);
     }
 
-    /// A master tells a tablet server what to do.
-    pub(super) fn order(&mut self, to: Server, order: Ask, ctx: &mut Ctx<'_>) {
-        let asked =
-            if let Ask::Change(tablet, ..) = order { Asked::Change(tablet) } else { Asked::Order };
-        self.ask(ProcessId(to.0), order, asked, ctx);
+    /// Sends a command from a master to a tablet server.
+    pub(super) fn command(&mut self, to: Server, command: ServerRequest, ctx: &mut Ctx<'_>) {
+        let pending = if let ServerRequest::Change(tablet, ..) = command {
+            PendingCall::Change(tablet)
+        } else {
+            PendingCall::Command
+        };
+        self.rpc(ProcessId(to.0), command, pending, ctx);
     }
 
-    /// A tablet server tells a master how it is.
-    pub(super) fn tell_master(
+    /// Sends a tablet server's heartbeat to a master.
+    pub(super) fn send_heartbeat(
         &mut self,
         master: ProcessId,
-        (heartbeat, patience): (Ask, SimDuration),
+        (heartbeat, timeout): (ServerRequest, SimDuration),
         ctx: &mut Ctx<'_>,
     ) {
-        let call = self.calls.call((master, CONSENSUS_PORT), heartbeat, patience, ctx);
-        self.asked.insert(call, Asked::Heartbeat(master));
+        let call = self.calls.call((master, CONSENSUS_PORT), heartbeat, timeout, ctx);
+        self.pending.insert(call, PendingCall::Heartbeat(master));
     }
 
-    /// Writes an operation, if the tablet's leader is here.
+    /// Replicates an operation if the local replica is the leader.
     pub(super) fn write(&mut self, tablet: Tablet, op: Op, ctx: &mut Ctx<'_>) -> Option<OpId> {
-        self.with(tablet, None, ctx, |replica, now, out| replica.write(op, now, out)).flatten()
+        self.with_replica(tablet, None, ctx, |replica, now, out| replica.write(op, now, out))
+            .flatten()
     }
 
     /// `ChangeConfig`
     pub(super) fn change(&mut self, tablet: Tablet, change: (Change, u64), ctx: &mut Ctx<'_>) {
-        let _refused =
-            self.with(tablet, None, ctx, |replica, now, out| replica.change(change, now, out));
+        let _refused = self
+            .with_replica(tablet, None, ctx, |replica, now, out| replica.change(change, now, out));
     }
 
-    /// Another server's replica asks the one here.
-    pub(super) fn is_asked(
+    /// Handles a Raft request from a peer.
+    pub(super) fn on_request(
         &mut self,
-        asker: Asker,
+        caller: Caller,
         (tablet, from, request): (Tablet, Server, Request<Op>),
         ctx: &mut Ctx<'_>,
     ) {
-        let known = self.with(tablet, Some(asker), ctx, |replica, now, out| match request {
-            Request::Update(update) => replica.hears_leader(from, update, now, out),
-            Request::Vote(ballot, last) => {
-                replica.is_asked_for_vote(from, (ballot, last), now, out);
-            }
-        });
+        let known =
+            self.with_replica(tablet, Some(caller), ctx, |replica, now, out| match request {
+                Request::Update(update) => replica.on_update_request(from, update, now, out),
+                Request::Vote(ballot, last) => {
+                    replica.on_vote_request(from, (ballot, last), now, out);
+                }
+            });
         if known.is_none() {
-            let told = if self.is_fetching(tablet) { Told::NotReady } else { Told::NoReplica };
-            reply(asker, told, ctx);
+            let response = if self.is_fetching(tablet) {
+                ServerResponse::NotReady
+            } else {
+                ServerResponse::NoReplica
+            };
+            reply(caller, response, ctx);
         }
     }
 
-    /// Whether a copy is on its way here.
     fn is_fetching(&self, tablet: Tablet) -> bool {
-        self.asked.values().any(|asked| matches!(asked, Asked::Fetch(it) if *it == tablet))
+        self.pending
+            .values()
+            .any(|pending| matches!(pending, PendingCall::Fetch(it) if *it == tablet))
     }
 
-    /// `DeleteTablet`: the group has gone on without the replica here.
+    /// `DeleteTablet`: deletes the replica if its committed configuration is older than index
+    /// `newer`.
     pub(super) fn delete(&mut self, tablet: Tablet, newer: u64, ctx: &mut Ctx<'_>) -> bool {
         let hosted = self.replicas.get(&tablet);
-        let is_old = hosted.filter(|one| one.replica.committed_config().index < newer);
-        if let Some(hosted) = is_old {
-            hosted.removes(ctx);
+        let stale = hosted.filter(|replica| replica.replica.committed_config().index < newer);
+        if let Some(hosted) = stale {
+            hosted.delete(ctx);
             self.replicas.remove(&tablet);
             return true;
         }
@@ -282,65 +293,79 @@ impl Consensus {
     /// `StartTabletCopy`
     pub(super) fn fetch(&mut self, tablet: Tablet, from: Server, ctx: &mut Ctx<'_>) {
         if !self.replicas.contains_key(&tablet) && !self.is_fetching(tablet) {
-            self.ask(ProcessId(from.0), Ask::Fetch(tablet), Asked::Fetch(tablet), ctx);
+            self.rpc(
+                ProcessId(from.0),
+                ServerRequest::Fetch(tablet),
+                PendingCall::Fetch(tablet),
+                ctx,
+            );
         }
     }
 
-    fn is_copied(&mut self, tablet: Tablet, copied: &Copied, ctx: &mut Ctx<'_>) {
-        Hosted::store_copy(tablet, copied, ctx);
-        self.run(tablet, ctx);
+    fn on_copied(&mut self, tablet: Tablet, copied: &Copied, ctx: &mut Ctx<'_>) {
+        HostedReplica::store_copy(tablet, copied, ctx);
+        self.start_replica(tablet, ctx);
     }
 
-    fn ended(&mut self, asked: Asked, ended: Ended<Told>, ctx: &mut Ctx<'_>) {
+    fn ended(&mut self, pending: PendingCall, ended: Ended<ServerResponse>, ctx: &mut Ctx<'_>) {
         let silence = match ended {
-            Ended::Answered(Told::NoReplica) => Silence::NoReplica,
-            Ended::Answered(_) => Silence::NotReady,
-            Ended::Broken(_) | Ended::TimedOut => Silence::Unreachable,
+            Ended::Answered(ServerResponse::NoReplica) => RpcFailure::NoReplica,
+            Ended::Answered(_) => RpcFailure::NotReady,
+            Ended::Broken(_) | Ended::TimedOut => RpcFailure::Unreachable,
         };
-        match (asked, ended) {
-            (Asked::Update(tablet, from, _), Ended::Answered(Told::Consensus(answer))) => {
-                self.with(tablet, None, ctx, |replica, now, out| match answer {
-                    Answer::Updated(updated) => replica.hears_peer(from, updated, now, out),
-                    Answer::Vote(_) => {}
+        match (pending, ended) {
+            (
+                PendingCall::Update(tablet, from, _),
+                Ended::Answered(ServerResponse::Consensus(answer)),
+            ) => {
+                self.with_replica(tablet, None, ctx, |replica, now, out| match answer {
+                    Response::Updated(updated) => {
+                        replica.on_update_response(from, updated, now, out)
+                    }
+                    Response::Vote(_) => {}
                 });
             }
-            (Asked::Vote(tablet, from, _), Ended::Answered(Told::Consensus(answer))) => {
-                self.with(tablet, None, ctx, |replica, now, out| match answer {
-                    Answer::Vote(vote) => replica.hears_vote(from, vote, now, out),
-                    Answer::Updated(_) => {}
+            (
+                PendingCall::Vote(tablet, from, _),
+                Ended::Answered(ServerResponse::Consensus(answer)),
+            ) => {
+                self.with_replica(tablet, None, ctx, |replica, now, out| match answer {
+                    Response::Vote(vote) => replica.on_vote_response(from, vote, now, out),
+                    Response::Updated(_) => {}
                 });
             }
-            (Asked::Update(tablet, to, reign), _) => {
-                self.with(tablet, None, ctx, |replica, now, _| {
-                    replica.misses_peer((to, reign), silence, now);
+            (PendingCall::Update(tablet, to, reign), _) => {
+                self.with_replica(tablet, None, ctx, |replica, now, _| {
+                    replica.on_update_failed((to, reign), silence, now);
                 });
             }
-            (Asked::Vote(tablet, to, ballot), _) => {
-                self.with(tablet, None, ctx, |replica, now, out| {
-                    replica.misses_vote(to, ballot, now, out);
+            (PendingCall::Vote(tablet, to, ballot), _) => {
+                self.with_replica(tablet, None, ctx, |replica, now, out| {
+                    replica.on_vote_request_failed(to, ballot, now, out);
                 });
             }
-            (Asked::Fetch(tablet), Ended::Answered(Told::Copied(copied))) => {
-                self.is_copied(tablet, &copied, ctx);
+            (PendingCall::Fetch(tablet), Ended::Answered(ServerResponse::Copied(copied))) => {
+                self.on_copied(tablet, &copied, ctx);
             }
-            (Asked::Heartbeat(master), Ended::Answered(Told::Heard(leads))) => {
-                self.masters.push_back((master, Some(leads)));
+            (PendingCall::Heartbeat(master), Ended::Answered(ServerResponse::Heartbeat(leads))) => {
+                self.heartbeat_results.push_back((master, Some(leads)));
             }
-            (Asked::Heartbeat(master), _) => self.masters.push_back((master, None)),
-            (Asked::Change(_), Ended::Answered(_)) | (Asked::Fetch(_) | Asked::Order, _) => {}
-            (Asked::Change(tablet), _) => self.unchanged.push(tablet),
+            (PendingCall::Heartbeat(master), _) => self.heartbeat_results.push_back((master, None)),
+            (PendingCall::Change(_), Ended::Answered(_))
+            | (PendingCall::Fetch(_) | PendingCall::Command, _) => {}
+            (PendingCall::Change(tablet), _) => self.failed_changes.push(tablet),
         }
     }
 
-    fn hear(&mut self, ctx: &mut Ctx<'_>) {
+    fn poll_calls(&mut self, ctx: &mut Ctx<'_>) {
         while let Some((call, ended)) = self.calls.ended() {
-            if let Some(asked) = self.asked.remove(&call) {
-                self.ended(asked, ended, ctx);
+            if let Some(pending) = self.pending.remove(&call) {
+                self.ended(pending, ended, ctx);
             }
         }
     }
 
-    /// `false`: others have made the connection.
+    /// Returns `false` if the connection is not one of this component's outgoing connections.
     pub(super) fn on_connection(
         &mut self,
         conn: Conn,
@@ -348,38 +373,42 @@ impl Consensus {
         ctx: &mut Ctx<'_>,
     ) -> bool {
         let is_own = self.calls.on_connection(conn, event, ctx);
-        self.hear(ctx);
+        self.poll_calls(ctx);
         is_own
     }
 
-    /// `false`: the timer is not one of these.
+    /// Returns `false` if the timer belongs to another component.
     pub(super) fn on_timer(&mut self, tag: Tag, ctx: &mut Ctx<'_>) -> bool {
         let low = u32::try_from(tag.arg & u64::from(u32::MAX)).expect("it is masked");
         match tag.kind {
-            WATCH => {
-                let is_writing = self.replicas.get(&low).is_some_and(Hosted::is_writing);
-                self.with(low, None, ctx, |replica, now, out| match is_writing {
-                    true => replica.stays_loyal(now, out),
-                    false => replica.misses_leader(now, out),
+            FAILURE_DETECTOR => {
+                let is_writing = self.replicas.get(&low).is_some_and(HostedReplica::is_writing);
+                self.with_replica(low, None, ctx, |replica, now, out| match is_writing {
+                    true => replica.record_leader_contact(now, out),
+                    false => replica.on_election_timeout(now, out),
                 });
             }
-            PATIENCE => {
-                self.with(low, None, ctx, |replica, now, out| replica.gives_votes_up(now, out));
+            VOTE_TIMEOUT => {
+                self.with_replica(low, None, ctx, |replica, now, out| {
+                    replica.on_vote_timeout(now, out)
+                });
             }
-            BEAT => {
+            PEER_HEARTBEAT => {
                 let to = Server(u32::try_from(tag.arg >> 32).expect("half of it"));
-                self.with(low, None, ctx, |replica, now, out| replica.beats(to, now, out));
+                self.with_replica(low, None, ctx, |replica, now, out| {
+                    replica.on_heartbeat_timer(to, now, out)
+                });
             }
-            _ if self.calls.on_timer(tag, ctx) => self.hear(ctx),
+            _ if self.calls.on_timer(tag, ctx) => self.poll_calls(ctx),
             _ => return false,
         }
         true
     }
 
-    /// Something is on the disk.
+    /// Handles the completion of a disk write.
     pub(super) fn on_disk(&mut self, tag: Tag, outcome: DiskOutcome, ctx: &mut Ctx<'_>) {
         if outcome == DiskOutcome::Failed {
-            // `CHECK_OK` on what the log says
+            // Kudu applies `CHECK_OK` to the status of a log write.
             return ctx.exit("could not write to the write-ahead log");
         }
         let tablet = Tablet::try_from(tag.arg).expect("a tablet");
@@ -387,28 +416,30 @@ impl Consensus {
         match tag.kind {
             LOGGED => {
                 if let Some(id) = hosted.logging.pop_front() {
-                    self.with(tablet, None, ctx, |replica, now, out| replica.logged(id, now, out));
+                    self.with_replica(tablet, None, ctx, |replica, now, out| {
+                        replica.logged(id, now, out)
+                    });
                 }
             }
             _ => {
                 hosted.waits_for_disk = false;
-                self.carry_on(tablet, ctx);
+                self.drain_effects(tablet, ctx);
             }
         }
     }
 
     pub(super) const fn tag_name(&self, tag: Tag) -> Option<&'static str> {
         match tag.kind {
-            WATCH => Some("leader failure detector"),
-            PATIENCE => Some("election time-out"),
-            BEAT => Some("consensus heartbeat"),
+            FAILURE_DETECTOR => Some("leader failure detector"),
+            VOTE_TIMEOUT => Some("election time-out"),
+            PEER_HEARTBEAT => Some("consensus heartbeat"),
             SAVED | FLUSHED | LOGGED => Some("write-ahead log"),
             _ => self.calls.tag_name(tag),
         }
     }
 }
 
-/// Answers a call of another server.
-pub(super) fn reply((conn, number): Asker, told: Told, ctx: &mut Ctx<'_>) {
-    ctx.send::<Krpc<ConsensusService>>(conn, Packet::Reply(number, told));
+/// Responds to an RPC from another server.
+pub(super) fn reply((conn, number): Caller, response: ServerResponse, ctx: &mut Ctx<'_>) {
+    ctx.send::<Krpc<ConsensusService>>(conn, Packet::Reply(number, response));
 }

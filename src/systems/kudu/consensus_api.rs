@@ -1,61 +1,59 @@
-//! Consensus API: what tablet servers and masters ask each other.
+//! RPCs between Kudu servers. Several upstream services share one connection here.
 //!
-//! Here: calls and answers of several upstream services, on one connection.
-//! Never here: what clients ask (`api`).
-//! Modelled on: Kudu `consensus.proto`, `tablet_copy.proto`, `tserver_admin.proto`;
-//! `TSHeartbeat` of `master.proto`.
+//! Follows Kudu `consensus.proto`, `tablet_copy.proto`, `tserver_admin.proto` and `TSHeartbeat` in
+//! `master.proto`.
 
 use std::sync::Arc;
 
 use crate::clients::krpc::Service;
 use crate::clients::kudu::wire::{Row, Tablet};
 use crate::engine::process::Port;
-use crate::protocols::raft::{Answer, Change, Config, Entry, Health, Request, Server, Standing};
+use crate::protocols::raft::{
+    Change, Config, Entry, Health, PersistentState, Request, Response, Server,
+};
 
-/// Where servers hear each other. Upstream it is the port that clients use.
+/// Port for RPCs between servers. Upstream shares the client port.
 pub(super) const CONSENSUS_PORT: Port = Port(7150);
 
 /// The tablet that masters keep their catalog in.
 pub(super) const CATALOG: Tablet = 0;
 
-/// What a log is kept for.
+/// A replicated operation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Op {
     /// A row of a table.
     Upsert(Row),
-    /// What the catalog says of a tablet.
-    Tablet(Arc<Located>),
+    /// A tablet's catalog entry.
+    Tablet(Arc<TabletInfo>),
 }
 
-/// Where a tablet is, as far as a master knows.
+/// A tablet's term, leader and configuration, as known to a master.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Located {
+pub(super) struct TabletInfo {
     pub(super) tablet: Tablet,
     pub(super) term: u64,
     pub(super) leader: Option<Server>,
     pub(super) config: Config,
 }
 
-/// What a replica says of its tablet.
+/// A replica's tablet report.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Report {
-    pub(super) located: Located,
-    /// A change of the group is under way.
+    pub(super) located: TabletInfo,
+    /// Whether a configuration change is pending.
     pub(super) is_changing: bool,
-    /// In the order of the members; only a leader knows.
+    /// Health of each member, in configuration order. Known only to the leader.
     pub(super) health: Vec<Health>,
 }
 
-/// All of a replica.
-pub(super) type Copied = Arc<(Standing, Vec<Entry<Op>>, u64)>;
+/// A replica's persistent state, log and commit index.
+pub(super) type Copied = Arc<(PersistentState, Vec<Entry<Op>>, u64)>;
 
-/// The services.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct ConsensusService;
 
-/// What is asked.
 #[derive(Clone, Debug)]
-pub(super) enum Ask {
+pub(super) enum ServerRequest {
     /// `UpdateConsensus`, `RequestConsensusVote`
     Consensus(Tablet, Server, Request<Op>),
     /// `StartTabletCopy`: get a replica from this server.
@@ -64,62 +62,63 @@ pub(super) enum Ask {
     Fetch(Tablet),
     /// `CreateTablet`
     Create(Tablet, Config),
-    /// `DeleteTablet`, if its group is older than this.
+    /// `DeleteTablet`, if the replica's configuration is older than this index.
     Delete(Tablet, u64),
-    /// `ChangeConfig`, if its group is still this one.
+    /// `ChangeConfig`, if the configuration still has this index.
     Change(Tablet, Change, u64),
     /// `TSHeartbeat`
     Heartbeat(Server, Vec<Report>),
 }
 
-/// What is answered.
 #[derive(Clone, Debug)]
-pub(super) enum Told {
-    Consensus(Answer),
+pub(super) enum ServerResponse {
+    Consensus(Response),
     /// `TABLET_NOT_FOUND`
     NoReplica,
     /// `TABLET_NOT_RUNNING`
     NotReady,
     Done,
     Copied(Copied),
-    /// To a heartbeat: whether this master leads.
-    Heard(bool),
+    /// Whether the responding master is the leader.
+    Heartbeat(bool),
 }
 
 impl Service for ConsensusService {
     const NAME: &'static str = "ConsensusService";
-    type Request = Ask;
-    type Response = Told;
+    type Request = ServerRequest;
+    type Response = ServerResponse;
 
-    fn method(ask: &Ask) -> &'static str {
-        match ask {
-            Ask::Consensus(_, _, Request::Update(_)) => "UpdateConsensus",
-            Ask::Consensus(_, _, Request::Vote(..)) => "RequestConsensusVote",
-            Ask::StartCopy(..) => "StartTabletCopy",
-            Ask::Fetch(_) => "FetchData",
-            Ask::Create(..) => "CreateTablet",
-            Ask::Delete(..) => "DeleteTablet",
-            Ask::Change(..) => "ChangeConfig",
-            Ask::Heartbeat(..) => "TSHeartbeat",
+    fn method(request: &ServerRequest) -> &'static str {
+        match request {
+            ServerRequest::Consensus(_, _, Request::Update(_)) => "UpdateConsensus",
+            ServerRequest::Consensus(_, _, Request::Vote(..)) => "RequestConsensusVote",
+            ServerRequest::StartCopy(..) => "StartTabletCopy",
+            ServerRequest::Fetch(_) => "FetchData",
+            ServerRequest::Create(..) => "CreateTablet",
+            ServerRequest::Delete(..) => "DeleteTablet",
+            ServerRequest::Change(..) => "ChangeConfig",
+            ServerRequest::Heartbeat(..) => "TSHeartbeat",
         }
     }
 
-    fn request_bytes(ask: &Ask) -> u32 {
-        let many = |count: usize| u32::try_from(count).unwrap_or(u32::MAX / 1_000);
-        match ask {
-            Ask::Consensus(_, _, Request::Update(update)) => 200 + 300 * many(update.entries.len()),
-            Ask::Heartbeat(_, reports) => 200 + 300 * many(reports.len()),
-            Ask::Consensus(_, _, Request::Vote(..))
-            | Ask::StartCopy(..)
-            | Ask::Fetch(_)
-            | Ask::Create(..)
-            | Ask::Delete(..)
-            | Ask::Change(..) => 200,
+    fn request_bytes(request: &ServerRequest) -> u32 {
+        let to_u32 = |count: usize| u32::try_from(count).unwrap_or(u32::MAX / 1_000);
+        match request {
+            ServerRequest::Consensus(_, _, Request::Update(update)) => {
+                200 + 300 * to_u32(update.entries.len())
+            }
+            ServerRequest::Heartbeat(_, reports) => 200 + 300 * to_u32(reports.len()),
+            ServerRequest::Consensus(_, _, Request::Vote(..))
+            | ServerRequest::StartCopy(..)
+            | ServerRequest::Fetch(_)
+            | ServerRequest::Create(..)
+            | ServerRequest::Delete(..)
+            | ServerRequest::Change(..) => 200,
         }
     }
 
-    fn response_bytes(_told: &Told) -> u32 {
-        150 // the data of a copy travel as a flow
+    fn response_bytes(_response: &ServerResponse) -> u32 {
+        150 // The data of a tablet copy is transferred as a flow.
     }
 }
 

@@ -1,15 +1,14 @@
-//! Heartbeats: what a tablet server tells each master, and when.
+//! Tablet server heartbeats to the masters.
 //!
-//! Here: reports of replicas that have changed, or of all to a master that has come to lead.
-//! Never here: what masters make of them.
-//! Modelled on: Kudu `tserver/heartbeater.cc`, a thread for each master.
-//! Left out: attempts that follow each other at once while the first three fail.
+//! A heartbeat reports the replicas that changed, or all replicas to a newly elected master.
+//! Follows Kudu `tserver/heartbeater.cc`, which has one thread per master. The immediate retries
+//! after the first three failures are not modelled.
 
 use std::sync::Arc;
 
 use super::consensus::{Consensus, server};
-use super::consensus_api::{Ask, Located, Report};
-use super::hosted::Hosted;
+use super::consensus_api::{Report, ServerRequest, TabletInfo};
+use super::hosted_replica::HostedReplica;
 use super::tserver::{HEARTBEAT, TserverOptions};
 use crate::clients::kudu::wire::Tablet;
 use crate::collections::{OrdMap, OrdSet};
@@ -20,82 +19,87 @@ use crate::engine::process::{Tag, Timer};
 #[derive(Clone, Debug)]
 struct Master {
     next: Timer,
-    is_asked: bool,
-    leads: bool,
-    /// What it has not been told.
-    changed: OrdSet<Tablet>,
+    is_in_flight: bool,
+    is_leader: bool,
+    /// Tablets with changes not yet reported to this master.
+    dirty: OrdSet<Tablet>,
 }
 
-/// Those to all masters.
+/// Heartbeat state for all masters.
 #[derive(Clone, Debug)]
 pub(super) struct Heartbeats {
     options: Arc<TserverOptions>,
     masters: OrdMap<ProcessId, Master>,
 }
 
-fn report(tablet: Tablet, Hosted { replica, .. }: &Hosted) -> Report {
+fn report(tablet: Tablet, HostedReplica { replica, .. }: &HostedReplica) -> Report {
     let config = replica.committed_config().clone();
     let health = config.members.iter().map(|member| replica.health(member.server)).collect();
     let (term, leader) = (replica.term(), replica.leader());
     let is_changing = replica.pending_config().is_some();
-    Report { located: Located { tablet, term, leader, config }, is_changing, health }
+    Report { located: TabletInfo { tablet, term, leader, config }, is_changing, health }
 }
 
 impl Heartbeats {
     pub(super) fn new(options: Arc<TserverOptions>) -> Heartbeats {
         let master = |master: &ProcessId| {
-            let changed = OrdSet::new();
-            (*master, Master { next: Timer::NONE, is_asked: false, leads: false, changed })
+            let dirty = OrdSet::new();
+            (*master, Master { next: Timer::NONE, is_in_flight: false, is_leader: false, dirty })
         };
         Heartbeats { masters: options.masters.iter().map(master).collect(), options }
     }
 
     pub(super) fn start(&mut self, consensus: &mut Consensus, ctx: &mut Ctx<'_>) {
         for master in self.options.masters.clone() {
-            self.beat(master, consensus, ctx);
+            self.send(master, consensus, ctx);
         }
     }
 
     /// `MarkTabletsDirty`, `TriggerASAP`
-    pub(super) fn changed(&mut self, tablet: Tablet, consensus: &mut Consensus, ctx: &mut Ctx<'_>) {
+    pub(super) fn mark_dirty(
+        &mut self,
+        tablet: Tablet,
+        consensus: &mut Consensus,
+        ctx: &mut Ctx<'_>,
+    ) {
         for master in self.options.masters.clone() {
             if let Some(master) = self.masters.get_mut(&master) {
-                master.changed.insert(tablet);
+                master.dirty.insert(tablet);
             }
-            self.beat(master, consensus, ctx);
+            self.send(master, consensus, ctx);
         }
     }
 
-    /// It is time to tell a master, unless it has not answered yet.
-    pub(super) fn beat(&mut self, to: ProcessId, consensus: &mut Consensus, ctx: &mut Ctx<'_>) {
-        let Some(master) = self.masters.get_mut(&to).filter(|master| !master.is_asked) else {
+    /// Sends a heartbeat unless one is already in flight to this master.
+    pub(super) fn send(&mut self, to: ProcessId, consensus: &mut Consensus, ctx: &mut Ctx<'_>) {
+        let Some(master) = self.masters.get_mut(&to).filter(|master| !master.is_in_flight) else {
             return;
         };
-        master.is_asked = true;
+        master.is_in_flight = true;
         ctx.cancel(master.next);
-        let changed = std::mem::take(&mut master.changed).into_iter();
-        let reports = changed.filter_map(|tablet| {
+        let dirty = std::mem::take(&mut master.dirty).into_iter();
+        let reports = dirty.filter_map(|tablet| {
             consensus.replicas.get(&tablet).map(|hosted| report(tablet, hosted))
         });
-        let heartbeat = Ask::Heartbeat(server(ctx.me()), reports.collect());
-        consensus.tell_master(to, (heartbeat, self.options.heartbeat_timeout), ctx);
+        let heartbeat = ServerRequest::Heartbeat(server(ctx.me()), reports.collect());
+        consensus.send_heartbeat(to, (heartbeat, self.options.heartbeat_timeout), ctx);
     }
 
-    /// A master has answered, and says whether it leads; or it has not.
-    pub(super) fn heard(
+    /// Handles the result of a heartbeat: whether the master is the leader, or `None` on failure.
+    pub(super) fn on_response(
         &mut self,
-        (from, answer): (ProcessId, Option<bool>),
+        (from, response): (ProcessId, Option<bool>),
         consensus: &mut Consensus,
         ctx: &mut Ctx<'_>,
     ) {
         let Some(master) = self.masters.get_mut(&from) else { return };
-        master.is_asked = false;
-        let led = std::mem::replace(&mut master.leads, answer == Some(true));
-        if answer.is_none() || (master.leads && !led) {
-            master.changed.extend(consensus.replicas.keys());
+        master.is_in_flight = false;
+        let was_leader = std::mem::replace(&mut master.is_leader, response == Some(true));
+        if response.is_none() || (master.is_leader && !was_leader) {
+            master.dirty.extend(consensus.replicas.keys());
         }
-        if answer.is_some() && !master.changed.is_empty() {
-            return self.beat(from, consensus, ctx);
+        if response.is_some() && !master.dirty.is_empty() {
+            return self.send(from, consensus, ctx);
         }
         let next = Tag::with(HEARTBEAT, from.0.into());
         master.next = ctx.arm(self.options.heartbeat, next);

@@ -1,13 +1,12 @@
-//! Keys of Kudu: what an operator may say in the flag files of masters and tablet servers.
+//! Configuration flags of Kudu masters, tablet servers and clients.
 //!
-//! Here: one row per flag that is read.
-//! Never here: addresses (topology), how a flag is read.
-//! Modelled on: Kudu 1.18 (22028a2): `DEFINE_` in consensus, tserver, master; options of clients.
+//! Taken from Kudu 1.18 (22028a2): the `DEFINE_` macros in consensus, tserver and master, and the
+//! client options.
 
 use crate::engine::config::{Profile, key_table};
 use crate::engine::time::SimDuration;
 
-/// Stock values of Kudu 1.18.
+/// Defaults of Kudu 1.18.
 pub const KUDU_1_18: Profile = Profile("kudu-1.18");
 
 const fn s(s: u64) -> SimDuration {

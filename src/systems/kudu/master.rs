@@ -1,16 +1,16 @@
-//! Master: keeps the catalog with others like it, and tells clients where tablets are.
+//! The Kudu master process: replicates the catalog and serves tablet locations.
 //!
-//! Here: who leads, what clients and tablet servers are answered.
-//! Never here: what the leading one decides (`catalog`).
-//! Modelled on: Kudu `master/master_service.cc`, `sys_catalog.cc`.
+//! Follows Kudu `master/master_service.cc` and `sys_catalog.cc`.
 
 use std::sync::Arc;
 
 use super::api::{MASTER_PORT, MasterService};
 use super::catalog::{Catalog, CatalogOptions};
-use super::consensus::{Consensus, ConsensusOptions, Heard, reply};
-use super::consensus_api::{Ask, CATALOG, CONSENSUS_PORT, ConsensusService, Op, Told};
-use super::hosted::Asker;
+use super::consensus::{Consensus, ConsensusOptions, ReplicaEvent, reply};
+use super::consensus_api::{
+    CATALOG, CONSENSUS_PORT, ConsensusService, Op, ServerRequest, ServerResponse,
+};
+use super::hosted_replica::Caller;
 use super::system::LEADING;
 use crate::clients::krpc::{Krpc, Packet, take_call};
 use crate::clients::kudu::wire::{MasterRequest, MasterResponse};
@@ -23,7 +23,6 @@ use crate::protocols::raft::{Config as Group, Content, Server};
 
 const START: u32 = 1;
 
-/// What a master is made with.
 #[derive(Clone, Debug)]
 pub(super) struct MasterOptions {
     pub(super) consensus: Arc<ConsensusOptions>,
@@ -36,11 +35,10 @@ pub(super) struct MasterOptions {
 struct Node {
     consensus: Consensus,
     catalog: Catalog,
-    /// The term in which it leads and has carried out all of its log.
-    ready_in: Option<u64>,
+    /// The term whose initial no-op, and so all earlier entries, this master has applied.
+    ready_term: Option<u64>,
 }
 
-/// A master.
 #[derive(Clone)]
 pub(super) struct Master {
     options: Arc<MasterOptions>,
@@ -48,7 +46,6 @@ pub(super) struct Master {
 }
 
 impl Master {
-    /// The blueprint of one.
     pub(super) fn new(options: MasterOptions) -> Master {
         Master { options: Arc::new(options), node: None }
     }
@@ -74,14 +71,15 @@ impl Process for Master {
                     ctx,
                 );
                 let catalog = Catalog::new(self.options.catalog.clone());
-                let mut node = Node { consensus, catalog, ready_in: None };
-                node.hear(ctx);
+                let mut node = Node { consensus, catalog, ready_term: None };
+                node.process_events(ctx);
                 self.node = Some(node);
             }
-            (Input::Admin(slot), _) => ctx.discard(slot), // it takes no commands
+            // Masters have no admin commands.
+            (Input::Admin(slot), _) => ctx.discard(slot),
             (input, Some(node)) => {
                 node.step(input, ctx);
-                node.hear(ctx);
+                node.process_events(ctx);
             }
             (_, None) => {}
         }
@@ -98,10 +96,11 @@ impl Process for Master {
 }
 
 impl Node {
-    /// `ScopedLeaderSharedLock`: it leads, and knows all that others knew.
+    /// `ScopedLeaderSharedLock`: whether this master is the leader and has applied all entries of
+    /// earlier terms.
     fn is_ready(&self) -> bool {
         let replica = self.consensus.replicas.get(&CATALOG).map(|hosted| &hosted.replica);
-        replica.is_some_and(|it| it.is_leading() && self.ready_in == Some(it.term()))
+        replica.is_some_and(|it| it.is_leader() && self.ready_term == Some(it.term()))
     }
 
     fn step(&mut self, input: Input, ctx: &mut Ctx<'_>) {
@@ -123,15 +122,16 @@ impl Node {
 
     fn on_message(&mut self, conn: Conn, slot: crate::engine::process::Slot, ctx: &mut Ctx<'_>) {
         if ctx.is::<Krpc<ConsensusService>>(slot) {
-            if let Some((number, ask)) = take_call::<ConsensusService>(conn, slot, ctx) {
-                self.is_asked((conn, number), ask, ctx);
+            if let Some((number, rpc)) = take_call::<ConsensusService>(conn, slot, ctx) {
+                self.on_server_request((conn, number), rpc, ctx);
             }
         } else if let Some((number, request)) = take_call::<MasterService>(conn, slot, ctx) {
             let response = match request {
                 MasterRequest::Connect => MasterResponse::Leads(self.is_ready()),
                 MasterRequest::Locate(_) if !self.is_ready() => MasterResponse::NotLeader,
                 MasterRequest::Locate(tablet) => {
-                    let replica = |(server, leads): (Server, bool)| (ProcessId(server.0), leads);
+                    let replica =
+                        |(server, is_leader): (Server, bool)| (ProcessId(server.0), is_leader);
                     let replicas = self.catalog.replicas_of(tablet);
                     MasterResponse::Located(replicas.into_iter().map(replica).collect())
                 }
@@ -141,38 +141,39 @@ impl Node {
         }
     }
 
-    fn is_asked(&mut self, asker: Asker, ask: Ask, ctx: &mut Ctx<'_>) {
-        match ask {
-            Ask::Consensus(tablet, from, request) => {
-                self.consensus.is_asked(asker, (tablet, from, request), ctx);
+    fn on_server_request(&mut self, caller: Caller, rpc: ServerRequest, ctx: &mut Ctx<'_>) {
+        match rpc {
+            ServerRequest::Consensus(tablet, from, request) => {
+                self.consensus.on_request(caller, (tablet, from, request), ctx);
             }
-            Ask::Heartbeat(from, reports) => {
+            ServerRequest::Heartbeat(from, reports) => {
                 let is_ready = self.is_ready();
-                self.catalog.heard(from, ctx);
+                self.catalog.on_heartbeat(from, ctx);
                 if is_ready {
-                    self.catalog.look_at(from, reports, &mut self.consensus, ctx);
+                    self.catalog.process_reports(from, reports, &mut self.consensus, ctx);
                 }
-                reply(asker, Told::Heard(is_ready), ctx);
+                reply(caller, ServerResponse::Heartbeat(is_ready), ctx);
             }
-            Ask::StartCopy(..)
-            | Ask::Fetch(_)
-            | Ask::Create(..)
-            | Ask::Delete(..)
-            | Ask::Change(..) => reply(asker, Told::Done, ctx), // orders to tablet servers
+            ServerRequest::StartCopy(..)
+            | ServerRequest::Fetch(_)
+            | ServerRequest::Create(..)
+            | ServerRequest::Delete(..)
+            // Only for tablet servers.
+            | ServerRequest::Change(..) => reply(caller, ServerResponse::Done, ctx),
         }
     }
 
-    fn hear(&mut self, ctx: &mut Ctx<'_>) {
-        while let Some((_, heard)) = self.consensus.heard.pop_front() {
-            let Heard::Committed(entry) = heard else { continue };
+    fn process_events(&mut self, ctx: &mut Ctx<'_>) {
+        while let Some((_, event)) = self.consensus.events.pop_front() {
+            let ReplicaEvent::Committed(entry) = event else { continue };
             match entry.content {
                 Content::Write(Op::Tablet(located)) => {
-                    self.catalog.applies(located, &mut self.consensus, ctx);
+                    self.catalog.apply(located, &mut self.consensus, ctx);
                 }
-                // The first operation of a leader is safe, and so is all before it.
+                // Once a leader's first entry commits, so have all entries before it.
                 Content::NoOp => {
-                    self.ready_in = Some(entry.id.term);
-                    self.catalog.takes_over();
+                    self.ready_term = Some(entry.id.term);
+                    self.catalog.on_elected();
                 }
                 Content::Config(_) | Content::Write(Op::Upsert(_)) => {}
             }

@@ -1,9 +1,7 @@
-//! Kudu: masters, tablet servers, and who writes rows into a table.
+//! Kudu masters, tablet servers and clients.
 //!
-//! Here: the processes, their files, the measuring client, the rows.
-//! Never here: how replicas agree (`protocols::raft`), how a client finds a leader
-//! (`clients::kudu`).
-//! Modelled on: Kudu 1.18 (22028a2); docs/systems/kudu.md.
+//! Follows Kudu 1.18 (22028a2); see docs/systems/kudu.md. Raft is in `protocols::raft` and leader
+//! lookup in `clients::kudu`.
 
 pub mod api;
 mod backup;
@@ -13,7 +11,7 @@ mod clients;
 mod consensus;
 mod consensus_api;
 mod heartbeats;
-mod hosted;
+mod hosted_replica;
 pub mod keys;
 mod master;
 pub mod system;

@@ -1,8 +1,4 @@
-//! System: what Kudu registers.
-//!
-//! Here: the rows, and how each process is made.
-//! Never here: behaviour.
-//! Modelled on: DESIGN, Registry.
+//! Kudu's registry entry and process builders.
 
 use std::sync::Arc;
 
@@ -17,8 +13,8 @@ use crate::clients::kudu::wire;
 use crate::engine::process::{Gate, Process};
 use crate::history::Role;
 use crate::systems::{
-    Build, InterfaceSpec, KeySection, MarkSpec, NoteSpec, Placed, RoleSpec, SelectorSpec, SizeSpec,
-    System, Who,
+    Build, EventSpec, InterfaceSpec, KeySection, Placed, RoleSpec, SelectionRule, SelectorSpec,
+    SizeSpec, System, TracepointSpec,
 };
 
 /// The role of masters.
@@ -26,13 +22,13 @@ pub const MASTER: &str = "kudu-master";
 /// The role of tablet servers.
 pub const TSERVER: &str = "kudu-tserver";
 
-/// How many tablets there are.
+/// Name of the size parameter for the number of tablets.
 pub(super) const TABLETS: &str = "kudu-tablets";
 const TABLET_BYTES: &str = "kudu-tablet-bytes";
-/// Each has a log that is judged.
+/// Limited because the oracle checks each tablet's log.
 const TABLETS_MAX: u64 = 1_000;
 
-/// A replica leads, and its clients wait for that.
+/// Opens when a replica becomes leader, which is what its clients wait for.
 pub const LEADING: Gate = Gate::named("kudu/leading");
 
 const ROLES: [RoleSpec; 2] = [
@@ -58,43 +54,46 @@ const ROLES: [RoleSpec; 2] = [
     },
 ];
 
-/// A tablet has a leader.
-pub const ELECTED: MarkSpec = MarkSpec {
+/// Reached when a tablet elects a leader.
+pub const ELECTED: TracepointSpec = TracepointSpec {
     name: "kudu/elected",
     ends_phase: Some("tablet election"),
     meaning: "a replica becomes leader of a tablet or of the masters' catalog",
 };
 
-/// Who leads what.
-pub const LEADS: NoteSpec = NoteSpec {
+/// Recorded when a replica becomes leader.
+pub const LEADS: EventSpec = EventSpec {
     name: "kudu/leads",
     phrase: "became leader of tablet {0} in term {1}",
     headline: true,
 };
-/// A replica is to take the place of one that has failed.
-pub const ADDS: NoteSpec =
-    NoteSpec { name: "kudu/adds", phrase: "added {0p} as a replica of tablet {1}", headline: true };
-/// One goes.
-pub const EVICTS: NoteSpec =
-    NoteSpec { name: "kudu/evicts", phrase: "evicted {0p} from tablet {1}", headline: true };
+/// Recorded when the master adds a replica to replace a failed one.
+pub const ADDS: EventSpec = EventSpec {
+    name: "kudu/adds",
+    phrase: "added {0p} as a replica of tablet {1}",
+    headline: true,
+};
+/// Recorded when the master evicts a replica.
+pub const EVICTS: EventSpec =
+    EventSpec { name: "kudu/evicts", phrase: "evicted {0p} from tablet {1}", headline: true };
 
 const SELECTORS: [SelectorSpec; 3] = [
     SelectorSpec {
         name: "tablet-leader",
         of: TSERVER,
-        who: Who::Holds(Role::Leader),
+        who: SelectionRule::Holds(Role::Leader),
         meaning: "a tablet server that leads a tablet (pick = \"newest\": most recently elected)",
     },
     SelectorSpec {
         name: "leading-kudu-master",
         of: MASTER,
-        who: Who::Holds(Role::Leader),
+        who: SelectionRule::Holds(Role::Leader),
         meaning: "the leader Kudu master",
     },
     SelectorSpec {
         name: "kudu-tserver-majority",
         of: TSERVER,
-        who: Who::Majority,
+        who: SelectionRule::Majority,
         meaning: "the smallest majority of tablet servers",
     },
 ];
@@ -112,7 +111,7 @@ const SIZES: [SizeSpec; 2] = [
     },
 ];
 
-/// Kudu.
+/// The registry entry for Kudu.
 pub const SYSTEM: System = System {
     name: "kudu",
     model_version: 10,
@@ -150,7 +149,7 @@ pub const SYSTEM: System = System {
     rests_on: &[],
     sizes: &[&SIZES],
     marks: &[&[ELECTED]],
-    notes: &[&[LEADS, ADDS, EVICTS], &clients::NOTES],
+    notes: &[&[LEADS, ADDS, EVICTS], &clients::EVENTS],
     milestones: &[],
     waits: &[],
     selectors: &[&SELECTORS],
@@ -163,18 +162,18 @@ pub const SYSTEM: System = System {
     companions: |_| Vec::new(),
 };
 
-/// As many as can be told apart.
+/// Validates the number of tablets.
 pub(super) fn tablets(size: u64) -> Result<u32, String> {
     let tablets = u32::try_from(size).ok().filter(|_| (1..=TABLETS_MAX).contains(&size));
     tablets.ok_or_else(|| format!("{TABLETS} must be between 1 and {TABLETS_MAX}"))
 }
 
-/// What replicas are made with, in whichever process.
+/// Builds the consensus options of a master or tablet server.
 fn consensus(build: &mut Build<'_>, placed: &Placed) -> Result<Arc<ConsensusOptions>, String> {
     let tablets = tablets(build.size(TABLETS))?;
-    let of = placed.group.as_ref().map_or(String::new(), |group| format!("/{group}"));
-    let mut resources = vec![build.resource(&format!("kudu-catalog{of}"))];
-    let tablet = |tablet| build.resource(&format!("kudu-tablet-{tablet}{of}"));
+    let suffix = placed.group.as_ref().map_or(String::new(), |group| format!("/{group}"));
+    let mut resources = vec![build.resource(&format!("kudu-catalog{suffix}"))];
+    let tablet = |tablet| build.resource(&format!("kudu-tablet-{tablet}{suffix}"));
     resources.extend((1..=tablets).map(tablet));
     Ok(Arc::new(ConsensusOptions::read(&placed.config, resources)?))
 }
@@ -182,20 +181,21 @@ fn consensus(build: &mut Build<'_>, placed: &Placed) -> Result<Arc<ConsensusOpti
 fn master(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, String> {
     let config = &placed.config;
     let has_locations = !config.get(keys::LOCATION_MAPPING_CMD).is_empty();
-    let location = |one: &Placed| if has_locations { one.rack.0 } else { 0 };
-    let of = |role| build.population.serving(role, placed.group.as_deref()).into_iter();
-    let tservers = of(TSERVER).map(|one| (server(one.process), location(one))).collect();
-    let masters = of(MASTER).map(|one| server(one.process)).collect();
+    let location = |placed: &Placed| if has_locations { placed.rack.0 } else { 0 };
+    let of_role = |role| build.population.serving(role, placed.group.as_deref()).into_iter();
+    let tservers =
+        of_role(TSERVER).map(|placed| (server(placed.process), location(placed))).collect();
+    let masters = of_role(MASTER).map(|placed| server(placed.process)).collect();
     let catalog = CatalogOptions {
         tservers,
-        silence_max: config.get(keys::TSERVER_UNRESPONSIVE_TIMEOUT),
+        unresponsive_timeout: config.get(keys::TSERVER_UNRESPONSIVE_TIMEOUT),
         tablets: tablets(build.size(TABLETS))?,
         replicas: usize::try_from(config.get(keys::DEFAULT_NUM_REPLICAS)).unwrap_or(usize::MAX),
     };
     if catalog.tservers.len() < catalog.replicas {
-        let (has, wants) = (catalog.tservers.len(), catalog.replicas);
+        let (available, required) = (catalog.tservers.len(), catalog.replicas);
         return Err(format!(
-            "{has} tablet servers cannot hold {wants} replicas of each tablet; add servers or \
+            "{available} tablet servers cannot hold {required} replicas of each tablet; add servers or \
                  change default_num_replicas"
         ));
     }
@@ -210,7 +210,7 @@ fn master(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, St
 fn tserver(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, String> {
     let config = &placed.config;
     let masters = build.population.serving(MASTER, placed.group.as_deref()).into_iter();
-    let masters = masters.map(|one| one.process).collect();
+    let masters = masters.map(|placed| placed.process).collect();
     Ok(Box::new(TabletServer::new(TserverOptions {
         consensus: consensus(build, placed)?,
         masters,

@@ -1,19 +1,18 @@
-//! Tablet server: keeps replicas of tablets, and serves clients where one of them leads.
+//! The tablet server process: hosts replicas, serves clients from leader replicas and sends tablet
+//! copies.
 //!
-//! Here: rows, writes that wait for a majority, copies for other servers.
-//! Never here: how replicas agree (`consensus`), what masters are told (`heartbeats`).
-//! Modelled on: Kudu `tserver/tablet_service.cc`, `tablet_copy_service.cc`.
-//! Left out: work on cores, compactions, the record of finished requests (an upsert that is done
-//! twice leaves the same row), clock errors, scans at a time.
+//! Follows Kudu `tserver/tablet_service.cc` and `tablet_copy_service.cc`. Not modelled: CPU time,
+//! compactions, clock errors, snapshot scans and tracking of completed requests (upserts are
+//! idempotent).
 
 use std::collections::VecDeque;
 use std::sync::Arc;
 
 use super::api::{TSERVER_PORT, TabletServerService};
-use super::consensus::{Consensus, ConsensusOptions, Heard, reply};
-use super::consensus_api::{Ask, CONSENSUS_PORT, ConsensusService, Op, Told};
+use super::consensus::{Consensus, ConsensusOptions, ReplicaEvent, reply};
+use super::consensus_api::{CONSENSUS_PORT, ConsensusService, Op, ServerRequest, ServerResponse};
 use super::heartbeats::Heartbeats;
-use super::hosted::Asker;
+use super::hosted_replica::Caller;
 use super::system::LEADING;
 use crate::clients::krpc::{Krpc, Packet, take_call};
 use crate::clients::kudu::wire::{PAGE, Row, Tablet, TabletRequest, TabletResponse};
@@ -29,7 +28,6 @@ use crate::protocols::raft::{Content, Entry, OpId};
 const START: u32 = 1;
 pub(super) const HEARTBEAT: u32 = 2;
 
-/// What a tablet server is made with.
 #[derive(Clone, Debug)]
 pub(super) struct TserverOptions {
     pub(super) consensus: Arc<ConsensusOptions>,
@@ -37,15 +35,15 @@ pub(super) struct TserverOptions {
     pub(super) heartbeat: SimDuration,
     pub(super) heartbeat_timeout: SimDuration,
     pub(super) start: SimDuration,
-    /// What travels when a replica is copied.
+    /// Bytes transferred by a tablet copy.
     pub(super) tablet_bytes: u64,
 }
 
-/// A write that is not safe yet.
+/// A write that is not yet committed.
 #[derive(Clone, Copy, Debug)]
-struct Waiting {
+struct PendingWrite {
     id: OpId,
-    client: Asker,
+    client: Caller,
 }
 
 #[derive(Clone)]
@@ -53,15 +51,14 @@ struct Node {
     consensus: Consensus,
     rows: OrdMap<Tablet, OrdMap<u64, u64>>,
     /// By tablet and index.
-    waiting: OrdMap<(Tablet, u64), VecDeque<Waiting>>,
+    waiting: OrdMap<(Tablet, u64), VecDeque<PendingWrite>>,
     heartbeats: Heartbeats,
-    /// Copies on their way.
-    copies: OrdMap<FlowId, (Tablet, Asker)>,
-    /// Who has connected.
+    /// Outgoing tablet copies in progress.
+    copies: OrdMap<FlowId, (Tablet, Caller)>,
+    /// The peer of each accepted connection.
     servers: OrdMap<Conn, ProcessId>,
 }
 
-/// A tablet server.
 #[derive(Clone)]
 pub(super) struct TabletServer {
     options: Arc<TserverOptions>,
@@ -69,7 +66,6 @@ pub(super) struct TabletServer {
 }
 
 impl TabletServer {
-    /// The blueprint of one.
     pub(super) fn new(options: TserverOptions) -> TabletServer {
         TabletServer { options: Arc::new(options), node: None }
     }
@@ -93,13 +89,14 @@ impl Process for TabletServer {
                     servers: OrdMap::new(),
                 };
                 node.heartbeats.start(&mut node.consensus, ctx);
-                node.hear(ctx);
+                node.process_events(ctx);
                 self.node = Some(node);
             }
-            (Input::Admin(slot), _) => ctx.discard(slot), // it takes no commands
+            // Tablet servers have no admin commands.
+            (Input::Admin(slot), _) => ctx.discard(slot),
             (input, Some(node)) => {
                 node.step(input, &self.options, ctx);
-                node.hear(ctx);
+                node.process_events(ctx);
             }
             (_, None) => {}
         }
@@ -126,13 +123,13 @@ impl Node {
             }
             Input::Timer(Tag { kind: HEARTBEAT, arg }) => {
                 let master = ProcessId(u32::try_from(arg).expect("a process"));
-                self.heartbeats.beat(master, &mut self.consensus, ctx);
+                self.heartbeats.send(master, &mut self.consensus, ctx);
             }
             Input::Timer(tag) => {
                 self.consensus.on_timer(tag, ctx);
             }
             Input::Disk(tag, outcome) => self.consensus.on_disk(tag, outcome, ctx),
-            Input::Flow(flow, FlowProgress::Done) => self.is_sent(flow, ctx),
+            Input::Flow(flow, FlowProgress::Done) => self.on_copy_sent(flow, ctx),
             Input::Flow(flow, FlowProgress::Failed) => {
                 self.copies.remove(&flow);
             }
@@ -155,8 +152,8 @@ impl Node {
                 self.servers.insert(conn, from);
             }
             ConnEvent::Message(slot) if ctx.is::<Krpc<ConsensusService>>(slot) => {
-                if let Some((number, ask)) = take_call::<ConsensusService>(conn, slot, ctx) {
-                    self.is_asked((conn, number), ask, options, ctx);
+                if let Some((number, rpc)) = take_call::<ConsensusService>(conn, slot, ctx) {
+                    self.on_server_request((conn, number), rpc, options, ctx);
                 }
             }
             ConnEvent::Message(slot) => {
@@ -175,106 +172,119 @@ impl Node {
         }
     }
 
-    fn is_asked(&mut self, asker: Asker, ask: Ask, options: &TserverOptions, ctx: &mut Ctx<'_>) {
-        match ask {
-            Ask::Consensus(tablet, from, request) => {
-                return self.consensus.is_asked(asker, (tablet, from, request), ctx);
+    fn on_server_request(
+        &mut self,
+        caller: Caller,
+        rpc: ServerRequest,
+        options: &TserverOptions,
+        ctx: &mut Ctx<'_>,
+    ) {
+        match rpc {
+            ServerRequest::Consensus(tablet, from, request) => {
+                return self.consensus.on_request(caller, (tablet, from, request), ctx);
             }
-            Ask::Fetch(tablet) => {
+            ServerRequest::Fetch(tablet) => {
                 let mut copies = self.copies.values_mut();
-                if let Some(copy) = copies.find(|(it, (conn, _))| (*it, *conn) == (tablet, asker.0))
+                if let Some(copy) =
+                    copies.find(|(it, (conn, _))| (*it, *conn) == (tablet, caller.0))
                 {
-                    copy.1 = asker;
-                } else if let Some(to) = self.servers.get(&asker.0) {
+                    copy.1 = caller;
+                } else if let Some(to) = self.servers.get(&caller.0) {
                     let flow = ctx.start_flow(*to, options.tablet_bytes.max(1), None);
-                    self.copies.insert(flow, (tablet, asker));
+                    self.copies.insert(flow, (tablet, caller));
                 }
                 return;
             }
-            Ask::StartCopy(tablet, from) => {
+            ServerRequest::StartCopy(tablet, from) => {
                 mutation!("kudu/no-tablet-copy", self.consensus.fetch(tablet, from, ctx), ())
             }
-            Ask::Create(tablet, group) => self.consensus.create(tablet, group, ctx),
-            Ask::Change(tablet, change, seen) => self.consensus.change(tablet, (change, seen), ctx),
-            Ask::Delete(tablet, newer) => {
+            ServerRequest::Create(tablet, group) => self.consensus.create(tablet, group, ctx),
+            ServerRequest::Change(tablet, change, seen) => {
+                self.consensus.change(tablet, (change, seen), ctx)
+            }
+            ServerRequest::Delete(tablet, newer) => {
                 if self.consensus.delete(tablet, newer, ctx) {
                     self.rows.remove(&tablet);
                 }
             }
-            Ask::Heartbeat(..) => {} // a master hears it
+            ServerRequest::Heartbeat(..) => {} // Only for masters.
         }
-        reply(asker, Told::Done, ctx);
+        reply(caller, ServerResponse::Done, ctx);
     }
 
-    /// The data of a copy have arrived; what was written meanwhile comes with the log.
-    fn is_sent(&mut self, flow: FlowId, ctx: &mut Ctx<'_>) {
-        let Some((tablet, asker)) = self.copies.remove(&flow) else { return };
+    /// Completes a tablet copy. Writes made during the transfer are included in the log.
+    fn on_copy_sent(&mut self, flow: FlowId, ctx: &mut Ctx<'_>) {
+        let Some((tablet, caller)) = self.copies.remove(&flow) else { return };
         let hosted = self.consensus.replicas.get(&tablet);
-        let told = hosted.map_or(Told::NoReplica, |one| Told::Copied(one.replica.copy().into()));
-        reply(asker, told, ctx);
+        let response = hosted.map_or(ServerResponse::NoReplica, |replica| {
+            ServerResponse::Copied(replica.replica.copy().into())
+        });
+        reply(caller, response, ctx);
     }
 
-    fn serve(&mut self, client: Asker, request: TabletRequest, ctx: &mut Ctx<'_>) {
+    fn serve(&mut self, client: Caller, request: TabletRequest, ctx: &mut Ctx<'_>) {
         let tablet = request.tablet();
         let hosted = self.consensus.replicas.get(&tablet);
         let response = match (hosted, request) {
             (None, _) => TabletResponse::NotFound,
-            (Some(hosted), _) if !hosted.replica.is_leading() => TabletResponse::NotLeader,
+            (Some(hosted), _) if !hosted.replica.is_leader() => TabletResponse::NotLeader,
             (Some(_), TabletRequest::Scan(_, from)) => {
                 let rows = self.rows.get(&tablet).into_iter().flat_map(|rows| rows.range(from..));
-                TabletResponse::Rows(rows.take(PAGE).map(|(key, rest)| (*key, *rest)).collect())
+                TabletResponse::Rows(rows.take(PAGE).map(|(key, value)| (*key, *value)).collect())
             }
             (Some(_), TabletRequest::Write(_, row)) => {
                 return self.write(client, (tablet, row), ctx);
             }
         };
-        answer(client, response, ctx);
+        respond(client, response, ctx);
     }
 
-    fn write(&mut self, client: Asker, (tablet, row): (Tablet, Row), ctx: &mut Ctx<'_>) {
+    fn write(&mut self, client: Caller, (tablet, row): (Tablet, Row), ctx: &mut Ctx<'_>) {
         match self.consensus.write(tablet, Op::Upsert(row), ctx) {
             Some(id) => {
-                let there = self.waiting.entry((tablet, id.index)).or_default();
-                there.push_back(Waiting { id, client });
+                let queue = self.waiting.entry((tablet, id.index)).or_default();
+                queue.push_back(PendingWrite { id, client });
             }
-            None => answer(client, TabletResponse::NotLeader, ctx),
+            None => respond(client, TabletResponse::NotLeader, ctx),
         }
     }
 
-    fn hear(&mut self, ctx: &mut Ctx<'_>) {
-        while let Some((tablet, heard)) = self.consensus.heard.pop_front() {
-            match heard {
-                Heard::Committed(entry) => self.applies(tablet, &entry, ctx),
-                Heard::Changed => self.heartbeats.changed(tablet, &mut self.consensus, ctx),
-                Heard::Leads => {}
+    fn process_events(&mut self, ctx: &mut Ctx<'_>) {
+        while let Some((tablet, event)) = self.consensus.events.pop_front() {
+            match event {
+                ReplicaEvent::Committed(entry) => self.apply(tablet, &entry, ctx),
+                ReplicaEvent::Changed => {
+                    self.heartbeats.mark_dirty(tablet, &mut self.consensus, ctx)
+                }
+                ReplicaEvent::BecameLeader => {}
             }
         }
-        while let Some((master, answer)) = self.consensus.masters.pop_front() {
-            self.heartbeats.heard((master, answer), &mut self.consensus, ctx);
+        while let Some((master, response)) = self.consensus.heartbeat_results.pop_front() {
+            self.heartbeats.on_response((master, response), &mut self.consensus, ctx);
         }
     }
 
-    /// An operation is safe; whoever waited for another one in its place waits in vain.
-    fn applies(&mut self, tablet: Tablet, entry: &Entry<Op>, ctx: &mut Ctx<'_>) {
-        if let Content::Write(Op::Upsert((key, rest))) = &entry.content {
-            self.rows.entry(tablet).or_default().insert(*key, *rest);
+    /// Applies a committed entry. Any other write that was waiting at the same index fails.
+    fn apply(&mut self, tablet: Tablet, entry: &Entry<Op>, ctx: &mut Ctx<'_>) {
+        if let Content::Write(Op::Upsert((key, value))) = &entry.content {
+            self.rows.entry(tablet).or_default().insert(*key, *value);
         }
         let waited = self.waiting.remove(&(tablet, entry.id.index));
         let Some(hosted) = self.consensus.replicas.get(&tablet) else { return };
-        for Waiting { id, client } in waited.into_iter().flatten() {
+        for PendingWrite { id, client } in waited.into_iter().flatten() {
             let response = match id == entry.id {
                 true => TabletResponse::Written,
                 false => TabletResponse::NotLeader,
             };
-            if id == entry.id && hosted.replica.is_leading() {
-                hosted.tells_acknowledged(entry, ctx);
+            if id == entry.id && hosted.replica.is_leader() {
+                hosted.record_acknowledged(entry, ctx);
             }
-            answer(client, response, ctx);
+            respond(client, response, ctx);
         }
     }
 }
 
-fn answer((conn, number): Asker, response: TabletResponse, ctx: &mut Ctx<'_>) {
+fn respond((conn, number): Caller, response: TabletResponse, ctx: &mut Ctx<'_>) {
     let packet = Packet::Reply(number, response);
     ctx.send_gated::<Krpc<TabletServerService>>(conn, packet, LEADING);
 }

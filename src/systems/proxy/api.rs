@@ -1,24 +1,21 @@
-//! API of the load balancer: what an operator tells a running one.
+//! HAProxy's stats socket.
 //!
-//! Here: its stats socket.
-//! Never here: what it does about it.
-//! Modelled on: HAProxy 2.6 management.txt, `set server <b>/<s> state maint`.
+//! See HAProxy 2.6 management.txt, `set server <b>/<s> state maint`.
 
 use crate::engine::process::{Interface, Port};
 
 /// `stats socket ipv4@*:9999 level admin`
 pub const STATS_PORT: Port = Port(9999);
 
-/// An operator and a balancer.
+/// The interface between an operator and a load balancer.
 #[derive(Clone, Copy, Debug)]
 pub struct HaproxyStats;
 
-/// A command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum StatsCommand {
-    /// All servers go into maintenance: who is connected through is cut off, nobody else gets in.
+    /// Puts all servers into maintenance, closing existing sessions and rejecting new ones.
     Maintenance,
-    /// They are back, as far as their checks say so.
+    /// Ends maintenance. Health checks still apply.
     Ready,
 }
 

@@ -1,9 +1,7 @@
-//! Balancer: health checks, and pairs of connections.
+//! HAProxy's health checks, round-robin server selection and connection retries.
 //!
-//! Here: which server a client gets, what happens when that does not answer.
-//! Never here: the interface that is spoken, what a check asks for.
-//! Modelled on: HAProxy 2.6 `check.c`, `backend.c`; round robin.
-//! Left out: weights, queues, `option allbackups`.
+//! Follows HAProxy 2.6 `check.c` and `backend.c`. Weights, queues and `option allbackups` are not
+//! modelled.
 
 use super::api::{HaproxyStats, STATS_PORT, StatsCommand};
 use super::keys;
@@ -14,33 +12,32 @@ use crate::engine::ctx::Ctx;
 use crate::engine::id::ProcessId;
 use crate::engine::process::{Conn, ConnEvent, Input, Interface, Port, Process, Tag, Timer};
 use crate::engine::time::SimDuration;
-use crate::history::Fact;
+use crate::history::HistoryEvent;
 use crate::mutation;
 
 const CHECK: u32 = 1;
-const CHECK_OVER: u32 = 2;
-const AGAIN: u32 = 3;
-const CONNECT_OVER: u32 = 4;
+const CHECK_TIMEOUT: u32 = 2;
+const RETRY: u32 = 3;
+const CONNECT_TIMEOUT: u32 = 4;
 const IDLE: u32 = 5;
 
-/// Slept before another attempt at the same server, or at the only one that is up.
+/// Delay before retrying the same server, or the only one that is up.
 const TURN_AROUND: SimDuration = SimDuration::from_secs(1);
 
-/// What a balancer is made with.
 #[derive(Clone, Debug)]
 pub(super) struct Options {
     port: Port,
     servers: Vec<ProcessId>,
-    /// Those of them that wait until all others are down.
+    /// Servers that are used only when all others are down.
     backups: Vec<ProcessId>,
     checks: bool,
     inter: SimDuration,
     fall: u64,
     rise: u64,
     retries: u64,
-    connect_max: SimDuration,
-    /// What passes is activity on both sides, so the shorter of their limits counts.
-    idle_max: Option<SimDuration>,
+    connect_timeout: SimDuration,
+    /// The shorter of the client and server timeouts, since forwarded traffic resets both.
+    idle_timeout: Option<SimDuration>,
     redispatch: bool,
     shuts_sessions_down: bool,
 }
@@ -61,8 +58,8 @@ impl Options {
             fall: config.get(keys::FALL),
             rise: config.get(keys::RISE),
             retries: config.get(keys::RETRIES),
-            connect_max: config.get(keys::TIMEOUT_CONNECT),
-            idle_max: limits.into_iter().filter(|limit| !limit.is_zero()).min(),
+            connect_timeout: config.get(keys::TIMEOUT_CONNECT),
+            idle_timeout: limits.into_iter().filter(|timeout| !timeout.is_zero()).min(),
             redispatch: config.get(keys::REDISPATCH) == "yes",
             shuts_sessions_down: config.get(keys::ON_MARKED_DOWN) == "shutdown-sessions",
         }
@@ -72,80 +69,82 @@ impl Options {
 #[derive(Clone, Copy, Debug)]
 struct Server {
     up: bool,
-    /// Checks in a row that speak against its state.
-    against: u64,
+    /// Consecutive check results that contradict `up`.
+    contrary_checks: u64,
     check: Option<(Conn, Timer)>,
 }
 
-/// What a check asks beside a connect, and what an answer says; none: not yet.
+/// An application-level health check. `evaluate` returns `None` for a message that is not yet the
+/// result.
 #[derive(Clone)]
-pub(super) struct Question<I: Interface> {
-    pub(super) ask: I::Message,
-    pub(super) says: fn(&I::Message) -> Option<bool>,
+pub(super) struct HealthProbe<I: Interface> {
+    pub(super) request: I::Message,
+    pub(super) evaluate: fn(&I::Message) -> Option<bool>,
 }
 
-/// A client and its server.
+/// A proxied client connection.
 #[derive(Clone)]
 struct Session<I: Interface> {
     client: Conn,
     server: usize,
-    /// Once it is connected, or while it is being connected.
-    other: Option<Conn>,
+    /// Set while connecting or connected to the server.
+    server_conn: Option<Conn>,
     connected: bool,
     attempts: u64,
-    /// Of the connect, then of silence.
-    limit: Timer,
-    /// What the client has said meanwhile.
-    held: Vec<I::Message>,
+    /// The connect timeout, then the idle timeout.
+    timeout: Timer,
+    /// Client messages received before the server connection was established.
+    buffered: Vec<I::Message>,
 }
 
 /// A balancer for one interface.
 #[derive(Clone)]
 pub(super) struct Balancer<I: Interface> {
     options: Options,
-    question: Option<Question<I>>,
+    probe: Option<HealthProbe<I>>,
     servers: Vec<Server>,
     sessions: OrdMap<u64, Session<I>>,
-    /// Their numbers, by either connection.
+    /// Session ID by client or server connection.
     by_conn: OrdMap<Conn, u64>,
-    last: u64,
+    last_session_id: u64,
     next: usize,
-    /// Operators who are connected, and whether one of them has put all servers aside.
+    /// Connections to the stats socket.
     operators: OrdSet<Conn>,
     in_maintenance: bool,
 }
 
 impl<I: Interface> Balancer<I> {
-    pub(super) fn new(options: Options, question: Option<Question<I>>) -> Balancer<I> {
+    pub(super) fn new(options: Options, probe: Option<HealthProbe<I>>) -> Balancer<I> {
         // `srv->check.health = rise`: at first one failed check is enough.
-        let server = Server { up: true, against: options.fall.saturating_sub(1), check: None };
+        let server =
+            Server { up: true, contrary_checks: options.fall.saturating_sub(1), check: None };
         let servers = vec![server; options.servers.len()];
         Balancer {
             options,
-            question,
+            probe,
             servers,
             sessions: OrdMap::new(),
             by_conn: OrdMap::new(),
-            last: 0,
+            last_session_id: 0,
             next: 0,
             operators: OrdSet::new(),
             in_maintenance: false,
         }
     }
 
-    /// Whether a server is up and no backup.
-    fn takes_turns(&self, server: usize) -> bool {
+    /// Whether the server is up and not a backup.
+    fn is_in_rotation(&self, server: usize) -> bool {
         self.servers[server].up && !self.options.backups.contains(&self.options.servers[server])
     }
 
-    /// Round robin; one that has just failed only if there is no other, and the first backup only
-    /// if there is none at all (`fwrr_get_next_server`).
+    /// Picks a server by round robin (`fwrr_get_next_server`). Uses `avoid` only if no other is up,
+    /// and the first backup only if none is.
     fn choose(&mut self, avoid: Option<usize>) -> Option<usize> {
         if self.in_maintenance {
             return None;
         }
         let count = self.servers.len();
-        let up = (0..count).map(|n| (self.next + n) % count).filter(|n| self.takes_turns(*n));
+        let up = (0..count).map(|n| (self.next + n) % count).filter(|n| self.is_in_rotation(*n));
         let Some(chosen) = up.min_by_key(|n| Some(*n) == avoid) else {
             return self.servers.iter().position(|server| server.up);
         };
@@ -155,100 +154,98 @@ impl<I: Interface> Balancer<I> {
 
     fn check(&mut self, server: usize, ctx: &mut Ctx<'_>) {
         let conn = ctx.connect::<I>(self.options.servers[server], self.options.port);
-        let limit = ctx.arm(self.options.inter, Tag::with(CHECK_OVER, server as u64));
-        self.servers[server].check = Some((conn, limit));
+        let timeout = ctx.arm(self.options.inter, Tag::with(CHECK_TIMEOUT, server as u64));
+        self.servers[server].check = Some((conn, timeout));
     }
 
-    /// A server has said something to a check.
-    fn on_said(&mut self, server: usize, said: &I::Message, ctx: &mut Ctx<'_>) {
-        let (Some(question), Some((check, _))) = (&self.question, self.servers[server].check)
-        else {
+    fn on_check_response(&mut self, server: usize, response: &I::Message, ctx: &mut Ctx<'_>) {
+        let (Some(probe), Some((check, _))) = (&self.probe, self.servers[server].check) else {
             return;
         };
-        match (question.says)(said) {
-            Some(good) => self.checked(server, good, ctx),
-            None => ctx.send::<I>(check, question.ask.clone()),
+        match (probe.evaluate)(response) {
+            Some(passed) => self.on_check_result(server, passed, ctx),
+            None => ctx.send::<I>(check, probe.request.clone()),
         }
     }
 
-    fn checked(&mut self, server: usize, good: bool, ctx: &mut Ctx<'_>) {
+    fn on_check_result(&mut self, server: usize, passed: bool, ctx: &mut Ctx<'_>) {
         let state = &mut self.servers[server];
-        if let Some((conn, limit)) = state.check.take() {
-            ctx.cancel(limit);
+        if let Some((conn, timeout)) = state.check.take() {
+            ctx.cancel(timeout);
             ctx.close(conn);
         }
-        state.against = if good == state.up { 0 } else { state.against + 1 };
-        let enough = if state.up { self.options.fall } else { self.options.rise };
-        if enough <= state.against {
-            (state.up, state.against) = (good, 0);
-            let name = if good { UP.note() } else { DOWN.note() };
-            let who = u64::from(self.options.servers[server].0);
-            ctx.note(Fact::Noted { name, fields: [who, 0, 0, 0] });
-            if !good && self.options.shuts_sessions_down {
+        state.contrary_checks = if passed == state.up { 0 } else { state.contrary_checks + 1 };
+        let threshold = if state.up { self.options.fall } else { self.options.rise };
+        if threshold <= state.contrary_checks {
+            (state.up, state.contrary_checks) = (passed, 0);
+            let name = if passed { UP.event_name() } else { DOWN.event_name() };
+            let process = u64::from(self.options.servers[server].0);
+            ctx.record(HistoryEvent::Noted { name, fields: [process, 0, 0, 0] });
+            if !passed && self.options.shuts_sessions_down {
                 self.shut_down(server, ctx);
             }
         }
         ctx.arm(self.options.inter, Tag::with(CHECK, server as u64));
     }
 
-    /// `srv_shutdown_streams`: who was given to a server has to connect anew.
+    /// `srv_shutdown_streams`: closes the server's sessions so that their clients reconnect.
     fn shut_down(&mut self, server: usize, ctx: &mut Ctx<'_>) {
-        let through = self.sessions.iter().filter(|(_, at)| at.server == server);
-        let through: Vec<u64> = through.map(|(session, _)| *session).collect();
-        through.into_iter().for_each(|session| self.end(session, ctx));
+        let affected = self.sessions.iter().filter(|(_, entry)| entry.server == server);
+        let affected: Vec<u64> = affected.map(|(session, _)| *session).collect();
+        affected.into_iter().for_each(|session| self.end(session, ctx));
     }
 
     fn connect(&mut self, session: u64, ctx: &mut Ctx<'_>) {
-        let Some(at) = self.sessions.get_mut(&session) else { return };
-        at.attempts += 1;
-        let other = ctx.connect::<I>(self.options.servers[at.server], self.options.port);
-        at.other = Some(other);
+        let Some(entry) = self.sessions.get_mut(&session) else { return };
+        entry.attempts += 1;
+        let other = ctx.connect::<I>(self.options.servers[entry.server], self.options.port);
+        entry.server_conn = Some(other);
         self.by_conn.insert(other, session);
-        at.limit = ctx.arm(self.options.connect_max, Tag::with(CONNECT_OVER, session));
+        entry.timeout = ctx.arm(self.options.connect_timeout, Tag::with(CONNECT_TIMEOUT, session));
     }
 
-    /// The server of a session did not answer. Who has waited for a time-out does not sleep too.
-    fn fails(&mut self, session: u64, has_waited: bool, ctx: &mut Ctx<'_>) {
-        let Some(at) = self.sessions.get_mut(&session) else { return };
-        ctx.cancel(at.limit);
-        if let Some(other) = at.other.take() {
+    /// Retries a failed server connection. There is no turn-around delay after a timeout.
+    fn on_connect_failed(&mut self, session: u64, timed_out: bool, ctx: &mut Ctx<'_>) {
+        let Some(entry) = self.sessions.get_mut(&session) else { return };
+        ctx.cancel(entry.timeout);
+        if let Some(other) = entry.server_conn.take() {
             self.by_conn.remove(&other);
         }
-        if self.options.retries < at.attempts {
+        if self.options.retries < entry.attempts {
             return self.end(session, ctx);
         }
-        let failed = at.server;
+        let failed = entry.server;
         // `stream_choose_redispatch`: round robin need not wait for the last attempt.
         if self.options.redispatch
             && let Some(other) = self.choose(Some(failed))
-            && let Some(at) = self.sessions.get_mut(&session)
+            && let Some(entry) = self.sessions.get_mut(&session)
         {
-            at.server = other;
-            if 1 < (0..self.servers.len()).filter(|n| self.takes_turns(*n)).count() {
+            entry.server = other;
+            if 1 < (0..self.servers.len()).filter(|n| self.is_in_rotation(*n)).count() {
                 return self.connect(session, ctx);
             }
         }
-        if has_waited {
+        if timed_out {
             return self.connect(session, ctx);
         }
-        ctx.arm(TURN_AROUND, Tag::with(AGAIN, session));
+        ctx.arm(TURN_AROUND, Tag::with(RETRY, session));
     }
 
-    fn was_active(&mut self, session: u64, ctx: &mut Ctx<'_>) {
-        let Some(idle_max) =
-            mutation!("proxy/no-idle-timeout", self.options.idle_max, None::<SimDuration>)
+    fn reset_idle_timer(&mut self, session: u64, ctx: &mut Ctx<'_>) {
+        let Some(idle_timeout) =
+            mutation!("proxy/no-idle-timeout", self.options.idle_timeout, None::<SimDuration>)
         else {
             return;
         };
-        if let Some(at) = self.sessions.get_mut(&session).filter(|at| at.connected) {
-            ctx.rearm(&mut at.limit, idle_max, Tag::with(IDLE, session));
+        if let Some(entry) = self.sessions.get_mut(&session).filter(|entry| entry.connected) {
+            ctx.rearm(&mut entry.timeout, idle_timeout, Tag::with(IDLE, session));
         }
     }
 
     fn end(&mut self, session: u64, ctx: &mut Ctx<'_>) {
-        let Some(at) = self.sessions.remove(&session) else { return };
-        ctx.cancel(at.limit);
-        for conn in [at.client].into_iter().chain(at.other) {
+        let Some(entry) = self.sessions.remove(&session) else { return };
+        ctx.cancel(entry.timeout);
+        for conn in [entry.client].into_iter().chain(entry.server_conn) {
             self.by_conn.remove(&conn);
             ctx.close(conn);
         }
@@ -281,33 +278,35 @@ impl<I: Interface> Balancer<I> {
         if let Some(server) = self.servers.iter().position(is_check) {
             return match event {
                 ConnEvent::Message(slot) => {
-                    let said = ctx.take::<I>(slot);
-                    self.on_said(server, &said, ctx);
+                    let response = ctx.take::<I>(slot);
+                    self.on_check_response(server, &response, ctx);
                 }
-                ConnEvent::Connected if self.question.is_none() => self.checked(server, true, ctx),
+                ConnEvent::Connected if self.probe.is_none() => {
+                    self.on_check_result(server, true, ctx)
+                }
                 ConnEvent::Connected | ConnEvent::Accepted { .. } | ConnEvent::Drained => {}
                 ConnEvent::Refused
                 | ConnEvent::Unreachable
                 | ConnEvent::TimedOut
                 | ConnEvent::Reset
-                | ConnEvent::Closed => self.checked(server, false, ctx),
+                | ConnEvent::Closed => self.on_check_result(server, false, ctx),
             };
         }
         if let ConnEvent::Accepted { .. } = event {
             let Some(server) = self.choose(None) else { return ctx.close(conn) };
-            self.last += 1;
+            self.last_session_id += 1;
             let session = Session {
                 client: conn,
                 server,
-                other: None,
+                server_conn: None,
                 connected: false,
                 attempts: 0,
-                limit: Timer::NONE,
-                held: Vec::new(),
+                timeout: Timer::NONE,
+                buffered: Vec::new(),
             };
-            self.sessions.insert(self.last, session);
-            self.by_conn.insert(conn, self.last);
-            return self.connect(self.last, ctx);
+            self.sessions.insert(self.last_session_id, session);
+            self.by_conn.insert(conn, self.last_session_id);
+            return self.connect(self.last_session_id, ctx);
         }
         let Some(&session) = self.by_conn.get(&conn) else {
             if let ConnEvent::Message(slot) = event {
@@ -315,35 +314,35 @@ impl<I: Interface> Balancer<I> {
             }
             return;
         };
-        let at = self.sessions.get_mut(&session).expect("its connections end with it");
-        let is_client = at.client == conn;
+        let entry = self.sessions.get_mut(&session).expect("its connections end with it");
+        let is_client = entry.client == conn;
         match event {
             ConnEvent::Message(slot) => {
                 let message = ctx.take::<I>(slot);
-                match (is_client, at.other) {
-                    (true, Some(other)) if at.connected => ctx.send::<I>(other, message),
-                    (true, _) => at.held.push(message),
-                    (false, _) => ctx.send::<I>(at.client, message),
+                match (is_client, entry.server_conn) {
+                    (true, Some(other)) if entry.connected => ctx.send::<I>(other, message),
+                    (true, _) => entry.buffered.push(message),
+                    (false, _) => ctx.send::<I>(entry.client, message),
                 }
-                self.was_active(session, ctx);
+                self.reset_idle_timer(session, ctx);
             }
             ConnEvent::Connected => {
-                ctx.cancel(at.limit);
-                at.connected = true;
-                for message in std::mem::take(&mut at.held) {
+                ctx.cancel(entry.timeout);
+                entry.connected = true;
+                for message in std::mem::take(&mut entry.buffered) {
                     ctx.send::<I>(conn, message);
                 }
-                self.was_active(session, ctx);
+                self.reset_idle_timer(session, ctx);
             }
             ConnEvent::Refused
             | ConnEvent::Unreachable
             | ConnEvent::TimedOut
             | ConnEvent::Reset
             | ConnEvent::Closed => {
-                if is_client || at.connected {
+                if is_client || entry.connected {
                     self.end(session, ctx);
                 } else {
-                    self.fails(session, false, ctx);
+                    self.on_connect_failed(session, false, ctx);
                 }
             }
             ConnEvent::Accepted { .. } | ConnEvent::Drained => {}
@@ -366,14 +365,16 @@ impl<I: Interface + Clone + Send> Process for Balancer<I> {
                 let server = usize::try_from(arg).expect("a server");
                 match kind {
                     CHECK => self.check(server, ctx),
-                    CHECK_OVER => self.checked(server, false, ctx),
-                    AGAIN => self.connect(arg, ctx),
+                    CHECK_TIMEOUT => self.on_check_result(server, false, ctx),
+                    RETRY => self.connect(arg, ctx),
                     IDLE => self.end(arg, ctx),
                     _ => {
-                        if let Some(other) = self.sessions.get(&arg).and_then(|at| at.other) {
+                        if let Some(other) =
+                            self.sessions.get(&arg).and_then(|entry| entry.server_conn)
+                        {
                             ctx.abort(other);
                         }
-                        self.fails(arg, true, ctx);
+                        self.on_connect_failed(arg, true, ctx);
                     }
                 }
             }
@@ -385,9 +386,9 @@ impl<I: Interface + Clone + Send> Process for Balancer<I> {
     fn tag_name(&self, tag: Tag) -> &'static str {
         match tag.kind {
             CHECK => "health check interval",
-            CHECK_OVER => "health check time-out",
-            AGAIN => "proxy turn-around",
-            CONNECT_OVER => "proxy connect time-out",
+            CHECK_TIMEOUT => "health check time-out",
+            RETRY => "proxy turn-around",
+            CONNECT_TIMEOUT => "proxy connect time-out",
             IDLE => "proxy idle time-out",
             _ => "timer",
         }

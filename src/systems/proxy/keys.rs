@@ -1,13 +1,9 @@
-//! Keys of HAProxy: what an operator may say in haproxy.cfg.
-//!
-//! Here: one row per option that is read.
-//! Never here: the servers (topology), how a key is read.
-//! Modelled on: HAProxy 2.6 configuration.txt.
+//! HAProxy options from haproxy.cfg. See HAProxy 2.6 configuration.txt.
 
 use crate::engine::config::{Profile, key_table};
 use crate::engine::time::SimDuration;
 
-/// Stock values of HAProxy 2.6; `timeout connect` as in Impala's documentation.
+/// Defaults of HAProxy 2.6, with `timeout connect` from Impala's documentation.
 pub const HAPROXY_2_6: Profile = Profile("haproxy-2.6");
 
 const fn s(s: u64) -> SimDuration {

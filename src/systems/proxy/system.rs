@@ -1,17 +1,13 @@
-//! System: what the load balancer registers.
-//!
-//! Here: a role for each interface that it balances.
-//! Never here: behaviour.
-//! Modelled on: DESIGN, Registry.
+//! HAProxy's registry entry, with one role per balanced interface.
 
-use super::balancer::{Balancer, Options, Question};
+use super::balancer::{Balancer, HealthProbe, Options};
 use super::keys::{self, HAPROXY_2_6};
 use crate::engine::process::{Interface, Port, Process};
 use crate::mutation;
 use crate::systems::hms::api::{HMS_PORT, ThriftHiveMetastore};
 use crate::systems::impala::api::{HS2_PORT, ImpalaHiveServer2};
 use crate::systems::rdbms::api::{MYSQL_PORT, MySql, Packet, Reply, Statement};
-use crate::systems::{Build, InterfaceSpec, KeySection, NoteSpec, Placed, RoleSpec, System};
+use crate::systems::{Build, EventSpec, InterfaceSpec, KeySection, Placed, RoleSpec, System};
 
 const METASTORE: &str = "metastore";
 const IMPALAD: &str = "impalad";
@@ -27,7 +23,7 @@ const ROLES: [RoleSpec; 3] = [
         grouped: false,
         meaning: "HAProxy that routes all client traffic to its group's Metastores",
         build: |build, placed| {
-            before::<ThriftHiveMetastore>((METASTORE, HMS_PORT), None, build, placed)
+            build_balancer::<ThriftHiveMetastore>((METASTORE, HMS_PORT), None, build, placed)
         },
     },
     RoleSpec {
@@ -40,7 +36,7 @@ const ROLES: [RoleSpec; 3] = [
         meaning: "HAProxy that routes all client traffic to its group's impalads (no group: all \
                   impalads; a nameservice without impalads: those with no other balancer)",
         build: |build, placed| {
-            before::<ImpalaHiveServer2>((IMPALAD, HS2_PORT), None, build, placed)
+            build_balancer::<ImpalaHiveServer2>((IMPALAD, HS2_PORT), None, build, placed)
         },
     },
     RoleSpec {
@@ -52,23 +48,23 @@ const ROLES: [RoleSpec; 3] = [
         grouped: false,
         meaning: "HAProxy that routes all Metastore traffic to its group's databases",
         build: |build, placed| {
-            let asks = placed.config.get(keys::HTTPCHK) == "yes";
-            before((DATABASE, MYSQL_PORT), asks.then(is_primary), build, placed)
+            let has_httpchk = placed.config.get(keys::HTTPCHK) == "yes";
+            build_balancer((DATABASE, MYSQL_PORT), has_httpchk.then(primary_probe), build, placed)
         },
     },
 ];
 
-/// A server is left out.
-pub const DOWN: NoteSpec = NoteSpec {
+/// Recorded when health checks mark a server down.
+pub const DOWN: EventSpec = EventSpec {
     name: "proxy/down",
     phrase: "marked {0p} DOWN (health check failed)",
     headline: true,
 };
-/// It takes part again.
-pub const UP: NoteSpec =
-    NoteSpec { name: "proxy/up", phrase: "marked {0p} UP (health check passed)", headline: true };
+/// Recorded when health checks mark a server up.
+pub const UP: EventSpec =
+    EventSpec { name: "proxy/up", phrase: "marked {0p} UP (health check passed)", headline: true };
 
-/// The load balancer.
+/// The registry entry for HAProxy.
 pub const SYSTEM: System = System {
     name: "proxy",
     model_version: 4,
@@ -102,37 +98,37 @@ pub const SYSTEM: System = System {
     companions: |_| Vec::new(),
 };
 
-/// `SELECT @@read_only`, by a program that answers with 200 or 503.
-fn is_primary() -> Question<MySql> {
-    let says = |said: &Packet| {
-        if let Packet::Reply(Reply::Status(status)) = said {
+/// Models a script that runs `SELECT @@read_only` and responds with HTTP 200 or 503.
+fn primary_probe() -> HealthProbe<MySql> {
+    let evaluate = |response: &Packet| {
+        if let Packet::Reply(Reply::Status(status)) = response {
             Some(mutation!("proxy/read-only-passes-check", status.writable, true))
         } else {
             None
         }
     };
-    Question { ask: Packet::Query(Statement::Status, 1), says }
+    HealthProbe { request: Packet::Query(Statement::Status, 1), evaluate }
 }
 
-/// A balancer before all servers of a role.
-fn before<I: Interface + Clone + Send>(
+/// Builds a load balancer in front of the servers of `role`.
+fn build_balancer<I: Interface + Clone + Send>(
     (role, port): (&str, Port),
-    question: Option<Question<I>>,
+    probe: Option<HealthProbe<I>>,
     build: &Build<'_>,
     placed: &Placed,
 ) -> Result<Box<dyn Process>, String> {
     let (population, group) = (build.population, placed.group.as_deref());
     let mut servers = population.serving(role, group);
     if servers.is_empty() && group.is_none() {
-        servers.extend(population.of_role(role)); // of all clusters
+        servers.extend(population.of_role(role)); // Servers of all clusters.
     } else if servers.is_empty() && population.of_group("namenode", group).next().is_some() {
         // Several clusters over one nameservice.
-        let has_none = |server: &&Placed| {
+        let has_no_balancer = |server: &&Placed| {
             population.of_group(&placed.role, server.group.as_deref()).next().is_none()
         };
-        servers.extend(population.of_role(role).filter(has_none));
+        servers.extend(population.of_role(role).filter(has_no_balancer));
     }
-    let servers: Vec<_> = servers.into_iter().map(|at| at.process).collect();
+    let servers: Vec<_> = servers.into_iter().map(|server| server.process).collect();
     if servers.is_empty() {
         return Err(format!("it has no backend; add at least one {role} to the scenario"));
     }
@@ -143,5 +139,5 @@ fn before<I: Interface + Clone + Send>(
     });
     let options =
         Options::read(&placed.config, port, (servers, backups.collect::<Result<_, _>>()?));
-    Ok(Box::new(Balancer::<I>::new(options, question)))
+    Ok(Box::new(Balancer::<I>::new(options, probe)))
 }

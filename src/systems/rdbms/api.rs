@@ -1,12 +1,11 @@
-//! API of the database: its port, what an operator commands, and the log's record.
+//! The database's public interface: port, wire types and operator commands.
 //!
-//! Here: what others may name.
-//! Never here: how a command is carried out.
-//! Modelled on: STOP SLAVE, RESET SLAVE, `SET GLOBAL read_only`, `group_replication_force_members`.
+//! The commands stand for `STOP SLAVE`, `RESET SLAVE`, `SET GLOBAL read_only` and
+//! `group_replication_force_members`.
 
-pub use super::instances::{Instances, Said};
+pub use super::instances::{Instances, QueryResult};
 pub use crate::clients::jdbc::wire::{
-    Backup, MySql, Names, Packet, Reply, Row, SqlError, Statement, Status, Transaction,
+    Backup, MySql, Packet, Reply, Row, SqlError, Statement, Status, SyncStandbys, Transaction,
 };
 use crate::engine::id::ProcessId;
 use crate::engine::process::{Gate, Interface, Port};
@@ -20,24 +19,25 @@ pub const WRITABLE: Gate = Gate::named("database/writable");
 /// An operator's client on the server's host.
 pub struct DatabaseConsole;
 
-/// What it commands.
+/// An operator command for a database server.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum DatabaseCommand {
-    /// Applies what it has received, and accepts writes from then on.
+    /// Applies all received transactions, then accepts writes.
     Promote,
-    /// `SET GLOBAL read_only = 1`: it ends what it is committing, and copies that server from then
-    /// on. Whoever is connected stays.
+    /// `SET GLOBAL read_only = 1`: finishes in-flight commits, then replicates from the given
+    /// server. Clients stay connected.
     Demote(ProcessId),
-    /// `group_replication_force_members` alone; `bootstrap_group` if it belongs to none.
+    /// `group_replication_force_members` with only this server, or `bootstrap_group` if it is not
+    /// in a group.
     ForceMembers,
-    /// An application's mistake, if it accepts writes: a table loses all its rows.
+    /// Deletes all rows of a table, as an application error would. Has no effect on a read-only
+    /// server.
     Damage,
-    /// Its next start is a restore that takes so long: the last backup, and the log up to the
-    /// mistake.
+    /// Makes the next start restore the state before `Damage`, taking the given time.
     Restore(SimDuration),
-    /// It stops, and its next start gets everything back from this backup host.
+    /// Stops the server. Its next start restores from the given backup host.
     Recover(ProcessId),
-    /// The same, but it copies this server from the first transaction on.
+    /// Stops the server. Its next start replicates the given server from the first transaction.
     Reseed(ProcessId),
 }
 

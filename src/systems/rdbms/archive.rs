@@ -1,58 +1,54 @@
-//! Archive: a host that keeps base backups of a database, and its log.
+//! A backup host that takes base backups, archives the binlog and serves restores.
 //!
-//! Here: when it takes them and from whom, what it forgets, what a server gets back.
-//! Never here: the server's side (`binlog`, `recovery`).
-//! Modelled on: MariaDB 10.11 `mysqlbinlog.cc`, `dump_remote_log_entries`, `handle_event_raw_mode`;
-//! `mariabackup --backup` under cron.
-//! Left out: incremental backups, compression; the 4 KB that a killed `mariadb-binlog` has not
-//! written yet.
+//! Follows MariaDB 10.11 `mysqlbinlog.cc` (`dump_remote_log_entries`, `handle_event_raw_mode`) and
+//! `mariabackup --backup` run by cron. Not modelled: incremental backups, compression, and the 4 KB
+//! buffer lost when `mariadb-binlog` is killed.
 
 use std::sync::Arc;
 
 use super::api::{Backup, MYSQL_PORT, MySql, Packet, Statement, Transaction};
 use super::backup_keys as keys;
-use super::recovery::{BACKUP_PORT, Backups, Stored};
+use super::recovery::{BACKUP_PORT, Backups, RestoreMessage};
 use super::system::{ARCHIVE_CUT, ARCHIVE_GAP, ARCHIVED, BACKED_UP, BACKUP_FAILED};
 use crate::collections::OrdMap;
 use crate::engine::KEEP_ALIVE;
 use crate::engine::config::Config;
 use crate::engine::ctx::Ctx;
-use crate::engine::dice::Purpose;
 use crate::engine::distributions::uniform;
 use crate::engine::flow::FlowProgress;
 use crate::engine::id::{FlowId, ProcessId};
 use crate::engine::process::{Conn, ConnEvent, Input, Process, Tag, Timer};
+use crate::engine::rng::Purpose;
 use crate::engine::time::SimDuration;
 use crate::engine::volume::{FileName, Record};
-use crate::history::Fact;
+use crate::history::HistoryEvent;
 use crate::mutation;
-use crate::protocols::rdbms::archive::way_back;
+use crate::protocols::rdbms::archive::recovery_range;
 
-/// The log, as far as it was received.
 const LOG: FileName = FileName("archived-binlog", 0);
 const BASE: &str = "base-backup";
 
 const BACK_UP: u32 = 1;
 const RECEIVE: u32 = 2;
-const SILENCE: u32 = 3;
+const KEEP_ALIVE_EXPIRED: u32 = 3;
 
 const FIRST_BACKUP: Purpose = Purpose::named("database-backup/first-backup");
 const FIRST_LOG: Purpose = Purpose::named("database-backup/first-log");
 
-/// `mariadb-binlog` ends with its connection; a script starts it again after so long; assumption.
-const RESPAWN: SimDuration = SimDuration::from_secs(10);
+/// `mariadb-binlog` exits when its connection closes. A script is assumed to restart it after this
+/// delay.
+const RESPAWN_DELAY: SimDuration = SimDuration::from_secs(10);
 
-/// A base backup: what the database had done until then.
+/// A base backup, represented by the transactions that it contains.
 #[derive(Clone, Debug)]
-struct Base(Arc<[Transaction]>);
+struct BaseBackup(Arc<[Transaction]>);
 
-impl Record for Base {
+impl Record for BaseBackup {
     fn bytes(&self) -> u32 {
-        1_000 // its files have flowed already
+        1_000 // the flow has already accounted for the size
     }
 }
 
-/// What a backup host is made with.
 #[derive(Clone, Debug)]
 pub(super) struct ArchiveOptions {
     /// The database's address, or its servers.
@@ -60,7 +56,7 @@ pub(super) struct ArchiveOptions {
     stop_never: bool,
     log_interval: SimDuration,
     interval: SimDuration,
-    kept: usize,
+    retention: usize,
     size: u64,
     rate: u64,
 }
@@ -72,43 +68,43 @@ impl ArchiveOptions {
             stop_never: config.get(keys::STOP_NEVER),
             log_interval: config.get(keys::HADR_LOG_INTERVAL),
             interval: config.get(keys::HADR_BACKUP_INTERVAL),
-            kept: usize::try_from(config.get(keys::HADR_BACKUPS_KEPT)).unwrap_or(usize::MAX),
+            retention: usize::try_from(config.get(keys::HADR_BACKUPS_KEPT)).unwrap_or(usize::MAX),
             size: config.get(keys::HADR_DATABASE_SIZE),
             rate: config.get(keys::HADR_BACKUP_RATE),
         }
     }
 }
 
-/// The host's jobs.
 #[derive(Clone)]
 pub(super) struct Archive {
     options: Arc<ArchiveOptions>,
-    /// Which server is asked.
-    at: usize,
+    /// Index of the server to connect to.
+    server_index: usize,
     /// `mariadb-binlog`
     receiver: Option<Conn>,
-    silence: Timer,
-    /// Place and reign of the last transaction that it has.
+    keep_alive: Timer,
+    /// Position and term of the last archived transaction.
     last: (u64, u64),
     /// `mariabackup`
     copier: Option<Conn>,
-    /// The next base backup belongs to another history: whatever is older is of no use to it.
-    begins_anew: bool,
-    /// What flows to servers.
-    given: OrdMap<FlowId, (Conn, Stored)>,
+    /// The database has diverged from the archive, so the next base backup replaces everything
+    /// older.
+    diverged: bool,
+    /// Restore transfers in progress.
+    restores: OrdMap<FlowId, (Conn, RestoreMessage)>,
 }
 
 impl Archive {
     pub(super) fn new(options: ArchiveOptions) -> Archive {
         Archive {
             options: Arc::new(options),
-            at: 0,
+            server_index: 0,
             receiver: None,
-            silence: Timer::NONE,
+            keep_alive: Timer::NONE,
             last: (0, 0),
             copier: None,
-            begins_anew: false,
-            given: OrdMap::new(),
+            diverged: false,
+            restores: OrdMap::new(),
         }
     }
 
@@ -117,63 +113,64 @@ impl Archive {
         let last = ctx.records::<Transaction>(LOG).and_then(|log| log.last());
         self.last = last.map_or((0, 0), |last| (last.position, last.term));
         if ctx.starts() == 1 {
-            // Whoever set the database up began with it.
-            ctx.replace(FileName(BASE, 0), Base(Arc::from([])), Tag::new(0));
+            // An empty base backup is taken when the database is set up.
+            ctx.replace(FileName(BASE, 0), BaseBackup(Arc::from([])), Tag::new(0));
         }
         let start = u64::from(ctx.starts());
         let ArchiveOptions { interval, log_interval, .. } = *self.options;
-        let phase = |span, of| uniform(SimDuration::ZERO, span, ctx.dice(of, start).first());
+        let phase = |period, purpose| {
+            uniform(SimDuration::ZERO, period, ctx.random(purpose, start).first())
+        };
         let has_none = 1 < start && ctx.files(BASE).is_empty();
         let first = if has_none { SimDuration::ZERO } else { phase(interval, FIRST_BACKUP) };
         let first_log =
-            if self.options.stop_never { RESPAWN } else { phase(log_interval, FIRST_LOG) };
+            if self.options.stop_never { RESPAWN_DELAY } else { phase(log_interval, FIRST_LOG) };
         ctx.arm(first, Tag::new(BACK_UP));
         ctx.arm(first_log, Tag::new(RECEIVE));
     }
 
     fn server(&self) -> ProcessId {
-        self.options.servers[self.at % self.options.servers.len()]
+        self.options.servers[self.server_index % self.options.servers.len()]
     }
 
-    /// `mariadb-binlog` is started, unless the last one still runs.
-    fn receive(&mut self, ctx: &mut Ctx<'_>) {
+    /// Starts `mariadb-binlog` unless it is still running.
+    fn start_receiver(&mut self, ctx: &mut Ctx<'_>) {
         if !self.options.stop_never {
             ctx.arm(self.options.log_interval, Tag::new(RECEIVE));
         }
         if self.receiver.is_none() {
             self.receiver = Some(ctx.connect::<MySql>(self.server(), MYSQL_PORT));
-            self.hears(ctx);
+            self.reset_keep_alive(ctx);
         }
     }
 
-    fn hears(&mut self, ctx: &mut Ctx<'_>) {
-        ctx.cancel(self.silence);
-        // Nothing else tells a client that only reads of a dead server.
-        self.silence = ctx.arm(KEEP_ALIVE, Tag::new(SILENCE));
+    fn reset_keep_alive(&mut self, ctx: &mut Ctx<'_>) {
+        ctx.cancel(self.keep_alive);
+        // A client that only reads detects a dead server only through TCP keep-alive.
+        self.keep_alive = ctx.arm(KEEP_ALIVE, Tag::new(KEEP_ALIVE_EXPIRED));
     }
 
-    /// `mariadb-binlog` has ended.
-    fn ends(&mut self, ctx: &mut Ctx<'_>) {
+    fn on_receiver_exit(&mut self, ctx: &mut Ctx<'_>) {
         self.receiver = None;
-        ctx.cancel(self.silence);
+        ctx.cancel(self.keep_alive);
         if self.options.stop_never {
-            ctx.arm(RESPAWN, Tag::new(RECEIVE));
+            ctx.arm(RESPAWN_DELAY, Tag::new(RECEIVE));
         }
     }
 
-    fn ask(&self, conn: Conn, ctx: &mut Ctx<'_>) {
+    fn request_log(&self, conn: Conn, ctx: &mut Ctx<'_>) {
         let ((after, term), stays) = (self.last, self.options.stop_never);
         ctx.send::<MySql>(conn, Packet::Backup(Backup::Archive { after, term, stays }));
     }
 
     fn on_log(&mut self, conn: Conn, packet: Packet, ctx: &mut Ctx<'_>) {
-        self.hears(ctx);
+        self.reset_keep_alive(ctx);
         match packet {
             Packet::Handshake => {
                 if !self.options.stop_never {
                     ctx.send::<MySql>(conn, Packet::Query(Statement::FlushLogs, 1));
                 }
-                self.ask(conn, ctx);
+                self.request_log(conn, ctx);
             }
             Packet::Event(event) if mutation!("rdbms/no-log-archive", event.position == self.last.0 + 1, false) => {
                 self.last = (event.position, event.term);
@@ -181,21 +178,21 @@ impl Archive {
             }
             Packet::Backup(Backup::Purged(purged, term)) => {
                 let fields = [self.last.0 + 1, purged, 0, 0];
-                ctx.note(Fact::Noted { name: ARCHIVE_GAP.note(), fields });
+                ctx.record(HistoryEvent::Noted { name: ARCHIVE_GAP.event_name(), fields });
                 self.last = (purged, term);
             }
             Packet::Diverged(common) => {
                 ctx.close(conn);
-                self.ends(ctx);
-                self.begin_anew(common, ctx);
+                self.on_receiver_exit(ctx);
+                self.on_diverged(common, ctx);
             }
             Packet::Backup(Backup::End) => {
                 let fields = [self.last.0, 0, 0, 0];
-                ctx.note(Fact::Noted { name: ARCHIVED.note(), fields });
+                ctx.record(HistoryEvent::Noted { name: ARCHIVED.event_name(), fields });
                 ctx.close(conn);
-                self.ends(ctx);
+                self.on_receiver_exit(ctx);
             }
-            Packet::Event(_) // sent twice: by the dump and as it was written
+            Packet::Event(_) // duplicate: sent by the dump and again when written
             | Packet::Reply(_)
             | Packet::Query(..)
             | Packet::Dump { .. }
@@ -205,67 +202,66 @@ impl Archive {
         }
     }
 
-    /// The database has another history behind this transaction: it has been restored, or a copy
-    /// was promoted that lacked something. The log cannot go on before the next base backup.
-    fn begin_anew(&mut self, common: u64, ctx: &mut Ctx<'_>) {
+    /// Handles divergence after transaction `common`, caused by a restore or by promoting a lagging
+    /// replica. Archiving cannot continue until the next base backup.
+    fn on_diverged(&mut self, common: u64, ctx: &mut Ctx<'_>) {
         if self.copier.is_none() {
             let fields = [common, self.last.0, 0, 0];
-            ctx.note(Fact::Noted { name: ARCHIVE_CUT.note(), fields });
-            self.copy(ctx);
+            ctx.record(HistoryEvent::Noted { name: ARCHIVE_CUT.event_name(), fields });
+            self.start_base_backup(ctx);
         }
-        self.begins_anew = true;
+        self.diverged = true;
     }
 
     fn back_up(&mut self, ctx: &mut Ctx<'_>) {
         ctx.arm(self.options.interval, Tag::new(BACK_UP));
         if self.copier.is_none() {
-            self.copy(ctx);
+            self.start_base_backup(ctx);
         }
     }
 
-    fn copy(&mut self, ctx: &mut Ctx<'_>) {
+    fn start_base_backup(&mut self, ctx: &mut Ctx<'_>) {
         self.copier = Some(ctx.connect::<MySql>(self.server(), MYSQL_PORT));
     }
 
-    /// A base backup is whole: the oldest makes room.
+    /// Stores a completed base backup and removes those beyond the retention count.
     fn on_base(&mut self, log: Arc<[Transaction]>, ctx: &mut Ctx<'_>) {
         let fields = [log.len() as u64, 0, 0, 0];
-        ctx.note(Fact::Noted { name: BACKED_UP.note(), fields });
+        ctx.record(HistoryEvent::Noted { name: BACKED_UP.event_name(), fields });
         let mut files = ctx.files(BASE);
         let next = files.last().map_or(0, |last| last.1 + 1);
-        if std::mem::take(&mut self.begins_anew) {
+        if std::mem::take(&mut self.diverged) {
             self.last = log.last().map_or((0, 0), |last| (last.position, last.term));
             ctx.truncate(LOG, 0);
         } else {
-            files.truncate((files.len() + 1).saturating_sub(self.options.kept.max(1)));
+            files.truncate((files.len() + 1).saturating_sub(self.options.retention.max(1)));
         }
         files.into_iter().for_each(|old| ctx.remove(old));
-        ctx.replace(FileName(BASE, next), Base(log), Tag::new(0));
+        ctx.replace(FileName(BASE, next), BaseBackup(log), Tag::new(0));
     }
 
-    /// A server wants everything back.
-    fn give(&mut self, conn: Conn, mistake: Option<u64>, ctx: &mut Ctx<'_>) {
+    fn on_restore_request(&mut self, conn: Conn, stop_before: Option<u64>, ctx: &mut Ctx<'_>) {
         let bases: Vec<_> =
             ctx.files(BASE).into_iter().filter_map(|file| base(file, ctx)).collect();
         let log = ctx.records::<Transaction>(LOG).cloned().unwrap_or_default();
         let positions = log.iter().map(|event| event.position);
         let Some((from, to)) =
-            way_back(bases.iter().map(|base| base.len() as u64), positions, mistake)
+            recovery_range(bases.iter().map(|base| base.len() as u64), positions, stop_before)
         else {
-            return ctx.send::<Backups>(conn, Stored::Nothing);
+            return ctx.send::<Backups>(conn, RestoreMessage::NoBackup);
         };
         let base = bases.iter().find(|base| base.len() as u64 == from).expect("it was chosen");
         let replayed = log.iter().filter(|event| from < event.position && event.position <= to);
         let log = base.iter().chain(replayed).cloned().collect();
         let flow = ctx.start_flow(ctx.peer(conn), self.options.size, Some(self.options.rate));
-        self.given.insert(flow, (conn, Stored::Files { log, replayed: to - from }));
+        self.restores.insert(flow, (conn, RestoreMessage::Files { log, replayed: to - from }));
     }
 
-    fn on_given(&mut self, flow: FlowId, progress: FlowProgress, ctx: &mut Ctx<'_>) {
+    fn on_restore_progress(&mut self, flow: FlowId, progress: FlowProgress, ctx: &mut Ctx<'_>) {
         match progress {
             FlowProgress::Stalled | FlowProgress::Resumed => {}
             FlowProgress::Failed | FlowProgress::Done => {
-                let Some((conn, files)) = self.given.remove(&flow) else { return };
+                let Some((conn, files)) = self.restores.remove(&flow) else { return };
                 if progress == FlowProgress::Done {
                     ctx.send::<Backups>(conn, files);
                 }
@@ -291,22 +287,26 @@ impl Archive {
                 }
             }
             ConnEvent::Message(slot) if ctx.is::<Backups>(slot) => {
-                if let Stored::Restore { mistake } = ctx.take::<Backups>(slot) {
-                    self.give(conn, mistake, ctx);
+                if let RestoreMessage::Restore { stop_before } = ctx.take::<Backups>(slot) {
+                    self.on_restore_request(conn, stop_before, ctx);
                 }
             }
-            ConnEvent::Message(slot) => ctx.discard(slot), // it comes after the end
+            // arrived after the connection was closed
+            ConnEvent::Message(slot) => ctx.discard(slot),
             ConnEvent::Refused
             | ConnEvent::Unreachable
             | ConnEvent::TimedOut
             | ConnEvent::Reset
             | ConnEvent::Closed => {
-                self.at += usize::from(receives);
+                self.server_index += usize::from(receives);
                 if receives {
-                    self.ends(ctx);
+                    self.on_receiver_exit(ctx);
                 } else if copies {
                     self.copier = None;
-                    ctx.note(Fact::Noted { name: BACKUP_FAILED.note(), fields: [0; 4] });
+                    ctx.record(HistoryEvent::Noted {
+                        name: BACKUP_FAILED.event_name(),
+                        fields: [0; 4],
+                    });
                 }
             }
             ConnEvent::Accepted { .. } | ConnEvent::Connected | ConnEvent::Drained => {}
@@ -315,8 +315,8 @@ impl Archive {
 }
 
 fn base(file: FileName, ctx: &Ctx<'_>) -> Option<Arc<[Transaction]>> {
-    let base = ctx.records::<Base>(file).and_then(|file| file.last());
-    base.map(|Base(log)| Arc::clone(log))
+    let base = ctx.records::<BaseBackup>(file).and_then(|file| file.last());
+    base.map(|BaseBackup(log)| Arc::clone(log))
 }
 
 impl Process for Archive {
@@ -324,15 +324,15 @@ impl Process for Archive {
         match input {
             Input::Started => self.start(ctx),
             Input::Timer(Tag { kind: BACK_UP, .. }) => self.back_up(ctx),
-            Input::Timer(Tag { kind: RECEIVE, .. }) => self.receive(ctx),
+            Input::Timer(Tag { kind: RECEIVE, .. }) => self.start_receiver(ctx),
             Input::Timer(_) => {
                 if let Some(conn) = self.receiver {
                     ctx.abort(conn);
                 }
-                self.ends(ctx);
+                self.on_receiver_exit(ctx);
             }
             Input::Connection(conn, event) => self.on_connection(conn, event, ctx),
-            Input::Flow(flow, progress) => self.on_given(flow, progress, ctx),
+            Input::Flow(flow, progress) => self.on_restore_progress(flow, progress, ctx),
             Input::Admin(slot) => ctx.discard(slot),
             Input::Disk(..) | Input::Granted(_) => {}
         }
@@ -342,7 +342,7 @@ impl Process for Archive {
         match tag.kind {
             BACK_UP => "interval of base backups",
             RECEIVE => "interval of log backups",
-            SILENCE => "keep-alive",
+            KEEP_ALIVE_EXPIRED => "keep-alive",
             _ => "timer",
         }
     }

@@ -1,11 +1,9 @@
-//! Backup: a table that is lost by mistake, and the way back to the moment before.
+//! Accidental deletion of a table, and a fixed-duration restore to the point before it. `archive`
+//! and `recovery` model restores from a backup host.
 //!
-//! Here: the mistake, and a start that restores.
-//! Never here: who notices, and when (a scenario); how long a restore takes (its argument); backups
-//! that somebody has taken (`archive`, `recovery`).
-//! Modelled on: `DELETE FROM` without `WHERE`; `mariabackup --copy-back` and `mariadb-binlog
-//! --stop-position`, or `recovery_target_lsn`.
-//! Left out: replaying the log around the mistake.
+//! Stands for `DELETE FROM` without `WHERE`, followed by `mariabackup --copy-back` and
+//! `mariadb-binlog --stop-position` (or `recovery_target_lsn`). Later transactions are not
+//! replayed.
 
 use super::api::{Row, Transaction};
 use super::server::{BINLOG, Node};
@@ -15,11 +13,11 @@ use crate::engine::log::Log;
 use crate::engine::process::Tag;
 use crate::engine::time::SimDuration;
 use crate::engine::volume::{FileName, Record};
-use crate::history::Fact;
+use crate::history::HistoryEvent;
 use crate::mutation;
 use crate::protocols::rdbms::store::Trx;
 
-/// What an operator has prepared for the next start.
+/// Marks the next start as a restore.
 const RESTORE: FileName = FileName("restore", 0);
 
 #[derive(Clone, Copy, Debug)]
@@ -31,55 +29,57 @@ impl Record for Restore {
     }
 }
 
-/// Prepares a restore.
-pub(super) fn prepare(takes: SimDuration, ctx: &mut Ctx<'_>) {
-    ctx.replace(RESTORE, Restore(takes), Tag::new(0));
+pub(super) fn prepare(duration: SimDuration, ctx: &mut Ctx<'_>) {
+    ctx.replace(RESTORE, Restore(duration), Tag::new(0));
 }
 
-/// How long a start takes beside its usual span.
-pub(super) fn span(ctx: &Ctx<'_>) -> SimDuration {
+/// The time that a pending restore adds to start-up.
+pub(super) fn restore_duration(ctx: &Ctx<'_>) -> SimDuration {
     let restore = ctx.records::<Restore>(RESTORE).and_then(|file| file.last());
-    restore.map_or(SimDuration::ZERO, |Restore(takes)| *takes)
+    restore.map_or(SimDuration::ZERO, |Restore(duration)| *duration)
 }
 
-/// A row that only the mistake touches: people know theirs when they see it in the log.
-const MISTAKE: Row = Row { table: u16::MAX, id: 0 };
+/// A row that only the damaging transaction touches, which identifies it in the log.
+const DAMAGE_MARKER: Row = Row { table: u16::MAX, id: 0 };
 
-fn is_mistake(transaction: &Transaction) -> bool {
-    transaction.changes.last().is_some_and(|(row, _)| *row == MISTAKE)
+fn is_damage(transaction: &Transaction) -> bool {
+    transaction.changes.last().is_some_and(|(row, _)| *row == DAMAGE_MARKER)
 }
 
-/// Where it stands in a log.
-pub(super) fn mistake(log: Option<&Log<Transaction>>) -> Option<u64> {
+/// The position of the damaging transaction, if any.
+pub(super) fn damage_position(log: Option<&Log<Transaction>>) -> Option<u64> {
     let mut log = log?.iter();
-    log.find(|transaction| is_mistake(transaction)).map(|transaction| transaction.position)
+    log.find(|transaction| is_damage(transaction)).map(|transaction| transaction.position)
 }
 
-/// Cuts the log before the mistake if this start is a restore. Gives what it holds.
+/// Loads the log. If a restore is pending, truncates it before the damaging transaction.
 pub(super) fn log(ctx: &mut Ctx<'_>) -> Vec<Transaction> {
     let log = ctx.records::<Transaction>(BINLOG);
     let mut log: Vec<Transaction> = log.map_or(Vec::new(), |log| log.iter().cloned().collect());
     if ctx.records::<Restore>(RESTORE).is_some() {
         ctx.remove(RESTORE);
-        if let Some(mistake) =
-            mutation!("rdbms/restore-replays-mistake", log.iter().position(is_mistake), None)
+        if let Some(damage_index) =
+            mutation!("rdbms/restore-replays-mistake", log.iter().position(is_damage), None)
         {
-            log.truncate(mistake);
-            ctx.truncate(BINLOG, mistake);
+            log.truncate(damage_index);
+            ctx.truncate(BINLOG, damage_index);
         }
     }
     log
 }
 
 impl Node {
-    /// All rows of the first table are gone, at the replicas too.
+    /// Deletes all rows of the first table in a replicated transaction.
     pub(super) fn damage(&mut self, trx: Trx, ctx: &mut Ctx<'_>) {
         let first = self.store.scan(Row { table: 0, id: 0 }).next();
         let Some((Row { table, .. }, _)) = first.filter(|_| self.writable) else { return };
         let rows = self.store.scan(Row { table, id: 0 }).take_while(|(row, _)| row.table == table);
         let rows: Vec<Row> = rows.map(|(row, _)| row).collect();
-        ctx.note(Fact::Noted { name: DAMAGED.note(), fields: [rows.len() as u64, 0, 0, 0] });
-        for row in rows.into_iter().chain([MISTAKE]) {
+        ctx.record(HistoryEvent::Noted {
+            name: DAMAGED.event_name(),
+            fields: [rows.len() as u64, 0, 0, 0],
+        });
+        for row in rows.into_iter().chain([DAMAGE_MARKER]) {
             self.store.change(trx, row, None);
         }
         self.commit(None, trx, ctx);

@@ -1,8 +1,5 @@
-//! Keys of backups: what a scheduler on the backup host runs, and how.
-//!
-//! Here: one row per option that is read.
-//! Never here: what the server itself keeps of its log (`keys`).
-//! Modelled on: `mariadb-binlog --raw --read-from-remote-server`, `mariabackup`, under cron.
+//! Configuration keys of the backup host, which runs `mariadb-binlog --raw
+//! --read-from-remote-server` and `mariabackup` from cron.
 
 use super::keys::MARIADB_10_11;
 use crate::engine::config::key_table;

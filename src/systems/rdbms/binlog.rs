@@ -1,9 +1,7 @@
-//! Binlog: files of the log, and who takes copies of it and of everything.
+//! Binlog rotation and expiry, and the server side of `mariadb-binlog` and `mariabackup`.
 //!
-//! Here: rotation, expiry; the server's end of `mariadb-binlog` and `mariabackup`.
-//! Never here: what is done with a copy (`archive`); replicas (`replica`).
-//! Modelled on: MariaDB 10.11 `MYSQL_BIN_LOG::rotate_and_purge`, `real_purge_logs_by_time`.
-//! Left out: the file that each start begins; replicas find the whole log.
+//! Follows MariaDB 10.11 `MYSQL_BIN_LOG::rotate_and_purge` and `real_purge_logs_by_time`. Unlike
+//! upstream, a restart does not rotate the log, and replicas can still read purged files.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -19,11 +17,11 @@ use crate::engine::volume::{FileName, Record};
 
 const INDEX: FileName = FileName("binlog-index", 0);
 
-/// `binlog.index`: complete files by their last transaction, and when the next one began.
+/// `binlog.index`: the last transaction and rotation time of each completed file.
 #[derive(Clone, Debug, Default)]
 struct Index {
     complete: VecDeque<(u64, Wall)>,
-    /// What stood in deleted files.
+    /// The last transaction in the deleted files.
     purged: u64,
 }
 
@@ -33,42 +31,42 @@ impl Record for Index {
     }
 }
 
-/// The log beside what replicas need of it.
+/// Binlog state used for rotation and backups.
 #[derive(Clone, Debug)]
 pub(super) struct Binlog {
     index: Index,
-    /// Of the file that is written.
+    /// Size of the current file.
     bytes: u64,
     /// Connections of `mariadb-binlog --stop-never`.
     archives: Vec<Conn>,
-    /// Base backups under way.
-    copies: Vec<(FlowId, Conn)>,
+    /// Base backups in progress.
+    base_backups: Vec<(FlowId, Conn)>,
 }
 
 impl Binlog {
-    /// Of a log that ends with this transaction: it may have been cut, or be another one.
-    pub(super) fn found(last: u64, ctx: &Ctx<'_>) -> Binlog {
+    /// Loads the index for a log that ends at `last`. The log may have been truncated or replaced.
+    pub(super) fn load(last: u64, ctx: &Ctx<'_>) -> Binlog {
         let index = ctx.records::<Index>(INDEX).and_then(|file| file.last()).cloned();
         let mut index = index.filter(|index| index.purged <= last).unwrap_or_default();
         index.complete.retain(|(file, _)| *file <= last);
-        Binlog { index, bytes: 0, archives: Vec::new(), copies: Vec::new() }
+        Binlog { index, bytes: 0, archives: Vec::new(), base_backups: Vec::new() }
     }
 
-    pub(super) fn left(&mut self, conn: Conn) {
+    pub(super) fn on_disconnect(&mut self, conn: Conn) {
         self.archives.retain(|archive| *archive != conn);
     }
 }
 
 impl Options {
-    fn expires(&self, written: Wall, now: Wall) -> bool {
+    fn is_expired(&self, written: Wall, now: Wall) -> bool {
         let age = now.as_nanos().saturating_sub(written.as_nanos());
         !self.log_expiry.is_zero() && self.log_expiry.as_nanos() < age
     }
 }
 
 impl Node {
-    /// The log has these, too.
-    pub(super) fn logged(&mut self, transactions: &[Transaction], ctx: &mut Ctx<'_>) {
+    /// Streams newly logged transactions to archivers and rotates the file if it is full.
+    pub(super) fn on_logged(&mut self, transactions: &[Transaction], ctx: &mut Ctx<'_>) {
         for transaction in transactions {
             self.binlog.bytes += u64::from(transaction.bytes());
             for archive in &self.binlog.archives {
@@ -80,20 +78,21 @@ impl Node {
         }
     }
 
-    /// The next file; those that are old enough are deleted.
+    /// Starts a new file and purges expired ones.
     pub(super) fn rotate(&mut self, ctx: &mut Ctx<'_>) {
         let (now, index) = (ctx.now().wall, &mut self.binlog.index);
         self.binlog.bytes = 0;
         index.complete.push_back((self.last, now));
         while let Some((last, _)) =
-            index.complete.pop_front_if(|(_, written)| self.options.expires(*written, now))
+            index.complete.pop_front_if(|(_, written)| self.options.is_expired(*written, now))
         {
             index.purged = last;
         }
         ctx.replace(INDEX, index.clone(), Tag::new(0));
     }
 
-    /// What follows a transaction that somebody else has, or up to where both have the same.
+    /// Returns the transactions after a peer's last one and, if the peer has diverged, the last
+    /// common position.
     pub(super) fn log_after(
         (after, term): (u64, u64),
         ctx: &Ctx<'_>,
@@ -110,26 +109,25 @@ impl Node {
         (log.into_iter().skip(known).collect(), common)
     }
 
-    /// Its backup host asks for something.
-    pub(super) fn on_backup(&mut self, conn: Conn, asked: &Backup, ctx: &mut Ctx<'_>) {
-        match *asked {
-            Backup::Archive { after, term, stays } => {
-                self.on_archive(conn, (after, term, stays), ctx);
+    pub(super) fn on_backup(&mut self, conn: Conn, request: &Backup, ctx: &mut Ctx<'_>) {
+        match *request {
+            Backup::Archive { after, term, stays: stop_never } => {
+                self.on_archive(conn, (after, term, stop_never), ctx);
             }
             Backup::Copy => self.on_copy(conn, ctx),
             Backup::Purged(..) | Backup::End | Backup::Files(_) => {}
         }
     }
 
-    /// `mysql_binlog_send` to somebody who only writes it down.
+    /// `mysql_binlog_send` to an archiver.
     fn on_archive(
         &mut self,
         conn: Conn,
-        (after, term, stays): (u64, u64, bool),
+        (after, term, stop_never): (u64, u64, bool),
         ctx: &mut Ctx<'_>,
     ) {
         if self.last == 0 && 0 < after {
-            return ctx.close(conn); // 1236: it has lost everything
+            return ctx.close(conn); // error 1236: the server has lost its log
         }
         let purged = self.binlog.index.purged;
         let (log, common) = Node::log_after((after, term), ctx);
@@ -142,30 +140,33 @@ impl Node {
         for event in log.into_iter().filter(|event| purged < event.position) {
             ctx.send::<MySql>(conn, Packet::Event(event));
         }
-        if stays {
+        if stop_never {
             self.binlog.archives.push(conn);
         } else {
             ctx.send::<MySql>(conn, Packet::Backup(Backup::End));
         }
     }
 
-    /// `mariabackup` reads all files while they change, and what has changed meanwhile at the end.
+    /// Starts the `mariabackup` transfer. The backup includes changes made before the transfer
+    /// ends.
     fn on_copy(&mut self, conn: Conn, ctx: &mut Ctx<'_>) {
-        let copied = self.options.copied.filter(|_| 0 < self.last);
+        let copied = self.options.base_backup.filter(|_| 0 < self.last);
         let Some((bytes, rate)) = copied else { return ctx.close(conn) };
         let flow = ctx.start_flow(ctx.peer(conn), bytes, Some(rate));
-        self.binlog.copies.push((flow, conn));
+        self.binlog.base_backups.push((flow, conn));
     }
 
     pub(super) fn on_copied(&mut self, flow: FlowId, progress: FlowProgress, ctx: &mut Ctx<'_>) {
-        let Some(at) = self.binlog.copies.iter().position(|copy| copy.0 == flow) else { return };
+        let Some(at) = self.binlog.base_backups.iter().position(|copy| copy.0 == flow) else {
+            return;
+        };
         match progress {
             FlowProgress::Stalled | FlowProgress::Resumed => {}
             FlowProgress::Failed => {
-                self.binlog.copies.remove(at);
+                self.binlog.base_backups.remove(at);
             }
             FlowProgress::Done => {
-                let (_, conn) = self.binlog.copies.remove(at);
+                let (_, conn) = self.binlog.base_backups.remove(at);
                 let (log, _) = Node::log_after((0, 0), ctx);
                 ctx.send::<MySql>(conn, Packet::Backup(Backup::Files(Arc::from(log))));
             }

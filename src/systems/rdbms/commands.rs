@@ -1,12 +1,8 @@
-//! Commands: what an operator does to databases in a scenario.
-//!
-//! Here: names and arguments, and whom each is given to.
-//! Never here: how a server carries it out.
-//! Modelled on: runbooks.
+//! Database operator commands available in scenarios.
 
 use super::api::{DatabaseCommand, DatabaseConsole};
 use super::system::{BACKUP, DATABASE};
-use crate::engine::config::parse_span;
+use crate::engine::config::parse_duration;
 use crate::engine::id::ProcessId;
 use crate::engine::world::World;
 use crate::systems::{CommandSpec, Population};
@@ -65,10 +61,10 @@ pub(super) const COMMANDS: [CommandSpec; 6] = [
         aimed: true,
         tried: (DATABASE, &[]),
         give: |world, population, arguments| {
-            let [span] = arguments else {
+            let [duration] = arguments else {
                 return Err("expected one duration, such as 10m".to_string());
             };
-            let command = DatabaseCommand::Restore(parse_span(span, None)?);
+            let command = DatabaseCommand::Restore(parse_duration(duration, None)?);
             Ok(command_all(world, population, command))
         },
     },
@@ -83,7 +79,7 @@ pub(super) const COMMANDS: [CommandSpec; 6] = [
     },
 ];
 
-/// Its next start gets everything from the backup host, and theirs everything from it.
+/// Restores one server from the backup host and reseeds its peers from that server.
 fn recover(
     world: &mut World,
     population: &Population,
@@ -111,8 +107,8 @@ fn recover(
 
 fn command_all(world: &mut World, population: &Population, command: DatabaseCommand) -> bool {
     let servers: Vec<_> = population.of_role(DATABASE).map(|server| server.process).collect();
-    let give = |server| world.command::<DatabaseConsole>(server, command);
-    servers.into_iter().map(give).filter(|given| *given).count() > 0
+    let send = |server| world.command::<DatabaseConsole>(server, command);
+    servers.into_iter().map(send).filter(|sent| *sent).count() > 0
 }
 
 fn command(

@@ -1,9 +1,7 @@
-//! Commit: the log, group commit, and who waits for a replica.
+//! The commit path: logging, group commit and waiting for replicas.
 //!
-//! Here: from COMMIT to its answer.
-//! Never here: the decision whether anybody waits (`protocols::rdbms::semi_sync`).
-//! Modelled on: MariaDB 10.11 `MYSQL_BIN_LOG::trx_group_commit_leader`; one sync for all that came
-//! during the last one.
+//! As in MariaDB 10.11 `MYSQL_BIN_LOG::trx_group_commit_leader`, one fsync covers all commits that
+//! arrived during the previous one.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -15,34 +13,33 @@ use super::system;
 use crate::collections::OrdMap;
 use crate::engine::ctx::Ctx;
 use crate::engine::process::{Conn, Tag, Timer};
-use crate::history::{Fact, Position, Term};
+use crate::history::{HistoryEvent, Position, Term};
 use crate::protocols::rdbms::semi_sync::SemiSync;
 use crate::protocols::rdbms::store::Trx;
 
 pub(super) type Changes = Arc<[(Row, Option<u64>)]>;
 
-/// A transaction on its way.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Committing {
-    /// None: nobody waits for an answer.
+pub(super) struct PendingCommit {
+    /// `None` if no client awaits a reply.
     pub(super) conn: Option<Conn>,
     pub(super) trx: Trx,
-    /// Others see it already.
+    /// Whether other transactions can already see the changes.
     is_visible: bool,
 }
 
-/// Commits under way.
+/// In-flight commits.
 #[derive(Clone, Debug)]
 pub(super) struct Commits {
-    /// Nobody's: a group's view, which has a place in the log.
-    queue: VecDeque<(Option<Committing>, Changes)>,
-    /// Those that the present sync covers, by position.
-    flushing: Vec<(u64, Option<Committing>)>,
+    /// Entries without a `PendingCommit`, such as group views, only occupy a log position.
+    queue: VecDeque<(Option<PendingCommit>, Changes)>,
+    /// The commits covered by the current fsync, with their positions.
+    flushing: Vec<(u64, Option<PendingCommit>)>,
     /// In the log, and waiting for a replica.
-    waiting: OrdMap<u64, Committing>,
+    waiting: OrdMap<u64, PendingCommit>,
     semi_sync: SemiSync,
-    patience: Timer,
-    /// What the present sync covers.
+    semi_sync_timer: Timer,
+    /// The transactions covered by the current fsync.
     batch: Vec<Transaction>,
 }
 
@@ -54,59 +51,59 @@ impl Commits {
             flushing: Vec::new(),
             waiting: OrdMap::new(),
             semi_sync: SemiSync::new(enabled, timeout, last),
-            patience: Timer::NONE,
+            semi_sync_timer: Timer::NONE,
             batch: Vec::new(),
         }
     }
 
-    /// Whether a transaction is being committed: its client's end does not stop it.
-    pub(super) fn has(&self, trx: Trx) -> bool {
+    /// Whether the transaction is committing, in which case a client disconnect does not abort it.
+    pub(super) fn contains(&self, trx: Trx) -> bool {
         let queued = self.queue.iter().filter_map(|(committing, _)| committing.as_ref());
         let flushing = self.flushing.iter().filter_map(|(_, committing)| committing.as_ref());
         queued.chain(flushing).chain(self.waiting.values()).any(|other| other.trx == trx)
     }
 
-    /// Whether the log has all that was to be written.
-    pub(super) fn rest(&self) -> bool {
+    /// Whether everything queued has been flushed.
+    pub(super) fn is_flushed(&self) -> bool {
         self.queue.is_empty() && self.flushing.is_empty()
     }
 
-    /// Whether nobody waits for the end of one.
-    pub(super) fn are_over(&self) -> bool {
-        self.rest() && self.waiting.is_empty()
+    /// Whether no commit is waiting for a flush or a replica.
+    pub(super) fn is_idle(&self) -> bool {
+        self.is_flushed() && self.waiting.is_empty()
     }
 }
 
-/// Writes what the log does not have yet of some transactions, and syncs it.
+/// Appends the transactions that the log lacks and syncs it.
 pub(super) fn write(batch: &[Transaction], done: u32, ctx: &mut Ctx<'_>) {
-    let has = ctx.records::<Transaction>(BINLOG).map_or(0, |log| log.len() as u64);
-    let lacking = batch.iter().filter(|transaction| has < transaction.position);
-    ctx.append_all::<Transaction>(BINLOG, &lacking.cloned().collect::<Vec<_>>());
+    let logged = ctx.records::<Transaction>(BINLOG).map_or(0, |log| log.len() as u64);
+    let missing = batch.iter().filter(|transaction| logged < transaction.position);
+    ctx.append_all::<Transaction>(BINLOG, &missing.cloned().collect::<Vec<_>>());
     ctx.sync(BINLOG, Tag::new(done));
 }
 
 impl Node {
     pub(super) fn commit(&mut self, conn: Option<Conn>, trx: Trx, ctx: &mut Ctx<'_>) {
         let changes = self.store.changes(trx).into();
-        let committing = Committing { conn, trx, is_visible: false };
+        let committing = PendingCommit { conn, trx, is_visible: false };
         if self.group.is_some() {
             return self.order(committing, changes, ctx);
         }
-        if self.postgres.as_ref().is_some_and(Postgres::is_lazy) {
+        if self.postgres.as_ref().is_some_and(Postgres::is_async_commit) {
             self.end(trx, true);
             self.confirm(conn, self.last + 1 + self.commits.queue.len() as u64, ctx);
-            if self.commits.rest() {
-                self.await_writer(ctx);
+            if self.commits.is_flushed() {
+                self.schedule_wal_writer(ctx);
             }
             return self.commits.queue.push_back((None, changes));
         }
         self.log(Some(committing), changes, ctx);
     }
 
-    /// Something is to stand in the log.
+    /// Queues changes for the log.
     pub(super) fn log(
         &mut self,
-        committing: Option<Committing>,
+        committing: Option<PendingCommit>,
         changes: Changes,
         ctx: &mut Ctx<'_>,
     ) {
@@ -114,7 +111,7 @@ impl Node {
         self.flush(ctx);
     }
 
-    /// Everybody who has come since the last sync began is in the next one.
+    /// Starts one fsync for all queued commits, unless one is in progress.
     pub(super) fn flush(&mut self, ctx: &mut Ctx<'_>) {
         if !self.commits.flushing.is_empty() || self.commits.queue.is_empty() {
             return;
@@ -128,15 +125,15 @@ impl Node {
         write(&self.commits.batch, FLUSHED, ctx);
     }
 
-    /// There was no room for them: once more.
-    pub(super) fn write_again(&self, ctx: &mut Ctx<'_>) {
+    /// Retries the batch after a disk-full error.
+    pub(super) fn retry_write(&self, ctx: &mut Ctx<'_>) {
         write(&self.commits.batch, FLUSHED, ctx);
     }
 
     pub(super) fn on_flushed(&mut self, ctx: &mut Ctx<'_>) {
-        ctx.mark(system::FLUSHED.mark());
+        ctx.tracepoint(system::FLUSHED.tracepoint());
         let batch = std::mem::take(&mut self.commits.batch);
-        self.logged(&batch, ctx);
+        self.on_logged(&batch, ctx);
         let now = ctx.now().monotonic;
         for (position, committing) in std::mem::take(&mut self.commits.flushing) {
             self.send_event(position, ctx);
@@ -150,12 +147,12 @@ impl Node {
             }
             if waits {
                 self.commits.waiting.insert(position, committing);
-                self.limit_wait(position, ctx);
+                self.arm_standby_timeout(position, ctx);
             } else {
                 self.confirm(committing.conn, position, ctx);
             }
         }
-        self.watch_patience(ctx);
+        self.arm_semi_sync_timer(ctx);
         self.flush(ctx);
     }
 
@@ -171,38 +168,41 @@ impl Node {
         }
     }
 
-    fn watch_patience(&mut self, ctx: &mut Ctx<'_>) {
-        ctx.cancel(self.commits.patience);
-        if let Some(left) = self.commits.semi_sync.patience(ctx.now().monotonic) {
-            self.commits.patience = ctx.arm(left, Tag::new(SEMI_SYNC));
+    fn arm_semi_sync_timer(&mut self, ctx: &mut Ctx<'_>) {
+        ctx.cancel(self.commits.semi_sync_timer);
+        if let Some(left) = self.commits.semi_sync.remaining_timeout(ctx.now().monotonic) {
+            self.commits.semi_sync_timer = ctx.arm(left, Tag::new(SEMI_SYNC));
         }
     }
 
-    /// A replica has received all up to here.
+    /// Handles a replica's acknowledgement up to `position`.
     pub(super) fn on_ack(&mut self, position: u64, ctx: &mut Ctx<'_>) {
-        let was_in_force = self.commits.semi_sync.is_in_force();
+        let was_active = self.commits.semi_sync.is_active();
         let released = self.commits.semi_sync.received(position);
-        if !was_in_force && self.commits.semi_sync.is_in_force() {
-            ctx.note(Fact::Noted { name: system::SEMI_SYNC.note(), fields: [1, 0, 0, 0] });
+        if !was_active && self.commits.semi_sync.is_active() {
+            ctx.record(HistoryEvent::Noted {
+                name: system::SEMI_SYNC.event_name(),
+                fields: [1, 0, 0, 0],
+            });
         }
-        self.answer(released, ctx);
-        self.watch_patience(ctx);
+        self.complete_commits(released, ctx);
+        self.arm_semi_sync_timer(ctx);
     }
 
-    /// Whoever promotes a replica has it wait for others only when one has caught up.
-    pub(super) fn wait_for_nobody_yet(&mut self, ctx: &mut Ctx<'_>) {
+    /// After promotion, semi-sync stays off until a replica has caught up.
+    pub(super) fn suspend_semi_sync(&mut self, ctx: &mut Ctx<'_>) {
         let released = self.commits.semi_sync.switch_off();
-        self.answer(released, ctx);
+        self.complete_commits(released, ctx);
     }
 
-    /// A commit has waited for too long: nobody waits any more.
-    pub(super) fn on_patience_over(&mut self, ctx: &mut Ctx<'_>) {
+    /// Falls back to asynchronous replication.
+    pub(super) fn on_semi_sync_timeout(&mut self, ctx: &mut Ctx<'_>) {
         let released = self.commits.semi_sync.switch_off();
-        ctx.note(Fact::Noted { name: system::SEMI_SYNC.note(), fields: [0; 4] });
-        self.answer(released, ctx);
+        ctx.record(HistoryEvent::Noted { name: system::SEMI_SYNC.event_name(), fields: [0; 4] });
+        self.complete_commits(released, ctx);
     }
 
-    pub(super) fn answer(&mut self, released: Vec<u64>, ctx: &mut Ctx<'_>) {
+    pub(super) fn complete_commits(&mut self, released: Vec<u64>, ctx: &mut Ctx<'_>) {
         for position in released {
             let Some(committing) = self.commits.waiting.remove(&position) else { continue };
             if !committing.is_visible {
@@ -212,11 +212,11 @@ impl Node {
         }
     }
 
-    /// Nothing is confirmed to a client that has gone meanwhile.
+    /// Acknowledges a commit if its client is still connected.
     fn confirm(&mut self, conn: Option<Conn>, position: u64, ctx: &mut Ctx<'_>) {
         if conn.is_some_and(|conn| self.sessions.contains_key(&conn)) {
             let (resource, term) = (self.options.resource, Term(self.term));
-            ctx.note(Fact::RoleWrote { resource, term, position: Position(position) });
+            ctx.record(HistoryEvent::RoleWrote { resource, term, position: Position(position) });
             self.reply(conn, Reply::Done, ctx);
         }
     }

@@ -1,9 +1,7 @@
-//! Instances: a manager's connections to the servers that it looks after.
+//! A failover manager's connections to its servers, with a MySQL client's connect and read
+//! timeouts.
 //!
-//! Here: statements whose answers are waited for, one at a time to each server, and others that are
-//! not; time-outs.
-//! Never here: what is asked, what an answer means (`orchestrator`, `masterha`).
-//! Modelled on: a client library of MySQL with a connect and a read time-out.
+//! Each server has at most one query whose reply is awaited.
 
 use std::collections::VecDeque;
 
@@ -13,136 +11,145 @@ use crate::engine::id::ProcessId;
 use crate::engine::process::{Conn, ConnEvent, Tag, Timer};
 use crate::engine::time::SimDuration;
 
-/// What a manager's statement stands for: it asks several things at once.
+/// The number of SQL statements that one manager query stands for.
 const STATEMENTS: u16 = 3;
 
 #[derive(Clone, Debug)]
 struct Instance {
     process: ProcessId,
     conn: Option<Conn>,
-    has_greeted: bool,
-    asked: Option<Statement>,
-    /// Answers that are to come, and whether somebody waits for them.
-    due: VecDeque<bool>,
-    limit: Timer,
+    handshake_done: bool,
+    pending: Option<Statement>,
+    /// For each outstanding reply, whether the caller awaits it.
+    outstanding: VecDeque<bool>,
+    timer: Timer,
 }
 
-/// Which server, and what it said; none: it could not be asked.
-pub type Said = (usize, Option<Reply>);
+/// A server's index and its reply, or `None` if the query failed.
+pub type QueryResult = (usize, Option<Reply>);
 
 /// All servers of a manager.
 #[derive(Clone, Debug)]
 pub struct Instances {
-    pub(super) connect_max: SimDuration,
-    read_max: SimDuration,
-    /// The kind of the timers for [`Instances::on_timeout`].
-    over: u32,
+    pub(super) connect_timeout: SimDuration,
+    read_timeout: SimDuration,
+    /// The timer kind to route to [`Instances::on_timeout`].
+    timeout_kind: u32,
     all: Vec<Instance>,
 }
 
 impl Instances {
-    /// Connections to these, once they are asked. A time-out is a timer of the kind `over`.
+    /// Connections open on first use. Timeouts use timers of kind `timeout_kind`.
     pub fn new(
         servers: impl Iterator<Item = ProcessId>,
-        [connect_max, read_max]: [SimDuration; 2],
-        over: u32,
+        [connect_timeout, read_timeout]: [SimDuration; 2],
+        timeout_kind: u32,
     ) -> Instances {
         let instance = |process| Instance {
             process,
             conn: None,
-            has_greeted: false,
-            asked: None,
-            due: VecDeque::new(),
-            limit: Timer::NONE,
+            handshake_done: false,
+            pending: None,
+            outstanding: VecDeque::new(),
+            timer: Timer::NONE,
         };
-        Instances { connect_max, read_max, over, all: servers.map(instance).collect() }
+        Instances {
+            connect_timeout,
+            read_timeout,
+            timeout_kind,
+            all: servers.map(instance).collect(),
+        }
     }
 
-    /// How many there are.
+    /// The number of servers.
     pub const fn count(&self) -> usize {
         self.all.len()
     }
 
-    /// Which process one is.
-    pub fn process(&self, at: usize) -> ProcessId {
-        self.all[at].process
+    /// The process of the server at `index`.
+    pub fn process(&self, index: usize) -> ProcessId {
+        self.all[index].process
     }
 
-    /// Asks a server, over a new connection if there is none.
-    pub fn ask(&mut self, at: usize, statement: Statement, ctx: &mut Ctx<'_>) {
-        let instance = &mut self.all[at];
-        instance.asked = Some(statement);
-        let span = match instance.conn {
-            Some(conn) if instance.has_greeted => {
+    /// Sends a query, connecting first if necessary.
+    pub fn query(&mut self, index: usize, statement: Statement, ctx: &mut Ctx<'_>) {
+        let instance = &mut self.all[index];
+        instance.pending = Some(statement);
+        let timeout = match instance.conn {
+            Some(conn) if instance.handshake_done => {
                 ctx.send::<MySql>(conn, Packet::Query(statement, STATEMENTS));
-                instance.due.push_back(true);
-                self.read_max
+                instance.outstanding.push_back(true);
+                self.read_timeout
             }
             Some(_) => return,
             None => {
                 instance.conn = Some(ctx.connect::<MySql>(instance.process, MYSQL_PORT));
-                self.connect_max
+                self.connect_timeout
             }
         };
-        instance.limit = ctx.arm(span, Tag::with(self.over, at as u64));
+        instance.timer = ctx.arm(timeout, Tag::with(self.timeout_kind, index as u64));
     }
 
-    /// Tells a server something if it is connected, and waits for no answer.
-    pub fn tell(&mut self, at: usize, statement: Statement, ctx: &mut Ctx<'_>) {
-        let instance = &mut self.all[at];
-        if let Some(conn) = instance.conn.filter(|_| instance.has_greeted) {
+    /// Sends a statement if connected, and ignores the reply.
+    pub fn send(&mut self, index: usize, statement: Statement, ctx: &mut Ctx<'_>) {
+        let instance = &mut self.all[index];
+        if let Some(conn) = instance.conn.filter(|_| instance.handshake_done) {
             ctx.send::<MySql>(conn, Packet::Query(statement, STATEMENTS));
-            instance.due.push_back(false);
+            instance.outstanding.push_back(false);
         }
     }
 
-    /// Transactions that it is to have, whoever had them.
-    pub(super) fn feed(&self, at: usize, transactions: Vec<Transaction>, ctx: &mut Ctx<'_>) {
-        if let Some(conn) = self.all[at].conn {
+    /// Sends transactions for the server to apply.
+    pub(super) fn send_transactions(
+        &self,
+        index: usize,
+        transactions: Vec<Transaction>,
+        ctx: &mut Ctx<'_>,
+    ) {
+        if let Some(conn) = self.all[index].conn {
             for transaction in transactions {
                 ctx.send::<MySql>(conn, Packet::Event(transaction));
             }
         }
     }
 
-    /// Closes a connection: the next statement needs a new one.
-    pub(super) fn leave(&mut self, at: usize, ctx: &mut Ctx<'_>) {
-        let instance = &mut self.all[at];
-        ctx.cancel(instance.limit);
-        (instance.has_greeted, instance.asked) = (false, None);
-        instance.due.clear();
+    pub(super) fn disconnect(&mut self, index: usize, ctx: &mut Ctx<'_>) {
+        let instance = &mut self.all[index];
+        ctx.cancel(instance.timer);
+        (instance.handshake_done, instance.pending) = (false, None);
+        instance.outstanding.clear();
         if let Some(conn) = instance.conn.take() {
             ctx.abort(conn);
         }
     }
 
-    /// What has been said, if anybody has waited for it.
+    /// Handles a connection event. Returns the result of an awaited query if it has finished.
     pub fn on_connection(
         &mut self,
         conn: Conn,
         event: ConnEvent,
         ctx: &mut Ctx<'_>,
-    ) -> Option<Said> {
-        let Some(at) = self.all.iter().position(|instance| instance.conn == Some(conn)) else {
+    ) -> Option<QueryResult> {
+        let Some(index) = self.all.iter().position(|instance| instance.conn == Some(conn)) else {
             if let ConnEvent::Message(slot) = event {
                 ctx.discard(slot);
             }
             return None;
         };
-        let instance = &mut self.all[at];
+        let instance = &mut self.all[index];
         match event {
             ConnEvent::Message(slot) => match ctx.take::<MySql>(slot) {
                 Packet::Handshake => {
-                    ctx.cancel(instance.limit);
-                    instance.has_greeted = true;
-                    if let Some(statement) = instance.asked {
-                        self.ask(at, statement, ctx);
+                    ctx.cancel(instance.timer);
+                    instance.handshake_done = true;
+                    if let Some(statement) = instance.pending {
+                        self.query(index, statement, ctx);
                     }
                 }
-                Packet::Reply(reply) if instance.due.pop_front() == Some(true) => {
-                    ctx.cancel(instance.limit);
-                    instance.asked = None;
-                    return Some((at, Some(reply)));
+                Packet::Reply(reply) if instance.outstanding.pop_front() == Some(true) => {
+                    ctx.cancel(instance.timer);
+                    instance.pending = None;
+                    return Some((index, Some(reply)));
                 }
                 Packet::Reply(_)
                 | Packet::Query(..)
@@ -159,17 +166,17 @@ impl Instances {
             | ConnEvent::Reset
             | ConnEvent::Closed => {
                 instance.conn = None;
-                return self.on_timeout(at, ctx);
+                return self.on_timeout(index, ctx);
             }
             ConnEvent::Connected | ConnEvent::Accepted { .. } | ConnEvent::Drained => {}
         }
         None
     }
 
-    /// A server did not answer in time. `None`: nobody has asked it.
-    pub fn on_timeout(&mut self, at: usize, ctx: &mut Ctx<'_>) -> Option<Said> {
-        let was_asked = self.all[at].asked.is_some();
-        self.leave(at, ctx);
-        was_asked.then_some((at, None))
+    /// Closes the connection after a timeout. Returns `None` if no query was pending.
+    pub fn on_timeout(&mut self, index: usize, ctx: &mut Ctx<'_>) -> Option<QueryResult> {
+        let was_pending = self.all[index].pending.is_some();
+        self.disconnect(index, ctx);
+        was_pending.then_some((index, None))
     }
 }

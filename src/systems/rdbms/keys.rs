@@ -1,16 +1,14 @@
-//! Keys of the database: what an operator may say in my.cnf.
+//! Configuration keys of the database server (`my.cnf`).
 //!
-//! Here: one row per variable that the server reads.
-//! Never here: addresses of peers (topology), how a key is read.
-//! Modelled on: MariaDB 10.11 server system variables; MySQL 8.4, which says `source` and `replica`
-//! where the rows say `master` and `slave` and takes no older name.
+//! Names follow MariaDB 10.11. MySQL 8.4 uses `source` and `replica` for `master` and `slave`, and
+//! rejects the older names.
 
 use crate::engine::config::{Profile, key_table};
 use crate::engine::time::SimDuration;
 
-/// Stock values of MariaDB 10.11, `sync_binlog` and the log as a Metastore's database has them.
+/// MariaDB 10.11 defaults, with `sync_binlog` and the binlog set as for a Metastore database.
 pub const MARIADB_10_11: Profile = Profile("mariadb-10.11");
-/// Stock values of MySQL 8.4, where they differ, and of its group replication.
+/// MySQL 8.4 defaults, for Group Replication and where they differ from MariaDB.
 pub const MYSQL_8_4: Profile = Profile("mysql-8.4");
 
 const fn s(s: u64) -> SimDuration {

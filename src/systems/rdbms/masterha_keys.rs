@@ -1,9 +1,7 @@
-//! Keys of MHA: what an operator may say in the configuration of a manager.
+//! Configuration keys of MHA, from mha4mysql-manager 0.58 `Config.pm` and the options of
+//! `masterha_manager`.
 //!
-//! Here: one row per parameter that is read. Those of a `[server]` block stand in the `[override]`
-//! of that server.
-//! Never here: hosts and passwords (topology).
-//! Modelled on: mha4mysql-manager 0.58 `Config.pm`, options of `masterha_manager`.
+//! Keys of a `[server]` block go in that server's `[override]`.
 
 use super::keys::MARIADB_10_11;
 use crate::engine::config::key_table;

@@ -1,8 +1,7 @@
-//! Relational database: a primary and its replicas, below a Metastore.
+//! The relational database behind a Metastore: servers, failover managers and backups.
 //!
-//! Here: the server's process, its replica's side, keys, the registered rows.
-//! Never here: who uses it; a pool of connections (`clients::jdbc`).
-//! Modelled on: MariaDB 10.11 and MySQL 8.0 with row-based binlog and GTIDs.
+//! The server follows MariaDB 10.11 and MySQL 8.0 with row-based binlog and GTIDs, and has a
+//! PostgreSQL mode.
 
 pub mod api;
 mod archive;
@@ -22,8 +21,8 @@ mod postgres;
 pub mod postgres_keys;
 mod recovery;
 mod replica;
+mod role_state;
 mod server;
-mod standing;
 pub mod system;
 #[cfg(test)]
 mod tests;

@@ -1,16 +1,15 @@
-//! Orchestrator: watches a primary and its replicas, and promotes one when the primary is dead.
+//! Orchestrator, which polls a primary and its replicas and promotes a replica when the primary
+//! dies.
 //!
-//! Dead is who cannot be reached and whom no replica hears either: a manager that is cut off alone
-//! does nothing.
+//! A primary is dead only if neither Orchestrator nor any replica can reach it, so partitioning the
+//! manager alone causes no failover.
 //!
-//! Here: polls, the analysis, the choice.
-//! Never here: how a server is promoted.
-//! Modelled on: `openark/orchestrator`, `inst/analysis_dao.go` (DeadMaster), `logic/
-//! topology_recovery.go`; recovery is switched on, and the virtual address follows the primary.
-//! Left out: its own high availability; a person who allows the next recovery before its time.
+//! Follows `openark/orchestrator` `inst/analysis_dao.go` (DeadMaster) and
+//! `logic/topology_recovery.go`, with recovery enabled and a virtual address that follows the
+//! primary. Orchestrator's own HA and manual acknowledgement of recoveries are not modelled.
 
 use super::api::{Reply, Statement, Status};
-use super::instances::{Instances, Said};
+use super::instances::{Instances, QueryResult};
 use super::keys;
 use super::system::{DEAD_PRIMARY, PROMOTES};
 use crate::engine::config::Config;
@@ -18,63 +17,63 @@ use crate::engine::ctx::Ctx;
 use crate::engine::process::{Input, Process, Tag, Timer};
 use crate::engine::time::{Monotonic, SimDuration, Wall};
 use crate::engine::volume::{FileName, Record};
-use crate::history::Fact;
+use crate::history::HistoryEvent;
 use crate::mutation;
-use crate::systems::{NoteSpec, Placed};
+use crate::systems::{EventSpec, Placed};
 
 const POLL: u32 = 1;
-const OVER: u32 = 2;
-/// With why the last one did nothing: [`HEARD`], [`BLOCKED`], or no reason to act.
+const QUERY_TIMEOUT: u32 = 2;
+/// The argument gives the reason that the last analysis took no action: `REPLICA_CONNECTED`,
+/// `BLOCKED` or 0.
 const ANALYSIS: u32 = 3;
 const LATE: u32 = 4;
-const HEARD: u64 = 1;
+const REPLICA_CONNECTED: u64 = 1;
 const BLOCKED: u64 = 2;
 
 /// `MySQLDiscoveryReadTimeoutSeconds`
-const READ_MAX: SimDuration = SimDuration::from_secs(10);
+const READ_TIMEOUT: SimDuration = SimDuration::from_secs(10);
 /// `MySQLConnectTimeoutSeconds`
-const CONNECT_MAX: SimDuration = SimDuration::from_secs(2);
-/// `is_last_check_valid`: a poll that takes so long has failed until its answer comes. It is noted
-/// after a second, and counts after another one (`ReasonableInstanceCheckSeconds`).
-const POLL_MAX: SimDuration = SimDuration::from_secs(2);
-/// `checkAndRecoverWaitPeriod`: so many polls after its start it recovers nothing.
-const FIRST_POLLS: u64 = 3;
+const CONNECT_TIMEOUT: SimDuration = SimDuration::from_secs(2);
+/// `is_last_check_valid`: a poll this slow counts as failed until its reply arrives. The attempt is
+/// recorded after 1 s and counts after another (`ReasonableInstanceCheckSeconds`).
+const POLL_TIMEOUT: SimDuration = SimDuration::from_secs(2);
+/// `checkAndRecoverWaitPeriod`: poll intervals after start-up during which no recovery runs.
+const STARTUP_POLLS: u64 = 3;
 const ANALYSIS_PERIOD: SimDuration = SimDuration::from_secs(1);
 
-/// A server, as it was when it was last looked at.
+/// A server's state at its last poll.
 #[derive(Clone, Debug)]
-struct Seen {
-    /// None: the last poll failed.
+struct ServerState {
+    /// `None` if the last poll failed.
     status: Option<Status>,
     /// It was the primary when it last answered.
     is_primary: bool,
     /// It has answered since the manager's start.
     is_known: bool,
-    /// Until the next poll, or until this one is late.
+    /// Fires at the next poll, or when the current one becomes late.
     timer: Timer,
-    is_asked: bool,
-    /// It stands for a dump that is restored now and then, and is never promoted.
+    is_polling: bool,
+    /// The server stands for a periodically restored dump and is never promoted.
     is_dump: bool,
 }
 
-/// The manager.
 #[derive(Clone)]
 pub(super) struct Orchestrator {
-    poll: SimDuration,
+    poll_interval: SimDuration,
     recovers_read_only: bool,
     waits_for_relay_log: bool,
     started: Monotonic,
-    /// After a promotion there is none for so long.
-    blocks: SimDuration,
+    /// Minimum time between recoveries.
+    block_period: SimDuration,
     instances: Instances,
-    seen: Vec<Seen>,
-    /// The one that is to be promoted, until it says that it accepts writes, and whose place it
-    /// takes.
+    states: Vec<ServerState>,
+    /// The server being promoted and the one it replaces, until the former reports that it is
+    /// writable.
     promoting: Option<(usize, usize)>,
 }
 
-/// When the last recovery began, by the host's clock, and whom it replaced: `topology_recovery` in
-/// its own database.
+/// Orchestrator's `topology_recovery` table: the wall-clock start of the last recovery and the
+/// replaced server.
 const RECOVERY: FileName = FileName("recovery", 0);
 
 #[derive(Clone, Copy, Debug)]
@@ -88,140 +87,150 @@ impl Record for Recovery {
 
 impl Orchestrator {
     pub(super) fn new(config: &Config, servers: &[&Placed]) -> Orchestrator {
-        let seen = servers.iter().map(|server| Seen {
+        let states = servers.iter().map(|server| ServerState {
             status: None,
             is_primary: false,
             is_known: false,
             timer: Timer::NONE,
-            is_asked: false,
+            is_polling: false,
             is_dump: !server.config.get(keys::HADR_COPIED_EACH).is_zero(),
         });
         let processes = servers.iter().map(|server| server.process);
-        let instances = Instances::new(processes, [CONNECT_MAX, READ_MAX], OVER);
+        let instances = Instances::new(processes, [CONNECT_TIMEOUT, READ_TIMEOUT], QUERY_TIMEOUT);
         Orchestrator {
-            poll: config.get(keys::INSTANCE_POLL),
+            poll_interval: config.get(keys::INSTANCE_POLL),
             recovers_read_only: config.get(keys::RECOVER_READ_ONLY),
             waits_for_relay_log: config.get(keys::DELAY_PROMOTION),
             started: Monotonic::default(),
-            blocks: config.get(keys::RECOVERY_BLOCK),
-            seen: seen.collect(),
+            block_period: config.get(keys::RECOVERY_BLOCK),
+            states: states.collect(),
             instances,
             promoting: None,
         }
     }
 
-    fn ask(&mut self, at: usize, ctx: &mut Ctx<'_>) {
-        let seen = &mut self.seen[at];
-        if !std::mem::replace(&mut seen.is_asked, true) {
-            ctx.rearm(&mut seen.timer, POLL_MAX, Tag::with(LATE, at as u64));
-            self.instances.ask(at, Statement::Status, ctx);
+    fn poll_server(&mut self, at: usize, ctx: &mut Ctx<'_>) {
+        let state = &mut self.states[at];
+        if !std::mem::replace(&mut state.is_polling, true) {
+            ctx.rearm(&mut state.timer, POLL_TIMEOUT, Tag::with(LATE, at as u64));
+            self.instances.query(at, Statement::Status, ctx);
         }
     }
 
-    fn on_said(&mut self, (at, reply): Said, ctx: &mut Ctx<'_>) {
-        let seen = &mut self.seen[at];
-        ctx.cancel(seen.timer);
-        (seen.timer, seen.is_asked) = (ctx.arm(self.poll, Tag::with(POLL, at as u64)), false);
-        seen.status = match reply {
+    fn on_reply(&mut self, (at, reply): QueryResult, ctx: &mut Ctx<'_>) {
+        let state = &mut self.states[at];
+        ctx.cancel(state.timer);
+        (state.timer, state.is_polling) =
+            (ctx.arm(self.poll_interval, Tag::with(POLL, at as u64)), false);
+        state.status = match reply {
             Some(Reply::Status(status)) => Some(status),
             Some(_) | None => None,
         };
         let promoting = self.promoting.filter(|(promoted, _)| *promoted == at);
-        let Some(Status { writable, .. }) = seen.status else {
+        let Some(Status { writable, .. }) = state.status else {
             if let Some((_, dead)) = promoting {
-                self.promoting = None; // that one is gone as well
-                self.seen[dead].is_primary = true;
+                self.promoting = None; // the candidate failed too
+                self.states[dead].is_primary = true;
             }
             return;
         };
-        if writable && !seen.is_primary {
-            let gone = self.seen.iter_mut().filter(|other| other.status.is_none());
+        if writable && !state.is_primary {
+            let gone = self.states.iter_mut().filter(|other| other.status.is_none());
             gone.for_each(|other| other.is_primary = false);
         }
-        (self.seen[at].is_primary, self.seen[at].is_known) = (writable, true);
+        (self.states[at].is_primary, self.states[at].is_known) = (writable, true);
         if writable && promoting.is_some() {
             self.promoting = None;
             self.regroup(at, ctx);
         }
     }
 
-    /// Those that copy a server, as far as they can be reached.
+    /// The reachable replicas of a server.
     fn replicas_of(&self, at: usize) -> Vec<(usize, &Status)> {
         let source = Some(self.instances.process(at));
         let reached =
-            (0..).zip(&self.seen).filter_map(|(at, seen)| Some((at, seen.status.as_ref()?)));
+            (0..).zip(&self.states).filter_map(|(at, state)| Some((at, state.status.as_ref()?)));
         reached.filter(|(_, status)| !status.writable && status.source == source).collect()
     }
 
-    /// Whether some replica holds it for alive.
-    fn is_heard(&self, at: usize) -> bool {
+    fn has_connected_replica(&self, at: usize) -> bool {
         self.replicas_of(at).iter().any(|(_, replica)| replica.hears_source)
     }
 
-    /// `RegroupReplicas`: the others copy the new primary.
+    /// `RegroupReplicas`: points the other servers at the new primary.
     fn regroup(&mut self, at: usize, ctx: &mut Ctx<'_>) {
         let primary = self.instances.process(at);
-        for other in (0..self.seen.len()).filter(|other| *other != at) {
-            if self.seen[other].status.is_some() {
-                self.instances.tell(other, Statement::Follow(primary), ctx);
+        for other in (0..self.states.len()).filter(|other| *other != at) {
+            if self.states[other].status.is_some() {
+                self.instances.send(other, Statement::Follow(primary), ctx);
             }
         }
     }
 
-    /// `NoWriteableMasterStructureWarning`: others copy it, it copies nobody, and is read-only.
-    fn look_for_read_only(&mut self, ctx: &mut Ctx<'_>) {
+    /// `NoWriteableMasterStructureWarning`: recovers a read-only server that has replicas but no
+    /// source.
+    fn recover_read_only_primary(&mut self, ctx: &mut Ctx<'_>) {
         let all =
-            || (0..).zip(&self.seen).filter_map(|(at, seen)| Some((at, seen.status.as_ref()?)));
-        if self.promoting.is_some() || all().any(|(_, one)| one.writable || one.stands_down) {
+            || (0..).zip(&self.states).filter_map(|(at, state)| Some((at, state.status.as_ref()?)));
+        if self.promoting.is_some()
+            || all().any(|(_, status)| status.writable || status.stands_down)
+        {
             return;
         }
-        let idle = all().find(|(at, one)| one.source.is_none() && self.is_heard(*at));
+        let idle =
+            all().find(|(at, status)| status.source.is_none() && self.has_connected_replica(*at));
         if let Some((at, _)) = idle {
             self.recover((at, at), ctx);
         }
     }
 
-    /// `AttemptRecoveryRegistration`: against flapping.
+    /// Promotes a server and records the recovery to prevent flapping
+    /// (`AttemptRecoveryRegistration`).
     fn recover(&mut self, (at, dead): (usize, usize), ctx: &mut Ctx<'_>) {
-        self.instances.tell(at, Statement::Promote, ctx);
+        self.instances.send(at, Statement::Promote, ctx);
         self.promoting = Some((at, dead));
         ctx.replace(RECOVERY, Recovery(ctx.now().wall, dead), Tag::new(POLL));
     }
 
-    /// Primaries that do not answer. One that has not since the start is known by its replicas,
-    /// unless it has been replaced.
-    fn missed(&self, replaced: Option<usize>) -> Vec<usize> {
-        let is_served = self.seen.iter().any(|one| one.is_primary);
-        let was_primary = |at, one: &Seen| !is_served && !one.is_known && replaced != Some(at);
-        let silent = (0..).zip(&self.seen).filter(|(_, one)| one.status.is_none());
-        silent
-            .filter(|(at, one)| one.is_primary || was_primary(*at, one))
+    /// A primary that has not responded since start-up is identified through its replicas, unless
+    /// it has already been replaced.
+    fn unreachable_primaries(&self, replaced: Option<usize>) -> Vec<usize> {
+        let is_served = self.states.iter().any(|state| state.is_primary);
+        let was_primary =
+            |at, state: &ServerState| !is_served && !state.is_known && replaced != Some(at);
+        let unreachable = (0..).zip(&self.states).filter(|(_, state)| state.status.is_none());
+        unreachable
+            .filter(|(at, state)| state.is_primary || was_primary(*at, state))
             .map(|(at, _)| at)
             .collect()
     }
 
-    /// `DeadMaster`: nobody reaches it, its replicas included, and there are some.
+    /// Detects `DeadMaster`: the primary has replicas, and neither they nor Orchestrator can reach
+    /// it.
     fn analyse(&mut self, ctx: &mut Ctx<'_>) {
         let (now, last) = (ctx.now(), ctx.records::<Recovery>(RECOVERY).and_then(|all| all.last()));
         let until =
-            |Recovery(at, _): &Recovery| at.as_nanos().saturating_add(self.blocks.as_nanos());
+            |Recovery(at, _): &Recovery| at.as_nanos().saturating_add(self.block_period.as_nanos());
         let is_blocked = mutation!(
             "rdbms/no-recovery-block",
             last.is_some_and(|last| now.wall.as_nanos() < until(last)),
             false
         );
-        let missed = self.missed(last.map(|Recovery(_, replaced)| *replaced));
-        let (heard, dead): (Vec<_>, Vec<_>) = missed.into_iter().partition(|at| self.is_heard(*at));
-        let why = if is_blocked { BLOCKED } else { HEARD * u64::from(!heard.is_empty()) };
-        ctx.arm(ANALYSIS_PERIOD, Tag::with(ANALYSIS, why));
-        if is_blocked || now.monotonic.since(self.started) < self.poll.times(FIRST_POLLS) {
+        let unreachable = self.unreachable_primaries(last.map(|Recovery(_, replaced)| *replaced));
+        let (connected, dead): (Vec<_>, Vec<_>) =
+            unreachable.into_iter().partition(|at| self.has_connected_replica(*at));
+        let reason =
+            if is_blocked { BLOCKED } else { REPLICA_CONNECTED * u64::from(!connected.is_empty()) };
+        ctx.arm(ANALYSIS_PERIOD, Tag::with(ANALYSIS, reason));
+        if is_blocked || now.monotonic.since(self.started) < self.poll_interval.times(STARTUP_POLLS)
+        {
             return;
         }
-        // `runEmergentOperations`: they may have missed it since they were asked.
-        let doubted = heard.iter().flat_map(|at| self.replicas_of(*at)).map(|(at, _)| at);
-        doubted.collect::<Vec<_>>().into_iter().for_each(|at| self.ask(at, ctx));
+        // `runEmergentOperations`: the replicas may have lost the primary since their last poll.
+        let to_recheck = connected.iter().flat_map(|at| self.replicas_of(*at)).map(|(at, _)| at);
+        to_recheck.collect::<Vec<_>>().into_iter().for_each(|at| self.poll_server(at, ctx));
         if self.recovers_read_only {
-            self.look_for_read_only(ctx);
+            self.recover_read_only_primary(ctx);
         }
         for dead in dead {
             if self.promoting.is_none() {
@@ -230,25 +239,27 @@ impl Orchestrator {
         }
     }
 
-    /// `recoverDeadMaster`: by the replica that has applied most.
+    /// `recoverDeadMaster`: promotes the most advanced replica.
     fn replace(&mut self, dead: usize, ctx: &mut Ctx<'_>) {
         let replicas = self.replicas_of(dead);
-        let kept = |one: &Status| if self.waits_for_relay_log { one.received } else { one.applied };
-        let candidates = replicas.iter().filter(|(at, _)| !self.seen[*at].is_dump);
-        let best = candidates.max_by_key(|(at, status)| (kept(status), usize::MAX - at));
-        let Some((best, _)) = best.copied() else { return };
-        let note = |name: NoteSpec, at| {
-            let fields = [u64::from(self.instances.process(at).0), 0, 0, 0];
-            Fact::Noted { name: name.note(), fields }
+        let position = |status: &Status| {
+            if self.waits_for_relay_log { status.received } else { status.applied }
         };
-        ctx.note(note(DEAD_PRIMARY, dead));
-        ctx.note(note(PROMOTES, best));
+        let candidates = replicas.iter().filter(|(at, _)| !self.states[*at].is_dump);
+        let best = candidates.max_by_key(|(at, status)| (position(status), usize::MAX - at));
+        let Some((best, _)) = best.copied() else { return };
+        let event = |name: EventSpec, at| {
+            let fields = [u64::from(self.instances.process(at).0), 0, 0, 0];
+            HistoryEvent::Noted { name: name.event_name(), fields }
+        };
+        ctx.record(event(DEAD_PRIMARY, dead));
+        ctx.record(event(PROMOTES, best));
         let purged = replicas.iter().map(|(at, _)| *at).filter(|_| !self.waits_for_relay_log);
         for at in purged.collect::<Vec<_>>() {
-            self.instances.tell(at, Statement::PurgeRelayLog, ctx);
+            self.instances.send(at, Statement::PurgeRelayLog, ctx);
         }
         self.recover((best, dead), ctx);
-        self.seen[dead].is_primary = false;
+        self.states[dead].is_primary = false;
     }
 }
 
@@ -257,22 +268,22 @@ impl Process for Orchestrator {
         match input {
             Input::Started => {
                 self.started = ctx.now().monotonic;
-                (0..self.seen.len()).for_each(|at| self.ask(at, ctx));
+                (0..self.states.len()).for_each(|at| self.poll_server(at, ctx));
                 ctx.arm(ANALYSIS_PERIOD, Tag::new(ANALYSIS));
             }
             Input::Connection(conn, event) => {
-                let said = self.instances.on_connection(conn, event, ctx);
-                said.into_iter().for_each(|said| self.on_said(said, ctx));
+                let result = self.instances.on_connection(conn, event, ctx);
+                result.into_iter().for_each(|result| self.on_reply(result, ctx));
             }
             Input::Timer(Tag { kind: ANALYSIS, .. }) => self.analyse(ctx),
             Input::Timer(Tag { kind, arg }) => {
                 let at = usize::try_from(arg).expect("a server");
                 if kind == POLL {
-                    self.ask(at, ctx);
+                    self.poll_server(at, ctx);
                 } else if kind == LATE {
-                    self.seen[at].status = None;
-                } else if let Some(said) = self.instances.on_timeout(at, ctx) {
-                    self.on_said(said, ctx);
+                    self.states[at].status = None;
+                } else if let Some(result) = self.instances.on_timeout(at, ctx) {
+                    self.on_reply(result, ctx);
                 }
             }
             Input::Admin(slot) => ctx.discard(slot),
@@ -283,8 +294,10 @@ impl Process for Orchestrator {
     fn tag_name(&self, tag: Tag) -> &'static str {
         match tag.kind {
             POLL => "orchestrator poll",
-            OVER | LATE => "orchestrator time-out",
-            ANALYSIS if tag.arg == HEARD => "a replica still holds the primary for alive",
+            QUERY_TIMEOUT | LATE => "orchestrator time-out",
+            ANALYSIS if tag.arg == REPLICA_CONNECTED => {
+                "a replica still holds the primary for alive"
+            }
             ANALYSIS if tag.arg == BLOCKED => "recovery block period",
             ANALYSIS => "orchestrator analysis",
             _ => "timer",

@@ -1,36 +1,32 @@
-//! PostgreSQL: what a server does that is no MySQL.
+//! PostgreSQL-specific server behaviour: asynchronous commit, synchronous standbys, and flushing
+//! WAL before replay.
 //!
-//! Here: commits that are told before they are on a disk, or wait for standbys; a standby that
-//! writes first and shows later.
-//! Never here: who is promoted (`patroni`), whom a commit waits for (`protocols::rdbms::standbys`).
-//! Modelled on: PostgreSQL 17 `walwriter.c`, `walreceiver.c`, `walsender.c`, `syncrep.c`;
-//! `pg_rewind`.
-//! Left out: checkpoints, slots, WAL archives; a log never loses its beginning.
+//! Follows PostgreSQL 17 `walwriter.c`, `walreceiver.c`, `walsender.c`, `syncrep.c` and
+//! `pg_rewind`. Checkpoints, slots and WAL archives are not modelled, and old WAL is never removed.
 
-use super::api::{MySql, Names, Packet, Row, Transaction};
+use super::api::{MySql, Packet, Row, SyncStandbys, Transaction};
 use super::postgres_keys as keys;
-use super::server::{BINLOG, Node, PATIENCE, RECEIVED, WRITER};
+use super::server::{BINLOG, Node, RECEIVED, STANDBY_TIMEOUT, WRITER};
 use crate::collections::OrdMap;
 use crate::engine::config::Config;
 use crate::engine::ctx::Ctx;
 use crate::engine::digest::hash;
 use crate::engine::process::{Conn, Tag};
 use crate::engine::time::{Monotonic, SimDuration};
-use crate::history::{ContentHash, Fact, Position};
+use crate::history::{ContentHash, HistoryEvent, Position};
 use crate::protocols::rdbms::rules::Rules;
-use crate::protocols::rdbms::standbys::{Level, Reached, Standby, Standbys, Wanted};
+use crate::protocols::rdbms::standbys::{Level, Standby, StandbyNames, StandbyProgress, Standbys};
 
-/// A statement whose pages are on the disk.
-const COLD_TIMES: u64 = 10;
+/// Slowdown of a statement whose pages must be read from disk.
+const COLD_CACHE_FACTOR: u64 = 10;
 
 /// `wal_receiver_status_interval`
 pub(super) const STATUS_INTERVAL: SimDuration = SimDuration::from_secs(10);
 
-/// What a server is made with.
 #[derive(Clone, Debug)]
 pub(super) struct PostgresSettings {
     level: Level,
-    wanted: Wanted,
+    standby_names: StandbyNames,
     writer_delay: SimDuration,
     sender_timeout: SimDuration,
     cold_cache: SimDuration,
@@ -38,7 +34,6 @@ pub(super) struct PostgresSettings {
 }
 
 impl PostgresSettings {
-    /// Reads a configuration.
     pub(super) fn read(
         config: &Config,
         find: impl Fn(&str) -> Option<Standby>,
@@ -46,7 +41,7 @@ impl PostgresSettings {
     ) -> Result<PostgresSettings, String> {
         Ok(PostgresSettings {
             level: Level::read(&config.get(keys::SYNCHRONOUS_COMMIT))?,
-            wanted: Wanted::read(&config.get(keys::SYNCHRONOUS_STANDBY_NAMES), find)?,
+            standby_names: StandbyNames::read(&config.get(keys::SYNCHRONOUS_STANDBY_NAMES), find)?,
             writer_delay: config.get(keys::WAL_WRITER_DELAY),
             sender_timeout: config.get(keys::WAL_SENDER_TIMEOUT),
             cold_cache: config.get(keys::HADR_COLD_CACHE),
@@ -55,68 +50,70 @@ impl PostgresSettings {
     }
 }
 
-/// What a server remembers beside its rows.
+/// PostgreSQL-specific server state.
 #[derive(Clone, Debug)]
 pub(super) struct Postgres {
     settings: PostgresSettings,
     pub(super) standbys: Standbys,
-    /// Who copies it on which connection, and when it last said something.
-    copies: OrdMap<Conn, (Standby, Monotonic)>,
-    /// As a standby: up to where its own disk has the log.
+    /// The standby on each replication connection, and the time of its last reply.
+    senders: OrdMap<Conn, (Standby, Monotonic)>,
+    /// The flushed log position while running as a standby.
     pub(super) flushed: u64,
-    /// Until when it reads from its disk what others have in memory.
+    /// When the cache will be warm.
     cold_until: Monotonic,
 }
 
 impl Postgres {
     pub(super) fn new(settings: PostgresSettings, last: u64) -> Postgres {
-        let standbys = Standbys::new(settings.level, settings.wanted.clone());
+        let standbys = Standbys::new(settings.level, settings.standby_names.clone());
         let cold_until = Monotonic::default();
-        Postgres { settings, standbys, copies: OrdMap::new(), flushed: last, cold_until }
+        Postgres { settings, standbys, senders: OrdMap::new(), flushed: last, cold_until }
     }
 
-    /// Whether it looks if a copy has its own history.
+    /// Whether the server checks its replicas for divergence.
     pub(super) const fn compares_histories(&self) -> bool {
         self.settings.rules.compares_histories
     }
 
-    /// Whether clients hear of their commits before a disk does.
-    pub(super) const fn is_lazy(&self) -> bool {
+    /// Whether commits are acknowledged before they are flushed.
+    pub(super) const fn is_async_commit(&self) -> bool {
         matches!(self.settings.level, Level::Off)
     }
 }
 
 impl Node {
-    /// A copy that becomes the primary has served no reads yet.
-    pub(super) fn finds_cache_cold(&mut self, ctx: &Ctx<'_>) {
+    /// A promoted standby has served no reads, so its cache is cold.
+    pub(super) fn mark_cache_cold(&mut self, ctx: &Ctx<'_>) {
         if let Some(postgres) = self.postgres.as_mut().filter(|_| 0 < self.last) {
             postgres.cold_until = ctx.now().monotonic.after(postgres.settings.cold_cache);
         }
     }
 
     /// How many times longer a statement takes.
-    pub(super) fn slowness(&self, ctx: &Ctx<'_>) -> u64 {
+    pub(super) fn slowdown(&self, ctx: &Ctx<'_>) -> u64 {
         let now = ctx.now().monotonic;
         let is_cold = self.postgres.as_ref().is_some_and(|postgres| now < postgres.cold_until);
-        if is_cold { COLD_TIMES } else { 1 }
+        if is_cold { COLD_CACHE_FACTOR } else { 1 }
     }
 
-    /// A commit waits for a standby, by the honest rule for as long as it takes.
-    pub(super) fn limit_wait(&self, position: u64, ctx: &mut Ctx<'_>) {
-        if let Some(patience) = self.postgres.as_ref().and_then(|it| it.settings.rules.patience) {
-            ctx.arm(patience, Tag::with(PATIENCE, position));
+    /// Arms a timeout on the wait for a standby. Only injected bugs set one.
+    pub(super) fn arm_standby_timeout(&self, position: u64, ctx: &mut Ctx<'_>) {
+        if let Some(timeout) =
+            self.postgres.as_ref().and_then(|postgres| postgres.settings.rules.patience)
+        {
+            ctx.arm(timeout, Tag::with(STANDBY_TIMEOUT, position));
         }
     }
 
-    pub(super) fn on_wait_over(&mut self, position: u64, ctx: &mut Ctx<'_>) {
+    pub(super) fn on_standby_timeout(&mut self, position: u64, ctx: &mut Ctx<'_>) {
         let standbys = self.postgres.as_mut().map(|postgres| &mut postgres.standbys);
-        if standbys.is_some_and(|standbys| standbys.gives_up(position)) {
-            self.answer(vec![position], ctx);
+        if standbys.is_some_and(|standbys| standbys.cancel_wait(position)) {
+            self.complete_commits(vec![position], ctx);
         }
     }
 
-    /// What it holds, once a run is over.
-    pub(super) fn tell_state(&self, ctx: &mut Ctx<'_>) {
+    /// Records a hash of the rows for the final consistency check.
+    pub(super) fn record_state(&self, ctx: &mut Ctx<'_>) {
         let mut content = 0;
         for (Row { table, id }, value) in self.store.scan(Row { table: 0, id: 0 }) {
             let words = [content, u64::from(table), id, value].map(u64::to_le_bytes);
@@ -124,27 +121,26 @@ impl Node {
         }
         let (resource, position) = (self.options.resource, Position(self.last));
         let content = ContentHash(content);
-        ctx.note(Fact::State { resource, position, content, stored: false });
+        ctx.record(HistoryEvent::State { resource, position, content, stored: false });
     }
 
-    /// The writer comes by in a while.
-    pub(super) fn await_writer(&self, ctx: &mut Ctx<'_>) {
+    pub(super) fn schedule_wal_writer(&self, ctx: &mut Ctx<'_>) {
         if let Some(postgres) = &self.postgres {
             ctx.arm(postgres.settings.writer_delay, Tag::new(WRITER));
         }
     }
 
-    /// `XLogWalRcvWrite`, `XLogWalRcvFlush`: the log first.
-    pub(super) fn keep_received(&self, event: &Transaction, ctx: &mut Ctx<'_>) {
+    /// `XLogWalRcvWrite`, `XLogWalRcvFlush`: persists WAL before it is replayed.
+    pub(super) fn persist_received(&self, event: &Transaction, ctx: &mut Ctx<'_>) {
         ctx.append(BINLOG, event.clone());
         ctx.sync(BINLOG, Tag::with(RECEIVED, event.position));
         self.report(event.position, ctx);
     }
 
-    /// There was no room: what its disk has not is asked for again.
+    /// After a disk-full error, drops unflushed WAL so that it is fetched again.
     pub(super) fn drop_received(&mut self, ctx: &mut Ctx<'_>) {
         let flushed = self.postgres.as_ref().map_or(0, |postgres| postgres.flushed);
-        self.keep_up_to(flushed, ctx);
+        self.truncate_relay(flushed, ctx);
     }
 
     pub(super) fn on_received(&mut self, position: u64, ctx: &mut Ctx<'_>) {
@@ -161,68 +157,69 @@ impl Node {
     /// `XLogWalRcvSendReply`
     pub(super) fn report(&self, received: u64, ctx: &mut Ctx<'_>) {
         let (Some(postgres), Some(source)) = (&self.postgres, self.source()) else { return };
-        let reached = [received, postgres.flushed, self.last];
-        ctx.send::<MySql>(source, Packet::Standing(ctx.me(), reached));
+        let progress = [received, postgres.flushed, self.last];
+        ctx.send::<MySql>(source, Packet::Standing(ctx.me(), progress));
     }
 
-    /// A standby says how far it is.
-    pub(super) fn on_standing(
+    pub(super) fn on_standby_status(
         &mut self,
         conn: Conn,
         standby: Standby,
-        reached: Reached,
+        progress: StandbyProgress,
         ctx: &mut Ctx<'_>,
     ) {
         let Some(postgres) = &mut self.postgres else { return };
         if !self.dumps.contains(&conn) {
             return;
         }
-        postgres.copies.insert(conn, (standby, ctx.now().monotonic));
-        let released = postgres.standbys.heard(standby, reached);
-        self.answer(released, ctx);
+        postgres.senders.insert(conn, (standby, ctx.now().monotonic));
+        let released = postgres.standbys.on_progress(standby, progress);
+        self.complete_commits(released, ctx);
     }
 
-    /// A connection is gone, perhaps a standby's.
-    pub(super) fn on_copy_gone(&mut self, conn: Conn) {
+    /// Removes the standby, if any, whose last connection this was.
+    pub(super) fn on_standby_disconnect(&mut self, conn: Conn) {
         let Some(postgres) = &mut self.postgres else { return };
-        if let Some((standby, _)) = postgres.copies.remove(&conn)
-            && postgres.copies.values().all(|(other, _)| *other != standby)
+        if let Some((standby, _)) = postgres.senders.remove(&conn)
+            && postgres.senders.values().all(|(other, _)| *other != standby)
         {
-            postgres.standbys.gone(standby);
+            postgres.standbys.on_disconnect(standby);
         }
     }
 
-    /// `WalSndCheckTimeOut`; a standby says where it is.
-    pub(super) fn watch_copies(&mut self, ctx: &mut Ctx<'_>) {
+    /// `WalSndCheckTimeOut`. On a standby, also sends the periodic status update.
+    pub(super) fn check_sender_timeouts(&mut self, ctx: &mut Ctx<'_>) {
         self.report(self.received(), ctx);
         let Some(postgres) = &self.postgres else { return };
         let now = ctx.now().monotonic;
-        let limit = postgres.settings.sender_timeout; // zero: none
-        let is_silent = |heard: Monotonic| !limit.is_zero() && limit <= now.since(heard);
-        let copies = postgres.copies.iter().filter(|(_, (_, heard))| is_silent(*heard));
-        for conn in copies.map(|(conn, _)| *conn).collect::<Vec<_>>() {
+        let limit = postgres.settings.sender_timeout; // zero disables it
+        let is_timed_out =
+            |last_reply: Monotonic| !limit.is_zero() && limit <= now.since(last_reply);
+        let senders =
+            postgres.senders.iter().filter(|(_, (_, last_reply))| is_timed_out(*last_reply));
+        for conn in senders.map(|(conn, _)| *conn).collect::<Vec<_>>() {
             ctx.abort(conn);
-            self.ends_session(conn, ctx);
+            self.end_session(conn, ctx);
         }
     }
 
-    /// `apply_feedback`: others hear of it only if somebody waits for it.
-    pub(super) fn tell_applied(&self, ctx: &mut Ctx<'_>) {
+    /// `apply_feedback`: reports replay immediately only under `remote_apply`.
+    pub(super) fn report_applied(&self, ctx: &mut Ctx<'_>) {
         let level = self.postgres.as_ref().map(|postgres| postgres.settings.level);
         if level == Some(Level::RemoteApply) {
             self.report(self.received(), ctx);
         }
     }
 
-    /// Patroni names the standby whom commits wait for.
-    pub(super) fn wait_for(&mut self, names: Names, ctx: &mut Ctx<'_>) {
+    /// Sets `synchronous_standby_names` on behalf of Patroni.
+    pub(super) fn set_standby_names(&mut self, names: SyncStandbys, ctx: &mut Ctx<'_>) {
         let Some(postgres) = &mut self.postgres else { return };
-        let wanted = match names {
-            Names::Nobody => Wanted::NOBODY,
-            Names::Anybody => Wanted::ANYBODY,
-            Names::One(standby) => Wanted::first_of(vec![standby]),
+        let standby_names = match names {
+            SyncStandbys::Nobody => StandbyNames::NONE,
+            SyncStandbys::Anybody => StandbyNames::ANY_ONE,
+            SyncStandbys::One(standby) => StandbyNames::first_of(vec![standby]),
         };
-        let released = postgres.standbys.want(wanted, self.last);
-        self.answer(released, ctx);
+        let released = postgres.standbys.set_standby_names(standby_names, self.last);
+        self.complete_commits(released, ctx);
     }
 }

@@ -1,13 +1,10 @@
-//! Keys of PostgreSQL and Patroni: postgresql.conf and the dynamic configuration.
-//!
-//! Here: one row per parameter that is read.
-//! Never here: addresses of peers (topology).
-//! Modelled on: PostgreSQL 17 `guc_tables.c`; Patroni 4 `docs/dynamic_configuration.rst`.
+//! Configuration keys of PostgreSQL 17 (`guc_tables.c`) and Patroni 4
+//! (`docs/dynamic_configuration.rst`).
 
 use crate::engine::config::{Profile, key_table};
 use crate::engine::time::SimDuration;
 
-/// Stock values of PostgreSQL 17 and Patroni 4.
+/// Defaults of PostgreSQL 17 and Patroni 4.
 pub const POSTGRESQL_17: Profile = Profile("postgresql-17");
 
 const fn s(s: u64) -> SimDuration {
@@ -79,7 +76,7 @@ key_table! {
     }
 }
 
-/// Those of Patroni.
+/// Patroni's configuration keys.
 pub mod patroni {
     use super::{POSTGRESQL_17, SimDuration, key_table, s};
 

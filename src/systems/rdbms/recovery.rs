@@ -1,155 +1,152 @@
-//! Recovery: a server that gets everything back from a backup host.
-//!
-//! Here: what an operator does on its host before it starts, and what that host and this one say.
-//! Never here: which backup, how much of the log (`archive`); a restore that takes what a scenario
-//! says (`backup`).
-//! Modelled on: `mariabackup --copy-back` and `mariadb-binlog | mariadb`.
+//! Restores a server from a backup host before it starts, as with `mariabackup --copy-back` and
+//! `mariadb-binlog | mariadb`.
 
 use std::sync::Arc;
 
 use super::api::{DatabaseCommand, Transaction};
 use super::backup;
+use super::role_state::RoleState;
 use super::server::{BINLOG, Options, RESTORED};
-use super::standing::Standing;
 use super::system;
 use crate::engine::ctx::Ctx;
 use crate::engine::id::ProcessId;
-use crate::engine::process::{Conn, ConnEvent, DiskOutcome, Input, Interface, Port, Tag, Turn};
+use crate::engine::process::{Conn, ConnEvent, DiskOutcome, Input, Interface, Port, RpcRole, Tag};
 use crate::engine::time::SimDuration;
 use crate::engine::volume::{FileName, Record};
-use crate::history::Fact;
+use crate::history::HistoryEvent;
 
 /// `sshd`
 pub(super) const BACKUP_PORT: Port = Port(22);
 
 const REPLAYED: u32 = 1;
-const AGAIN: u32 = 2;
+const RETRY: u32 = 2;
 
-/// An operator tries again after so long; assumption.
-const PAUSE: SimDuration = SimDuration::from_secs(10);
+/// The assumed delay before an operator retries.
+const RETRY_DELAY: SimDuration = SimDuration::from_secs(10);
 
-/// A server that is restored, and the host that has its backups.
+/// The protocol between a restoring server and its backup host.
 pub(super) struct Backups;
 
-/// What they say.
 #[derive(Clone, Debug)]
-pub(super) enum Stored {
-    /// The newest base backup, and the log behind it; both from before the mistake if there is one.
-    Restore { mistake: Option<u64> },
-    /// All of it, and how many transactions are to be replayed.
+pub(super) enum RestoreMessage {
+    /// Requests the newest base backup and the log after it, both from before `stop_before` if set.
+    Restore { stop_before: Option<u64> },
+    /// The restored log, and how many of its transactions must be replayed.
     Files { log: Arc<[Transaction]>, replayed: u64 },
     /// No backup is old enough.
-    Nothing,
+    NoBackup,
 }
 
-impl Stored {
+impl RestoreMessage {
     pub(super) const KINDS: &'static [&'static str] = &["restore", "files", "nothing"];
 }
 
 impl Interface for Backups {
     const NAME: &'static str = "Backups";
-    type Message = Stored;
+    type Message = RestoreMessage;
 
-    fn kind(stored: &Stored) -> &'static str {
-        match stored {
-            Stored::Restore { .. } => "restore",
-            Stored::Files { .. } => "files",
-            Stored::Nothing => "nothing",
+    fn kind(message: &RestoreMessage) -> &'static str {
+        match message {
+            RestoreMessage::Restore { .. } => "restore",
+            RestoreMessage::Files { .. } => "files",
+            RestoreMessage::NoBackup => "nothing",
         }
     }
 
-    fn bytes(_stored: &Stored) -> u32 {
-        100 // files flow beside it
+    fn bytes(_message: &RestoreMessage) -> u32 {
+        100 // the files are sent as a separate flow
     }
 
-    fn turn(stored: &Stored) -> Option<Turn> {
-        match stored {
-            Stored::Restore { .. } => Some(Turn::Asks(0)),
-            Stored::Files { .. } | Stored::Nothing => Some(Turn::Answers(0)),
+    fn turn(message: &RestoreMessage) -> Option<RpcRole> {
+        match message {
+            RestoreMessage::Restore { .. } => Some(RpcRole::Asks(0)),
+            RestoreMessage::Files { .. } | RestoreMessage::NoBackup => Some(RpcRole::Answers(0)),
         }
     }
 }
 
-/// What an operator has prepared for the next start.
-const PREPARED: FileName = FileName("recovery", 0);
+/// Holds the restore requested for the next start.
+const PENDING_RESTORE: FileName = FileName("recovery", 0);
 
 #[derive(Clone, Copy, Debug)]
-enum Prepared {
-    /// Everything comes back from this backup host.
+enum PendingRestore {
+    /// Restore from this backup host.
     From(ProcessId),
-    /// It copies this server from the first transaction on.
-    Copies(ProcessId),
+    /// Discard all data and replicate this server from the first transaction.
+    Reseed(ProcessId),
 }
 
-impl Record for Prepared {
+impl Record for PendingRestore {
     fn bytes(&self) -> u32 {
         64
     }
 }
 
-/// An operator stops the server, and starts it with a restore.
+/// Records the requested restore and stops the server.
 pub(super) fn prepare(command: DatabaseCommand, ctx: &mut Ctx<'_>) {
-    let prepared = match command {
-        DatabaseCommand::Recover(from) => Prepared::From(from),
-        DatabaseCommand::Reseed(source) => Prepared::Copies(source),
+    let pending = match command {
+        DatabaseCommand::Recover(from) => PendingRestore::From(from),
+        DatabaseCommand::Reseed(source) => PendingRestore::Reseed(source),
         DatabaseCommand::Promote
         | DatabaseCommand::Demote(_)
         | DatabaseCommand::ForceMembers
         | DatabaseCommand::Damage
         | DatabaseCommand::Restore(_) => return,
     };
-    ctx.append(PREPARED, prepared);
+    ctx.append(PENDING_RESTORE, pending);
     ctx.exit("an operator restores it");
 }
 
-/// One restore.
+/// A restore in progress.
 #[derive(Clone, Debug)]
 pub(super) struct Recovery {
     from: ProcessId,
     conn: Option<Conn>,
-    /// What the mistake's place in the log is, if the server has it.
-    mistake: Option<u64>,
-    /// What is being replayed.
+    /// Position of the damaging transaction, if the local log has it.
+    stop_before: Option<u64>,
     log: Arc<[Transaction]>,
 }
 
 impl Recovery {
-    /// Asks a backup host, if somebody wants that; a restore that was interrupted begins anew.
+    /// Starts the requested restore, if any. An interrupted restore starts over.
     pub(super) fn begin(ctx: &mut Ctx<'_>) -> Option<Recovery> {
-        let prepared = *ctx.records::<Prepared>(PREPARED)?.last()?;
-        let from = match prepared {
-            Prepared::From(host) => host,
-            Prepared::Copies(source) => {
-                ctx.remove(PREPARED);
-                Standing::emptied(source, ctx);
+        let pending = *ctx.records::<PendingRestore>(PENDING_RESTORE)?.last()?;
+        let from = match pending {
+            PendingRestore::From(host) => host,
+            PendingRestore::Reseed(source) => {
+                ctx.remove(PENDING_RESTORE);
+                RoleState::reset_as_replica(source, ctx);
                 return None;
             }
         };
-        let mistake = backup::mistake(ctx.records::<Transaction>(BINLOG));
+        let stop_before = backup::damage_position(ctx.records::<Transaction>(BINLOG));
         let conn = Some(ctx.connect::<Backups>(from, BACKUP_PORT));
-        Some(Recovery { from, conn, mistake, log: Arc::from([]) })
+        Some(Recovery { from, conn, stop_before, log: Arc::from([]) })
     }
 
-    /// Whether it is over: the server may start.
+    /// Returns `true` when the restore has ended and the server may start.
     pub(super) fn step(&mut self, input: Input, options: &Options, ctx: &mut Ctx<'_>) -> bool {
         match input {
             Input::Connection(conn, event) if self.conn == Some(conn) => match event {
                 ConnEvent::Connected => {
-                    ctx.send::<Backups>(conn, Stored::Restore { mistake: self.mistake });
+                    ctx.send::<Backups>(
+                        conn,
+                        RestoreMessage::Restore { stop_before: self.stop_before },
+                    );
                 }
                 ConnEvent::Message(slot) => {
                     self.conn = None;
                     ctx.close(conn);
                     match ctx.take::<Backups>(slot) {
-                        Stored::Files { log, replayed } => {
+                        RestoreMessage::Files { log, replayed } => {
                             self.log = log;
-                            let span = options.apply_work.times(replayed);
-                            ctx.arm(span, Tag::with(RESTORED, REPLAYED.into()));
+                            let duration = options.apply_work.times(replayed);
+                            ctx.arm(duration, Tag::with(RESTORED, REPLAYED.into()));
                         }
-                        Stored::Restore { .. } | Stored::Nothing => {
-                            let name = system::NO_BACKUP.note();
-                            ctx.note(Fact::Noted { name, fields: [0; 4] });
-                            ctx.remove(PREPARED);
+                        RestoreMessage::Restore { .. } | RestoreMessage::NoBackup => {
+                            let name = system::NO_BACKUP.event_name();
+                            ctx.record(HistoryEvent::Noted { name, fields: [0; 4] });
+                            ctx.remove(PENDING_RESTORE);
                             return true;
                         }
                     }
@@ -160,22 +157,22 @@ impl Recovery {
                 | ConnEvent::Reset
                 | ConnEvent::Closed => {
                     self.conn = None;
-                    ctx.arm(PAUSE, Tag::with(RESTORED, AGAIN.into()));
+                    ctx.arm(RETRY_DELAY, Tag::with(RESTORED, RETRY.into()));
                 }
                 ConnEvent::Accepted { .. } | ConnEvent::Drained => {}
             },
-            Input::Timer(Tag { kind: RESTORED, arg }) if arg == u64::from(AGAIN) => {
+            Input::Timer(Tag { kind: RESTORED, arg }) if arg == u64::from(RETRY) => {
                 self.conn = Some(ctx.connect::<Backups>(self.from, BACKUP_PORT));
             }
             Input::Timer(Tag { kind: RESTORED, .. }) => self.write(options, ctx),
             Input::Disk(Tag { kind: RESTORED, .. }, DiskOutcome::Failed) => {
-                ctx.arm(PAUSE, Tag::with(RESTORED, REPLAYED.into()));
+                ctx.arm(RETRY_DELAY, Tag::with(RESTORED, REPLAYED.into()));
             }
             Input::Disk(Tag { kind: RESTORED, .. }, DiskOutcome::Done) => {
                 let reached = self.log.len() as u64;
-                let name = system::RESTORED.note();
-                ctx.note(Fact::Noted { name, fields: [reached, 0, 0, 0] });
-                ctx.remove(PREPARED);
+                let name = system::RESTORED.event_name();
+                ctx.record(HistoryEvent::Noted { name, fields: [reached, 0, 0, 0] });
+                ctx.remove(PENDING_RESTORE);
                 return true;
             }
             Input::Connection(_, ConnEvent::Message(slot)) | Input::Admin(slot) => {
@@ -191,11 +188,12 @@ impl Recovery {
         false
     }
 
-    /// All that is there is the backup's, and whoever has another history has an older one.
+    /// Replaces the log with the backup and starts a new term, so that any divergent history is
+    /// older.
     fn write(&self, options: &Options, ctx: &mut Ctx<'_>) {
         ctx.truncate(BINLOG, 0);
         ctx.append_all::<Transaction>(BINLOG, &self.log);
-        Standing::restored(self.log.last().map_or(0, |last| last.term), ctx);
+        RoleState::save_restored(self.log.last().map_or(0, |last| last.term), ctx);
         if let Some(address) = options.address.filter(|_| options.address_follows) {
             ctx.take_address(address);
         }

@@ -1,11 +1,8 @@
-//! Replica: a server that copies another one, and what it takes to be promoted.
+//! Both ends of the replication stream, serial apply, and promotion.
 //!
-//! Here: the stream of transactions, both ends; applying one after another.
-//! Never here: who promotes (an operator, a manager).
-//! Modelled on: MariaDB 10.11 `handle_slave_io`, `handle_slave_sql`, `mysql_binlog_send`; GTID
-//! positions. What a replica has received and not applied is fetched again after a restart
-//! (`relay_log_recovery`).
-//! Left out: parallel apply; a chain of replicas.
+//! Follows MariaDB 10.11 `handle_slave_io`, `handle_slave_sql` and `mysql_binlog_send`, with GTID
+//! positions. Unapplied transactions are fetched again after a restart (`relay_log_recovery`).
+//! Parallel apply and chained replication are not modelled.
 
 use std::collections::VecDeque;
 
@@ -15,41 +12,40 @@ use super::postgres::{Postgres, STATUS_INTERVAL};
 use super::server::{APPLIED, APPLY, BINLOG, HEARTBEAT, Node, SOURCE};
 use super::system;
 use crate::engine::ctx::Ctx;
-use crate::engine::dice::Purpose;
 use crate::engine::distributions::{exponential, uniform};
 use crate::engine::id::ProcessId;
 use crate::engine::process::{Conn, ConnEvent, Tag, Timer};
+use crate::engine::rng::Purpose;
 use crate::engine::time::SimDuration;
-use crate::history::{Fact, Position};
+use crate::history::{HistoryEvent, Position};
 use crate::mutation;
 
 const FIRST_COPY: Purpose = Purpose::named("database/first-copy");
 const APPLY_WORK: Purpose = Purpose::named("mysqld/apply-work");
 
 const SET_UP_RETRY: SimDuration = SimDuration::from_secs(1);
-/// `Repl_semi_sync_slave::kill_connection`: so long STOP SLAVE waits for a silent source. Measured
-/// with 10.11.19.
-const LEAVE_MAX: SimDuration = SimDuration::from_secs(2);
+/// `Repl_semi_sync_slave::kill_connection`: how long `STOP SLAVE` waits for an unresponsive source.
+/// Measured with 10.11.19.
+const KILL_CONNECTION_TIMEOUT: SimDuration = SimDuration::from_secs(2);
 
-/// The copying side.
 #[derive(Clone, Debug)]
 pub(super) struct Replica {
     source: Option<Conn>,
-    /// It has greeted.
+    /// The source has completed the handshake.
     connected: bool,
     was_connected: bool,
-    /// Connects that have failed since.
+    /// Failed connection attempts since the last success.
     failures: u64,
-    /// It has been copied once.
-    rested: bool,
-    silence: Timer,
-    /// The relay log beyond what is applied.
+    /// The first periodic copy has completed.
+    copied_once: bool,
+    source_timer: Timer,
+    /// The unapplied part of the relay log.
     relay: VecDeque<Transaction>,
     applying: bool,
-    /// It copies nobody any more, and accepts writes once all is applied.
+    /// Replication has stopped, and the server accepts writes once the relay log is applied.
     promoted: bool,
-    /// Its log was cut back: what it shows is not what it has.
-    cut_back: bool,
+    /// The log was truncated, so the rows in memory no longer match it.
+    rewound: bool,
 }
 
 impl Replica {
@@ -59,12 +55,12 @@ impl Replica {
             connected: false,
             was_connected: false,
             failures: 0,
-            rested: false,
-            silence: Timer::NONE,
+            copied_once: false,
+            source_timer: Timer::NONE,
             relay: VecDeque::new(),
             applying: false,
             promoted: false,
-            cut_back: false,
+            rewound: false,
         }
     }
 }
@@ -74,67 +70,67 @@ impl Node {
         self.replica.source == Some(conn)
     }
 
-    /// Connects to its source.
-    pub(super) fn follow(&mut self, ctx: &mut Ctx<'_>) {
-        let Some(source) = self.standing.source.filter(|_| !self.replica.promoted) else { return };
+    pub(super) fn connect_to_source(&mut self, ctx: &mut Ctx<'_>) {
+        let Some(source) = self.role_state.source.filter(|_| !self.replica.promoted) else {
+            return;
+        };
         self.replica.source = Some(ctx.connect::<MySql>(source, MYSQL_PORT));
-        self.hears(ctx);
+        self.reset_net_timeout(ctx);
     }
 
-    /// A manager says whom it copies from now on.
-    pub(super) fn follow_another(&mut self, source: ProcessId, ctx: &mut Ctx<'_>) {
+    pub(super) fn change_source(&mut self, source: ProcessId, ctx: &mut Ctx<'_>) {
         if !self.writable {
-            (self.standing.source, self.standing.stands_down) = (Some(source), false);
-            self.keep_standing(ctx);
+            (self.role_state.source, self.role_state.is_demoted) = (Some(source), false);
+            self.save_role_state(ctx);
             self.drop_source(ctx);
             self.replica.failures = 0;
-            self.follow(ctx);
+            self.connect_to_source(ctx);
             self.apply_next(ctx);
         }
     }
 
     fn drop_source(&mut self, ctx: &mut Ctx<'_>) {
-        ctx.cancel(self.replica.silence);
+        ctx.cancel(self.replica.source_timer);
         self.replica.connected = false;
         if let Some(source) = self.replica.source.take() {
             ctx.abort(source);
         }
     }
 
-    /// `connect_to_master` has failed, or its stream.
-    fn try_later(&mut self, ctx: &mut Ctx<'_>) {
-        // Who sets replication up waits until both servers run.
+    /// Retries after `connect_to_master` or the stream has failed.
+    fn schedule_reconnect(&mut self, ctx: &mut Ctx<'_>) {
+        // During initial set-up, the operator retries until both servers are up.
         let is_new = ctx.starts() == 1 && !self.replica.was_connected;
-        let counts = !is_new && !self.replica.connected && self.options.copied_each.is_zero();
+        let counts = !is_new && !self.replica.connected && self.options.copy_interval.is_zero();
         self.replica.failures += u64::from(counts);
         self.drop_source(ctx);
         if counts && self.replica.failures == self.options.retry_count {
             let fields = [self.replica.failures, 0, 0, 0];
-            return ctx.note(Fact::Noted { name: system::GIVES_UP.note(), fields });
+            return ctx.record(HistoryEvent::Noted { name: system::GIVES_UP.event_name(), fields });
         }
         let pause = if is_new { SET_UP_RETRY } else { self.options.connect_retry };
-        self.replica.silence = ctx.arm(pause, Tag::new(SOURCE));
+        self.replica.source_timer = ctx.arm(pause, Tag::new(SOURCE));
     }
 
-    /// The source of one that is promoted has answered, or will not.
-    fn has_left(&mut self, ctx: &mut Ctx<'_>) {
+    /// Continues a promotion once the old source has responded or the attempt has failed.
+    fn on_source_detached(&mut self, ctx: &mut Ctx<'_>) {
         self.drop_source(ctx);
         self.apply_next(ctx);
     }
 
-    pub(super) const fn applies(&self) -> bool {
+    pub(super) const fn is_applying(&self) -> bool {
         self.replica.applying
     }
 
-    pub(super) const fn forget_promotion(&mut self) {
+    pub(super) const fn cancel_promotion(&mut self) {
         self.replica.promoted = false;
     }
 
-    pub(super) fn forget_relay(&mut self) {
+    pub(super) fn clear_relay(&mut self) {
         self.replica.relay.clear();
     }
 
-    /// All but the transaction that is being applied.
+    /// Discards the relay log except for the transaction being applied.
     pub(super) fn purge_relay(&mut self) {
         self.replica.relay.truncate(usize::from(self.replica.applying));
     }
@@ -143,60 +139,61 @@ impl Node {
         if self.replica.connected { self.replica.source } else { None }
     }
 
-    pub(super) const fn is_cut_back(&self) -> bool {
-        self.replica.cut_back
+    pub(super) const fn is_rewound(&self) -> bool {
+        self.replica.rewound
     }
 
-    /// Forgets what it received behind a position, and asks again after a while.
-    pub(super) fn keep_up_to(&mut self, position: u64, ctx: &mut Ctx<'_>) {
+    /// Discards the relay log after `position` and reconnects later.
+    pub(super) fn truncate_relay(&mut self, position: u64, ctx: &mut Ctx<'_>) {
         self.replica.relay.retain(|event| event.position <= position);
         self.drop_source(ctx);
-        self.replica.silence = ctx.arm(self.options.connect_retry, Tag::new(SOURCE));
+        self.replica.source_timer = ctx.arm(self.options.connect_retry, Tag::new(SOURCE));
     }
 
-    fn hears(&mut self, ctx: &mut Ctx<'_>) {
-        ctx.rearm(&mut self.replica.silence, self.options.silence_max, Tag::new(SOURCE));
+    fn reset_net_timeout(&mut self, ctx: &mut Ctx<'_>) {
+        ctx.rearm(&mut self.replica.source_timer, self.options.net_timeout, Tag::new(SOURCE));
     }
 
-    /// The copy is made; the next one comes in a while, the second at a random phase.
-    fn rest(&mut self, ctx: &mut Ctx<'_>) {
+    /// Ends a periodic copy and schedules the next. The first interval is random, to vary the
+    /// phase.
+    fn finish_periodic_copy(&mut self, ctx: &mut Ctx<'_>) {
         if let Some(source) = self.replica.source.take() {
             ctx.close(source);
         }
         self.replica.connected = false;
-        let each = self.options.copied_each;
-        let is_first = !std::mem::replace(&mut self.replica.rested, true);
-        let word = ctx.dice(FIRST_COPY, u64::from(ctx.starts())).first();
+        let interval = self.options.copy_interval;
+        let is_first = !std::mem::replace(&mut self.replica.copied_once, true);
+        let random = ctx.random(FIRST_COPY, u64::from(ctx.starts())).first();
         let pause = if is_first {
             mutation!(
                 "sites/single-database-copy",
-                uniform(SimDuration::ZERO, each, word),
-                each.times(1_000)
+                uniform(SimDuration::ZERO, interval, random),
+                interval.times(1_000)
             )
         } else {
-            each
+            interval
         };
-        ctx.rearm(&mut self.replica.silence, pause, Tag::new(SOURCE));
+        ctx.rearm(&mut self.replica.source_timer, pause, Tag::new(SOURCE));
     }
 
-    /// Its source was silent for too long, or is to be asked again.
+    /// Handles the network timeout or the end of the reconnect delay.
     pub(super) fn on_source_timer(&mut self, ctx: &mut Ctx<'_>) {
         if self.replica.promoted {
-            self.has_left(ctx);
+            self.on_source_detached(ctx);
         } else if self.replica.source.is_some() && !self.replica.connected {
-            self.try_later(ctx);
+            self.schedule_reconnect(ctx);
         } else {
             self.drop_source(ctx);
-            self.follow(ctx);
+            self.connect_to_source(ctx);
         }
     }
 
     pub(super) fn on_source(&mut self, event: ConnEvent, ctx: &mut Ctx<'_>) {
         match event {
             ConnEvent::Message(slot) => match ctx.take::<MySql>(slot) {
-                Packet::Handshake if self.replica.promoted => self.has_left(ctx),
+                Packet::Handshake if self.replica.promoted => self.on_source_detached(ctx),
                 Packet::Handshake => {
-                    self.hears(ctx);
+                    self.reset_net_timeout(ctx);
                     self.replica.failures = 0;
                     (self.replica.connected, self.replica.was_connected) = (true, true);
                     let source = self.replica.source.expect("it greets");
@@ -206,18 +203,20 @@ impl Node {
                     self.report(after, ctx);
                 }
                 Packet::Event(event) => self.on_event(event, ctx),
-                // A heartbeat: whoever only copies now and then has all.
-                Packet::Ack(_) if !self.options.copied_each.is_zero() => self.rest(ctx),
-                Packet::Ack(_) => self.hears(ctx),
+                // A heartbeat means that a periodic copy has caught up.
+                Packet::Ack(_) if !self.options.copy_interval.is_zero() => {
+                    self.finish_periodic_copy(ctx)
+                }
+                Packet::Ack(_) => self.reset_net_timeout(ctx),
                 Packet::Diverged(common) => {
-                    let (last, name) = (self.received(), system::DIVERGED.note());
-                    ctx.note(Fact::Noted { name, fields: [last, 0, 0, 0] });
-                    ctx.cancel(self.replica.silence);
+                    let (last, name) = (self.received(), system::DIVERGED.event_name());
+                    ctx.record(HistoryEvent::Noted { name, fields: [last, 0, 0, 0] });
+                    ctx.cancel(self.replica.source_timer);
                     (self.replica.source, self.replica.connected) = (None, false);
                     if self.postgres.is_some() {
-                        // `pg_rewind`; its controller starts it anew.
+                        // `pg_rewind`. The controller then restarts the server.
                         ctx.truncate(BINLOG, usize::try_from(common).expect("a log fits"));
-                        self.replica.cut_back = true;
+                        self.replica.rewound = true;
                     }
                 }
                 Packet::Standing(..)
@@ -232,13 +231,17 @@ impl Node {
             | ConnEvent::Reset
             | ConnEvent::Closed => {
                 self.replica.source = None;
-                if self.replica.promoted { self.has_left(ctx) } else { self.try_later(ctx) }
+                if self.replica.promoted {
+                    self.on_source_detached(ctx)
+                } else {
+                    self.schedule_reconnect(ctx)
+                }
             }
             ConnEvent::Connected | ConnEvent::Accepted { .. } | ConnEvent::Drained => {}
         }
     }
 
-    pub(super) const fn hears_source(&self) -> bool {
+    pub(super) const fn is_source_connected(&self) -> bool {
         self.replica.connected
     }
 
@@ -246,36 +249,36 @@ impl Node {
         self.replica.relay.back().map_or(self.last, |event| event.position)
     }
 
-    /// Of its last transaction: a reign in which it wrote nothing is no part of its history.
+    /// The term of the last received transaction. A term without writes is not part of the history.
     pub(super) fn term_received(&self, ctx: &Ctx<'_>) -> u64 {
         let logged = || ctx.records::<Transaction>(BINLOG)?.last();
         self.replica.relay.back().or_else(logged).map_or(0, |last| last.term)
     }
 
     fn on_event(&mut self, event: Transaction, ctx: &mut Ctx<'_>) {
-        self.hears(ctx);
+        self.reset_net_timeout(ctx);
         if event.position != self.received() + 1 {
-            return; // sent twice: by the dump and as it was written
+            return; // duplicate: sent by the dump and again when written
         }
         if self.postgres.is_some() {
-            self.keep_received(&event, ctx);
+            self.persist_received(&event, ctx);
         } else if let Some(source) = self.replica.source
-            && self.options.copied_each.is_zero()
+            && self.options.copy_interval.is_zero()
         {
-            // No commit waits for one who only copies now and then.
+            // Periodic copies send no acknowledgements, so they never satisfy semi-sync.
             ctx.send::<MySql>(source, Packet::Ack(event.position));
         }
         self.receive(event, ctx);
     }
 
-    /// `apply_diff_relay_logs`: a manager has what its source did not send.
-    pub(super) fn on_fed(&mut self, event: Transaction, ctx: &mut Ctx<'_>) {
+    /// `apply_diff_relay_logs`: accepts from a manager a transaction that the source never sent.
+    pub(super) fn on_manager_event(&mut self, event: Transaction, ctx: &mut Ctx<'_>) {
         if !self.writable && event.position == self.received() + 1 {
             self.receive(event, ctx);
         }
     }
 
-    /// The relay log has one more.
+    /// Appends a transaction to the relay log.
     pub(super) fn receive(&mut self, event: Transaction, ctx: &mut Ctx<'_>) {
         self.replica.relay.push_back(event);
         self.apply_next(ctx);
@@ -292,11 +295,11 @@ impl Node {
         if let Some(next) = next {
             let mut work = self.options.apply_work;
             if self.options.apply_work_varies {
-                work = exponential(work, ctx.dice(APPLY_WORK, next.position).first());
+                work = exponential(work, ctx.random(APPLY_WORK, next.position).first());
             }
             self.replica.applying = true;
-            let span = ctx.stretched(work);
-            ctx.arm(span, Tag::new(APPLY));
+            let duration = ctx.stretched(work);
+            ctx.arm(duration, Tag::new(APPLY));
         } else if self.replica.source.is_none() && std::mem::take(&mut self.replica.promoted) {
             self.take_over(ctx);
         }
@@ -304,7 +307,7 @@ impl Node {
 
     pub(super) fn apply(&mut self, ctx: &mut Ctx<'_>) {
         if self.postgres.is_some() {
-            return self.on_applied(ctx); // the log has it already
+            return self.on_applied(ctx); // already logged
         }
         let next = self.replica.relay.front().expect("one is applied at a time");
         write(std::slice::from_ref(next), APPLIED, ctx);
@@ -316,39 +319,40 @@ impl Node {
             self.store.apply(&event.changes);
         }
         (self.last, self.term) = (event.position, event.term);
-        self.logged(std::slice::from_ref(&event), ctx);
+        self.on_logged(std::slice::from_ref(&event), ctx);
         self.replica.applying = false;
-        self.tell_applied(ctx);
+        self.report_applied(ctx);
         self.apply_next(ctx);
     }
 
-    /// STOP SLAVE IO_THREAD; the rest follows when all is applied, RESET SLAVE ALL included.
+    /// `STOP SLAVE IO_THREAD`. The remaining steps, including `RESET SLAVE ALL`, run once the relay
+    /// log is applied.
     pub(super) fn promote(&mut self, ctx: &mut Ctx<'_>) {
         if self.writable || self.replica.promoted {
             return;
         }
         (self.replica.promoted, self.replica.connected) = (true, false);
-        self.standing.stands_down = false;
-        ctx.cancel(self.replica.silence);
+        self.role_state.is_demoted = false;
+        ctx.cancel(self.replica.source_timer);
         if let Some(source) = self.replica.source.take() {
             ctx.close(source);
         }
-        if let Some(source) = self.standing.source.take() {
-            if self.options.takes_leave {
+        if let Some(source) = self.role_state.source.take() {
+            if self.options.kills_source_connection {
                 self.replica.source = Some(ctx.connect::<MySql>(source, MYSQL_PORT));
-                self.replica.silence = ctx.arm(LEAVE_MAX, Tag::new(SOURCE));
+                self.replica.source_timer = ctx.arm(KILL_CONNECTION_TIMEOUT, Tag::new(SOURCE));
             }
             let (resource, position) = (self.options.resource, Position(self.received()));
-            ctx.note(Fact::CopyPromoted { resource, position });
-            self.wait_for_nobody_yet(ctx);
+            ctx.record(HistoryEvent::CopyPromoted { resource, position });
+            self.suspend_semi_sync(ctx);
         }
         self.apply_next(ctx);
     }
 
-    /// A replica asks for what it lacks; it must have the same history up to there.
+    /// Streams the log to a replica, provided that their histories match up to its position.
     pub(super) fn on_dump(&mut self, conn: Conn, (after, term): (u64, u64), ctx: &mut Ctx<'_>) {
         self.sessions.remove(&conn);
-        // It may have lost all that its copies have, or not have applied it yet.
+        // This server may have lost, or not yet applied, transactions that the replica has.
         if !self.writable && (self.postgres.is_some() || self.last < after) {
             return ctx.close(conn);
         }
@@ -364,17 +368,17 @@ impl Node {
         self.on_ack(after, ctx);
     }
 
-    /// `master_heartbeat_period`: half of what a replica waits.
-    pub(super) fn beat(&mut self, ctx: &mut Ctx<'_>) {
-        self.watch_copies(ctx);
+    /// Sends heartbeats. `master_heartbeat_period` is half the replica's network timeout.
+    pub(super) fn send_heartbeats(&mut self, ctx: &mut Ctx<'_>) {
+        self.check_sender_timeouts(ctx);
         for dump in &self.dumps {
             ctx.send::<MySql>(*dump, Packet::Ack(0));
         }
-        ctx.arm(self.heartbeat(), Tag::new(HEARTBEAT));
+        ctx.arm(self.heartbeat_period(), Tag::new(HEARTBEAT));
     }
 
-    pub(super) fn heartbeat(&self) -> SimDuration {
-        let half = self.options.silence_max.scaled(1, 2);
+    pub(super) fn heartbeat_period(&self) -> SimDuration {
+        let half = self.options.net_timeout.scaled(1, 2);
         if self.postgres.is_some() { STATUS_INTERVAL } else { half }
     }
 }

@@ -1,9 +1,7 @@
-//! Server: sessions and what their statements do.
+//! The database server process: crash recovery, sessions, statements and lock waits.
 //!
-//! Here: one life of a server from crash recovery on; locks that are waited for.
-//! Never here: the log and who waits for it (`commit`), a source's stream (`replica`).
-//! Modelled on: MariaDB 10.11, a thread for each connection.
-//! Left out: `max_connections`, `wait_timeout`, plans: a statement costs what the keys say.
+//! Follows MariaDB 10.11 with one thread per connection. `max_connections`, `wait_timeout` and
+//! query plans are not modelled; statement cost comes from the configuration.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -20,7 +18,7 @@ use super::keys;
 use super::postgres::{Postgres, PostgresSettings};
 use super::recovery::{self, Recovery};
 use super::replica::Replica;
-use super::standing::Standing;
+use super::role_state::RoleState;
 use crate::collections::OrdMap;
 use crate::engine::Claim;
 use crate::engine::config::Config;
@@ -29,7 +27,7 @@ use crate::engine::id::ProcessId;
 use crate::engine::process::{Conn, ConnEvent, DiskOutcome, Input, Process, Tag, Timer};
 use crate::engine::time::SimDuration;
 use crate::engine::volume::{FileName, Record};
-use crate::history::{Fact, Position, ResourceName, Term};
+use crate::history::{HistoryEvent, Position, ResourceName, Term};
 use crate::mutation;
 use crate::protocols::rdbms::store::{Store, Trx};
 use crate::systems::Inspection;
@@ -38,38 +36,38 @@ pub(super) const START: u32 = 1;
 pub(super) const FLUSHED: u32 = 2;
 pub(super) const LOCK_WAIT: u32 = 3;
 pub(super) const SEMI_SYNC: u32 = 4;
-pub(super) const STANDING_WRITTEN: u32 = 5;
+pub(super) const ROLE_STATE_WRITTEN: u32 = 5;
 pub(super) const SOURCE: u32 = 6;
 pub(super) const APPLY: u32 = 7;
 pub(super) const APPLIED: u32 = 8;
 pub(super) const HEARTBEAT: u32 = 9;
-const ROOM: u32 = 10;
-pub(super) const LOOK: u32 = 11;
-pub(super) const ASK: u32 = 12;
+const DISK_FULL_RETRY: u32 = 10;
+pub(super) const GROUP_TICK: u32 = 11;
+pub(super) const GROUP_JOIN: u32 = 12;
 pub(super) const RECEIVED: u32 = 13;
 pub(super) const WRITER: u32 = 14;
-pub(super) const PATIENCE: u32 = 15;
+pub(super) const STANDBY_TIMEOUT: u32 = 15;
 pub(super) const RESTORED: u32 = 16;
 pub(super) const FORCED: u32 = 17;
 
-const ROOM_NAME: &str = "pause before a full disk";
+const DISK_FULL_NAME: &str = "pause before a full disk";
 const LOCK_WAIT_NAME: &str = "database lock wait time-out";
 const SEMI_SYNC_NAME: &str = "semi-synchronous time-out";
 
-/// The server holds a statement back meanwhile; no client tries anything again.
+/// Timers during which the server blocks a statement, as opposed to a client retrying.
 pub(super) const WAITS: [(&str, &str); 3] = [
-    (ROOM_NAME, "database wait"),
+    (DISK_FULL_NAME, "database wait"),
     (LOCK_WAIT_NAME, "database wait"),
     (SEMI_SYNC_NAME, "database wait"),
 ];
 
-/// `MY_WAIT_FOR_USER_TO_FIX_PANIC`: a write to a full disk is tried again so often (MDEV-27803).
+/// `MY_WAIT_FOR_USER_TO_FIX_PANIC`: the retry interval for writes to a full disk (MDEV-27803).
 const FULL_DISK_PAUSE: SimDuration = SimDuration::from_secs(60);
 
-/// What a driver asks before it calls a connection made: variables, time zone, isolation.
+/// Statements that a driver runs on connecting, for variables, time zone and isolation level.
 const LOGIN_STATEMENTS: u64 = 12;
 
-/// The binlog, all files of it.
+/// All binlog files, stored as one.
 pub(super) const BINLOG: FileName = FileName("binlog", 0);
 impl Record for super::api::Transaction {
     fn bytes(&self) -> u32 {
@@ -77,31 +75,30 @@ impl Record for super::api::Transaction {
     }
 }
 
-/// What a server is made with.
 #[derive(Clone, Debug)]
 pub(super) struct Options {
-    /// The replicated database, in the history.
+    /// The database's name in the history.
     pub(super) resource: ResourceName,
-    /// Whom it copies at first; none: it is the first primary.
+    /// The initial replication source, or `None` for the initial primary.
     pub(super) source: Option<ProcessId>,
-    /// The virtual address of whoever is the primary.
+    /// The primary's virtual address.
     pub(super) address: Option<ProcessId>,
-    /// A start makes it read-only, whatever it was, but for the first one.
+    /// Whether the server is read-only after every restart, regardless of its previous role.
     pub(super) read_only: bool,
-    /// Whether it moves to who is promoted.
+    /// Whether the virtual address moves to a promoted server.
     pub(super) address_follows: bool,
     pub(super) address_move: SimDuration,
     pub(super) semi_sync: (bool, SimDuration),
     pub(super) waits_before_commit: bool,
     pub(super) lock_wait: SimDuration,
-    pub(super) silence_max: SimDuration,
+    pub(super) net_timeout: SimDuration,
     pub(super) connect_retry: SimDuration,
     pub(super) retry_count: u64,
-    /// A semi-synchronous MariaDB that stops to copy connects to its source once more.
-    pub(super) takes_leave: bool,
-    /// Zero: a replica follows all the time.
-    pub(super) copied_each: SimDuration,
-    /// `XSDB6`: another instance has booted it.
+    /// When replication stops, a semi-sync MariaDB replica connects to its source once more.
+    pub(super) kills_source_connection: bool,
+    /// Interval between periodic copies. Zero means continuous replication.
+    pub(super) copy_interval: SimDuration,
+    /// Admits one client process at a time (`XSDB6`: another instance has booted the database).
     single_process: bool,
     start: SimDuration,
     statement_work: SimDuration,
@@ -109,16 +106,15 @@ pub(super) struct Options {
     pub(super) apply_work_varies: bool,
     pub(super) log_size_max: u64,
     pub(super) log_expiry: SimDuration,
-    /// Bytes that a base backup copies, and how many a second. None: nobody takes any.
-    pub(super) copied: Option<(u64, u64)>,
-    /// None: replicas copy a primary.
+    /// Size in bytes and rate in bytes per second of a base backup. `None` without backups.
+    pub(super) base_backup: Option<(u64, u64)>,
+    /// `None` for primary-replica replication.
     pub(super) group: Option<GroupSettings>,
-    /// None: it is a MySQL or a MariaDB.
+    /// `None` for MySQL and MariaDB.
     pub(super) postgres: Option<PostgresSettings>,
 }
 
 impl Options {
-    /// Reads a configuration.
     pub(super) fn read(
         config: &Config,
         resource: ResourceName,
@@ -135,11 +131,11 @@ impl Options {
             semi_sync: (is_on, config.get(keys::SEMI_SYNC_TIMEOUT)),
             waits_before_commit: config.get(keys::SEMI_SYNC_WAIT_POINT) == "AFTER_SYNC",
             lock_wait: config.get(keys::LOCK_WAIT_TIMEOUT),
-            silence_max: config.get(keys::SLAVE_NET_TIMEOUT),
+            net_timeout: config.get(keys::SLAVE_NET_TIMEOUT),
             connect_retry: config.get(keys::CONNECT_RETRY),
             retry_count: config.get(keys::RETRY_COUNT),
-            takes_leave: is_on && config.profile() == keys::MARIADB_10_11,
-            copied_each: config.get(keys::HADR_COPIED_EACH),
+            kills_source_connection: is_on && config.profile() == keys::MARIADB_10_11,
+            copy_interval: config.get(keys::HADR_COPIED_EACH),
             single_process: config.get(keys::HADR_SINGLE_PROCESS),
             start: config.get(keys::HADR_START),
             statement_work: config.get(keys::HADR_STATEMENT_WORK),
@@ -147,25 +143,23 @@ impl Options {
             apply_work_varies: config.get(keys::HADR_APPLY_WORK_VARIES),
             log_size_max: config.get(keys::MAX_BINLOG_SIZE),
             log_expiry: config.get(keys::BINLOG_EXPIRE),
-            copied: None,
+            base_backup: None,
             group: None,
             postgres: None,
         }
     }
 }
 
-/// A connection of a client.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Session {
     client: ProcessId,
     pub(super) trx: Trx,
     /// A statement that waits for a lock.
-    waits: Option<(Statement, Timer)>,
-    /// Its client went meanwhile.
-    is_left: bool,
+    blocked: Option<(Statement, Timer)>,
+    /// The client disconnected during the lock wait.
+    is_disconnected: bool,
 }
 
-/// A server.
 #[derive(Clone)]
 pub(super) struct Database {
     options: Arc<Options>,
@@ -173,7 +167,7 @@ pub(super) struct Database {
     recovery: Option<Recovery>,
 }
 
-/// One life of it, once it accepts connections.
+/// The state of a server once it accepts connections.
 #[derive(Clone)]
 pub(super) struct Node {
     pub(super) options: Arc<Options>,
@@ -182,7 +176,7 @@ pub(super) struct Node {
     pub(super) last: u64,
     pub(super) term: u64,
     pub(super) writable: bool,
-    pub(super) standing: Standing,
+    pub(super) role_state: RoleState,
     pub(super) sessions: OrdMap<Conn, Session>,
     trx_last: u64,
     pub(super) commits: Commits,
@@ -196,14 +190,13 @@ pub(super) struct Node {
 }
 
 impl Database {
-    /// The blueprint of a server.
     pub(super) fn new(options: Options) -> Database {
         Database { options: Arc::new(options), node: None, recovery: None }
     }
 }
 
 impl Database {
-    /// What happens on its host before it runs.
+    /// Handles input during restore and start-up.
     fn prepare(&mut self, input: Input, ctx: &mut Ctx<'_>) {
         match (input, &mut self.recovery) {
             (input, Some(recovery)) => {
@@ -229,7 +222,7 @@ impl Process for Database {
                 if self.recovery.is_some() {
                     return;
                 }
-                ctx.arm(self.options.start + backup::span(ctx), Tag::new(START));
+                ctx.arm(self.options.start + backup::restore_duration(ctx), Tag::new(START));
             }
             (input, Some(node)) => node.step(input, ctx),
             (input, None) => self.prepare(input, ctx),
@@ -240,19 +233,19 @@ impl Process for Database {
         match tag.kind {
             START => "database start",
             FLUSHED => "database log",
-            ROOM => ROOM_NAME,
+            DISK_FULL_RETRY => DISK_FULL_NAME,
             LOCK_WAIT => LOCK_WAIT_NAME,
             SEMI_SYNC => SEMI_SYNC_NAME,
-            STANDING_WRITTEN => "database standing",
+            ROLE_STATE_WRITTEN => "database standing",
             SOURCE => "replica connect retry or net time-out",
             APPLY | APPLIED => "replica apply",
             HEARTBEAT => "database heartbeat",
-            LOOK => "group detector",
-            ASK => "group join",
+            GROUP_TICK => "group detector",
+            GROUP_JOIN => "group join",
             FORCED => "forced view",
             RECEIVED => "standby log",
             WRITER => "log writer delay",
-            PATIENCE => "synchronous standby time-out",
+            STANDBY_TIMEOUT => "synchronous standby time-out",
             RESTORED => "database restore",
             _ => "timer",
         }
@@ -260,46 +253,47 @@ impl Process for Database {
 }
 
 impl Node {
-    /// Crash recovery: what the log holds is committed.
+    /// Crash recovery: every logged transaction counts as committed.
     fn recover(options: Arc<Options>, ctx: &mut Ctx<'_>) -> Node {
         let mut store = Store::default();
         let log = backup::log(ctx);
         log.iter().for_each(|transaction| store.apply(&transaction.changes));
         let (last, log_term) = log.last().map_or((0, 0), |last| (last.position, last.term));
-        let standing = Standing::found(&options, ctx);
+        let role_state = RoleState::stored(&options, ctx);
         let mut node = Node {
             commits: Commits::new(&options, last),
             replica: Replica::new(),
             postgres: options.postgres.clone().map(|settings| Postgres::new(settings, last)),
             store,
             last,
-            term: standing.term.max(log_term),
+            term: role_state.term.max(log_term),
             writable: false,
-            standing,
+            role_state,
             sessions: OrdMap::new(),
             trx_last: 0,
             dumps: Vec::new(),
-            binlog: Binlog::found(last, ctx),
+            binlog: Binlog::load(last, ctx),
             resumed: VecDeque::new(),
             group: None,
             options,
         };
         ctx.listen::<MySql>(MYSQL_PORT);
-        ctx.arm(node.heartbeat(), Tag::new(HEARTBEAT));
+        ctx.arm(node.heartbeat_period(), Tag::new(HEARTBEAT));
         if node.options.group.is_some() {
             node.start_group(ctx);
             return node;
         }
         if node.postgres.is_some() {
-            node.becomes_read_only(ctx); // its controller says what follows
-        } else if standing.writable {
+            node.become_read_only(ctx); // the controller decides its role
+        } else if role_state.writable {
             if ctx.starts() == 1 {
-                node.claim_address(Claim::Takes, ctx); // a later start finds it where it is by then
+                // a restart leaves the address where it is
+                node.claim_address(Claim::Takes, ctx);
             }
-            node.becomes_writable(ctx);
+            node.become_writable(ctx);
         } else {
-            node.becomes_read_only(ctx);
-            node.follow(ctx);
+            node.become_read_only(ctx);
+            node.connect_to_source(ctx);
         }
         node
     }
@@ -308,7 +302,7 @@ impl Node {
         match input {
             Input::Admin(slot) if ctx.is::<Inspection>(slot) => {
                 ctx.discard(slot);
-                self.tell_state(ctx);
+                self.record_state(ctx);
             }
             Input::Admin(slot) => match ctx.take::<DatabaseConsole>(slot) {
                 DatabaseCommand::Promote => self.promote(ctx),
@@ -318,30 +312,30 @@ impl Node {
                     self.trx_last += 1;
                     self.damage(Trx(self.trx_last), ctx);
                 }
-                DatabaseCommand::Restore(takes) => backup::prepare(takes, ctx),
+                DatabaseCommand::Restore(duration) => backup::prepare(duration, ctx),
                 command @ (DatabaseCommand::Recover(_) | DatabaseCommand::Reseed(_)) => {
-                    self.stops(ctx);
+                    self.record_planned_stop(ctx);
                     recovery::prepare(command, ctx);
                 }
             },
             Input::Connection(conn, event) => self.on_connection(conn, event, ctx),
             Input::Timer(tag) => match tag.kind {
-                LOCK_WAIT => self.gives_lock_up(Trx(tag.arg), ctx),
-                SEMI_SYNC => self.on_patience_over(ctx),
+                LOCK_WAIT => self.on_lock_timeout(Trx(tag.arg), ctx),
+                SEMI_SYNC => self.on_semi_sync_timeout(ctx),
                 SOURCE => self.on_source_timer(ctx),
                 APPLY => self.apply(ctx),
-                HEARTBEAT => self.beat(ctx),
-                ROOM => self.write_again(ctx),
-                LOOK => self.look_around(ctx),
-                ASK => self.ask_to_join(ctx),
-                FORCED => self.found_group(ctx),
+                HEARTBEAT => self.send_heartbeats(ctx),
+                DISK_FULL_RETRY => self.retry_write(ctx),
+                GROUP_TICK => self.on_group_tick(ctx),
+                GROUP_JOIN => self.try_join(ctx),
+                FORCED => self.bootstrap_group(ctx),
                 WRITER => self.flush(ctx),
-                PATIENCE => self.on_wait_over(tag.arg, ctx),
+                STANDBY_TIMEOUT => self.on_standby_timeout(tag.arg, ctx),
                 _ => {}
             },
             Input::Disk(Tag { kind: kind @ (FLUSHED | APPLIED), .. }, DiskOutcome::Failed) => {
-                let again = if kind == FLUSHED { ROOM } else { APPLY };
-                ctx.arm(FULL_DISK_PAUSE, Tag::new(again));
+                let retry = if kind == FLUSHED { DISK_FULL_RETRY } else { APPLY };
+                ctx.arm(FULL_DISK_PAUSE, Tag::new(retry));
             }
             Input::Disk(Tag { kind: RECEIVED, .. }, DiskOutcome::Failed) => self.drop_received(ctx),
             Input::Disk(Tag { kind: FLUSHED, .. }, _) => self.on_flushed(ctx),
@@ -360,7 +354,7 @@ impl Node {
         if self.is_source(conn) {
             return self.on_source(event, ctx);
         }
-        if self.is_of_group(conn, event) {
+        if self.claim_group_connection(conn, event) {
             return self.on_member(conn, event, ctx);
         }
         match event {
@@ -374,7 +368,7 @@ impl Node {
                 }
                 self.trx_last += 1;
                 let trx = Trx(self.trx_last);
-                let session = Session { client, trx, waits: None, is_left: false };
+                let session = Session { client, trx, blocked: None, is_disconnected: false };
                 self.sessions.insert(conn, session);
                 ctx.work(self.options.statement_work.times(LOGIN_STATEMENTS));
                 ctx.send::<MySql>(conn, Packet::Handshake);
@@ -382,59 +376,57 @@ impl Node {
             ConnEvent::Message(slot) => match ctx.take::<MySql>(slot) {
                 Packet::Query(statement, count) => {
                     let halves = if statement == Statement::Set { 1 } else { 2 }; // as measured
-                    let halves = halves * u64::from(count) * self.slowness(ctx);
+                    let halves = halves * u64::from(count) * self.slowdown(ctx);
                     ctx.work(self.options.statement_work.scaled(halves, 2));
                     self.execute(conn, statement, ctx);
                 }
                 Packet::Dump { after, term } => self.on_dump(conn, (after, term), ctx),
                 Packet::Ack(position) => self.on_ack(position, ctx),
                 Packet::Standing(standby, reached) => {
-                    self.on_standing(conn, standby.0, reached, ctx);
+                    self.on_standby_status(conn, standby.0, reached, ctx);
                 }
-                // Not what a source had sent before it was given up.
+                // Ignore late events from a former source.
                 Packet::Event(event) if self.sessions.contains_key(&conn) => {
-                    self.on_fed(event, ctx)
+                    self.on_manager_event(event, ctx)
                 }
-                Packet::Backup(asked) => self.on_backup(conn, &asked, ctx),
+                Packet::Backup(request) => self.on_backup(conn, &request, ctx),
                 Packet::Event(_) | Packet::Handshake | Packet::Reply(_) | Packet::Diverged(_) => {}
             },
             ConnEvent::Refused
             | ConnEvent::Unreachable
             | ConnEvent::TimedOut
             | ConnEvent::Reset
-            | ConnEvent::Closed => self.on_left(conn, ctx),
+            | ConnEvent::Closed => self.on_disconnect(conn, ctx),
             ConnEvent::Connected | ConnEvent::Drained => {}
         }
     }
 
-    /// A client is gone. While its statement waits for a lock nobody looks at the connection, and
-    /// what the transaction has locked before stays locked.
-    fn on_left(&mut self, conn: Conn, ctx: &mut Ctx<'_>) {
-        match self
-            .sessions
-            .get_mut(&conn)
-            .filter(|session| mutation!("rdbms/instant-disconnect", session.waits.is_some(), false))
-        {
-            Some(session) => session.is_left = true,
-            None => self.ends_session(conn, ctx),
+    /// Handles a client disconnect. A session that is waiting for a lock does not notice it, and
+    /// keeps the locks that it already holds.
+    fn on_disconnect(&mut self, conn: Conn, ctx: &mut Ctx<'_>) {
+        match self.sessions.get_mut(&conn).filter(|session| {
+            mutation!("rdbms/instant-disconnect", session.blocked.is_some(), false)
+        }) {
+            Some(session) => session.is_disconnected = true,
+            None => self.end_session(conn, ctx),
         }
     }
 
-    /// A session ends, and its transaction with it unless that is being committed.
-    pub(super) fn ends_session(&mut self, conn: Conn, ctx: &mut Ctx<'_>) {
+    /// Ends a session and rolls back its transaction unless it is committing.
+    pub(super) fn end_session(&mut self, conn: Conn, ctx: &mut Ctx<'_>) {
         self.dumps.retain(|dump| *dump != conn);
-        self.binlog.left(conn);
-        self.on_copy_gone(conn);
+        self.binlog.on_disconnect(conn);
+        self.on_standby_disconnect(conn);
         let Some(session) = self.sessions.remove(&conn) else { return };
-        if let Some((_, limit)) = session.waits {
-            ctx.cancel(limit);
+        if let Some((_, timer)) = session.blocked {
+            ctx.cancel(timer);
         }
-        if !self.commits.has(session.trx) && !self.orders(session.trx) {
+        if !self.commits.contains(session.trx) && !self.is_ordering(session.trx) {
             self.end(session.trx, false);
         }
     }
 
-    /// Ends a transaction; those who waited for its locks go on.
+    /// Ends a transaction and wakes those that waited for its locks.
     pub(super) fn end(&mut self, trx: Trx, commits: bool) {
         let granted = self.store.end(trx, commits);
         self.resumed.extend(granted);
@@ -452,23 +444,28 @@ impl Node {
             matches!(statement, Statement::Read(_) | Statement::Scan(..) | Statement::Stale(..));
         if self.writable && reads {
             let (resource, term) = (self.options.resource, Term(self.term));
-            ctx.note(Fact::RoleServed { resource, term, position: Position(self.last) });
+            ctx.record(HistoryEvent::RoleServed { resource, term, position: Position(self.last) });
         }
         let reply = match statement {
             Statement::Ping | Statement::Set => Reply::Done,
             Statement::Status => {
-                let standbys = self.postgres.iter().flat_map(|it| it.standbys.streaming());
+                let standbys =
+                    self.postgres.iter().flat_map(|postgres| postgres.standbys.streaming());
                 Reply::Status(Status {
                     writable: self.writable,
-                    stands_down: self.standing.stands_down,
+                    stands_down: self.role_state.is_demoted,
                     term: self.term,
-                    source: self.standing.source,
-                    hears_source: self.hears_source(),
+                    source: self.role_state.source,
+                    hears_source: self.is_source_connected(),
                     received: self.received(),
                     applied: self.last,
-                    diverged: self.is_cut_back(),
+                    diverged: self.is_rewound(),
                     standbys: standbys.collect(),
-                    ready: self.postgres.iter().flat_map(|it| it.standbys.ready()).collect(),
+                    ready: self
+                        .postgres
+                        .iter()
+                        .flat_map(|postgres| postgres.standbys.ready())
+                        .collect(),
                 })
             }
             Statement::Promote => {
@@ -480,7 +477,7 @@ impl Node {
                 Reply::Done
             }
             Statement::Follow(source) => {
-                self.follow_another(source, ctx);
+                self.change_source(source, ctx);
                 Reply::Done
             }
             Statement::StandDown => {
@@ -488,11 +485,11 @@ impl Node {
                 Reply::Done
             }
             Statement::Clone(source) => {
-                self.become_copy(source, ctx);
+                self.reseed_from(source, ctx);
                 Reply::Done
             }
             Statement::WaitFor(names) => {
-                self.wait_for(names, ctx);
+                self.set_standby_names(names, ctx);
                 Reply::Done
             }
             Statement::FlushLogs => {
@@ -504,11 +501,11 @@ impl Node {
                 let rows = self.store.scan(from).take_while(|(row, _)| row.table == from.table);
                 Reply::Rows(rows.take(limit as usize).collect())
             }
-            Statement::Stale(table, span) => {
+            Statement::Stale(table, max_age) => {
                 let now = ctx.now().wall.as_nanos();
                 let rows = self.store.scan(Row { table, id: 0 });
                 let rows = rows.take_while(|(row, _)| row.table == table);
-                let is_old = |stamp: u64| span.as_nanos() < now.saturating_sub(stamp);
+                let is_old = |stamp: u64| max_age.as_nanos() < now.saturating_sub(stamp);
                 Reply::Rows(rows.filter(|(_, stamp)| is_old(*stamp)).collect())
             }
             Statement::Lock(_)
@@ -516,7 +513,7 @@ impl Node {
             | Statement::Put(..)
             | Statement::Stamp(_)
             | Statement::Delete(_)
-                if !self.takes_writes() =>
+                if !self.accepts_writes() =>
             {
                 Reply::Failed(SqlError::ReadOnly)
             }
@@ -529,7 +526,7 @@ impl Node {
             {
                 let limit = ctx.arm(self.options.lock_wait, Tag::with(LOCK_WAIT, trx.0));
                 let session = self.sessions.get_mut(&conn).expect("it asked");
-                session.waits = Some((statement, limit));
+                session.blocked = Some((statement, limit));
                 return;
             }
             Statement::Lock(row) => Reply::Found(self.store.read(trx, row)),
@@ -552,7 +549,7 @@ impl Node {
                 self.store.change(trx, row, None);
                 Reply::Done
             }
-            Statement::Commit if !self.store.changes(trx).is_empty() && !self.takes_writes() => {
+            Statement::Commit if !self.store.changes(trx).is_empty() && !self.accepts_writes() => {
                 self.end(trx, false);
                 Reply::Failed(SqlError::ReadOnly)
             }
@@ -572,29 +569,29 @@ impl Node {
         sessions.find(|(_, session)| session.trx == trx).map(|(conn, _)| *conn)
     }
 
-    /// A transaction has the lock that it waited for.
+    /// Resumes a statement whose lock has been granted.
     fn resume(&mut self, trx: Trx, ctx: &mut Ctx<'_>) {
         let Some(conn) = self.session_of(trx) else { return self.end(trx, false) };
         let Some(session) = self.sessions.get_mut(&conn) else { return };
-        let (waited, is_left) = (session.waits.take(), session.is_left);
-        if let Some((statement, limit)) = waited {
-            ctx.cancel(limit);
-            match is_left {
-                true => self.ends_session(conn, ctx),
+        let (waited, is_disconnected) = (session.blocked.take(), session.is_disconnected);
+        if let Some((statement, timer)) = waited {
+            ctx.cancel(timer);
+            match is_disconnected {
+                true => self.end_session(conn, ctx),
                 false => self.execute(conn, statement, ctx),
             }
         }
     }
 
-    fn gives_lock_up(&mut self, trx: Trx, ctx: &mut Ctx<'_>) {
+    fn on_lock_timeout(&mut self, trx: Trx, ctx: &mut Ctx<'_>) {
         let Some(conn) = self.session_of(trx) else { return };
         if let Some(session) = self.sessions.get_mut(&conn) {
-            session.waits = None;
+            session.blocked = None;
         }
-        // Upstream rolls the statement back alone; its caller then rolls back all.
+        // Upstream rolls back only the statement, but the caller then rolls back the transaction.
         self.end(trx, false);
-        if self.sessions.get(&conn).is_some_and(|session| session.is_left) {
-            return self.ends_session(conn, ctx);
+        if self.sessions.get(&conn).is_some_and(|session| session.is_disconnected) {
+            return self.end_session(conn, ctx);
         }
         self.reply(Some(conn), Reply::Failed(SqlError::LockWaitTimeout), ctx);
     }

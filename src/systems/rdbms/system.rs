@@ -1,8 +1,4 @@
-//! System: what the database registers.
-//!
-//! Here: the rows, and how each process is made.
-//! Never here: behaviour.
-//! Modelled on: DESIGN, Registry.
+//! Registers the database's roles, keys, events and commands, and builds its processes.
 
 use super::archive::{Archive, ArchiveOptions};
 use super::backup_keys;
@@ -16,7 +12,7 @@ use super::orchestrator::Orchestrator;
 use super::patroni::{Patroni, PatroniOptions};
 use super::postgres::PostgresSettings;
 use super::postgres_keys::{self, POSTGRESQL_17};
-use super::recovery::Stored;
+use super::recovery::RestoreMessage;
 use super::server::{Database, Options};
 use super::xcom;
 use crate::clients::jdbc::wire;
@@ -26,11 +22,11 @@ use crate::engine::time::SimDuration;
 use crate::history::Role;
 use crate::protocols::rdbms::bugs::BUGS;
 use crate::protocols::rdbms::rules::Rules;
-use crate::protocols::with_planted;
+use crate::protocols::with_injected_bugs;
 use crate::systems::zookeeper::api::CLIENT_PORT;
 use crate::systems::{
-    Address, Build, Companion, InterfaceSpec, KeySection, MarkSpec, NoteSpec, Placed, PlantSpec,
-    RoleSpec, SelectorSpec, System, Who,
+    Address, BugSpec, Build, Companion, EventSpec, InterfaceSpec, KeySection, Placed, RoleSpec,
+    SelectionRule, SelectorSpec, System, TracepointSpec,
 };
 
 /// The role of database servers.
@@ -41,10 +37,10 @@ const PATRONI: &str = "patroni";
 const MASTERHA: &str = "masterha-manager";
 const MHA_NODE: &str = "mha-node";
 
-/// The role of their virtual address.
+/// The role of the primary's virtual address.
 pub const ADDRESS: &str = "database-address";
 
-/// The role of who takes its backups.
+/// The role of the backup host.
 pub(super) const BACKUP: &str = "database-backup";
 
 const ROLES: [RoleSpec; 8] = [
@@ -132,130 +128,130 @@ const ROLES: [RoleSpec; 8] = [
     },
 ];
 
-/// A commit is in the log.
-pub const FLUSHED: MarkSpec = MarkSpec {
+/// A group of commits was synced to the log.
+pub const FLUSHED: TracepointSpec = TracepointSpec {
     name: "db/flushed",
     ends_phase: None,
     meaning: "a database server has synced a group of commits",
 };
-/// It accepts writes.
-pub const WRITABLE: MarkSpec = MarkSpec {
+/// A server started accepting writes.
+pub const WRITABLE: TracepointSpec = TracepointSpec {
     name: "db/writable",
     ends_phase: Some("database recovery"),
     meaning: "a database server starts accepting writes",
 };
 
-/// Semi-synchronous replication is switched.
-pub const SEMI_SYNC: NoteSpec = NoteSpec {
+/// Semi-synchronous replication was switched on or off.
+pub const SEMI_SYNC: EventSpec = EventSpec {
     name: "db/semi-sync",
     phrase: "switched to {0:asynchronous|semi-synchronous} replication",
     headline: true,
 };
-/// Somebody makes a mistake.
-pub const DAMAGED: NoteSpec =
-    NoteSpec { name: "db/damaged", phrase: "lost {0} rows of a table", headline: true };
-/// A server has what its backups had.
-pub const RESTORED: NoteSpec = NoteSpec {
+/// A table's rows were deleted by mistake.
+pub const DAMAGED: EventSpec =
+    EventSpec { name: "db/damaged", phrase: "lost {0} rows of a table", headline: true };
+/// A server was restored from backups.
+pub const RESTORED: EventSpec = EventSpec {
     name: "db/restored",
     phrase: "restored its data from backups up to transaction {0}",
     headline: true,
 };
-/// Or stays as it is.
-pub const NO_BACKUP: NoteSpec = NoteSpec {
+/// A restore found no usable backup.
+pub const NO_BACKUP: EventSpec = EventSpec {
     name: "db/no-backup",
     phrase: "found no base backup before the recovery target; started with its existing data",
     headline: true,
 };
-/// A base backup is whole.
-pub const BACKED_UP: NoteSpec = NoteSpec {
+/// A base backup completed.
+pub const BACKED_UP: EventSpec = EventSpec {
     name: "db-backup/taken",
     phrase: "completed a base backup up to transaction {0}",
     headline: false,
 };
-/// And the log.
-pub const ARCHIVED: NoteSpec = NoteSpec {
+/// A log backup completed.
+pub const ARCHIVED: EventSpec = EventSpec {
     name: "db-backup/archived",
     phrase: "archived the log up to transaction {0}",
     headline: false,
 };
-/// Or not.
-pub const BACKUP_FAILED: NoteSpec = NoteSpec {
+/// A base backup failed.
+pub const BACKUP_FAILED: EventSpec = EventSpec {
     name: "db-backup/failed",
     phrase: "base backup failed: the database is unreachable",
     headline: true,
 };
 /// The log was deleted before it was archived.
-pub const ARCHIVE_GAP: NoteSpec = NoteSpec {
+pub const ARCHIVE_GAP: EventSpec = EventSpec {
     name: "db-backup/gap",
     phrase: "could not archive transactions {0} to {1}: the server has purged them",
     headline: true,
 };
-/// The database goes on in another history.
-pub const ARCHIVE_CUT: NoteSpec = NoteSpec {
+/// The database's history diverged from the archive.
+pub const ARCHIVE_CUT: EventSpec = EventSpec {
     name: "db-backup/cut",
     phrase: "restarted archiving: the database's history diverged after transaction {0}",
     headline: true,
 };
-/// A group has another view.
-pub const VIEW: NoteSpec = NoteSpec {
+/// A group member installed a new view.
+pub const VIEW: EventSpec = EventSpec {
     name: "db/view",
     phrase: "installed a group view with {0} members and primary {1p}",
     headline: true,
 };
-/// A controller has the lock.
-pub const LOCKED: NoteSpec =
-    NoteSpec { name: "patroni/locked", phrase: "acquired the leader lock", headline: true };
-/// A controller stops a server that must not be the primary.
-pub const DEMOTES: NoteSpec = NoteSpec {
+/// A Patroni controller acquired the leader lock.
+pub const LOCKED: EventSpec =
+    EventSpec { name: "patroni/locked", phrase: "acquired the leader lock", headline: true };
+/// A Patroni controller demoted its server.
+pub const DEMOTES: EventSpec = EventSpec {
     name: "patroni/demotes",
     phrase: "began restarting {0p} as a replica",
     headline: true,
 };
-/// And one member less.
-pub const EXPELLED: NoteSpec = NoteSpec {
+/// A member left its replication group.
+pub const EXPELLED: EventSpec = EventSpec {
     name: "db/expelled",
     phrase: "dropped out of the replication group",
     headline: true,
 };
-/// Replication stops.
-pub const DIVERGED: NoteSpec = NoteSpec {
+/// Replication stopped because the replica had diverged.
+pub const DIVERGED: EventSpec = EventSpec {
     name: "db/diverged",
     phrase: "stopped replicating: its transaction {0} does not exist on the source",
     headline: true,
 };
 
-/// A replica has tried `master_retry_count` times.
-pub const GIVES_UP: NoteSpec = NoteSpec {
+/// A replica exhausted `master_retry_count`.
+pub const GIVES_UP: EventSpec = EventSpec {
     name: "db/gives-source-up",
     phrase: "stopped replicating after {0} consecutive failed connections to the source",
     headline: true,
 };
 
-/// A manager has made up its mind.
-pub const DEAD_PRIMARY: NoteSpec =
-    NoteSpec { name: "db/dead-primary", phrase: "declared the primary {0p} dead", headline: true };
-/// And acts.
-pub const PROMOTES: NoteSpec =
-    NoteSpec { name: "db/promotes", phrase: "started promoting {0p}", headline: true };
+/// A manager declared the primary dead.
+pub const DEAD_PRIMARY: EventSpec =
+    EventSpec { name: "db/dead-primary", phrase: "declared the primary {0p} dead", headline: true };
+/// A manager started a promotion.
+pub const PROMOTES: EventSpec =
+    EventSpec { name: "db/promotes", phrase: "started promoting {0p}", headline: true };
 
 const SELECTORS: [SelectorSpec; 2] = [
     SelectorSpec {
         name: "primary-database",
         of: DATABASE,
-        who: Who::Holds(Role::Active),
+        who: SelectionRule::Holds(Role::Active),
         meaning: "a database server that accepts writes",
     },
     SelectorSpec {
         name: "replica-database",
         of: DATABASE,
-        who: Who::Holds(Role::Standby),
+        who: SelectionRule::Holds(Role::Standby),
         meaning: "the database servers that replicate from another server",
     },
 ];
 
-const PLANTS: [PlantSpec; BUGS.len()] = PlantSpec::of(&BUGS);
+const PLANTS: [BugSpec; BUGS.len()] = BugSpec::of(&BUGS);
 
-/// The database.
+/// The database's registry entry.
 pub const SYSTEM: System = System {
     name: "rdbms",
     model_version: 11,
@@ -281,7 +277,7 @@ pub const SYSTEM: System = System {
         },
         InterfaceSpec {
             name: "Backups",
-            kinds: Stored::KINDS,
+            kinds: RestoreMessage::KINDS,
             meaning: "between a database server being restored and its backup host",
         },
         InterfaceSpec {
@@ -355,7 +351,7 @@ pub const SYSTEM: System = System {
         DEAD_PRIMARY,
         PROMOTES,
     ]],
-    milestones: &[(DEAD_PRIMARY.note(), "detection"), (RESTORED.note(), "restore")],
+    milestones: &[(DEAD_PRIMARY.event_name(), "detection"), (RESTORED.event_name(), "restore")],
     waits: &super::server::WAITS,
     selectors: &[&SELECTORS],
     commands: &[&COMMANDS],
@@ -367,7 +363,8 @@ pub const SYSTEM: System = System {
     companions,
 };
 
-/// Each PostgreSQL server has a controller, and each host that MHA needs an ssh daemon.
+/// Adds a Patroni controller for each PostgreSQL server and an SSH daemon on each host that MHA
+/// uses.
 fn companions(placed: &[Placed]) -> Vec<Companion> {
     let mut companions = controllers(placed);
     companions.extend(mha_nodes(placed));
@@ -376,15 +373,18 @@ fn companions(placed: &[Placed]) -> Vec<Companion> {
 
 fn mha_nodes(placed: &[Placed]) -> Vec<Companion> {
     let managers = || placed.iter().filter(|placed| placed.built_by == MASTERHA);
-    let asked: Vec<String> = managers().flat_map(|one| secondary_hosts(&one.config)).collect();
+    let secondary: Vec<String> =
+        managers().flat_map(|placed| secondary_hosts(&placed.config)).collect();
     let has_manager = managers().next().is_some();
-    let is_needed = |one: &Placed| has_manager && one.role == DATABASE || asked.contains(&one.name);
+    let is_needed = |placed: &Placed| {
+        has_manager && placed.role == DATABASE || secondary.contains(&placed.name)
+    };
     let mut hosts = OrdSet::new();
-    let needed = placed.iter().filter(|one| is_needed(one) && hosts.insert(one.host));
-    let beside = |one: &Placed| Companion {
-        name: format!("{MHA_NODE}-{}", one.name),
+    let needed = placed.iter().filter(|placed| is_needed(placed) && hosts.insert(placed.host));
+    let beside = |placed: &Placed| Companion {
+        name: format!("{MHA_NODE}-{}", placed.name),
         role: MHA_NODE,
-        beside: one.name.clone(),
+        beside: placed.name.clone(),
         group: None,
     };
     needed.map(beside).collect()
@@ -408,12 +408,13 @@ fn manager(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, S
 
 fn masterha(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, String> {
     let population = build.population;
-    let node_of = |one: &Placed| {
-        let node = population.of_role(MHA_NODE).find(|node| node.host == one.host);
-        node.map(|node| node.process).ok_or_else(|| format!("{} has no SSH daemon", one.name))
+    let node_of = |placed: &Placed| {
+        let node = population.of_role(MHA_NODE).find(|node| node.host == placed.host);
+        node.map(|node| node.process).ok_or_else(|| format!("{} has no SSH daemon", placed.name))
     };
-    let read =
-        |one: &Placed| Ok::<Server, String>(Server::read(&one.config, one.process, node_of(one)?));
+    let read = |placed: &Placed| {
+        Ok::<Server, String>(Server::read(&placed.config, placed.process, node_of(placed)?))
+    };
     let servers = population.serving(DATABASE, placed.group.as_deref());
     let is_gtid = servers.iter().all(|server| server.config.profile() == MYSQL_8_4);
     let servers: Vec<Server> = servers.into_iter().map(read).collect::<Result<_, _>>()?;
@@ -435,13 +436,13 @@ fn postgresql(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>
     options.postgres = Some(PostgresSettings::read(config, find, rules(build))?);
     options.waits_before_commit = true;
     (options.lock_wait, options.retry_count) = (SimDuration::MAX, 0);
-    options.silence_max = config.get(postgres_keys::WAL_RECEIVER_TIMEOUT);
+    options.net_timeout = config.get(postgres_keys::WAL_RECEIVER_TIMEOUT);
     options.connect_retry = config.get(postgres_keys::WAL_RETRIEVE_RETRY_INTERVAL);
     Ok(Box::new(Database::new(options)))
 }
 
 fn rules(build: &Build<'_>) -> Rules {
-    with_planted(Rules::HONEST, &BUGS, |name| build.planted(name))
+    with_injected_bugs(Rules::CORRECT, &BUGS, |name| build.is_injected(name))
 }
 
 fn patroni(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, String> {
@@ -480,10 +481,10 @@ fn database(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, 
     }
     let mut options = Options::read(&placed.config, resource, [source, address]);
     let mut masterha = build.population.of_role(MASTERHA);
-    options.address_follows = masterha.all(|one| masterha::moves_address(&one.config));
+    options.address_follows = masterha.all(|placed| masterha::moves_address(&placed.config));
     options.group = group;
-    options.copied =
-        (!build.population.serving(BACKUP, placed.group.as_deref()).is_empty()).then(|| {
+    options.base_backup = (!build.population.serving(BACKUP, placed.group.as_deref()).is_empty())
+        .then(|| {
             (
                 placed.config.get(backup_keys::HADR_DATABASE_SIZE),
                 placed.config.get(backup_keys::HADR_BACKUP_RATE),
@@ -500,7 +501,7 @@ fn archive(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, S
         );
     }
     let address = build.population.serving(ADDRESS, placed.group.as_deref());
-    let asked = if address.is_empty() { servers } else { address };
-    let asked = asked.into_iter().map(|one| one.process).collect();
-    Ok(Box::new(Archive::new(ArchiveOptions::read(&placed.config, asked))))
+    let targets = if address.is_empty() { servers } else { address };
+    let targets = targets.into_iter().map(|placed| placed.process).collect();
+    Ok(Box::new(Archive::new(ArchiveOptions::read(&placed.config, targets))))
 }

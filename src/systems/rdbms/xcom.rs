@@ -1,12 +1,9 @@
-//! XCom: how members of a group speak.
-//!
-//! Here: the port, the envelope, names and sizes of messages.
-//! Never here: what they mean (`protocols::rdbms::group`).
-//! Modelled on: MySQL 8.4 `xcom_vp.x`; each member has a connection of its own to each other.
+//! The wire protocol between Group Replication members, after MySQL 8.4 `xcom_vp.x`. Each member
+//! opens its own connection to every other.
 
 use super::commit::Changes;
 use crate::engine::process::{Interface, Port};
-use crate::protocols::rdbms::group::{Entry, Message, Name};
+use crate::protocols::rdbms::group::{Entry, MemberId, Message};
 
 /// `group_replication_local_address`
 pub(super) const XCOM_PORT: Port = Port(33_061);
@@ -19,12 +16,12 @@ pub(super) struct Payload {
     pub(super) changes: Changes,
 }
 
-/// A message, and which lives of two servers it is between. A server that asks to belong does not
-/// know the other's: 0.
+/// A message with its sender and receiver. A joiner does not know the receiver's incarnation and
+/// uses 0.
 #[derive(Clone, Debug)]
 pub(super) struct Envelope {
-    pub(super) from: Name,
-    pub(super) to: Name,
+    pub(super) from: MemberId,
+    pub(super) to: MemberId,
     /// Position and term of its sender's last transaction.
     pub(super) last: (u64, u64),
     pub(super) message: Message<Payload>,
@@ -34,11 +31,11 @@ pub(super) struct Envelope {
 pub(super) struct XCom;
 
 fn size(entries: &[Entry<Payload>]) -> u32 {
-    let of = |entry: &Entry<Payload>| match entry {
+    let entry_size = |entry: &Entry<Payload>| match entry {
         Entry::Transaction(_, payload) => 200 + 400 * payload.changes.len(),
         Entry::View(view) => 100 + 60 * view.members.len(),
     };
-    u32::try_from(entries.iter().map(of).sum::<usize>()).unwrap_or(u32::MAX)
+    u32::try_from(entries.iter().map(entry_size).sum::<usize>()).unwrap_or(u32::MAX)
 }
 
 impl Interface for XCom {
@@ -76,7 +73,6 @@ impl Interface for XCom {
     }
 }
 
-/// Every kind of message.
 pub(super) const KINDS: [&str; 10] = [
     "prepare_op",
     "ack_prepare_op",

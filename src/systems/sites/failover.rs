@@ -1,72 +1,72 @@
-//! Failover: takes the applications to the next site when monitoring has shown that theirs is gone.
+//! Runbook-driven failover of applications to the next site.
 //!
-//! Here: from bad looks to a page, a decision and the steps of the runbook.
-//! Never here: what monitoring asks (`watch`), how long people take (`people`).
-//! Modelled on: a runbook: promote the copy of the database, let the names lead there.
-//! Left out: whoever still writes at a site that was left is not stopped.
+//! Failed health checks lead to a page, a decision and the runbook steps: promote the database
+//! replica, then redirect the names. Writers that remain at the old site are not fenced.
 
 use std::sync::Arc;
 
-use super::errands::Errands;
-use super::opinions::Opinions;
-use super::people::{People, Task};
+use super::failback::DatabaseFailback;
+use super::monitor::SiteMonitor;
+use super::operator::{OperatorModel, Task};
+use super::runbook_commands::PendingCommands;
+use super::second_opinion::Opinions;
 use super::switch::{Site, Switch};
 use super::system::{
-    ANSWERED, CALLED, DECIDED, LEADS, MOVED, PAGED, RETURNED, RETURNS, STANDS_DOWN, SitesAdmin,
+    ANSWERED, DECIDED, FAILBACK_COMPLETED, FAILBACK_STARTED, FAILOVER_CANCELLED, MOVED,
+    OUTAGE_DETECTED, PAGED, SWITCH_STARTED, SitesAdmin,
 };
-use super::watch::Watch;
-use super::way_back::WayBack;
 use crate::clients::hadoop_ipc::CallPolicy;
 use crate::engine::ctx::Ctx;
 use crate::engine::id::ProcessId;
 use crate::engine::process::{Conn, ConnEvent, Input, Process, Tag, Timer};
 use crate::engine::time::SimDuration;
 use crate::engine::volume::{FileName, Record};
-use crate::history::Fact;
+use crate::history::HistoryEvent;
 use crate::mutation;
 use crate::systems::proxy::api::StatsCommand;
 use crate::systems::rdbms::api::{MYSQL_PORT, MySql, Packet, Statement};
 
 const CHECK: u32 = 1;
 const SAVED: u32 = 2;
-const ANSWERS: u32 = 3;
-const DECIDES: u32 = 4;
-const STEPS: u32 = 5;
-const ARMS: u32 = 6;
+const PAGE_RESPONSE: u32 = 3;
+const DECISION: u32 = 4;
+const RUNBOOK_STEP: u32 = 5;
+const STARTUP_POLL: u32 = 6;
 
-/// Until the site has served once it is looked at so often, whatever the interval of checks.
-const BRINGING_UP: SimDuration = SimDuration::from_secs(5);
-/// For half an hour at most.
-const BRINGING_UP_LOOKS: u64 = 360;
+/// Polling interval until the site first serves, regardless of the check interval.
+const STARTUP_POLL_INTERVAL: SimDuration = SimDuration::from_secs(5);
+/// Limits startup polling to half an hour.
+const STARTUP_POLLS_MAX: u64 = 360;
 
-/// Copies before users return: one while they go on, and one of what they wrote during that.
-const COPIES: u64 = 2;
+/// Copy passes before failback: one while clients keep writing, and one for the writes made during
+/// the first.
+const FAILBACK_COPY_PASSES: u64 = 2;
 
-/// Which site serves, and whether users are being led back.
-const PLACE: FileName = FileName("site", 0);
+/// Stores the active site and whether a failback is in progress.
+const ACTIVE_SITE_FILE: FileName = FileName("site", 0);
 
 #[derive(Clone, Copy, Debug)]
-struct Place(usize, bool);
+struct ActiveSite(usize, bool);
 
-impl Record for Place {
+impl Record for ActiveSite {
     fn bytes(&self) -> u32 {
         16
     }
 }
 
-/// What is settled beforehand.
+/// The failover configuration.
 #[derive(Clone, Debug)]
 pub(super) struct Plan {
     pub(super) switch: Switch,
     pub(super) sites: Vec<Site>,
-    /// Who has to agree that one does not serve: one of them; nobody if there are none.
+    /// Other monitors. If there are any, one of them must confirm an outage.
     pub(super) others: Vec<ProcessId>,
     /// All database servers.
     pub(super) databases: Vec<ProcessId>,
-    /// The first primary among them.
-    pub(super) home: Option<ProcessId>,
-    /// Those that may be promoted; the first that answers is.
-    pub(super) promoted: Vec<ProcessId>,
+    /// The initial primary.
+    pub(super) initial_primary: Option<ProcessId>,
+    /// Promotion candidates. The first that responds is promoted.
+    pub(super) candidates: Vec<ProcessId>,
     pub(super) interval: SimDuration,
     pub(super) threshold: u64,
     pub(super) preparations: u64,
@@ -76,155 +76,161 @@ pub(super) struct Plan {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Stage {
     Watching,
-    /// Somebody was called.
+    /// The operator has been paged.
     Paged,
-    /// Somebody looks at it.
-    Decides,
-    /// So many steps are to come.
-    Works(u64),
+    /// The operator is assessing the outage.
+    Deciding,
+    /// Holds the number of remaining runbook steps.
+    Executing(u64),
 }
 
-/// Whoever does it.
+/// The operator or script that performs site failover.
 #[derive(Clone)]
 pub(super) struct SiteFailover {
     plan: Arc<Plan>,
-    people: Option<People>,
-    watch: Watch,
+    operator: Option<OperatorModel>,
+    monitor: SiteMonitor,
     opinions: Opinions,
     site: usize,
-    bad: u64,
+    failed_checks: u64,
     stage: Stage,
-    waits: Timer,
-    /// The way to a server that is to be promoted.
+    task_timer: Timer,
+    /// The server being promoted, and the connection to it.
     promoting: Option<(ProcessId, Conn)>,
-    errands: Errands,
-    /// None: no database has a home.
-    way_back: Option<WayBack>,
-    /// How often everything is copied before users return; zero: they do not.
+    commands: PendingCommands,
+    /// `None` if there is no initial primary to restore.
+    failback: Option<DatabaseFailback>,
+    /// Remaining copy passes. Zero unless a failback is in progress.
     copies_left: u64,
-    /// One of the jobs has failed in this round.
-    is_spoilt: bool,
+    /// Whether a copy job failed in this pass.
+    pass_failed: bool,
 }
 
 impl SiteFailover {
-    pub(super) fn new(plan: Plan, people: Option<People>) -> SiteFailover {
+    pub(super) fn new(plan: Plan, operator: Option<OperatorModel>) -> SiteFailover {
         SiteFailover {
-            watch: Watch::new(plan.policy, 0),
+            monitor: SiteMonitor::new(plan.policy, 0),
             opinions: Opinions::of(plan.others.clone()),
-            way_back: plan.home.map(|home| WayBack::new(&plan.databases, home)),
+            failback: plan
+                .initial_primary
+                .map(|initial_primary| DatabaseFailback::new(&plan.databases, initial_primary)),
             plan: Arc::new(plan),
-            people,
+            operator,
             site: 0,
-            bad: 0,
+            failed_checks: 0,
             stage: Stage::Watching,
-            waits: Timer::NONE,
+            task_timer: Timer::NONE,
             promoting: None,
-            errands: Errands::default(),
+            commands: PendingCommands::default(),
             copies_left: 0,
-            is_spoilt: false,
+            pass_failed: false,
         }
     }
 
-    fn note(name: crate::systems::NoteSpec, field: u64, ctx: &mut Ctx<'_>) {
-        ctx.note(Fact::Noted { name: name.note(), fields: [field, 0, 0, 0] });
+    fn record(name: crate::systems::EventSpec, field: u64, ctx: &mut Ctx<'_>) {
+        ctx.record(HistoryEvent::Noted { name: name.event_name(), fields: [field, 0, 0, 0] });
     }
 
-    /// Whether the last round has seen its site serve; the next one begins.
+    /// Starts a round of checks and returns whether the previous round found the site healthy.
     fn next_round(&mut self, ctx: &mut Ctx<'_>) -> bool {
         let namenodes = self.plan.sites.get(self.site).map_or(&[][..], |site| &site.namenodes);
-        self.watch.look(namenodes, &self.plan.databases, ctx)
+        self.monitor.check(namenodes, &self.plan.databases, ctx)
     }
 
-    fn wait_for_service(&mut self, looks: u64, ctx: &mut Ctx<'_>) {
-        if looks == BRINGING_UP_LOOKS {
-            self.watch.arm();
-        } else if !self.watch.is_armed() {
+    fn wait_for_service(&mut self, polls: u64, ctx: &mut Ctx<'_>) {
+        if polls == STARTUP_POLLS_MAX {
+            self.monitor.arm();
+        } else if !self.monitor.is_armed() {
             self.next_round(ctx);
-            ctx.arm(BRINGING_UP, Tag::with(ARMS, looks + 1));
+            ctx.arm(STARTUP_POLL_INTERVAL, Tag::with(STARTUP_POLL, polls + 1));
         }
     }
 
-    fn look(&mut self, ctx: &mut Ctx<'_>) {
+    fn check(&mut self, ctx: &mut Ctx<'_>) {
         ctx.arm(self.plan.interval, Tag::new(CHECK));
-        self.errands.poll(ctx);
+        self.commands.poll(ctx);
         if self.next_round(ctx) {
-            self.bad = 0;
+            self.failed_checks = 0;
             if mutation!(
                 "sites/no-failover-cancel",
-                matches!(self.stage, Stage::Paged | Stage::Decides),
+                matches!(self.stage, Stage::Paged | Stage::Deciding),
                 false
             ) {
-                ctx.cancel(self.waits);
+                ctx.cancel(self.task_timer);
                 self.stage = Stage::Watching;
-                Self::note(STANDS_DOWN, 0, ctx);
+                Self::record(FAILOVER_CANCELLED, 0, ctx);
             }
             return;
         }
-        self.bad += 1;
-        if self.is_in_need() {
-            match self.opinions.are_not_asked() {
-                true => self.call_for_help(ctx),
-                false => self.opinions.ask(self.site as u64, ctx),
+        self.failed_checks += 1;
+        if self.needs_failover() {
+            match self.opinions.is_disabled() {
+                true => self.page_operator(ctx),
+                false => self.opinions.query(self.site as u64, ctx),
             }
         }
         if let Some((server, _)) = self.promoting {
-            self.promote(server, ctx); // it has not answered yet
+            self.promote(server, ctx); // No response yet, so retry.
         }
     }
 
-    /// Whether its site has been away for long enough, and there is another one.
-    fn is_in_need(&self) -> bool {
+    /// Whether the failure threshold is reached and there is a failover target.
+    fn needs_failover(&self) -> bool {
         let has_another = self.site + 1 < self.plan.sites.len() || self.to_promote().is_some();
-        self.stage == Stage::Watching && self.plan.threshold <= self.bad && has_another
+        self.stage == Stage::Watching && self.plan.threshold <= self.failed_checks && has_another
     }
 
-    /// Up to which of its list no site serves, as far as it has seen.
-    fn site_away(&self) -> u64 {
-        self.site as u64 + u64::from(self.plan.threshold <= self.bad)
+    /// Returns how many sites at the front of the list this monitor considers down.
+    fn sites_down(&self) -> u64 {
+        self.site as u64 + u64::from(self.plan.threshold <= self.failed_checks)
     }
 
-    fn call_for_help(&mut self, ctx: &mut Ctx<'_>) {
-        ctx.mark(const { CALLED.mark() });
-        Self::note(PAGED, self.bad, ctx);
+    fn page_operator(&mut self, ctx: &mut Ctx<'_>) {
+        ctx.tracepoint(const { OUTAGE_DETECTED.tracepoint() });
+        Self::record(PAGED, self.failed_checks, ctx);
         self.stage = Stage::Paged;
-        self.await_people(Task::Answer, ctx);
+        self.await_operator(Task::Respond, ctx);
     }
 
-    /// A rule needs no time.
-    fn await_people(&mut self, task: Task, ctx: &mut Ctx<'_>) {
-        match &mut self.people {
-            Some(people) => {
+    /// Waits for the operator to complete `task`. Automatic failover continues immediately.
+    fn await_operator(&mut self, task: Task, ctx: &mut Ctx<'_>) {
+        match &mut self.operator {
+            Some(operator) => {
                 let kind = match task {
-                    Task::Answer => ANSWERS,
-                    Task::Decide => DECIDES,
-                    Task::Step => STEPS,
+                    Task::Respond => PAGE_RESPONSE,
+                    Task::Decide => DECISION,
+                    Task::Step => RUNBOOK_STEP,
                 };
-                self.waits = ctx.arm(
-                    mutation!("sites/instant-operators", people.take(task, ctx), SimDuration::ZERO),
+                self.task_timer = ctx.arm(
+                    mutation!(
+                        "sites/instant-operators",
+                        operator.sample_duration(task, ctx),
+                        SimDuration::ZERO
+                    ),
                     Tag::new(kind),
                 );
             }
-            None => self.go_on(ctx),
+            None => self.advance(ctx),
         }
     }
 
-    fn go_on(&mut self, ctx: &mut Ctx<'_>) {
+    fn advance(&mut self, ctx: &mut Ctx<'_>) {
         match self.stage {
             Stage::Watching => {}
             Stage::Paged => {
-                ctx.mark(const { ANSWERED.mark() });
-                self.stage = Stage::Decides;
-                self.await_people(Task::Decide, ctx);
+                ctx.tracepoint(const { ANSWERED.tracepoint() });
+                self.stage = Stage::Deciding;
+                self.await_operator(Task::Decide, ctx);
             }
-            Stage::Decides => {
-                ctx.mark(const { DECIDED.mark() });
-                Self::note(LEADS, self.site as u64 + 2, ctx);
+            Stage::Deciding => {
+                ctx.tracepoint(const { DECIDED.tracepoint() });
+                Self::record(SWITCH_STARTED, self.site as u64 + 2, ctx);
                 let has_names = self.site + 1 < self.plan.sites.len();
                 let steps = u64::from(self.to_promote().is_some()) + u64::from(has_names);
-                self.stage = Stage::Works(self.plan.preparations + steps);
-                self.await_people(Task::Step, ctx);
+                self.stage = Stage::Executing(self.plan.preparations + steps);
+                self.await_operator(Task::Step, ctx);
             }
-            Stage::Works(left) => {
+            Stage::Executing(left) => {
                 let has_names = self.site + 1 < self.plan.sites.len();
                 if let Some(server) = self.to_promote()
                     && left == 1 + u64::from(has_names)
@@ -234,48 +240,52 @@ impl SiteFailover {
                 if left <= 1 {
                     if self.site + 1 < self.plan.sites.len() {
                         if !mutation!("sites/no-dns-switch") {
-                            self.lead_names(self.site + 1, ctx);
+                            self.redirect_names(self.site + 1, ctx);
                         }
-                        self.move_doors(self.site + 1, ctx);
+                        self.switch_balancers(self.site + 1, ctx);
                     }
-                    ctx.mark(const { MOVED.mark() });
-                    return self.be_at(self.site + 1, ctx);
+                    ctx.tracepoint(const { MOVED.tracepoint() });
+                    return self.set_active_site(self.site + 1, ctx);
                 }
-                self.stage = Stage::Works(left - 1);
-                self.await_people(Task::Step, ctx);
+                self.stage = Stage::Executing(left - 1);
+                self.await_operator(Task::Step, ctx);
             }
         }
     }
 
-    /// Unless there is a primary.
+    /// Returns the server to promote, or `None` if a primary exists.
     fn to_promote(&self) -> Option<ProcessId> {
-        let mut listed = self.plan.promoted.iter().copied();
-        listed.find(|server| self.watch.has_answered(*server) && !self.watch.has_primary())
+        let mut listed = self.plan.candidates.iter().copied();
+        listed.find(|server| self.monitor.has_answered(*server) && !self.monitor.has_primary())
     }
 
-    fn lead_names(&self, site: usize, ctx: &mut Ctx<'_>) {
+    fn redirect_names(&self, site: usize, ctx: &mut Ctx<'_>) {
         if let Some(site) = self.plan.sites.get(site) {
-            self.plan.switch.lead_to(site, ctx);
+            self.plan.switch.route_to(site, ctx);
         }
     }
 
-    /// Closes the balancers of the site that is left, or whoever is connected would stay and wait
-    /// for it; opens those of the other. Those that a site's own users need stay open.
-    fn move_doors(&mut self, to: usize, ctx: &mut Ctx<'_>) {
+    /// Enables the new site's load balancers and disables the old site's, because connected clients
+    /// would otherwise keep waiting there. They stay enabled if the old site has its own users.
+    fn switch_balancers(&mut self, to: usize, ctx: &mut Ctx<'_>) {
         let sites = &self.plan.sites;
         if !sites[self.site].has_own_users {
-            self.errands.tell(&sites[self.site].doors, StatsCommand::Maintenance, ctx);
+            self.commands.send_to_balancers(
+                &sites[self.site].balancers,
+                StatsCommand::Maintenance,
+                ctx,
+            );
         }
-        self.errands.tell(&sites[to].doors, StatsCommand::Ready, ctx);
+        self.commands.send_to_balancers(&sites[to].balancers, StatsCommand::Ready, ctx);
     }
 
-    /// An operator has users led back to the first site.
-    fn begin_return(&mut self, ctx: &mut Ctx<'_>) {
+    /// Starts failback to the first site at an operator's request.
+    fn begin_failback(&mut self, ctx: &mut Ctx<'_>) {
         if self.site != 0 && self.copies_left == 0 && self.site < self.plan.sites.len() {
-            Self::note(RETURNS, 0, ctx);
-            self.copies_left = COPIES;
-            ctx.replace(PLACE, Place(self.site, true), Tag::new(SAVED));
-            match &mut self.way_back {
+            Self::record(FAILBACK_STARTED, 0, ctx);
+            self.copies_left = FAILBACK_COPY_PASSES;
+            ctx.replace(ACTIVE_SITE_FILE, ActiveSite(self.site, true), Tag::new(SAVED));
+            match &mut self.failback {
                 Some(databases) => databases.begin(ctx),
                 None => self.copy_back(ctx),
             }
@@ -284,29 +294,30 @@ impl SiteFailover {
 
     fn copy_back(&mut self, ctx: &mut Ctx<'_>) {
         let plan = Arc::clone(&self.plan);
-        self.errands.copy(&plan.sites[0].copies, ctx);
-        if self.errands.are_copied() {
-            self.end_return(ctx); // nobody copies anything there
+        self.commands.copy(&plan.sites[0].copy_jobs, ctx);
+        if self.commands.copies_finished() {
+            self.end_failback(ctx); // The first site has no copy jobs.
         }
     }
 
-    fn on_copied(&mut self, is_whole: bool, ctx: &mut Ctx<'_>) {
-        self.is_spoilt |= !is_whole && self.copies_left != 0;
-        if self.copies_left == 0 || !self.errands.are_copied() {
+    fn on_copied(&mut self, succeeded: bool, ctx: &mut Ctx<'_>) {
+        self.pass_failed |= !succeeded && self.copies_left != 0;
+        if self.copies_left == 0 || !self.commands.copies_finished() {
             return;
         }
-        self.copies_left -= u64::from(!std::mem::take(&mut self.is_spoilt));
-        if self.copies_left == 0 { self.end_return(ctx) } else { self.copy_back(ctx) }
+        self.copies_left -= u64::from(!std::mem::take(&mut self.pass_failed));
+        if self.copies_left == 0 { self.end_failback(ctx) } else { self.copy_back(ctx) }
     }
 
-    fn end_return(&mut self, ctx: &mut Ctx<'_>) {
+    fn end_failback(&mut self, ctx: &mut Ctx<'_>) {
         self.copies_left = 0;
-        self.lead_names(0, ctx);
-        self.move_doors(0, ctx);
+        self.redirect_names(0, ctx);
+        self.switch_balancers(0, ctx);
         let plan = Arc::clone(&self.plan);
-        self.errands.copy(&plan.sites[self.site].copies, ctx); // the other way round, as before
-        Self::note(RETURNED, 0, ctx);
-        self.be_at(0, ctx);
+        // Resume copying in the original direction.
+        self.commands.copy(&plan.sites[self.site].copy_jobs, ctx);
+        Self::record(FAILBACK_COMPLETED, 0, ctx);
+        self.set_active_site(0, ctx);
     }
 
     fn promote(&mut self, server: ProcessId, ctx: &mut Ctx<'_>) {
@@ -316,29 +327,30 @@ impl SiteFailover {
         self.promoting = Some((server, ctx.connect::<MySql>(server, MYSQL_PORT)));
     }
 
-    fn be_at(&mut self, site: usize, ctx: &mut Ctx<'_>) {
-        self.site = site.min(self.plan.sites.len().saturating_sub(1)); // a database alone may move
-        (self.stage, self.bad) = (Stage::Watching, 0);
-        self.watch.excuse();
-        ctx.replace(PLACE, Place(self.site, false), Tag::new(SAVED));
+    fn set_active_site(&mut self, site: usize, ctx: &mut Ctx<'_>) {
+        // Only the database may have moved.
+        self.site = site.min(self.plan.sites.len().saturating_sub(1));
+        (self.stage, self.failed_checks) = (Stage::Watching, 0);
+        self.monitor.ignore_round();
+        ctx.replace(ACTIVE_SITE_FILE, ActiveSite(self.site, false), Tag::new(SAVED));
     }
 
     fn on_connection(&mut self, conn: Conn, event: ConnEvent, ctx: &mut Ctx<'_>) {
-        let away = self.site_away();
-        if let Some(agrees) = self.opinions.on_connection((conn, event), away, ctx) {
-            if agrees && self.is_in_need() {
-                self.call_for_help(ctx);
+        let sites_down = self.sites_down();
+        if let Some(agrees) = self.opinions.on_connection((conn, event), sites_down, ctx) {
+            if agrees && self.needs_failover() {
+                self.page_operator(ctx);
             }
             return;
         }
-        if self.watch.on_connection(conn, event, ctx) {
+        if self.monitor.on_connection(conn, event, ctx) {
             return;
         }
-        if let Some(copied) = self.errands.on_connection(conn, event, ctx) {
-            return copied.into_iter().for_each(|is_whole| self.on_copied(is_whole, ctx));
+        if let Some(copied) = self.commands.on_connection(conn, event, ctx) {
+            return copied.into_iter().for_each(|succeeded| self.on_copied(succeeded, ctx));
         }
         if self.promoting.is_none_or(|(_, promoting)| promoting != conn) {
-            if let Some(databases) = &mut self.way_back {
+            if let Some(databases) = &mut self.failback {
                 if databases.on_connection(conn, event, ctx) {
                     self.copy_back(ctx);
                 }
@@ -362,35 +374,38 @@ impl Process for SiteFailover {
         match input {
             Input::Started => {
                 Opinions::listen(ctx);
-                let place = ctx.records::<Place>(PLACE).and_then(|file| file.last());
-                match place.copied() {
-                    Some(Place(site, returns)) => {
+                let stored =
+                    ctx.records::<ActiveSite>(ACTIVE_SITE_FILE).and_then(|file| file.last());
+                match stored.copied() {
+                    Some(ActiveSite(site, is_failing_back)) => {
                         self.site = site;
-                        if returns {
-                            self.begin_return(ctx);
+                        if is_failing_back {
+                            self.begin_failback(ctx);
                         }
                     }
-                    None => self.lead_names(0, ctx),
+                    None => self.redirect_names(0, ctx),
                 }
-                self.look(ctx);
+                self.check(ctx);
                 match ctx.starts() {
-                    1 => _ = ctx.arm(BRINGING_UP, Tag::with(ARMS, 1)),
-                    _ => self.watch.arm(),
+                    1 => _ = ctx.arm(STARTUP_POLL_INTERVAL, Tag::with(STARTUP_POLL, 1)),
+                    _ => self.monitor.arm(),
                 }
             }
-            Input::Timer(Tag { kind: ARMS, arg }) => self.wait_for_service(arg, ctx),
-            Input::Timer(Tag { kind: CHECK, .. }) => self.look(ctx),
-            Input::Timer(Tag { kind: ANSWERS | DECIDES | STEPS, .. }) => self.go_on(ctx),
-            Input::Timer(tag) if WayBack::tag_name(tag).is_some() => {
-                if self.way_back.as_mut().is_some_and(|databases| databases.on_timer(tag, ctx)) {
+            Input::Timer(Tag { kind: STARTUP_POLL, arg }) => self.wait_for_service(arg, ctx),
+            Input::Timer(Tag { kind: CHECK, .. }) => self.check(ctx),
+            Input::Timer(Tag { kind: PAGE_RESPONSE | DECISION | RUNBOOK_STEP, .. }) => {
+                self.advance(ctx)
+            }
+            Input::Timer(tag) if DatabaseFailback::tag_name(tag).is_some() => {
+                if self.failback.as_mut().is_some_and(|databases| databases.on_timer(tag, ctx)) {
                     self.copy_back(ctx);
                 }
             }
-            Input::Timer(tag) => self.watch.on_timer(tag, ctx),
+            Input::Timer(tag) => self.monitor.on_timer(tag, ctx),
             Input::Connection(conn, event) => self.on_connection(conn, event, ctx),
             Input::Admin(slot) => {
                 ctx.take::<SitesAdmin>(slot);
-                self.begin_return(ctx);
+                self.begin_failback(ctx);
             }
             Input::Disk(..) | Input::Granted(_) | Input::Flow(..) => {}
         }
@@ -402,11 +417,13 @@ impl Process for SiteFailover {
 
     fn tag_name(&self, tag: Tag) -> &'static str {
         match tag.kind {
-            CHECK | ARMS => "check interval",
-            ANSWERS => "the way to work",
-            DECIDES => "decision",
-            STEPS => "step of the runbook",
-            _ => WayBack::tag_name(tag).or_else(|| self.watch.tag_name(tag)).unwrap_or("timer"),
+            CHECK | STARTUP_POLL => "check interval",
+            PAGE_RESPONSE => "the way to work",
+            DECISION => "decision",
+            RUNBOOK_STEP => "step of the runbook",
+            _ => DatabaseFailback::tag_name(tag)
+                .or_else(|| self.monitor.tag_name(tag))
+                .unwrap_or("timer"),
         }
     }
 }

@@ -1,26 +1,23 @@
-//! Impala operations: people who restart a catalogd when none of them serves.
+//! An operator who restarts the catalogds in turn while none is active, as after seeing two
+//! standbys on their web pages.
 //!
-//! Here: looks at the catalogds; from bad looks to a restart, of one after the other.
-//! Never here: how long people take (`people`), how a daemon is restarted (`systemctl`).
-//! Modelled on: an operator who sees two standbys on the catalogds' web pages.
-//! Left out: whatever else a restart could mend.
+//! Other problems that a restart could fix are not modelled.
 
-use super::people::{People, Task};
-use super::system::{ANSWERED, CALLED, RESTARTED, RESTARTS};
+use super::operator::{OperatorModel, Task};
+use super::system::{ANSWERED, OUTAGE_DETECTED, RESTARTED, RESTARTS};
 use super::systemctl::{SHELL_PORT, Shell};
 use crate::engine::ctx::Ctx;
 use crate::engine::id::ProcessId;
 use crate::engine::process::{Conn, ConnEvent, Input, Process, Tag};
 use crate::engine::time::SimDuration;
-use crate::history::Fact;
+use crate::history::HistoryEvent;
 use crate::mutation;
 use crate::systems::impala::api::{CATALOG_SERVICE_PORT, CatalogMessage, CatalogService};
 
 const CHECK: u32 = 1;
-const ANSWERS: u32 = 2;
-const STEPS: u32 = 3;
+const PAGE_RESPONSE: u32 = 2;
+const RUNBOOK_STEP: u32 = 3;
 
-/// What is settled beforehand.
 #[derive(Clone, Debug)]
 pub(super) struct Plan {
     /// Each catalogd, and the shell of its host.
@@ -29,67 +26,71 @@ pub(super) struct Plan {
     pub(super) threshold: u64,
 }
 
-/// Whoever is on call.
+/// The on-call operator or script.
 #[derive(Clone)]
 pub(super) struct ImpalaOperations {
     plan: Plan,
-    people: Option<People>,
-    asked: Vec<Conn>,
-    /// What this round has shown: a standby, somebody who serves.
+    operator: Option<OperatorModel>,
+    probes: Vec<Conn>,
+    /// Whether this round of checks found a standby, and whether it found an active catalogd.
     seen: [bool; 2],
-    bad: u64,
-    is_called: bool,
+    failed_checks: u64,
+    is_paged: bool,
     restarts: usize,
     shell: Option<Conn>,
 }
 
 impl ImpalaOperations {
-    pub(super) const fn new(plan: Plan, people: Option<People>) -> ImpalaOperations {
+    pub(super) const fn new(plan: Plan, operator: Option<OperatorModel>) -> ImpalaOperations {
         ImpalaOperations {
             plan,
-            people,
-            asked: Vec::new(),
+            operator,
+            probes: Vec::new(),
             seen: [false; 2],
-            bad: 0,
-            is_called: false,
+            failed_checks: 0,
+            is_paged: false,
             restarts: 0,
             shell: None,
         }
     }
 
-    fn look(&mut self, ctx: &mut Ctx<'_>) {
+    fn check(&mut self, ctx: &mut Ctx<'_>) {
         ctx.arm(self.plan.interval, Tag::new(CHECK));
-        // Where nobody answers at all a restart would not help.
-        self.bad = if mutation!("sites/no-standby-alert", self.seen == [true, false], false) {
-            self.bad + 1
-        } else {
-            0
-        };
+        // A restart would not help if no catalogd responds at all.
+        self.failed_checks =
+            if mutation!("sites/no-standby-alert", self.seen == [true, false], false) {
+                self.failed_checks + 1
+            } else {
+                0
+            };
         self.seen = [false; 2];
-        self.asked.drain(..).for_each(|conn| ctx.abort(conn));
+        self.probes.drain(..).for_each(|conn| ctx.abort(conn));
         for (catalogd, _) in &self.plan.catalogds {
-            self.asked.push(ctx.connect::<CatalogService>(*catalogd, CATALOG_SERVICE_PORT));
+            self.probes.push(ctx.connect::<CatalogService>(*catalogd, CATALOG_SERVICE_PORT));
         }
-        if !self.is_called && self.plan.threshold <= self.bad {
-            self.is_called = true;
-            ctx.mark(const { CALLED.mark() });
-            self.wait((Task::Answer, ANSWERS), ctx);
+        if !self.is_paged && self.plan.threshold <= self.failed_checks {
+            self.is_paged = true;
+            ctx.tracepoint(const { OUTAGE_DETECTED.tracepoint() });
+            self.wait((Task::Respond, PAGE_RESPONSE), ctx);
         }
     }
 
-    /// A script needs no time.
+    /// Waits for the operator to complete `task`. A script takes no time.
     fn wait(&mut self, (task, kind): (Task, u32), ctx: &mut Ctx<'_>) {
-        let span = self.people.as_mut().map_or(SimDuration::ZERO, |people| people.take(task, ctx));
-        ctx.arm(span, Tag::new(kind));
+        let duration = self
+            .operator
+            .as_mut()
+            .map_or(SimDuration::ZERO, |operator| operator.sample_duration(task, ctx));
+        ctx.arm(duration, Tag::new(kind));
     }
 
     fn restart(&mut self, ctx: &mut Ctx<'_>) {
         let (catalogd, shell) = self.plan.catalogds[self.restarts % self.plan.catalogds.len()];
         self.restarts += 1;
-        (self.is_called, self.bad) = (false, 0);
-        ctx.mark(const { RESTARTED.mark() });
+        (self.is_paged, self.failed_checks) = (false, 0);
+        ctx.tracepoint(const { RESTARTED.tracepoint() });
         let fields = [u64::from(catalogd.0), 0, 0, 0];
-        ctx.note(Fact::Noted { name: RESTARTS.note(), fields });
+        ctx.record(HistoryEvent::Noted { name: RESTARTS.event_name(), fields });
         self.shell = Some(ctx.connect::<Shell>(shell, SHELL_PORT));
     }
 
@@ -100,11 +101,12 @@ impl ImpalaOperations {
             ConnEvent::Connected => {
                 ctx.send::<CatalogService>(conn, CatalogMessage::GetTables(0));
             }
-            ConnEvent::Message(slot) if self.asked.contains(&conn) => {
+            ConnEvent::Message(slot) if self.probes.contains(&conn) => {
                 let is_standby = ctx.take::<CatalogService>(slot) == CatalogMessage::InStandbyMode;
                 self.seen[usize::from(!is_standby)] = true;
             }
-            ConnEvent::Message(slot) => ctx.discard(slot), // it comes after its round
+            // Late response to an earlier round.
+            ConnEvent::Message(slot) => ctx.discard(slot),
             ConnEvent::Accepted { .. }
             | ConnEvent::Drained
             | ConnEvent::Refused
@@ -119,10 +121,10 @@ impl ImpalaOperations {
 impl Process for ImpalaOperations {
     fn step(&mut self, input: Input, ctx: &mut Ctx<'_>) {
         match input {
-            Input::Started | Input::Timer(Tag { kind: CHECK, .. }) => self.look(ctx),
-            Input::Timer(Tag { kind: ANSWERS, .. }) => {
-                ctx.mark(const { ANSWERED.mark() });
-                self.wait((Task::Step, STEPS), ctx);
+            Input::Started | Input::Timer(Tag { kind: CHECK, .. }) => self.check(ctx),
+            Input::Timer(Tag { kind: PAGE_RESPONSE, .. }) => {
+                ctx.tracepoint(const { ANSWERED.tracepoint() });
+                self.wait((Task::Step, RUNBOOK_STEP), ctx);
             }
             Input::Timer(_) => self.restart(ctx),
             Input::Connection(conn, event) => self.on_connection(conn, event, ctx),
@@ -134,7 +136,7 @@ impl Process for ImpalaOperations {
     fn tag_name(&self, tag: Tag) -> &'static str {
         match tag.kind {
             CHECK => "check interval",
-            ANSWERS => "the way to work",
+            PAGE_RESPONSE => "the way to work",
             _ => "step of the runbook",
         }
     }

@@ -1,13 +1,11 @@
-//! Keys of a failover to another site: what an operations centre has settled.
+//! Configuration keys for site failover, all specific to hadr.
 //!
-//! Here: one row for each thing that can be settled; all are this program's own.
-//! Never here: where sites are (topology), who copies what.
-//! Modelled on: Google's SRE book (an answer within 5 minutes); the rest are assumptions.
+//! The 5-minute page response time is from Google's SRE book. The other defaults are assumptions.
 
 use crate::engine::config::{Profile, key_table};
 use crate::engine::time::SimDuration;
 
-/// What somebody has who settled nothing.
+/// The default profile.
 pub const PLAIN: Profile = Profile("plain");
 
 const fn s(s: u64) -> SimDuration {

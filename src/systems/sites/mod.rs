@@ -1,18 +1,17 @@
-//! Sites: who notices that a data centre does not serve any more, and what is done about it.
+//! Detection of data centre outages, and site failover by runbook (manual or automatic) or GSLB.
 //!
-//! Here: monitoring, a runbook with people or without, a GSLB; names and addresses that move.
-//! Never here: how data get to another site (`hdfs::distcp`, replicas of `rdbms`).
-//! Modelled on: an operations centre: Google's SRE book, "Being On-Call"; Route 53 ARC.
+//! Based on Google's SRE book ("Being On-Call") and Route 53 ARC. Data replication is in
+//! `hdfs::distcp` and `rdbms`.
 
-mod errands;
+mod failback;
 mod failover;
 mod gslb;
 mod impala_operations;
 pub mod keys;
-mod opinions;
-mod people;
+mod monitor;
+mod operator;
+mod runbook_commands;
+mod second_opinion;
 mod switch;
 pub mod system;
 mod systemctl;
-mod watch;
-mod way_back;

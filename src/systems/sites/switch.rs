@@ -1,9 +1,7 @@
-//! Switch: how users come to call another site.
+//! Redirects clients to another site, by changing a DNS record or moving a virtual IP address on a
+//! stretched network.
 //!
-//! Here: a name that is changed, or an address that is moved.
-//! Never here: who wants it, and when (`failover`, `gslb`).
-//! Modelled on: a record of DNS; a virtual address on a network that spans the sites.
-//! Left out: the seconds in which routes to an address that has moved converge.
+//! Route convergence after an address moves (a few seconds) is not modelled.
 
 use super::keys;
 use crate::clients::hadoop_ipc::ServerAddress;
@@ -11,53 +9,54 @@ use crate::engine::config::Config;
 use crate::engine::id::ProcessId;
 use crate::engine::time::SimDuration;
 use crate::engine::{Claim, Ctx, Lifetime, Ratio};
-use crate::history::{Fact, ResourceName};
+use crate::history::{HistoryEvent, ResourceName};
 use crate::mutation;
 
 /// One of the sites that can serve.
 #[derive(Clone, Debug)]
 pub(super) struct Site {
-    /// Its NameNodes, where controllers call them.
+    /// The NameNode addresses that failover controllers use.
     pub(super) namenodes: Vec<ServerAddress>,
-    /// Whom each name leads to that applications use, while they are served here.
+    /// Each name that applications use, with its target while this site is active.
     pub(super) names: Vec<(ProcessId, ProcessId)>,
-    /// Balancers on the way, which are closed when they leave, unless others need them.
-    pub(super) doors: Vec<ProcessId>,
-    /// Whether other users are at home there.
+    /// Load balancers, disabled on failover unless the site has its own users.
+    pub(super) balancers: Vec<ProcessId>,
+    /// Whether other clients use this as their primary site.
     pub(super) has_own_users: bool,
-    /// Jobs that copy to it what another site has.
-    pub(super) copies: Vec<ProcessId>,
+    /// Jobs that copy data from another site to this one.
+    pub(super) copy_jobs: Vec<ProcessId>,
 }
 
-/// The way in which the users of one group are led.
+/// Routes the clients of one group to a site.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Switch {
-    /// What they are led to.
+    /// The history resource for which routing changes are recorded.
     resource: ResourceName,
-    /// Of a name that is changed; none: addresses move.
-    life: Option<Lifetime>,
+    /// Cache lifetime of the DNS records, or `None` if addresses move instead.
+    lifetime: Option<Lifetime>,
 }
 
 impl Switch {
-    /// Errors: more than a hundred hosts of a hundred.
+    /// Fails if the percentage of stale hosts exceeds 100.
     pub(super) fn read(config: &Config, resource: ResourceName) -> Result<Switch, String> {
         let stale = config.get(keys::STALE_HOSTS);
         let percent = u32::try_from(stale).ok().filter(|percent| *percent <= 100);
-        let wrong = || format!("{}: expected 0 to 100, found {stale}", keys::STALE_HOSTS.name);
-        let life = Lifetime {
+        let invalid = || format!("{}: expected 0 to 100, found {stale}", keys::STALE_HOSTS.name);
+        let lifetime = Lifetime {
             ttl: config.get(keys::NAME_TTL),
-            ignored_by: Ratio::new(percent.ok_or_else(wrong)?, 100),
+            ignored_by: Ratio::new(percent.ok_or_else(invalid)?, 100),
             kept_for: config.get(keys::STALE_TTL),
         };
-        Ok(Switch { resource, life: (!config.get(keys::MOVES_ADDRESSES)).then_some(life) })
+        Ok(Switch { resource, lifetime: (!config.get(keys::MOVES_ADDRESSES)).then_some(lifetime) })
     }
 
-    pub(super) fn lead_to(&self, site: &Site, ctx: &mut Ctx<'_>) {
+    pub(super) fn route_to(&self, site: &Site, ctx: &mut Ctx<'_>) {
         for (name, to) in site.names.iter().copied() {
-            if let Some(life) = self.life {
-                ctx.publish(name, to, life);
+            if let Some(lifetime) = self.lifetime {
+                ctx.publish(name, to, lifetime);
             } else {
-                // The record says what it said. By it a critical path finds who has moved this.
+                // Republish the unchanged record so that critical-path analysis can find the
+                // process that moved the address.
                 ctx.publish(name, name, Lifetime::of(SimDuration::ZERO));
                 if !mutation!("sites/no-address-move") {
                     ctx.claim_address(name, to, Claim::Takes);
@@ -65,7 +64,7 @@ impl Switch {
             }
         }
         if let Some(first) = site.namenodes.first() {
-            ctx.note(Fact::Led { resource: self.resource, to: first.process });
+            ctx.record(HistoryEvent::Led { resource: self.resource, to: first.process });
         }
     }
 }

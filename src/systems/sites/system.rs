@@ -1,25 +1,21 @@
-//! System: what a failover to another site registers.
-//!
-//! Here: the rows, and what it is told of the sites.
-//! Never here: behaviour.
-//! Modelled on: DESIGN, Registry.
+//! The registry entry and process builders for site failover.
 
 use super::failover::{Plan, SiteFailover};
 use super::gslb::Gslb;
 use super::impala_operations::{self, ImpalaOperations};
 use super::keys::{self, PLAIN};
-use super::people::People;
+use super::operator::OperatorModel;
 use super::switch::{Site, Switch};
 use super::systemctl::Systemctl;
 use crate::clients::hadoop_ipc::{CallPolicy, ServerAddress};
 use crate::engine::id::ProcessId;
 use crate::engine::process::{Interface, Process};
-use crate::systems::hdfs::api::led::site_of;
 use crate::systems::hdfs::api::namenode_protocol::HA_PORT;
+use crate::systems::hdfs::api::site_tracker::site_of;
 use crate::systems::impala::api::CATALOG_SERVICE_PORT;
 use crate::systems::{
-    Build, CommandSpec, Companion, InterfaceSpec, KeySection, MarkSpec, NoteSpec, Placed, RoleSpec,
-    System,
+    Build, CommandSpec, Companion, EventSpec, InterfaceSpec, KeySection, Placed, RoleSpec, System,
+    TracepointSpec,
 };
 
 const ROLE: &str = "site-failover";
@@ -27,14 +23,14 @@ const GSLB: &str = "gslb";
 const NAMENODE: &str = "namenode";
 const DATABASE: &str = "database";
 
-/// Names that applications use, and what each can lead to in a site: the first of these roles that
-/// is there.
+/// Roles of the names that applications use, each with its possible target roles. The first role
+/// present at a site is used.
 const NAMES: [(&str, &[&str]); 3] = [
     ("namenode-name", &[NAMENODE]),
-    ("impala-name", &[DOOR, "impalad"]),
+    ("impala-name", &[BALANCER, "impalad"]),
     ("kudu-master-name", &["kudu-master"]),
 ];
-const DOOR: &str = "impala-proxy";
+const BALANCER: &str = "impala-proxy";
 
 const IMPALA_OPERATIONS: &str = "impala-operations";
 const SYSTEMCTL: &str = "systemctl";
@@ -84,12 +80,12 @@ const ROLES: [RoleSpec; 4] = [
     },
 ];
 
-/// Each catalogd that somebody may restart has a shell beside it.
+/// Places a `systemctl` agent with each catalogd if the scenario has an Impala operator.
 fn companions(placed: &[Placed]) -> Vec<Companion> {
-    if placed.iter().all(|one| one.role != IMPALA_OPERATIONS) {
+    if placed.iter().all(|placed| placed.role != IMPALA_OPERATIONS) {
         return Vec::new();
     }
-    let catalogds = placed.iter().filter(|one| one.role == CATALOGD);
+    let catalogds = placed.iter().filter(|placed| placed.role == CATALOGD);
     let beside = |catalogd: &Placed| Companion {
         name: shell_of(&catalogd.name),
         role: SYSTEMCTL,
@@ -103,77 +99,77 @@ fn shell_of(catalogd: &str) -> String {
     format!("{SYSTEMCTL}-{catalogd}")
 }
 
-/// Monitoring has seen enough.
-pub const CALLED: MarkSpec = MarkSpec {
+/// Monitoring reached its failure threshold.
+pub const OUTAGE_DETECTED: TracepointSpec = TracepointSpec {
     name: "sites/called",
     ends_phase: Some("monitoring"),
     meaning: "a site has failed several consecutive health checks",
 };
-/// Somebody is there.
-pub const ANSWERED: MarkSpec = MarkSpec {
+/// The operator responded to the page.
+pub const ANSWERED: TracepointSpec = TracepointSpec {
     name: "sites/answered",
     ends_phase: Some("on call"),
     meaning: "the on-call operator responds to the alert",
 };
-/// It will be done.
-pub const DECIDED: MarkSpec = MarkSpec {
+/// The decision to fail over was made.
+pub const DECIDED: TracepointSpec = TracepointSpec {
     name: "sites/decided",
     ends_phase: Some("decision"),
     meaning: "the decision to fail over to another site is made",
 };
-/// It is done.
-pub const MOVED: MarkSpec = MarkSpec {
+/// The failover runbook is complete.
+pub const MOVED: TracepointSpec = TracepointSpec {
     name: "sites/moved",
     ends_phase: Some("runbook"),
     meaning: "the last step of the site failover runbook is complete",
 };
 
-/// A catalogd is stopped, to be started again.
-pub const RESTARTED: MarkSpec = MarkSpec {
+/// An operator began restarting a catalogd.
+pub const RESTARTED: TracepointSpec = TracepointSpec {
     name: "sites/restarted",
     ends_phase: Some("runbook"),
     meaning: "an operator restarts a catalogd because none is active",
 };
 
-/// The same.
-pub const RESTARTS: NoteSpec = NoteSpec {
+/// Timeline event for [`RESTARTED`].
+pub const RESTARTS: EventSpec = EventSpec {
     name: "sites/restarts",
     phrase: "began restarting {0p} because all catalogds are standby",
     headline: true,
 };
-/// Somebody is called.
-pub const PAGED: NoteSpec = NoteSpec {
+/// The operator was paged.
+pub const PAGED: EventSpec = EventSpec {
     name: "sites/paged",
     phrase: "raised an alert: the site failed {0} consecutive health checks",
     headline: true,
 };
-/// It was nothing.
-pub const STANDS_DOWN: NoteSpec = NoteSpec {
+/// The site recovered, so the failover was cancelled.
+pub const FAILOVER_CANCELLED: EventSpec = EventSpec {
     name: "sites/stands-down",
     phrase: "cancelled the failover because the site recovered",
     headline: true,
 };
-/// It was something.
-pub const LEADS: NoteSpec = NoteSpec {
+/// Applications are being switched to another site.
+pub const SWITCH_STARTED: EventSpec = EventSpec {
     name: "sites/leads",
     phrase: "started switching applications to site {0}",
     headline: true,
 };
 
-/// Users are to come back.
-pub const RETURNS: NoteSpec = NoteSpec {
+/// Failback started.
+pub const FAILBACK_STARTED: EventSpec = EventSpec {
     name: "sites/returns",
     phrase: "started failback: copying data to the primary site",
     headline: true,
 };
-/// They do.
-pub const RETURNED: NoteSpec = NoteSpec {
+/// Failback completed.
+pub const FAILBACK_COMPLETED: EventSpec = EventSpec {
     name: "sites/returned",
     phrase: "switched applications back to the primary site",
     headline: true,
 };
 
-/// An operator, and whoever carries it out. There is one command.
+/// Admin interface of the site failover process. Its only command starts failback.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct SitesAdmin;
 
@@ -190,7 +186,7 @@ impl Interface for SitesAdmin {
     }
 }
 
-const RETURN: CommandSpec = CommandSpec {
+const FAILBACK: CommandSpec = CommandSpec {
     name: "sites-return",
     meaning: "fails back: copies data written since the failover to the primary site, then routes \
               clients to it",
@@ -198,13 +194,13 @@ const RETURN: CommandSpec = CommandSpec {
     tried: (ROLE, &[]),
     give: |world, population, arguments| {
         CommandSpec::no_arguments(arguments)?;
-        let all: Vec<_> = population.of_role(ROLE).map(|one| one.process).collect();
-        let give = |one| world.command::<SitesAdmin>(one, ());
-        Ok(all.into_iter().map(give).filter(|given| *given).count() > 0)
+        let all: Vec<_> = population.of_role(ROLE).map(|placed| placed.process).collect();
+        let send = |process| world.command::<SitesAdmin>(process, ());
+        Ok(all.into_iter().map(send).filter(|sent| *sent).count() > 0)
     },
 };
 
-/// Failover to another site.
+/// The registry entry for site failover.
 pub const SYSTEM: System = System {
     name: "sites",
     model_version: 6,
@@ -236,12 +232,19 @@ pub const SYSTEM: System = System {
     services: &[],
     rests_on: &[],
     sizes: &[],
-    marks: &[&[CALLED, ANSWERED, DECIDED, MOVED, RESTARTED]],
-    notes: &[&[PAGED, STANDS_DOWN, LEADS, RETURNS, RETURNED, RESTARTS]],
+    marks: &[&[OUTAGE_DETECTED, ANSWERED, DECIDED, MOVED, RESTARTED]],
+    notes: &[&[
+        PAGED,
+        FAILOVER_CANCELLED,
+        SWITCH_STARTED,
+        FAILBACK_STARTED,
+        FAILBACK_COMPLETED,
+        RESTARTS,
+    ]],
     milestones: &[],
     waits: &[],
     selectors: &[],
-    commands: &[&[RETURN]],
+    commands: &[&[FAILBACK]],
     plants: &[],
     parts: &[],
     same_files: &[],
@@ -263,7 +266,7 @@ fn impala_operations(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn P
     let config = &placed.config;
     let (interval, threshold) = (config.get(keys::CHECK_INTERVAL), config.get(keys::THRESHOLD));
     let plan = impala_operations::Plan { catalogds, interval, threshold: threshold.max(1) };
-    Ok(Box::new(ImpalaOperations::new(plan, People::read(config))))
+    Ok(Box::new(ImpalaOperations::new(plan, OperatorModel::read(config))))
 }
 
 fn systemctl(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, String> {
@@ -274,88 +277,93 @@ fn systemctl(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>,
     Ok(Box::new(Systemctl::new((own.process, CATALOG_SERVICE_PORT))))
 }
 
-fn listed(text: &str) -> Vec<String> {
+fn parse_list(text: &str) -> Vec<String> {
     let names = text.split(',').map(str::trim).filter(|name| !name.is_empty());
     names.map(str::to_string).collect()
 }
 
-/// How it leads the users of its group, and where to.
-fn ways(build: &mut Build<'_>, placed: &Placed) -> Result<(Switch, Vec<Site>), String> {
+/// Builds the routing switch and the list of sites for the process's group.
+fn routing(build: &mut Build<'_>, placed: &Placed) -> Result<(Switch, Vec<Site>), String> {
     let (population, config) = (build.population, &placed.config);
     let mut sites = Vec::new();
-    for nameservice in listed(&config.get(keys::NAMESERVICES)) {
-        let of = |role| population.of_group(role, Some(&nameservice)).map(|one| one.process);
+    for nameservice in parse_list(&config.get(keys::NAMESERVICES)) {
+        let of_role =
+            |role| population.of_group(role, Some(&nameservice)).map(|placed| placed.process);
         let address = |process| ServerAddress { process, port: HA_PORT };
-        let namenodes: Vec<ServerAddress> = of(NAMENODE).map(address).collect();
+        let namenodes: Vec<ServerAddress> = of_role(NAMENODE).map(address).collect();
         if namenodes.is_empty() {
             let key = keys::NAMESERVICES.name;
             return Err(format!("{key} lists {nameservice}, which has no NameNode"));
         }
         let names = NAMES.iter().flat_map(|(name, roles)| {
             let names = population.of_group(name, placed.group.as_deref());
-            let led_to = roles.iter().find(|role| of(role).next().is_some());
-            let led_to = led_to.into_iter().flat_map(|role| of(role)).collect::<Vec<_>>();
-            names.map(|name| name.process).zip(led_to.into_iter().cycle()).collect::<Vec<_>>()
+            let targets = roles.iter().find(|role| of_role(role).next().is_some());
+            let targets = targets.into_iter().flat_map(|role| of_role(role)).collect::<Vec<_>>();
+            names.map(|name| name.process).zip(targets.into_iter().cycle()).collect::<Vec<_>>()
         });
-        let (doors, copies) = (of(DOOR).collect(), of("distcp").chain(of("kudu-backup")).collect());
-        let leaders = population.of_role(ROLE).chain(population.of_role(GSLB));
-        let mut others = leaders.filter(|other| other.group != placed.group);
-        let home =
-            |other: &Placed| listed(&other.config.get(keys::NAMESERVICES)).into_iter().next();
-        let has_own_users = others.any(|other| home(other).as_ref() == Some(&nameservice));
-        sites.push(Site { names: names.collect(), doors, has_own_users, copies, namenodes });
+        let (balancers, copy_jobs) = (
+            of_role(BALANCER).collect(),
+            of_role("distcp").chain(of_role("kudu-backup")).collect(),
+        );
+        let controllers = population.of_role(ROLE).chain(population.of_role(GSLB));
+        let mut others = controllers.filter(|other| other.group != placed.group);
+        let primary_site =
+            |other: &Placed| parse_list(&other.config.get(keys::NAMESERVICES)).into_iter().next();
+        let has_own_users = others.any(|other| primary_site(other).as_ref() == Some(&nameservice));
+        sites.push(Site { names: names.collect(), balancers, has_own_users, copy_jobs, namenodes });
     }
     let switch = Switch::read(config, site_of(build, placed.group.as_deref()))?;
     Ok((switch, sites))
 }
 
-/// How it calls NameNodes.
+/// Returns the call policy for NameNode health checks.
 fn policy(build: &Build<'_>) -> Result<CallPolicy, String> {
     let first = build.population.of_role(NAMENODE).next();
-    let policy = first.map(|one| CallPolicy::generic(&one.config));
+    let policy = first.map(|placed| CallPolicy::generic(&placed.config));
     policy.ok_or_else(|| "it requires a NameNode; add one to the scenario".to_owned())
 }
 
 fn gslb(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, String> {
-    let (ways, config) = (ways(build, placed)?, &placed.config);
-    if ways.1.is_empty() {
+    let (routing, config) = (routing(build, placed)?, &placed.config);
+    if routing.1.is_empty() {
         return Err(format!("{} must list at least one nameservice", keys::NAMESERVICES.name));
     }
     let (interval, threshold) = (config.get(keys::CHECK_INTERVAL), config.get(keys::THRESHOLD));
-    Ok(Box::new(Gslb::new(ways, policy(build)?, interval, threshold.max(1))))
+    Ok(Box::new(Gslb::new(routing, policy(build)?, interval, threshold.max(1))))
 }
 
 fn failover(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, String> {
     let (population, config) = (build.population, &placed.config);
-    let (switch, sites) = ways(build, placed)?;
+    let (switch, sites) = routing(build, placed)?;
     let database = |name: &String| -> Result<ProcessId, String> {
         let found = population.named(name).filter(|placed| placed.role == DATABASE);
         let found = found.map(|placed| placed.process);
         found.ok_or_else(|| format!("{name} is not a database server"))
     };
-    let promoted = listed(&config.get(keys::DATABASES));
+    let candidates = parse_list(&config.get(keys::DATABASES));
     let others = population.of_group(ROLE, placed.group.as_deref());
     let others = others.map(|one| one.process).filter(|other| *other != placed.process);
-    let asks = config.get(keys::SECOND_OPINION);
-    let others: Vec<ProcessId> = others.filter(|_| asks).collect();
-    if asks && others.is_empty() {
+    let needs_second_opinion = config.get(keys::SECOND_OPINION);
+    let others: Vec<ProcessId> = others.filter(|_| needs_second_opinion).collect();
+    if needs_second_opinion && others.is_empty() {
         let key = keys::SECOND_OPINION.name;
         return Err(format!("{key} requires a second {ROLE} in the same group"));
     }
-    let promoted: Vec<ProcessId> = promoted.iter().map(database).collect::<Result<_, _>>()?;
+    let candidates: Vec<ProcessId> = candidates.iter().map(database).collect::<Result<_, _>>()?;
     let all = || population.of_role(DATABASE).map(|server| server.process);
-    let databases: Vec<ProcessId> = if promoted.is_empty() { Vec::new() } else { all().collect() };
+    let databases: Vec<ProcessId> =
+        if candidates.is_empty() { Vec::new() } else { all().collect() };
     let plan = Plan {
         switch,
         sites,
         others,
-        home: databases.iter().copied().find(|server| !promoted.contains(server)),
+        initial_primary: databases.iter().copied().find(|server| !candidates.contains(server)),
         databases,
-        promoted,
+        candidates,
         interval: config.get(keys::CHECK_INTERVAL),
         threshold: config.get(keys::THRESHOLD).max(1),
         preparations: config.get(keys::PREPARATIONS),
         policy: policy(build)?,
     };
-    Ok(Box::new(SiteFailover::new(plan, People::read(config))))
+    Ok(Box::new(SiteFailover::new(plan, OperatorModel::read(config))))
 }

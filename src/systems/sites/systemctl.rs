@@ -1,21 +1,16 @@
-//! Systemctl: the hand of whoever restarts a catalogd on its host.
-//!
-//! Here: stopping it, waiting until it has been missed, starting it.
-//! Never here: why (`impala_operations`).
-//! Modelled on: `systemctl stop`, `sleep 60`, `systemctl start`.
+//! A host agent that restarts a catalogd with `systemctl stop`, `sleep 60`, `systemctl start`.
 
 use crate::engine::ctx::Ctx;
 use crate::engine::id::ProcessId;
 use crate::engine::process::{ConnEvent, Input, Interface, Port, Process, Tag};
 use crate::engine::time::SimDuration;
 
-/// Where the host's shell is reached.
 pub(super) const SHELL_PORT: Port = Port(22);
 
-/// Long enough for a statestored to miss it and to give its role to the other.
-const DOWN: SimDuration = SimDuration::from_secs(60);
+/// Long enough for the statestored to detect the failure and make the other catalogd active.
+const DOWNTIME: SimDuration = SimDuration::from_secs(60);
 
-/// An operator and a shell. There is one command.
+/// An operator's shell session. Its only command is a restart.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Shell;
 
@@ -32,10 +27,9 @@ impl Interface for Shell {
     }
 }
 
-/// An agent of the host.
 #[derive(Clone)]
 pub(super) struct Systemctl {
-    /// The daemon, and the port by which it is known.
+    /// The daemon and the port that identifies it.
     daemon: (ProcessId, Port),
 }
 
@@ -54,7 +48,7 @@ impl Process for Systemctl {
                 ctx.take::<Shell>(slot);
                 ctx.close(conn);
                 ctx.kill_listener(port);
-                ctx.arm(DOWN, Tag::new(0));
+                ctx.arm(DOWNTIME, Tag::new(0));
             }
             Input::Timer(_) => ctx.start_process(daemon),
             Input::Admin(slot) => ctx.discard(slot),

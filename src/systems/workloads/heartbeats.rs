@@ -1,20 +1,19 @@
-//! Heartbeats (W2): nodes beat to every monitor once a second; a monitor has a deadline for each.
-//!
-//! Here: both ends.
-//! Never here: what a monitor would do about a dead node.
-//! Modelled on: DataNodes and their NameNodes, in outline.
+//! Benchmark W2: nodes send a heartbeat to every monitor once per second, and monitors keep a
+//! deadline per node, much like DataNodes and NameNodes.
 
-use super::{DEADLINE, PORT, RETRY, Word, Words, missed, try_again};
+use super::{
+    BenchmarkInterface, BenchmarkMessage, DEADLINE, PORT, RETRY, on_missed_deadline, schedule_retry,
+};
 use crate::engine::distributions::uniform;
 use crate::engine::id::ProcessId;
 use crate::engine::{Conn, ConnEvent, Ctx, Input, Process, Purpose, SimDuration, Tag, Timer};
 
 const FIRST: Purpose = Purpose::named("workloads/first-beat");
 const PERIOD: SimDuration = SimDuration::from_secs(1);
-const SILENCE_MAX: SimDuration = SimDuration::from_secs(10);
-const BEAT: u32 = 0;
+const HEARTBEAT_TIMEOUT: SimDuration = SimDuration::from_secs(10);
+const HEARTBEAT: u32 = 0;
 
-/// Beats.
+/// Sends heartbeats.
 #[derive(Clone, Debug)]
 pub struct Node {
     monitors: Vec<ProcessId>,
@@ -22,7 +21,7 @@ pub struct Node {
 }
 
 impl Node {
-    /// To these monitors.
+    /// Creates a node that reports to `monitors`.
     pub const fn new(monitors: Vec<ProcessId>) -> Node {
         Node { monitors, conns: Vec::new() }
     }
@@ -32,25 +31,26 @@ impl Process for Node {
     fn step(&mut self, input: Input, ctx: &mut Ctx<'_>) {
         match input {
             Input::Started => {
-                let connect = |monitor: &ProcessId| ctx.connect::<Words>(*monitor, PORT);
+                let connect =
+                    |monitor: &ProcessId| ctx.connect::<BenchmarkInterface>(*monitor, PORT);
                 self.conns = self.monitors.iter().map(connect).collect();
-                let first = uniform(SimDuration::ZERO, PERIOD, ctx.dice(FIRST, 0).first());
-                ctx.arm(first, Tag::new(BEAT));
+                let first = uniform(SimDuration::ZERO, PERIOD, ctx.random(FIRST, 0).first());
+                ctx.arm(first, Tag::new(HEARTBEAT));
             }
             Input::Timer(Tag { kind: RETRY, arg }) => {
-                let whom = usize::try_from(arg).expect("a monitor");
-                self.conns[whom] = ctx.connect::<Words>(self.monitors[whom], PORT);
+                let peer = usize::try_from(arg).expect("a monitor");
+                self.conns[peer] = ctx.connect::<BenchmarkInterface>(self.monitors[peer], PORT);
             }
             Input::Timer(_) => {
-                ctx.arm(PERIOD, Tag::new(BEAT));
-                let who = ctx.me().0;
+                ctx.arm(PERIOD, Tag::new(HEARTBEAT));
+                let node = ctx.me().0;
                 for conn in &self.conns {
-                    ctx.send::<Words>(*conn, Word { who, round: 0 });
+                    ctx.send::<BenchmarkInterface>(*conn, BenchmarkMessage { node, round: 0 });
                 }
             }
             Input::Connection(conn, ConnEvent::Refused) => {
-                let whom = self.conns.iter().position(|known| *known == conn);
-                try_again(ctx, whom.expect("a monitor"));
+                let peer = self.conns.iter().position(|known| *known == conn);
+                schedule_retry(ctx, peer.expect("a monitor"));
             }
             Input::Connection(..)
             | Input::Disk(..)
@@ -61,15 +61,15 @@ impl Process for Node {
     }
 }
 
-/// Hears beats, and would notice if a node fell silent.
+/// Receives heartbeats and detects missing ones.
 #[derive(Clone, Debug)]
 pub struct Monitor {
-    /// By the number of the node's process.
+    /// Indexed by process ID.
     deadlines: Vec<Timer>,
 }
 
 impl Monitor {
-    /// In a world of so many processes.
+    /// `processes` is the total number of processes in the simulation.
     pub fn new(processes: usize) -> Monitor {
         Monitor { deadlines: vec![Timer::NONE; processes] }
     }
@@ -78,13 +78,13 @@ impl Monitor {
 impl Process for Monitor {
     fn step(&mut self, input: Input, ctx: &mut Ctx<'_>) {
         match input {
-            Input::Started => ctx.listen::<Words>(PORT),
+            Input::Started => ctx.listen::<BenchmarkInterface>(PORT),
             Input::Connection(_, ConnEvent::Message(slot)) => {
-                let who = ctx.take::<Words>(slot).who;
-                let deadline = &mut self.deadlines[who as usize];
-                ctx.rearm(deadline, SILENCE_MAX, Tag::with(DEADLINE, who.into()));
+                let node = ctx.take::<BenchmarkInterface>(slot).node;
+                let deadline = &mut self.deadlines[node as usize];
+                ctx.rearm(deadline, HEARTBEAT_TIMEOUT, Tag::with(DEADLINE, node.into()));
             }
-            Input::Timer(_) => missed(ctx),
+            Input::Timer(_) => on_missed_deadline(ctx),
             Input::Connection(..)
             | Input::Disk(..)
             | Input::Granted(_)

@@ -1,8 +1,5 @@
-//! Workloads: what simulators are compared by: PHOLD, heartbeats, quorum writes.
-//!
-//! Here: the processes, the little that they say to each other, the `System` value.
-//! Never here: a model of any real system.
-//! Modelled on: docs/performance.md, W1 to W3.
+//! Synthetic benchmarks for comparing simulators: PHOLD, heartbeats and quorum writes (W1 to W3 in
+//! docs/performance.md).
 
 pub mod heartbeats;
 pub mod phold;
@@ -13,38 +10,39 @@ use crate::engine::{Ctx, Interface, Port, SimDuration, Tag, Timer};
 
 const PORT: Port = Port(7_000);
 
-/// Who, and which round.
+/// A node index and a round number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Word {
-    who: u32,
+pub struct BenchmarkMessage {
+    node: u32,
     round: u32,
 }
 
-/// All that is said.
+/// The interface used by all benchmarks.
 #[derive(Debug)]
-pub struct Words;
+pub struct BenchmarkInterface;
 
-impl Interface for Words {
+impl Interface for BenchmarkInterface {
     const NAME: &'static str = "Words";
-    type Message = Word;
-    fn kind(_word: &Word) -> &'static str {
+    type Message = BenchmarkMessage;
+    fn kind(_message: &BenchmarkMessage) -> &'static str {
         "word"
     }
-    fn bytes(_word: &Word) -> u32 {
+    fn bytes(_message: &BenchmarkMessage) -> u32 {
         8
     }
 }
 
-/// A port is not open yet: its process starts a moment later. The tag's argument says whose it is.
+/// Retries a connection to a peer that is not listening yet. The tag's argument is the peer's
+/// index.
 const RETRY: u32 = 1;
 
-fn try_again(ctx: &mut Ctx<'_>, whom: usize) -> Timer {
-    ctx.arm(SimDuration::from_millis(100), Tag::with(RETRY, whom as u64))
+fn schedule_retry(ctx: &mut Ctx<'_>, peer: usize) -> Timer {
+    ctx.arm(SimDuration::from_millis(100), Tag::with(RETRY, peer as u64))
 }
 
-/// A time-out that must never pass, since what it waits for comes in time.
+/// A timeout that must always be cancelled before it fires.
 const DEADLINE: u32 = 2;
 
-fn missed(ctx: &mut Ctx<'_>) {
+fn on_missed_deadline(ctx: &mut Ctx<'_>) {
     ctx.invariant("workloads-deadline", false);
 }

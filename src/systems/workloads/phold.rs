@@ -1,8 +1,8 @@
-//! PHOLD (W1): so many events, each of which schedules the next one, on a node drawn at random.
+//! Benchmark W1, Fujimoto's parallel hold model (PHOLD, 1990): each event schedules another on a
+//! random node.
 //!
-//! Here: one process; an event for one of its 1,024 nodes is a timer with that node in its tag.
-//! Never here: messages: there is no network in it.
-//! Modelled on: Fujimoto's parallel hold model (1990).
+//! One process simulates all 1,024 nodes. Events are timers tagged with the node, and the network
+//! is not used.
 
 use crate::engine::distributions::exponential;
 use crate::engine::{Ctx, Input, Process, Purpose, SimDuration, Tag, below};
@@ -10,7 +10,7 @@ use crate::engine::{Ctx, Input, Process, Purpose, SimDuration, Tag, below};
 const HOP: Purpose = Purpose::named("workloads/hop");
 const NODES: u64 = 1_024;
 
-/// All nodes.
+/// The process that simulates all nodes.
 #[derive(Clone, Debug)]
 pub struct Phold {
     hops: u64,
@@ -18,16 +18,16 @@ pub struct Phold {
 }
 
 impl Phold {
-    /// With so many events pending at any time.
+    /// Keeps `pending` events scheduled at all times.
     pub const fn new(pending: u64) -> Phold {
         Phold { hops: 0, pending }
     }
 
     fn hop(&mut self, ctx: &mut Ctx<'_>) {
-        let words = ctx.dice(HOP, self.hops);
+        let random = ctx.random(HOP, self.hops);
         self.hops += 1;
-        let to = below(words.first(), NODES);
-        let excess = exponential(SimDuration::from_secs(1), words.second());
+        let to = below(random.first(), NODES);
+        let excess = exponential(SimDuration::from_secs(1), random.second());
         ctx.arm(SimDuration::from_millis(100) + excess, Tag::with(0, to));
     }
 }

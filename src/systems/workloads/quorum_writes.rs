@@ -1,17 +1,17 @@
-//! Quorum writes (W3): a writer asks a leader, who asks all followers and answers after a majority
-//! has; every call has a time-out, which its answer cancels.
+//! Benchmark W3: the fault-free path of a quorum protocol.
 //!
-//! Here: the three kinds of process.
-//! Never here: logs, elections, failures.
-//! Modelled on: the fault-free path of quorum protocols, in outline.
+//! The leader forwards each write to all followers and responds once a majority has acknowledged
+//! it. Every call sets a timeout that its response cancels.
 
-use super::{DEADLINE, PORT, RETRY, Word, Words, missed, try_again};
+use super::{
+    BenchmarkInterface, BenchmarkMessage, DEADLINE, PORT, RETRY, on_missed_deadline, schedule_retry,
+};
 use crate::engine::id::ProcessId;
 use crate::engine::{Conn, ConnEvent, Ctx, Input, Process, SimDuration, Tag, Timer};
 
-const CALL_MAX: SimDuration = SimDuration::from_secs(20);
+const CALL_TIMEOUT: SimDuration = SimDuration::from_secs(20);
 
-/// Writes one thing after another.
+/// A client that writes sequentially.
 #[derive(Clone, Debug)]
 pub struct Writer {
     leader: ProcessId,
@@ -20,15 +20,15 @@ pub struct Writer {
 }
 
 impl Writer {
-    /// To this leader.
+    /// Creates a client of `leader`.
     pub const fn new(leader: ProcessId) -> Writer {
         Writer { leader, round: 0, deadline: Timer::NONE }
     }
 
     fn write(&mut self, conn: Conn, ctx: &mut Ctx<'_>) {
         self.round += 1;
-        self.deadline = ctx.arm(CALL_MAX, Tag::new(DEADLINE));
-        ctx.send::<Words>(conn, Word { who: 0, round: self.round });
+        self.deadline = ctx.arm(CALL_TIMEOUT, Tag::new(DEADLINE));
+        ctx.send::<BenchmarkInterface>(conn, BenchmarkMessage { node: 0, round: self.round });
     }
 }
 
@@ -36,10 +36,10 @@ impl Process for Writer {
     fn step(&mut self, input: Input, ctx: &mut Ctx<'_>) {
         match input {
             Input::Started | Input::Timer(Tag { kind: RETRY, .. }) => {
-                ctx.connect::<Words>(self.leader, PORT);
+                ctx.connect::<BenchmarkInterface>(self.leader, PORT);
             }
             Input::Connection(_, ConnEvent::Refused) => {
-                try_again(ctx, 0);
+                schedule_retry(ctx, 0);
             }
             Input::Connection(conn, ConnEvent::Connected) => self.write(conn, ctx),
             Input::Connection(conn, ConnEvent::Message(slot)) => {
@@ -47,7 +47,7 @@ impl Process for Writer {
                 ctx.cancel(self.deadline);
                 self.write(conn, ctx);
             }
-            Input::Timer(_) => missed(ctx),
+            Input::Timer(_) => on_missed_deadline(ctx),
             Input::Connection(..)
             | Input::Disk(..)
             | Input::Granted(_)
@@ -57,7 +57,7 @@ impl Process for Writer {
     }
 }
 
-/// A late answer cancels the time-out of its own round: so many rounds are told apart.
+/// Number of rounds tracked, so that a late response cancels the timeout of its own round.
 const ROUNDS: usize = 64;
 
 #[derive(Clone, Debug)]
@@ -68,7 +68,7 @@ struct Peer {
     deadlines: [Timer; ROUNDS],
 }
 
-/// Has every write acknowledged by a majority.
+/// Replicates each write to a majority.
 #[derive(Clone, Debug)]
 pub struct Leader {
     followers: Vec<Peer>,
@@ -78,16 +78,16 @@ pub struct Leader {
 }
 
 impl Leader {
-    /// Of these followers.
+    /// Creates a leader of `followers`.
     pub fn new(followers: impl Iterator<Item = ProcessId>) -> Leader {
         let deadlines = [Timer::NONE; ROUNDS];
         let peer = |process| Peer { process, conn: None, connected: false, deadlines };
         Leader { followers: followers.map(peer).collect(), writer: None, round: 0, acks: 0 }
     }
 
-    fn connect(&mut self, whom: usize, ctx: &mut Ctx<'_>) {
-        let follower = &mut self.followers[whom];
-        follower.conn = Some(ctx.connect::<Words>(follower.process, PORT));
+    fn connect(&mut self, peer: usize, ctx: &mut Ctx<'_>) {
+        let follower = &mut self.followers[peer];
+        follower.conn = Some(ctx.connect::<BenchmarkInterface>(follower.process, PORT));
     }
 
     fn follower(&mut self, conn: Conn) -> usize {
@@ -97,17 +97,17 @@ impl Leader {
 
     fn on_write(&mut self, round: u32, ctx: &mut Ctx<'_>) {
         (self.round, self.acks) = (round, 0);
-        for (who, follower) in (0..).zip(&mut self.followers) {
-            let deadline = ctx.arm(CALL_MAX, Tag::new(DEADLINE));
+        for (node, follower) in (0..).zip(&mut self.followers) {
+            let deadline = ctx.arm(CALL_TIMEOUT, Tag::new(DEADLINE));
             follower.deadlines[round as usize % ROUNDS] = deadline;
             if let Some(conn) = follower.conn {
-                ctx.send::<Words>(conn, Word { who, round });
+                ctx.send::<BenchmarkInterface>(conn, BenchmarkMessage { node, round });
             }
         }
     }
 
-    fn on_ack(&mut self, Word { who, round }: Word, ctx: &mut Ctx<'_>) {
-        ctx.cancel(self.followers[who as usize].deadlines[round as usize % ROUNDS]);
+    fn on_ack(&mut self, BenchmarkMessage { node, round }: BenchmarkMessage, ctx: &mut Ctx<'_>) {
+        ctx.cancel(self.followers[node as usize].deadlines[round as usize % ROUNDS]);
         if round != self.round {
             return;
         }
@@ -115,27 +115,27 @@ impl Leader {
         if self.acks == self.followers.len() / 2 + 1
             && let Some(writer) = self.writer
         {
-            ctx.send::<Words>(writer, Word { who: 0, round });
+            ctx.send::<BenchmarkInterface>(writer, BenchmarkMessage { node: 0, round });
         }
     }
 
     #[cold]
     fn on_rare(&mut self, input: Input, ctx: &mut Ctx<'_>) {
         match input {
-            Input::Started => (0..self.followers.len()).for_each(|whom| self.connect(whom, ctx)),
+            Input::Started => (0..self.followers.len()).for_each(|peer| self.connect(peer, ctx)),
             Input::Timer(Tag { kind: RETRY, arg }) => {
                 self.connect(usize::try_from(arg).expect("a follower"), ctx);
             }
-            Input::Timer(_) => missed(ctx),
+            Input::Timer(_) => on_missed_deadline(ctx),
             Input::Connection(conn, ConnEvent::Refused) => {
-                let whom = self.follower(conn);
-                try_again(ctx, whom);
+                let peer = self.follower(conn);
+                schedule_retry(ctx, peer);
             }
             Input::Connection(conn, ConnEvent::Connected) => {
-                let whom = self.follower(conn);
-                self.followers[whom].connected = true;
+                let peer = self.follower(conn);
+                self.followers[peer].connected = true;
                 if self.followers.iter().all(|follower| follower.connected) {
-                    ctx.listen::<Words>(PORT);
+                    ctx.listen::<BenchmarkInterface>(PORT);
                 }
             }
             Input::Connection(conn, ConnEvent::Accepted { .. }) => self.writer = Some(conn),
@@ -153,26 +153,26 @@ impl Process for Leader {
         let Input::Connection(conn, ConnEvent::Message(slot)) = input else {
             return self.on_rare(input, ctx);
         };
-        let word = ctx.take::<Words>(slot);
+        let message = ctx.take::<BenchmarkInterface>(slot);
         if self.writer == Some(conn) {
-            self.on_write(word.round, ctx);
+            self.on_write(message.round, ctx);
         } else {
-            self.on_ack(word, ctx);
+            self.on_ack(message, ctx);
         }
     }
 }
 
-/// Acknowledges whatever it is asked.
+/// Acknowledges every write.
 #[derive(Clone, Copy, Debug)]
 pub struct Follower;
 
 impl Process for Follower {
     fn step(&mut self, input: Input, ctx: &mut Ctx<'_>) {
         if let Input::Connection(conn, ConnEvent::Message(slot)) = input {
-            let word = ctx.take::<Words>(slot);
-            ctx.send::<Words>(conn, word);
+            let message = ctx.take::<BenchmarkInterface>(slot);
+            ctx.send::<BenchmarkInterface>(conn, message);
         } else if input == Input::Started {
-            ctx.listen::<Words>(PORT);
+            ctx.listen::<BenchmarkInterface>(PORT);
         }
     }
 }

@@ -1,8 +1,4 @@
-//! System: the workloads' roles, so that `hadr run` knows them.
-//!
-//! Here: the rows, and how each process is made.
-//! Never here: behaviour.
-//! Modelled on: DESIGN, Registry.
+//! Registers the benchmark roles for `hadr run`.
 
 use super::heartbeats::{Monitor, Node};
 use super::phold::Phold;
@@ -71,7 +67,7 @@ const SIZES: [SizeSpec; 1] = [SizeSpec {
     meaning: "number of pending events in the phold benchmark",
 }];
 
-/// The workloads.
+/// The registry entry for the benchmarks.
 pub const SYSTEM: System = System {
     name: "workloads",
     model_version: 1,

@@ -1,9 +1,7 @@
-//! Admin: an operator's `zkCli.sh`, and the command `reconfig`.
+//! The `zk-admin` role (an operator's `zkCli.sh`) and its `reconfig` command.
 //!
-//! Here: the role `zk-admin`, the command's arguments, what the operator is told.
-//! Never here: whether a change is allowed, how it commits.
-//! Modelled on: ZooKeeper 3.8.4 `cli/ReconfigCommand`, `ZooKeeperAdmin#reconfigure`.
-//! Left out: the tool's start (it is open, with a session); nothing is tried a second time.
+//! Follows ZooKeeper 3.8.4 `cli/ReconfigCommand` and `ZooKeeperAdmin#reconfigure`. The tool already
+//! has a session when the command is given, and does not retry.
 
 use super::api::{CLIENT_PORT, ZkError, ZkRequest};
 use super::clients::SERVER_ROLE;
@@ -12,11 +10,11 @@ use crate::clients::zookeeper::{ZkClientLib, ZkEvent, ZkOptions};
 use crate::engine::ctx::Ctx;
 use crate::engine::process::{Input, Interface, Process, Tag};
 use crate::engine::world::World;
-use crate::history::Fact;
+use crate::history::HistoryEvent;
 use crate::protocols::zab::{Sid, Voters};
-use crate::systems::{Build, CommandSpec, NoteSpec, Placed, Population, RoleSpec};
+use crate::systems::{Build, CommandSpec, EventSpec, Placed, Population, RoleSpec};
 
-/// Who gives commands to an ensemble.
+/// The operator's `zkCli.sh` session.
 pub const ROLE: RoleSpec = RoleSpec {
     name: "zk-admin",
     short: "zkadmin",
@@ -35,21 +33,21 @@ pub const RECONFIG: CommandSpec = CommandSpec {
               means all servers not removed. A zk-admin sends the request once, without retries",
     aimed: false,
     tried: (ROLE.name, &["-add others", "-remove {zookeeper} -add others"]),
-    give,
+    give: send_reconfig,
 };
 
-/// What the operator is told.
-pub const ANSWERED: NoteSpec = NoteSpec {
+/// Records the result of a `reconfig`.
+pub const ANSWERED: EventSpec = EventSpec {
     name: "zk-admin/reconfig",
     phrase: "reconfig: {0:committed|ReconfigDisabled|ReconfigInProgress|NewConfigNoQuorum|\
              BadArguments|connection or session lost}",
     headline: true,
 };
 
-/// What is typed into the tool.
-struct Typed;
+/// The interface for commands entered into the tool.
+struct CliInput;
 
-impl Interface for Typed {
+impl Interface for CliInput {
     const NAME: &'static str = "ZkCli";
     type Message = ZkRequest;
 
@@ -72,14 +70,14 @@ impl Process for ZkCli {
             Input::Started => zk.start(ctx),
             Input::Connection(conn, event) => _ = zk.on_connection(conn, event, ctx),
             Input::Timer(tag) => _ = zk.on_timer(tag, ctx),
-            Input::Admin(slot) => _ = zk.request(ctx.take::<Typed>(slot), ctx),
+            Input::Admin(slot) => _ = zk.request(ctx.take::<CliInput>(slot), ctx),
             Input::Disk(..) | Input::Granted(_) | Input::Flow(..) => {
                 unreachable!("the tool asks for none of these: {input:?}")
             }
         }
         while let Some(event) = zk.poll() {
             if let ZkEvent::Reply { result, .. } = event {
-                let told = [
+                let outcomes = [
                     None,
                     Some(ZkError::ReconfigDisabled),
                     Some(ZkError::ReconfigInProgress),
@@ -87,8 +85,12 @@ impl Process for ZkCli {
                     Some(ZkError::BadArguments),
                 ];
                 let error = result.err();
-                let word = told.iter().take_while(|known| **known != error).count() as u64;
-                ctx.note(Fact::Noted { name: ANSWERED.note(), fields: [word, 0, 0, 0] });
+                let outcome_index =
+                    outcomes.iter().take_while(|known| **known != error).count() as u64;
+                ctx.record(HistoryEvent::Noted {
+                    name: ANSWERED.event_name(),
+                    fields: [outcome_index, 0, 0, 0],
+                });
             } else if event == ZkEvent::Expired {
                 zk.start(ctx);
             }
@@ -100,7 +102,7 @@ impl Process for ZkCli {
     }
 }
 
-/// The servers that it calls, in the order of their ids.
+/// The servers that the admin connects to, ordered by id.
 fn ensemble<'a>(population: &'a Population, admin: &'a Placed) -> Vec<&'a Placed> {
     population.serving_or_first(SERVER_ROLE, admin.group.as_deref())
 }
@@ -118,8 +120,8 @@ fn build(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, Str
     }))))
 }
 
-/// The servers of an ensemble that a list names, with commas between them.
-pub(super) fn named(list: &str, ensemble: &[&Placed]) -> Result<Voters, String> {
+/// Parses a comma-separated list of server names.
+pub(super) fn parse_voters(list: &str, ensemble: &[&Placed]) -> Result<Voters, String> {
     let sid = |name: &str| {
         let found = (1..).map(Sid).zip(ensemble).find(|(_, server)| server.name == name);
         found.map(|(sid, _)| sid).ok_or_else(|| format!("{name} is not a server in the ensemble"))
@@ -141,10 +143,10 @@ fn request(arguments: &[String], ensemble: &[&Placed]) -> Result<ZkRequest, Stri
             }
         }
     }
-    let leaving = named(remove, ensemble)?.0;
+    let leaving = parse_voters(remove, ensemble)?.0;
     let joining = match add {
         "others" => (1..).map(Sid).take(ensemble.len()).collect::<Voters>().0 & !leaving,
-        _ => named(add, ensemble)?.0,
+        _ => parse_voters(add, ensemble)?.0,
     };
     if joining | leaving == 0 {
         return Err("expected at least one server to add or remove".to_string());
@@ -152,14 +154,18 @@ fn request(arguments: &[String], ensemble: &[&Placed]) -> Result<ZkRequest, Stri
     Ok(ZkRequest::Reconfig { joining, leaving })
 }
 
-/// To the first tool whose ensemble has these servers.
-fn give(world: &mut World, population: &Population, arguments: &[String]) -> Result<bool, String> {
-    let mut why = "the design has no zk-admin".to_string();
+/// Sends the command to the first admin whose ensemble contains the named servers.
+fn send_reconfig(
+    world: &mut World,
+    population: &Population,
+    arguments: &[String],
+) -> Result<bool, String> {
+    let mut last_error = "the design has no zk-admin".to_string();
     for admin in population.of_role(ROLE.name) {
         match request(arguments, &ensemble(population, admin)) {
-            Ok(request) => return Ok(world.command::<Typed>(admin.process, request)),
-            Err(wrong) => why = wrong,
+            Ok(request) => return Ok(world.command::<CliInput>(admin.process, request)),
+            Err(error) => last_error = error,
         }
     }
-    Err(why)
+    Err(last_error)
 }

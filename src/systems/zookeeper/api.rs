@@ -1,11 +1,8 @@
-//! Api: what ZooKeeper offers to other systems.
-//!
-//! Here: the client interface and its words, defined beside the client library.
-//! Never here: servers' talk among themselves.
-//! Modelled on: ZooKeeper 3.8.4 client protocol.
+//! ZooKeeper's interface to other systems: the 3.8.4 client protocol and the workload client's
+//! commands.
 
 use crate::engine::process::{Interface, Port};
-use crate::history::NoteName;
+use crate::history::EventName;
 
 pub use crate::clients::zookeeper::wire::{
     WatchKind, ZkAnswer, ZkClient, ZkError, ZkMessage, ZkRequest, ZkResult, ZnodeData, ZnodeMode,
@@ -15,31 +12,30 @@ pub use crate::clients::zookeeper::wire::{
 /// `clientPort` of conf/zoo_sample.cfg.
 pub const CLIENT_PORT: Port = Port(2_181);
 
-/// What the one who runs a scenario asks a workload client of ZooKeeper.
+/// The interface through which the runner controls a ZooKeeper workload client.
 #[derive(Clone, Copy, Debug)]
 pub struct ZkLoadAdmin;
 
-/// One command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ZkLoadCommand {
-    /// No operation begins from now on; those under way go on.
+    /// Start no more operations. Those in flight continue.
     StopLoad,
-    /// Read back what was acknowledged; note `Audited` for each write, then [`AUDIT_ENDED`].
+    /// Read back the acknowledged writes. Records `Audited` for each, then [`AUDIT_ENDED`].
     Audit,
 }
 
-/// Noted when an audit ended: writes looked for, writes absent, writes that could not be read.
-pub const AUDIT_ENDED: NoteName = NoteName::named("zk-client/audit-ended");
-/// Noted when the client library tells SyncConnected: which of the client's sessions.
-pub const CONNECTED: NoteName = NoteName::named("zk-client/connected");
-/// Noted when it tells Disconnected.
-pub const DISCONNECTED: NoteName = NoteName::named("zk-client/disconnected");
-/// Noted when it tells Expired.
-pub const EXPIRED: NoteName = NoteName::named("zk-client/expired");
-/// Noted when an owner's ephemeral node was created: the owner's number.
-pub const EPHEMERAL_OWNED: NoteName = NoteName::named("zk-client/ephemeral-owned");
-/// Noted when a watcher hears that an owner's node is gone: the owner's number.
-pub const EPHEMERAL_GONE: NoteName = NoteName::named("zk-client/ephemeral-gone");
+/// An audit ended. Fields: writes checked, writes missing, writes that could not be read.
+pub const AUDIT_ENDED: EventName = EventName::named("zk-client/audit-ended");
+/// The client library reported SyncConnected. Fields: session index, session id.
+pub const CONNECTED: EventName = EventName::named("zk-client/connected");
+/// The client library reported Disconnected.
+pub const DISCONNECTED: EventName = EventName::named("zk-client/disconnected");
+/// The client library reported Expired.
+pub const EXPIRED: EventName = EventName::named("zk-client/expired");
+/// An owner created its ephemeral node. Fields: owner number, session id.
+pub const EPHEMERAL_OWNED: EventName = EventName::named("zk-client/ephemeral-owned");
+/// A watcher saw an owner's node deleted. Field: owner number.
+pub const EPHEMERAL_GONE: EventName = EventName::named("zk-client/ephemeral-gone");
 
 impl Interface for ZkLoadAdmin {
     const NAME: &'static str = "ZkLoadAdmin";

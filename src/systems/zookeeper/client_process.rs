@@ -1,13 +1,11 @@
-//! Client process: sessions that call the ensemble, and those that own or watch ephemeral nodes.
+//! The ZooKeeper workload client: sessions that read, write, or own and watch ephemeral nodes.
 //!
-//! Here: operations as facts, the application's reaction to Expired, the audit.
-//! Never here: reconnecting (`clients::zookeeper`); whether a result is good (`measure`).
-//! Modelled on: the clients of the ZooKeeper calibration: each session works on a node of its
-//! own; what fails is not repeated, the next operation follows.
+//! Like the clients used for calibration, each reader or writer uses its own node and does not
+//! retry failed operations.
 
-mod brief;
 mod multi;
 mod shared;
+mod short_session;
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -19,42 +17,42 @@ use super::api::{
 };
 use crate::clients::zookeeper::{RequestId, ZkClientLib, ZkEvent, ZkOptions};
 use crate::engine::ctx::Ctx;
-use crate::engine::dice::{Purpose, Ratio};
 use crate::engine::digest::hash;
 use crate::engine::distributions::{Latency, exponential, uniform};
 use crate::engine::id::ProcessId;
 use crate::engine::log::Log;
 use crate::engine::process::{Input, Port, Process, Tag};
+use crate::engine::rng::{Purpose, Ratio};
 use crate::engine::time::{Monotonic, SimDuration};
-use crate::history::{ContentHash, Fact, NoteName, OpId, Outcome, ServiceName};
+use crate::history::{ContentHash, EventName, HistoryEvent, OpId, Outcome, ServiceName};
 use crate::systems::Operations;
-use brief::Brief;
 use shared::SharedCall;
+use short_session::ShortSession;
 
 const JVM_START: Purpose = Purpose::named("zk-client/jvm-start");
 const START_PHASE: Purpose = Purpose::named("zk-client/start-phase");
 const ARRIVAL: Purpose = Purpose::named("zk-client/arrival");
 
-/// A session's next operation; `arg`: which session.
+/// Timer for a session's next operation. `arg` is the session index.
 const NEXT: u32 = 0;
 /// The first tag kind of the first session's client library.
 const LIBRARY: u32 = 1;
-/// The JVM is up; behind the kinds of all libraries.
+/// Timer for JVM startup, numbered above all library timers.
 const JVM_UP: u32 = u32::MAX;
 
 /// Payload of a write, in bytes.
 const WRITE_BYTES: u32 = 16;
-/// Bits of an operation's number that count within a client.
+/// The low bits of an operation id, which hold the per-client counter.
 const COUNT_BITS: u32 = 40;
-/// Operations under way in an open loop; a session that has more refuses further ones.
-const UNDER_WAY_MAX: usize = 65_536;
+/// The limit on one session's operations in flight. Further operations fail immediately.
+const MAX_IN_FLIGHT: usize = 65_536;
 
-/// When a session calls.
+/// When a session starts operations.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Pace {
-    /// One operation, its end, then the rest of a period from its start.
+    /// Closed loop: waits for each operation, then for the remainder of this period.
     Closed(SimDuration),
-    /// At random instants, whatever became of the earlier ones; the mean gap.
+    /// Open loop: Poisson arrivals with this mean interval.
     Open(SimDuration),
 }
 
@@ -65,68 +63,67 @@ pub enum Task {
     Write(Pace),
     /// Reads a node of its own, which it creates first.
     Read(Pace),
-    /// Reads, writes, makes and removes nodes that all sessions share.
+    /// Reads, writes, creates and deletes nodes that all sessions share.
     Share(Pace),
-    /// Makes an ephemeral node and ends, each time as a new session.
+    /// Repeatedly opens a session, creates an ephemeral node and closes the session.
     Brief(Pace),
     /// Holds the ephemeral node of that number; while another holds it, waits for its deletion.
     Own {
-        /// Which.
+        /// The node's number.
         owner: u64,
-        /// Reads it at this pace; none: only the library pings.
+        /// How often to read the node. With `None`, the session only sends pings.
         busy: Option<Pace>,
     },
-    /// Watches the ephemeral nodes of these numbers and notes their end.
+    /// Watches the ephemeral nodes with these numbers and records their deletion.
     Watch(Vec<u64>),
 }
 
-/// What a client process is made with.
+/// The configuration of a workload client.
 #[derive(Clone, Debug)]
 pub struct ZkWorkload {
     /// The ensemble's client ports.
     pub servers: Vec<(ProcessId, Port)>,
-    /// Wished session time-out.
+    /// The requested session timeout.
     pub session_timeout: SimDuration,
     /// From the process's start to its first connect.
     pub jvm_start: Latency,
-    /// What the paths of shared nodes begin with: no other ensemble has these.
+    /// The path prefix of shared nodes, unique to the ensemble.
     pub shared_prefix: String,
     /// One session each.
     pub tasks: Vec<Task>,
     /// The share of a writer's operations that are a `multi`.
     pub multis: Ratio,
-    /// `zk-write`: what writers call.
+    /// The `zk-write` service, used by writers.
     pub write: ServiceName,
-    /// `zk-read`: what readers and busy owners call.
+    /// The `zk-read` service, used by readers and busy owners.
     pub read: ServiceName,
-    /// `zk-shared`: what those call who share nodes.
+    /// The `zk-shared` service, used by `Task::Share`.
     pub shared: ServiceName,
-    /// `zk-session`: what those call whose sessions are brief.
+    /// The `zk-session` service, used by `Task::Brief`.
     pub session: ServiceName,
 }
 
 /// Why a request was sent.
 #[derive(Clone, Debug, PartialEq, Eq)]
-enum Why {
-    /// To create the node that the operations work on.
+enum RequestPurpose {
+    /// Creates the session's node.
     SetUp,
     /// An operation, and when it began.
     Operation(OpId, Monotonic),
     /// An operation on a shared node.
     Shared(SharedCall),
-    /// That the read of a shared node sees all that was acknowledged before.
+    /// A sync, so that the following shared read sees every acknowledged write.
     SharedSync(SharedCall),
-    /// To leave an ephemeral node behind, for as long as the session lasts.
-    Brief,
-    /// Another thread has not heard yet that the session ends.
-    Late,
-    /// To own an ephemeral node.
+    /// Creates a short session's ephemeral node.
+    ShortSession,
+    /// A request from another thread that races with `close()`.
+    RacesClose,
+    /// Tries to take ownership of an ephemeral node.
     Claim,
-    /// To see an ephemeral node's end.
-    Look(u64),
-    /// That the audit's read sees all that was committed before.
+    /// Watches an ephemeral node for deletion.
+    WatchOwner(u64),
+    /// A sync, so that the audit's read sees every committed write.
     AuditSync,
-    /// The audit's read.
     AuditRead,
 }
 
@@ -135,19 +132,18 @@ struct Session {
     zk: ZkClientLib,
     task: Task,
     path: ZnodePath,
-    /// The node of the operations is there.
+    /// Whether the session's node exists.
     ready: bool,
-    /// The operation that a brief session is.
-    brief: Option<Brief>,
-    /// Those that came meanwhile, oldest first.
+    /// The short session in progress.
+    short_session: Option<ShortSession>,
+    /// Queued short-session operations, oldest first.
     waiting: VecDeque<(OpId, Monotonic)>,
-    under_way: Vec<(RequestId, Why)>, // in the order of their answers
-    /// Each with the version that it gave the node.
+    in_flight: Vec<(RequestId, RequestPurpose)>, // in response order
+    /// Acknowledged writes, each with the resulting node version.
     acknowledged: Log<(OpId, u32)>,
     arrivals: u64,
 }
 
-/// A client process.
 #[derive(Clone)]
 pub struct ZkWorkloadClient {
     sessions: Vec<Session>,
@@ -164,16 +160,16 @@ pub struct ZkWorkloadClient {
     audit: Option<Audit>,
 }
 
-/// An audit under way.
+/// An audit in progress.
 #[derive(Clone, Copy, Debug, Default)]
 struct Audit {
     open: usize,
     absent: u64,
-    looked_for: u64,
+    checked: u64,
     unread: u64,
 }
 
-/// The ephemeral node of that number.
+/// The path of the ephemeral node numbered `owner`.
 pub fn owner_path(owner: u64) -> ZnodePath {
     ZnodePath::from(format!("/owner-{owner}"))
 }
@@ -197,28 +193,30 @@ impl Session {
         }
     }
 
-    fn ask(&mut self, request: ZkRequest, why: Why, ctx: &mut Ctx<'_>) {
+    fn send(&mut self, request: ZkRequest, purpose: RequestPurpose, ctx: &mut Ctx<'_>) {
         let id = self.zk.request(request, ctx);
-        self.under_way.push((id, why));
+        self.in_flight.push((id, purpose));
     }
 
-    fn create(&mut self, mode: ZnodeMode, why: Why, ctx: &mut Ctx<'_>) {
+    fn create(&mut self, mode: ZnodeMode, purpose: RequestPurpose, ctx: &mut Ctx<'_>) {
         let data = ZnodeData { word: 0, bytes: WRITE_BYTES };
-        self.ask(ZkRequest::Create { path: self.path.clone(), data, mode }, why, ctx);
+        self.send(ZkRequest::Create { path: self.path.clone(), data, mode }, purpose, ctx);
     }
 
-    /// What the task begins with, and again with each new session.
+    /// Sends the task's initial requests. Called for each new session.
     fn begin(&mut self, ctx: &mut Ctx<'_>) {
         match self.task.clone() {
             Task::Write(_) | Task::Read(_) | Task::Share(_) | Task::Brief(_) => {}
-            Task::Own { .. } => self.create(ZnodeMode::EPHEMERAL, Why::Claim, ctx),
-            Task::Watch(owners) => owners.into_iter().for_each(|owner| self.look(owner, ctx)),
+            Task::Own { .. } => self.create(ZnodeMode::EPHEMERAL, RequestPurpose::Claim, ctx),
+            Task::Watch(owners) => {
+                owners.into_iter().for_each(|owner| self.watch_owner(owner, ctx))
+            }
         }
     }
 
-    fn look(&mut self, owner: u64, ctx: &mut Ctx<'_>) {
+    fn watch_owner(&mut self, owner: u64, ctx: &mut Ctx<'_>) {
         let request = ZkRequest::Exists { path: owner_path(owner), watch: true };
-        self.ask(request, Why::Look(owner), ctx);
+        self.send(request, RequestPurpose::WatchOwner(owner), ctx);
     }
 
     fn owner_at(&self, path: &ZnodePath) -> Option<u64> {
@@ -251,11 +249,11 @@ impl ZkWorkloadClient {
             Session {
                 zk: ZkClientLib::new(options),
                 ready: matches!(task, Task::Share(_) | Task::Brief(_)),
-                brief: None,
+                short_session: None,
                 waiting: VecDeque::new(),
                 task,
                 path,
-                under_way: Vec::new(),
+                in_flight: Vec::new(),
                 acknowledged: Log::new(),
                 arrivals: 0,
             }
@@ -279,13 +277,13 @@ impl ZkWorkloadClient {
         if self.jvm_start.mean().is_zero() {
             return self.on_jvm_up(ctx);
         }
-        let alone = self.jvm_start.of(ctx.dice(JVM_START, ctx.starts().into()).first());
-        let span = ctx.stretched(alone);
-        ctx.arm(span, Tag::new(JVM_UP));
+        let unloaded = self.jvm_start.of(ctx.random(JVM_START, ctx.starts().into()).first());
+        let delay = ctx.stretched(unloaded);
+        ctx.arm(delay, Tag::new(JVM_UP));
     }
 
     fn on_jvm_up(&mut self, ctx: &mut Ctx<'_>) {
-        // A restarted process numbers on: it cannot have begun an operation each millisecond.
+        // Keeps ids unique across restarts, assuming less than one operation per millisecond.
         self.count = ctx.now().monotonic.as_nanos() / 1_000_000;
         for n in 0..self.sessions.len() {
             let session = &mut self.sessions[n];
@@ -296,7 +294,7 @@ impl ZkWorkloadClient {
             let first = match session.pace() {
                 None => continue,
                 Some(Pace::Closed(period)) => {
-                    let word = ctx.dice(START_PHASE, n as u64).first();
+                    let word = ctx.random(START_PHASE, n as u64).first();
                     uniform(SimDuration::ZERO, period, word)
                 }
                 Some(Pace::Open(mean)) => arrival(mean, n, 0, ctx),
@@ -305,7 +303,7 @@ impl ZkWorkloadClient {
         }
     }
 
-    /// The session's next operation is due; before its node is there, that is what it asks for.
+    /// Starts the session's next operation, or creates its node if that does not exist yet.
     fn on_next(&mut self, n: usize, ctx: &mut Ctx<'_>) {
         let session = &mut self.sessions[n];
         let Some(pace) = session.pace().filter(|_| !self.stopped) else { return };
@@ -317,8 +315,8 @@ impl ZkWorkloadClient {
         if session.ready {
             return self.operate(n, ctx);
         }
-        if session.under_way.is_empty() && !matches!(session.task, Task::Own { .. }) {
-            session.create(ZnodeMode::PERSISTENT, Why::SetUp, ctx);
+        if session.in_flight.is_empty() && !matches!(session.task, Task::Own { .. }) {
+            session.create(ZnodeMode::PERSISTENT, RequestPurpose::SetUp, ctx);
         }
         if let Pace::Closed(period) = pace {
             ctx.arm(period, tag);
@@ -338,17 +336,17 @@ impl ZkWorkloadClient {
         };
         let bytes = if write { WRITE_BYTES.into() } else { 0 };
         if let Some(Pace::Closed(_)) = session.pace() {
-            Operations::note_thread(op, n, ctx);
+            Operations::record_thread(op, n, ctx);
         }
-        ctx.note(Fact::Invoked { service, op, write, bytes, content: content_of(op) });
-        if UNDER_WAY_MAX <= session.under_way.len() + session.waiting.len() {
-            ctx.note(Fact::Ended { service, op, outcome: Outcome::Failed });
+        ctx.record(HistoryEvent::Invoked { service, op, write, bytes, content: content_of(op) });
+        if MAX_IN_FLIGHT <= session.in_flight.len() + session.waiting.len() {
+            ctx.record(HistoryEvent::Ended { service, op, outcome: Outcome::Failed });
             return;
         }
         if service == self.shared {
             return self.operate_on_shared(n, op, ctx);
         } else if service == self.session {
-            return self.ask_for_brief(n, op, ctx);
+            return self.queue_short_session(n, op, ctx);
         }
         let path = session.path.clone();
         let request = if write {
@@ -357,10 +355,10 @@ impl ZkWorkloadClient {
         } else {
             ZkRequest::GetData { path, watch: false }
         };
-        session.ask(request, Why::Operation(op, ctx.now().monotonic), ctx);
+        session.send(request, RequestPurpose::Operation(op, ctx.now().monotonic), ctx);
     }
 
-    /// What the libraries have to tell, until none has more.
+    /// Handles all pending client library events.
     fn drain(&mut self, ctx: &mut Ctx<'_>) {
         for n in 0..self.sessions.len() {
             while let Some(event) = self.sessions[n].zk.poll() {
@@ -370,95 +368,100 @@ impl ZkWorkloadClient {
     }
 
     fn on_event(&mut self, n: usize, event: ZkEvent, ctx: &mut Ctx<'_>) {
-        let say = |state: NoteName, session: &Session, ctx: &mut Ctx<'_>| {
-            note(state, [n as u64, session.zk.session(), 0, 0], ctx);
+        let record_state = |state: EventName, session: &Session, ctx: &mut Ctx<'_>| {
+            record_event(state, [n as u64, session.zk.session(), 0, 0], ctx);
         };
         let session = &mut self.sessions[n];
         match event {
-            ZkEvent::SyncConnected => say(CONNECTED, session, ctx),
-            ZkEvent::Disconnected => say(DISCONNECTED, session, ctx),
+            ZkEvent::SyncConnected => record_state(CONNECTED, session, ctx),
+            ZkEvent::Disconnected => record_state(DISCONNECTED, session, ctx),
             ZkEvent::Expired => {
-                say(EXPIRED, session, ctx);
-                if session.brief.is_some() {
-                    return; // its end follows
+                record_state(EXPIRED, session, ctx);
+                if session.short_session.is_some() {
+                    return; // a Closed event follows
                 }
                 session.zk.start(ctx); // as upstream's recipes: a new handle
                 session.ready &= !matches!(session.task, Task::Own { .. });
                 session.begin(ctx);
             }
-            ZkEvent::Closed => self.end_brief(n, ctx),
+            ZkEvent::Closed => self.on_short_session_closed(n, ctx),
             ZkEvent::Reply { id, result } => {
-                let at = session.under_way.iter().position(|(asked, _)| *asked == id);
-                let (_, why) = session.under_way.remove(at.expect("each request ends once"));
-                self.on_reply(n, why, result, ctx);
+                let at = session.in_flight.iter().position(|(pending_id, _)| *pending_id == id);
+                let (_, purpose) = session.in_flight.remove(at.expect("each request ends once"));
+                self.on_reply(n, purpose, result, ctx);
             }
             ZkEvent::Watch { path, kind } => {
                 let owner = session.owner_at(&path).expect("only such nodes are watched");
                 match (&session.task, kind) {
                     (Task::Own { .. }, WatchKind::Deleted) => {
-                        session.create(ZnodeMode::EPHEMERAL, Why::Claim, ctx);
+                        session.create(ZnodeMode::EPHEMERAL, RequestPurpose::Claim, ctx);
                     }
                     (Task::Watch(_), WatchKind::Deleted) => {
-                        note(EPHEMERAL_GONE, [owner, 0, 0, 0], ctx);
-                        session.look(owner, ctx);
+                        record_event(EPHEMERAL_GONE, [owner, 0, 0, 0], ctx);
+                        session.watch_owner(owner, ctx);
                     }
-                    (_, _) => session.look(owner, ctx),
+                    (_, _) => session.watch_owner(owner, ctx),
                 }
             }
         }
     }
 
-    fn on_reply(&mut self, n: usize, why: Why, result: ZkResult, ctx: &mut Ctx<'_>) {
+    fn on_reply(&mut self, n: usize, purpose: RequestPurpose, result: ZkResult, ctx: &mut Ctx<'_>) {
         let session = &mut self.sessions[n];
-        match (why, result) {
-            (Why::SetUp, Ok(_) | Err(ZkError::NodeExists)) => session.ready = true,
-            (Why::SetUp, Err(_)) => {} // the next turn of the loop asks again
-            (Why::Operation(op, began), result) => {
-                self.on_ended(n, (op, began), multi::as_one(result), ctx);
+        match (purpose, result) {
+            (RequestPurpose::SetUp, Ok(_) | Err(ZkError::NodeExists)) => session.ready = true,
+            (RequestPurpose::SetUp, Err(_)) => {} // retried on the next iteration
+            (RequestPurpose::Operation(op, started_at), result) => {
+                self.on_ended(n, (op, started_at), multi::flatten_result(result), ctx);
             }
-            (Why::SharedSync(call), result) => self.on_shared_synced(n, call, result, ctx),
-            (Why::Shared(call), result) => self.on_shared_ended(n, &call, &result, ctx),
-            (Why::Brief, result) => session.hears_in_brief(&result),
-            (Why::Claim, Ok(_)) => {
+            (RequestPurpose::SharedSync(call), result) => {
+                self.on_shared_synced(n, call, result, ctx)
+            }
+            (RequestPurpose::Shared(call), result) => self.on_shared_ended(n, &call, &result, ctx),
+            (RequestPurpose::ShortSession, result) => session.on_short_session_reply(&result),
+            (RequestPurpose::Claim, Ok(_)) => {
                 session.ready = true;
                 if let Task::Own { owner, .. } = session.task {
-                    note(EPHEMERAL_OWNED, [owner, session.zk.session(), 0, 0], ctx);
+                    record_event(EPHEMERAL_OWNED, [owner, session.zk.session(), 0, 0], ctx);
                 }
             }
-            // It may be the session's own, left by a try whose answer was lost: look whose it is.
-            (Why::Claim, Err(ZkError::NodeExists)) => {
+            // An earlier attempt whose response was lost may have created the node, so check its
+            // owner.
+            (RequestPurpose::Claim, Err(ZkError::NodeExists)) => {
                 if let Task::Own { owner, .. } = session.task {
-                    session.look(owner, ctx);
+                    session.watch_owner(owner, ctx);
                 }
             }
-            (Why::Look(owner), Ok(ZkAnswer::Stat(stat))) => {
+            (RequestPurpose::WatchOwner(owner), Ok(ZkAnswer::Stat(stat))) => {
                 let mine = stat.ephemeral_owner == session.zk.session();
                 if mine && matches!(session.task, Task::Own { .. }) && !session.ready {
                     session.ready = true;
-                    note(EPHEMERAL_OWNED, [owner, stat.ephemeral_owner, 0, 0], ctx);
+                    record_event(EPHEMERAL_OWNED, [owner, stat.ephemeral_owner, 0, 0], ctx);
                 }
             }
-            (Why::Look(_), Err(ZkError::NoNode)) => {
+            (RequestPurpose::WatchOwner(_), Err(ZkError::NoNode)) => {
                 if matches!(session.task, Task::Own { .. }) {
-                    session.create(ZnodeMode::EPHEMERAL, Why::Claim, ctx);
+                    session.create(ZnodeMode::EPHEMERAL, RequestPurpose::Claim, ctx);
                 }
             }
-            (Why::Look(owner), Err(ZkError::ConnectionLoss)) => session.look(owner, ctx),
-            (Why::Claim, Err(ZkError::ConnectionLoss)) => {
-                session.create(ZnodeMode::EPHEMERAL, Why::Claim, ctx);
+            (RequestPurpose::WatchOwner(owner), Err(ZkError::ConnectionLoss)) => {
+                session.watch_owner(owner, ctx)
             }
-            // The handle is dead: what it began is begun anew with the next one.
-            (Why::Claim | Why::Look(_), Ok(_) | Err(_)) => {}
-            (Why::Late, Ok(_) | Err(_)) => {} // nobody is left to hear it
-            (Why::AuditSync, Ok(_) | Err(_)) => {} // if it failed, so will the read
-            (Why::AuditRead, result) => self.on_audited(n, result, ctx),
+            (RequestPurpose::Claim, Err(ZkError::ConnectionLoss)) => {
+                session.create(ZnodeMode::EPHEMERAL, RequestPurpose::Claim, ctx);
+            }
+            // The handle has expired. The next session repeats the request.
+            (RequestPurpose::Claim | RequestPurpose::WatchOwner(_), Ok(_) | Err(_)) => {}
+            (RequestPurpose::RacesClose, Ok(_) | Err(_)) => {} // the session is closed
+            (RequestPurpose::AuditSync, Ok(_) | Err(_)) => {}  // if it failed, so will the read
+            (RequestPurpose::AuditRead, result) => self.on_audited(n, result, ctx),
         }
     }
 
     fn on_ended(
         &mut self,
         n: usize,
-        (op, began): (OpId, Monotonic),
+        (op, started_at): (OpId, Monotonic),
         result: ZkResult,
         ctx: &mut Ctx<'_>,
     ) {
@@ -470,15 +473,16 @@ impl ZkWorkloadClient {
             Err(_) => Outcome::Failed,
         };
         if result.is_ok() {
-            session.tell_answered(op, ContentHash::default(), ctx);
+            session.record_response(op, ContentHash::default(), ctx);
         }
-        session.ready &= !matches!(result, Err(ZkError::NoNode)); // it is lost: create it again
+        // the node was lost, so recreate it
+        session.ready &= !matches!(result, Err(ZkError::NoNode));
         let service = if write { self.write } else { self.read };
-        ctx.note(Fact::Ended { service, op, outcome });
+        ctx.record(HistoryEvent::Ended { service, op, outcome });
         if let Ok(ZkAnswer::Stat(stat)) = result {
             session.acknowledged.push((op, stat.version));
         }
-        session.think(n, began, ctx);
+        session.think(n, started_at, ctx);
     }
 
     fn on_command(&mut self, command: ZkLoadCommand, ctx: &mut Ctx<'_>) {
@@ -489,10 +493,10 @@ impl ZkWorkloadClient {
                 for session in &mut self.sessions {
                     if !session.acknowledged.is_empty() {
                         audit.open += 1;
-                        session.ask(ZkRequest::Sync, Why::AuditSync, ctx);
+                        session.send(ZkRequest::Sync, RequestPurpose::AuditSync, ctx);
                         let path = session.path.clone();
                         let read = ZkRequest::GetData { path, watch: false };
-                        session.ask(read, Why::AuditRead, ctx);
+                        session.send(read, RequestPurpose::AuditRead, ctx);
                     }
                 }
                 self.audit = Some(audit);
@@ -501,8 +505,8 @@ impl ZkWorkloadClient {
         }
     }
 
-    /// A write is there if the node holds it, or a later one that came on top of it: nobody else
-    /// writes, so that the version goes back where writes were dropped.
+    /// A write is present if the node holds it or a later write on top of it. The node has one
+    /// writer, so a version that fails to increase reveals lost writes.
     fn on_audited(&mut self, n: usize, result: ZkResult, ctx: &mut Ctx<'_>) {
         let Some(mut audit) = self.audit else { return };
         audit.open -= 1;
@@ -518,16 +522,17 @@ impl ZkWorkloadClient {
         };
         let found = Vec::from_iter(acknowledged.iter().rev().map(|&(op, version)| {
             let count = op.0 & ((1 << COUNT_BITS) - 1);
-            let present =
-                newest.is_some_and(|(later, its)| count == later || count < later && version < its);
+            let present = newest.is_some_and(|(later, later_version)| {
+                count == later || count < later && version < later_version
+            });
             if present {
                 newest = Some((count, version));
             }
             (op, present)
         }));
         for (op, present) in found.into_iter().rev() {
-            ctx.note(Fact::Audited { service: self.write, op, present });
-            audit.looked_for += 1;
+            ctx.record(HistoryEvent::Audited { service: self.write, op, present });
+            audit.checked += 1;
             audit.absent += u64::from(!present);
         }
         self.audit = Some(audit);
@@ -535,20 +540,20 @@ impl ZkWorkloadClient {
     }
 
     fn end_audit(&mut self, ctx: &mut Ctx<'_>) {
-        if let Some(Audit { open: 0, absent, looked_for, unread }) = self.audit {
+        if let Some(Audit { open: 0, absent, checked, unread }) = self.audit {
             self.audit = None;
-            note(AUDIT_ENDED, [looked_for, absent, unread, 0], ctx);
+            record_event(AUDIT_ENDED, [checked, absent, unread, 0], ctx);
         }
     }
 }
 
-fn note(name: NoteName, fields: [u64; 4], ctx: &mut Ctx<'_>) {
-    ctx.note(Fact::Noted { name, fields });
+fn record_event(name: EventName, fields: [u64; 4], ctx: &mut Ctx<'_>) {
+    ctx.record(HistoryEvent::Noted { name, fields });
 }
 
-/// Weather: nothing that a server does shifts an arrival.
+/// The next inter-arrival time. It is independent of server behaviour.
 fn arrival(mean: SimDuration, session: usize, count: u64, ctx: &Ctx<'_>) -> SimDuration {
-    let word = ctx.dice(ARRIVAL, (session as u64) << COUNT_BITS | count).first();
+    let word = ctx.random(ARRIVAL, (session as u64) << COUNT_BITS | count).first();
     exponential(ctx.think_time(mean), word)
 }
 

@@ -1,17 +1,14 @@
-//! Clients: the roles and services by which a scenario places workload clients.
-//!
-//! Here: `zk-client`, `zk-owner`, `zk-watcher`; the services `zk-write` and `zk-read`; their notes.
-//! Never here: what a session does (`client_process`).
-//! Modelled on: the calibration's clients; DESIGN, Registry.
+//! Registers the ZooKeeper workload roles (`zk-client`, `zk-owner`, `zk-watcher`), their services
+//! and their events.
 
 use super::api::{AUDIT_ENDED, CLIENT_PORT, ZkLoadAdmin, ZkLoadCommand};
 use super::client_process::{Pace, Task, ZkWorkload, ZkWorkloadClient};
 use super::keys::{CLIENT_JVM_START, CLIENT_SESSION_TIMEOUT, OWNER_PACE};
-use crate::engine::dice::Ratio;
 use crate::engine::id::ProcessId;
 use crate::engine::process::Process;
+use crate::engine::rng::Ratio;
 use crate::engine::world::World;
-use crate::systems::{Arrival, Build, ClientSpec, Load, NoteSpec, Placed, RoleSpec, ServiceSpec};
+use crate::systems::{Arrival, Build, ClientSpec, EventSpec, Load, Placed, RoleSpec, ServiceSpec};
 
 /// The role of the ensemble's members.
 pub const SERVER_ROLE: &str = "zookeeper";
@@ -21,7 +18,7 @@ const SHARED: &str = "zk-shared";
 const SESSION: &str = "zk-session";
 const MULTI: &str = "multi";
 
-/// Who uses an ensemble for its own sake.
+/// The roles that use an ensemble directly.
 pub const ROLES: [RoleSpec; 3] = [
     RoleSpec {
         name: "zk-client",
@@ -63,7 +60,7 @@ fn audit(world: &mut World, client: ProcessId) -> bool {
     world.command::<ZkLoadAdmin>(client, ZkLoadCommand::Audit)
 }
 
-/// What they call.
+/// The services that the workload clients call.
 pub const SERVICES: [ServiceSpec; 4] = [
     ServiceSpec {
         name: WRITE,
@@ -103,26 +100,26 @@ pub const SERVICES: [ServiceSpec; 4] = [
     },
 ];
 
-/// What their timeline says.
-pub const NOTES: [NoteSpec; 6] = [
-    NoteSpec { name: "zk-client/connected", phrase: "session {0} connected", headline: false },
-    NoteSpec {
+/// The timeline events of the workload clients.
+pub const EVENTS: [EventSpec; 6] = [
+    EventSpec { name: "zk-client/connected", phrase: "session {0} connected", headline: false },
+    EventSpec {
         name: "zk-client/disconnected",
         phrase: "session {0} disconnected",
         headline: false,
     },
-    NoteSpec { name: "zk-client/expired", phrase: "session {0} expired", headline: true },
-    NoteSpec {
+    EventSpec { name: "zk-client/expired", phrase: "session {0} expired", headline: true },
+    EventSpec {
         name: "zk-client/ephemeral-owned",
         phrase: "created ephemeral znode {0}",
         headline: true,
     },
-    NoteSpec {
+    EventSpec {
         name: "zk-client/ephemeral-gone",
         phrase: "was notified that ephemeral znode {0} was deleted",
         headline: true,
     },
-    NoteSpec {
+    EventSpec {
         name: "zk-client/audit-ended",
         phrase: "audit finished: {0} writes checked, {1} missing, {2} unreadable",
         headline: true,
@@ -150,7 +147,7 @@ fn client(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, St
     workload(build, placed, tasks)
 }
 
-/// An open load is shared by all its sessions.
+/// The pace of one session. An open-loop rate is divided among all sessions.
 fn pace(load: &Load) -> Pace {
     match load.arrival {
         Arrival::Closed { pace } => Pace::Closed(pace),
@@ -160,7 +157,7 @@ fn pace(load: &Load) -> Pace {
     }
 }
 
-/// Their share of a load's mix, which is never all zeroes.
+/// The fraction of the operation mix that is `multi`. The weights are never all zero.
 fn multis(load: &Load) -> Ratio {
     let multi = load.mix.iter().find(|(name, _)| name == MULTI);
     let all = load.mix.iter().map(|(_, weight)| weight).sum();
@@ -185,11 +182,11 @@ fn workload(
     placed: &Placed,
     tasks: Vec<Task>,
 ) -> Result<Box<dyn Process>, String> {
-    // Who names no group, where every ensemble has one, calls the first.
+    // If every ensemble has a group, a client without one uses the first.
     let population = build.population;
-    let first = population.of_role(SERVER_ROLE).next().and_then(|one| one.group.as_deref());
-    let has_none = placed.group.is_none() && population.serving(SERVER_ROLE, None).is_empty();
-    let group = if has_none { first } else { placed.group.as_deref() };
+    let first = population.of_role(SERVER_ROLE).next().and_then(|placed| placed.group.as_deref());
+    let needs_fallback = placed.group.is_none() && population.serving(SERVER_ROLE, None).is_empty();
+    let group = if needs_fallback { first } else { placed.group.as_deref() };
     let servers = population.serving(SERVER_ROLE, group);
     let Some(ensemble) = servers.first().map(|server| server.group.as_deref()) else {
         return Err(
@@ -217,8 +214,8 @@ mod tests {
     use crate::systems::zookeeper::api;
 
     #[test]
-    fn every_note_has_a_phrase_and_every_phrase_a_note() {
-        let noted = [
+    fn zk_client_events_match_specs() {
+        let recorded = [
             api::CONNECTED,
             api::DISCONNECTED,
             api::EXPIRED,
@@ -226,6 +223,6 @@ mod tests {
             api::EPHEMERAL_GONE,
             api::AUDIT_ENDED,
         ];
-        assert_eq!(NOTES.map(|spec| spec.note()), noted);
+        assert_eq!(EVENTS.map(|spec| spec.event_name()), recorded);
     }
 }

@@ -1,18 +1,14 @@
-//! Keys of ZooKeeper: what an operator may say in zoo.cfg, and what a scenario's own clients ask.
+//! ZooKeeper configuration keys. System properties omit their `zookeeper.` prefix, and keys that
+//! upstream lacks start with `hadr.`.
 //!
-//! Here: one row per key that a server reads, system properties without their `zookeeper.`; rows
-//! that upstream does not have begin with `hadr.`.
-//! Never here: the server list (topology), how a key is read.
-//! Modelled on: ZooKeeper 3.8.4 `QuorumPeerConfig`; conf/zoo_sample.cfg for the three ticks;
-//! reference 12.2 and 12.4 for a server's stock spans.
+//! Defaults follow ZooKeeper 3.8.4 `QuorumPeerConfig` and conf/zoo_sample.cfg.
 
-use crate::engine::config::{DrawnSpan, Millionths, Profile, key_table};
+use crate::engine::config::{Millionths, Profile, RandomDuration, key_table};
 use crate::engine::time::SimDuration;
 
-/// Stock values of ZooKeeper 3.8.4, `tickTime`, `initLimit` and `syncLimit` as in its
-/// conf/zoo_sample.cfg.
+/// ZooKeeper 3.8.4 defaults, with `tickTime`, `initLimit` and `syncLimit` from conf/zoo_sample.cfg.
 pub const ZOOKEEPER_3_8: Profile = Profile("zookeeper-3.8");
-/// ZooKeeper 3.9.4: its stock values are the same, its order of writes is not.
+/// ZooKeeper 3.9.4, which has the same defaults but orders its disk writes differently.
 pub const ZOOKEEPER_3_9: Profile = Profile("zookeeper-3.9");
 
 const fn ms(ms: u64) -> SimDuration {
@@ -23,9 +19,9 @@ const fn us(us: u64) -> SimDuration {
     SimDuration::from_micros(us)
 }
 
-/// The range of a drawn span.
-const fn fixed(low: SimDuration, high: SimDuration) -> (DrawnSpan, DrawnSpan) {
-    (DrawnSpan::fixed(low), DrawnSpan::fixed(high))
+/// The sweep range of a randomly sampled duration.
+const fn fixed(low: SimDuration, high: SimDuration) -> (RandomDuration, RandomDuration) {
+    (RandomDuration::fixed(low), RandomDuration::fixed(high))
 }
 
 key_table! {
@@ -378,69 +374,69 @@ key_table! {
         mechanism: "zookeeper/election-port",
     }
     /// Time from server start until its ports are open, excluding disk reads (milliseconds).
-    SERVER_START: DrawnSpan {
+    SERVER_START: RandomDuration {
         name: "hadr.server.start",
         unit: Millis,
-        stock: &[(ZOOKEEPER_3_8, DrawnSpan::new(ms(700), ms(50)))],
+        stock: &[(ZOOKEEPER_3_8, RandomDuration::new(ms(700), ms(50)))],
         sweep: fixed(ms(200), ms(10_000)),
         mechanism: "zookeeper/quorum",
     }
     /// Time to leave a role, including stopping processors and threads and replaying the log
     /// (milliseconds).
-    SERVER_SHUTDOWN: DrawnSpan {
+    SERVER_SHUTDOWN: RandomDuration {
         name: "hadr.server.shutdown",
         unit: Millis,
-        stock: &[(ZOOKEEPER_3_8, DrawnSpan::new(ms(4), ms(8)))],
+        stock: &[(ZOOKEEPER_3_8, RandomDuration::new(ms(4), ms(8)))],
         sweep: fixed(ms(1), ms(200)),
         mechanism: "zookeeper/quorum",
     }
     /// Time to leave a role in which the server never started serving (milliseconds).
-    SERVER_SHUTDOWN_UNSERVED: DrawnSpan {
+    SERVER_SHUTDOWN_UNSERVED: RandomDuration {
         name: "hadr.server.shutdown-unserved",
         unit: Millis,
-        stock: &[(ZOOKEEPER_3_8, DrawnSpan::new(ms(1), ms(2)))],
+        stock: &[(ZOOKEEPER_3_8, RandomDuration::new(ms(1), ms(2)))],
         sweep: fixed(us(100), ms(50)),
         mechanism: "zookeeper/quorum",
     }
     /// Time from winning an election until the quorum port is bound (milliseconds).
-    SERVER_BIND: DrawnSpan {
+    SERVER_BIND: RandomDuration {
         name: "hadr.server.bind",
         unit: Millis,
-        stock: &[(ZOOKEEPER_3_8, DrawnSpan::new(us(300), ms(2)))],
+        stock: &[(ZOOKEEPER_3_8, RandomDuration::new(us(300), ms(2)))],
         sweep: fixed(us(100), ms(50)),
         mechanism: "zookeeper/quorum",
     }
     /// Time from the end of an election until a follower first connects (milliseconds). The
     /// connection is refused if the leader's `hadr.server.bind` has not elapsed.
-    SERVER_CONNECT: DrawnSpan {
+    SERVER_CONNECT: RandomDuration {
         name: "hadr.server.connect",
         unit: Millis,
-        stock: &[(ZOOKEEPER_3_8, DrawnSpan::new(us(300), us(1_200)))],
+        stock: &[(ZOOKEEPER_3_8, RandomDuration::new(us(300), us(1_200)))],
         sweep: fixed(us(100), ms(50)),
         mechanism: "zookeeper/quorum",
     }
     /// Time from reaching a quorum until the leader serves clients, spent in `startZkServer`
     /// (milliseconds).
-    SERVER_STARTUP: DrawnSpan {
+    SERVER_STARTUP: RandomDuration {
         name: "hadr.server.startup",
         unit: Millis,
-        stock: &[(ZOOKEEPER_3_8, DrawnSpan::new(ms(1), ms(8)))],
+        stock: &[(ZOOKEEPER_3_8, RandomDuration::new(ms(1), ms(8)))],
         sweep: fixed(ms(1), ms(200)),
         mechanism: "zookeeper/quorum",
     }
     /// Processing delay of a vote in the sender's and receiver's threads (milliseconds).
-    SERVER_HOP: DrawnSpan {
+    SERVER_HOP: RandomDuration {
         name: "hadr.server.hop",
         unit: Millis,
-        stock: &[(ZOOKEEPER_3_8, DrawnSpan::new(us(50), us(600)))],
+        stock: &[(ZOOKEEPER_3_8, RandomDuration::new(us(50), us(600)))],
         sweep: fixed(us(10), ms(20)),
         mechanism: "zookeeper/election",
     }
     /// Time from the start of a client, owner or watcher until it first connects (milliseconds).
-    CLIENT_JVM_START: DrawnSpan {
+    CLIENT_JVM_START: RandomDuration {
         name: "hadr.client.jvm-start",
         unit: Millis,
-        stock: &[(ZOOKEEPER_3_8, DrawnSpan::fixed(ms(0)))],
+        stock: &[(ZOOKEEPER_3_8, RandomDuration::fixed(ms(0)))],
         sweep: fixed(ms(0), ms(5_000)),
         mechanism: "zookeeper/sessions",
     }

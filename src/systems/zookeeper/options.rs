@@ -1,8 +1,4 @@
-//! Options: what one server is made with.
-//!
-//! Here: the configuration as numbers, the ensemble.
-//! Never here: how a configuration file is read.
-//! Modelled on: ZooKeeper 3.8.4 `QuorumPeerConfig`.
+//! The parsed configuration of one server, after ZooKeeper 3.8.4 `QuorumPeerConfig`.
 
 use crate::engine::config::{Config, Millionths};
 use crate::engine::distributions::Latency;
@@ -16,24 +12,21 @@ use crate::protocols::zookeeper::SessionRules;
 
 use super::keys;
 
-/// One server.
+/// The configuration of one server.
 #[derive(Clone, Debug)]
 pub struct ServerOptions {
-    /// `server.N` lines: who is who, ascending.
+    /// The `server.N` lines, ordered by id.
     pub ensemble: Vec<(Sid, ProcessId)>,
-    /// What the protocol reads.
     pub zab: Settings,
-    /// The protocol's decisions.
     pub rules: Rules,
-    /// As whom it calls other servers, and which it lets in.
+    /// The server's own principal and the peers that it accepts.
     pub auth: QuorumAuth,
-    /// What sessions go by.
     pub sessions: SessionRules,
-    /// Shortest session granted.
+    /// `minSessionTimeout`. Defaults to 2 ticks.
     pub session_timeout_min: SimDuration,
-    /// Longest session granted.
+    /// `maxSessionTimeout`. Defaults to 20 ticks.
     pub session_timeout_max: SimDuration,
-    /// Most connections of one client process; 0: no limit.
+    /// `maxClientCnxns`: the connection limit per client process, or 0 for none.
     pub client_cnxns_max: u64,
     /// Whether the leader serves clients.
     pub leader_serves: bool,
@@ -41,22 +34,22 @@ pub struct ServerOptions {
     pub force_sync: bool,
     /// `snapshotSizeFactor`.
     pub snapshot_size_factor: Millionths,
-    /// How long its work takes.
-    pub spans: Spans,
-    /// The ensemble's log, in the history.
+    /// Processing delays.
+    pub spans: Delays,
+    /// The history resource for the ensemble's log.
     pub log: ResourceName,
-    /// With `reconfigEnabled`: who votes, in the history.
+    /// The history resource for the voter set, with `reconfigEnabled`.
     pub voters: Option<ResourceName>,
 }
 
-/// Time that the JVM takes, each by the key `hadr.server.` of its name.
+/// Processing delays, each set by the `hadr.server.*` key of the same name.
 #[derive(Clone, Copy, Debug)]
-pub struct Spans {
+pub struct Delays {
     /// From the process's start to its open ports.
     pub start: Latency,
-    /// Of a role's shutdown.
+    /// To shut down a role.
     pub shutdown: Latency,
-    /// Of a learner's shutdown whose server never ran.
+    /// To shut down a role that never served.
     pub shutdown_unserved: Latency,
     /// From the end of an election to the bound quorum port.
     pub bind: Latency,
@@ -64,17 +57,17 @@ pub struct Spans {
     pub connect: Latency,
     /// From the quorum to the first client.
     pub startup: Latency,
-    /// Of a notification through the receiver's threads.
+    /// For a notification to pass through the receiver's threads.
     pub hop: Latency,
 }
 
-/// Bytes per second at which a new leader writes its snapshot (reference 7: 34-43 s for 15 million
-/// nodes).
+/// The rate at which a new leader writes its snapshot, in bytes per second. Based on 34-43 s for 15
+/// million nodes.
 pub const SNAPSHOT_BYTES_S: u64 = 80_000_000;
 
-impl Spans {
-    fn read(config: &Config) -> Spans {
-        Spans {
+impl Delays {
+    fn read(config: &Config) -> Delays {
+        Delays {
             start: config.get(keys::SERVER_START),
             shutdown: config.get(keys::SERVER_SHUTDOWN),
             shutdown_unserved: config.get(keys::SERVER_SHUTDOWN_UNSERVED),
@@ -86,7 +79,7 @@ impl Spans {
     }
 }
 
-/// What the protocol reads of a configuration.
+/// Reads the ZAB settings from a configuration.
 pub fn settings(config: &Config, me: Sid, voters: Vec<Sid>) -> Settings {
     let count = |text: u64| usize::try_from(text).expect("counts fit");
     let oracle = Oracle::new(config.get(keys::SERVER_ORACLE_SAYS_YES), voters.len());
@@ -115,7 +108,7 @@ pub fn settings(config: &Config, me: Sid, voters: Vec<Sid>) -> Settings {
     }
 }
 
-/// The `group.N` and `weight.N` lines; `sid_of` finds a server by the number that it has there.
+/// Reads the `group.N` and `weight.N` lines. `sid_of` resolves the server numbers used in them.
 pub fn groups(config: &Config, sid_of: impl Fn(&str) -> Option<Sid>) -> Groups {
     let weight = |id: &str| config.clone().scoped(Some(id), None).get(keys::WEIGHT);
     let members = |list: &str| -> Vec<(Sid, u64)> {
@@ -135,8 +128,8 @@ impl ServerOptions {
     ) -> ServerOptions {
         let zab = settings(config, me, ensemble.iter().map(|(sid, _)| *sid).collect());
         let or_ticks = |key, ticks| {
-            let written: SimDuration = config.get(key);
-            if written.is_zero() { zab.tick.times(ticks) } else { written }
+            let configured: SimDuration = config.get(key);
+            if configured.is_zero() { zab.tick.times(ticks) } else { configured }
         };
         let mut rules =
             if config.profile() == keys::ZOOKEEPER_3_9 { Rules::V3_9 } else { Rules::V3_8_4 };
@@ -153,16 +146,16 @@ impl ServerOptions {
             rules,
             auth: QuorumAuth::default(),
             sessions: SessionRules::UPSTREAM,
-            spans: Spans::read(config),
+            spans: Delays::read(config),
             log,
             voters: None,
             zab,
         }
     }
 
-    /// `authServer.authenticate`, of a server that calls and shows this.
-    pub fn admits(&self, shown: Option<Principal>) -> bool {
-        self.auth.admits(shown, &self.rules)
+    /// `authServer.authenticate`: whether to accept a peer that presents this principal.
+    pub fn admits(&self, principal: Option<Principal>) -> bool {
+        self.auth.admits(principal, &self.rules)
     }
 
     /// The process of a server.

@@ -1,10 +1,7 @@
-//! Quorum API: what the servers of an ensemble say to each other.
+//! Messages between servers on the election and quorum ports, and their sizes.
 //!
-//! Here: the interfaces of the election port and of the quorum port, their messages and sizes.
-//! Never here: the client port (`api`), behaviour.
-//! Modelled on: ZooKeeper 3.8.4 `FastLeaderElection#buildMsg`, `QuorumPacket`, type codes of
-//! `Leader`.
-//! Left out: the 12 bytes for each session that a PONG reports; SASL's tokens.
+//! Follows ZooKeeper 3.8.4 `FastLeaderElection#buildMsg`, `QuorumPacket` and the `Leader` type
+//! codes. Sizes omit SASL tokens and the 12 bytes per session in a PONG.
 
 use crate::engine::process::{Interface, Port};
 use crate::engine::time::SimDuration;
@@ -17,13 +14,13 @@ pub const ELECTION_PORT: Port = Port(3888);
 /// The first port: where a leader serves its learners.
 pub const QUORUM_PORT: Port = Port(2888);
 
-/// Spoken on the election port.
+/// The interface of the election port.
 pub struct ElectionPort;
 
 /// A message of the election port.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ElectionMessage {
-    /// The first bytes of who dialled, and as whom it authenticates itself.
+    /// The connecting server's id and principal.
     Hello(Sid, Option<Principal>),
     /// A vote.
     Notification(Notification),
@@ -51,55 +48,37 @@ impl Interface for ElectionPort {
 /// The quorum configuration that each notification carries.
 const CONFIG_BYTES: u32 = 200;
 
-/// Spoken on the quorum port.
+/// The interface of the quorum port.
 pub struct QuorumPort;
 
 /// A packet of the quorum port.
 #[derive(Clone, Debug)]
 pub enum QuorumMessage {
-    /// Of a learner, about the log.
+    /// A ZAB packet from a learner.
     Up(ToLeader),
-    /// Of a learner: its FOLLOWERINFO, and as whom it authenticates itself before that.
+    /// A learner's FOLLOWERINFO, with the principal that it authenticated as.
     Authenticated(ToLeader, Principal),
-    /// Of the leader, about the log.
+    /// A ZAB packet from the leader.
     Down(ToLearner<DataTree>),
-    /// Of a learner: the answer to a PING with the sessions touched since the last.
+    /// A learner's reply to PING.
     Pong {
-        /// As pinged.
+        /// The zxid of the PING.
         zxid: Zxid,
-        /// Sessions with their time-outs.
+        /// The sessions touched since the previous reply, with their timeouts.
         touched: Vec<(SessionId, SimDuration)>,
     },
-    /// Of a learner: a client's request that the leader must prepare.
-    Request {
-        /// Whose.
-        session: SessionId,
-        /// The client's number.
-        cxid: Cxid,
-        /// What.
-        request: Request,
-    },
-    /// Of a learner: a client came back with this session.
+    /// A client request that a learner forwards to the leader.
+    Request { session: SessionId, cxid: Cxid, request: Request },
+    /// A learner asks whether a reconnecting client's session is valid.
     Revalidate {
-        /// Which.
         session: SessionId,
-        /// The negotiated time-out.
+        /// The negotiated session timeout.
         timeout: SimDuration,
     },
-    /// Of the leader: whether the session lives.
-    Revalidated {
-        /// Which.
-        session: SessionId,
-        /// Whether.
-        valid: bool,
-    },
-    /// Of the leader: all that was proposed before this `sync()` is committed.
-    Synced {
-        /// Whose.
-        session: SessionId,
-        /// The client's number.
-        cxid: Cxid,
-    },
+    /// The leader's response to `Revalidate`.
+    Revalidated { session: SessionId, valid: bool },
+    /// The leader confirms that everything proposed before a `sync()` has committed.
+    Synced { session: SessionId, cxid: Cxid },
 }
 
 impl Interface for QuorumPort {

@@ -1,8 +1,4 @@
-//! System: all that scenarios, runners, lists and reports know of ZooKeeper.
-//!
-//! Here: the server's role, sizes, selectors and plants; the `System` value.
-//! Never here: behaviour; the clients' rows (`clients`).
-//! Modelled on: DESIGN, Registry.
+//! Registers ZooKeeper's roles, sizes, selectors and injectable bugs, and builds its servers.
 
 use crate::engine::process::Process;
 use crate::history;
@@ -10,19 +6,19 @@ use crate::mutation;
 use crate::protocols::zab::{self, Sid, Voters};
 use crate::protocols::zookeeper;
 use crate::systems::{
-    Build, InterfaceSpec, KeySection, PartSpec, Placed, PlantSpec, RoleSpec, SelectorSpec,
-    SizeSpec, System, Who,
+    BugSpec, Build, InterfaceSpec, KeySection, PartSpec, Placed, RoleSpec, SelectionRule,
+    SelectorSpec, SizeSpec, System,
 };
 
 use super::admin;
-use super::admission;
+use super::auth;
 use super::clients::{self, SERVER_ROLE};
 use super::keys::{self, ZOOKEEPER_3_8, ZOOKEEPER_3_9};
-use super::marks::{self, MARKS};
 use super::options::{ServerOptions, groups};
 use super::server::ZooKeeperServer;
+use super::tracepoints::{self, TRACEPOINTS};
 
-/// The ensemble's log, in the history.
+/// The history resource name of the ensemble's log.
 pub const LOG: &str = "zookeeper";
 
 const SERVER: RoleSpec = RoleSpec {
@@ -43,7 +39,7 @@ const COMMIT_LOG: SizeSpec = SizeSpec {
               commitLogCount (at least 500)",
 };
 
-/// ZooKeeper.
+/// ZooKeeper's registry entry.
 pub const SYSTEM: System = System {
     name: "zookeeper",
     model_version: 12,
@@ -59,14 +55,14 @@ pub const SYSTEM: System = System {
     services: &[&clients::SERVICES],
     rests_on: &[],
     sizes: &[&[COMMIT_LOG]],
-    marks: &[MARKS],
-    notes: &[marks::NOTES, &clients::NOTES, &[admin::ANSWERED]],
-    milestones: marks::MILESTONES,
+    marks: &[TRACEPOINTS],
+    notes: &[tracepoints::EVENTS, &clients::EVENTS, &[admin::ANSWERED]],
+    milestones: tracepoints::MILESTONES,
     waits: &[],
     selectors: &[&SELECTORS],
     commands: &[&[admin::RECONFIG]],
-    plants: &[&ZAB_PLANTS, &SESSION_PLANTS],
-    // `dataDir`, where the log has a `dataLogDir`.
+    plants: &[&ZAB_BUGS, &SESSION_BUGS],
+    // The files in `dataDir` when the log has its own `dataLogDir`.
     parts: &[PartSpec { role: SERVER_ROLE, files: "snapshot" }],
     same_files: &[],
     command_ends: &[],
@@ -74,9 +70,8 @@ pub const SYSTEM: System = System {
     companions: |_| Vec::new(),
 };
 
-const ZAB_PLANTS: [PlantSpec; zab::bugs::BUGS.len()] = PlantSpec::of(&zab::bugs::BUGS);
-const SESSION_PLANTS: [PlantSpec; zookeeper::bugs::BUGS.len()] =
-    PlantSpec::of(&zookeeper::bugs::BUGS);
+const ZAB_BUGS: [BugSpec; zab::bugs::BUGS.len()] = BugSpec::of(&zab::bugs::BUGS);
+const SESSION_BUGS: [BugSpec; zookeeper::bugs::BUGS.len()] = BugSpec::of(&zookeeper::bugs::BUGS);
 
 const INTERFACES: [InterfaceSpec; 4] = [
     InterfaceSpec {
@@ -143,48 +138,49 @@ const SELECTORS: [SelectorSpec; 5] = [
     SelectorSpec {
         name: "zk-storing",
         of: SERVER_ROLE,
-        who: Who::Stores,
+        who: SelectionRule::Stores,
         meaning: "the ZooKeeper server that logged a proposal most recently (pick = \"oldest\": \
                   least recently)",
     },
     SelectorSpec {
         name: "zk-leader",
         of: SERVER_ROLE,
-        who: Who::Holds(history::Role::Leader),
+        who: SelectionRule::Holds(history::Role::Leader),
         meaning: "the ZooKeeper leader with an established quorum",
     },
     SelectorSpec {
         name: "zk-follower",
         of: SERVER_ROLE,
-        who: Who::Holds(history::Role::Follower),
+        who: SelectionRule::Holds(history::Role::Follower),
         meaning: "the ZooKeeper followers that are serving clients",
     },
     SelectorSpec {
         name: "zk-minority",
         of: SERVER_ROLE,
-        who: Who::Minority,
+        who: SelectionRule::Minority,
         meaning: "the largest minority of each ZooKeeper ensemble (the quorum survives its loss)",
     },
     SelectorSpec {
         name: "zk-majority",
         of: SERVER_ROLE,
-        who: Who::Majority,
+        who: SelectionRule::Majority,
         meaning: "the smallest majority of each ZooKeeper ensemble (its loss breaks the quorum)",
     },
 ];
 
-/// With `reconfigEnabled`, the list that a server is installed with: no joiner but itself.
+/// A server's initial voters with `reconfigEnabled`. Joiners other than the server itself are
+/// excluded.
 fn first_voters(
     placed: &Placed,
     me: Sid,
     members: &[(Sid, &Placed)],
-    is_plain: bool,
+    is_simple_majority: bool,
 ) -> Result<Option<Voters>, String> {
     let (switch, key) = (keys::RECONFIG_ENABLED, keys::ENSEMBLE_JOINERS);
     let servers = Vec::from_iter(members.iter().map(|(_, server)| *server));
-    let joiners = admin::named(&placed.config.get(key), &servers);
-    let joiners = joiners.map_err(|why| format!("{}: {why}", key.name))?;
-    if !(is_plain && placed.config.get(switch)) {
+    let joiners = admin::parse_voters(&placed.config.get(key), &servers);
+    let joiners = joiners.map_err(|error| format!("{}: {error}", key.name))?;
+    if !(is_simple_majority && placed.config.get(switch)) {
         return match joiners.count() {
             0 => Ok(None),
             _ => Err(format!(
@@ -205,44 +201,46 @@ fn first_voters(
 }
 
 fn server(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, String> {
-    let seat = admission::seat(placed, build.population)?;
-    let members = build.population.of_group(SERVER_ROLE, seat.group.as_deref());
+    let identity = auth::effective_member(placed, build.population)?;
+    let members = build.population.of_group(SERVER_ROLE, identity.group.as_deref());
     let mut members: Vec<(Sid, &Placed)> = (1..).map(Sid).zip(members).collect();
-    let stands_alone =
+    let standalone =
         mutation!("zab/ignore-standalone", placed.config.get(keys::SERVER_STANDS_ALONE), false);
-    members.retain(|(_, member)| !stands_alone || member.process == seat.process);
-    // An import names a server after its number in zoo.cfg, wherever it places it.
+    members.retain(|(_, member)| !standalone || member.process == identity.process);
+    // An imported server is named after its id in zoo.cfg, whatever its position in the scenario.
     let groups = groups(&placed.config, |id| {
         let mut members = members.iter();
-        members.find(|(_, one)| one.name.strip_prefix(SERVER.short) == Some(id)).map(|one| one.0)
+        members
+            .find(|(_, member)| member.name.strip_prefix(SERVER.short) == Some(id))
+            .map(|member| member.0)
     });
     let ensemble: Vec<_> = members.iter().map(|(sid, member)| (*sid, member.process)).collect();
-    let me = ensemble.iter().find(|(_, process)| *process == seat.process);
+    let me = ensemble.iter().find(|(_, process)| *process == identity.process);
     let me = me.ok_or("it is not a member of the ensemble")?.0;
     if 255 < me.0 {
         return Err("myid must be at most 255".to_owned());
     }
-    let name = match stands_alone.then_some(&placed.name).or(seat.group.as_ref()) {
+    let name = match standalone.then_some(&placed.name).or(identity.group.as_ref()) {
         Some(ensemble) => format!("{LOG}/{ensemble}"),
         None => LOG.to_string(),
     };
     let log = build.resource(&name);
     let mut options = ServerOptions::read(&placed.config, me, ensemble, log);
     let hosts = members.iter().map(|(_, member)| member.host).collect();
-    options.auth = admission::quorum_auth(placed, hosts, build.population)?;
+    options.auth = auth::quorum_auth(placed, hosts, build.population)?;
     if options.zab.oracle.is_none() {
-        options.zab.groups = groups; // `createQuorumVerifier`: an oracle goes before them
+        options.zab.groups = groups; // `createQuorumVerifier`: an oracle overrides groups
     }
-    let is_plain = options.zab.oracle.is_none() && options.zab.groups.0.is_empty();
-    options.zab.first_voters = first_voters(placed, me, &members, is_plain)?;
+    let is_simple_majority = options.zab.oracle.is_none() && options.zab.groups.0.is_empty();
+    options.zab.first_voters = first_voters(placed, me, &members, is_simple_majority)?;
     options.voters = options.zab.first_voters.map(|_| build.resource(&format!("{name}/voters")));
     if let Ok(count @ 1..) = usize::try_from(build.size(COMMIT_LOG.name)) {
         options.zab.commit_log_count = count;
     }
-    for bug in zab::bugs::BUGS.iter().filter(|bug| build.planted(bug.name)) {
+    for bug in zab::bugs::BUGS.iter().filter(|bug| build.is_injected(bug.name)) {
         (bug.plant)(&mut options.rules);
     }
-    for bug in zookeeper::bugs::BUGS.iter().filter(|bug| build.planted(bug.name)) {
+    for bug in zookeeper::bugs::BUGS.iter().filter(|bug| build.is_injected(bug.name)) {
         (bug.plant)(&mut options.sessions);
     }
     Ok(Box::new(ZooKeeperServer::new(options)))

@@ -1,8 +1,6 @@
-//! Translate: between the words of the client protocol and those of the replicated state.
+//! Converts between client wire types and the server's types.
 //!
-//! Here: one function per direction and type.
-//! Never here: decisions.
-//! Modelled on: the deserialization in ZooKeeper 3.8.4 `FinalRequestProcessor`,
+//! Corresponds to the deserialisation in ZooKeeper 3.8.4 `FinalRequestProcessor` and
 //! `PrepRequestProcessor`.
 
 use std::sync::Arc;
@@ -17,18 +15,22 @@ use crate::protocols::zookeeper::{
     Version, WatchSet, Zxid,
 };
 
-/// A client's request in the server's words.
-pub fn request(asked: &ZkRequest) -> Request {
+/// Converts a wire request to the server's representation.
+pub fn request(wire: &ZkRequest) -> Request {
     let read = |read| Request::Read(read);
-    match asked {
-        ZkRequest::Exists { path, watch } => read(Read::Exists { path: at(path), watch: *watch }),
-        ZkRequest::GetData { path, watch } => read(Read::GetData { path: at(path), watch: *watch }),
+    match wire {
+        ZkRequest::Exists { path, watch } => {
+            read(Read::Exists { path: to_path(path), watch: *watch })
+        }
+        ZkRequest::GetData { path, watch } => {
+            read(Read::GetData { path: to_path(path), watch: *watch })
+        }
         ZkRequest::GetChildren { path, watch } => {
-            read(Read::GetChildren { path: at(path), watch: *watch })
+            read(Read::GetChildren { path: to_path(path), watch: *watch })
         }
         ZkRequest::Sync => Request::Sync,
         ZkRequest::SetWatches { relative_zxid, data, exist, child } => {
-            let paths = |paths: &Vec<ZnodePath>| paths.iter().map(at).collect();
+            let paths = |paths: &Vec<ZnodePath>| paths.iter().map(to_path).collect();
             Request::SetWatches(WatchSet {
                 relative_zxid: Zxid(*relative_zxid),
                 data: paths(data),
@@ -42,25 +44,25 @@ pub fn request(asked: &ZkRequest) -> Request {
         | ZkRequest::SetData { .. }
         | ZkRequest::Check { .. }
         | ZkRequest::Reconfig { .. }
-        | ZkRequest::Multi(_) => Request::Write(op(asked)),
+        | ZkRequest::Multi(_) => Request::Write(op(wire)),
     }
 }
 
-/// A write; whatever else a client may put into a multi is refused by the leader, as an `Op` that
-/// no multi holds.
-fn op(asked: &ZkRequest) -> Op {
-    match asked {
+/// Converts a write. Any other request inside a multi maps to `Op::CloseSession`, which the leader
+/// rejects there.
+fn op(wire: &ZkRequest) -> Op {
+    match wire {
         ZkRequest::Create { path, data, mode } => {
-            Op::Create { path: at(path), data: payload(*data), mode: create_mode(*mode) }
+            Op::Create { path: to_path(path), data: payload(*data), mode: create_mode(*mode) }
         }
         ZkRequest::Delete { path, version } => {
-            Op::Delete { path: at(path), version: expected(*version) }
+            Op::Delete { path: to_path(path), version: expected(*version) }
         }
         ZkRequest::SetData { path, data, version } => {
-            Op::SetData { path: at(path), data: payload(*data), version: expected(*version) }
+            Op::SetData { path: to_path(path), data: payload(*data), version: expected(*version) }
         }
         ZkRequest::Check { path, version } => {
-            Op::Check { path: at(path), version: expected(*version) }
+            Op::Check { path: to_path(path), version: expected(*version) }
         }
         ZkRequest::Multi(parts) => Op::Multi(parts.iter().map(op).collect()),
         ZkRequest::Reconfig { joining, leaving } => {
@@ -75,7 +77,7 @@ fn op(asked: &ZkRequest) -> Op {
     }
 }
 
-fn at(path: &ZnodePath) -> Path {
+fn to_path(path: &ZnodePath) -> Path {
     Path::from(Arc::clone(path))
 }
 
@@ -94,7 +96,7 @@ const fn expected(version: Option<u32>) -> Version {
     }
 }
 
-/// An answer in the client's words.
+/// Converts a response to its wire representation.
 pub fn result(answer: Result<Answer, Code>) -> ZkResult {
     Ok(match answer.map_err(error)? {
         Answer::Done => ZkAnswer::Done,
@@ -137,7 +139,7 @@ const fn error(code: Code) -> ZkError {
     }
 }
 
-/// A fired watch as it travels.
+/// Builds the wire message for a watch event.
 pub fn notification(change: &Change) -> ZkMessage {
     let kind = match change.kind {
         ChangeKind::Created => WatchKind::Created,

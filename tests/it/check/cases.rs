@@ -1,18 +1,14 @@
-//! Cases: the designs in which the rules apply.
-//!
-//! Here: a table of rule and design.
-//! Never here: how a proof is run and judged.
-//! Modelled on: clippy's tests, an offender for each lint.
+//! Designs that trigger each check rule.
 
-/// Where a rule applies.
+/// The source of a design.
 pub(super) enum Case {
-    /// A scenario with this set over it.
+    /// A scenario file with overrides.
     Set(&'static str, &'static [&'static str]),
-    /// A folder of tests/field.
+    /// A directory in `tests/field`.
     Field(&'static str),
-    /// The files of a sound cluster with these lines over them.
+    /// A valid cluster configuration with these changes.
     Lines(&'static [&'static str]),
-    /// Files of Metastores and their database: names and texts.
+    /// Metastore and database configuration files, as names and contents.
     Stack(&'static [(&'static str, &'static str)]),
 }
 
@@ -23,7 +19,7 @@ const DATA: &str = "scenarios/cases/data/base.toml";
 const STACK: &str = "scenarios/cases/impala/base.toml";
 pub(super) const METASTORES: &str = "scenarios/cases/metastore/base.toml";
 pub(super) const BALANCED: &str = "scenarios/architectures/hms/hms-load-balanced.toml";
-pub(super) const PATIENT: &str = "config.hive.metastore.client.socket.timeout=1800s";
+pub(super) const LONG_CLIENT_TIMEOUT: &str = "config.hive.metastore.client.socket.timeout=1800s";
 const POSTGRES: &str = "scenarios/cases/postgresql/base.toml";
 const THREE_CITIES: &str = "scenarios/architectures/sites/three-city-five-centre.toml";
 const METRO: &str = "scenarios/architectures/sites/metro-active-active-remote-warm.toml";
@@ -45,7 +41,7 @@ const TRANSACTIONS: &str = "<configuration>\
 pub(super) const INSERTS: &str = "workload=[{service=\"hive-insert\",clients=2,pace=\"30s\"}]";
 pub(super) const KEY: &str = "config.hdfs.dfs.ha.fencing.ssh.private-key-files=/k";
 
-/// One design at least for each rule.
+/// At least one design per rule.
 pub(super) const CASES: &[(&str, Case)] = &[
     ("fencing/missing", Set(BASE, &["config.hdfs.dfs.ha.fencing.methods=\"\""])),
     (
@@ -58,7 +54,7 @@ pub(super) const CASES: &[(&str, Case)] = &[
     ("fencing/shared-directory-unfenced", Set(NFS, &[])),
     ("fencing/nobody-fenced", Set(BASE, &[])),
     ("fencing/nobody-fenced", Set("scenarios/cases/observer/base.toml", &[])),
-    // Of two nameservices, one is fenced otherwise; each has an active NameNode.
+    // Two nameservices with different fencing methods, each with an active NameNode.
     ("fencing/ssh-alone", Lines(&["NS2", "dfs.ha.fencing.methods.ns2 = sshfence"])),
     ("fencing/nobody-fenced", Lines(&["NS2", "dfs.ha.fencing.methods.ns1 = shell(/bin/true)"])),
     (
@@ -87,7 +83,7 @@ pub(super) const CASES: &[(&str, Case)] = &[
         "places/one-site",
         Set(BASE, &["topology.site=[{name=\"x\",racks=[\"a\"]},{name=\"y\",racks=[\"b\",\"c\"]}]"]),
     ),
-    // Beside a warm cluster elsewhere, and in the second of two clusters.
+    // With a remote warm standby, and in the second of two clusters.
     ("places/one-site", Set(METRO, &[NO_WITNESS])),
     ("places/zookeeper-together", Set(WARM, &["topology.roles.zookeeper.1.on=[\"rack:f\"]"])),
     ("voters/journals-without-spare", Set(WARM, &["topology.roles.journalnode.1.count=2"])),
@@ -267,7 +263,7 @@ pub(super) const CASES: &[(&str, Case)] = &[
             ],
         ),
     ),
-    // Whichever of them is active at first.
+    // The rule applies whichever NameNode is initially active.
     ("clients/one-namenode", Lines(&["fs.defaultFS = hdfs://h1:8020"])),
     ("clients/one-namenode", Lines(&["fs.defaultFS = hdfs://h2:8020"])),
     ("voters/servers-ignored", Field("05-five-lone-zookeepers")),
@@ -306,7 +302,8 @@ pub(super) const CASES: &[(&str, Case)] = &[
     ),
     ("failover/zookeeper-strangers", Lines(&["ha.zookeeper.quorum = z1:2181,z2:2181,x:2181"])),
     ("voters/oracle", Lines(&["!zoo.server.3", "zoo.oraclePath = /mastership"])),
-    // Beside other lines: an operator promotes, ssh takes its time, clients wait briefly or long.
+    // Combined with other settings: manual failover, slow SSH, and short or unlimited client
+    // timeouts.
     (
         "voters/journals-without-spare",
         Lines(&[
@@ -330,9 +327,9 @@ pub(super) const CASES: &[(&str, Case)] = &[
     ("statements/unchecked-servers", Set(BALANCED, &["config.haproxy.check=no"])),
     (
         "statements/patient-clients",
-        Set("scenarios/architectures/hms/hms-active-standby-vip.toml", &[PATIENT]),
+        Set("scenarios/architectures/hms/hms-active-standby-vip.toml", &[LONG_CLIENT_TIMEOUT]),
     ),
-    // To Hadoop a blank behind a name is nothing: the key stands twice.
+    // Hadoop trims whitespace from names, so this defines the key twice.
     (
         "keys/overruled",
         Lines(&["ipc.client.connect.timeout = 5000", "ipc.client.connect.timeout  = 30000"]),

@@ -3,7 +3,7 @@
 use hadr::scenario::overlay::overlay;
 use hadr::scenario::prices::{PRICES, Prices};
 use hadr::scenario::schema::schema;
-use hadr::scenario::{Complaint, Document, Scenario, Vocabulary, import, load, written};
+use hadr::scenario::{Diagnostic, Document, Scenario, Vocabulary, import, load, serialize};
 use hadr::systems::Registry;
 use serde_json::{Value, json};
 
@@ -57,16 +57,16 @@ fn spellings(template: &str) -> [String; 2] {
     })
 }
 
-fn words() -> Vocabulary {
+fn vocabulary() -> Vocabulary {
     Vocabulary::of(&Registry::builtin())
 }
 
 /// Reads `text`, which may include `old.toml` and `new.toml`.
-fn read(text: &str, sets: &[&str]) -> Result<Scenario, Complaint> {
+fn read(text: &str, sets: &[&str]) -> Result<Scenario, Diagnostic> {
     let [old, new] = spellings(TEMPLATE);
     let files = Files::of(&[("a.toml", text), ("old.toml", &old), ("new.toml", &new)]);
     let sets = Vec::from_iter(sets.iter().map(ToString::to_string));
-    match load("a.toml", &sets, &files, &words())?.document {
+    match load("a.toml", &sets, &files, &vocabulary())?.document {
         Document::Scenario(scenario) => Ok(*scenario),
         Document::Disaster(_) => panic!("expected a scenario"),
     }
@@ -155,7 +155,8 @@ fn errors_use_standard_names() {
 fn written_files_use_new_names_and_hashed_lists_keep_old_ones() {
     let [old, _] = spellings(TEMPLATE);
     let faults = read(&old, &[]).unwrap().faults;
-    let (list, tables) = (written::list(&faults, &words()), written::tables(&faults, &words()));
+    let (list, tables) =
+        (serialize::list(&faults, &vocabulary()), serialize::tables(&faults, &vocabulary()));
     for line in
         TEMPLATE.lines().skip_while(|line| *line != "[[fault]]").filter(|line| line.contains('|'))
     {
@@ -179,14 +180,15 @@ fn import_accepts_both_spellings_and_writes_the_new_one() {
         );
         let (hdfs_site, profile) = (vec!["a.xml".to_string()], Some(profile.clone()));
         let files = import::Files { hdfs_site, profile, ..import::Files::default() };
-        let toml = import::import(&files, &Files::of(&[("a.xml", &xml)]), &words()).unwrap().toml;
+        let toml =
+            import::import(&files, &Files::of(&[("a.xml", &xml)]), &vocabulary()).unwrap().toml;
         assert!(toml.contains(&profiles[1]) && toml.contains(&format!("\"{}\" = 2", keys[1])));
     }
 }
 
 #[test]
 fn schema_marks_old_names_as_deprecated() {
-    let root: Value = serde_json::from_str(&schema(&words())).unwrap();
+    let root: Value = serde_json::from_str(&schema(&vocabulary())).unwrap();
     for path in [
         "/<plants|inject_bugs>",
         "/config/properties/hdfs/properties/hadr.datanode.<stands-for|nodes-per-process>",

@@ -58,16 +58,16 @@ fn every_field_and_kind_is_described() {
     let mut names = Vec::new();
     ROOT.iter().for_each(|field| of_field(field, &mut names));
     for name in names.iter().chain(KINDS).copied().map(standard_name) {
-        let said = [format!("`{name}`"), format!("`{name} ="), format!("{name} = ")];
-        let headed = [format!("[[topology.{name}]]"), format!("[topology.{name}]")];
-        let wired = [format!("[network.{name}]"), format!("[[network.{name}]]")];
-        let all = said.iter().chain(&headed).chain(&wired);
+        let inline = [format!("`{name}`"), format!("`{name} ="), format!("{name} = ")];
+        let topology_tables = [format!("[[topology.{name}]]"), format!("[topology.{name}]")];
+        let network_tables = [format!("[network.{name}]"), format!("[[network.{name}]]")];
+        let all = inline.iter().chain(&topology_tables).chain(&network_tables);
         assert!(all.into_iter().any(|text| PAGES.contains(text)), "{name} is not described");
     }
 }
 
 #[test]
-fn the_examples_are_scenarios() {
+fn reference_examples_load() {
     let blocks: Vec<&str> =
         PAGES.split("```toml\n").skip(1).filter_map(|rest| rest.split("```").next()).collect();
     assert!(blocks.len() >= 3);
@@ -78,6 +78,6 @@ fn the_examples_are_scenarios() {
             true => format!("[[topology.site]]\nname = \"x\"\nracks = [\"a\"]\n{block}"),
             false => format!("{CLUSTER}{block}"),
         };
-        read(&whole).unwrap_or_else(|complaint| panic!("{complaint}"));
+        read(&whole).unwrap_or_else(|diagnostic| panic!("{diagnostic}"));
     }
 }

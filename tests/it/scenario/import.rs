@@ -1,8 +1,5 @@
-//! Import: an operator's files, by Hadoop's and ZooKeeper's own reading rules.
-//!
-//! Here: the shipped example, quirks seen in the field, hostile files.
-//! Never here: files copied from anybody.
-//! Modelled on: `Configuration`, `QuorumPeerConfig`.
+//! Tests importing Hadoop and ZooKeeper files by the rules of `Configuration` and
+//! `QuorumPeerConfig`.
 
 use expect_test::{Expect, expect};
 use proptest::prelude::*;
@@ -15,7 +12,7 @@ use hadr::systems::hdfs::keys::{
     DFS_HA_FENCING_METHODS, DFS_HA_TAIL_EDITS_PERIOD, DFS_NAMENODE_CHECKPOINT_PERIOD,
 };
 
-use super::{Files, words};
+use super::{Files, test_vocabulary};
 
 const CORE: &str = include_str!("../../../scenarios/architectures/example/core-site.xml");
 const HDFS: &str = include_str!("../../../scenarios/architectures/example/hdfs-site.xml");
@@ -24,10 +21,10 @@ const ZOO: &str = include_str!("../../../scenarios/architectures/example/zoo.cfg
 const HOSTS: &str = include_str!("../../../scenarios/architectures/example/hosts");
 
 pub(super) fn import_files(files: &[(&str, &str)]) -> Result<Imported, String> {
-    import_with(&words(), files)
+    import_with(&test_vocabulary(), files)
 }
 
-fn import_with(words: &Vocabulary, files: &[(&str, &str)]) -> Result<Imported, String> {
+fn import_with(vocabulary: &Vocabulary, files: &[(&str, &str)]) -> Result<Imported, String> {
     let has = |name: &str| files.iter().any(|file| file.0 == name);
     let one = |name: &str| has(name).then(|| name.to_string());
     let paths = Paths {
@@ -38,20 +35,20 @@ fn import_with(words: &Vocabulary, files: &[(&str, &str)]) -> Result<Imported, S
         hosts: one("hosts"),
         ..Paths::default()
     };
-    import(&paths, &Files::of(files), words).map_err(|complaint| complaint.to_string())
+    import(&paths, &Files::of(files), vocabulary).map_err(|error| error.to_string())
 }
 
-/// What was imported is a scenario as it is, and no key of it is unused.
+/// Loads the imported scenario and asserts that all of its keys are used.
 #[track_caller]
-pub(super) fn runs(imported: &Imported) -> Scenario {
-    runs_with(&words(), imported)
+pub(super) fn load_imported(imported: &Imported) -> Scenario {
+    load_imported_with(&test_vocabulary(), imported)
 }
 
 #[track_caller]
-fn runs_with(words: &Vocabulary, imported: &Imported) -> Scenario {
+fn load_imported_with(vocabulary: &Vocabulary, imported: &Imported) -> Scenario {
     let files = Files::of(&[("imported.toml", &imported.toml)]);
-    let loaded = load("imported.toml", &[], &files, words);
-    let loaded = loaded.unwrap_or_else(|why| panic!("{why}\n{}", imported.toml));
+    let loaded = load("imported.toml", &[], &files, vocabulary);
+    let loaded = loaded.unwrap_or_else(|message| panic!("{message}\n{}", imported.toml));
     assert_eq!(loaded.unused, [""; 0]);
     match loaded.document {
         Document::Scenario(scenario) => *scenario,
@@ -66,9 +63,9 @@ fn properties(pairs: &[(&str, &str)]) -> String {
     format!("<configuration>\n{}</configuration>\n", pairs.iter().map(row).collect::<String>())
 }
 
-/// As `hdfs getconf -confKey` of 3.4.1 has it.
+/// Matches `hdfs getconf -confKey` in Hadoop 3.4.1.
 #[test]
-fn what_hadoop_does_not_read_there_is_not_taken() {
+fn skips_keys_that_hadoop_ignores() {
     let txns = "dfs.namenode.checkpoint.txns";
     let msync = "dfs.client.failover.observer.auto-msync-period";
     let core = properties(&[(txns, "77"), (msync, "0"), ("ipc.client.connect.timeout", "7000")]);
@@ -89,12 +86,12 @@ fn what_hadoop_does_not_read_there_is_not_taken() {
     let dotted = properties(&[("dfs.nameservices", "a.b"), ("dfs.ha.namenodes.a.b", "nn1,nn2")]);
     assert!(
         import_files(&[("hdfs-site.xml", &dotted)])
-            .is_err_and(|why| why.contains("does not support dots"))
+            .is_err_and(|message| message.contains("does not support dots"))
     );
 }
 
 #[test]
-fn however_lines_end_they_say_the_same() {
+fn line_endings_do_not_affect_import() {
     let with = |end: &str| {
         let [hdfs, zoo, hosts] = [HDFS, ZOO, HOSTS].map(|text| text.replace('\n', end));
         let files = [("hdfs-site.xml", &*hdfs), ("zoo.cfg", &zoo), ("hosts", &hosts)];
@@ -133,18 +130,18 @@ pub(super) fn two_pairs_and(more: &[(&str, &str)]) -> String {
 }
 
 fn roles(scenario: &Scenario) -> Vec<String> {
-    let place = |p: &hadr::scenario::model::Placed| {
+    let place = |p: &hadr::scenario::model::ProcessSpec| {
         format!("{} {}", p.name, scenario.topology.hosts[p.host].name)
     };
     scenario.topology.processes.iter().filter(|p| p.load.is_none()).map(place).collect()
 }
 
 #[test]
-fn hive_site_names_metastores_and_their_database() {
-    let words = Vocabulary::of(&Registry::builtin());
-    let import = |files: &[(&str, &str)]| import_with(&words, files);
+fn imports_metastores_and_database() {
+    let vocabulary = Vocabulary::of(&Registry::builtin());
+    let import = |files: &[(&str, &str)]| import_with(&vocabulary, files);
     let alone = import(&[("hive-site.xml", HIVE), ("hosts", HOSTS)]).unwrap();
-    let mut found = roles(&runs_with(&words, &alone));
+    let mut found = roles(&load_imported_with(&vocabulary, &alone));
     found.sort();
     let placed =
         ["db1 db-c1.corp.example", "hms1 master-a1.corp.example", "hms2 master-b1.corp.example"];
@@ -152,7 +149,7 @@ fn hive_site_names_metastores_and_their_database() {
     assert!(alone.toml.contains("socket.timeout\" = \"60s\" # hive-site.xml:12"));
 
     let sites = [("hdfs-site.xml", HDFS), ("core-site.xml", CORE), ("hive-site.xml", HIVE)];
-    let all = roles(&runs_with(&words, &import(&sites).unwrap()));
+    let all = roles(&load_imported_with(&vocabulary, &import(&sites).unwrap()));
     assert_eq!(all.iter().filter(|place| place.starts_with("hms")).count(), 2);
 
     let client = properties(&[("hive.metastore.uris", "thrift://a:9083")]);
@@ -160,16 +157,16 @@ fn hive_site_names_metastores_and_their_database() {
     assert!(notes[0].contains("assuming one database on a separate host"), "{notes:?}");
     let none = properties(&[("hive.metastore.warehouse.dir", "/w")]);
     let embedded = import(&[("hive-site.xml", &none)]).unwrap();
-    assert_eq!(roles(&runs_with(&words, &embedded)), ["db1 database"]);
+    assert_eq!(roles(&load_imported_with(&vocabulary, &embedded)), ["db1 database"]);
     assert!(embedded.toml.contains("\"hadr.database.single-process\" = true # assumed"));
 }
 
 #[test]
-fn the_shipped_example_becomes_a_scenario_that_says_where_each_value_came_from() {
+fn example_import_records_value_sources() {
     let files =
         [("core-site.xml", CORE), ("hdfs-site.xml", HDFS), ("zoo.cfg", ZOO), ("hosts", HOSTS)];
     let imported = import_files(&files).unwrap();
-    let scenario = runs(&imported);
+    let scenario = load_imported(&imported);
     let nn1 = scenario.topology.processes.iter().find(|p| p.name == "nn1").unwrap();
     let config = scenario.settings.config_of(nn1);
     assert_eq!(config.get(DFS_HA_TAIL_EDITS_PERIOD), SimDuration::from_secs(30));
@@ -289,7 +286,7 @@ fn the_shipped_example_becomes_a_scenario_that_says_where_each_value_came_from()
 }
 
 #[test]
-fn several_nameservices_keep_their_own_keys_though_their_ids_are_the_same() {
+fn nameservices_with_same_ids_keep_own_keys() {
     let hdfs = properties(&[
         ("dfs.nameservices", "one,two"),
         ("dfs.ha.namenodes.one", "nn1,nn2"),
@@ -305,7 +302,7 @@ fn several_nameservices_keep_their_own_keys_though_their_ids_are_the_same() {
         ("ha.zookeeper.quorum", "z1:2181"),
     ]);
     let imported = import_files(&[("hdfs-site.xml", &hdfs)]).unwrap();
-    let scenario = runs(&imported);
+    let scenario = load_imported(&imported);
     assert_eq!(
         roles(&scenario),
         [
@@ -331,7 +328,7 @@ fn several_nameservices_keep_their_own_keys_though_their_ids_are_the_same() {
 }
 
 #[test]
-fn a_cluster_that_is_only_reached_from_here_is_left_out() {
+fn skips_remote_nameservice() {
     let hdfs = properties(&[
         ("dfs.nameservices", "ns,remote,old"),
         ("dfs.ha.namenodes.ns", "a,b"),
@@ -344,7 +341,7 @@ fn a_cluster_that_is_only_reached_from_here_is_left_out() {
         ("dfs.namenode.rpc-address.remote.b", "far-b:8020"),
     ]);
     let imported = import_files(&[("hdfs-site.xml", &hdfs)]).unwrap();
-    assert_eq!(roles(&runs(&imported)), ["jn1 host-c", "a host-a", "b host-b"]);
+    assert_eq!(roles(&load_imported(&imported)), ["jn1 host-c", "a host-a", "b host-b"]);
     expect![[r#"
         hdfs-site.xml:2: dfs.ha.namenodes.old is not set; skipping nameservice old
         hdfs-site.xml:2: dfs.namenode.shared.edits.dir is not set for remote; skipping it as a remote cluster
@@ -353,15 +350,15 @@ fn a_cluster_that_is_only_reached_from_here_is_left_out() {
 }
 
 #[test]
-fn a_single_namenode_has_a_secondary() {
+fn imports_secondary_namenode() {
     let core = properties(&[("fs.default.name", "hdfs://master:8020")]);
     let hdfs = properties(&[("dfs.secondary.http.address", "other:50090")]);
     let imported = import_files(&[("core-site.xml", &core), ("hdfs-site.xml", &hdfs)]).unwrap();
-    assert_eq!(roles(&runs(&imported)), ["nn1 master", "snn1 other"]);
+    assert_eq!(roles(&load_imported(&imported)), ["nn1 master", "snn1 other"]);
 }
 
 #[test]
-fn xml_as_hadoop_takes_it() {
+fn supports_hadoop_xml_features() {
     let hdfs = format!(
         "<!DOCTYPE configuration SYSTEM \"x.dtd\">
 <configuration xmlns:xi=\"http://www.w3.org/2001/XInclude\">
@@ -381,7 +378,7 @@ fn xml_as_hadoop_takes_it() {
     let more = properties(&[("dfs.namenode.safemode.extension", "0")]);
     let files = [("hdfs-site.xml", hdfs.as_str()), ("common/more.xml", more.as_str())];
     let imported = import_files(&files).unwrap();
-    let scenario = runs(&imported);
+    let scenario = load_imported(&imported);
     let config = scenario.settings.config_of(&scenario.topology.processes[0]);
     assert_eq!(config.get(DFS_HA_TAIL_EDITS_PERIOD), SimDuration::from_secs(5));
     assert_eq!(config.get(DFS_NAMENODE_CHECKPOINT_PERIOD), SimDuration::from_secs(7));
@@ -390,7 +387,7 @@ fn xml_as_hadoop_takes_it() {
 }
 
 #[test]
-fn what_was_read_otherwise_than_written_is_noted() {
+fn notes_reinterpreted_settings() {
     let core =
         properties(&[("fs.defaultFs", "hdfs://ns"), ("ha.zookeeper.quorum", "z1:2181;z2:2181")]);
     let hdfs = pair_and(&[
@@ -407,7 +404,7 @@ fn what_was_read_otherwise_than_written_is_noted() {
                server.1=z1:2888:3888\nserver.2=z9:2888:3888:observer\n";
     let files = [("core-site.xml", core.as_str()), ("hdfs-site.xml", &hdfs), ("zoo.cfg", zoo)];
     let imported = import_files(&files).unwrap();
-    runs(&imported);
+    load_imported(&imported);
     expect![[r#"
         core-site.xml:2: Hadoop ignores fs.defaultFs because keys are case-sensitive; use fs.defaultFS
         core-site.xml:3: ZKFCs cannot reach servers in this list that are not separated by commas; imported as if they were
@@ -427,11 +424,11 @@ fn what_was_read_otherwise_than_written_is_noted() {
 }
 
 #[test]
-fn a_clients_file_runs_with_stock_servers_in_the_place_of_unknown_ones() {
+fn client_config_assumes_default_servers() {
     let hdfs = properties(&PAIR[..4]);
     let imported = import_files(&[("hdfs-site.xml", &hdfs)]).unwrap();
     assert!(imported.client_only);
-    assert_eq!(roles(&runs(&imported)).len(), 3 + 3 + 2 + 2);
+    assert_eq!(roles(&load_imported(&imported)).len(), 3 + 3 + 2 + 2);
     assert!(
         imported.notes[1].contains("treated as a client configuration"),
         "{:?}",
@@ -440,10 +437,10 @@ fn a_clients_file_runs_with_stock_servers_in_the_place_of_unknown_ones() {
 }
 
 #[test]
-fn nameservices_share_journals_or_have_their_own() {
+fn imports_shared_and_separate_journalnodes() {
     let journals = |of_b: &str| {
         let hdfs = two_pairs_and(&[("dfs.namenode.shared.edits.dir.b", of_b)]);
-        let scenario = runs(&import_files(&[("hdfs-site.xml", &hdfs)]).unwrap());
+        let scenario = load_imported(&import_files(&[("hdfs-site.xml", &hdfs)]).unwrap());
         let journals = scenario.topology.processes.into_iter();
         let groups = journals.filter(|p| p.role == "journalnode").map(|p| p.group);
         groups.map(Option::unwrap_or_default).collect::<Vec<_>>().join(" ")
@@ -453,52 +450,52 @@ fn nameservices_share_journals_or_have_their_own() {
 }
 
 #[test]
-fn an_ensemble_alone_is_a_scenario() {
+fn imports_zoo_cfg_alone() {
     let imported = import_files(&[("zoo.cfg", ZOO)]).unwrap();
-    assert_eq!(roles(&runs(&imported)).len(), 3);
+    assert_eq!(roles(&load_imported(&imported)).len(), 3);
 }
 
 #[test]
-fn without_a_tick_zookeeper_takes_its_own_and_not_that_of_the_sample_file() {
+fn missing_tick_time_uses_server_default() {
     let imported = import_files(&[("zoo.cfg", "server.1=zk1:2888:3888\n")]).unwrap();
     assert!(imported.toml.contains("\"tickTime\" = 3000 # assumed"), "{}", imported.toml);
 }
 
 #[track_caller]
-fn refused(files: &[(&str, &str)], expected: Expect) {
+fn assert_rejected(files: &[(&str, &str)], expected: Expect) {
     expected.assert_eq(&import_files(files).expect_err("it is wrong"));
 }
 
 #[test]
-fn what_cannot_be_imported_is_said_at_its_line() {
+fn import_errors_have_locations() {
     let hdfs = |text: &str| vec![("hdfs-site.xml".to_string(), text.to_string())];
-    let complains = |text: &str, expected: Expect| {
+    let assert_error = |text: &str, expected: Expect| {
         let files = hdfs(text);
         let files: Vec<(&str, &str)> =
             files.iter().map(|(a, b)| (a.as_str(), b.as_str())).collect();
-        refused(&files, expected);
+        assert_rejected(&files, expected);
     };
-    complains(
+    assert_error(
         "",
         expect![
             "hdfs-site.xml:1:1: no <configuration> element; is this a Hadoop configuration file?"
         ],
     );
-    complains(
+    assert_error(
         "<property><name>a</name></property>\n<property/>",
         expect![[r#"
             hdfs-site.xml:1:1: expected one <configuration>, found <property>; Hadoop also rejects this file; put all properties in one <configuration>
                 <property><name>a</name></property>
                 ^"#]],
     );
-    complains(
+    assert_error(
         "<configuration>\n<property>\n</configuration>",
         expect![[r#"
         hdfs-site.xml:3:1: not well-formed XML: ill-formed document: expected `</property>`, but `</configuration>` was found
             </configuration>
             ^"#]],
     );
-    complains(
+    assert_error(
         "<configuration>\n<property><name>a &b; c</name>",
         expect![[r#"
             hdfs-site.xml:2:19: unsupported entity &b;; use &amp; &lt; &gt; &quot; &apos; or a numeric character reference
@@ -506,49 +503,49 @@ fn what_cannot_be_imported_is_said_at_its_line() {
                                   ^"#]],
     );
     let bomb = "<!DOCTYPE x [\n<!ENTITY a \"aaaa\">\n<!ENTITY b \"&a;&a;\">\n]>\n<configuration/>";
-    complains(
+    assert_error(
         bomb,
         expect![[r#"
             hdfs-site.xml:1:1: the document declares entities; entity expansion is disabled for safety; use literal values
                 <!DOCTYPE x [
                 ^"#]],
     );
-    complains(
+    assert_error(
         &format!("<configuration>{}", "<a>".repeat(100_000)),
         expect![[r#"
         hdfs-site.xml:1:109: nested deeper than 32
             <configuration><a><a><a><a><a><a><a><a><a><a><a><a><a><a><a><a><a><a><a><a><a><a><a><a><a><a><a><a><a><a><a><a><a><a><a>…
                                                                                                                         ^"#]],
     );
-    complains(
+    assert_error(
         &properties(&[&PAIR[..3], &PAIR[4..]].concat()),
         expect![[r#"
             hdfs-site.xml:3:17: dfs.namenode.rpc-address.ns.b is not set; add it to give the host of b
                 <property><name>dfs.ha.namenodes.ns</name><value>a,b</value></property>
                                 ^"#]],
     );
-    complains(
+    assert_error(
         &pair_and(&[("dfs.ha.tail-edits.period", "soon")]),
         expect![[r#"
             hdfs-site.xml:7:17: dfs.ha.tail-edits.period: unknown unit "soon" in "soon"; use ns, us, ms, s, m, h or d; Interval at which the standby tails the edit log (seconds).
                 <property><name>dfs.ha.tail-edits.period</name><value>soon</value></property>
                                 ^"#]],
     );
-    complains(
+    assert_error(
         &pair_and(&[("dfs.namenode.rpc-address.ns.b", "{{ nn2 }}:8020")]),
         expect![[r#"
             hdfs-site.xml:7:17: invalid host name "{{ nn2 }}"; if the file is a template, render it first
                 <property><name>dfs.namenode.rpc-address.ns.b</name><value>{{ nn2 }}:8020</value></property>
                                 ^"#]],
     );
-    complains(
+    assert_error(
         &pair_and(&[("dfs.namenode.rpc-address.ns.b", "__NN2__:8020")]),
         expect![[r#"
             hdfs-site.xml:7:17: invalid host name "__NN2__"; if the file is a template, render it first
                 <property><name>dfs.namenode.rpc-address.ns.b</name><value>__NN2__:8020</value></property>
                                 ^"#]],
     );
-    complains(
+    assert_error(
         &pair_and(&[("dfs.ha.automatic-failover.enabled", "true")]),
         expect![[r#"
             hdfs-site.xml:7:17: automatic failover is enabled, but no ZooKeeper servers are configured; pass a core-site.xml that sets ha.zookeeper.quorum, or a zoo.cfg
@@ -556,7 +553,7 @@ fn what_cannot_be_imported_is_said_at_its_line() {
                                 ^"#]],
     );
     let include = "<configuration>\n<include href=\"hdfs-site.xml\"/>\n</configuration>";
-    complains(
+    assert_error(
         include,
         expect![[r#"
             hdfs-site.xml:2:1: includes are nested too deeply; check whether a file includes itself
@@ -564,7 +561,7 @@ fn what_cannot_be_imported_is_said_at_its_line() {
                 ^"#]],
     );
     let ok = pair_and(&[]);
-    refused(
+    assert_rejected(
         &[("hdfs-site.xml", &ok), ("zoo.cfg", "server.1=z1\n")],
         expect![[r#"
             zoo.cfg:1:1: invalid address in server.1 = "z1"; expected host:2888:3888, optionally followed by :observer and ;2181
@@ -572,7 +569,7 @@ fn what_cannot_be_imported_is_said_at_its_line() {
                 ^"#]],
     );
     let same = "server.1=z:2888:3888\nserver.2=z:2889:3888\n";
-    refused(
+    assert_rejected(
         &[("hdfs-site.xml", &ok), ("zoo.cfg", same)],
         expect![[r#"
             zoo.cfg:2:1: server.2: another server on z already uses this port; give each server its own host or ports
@@ -582,34 +579,34 @@ fn what_cannot_be_imported_is_said_at_its_line() {
 }
 
 #[test]
-fn bytes_that_are_no_text_and_files_without_measure_are_refused() {
+fn rejects_binary_and_oversized_imports() {
     let paths = Paths { hdfs_site: vec!["h.xml".to_string()], ..Paths::default() };
     let of = |bytes: Vec<u8>| {
         let files = Files([("h.xml".to_string(), bytes)].into());
-        import(&paths, &files, &words()).unwrap_err().to_string()
+        import(&paths, &files, &test_vocabulary()).unwrap_err().to_string()
     };
     expect!["h.xml: not UTF-8: line 2, byte 16 of the file"]
         .assert_eq(&of(b"<configuration>\n\xff\xfe".to_vec()));
     let oversized = vec![b' '; (1 << 20) + 1];
     expect!["h.xml: the file has 1048577 bytes; the limit is 1048576"].assert_eq(&of(oversized));
     let unused: String = (0..70_000).map(|n| format!("k{n}=1\n")).collect();
-    let why = import_files(&[("zoo.cfg", &unused)]).expect_err("nobody could read it");
-    assert!(why.contains("these files make a scenario of"), "{why}");
+    let message = import_files(&[("zoo.cfg", &unused)]).expect_err("nobody could read it");
+    assert!(message.contains("these files make a scenario of"), "{message}");
 }
 
 #[test]
-fn a_crowd_is_refused_before_it_costs_anything() {
+fn rejects_oversized_lists_early() {
     let names: Vec<String> = (0..100_000).map(|n| format!("n{n}")).collect();
     let many = HDFS.replacen(
         "<value>warehouse</value>",
         &format!("<value>{}</value>", names.join(",")),
         1,
     );
-    let complaint = import_files(&[("core-site.xml", CORE), ("hdfs-site.xml", &many)]);
-    assert!(complaint.is_err_and(|why| why.contains("dfs.nameservices lists 100000 entries")));
+    let error = import_files(&[("core-site.xml", CORE), ("hdfs-site.xml", &many)]);
+    assert!(error.is_err_and(|message| message.contains("dfs.nameservices lists 100000 entries")));
     let servers: String = (1..30_000).map(|n| format!("server.{n}=h{n}:2888:3888\n")).collect();
-    let complaint = import_files(&[("zoo.cfg", &servers)]);
-    assert!(complaint.is_err_and(|why| why.contains("server lists 29999 entries")));
+    let error = import_files(&[("zoo.cfg", &servers)]);
+    assert!(error.is_err_and(|message| message.contains("server lists 29999 entries")));
 }
 
 proptest! {
@@ -638,7 +635,7 @@ proptest! {
         let files: Vec<(&str, &str)> = files.iter().map(|(a, b)| (*a, b.as_str())).collect();
         if let Ok(imported) = import_files(&files) {
             let files = Files::of(&[("i.toml", &imported.toml)]);
-            let loaded = load("i.toml", &[], &files, &words());
+            let loaded = load("i.toml", &[], &files, &test_vocabulary());
             prop_assert!(loaded.is_ok(), "{}\n{}", loaded.unwrap_err(), imported.toml);
         }
     }

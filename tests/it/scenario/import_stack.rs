@@ -1,8 +1,6 @@
-//! Import: my.cnf, haproxy.cfg, keepalived.conf and flag files, beside hive-site.xml or alone.
+//! Tests importing database, load balancer and Impala configuration, with or without hive-site.xml.
 //!
-//! Here: who runs where, which value lands where, what is said of the rest.
-//! Never here: the syntax of each file (unit tests next to its reader).
-//! Modelled on: MariaDB's, HAProxy's and gflags' own reading rules.
+//! Parsing follows MariaDB, HAProxy and gflags.
 
 use proptest::prelude::*;
 
@@ -21,7 +19,7 @@ const HOSTS: &str = include_str!("../../../scenarios/architectures/example/hosts
 const MY_CNF: &str = include_str!("../../../scenarios/architectures/example/my.cnf");
 const HAPROXY: &str = include_str!("../../../scenarios/architectures/example/haproxy.cfg");
 const KEEPALIVED: &str = include_str!("../../../scenarios/architectures/example/keepalived.conf");
-/// Of the first of three members; the others differ in their name.
+/// The configuration of the first of three members, which differ only in name.
 const PATRONI: &str = "\
 scope: hive
 name: pg1
@@ -38,7 +36,7 @@ postgresql:
 const FLAGS: &str = include_str!("../../../scenarios/architectures/example/impala.flags");
 
 pub(crate) fn import_files(files: &[(&str, &str)]) -> Result<(Imported, Scenario), String> {
-    let words = Vocabulary::of(&Registry::builtin());
+    let vocabulary = Vocabulary::of(&Registry::builtin());
     let one = |name: &str| files.iter().any(|file| file.0 == name).then(|| name.to_string());
     let list = |name: &str| Vec::from_iter(one(name));
     let paths = Paths {
@@ -53,10 +51,11 @@ pub(crate) fn import_files(files: &[(&str, &str)]) -> Result<(Imported, Scenario
         ..Paths::default()
     };
     let files = Files::of(files);
-    let imported = import(&paths, &files, &words).map_err(|complaint| complaint.to_string())?;
+    let imported =
+        import(&paths, &files, &vocabulary).map_err(|diagnostic| diagnostic.to_string())?;
     let files = Files::of(&[("imported.toml", &imported.toml)]);
-    let loaded = load("imported.toml", &[], &files, &words);
-    let loaded = loaded.unwrap_or_else(|why| panic!("{why}\n{}", imported.toml));
+    let loaded = load("imported.toml", &[], &files, &vocabulary);
+    let loaded = loaded.unwrap_or_else(|error| panic!("{error}\n{}", imported.toml));
     assert_eq!(loaded.unused, [""; 0]);
     match loaded.document {
         Document::Scenario(scenario) => Ok((imported, *scenario)),
@@ -64,18 +63,18 @@ pub(crate) fn import_files(files: &[(&str, &str)]) -> Result<(Imported, Scenario
     }
 }
 
-/// `role host`, in order.
+/// The servers as sorted `role host` strings.
 pub(super) fn placed(scenario: &Scenario) -> Vec<String> {
-    let servers = scenario.topology.processes.iter().filter(|one| one.load.is_none());
+    let servers = scenario.topology.processes.iter().filter(|placed| placed.load.is_none());
     let mut placed: Vec<String> = servers
-        .map(|one| format!("{} {}", one.role, scenario.topology.hosts[one.host].name))
+        .map(|placed| format!("{} {}", placed.role, scenario.topology.hosts[placed.host].name))
         .collect();
     placed.sort();
     placed
 }
 
 #[test]
-fn each_file_says_something_of_the_stack() {
+fn imports_all_stack_files() {
     let files = [
         ("hive-site.xml", HIVE),
         ("my.cnf", MY_CNF),
@@ -102,10 +101,11 @@ fn each_file_says_something_of_the_stack() {
     read("\"rpl_semi_sync_master_timeout\" = 10000 # my.cnf:11");
     read("\"timeout server\" = \"3600s\" # haproxy.cfg:9");
     read("\"redispatch\" = \"yes\" # haproxy.cfg:10");
-    let of_role = |role| scenario.topology.processes.iter().find(|one| one.role == role).unwrap();
+    let of_role =
+        |role| scenario.topology.processes.iter().find(|placed| placed.role == role).unwrap();
     let config = scenario.settings.config_of(of_role("statestored"));
     assert_eq!(config.get(MAX_MISSED_HEARTBEATS), 5);
-    // Nothing that was written is lost.
+    // Settings that are not used are still listed.
     let unused = |row: &str| assert!(imported.unused.iter().any(|one| one == row), "{row}");
     unused("my.cnf:3: [client] port = 3306");
     unused("haproxy.cfg:14: balance = leastconn");
@@ -113,7 +113,7 @@ fn each_file_says_something_of_the_stack() {
 }
 
 #[test]
-fn a_balancer_stands_where_clients_look_for_the_metastore() {
+fn places_balancer_at_metastore_uri() {
     let haproxy = "listen hive\n server a hms-a:9083 check\n server b hms-b:9083\n\
                    backend web\n server w web:80\n";
     let site = |host: &str| {
@@ -145,7 +145,7 @@ fn site_of(address: &str) -> String {
 }
 
 #[test]
-fn directors_stand_before_the_metastores_that_keepalived_checks() {
+fn imports_lvs_directors() {
     let through = site_of("10.8.0.83");
     let hosts = "10.8.0.83 hms\n10.8.0.11 lvs-a1\n10.8.0.12 lvs-b1\n10.8.0.21 hms-a1\n\
                  10.8.0.22 hms-b1\n";
@@ -174,7 +174,7 @@ fn directors_stand_before_the_metastores_that_keepalived_checks() {
 }
 
 #[test]
-fn an_address_without_a_virtual_server_moves_between_the_metastores() {
+fn imports_vrrp_without_virtual_server() {
     let (instance, _) = KEEPALIVED.split_once("virtual_server ").expect("there is one");
     let through = site_of("10.8.0.83");
     let files = [("hive-site.xml", through.as_str()), ("keepalived.conf", instance)];
@@ -200,7 +200,7 @@ fn an_address_without_a_virtual_server_moves_between_the_metastores() {
 }
 
 #[test]
-fn a_jdbc_address_leads_to_databases_behind_a_balancer_and_says_how_long_they_are_waited_for() {
+fn imports_jdbc_balancer_and_timeout() {
     let haproxy = "listen hive-db\n option httpchk\n server a db-a:3306 check port 9200 \
                    on-marked-down shutdown-sessions\n server b db-b:3306 check port 9200\n";
     let site = |options: &str| {
@@ -228,7 +228,7 @@ fn a_jdbc_address_leads_to_databases_behind_a_balancer_and_says_how_long_they_ar
 }
 
 #[test]
-fn each_balancer_keeps_its_own_words_and_its_backups() {
+fn balancers_keep_own_settings_and_backups() {
     let haproxy = "defaults\n retries 2\n\
                    listen hive\n option redispatch\n server a one:9083 check\n \
                    server b two:9083 check backup\n\
@@ -236,11 +236,11 @@ fn each_balancer_keeps_its_own_words_and_its_backups() {
     let (imported, scenario) = import_files(&[("haproxy.cfg", haproxy)]).unwrap();
     let processes = &scenario.topology.processes;
     let reads = |role, key| {
-        let process = processes.iter().find(|one| one.role == role).unwrap();
+        let process = processes.iter().find(|placed| placed.role == role).unwrap();
         scenario.settings.config_of(process).written(key).unwrap_or_default().to_string()
     };
     let host = |name: &str| {
-        let process = processes.iter().find(|one| one.name == name).unwrap();
+        let process = processes.iter().find(|placed| placed.name == name).unwrap();
         scenario.topology.hosts[process.host].name.as_str()
     };
     let proxies = ["metastore-proxy", "database-proxy"];
@@ -253,19 +253,20 @@ fn each_balancer_keeps_its_own_words_and_its_backups() {
 }
 
 #[test]
-fn the_first_database_of_an_address_is_the_primary_wherever_the_other_one_stands() {
+fn first_jdbc_host_is_primary() {
     let url = "<name>javax.jdo.option.ConnectionURL</name><value>jdbc:mysql://db,hms/hive</value>";
     let site = site_of("hms").replace("</conf", &format!("<property>{url}</property></conf"));
     let (_, scenario) = import_files(&[("hive-site.xml", &site)]).unwrap();
-    let primary = scenario.topology.processes.iter().find(|one| one.name == "db1").unwrap();
+    let primary = scenario.topology.processes.iter().find(|placed| placed.name == "db1").unwrap();
     assert_eq!(scenario.topology.hosts[primary.host].name, "db");
 }
 
 #[test]
-fn files_alone_stand_for_a_small_stack() {
+fn single_file_implies_minimal_stack() {
     let flags = "--enable_catalogd_ha\n--state_store_host=ss\n";
     let (_, scenario) = import_files(&[("impala.flags", flags)]).unwrap();
-    let count = |role| scenario.topology.processes.iter().filter(|one| one.role == role).count();
+    let count =
+        |role| scenario.topology.processes.iter().filter(|placed| placed.role == role).count();
     let roles = ["statestored", "catalogd", "impalad", "metastore", "database"];
     assert_eq!(roles.map(count), [1, 2, 3, 1, 1]);
     let (_, scenario) = import_files(&[("my.cnf", "[mysqld]\nslave-net-timeout=4\n")]).unwrap();
@@ -273,7 +274,7 @@ fn files_alone_stand_for_a_small_stack() {
 }
 
 #[test]
-fn a_flag_in_which_two_daemons_differ_is_noted() {
+fn notes_conflicting_impala_flags() {
     let differs = |seconds: u32| {
         let [one, other] =
             [30, seconds].map(|value| format!("--statestore_subscriber_timeout_seconds={value}"));
@@ -286,19 +287,19 @@ fn a_flag_in_which_two_daemons_differ_is_noted() {
 }
 
 #[test]
-fn a_file_that_names_others_is_refused() {
+fn rejects_my_cnf_includedir() {
     let refused = import_files(&[("my.cnf", "[mysqld]\n!includedir /etc/my.cnf.d/\n")]);
     let refused = refused.unwrap_err();
     assert!(refused.starts_with("my.cnf:2:1: "), "{refused}");
     assert!(refused.contains("each included file with --my-cnf"), "{refused}");
 }
 
-/// Hosts are compared with each other: a megabyte of them would take seconds.
+/// Hosts are compared pairwise, so a megabyte of them would take seconds.
 #[test]
-fn a_crowd_of_servers_is_refused_at_the_first_too_many() {
-    let crowd = |line: fn(usize) -> String| (0..30_000).map(line).collect::<String>();
-    let balanced = "listen hms\n".to_string() + &crowd(|n| format!(" server s h{n}:9083\n"));
-    let real = crowd(|n| format!("real_server h{n} 9083 {{ }}\n"));
+fn rejects_too_many_backends() {
+    let many = |line: fn(usize) -> String| (0..30_000).map(line).collect::<String>();
+    let balanced = "listen hms\n".to_string() + &many(|n| format!(" server s h{n}:9083\n"));
+    let real = many(|n| format!("real_server h{n} 9083 {{ }}\n"));
     let directed = format!("virtual_server 10.0.0.1 9083 {{\n{real}}}\n");
     for (name, text) in [("haproxy.cfg", balanced), ("keepalived.conf", directed)] {
         let refused = import_files(&[(name, &text)]).unwrap_err();
@@ -307,9 +308,10 @@ fn a_crowd_of_servers_is_refused_at_the_first_too_many() {
     }
 }
 
-/// A virtual address that is no member is HAProxy's, which asks Patroni who leads.
+/// An address that belongs to no member is taken to be an HAProxy that finds the leader through
+/// Patroni.
 #[test]
-fn members_of_patroni_are_the_databases() {
+fn imports_patroni_members() {
     let hive = HIVE.replace("jdbc:mysql://", "jdbc:postgresql://");
     let others = [2, 3].map(|nth| PATRONI.replace("pg1", &format!("pg{nth}")));
     let files = [
@@ -326,7 +328,7 @@ fn members_of_patroni_are_the_databases() {
     assert_eq!(placed.iter().filter(|one| one.starts_with("database-proxy ")).count(), 1);
     let of = |role: &str| {
         let mut processes = scenario.topology.processes.iter();
-        let first = processes.find(|one| one.role == role).expect("it is there");
+        let first = processes.find(|placed| placed.role == role).expect("it is there");
         (first.built_by.clone(), scenario.settings.config_of(first))
     };
     let (built_by, config) = of("database");
@@ -339,7 +341,7 @@ fn members_of_patroni_are_the_databases() {
 }
 
 #[test]
-fn patronis_lock_may_lie_at_addresses_in_brackets() {
+fn patroni_dcs_accepts_ipv6() {
     let locks = "zookeeper: { hosts: ['[fd00::1]:2181', '[fd00::2]:2181', '[fd00::3]:2181'] }";
     let member = format!("{locks}\npostgresql: {{ connect_address: 'pg1:5432' }}\n");
     let (_, scenario) = import_files(&[("1.yml", &member)]).expect("it can be read");
@@ -347,14 +349,14 @@ fn patronis_lock_may_lie_at_addresses_in_brackets() {
 }
 
 #[test]
-fn orchestrators_file_brings_who_promotes() {
+fn imports_orchestrator() {
     let manager = r#"{ "InstancePollSeconds": 3, "RecoverMasterClusterFilters": ["*"],
         "MySQLTopologyPassword": "hush" }"#;
     let files = [("hive-site.xml", HIVE), ("my.cnf", MY_CNF), ("orchestrator.conf.json", manager)];
     let (imported, scenario) = import_files(&files).expect("it can be read");
     assert!(!format!("{imported:?}").contains("hush"));
     let mut processes = scenario.topology.processes.iter();
-    let manager = processes.find(|one| one.role == "database-manager").expect("it is there");
+    let manager = processes.find(|placed| placed.role == "database-manager").expect("it is there");
     assert_eq!(scenario.settings.config_of(manager).get(INSTANCE_POLL).as_nanos(), 3_000_000_000);
 }
 
@@ -398,8 +400,8 @@ proptest! {
 }
 
 #[test]
-fn a_group_of_four_is_warned_of_and_one_of_three_is_not() {
-    let words = Vocabulary::of(&Registry::builtin());
+fn warns_about_even_replication_group() {
+    let vocabulary = Vocabulary::of(&Registry::builtin());
     let warned = ["a:1,b:1,c:1", "a:1,b:1,c:1,d:1"].map(|seeds| {
         let my_cnf = format!("[mysqld]\ngroup_replication_group_seeds = {seeds}\n");
         let (imported, scenario) =
@@ -407,7 +409,7 @@ fn a_group_of_four_is_warned_of_and_one_of_three_is_not() {
         let design = Design {
             scenario: &scenario,
             said: &imported.said,
-            words: &words,
+            words: &vocabulary,
             origin: Origin::Upstream,
         };
         check(&design).findings.iter().any(|found| found.rule.id == "statements/even-group")
@@ -427,7 +429,7 @@ fn hive_site(properties: &[(&str, &str)]) -> String {
 }
 
 #[test]
-fn no_password_is_repeated_however_often_it_is_said() {
+fn import_never_echoes_passwords() {
     let (password, url) = ("javax.jdo.option.ConnectionPassword", "javax.jdo.option.ConnectionURL");
     let site = hive_site(&[
         ("hive.metastore.uris", "thrift://hms"),
@@ -442,7 +444,7 @@ fn no_password_is_repeated_however_often_it_is_said() {
 }
 
 #[test]
-fn of_two_sections_before_the_same_servers_the_first_counts() {
+fn first_haproxy_section_for_servers_wins() {
     let text = "listen a\n option httpchk\n server a db1:3306 check\n\
                 listen b\n server a db1:3306 check fall 5\n";
     let (imported, _) = import_files(&[("haproxy.cfg", text)]).unwrap();
@@ -451,7 +453,7 @@ fn of_two_sections_before_the_same_servers_the_first_counts() {
 }
 
 #[test]
-fn what_the_daemons_take_is_taken() {
+fn accepts_unusual_valid_settings() {
     let site = hive_site(&[
         ("hive.metastore.uris", "zk1:2181,zk2:2181,zk3:2181"),
         ("hive.metastore.service.discovery.mode", "zookeeper"),
@@ -473,11 +475,12 @@ fn what_the_daemons_take_is_taken() {
 }
 
 #[test]
-fn advice_is_for_the_servers_that_the_files_name() {
-    let words = Vocabulary::of(&Registry::builtin());
+fn findings_match_configured_products() {
+    let vocabulary = Vocabulary::of(&Registry::builtin());
     let finds = |files: &[(&str, &str)], rule: &str| {
-        let (Imported { said, .. }, scenario) = &import_files(files).unwrap();
-        let design = Design { scenario, said, words: &words, origin: Origin::Upstream };
+        let (Imported { said: settings, .. }, scenario) = &import_files(files).unwrap();
+        let design =
+            Design { scenario, said: settings, words: &vocabulary, origin: Origin::Upstream };
         check(&design).findings.iter().any(|found| found.rule.id == rule)
     };
     let site = hive_site(&[
@@ -506,14 +509,14 @@ fn advice_is_for_the_servers_that_the_files_name() {
     }
 }
 
-/// Whether the scenario that comes of one file has a line that begins so.
+/// Whether importing `file` produces a line with the given prefix.
 fn sets(file: (&str, &str), line: &str) -> bool {
     let (imported, _) = import_files(&[file]).expect("it can be read");
     imported.toml.lines().any(|written| written.replace('"', "").starts_with(line))
 }
 
 #[test]
-fn a_value_is_taken_where_and_as_its_daemon_takes_it() {
+fn value_precedence_follows_upstream() {
     assert!(sets(("1.yml", &format!("ttl: 99\n{PATRONI}")), "ttl = 25"));
     let semi_sync = "[mysqld]\ngtid_mode=ON\nrpl_semi_sync_master_enabled=yes\n";
     assert!(sets(("my.cnf", semi_sync), "profile = mysql-8.4"));

@@ -1,31 +1,28 @@
-//! Scenario: files as people write them, and the one complaint that a wrong one gets.
-//!
-//! Here: a vocabulary and files of the tests' own, independent of any registered system.
-//! Never here: running anything.
-//! Modelled on: rustc's UI tests.
+//! Tests of scenario loading and import, with in-memory files and a vocabulary independent of the
+//! registry.
 
 mod aliases;
-mod complaints;
+mod diagnostics;
 mod docs;
-mod hostile;
 mod import;
-mod import_habits;
-mod import_reach;
+mod import_quirks;
+mod import_routing;
 pub(crate) mod import_stack;
-mod own;
+mod malformed;
+mod overlays;
 mod schema;
-mod typed;
+mod semantics;
 
 use std::collections::BTreeMap;
 
 use hadr::clients::hadoop_ipc_keys;
 use hadr::scenario::vocabulary::{
-    CommandWord, RoleWord, Section, SelectorWord, ServiceWord, SizeWord, Vocabulary, Word,
+    CommandInfo, NameInfo, RoleInfo, Section, SelectorInfo, ServiceInfo, SizeInfo, Vocabulary,
 };
-use hadr::scenario::{Complaint, Document, FileReader, Loaded, Scenario, load};
+use hadr::scenario::{Diagnostic, Document, FileReader, Loaded, Scenario, load};
 use hadr::systems::{hdfs, zookeeper};
 
-/// Files by path.
+/// In-memory files by path.
 pub(crate) struct Files(pub(crate) BTreeMap<String, Vec<u8>>);
 
 impl Files {
@@ -41,8 +38,8 @@ impl FileReader for Files {
     }
 }
 
-pub(crate) fn words() -> Vocabulary {
-    let role = |name, short, beside, family| RoleWord {
+pub(crate) fn test_vocabulary() -> Vocabulary {
+    let role = |name, short, beside, family| RoleInfo {
         name,
         short,
         beside,
@@ -71,7 +68,7 @@ pub(crate) fn words() -> Vocabulary {
             role("hdfs-client", "client", None, hadoop),
         ],
         selectors: vec![
-            SelectorWord {
+            SelectorInfo {
                 name: "active-namenode",
                 role: "namenode",
                 is_minority: false,
@@ -79,7 +76,7 @@ pub(crate) fn words() -> Vocabulary {
                 is_expendable: false,
                 meaning: "",
             },
-            SelectorWord {
+            SelectorInfo {
                 name: "zk-leader",
                 role: "zookeeper",
                 is_minority: false,
@@ -87,7 +84,7 @@ pub(crate) fn words() -> Vocabulary {
                 is_expendable: false,
                 meaning: "",
             },
-            SelectorWord {
+            SelectorInfo {
                 name: "jn-minority",
                 role: "journalnode",
                 is_minority: true,
@@ -97,13 +94,13 @@ pub(crate) fn words() -> Vocabulary {
             },
         ],
         marks: ["qjm/accept-recovery:sent", "engine/disk-write"]
-            .map(|name| Word { name, meaning: "" })
+            .map(|name| NameInfo { name, meaning: "" })
             .to_vec(),
-        notes: vec![Word { name: "zkfc/fenced", meaning: "" }],
+        notes: vec![NameInfo { name: "zkfc/fenced", meaning: "" }],
         messages: ["QJournalProtocol.journal", "ClientProtocol.mkdirs"]
             .map(str::to_string)
             .to_vec(),
-        services: vec![ServiceWord {
+        services: vec![ServiceInfo {
             name: "hdfs-meta-write",
             client: "hdfs-client",
             needs: "namenode",
@@ -111,10 +108,10 @@ pub(crate) fn words() -> Vocabulary {
             meaning: "",
         }],
         commands: vec![
-            CommandWord { name: "haadmin-failover", tried: ("", &[]) },
-            CommandWord { name: "haadmin-transition-to-active", tried: ("", &[]) },
+            CommandInfo { name: "haadmin-failover", tried: ("", &[]) },
+            CommandInfo { name: "haadmin-transition-to-active", tried: ("", &[]) },
         ],
-        sizes: vec![SizeWord { name: "namespace-files", stock: 1_000_000, meaning: "" }],
+        sizes: vec![SizeInfo { name: "namespace-files", stock: 1_000_000, meaning: "" }],
         sections: vec![
             section("core", hadoop, hadoop_ipc_keys::ALL, profiles),
             section("hdfs", hadoop, hdfs::keys::ALL, profiles),
@@ -125,22 +122,22 @@ pub(crate) fn words() -> Vocabulary {
                 &[zookeeper::keys::ZOOKEEPER_3_8],
             ),
         ],
-        plants: vec![Word { name: "HDFS-3845", meaning: "" }],
+        plants: vec![NameInfo { name: "HDFS-3845", meaning: "" }],
     }
 }
 
-pub(crate) fn read(text: &str) -> Result<Loaded, Complaint> {
-    load("a.toml", &[], &Files::of(&[("a.toml", text)]), &words())
+pub(crate) fn read(text: &str) -> Result<Loaded, Diagnostic> {
+    load("a.toml", &[], &Files::of(&[("a.toml", text)]), &test_vocabulary())
 }
 
 pub(crate) fn scenario(text: &str) -> Scenario {
-    match read(text).unwrap_or_else(|complaint| panic!("{complaint}")).document {
+    match read(text).unwrap_or_else(|diagnostic| panic!("{diagnostic}")).document {
         Document::Scenario(scenario) => *scenario,
         Document::Disaster(disaster) => panic!("a disaster: {disaster:?}"),
     }
 }
 
-/// The usual small cluster.
+/// A standard small HDFS HA cluster.
 pub(crate) const CLUSTER: &str = "
 [topology.roles]
 zookeeper = 3

@@ -1,18 +1,14 @@
-//! Schema: valid JSON, complete, and agreeing with the reader.
-//!
-//! Here: what an editor would be told.
-//! Never here: a JSON Schema validator.
-//! Modelled on: JSON Schema 2020-12.
+//! Tests the generated JSON Schema (2020-12) for scenario files.
 
 use serde_json::Value;
 
 use hadr::scenario::schema::schema;
 
-use super::words;
+use super::test_vocabulary;
 
 #[test]
-fn the_schema_lists_every_field_key_and_name() {
-    let text = schema(&words());
+fn schema_lists_fields_keys_and_names() {
+    let text = schema(&test_vocabulary());
     let root: Value = serde_json::from_str(&text).expect("valid JSON");
     let config = &root["properties"]["config"]["properties"];
     let period = &config["hdfs"]["properties"]["dfs.ha.tail-edits.period"];
@@ -25,5 +21,5 @@ fn the_schema_lists_every_field_key_and_name() {
         "qjm/accept-recovery:sent"
     );
     assert_eq!(root["additionalProperties"], false);
-    assert_eq!(schema(&words()), text, "the same bytes each time");
+    assert_eq!(schema(&test_vocabulary()), text, "the same bytes each time");
 }

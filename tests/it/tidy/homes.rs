@@ -6,7 +6,7 @@
 
 use std::collections::BTreeSet;
 
-use super::{Source, file, files, nothing_wrong};
+use super::{Source, assert_no_problems, file, files};
 
 /// A crate, and the modules that may name it. Where there are two they do two things.
 const HOMES: &[(&str, &[&str])] = &[
@@ -92,7 +92,7 @@ fn each_dependency_has_one_home() {
             wrong.push(format!("{name} is named nowhere"));
         }
     }
-    nothing_wrong(&wrong);
+    assert_no_problems(&wrong);
 }
 
 #[test]
@@ -104,5 +104,5 @@ fn each_dependency_is_justified_in_a_line() {
             wrong.push(format!("docs/architecture.md does not say why {name} is there"));
         }
     }
-    nothing_wrong(&wrong);
+    assert_no_problems(&wrong);
 }

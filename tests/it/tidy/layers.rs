@@ -10,7 +10,7 @@ use std::collections::BTreeMap;
 use petgraph::algo::is_cyclic_directed;
 use petgraph::graph::DiGraph;
 
-use super::{Source, file, files, nothing_wrong};
+use super::{Source, assert_no_problems, file, files};
 
 /// A layer may name only what its row lists, and itself; `*` stands for any one name. What a system
 /// exports and what a registry lists (`registry`, `build` and their names in `systems`) is open to
@@ -219,7 +219,7 @@ fn every_module_names_only_what_its_row_of_the_table_lists() {
             wrong.push(format!("{} may not know {path}", source.path));
         }
     }
-    nothing_wrong(&wrong);
+    assert_no_problems(&wrong);
 }
 
 #[test]

@@ -1,6 +1,6 @@
 //! Links in the manual, and references to it from the sources, lead to existing files.
 
-use super::{file, files, nothing_wrong};
+use super::{assert_no_problems, file, files};
 
 #[test]
 fn sources_cite_existing_pages() {
@@ -15,25 +15,25 @@ fn sources_cite_existing_pages() {
             }
         }
     }
-    nothing_wrong(&missing);
+    assert_no_problems(&missing);
 }
 
 #[test]
-fn every_link_of_the_documentation_leads_somewhere() {
+fn documentation_links_resolve() {
     let root = std::path::Path::new(env!("CARGO_MANIFEST_DIR"));
     let mut pages = files(&["docs", "reports/gallery"], "md");
     for page in ["README.md", "CHANGELOG.md", "CONTRIBUTING.md"] {
         pages.push(super::Source { path: page.to_string(), text: file(page) });
     }
-    let mut wrong = Vec::new();
+    let mut problems = Vec::new();
     for page in pages {
         for rest in page.text.split("](").skip(1) {
             let link = rest.split([')', '#']).next().unwrap_or_default();
-            let beside = root.join(&page.path).with_file_name(link);
-            if !link.is_empty() && !link.starts_with("https:") && !beside.exists() {
-                wrong.push(format!("{} links to {link}, which is not there", page.path));
+            let target = root.join(&page.path).with_file_name(link);
+            if !link.is_empty() && !link.starts_with("https:") && !target.exists() {
+                problems.push(format!("{} links to {link}, which is not there", page.path));
             }
         }
     }
-    nothing_wrong(&wrong);
+    assert_no_problems(&problems);
 }

@@ -1,20 +1,16 @@
-//! Names: every registered name is unique, so is its hash, and `hadr list` tells it.
-//!
-//! Here: marks, notes, gates, purposes, and the rows of the registry.
-//! Never here: what a name stands for.
-//! Modelled on: DESIGN, Registry.
+//! Registered names and their hashes must be unique, and `hadr list` must describe them.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::process::Command;
 
 use hadr::engine::Gate;
-use hadr::history::NoteName;
+use hadr::history::EventName;
 use hadr::systems::Registry;
 
-use super::{Source, files, nothing_wrong};
+use super::{Source, assert_no_problems, files};
 
-/// Whether a file is a room of tests: its parent says so.
-fn is_of_tests(source: &Source, all: &[Source]) -> bool {
+/// Whether a file is a test-only module.
+fn is_test_module(source: &Source, all: &[Source]) -> bool {
     let name = source.path.rsplit('/').next().unwrap_or_default().trim_end_matches(".rs");
     let parent = source.module();
     let parent = parent.rsplit_once("::").map_or("", |(parent, _)| parent);
@@ -23,14 +19,14 @@ fn is_of_tests(source: &Source, all: &[Source]) -> bool {
         || all.iter().any(|other| other.module() == parent && other.text.contains(&declared))
 }
 
-/// The literals behind a constructor in code that is not a test, with their places.
+/// The string literals passed to a constructor outside tests, with their file paths.
 fn literals(constructor: &str) -> Vec<(String, String)> {
     let mut found = Vec::new();
     let sources = files(&["src"], "rs");
-    for source in sources.iter().filter(|source| !is_of_tests(source, &sources)) {
+    for source in sources.iter().filter(|source| !is_test_module(source, &sources)) {
         let code = source.code();
-        let honest = code.split("#[cfg(test)]").next().unwrap_or_default();
-        for rest in honest.split(constructor).skip(1) {
+        let production = code.split("#[cfg(test)]").next().unwrap_or_default();
+        for rest in production.split(constructor).skip(1) {
             if let Some(name) = rest.trim_start().strip_prefix('"') {
                 let name = name.split('"').next().unwrap_or_default();
                 found.push((name.to_string(), source.path.clone()));
@@ -43,59 +39,63 @@ fn literals(constructor: &str) -> Vec<(String, String)> {
 fn unique<'a, K: Ord>(
     what: &str,
     names: impl Iterator<Item = (&'a str, K)>,
-    wrong: &mut Vec<String>,
+    problems: &mut Vec<String>,
 ) {
     let (mut seen, mut hashes) = (BTreeSet::new(), BTreeMap::new());
     for (name, hash) in names {
         if !seen.insert(name) {
-            wrong.push(format!("{what} {name} stands twice"));
+            problems.push(format!("{what} {name} stands twice"));
         } else if let Some(other) = hashes.insert(hash, name) {
-            wrong.push(format!("{what} {name} has the hash of {other}"));
+            problems.push(format!("{what} {name} has the hash of {other}"));
         }
     }
 }
 
 #[test]
-fn every_registered_name_is_unique_and_so_is_its_hash() {
+fn registered_names_and_hashes_are_unique() {
     let registry = Registry::builtin();
-    let mut wrong = Vec::new();
-    unique("mark", registry.marks().map(|spec| (spec.name, spec.mark())), &mut wrong);
-    unique("note", registry.notes().map(|spec| (spec.name, spec.note())), &mut wrong);
+    let mut problems = Vec::new();
+    unique(
+        "mark",
+        registry.tracepoints().map(|spec| (spec.name, spec.tracepoint())),
+        &mut problems,
+    );
+    unique("note", registry.events().map(|spec| (spec.name, spec.event_name())), &mut problems);
     let gates = literals("Gate::named(");
-    unique("gate", gates.iter().map(|(name, _)| (&**name, Gate::named(name))), &mut wrong);
+    unique("gate", gates.iter().map(|(name, _)| (&**name, Gate::named(name))), &mut problems);
     let purposes = literals("Purpose::named(");
-    let hashed = purposes.iter().map(|(name, _)| (&**name, hadr::engine::dice::entity(name)));
-    unique("purpose", hashed, &mut wrong);
+    let hashed = purposes.iter().map(|(name, _)| (&**name, hadr::engine::rng::entity(name)));
+    unique("purpose", hashed, &mut problems);
     for (what, names) in [
-        ("role", registry.roles().map(|one| one.name).collect::<Vec<_>>()),
-        ("service", registry.services().map(|one| one.name).collect()),
-        ("size", registry.sizes().map(|one| one.name).collect()),
-        ("selector", registry.selectors().map(|one| one.name).collect()),
-        ("command", registry.commands().map(|one| one.name).collect()),
-        ("plant", registry.plants().map(|one| one.name).collect()),
+        ("role", registry.roles().map(|role| role.name).collect::<Vec<_>>()),
+        ("service", registry.services().map(|service| service.name).collect()),
+        ("size", registry.sizes().map(|size| size.name).collect()),
+        ("selector", registry.selectors().map(|selector| selector.name).collect()),
+        ("command", registry.commands().map(|command| command.name).collect()),
+        ("plant", registry.bugs().map(|bug| bug.name).collect()),
     ] {
-        unique(what, names.iter().map(|name| (*name, *name)), &mut wrong);
+        unique(what, names.iter().map(|name| (*name, *name)), &mut problems);
     }
-    nothing_wrong(&wrong);
+    assert_no_problems(&problems);
 }
 
 #[test]
-fn every_mark_and_note_that_a_model_passes_is_registered() {
+fn all_tracepoints_and_events_are_registered() {
     let registry = Registry::builtin();
-    let mut wrong = Vec::new();
-    let marks: BTreeSet<&str> = registry.marks().map(|spec| spec.name).collect();
+    let mut problems = Vec::new();
+    let tracepoints: BTreeSet<&str> = registry.tracepoints().map(|spec| spec.name).collect();
     for (name, path) in literals("Mark::named(") {
-        if !marks.contains(&*name) {
-            wrong.push(format!("{path}: nobody registers the mark {name}"));
+        if !tracepoints.contains(&*name) {
+            problems.push(format!("{path}: nobody registers the mark {name}"));
         }
     }
-    let notes: BTreeSet<NoteName> = registry.notes().map(|spec| spec.note()).collect();
+    let events: BTreeSet<EventName> = registry.events().map(|spec| spec.event_name()).collect();
     for (name, path) in literals("NoteName::named(") {
-        if !notes.contains(&NoteName::named(&name)) {
-            wrong.push(format!("{path}: nobody registers the note {name}"));
+        if !events.contains(&EventName::named(&name)) {
+            problems.push(format!("{path}: nobody registers the note {name}"));
         }
     }
-    nothing_wrong(&wrong);
+    assert_no_problems(&problems);
 }
 
 fn listed(what: &str) -> String {
@@ -106,34 +106,47 @@ fn listed(what: &str) -> String {
 }
 
 #[test]
-fn everything_that_a_scenario_can_name_is_listed_with_its_meaning() {
+fn list_describes_all_registered_names() {
     let registry = Registry::builtin();
     let keys = registry.sections().flat_map(|section| section.keys);
     let messages: Vec<(String, &str)> = registry.messages().collect();
-    let mut wrong = Vec::new();
+    let mut problems = Vec::new();
     for (what, rows) in [
         ("messages", messages.iter().map(|(name, meaning)| (&**name, *meaning)).collect()),
-        ("roles", registry.roles().map(|one| (one.name, one.meaning)).collect::<Vec<_>>()),
-        ("services", registry.services().map(|one| (one.name, one.meaning)).collect()),
-        ("selectors", registry.selectors().map(|one| (one.name, one.meaning)).collect()),
-        ("commands", registry.commands().map(|one| (one.name, one.meaning)).collect()),
-        ("sizes", registry.sizes().map(|one| (one.name, one.meaning)).collect()),
-        ("marks", registry.marks().map(|one| (one.name, one.meaning)).collect()),
-        ("notes", registry.notes().map(|one| (one.name, one.phrase)).collect()),
-        ("plants", registry.plants().map(|one| (one.name, one.meaning)).collect()),
+        ("roles", registry.roles().map(|role| (role.name, role.meaning)).collect::<Vec<_>>()),
+        ("services", registry.services().map(|service| (service.name, service.meaning)).collect()),
+        (
+            "selectors",
+            registry.selectors().map(|selector| (selector.name, selector.meaning)).collect(),
+        ),
+        ("commands", registry.commands().map(|command| (command.name, command.meaning)).collect()),
+        ("sizes", registry.sizes().map(|size| (size.name, size.meaning)).collect()),
+        (
+            "marks",
+            registry
+                .tracepoints()
+                .map(|tracepoint| (tracepoint.name, tracepoint.meaning))
+                .collect(),
+        ),
+        ("notes", registry.events().map(|event| (event.name, event.phrase)).collect()),
+        ("plants", registry.bugs().map(|bug| (bug.name, bug.meaning)).collect()),
         ("keys", keys.map(|key| (key.name(), key.meaning())).collect()),
-        ("properties", hadr::oracle::PROPERTIES.map(|one| (one.name, one.meaning)).to_vec()),
+        (
+            "properties",
+            hadr::oracle::PROPERTIES.map(|property| (property.name, property.meaning)).to_vec(),
+        ),
     ] {
-        let told = listed(what);
+        let listing = listed(what);
         for (name, meaning) in rows {
-            let row =
-                |name| told.lines().find(|line| line.split("  ").any(|cell| cell.trim() == name));
+            let row = |name| {
+                listing.lines().find(|line| line.split("  ").any(|cell| cell.trim() == name))
+            };
             let standard = row(name).and_then(|line| line.split("  alias of ").nth(1));
             let line = row(standard.unwrap_or(name));
             if meaning.is_empty() || !line.is_some_and(|line| line.ends_with(meaning)) {
-                wrong.push(format!("hadr list {what} does not explain {name}"));
+                problems.push(format!("hadr list {what} does not explain {name}"));
             }
         }
     }
-    nothing_wrong(&wrong);
+    assert_no_problems(&problems);
 }

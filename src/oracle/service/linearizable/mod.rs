@@ -1,31 +1,28 @@
-//! Linearizable: operations on an object have one order that explains every answer.
+//! Checks that the operations on each object are linearizable (Herlihy and Wing 1990; compare
+//! Jepsen's Knossos and porcupine).
 //!
-//! In that order an operation stands between its call and its end. One whose outcome the client
-//! never heard stands anywhere after its call, or took no effect. Plain reads are left out (a
-//! server may answer out of an older state); so are reads of the newest state while two processes
-//! lead, when no server can know which of them is right, and those of a session that is told no
-//! position while one holds itself active that has a successor. (An audit has no session: it writes
-//! first, which tells.)
+//! An operation takes effect between its invocation and its response. One with an unknown outcome
+//! takes effect at any later time, or never. Objects are checked independently at the end of the
+//! run: by `zones` if there are only writes and reads, otherwise by a bounded `search`.
 //!
-//! Here: the calls of each object, decided when the run is over: by zones where there are only
-//! writes and reads, else by a search, which may give up.
-//! Never here: objects that depend on one another.
-//! Modelled on: Herlihy and Wing 1990; Jepsen's Knossos, porcupine.
+//! Reads that may legitimately be stale are excluded: plain reads, reads of the newest state while
+//! there are two leaders, and session reads without a position while a deposed node still claims to
+//! be active. The last exemption does not cover audits, which have no session and write first to
+//! expose a deposed node.
 
 mod search;
 mod zones;
 
 use crate::collections::{OrdMap, OrdSet};
+use crate::engine::encoded_event::Stamped;
 use crate::engine::id::{EventId, ProcessId};
-use crate::engine::note::Stamped;
 use crate::engine::time::SimTime;
 use crate::history::{
-    Action, ContentHash, Fact, ObjectName, OpId, Outcome, Position, ResourceName, Role,
+    Action, ContentHash, HistoryEvent, ObjectName, OpId, Outcome, Position, ResourceName, Role,
     SessionName, SharedLog, kind,
 };
 use crate::oracle::{Checker, Evidence, Findings, Property};
 
-/// See the file's first line.
 pub const PROPERTY: Property = Property {
     name: "service/linearizable",
     meaning: "operations on each object are linearizable: one sequential order explains all \
@@ -36,48 +33,49 @@ pub const PROPERTY: Property = Property {
 /// One operation on one object.
 #[derive(Clone, Copy, Debug)]
 struct Call {
-    /// The n-th thing that happened; all differ.
+    /// Logical time of the invocation. All logical times are distinct.
     begun: u64,
-    /// `u64::MAX`: it may still take effect.
+    /// Logical time of the response, or `u64::MAX` if the outcome is unknown.
     ended: u64,
     action: Action,
-    /// What was written, or read. Zero: nothing is there.
+    /// The value written or read. Zero means that the object does not exist.
     content: ContentHash,
     event: EventId,
     by: ProcessId,
     at: SimTime,
 }
 
-/// Whether an order was found.
+/// The result of searching for a linearization.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Order {
     Exists,
-    /// None that holds this call, the first by its end.
+    /// No linearization includes this call, the first such call to complete.
     Missing(EventId),
-    /// The search was too long.
+    /// The search reached its limit.
     Unknown,
 }
 
 /// The calls by object.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Linearizable {
-    /// Things that happened so far.
-    count: u64,
+    /// The logical clock: the number of events observed.
+    clock: u64,
     open: OrdMap<OpId, (ObjectName, Call)>,
     calls: OrdMap<ObjectName, SharedLog<Call>>,
     leaders: OrdSet<(ResourceName, ProcessId)>,
-    /// When two last led one thing, or still do.
-    torn: Option<u64>,
-    /// Who holds itself active, and whether another has claimed that since.
+    /// The last logical time at which a resource had two leaders.
+    last_dual_leader: Option<u64>,
+    /// Nodes that claim to be active, and whether each has since been deposed.
     actives: OrdMap<(ResourceName, ProcessId), bool>,
-    /// Until when there was such a one; `u64::MAX`: there is.
-    deposed: u64,
+    /// The last logical time at which a deposed node claimed to be active, or `u64::MAX` if one
+    /// still does.
+    deposed_until: u64,
 }
 
 impl Linearizable {
     fn actives_changed(&mut self) {
         let is_any = self.actives.values().any(|is_deposed| *is_deposed);
-        self.deposed = if is_any { u64::MAX } else { self.deposed.min(self.count) };
+        self.deposed_until = if is_any { u64::MAX } else { self.deposed_until.min(self.clock) };
     }
 }
 
@@ -85,49 +83,50 @@ impl Checker for Linearizable {
     const HEARS: &[u16] =
         &[kind::TOUCHED, kind::ANSWERED, kind::ENDED, kind::ROLE_CLAIMED, kind::ROLE_LOST];
 
-    fn observe(&mut self, entry: &Stamped, fact: &Fact, _findings: &mut Findings) {
-        self.count += 1;
+    fn observe(&mut self, entry: &Stamped, decoded: &HistoryEvent, _findings: &mut Findings) {
+        self.clock += 1;
         let led = || self.leaders.iter().map(|(resource, _)| resource);
-        if led().zip(led().skip(1)).any(|(one, next)| one == next) {
-            self.torn = Some(self.count);
+        if led().zip(led().skip(1)).any(|(name, next)| name == next) {
+            self.last_dual_leader = Some(self.clock);
         }
-        if let Fact::Touched { op, object, action, content } = *fact {
-            let (begun, event) = (self.count, entry.event);
+        if let HistoryEvent::Touched { op, object, action, content } = *decoded {
+            let (begun, event) = (self.clock, entry.event);
             let (by, at) = (entry.by, entry.at);
             let call = Call { begun, ended: u64::MAX, action, content, event, by, at };
             self.open.insert(op, (object, call));
-        } else if let Fact::Answered { op, session, position, content } = *fact {
+        } else if let HistoryEvent::Answered { op, session, position, content } = *decoded {
             if let Some((_, call)) = self.open.get_mut(&op)
                 && call.action == Action::ReadNewest
             {
                 call.content = content;
-                let is_trusting = session != SessionName::default() && position == Position(0);
-                if is_trusting && call.begun <= self.deposed {
+                let may_be_stale = session != SessionName::default() && position == Position(0);
+                if may_be_stale && call.begun <= self.deposed_until {
                     call.action = Action::Read;
                 }
             }
-        } else if let Fact::Ended { op, outcome, .. } = *fact {
+        } else if let HistoryEvent::Ended { op, outcome, .. } = *decoded {
             let Some((object, call)) = self.open.remove(&op) else { return };
-            let torn = self.torn.is_some_and(|torn| call.begun <= torn);
+            let dual_leader =
+                self.last_dual_leader.is_some_and(|dual_leader| call.begun <= dual_leader);
             let ended = match (call.action, outcome) {
                 (Action::Read, _) | (_, Outcome::Refused | Outcome::Failed) => return,
                 (Action::ReadNewest, Outcome::Unknown) => return,
-                (Action::ReadNewest, Outcome::Served) if torn => return,
-                (_, Outcome::Served) => self.count,
+                (Action::ReadNewest, Outcome::Served) if dual_leader => return,
+                (_, Outcome::Served) => self.clock,
                 (Action::Write | Action::Create | Action::Delete, Outcome::Unknown) => u64::MAX,
             };
             self.calls.entry(object).or_default().push(Call { ended, ..call });
-        } else if let Fact::RoleClaimed { role: Role::Leader, resource, .. } = *fact {
+        } else if let HistoryEvent::RoleClaimed { role: Role::Leader, resource, .. } = *decoded {
             self.leaders.insert((resource, entry.by));
-        } else if let Fact::RoleLost { role: Role::Leader, resource, .. } = *fact {
+        } else if let HistoryEvent::RoleLost { role: Role::Leader, resource, .. } = *decoded {
             self.leaders.remove(&(resource, entry.by));
-        } else if let Fact::RoleClaimed { role: Role::Active, resource, .. } = *fact {
+        } else if let HistoryEvent::RoleClaimed { role: Role::Active, resource, .. } = *decoded {
             for ((of, _), is_deposed) in &mut self.actives {
                 *is_deposed |= *of == resource;
             }
             self.actives.insert((resource, entry.by), false);
             self.actives_changed();
-        } else if let Fact::RoleLost { role: Role::Active, resource, .. } = *fact {
+        } else if let HistoryEvent::RoleLost { role: Role::Active, resource, .. } = *decoded {
             self.actives.remove(&(resource, entry.by));
             self.actives_changed();
         }
@@ -143,54 +142,66 @@ impl Checker for Linearizable {
             let calls: Vec<Call> = calls.iter().copied().collect();
             match order(&calls) {
                 Order::Exists => {}
-                Order::Unknown => findings.gave_up(PROPERTY.name),
+                Order::Unknown => findings.report_inconclusive(PROPERTY.name),
                 Order::Missing(event) => {
-                    let claim = claim(*object, &calls, event, findings);
-                    let evidence = Evidence { claim, events: vec![event] };
-                    findings.violated(end, PROPERTY.name, evidence);
+                    let message = violation_message(*object, &calls, event, findings);
+                    let evidence = Evidence { claim: message, events: vec![event] };
+                    findings.report(end, PROPERTY.name, evidence);
                 }
             }
         }
     }
 }
 
-/// So many calls are told, the last ones before the answer that nothing explains.
-const TOLD: usize = 8;
+/// Number of calls listed in a violation message, counting back from the offending response.
+const CALLS_SHOWN: usize = 8;
 
-fn claim(object: ObjectName, calls: &[Call], event: EventId, findings: &Findings) -> String {
-    let told = |call: &Call| {
-        let (who, at) = (findings.process(call.by), call.at);
+fn violation_message(
+    object: ObjectName,
+    calls: &[Call],
+    event: EventId,
+    findings: &Findings,
+) -> String {
+    let description = |call: &Call| {
+        let (process, at) = (findings.process(call.by), call.at);
         let nothing = call.content == ContentHash::default();
-        let did = match call.action {
+        let action = match call.action {
             Action::Read | Action::ReadNewest if nothing => "read no value",
             Action::Read | Action::ReadNewest => &format!("read {:#x}", call.content.0),
             Action::Write => &format!("wrote {:#x}", call.content.0),
             Action::Create => &format!("created it with {:#x}", call.content.0),
             Action::Delete => "deleted it",
         };
-        let unheard = if call.ended == u64::MAX { ", outcome unknown" } else { "" };
-        format!("{who} {did} ({at} s{unheard})")
+        let suffix = if call.ended == u64::MAX { ", outcome unknown" } else { "" };
+        format!("{process} {action} ({at} s{suffix})")
     };
     let Some(stuck) = calls.iter().find(|call| call.event == event) else { unreachable!() };
     let mut before: Vec<&Call> = calls.iter().filter(|call| call.begun < stuck.ended).collect();
     before.sort_unstable_by_key(|call| call.begun);
-    let left_out = before.len().saturating_sub(TOLD);
-    let told: Vec<String> = before[left_out..].iter().map(|call| told(call)).collect();
+    let left_out = before.len().saturating_sub(CALLS_SHOWN);
+    let description: Vec<String> =
+        before[left_out..].iter().map(|call| description(call)).collect();
     let dots = if left_out == 0 { "" } else { "… " };
-    format!("operations on object {:#x} are not linearizable: {dots}{}", object.0, told.join(", "))
+    format!(
+        "operations on object {:#x} are not linearizable: {dots}{}",
+        object.0,
+        description.join(", ")
+    )
 }
 
 fn order(calls: &[Call]) -> Order {
     let plain = |call: &Call| {
-        let stays = matches!(call.action, Action::Write | Action::ReadNewest);
-        stays && call.content != ContentHash::default()
+        let is_register_op = matches!(call.action, Action::Write | Action::ReadNewest);
+        is_register_op && call.content != ContentHash::default()
     };
-    if calls.iter().all(plain) { zones::order(calls) } else { with_few_unheard(calls) }
+    if calls.iter().all(plain) { zones::order(calls) } else { search_pruned(calls) }
 }
 
-/// A call that nobody heard the end of can stand at the end of all. So most are not needed: a write
-/// never, unless somebody has read it; what makes or removes the object only if nothing else does.
-fn with_few_unheard(calls: &[Call]) -> Order {
+/// Searches with as few indeterminate calls as possible.
+///
+/// Such a call can always be ordered last. A write is therefore needed only if its value was read,
+/// and a create or delete only if no order exists without it.
+fn search_pruned(calls: &[Call]) -> Order {
     let reads = calls.iter().filter(|call| call.action == Action::ReadNewest);
     let read: OrdSet<ContentHash> = reads.map(|call| call.content).collect();
     let is_seen = |call: &Call| {
@@ -208,34 +219,34 @@ fn with_few_unheard(calls: &[Call]) -> Order {
 mod tests {
     use super::*;
     use crate::history::{Position, ResourceName, ServiceName, SessionName, Term};
-    use crate::oracle::judge;
+    use crate::oracle::run_checker;
 
     const ANN: ProcessId = ProcessId(1);
     const BOB: ProcessId = ProcessId(2);
 
-    fn begins(by: ProcessId, op: u64, action: Action) -> (ProcessId, Fact) {
+    fn begins(by: ProcessId, op: u64, action: Action) -> (ProcessId, HistoryEvent) {
         let (op, object, content) = (OpId(op), ObjectName(1), ContentHash(op));
-        (by, Fact::Touched { op, object, action, content })
+        (by, HistoryEvent::Touched { op, object, action, content })
     }
 
-    fn ends(by: ProcessId, op: u64, outcome: Outcome) -> (ProcessId, Fact) {
-        (by, Fact::Ended { service: ServiceName(0), op: OpId(op), outcome })
+    fn ends(by: ProcessId, op: u64, outcome: Outcome) -> (ProcessId, HistoryEvent) {
+        (by, HistoryEvent::Ended { service: ServiceName(0), op: OpId(op), outcome })
     }
 
-    fn reads(by: ProcessId, op: u64, content: u64) -> [(ProcessId, Fact); 3] {
+    fn reads(by: ProcessId, op: u64, content: u64) -> [(ProcessId, HistoryEvent); 3] {
         let (session, position, content) = (SessionName(0), Position(0), ContentHash(content));
-        let answered = Fact::Answered { op: OpId(op), session, position, content };
+        let answered = HistoryEvent::Answered { op: OpId(op), session, position, content };
         [begins(by, op, Action::ReadNewest), (by, answered), ends(by, op, Outcome::Served)]
     }
 
-    fn found(facts: &[&[(ProcessId, Fact)]]) -> usize {
-        let (found, gaps) = judge(Linearizable::default(), &facts.concat());
+    fn found(events: &[&[(ProcessId, HistoryEvent)]]) -> usize {
+        let (found, gaps) = run_checker(Linearizable::default(), &events.concat());
         assert_eq!(gaps, []);
         found.len()
     }
 
     #[test]
-    fn catches_a_write_that_vanishes_and_spares_one_of_unknown_outcome() {
+    fn catches_vanished_write_and_ignores_unknown_outcome() {
         let write = |outcome| [begins(ANN, 1, Action::Create), ends(ANN, 1, outcome)];
         let gone = reads(BOB, 2, 0);
         assert_eq!(found(&[&write(Outcome::Served), &gone]), 1);
@@ -244,7 +255,7 @@ mod tests {
     }
 
     #[test]
-    fn catches_a_deletion_that_happens_twice_and_spares_one_that_found_nothing() {
+    fn catches_double_delete_and_ignores_failed_delete() {
         let create = |op| [begins(ANN, op, Action::Create), ends(ANN, op, Outcome::Served)];
         let delete = |op, outcome| [begins(BOB, op, Action::Delete), ends(BOB, op, outcome)];
         let once = delete(2, Outcome::Served);
@@ -254,29 +265,30 @@ mod tests {
     }
 
     #[test]
-    fn a_session_may_be_misled_by_one_that_was_deposed_and_an_audit_not() {
+    fn deposed_active_exempts_session_reads_but_not_audits() {
         let (resource, role, term) = (ResourceName(0), Role::Active, Term(1));
-        let claims = |by| (ProcessId(by), Fact::RoleClaimed { resource, role, term });
-        let loses = |by| (ProcessId(by), Fact::RoleLost { resource, role, term });
+        let claims = |by| (ProcessId(by), HistoryEvent::RoleClaimed { resource, role, term });
+        let loses = |by| (ProcessId(by), HistoryEvent::RoleLost { resource, role, term });
         let write = [begins(ANN, 1, Action::Create), ends(ANN, 1, Outcome::Served)];
         let (audit, mut of_session) = (reads(BOB, 2, 0), reads(BOB, 2, 0));
         let (session, position, content) = (SessionName(1), Position(0), ContentHash(0));
-        of_session[1].1 = Fact::Answered { op: OpId(2), session, position, content };
+        of_session[1].1 = HistoryEvent::Answered { op: OpId(2), session, position, content };
         let two = [claims(7), claims(8)];
         assert_eq!(found(&[&two, &write, &of_session]), 0);
         assert_eq!(found(&[&two, &write, &[loses(8)], &of_session]), 0);
         assert_eq!(found(&[&two, &write, &[loses(7)], &of_session]), 1);
         assert_eq!(found(&[&two, &write, &audit]), 1);
-        of_session[1].1 = Fact::Answered { op: OpId(2), session, position: Position(3), content };
+        of_session[1].1 =
+            HistoryEvent::Answered { op: OpId(2), session, position: Position(3), content };
         assert_eq!(found(&[&two, &write, &of_session]), 1, "its server is of an ensemble");
     }
 
     #[test]
-    fn while_two_lead_no_read_is_the_newest() {
+    fn allows_stale_reads_during_dual_leadership() {
         let leads = |by, term| {
             (
                 by,
-                Fact::RoleClaimed {
+                HistoryEvent::RoleClaimed {
                     resource: ResourceName(0),
                     role: Role::Leader,
                     term: Term(term),

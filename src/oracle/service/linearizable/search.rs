@@ -1,44 +1,42 @@
-//! Search: an order of any calls on one object, or the call that no order holds.
+//! Bounded depth-first search for a linearization of the calls on one object.
 //!
-//! Here: depth first, each set of calls with its outcome tried once; ends when too many were. Who
-//! was never heard of stands where something changes by it, or nowhere.
-//! Never here: more than one object.
-//! Modelled on: Wing and Gong 1993; Lowe 2017, just-in-time linearization; porcupine.
+//! Each pair of a call set and the resulting value is visited once. An indeterminate call is placed
+//! only where it has an effect. See Wing and Gong 1993, Lowe 2017 (just-in-time linearization) and
+//! porcupine.
 
 use super::{Call, Order};
 use crate::collections::OrdSet;
 use crate::history::{Action, ContentHash};
 
-/// So many words of memory may the tried sets take: 16 MiB.
+/// Memory limit of the visited set, in 64-bit words (16 MiB).
 const WORDS_MAX: usize = 2 << 20;
 
-/// What the object holds after a call. `None`: it cannot have been answered so, or nobody heard of
-/// it and it changes nothing here.
-fn after(call: &Call, held: ContentHash) -> Option<ContentHash> {
-    let there = held != ContentHash::default();
+/// Returns the object's value after `call`, or `None` if the call cannot take effect in this state.
+fn apply(call: &Call, value: ContentHash) -> Option<ContentHash> {
+    let exists = value != ContentHash::default();
     match call.action {
-        Action::Write if there => Some(call.content),
-        Action::Create if !there => Some(call.content),
-        Action::Delete if there => Some(ContentHash::default()),
+        Action::Write if exists => Some(call.content),
+        Action::Create if !exists => Some(call.content),
+        Action::Delete if exists => Some(ContentHash::default()),
         Action::Write | Action::Create | Action::Delete => None,
-        Action::Read | Action::ReadNewest => (call.content == held).then_some(held),
+        Action::Read | Action::ReadNewest => (call.content == value).then_some(value),
     }
 }
 
-/// The calls with the same content where it makes no difference, since nobody reads it.
-fn alike(calls: &[Call]) -> Vec<Call> {
+/// Gives all values that are never read the same content, which reduces the search space.
+fn merge_unread(calls: &[Call]) -> Vec<Call> {
     const UNREAD: ContentHash = ContentHash(u64::MAX);
     let reads = calls.iter().filter(|call| call.action == Action::ReadNewest);
     let read: OrdSet<ContentHash> = reads.map(|call| call.content).collect();
     let matters = |call: &Call| {
         matches!(call.action, Action::Read | Action::ReadNewest) || read.contains(&call.content)
     };
-    let alike = |call: &Call| Call { content: UNREAD, ..*call };
-    calls.iter().map(|call| if matters(call) { *call } else { alike(call) }).collect()
+    let merge_unread = |call: &Call| Call { content: UNREAD, ..*call };
+    calls.iter().map(|call| if matters(call) { *call } else { merge_unread(call) }).collect()
 }
 
-/// Begins and ends of the calls that have no place yet, linked in order of time. The begin of the
-/// n-th call is entry 2n + 1, its end the next; entry 0 comes before all.
+/// A time-ordered linked list of the invocations and responses of unplaced calls. Call n has
+/// entries 2n + 1 and 2n + 2, and entry 0 is the head.
 struct Pending {
     next: Vec<usize>,
     before: Vec<usize>,
@@ -65,9 +63,9 @@ impl Pending {
         self.before[next] = before;
     }
 
-    /// Whether a call is to be tried here. Of those that do the same, the first by its end is
-    /// enough: any order that has another one here can have the two change places.
-    fn tries(&self, n: usize, calls: &[Call]) -> bool {
+    /// Whether to try call `n` next. Among equivalent calls only the first to complete is needed,
+    /// since it can be swapped with any other.
+    fn should_try(&self, n: usize, calls: &[Call]) -> bool {
         let call = &calls[n];
         let mut entry = self.next[0];
         while !entry.is_multiple_of(2) {
@@ -89,61 +87,63 @@ impl Pending {
     }
 }
 
-/// Which calls have a place; without the full words before and the empty ones after.
-fn key(placed: &[u64], held: ContentHash) -> (ContentHash, usize, Vec<u64>) {
+/// Builds the key for the visited set, trimming leading all-one and trailing all-zero words.
+fn key(placed: &[u64], value: ContentHash) -> (ContentHash, usize, Vec<u64>) {
     let full = placed.iter().take_while(|word| **word == u64::MAX).count();
     let end = placed.iter().rposition(|word| *word != 0).map_or(full, |last| last + 1);
-    (held, full, placed[full..end.max(full)].to_vec())
+    (value, full, placed[full..end.max(full)].to_vec())
 }
 
 pub(super) fn order(calls: &[Call]) -> Order {
-    let calls = alike(calls);
+    let calls = merge_unread(calls);
     let mut pending = Pending::of(&calls);
     let mut placed = vec![0_u64; calls.len() / 64 + 1];
-    let mut tried = OrdSet::new();
+    let mut visited = OrdSet::new();
     let mut words = 0;
     let mut path: Vec<(usize, ContentHash)> = Vec::new();
-    let mut held = ContentHash::default();
+    let mut value = ContentHash::default();
     let mut stuck = (0, None);
     let mut entry = pending.next[0];
     while entry != 0 {
         let (n, ends) = ((entry - 1) / 2, entry.is_multiple_of(2));
         let bit = 1 << (n % 64);
         if ends && calls[n].ended == u64::MAX {
-            break; // whoever was heard of has a place
+            break; // All completed calls are placed.
         }
         if ends {
-            // Its call has no place among those so far: one of them stands wrong.
+            // Reached the response of an unplaced call, so backtrack.
             if stuck.1.is_none() || stuck.0 < path.len() {
                 stuck = (path.len(), Some(calls[n].event));
             }
             let Some((last, before)) = path.pop() else {
                 return Order::Missing(stuck.1.unwrap_or_default());
             };
-            held = before;
+            value = before;
             placed[last / 64] &= !(1 << (last % 64));
             pending.put_back(2 * last + 2);
             pending.put_back(2 * last + 1);
             entry = pending.next[2 * last + 1];
             continue;
         }
-        let then = after(&calls[n], held).filter(|_| pending.tries(n, &calls)).filter(|then| {
-            placed[n / 64] |= bit;
-            let key = key(&placed, *then);
-            words += key.2.len() + 8; // with the set's own
-            let new = tried.insert(key);
-            if !new {
-                placed[n / 64] &= !bit;
-            }
-            new
-        });
+        let next_value = apply(&calls[n], value).filter(|_| pending.should_try(n, &calls)).filter(
+            |next_value| {
+                placed[n / 64] |= bit;
+                let key = key(&placed, *next_value);
+                words += key.2.len() + 8; // Includes the set's overhead.
+                let new = visited.insert(key);
+                if !new {
+                    placed[n / 64] &= !bit;
+                }
+                new
+            },
+        );
         if WORDS_MAX < words {
             return Order::Unknown;
         }
-        match then {
-            Some(then) => {
-                path.push((n, held));
-                held = then;
+        match next_value {
+            Some(next_value) => {
+                path.push((n, value));
+                value = next_value;
                 pending.take(2 * n + 1);
                 pending.take(2 * n + 2);
                 entry = pending.next[0];
@@ -163,32 +163,33 @@ mod tests {
     use crate::engine::id::{EventId, ProcessId};
     use crate::engine::time::SimTime;
 
-    /// All orders, one after the other.
-    fn by_force(calls: &[Call], held: ContentHash) -> bool {
-        let heard = |call: &&Call| call.ended != u64::MAX;
-        calls.iter().filter(heard).count() == 0
+    /// Tries every permutation.
+    fn brute_force(calls: &[Call], value: ContentHash) -> bool {
+        let completed = |call: &&Call| call.ended != u64::MAX;
+        calls.iter().filter(completed).count() == 0
             || (0..calls.len()).any(|first| {
                 let mut rest = calls.to_vec();
                 let call = rest.remove(first);
                 let too_soon = rest.iter().any(|other| other.ended < call.begun);
-                let then = after(&call, held).filter(|_| !too_soon);
-                then.is_some_and(|then| by_force(&rest, then))
+                let next_value = apply(&call, value).filter(|_| !too_soon);
+                next_value.is_some_and(|next_value| brute_force(&rest, next_value))
             })
     }
 
-    /// Calls at shuffled moments; the contents read are drawn, so that many have no order.
+    /// Generates calls with random times and read values, so that many histories are not
+    /// linearizable.
     fn calls(actions: &'static [Action], least: u64) -> impl Strategy<Value = Vec<Call>> {
         let call = (0..actions.len(), least..6, 1_u64..20, 1_u64..9, 0_u8..8);
         prop::collection::vec(call, 1..7).prop_map(|drawn| {
             let mut calls = Vec::new();
-            for (n, (action, read, begun, length, unheard)) in (1..).zip(drawn) {
+            for (n, (action, read, begun, length, indeterminate)) in (1..).zip(drawn) {
                 let action = actions[action];
                 let reads = action == Action::ReadNewest;
                 let content = if reads { ContentHash(read) } else { ContentHash(n) };
                 let ended = (begun + length) * 100 + n + 50;
-                let ended = if unheard == 0 && !reads { u64::MAX } else { ended };
+                let ended = if indeterminate == 0 && !reads { u64::MAX } else { ended };
                 let (begun, event) = (begun * 100 + n, EventId(n));
-                let (by, at) = (ProcessId::NOBODY, SimTime::START);
+                let (by, at) = (ProcessId::NONE, SimTime::START);
                 calls.push(Call { begun, ended, action, content, event, by, at });
             }
             calls
@@ -199,17 +200,17 @@ mod tests {
         #![proptest_config(ProptestConfig::with_cases(2_000))]
 
         #[test]
-        fn a_search_finds_an_order_where_there_is_one(
+        fn search_matches_brute_force(
             calls in calls(&[Action::Write, Action::ReadNewest, Action::Create, Action::Delete], 0),
         ) {
-            let exists = by_force(&calls, ContentHash::default());
+            let exists = brute_force(&calls, ContentHash::default());
             prop_assert_eq!(order(&calls) == Order::Exists, exists);
-            prop_assert_eq!(super::super::with_few_unheard(&calls) == Order::Exists, exists);
+            prop_assert_eq!(super::super::search_pruned(&calls) == Order::Exists, exists);
         }
 
         #[test]
-        fn zones_decide_as_all_orders_do(calls in calls(&[Action::Write, Action::ReadNewest], 1)) {
-            // Some content was there before: any one that is read and never written.
+        fn zones_match_brute_force(calls in calls(&[Action::Write, Action::ReadNewest], 1)) {
+            // The initial value may be any value that is never written.
             let first = [100].into_iter().chain(1..9).map(ContentHash);
             let written = |content: &ContentHash| {
                 let mut writes = calls.iter().filter(|call| call.action == Action::Write);
@@ -217,7 +218,7 @@ mod tests {
             };
             let mut first = first.filter(|content| !written(content));
             let exists = zones::order(&calls) == Order::Exists;
-            prop_assert_eq!(exists, first.any(|held| by_force(&calls, held)));
+            prop_assert_eq!(exists, first.any(|value| brute_force(&calls, value)));
         }
     }
 }

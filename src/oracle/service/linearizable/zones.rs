@@ -1,22 +1,19 @@
-//! Zones: whether writes of different contents and reads have an order, in n log n steps.
+//! An O(n log n) linearizability check for reads and writes of distinct values (Gibbons and Korach,
+//! Testing Shared Memories, 1997, theorem 4.5).
 //!
-//! A write and its reads stand next to each other in any such order. If one of them ends before
-//! another begins, the object held that content from there to there: a forward zone. No two of
-//! these may overlap, and none may hold all that there is of another content.
-//!
-//! Here: that reasoning; a write that nobody read and nobody heard of took no effect.
-//! Never here: objects that come and go (`search`).
-//! Modelled on: Gibbons and Korach, Testing Shared Memories, 1997, theorem 4.5.
+//! A write and its reads are adjacent in any linearization. If one of them ends before another
+//! begins, the object must hold that value in between: a forward zone. Forward zones must not
+//! overlap or contain the backward zone of another value.
 
 use super::{Call, Order};
 use crate::collections::OrdMap;
 use crate::engine::id::EventId;
 use crate::history::{Action, ContentHash};
 
-/// All that is known of one content.
+/// The time bounds of the calls on one value.
 #[derive(Clone, Copy, Debug)]
 struct Zone {
-    /// When its write began; 0: nobody wrote it.
+    /// When the write was invoked, or 0 if the value was never written.
     written: u64,
     first_end: u64,
     last_begin: u64,
@@ -44,7 +41,7 @@ pub(super) fn order(calls: &[Call]) -> Order {
             (zone.last_begin, zone.event) = (read.begun, read.event);
         }
     }
-    // Nobody read it: it stands at the end, or took no effect.
+    // An indeterminate write that was never read can be ordered last.
     zones.retain(|_, zone| zone.first_end != u64::MAX);
     let (mut forward, backward): (Vec<Zone>, Vec<Zone>) =
         zones.into_values().partition(|zone| zone.first_end < zone.last_begin);
@@ -52,10 +49,10 @@ pub(super) fn order(calls: &[Call]) -> Order {
     if let Some(pair) = forward.windows(2).find(|pair| pair[1].first_end < pair[0].last_begin) {
         return Order::Missing(pair[0].event.max(pair[1].event));
     }
-    let swallowed = backward.iter().find_map(|zone| {
+    let contained = backward.iter().find_map(|zone| {
         let after = forward.partition_point(|other| other.first_end < zone.last_begin);
         let around = forward.get(after.checked_sub(1)?)?;
         (zone.first_end < around.last_begin).then_some(around.event.max(zone.event))
     });
-    swallowed.map_or(Order::Exists, Order::Missing)
+    contained.map_or(Order::Exists, Order::Missing)
 }

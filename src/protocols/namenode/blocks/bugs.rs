@@ -1,13 +1,9 @@
-//! Bugs: what NameNodes once got wrong about copies, each as the rule that brings it back.
-//!
-//! Here: names and rules.
-//! Never here: who plants one.
-//! Modelled on: Hadoop's HDFS-1623 branch of 2011 and 2012, and issues since.
+//! Historic block management bugs, from Hadoop's HDFS-1623 branch (2011-2012) and later issues.
 
 use super::rules::Rules;
 use crate::protocols::{Bug, Difficulty};
 
-/// Those that are one changed rule, or some where each guards what the other misses.
+/// The bugs that can be injected. Each changes one rule, or several that would mask each other.
 pub const BUGS: [Bug<Rules>; 7] = [
     Bug {
         name: "HDFS-1972",
@@ -63,7 +59,7 @@ pub const BUGS: [Bug<Rules>; 7] = [
     Bug {
         name: "HDFS-17861",
         entry: "H33",
-        difficulty: Difficulty::F2, // the catalogue says F1, of a cause that it has guessed
+        difficulty: Difficulty::F2, // catalogued as F1, but from a guessed cause
         meaning: "lease recovery removes an empty last block without logging an edit when it \
                   cannot close the file; standbys cannot apply the later close",
         plant: |rules| rules.logs_removed_block = false,

@@ -1,9 +1,7 @@
-//! Committed: blocks whose writer has gone on, and of which too few copies have been reported.
+//! COMMITTED blocks: the writer has finished them, but too few replicas have been reported.
 //!
-//! Here: from when to when an active NameNode holds a block to be so.
-//! Never here: what waits for such a block; the edits, by which it is complete.
-//! Modelled on: Hadoop `BlockManager.commitOrCompleteLastBlock/addStoredBlock`, `BlockUCState`
-//! (3.4.1).
+//! Follows Hadoop 3.4.1 `BlockManager.commitOrCompleteLastBlock`, `addStoredBlock` and
+//! `BlockUCState`.
 
 use super::datanodes::DatanodeId;
 use super::manager::BlockManager;
@@ -13,22 +11,23 @@ use crate::mutation;
 /// `BlockUnderConstructionFeature` of a block that is `COMMITTED`.
 #[derive(Clone, Debug)]
 pub(super) struct Committed {
-    /// To whom its writer has sent it.
+    /// The DataNodes in the write pipeline.
     pub(super) expected: Vec<DatanodeId>,
     /// `UNDER_RECOVERY`: reports no longer complete it.
-    pub(super) is_recovered: bool,
+    pub(super) under_recovery: bool,
 }
 
 impl BlockManager {
-    /// Its writer asks for the next block. It is complete at once if it has `copies` good ones.
-    pub fn commit(&mut self, block: BlockId, copies: usize) {
+    /// Commits a block when its writer requests the next. It completes immediately if it has
+    /// `min_replicas` live replicas.
+    pub fn commit(&mut self, block: BlockId, min_replicas: usize) {
         if mutation!(
             "datanodes/complete-without-replicas",
-            self.live(block).count() < copies,
+            self.live(block).count() < min_replicas,
             false
         ) {
             let expected = self.writing.get(&block).cloned().unwrap_or_default();
-            self.committed.insert(block, Committed { expected, is_recovered: false });
+            self.committed.insert(block, Committed { expected, under_recovery: false });
         }
     }
 
@@ -37,14 +36,14 @@ impl BlockManager {
         self.committed.contains_key(&block)
     }
 
-    /// Something was reported: those that have `copies` good ones now are complete, and stay so.
-    pub fn complete_reported(&mut self, copies: usize) {
+    /// Permanently completes the committed blocks that now have `min_replicas` live replicas.
+    pub fn complete_reported(&mut self, min_replicas: usize) {
         let mut committed = std::mem::take(&mut self.committed);
-        committed.retain(|id, block| block.is_recovered || self.live(*id).count() < copies);
+        committed.retain(|id, block| block.under_recovery || self.live(*id).count() < min_replicas);
         self.committed = committed;
     }
 
-    /// Its recovery has ended: it is complete, however few copies it has.
+    /// Completes a block after recovery, regardless of its replica count.
     pub fn complete_recovered(&mut self, block: BlockId) {
         self.committed.remove(&block);
     }
@@ -54,33 +53,34 @@ impl BlockManager {
 mod tests {
     use super::super::manager::Event;
     use super::super::rules::Rules;
-    use super::super::tests::{PATH, finished, manager};
+    use super::super::tests::{PATH, finalized, manager};
     use super::*;
     use crate::protocols::namenode::namespace::Namespace;
 
     #[test]
-    fn a_block_is_committed_until_its_copies_are_reported_or_its_recovery_ends() {
+    fn committed_block_completes_on_reports_or_recovery() {
         let mut tree = Namespace::formatted(0);
         tree.create(&PATH, 7, false, |_| ()).unwrap();
-        let copy = tree.add_block(&PATH, None, 3, |_| ()).unwrap();
-        tree.add_block(&PATH, Some(copy.block), 3, |_| ()).unwrap();
-        let mut manager = manager(Rules::HONEST);
-        manager.expect(copy.block, vec![DatanodeId(0), DatanodeId(1)]);
-        manager.commit(copy.block, 2);
+        let replica = tree.add_block(&PATH, None, 3, |_| ()).unwrap();
+        tree.add_block(&PATH, Some(replica.block), 3, |_| ()).unwrap();
+        let mut manager = manager(Rules::CORRECT);
+        manager.expect(replica.block, vec![DatanodeId(0), DatanodeId(1)]);
+        manager.commit(replica.block, 2);
         let mut recovering = manager.clone();
-        assert!(recovering.recover(copy.block, 2_000));
+        assert!(recovering.recover(replica.block, 2_000));
 
-        let reports = [(0, finished(copy)), (1, finished(copy)), (1, Event::Deleted(copy))];
+        let reports =
+            [(0, finalized(replica)), (1, finalized(replica)), (1, Event::Deleted(replica))];
         let after_each = |manager: &mut BlockManager| {
             reports.map(|(node, event)| {
                 manager.events(DatanodeId(node), &[event], tree.blocks());
                 manager.complete_reported(2);
-                manager.is_committed(copy.block)
+                manager.is_committed(replica.block)
             })
         };
         assert_eq!(after_each(&mut manager), [true, false, false]);
         assert_eq!(after_each(&mut recovering), [true; 3]);
-        recovering.complete_recovered(copy.block);
-        assert!(!recovering.is_committed(copy.block));
+        recovering.complete_recovered(replica.block);
+        assert!(!recovering.is_committed(replica.block));
     }
 }

@@ -1,9 +1,7 @@
-//! DataNodes: who was heard when, and who may send a full report.
+//! A NameNode's view of its DataNodes: registration, liveness, staleness and block report leases.
 //!
-//! Here: registration, expiry, staleness after a failover, leases of block reports.
-//! Never here: blocks; timers.
-//! Modelled on: Hadoop `DatanodeManager`, `HeartbeatManager`, `DatanodeStorageInfo`,
-//! `BlockReportLeaseManager` (3.4.1).
+//! Follows Hadoop 3.4.1 `DatanodeManager`, `HeartbeatManager`, `DatanodeStorageInfo` and
+//! `BlockReportLeaseManager`.
 
 use std::sync::Arc;
 
@@ -11,21 +9,20 @@ use super::placement::{Choice, Draw, Place, Site, racks_of};
 use crate::engine::time::{Monotonic, SimDuration};
 use crate::mutation;
 
-/// A DataNode by its place among those that a nameservice has.
+/// A DataNode's index within its nameservice.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct DatanodeId(pub u16);
 
 impl DatanodeId {
-    /// Its place in a list.
     pub const fn index(self) -> usize {
         self.0 as usize
     }
 }
 
-/// When a NameNode gives DataNodes up, and how many it hears out at a time.
+/// Liveness timeouts and block report limits.
 #[derive(Clone, Copy, Debug)]
 pub struct DatanodeOptions {
-    /// `heartbeatExpireInterval`: silence after which one is dead.
+    /// `heartbeatExpireInterval`: the time without a heartbeat after which a DataNode is dead.
     pub expiry: SimDuration,
     /// `dfs.namenode.stale.datanode.interval`.
     pub stale: SimDuration,
@@ -39,16 +36,16 @@ pub struct DatanodeOptions {
 
 #[derive(Clone, Copy, Debug)]
 struct Datanode {
-    /// It has registered, and has not been silent for too long since.
+    /// Registered and not expired.
     alive: bool,
-    heard: Monotonic,
+    last_heartbeat: Monotonic,
     /// `blockReportCount` is not zero.
     reported: bool,
-    /// `blockContentsStale`: what it was told by another NameNode may not show in its reports yet.
+    /// `blockContentsStale`: its reports may not yet reflect commands from another NameNode.
     stale: bool,
     /// `heartbeatedSinceFailover`
-    heard_since_failover: bool,
-    /// 0: none.
+    heartbeated_since_failover: bool,
+    /// The block report lease id, or 0 for none.
     lease: u64,
     leased: Monotonic,
 }
@@ -60,35 +57,35 @@ fn id_of(index: usize) -> DatanodeId {
 /// All DataNodes of a nameservice.
 #[derive(Clone, Debug)]
 pub struct Datanodes {
-    /// Where they stand.
+    /// The location of each DataNode.
     pub sites: Arc<[Site]>,
     options: DatanodeOptions,
     nodes: Vec<Datanode>,
-    /// In how many racks one lives.
+    /// The number of racks with a live DataNode.
     pub(super) racks: usize,
-    /// `numStaleNodes`: as the last check found them, with all that each stands for.
-    late: u64,
+    /// `numStaleNodes` at the last check, counting all the real nodes that each DataNode
+    /// represents.
+    stale_nodes: u64,
     lease_last: u64,
 }
 
 impl Datanodes {
-    /// None of them has registered yet.
+    /// Creates the table with no DataNode registered.
     pub fn new(sites: Arc<[Site]>, options: DatanodeOptions) -> Datanodes {
         let start = Monotonic::from_nanos(0);
         let unknown = Datanode {
             alive: false,
-            heard: start,
+            last_heartbeat: start,
             reported: false,
             stale: true,
-            heard_since_failover: false,
+            heartbeated_since_failover: false,
             lease: 0,
             leased: start,
         };
         let nodes = vec![unknown; sites.len()];
-        Datanodes { sites, options, nodes, racks: 0, late: 0, lease_last: 0 }
+        Datanodes { sites, options, nodes, racks: 0, stale_nodes: 0, lease_last: 0 }
     }
 
-    /// Every DataNode.
     pub fn all(&self) -> impl Iterator<Item = DatanodeId> + use<> {
         let count = u16::try_from(self.nodes.len()).expect("a scenario is smaller");
         (0..count).map(DatanodeId)
@@ -97,7 +94,7 @@ impl Datanodes {
     /// `registerDatanode`.
     pub fn register(&mut self, at: DatanodeId, now: Monotonic) {
         let node = &mut self.nodes[at.index()];
-        (node.alive, node.heard, node.reported, node.lease) = (true, now, false, 0);
+        (node.alive, node.last_heartbeat, node.reported, node.lease) = (true, now, false, 0);
         self.count_racks();
     }
 
@@ -106,12 +103,12 @@ impl Datanodes {
         self.racks = racks_of(alive.map(|(_, site)| site));
     }
 
-    /// `chooseTarget`: up to `count` beside those that `have` a copy and are not `shunned`. If
-    /// too few are found, stale ones will do.
+    /// `chooseTarget`: picks up to `count` DataNodes that are neither `existing` holders nor
+    /// `excluded`. Falls back to stale nodes if too few are found.
     pub fn choose(
         &self,
-        (have, count, writer): (Vec<usize>, usize, Place),
-        shunned: &[DatanodeId],
+        (existing, count, writer): (Vec<usize>, usize, Place),
+        excluded: &[DatanodeId],
         now: Monotonic,
         draw: Draw<'_>,
     ) -> Vec<DatanodeId> {
@@ -120,11 +117,11 @@ impl Datanodes {
             let fits = |at: usize| {
                 let at = id_of(at);
                 self.is_alive(at)
-                    && !(shunned.contains(&at) || avoids_stale && self.is_late(at, now))
+                    && !(excluded.contains(&at) || avoids_stale && self.is_late(at, now))
             };
             let choice = Choice { sites: &self.sites, racks: self.racks, fits: &fits };
-            found.extend(choice.more(
-                [&have[..], &found].concat(),
+            found.extend(choice.choose_targets(
+                [&existing[..], &found].concat(),
                 count - found.len(),
                 writer,
                 draw,
@@ -136,47 +133,49 @@ impl Datanodes {
         found.into_iter().map(id_of).collect()
     }
 
-    /// `shouldAvoidStaleDataNodesForWrite`: only once a check has counted some, and no more than
-    /// half of all (`dfs.namenode.write.stale.datanode.ratio`).
+    /// `shouldAvoidStaleDataNodesForWrite`: applies once a check has found stale nodes, unless they
+    /// exceed half of the live ones (`dfs.namenode.write.stale.datanode.ratio`).
     fn avoids_stale(&self) -> bool {
-        self.options.avoids_stale && self.late != 0 && 2 * self.late <= self.live()
+        self.options.avoids_stale && self.stale_nodes != 0 && 2 * self.stale_nodes <= self.live()
     }
 
-    /// Whether it has registered and is not given up.
+    /// Whether the DataNode is registered and has not expired.
     pub fn is_alive(&self, at: DatanodeId) -> bool {
         self.nodes[at.index()].alive
     }
 
-    /// `getNumLiveDataNodes`, with all that each stands for.
+    /// `getNumLiveDataNodes`, counting all the real nodes that each DataNode represents.
     pub fn live(&self) -> u64 {
         let alive = self.nodes.iter().zip(self.sites.iter()).filter(|(node, _)| node.alive);
         alive.map(|(_, site)| u64::from(site.nodes)).sum()
     }
 
-    /// `isStale`: it has not been heard for a while.
+    /// `isStale`: whether the stale interval has passed without a heartbeat.
     pub fn is_late(&self, at: DatanodeId, now: Monotonic) -> bool {
-        self.options.stale <= now.since(self.nodes[at.index()].heard)
+        self.options.stale <= now.since(self.nodes[at.index()].last_heartbeat)
     }
 
-    /// When it was heard last.
-    pub fn heard(&self, at: DatanodeId) -> Monotonic {
-        self.nodes[at.index()].heard
+    /// The time of the last heartbeat or registration.
+    pub fn last_heartbeat(&self, at: DatanodeId) -> Monotonic {
+        self.nodes[at.index()].last_heartbeat
     }
 
-    /// A heartbeat. False: it has to register first.
-    pub fn beat(&mut self, at: DatanodeId, now: Monotonic) -> bool {
+    /// Records a heartbeat. Returns false if the DataNode must register first.
+    pub fn on_heartbeat(&mut self, at: DatanodeId, now: Monotonic) -> bool {
         let node = &mut self.nodes[at.index()];
         if node.alive {
-            (node.heard, node.heard_since_failover) = (now, true);
+            (node.last_heartbeat, node.heartbeated_since_failover) = (now, true);
         }
         node.alive
     }
 
-    /// `heartbeatCheck`: gives up who was silent for too long, and counts the stale ones.
+    /// `heartbeatCheck`: marks expired DataNodes as dead and returns them. Also recounts the stale
+    /// ones.
     pub fn expire(&mut self, now: Monotonic) -> Vec<DatanodeId> {
         let expiry = self.options.expiry;
         let is_dead = |node: &Datanode| {
-            node.alive && mutation!("datanodes/no-expiry", expiry < now.since(node.heard), false)
+            node.alive
+                && mutation!("datanodes/no-expiry", expiry < now.since(node.last_heartbeat), false)
         };
         let dead: Vec<_> = self.all().filter(|at| is_dead(&self.nodes[at.index()])).collect();
         for at in &dead {
@@ -184,12 +183,12 @@ impl Datanodes {
             (node.alive, node.lease) = (false, 0);
         }
         self.count_racks();
-        let late = self.all().filter(|at| self.is_alive(*at) && self.is_late(*at, now));
-        self.late = late.map(|at| u64::from(self.sites[at.index()].nodes)).sum();
+        let stale_nodes = self.all().filter(|at| self.is_alive(*at) && self.is_late(*at, now));
+        self.stale_nodes = stale_nodes.map(|at| u64::from(self.sites[at.index()].nodes)).sum();
         dead
     }
 
-    /// `requestLease`: the right to send a full report; 0: others are at it.
+    /// `requestLease`: returns a lease for a full block report, or 0 if all are taken.
     pub fn lease(&mut self, at: DatanodeId, now: Monotonic) -> u64 {
         let length = self.options.lease_length;
         self.nodes[at.index()].lease = 0;
@@ -204,7 +203,7 @@ impl Datanodes {
         self.lease_last
     }
 
-    /// `checkLease`, and the lease is used up.
+    /// `checkLease`. Also consumes the lease.
     pub fn use_lease(&mut self, at: DatanodeId, lease: u64, now: Monotonic) -> bool {
         let length = self.options.lease_length;
         let node = &mut self.nodes[at.index()];
@@ -212,11 +211,13 @@ impl Datanodes {
         held == lease && held != 0 && now.since(node.leased) < length
     }
 
-    /// `receivedBlockReport`: all that it holds is known.
+    /// `receivedBlockReport`. Clears content staleness only after a heartbeat since the failover,
+    /// as an earlier report may have been in flight.
     pub fn reported(&mut self, at: DatanodeId) {
         let node = &mut self.nodes[at.index()];
         node.reported = true;
-        node.stale &= mutation!("datanodes/no-stale-storage", !node.heard_since_failover, false);
+        node.stale &=
+            mutation!("datanodes/no-stale-storage", !node.heartbeated_since_failover, false);
     }
 
     /// Whether a full report has come since it registered.
@@ -227,7 +228,7 @@ impl Datanodes {
     /// `markStaleAfterFailover`, for all of them.
     pub fn mark_stale(&mut self) {
         for node in &mut self.nodes {
-            (node.stale, node.heard_since_failover) = (true, false);
+            (node.stale, node.heartbeated_since_failover) = (true, false);
         }
     }
 
@@ -261,31 +262,31 @@ mod tests {
     }
 
     #[test]
-    fn a_datanode_is_dead_after_ten_and_a_half_minutes_and_registers_again() {
+    fn datanode_expires_after_630_seconds() {
         let mut all = three();
-        assert!(!all.beat(ONE, at(1)));
+        assert!(!all.on_heartbeat(ONE, at(1)));
         all.register(ONE, at(1));
-        assert!(all.beat(ONE, at(4)) && all.expire(at(634)).is_empty());
+        assert!(all.on_heartbeat(ONE, at(4)) && all.expire(at(634)).is_empty());
         assert_eq!(all.expire(at(635)), [ONE]);
-        assert!(!all.beat(ONE, at(636)) && all.live() == 0);
+        assert!(!all.on_heartbeat(ONE, at(636)) && all.live() == 0);
     }
 
     #[test]
-    fn stale_ones_are_avoided_from_the_next_check_on_and_not_if_most_are() {
+    fn avoids_stale_datanodes_unless_most_are_stale() {
         let mut all = three();
         all.options.avoids_stale = true;
         all.all().for_each(|node| all.register(node, at(0)));
-        all.all().skip(1).for_each(|node| assert!(all.beat(node, at(30))));
+        all.all().skip(1).for_each(|node| assert!(all.on_heartbeat(node, at(30))));
         assert!(all.is_late(ONE, at(31)) && !all.avoids_stale());
         all.expire(at(35));
         assert!(all.avoids_stale());
-        all.beat(DatanodeId(1), at(69));
+        all.on_heartbeat(DatanodeId(1), at(69));
         all.expire(at(70));
         assert!(!all.avoids_stale());
     }
 
     #[test]
-    fn few_report_at_a_time_and_none_for_ever() {
+    fn block_report_leases_are_limited_and_expire() {
         let mut all = three();
         let [first, second, third] = [0, 1, 2].map(DatanodeId);
         all.all().for_each(|node| all.register(node, at(0)));
@@ -297,13 +298,13 @@ mod tests {
     }
 
     #[test]
-    fn after_a_failover_a_report_counts_that_follows_a_heartbeat() {
+    fn report_clears_staleness_only_after_heartbeat() {
         let mut all = three();
         all.register(ONE, at(0));
         all.mark_stale();
         all.reported(ONE);
         assert!(all.is_stale(ONE), "it may have been on its way before");
-        all.beat(ONE, at(3));
+        all.on_heartbeat(ONE, at(3));
         all.reported(ONE);
         assert!(!all.is_stale(ONE));
     }

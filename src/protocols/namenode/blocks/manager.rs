@@ -1,8 +1,7 @@
-//! Manager: which DataNode has a copy of which block, as far as reports tell.
+//! Tracks replica locations from full and incremental block reports. A standby queues reports that
+//! are ahead of its edits.
 //!
-//! Here: full and incremental reports, those that a standby cannot use yet, what is safe.
-//! Never here: copies that are made or removed (`redundancy`).
-//! Modelled on: Hadoop `BlockManager`, `PendingDataNodeMessages` (3.4.1).
+//! Follows Hadoop 3.4.1 `BlockManager` and `PendingDataNodeMessages`.
 
 use std::collections::VecDeque;
 
@@ -23,18 +22,17 @@ use crate::mutation;
 pub enum ReplicaState {
     /// Its writer is done with it.
     Finalized,
-    /// `RBW`: somebody writes it.
+    /// `RBW`: open for writing.
     BeingWritten,
-    /// `RWR`: somebody wrote it when its DataNode ended.
+    /// `RWR`: was open for writing when its DataNode stopped.
     LeftOpen,
 }
 
-/// What a DataNode says of a copy.
+/// A replica as reported by a DataNode.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Reported {
-    /// Of which block, and up to which generation stamp it was written.
+    /// The block id and the replica's generation stamp.
     pub copy: Allocated,
-    /// How far it is.
     pub state: ReplicaState,
 }
 
@@ -48,7 +46,7 @@ pub enum Event {
 }
 
 impl Event {
-    /// Of which copy it tells.
+    /// The block id and generation stamp of the reported replica.
     pub const fn copy(&self) -> Allocated {
         match self {
             Event::Has(reported) => reported.copy,
@@ -57,13 +55,13 @@ impl Event {
     }
 }
 
-/// How a copy is.
+/// The NameNode's classification of a replica.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum State {
     Live,
     /// Its generation stamp is not the block's.
     Corrupt,
-    /// It is to go.
+    /// Scheduled for deletion.
     Excess,
 }
 
@@ -71,36 +69,35 @@ pub(super) enum State {
 pub(super) struct Replica {
     pub(super) at: DatanodeId,
     pub(super) state: State,
-    /// As it was reported.
+    /// The reported generation stamp.
     pub(super) generation: u64,
 }
 
-/// What a full report says of the copies that are good, and how many of them were known before.
+/// Compares a full report's valid replicas with those already known.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Recount {
-    /// Good copies of whole blocks.
+    /// The number of valid replicas of complete blocks.
     pub copies: u64,
-    /// Of these.
+    /// How many of them were already known.
     pub counted: u64,
 }
 
-/// `UnregisteredNodeException`: a copy is condemned whose DataNode is not known any more.
+/// `UnregisteredNodeException`: a replica to mark as corrupt is on a DataNode that is no longer
+/// registered.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Unregistered;
 
-/// What one NameNode knows of copies.
+/// One NameNode's view of block replicas.
 #[derive(Clone, Debug)]
 pub struct BlockManager {
-    /// Who has them.
     pub datanodes: Datanodes,
-    /// By which it decides.
     pub rules: Rules,
     pub(super) replicas: SharedMap<BlockId, Vec<Replica>>,
     /// `PendingDataNodeMessages`, by block.
     queued: OrdMap<BlockId, VecDeque<(DatanodeId, Event)>>,
-    /// `BlockUnderConstructionFeature`: who has a part of blocks that are being written.
+    /// `BlockUnderConstructionFeature`: the expected locations of blocks being written.
     pub(super) writing: OrdMap<BlockId, Vec<DatanodeId>>,
-    /// Complete by the edits, and not yet by the reports.
+    /// Blocks that are complete in the edit log but have too few reported replicas.
     pub(super) committed: OrdMap<BlockId, Committed>,
     /// `shouldPostponeBlocksFromFuture`: a standby's edits are older than its reports.
     postpones: bool,
@@ -108,7 +105,7 @@ pub struct BlockManager {
 }
 
 impl BlockManager {
-    /// Nobody has reported anything.
+    /// Creates a manager in standby mode, with no known replicas.
     pub fn new(datanodes: Datanodes, options: RedundancyOptions, rules: Rules) -> BlockManager {
         let redundancy = Redundancy::new(options, datanodes.sites.len());
         BlockManager {
@@ -123,12 +120,13 @@ impl BlockManager {
         }
     }
 
-    /// A standby follows again.
-    pub fn follow(&mut self) {
+    /// Switches to standby mode.
+    pub fn become_standby(&mut self) {
         self.postpones = true;
         self.committed.clear();
         self.redundancy.stop();
-        // `excessRedundancyMap`: what was to go counts again until somebody else removes it.
+        // Clears `excessRedundancyMap`: excess replicas count as live until another NameNode
+        // removes them.
         let is_excess = |replica: &Replica| replica.state == State::Excess;
         let all = self.replicas.range_from(BlockId(0));
         let excess = all.filter(|(_, replicas)| replicas.iter().any(is_excess));
@@ -140,12 +138,12 @@ impl BlockManager {
         }
     }
 
-    /// The edits are as new as they will be: what was put off is looked at, and every DataNode has
-    /// to report before anything is removed.
+    /// Switches to active mode once all edits are applied. Processes the queued reports, and marks
+    /// every DataNode stale so that it must report before replicas are removed.
     ///
     /// # Errors
-    /// A DataNode is gone whose copy would be condemned.
-    pub fn lead(&mut self, stored: &StoredBlocks) -> Result<(), Unregistered> {
+    /// A queued report shows a corrupt replica on a dead DataNode.
+    pub fn become_active(&mut self, stored: &StoredBlocks) -> Result<(), Unregistered> {
         self.postpones = false;
         if self.rules.doubts_after_failover {
             self.datanodes.mark_stale();
@@ -158,19 +156,19 @@ impl BlockManager {
             {
                 return Err(Unregistered);
             }
-            self.take_event(at, event, stored);
+            self.process_event(at, event, stored);
         }
         Ok(())
     }
 
-    /// Whether what is reported is judged at once.
-    pub const fn leads(&self) -> bool {
+    /// Whether the manager is in active mode, where reports are processed immediately.
+    pub const fn is_active(&self) -> bool {
         !self.postpones
     }
 
-    /// Whether a report that waits would condemn a copy that counts as a good one. One that was
-    /// left open may be no old news: a power cut tears copies that were whole.
-    pub fn waits_to_condemn(&self, stored: &StoredBlocks) -> bool {
+    /// Whether a queued report would mark a live replica as corrupt. RWR reports are ignored: they
+    /// may be current, because a power loss can damage a finalised replica.
+    pub fn has_queued_false_corruption(&self, stored: &StoredBlocks) -> bool {
         self.queued.values().flatten().any(|(at, event)| {
             let Event::Has(reported) = *event else { return false };
             let id = reported.copy.block;
@@ -185,8 +183,8 @@ impl BlockManager {
         self.queued.values().map(VecDeque::len).sum()
     }
 
-    /// False: it waits for its edits.
-    fn take_event(&mut self, at: DatanodeId, event: Event, stored: &StoredBlocks) -> bool {
+    /// Processes a report entry. Returns false if it was queued because it is ahead of the edits.
+    fn process_event(&mut self, at: DatanodeId, event: Event, stored: &StoredBlocks) -> bool {
         let Allocated { block, generation } = event.copy();
         if self.rules.newest_counts
             && let Some(queue) = self.queued.get_mut(&block)
@@ -200,13 +198,13 @@ impl BlockManager {
             return false;
         }
         match event {
-            Event::Has(reported) => self.take_in(at, reported, stored),
+            Event::Has(reported) => self.process_reported_block(at, reported, stored),
             Event::Deleted(_) => self.remove(block, at, stored),
         }
         true
     }
 
-    /// `processReport`: all that a DataNode has.
+    /// `processReport`: processes a full block report.
     pub fn report(&mut self, at: DatanodeId, all: &[Reported], stored: &StoredBlocks) -> Recount {
         let recount = self.recount(at, all, stored);
         let reported: OrdSet<BlockId> = all.iter().map(|replica| replica.copy.block).collect();
@@ -214,10 +212,10 @@ impl BlockManager {
         let gone: Vec<BlockId> = self.at(at).into_iter().filter(gone).collect();
         gone.into_iter().for_each(|id| self.remove(id, at, stored));
         for replica in all {
-            self.take_event(at, Event::Has(*replica), stored);
+            self.process_event(at, Event::Has(*replica), stored);
         }
         self.datanodes.reported(at);
-        self.look_at_postponed(stored);
+        self.rescan_postponed(stored);
         recount
     }
 
@@ -245,60 +243,61 @@ impl BlockManager {
             if let Event::Has(Reported { copy, state: ReplicaState::Finalized }) = event {
                 self.redundancy.arrived(copy.block, at);
             }
-            self.take_event(at, *event, stored);
+            self.process_event(at, *event, stored);
         }
     }
 
-    /// `setExpectedLocations`: to whom a writer sends a block.
+    /// `setExpectedLocations`: records a block's write pipeline.
     pub fn expect(&mut self, block: BlockId, at: Vec<DatanodeId>) {
         self.writing.insert(block, at);
     }
 
-    /// An edit about a block was applied: what waited for it is looked at.
+    /// Re-evaluates a block and its queued reports after an edit to it has been applied.
     pub fn applied(&mut self, id: BlockId, now: Monotonic, stored: &StoredBlocks) {
         if self.rules.looks_at_each_edit {
-            self.look_at_waiting(id, stored);
+            self.process_queued(id, stored);
         }
         self.remove_stale(id, stored);
         if stored.get(id).is_none_or(|block| block.complete) {
-            // `addExpectedReplicasToPending`: whoever has it may not have said so yet.
-            let mut coming = self.writing.remove(&id).unwrap_or_default();
-            coming.retain(|at| self.live(id).all(|live| live != *at));
-            self.redundancy.expect(id, coming, now);
+            // `addExpectedReplicasToPending`: pipeline members may not have reported yet.
+            let mut pending = self.writing.remove(&id).unwrap_or_default();
+            pending.retain(|at| self.live(id).all(|live| live != *at));
+            self.redundancy.expect(id, pending, now);
         }
-        self.look_at(id, stored);
+        self.check_redundancy(id, stored);
     }
 
-    /// `removeStaleReplicas`: a copy that was finished before its block got a new stamp.
+    /// `removeStaleReplicas`: drops replicas finalised before the block got a new generation stamp.
     fn remove_stale(&mut self, id: BlockId, stored: &StoredBlocks) {
         let Some(block) = stored.get(id) else { return };
-        let is_stale = |of: &Replica| {
-            of.state == State::Live
+        let is_stale = |replica: &Replica| {
+            replica.state == State::Live
                 && mutation!(
                     "datanodes/ignore-generation-stamp",
-                    of.generation < block.generation,
+                    replica.generation < block.generation,
                     block.generation == 0
                 )
         };
-        // Looked at first: to change them copies what forks of the world share.
+        // Check first, because mutation copies data shared between forked runs.
         if self.replicas.get(id).is_some_and(|all| all.iter().any(is_stale)) {
             self.replicas.get_mut(id).expect("it has some").retain(|replica| !is_stale(replica));
         }
     }
 
-    /// `processQueuedMessagesForBlock`: behind one that must wait on, all others wait on.
-    fn look_at_waiting(&mut self, id: BlockId, stored: &StoredBlocks) {
+    /// `processQueuedMessagesForBlock`: once one report must stay queued, later replica reports
+    /// stay queued too.
+    fn process_queued(&mut self, id: BlockId, stored: &StoredBlocks) {
         let mut waits = false;
         for (at, event) in self.queued.remove(&id).unwrap_or_default() {
             if waits && matches!(event, Event::Has(_)) {
                 self.queue(at, event);
             } else {
-                waits |= !self.take_event(at, event, stored);
+                waits |= !self.process_event(at, event, stored);
             }
         }
     }
 
-    /// Blocks without a file: their copies go.
+    /// Removes blocks that no longer belong to a file, and schedules their replicas for deletion.
     pub fn forget(&mut self, blocks: Vec<Allocated>) {
         for copy in blocks {
             for replica in self.replicas.remove(copy.block).unwrap_or_default() {
@@ -310,25 +309,25 @@ impl BlockManager {
         }
     }
 
-    /// `initializeBlockRecovery`: has all that a lost writer has left of a block brought to one
-    /// state. False: there is nothing.
+    /// `initializeBlockRecovery`: orders a primary DataNode to reconcile the replicas that a failed
+    /// writer left. Returns false if there are none.
     pub fn recover(&mut self, block: BlockId, generation: u64) -> bool {
         let writing = self.writing.get(&block).into_iter().flatten().copied();
         let mut nodes: Vec<DatanodeId> = self.live(block).chain(writing).collect();
         if let Some(committed) = self.committed.get_mut(&block) {
-            committed.is_recovered = true;
+            committed.under_recovery = true;
             nodes.extend(&committed.expected);
         }
         nodes.sort_unstable();
         nodes.dedup();
-        let is_anywhere = !nodes.is_empty(); // the dead may come back
+        let has_replicas = !nodes.is_empty(); // dead nodes may return
         nodes.retain(|node| self.datanodes.is_alive(*node));
-        nodes.sort_by_key(|node| std::cmp::Reverse(self.datanodes.heard(*node)));
+        nodes.sort_by_key(|node| std::cmp::Reverse(self.datanodes.last_heartbeat(*node)));
         let primary = nodes.first().copied();
         if let Some(primary) = primary {
             self.redundancy.recover(primary, Order::Recover { block, generation, nodes });
         }
-        is_anywhere
+        has_replicas
     }
 
     fn queue(&mut self, at: DatanodeId, event: Event) {
@@ -336,7 +335,12 @@ impl BlockManager {
     }
 
     /// `processReportedBlock`.
-    fn take_in(&mut self, at: DatanodeId, reported: Reported, stored: &StoredBlocks) {
+    fn process_reported_block(
+        &mut self,
+        at: DatanodeId,
+        reported: Reported,
+        stored: &StoredBlocks,
+    ) {
         let Reported { copy, state } = reported;
         let Some(block) = stored.get(copy.block) else {
             return self.redundancy.delete(at, copy);
@@ -347,7 +351,7 @@ impl BlockManager {
         if self.is_corrupt(reported, block) {
             match self.postpones {
                 true => self.queue(at, Event::Has(reported)),
-                false => self.condemn(at, copy, stored),
+                false => self.mark_corrupt(at, copy, stored),
             }
             return;
         }
@@ -359,7 +363,7 @@ impl BlockManager {
         }
         if state == ReplicaState::Finalized {
             self.set(copy.block, Replica { at, state: State::Live, generation: copy.generation });
-            self.look_at(copy.block, stored);
+            self.check_redundancy(copy.block, stored);
         }
     }
 
@@ -391,9 +395,9 @@ impl BlockManager {
         }
     }
 
-    /// `markBlockAsCorrupt`: what a failure in writing has left goes as soon as there is a good
-    /// copy, anything else once there are enough.
-    fn condemn(&mut self, at: DatanodeId, copy: Allocated, stored: &StoredBlocks) {
+    /// `markBlockAsCorrupt`. A replica left by a failed write is deleted once there is one live
+    /// replica. Others are kept until there are enough.
+    fn mark_corrupt(&mut self, at: DatanodeId, copy: Allocated, stored: &StoredBlocks) {
         let Some(block) = stored.get(copy.block) else { return };
         self.set(copy.block, Replica { at, state: State::Corrupt, generation: copy.generation });
         let all = self.replicas.get(copy.block).map_or(0, Vec::len);
@@ -403,7 +407,7 @@ impl BlockManager {
             self.redundancy.delete(at, copy);
             self.remove(copy.block, at, stored);
         } else {
-            self.look_at(copy.block, stored);
+            self.check_redundancy(copy.block, stored);
         }
     }
 
@@ -411,18 +415,18 @@ impl BlockManager {
     pub(super) fn remove(&mut self, id: BlockId, at: DatanodeId, stored: &StoredBlocks) {
         if let Some(replicas) = self.replicas.get_mut(id) {
             replicas.retain(|replica| replica.at != at);
-            self.look_at(id, stored);
+            self.check_redundancy(id, stored);
         }
     }
 
-    /// The blocks of which a DataNode has a copy.
+    /// The blocks that have a replica on a DataNode.
     fn at(&self, at: DatanodeId) -> Vec<BlockId> {
         let here = |replicas: &[Replica]| replicas.iter().any(|replica| replica.at == at);
         let all = self.replicas.range_from(BlockId(0));
         all.filter(|(_, replicas)| here(replicas)).map(|(id, _)| id).collect()
     }
 
-    /// `heartbeatCheck`: who is dead now, and how many blocks have lost a copy by that.
+    /// `heartbeatCheck`: returns the newly dead DataNodes, each with the number of replicas lost.
     pub fn expire(&mut self, now: Monotonic, stored: &StoredBlocks) -> Vec<(DatanodeId, u64)> {
         let mut dead = Vec::new();
         for at in self.datanodes.expire(now) {
@@ -439,13 +443,14 @@ impl BlockManager {
         dead
     }
 
-    /// Who has a good copy.
+    /// The DataNodes with a live replica.
     pub fn live(&self, id: BlockId) -> impl Iterator<Item = DatanodeId> {
         let replicas = self.replicas.get(id).into_iter().flatten();
         replicas.filter(|replica| replica.state == State::Live).map(|replica| replica.at)
     }
 
-    /// `createLocatedBlock`: where a reader is sent; to what is held to be corrupt only if all is.
+    /// `createLocatedBlock`: the locations given to a reader. Corrupt replicas are listed only if
+    /// there are no others.
     pub fn locations(&self, id: BlockId) -> Vec<DatanodeId> {
         let all = self.replicas.get(id).map_or(&[][..], Vec::as_slice);
         let is_good = |replica: &&Replica| replica.state != State::Corrupt;
@@ -454,21 +459,21 @@ impl BlockManager {
         shown.map(|replica| replica.at).collect()
     }
 
-    /// Complete blocks with at least `copies` good copies: what safe mode counts.
-    pub fn safe(&self, copies: usize, stored: &StoredBlocks) -> u64 {
+    /// The number of complete blocks with at least `min_replicas` live replicas, for safe mode.
+    pub fn safe(&self, min_replicas: usize, stored: &StoredBlocks) -> u64 {
         let complete = stored.all().filter(|(_, block)| block.complete);
-        let safe = complete.filter(|(id, _)| copies <= self.live(*id).count());
+        let safe = complete.filter(|(id, _)| min_replicas <= self.live(*id).count());
         safe.map(|(_, block)| u64::from(block.blocks)).sum()
     }
 
-    /// DataNodes for a new block.
+    /// Chooses DataNodes for a new block.
     pub fn place(
         &self,
-        (copies, writer): (usize, Place),
+        (replication, writer): (usize, Place),
         excluded: &[DatanodeId],
         now: Monotonic,
         draw: Draw<'_>,
     ) -> Vec<DatanodeId> {
-        self.datanodes.choose((Vec::new(), copies, writer), excluded, now, draw)
+        self.datanodes.choose((Vec::new(), replication, writer), excluded, now, draw)
     }
 }

@@ -1,23 +1,20 @@
-//! Blocks: where the data of files lie, and what keeps enough copies of them.
+//! Block management: replica tracking, placement and re-replication.
 //!
-//! Here: what edits say of blocks, what DataNodes report, where copies go, which are made and which
-//! removed.
-//! Never here: how a NameNode hears of it, how data travel.
-//! Modelled on: Hadoop `server/blockmanagement` (3.4.1) — fidelity notes in
-//! docs/systems/hdfs-datanode.md.
-//! Left out: erasure coding, storage types and policies, decommissioning, the balancer.
+//! Follows Hadoop 3.4.1 `server/blockmanagement`; see docs/systems/hdfs-datanode.md for fidelity
+//! notes. Erasure coding, storage types and policies, decommissioning and the balancer are not
+//! modelled.
 
+#[cfg(test)]
+mod bug_tests;
 pub mod bugs;
 mod committed;
 pub mod datanodes;
+pub mod initial_placement;
+mod low_redundancy;
 pub mod manager;
-mod needed;
 pub mod placement;
-#[cfg(test)]
-mod planted;
 pub mod redundancy;
 pub mod rules;
-pub mod spread;
 pub mod stored;
 #[cfg(test)]
 mod tests;

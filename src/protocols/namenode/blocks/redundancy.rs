@@ -1,33 +1,32 @@
-//! Redundancy: copies that are missing are made, those too many removed.
+//! Schedules re-replication and the deletion of excess replicas, as rate-limited DataNode commands.
 //!
-//! Here: how fast what is lacking is made up for; orders to DataNodes.
-//! Never here: reports (`manager`), who is next (`needed`), how a copy travels.
-//! Modelled on: Hadoop `PendingReconstructionBlocks`, `InvalidateBlocks`,
-//! `BlockManager.computeDatanodeWork`, `processExtraRedundancyBlock` (3.4.1).
+//! Follows Hadoop 3.4.1 `PendingReconstructionBlocks`, `InvalidateBlocks`,
+//! `BlockManager.computeDatanodeWork` and `processExtraRedundancyBlock`.
 
 use std::collections::VecDeque;
 
 use super::super::file_blocks::Allocated;
 use super::datanodes::DatanodeId;
+use super::low_redundancy::{HIGHEST_PRIORITY, LowRedundancyBlocks};
 use super::manager::{BlockManager, State};
-use super::needed::{Needed, ONE_COPY};
 use super::placement::Draw;
 use super::stored::{BlockId, StoredBlock, StoredBlocks};
 use crate::collections::{OrdMap, OrdSet};
 use crate::engine::time::{Monotonic, SimDuration};
 use crate::mutation;
 
-/// `dfs.namenode.invalidate.work.pct.per.iteration`, as shipped.
+/// The default of `dfs.namenode.invalidate.work.pct.per.iteration`.
 const INVALIDATE_WORK_PERCENT: usize = 32;
 
-/// How fast copies are made and removed.
+/// Rate limits for replication and deletion.
 #[derive(Clone, Copy, Debug)]
 pub struct RedundancyOptions {
-    /// `dfs.namenode.replication.work.multiplier.per.iteration`: blocks a round for each DataNode.
+    /// `dfs.namenode.replication.work.multiplier.per.iteration`: blocks per iteration and live
+    /// DataNode.
     pub work_multiplier: u64,
     /// `dfs.namenode.replication.max-streams`.
     pub streams: usize,
-    /// `dfs.namenode.replication.max-streams-hard-limit`, for blocks with one copy left.
+    /// `dfs.namenode.replication.max-streams-hard-limit`, for blocks with one replica left.
     pub streams_hard_limit: usize,
     /// `dfs.namenode.reconstruction.pending.timeout-sec`.
     pub pending_timeout: SimDuration,
@@ -35,46 +34,40 @@ pub struct RedundancyOptions {
     pub deletions_max: usize,
 }
 
-/// What a DataNode is told in the answer to a heartbeat.
+/// A command to a DataNode, sent in a heartbeat response.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Order {
     /// `DNA_TRANSFER`.
-    Copy {
-        /// Which block.
-        block: BlockId,
-        /// To whom.
-        to: DatanodeId,
-    },
-    /// `DNA_INVALIDATE`: copies with just these generation stamps.
+    Copy { block: BlockId, to: DatanodeId },
+    /// `DNA_INVALIDATE`: delete the replicas with exactly these generation stamps.
     Delete(Vec<Allocated>),
     /// `DNA_RECOVERBLOCK`.
     Recover {
-        /// Which block.
         block: BlockId,
-        /// Its generation stamp from then on.
+        /// The new generation stamp.
         generation: u64,
-        /// Who has a part of it.
+        /// The DataNodes that may hold a replica.
         nodes: Vec<DatanodeId>,
     },
 }
 
-/// What is to be done, and who has been told.
+/// Queued and in-flight replication, deletion and recovery work.
 #[derive(Clone, Debug)]
 pub(super) struct Redundancy {
     options: RedundancyOptions,
-    /// Only an active NameNode that has left safe mode cares (`isPopulatingReplQueues`).
-    cares: bool,
-    needed: Needed,
+    /// `isPopulatingReplQueues`: true only on an active NameNode that has left safe mode.
+    is_populating_queues: bool,
+    needed: LowRedundancyBlocks,
     pending: OrdMap<BlockId, (Vec<DatanodeId>, Monotonic)>,
-    /// Too many copies, but somebody who has one has not reported since the failover.
+    /// Over-replicated blocks with a holder that has not reported since the failover.
     postponed: OrdSet<BlockId>,
-    /// By DataNode.
-    copies: Vec<VecDeque<(BlockId, DatanodeId)>>,
+    /// Queued transfers, indexed by source DataNode.
+    transfers: Vec<VecDeque<(BlockId, DatanodeId)>>,
     deletions: Vec<OrdMap<BlockId, u64>>,
-    /// `InvalidateBlocks`: what becomes a deletion when a round gets to its DataNode.
+    /// `InvalidateBlocks`: moved to `deletions` when an iteration selects the DataNode.
     invalidated: OrdMap<DatanodeId, OrdMap<BlockId, u64>>,
     recoveries: OrdMap<DatanodeId, Vec<Order>>,
-    /// What the last rounds did beyond their share: a group of blocks is copied whole.
+    /// Work that earlier iterations did beyond their budget, because a block group is copied whole.
     overdrawn: u64,
 }
 
@@ -82,11 +75,11 @@ impl Redundancy {
     pub(super) fn new(options: RedundancyOptions, datanodes: usize) -> Redundancy {
         Redundancy {
             options,
-            cares: false,
-            needed: Needed::default(),
+            is_populating_queues: false,
+            needed: LowRedundancyBlocks::default(),
             pending: OrdMap::new(),
             postponed: OrdSet::new(),
-            copies: vec![VecDeque::new(); datanodes],
+            transfers: vec![VecDeque::new(); datanodes],
             invalidated: OrdMap::new(),
             deletions: vec![OrdMap::new(); datanodes],
             recoveries: OrdMap::new(),
@@ -96,16 +89,17 @@ impl Redundancy {
 
     /// `clearQueues`.
     pub(super) fn stop(&mut self) {
-        *self = Redundancy::new(self.options, self.copies.len());
+        *self = Redundancy::new(self.options, self.transfers.len());
     }
 
     pub(super) fn delete(&mut self, at: DatanodeId, copy: Allocated) {
-        if self.cares {
+        if self.is_populating_queues {
             self.invalidated.entry(at).or_default().insert(copy.block, copy.generation);
         }
     }
 
-    /// `computeInvalidateWork`: a round gets to some DataNodes, drawn among those that have any.
+    /// `computeInvalidateWork`: schedules deletions on a random subset of the DataNodes that have
+    /// any.
     fn order_deletions(&mut self, draw: Draw<'_>) {
         for _ in 0..(self.deletions.len() * INVALIDATE_WORK_PERCENT).div_ceil(100) {
             if self.invalidated.is_empty() {
@@ -117,9 +111,9 @@ impl Redundancy {
         }
     }
 
-    /// Copies are on their way that nobody has ordered.
+    /// Marks the replicas expected from a write pipeline as pending.
     pub(super) fn expect(&mut self, block: BlockId, at: Vec<DatanodeId>, now: Monotonic) {
-        if self.cares && !at.is_empty() {
+        if self.is_populating_queues && !at.is_empty() {
             self.pending.insert(block, (at, now));
         }
     }
@@ -135,12 +129,12 @@ impl Redundancy {
     }
 
     pub(super) fn forget_datanode(&mut self, at: DatanodeId) {
-        self.copies[at.index()].clear();
+        self.transfers[at.index()].clear();
         self.deletions[at.index()].clear();
         self.invalidated.remove(&at);
     }
 
-    /// A copy that was ordered is there.
+    /// Clears a pending replica once it has been reported.
     pub(super) fn arrived(&mut self, block: BlockId, at: DatanodeId) {
         if let Some((targets, _)) = self.pending.get_mut(&block) {
             targets.retain(|target| *target != at);
@@ -157,27 +151,28 @@ impl Redundancy {
 
 impl BlockManager {
     /// `initializeReplQueues`, once safe mode is left.
-    pub fn care(&mut self, stored: &StoredBlocks) {
-        self.redundancy.cares = true;
-        stored.all().for_each(|(id, _)| self.look_at(id, stored));
+    pub fn initialize_queues(&mut self, stored: &StoredBlocks) {
+        self.redundancy.is_populating_queues = true;
+        stored.all().for_each(|(id, _)| self.check_redundancy(id, stored));
     }
 
-    /// Whether it makes up for lost copies.
-    pub const fn cares(&self) -> bool {
-        self.redundancy.cares
+    /// Whether the replication queues are being maintained.
+    pub const fn is_populating_queues(&self) -> bool {
+        self.redundancy.is_populating_queues
     }
 
-    /// Blocks that lack copies, and among them those without any.
-    pub fn lacking(&self, stored: &StoredBlocks) -> (u64, u64) {
+    /// The number of under-replicated blocks, and how many of them are missing.
+    pub fn low_redundancy_counts(&self, stored: &StoredBlocks) -> (u64, u64) {
         self.redundancy.needed.count(stored)
     }
 
-    /// Whether some block lacks copies of which one is left.
-    pub fn can_be_mended(&self) -> bool {
-        self.redundancy.needed.can_be_copied()
+    /// Whether any under-replicated block has a replica to copy from.
+    pub fn has_recoverable_blocks(&self) -> bool {
+        self.redundancy.needed.has_recoverable()
     }
 
-    /// `isPlacementPolicySatisfied`: with several racks, not all copies in one.
+    /// `isPlacementPolicySatisfied`: if there are several racks, the replicas must span at least
+    /// two.
     fn is_well_placed(&self, live: &[DatanodeId], wanted: usize) -> bool {
         let rack = |at: &DatanodeId| self.datanodes.sites[at.index()].place.rack;
         let first = live.first().map(rack);
@@ -185,19 +180,19 @@ impl BlockManager {
         wanted <= 1 || one_rack || live.iter().any(|at| Some(rack(at)) != first)
     }
 
-    /// Something has changed for a block: does it lack copies, or has it too many?
-    pub(super) fn look_at(&mut self, id: BlockId, stored: &StoredBlocks) {
-        if !self.redundancy.cares {
+    /// Checks whether a changed block is under- or over-replicated, and queues the work.
+    pub(super) fn check_redundancy(&mut self, id: BlockId, stored: &StoredBlocks) {
+        if !self.redundancy.is_populating_queues {
             return;
         }
         let Some(block) = stored.get(id).filter(|block| block.complete) else { return };
         let wanted = usize::from(block.replication);
         let live: Vec<DatanodeId> = self.live(id).collect();
-        let coming = self.redundancy.pending(id).len();
-        if mutation!("datanodes/no-re-replication", live.len() + coming < wanted, false)
-            || (coming == 0 && !self.is_well_placed(&live, wanted))
+        let pending_count = self.redundancy.pending(id).len();
+        if mutation!("datanodes/no-re-replication", live.len() + pending_count < wanted, false)
+            || (pending_count == 0 && !self.is_well_placed(&live, wanted))
         {
-            self.redundancy.needed.insert(id, Needed::level(live.len(), wanted));
+            self.redundancy.needed.insert(id, LowRedundancyBlocks::level(live.len(), wanted));
         } else {
             self.redundancy.needed.remove(id);
         }
@@ -224,10 +219,10 @@ impl BlockManager {
             let in_rack = |at: &DatanodeId| live.iter().filter(|o| rack(o) == rack(at)).count();
             let shares_rack = live.iter().any(|at| 1 < in_rack(at));
             let candidates = live.iter().filter(|at| !shares_rack || 1 < in_rack(at));
-            let oldest = candidates.min_by_key(|at| self.datanodes.heard(**at));
-            let gone = *oldest.expect("there are too many");
-            live.retain(|at| *at != gone);
-            self.mark(copy, gone);
+            let oldest = candidates.min_by_key(|at| self.datanodes.last_heartbeat(**at));
+            let excess = *oldest.expect("there are too many");
+            live.retain(|at| *at != excess);
+            self.mark_excess(copy, excess);
         }
     }
 
@@ -244,8 +239,8 @@ impl BlockManager {
         });
     }
 
-    /// A copy too many is to go. It is known until its DataNode says that it is gone.
-    fn mark(&mut self, copy: Allocated, at: DatanodeId) {
+    /// Schedules an excess replica for deletion. It stays known until its DataNode confirms.
+    fn mark_excess(&mut self, copy: Allocated, at: DatanodeId) {
         let mut replicas = self.replicas.get_mut(copy.block).into_iter().flatten();
         if let Some(replica) = replicas.find(|replica| replica.at == at) {
             replica.state = State::Excess;
@@ -254,43 +249,46 @@ impl BlockManager {
     }
 
     /// `rescanPostponedMisreplicatedBlocks`.
-    pub(super) fn look_at_postponed(&mut self, stored: &StoredBlocks) {
+    pub(super) fn rescan_postponed(&mut self, stored: &StoredBlocks) {
         for id in std::mem::take(&mut self.redundancy.postponed) {
-            self.look_at(id, stored);
+            self.check_redundancy(id, stored);
         }
     }
 
-    /// `RedundancyMonitor`: one round. Gives how many blocks are to be copied by it.
+    /// One iteration of `RedundancyMonitor`. Returns the number of blocks scheduled for
+    /// replication.
     pub fn work(&mut self, now: Monotonic, stored: &StoredBlocks, draw: Draw<'_>) -> u64 {
         let timeout = self.redundancy.options.pending_timeout;
-        // Many blocks are copied one after another, each with a time-out of its own.
+        // The blocks of a group are copied sequentially, each with its own timeout.
         let count = |id: &BlockId| stored.get(*id).map_or(1, |block| u64::from(block.blocks));
         let pending = self.redundancy.pending.iter();
-        let late = pending.filter(|(id, (_, since))| timeout.times(count(id)) <= now.since(*since));
-        for id in late.map(|(id, _)| *id).collect::<Vec<_>>() {
+        let timed_out =
+            pending.filter(|(id, (_, since))| timeout.times(count(id)) <= now.since(*since));
+        for id in timed_out.map(|(id, _)| *id).collect::<Vec<_>>() {
             self.redundancy.pending.remove(&id);
-            self.look_at(id, stored);
+            self.check_redundancy(id, stored);
         }
-        let share = self.datanodes.live() * self.redundancy.options.work_multiplier;
-        let (mut looked_at, mut copied) = (self.redundancy.overdrawn, 0);
-        while looked_at < share {
+        let budget = self.datanodes.live() * self.redundancy.options.work_multiplier;
+        let (mut scanned, mut copied) = (self.redundancy.overdrawn, 0);
+        while scanned < budget {
             let Some((id, level)) = self.redundancy.needed.next() else { break };
             let blocks = count(&id);
             let is_copied =
                 stored.get(id).is_some_and(|b| self.schedule((id, level), b, now, draw));
-            let most = if is_copied { u64::MAX } else { share - looked_at };
-            looked_at += self.redundancy.needed.pass(level, blocks, most);
+            let limit = if is_copied { u64::MAX } else { budget - scanned };
+            scanned += self.redundancy.needed.advance(level, blocks, limit);
             if is_copied {
                 copied += blocks;
-                self.look_at(id, stored);
+                self.check_redundancy(id, stored);
             }
         }
-        self.redundancy.overdrawn = looked_at.saturating_sub(share);
+        self.redundancy.overdrawn = scanned.saturating_sub(budget);
         self.redundancy.order_deletions(draw);
         copied
     }
 
-    /// `scheduleReconstruction`: a source that is not too busy, a target by the policy.
+    /// `scheduleReconstruction`: picks a source below its stream limit, and a target by the
+    /// placement policy.
     fn schedule(
         &mut self,
         (id, level): (BlockId, usize),
@@ -299,8 +297,8 @@ impl BlockManager {
         draw: Draw<'_>,
     ) -> bool {
         let RedundancyOptions { streams, streams_hard_limit, .. } = self.redundancy.options;
-        let limit = if level == ONE_COPY { streams_hard_limit } else { streams };
-        let free = |at: &DatanodeId| self.redundancy.copies[at.index()].len() < limit;
+        let limit = if level == HIGHEST_PRIORITY { streams_hard_limit } else { streams };
+        let free = |at: &DatanodeId| self.redundancy.transfers[at.index()].len() < limit;
         let sources = self.live(id).filter(free).count();
         if sources == 0 {
             return false;
@@ -314,21 +312,21 @@ impl BlockManager {
         let target = self.datanodes.choose((holders, 1, writer), pending, now, draw);
         let Some(target) = target.first().copied() else { return false };
         debug_assert!(block.complete, "only those are looked at");
-        self.redundancy.copies[source.index()].push_back((id, target));
+        self.redundancy.transfers[source.index()].push_back((id, target));
         let (targets, since) = self.redundancy.pending.entry(id).or_insert((Vec::new(), now));
         targets.push(target);
         *since = now;
         true
     }
 
-    /// What a DataNode that copies `busy` blocks is told.
+    /// Takes the commands for a DataNode that has `busy` transfers in progress.
     pub fn orders(&mut self, at: DatanodeId, busy: usize) -> Vec<Order> {
         let RedundancyOptions { streams, deletions_max, .. } = self.redundancy.options;
         let mut orders = self.redundancy.recoveries.remove(&at).unwrap_or_default();
-        let copies = &mut self.redundancy.copies[at.index()];
-        let room = streams.saturating_sub(busy).min(copies.len());
-        let copies = copies.drain(..room);
-        orders.extend(copies.map(|(block, to)| Order::Copy { block, to }));
+        let transfers = &mut self.redundancy.transfers[at.index()];
+        let room = streams.saturating_sub(busy).min(transfers.len());
+        let transfers = transfers.drain(..room);
+        orders.extend(transfers.map(|(block, to)| Order::Copy { block, to }));
         let deletions = &mut self.redundancy.deletions[at.index()];
         let next = std::iter::from_fn(|| deletions.pop_first());
         let copy = |(block, generation)| Allocated { block, generation };

@@ -1,37 +1,35 @@
-//! Rules: the decisions about copies that a planted bug replaces.
+//! The block management decisions that an injected bug can replace.
 //!
-//! Here: their names and upstream's values.
-//! Never here: what a plant makes of them (`bugs`).
-//! Modelled on: Hadoop `BlockManager`, `BlockManagerSafeMode`, `NameNodeRpcServer.blockReport`
-//! (3.4.1).
+//! Follows Hadoop 3.4.1 `BlockManager`, `BlockManagerSafeMode` and `NameNodeRpcServer.blockReport`.
 
-/// The decisions.
+/// The switchable decisions of block management.
 #[derive(Clone, Copy, Debug)]
 pub struct Rules {
-    /// Whether a new active removes no copy before its DataNodes have reported again.
+    /// Whether a new active postpones deleting excess replicas until their DataNodes have reported
+    /// again.
     pub doubts_after_failover: bool,
-    /// Whether a report that waits is looked at whenever an edit changes its block.
+    /// Whether queued reports are reprocessed whenever an edit changes their block.
     pub looks_at_each_edit: bool,
-    /// Whether what a DataNode says of a block takes the place of what it said before and still
-    /// waits. 3.4.1 keeps both.
+    /// Whether a DataNode's report replaces its earlier queued report of the same block. 3.4.1
+    /// keeps both.
     pub newest_counts: bool,
-    /// Whether a copy that somebody is said to write still may be whole by now, if its block is
+    /// Whether an RBW report for a complete block is treated as delayed rather than corrupt
     /// (HDFS-2791).
     pub forgives_old_news: bool,
-    /// Whether nothing waits that a dead DataNode has said.
+    /// Whether a dead DataNode's queued reports are dropped.
     pub forgets_the_dead: bool,
-    /// Whether safe mode is looked at when edits have changed what it counts.
+    /// Whether safe mode is re-evaluated after edits change the block count.
     pub counts_after_edits: bool,
-    /// Whether a DataNode hears that its full report came too late to count.
+    /// Whether a DataNode gets an error for a full report whose lease has expired.
     pub refuses_late_reports: bool,
-    /// Whether a last block that a recovery removes is logged as gone before its file is closed.
-    /// 3.4.1 leaves it to the edit of the close, which may fail; 3.5.0 does not.
+    /// Whether lease recovery logs the removal of a last block before closing the file. 3.4.1
+    /// relies on the edit of the close, which may fail. Fixed in 3.5.0.
     pub logs_removed_block: bool,
 }
 
 impl Rules {
     /// As upstream.
-    pub const HONEST: Rules = Rules {
+    pub const CORRECT: Rules = Rules {
         doubts_after_failover: true,
         looks_at_each_edit: true,
         newest_counts: false,
@@ -42,9 +40,9 @@ impl Rules {
         logs_removed_block: false,
     };
 
-    /// Without the faults that 3.4.1 has (HDFS-17453, HDFS-17861).
+    /// These rules with the known bugs of 3.4.1 fixed (HDFS-17453, HDFS-17861).
     #[must_use]
-    pub const fn mended(self) -> Rules {
+    pub const fn patched(self) -> Rules {
         Rules { newest_counts: true, logs_removed_block: true, ..self }
     }
 }

@@ -1,9 +1,7 @@
-//! Stored blocks: what the edits say of blocks, the same on every NameNode.
+//! The block metadata derived from the edit log: owning file, generation stamp and completeness.
 //!
-//! Here: which file a block belongs to, its generation stamp, whether its writer is done.
-//! Never here: where its copies are (`manager`).
-//! Modelled on: Hadoop `BlockInfo`, `BlockIdManager`, `BlocksMap` without its storages (3.4.1).
-//! Left out: lengths: a copy is there whole or not at all.
+//! Follows Hadoop 3.4.1 `BlockInfo`, `BlockIdManager` and `BlocksMap`, without storage locations.
+//! Block lengths are not modelled: a replica is either whole or absent.
 
 use super::super::file_blocks::Allocated;
 use super::super::namespace::InodeId;
@@ -16,25 +14,25 @@ pub struct BlockId(pub u64);
 
 /// `SequentialBlockIdGenerator.LAST_RESERVED_BLOCK_ID`.
 const LAST_RESERVED_BLOCK_ID: u64 = 1 << 30;
-/// `GenerationStamp.LAST_RESERVED_STAMP`: that of blocks that are there before a run.
+/// `GenerationStamp.LAST_RESERVED_STAMP`, used for blocks that exist before a run.
 pub const LAST_RESERVED_STAMP: u64 = 1_000;
-/// `dfs.replication` of blocks that are there before a run.
+/// `dfs.replication` of blocks that exist before a run.
 const BASE_REPLICATION: u8 = 3;
-/// Blocks that nobody names are kept in so many groups at most.
+/// The maximum number of groups that represent the pre-existing blocks.
 const BASE_GROUPS_MAX: u64 = 2_000;
 
-/// What a NameNode knows of a block; or of many that lie on the same DataNodes.
+/// The metadata of a block, or of a group of blocks on the same DataNodes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct StoredBlock {
-    /// Its file; the root: none that anybody names.
+    /// The owning file. Pre-existing blocks use the root inode.
     pub file: InodeId,
-    /// `generationStamp`: copies with an older one lack what was written since.
+    /// `generationStamp`. Replicas with an older stamp are out of date.
     pub generation: u64,
-    /// How many copies its file asks for.
+    /// The file's replication factor.
     pub replication: u8,
     /// `BlockUCState.COMPLETE`: its writer is done with it.
     pub complete: bool,
-    /// How many blocks it stands for.
+    /// How many real blocks this entry represents.
     pub blocks: u32,
 }
 
@@ -42,32 +40,33 @@ pub struct StoredBlock {
 #[derive(Clone, Debug)]
 pub struct StoredBlocks {
     blocks: SharedMap<BlockId, StoredBlock>,
-    of_files: SharedMap<(InodeId, BlockId), ()>,
+    by_file: SharedMap<(InodeId, BlockId), ()>,
     last: BlockId,
     generation_last: u64,
-    /// Complete ones.
+    /// The number of complete blocks.
     total: u64,
-    /// Blocks whose file is gone, until somebody has taken them.
+    /// Removed blocks, kept until `take_dropped` is called.
     dropped: Vec<Allocated>,
 }
 
-/// Blocks that are there before a run, in groups that lie on the same DataNodes: their number, and
-/// how many each is.
+/// Splits the pre-existing blocks into groups that share their DataNodes. Yields each group's id
+/// and size.
 pub fn base_groups(blocks: u64) -> impl Iterator<Item = (BlockId, u32)> {
     let groups = blocks.min(BASE_GROUPS_MAX);
     (0..groups).map(move |group| {
-        let of_group = blocks / groups + u64::from(group < blocks % groups);
+        let size = blocks / groups + u64::from(group < blocks % groups);
         let id = BlockId(LAST_RESERVED_BLOCK_ID + 1 + group);
-        (id, u32::try_from(of_group).unwrap_or(u32::MAX))
+        (id, u32::try_from(size).unwrap_or(u32::MAX))
     })
 }
 
 impl StoredBlocks {
-    /// Those of a freshly formatted namespace, beside so many that no operation names.
+    /// Creates the map of a new namespace with `blocks` pre-existing blocks, which no operation
+    /// refers to.
     pub fn with_base(blocks: u64, root: InodeId) -> StoredBlocks {
         let mut stored = StoredBlocks {
             blocks: SharedMap::default(),
-            of_files: SharedMap::default(),
+            by_file: SharedMap::default(),
             last: BlockId(LAST_RESERVED_BLOCK_ID),
             generation_last: LAST_RESERVED_STAMP,
             total: 0,
@@ -84,19 +83,18 @@ impl StoredBlocks {
         stored
     }
 
-    /// A block by its number.
     pub fn get(&self, id: BlockId) -> Option<&StoredBlock> {
         self.blocks.get(id)
     }
 
-    /// Every block, in the order of their numbers.
+    /// All blocks, ordered by id.
     pub fn all(&self) -> impl Iterator<Item = (BlockId, &StoredBlock)> {
         self.blocks.range_from(BlockId(0))
     }
 
     /// The blocks of a file, in order.
     pub fn of(&self, file: InodeId) -> impl Iterator<Item = BlockId> {
-        let from = self.of_files.range_from((file, BlockId(0)));
+        let from = self.by_file.range_from((file, BlockId(0)));
         from.take_while(move |((of, _), ())| *of == file).map(|((_, id), ())| id)
     }
 
@@ -106,22 +104,22 @@ impl StoredBlocks {
         self.of(file).last().and_then(stamped).unwrap_or_default()
     }
 
-    /// How many blocks are complete: what safe mode waits for.
+    /// The number of complete blocks, which is safe mode's total.
     pub const fn total(&self) -> u64 {
         self.total
     }
 
-    /// The number and generation stamp that the next block gets.
+    /// The id and generation stamp of the next block.
     pub const fn next(&self) -> (BlockId, u64) {
         (BlockId(self.last.0 + 1), self.generation_last + 1)
     }
 
-    /// The newest generation stamp that the edits know.
+    /// The highest generation stamp in the applied edits.
     pub const fn generation_last(&self) -> u64 {
         self.generation_last
     }
 
-    /// Blocks whose file is gone since the last call.
+    /// Takes the blocks removed since the last call.
     pub fn take_dropped(&mut self) -> Vec<Allocated> {
         std::mem::take(&mut self.dropped)
     }
@@ -130,16 +128,17 @@ impl StoredBlocks {
         self.generation_last = self.generation_last.max(generation);
     }
 
-    /// A file gets one more block; its writer is done with those before.
+    /// Appends a block to its file and completes the earlier ones.
     pub(in super::super) fn add(&mut self, id: BlockId, block: StoredBlock) {
         self.complete(block.file);
-        self.of_files.insert((block.file, id), ());
+        self.by_file.insert((block.file, id), ());
         self.blocks.insert(id, block);
         self.last = self.last.max(id);
         self.stamp(block.generation);
     }
 
-    /// Another generation stamp after a failure in the pipeline. False: there is no such block.
+    /// Updates the generation stamp after a pipeline failure. Returns false if the block is
+    /// unknown.
     pub(in super::super) fn restamp(&mut self, id: BlockId, generation: u64) -> bool {
         self.stamp(generation);
         match self.blocks.get_mut(id) {
@@ -151,27 +150,26 @@ impl StoredBlocks {
         }
     }
 
-    /// A file is to have so many copies from now on.
-    pub(in super::super) fn replicate(&mut self, file: InodeId, replication: u8) {
+    /// Sets the replication factor of all of a file's blocks.
+    pub(in super::super) fn set_replication(&mut self, file: InodeId, replication: u8) {
         let all: Vec<BlockId> = self.of(file).collect();
         for id in all {
             self.blocks.get_mut(id).expect("files and blocks agree").replication = replication;
         }
     }
 
-    /// Its writer has given the block up. False: there is none.
+    /// Removes a block. Returns false if it is unknown.
     pub(in super::super) fn abandon(&mut self, id: BlockId) -> bool {
         let Some(block) = self.blocks.remove(id) else { return false };
         self.total -= if block.complete { u64::from(block.blocks) } else { 0 };
-        self.of_files.remove((block.file, id));
+        self.by_file.remove((block.file, id));
         self.dropped.push(Allocated { block: id, generation: block.generation });
         true
     }
 
-    /// `FSEditLogLoader.updateBlocks`: an edit lists the blocks of a file up to `last`. The file
-    /// may lose one block by that, or its last one may get another generation stamp. False: it
-    /// would take more.
-    pub(in super::super) fn end_with(&mut self, file: InodeId, last: Allocated) -> bool {
+    /// `FSEditLogLoader.updateBlocks`: makes `last` the file's last block, by dropping one block or
+    /// updating a generation stamp. Returns false if neither is enough.
+    pub(in super::super) fn update_blocks(&mut self, file: InodeId, last: Allocated) -> bool {
         let known = self.last_of(file);
         if known.block == last.block {
             return known == last || self.restamp(last.block, last.generation);
@@ -180,7 +178,7 @@ impl StoredBlocks {
             && mutation!("datanodes/ignore-last-block", self.last_of(file) == last, true)
     }
 
-    /// The writer of a file is done.
+    /// Marks all of a file's blocks as complete.
     pub(in super::super) fn complete(&mut self, file: InodeId) {
         let open: Vec<BlockId> = self.of(file).collect();
         for id in open {
@@ -190,8 +188,8 @@ impl StoredBlocks {
         }
     }
 
-    /// A file is gone, and its blocks with it.
-    pub(in super::super) fn forget(&mut self, file: InodeId) {
+    /// Removes the blocks of a deleted file.
+    pub(in super::super) fn remove_file(&mut self, file: InodeId) {
         let gone: Vec<BlockId> = self.of(file).collect();
         for id in gone {
             self.abandon(id);
@@ -207,7 +205,7 @@ mod tests {
     const FILE: InodeId = InodeId(7);
 
     #[test]
-    fn many_blocks_are_kept_in_groups_and_none_is_lost() {
+    fn block_groups_preserve_total() {
         for blocks in [0, 1, 1_999, 2_001, 100_000_000] {
             let groups: Vec<_> = base_groups(blocks).collect();
             assert_eq!(groups.iter().map(|(_, of)| u64::from(*of)).sum::<u64>(), blocks);
@@ -217,7 +215,7 @@ mod tests {
     }
 
     #[test]
-    fn a_file_is_done_with_all_blocks_but_its_last_until_it_is_closed() {
+    fn last_block_completes_on_close() {
         let mut stored = StoredBlocks::with_base(10, ROOT);
         let add = |stored: &mut StoredBlocks| {
             let (id, generation) = stored.next();
@@ -231,13 +229,13 @@ mod tests {
         assert_eq!(stored.total(), 11);
         stored.complete(FILE);
         assert_eq!(stored.total(), 12);
-        stored.forget(FILE);
+        stored.remove_file(FILE);
         assert_eq!((stored.total(), stored.take_dropped()), (10, vec![first, second]));
         assert!(second.block < stored.next().0, "no number is used twice");
     }
 
     #[test]
-    fn an_edit_may_drop_the_last_block_or_stamp_it_anew_and_not_both() {
+    fn update_blocks_either_drops_or_restamps() {
         let mut stored = StoredBlocks::with_base(0, ROOT);
         let [first, second] = [(); 2].map(|()| {
             let (id, generation) = stored.next();
@@ -248,10 +246,10 @@ mod tests {
         let newer = |block| Allocated { generation: 2_000, ..block };
         for last in [second, newer(second), first] {
             let mut replica = stored.clone();
-            assert!(replica.end_with(FILE, last) && replica.last_of(FILE) == last);
+            assert!(replica.update_blocks(FILE, last) && replica.last_of(FILE) == last);
         }
         for last in [newer(first), Allocated::default()] {
-            assert!(!stored.clone().end_with(FILE, last));
+            assert!(!stored.clone().update_blocks(FILE, last));
         }
     }
 }

@@ -1,8 +1,6 @@
-//! Tests of blocks: reports, failovers and copies, between a NameNode's record and the disks.
+//! Tests of block reports, failover and re-replication against in-memory DataNode disks.
 //!
-//! Here: DataNodes that do as they are told, sooner or later.
-//! Never here: calls and connections.
-//! Modelled on: the catalogue of historic bugs, HDFS-1972 to HDFS-6289.
+//! Based on historic bugs from HDFS-1972 to HDFS-6289.
 
 use proptest::prelude::*;
 
@@ -44,46 +42,48 @@ pub(super) fn manager(rules: Rules) -> BlockManager {
     let mut manager = BlockManager::new(Datanodes::new(sites.into(), datanodes), redundancy, rules);
     for node in manager.datanodes.all() {
         manager.datanodes.register(node, at(0));
-        manager.datanodes.beat(node, at(0));
+        manager.datanodes.on_heartbeat(node, at(0));
     }
     manager
 }
 
-/// The disks of all DataNodes, which do as they are told.
+/// The replicas on each DataNode, with their generation stamps.
 #[derive(Default)]
 pub(super) struct Disks(OrdMap<DatanodeId, OrdMap<BlockId, u64>>);
 
 impl Disks {
     pub(super) fn write(&mut self, at: DatanodeId, copy: Allocated) -> Event {
         self.0.entry(at).or_default().insert(copy.block, copy.generation);
-        finished(copy)
+        finalized(copy)
     }
 
     pub(super) fn report(&self, at: DatanodeId) -> Vec<Reported> {
-        let copies = self.0.get(&at).into_iter().flatten();
-        let copies = copies.map(|(block, generation)| Reported {
+        let replicas = self.0.get(&at).into_iter().flatten();
+        let replicas = replicas.map(|(block, generation)| Reported {
             copy: Allocated { block: *block, generation: *generation },
             state: ReplicaState::Finalized,
         });
-        copies.collect()
+        replicas.collect()
     }
 
-    /// Does as it is told, if it has just these copies.
-    pub(super) fn delete(&mut self, at: DatanodeId, copies: &[Allocated]) {
+    /// Deletes the replicas whose generation stamps match.
+    pub(super) fn delete(&mut self, at: DatanodeId, replicas: &[Allocated]) {
         let disk = self.0.entry(at).or_default();
-        disk.retain(|block, of| !copies.contains(&Allocated { block: *block, generation: *of }));
+        disk.retain(|block, stamp| {
+            !replicas.contains(&Allocated { block: *block, generation: *stamp })
+        });
     }
 
     fn has(&self, at: DatanodeId, block: BlockId) -> bool {
-        self.0.get(&at).is_some_and(|copies| copies.contains_key(&block))
+        self.0.get(&at).is_some_and(|replicas| replicas.contains_key(&block))
     }
 
     pub(super) fn holders(&self, block: BlockId) -> usize {
-        self.0.values().filter(|copies| copies.contains_key(&block)).count()
+        self.0.values().filter(|replicas| replicas.contains_key(&block)).count()
     }
 }
 
-pub(super) const fn finished(copy: Allocated) -> Event {
+pub(super) const fn finalized(copy: Allocated) -> Event {
     Event::Has(Reported { copy, state: ReplicaState::Finalized })
 }
 
@@ -95,44 +95,44 @@ pub(super) fn file(tree: &mut Namespace) -> Allocated {
     block
 }
 
-/// A NameNode that leads and cares, and knows what all disks have.
-pub(super) fn leads(manager: &mut BlockManager, tree: &Namespace, disks: &Disks) {
-    manager.lead(tree.blocks()).unwrap();
-    manager.care(tree.blocks());
+/// Makes the manager active, initialises its queues and delivers a full report from every disk.
+pub(super) fn activate(manager: &mut BlockManager, tree: &Namespace, disks: &Disks) {
+    manager.become_active(tree.blocks()).unwrap();
+    manager.initialize_queues(tree.blocks());
     for node in manager.datanodes.all() {
-        manager.datanodes.beat(node, at(3));
+        manager.datanodes.on_heartbeat(node, at(3));
         manager.report(node, &disks.report(node), tree.blocks());
     }
 }
 
 #[test]
-fn a_standby_keeps_reports_that_its_edits_do_not_know_yet() {
+fn standby_queues_reports_ahead_of_edits() {
     let (mut active, mut standby) = (Namespace::formatted(0), Namespace::formatted(0));
     let mut edits = Vec::new();
     active.create(&PATH, 7, false, |edit| edits.push(edit)).unwrap();
     let block = active.add_block(&PATH, None, 3, |edit| edits.push(edit)).unwrap();
     active.complete(&PATH, |edit| edits.push(edit)).unwrap();
-    let mut manager = manager(Rules::HONEST);
-    manager.events(DatanodeId(1), &[finished(block)], standby.blocks());
+    let mut manager = manager(Rules::CORRECT);
+    manager.events(DatanodeId(1), &[finalized(block)], standby.blocks());
     assert_eq!((manager.postponed(), manager.live(block.block).count()), (1, 0));
     assert!(edits.into_iter().all(|edit| standby.apply(edit)));
     manager.applied(block.block, at(1), standby.blocks());
     assert_eq!((manager.postponed(), manager.live(block.block).count()), (0, 1));
 }
 
-/// HDFS-1972: the old active's deletions may be on their way; nothing is removed before whoever has
-/// a copy has reported again.
+/// HDFS-1972: the old active's deletions may be in flight, so nothing is removed until every holder
+/// has reported again.
 #[test]
-fn a_new_active_removes_nothing_until_it_has_heard_everybody() {
+fn new_active_postpones_deletion_until_reports() {
     let mut tree = Namespace::formatted(0);
     let (copy, mut disks, mut manager) =
-        (file(&mut tree), Disks::default(), manager(Rules::HONEST));
+        (file(&mut tree), Disks::default(), manager(Rules::CORRECT));
     for node in 0..4 {
         let event = disks.write(DatanodeId(node), copy);
         manager.events(DatanodeId(node), &[event], tree.blocks());
     }
-    manager.lead(tree.blocks()).unwrap();
-    manager.care(tree.blocks());
+    manager.become_active(tree.blocks()).unwrap();
+    manager.initialize_queues(tree.blocks());
     let orders = |manager: &mut BlockManager| -> Vec<Order> {
         assert!(
             manager.datanodes.all().all(|node| manager.orders(node, 0).is_empty()),
@@ -143,14 +143,14 @@ fn a_new_active_removes_nothing_until_it_has_heard_everybody() {
     };
     assert_eq!(orders(&mut manager), [], "four copies, but who knows");
     for node in manager.datanodes.all() {
-        manager.datanodes.beat(node, at(3));
+        manager.datanodes.on_heartbeat(node, at(3));
         manager.report(node, &disks.report(node), tree.blocks());
     }
     assert_eq!(orders(&mut manager), [Order::Delete(vec![copy])], "one of four");
 }
 
 #[test]
-fn a_copy_that_missed_a_recovery_does_not_count_and_goes_at_once() {
+fn deletes_replica_that_missed_recovery() {
     let mut tree = Namespace::formatted(0);
     tree.create(&PATH, 7, false, |_| ()).unwrap();
     let old = tree.add_block(&PATH, None, 3, |_| ()).unwrap();
@@ -158,14 +158,14 @@ fn a_copy_that_missed_a_recovery_does_not_count_and_goes_at_once() {
     let new = Allocated { generation, ..old };
     tree.update_block(&PATH, new, |_| ()).unwrap();
     tree.complete(&PATH, |_| ()).unwrap();
-    let (mut disks, mut manager) = (Disks::default(), manager(Rules::HONEST));
+    let (mut disks, mut manager) = (Disks::default(), manager(Rules::CORRECT));
     for node in 0..2 {
         disks.write(DatanodeId(node), new);
     }
     disks.write(DatanodeId(2), old);
-    leads(&mut manager, &tree, &disks);
+    activate(&mut manager, &tree, &disks);
     assert_eq!(manager.live(new.block).count(), 2);
-    assert_eq!(manager.lacking(tree.blocks()), (1, 0));
+    assert_eq!(manager.low_redundancy_counts(tree.blocks()), (1, 0));
     manager.work(at(6), tree.blocks(), &mut |_| 0);
     let ordered: Vec<Order> =
         manager.datanodes.all().flat_map(|node| manager.orders(node, 0)).collect();
@@ -177,14 +177,14 @@ fn a_copy_that_missed_a_recovery_does_not_count_and_goes_at_once() {
 }
 
 #[test]
-fn a_copy_that_was_finished_before_a_recovery_counts_no_longer() {
+fn new_generation_stamp_drops_stale_replica() {
     let mut tree = Namespace::formatted(0);
     tree.create(&PATH, 7, false, |_| ()).unwrap();
     let old = tree.add_block(&PATH, None, 3, |_| ()).unwrap();
     let new = Allocated { generation: tree.next_generation(&PATH, |_| ()).unwrap(), ..old };
-    let mut manager = manager(Rules::HONEST);
+    let mut manager = manager(Rules::CORRECT);
     for (node, copy) in [(0, old), (1, old), (1, new)] {
-        manager.events(DatanodeId(node), &[finished(copy)], tree.blocks());
+        manager.events(DatanodeId(node), &[finalized(copy)], tree.blocks());
     }
     assert_eq!(manager.live(old.block).count(), 2);
     tree.update_block(&PATH, new, |_| ()).unwrap();
@@ -193,45 +193,44 @@ fn a_copy_that_was_finished_before_a_recovery_counts_no_longer() {
 }
 
 proptest! {
-    /// Disks are wiped, DataNodes die and return, another NameNode takes over, and orders are
-    /// carried out late. As long as a copy is left somewhere alive, there are three in the end, and
-    /// never does an order remove the last one.
+    /// Under disk wipes, re-registrations, failovers and delayed commands, no command removes the
+    /// last replica and the block ends with three.
     #[test]
-    fn copies_come_back_and_orders_never_lose_the_last(
+    fn replication_converges_without_losing_last_replica(
         steps in prop::collection::vec((0..5_u8, 0..NODES, any::<u64>()), 0..40),
     ) {
         let mut tree = Namespace::formatted(0);
         let (copy, mut disks) = (file(&mut tree), Disks::default());
-        let mut manager = manager(Rules::HONEST);
+        let mut manager = manager(Rules::CORRECT);
         (0..3).map(DatanodeId).for_each(|node| _ = disks.write(node, copy));
-        leads(&mut manager, &tree, &disks);
+        activate(&mut manager, &tree, &disks);
         let mut late: Vec<(DatanodeId, Order)> = Vec::new();
         let mut secs = 10;
-        let obey = |disks: &mut Disks,
+        let execute = |disks: &mut Disks,
                     manager: &mut BlockManager,
                     tree: &Namespace,
                     (node, order): (DatanodeId, Order)| {
-            let (who, event) = match order {
+            let (reporter, event) = match order {
                 Order::Copy { to, .. } if disks.has(node, copy.block) => {
                     (to, disks.write(to, copy))
                 }
                 Order::Copy { .. } | Order::Recover { .. } => return,
-                Order::Delete(copies) => {
-                    disks.delete(node, &copies);
+                Order::Delete(replicas) => {
+                    disks.delete(node, &replicas);
                     (node, Event::Deleted(copy))
                 }
             };
-            manager.events(who, &[event], tree.blocks());
+            manager.events(reporter, &[event], tree.blocks());
         };
         for (step, node, word) in steps {
             secs += 3;
             let node = DatanodeId(node);
             match step {
                 0 if 1 < disks.holders(copy.block) => {
-                    // A wiped disk: the DataNode registers anew and has nothing.
+                    // A wiped disk: the DataNode re-registers with no replicas.
                     disks.0.remove(&node);
                     manager.datanodes.register(node, at(secs));
-                    manager.datanodes.beat(node, at(secs));
+                    manager.datanodes.on_heartbeat(node, at(secs));
                     manager.report(node, &[], tree.blocks());
                 }
                 1 => {
@@ -245,28 +244,28 @@ proptest! {
                 3 if !late.is_empty() => {
                     let nth = usize::try_from(word % late.len() as u64).unwrap();
                     let next = late.remove(nth);
-                    obey(&mut disks, &mut manager, &tree, next);
+                    execute(&mut disks, &mut manager, &tree, next);
                 }
                 4 => {
-                    manager.follow();
-                    manager.lead(tree.blocks()).unwrap();
-                    manager.care(tree.blocks());
+                    manager.become_standby();
+                    manager.become_active(tree.blocks()).unwrap();
+                    manager.initialize_queues(tree.blocks());
                 }
                 _ => {}
             }
             prop_assert!(0 < disks.holders(copy.block), "an order has removed the last copy");
         }
-        late.into_iter().for_each(|order| obey(&mut disks, &mut manager, &tree, order));
+        late.into_iter().for_each(|order| execute(&mut disks, &mut manager, &tree, order));
         for _round in 0..8 {
-            secs += 400; // whatever was ordered and did not happen is ordered anew
+            secs += 400; // lets pending work time out and be rescheduled
             for node in manager.datanodes.all() {
-                manager.datanodes.beat(node, at(secs));
+                manager.datanodes.on_heartbeat(node, at(secs));
                 manager.report(node, &disks.report(node), tree.blocks());
             }
             manager.work(at(secs), tree.blocks(), &mut |_| 0);
             for node in manager.datanodes.all().collect::<OrdSet<_>>() {
                 for order in manager.orders(node, 0) {
-                    obey(&mut disks, &mut manager, &tree, (node, order));
+                    execute(&mut disks, &mut manager, &tree, (node, order));
                 }
             }
         }

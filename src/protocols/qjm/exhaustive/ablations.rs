@@ -7,13 +7,13 @@
 use super::super::Call;
 use super::super::bugs::{BUGS, Rules};
 use super::super::journal::Fence;
-use super::super::quorum_call::Need;
-use super::author::{Life, Loss, Progress};
+use super::super::quorum_call::Thresholds;
+use super::scripted_writer::{FaultPlan, Loss, Progress};
 use super::{
-    Cluster, JOURNALS, NAMESPACE, Outcomes, SHORT_WORK, Verdict, WORK, any_sleep, any_two_deaths,
+    Cluster, JOURNALS, NAMESPACE, Outcomes, SHORT_WORK, Verdict, WORK, any_pause, any_two_crashes,
     any_two_losses, late_for_recovery,
 };
-use crate::protocols::with_planted;
+use crate::protocols::with_injected_bugs;
 
 /// The rule, how it is broken, under which schedules, and one thing that must then go wrong.
 type Row = (&'static str, fn(&mut Rules), fn(&Cluster) -> Verdict, &'static str);
@@ -34,61 +34,61 @@ fn each_rule_of_the_quorum_journal_is_needed() {
         assert!(ROWS.iter().any(|row| row.0 == bug.name), "{} has no row", bug.name);
     }
     for (name, ablate, schedules, expected) in ROWS {
-        let spared = schedules(&Cluster::new(Rules::HONEST));
-        assert!(spared.wrongs.is_empty(), "{name}: {spared:?}");
-        let mut rules = with_planted(Rules::HONEST, &BUGS, |bug| bug == name);
+        let spared = schedules(&Cluster::new(Rules::CORRECT));
+        assert!(spared.violations.is_empty(), "{name}: {spared:?}");
+        let mut rules = with_injected_bugs(Rules::CORRECT, &BUGS, |bug| bug == name);
         ablate(&mut rules);
         let verdict = schedules(&Cluster::new(rules));
         println!("{name}: {verdict:?}");
-        assert!(verdict.wrongs.contains_key(expected), "{name}: {verdict:?}");
+        assert!(verdict.violations.contains_key(expected), "{name}: {verdict:?}");
     }
 }
 
 /// A writer dies at any moment, and one journal leaves its successor between newEpoch and
 /// prepareRecovery.
 fn one_leaves_a_recovery(fresh: &Cluster) -> Verdict {
-    let leaves = |at| Life { lost: vec![(at, 2, Loss::Request)], absent: None };
-    let leaves: Vec<Life> = (0..JOURNALS).map(leaves).collect();
-    let left = Outcomes::of(fresh).dies(&WORK, &[Life::default()]);
-    left.succeeds(&SHORT_WORK, &leaves).judge()
+    let leaves = |at| FaultPlan { lost: vec![(at, 2, Loss::Request)], absent: None };
+    let leaves: Vec<FaultPlan> = (0..JOURNALS).map(leaves).collect();
+    let left = Outcomes::of(fresh).then_crashing_writer(&WORK, &[FaultPlan::default()]);
+    left.then_successful_writer(&SHORT_WORK, &leaves).check()
 }
 
 /// A journal restarts from a copy of its disk that was made before the second segment; another
 /// missed a batch of that segment, but heard that it was committed; the third is away.
 fn an_old_disk_returns(fresh: &Cluster) -> Verdict {
     let (mut cluster, mut copy) = (fresh.clone(), None);
-    let missed = Life { lost: vec![(2, 7, Loss::Request)], absent: None };
-    let mut author = cluster.author(&WORK, missed);
-    while author.carry(&mut cluster) == Progress::Works {
+    let missed = FaultPlan { lost: vec![(2, 7, Loss::Request)], absent: None };
+    let mut author = cluster.new_writer(&WORK, missed);
+    while author.deliver_next(&mut cluster) == Progress::Running {
         let disk = &cluster.nodes[1].disk;
         if copy.is_none() && !disk.finalized.is_empty() {
             copy = Some(disk.clone());
         }
     }
     cluster.nodes[1].restore(copy.expect("the first segment was closed"));
-    let away = Life { lost: Vec::new(), absent: Some(0) };
-    Outcomes::of(&cluster).dies(&SHORT_WORK, &[away]).judge()
+    let away = FaultPlan { lost: Vec::new(), absent: Some(0) };
+    Outcomes::of(&cluster).then_crashing_writer(&SHORT_WORK, &[away]).check()
 }
 
 /// An operator formats the journals of a log that is given up, and a new one begins.
 fn formatted_anew(fresh: &Cluster) -> Verdict {
     let mut cluster = fresh.clone();
-    cluster.author(&WORK, Life::default()).finish(&mut cluster);
+    cluster.new_writer(&WORK, FaultPlan::default()).finish(&mut cluster);
     for node in &mut cluster.nodes {
         node.call(Call::Format { namespace: NAMESPACE }, None, None);
     }
     cluster.acknowledged.clear();
-    Outcomes::of(&cluster).succeeds(&SHORT_WORK, &[Life::default()]).judge()
+    Outcomes::of(&cluster).then_successful_writer(&SHORT_WORK, &[FaultPlan::default()]).check()
 }
 
 const ROWS: [Row; 12] = [
-    ("HDFS-2824", |_| {}, |fresh| any_two_deaths(fresh, 0), NOBODY),
+    ("HDFS-2824", |_| {}, |fresh| any_two_crashes(fresh, 0), NOBODY),
     ("HDFS-3799", |_| {}, one_leaves_a_recovery, NOBODY),
     ("HDFS-3863", |_| {}, an_old_disk_returns, TWO),
     ("HDFS-3884", |_| {}, formatted_anew, NOBODY),
     ("HDFS-3726", |_| {}, any_two_losses, LOST),
     ("HDFS-3797", |_| {}, any_two_losses, TWO),
-    ("HDFS-3845", |_| {}, |fresh| any_two_deaths(fresh, 0), TWO),
+    ("HDFS-3845", |_| {}, |fresh| any_two_crashes(fresh, 0), TWO),
     ("HDFS-3914", |_| {}, late_for_recovery, NOBODY),
     (
         "an older writer is refused",
@@ -97,7 +97,7 @@ const ROWS: [Row; 12] = [
                 if promised < asked { Fence::Adopt } else { Fence::Keep }
             }
         },
-        any_sleep,
+        any_pause,
         DEPOSED,
     ),
     (
@@ -109,16 +109,16 @@ const ROWS: [Row; 12] = [
     (
         "an answer follows the sync",
         |rules| rules.journals.needs_sync = |_, _| false,
-        |fresh| any_two_deaths(fresh, 0),
+        |fresh| any_two_crashes(fresh, 0),
         LOST,
     ),
     (
         "a majority acknowledges",
         |rules| {
             rules.writer.write_quorum =
-                |loggers| Need { responses: loggers, successes: 1, failures_max: loggers };
+                |loggers| Thresholds { responses: loggers, successes: 1, failures_max: loggers };
         },
-        |fresh| any_two_deaths(fresh, 0),
+        |fresh| any_two_crashes(fresh, 0),
         LOST,
     ),
 ];

@@ -1,24 +1,23 @@
-//! Exhaustive tests: three journals, writers that die anywhere, calls that get lost.
+//! Exhaustive tests of three journals with lost calls and writer crashes at every step.
 //!
-//! Here: the cluster, the sets of schedules, and what must hold after each.
-//! Never here: time-outs, disks that fail.
-//! Modelled on: Hadoop `TestQJMWithFaults.testRecoverAfterDoubleFailures`: two calls of one writer.
+//! Extends Hadoop's `TestQJMWithFaults.testRecoverAfterDoubleFailures`, which fails two calls of
+//! one writer. Timeouts and disk failures are not covered.
 #![expect(clippy::wildcard_enum_match_arm, reason = "a test names the one call it needs")]
 
 mod ablations;
-mod author;
 mod node;
+mod scripted_writer;
 
 use super::bugs::Rules;
 use super::{Call, Reply, TxId};
 use crate::collections::OrdMap;
-use author::{Author, Life, Loss, Op, Progress};
 use node::Node;
+use scripted_writer::{FaultPlan, Loss, Op, Progress, ScriptedWriter};
 
 const JOURNALS: usize = 3;
 const NAMESPACE: u64 = 1;
 
-/// A first segment, closed in order, and a second one left open.
+/// Writes one finalised segment and leaves a second open.
 const WORK: [Op; 8] = [
     Op::Recover,
     Op::Start,
@@ -31,7 +30,7 @@ const WORK: [Op; 8] = [
 ];
 /// What a successor does.
 const SHORT_WORK: [Op; 4] = [Op::Recover, Op::Start, Op::Write(1), Op::Write(2)];
-/// What the last writer does, whom nothing disturbs.
+/// What the last writer does, without faults.
 const LAST_WORK: [Op; 4] = [Op::Recover, Op::Start, Op::Write(1), Op::Finalize];
 
 #[derive(Clone)]
@@ -40,22 +39,22 @@ struct Cluster {
     rules: Rules,
     acknowledged: OrdMap<u64, u64>,
     writers: u64,
-    /// What went wrong while they wrote.
-    wrong: Option<&'static str>,
+    /// The first violation seen while writing.
+    violation: Option<&'static str>,
 }
 
 impl Cluster {
     fn new(rules: Rules) -> Cluster {
         let nodes = (0..JOURNALS).map(|_| Node::new(rules.journals)).collect();
-        Cluster { nodes, rules, acknowledged: OrdMap::new(), writers: 0, wrong: None }
+        Cluster { nodes, rules, acknowledged: OrdMap::new(), writers: 0, violation: None }
     }
 
-    fn author(&mut self, work: &'static [Op], life: Life) -> Author {
+    fn new_writer(&mut self, work: &'static [Op], plan: FaultPlan) -> ScriptedWriter {
         self.writers += 1;
-        Author::new(self.writers, self.rules.writer, work, life)
+        ScriptedWriter::new(self.writers, self.rules.writer, work, plan)
     }
 
-    fn carry(&mut self, at: usize, call: Call<u64>, loss: Option<Loss>) -> Option<Reply<u64>> {
+    fn deliver(&mut self, at: usize, call: Call<u64>, loss: Option<Loss>) -> Option<Reply<u64>> {
         let source = match &call {
             Call::AcceptRecovery { segment, from, .. } => {
                 self.nodes[from.index()].file(segment.start)
@@ -65,13 +64,13 @@ impl Cluster {
         let writes_left = match loss {
             Some(Loss::Request) => return None,
             Some(Loss::Journal { writes }) => Some(writes),
-            Some(Loss::Answer) | None => None,
+            Some(Loss::Response) | None => None,
         };
         let reply = self.nodes[at].call(call, source.as_ref(), writes_left);
-        reply.filter(|_| loss != Some(Loss::Answer))
+        reply.filter(|_| loss != Some(Loss::Response))
     }
 
-    /// What a NameNode has read that found nothing to recover.
+    /// The last txid that a NameNode reads when there is nothing to recover.
     fn last_finalized(&self) -> TxId {
         let files = self.nodes.iter().flat_map(|node| &node.disk.finalized);
         files.filter_map(|(start, file)| start.last_of(file.len() as u64)).max().unwrap_or_default()
@@ -79,18 +78,18 @@ impl Cluster {
 
     fn acknowledge(&mut self, at: u64, edit: u64) {
         if *self.acknowledged.entry(at).or_insert(edit) != edit {
-            self.wrong = self.wrong.or(Some("two edits are acknowledged at one place"));
+            self.violation = self.violation.or(Some("two edits are acknowledged at one place"));
         }
     }
 }
 
-type Left = (Vec<node::Left>, OrdMap<u64, u64>, Option<&'static str>);
+type StateKey = (Vec<node::ObservableState>, OrdMap<u64, u64>, Option<&'static str>);
 
-/// Clusters that schedules left behind, each with how many did. Those that are alike in all that
-/// a successor can meet go on as one: that is what makes millions of schedules affordable.
+/// The distinct end states, each with the number of schedules that reach it. Merging states that a
+/// successor cannot distinguish makes millions of schedules affordable.
 #[derive(Default)]
 struct Outcomes {
-    left: OrdMap<Left, (Cluster, u64)>,
+    states: OrdMap<StateKey, (Cluster, u64)>,
 }
 
 impl Outcomes {
@@ -101,26 +100,26 @@ impl Outcomes {
     }
 
     fn add(&mut self, cluster: &Cluster, schedules: u64) {
-        let journals = cluster.nodes.iter().map(Node::left).collect();
-        let key = (journals, cluster.acknowledged.clone(), cluster.wrong);
-        self.left.entry(key).or_insert_with(|| (cluster.clone(), 0)).1 += schedules;
+        let journals = cluster.nodes.iter().map(Node::observable_state).collect();
+        let key = (journals, cluster.acknowledged.clone(), cluster.violation);
+        self.states.entry(key).or_insert_with(|| (cluster.clone(), 0)).1 += schedules;
     }
 
     fn schedules(&self) -> u64 {
-        self.left.values().map(|(_, schedules)| schedules).sum()
+        self.states.values().map(|(_, schedules)| schedules).sum()
     }
 
-    /// A writer comes after each, and dies at every moment from its last loss on.
-    fn dies(&self, work: &'static [Op], lives: &[Life]) -> Outcomes {
+    /// From each state, runs a writer and crashes it at every step from its last lost call on.
+    fn then_crashing_writer(&self, work: &'static [Op], plans: &[FaultPlan]) -> Outcomes {
         let mut after = Outcomes::default();
-        for (life, (cluster, schedules)) in pairs(lives, self.left.values()) {
+        for (plan, (cluster, schedules)) in pairs(plans, self.states.values()) {
             let mut cluster = cluster.clone();
-            let mut author = cluster.author(work, life.clone());
+            let mut writer = cluster.new_writer(work, plan.clone());
             loop {
-                if author.losses == life.lost.len() {
+                if writer.losses == plan.lost.len() {
                     after.add(&cluster, *schedules);
                 }
-                if author.carry(&mut cluster) != Progress::Works {
+                if writer.deliver_next(&mut cluster) != Progress::Running {
                     break;
                 }
             }
@@ -128,23 +127,24 @@ impl Outcomes {
         after
     }
 
-    /// A writer comes after each and does all its work: nothing stands in its way.
-    fn succeeds(&self, work: &'static [Op], lives: &[Life]) -> Outcomes {
+    /// From each state, runs a writer that must complete its work.
+    fn then_successful_writer(&self, work: &'static [Op], plans: &[FaultPlan]) -> Outcomes {
         let mut after = Outcomes::default();
-        for (life, (cluster, schedules)) in pairs(lives, self.left.values()) {
+        for (plan, (cluster, schedules)) in pairs(plans, self.states.values()) {
             let mut cluster = cluster.clone();
-            if !cluster.author(work, life.clone()).finish(&mut cluster) {
-                cluster.wrong = cluster.wrong.or(Some("a majority answers and nobody can write"));
+            if !cluster.new_writer(work, plan.clone()).finish(&mut cluster) {
+                cluster.violation =
+                    cluster.violation.or(Some("a majority answers and nobody can write"));
             }
             after.add(&cluster, *schedules);
         }
         after
     }
 
-    /// Between two writers all journals lose their power and return, or they do not.
+    /// Adds a variant of each state in which all journals lose power and restart.
     fn may_lose_power(self) -> Outcomes {
         let mut after = Outcomes::default();
-        for (cluster, schedules) in self.left.values() {
+        for (cluster, schedules) in self.states.values() {
             after.add(cluster, *schedules);
             let mut cluster = cluster.clone();
             cluster.nodes.iter_mut().for_each(Node::lose_power);
@@ -153,13 +153,13 @@ impl Outcomes {
         after
     }
 
-    /// Once a last writer has closed the log.
-    fn judge(&self) -> Verdict {
-        let last = self.succeeds(&LAST_WORK, &[Life::default()]);
-        let mut verdict = Verdict { schedules: last.schedules(), wrongs: OrdMap::new() };
-        for (cluster, schedules) in last.left.values() {
-            if let Err(wrong) = cluster.judge() {
-                *verdict.wrongs.entry(wrong).or_default() += schedules;
+    /// Lets a last writer finalise the log, then checks every state.
+    fn check(&self) -> Verdict {
+        let last = self.then_successful_writer(&LAST_WORK, &[FaultPlan::default()]);
+        let mut verdict = Verdict { schedules: last.schedules(), violations: OrdMap::new() };
+        for (cluster, schedules) in last.states.values() {
+            if let Err(violation) = cluster.check() {
+                *verdict.violations.entry(violation).or_default() += schedules;
             }
         }
         verdict
@@ -169,15 +169,15 @@ impl Outcomes {
 #[derive(Debug, PartialEq, Eq)]
 struct Verdict {
     schedules: u64,
-    /// In how many of them.
-    wrongs: OrdMap<&'static str, u64>,
+    /// The number of schedules with each violation.
+    violations: OrdMap<&'static str, u64>,
 }
 
 impl Verdict {
-    /// Nothing may be wrong, and no schedule may have gone missing.
-    fn must_cover(&self, schedules: u64) {
+    /// Asserts that exactly `schedules` schedules ran, without violations.
+    fn assert_safe(&self, schedules: u64) {
         println!("{} schedules", self.schedules);
-        assert_eq!(*self, Verdict { schedules, wrongs: OrdMap::new() });
+        assert_eq!(*self, Verdict { schedules, violations: OrdMap::new() });
     }
 }
 
@@ -185,13 +185,13 @@ fn pairs<A, B: Clone>(
     some: &[A],
     others: impl Iterator<Item = B> + Clone,
 ) -> impl Iterator<Item = (&A, B)> {
-    some.iter().flat_map(move |one| others.clone().map(move |other| (one, other)))
+    some.iter().flat_map(move |item| others.clone().map(move |other| (item, other)))
 }
 
 impl Cluster {
-    fn judge(&self) -> Result<(), &'static str> {
-        if let Some(wrong) = self.wrong {
-            return Err(wrong);
+    fn check(&self) -> Result<(), &'static str> {
+        if let Some(violation) = self.violation {
+            return Err(violation);
         }
         let mut log: OrdMap<u64, u64> = OrdMap::new();
         for (start, file) in self.nodes.iter().flat_map(|node| &node.disk.finalized) {
@@ -207,117 +207,120 @@ impl Cluster {
 }
 
 /// Each majority that can answer: all three, or any two.
-fn majorities() -> Vec<Life> {
+fn majorities() -> Vec<FaultPlan> {
     let absences = [None, Some(0), Some(1), Some(2)];
-    absences.map(|absent| Life { lost: Vec::new(), absent }).to_vec()
+    absences.map(|absent| FaultPlan { lost: Vec::new(), absent }).to_vec()
 }
 
-/// No writer makes more calls to one journal than this; later ones would never happen.
+/// The most calls that a writer makes to one journal.
 const CALLS_MAX: usize = 9;
 
-/// Every life in which at most `count` calls, of any kind to any journal, meet one of `fates`.
-fn losses(count: usize, fates: &[Loss]) -> Vec<Life> {
+/// Every plan in which at most `count` calls fail in one of the given ways.
+fn losses(count: usize, kinds: &[Loss]) -> Vec<FaultPlan> {
     let calls = (0..JOURNALS).flat_map(|at| (0..CALLS_MAX).map(move |nth| (at, nth)));
-    let mut lives = vec![Life::default()];
+    let mut plans = vec![FaultPlan::default()];
     for (at, nth) in calls {
-        let shorter = lives.iter().filter(|life| life.lost.len() < count);
-        let longer = shorter.flat_map(|life| {
-            fates.iter().map(|fate| {
-                let mut life = life.clone();
-                life.lost.push((at, nth, *fate));
-                life
+        let shorter = plans.iter().filter(|plan| plan.lost.len() < count);
+        let longer = shorter.flat_map(|plan| {
+            kinds.iter().map(|kind| {
+                let mut plan = plan.clone();
+                plan.lost.push((at, nth, *kind));
+                plan
             })
         });
-        let longer: Vec<Life> = longer.collect();
-        lives.extend(longer);
+        let longer: Vec<FaultPlan> = longer.collect();
+        plans.extend(longer);
     }
-    lives
+    plans
 }
 
-/// Any two calls of a writer are lost, or their answers, and it dies at any moment. The journals
-/// may lose their power. Any majority of them answers its successor.
+/// A writer loses any two requests or responses and crashes at any step. The journals may lose
+/// power, and any majority serves the successor.
 fn any_two_losses(fresh: &Cluster) -> Verdict {
-    let lives = losses(2, &[Loss::Request, Loss::Answer]);
-    let left = Outcomes::of(fresh).dies(&WORK, &lives).may_lose_power();
-    left.succeeds(&SHORT_WORK, &majorities()).judge()
+    let plans = losses(2, &[Loss::Request, Loss::Response]);
+    let states = Outcomes::of(fresh).then_crashing_writer(&WORK, &plans).may_lose_power();
+    states.then_successful_writer(&SHORT_WORK, &majorities()).check()
 }
 
-/// A writer loses up to `count` calls and dies at any moment; so does its successor, in recovery or
-/// later, whichever majority answers; and whichever answers a third, it writes.
-fn any_two_deaths(fresh: &Cluster, count: usize) -> Verdict {
-    let lives = losses(count, &[Loss::Request, Loss::Answer]);
-    let left = Outcomes::of(fresh).dies(&WORK, &lives).may_lose_power();
-    let left = left.dies(&SHORT_WORK, &majorities());
-    left.succeeds(&SHORT_WORK, &majorities()).judge()
+/// A writer loses up to `count` calls and crashes at any step. Its successor also crashes at any
+/// step, and a third writer must succeed. Each successor reaches any majority.
+fn any_two_crashes(fresh: &Cluster, count: usize) -> Verdict {
+    let plans = losses(count, &[Loss::Request, Loss::Response]);
+    let states = Outcomes::of(fresh).then_crashing_writer(&WORK, &plans).may_lose_power();
+    let states = states.then_crashing_writer(&SHORT_WORK, &majorities());
+    states.then_successful_writer(&SHORT_WORK, &majorities()).check()
 }
 
-/// A writer sleeps at any moment. Any majority answers its successor, and at any moment of the
-/// successor's life the first wakes and goes on, to its end; then so does the successor.
-fn any_sleep(fresh: &Cluster) -> Verdict {
+/// A writer pauses at any step, then resumes and finishes at any step of its successor, which
+/// reaches any majority.
+fn any_pause(fresh: &Cluster) -> Verdict {
     let mut outcomes = Outcomes::default();
-    for life in majorities() {
-        let mut asleep = fresh.clone();
-        let mut sleeper = asleep.author(&WORK, Life::default());
-        while sleeper.carry(&mut asleep) == Progress::Works {
-            let mut cluster = asleep.clone();
-            let mut heir = cluster.author(&SHORT_WORK, life.clone());
-            while heir.carry(&mut cluster) == Progress::Works {
+    for plan in majorities() {
+        let mut paused_cluster = fresh.clone();
+        let mut paused_writer = paused_cluster.new_writer(&WORK, FaultPlan::default());
+        while paused_writer.deliver_next(&mut paused_cluster) == Progress::Running {
+            let mut cluster = paused_cluster.clone();
+            let mut successor = cluster.new_writer(&SHORT_WORK, plan.clone());
+            while successor.deliver_next(&mut cluster) == Progress::Running {
                 let mut cluster = cluster.clone();
-                let mut woken = sleeper.clone();
-                woken.finish(&mut cluster);
-                if heir.is_ignored_by(&woken, &sleeper) {
-                    cluster.wrong = Some("a deposed writer's edit is acknowledged");
+                let mut resumed = paused_writer.clone();
+                resumed.finish(&mut cluster);
+                if successor.failed_to_fence(&resumed, &paused_writer) {
+                    cluster.violation = Some("a deposed writer's edit is acknowledged");
                 }
-                heir.clone().finish(&mut cluster);
+                successor.clone().finish(&mut cluster);
                 outcomes.add(&cluster, 1);
             }
         }
     }
-    outcomes.judge()
+    outcomes.check()
 }
 
-/// A journal that missed the last batch and the first half of a recovery hears the second half, and
-/// is needed to close the segment.
+/// A journal misses the last batch and the first half of recovery, but is needed to finalise the
+/// segment.
 fn late_for_recovery(fresh: &Cluster) -> Verdict {
     let lost = |calls: &[(usize, usize)]| {
         let lost = calls.iter().map(|(at, nth)| (*at, *nth, Loss::Request)).collect();
-        [Life { lost, absent: None }]
+        [FaultPlan { lost, absent: None }]
     };
-    let left = Outcomes::of(fresh).succeeds(&WORK, &lost(&[(2, 8)]));
-    left.succeeds(&[Op::Recover], &lost(&[(2, 1), (2, 2), (0, 4)])).judge()
+    let states = Outcomes::of(fresh).then_successful_writer(&WORK, &lost(&[(2, 8)]));
+    states.then_successful_writer(&[Op::Recover], &lost(&[(2, 1), (2, 2), (0, 4)])).check()
 }
 
-fn honest() -> Cluster {
-    Cluster::new(Rules::HONEST)
-}
-
-#[test]
-fn one_writer_any_two_lost_calls_any_moment_of_death() {
-    any_two_losses(&honest()).must_cover(91_232);
+fn correct_cluster() -> Cluster {
+    Cluster::new(Rules::CORRECT)
 }
 
 #[test]
-fn two_writers_die_anywhere_and_nothing_acknowledged_is_lost() {
-    any_two_deaths(&honest(), 1).must_cover(596_168);
+fn survives_two_lost_calls_and_writer_crash() {
+    any_two_losses(&correct_cluster()).assert_safe(91_232);
 }
 
 #[test]
-fn a_writer_that_wakes_at_any_moment_of_its_successor_changes_nothing() {
-    any_sleep(&honest()).must_cover(2_259);
+fn survives_two_writer_crashes() {
+    any_two_crashes(&correct_cluster(), 1).assert_safe(596_168);
 }
 
 #[test]
-fn a_journal_that_is_late_for_a_recovery_helps_to_close_it() {
-    late_for_recovery(&honest()).must_cover(1);
+fn resumed_writer_is_fenced_at_every_step() {
+    any_pause(&correct_cluster()).assert_safe(2_259);
 }
 
-/// The two tests above it in one, where a journal may also die between any two writes of a call.
+#[test]
+fn late_journal_can_finalize_recovery() {
+    late_for_recovery(&correct_cluster()).assert_safe(1);
+}
+
+/// Combines two lost calls with two writer crashes. A journal may also crash between any two disk
+/// writes.
 #[test]
 #[ignore = "takes ten seconds"]
-fn two_writers_die_anywhere_after_any_two_losses() {
-    let mut fates = vec![Loss::Request, Loss::Answer];
-    fates.extend((0..6).map(|writes| Loss::Journal { writes }));
-    let left = Outcomes::of(&honest()).dies(&WORK, &losses(2, &fates)).may_lose_power();
-    let left = left.dies(&SHORT_WORK, &majorities());
-    left.succeeds(&SHORT_WORK, &majorities()).judge().must_cover(44_375_604);
+fn survives_two_losses_and_two_writer_crashes() {
+    let mut kinds = vec![Loss::Request, Loss::Response];
+    kinds.extend((0..6).map(|writes| Loss::Journal { writes }));
+    let states = Outcomes::of(&correct_cluster())
+        .then_crashing_writer(&WORK, &losses(2, &kinds))
+        .may_lose_power();
+    let states = states.then_crashing_writer(&SHORT_WORK, &majorities());
+    states.then_successful_writer(&SHORT_WORK, &majorities()).check().assert_safe(44_375_604);
 }

@@ -1,11 +1,9 @@
-//! Node: one journal and its disk, for the exhaustive tests.
+//! One journal with an in-memory disk, which can crash after any write and restart from its files.
 //!
-//! Here: what each write leaves on the disk; death after the n-th write of a call; restarts.
-//! Never here: the engine's volumes, disks that fail.
-//! Modelled on: Hadoop `JNStorage`, `PersistentLongFile`; a journal restarts from its files alone.
+//! The disk stands for Hadoop's `JNStorage` and `PersistentLongFile`.
 
 use super::super::journal::{
-    Accepted, Ask, Input, Journal, JournalRules, JournalSettings, Open, Stored,
+    Accepted, Effect, Input, Journal, JournalRules, JournalSettings, Open, Stored,
 };
 use super::super::segments::LogFile;
 use super::super::{Call, Epoch, Reply, SegmentState, TxId};
@@ -13,13 +11,13 @@ use super::NAMESPACE;
 use crate::collections::OrdMap;
 use crate::protocols::Outbox;
 
-/// Invariants that planted bugs break on their way: a schedule goes on, to show what comes of it.
-const JUDGED_LATER: [&str; 2] =
+/// Invariants that injected bugs break early. The schedule continues so that the consequences show.
+const TOLERATED_INVARIANTS: [&str; 2] =
     ["model/qjm-batch-in-its-segment", "model/qjm-replaces-no-open-file"];
 
-/// A log file in progress, and how many of its edits a power loss spares.
+/// An in-progress log file, and how many of its edits survive a power loss.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
-struct Written {
+struct InProgressFile {
     edits: Vec<u64>,
     synced: usize,
 }
@@ -30,7 +28,7 @@ pub(super) struct Disk {
     writer: Epoch,
     committed: Option<TxId>,
     accepted: OrdMap<TxId, (Epoch, SegmentState)>,
-    in_progress: OrdMap<TxId, Written>,
+    in_progress: OrdMap<TxId, InProgressFile>,
     pub(super) finalized: OrdMap<TxId, Vec<u64>>,
     downloads: OrdMap<(TxId, Epoch), Vec<u64>>,
 }
@@ -42,8 +40,7 @@ impl Disk {
             edits: edits as u64,
             in_progress,
         };
-        let open =
-            self.in_progress.iter().map(|(start, held)| file(*start, held.edits.len(), true));
+        let open = self.in_progress.iter().map(|(start, log)| file(*start, log.edits.len(), true));
         let closed = self.finalized.iter().map(|(start, edits)| file(*start, edits.len(), false));
         let accepted = self.accepted.iter();
         let downloads = self.downloads.iter();
@@ -63,48 +60,48 @@ impl Disk {
         }
     }
 
-    /// Whether it was a write.
-    fn take(&mut self, ask: Ask<u64>, source: Option<&Vec<u64>>) -> bool {
-        match ask {
-            Ask::Answer(_) | Ask::Scan { .. } => return false,
-            Ask::Committed(txid) => self.committed = Some(txid),
-            Ask::Promise(epoch) => self.promised = epoch,
-            Ask::Writer(epoch) => self.writer = epoch,
-            Ask::Create(start) => {
-                self.in_progress.insert(start, Written::default());
+    /// Applies an effect to the disk. Returns whether it was a write.
+    fn apply(&mut self, effect: Effect<u64>, source: Option<&Vec<u64>>) -> bool {
+        match effect {
+            Effect::Answer(_) | Effect::Scan { .. } => return false,
+            Effect::Committed(txid) => self.committed = Some(txid),
+            Effect::Promise(epoch) => self.promised = epoch,
+            Effect::Writer(epoch) => self.writer = epoch,
+            Effect::Create(start) => {
+                self.in_progress.insert(start, InProgressFile::default());
             }
-            Ask::Append { segment, edits, .. } => {
+            Effect::Append { segment, edits, .. } => {
                 self.in_progress.entry(segment).or_default().edits.extend_from_slice(&edits);
             }
-            Ask::Sync(segment) => {
-                let held = self.in_progress.entry(segment).or_default();
-                held.synced = held.edits.len();
+            Effect::Sync(segment) => {
+                let log = self.in_progress.entry(segment).or_default();
+                log.synced = log.edits.len();
             }
-            Ask::MoveAside(start) => {
+            Effect::MoveAside(start) => {
                 self.in_progress.remove(&start);
             }
-            Ask::Finalize { start, .. } => {
-                let held = self.in_progress.remove(&start).expect("it was open");
-                let before = self.finalized.insert(start, held.edits);
+            Effect::Finalize { start, .. } => {
+                let log = self.in_progress.remove(&start).expect("it was open");
+                let before = self.finalized.insert(start, log.edits);
                 assert!(before.is_none(), "a finalized segment changed");
             }
-            Ask::Download { segment, epoch, .. } => {
+            Effect::Download { segment, epoch, .. } => {
                 let edits = source.expect("a download has a source").clone();
                 self.downloads.insert((segment.start, epoch), edits);
             }
-            Ask::TakeDownload { start, epoch } => {
+            Effect::TakeDownload { start, epoch } => {
                 let edits = self.downloads.remove(&(start, epoch)).expect("it came");
                 let synced = edits.len();
-                self.in_progress.insert(start, Written { edits, synced });
+                self.in_progress.insert(start, InProgressFile { edits, synced });
             }
-            Ask::Accept(Accepted { epoch, segment }) => {
+            Effect::Accept(Accepted { epoch, segment }) => {
                 self.accepted.insert(segment.start, (epoch, segment));
             }
-            Ask::ForgetAccepted(start) => {
+            Effect::ForgetAccepted(start) => {
                 self.accepted.remove(&start);
             }
-            Ask::Format { .. } => *self = Disk::default(),
-            Ask::Purge(_) | Ask::PurgeDownload { .. } | Ask::Exit => {
+            Effect::Format { .. } => *self = Disk::default(),
+            Effect::Purge(_) | Effect::PurgeDownload { .. } | Effect::Exit => {
                 unreachable!("nobody purges here, and no disk fails")
             }
         }
@@ -112,8 +109,8 @@ impl Disk {
     }
 
     fn lose_power(&mut self) {
-        for held in self.in_progress.values_mut() {
-            held.edits.truncate(held.synced);
+        for log in self.in_progress.values_mut() {
+            log.edits.truncate(log.synced);
         }
     }
 }
@@ -126,8 +123,8 @@ pub(super) struct Node {
     pub(super) disk: Disk,
 }
 
-/// What of a journal matters to whoever comes next: files, the open segment, the highest edit.
-pub(super) type Left = (Disk, Option<Open>, TxId);
+/// The state that a later writer can observe: files, open segment and highest txid.
+pub(super) type ObservableState = (Disk, Option<Open>, TxId);
 
 impl Node {
     pub(super) fn new(rules: JournalRules) -> Node {
@@ -137,23 +134,23 @@ impl Node {
         Node { settings, journal, disk }
     }
 
-    pub(super) fn left(&self) -> Left {
+    pub(super) fn observable_state(&self) -> ObservableState {
         (self.disk.clone(), self.journal.open(), self.journal.highest())
     }
 
-    /// The edits that begin at a place, as another journal would fetch them.
+    /// The segment starting at `start`, as another journal would download it.
     pub(super) fn file(&self, start: TxId) -> Option<Vec<u64>> {
-        let open = || self.disk.in_progress.get(&start).map(|held| held.edits.clone());
+        let open = || self.disk.in_progress.get(&start).map(|log| log.edits.clone());
         self.disk.finalized.get(&start).cloned().or_else(open)
     }
 
-    /// It restarts on another disk: an older copy of its own.
+    /// Restarts from an older copy of the disk.
     pub(super) fn restore(&mut self, disk: Disk) {
         self.disk = disk;
         self.restart();
     }
 
-    /// The power goes and comes back.
+    /// Drops unsynced edits and restarts.
     pub(super) fn lose_power(&mut self) {
         self.disk.lose_power();
         self.restart();
@@ -162,13 +159,13 @@ impl Node {
     fn restart(&mut self) {
         let mut out = Outbox::default();
         self.journal = Journal::recovered(self.settings, self.disk.stored(), &mut out);
-        for ask in out.effects {
-            self.disk.take(ask, None);
+        for effect in out.effects {
+            self.disk.apply(effect, None);
         }
     }
 
-    /// The whole call. A journal with `writes_left` is killed when it has done so many, and returns
-    /// at once; `source` is the file that a download would fetch.
+    /// Runs a call to completion, or crashes and restarts the journal after `writes_left` writes.
+    /// `source` is the file that a download would fetch.
     pub(super) fn call(
         &mut self,
         call: Call<u64>,
@@ -179,20 +176,24 @@ impl Node {
         loop {
             let mut out = Outbox::default();
             self.journal.step(input, &mut out);
-            assert!(out.broken.iter().all(|name| JUDGED_LATER.contains(name)), "{:?}", out.broken);
+            assert!(
+                out.broken.iter().all(|name| TOLERATED_INVARIANTS.contains(name)),
+                "{:?}",
+                out.broken
+            );
             input = Input::Stored { ok: true };
-            for ask in out.effects {
+            for effect in out.effects {
                 if writes_left == Some(0) {
                     self.restart();
                     return None;
                 }
-                if let Ask::Answer(reply) = ask {
+                if let Effect::Answer(reply) = effect {
                     return Some(reply);
                 }
-                if let Ask::Download { .. } = &ask {
+                if let Effect::Download { .. } = &effect {
                     input = Input::Downloaded { edits: source.map(|file| file.len() as u64) };
                 }
-                if self.disk.take(ask, source) {
+                if self.disk.apply(effect, source) {
                     writes_left = writes_left.map(|left| left - 1);
                 }
             }

@@ -1,26 +1,24 @@
-//! Journal tests of log files: which are listed, purged, moved aside, and in each other's way.
+//! Tests of how a journal lists, purges and syncs its log files, including overlapping ones.
 //!
-//! Here: several files of one journal.
-//! Never here: guards of a writer's requests (`journal_tests`).
-//! Modelled on: Hadoop `TestFileJournalManager.java`, `TestNNStorageRetentionManager.java`.
+//! Based on Hadoop's `TestFileJournalManager.java` and `TestNNStorageRetentionManager.java`.
 
 use super::*;
 
 #[test]
-fn manifest_row() {
-    let mut stage = Stage::writing(1, 3);
-    stage.finalize(1, 1, 3).unwrap();
-    stage.start(1, 4).unwrap();
-    stage.journal(1, 4, 4, 2).unwrap();
+fn manifest_lists_requested_segments() {
+    let mut harness = Harness::writing(1, 3);
+    harness.finalize(1, 1, 3).unwrap();
+    harness.start(1, 4).unwrap();
+    harness.journal(1, 4, 4, 2).unwrap();
     let finalized = SegmentState { in_progress: false, ..in_progress(1, 3) };
-    assert_eq!(stage.manifest(1, false).segments, [finalized]);
-    assert_eq!(stage.manifest(1, true).segments, [finalized, in_progress(4, 5)]);
-    assert_eq!(stage.manifest(5, true).segments, [in_progress(4, 5)]);
+    assert_eq!(harness.manifest(1, false).segments, [finalized]);
+    assert_eq!(harness.manifest(1, true).segments, [finalized, in_progress(4, 5)]);
+    assert_eq!(harness.manifest(5, true).segments, [in_progress(4, 5)]);
 }
 
 #[test]
-fn purge_row() {
-    let mut stage = Stage::found(Stored {
+fn purge_removes_old_files_and_decisions() {
+    let mut harness = Harness::from_stored(Stored {
         namespace: Some(NAMESPACE),
         promised: Epoch(1),
         segments: vec![file(1, 3, false), file(4, 3, true), file(7, 3, false), file(10, 3, false)],
@@ -28,217 +26,229 @@ fn purge_row() {
         downloads: vec![(TxId(4), Epoch(1), 3)],
         ..Stored::default()
     });
-    stage.asked();
-    let info = stage.info(1);
-    assert_eq!(stage.call(Call::PurgeLogsOlderThan { info, min: TxId(9) }), YES);
-    assert_eq!(stage.asked(), ["purge 1", "purge 4", "purge 4@1", "forget 4"]); // 7-9 holds 9
-    assert_eq!(stage.manifest(1, true).segments.len(), 2);
+    harness.effects();
+    let info = harness.info(1);
+    assert_eq!(harness.call(Call::PurgeLogsOlderThan { info, min: TxId(9) }), DONE);
+    assert_eq!(harness.effects(), ["purge 1", "purge 4", "purge 4@1", "forget 4"]); // 7-9 holds 9
+    assert_eq!(harness.manifest(1, true).segments.len(), 2);
 }
 
-/// `isStaleInProgressLog`: what a restart left open is moved aside, though it holds what was
-/// acknowledged; so is the file of a writer that lost this journal, once the next one is begun.
+/// `isStaleInProgressLog`: a file left open by a restart is moved aside even if it holds
+/// acknowledged edits. So is one abandoned by a writer, once the next segment has started.
 #[test]
-fn a_purge_moves_aside_what_this_process_did_not_begin_last() {
-    let mut stage = Stage::found(Stored {
+fn purge_moves_stale_in_progress_files_aside() {
+    let mut harness = Harness::from_stored(Stored {
         namespace: Some(NAMESPACE),
         promised: Epoch(1),
         writer: Epoch(1),
         segments: vec![file(1, 3, false), file(4, 3, true)],
         ..Stored::default()
     });
-    stage.start(1, 9).unwrap();
-    stage.journal(1, 9, 9, 2).unwrap();
-    stage.start(1, 14).unwrap();
-    stage.journal(1, 14, 14, 1).unwrap();
-    stage.asked();
-    let purge = |stage: &mut Stage| {
-        let info = stage.info(1);
-        stage.call(Call::PurgeLogsOlderThan { info, min: TxId(1) }).unwrap();
-        stage.asked()
+    harness.start(1, 9).unwrap();
+    harness.journal(1, 9, 9, 2).unwrap();
+    harness.start(1, 14).unwrap();
+    harness.journal(1, 14, 14, 1).unwrap();
+    harness.effects();
+    let purge = |harness: &mut Harness| {
+        let info = harness.info(1);
+        harness.call(Call::PurgeLogsOlderThan { info, min: TxId(1) }).unwrap();
+        harness.effects()
     };
-    assert_eq!(purge(&mut stage), ["aside 4", "aside 9"]);
-    assert_eq!(purge(&mut stage), [""; 0]);
-    stage.new_epoch(2).unwrap(); // closes 14, which stays the current file
-    stage.asked();
+    assert_eq!(purge(&mut harness), ["aside 4", "aside 9"]);
+    assert_eq!(purge(&mut harness), [""; 0]);
+    harness.new_epoch(2).unwrap(); // closes 14, which stays the current file
+    harness.effects();
     let info = RequestInfo { epoch: Epoch(2), serial: 0, committed: None };
-    assert_eq!(stage.call(Call::PurgeLogsOlderThan { info, min: TxId(1) }), YES);
-    assert_eq!(stage.asked(), [""; 0]);
+    assert_eq!(harness.call(Call::PurgeLogsOlderThan { info, min: TxId(1) }), DONE);
+    assert_eq!(harness.effects(), [""; 0]);
 }
 
 #[test]
-fn a_mended_purge_leaves_the_edits_of_an_earlier_life_where_they_are() {
+fn patched_purge_keeps_edits_from_before_restart() {
     let segments = vec![file(1, 3, false), file(4, 3, true)];
     let stored = Stored { namespace: Some(NAMESPACE), segments, ..Stored::default() };
-    let mut stage = Stage::found(stored);
-    stage.journal.settings.rules = JournalRules::HONEST.mended();
-    let info = stage.info(1);
-    assert_eq!(stage.call(Call::PurgeLogsOlderThan { info, min: TxId(1) }), YES);
-    assert_eq!(stage.manifest(4, true).segments, [in_progress(4, 6)]);
+    let mut harness = Harness::from_stored(stored);
+    harness.journal.settings.rules = JournalRules::CORRECT.patched();
+    let info = harness.info(1);
+    assert_eq!(harness.call(Call::PurgeLogsOlderThan { info, min: TxId(1) }), DONE);
+    assert_eq!(harness.manifest(4, true).segments, [in_progress(4, 6)]);
 }
 
 /// HDFS-16645: a file that a restart left open lies beside the next one, until a purge.
 #[test]
 fn overlapping_segments_are_not_listed() {
-    let mut stage = Stage::found(Stored {
+    let mut harness = Harness::from_stored(Stored {
         namespace: Some(NAMESPACE),
         promised: Epoch(1),
         writer: Epoch(1),
         segments: vec![file(1, 3, false), file(4, 2, true)],
         ..Stored::default()
     });
-    stage.start(1, 9).unwrap();
-    stage.journal(1, 9, 9, 2).unwrap();
-    stage.asked();
+    harness.start(1, 9).unwrap();
+    harness.journal(1, 9, 9, 2).unwrap();
+    harness.effects();
     let (since, in_progress_ok) = (TxId(1), true);
-    let listed = stage.call(Call::EditLogManifest { since, in_progress_ok });
+    let listed = harness.call(Call::EditLogManifest { since, in_progress_ok });
     assert_eq!(listed, Err(Refusal::SegmentsOverlap));
-    assert_eq!(stage.asked(), ["scan 2", "scan 2"]);
-    assert_eq!(stage.manifest(1, false).segments.len(), 1);
-    assert_eq!(stage.manifest(7, true).segments, [in_progress(9, 10)]);
-    let info = stage.info(1);
-    stage.call(Call::PurgeLogsOlderThan { info, min: TxId(1) }).unwrap();
-    assert_eq!(stage.manifest(1, true).segments.len(), 2);
+    assert_eq!(harness.effects(), ["scan 2", "scan 2"]);
+    assert_eq!(harness.manifest(1, false).segments.len(), 1);
+    assert_eq!(harness.manifest(7, true).segments, [in_progress(9, 10)]);
+    let info = harness.info(1);
+    harness.call(Call::PurgeLogsOlderThan { info, min: TxId(1) }).unwrap();
+    assert_eq!(harness.manifest(1, true).segments.len(), 2);
 }
 
-/// As docs/findings/LeftOverEdits.java saw of real JournalNodes.
+/// Observed on real JournalNodes with docs/findings/LeftOverEdits.java.
 #[test]
-fn edits_that_a_recovery_dropped_are_listed_until_a_restart_unless_that_is_mended() {
+fn lists_dropped_edits_unless_patched() {
     let listed_by = |rules: JournalRules| {
-        let mut stage = Stage::writing(1, 6); // a writer of epoch 2 has gone on at 4, elsewhere
-        stage.journal.settings.rules = rules;
-        stage.download = Some(1);
-        stage.new_epoch(3).unwrap();
-        stage.accept(3, 4, 4).unwrap();
-        stage.finalize(3, 4, 4).unwrap();
-        (stage.manifest(5, true).segments, stage.journal.segments().iter().collect())
+        // epoch 2 continued at txid 4 on other journals
+        let mut harness = Harness::writing(1, 6);
+        harness.journal.settings.rules = rules;
+        harness.download = Some(1);
+        harness.new_epoch(3).unwrap();
+        harness.accept(3, 4, 4).unwrap();
+        harness.finalize(3, 4, 4).unwrap();
+        (harness.manifest(5, true).segments, harness.journal.segments().iter().collect())
     };
-    assert_eq!(listed_by(JournalRules::HONEST.mended()).0, []);
-    let (listed, segments) = listed_by(JournalRules::HONEST);
+    assert_eq!(listed_by(JournalRules::CORRECT.patched()).0, []);
+    let (listed, segments) = listed_by(JournalRules::CORRECT);
     assert_eq!(listed, [in_progress(1, 6)]);
     let stored = Stored { namespace: Some(NAMESPACE), segments, ..Stored::default() };
-    assert_eq!(Stage::found(stored).manifest(5, true).segments, []);
+    assert_eq!(Harness::from_stored(stored).manifest(5, true).segments, []);
 }
 
-/// As docs/findings/LeftOverEdits.java saw of real JournalNodes with a cache.
+/// Observed on real JournalNodes with an edits cache (docs/findings/LeftOverEdits.java).
 #[test]
-fn edits_that_a_recovery_dropped_are_served_from_memory_unless_that_is_mended() {
-    let recovered: fn(&mut Stage) = |stage| {
-        stage.download = Some(1);
-        stage.new_epoch(3).unwrap();
-        stage.accept(3, 4, 4).unwrap();
-        stage.finalize(3, 4, 4).unwrap();
+fn cache_serves_dropped_edits_unless_patched() {
+    let recovered: fn(&mut Harness) = |harness| {
+        harness.download = Some(1);
+        harness.new_epoch(3).unwrap();
+        harness.accept(3, 4, 4).unwrap();
+        harness.finalize(3, 4, 4).unwrap();
     };
-    let synced: fn(&mut Stage) = |stage| {
-        let info = RequestInfo { committed: Some(TxId(4)), ..stage.info(1) };
-        stage.heartbeat(info).unwrap();
-        assert!(stage.journal.take_synced(TxId(1), TxId(4)));
+    let synced: fn(&mut Harness) = |harness| {
+        let info = RequestInfo { committed: Some(TxId(4)), ..harness.info(1) };
+        harness.heartbeat(info).unwrap();
+        assert!(harness.journal.take_synced(TxId(1), TxId(4)));
     };
-    let served = |rules: JournalRules, ends_log: fn(&mut Stage)| {
-        let mut stage = Stage::writing(1, 6);
-        stage.journal.settings.rules = rules;
-        ends_log(&mut stage);
-        stage.call(Call::JournaledEdits { since: TxId(5), max: 9 })
+    let served = |rules: JournalRules, ends_log: fn(&mut Harness)| {
+        let mut harness = Harness::writing(1, 6);
+        harness.journal.settings.rules = rules;
+        ends_log(&mut harness);
+        harness.call(Call::JournaledEdits { since: TxId(5), max: 9 })
     };
-    let (mended, last_two) = (JournalRules::HONEST.mended(), Answer::Edits { edits: vec![5, 6] });
+    let (patched, last_two) =
+        (JournalRules::CORRECT.patched(), Answer::Edits { edits: vec![5, 6] });
     for drops_them in [recovered, synced] {
-        assert_eq!(served(JournalRules::HONEST, drops_them), Ok(last_two.clone()));
-        assert_eq!(served(mended, drops_them), Err(Refusal::CacheMiss));
+        assert_eq!(served(JournalRules::CORRECT, drops_them), Ok(last_two.clone()));
+        assert_eq!(served(patched, drops_them), Err(Refusal::CacheMiss));
     }
-    assert_eq!(served(mended, |stage| assert_eq!(stage.finalize(1, 1, 6), YES)), Ok(last_two));
+    assert_eq!(
+        served(patched, |harness| assert_eq!(harness.finalize(1, 1, 6), DONE)),
+        Ok(last_two)
+    );
 }
 
-/// docs/upstream-bugs/README.md: the syncer fetches a segment of which half is there.
+/// The syncer fetches a segment that also exists locally as an in-progress file
+/// (docs/upstream-bugs/README.md).
 #[test]
-fn two_files_at_one_start_stop_every_look_up_until_the_purge() {
-    let mut stage = Stage::writing(1, 2);
+fn duplicate_segment_start_blocks_recovery() {
+    let mut harness = Harness::writing(1, 2);
     let info = RequestInfo { epoch: Epoch(1), serial: 99, committed: Some(TxId(3)) };
-    stage.heartbeat(info).unwrap();
-    assert!(!stage.journal.take_synced(TxId(4), TxId(4))); // beyond what is known committed
-    assert!(stage.journal.take_synced(TxId(1), TxId(3))); // the syncer fetched 1-3
-    stage.serial = 100;
-    assert_eq!(stage.finalize(1, 1, 2), Err(Refusal::MoreThanOneSegment));
-    assert_eq!(stage.accept(2, 1, 3), Err(Refusal::MoreThanOneSegment));
+    harness.heartbeat(info).unwrap();
+    assert!(!harness.journal.take_synced(TxId(4), TxId(4))); // beyond what is known committed
+    assert!(harness.journal.take_synced(TxId(1), TxId(3))); // the syncer fetched 1-3
+    harness.serial = 100;
+    assert_eq!(harness.finalize(1, 1, 2), Err(Refusal::MoreThanOneSegment));
+    assert_eq!(harness.accept(2, 1, 3), Err(Refusal::MoreThanOneSegment));
 }
 
 #[test]
-fn in_the_mended_profile_the_whole_of_a_segment_counts_alone() {
-    let mut stage = Stage::writing(1, 2);
-    stage.journal.settings.rules = JournalRules::HONEST.mended();
+fn patched_journal_prefers_finalized_segment() {
+    let mut harness = Harness::writing(1, 2);
+    harness.journal.settings.rules = JournalRules::CORRECT.patched();
     let info = RequestInfo { epoch: Epoch(1), serial: 99, committed: Some(TxId(3)) };
-    stage.heartbeat(info).unwrap();
-    assert!(stage.journal.take_synced(TxId(1), TxId(3)));
-    let whole = SegmentState { in_progress: false, ..in_progress(1, 3) };
-    assert_eq!(stage.manifest(1, true).segments, [whole]);
-    stage.new_epoch(2).unwrap();
-    assert_eq!(stage.prepare(2, 1).segment, Some(whole));
+    harness.heartbeat(info).unwrap();
+    assert!(harness.journal.take_synced(TxId(1), TxId(3)));
+    let finalized = SegmentState { in_progress: false, ..in_progress(1, 3) };
+    assert_eq!(harness.manifest(1, true).segments, [finalized]);
+    harness.new_epoch(2).unwrap();
+    assert_eq!(harness.prepare(2, 1).segment, Some(finalized));
 }
 
-/// A copy that catches up is not synced, and upstream gives it its last name all the same.
+/// A lagging journal skips the fsync, and upstream finalises the segment without one.
 #[test]
-fn only_the_mended_journal_syncs_what_it_lagged_with_before_it_finalizes() {
-    let asked_by = |rules: JournalRules| {
-        let mut stage = Stage::writing(1, 1);
-        stage.journal.settings.rules = rules;
-        let info = RequestInfo { committed: Some(TxId(2)), ..stage.info(1) };
+fn patched_journal_syncs_before_finalize() {
+    let effects_with = |rules: JournalRules| {
+        let mut harness = Harness::writing(1, 1);
+        harness.journal.settings.rules = rules;
+        let info = RequestInfo { committed: Some(TxId(2)), ..harness.info(1) };
         let (segment, first, edits) = (TxId(1), TxId(2), Arc::from([2]));
-        assert_eq!(stage.call(Call::Journal { info, segment, first, edits, bytes: 1 }), YES);
-        stage.asked();
-        stage.finalize(1, 1, 2).unwrap();
-        stage.asked()
+        assert_eq!(harness.call(Call::Journal { info, segment, first, edits, bytes: 1 }), DONE);
+        harness.effects();
+        harness.finalize(1, 1, 2).unwrap();
+        harness.effects()
     };
-    assert_eq!(asked_by(JournalRules::HONEST), ["finalize 1-2"]);
-    assert_eq!(asked_by(JournalRules::HONEST.mended()), ["sync 1", "finalize 1-2"]);
+    assert_eq!(effects_with(JournalRules::CORRECT), ["finalize 1-2"]);
+    assert_eq!(effects_with(JournalRules::CORRECT.patched()), ["sync 1", "finalize 1-2"]);
 }
 
-/// Edit 1 is on the disk, edit 2 in the file alone.
-fn behind_a_failed_sync(rules: JournalRules) -> Stage {
-    let (mut stage, mut out) = (Stage::writing(1, 1), Outbox::default());
-    stage.journal.settings.rules = rules;
-    let (info, segment, first, edits) = (stage.info(1), TxId(1), TxId(2), Arc::from([2]));
+/// A journal in which edit 1 is durable, and edit 2 is written but its sync failed.
+fn after_failed_sync(rules: JournalRules) -> Harness {
+    let (mut harness, mut out) = (Harness::writing(1, 1), Outbox::default());
+    harness.journal.settings.rules = rules;
+    let (info, segment, first, edits) = (harness.info(1), TxId(1), TxId(2), Arc::from([2]));
     let batch = Call::Journal { info, segment, first, edits, bytes: 1 };
-    stage.journal.step(Input::Called(batch), &mut out);
-    stage.journal.step(Input::Stored { ok: false }, &mut out);
-    stage
+    harness.journal.step(Input::Called(batch), &mut out);
+    harness.journal.step(Input::Stored { ok: false }, &mut out);
+    harness
 }
 
-/// The batch is in the file all the same, so a recovery sees no need to fetch it.
+/// The batch is still in the file, so recovery does not download it.
 #[test]
-fn only_the_mended_journal_makes_up_for_a_failed_sync_before_it_is_counted_on() {
-    let asked_by = |rules: JournalRules, call: fn(&mut Stage) -> Reply<u64>| {
-        let mut stage = behind_a_failed_sync(rules);
-        stage.new_epoch(2).unwrap();
-        stage.asked();
-        assert_eq!(call(&mut stage), YES);
-        stage.asked().join(", ")
+fn patched_journal_retries_failed_sync() {
+    let effects_with = |rules: JournalRules, call: fn(&mut Harness) -> Reply<u64>| {
+        let mut harness = after_failed_sync(rules);
+        harness.new_epoch(2).unwrap();
+        harness.effects();
+        assert_eq!(call(&mut harness), DONE);
+        harness.effects().join(", ")
     };
-    let (stock, mended) = (JournalRules::HONEST, JournalRules::HONEST.mended());
-    assert_eq!(asked_by(stock, |stage| stage.accept(2, 1, 2)), "scan 2, accept 1-2");
-    assert_eq!(asked_by(mended, |stage| stage.accept(2, 1, 2)), "scan 2, sync 1, accept 1-2");
-    assert_eq!(asked_by(mended, |stage| stage.finalize(2, 1, 2)), "sync 1, scan 2, finalize 1-2");
+    let (upstream, patched) = (JournalRules::CORRECT, JournalRules::CORRECT.patched());
+    assert_eq!(effects_with(upstream, |harness| harness.accept(2, 1, 2)), "scan 2, accept 1-2");
+    assert_eq!(
+        effects_with(patched, |harness| harness.accept(2, 1, 2)),
+        "scan 2, sync 1, accept 1-2"
+    );
+    assert_eq!(
+        effects_with(patched, |harness| harness.finalize(2, 1, 2)),
+        "sync 1, scan 2, finalize 1-2"
+    );
 }
 
-/// A kill leaves edits in the kernel's memory, and the sync of the next start may fail too.
+/// After a kill, edits may only be in the page cache, and the sync at startup can fail too.
 #[test]
-fn the_mended_journal_counts_on_no_file_that_it_found_until_that_is_synced() {
-    let asked_after = |synced: &[u64]| {
+fn patched_journal_syncs_files_found_at_startup() {
+    let syncs_after = |synced: &[u64]| {
         let segments = vec![file(1, 2, true), file(3, 1, true)];
         let found = Stored { namespace: Some(NAMESPACE), segments, ..Stored::default() };
-        let mut stage = Stage::found(found);
-        stage.journal.settings.rules = JournalRules::HONEST.mended();
-        synced.iter().for_each(|start| stage.journal.found_is_synced(TxId(*start)));
-        stage.new_epoch(2).unwrap();
-        assert_eq!([stage.finalize(2, 1, 2), stage.accept(2, 3, 3)], [YES, YES]);
-        Vec::from_iter(stage.asked().into_iter().filter(|ask| ask.starts_with("sync")))
+        let mut harness = Harness::from_stored(found);
+        harness.journal.settings.rules = JournalRules::CORRECT.patched();
+        synced.iter().for_each(|start| harness.journal.mark_synced(TxId(*start)));
+        harness.new_epoch(2).unwrap();
+        assert_eq!([harness.finalize(2, 1, 2), harness.accept(2, 3, 3)], [DONE, DONE]);
+        Vec::from_iter(harness.effects().into_iter().filter(|effect| effect.starts_with("sync")))
     };
-    assert_eq!(asked_after(&[]), ["sync 1", "sync 3"]);
-    assert_eq!(asked_after(&[3]), ["sync 1"]);
+    assert_eq!(syncs_after(&[]), ["sync 1", "sync 3"]);
+    assert_eq!(syncs_after(&[3]), ["sync 1"]);
 }
 
 #[test]
-fn a_later_segment_does_not_make_the_mended_journal_forget_an_unsynced_one() {
-    let mut stage = behind_a_failed_sync(JournalRules::HONEST.mended());
-    assert_eq!([stage.start(1, 3), stage.journal(1, 3, 3, 1)], [YES, YES]);
-    stage.asked();
-    assert_eq!(stage.finalize(1, 1, 2), YES);
-    assert_eq!(stage.asked(), ["sync 1", "scan 2", "finalize 1-2"]);
+fn patched_journal_tracks_older_unsynced_segment() {
+    let mut harness = after_failed_sync(JournalRules::CORRECT.patched());
+    assert_eq!([harness.start(1, 3), harness.journal(1, 3, 3, 1)], [DONE, DONE]);
+    harness.effects();
+    assert_eq!(harness.finalize(1, 1, 2), DONE);
+    assert_eq!(harness.effects(), ["sync 1", "scan 2", "finalize 1-2"]);
 }

@@ -1,109 +1,106 @@
-//! Detector: who is silent, and who is to be expelled for it.
+//! Failure detection for Group Replication.
 //!
-//! Somebody is suspected after 5 s of silence. A thread looks at suspicions when one is new, and
-//! then every 15 s: with the stock time-out of 5 s somebody is expelled 21 to 22 s after it fell
-//! silent, not after 10.
+//! A member is suspected after 5 s without a message. Suspicions are processed when one is added
+//! and then every 15 s, so with the default expel timeout of 5 s a member is expelled after 21 to
+//! 22 s rather than 10 s.
 //!
-//! Here: one member's opinion of the others.
-//! Never here: the view that follows.
-//! Modelled on: MySQL 8.4 `xcom_detector.cc` (`detector_task`, once a second),
+//! Follows MySQL 8.4 `xcom_detector.cc` (`detector_task`, once a second) and
 //! `Gcs_suspicions_manager::process_suspicions`.
 
-use super::{Name, View};
+use super::{MemberId, View};
 use crate::collections::OrdMap;
 use crate::engine::time::{Monotonic, SimDuration};
 use crate::mutation;
 
 /// `DETECTOR_LIVE_TIMEOUT`
-const SILENCE_MAX: SimDuration = SimDuration::from_secs(5);
+const LIVE_TIMEOUT: SimDuration = SimDuration::from_secs(5);
 /// `SUSPICION_PROCESSING_THREAD_PERIOD`
-const LOOK_PERIOD: SimDuration = SimDuration::from_secs(15);
+const PROCESSING_PERIOD: SimDuration = SimDuration::from_secs(15);
 
-/// What a member thinks of the others.
+/// One member's failure detector.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Detector {
     /// `group_replication_member_expel_timeout`
     expel_after: SimDuration,
-    heard: OrdMap<Name, Monotonic>,
-    suspected: OrdMap<Name, Monotonic>,
-    looked: Monotonic,
+    last_seen: OrdMap<MemberId, Monotonic>,
+    suspected: OrdMap<MemberId, Monotonic>,
+    last_processed: Monotonic,
 }
 
 impl Detector {
-    /// Nobody is suspected.
     pub fn new(expel_after: SimDuration, now: Monotonic) -> Detector {
-        let (heard, suspected) = (OrdMap::new(), OrdMap::new());
-        Detector { expel_after, heard, suspected, looked: now }
+        let (last_seen, suspected) = (OrdMap::new(), OrdMap::new());
+        Detector { expel_after, last_seen, suspected, last_processed: now }
     }
 
-    /// Somebody said something.
-    pub fn hears(&mut self, name: Name, now: Monotonic) {
-        self.heard.insert(name, now);
+    /// Records that a message arrived from a member.
+    pub fn record_alive(&mut self, name: MemberId, now: Monotonic) {
+        self.last_seen.insert(name, now);
     }
 
-    /// Whether somebody has been silent for too long.
-    pub fn suspects(&self, name: Name) -> bool {
+    /// Whether the member is currently suspected.
+    pub fn suspects(&self, name: MemberId) -> bool {
         self.suspected.contains_key(&name)
     }
 
-    /// Whether those who are not suspected are a majority.
+    /// Whether the unsuspected members form a majority.
     pub fn sees_majority(&self, view: &View) -> bool {
         view.is_majority(view.members.len() - self.suspected.len())
     }
 
-    /// Looks around, once a second. Gives those whose time is over.
-    pub fn look(&mut self, me: Name, view: &View, now: Monotonic) -> Vec<Name> {
-        self.heard.retain(|name, _| view.has(*name));
+    /// Updates suspicions and returns the members to expel. Call once a second.
+    pub fn tick(&mut self, me: MemberId, view: &View, now: Monotonic) -> Vec<MemberId> {
+        self.last_seen.retain(|name, _| view.has(*name));
         self.suspected.retain(|name, _| view.has(*name));
         let mut is_new = false;
-        for seat in view.members.iter().filter(|seat| seat.name != me) {
-            let heard = *self.heard.entry(seat.name).or_insert(now);
-            if now.since(heard) < SILENCE_MAX {
-                self.suspected.remove(&seat.name);
-            } else if !self.suspected.contains_key(&seat.name) {
-                self.suspected.insert(seat.name, now);
+        for member in view.members.iter().filter(|member| member.name != me) {
+            let last_seen = *self.last_seen.entry(member.name).or_insert(now);
+            if now.since(last_seen) < LIVE_TIMEOUT {
+                self.suspected.remove(&member.name);
+            } else if !self.suspected.contains_key(&member.name) {
+                self.suspected.insert(member.name, now);
                 is_new = true;
             }
         }
         if !is_new
             && mutation!(
                 "rdbms/frequent-suspicion-check",
-                now.since(self.looked) < LOOK_PERIOD,
+                now.since(self.last_processed) < PROCESSING_PERIOD,
                 false
             )
         {
             return Vec::new();
         }
-        self.looked = now;
-        let is_over = |since: Monotonic| self.expel_after <= now.since(since);
-        let over = self.suspected.iter().filter(|(_, since)| is_over(**since));
-        over.map(|(name, _)| *name).collect()
+        self.last_processed = now;
+        let is_expired = |since: Monotonic| self.expel_after <= now.since(since);
+        let expired = self.suspected.iter().filter(|(_, since)| is_expired(**since));
+        expired.map(|(name, _)| *name).collect()
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use super::super::Seat;
+    use super::super::MemberInfo;
     use super::*;
 
-    const ME: Name = Name { server: 0, life: 1 };
-    const OTHER: Name = Name { server: 1, life: 1 };
+    const ME: MemberId = MemberId { server: 0, life: 1 };
+    const OTHER: MemberId = MemberId { server: 1, life: 1 };
 
-    /// When the other one is expelled that was heard for the last time at 0 s.
+    /// The second at which a member last seen at 0 s is expelled.
     fn expelled_at(expel_after: u64) -> Option<u64> {
         let at = |s: u64| Monotonic::from_nanos(s * 1_000_000_000);
-        let seat = |name| Seat { name, weight: 50 };
-        let view = View::first(seat(ME)).after(&[], Some(seat(OTHER)));
+        let member = |name| MemberInfo { name, weight: 50 };
+        let view = View::first(member(ME)).after(&[], Some(member(OTHER)));
         let mut detector = Detector::new(SimDuration::from_secs(expel_after), at(0));
-        detector.hears(OTHER, at(0));
-        let expels = |s: &u64| !detector.look(ME, &view, at(*s)).is_empty();
+        detector.record_alive(OTHER, at(0));
+        let expels = |s: &u64| !detector.tick(ME, &view, at(*s)).is_empty();
         (1..100).find(expels)
     }
 
-    /// The manual speaks of 10 s; a published log of 8.4.9 shows 16 s from the suspicion to the
-    /// new view, of which the last is the next round of the detector.
+    /// The manual says 10 s. A published 8.4.9 log shows 16 s from suspicion to new view, the last
+    /// second being the detector's next tick.
     #[test]
-    fn suspicions_are_looked_at_when_they_are_new_and_every_fifteen_seconds() {
+    fn processes_suspicions_when_new_and_every_15s() {
         assert_eq!(expelled_at(0), Some(5));
         assert_eq!(expelled_at(5), Some(20));
         assert_eq!(expelled_at(20), Some(35));

@@ -1,15 +1,14 @@
-//! Exhaustive tests: three members, one that dies or falls silent at any moment, any two lost
-//! messages.
+//! Exhaustive state search for a group of three: one member crashes or is isolated at any point,
+//! and any two messages are lost.
 //!
-//! Here: the group without a network, all that can happen to it, and what must hold.
-//! Never here: two failures of members, messages that overtake each other.
-//! Modelled on: `qjm::exhaustive`; states that were met before are not gone through again.
+//! Double crashes and message reordering are not covered. Visited states are skipped, as in
+//! `qjm::exhaustive`.
 
 use std::collections::VecDeque;
 use std::hash::{DefaultHasher, Hash, Hasher};
 
 use super::member::{GroupOptions, Member};
-use super::{Effect, Effects, Entry, Message, Name, Seat};
+use super::{Effect, Effects, Entry, MemberId, MemberInfo, Message};
 use crate::collections::OrdSet;
 use crate::engine::time::{Monotonic, SimDuration};
 
@@ -17,12 +16,11 @@ const SERVERS: usize = 3;
 const OPTIONS: GroupOptions =
     GroupOptions { expel_after: SimDuration::ZERO, majority_wait: SimDuration::ZERO };
 
-/// How a member fares.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 enum Health {
-    Lives,
-    /// It lives, and nobody hears it, nor it them.
-    Silent,
+    Alive,
+    /// Running, but all messages to and from it are dropped.
+    Isolated,
     Dead,
 }
 
@@ -31,38 +29,39 @@ struct World {
     seconds: u64,
     members: Vec<Member<u8>>,
     health: [Health; SERVERS],
-    wire: VecDeque<(Name, Name, Message<u8>)>,
-    /// What each has been told, in order.
-    told: Vec<Vec<Entry<u8>>>,
-    /// What the client of each has heard to be committed.
+    in_flight: VecDeque<(MemberId, MemberId, Message<u8>)>,
+    /// The entries delivered to each member, in order.
+    delivered: Vec<Vec<Entry<u8>>>,
+    /// Transactions acknowledged to clients.
     acknowledged: OrdSet<u8>,
     proposed: u8,
-    /// Messages that may still get lost, and members that may still fail.
+    /// Remaining budgets for message losses and member failures.
     losses: u32,
     failures: u32,
 }
 
 impl World {
-    /// Three members, the first of them the primary.
+    /// Creates a group of three whose first member is the primary.
     fn new() -> World {
-        let seat = |server| Seat { name: Name { server, life: 1 }, weight: 50 };
-        let member = |n| Member::new(seat(n), Vec::new(), OPTIONS, Monotonic::default());
+        let info = |server| MemberInfo { name: MemberId { server, life: 1 }, weight: 50 };
+        let member = |n| Member::new(info(n), Vec::new(), OPTIONS, Monotonic::default());
         let mut world = World {
             seconds: 0,
             members: (0..3).map(member).collect(),
-            health: [Health::Lives; SERVERS],
-            wire: VecDeque::new(),
-            told: vec![Vec::new(); SERVERS],
+            health: [Health::Alive; SERVERS],
+            in_flight: VecDeque::new(),
+            delivered: vec![Vec::new(); SERVERS],
             acknowledged: OrdSet::new(),
             proposed: 0,
             losses: 0,
             failures: 0,
         };
-        let effects = world.members[0].found(1);
-        world.carry(0, effects);
-        for joins in [1, 2] {
-            let (name, asks) = (world.members[joins].name(), world.members[joins].asks());
-            world.wire.push_back((name, seat(0).name, asks));
+        let effects = world.members[0].bootstrap(1);
+        world.apply_effects(0, effects);
+        for joiner in [1, 2] {
+            let (name, request) =
+                (world.members[joiner].name(), world.members[joiner].join_request());
+            world.in_flight.push_back((name, info(0).name, request));
             world.settle();
         }
         world
@@ -72,18 +71,18 @@ impl World {
         Monotonic::from_nanos(self.seconds * 1_000_000_000)
     }
 
-    fn carry(&mut self, at: usize, effects: Effects<u8>) {
+    fn apply_effects(&mut self, at: usize, effects: Effects<u8>) {
         let me = self.members[at].name();
         for effect in effects {
             match effect {
-                Effect::Send(to, message) => self.wire.push_back((me, to, message)),
+                Effect::Send(to, message) => self.in_flight.push_back((me, to, message)),
                 Effect::Deliver(entry) => {
-                    if let Entry::Transaction(of, value) = &entry
-                        && *of == me
+                    if let Entry::Transaction(proposer, value) = &entry
+                        && *proposer == me
                     {
                         self.acknowledged.insert(*value);
                     }
-                    self.told[at].push(entry);
+                    self.delivered[at].push(entry);
                 }
                 Effect::Out => {}
             }
@@ -94,50 +93,49 @@ impl World {
         let mut effects = Effects::new();
         let proposes = self.members[at].propose(self.proposed + 1, &mut effects);
         self.proposed += u8::from(proposes);
-        self.carry(at, effects);
+        self.apply_effects(at, effects);
         proposes
     }
 
-    fn hears(&self, name: Name) -> bool {
-        self.health[name.server as usize] == Health::Lives
+    fn is_reachable(&self, name: MemberId) -> bool {
+        self.health[name.server as usize] == Health::Alive
     }
 
-    /// The next message arrives, or is lost.
+    /// Delivers or drops the next message.
     fn deliver(&mut self, is_lost: bool) {
-        let Some((from, to, message)) = self.wire.pop_front() else { return };
-        if !is_lost && self.hears(from) && self.hears(to) {
+        let Some((from, to, message)) = self.in_flight.pop_front() else { return };
+        if !is_lost && self.is_reachable(from) && self.is_reachable(to) {
             let at = to.server as usize;
             let now = self.now();
-            let effects = self.members[at].hear(from, message, now);
-            self.carry(at, effects);
+            let effects = self.members[at].on_message(from, message, now);
+            self.apply_effects(at, effects);
         }
     }
 
     fn settle(&mut self) {
-        while !self.wire.is_empty() {
+        while !self.in_flight.is_empty() {
             self.deliver(false);
         }
     }
 
-    /// A second passes.
-    fn look(&mut self) {
+    /// Advances time by one second.
+    fn tick(&mut self) {
         self.seconds += 1;
         let now = self.now();
         for at in 0..SERVERS {
             if self.health[at] != Health::Dead {
-                let effects = self.members[at].look(now);
-                self.carry(at, effects);
+                let effects = self.members[at].tick(now);
+                self.apply_effects(at, effects);
             }
         }
     }
 
-    /// All that may happen next.
-    fn next(&self) -> Vec<World> {
-        let mut next = Vec::new();
+    fn successors(&self) -> Vec<World> {
+        let mut successors = Vec::new();
         let mut push = |change: &dyn Fn(&mut World)| {
             let mut world = self.clone();
             change(&mut world);
-            next.push(world);
+            successors.push(world);
         };
         push(&|world| world.deliver(false));
         if 0 < self.losses {
@@ -147,44 +145,47 @@ impl World {
             });
         }
         for at in (0..SERVERS).filter(|_| 0 < self.failures) {
-            // A death beside another failure may leave a view without a majority.
-            let may_die = self.health == [Health::Lives; SERVERS];
-            let fates = [Health::Silent, Health::Dead];
-            for health in fates.into_iter().take(1 + usize::from(may_die)) {
+            // A crash combined with another failure could leave the view without a majority.
+            let may_die = self.health == [Health::Alive; SERVERS];
+            let failure_modes = [Health::Isolated, Health::Dead];
+            for health in failure_modes.into_iter().take(1 + usize::from(may_die)) {
                 push(&|world| {
                     world.failures -= 1;
                     world.health[at] = health;
                 });
             }
         }
-        next
+        successors
     }
 
-    /// All were told the same, as far as they were told.
+    /// Asserts that all delivered logs are prefixes of one log that holds every acknowledged
+    /// transaction.
     fn check(&self) {
-        let longest = self.told.iter().max_by_key(|told| told.len()).expect("three");
-        for told in &self.told {
-            assert_eq!(*told, longest[..told.len()], "two histories");
+        let longest = self.delivered.iter().max_by_key(|delivered| delivered.len()).expect("three");
+        for delivered in &self.delivered {
+            assert_eq!(*delivered, longest[..delivered.len()], "two histories");
         }
-        let is_told = |value: &u8| {
+        let is_delivered = |value: &u8| {
             let mut values = longest.iter();
-            values.any(|entry| matches!(entry, Entry::Transaction(_, told) if told == value))
+            values.any(
+                |entry| matches!(entry, Entry::Transaction(_, delivered) if delivered == value),
+            )
         };
-        assert!(self.acknowledged.iter().all(is_told), "an acknowledged transaction is lost");
+        assert!(self.acknowledged.iter().all(is_delivered), "an acknowledged transaction is lost");
     }
 
-    /// The silent one is heard again; the group must commit within half a minute.
-    fn recovers(mut self) {
+    /// Ends the isolation and asserts that the group commits within 30 s.
+    fn assert_recovers(mut self) {
         for health in &mut self.health {
-            if *health == Health::Silent {
-                *health = Health::Lives;
+            if *health == Health::Isolated {
+                *health = Health::Alive;
             }
         }
         for _ in 0..30 {
-            self.look();
+            self.tick();
             self.settle();
         }
-        let alive = |at: &usize| self.health[*at] == Health::Lives;
+        let alive = |at: &usize| self.health[*at] == Health::Alive;
         let alive: Vec<usize> = (0..SERVERS).filter(alive).collect();
         let primaries = alive.into_iter().filter(|at| self.propose(*at)).count();
         assert_eq!(primaries, 1);
@@ -195,25 +196,26 @@ impl World {
     }
 }
 
-/// Goes through all that can happen from here on: some seconds, and then peace.
+/// Explores all executions of `seconds` seconds and checks recovery after each. Returns the numbers
+/// of states and of final states.
 fn explore(start: World, seconds: u64) -> (usize, usize) {
     let until = start.seconds + seconds;
     let mut seen = OrdSet::new();
     let (mut open, mut ends) = (vec![start], 0);
     while let Some(mut world) = open.pop() {
-        if world.wire.is_empty() {
+        if world.in_flight.is_empty() {
             world.check();
             if until <= world.seconds {
                 ends += 1;
-                world.recovers();
+                world.assert_recovers();
                 continue;
             }
-            world.look();
+            world.tick();
         }
         let mut hasher = DefaultHasher::new();
         world.hash(&mut hasher);
         if seen.insert(hasher.finish()) {
-            open.extend(world.next());
+            open.extend(world.successors());
         }
     }
     (seen.len(), ends)
@@ -221,7 +223,7 @@ fn explore(start: World, seconds: u64) -> (usize, usize) {
 
 #[test]
 #[ignore = "long: `.ci/long` runs it"]
-fn a_member_fails_at_any_moment_of_a_commit_and_any_two_messages_are_lost() {
+fn commit_survives_member_failure_and_two_lost_messages() {
     let mut world = World::new();
     assert!(world.propose(0) && world.propose(0) && !world.propose(1));
     (world.losses, world.failures) = (2, 1);
@@ -230,15 +232,15 @@ fn a_member_fails_at_any_moment_of_a_commit_and_any_two_messages_are_lost() {
 }
 
 #[test]
-fn a_primary_fails_and_any_two_messages_of_the_view_change_are_lost() {
-    for health in [Health::Silent, Health::Dead] {
+fn view_change_survives_two_lost_messages() {
+    for health in [Health::Isolated, Health::Dead] {
         let mut world = World::new();
         assert!(world.propose(0) && world.propose(0));
-        world.deliver(false); // the second member has the first of them
+        world.deliver(false); // the second member receives the first proposal
         world.health[0] = health;
         for _ in 0..4 {
             world.settle();
-            world.look();
+            world.tick();
         }
         (world.losses, world.failures) = (2, 1);
         let (states, ends) = explore(world, 4);

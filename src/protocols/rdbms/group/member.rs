@@ -1,158 +1,157 @@
-//! Member: one server's part in the log that the group agrees on.
+//! The Paxos state machine of one Group Replication member.
 //!
-//! Whoever proposes holds a ballot that a majority has not outbid. A log is written at one ballot
-//! as a whole: who accepts a later one replaces all that it does not know to be decided. So the log
-//! with the latest ballot of any majority holds everything that was ever decided.
+//! A proposer holds a ballot that no majority has superseded. A whole log belongs to one ballot: a
+//! member that accepts a later ballot replaces every entry that it does not know to be decided. In
+//! any majority, the log with the latest ballot therefore holds every decided entry.
 //!
-//! Here: accepting, learning, proposing, taking over.
-//! Never here: who is silent (`detector`), what an entry does to a database.
-//! Modelled on: MySQL 8.4 `xcom_base.cc` (`handle_prepare`, `handle_accept`, `handle_learn`,
-//! `handle_add_node`), `Gcs_suspicions_manager::run_process_suspicions`,
+//! Follows MySQL 8.4 `xcom_base.cc` (`handle_prepare`, `handle_accept`, `handle_learn`,
+//! `handle_add_node`), `Gcs_suspicions_manager::run_process_suspicions` and
 //! `Group_partition_handling`.
 
 use super::detector::Detector;
-use super::{Ballot, Effect, Effects, Entry, Message, Name, Seat, View};
+use super::{Ballot, Effect, Effects, Entry, MemberId, MemberInfo, Message, View};
 use crate::collections::OrdMap;
 use crate::engine::time::{Monotonic, SimDuration};
 use crate::mutation;
 
-/// What an operator may say.
+/// Group Replication timeouts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct GroupOptions {
     /// `group_replication_member_expel_timeout`
     pub expel_after: SimDuration,
-    /// `group_replication_unreachable_majority_timeout`; zero: a minority waits for ever.
+    /// `group_replication_unreachable_majority_timeout`. Zero makes a minority wait indefinitely.
     pub majority_wait: SimDuration,
 }
 
-/// What it does beside accepting and learning.
+/// The proposer state. Every member is also an acceptor and a learner.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-enum Part<V> {
-    Follows,
-    /// It asks for the right to propose.
-    Prepares {
+enum Role<V> {
+    Follower,
+    /// Phase 1: collecting promises.
+    Preparing {
         ballot: Ballot,
-        promises: OrdMap<Name, (Ballot, Vec<Entry<V>>)>,
+        promises: OrdMap<MemberId, (Ballot, Vec<Entry<V>>)>,
     },
-    /// It has it; how much of its log each has accepted.
-    Proposes {
+    /// Phase 2: tracking the log length that each member has accepted.
+    Proposing {
         ballot: Ballot,
-        accepted: OrdMap<Name, usize>,
+        accepted: OrdMap<MemberId, usize>,
     },
 }
 
-/// A server that belongs to a group, or wants to.
+/// A server that is in a group or is joining one.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Member<V> {
-    me: Seat,
+    me: MemberInfo,
     options: GroupOptions,
-    /// None: it does not belong.
+    /// `None` while outside the group.
     view: Option<View>,
     promised: Ballot,
-    /// At which ballot its log was written.
-    written: Ballot,
+    /// The ballot at which the log was accepted.
+    log_ballot: Ballot,
     log: Vec<Entry<V>>,
     decided: usize,
-    part: Part<V>,
-    /// Proposed while a view was changing.
-    held: Vec<V>,
+    role: Role<V>,
+    /// Transactions queued during a view change.
+    pending: Vec<V>,
     detector: Detector,
-    /// Whose time was over when it last looked.
-    overdue: Vec<Name>,
-    /// Who is to be expelled.
-    leave: Vec<Name>,
-    /// How much was decided when it last looked, and something else was not.
+    /// Members whose expel timeout had expired at the last tick.
+    overdue: Vec<MemberId>,
+    to_expel: Vec<MemberId>,
+    /// The decided length at the last tick, if undecided entries remained.
     stuck: Option<usize>,
-    /// Since when it has seen no majority.
-    cut_off: Option<Monotonic>,
+    minority_since: Option<Monotonic>,
 }
 
 impl<V: Clone> Member<V> {
-    /// A server with what it has applied of the group's log.
-    pub fn new(me: Seat, log: Vec<Entry<V>>, options: GroupOptions, now: Monotonic) -> Member<V> {
+    /// Creates a member from the prefix of the group's log that it has applied.
+    pub fn new(
+        me: MemberInfo,
+        log: Vec<Entry<V>>,
+        options: GroupOptions,
+        now: Monotonic,
+    ) -> Member<V> {
         Member {
             me,
             options,
             view: None,
             promised: Ballot::default(),
-            written: Ballot::default(),
+            log_ballot: Ballot::default(),
             decided: log.len(),
             log,
-            part: Part::Follows,
-            held: Vec::new(),
+            role: Role::Follower,
+            pending: Vec::new(),
             detector: Detector::new(options.expel_after, now),
             overdue: Vec::new(),
-            leave: Vec::new(),
+            to_expel: Vec::new(),
             stuck: None,
-            cut_off: None,
+            minority_since: None,
         }
     }
 
-    /// The same server in its next life, with what it knows to be decided.
+    /// Starts a new incarnation that keeps only the decided entries.
     #[must_use]
-    pub fn reborn(mut self, now: Monotonic) -> Member<V> {
+    pub fn next_incarnation(mut self, now: Monotonic) -> Member<V> {
         self.log.truncate(self.decided);
         self.me.name.life += 1;
         Member::new(self.me, self.log, self.options, now)
     }
 
-    /// Who it is.
-    pub const fn name(&self) -> Name {
+    pub const fn name(&self) -> MemberId {
         self.me.name
     }
 
-    /// The view that it belongs to.
+    /// The current view, or `None` while outside the group.
     pub const fn view(&self) -> Option<&View> {
         self.view.as_ref()
     }
 
-    /// How it asks to belong.
-    pub const fn asks(&self) -> Message<V> {
+    pub const fn join_request(&self) -> Message<V> {
         Message::Join(self.me, self.decided)
     }
 
-    /// `group_replication_bootstrap_group`, or `group_replication_force_members` with itself alone:
-    /// it makes a view of its own. Nobody asks whether the others are dead.
-    pub fn found(&mut self, number: u32) -> Effects<V> {
+    /// Installs a view with only this member, as `group_replication_bootstrap_group` or
+    /// `group_replication_force_members` does. Does not check that the other members are down.
+    pub fn bootstrap(&mut self, number: u32) -> Effects<V> {
         let mut out = Vec::new();
-        self.part = Part::Follows;
-        let reigns = self.view.as_ref().filter(|view| view.primary == self.me.name);
-        let since = reigns.map_or(number, |view| view.since);
+        self.role = Role::Follower;
+        let own_view = self.view.as_ref().filter(|view| view.primary == self.me.name);
+        let since = own_view.map_or(number, |view| view.since);
         self.log.push(Entry::View(View { number, since, ..View::first(self.me) }));
         self.learn(self.log.len(), &mut out);
         out
     }
 
-    /// The primary has a transaction. `false`: it is not the primary.
+    /// Proposes a transaction. Returns `false` if this member is not the primary.
     pub fn propose(&mut self, value: V, out: &mut Effects<V>) -> bool {
         if self.view.as_ref().is_none_or(|view| view.primary != self.me.name) {
             return false;
         }
-        self.held.push(value);
-        self.propose_held(out);
+        self.pending.push(value);
+        self.propose_pending(out);
         true
     }
 
-    fn propose_held(&mut self, out: &mut Effects<V>) {
-        let proposes = matches!(self.part, Part::Proposes { .. }) && !self.is_changing();
-        if !proposes || self.held.is_empty() {
+    fn propose_pending(&mut self, out: &mut Effects<V>) {
+        let can_propose = matches!(self.role, Role::Proposing { .. }) && !self.is_changing();
+        if !can_propose || self.pending.is_empty() {
             return;
         }
         let first = self.log.len();
         let me = self.me.name;
-        self.log.extend(self.held.drain(..).map(|value| Entry::Transaction(me, value)));
+        self.log.extend(self.pending.drain(..).map(|value| Entry::Transaction(me, value)));
         self.send_from(first, out);
     }
 
-    /// A view is proposed: nothing may follow it until it is decided.
+    /// Whether a view is proposed but undecided. No entry may follow it until it is decided.
     fn is_changing(&self) -> bool {
         self.decided < self.log.len() && matches!(self.log.last(), Some(Entry::View(_)))
     }
 
-    fn tell(&self, message: &Message<V>, out: &mut Effects<V>) {
+    fn broadcast(&self, message: &Message<V>, out: &mut Effects<V>) {
         let members = self.view.iter().flat_map(|view| &view.members);
-        let others = members.filter(|seat| seat.name != self.me.name);
-        out.extend(others.map(|seat| Effect::Send(seat.name, message.clone())));
+        let others = members.filter(|member| member.name != self.me.name);
+        out.extend(others.map(|member| Effect::Send(member.name, message.clone())));
     }
 
     fn accept(&self, ballot: Ballot, first: usize) -> Message<V> {
@@ -160,22 +159,23 @@ impl<V: Clone> Member<V> {
         Message::Accept { ballot, first, entries, decided: self.decided }
     }
 
-    /// Sends what its log has from a place on, and counts itself.
+    /// Sends the log from index `first` and records this member's own acceptance.
     fn send_from(&mut self, first: usize, out: &mut Effects<V>) {
-        let Part::Proposes { ballot, accepted } = &mut self.part else { return };
+        let Role::Proposing { ballot, accepted } = &mut self.role else { return };
         let ballot = *ballot;
         accepted.insert(self.me.name, self.log.len());
-        self.tell(&self.accept(ballot, first), out);
-        self.count(out);
+        self.broadcast(&self.accept(ballot, first), out);
+        self.advance_decided(out);
     }
 
-    /// What a majority has accepted is decided.
-    fn count(&mut self, out: &mut Effects<V>) {
-        let (Part::Proposes { ballot, accepted }, Some(view)) = (&self.part, &self.view) else {
+    /// Decides the prefix that a majority has accepted.
+    fn advance_decided(&mut self, out: &mut Effects<V>) {
+        let (Role::Proposing { ballot, accepted }, Some(view)) = (&self.role, &self.view) else {
             return;
         };
-        let of = |seat: &Seat| accepted.get(&seat.name).copied().unwrap_or(0);
-        let mut lengths: Vec<usize> = view.members.iter().map(of).collect();
+        let accepted_length =
+            |member: &MemberInfo| accepted.get(&member.name).copied().unwrap_or(0);
+        let mut lengths: Vec<usize> = view.members.iter().map(accepted_length).collect();
         lengths.sort_unstable();
         let decided = mutation!(
             "rdbms/commit-without-majority",
@@ -183,7 +183,7 @@ impl<V: Clone> Member<V> {
             lengths[lengths.len() - 1]
         );
         if self.decided < decided {
-            self.tell(&Message::Learn(*ballot, decided), out);
+            self.broadcast(&Message::Learn(*ballot, decided), out);
             self.learn(decided, out);
         }
     }
@@ -194,91 +194,93 @@ impl<V: Clone> Member<V> {
             self.decided += 1;
             out.push(Effect::Deliver(entry.clone()));
             if let Entry::View(view) = entry {
-                self.enter(view, out);
+                self.install_view(view, out);
             }
         }
     }
 
-    fn enter(&mut self, view: View, out: &mut Effects<V>) {
+    fn install_view(&mut self, view: View, out: &mut Effects<V>) {
         if !view.has(self.me.name) {
             if self.view.is_some() {
                 self.leave(out);
             }
-            return; // or it reads of a time before its own
+            return; // otherwise the view predates this member's join
         }
         let ballot = Ballot { view: view.number, round: 0, of: self.me.name };
-        self.part = Part::Follows;
+        self.role = Role::Follower;
         if view.primary == self.me.name && self.promised < ballot {
-            (self.promised, self.written) = (ballot, ballot);
-            self.part = Part::Proposes { ballot, accepted: OrdMap::new() };
+            (self.promised, self.log_ballot) = (ballot, ballot);
+            self.role = Role::Proposing { ballot, accepted: OrdMap::new() };
         }
         self.view = Some(view);
         self.send_from(self.log.len(), out);
-        self.propose_held(out);
+        self.propose_pending(out);
     }
 
     fn leave(&mut self, out: &mut Effects<V>) {
-        (self.view, self.part) = (None, Part::Follows);
-        self.held.clear();
+        (self.view, self.role) = (None, Role::Follower);
+        self.pending.clear();
         out.push(Effect::Out);
     }
 
     /// `detector_task` and `alive_task`, once a second.
-    pub fn look(&mut self, now: Monotonic) -> Effects<V> {
+    pub fn tick(&mut self, now: Monotonic) -> Effects<V> {
         let mut out = Vec::new();
         let Some(view) = self.view.clone() else { return out };
-        let overdue = self.detector.look(self.me.name, &view, now);
-        self.leave.extend(std::mem::replace(&mut self.overdue, overdue)); // a round later
-        self.leave.sort_unstable();
-        self.leave.dedup();
-        self.leave.retain(|name| self.detector.suspects(*name));
+        let overdue = self.detector.tick(self.me.name, &view, now);
+        // one tick later
+        self.to_expel.extend(std::mem::replace(&mut self.overdue, overdue));
+        self.to_expel.sort_unstable();
+        self.to_expel.dedup();
+        self.to_expel.retain(|name| self.detector.suspects(*name));
         if self.detector.sees_majority(&view) {
-            self.cut_off = None;
-            self.go_on(&mut out);
+            self.minority_since = None;
+            self.drive_view_change(&mut out);
         } else {
-            let since = *self.cut_off.get_or_insert(now);
+            let since = *self.minority_since.get_or_insert(now);
             let wait = self.options.majority_wait;
             if !wait.is_zero() && wait <= now.since(since) {
                 self.leave(&mut out);
                 return out;
             }
         }
-        let says = match &self.part {
-            Part::Proposes { ballot, .. } if self.decided < self.log.len() => {
-                self.accept(*ballot, self.decided) // once more
+        let message = match &self.role {
+            Role::Proposing { ballot, .. } if self.decided < self.log.len() => {
+                self.accept(*ballot, self.decided) // retransmit
             }
-            Part::Proposes { ballot, .. } => Message::Learn(*ballot, self.decided),
-            Part::Follows | Part::Prepares { .. } => Message::Alive(view.number, self.decided),
+            Role::Proposing { ballot, .. } => Message::Learn(*ballot, self.decided),
+            Role::Follower | Role::Preparing { .. } => Message::Alive(view.number, self.decided),
         };
-        self.tell(&says, &mut out);
+        self.broadcast(&message, &mut out);
         out
     }
 
-    /// Expels who is to leave. The primary does, or the first that lives if that is silent.
-    fn go_on(&mut self, out: &mut Effects<V>) {
+    /// Expels overdue members. The primary does this; if it is overdue itself, the first
+    /// unsuspected member does.
+    fn drive_view_change(&mut self, out: &mut Effects<V>) {
         let Some(view) = &self.view else { return };
         let open = (self.decided < self.log.len()).then_some(self.decided);
         let is_stuck = std::mem::replace(&mut self.stuck, open) == open && open.is_some();
-        if matches!(self.part, Part::Proposes { .. }) && !is_stuck {
-            if !self.leave.is_empty() && !self.is_changing() {
-                self.change(None, out);
+        if matches!(self.role, Role::Proposing { .. }) && !is_stuck {
+            if !self.to_expel.is_empty() && !self.is_changing() {
+                self.propose_view(None, out);
             }
             return;
         }
         let me = self.me.name;
-        let mut alive = view.members.iter().filter(|seat| !self.detector.suspects(seat.name));
-        let is_first = alive.next().is_some_and(|seat| seat.name == me);
-        // A primary that was outbid in vain asks for its right again.
-        if view.primary == me || is_first && self.leave.contains(&view.primary) {
+        let mut alive = view.members.iter().filter(|member| !self.detector.suspects(member.name));
+        let is_first = alive.next().is_some_and(|member| member.name == me);
+        // A primary whose ballot was superseded by a failed takeover must prepare again.
+        if view.primary == me || is_first && self.to_expel.contains(&view.primary) {
             self.prepare(out);
         } else {
-            self.part = Part::Follows;
+            self.role = Role::Follower;
         }
     }
 
-    fn change(&mut self, joins: Option<Seat>, out: &mut Effects<V>) {
+    fn propose_view(&mut self, joiner: Option<MemberInfo>, out: &mut Effects<V>) {
         if let Some(view) = &self.view {
-            self.log.push(Entry::View(view.after(&self.leave, joins)));
+            self.log.push(Entry::View(view.after(&self.to_expel, joiner)));
             self.send_from(self.log.len() - 1, out);
         }
     }
@@ -288,50 +290,57 @@ impl<V: Clone> Member<V> {
         let of = self.me.name;
         let ballot = Ballot { view: view.number, round: self.promised.round + 1, of };
         self.promised = self.promised.max(ballot);
-        self.part = Part::Prepares { ballot, promises: OrdMap::new() };
-        self.tell(&Message::Prepare(ballot, self.decided), out);
+        self.role = Role::Preparing { ballot, promises: OrdMap::new() };
+        self.broadcast(&Message::Prepare(ballot, self.decided), out);
         self.take_over(out);
     }
 
-    /// Those who live have answered: goes on with the latest log among them.
+    /// Once all unsuspected members, forming a majority, have promised, adopts the latest log among
+    /// them.
     fn take_over(&mut self, out: &mut Effects<V>) {
-        let (Part::Prepares { ballot, promises }, Some(view)) = (&self.part, &self.view) else {
+        let (Role::Preparing { ballot, promises }, Some(view)) = (&self.role, &self.view) else {
             return;
         };
-        let has = |name| name == self.me.name || promises.contains_key(&name);
-        let lacks = |seat: &&Seat| !has(seat.name) && !self.detector.suspects(seat.name);
+        let has_promised = |name| name == self.me.name || promises.contains_key(&name);
+        let is_awaited = |member: &&MemberInfo| {
+            !has_promised(member.name) && !self.detector.suspects(member.name)
+        };
         let is_majority = view.is_majority(promises.len() + 1);
-        if !is_majority || view.members.iter().any(|seat| lacks(&seat)) {
+        if !is_majority || view.members.iter().any(|member| is_awaited(&member)) {
             return;
         }
         let ballot = *ballot;
-        let latest = promises.values().max_by_key(|(written, log)| (*written, log.len()));
-        if let Some((written, log)) = latest
-            && (self.written, self.log.len() - self.decided) < (*written, log.len())
+        let latest = promises.values().max_by_key(|(log_ballot, log)| (*log_ballot, log.len()));
+        if let Some((log_ballot, log)) = latest
+            && (self.log_ballot, self.log.len() - self.decided) < (*log_ballot, log.len())
         {
             self.log.truncate(self.decided);
             self.log.extend(log.iter().cloned());
         }
-        self.written = ballot;
+        self.log_ballot = ballot;
         let accepted = OrdMap::from([(self.me.name, self.log.len())]);
         let first = self.decided;
-        if !self.leave.is_empty() && !self.is_changing() {
-            self.log.push(Entry::View(view.after(&self.leave, None)));
+        if !self.to_expel.is_empty() && !self.is_changing() {
+            self.log.push(Entry::View(view.after(&self.to_expel, None)));
         }
-        self.part = Part::Proposes { ballot, accepted };
+        self.role = Role::Proposing { ballot, accepted };
         self.send_from(first, out);
-        self.propose_held(out);
+        self.propose_pending(out);
     }
 
-    /// Somebody says something.
-    pub fn hear(&mut self, from: Name, message: Message<V>, now: Monotonic) -> Effects<V> {
+    pub fn on_message(
+        &mut self,
+        from: MemberId,
+        message: Message<V>,
+        now: Monotonic,
+    ) -> Effects<V> {
         let mut out = Vec::new();
         let number = self.view.as_ref().map_or(0, |view| view.number);
         if let Some(view) = &self.view
             && !view.has(from)
         {
             match message {
-                Message::Join(seat, _) => self.on_join(seat, &mut out),
+                Message::Join(member, _) => self.on_join(member, &mut out),
                 Message::Prepare(Ballot { view, .. }, _)
                 | Message::Accept { ballot: Ballot { view, .. }, .. }
                 | Message::Learn(Ballot { view, .. }, _)
@@ -352,40 +361,40 @@ impl<V: Clone> Member<V> {
             }
             return out;
         }
-        self.detector.hears(from, now);
+        self.detector.record_alive(from, now);
         match message {
             Message::Prepare(ballot, decided) if self.promised < ballot => {
                 self.promised = ballot;
-                self.part = Part::Follows;
+                self.role = Role::Follower;
                 let log = self.log[decided.min(self.log.len())..].to_vec();
-                out.push(Effect::Send(from, Message::Promise(ballot, self.written, log)));
+                out.push(Effect::Send(from, Message::Promise(ballot, self.log_ballot, log)));
             }
-            Message::Promise(of, written, log) => {
-                if let Part::Prepares { ballot, promises, .. } = &mut self.part
-                    && *ballot == of
+            Message::Promise(reply_ballot, log_ballot, log) => {
+                if let Role::Preparing { ballot, promises, .. } = &mut self.role
+                    && *ballot == reply_ballot
                 {
-                    promises.insert(from, (written, log));
+                    promises.insert(from, (log_ballot, log));
                     self.take_over(&mut out);
                 }
             }
             Message::Accept { ballot, first, entries, decided } if self.promised <= ballot => {
                 self.on_accept(ballot, (first, entries), decided, &mut out);
             }
-            Message::Accepted(of, length) => {
-                if let Part::Proposes { ballot, accepted } = &mut self.part
-                    && *ballot == of
+            Message::Accepted(reply_ballot, length) => {
+                if let Role::Proposing { ballot, accepted } = &mut self.role
+                    && *ballot == reply_ballot
                 {
                     accepted.entry(from).and_modify(|l| *l = length.max(*l)).or_insert(length);
-                    self.count(&mut out);
+                    self.advance_decided(&mut out);
                 }
             }
-            Message::Lacks(of, first) => {
-                if matches!(self.part, Part::Proposes { ballot, .. } if ballot == of) {
-                    out.push(Effect::Send(from, self.accept(of, first)));
+            Message::Lacks(reply_ballot, first) => {
+                if matches!(self.role, Role::Proposing { ballot, .. } if ballot == reply_ballot) {
+                    out.push(Effect::Send(from, self.accept(reply_ballot, first)));
                 }
             }
             Message::Learn(ballot, decided) if self.promised <= ballot => {
-                if ballot == self.written && decided <= self.log.len() {
+                if ballot == self.log_ballot && decided <= self.log.len() {
                     self.learn(decided, &mut out);
                 } else {
                     out.push(Effect::Send(from, Message::Lacks(ballot, self.decided)));
@@ -423,27 +432,28 @@ impl<V: Clone> Member<V> {
         decided: usize,
         out: &mut Effects<V>,
     ) {
-        let has = if ballot == self.written { self.log.len() } else { self.decided };
-        if has < first {
-            return out.push(Effect::Send(ballot.of, Message::Lacks(ballot, has)));
+        let matched = if ballot == self.log_ballot { self.log.len() } else { self.decided };
+        if matched < first {
+            return out.push(Effect::Send(ballot.of, Message::Lacks(ballot, matched)));
         }
-        if ballot != self.written {
-            self.part = Part::Follows;
-            self.log.truncate(has);
+        if ballot != self.log_ballot {
+            self.role = Role::Follower;
+            self.log.truncate(matched);
         }
-        (self.promised, self.written) = (ballot, ballot);
-        self.log.extend(entries.into_iter().skip(has - first));
+        (self.promised, self.log_ballot) = (ballot, ballot);
+        self.log.extend(entries.into_iter().skip(matched - first));
         out.push(Effect::Send(ballot.of, Message::Accepted(ballot, self.log.len())));
         self.learn(decided, out);
     }
 
-    /// `handle_add_node`: refused while an earlier life of the same server still belongs.
-    fn on_join(&mut self, seat: Seat, out: &mut Effects<V>) {
+    /// `handle_add_node`. Refused while an earlier incarnation of the server is still in the view.
+    fn on_join(&mut self, member: MemberInfo, out: &mut Effects<V>) {
         let view = self.view.as_ref();
-        let is_known = |view: &View| view.members.iter().any(|s| s.name.server == seat.name.server);
-        let proposes = matches!(self.part, Part::Proposes { .. }) && !self.is_changing();
-        if proposes && view.is_some_and(|view| view.primary == self.me.name && !is_known(view)) {
-            self.change(Some(seat), out);
+        let is_known =
+            |view: &View| view.members.iter().any(|s| s.name.server == member.name.server);
+        let can_propose = matches!(self.role, Role::Proposing { .. }) && !self.is_changing();
+        if can_propose && view.is_some_and(|view| view.primary == self.me.name && !is_known(view)) {
+            self.propose_view(Some(member), out);
         }
     }
 }

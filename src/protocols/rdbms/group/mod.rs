@@ -1,14 +1,13 @@
-//! Group replication: a majority orders each transaction before it commits, and says who belongs.
+//! MySQL Group Replication: a majority orders transactions and decides membership.
 //!
-//! One log holds transactions and views. The primary of a view owns it: what it proposes is decided
-//! when a majority has accepted it. If the primary is silent another member takes over by asking a
-//! majority first, finishes what was begun, and decides a view without it.
+//! One log holds both transactions and views. The view's primary proposes entries, which are
+//! decided once a majority accepts them. If the primary is unreachable, another member collects
+//! promises from a majority, completes the pending entries and decides a view without it.
+//! Certification is not modelled, because nothing conflicts with a single primary.
 //!
-//! Here: names, messages, and who is elected.
-//! Never here: sockets, disks, certification (with one primary nothing conflicts).
-//! Modelled on: MySQL 8.4 `libmysqlgcs/…/xcom` (a Paxos), `gcs_xcom_control_interface.cc`,
-//! `primary_election_invocation_handler.cc`. The log is one of multi-Paxos, where XCom has slots of
-//! each member's own: docs/systems/README.md.
+//! Follows MySQL 8.4 `libmysqlgcs/…/xcom`, `gcs_xcom_control_interface.cc` and
+//! `primary_election_invocation_handler.cc`. The model uses a multi-Paxos log, whereas XCom gives
+//! each member its own slots: see docs/systems/README.md.
 
 use crate::mutation;
 pub mod detector;
@@ -16,157 +15,155 @@ pub mod detector;
 mod exhaustive;
 pub mod member;
 
-/// One life of a member. What it has promised is in memory alone: who starts anew is another one.
+/// One incarnation of a member. Promises are kept only in memory, so a restarted server needs a new
+/// identity.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct Name {
-    /// Which server, in the order of their UUIDs.
+pub struct MemberId {
+    /// The server's index in UUID order.
     pub server: u32,
-    /// How often it has tried to belong.
+    /// The incarnation number, which counts join attempts.
     pub life: u32,
 }
 
-/// A member as the others know it.
+/// A member's entry in a view.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct Seat {
-    /// Who it is.
-    pub name: Name,
+pub struct MemberInfo {
+    pub name: MemberId,
     /// `group_replication_member_weight`
     pub weight: u8,
 }
 
-/// Who belongs to the group.
+/// The membership of the group.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct View {
-    /// How many views there were, this one included.
+    /// The view's sequence number, from 1.
     pub number: u32,
-    /// In the order in which they came.
-    pub members: Vec<Seat>,
-    /// The one that accepts writes.
-    pub primary: Name,
-    /// The number of the view in which it was elected.
+    /// In join order.
+    pub members: Vec<MemberInfo>,
+    /// The member that accepts writes.
+    pub primary: MemberId,
+    /// The number of the view in which the primary was elected.
     pub since: u32,
 }
 
 impl View {
     /// The first view of a group (`group_replication_bootstrap_group`).
-    pub fn first(founder: Seat) -> View {
+    pub fn first(founder: MemberInfo) -> View {
         View { number: 1, members: vec![founder], primary: founder.name, since: 1 }
     }
 
-    /// Whether somebody belongs.
-    pub fn has(&self, name: Name) -> bool {
-        self.members.iter().any(|seat| seat.name == name)
+    /// Whether the view contains the member.
+    pub fn has(&self, name: MemberId) -> bool {
+        self.members.iter().any(|member| member.name == name)
     }
 
-    /// Whether so many of them are more than half.
+    /// Whether `count` members form a majority.
     pub const fn is_majority(&self, count: usize) -> bool {
         self.members.len() < 2 * count
     }
 
-    /// The next view. A primary that stays remains the primary; else the heaviest is elected, and
-    /// among equals the one with the lowest UUID.
-    pub fn after(&self, leave: &[Name], joins: Option<Seat>) -> View {
-        let stays = |seat: &&Seat| !leave.contains(&seat.name);
-        let mut members: Vec<Seat> = self.members.iter().filter(stays).copied().collect();
-        let elected = members.iter().max_by_key(|seat| {
+    /// Returns the next view. If the primary leaves, the member with the highest weight is elected,
+    /// and the lowest UUID breaks ties.
+    pub fn after(&self, leaving: &[MemberId], joiner: Option<MemberInfo>) -> View {
+        let stays = |member: &&MemberInfo| !leaving.contains(&member.name);
+        let mut members: Vec<MemberInfo> = self.members.iter().filter(stays).copied().collect();
+        let elected = members.iter().max_by_key(|member| {
             (
-                seat.weight,
+                member.weight,
                 mutation!(
                     "rdbms/elect-highest-uuid",
-                    u32::MAX - seat.name.server,
-                    seat.name.server
+                    u32::MAX - member.name.server,
+                    member.name.server
                 ),
             )
         });
-        let is_here = members.iter().any(|seat| seat.name == self.primary);
-        let primary = elected.filter(|_| !is_here).map_or(self.primary, |seat| seat.name);
-        members.extend(joins);
+        let primary_stays = members.iter().any(|member| member.name == self.primary);
+        let primary = elected.filter(|_| !primary_stays).map_or(self.primary, |member| member.name);
+        members.extend(joiner);
         let number = self.number + 1;
-        View { number, members, primary, since: if is_here { self.since } else { number } }
+        View { number, members, primary, since: if primary_stays { self.since } else { number } }
     }
 }
 
-/// What stands at one place of the log.
+/// An entry of the group's log.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Entry<V> {
-    /// A transaction, and who proposed it.
-    Transaction(Name, V),
-    /// Another view begins behind it.
+    /// A transaction and its proposer.
+    Transaction(MemberId, V),
+    /// A view that applies to the following entries.
     View(View),
 }
 
-/// The right to propose. The primary of a view has round 0 of it; whoever takes over, a later one.
+/// A Paxos ballot. The primary of a view owns round 0, and takeovers use later rounds.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Ballot {
-    /// The number of the view.
     pub view: u32,
-    /// How often somebody took over.
+    /// Incremented by each takeover attempt.
     pub round: u32,
-    /// Who.
-    pub of: Name,
+    /// The proposer.
+    pub of: MemberId,
 }
 
-/// What members say. Places count from 0; a length is also the next place.
+/// A message between members. Log indices start at 0.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Message<V> {
-    /// `prepare_op`: somebody wants to take over, and knows the log up to here.
+    /// `prepare_op`, with the sender's decided length.
     Prepare(Ballot, usize),
-    /// `ack_prepare_op`: the ballot at which the log was written, and what follows in it.
+    /// `ack_prepare_op`: the promised ballot, the log's ballot, and the entries after the
+    /// proposer's decided prefix.
     Promise(Ballot, Ballot, Vec<Entry<V>>),
     /// `accept_op`
     Accept {
-        /// At which ballot.
         ballot: Ballot,
-        /// The place of the first entry.
+        /// The index of the first entry.
         first: usize,
-        /// All from there to the end of the log.
+        /// The entries from `first` to the end of the log.
         entries: Vec<Entry<V>>,
-        /// How much of the log is decided.
+        /// The length of the decided prefix.
         decided: usize,
     },
-    /// `ack_accept_op`: how long the log is now.
+    /// `ack_accept_op`, with the new log length.
     Accepted(Ballot, usize),
-    /// `read_op`: something before it is missing; all behind this place is wanted.
+    /// `read_op`: the sender has a gap and requests all entries from this index.
     Lacks(Ballot, usize),
-    /// `tiny_learn_op`: so much is decided.
+    /// `tiny_learn_op`, with the decided length.
     Learn(Ballot, usize),
-    /// `i_am_alive_op`: the number of the sender's view, and how much it knows to be decided.
+    /// `i_am_alive_op`, with the sender's view number and decided length.
     Alive(u32, usize),
-    /// `learn_op`: decided entries from a place on, for who missed a view.
+    /// `learn_op`: decided entries from an index, for a member that missed a view.
     Known(usize, Vec<Entry<V>>),
-    /// `add_node`: a server asks to belong; how much of the log it has.
-    Join(Seat, usize),
-    /// `die_op`: the receiver does not belong any more.
+    /// `add_node`: a join request, with the sender's log length.
+    Join(MemberInfo, usize),
+    /// `die_op`: the receiver has been expelled.
     Die,
 }
 
-/// What a member asks for.
+/// An action for the hosting process to perform.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Effect<V> {
-    /// To send something.
-    Send(Name, Message<V>),
+    Send(MemberId, Message<V>),
     /// The next entry of the log is decided.
     Deliver(Entry<V>),
-    /// It does not belong any more.
+    /// The member has left the group.
     Out,
 }
 
-/// Effects in the order asked for.
+/// Effects in the order emitted.
 pub type Effects<V> = Vec<Effect<V>>;
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    fn seat(server: u32, weight: u8) -> Seat {
-        Seat { name: Name { server, life: 1 }, weight }
+    fn member(server: u32, weight: u8) -> MemberInfo {
+        MemberInfo { name: MemberId { server, life: 1 }, weight }
     }
 
     #[test]
-    fn the_heaviest_is_elected_and_among_equals_the_lowest() {
-        let (a, b, c, d) = (seat(0, 50), seat(1, 50), seat(2, 50), seat(3, 80));
+    fn elects_by_weight_then_lowest_uuid() {
+        let (a, b, c, d) = (member(0, 50), member(1, 50), member(2, 50), member(3, 80));
         let view = View::first(b).after(&[], Some(c)).after(&[], Some(a));
-        assert_eq!((view.number, view.primary), (3, b.name)); // a primary stays
+        assert_eq!((view.number, view.primary), (3, b.name)); // joins keep the primary
         assert_eq!(view.after(&[b.name], None).primary, a.name);
         assert_eq!(view.after(&[], Some(d)).after(&[b.name], None).primary, d.name);
         assert!(view.is_majority(2) && !view.after(&[], Some(d)).is_majority(2));

@@ -1,65 +1,61 @@
-//! Cluster: two statestoreds and those who register with both, a second at a time.
-//!
-//! Here: who calls whom in a second, what a subscriber makes of it.
-//! Never here: which schedules are tried; messages that cross (`pair` has that test).
-//! Modelled on: Impala `statestore.cc`, `statestore-subscriber.cc`; reference/impala-hms.md 1.8.
+//! A model of two statestoreds and their subscribers in one-second steps, after Impala
+//! `statestore.cc` and `statestore-subscriber.cc`. Crossing handshakes are tested in `pair`.
 
 use super::super::catalogds::Catalogds;
-use super::super::pair::{Pair, PairRules, Settings, Standing};
+use super::super::pair::{HaState, Pair, PairRules, Settings};
 use crate::engine::id::ProcessId;
 use crate::engine::time::{Monotonic, SimDuration};
 
 pub(super) const SUBSCRIBERS: usize = 3;
-/// The first two of them are catalogds.
+/// The first two subscribers are catalogds.
 pub(super) const CATALOGDS: usize = 2;
 
 /// `statestore_subscriber_timeout_seconds`, `statestore_peer_timeout_seconds`
-const SILENCE_MAX: u64 = 30;
+const TIMEOUT_S: u64 = 30;
 /// `statestore_max_missed_heartbeats`
 const MISSED_MAX: u64 = 10;
 /// `SLEEP_INTERVAL_MS`
 const POLL_PERIOD: u64 = 5;
 
-/// What is out of order for a while.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Trouble {
+pub(super) enum Failure {
     /// A statestored is dead.
     Dead(usize),
-    /// The statestoreds do not hear each other. These subscribers hear the second one alone, the
-    /// others the first.
-    Cut([bool; SUBSCRIBERS]),
+    /// A partition between the statestoreds. Subscribers marked `true` reach only the second, and
+    /// the rest only the first.
+    Partition([bool; SUBSCRIBERS]),
 }
 
-/// A subscriber, as a statestored knows it.
+/// A statestored's record of a subscriber.
 #[derive(Clone, Debug)]
-struct Known {
+struct Registration {
     missed: u64,
-    misses_active: bool,
-    /// It has been told who is active, and of this catalogd.
-    told: bool,
+    lost_active: bool,
+    /// The subscriber has been notified that this statestored is active.
+    notified: bool,
     catalogd: u64,
 }
 
 #[derive(Clone, Debug)]
 struct Statestored {
     pair: Pair,
-    /// An answer on its way to it.
-    answer: Option<(u64, (u64, bool))>,
+    /// A handshake response in flight, with its arrival time.
+    response: Option<(u64, (u64, bool))>,
     catalogds: Catalogds,
-    known: [Option<Known>; SUBSCRIBERS],
+    registrations: [Option<Registration>; SUBSCRIBERS],
 }
 
 impl Statestored {
     fn is_active(&self) -> bool {
-        self.pair.standing() == Standing::Active
+        self.pair.state() == HaState::Active
     }
 }
 
-/// A subscriber's own idea.
+/// A subscriber's local view.
 #[derive(Clone, Debug, Default)]
 struct Subscriber {
-    /// When it last heard each; none: it is not registered there.
-    heard: [Option<u64>; 2],
+    /// The last heartbeat from each statestored. `None` if not registered there.
+    last_heartbeat: [Option<u64>; 2],
     active: Option<usize>,
     catalogd: Option<(ProcessId, u64)>,
 }
@@ -67,13 +63,13 @@ struct Subscriber {
 #[derive(Clone, Debug)]
 pub(super) struct Cluster {
     now: u64,
-    /// Of two ids the later one is lower.
+    /// Whether later IDs are lower, and so win ties.
     later_wins: bool,
-    lives: u64,
+    ids_issued: u64,
     statestoreds: [Option<Statestored>; 2],
     subscribers: [Subscriber; SUBSCRIBERS],
-    cut: Option<[bool; SUBSCRIBERS]>,
-    /// How long what one statestored answers the other is on its way.
+    partition: Option<[bool; SUBSCRIBERS]>,
+    /// Latency of handshake responses, in seconds.
     pub(super) delay: u64,
 }
 
@@ -90,10 +86,10 @@ impl Cluster {
         let mut cluster = Cluster {
             now: 0,
             later_wins,
-            lives: 0,
+            ids_issued: 0,
             statestoreds: [None, None],
             subscribers: Default::default(),
-            cut: None,
+            partition: None,
             delay: 0,
         };
         cluster.start(0);
@@ -102,49 +98,49 @@ impl Cluster {
     }
 
     fn id(&mut self) -> u64 {
-        self.lives += 1;
-        if self.later_wins { 1_000_000 - self.lives } else { self.lives }
+        self.ids_issued += 1;
+        if self.later_wins { 1_000_000 - self.ids_issued } else { self.ids_issued }
     }
 
-    fn start(&mut self, one: usize) {
-        let silence_max = SimDuration::from_secs(SILENCE_MAX);
-        let settings = Settings { silence_max, is_forced: false, rules: PairRules::HONEST };
-        self.statestoreds[one] = Some(Statestored {
+    fn start(&mut self, index: usize) {
+        let silence_max = SimDuration::from_secs(TIMEOUT_S);
+        let settings = Settings { silence_max, is_forced: false, rules: PairRules::CORRECT };
+        self.statestoreds[index] = Some(Statestored {
             pair: Pair::new(self.id(), settings, at(self.now)),
-            answer: None,
+            response: None,
             catalogds: Catalogds::new(true, SimDuration::from_secs(10)),
-            known: [const { None }; SUBSCRIBERS],
+            registrations: [const { None }; SUBSCRIBERS],
         });
     }
 
-    pub(super) fn begin(&mut self, trouble: Trouble) {
-        match trouble {
-            Trouble::Dead(one) => self.statestoreds[one] = None,
-            Trouble::Cut(sides) => self.cut = Some(sides),
+    pub(super) fn begin(&mut self, failure: Failure) {
+        match failure {
+            Failure::Dead(index) => self.statestoreds[index] = None,
+            Failure::Partition(sides) => self.partition = Some(sides),
         }
     }
 
-    pub(super) fn end(&mut self, trouble: Trouble) {
-        match trouble {
-            Trouble::Dead(one) if self.statestoreds[one].is_none() => self.start(one),
-            Trouble::Dead(_) => {}
-            Trouble::Cut(_) => self.cut = None,
+    pub(super) fn end(&mut self, failure: Failure) {
+        match failure {
+            Failure::Dead(index) if self.statestoreds[index].is_none() => self.start(index),
+            Failure::Dead(_) => {}
+            Failure::Partition(_) => self.partition = None,
         }
     }
 
-    fn reaches(&self, one: usize, subscriber: usize) -> bool {
-        self.cut.is_none_or(|sides| usize::from(sides[subscriber]) == one)
+    fn reaches(&self, index: usize, subscriber: usize) -> bool {
+        self.partition.is_none_or(|sides| usize::from(sides[subscriber]) == index)
     }
 
-    /// Everybody does what it does once a second, and whoever polls then polls.
-    pub(super) fn pass_second(&mut self) {
+    /// Runs one second of heartbeats and polls.
+    pub(super) fn tick(&mut self) {
         self.now += 1;
-        for one in [0, 1] {
-            self.talk_to_peer(one);
-            self.talk_to_subscribers(one);
+        for index in [0, 1] {
+            self.tick_peer(index);
+            self.tick_subscribers(index);
         }
         for subscriber in 0..SUBSCRIBERS {
-            // Their polls are spread over the period.
+            // Stagger the polls across the period.
             if (self.now + 2 * subscriber as u64).is_multiple_of(POLL_PERIOD) {
                 self.poll(subscriber);
             }
@@ -152,48 +148,50 @@ impl Cluster {
     }
 
     /// `MonitorStatestoredHaHeartbeat`
-    fn talk_to_peer(&mut self, one: usize) {
-        let (now, is_cut) = (at(self.now), self.cut.is_some());
-        let Some(mut me) = self.statestoreds[one].take() else { return };
-        let peer = self.statestoreds[1 - one].as_mut().filter(|_| !is_cut);
-        match (me.answer, peer) {
-            (Some((due, answer)), _) if due <= self.now => {
-                me.answer = None;
-                assert!(me.pair.answered(answer, now));
+    fn tick_peer(&mut self, index: usize) {
+        let (now, is_partitioned) = (at(self.now), self.partition.is_some());
+        let Some(mut me) = self.statestoreds[index].take() else { return };
+        let peer = self.statestoreds[1 - index].as_mut().filter(|_| !is_partitioned);
+        match (me.response, peer) {
+            (Some((due, response)), _) if due <= self.now => {
+                me.response = None;
+                assert!(me.pair.on_handshake_response(response, now));
             }
             (Some(_), _) => {}
-            (None, Some(peer)) if me.pair.asks() => {
-                let (id, _) = peer.pair.asker();
-                let answer = (id, peer.pair.is_asked(me.pair.asker(), now));
+            (None, Some(peer)) if me.pair.needs_handshake() => {
+                let (id, _) = peer.pair.handshake_request();
+                let response =
+                    (id, peer.pair.on_handshake_request(me.pair.handshake_request(), now));
                 if self.delay == 0 {
-                    assert!(me.pair.answered(answer, now));
+                    assert!(me.pair.on_handshake_response(response, now));
                 } else {
-                    me.answer = Some((self.now + self.delay, answer));
+                    me.response = Some((self.now + self.delay, response));
                 }
             }
-            (None, None) if me.pair.asks() => me.pair.unanswered(now),
-            (None, Some(peer)) if me.pair.beats() => {
-                peer.pair.hears_peer(now);
-                me.pair.beaten(true);
+            (None, None) if me.pair.needs_handshake() => me.pair.on_handshake_failed(now),
+            (None, Some(peer)) if me.pair.sends_heartbeats() => {
+                peer.pair.on_peer_heartbeat(now);
+                me.pair.on_heartbeat_result(true);
             }
             (None, _) => {}
         }
-        let known = me.known.iter().flatten();
-        let without = known.clone().filter(|known| known.misses_active).count();
-        me.pair.watches(known.count(), without, now);
-        self.statestoreds[one] = Some(me);
+        let registration = me.registrations.iter().flatten();
+        let disconnected =
+            registration.clone().filter(|registration| registration.lost_active).count();
+        me.pair.monitor_peer(registration.count(), disconnected, now);
+        self.statestoreds[index] = Some(me);
     }
 
-    /// Heartbeats, and what an active one has to tell.
-    fn talk_to_subscribers(&mut self, one: usize) {
-        let Some(mut me) = self.statestoreds[one].take() else { return };
+    /// Sends heartbeats and, if active, role notifications.
+    fn tick_subscribers(&mut self, index: usize) {
+        let Some(mut me) = self.statestoreds[index].take() else { return };
         me.catalogds.check(at(self.now));
         for at in 0..SUBSCRIBERS {
-            let Some(known) = &mut me.known[at] else { continue };
-            if !self.reaches(one, at) {
-                known.missed += 1;
-                if MISSED_MAX <= known.missed {
-                    me.known[at] = None;
+            let Some(registration) = &mut me.registrations[at] else { continue };
+            if !self.reaches(index, at) {
+                registration.missed += 1;
+                if MISSED_MAX <= registration.missed {
+                    me.registrations[at] = None;
                     if at < CATALOGDS {
                         me.catalogds.unregister(catalogd(at));
                     }
@@ -201,58 +199,64 @@ impl Cluster {
                 continue;
             }
             let subscriber = &mut self.subscribers[at];
-            subscriber.heard[one] = Some(self.now);
-            known.missed = 0;
-            let silence = subscriber.heard[1 - one].map(|heard| self.now - heard);
-            let is_active = me.pair.standing() == Standing::Active;
-            // Who is not registered there just now has the lock, and answers nobody.
+            subscriber.last_heartbeat[index] = Some(self.now);
+            registration.missed = 0;
+            let silence = subscriber.last_heartbeat[1 - index]
+                .map(|last_heartbeat| self.now - last_heartbeat);
+            let is_active = me.pair.state() == HaState::Active;
+            // While re-registering with the other statestored, a subscriber holds the lock and
+            // reports nothing.
             if let Some(silence) = silence {
-                known.misses_active = !is_active && SILENCE_MAX <= silence;
+                registration.lost_active = !is_active && TIMEOUT_S <= silence;
             }
             let active = me.catalogds.active();
-            if is_active && !std::mem::replace(&mut known.told, true) {
-                subscriber.active = Some(one);
+            if is_active && !std::mem::replace(&mut registration.notified, true) {
+                subscriber.active = Some(index);
                 subscriber.catalogd = active;
             }
             let version = active.map_or(0, |(_, version)| version);
-            if is_active && subscriber.active == Some(one) && known.catalogd < version {
-                (subscriber.catalogd, known.catalogd) = (active, version);
+            if is_active && subscriber.active == Some(index) && registration.catalogd < version {
+                (subscriber.catalogd, registration.catalogd) = (active, version);
             }
         }
         if !me.is_active() {
-            me.known.iter_mut().flatten().for_each(|known| known.told = false);
+            me.registrations
+                .iter_mut()
+                .flatten()
+                .for_each(|registration| registration.notified = false);
         }
-        self.statestoreds[one] = Some(me);
+        self.statestoreds[index] = Some(me);
     }
 
     /// `RecoveryModeChecker`
     fn poll(&mut self, subscriber: usize) {
-        for one in [0, 1] {
-            let heard = self.subscribers[subscriber].heard[one];
-            if heard.is_some_and(|heard| self.now - heard < SILENCE_MAX) {
+        for index in [0, 1] {
+            let last_heartbeat = self.subscribers[subscriber].last_heartbeat[index];
+            if last_heartbeat.is_some_and(|last_heartbeat| self.now - last_heartbeat < TIMEOUT_S) {
                 continue;
             }
-            self.subscribers[subscriber].heard[one] = None;
+            self.subscribers[subscriber].last_heartbeat[index] = None;
             let id = self.id();
-            let is_heard = self.reaches(one, subscriber);
-            let Some(server) = self.statestoreds[one].as_mut().filter(|_| is_heard) else {
+            let is_reachable = self.reaches(index, subscriber);
+            let Some(server) = self.statestoreds[index].as_mut().filter(|_| is_reachable) else {
                 continue;
             };
             if subscriber < CATALOGDS {
                 server.catalogds.register(catalogd(subscriber), id, at(self.now));
             }
-            let known = Known { missed: 0, misses_active: false, told: false, catalogd: 0 };
-            server.known[subscriber] = Some(known);
-            self.subscribers[subscriber].heard[one] = Some(self.now);
+            let registration =
+                Registration { missed: 0, lost_active: false, notified: false, catalogd: 0 };
+            server.registrations[subscriber] = Some(registration);
+            self.subscribers[subscriber].last_heartbeat[index] = Some(self.now);
         }
     }
 
     /// How many statestoreds are active.
     pub(super) fn actives(&self) -> usize {
-        self.statestoreds.iter().flatten().filter(|one| one.is_active()).count()
+        self.statestoreds.iter().flatten().filter(|statestored| statestored.is_active()).count()
     }
 
-    /// How many catalogds take themselves for the active one.
+    /// How many catalogds consider themselves active.
     pub(super) fn active_catalogds(&self) -> usize {
         let believes = |at: &usize| {
             self.subscribers[*at].catalogd.is_some_and(|(active, _)| active == catalogd(*at))
@@ -260,16 +264,15 @@ impl Cluster {
         (0..CATALOGDS).filter(believes).count()
     }
 
-    /// Whether all subscribers listen to the one statestored that is active, and agree on who is
-    /// the active catalogd.
-    pub(super) fn agrees(&self) -> bool {
+    /// Whether all subscribers follow the sole active statestored and agree on the active catalogd.
+    pub(super) fn has_converged(&self) -> bool {
         let is_active = |one: usize| self.statestoreds[one].as_ref().is_some_and(|s| s.is_active());
         let [first, ..] = &self.subscribers;
-        let follows = |one: &Subscriber| one.active.is_some_and(is_active);
+        let follows = |subscriber: &Subscriber| subscriber.active.is_some_and(is_active);
         let active = first.catalogd.map(|(active, _)| active);
-        let same = |one: &Subscriber| one.catalogd.map(|(other, _)| other) == active;
+        let same = |subscriber: &Subscriber| subscriber.catalogd.map(|(other, _)| other) == active;
         active.is_some()
             && self.actives() == 1
-            && self.subscribers.iter().all(|one| follows(one) && same(one))
+            && self.subscribers.iter().all(|subscriber| follows(subscriber) && same(subscriber))
     }
 }

@@ -1,35 +1,35 @@
-//! Broadcast: proposals, their acknowledgements and their commits.
+//! The leader's broadcast phase: proposals, acknowledgements and commits.
 //!
-//! Here: `propose`, `processAck`, `tryToCommit`.
-//! Never here: ticks, syncs.
-//! Modelled on: 3.8.4 `Leader`, `ProposalRequestProcessor`, `AckRequestProcessor`.
+//! Follows ZooKeeper 3.8.4 `Leader` (`propose`, `processAck`, `tryToCommit`),
+//! `ProposalRequestProcessor` and `AckRequestProcessor`.
 
 use super::syncing::queue_packet;
 use super::{Leader, Phase, Proposal};
 use crate::collections::OrdSet;
 use crate::mutation;
 use crate::protocols::zab::core::{Core, Turn};
-use crate::protocols::zab::interface::{Leave, Logged, Machine, ToLearner};
-use crate::protocols::zab::reconfig::proposed;
+use crate::protocols::zab::interface::{Logged, Machine, StepDownReason, ToLearner};
+use crate::protocols::zab::reconfig::proposed_config;
 use crate::protocols::zab::rules::CommitCase;
 use crate::protocols::zab::types::{Sid, Zxid};
 
 impl<M: Machine> Leader<M> {
-    /// `propose`: the next zxid, to every forwarding learner, then to the own log.
+    /// `propose`: assigns the next zxid, sends the proposal to every forwarding learner, then logs
+    /// it locally.
     pub fn propose(
         &mut self,
         txn: M::Txn,
         core: &mut Core<M>,
         turn: &mut Turn<'_, M>,
-    ) -> Result<(), Leave> {
+    ) -> Result<(), StepDownReason> {
         assert_eq!(self.phase, Phase::Broadcast, "only a running server prepares requests");
         let Some(zxid) = (core.rules.leading.next)(self.last_proposed) else {
-            return Err(Leave("zxid lower 32 bits have rolled over, forcing re-election"));
+            return Err(StepDownReason("zxid lower 32 bits have rolled over, forcing re-election"));
         };
         self.last_proposed = zxid;
         let logged = Logged { zxid, txn };
-        if let Some(config) = proposed::<M>(&logged) {
-            core.see(config, turn);
+        if let Some(config) = proposed_config::<M>(&logged) {
+            core.set_last_seen(config, turn);
         }
         let acks = OrdSet::new();
         self.outstanding.insert(zxid, Proposal { txn: logged.txn.clone(), acks });
@@ -45,12 +45,13 @@ impl<M: Machine> Leader<M> {
         Ok(())
     }
 
-    /// The own log is durable up to here.
+    /// Queues the leader's own acknowledgements for a batch that has become durable.
     pub fn log_flushed(&mut self, core: &mut Core<M>, turn: &mut Turn<'_, M>) {
         self.flushed.extend(core.log_flushed(turn));
     }
 
-    /// `AckRequestProcessor`, for one transaction. False: there is none.
+    /// `AckRequestProcessor`: acknowledges one durable transaction. Returns false if none is
+    /// waiting.
     pub fn acknowledge_next(&mut self, core: &mut Core<M>, turn: &mut Turn<'_, M>) -> bool {
         let next = self.flushed.pop_front();
         if let Some(zxid) = next {
@@ -59,18 +60,23 @@ impl<M: Machine> Leader<M> {
         next.is_some()
     }
 
-    /// `overrideQuorumDecision`, `revalidateOutstandingProp`: with the oracle's yes, what waited
-    /// for the follower commits. One that is late and still connected ends the reign all the same.
-    pub(super) fn goes_on_alone(&mut self, core: &mut Core<M>, turn: &mut Turn<'_, M>) -> bool {
+    /// `overrideQuorumDecision` and `revalidateOutstandingProp`: commits outstanding proposals
+    /// without the follower if the oracle allows it. A follower that is late but still connected
+    /// makes the leader step down regardless.
+    pub(super) fn override_quorum_decision(
+        &mut self,
+        core: &mut Core<M>,
+        turn: &mut Turn<'_, M>,
+    ) -> bool {
         let Some(oracle) = &mut core.oracle else { return false };
         oracle.update_need(self.handlers.values().any(|handler| handler.state.forwarding()));
-        let goes_on = oracle.grants_quorum();
-        if goes_on {
+        let granted = oracle.grants_quorum();
+        if granted {
             for zxid in Vec::from_iter(self.outstanding.keys().copied()) {
                 self.try_to_commit(zxid, core, turn);
             }
         }
-        goes_on
+        granted
     }
 
     /// `processAck`.
@@ -85,14 +91,14 @@ impl<M: Machine> Leader<M> {
             return;
         }
         if core.designated.is_some() {
-            return; // `allowedToCommit`: its followers leave, and then it does
+            return; // `allowedToCommit` is false: the followers leave, then the leader
         }
         let Some(proposal) = self.outstanding.get_mut(&zxid) else { return };
         proposal.acks.insert(sid);
         self.try_to_commit(zxid, core, turn);
     }
 
-    /// `tryToCommit`, of an outstanding proposal.
+    /// `tryToCommit`. The proposal must be outstanding.
     fn try_to_commit(&mut self, zxid: Zxid, core: &mut Core<M>, turn: &mut Turn<'_, M>) {
         let previous_outstanding = self.outstanding.contains_key(&Zxid(zxid.0 - 1));
         let (acks, voters) = self.votes_for(zxid, core);
@@ -105,7 +111,7 @@ impl<M: Machine> Leader<M> {
         let proposal = self.outstanding.remove(&zxid).expect("it was just there");
         self.last_committed = zxid;
         let logged = Logged { zxid, txn: proposal.txn };
-        let designated = proposed::<M>(&logged)
+        let designated = proposed_config::<M>(&logged)
             .map(|config| self.activate_config(config, &proposal.acks, core, turn));
         for (link, handler) in &self.handlers {
             if handler.state.forwarding() {

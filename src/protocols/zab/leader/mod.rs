@@ -1,9 +1,7 @@
-//! Leader: one reign, from discovery to the end of broadcast.
+//! The leader role for one epoch: discovery, synchronisation quorums and ticks.
 //!
-//! Here: epochs and quorums of discovery and synchronization, ticks.
-//! Never here: the steps of a sync (`syncing`), proposals (`broadcast`), the election, sessions.
-//! Modelled on: 3.8.4 `Leader`, and the part of `LearnerHandler#run` that waits for it.
-//! Left out: observers.
+//! Follows ZooKeeper 3.8.4 `Leader` and the parts of `LearnerHandler#run` that wait for it.
+//! Observers are not modelled.
 
 mod broadcast;
 mod reconfig;
@@ -12,19 +10,19 @@ mod syncing;
 use std::collections::VecDeque;
 
 use super::core::{Core, Turn};
-use super::interface::{Effect, Leave, Machine, Timer, ToLeader, ToLearner, WriteKind};
+use super::interface::{Effect, Machine, StepDownReason, Timer, ToLeader, ToLearner, WriteKind};
 use super::learner_handler::{LearnerHandler, State};
 use super::types::{Epoch, Link, Sid, Zxid};
 use super::verifier::Voters;
 use crate::collections::{OrdMap, OrdSet};
 use crate::engine::time::Monotonic;
 use crate::mutation;
-use syncing::Syncing;
+use syncing::SyncProgress;
 
-/// Where the main thread stands.
+/// The state of the leader's main thread.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Phase {
-    /// The port is being bound, the database loaded.
+    /// Binding the port and loading the database.
     Binding,
     /// In `getEpochToPropose`.
     AwaitEpoch,
@@ -46,15 +44,15 @@ struct Proposal<T> {
     acks: OrdSet<Sid>,
 }
 
-/// A reign. All volatile.
+/// The leader's volatile state for one epoch.
 #[derive(Clone, Debug)]
 pub struct Leader<M: Machine> {
     phase: Phase,
     epoch: Epoch,
     epoch_fixed: bool,
     epoch_durable: bool,
-    /// The latest promise of those who came when the epoch was fixed.
-    promised_late: Epoch,
+    /// The highest accepted epoch among learners that connected after the epoch was chosen.
+    late_accepted_epoch: Epoch,
     connecting: OrdSet<Sid>,
     summary: (Epoch, Zxid),
     election_finished: bool,
@@ -64,29 +62,29 @@ pub struct Leader<M: Machine> {
     last_proposed: Zxid,
     last_committed: Zxid,
     outstanding: OrdMap<Zxid, Proposal<M::Txn>>,
-    /// Durable here, and not acknowledged yet.
+    /// Transactions that are durable locally but not yet acknowledged.
     flushed: VecDeque<Zxid>,
     handlers: OrdMap<Link, LearnerHandler>,
-    syncing: OrdMap<Link, Syncing<M>>,
+    syncing: OrdMap<Link, SyncProgress<M>>,
     tick: u64,
-    /// The next half tick ends no tick.
+    /// True if the next half tick does not complete a tick.
     pub tick_skip: bool,
     /// `timeStartWaitForEpoch`.
-    waits_since: Monotonic,
+    epoch_wait_start: Monotonic,
     /// The voters before the last change, and the last proposal that needs their quorum too.
-    former: Option<(Voters, Zxid)>,
+    previous_voters: Option<(Voters, Zxid)>,
 }
 
 impl<M: Machine> Leader<M> {
     /// `Leader` constructor: binds the port.
     pub fn new(turn: &mut Turn<'_, M>) -> Leader<M> {
-        turn.ask(Effect::OpenQuorumPort);
+        turn.emit(Effect::OpenQuorumPort);
         Leader {
             phase: Phase::Binding,
             epoch: Epoch(0),
             epoch_fixed: false,
             epoch_durable: false,
-            promised_late: Epoch(0),
+            late_accepted_epoch: Epoch(0),
             connecting: OrdSet::new(),
             summary: (Epoch(0), Zxid::ZERO),
             election_finished: false,
@@ -101,17 +99,16 @@ impl<M: Machine> Leader<M> {
             syncing: OrdMap::new(),
             tick: 0,
             tick_skip: true,
-            waits_since: turn.now,
-            former: None,
+            epoch_wait_start: turn.now,
+            previous_voters: None,
         }
     }
 
-    /// Whether the server runs.
+    /// Whether the leader is serving.
     pub fn broadcasting(&self) -> bool {
         self.phase == Phase::Broadcast
     }
 
-    /// The reign.
     pub const fn epoch(&self) -> Epoch {
         self.epoch
     }
@@ -126,22 +123,23 @@ impl<M: Machine> Leader<M> {
         !self.outstanding.is_empty()
     }
 
-    /// The learner behind a connection that is past its sync.
+    /// The learner on `link`, if it has finished synchronising.
     pub fn active_learner(&self, link: Link) -> Option<Sid> {
         let handler = self.handlers.get(&link).filter(|handler| handler.state == State::Active)?;
         handler.sid
     }
 
-    /// `lead()`, after `loadData`: discovery begins; connections that waited are served.
+    /// Continues `lead()` after `loadData`: starts discovery and serves the connections in the
+    /// backlog.
     pub fn loaded(&mut self, core: &mut Core<M>, turn: &mut Turn<'_, M>) {
         if self.phase != Phase::Binding {
             return;
         }
         self.summary = (core.current_epoch, core.db.last_processed());
         self.phase = Phase::AwaitEpoch;
-        self.waits_since = turn.now;
-        turn.ask(Effect::Arm(Timer::Leader, core.settings.init_time()));
-        let promised = core.bid();
+        self.epoch_wait_start = turn.now;
+        turn.emit(Effect::Arm(Timer::Leader, core.settings.init_time()));
+        let promised = core.epoch_floor();
         self.propose_epoch(core.settings.me, promised, core, turn);
         let waiting: Vec<Link> = self.handlers.keys().copied().collect();
         for link in waiting {
@@ -162,31 +160,30 @@ impl<M: Machine> Leader<M> {
         if let Some(handler) = self.handlers.get_mut(&link) {
             handler.since = turn.now;
         }
-        turn.ask(Effect::Arm(Timer::Handler(link), core.settings.init_time()));
+        turn.emit(Effect::Arm(Timer::Handler(link), core.settings.init_time()));
         self.resume(link, core, turn);
     }
 
-    /// A learner's connection ended: its handler learns of it when it next reads.
+    /// Handles a lost learner connection. A blocked handler only notices at its next read.
     pub fn lost(&mut self, link: Link, turn: &mut Turn<'_, M>) {
         let Some(handler) = self.handlers.get_mut(&link) else { return };
         handler.broken = true;
         if !handler.state.blocked() && self.phase != Phase::Binding {
-            self.end(link, turn);
+            self.close_handler(link, turn);
         }
     }
 
-    /// The handler's thread ends.
-    fn end(&mut self, link: Link, turn: &mut Turn<'_, M>) {
+    fn close_handler(&mut self, link: Link, turn: &mut Turn<'_, M>) {
         self.syncing.remove(&link);
         if let Some(handler) = self.handlers.remove(&link) {
-            turn.ask(Effect::Cancel(Timer::Handler(link)));
+            turn.emit(Effect::Cancel(Timer::Handler(link)));
             if !handler.broken {
-                turn.ask(Effect::CloseLearner(link));
+                turn.emit(Effect::CloseLearner(link));
             }
         }
     }
 
-    /// A read timed out, or a wait for a quorum did.
+    /// Handles a learner handler's read timeout or quorum wait timeout.
     pub fn handler_timer(&mut self, link: Link, core: &mut Core<M>, turn: &mut Turn<'_, M>) {
         let Some(handler) = self.handlers.get(&link) else { return };
         let limit = match handler.state {
@@ -196,18 +193,18 @@ impl<M: Machine> Leader<M> {
             | State::AwaitEpochAck
             | State::NewLeaderAck
             | State::AwaitNewLeaderQuorum => core.settings.init_time(),
-            State::Syncing | State::Forwarding => return self.go_on_syncing(link, core, turn),
+            State::Syncing | State::Forwarding => return self.continue_sync(link, core, turn),
             State::AwaitStartup => return,
             State::Active => core.settings.sync_time(),
         };
-        let silent = turn.now.since(handler.since);
-        if limit <= silent {
-            return self.end(link, turn);
+        let idle = turn.now.since(handler.since);
+        if limit <= idle {
+            return self.close_handler(link, turn);
         }
-        turn.ask(Effect::Arm(Timer::Handler(link), limit - silent));
+        turn.emit(Effect::Arm(Timer::Handler(link), limit - idle));
     }
 
-    /// A packet of a learner.
+    /// Processes a learner's packet, or queues it while the handler is blocked.
     pub fn packet(
         &mut self,
         (link, packet): (Link, ToLeader),
@@ -234,7 +231,7 @@ impl<M: Machine> Leader<M> {
             (State::Hello, ToLeader::FollowerInfo { version, .. })
                 if core.config().version < version =>
             {
-                self.end(link, turn); // it has activated a later configuration
+                self.close_handler(link, turn); // the learner has activated a newer configuration
             }
             (State::Hello, ToLeader::FollowerInfo { sid, accepted_epoch, .. }) => {
                 handler.sid = Some(sid);
@@ -248,14 +245,15 @@ impl<M: Machine> Leader<M> {
                 let sid = handler.sid.expect("FOLLOWERINFO came first");
                 self.block(link, State::AwaitEpochAck, core, turn);
                 if !self.count_epoch_ack(sid, current_epoch, last_zxid, core) {
-                    return self.end(link, turn); // it knows more than this leader
+                    // the learner's history is more recent than the leader's
+                    return self.close_handler(link, turn);
                 }
-                self.epoch_acks_counted(core, turn);
+                self.check_epoch_ack_quorum(core, turn);
             }
             (State::NewLeaderAck, ToLeader::Ack { zxid }) => {
                 let sid = handler.sid.expect("FOLLOWERINFO came first");
                 self.block(link, State::AwaitNewLeaderQuorum, core, turn);
-                self.new_leader_ack(sid, zxid, Some(link), core, turn);
+                self.on_new_leader_ack(sid, zxid, Some(link), core, turn);
             }
             (State::Active, packet) => {
                 handler.deadline_tick = tick + core.settings.sync_limit;
@@ -265,7 +263,7 @@ impl<M: Machine> Leader<M> {
                     self.process_ack(sid, zxid, core, turn);
                 }
             }
-            // Not what the handler expects: it ends.
+            // An unexpected packet ends the handler.
             (State::Hello, ToLeader::AckEpoch { .. } | ToLeader::Ack { .. } | ToLeader::Other)
             | (
                 State::AckEpoch,
@@ -274,7 +272,7 @@ impl<M: Machine> Leader<M> {
             | (
                 State::NewLeaderAck,
                 ToLeader::FollowerInfo { .. } | ToLeader::AckEpoch { .. } | ToLeader::Other,
-            ) => self.end(link, turn),
+            ) => self.close_handler(link, turn),
             (
                 State::AwaitEpoch
                 | State::AwaitEpochAck
@@ -290,11 +288,12 @@ impl<M: Machine> Leader<M> {
     fn block(&mut self, link: Link, state: State, core: &Core<M>, turn: &mut Turn<'_, M>) {
         if let Some(handler) = self.handlers.get_mut(&link) {
             handler.enter(state, turn.now);
-            turn.ask(Effect::Arm(Timer::Handler(link), core.settings.init_time()));
+            turn.emit(Effect::Arm(Timer::Handler(link), core.settings.init_time()));
         }
     }
 
-    /// Reads what came while the handler was blocked, and then notices a broken connection.
+    /// Processes the packets that arrived while the handler was blocked, then checks for a broken
+    /// connection.
     fn resume(&mut self, link: Link, core: &mut Core<M>, turn: &mut Turn<'_, M>) {
         while let Some(handler) = self.handlers.get_mut(&link) {
             if handler.state.blocked() {
@@ -302,7 +301,7 @@ impl<M: Machine> Leader<M> {
             }
             match handler.inbox.pop_front() {
                 Some(packet) => self.read((link, packet), core, turn),
-                None if handler.broken => return self.end(link, turn),
+                None if handler.broken => return self.close_handler(link, turn),
                 None => return,
             }
         }
@@ -310,11 +309,12 @@ impl<M: Machine> Leader<M> {
 
     /// The handlers in a state, oldest connection first.
     fn links_in(&self, state: State) -> Vec<Link> {
-        let there = self.handlers.iter().filter(|(_, handler)| handler.state == state);
-        there.map(|(link, _)| *link).collect()
+        let matching = self.handlers.iter().filter(|(_, handler)| handler.state == state);
+        matching.map(|(link, _)| *link).collect()
     }
 
-    /// `getEpochToPropose`: one more than the highest of a quorum that includes the leader.
+    /// `getEpochToPropose`: picks one more than the highest accepted epoch of a quorum that
+    /// includes the leader.
     fn propose_epoch(
         &mut self,
         sid: Sid,
@@ -323,18 +323,18 @@ impl<M: Machine> Leader<M> {
         turn: &mut Turn<'_, M>,
     ) {
         if self.epoch_fixed {
-            self.promised_late = self.promised_late.max(accepted);
-            return self.epoch_known(core, turn);
+            self.late_accepted_epoch = self.late_accepted_epoch.max(accepted);
+            return self.send_leader_info(core, turn);
         }
         if self.epoch <= accepted {
             self.epoch = accepted.next();
         }
         self.connecting.insert(sid);
-        let with_me = self.connecting.contains(&core.settings.me) && core.is_participant();
-        if with_me && core.is_quorum(&self.connecting) {
+        let includes_self = self.connecting.contains(&core.settings.me) && core.is_participant();
+        if includes_self && core.is_quorum(&self.connecting) {
             self.epoch_fixed = true;
             core.promise(self.epoch, turn);
-            self.epoch_known(core, turn);
+            self.send_leader_info(core, turn);
         }
     }
 
@@ -343,28 +343,29 @@ impl<M: Machine> Leader<M> {
         core.accepted_epoch = self.epoch;
         self.epoch_durable = true;
         self.last_proposed = Zxid::of(self.epoch, 0);
-        self.give_version(core, turn);
+        self.assign_config_version(core, turn);
         self.phase = Phase::AwaitEpochAck;
-        turn.ask(Effect::Arm(Timer::Leader, core.settings.init_time()));
-        self.epoch_known(core, turn);
+        turn.emit(Effect::Arm(Timer::Leader, core.settings.init_time()));
+        self.send_leader_info(core, turn);
         let (epoch, zxid) = self.summary;
         let counted = self.count_epoch_ack(core.settings.me, Some(epoch), zxid, core);
         assert!(counted, "no one is more recent than itself");
-        self.epoch_acks_counted(core, turn);
+        self.check_epoch_ack_quorum(core, turn);
     }
 
-    fn epoch_known(&mut self, core: &mut Core<M>, turn: &mut Turn<'_, M>) {
+    fn send_leader_info(&mut self, core: &mut Core<M>, turn: &mut Turn<'_, M>) {
         if !(core.rules.leading.may_propose)(self.epoch_durable) {
             return;
         }
         for link in self.links_in(State::AwaitEpoch) {
-            turn.ask(Effect::ToLearner(link, ToLearner::LeaderInfo { epoch: self.epoch }));
+            turn.emit(Effect::ToLearner(link, ToLearner::LeaderInfo { epoch: self.epoch }));
             self.block(link, State::AckEpoch, core, turn);
             self.resume(link, core, turn);
         }
     }
 
-    /// `waitForEpochAck`. False: the follower is more recent, its handler ends.
+    /// `waitForEpochAck`. Returns false if the follower is more recent than the leader, which ends
+    /// its handler.
     fn count_epoch_ack(
         &mut self,
         sid: Sid,
@@ -384,14 +385,14 @@ impl<M: Machine> Leader<M> {
         true
     }
 
-    fn epoch_acks_counted(&mut self, core: &mut Core<M>, turn: &mut Turn<'_, M>) {
-        let with_me = self.electing.contains(&core.settings.me);
-        if !self.election_finished && with_me && core.is_quorum(&self.electing) {
+    fn check_epoch_ack_quorum(&mut self, core: &mut Core<M>, turn: &mut Turn<'_, M>) {
+        let includes_self = self.electing.contains(&core.settings.me);
+        if !self.election_finished && includes_self && core.is_quorum(&self.electing) {
             self.election_finished = true;
             self.phase = Phase::PersistEpoch;
-            turn.ask(Effect::Cancel(Timer::Leader));
+            turn.emit(Effect::Cancel(Timer::Leader));
             let ticket = core.ticket(WriteKind::CurrentEpoch);
-            turn.ask(Effect::WriteCurrentEpoch(self.epoch, ticket));
+            turn.emit(Effect::WriteCurrentEpoch(self.epoch, ticket));
         }
         if self.election_finished {
             for link in self.links_in(State::AwaitEpochAck) {
@@ -400,18 +401,18 @@ impl<M: Machine> Leader<M> {
         }
     }
 
-    /// `setCurrentEpoch` of the main thread, which then acknowledges its own NEWLEADER.
+    /// Completes `setCurrentEpoch`. The leader then acknowledges its own NEWLEADER.
     pub fn current_epoch_written(&mut self, core: &mut Core<M>, turn: &mut Turn<'_, M>) {
         core.current_epoch = self.epoch;
         self.phase = Phase::AwaitNewLeaderQuorum;
-        turn.ask(Effect::Arm(Timer::Leader, core.settings.init_time()));
+        turn.emit(Effect::Arm(Timer::Leader, core.settings.init_time()));
         let zxid = Zxid::of(self.epoch, 0);
-        self.new_leader_ack(core.settings.me, zxid, None, core, turn);
+        self.on_new_leader_ack(core.settings.me, zxid, None, core, turn);
     }
 
-    /// `waitForNewLeaderAck`. A wrong zxid passes uncounted.
+    /// `waitForNewLeaderAck`. An ACK with the wrong zxid is not counted, but its handler proceeds.
     #[expect(clippy::too_many_arguments, reason = "the thread's argument and who it is")]
-    fn new_leader_ack(
+    fn on_new_leader_ack(
         &mut self,
         sid: Sid,
         zxid: Zxid,
@@ -419,8 +420,8 @@ impl<M: Machine> Leader<M> {
         core: &mut Core<M>,
         turn: &mut Turn<'_, M>,
     ) {
-        let right = zxid == Zxid::of(self.epoch, 0);
-        if !self.quorum_formed && right {
+        let zxid_matches = zxid == Zxid::of(self.epoch, 0);
+        if !self.quorum_formed && zxid_matches {
             self.new_leader_acks.insert(sid);
             self.quorum_formed = core.has_all_quorums(&self.new_leader_acks);
         }
@@ -430,10 +431,10 @@ impl<M: Machine> Leader<M> {
             }
             if self.phase == Phase::AwaitNewLeaderQuorum {
                 self.phase = Phase::Starting;
-                turn.ask(Effect::Cancel(Timer::Leader));
-                turn.ask(Effect::StartServer { epoch: self.epoch });
+                turn.emit(Effect::Cancel(Timer::Leader));
+                turn.emit(Effect::StartServer { epoch: self.epoch });
             }
-        } else if let Some(link) = link.filter(|_| !right) {
+        } else if let Some(link) = link.filter(|_| !zxid_matches) {
             self.await_startup(link, core, turn);
         }
     }
@@ -451,13 +452,13 @@ impl<M: Machine> Leader<M> {
     fn activate(&mut self, link: Link, core: &mut Core<M>, turn: &mut Turn<'_, M>) {
         if let Some(handler) = self.handlers.get_mut(&link) {
             handler.enter(State::Active, turn.now);
-            turn.ask(Effect::ToLearner(link, ToLearner::UpToDate));
-            turn.ask(Effect::Arm(Timer::Handler(link), core.settings.sync_time()));
+            turn.emit(Effect::ToLearner(link, ToLearner::UpToDate));
+            turn.emit(Effect::Arm(Timer::Handler(link), core.settings.sync_time()));
             self.resume(link, core, turn);
         }
     }
 
-    /// `startZkServer` is over: all of the leader's history is committed.
+    /// Completes `startZkServer`. The leader's whole history is now committed.
     pub fn server_started(&mut self, core: &mut Core<M>, turn: &mut Turn<'_, M>) {
         if self.phase != Phase::Starting {
             return;
@@ -466,21 +467,26 @@ impl<M: Machine> Leader<M> {
         self.last_committed = Zxid::of(self.epoch, 0);
         self.activate_last_seen(core, turn);
         core.db.set_last_processed(self.last_committed);
-        turn.ask(Effect::Leads(self.epoch));
-        turn.ask(Effect::Arm(Timer::HalfTick, core.settings.tick.scaled(1, 2)));
+        turn.emit(Effect::Leads(self.epoch));
+        turn.emit(Effect::Arm(Timer::HalfTick, core.settings.tick.scaled(1, 2)));
         for link in self.links_in(State::AwaitStartup) {
             self.activate(link, core, turn);
         }
     }
 
-    /// The end of `lead`'s loop, each half tick.
-    pub fn half_tick(&mut self, core: &mut Core<M>, turn: &mut Turn<'_, M>) -> Result<(), Leave> {
+    /// One iteration of the loop in `lead`: pings the learners, and checks the quorum every second
+    /// call.
+    pub fn half_tick(
+        &mut self,
+        core: &mut Core<M>,
+        turn: &mut Turn<'_, M>,
+    ) -> Result<(), StepDownReason> {
         if core.log.is_dead() && core.rules.leading.minds_its_log {
-            return Err(Leave("Unexpected internal error"));
+            return Err(StepDownReason("Unexpected internal error"));
         }
-        if self.epoch < self.promised_late && core.rules.leading.minds_promises {
-            core.outbid_by = self.promised_late;
-            return Err(Leave("A voter has promised a later epoch"));
+        if self.epoch < self.late_accepted_epoch && core.rules.leading.minds_promises {
+            core.outbid_by = self.late_accepted_epoch;
+            return Err(StepDownReason("A voter has promised a later epoch"));
         }
         if !self.tick_skip {
             self.tick += 1;
@@ -488,9 +494,9 @@ impl<M: Machine> Leader<M> {
                 "zab/lead-without-quorum",
                 !core.has_all_quorums(&self.synced(core.settings.me)),
                 false
-            ) && !self.goes_on_alone(core, turn)
+            ) && !self.override_quorum_decision(core, turn)
             {
-                return Err(Leave("Not sufficient followers synced"));
+                return Err(StepDownReason("Not sufficient followers synced"));
             }
         }
         self.tick_skip = !self.tick_skip;
@@ -502,40 +508,43 @@ impl<M: Machine> Leader<M> {
                 continue; // the sender thread does not run yet
             }
             if handler.sync_limit.holds(turn.now, core.settings.sync_time()) {
-                turn.ask(Effect::ToLearner(link, ToLearner::Ping { zxid }));
+                turn.emit(Effect::ToLearner(link, ToLearner::Ping { zxid }));
             } else {
-                self.end(link, turn); // "transaction timeout"
+                self.close_handler(link, turn); // "transaction timeout"
             }
         }
-        turn.ask(Effect::Arm(Timer::HalfTick, core.settings.tick.scaled(1, 2)));
+        turn.emit(Effect::Arm(Timer::HalfTick, core.settings.tick.scaled(1, 2)));
         Ok(())
     }
 
-    /// The leader and every learner that was heard of lately; one that still syncs counts.
+    /// The leader and every learner within its acknowledgement deadline, including those still
+    /// synchronising.
     fn synced(&self, me: Sid) -> OrdSet<Sid> {
-        let heard = self.handlers.values().filter(|handler| handler.synced(self.tick));
-        heard.filter_map(|handler| handler.sid).chain([me]).collect()
+        let live = self.handlers.values().filter(|handler| handler.synced(self.tick));
+        live.filter_map(|handler| handler.sid).chain([me]).collect()
     }
 
-    /// `reportLookingSid`: one who voted for this leader looks for one again, after a wait of more
-    /// than `leader.maxTimeToWaitForEpoch`.
-    pub fn voter_looks(&self, now: Monotonic, core: &Core<M>) -> Result<(), Leave> {
+    /// `reportLookingSid`: a server that voted for this leader is LOOKING again. Steps down if
+    /// discovery has taken longer than `leader.maxTimeToWaitForEpoch`.
+    pub fn on_voter_looking(&self, now: Monotonic, core: &Core<M>) -> Result<(), StepDownReason> {
         let limit = core.settings.epoch_wait_max;
-        let waits = self.phase == Phase::AwaitEpoch && !self.epoch_fixed;
-        if waits && limit.is_some_and(|limit| limit < now.since(self.waits_since)) {
+        let is_waiting = self.phase == Phase::AwaitEpoch && !self.epoch_fixed;
+        if is_waiting && limit.is_some_and(|limit| limit < now.since(self.epoch_wait_start)) {
             return self.main_timer();
         }
         Ok(())
     }
 
     /// The main thread waited `initLimit` for a quorum.
-    pub fn main_timer(&self) -> Result<(), Leave> {
+    pub fn main_timer(&self) -> Result<(), StepDownReason> {
         match self.phase {
-            Phase::AwaitEpoch => Err(Leave("Timeout while waiting for epoch from quorum")),
-            Phase::AwaitEpochAck => Err(Leave("Timeout while waiting for epoch to be acked")),
-            Phase::AwaitNewLeaderQuorum => {
-                Err(Leave("Waiting for a quorum of followers, only synced with a minority"))
+            Phase::AwaitEpoch => Err(StepDownReason("Timeout while waiting for epoch from quorum")),
+            Phase::AwaitEpochAck => {
+                Err(StepDownReason("Timeout while waiting for epoch to be acked"))
             }
+            Phase::AwaitNewLeaderQuorum => Err(StepDownReason(
+                "Waiting for a quorum of followers, only synced with a minority",
+            )),
             Phase::Binding | Phase::PersistEpoch | Phase::Starting | Phase::Broadcast => Ok(()),
         }
     }
@@ -545,9 +554,9 @@ impl<M: Machine> Leader<M> {
         core.join_log(turn);
         let links: Vec<Link> = self.handlers.keys().copied().collect();
         for link in links {
-            self.end(link, turn);
+            self.close_handler(link, turn);
         }
-        turn.ask(Effect::Cancel(Timer::Leader));
-        turn.ask(Effect::Cancel(Timer::HalfTick));
+        turn.emit(Effect::Cancel(Timer::Leader));
+        turn.emit(Effect::Cancel(Timer::HalfTick));
     }
 }

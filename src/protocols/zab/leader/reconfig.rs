@@ -1,9 +1,8 @@
-//! Reconfig: a reign under two configurations, and its end when the leader is removed.
+//! The leader's part in reconfiguration: joint quorums, activation and handover to a designated
+//! leader.
 //!
-//! Here: whose acknowledgements a proposal needs, the activation, the designated leader.
-//! Never here: whether a change is allowed (`protocols::zookeeper::reconfig`).
-//! Modelled on: 3.8.4 `Leader#propose`, `#tryToCommit`, `#getDesignatedLeader`, `#startZkServer`,
-//! `#isQuorumSynced`.
+//! Follows ZooKeeper 3.8.4 `Leader#propose`, `#tryToCommit`, `#getDesignatedLeader`,
+//! `#startZkServer` and `#isQuorumSynced`.
 
 use super::Leader;
 use crate::collections::OrdSet;
@@ -14,32 +13,34 @@ use crate::protocols::zab::types::{Sid, Zxid};
 use crate::protocols::zab::verifier::{QuorumVerifier, Voters};
 
 impl<M: Machine> Leader<M> {
-    /// `isQuorumSynced`: the leader, and who is sent its proposals and was heard of lately.
-    pub fn in_step(&self, me: Sid) -> OrdSet<Sid> {
+    /// `isQuorumSynced`: the leader and the forwarding learners that are within their
+    /// acknowledgement deadline.
+    pub fn synced_servers(&self, me: Sid) -> OrdSet<Sid> {
         let handlers = self.handlers.values();
-        let there = handlers.filter(|one| one.state.forwarding() && one.synced(self.tick));
-        there.filter_map(|handler| handler.sid).chain([me]).collect()
+        let synced =
+            handlers.filter(|handler| handler.state.forwarding() && handler.synced(self.tick));
+        synced.filter_map(|handler| handler.sid).chain([me]).collect()
     }
 
-    /// `lead`: a configuration as an operator wrote it takes the version of the first NEWLEADER, by
-    /// which it goes before those of joiners.
-    pub(super) fn give_version(&self, core: &mut Core<M>, turn: &mut Turn<'_, M>) {
+    /// `lead`: gives an operator-written configuration the zxid of the first NEWLEADER as its
+    /// version, so that it takes precedence over those of joining servers.
+    pub(super) fn assign_config_version(&self, core: &mut Core<M>, turn: &mut Turn<'_, M>) {
         let Some(views) = core.views else { return };
         let mut config = views.last_seen;
         if config.version == Zxid::ZERO && views.committed.version == Zxid::ZERO {
             config.version = Zxid::of(self.epoch, 0);
         }
-        core.see(config, turn);
+        core.set_last_seen(config, turn);
     }
 
-    /// `getQuorumVerifierBytes`: what a learner is to activate at UPTODATE.
+    /// `getQuorumVerifierBytes`: the configuration that a learner activates at UPTODATE.
     pub(super) fn config_of_new_leader(&self, core: &Core<M>) -> QuorumVerifier {
         let is_open = self.broadcasting() && !core.rules.sync.sends_open_config;
         core.views.filter(|_| !is_open).map_or(core.config(), |views| views.last_seen)
     }
 
-    /// The votes for a proposal in the configuration in which it has the hardest time, of those
-    /// that there were when it was proposed.
+    /// The votes for a proposal and the total, in whichever applicable configuration it is furthest
+    /// from a quorum. The configurations known when it was proposed apply.
     pub(super) fn votes_for(&self, zxid: Zxid, core: &Core<M>) -> (usize, usize) {
         let acks = &self.outstanding[&zxid].acks;
         let Some(views) = &core.views else { return core.votes(acks) };
@@ -47,21 +48,23 @@ impl<M: Machine> Leader<M> {
             .next()
             .filter(|next| mutation!("zab/no-joint-quorum", next.version <= zxid, false))
             .map(|next| next.voters);
-        let former = self.former.filter(|(_, until)| zxid <= *until).map(|(voters, _)| voters);
+        let former =
+            self.previous_voters.filter(|(_, until)| zxid <= *until).map(|(voters, _)| voters);
         let others = next.into_iter().chain(former).map(|voters| voters.votes(acks));
-        others.fold(core.votes(acks), |one, other| {
-            if 2 * other.0 + one.1 < 2 * one.0 + other.1 { other } else { one }
+        others.fold(core.votes(acks), |weakest, other| {
+            if 2 * other.0 + weakest.1 < 2 * weakest.0 + other.1 { other } else { weakest }
         })
     }
 
-    /// `startZkServer`: the quorums of NEWLEADER have committed what the leader saw last.
+    /// `startZkServer`: activates the last seen configuration, which the NEWLEADER quorums have
+    /// committed.
     pub(super) fn activate_last_seen(&mut self, core: &mut Core<M>, turn: &mut Turn<'_, M>) {
         if let Some(next) = core.views.and_then(|views| views.next()) {
             self.activate_config(next, &self.new_leader_acks.clone(), core, turn);
         }
     }
 
-    /// These servers have committed a configuration. Says who leads it.
+    /// Activates a configuration that `acks` have committed, and returns its leader.
     pub(super) fn activate_config(
         &mut self,
         config: QuorumVerifier,
@@ -70,7 +73,7 @@ impl<M: Machine> Leader<M> {
         turn: &mut Turn<'_, M>,
     ) -> Sid {
         let before = core.config().voters;
-        self.former = Some((before, self.last_proposed));
+        self.previous_voters = Some((before, self.last_proposed));
         core.activate(config, turn);
         if mutation!("zab/removed-leader-stays", core.is_participant(), true) {
             return core.settings.me;
@@ -80,8 +83,8 @@ impl<M: Machine> Leader<M> {
         designated
     }
 
-    /// `getDesignatedLeader`: of the new voters that acknowledged, one that has most of what is
-    /// outstanding.
+    /// `getDesignatedLeader`: among the new voters that acknowledged the change, picks one that has
+    /// acknowledged the most outstanding proposals.
     fn designated_leader(&self, acks: &OrdSet<Sid>, [old, new]: [Voters; 2]) -> Sid {
         let mut candidates = Vec::from_iter(acks.iter().copied().filter(|sid| new.contains(*sid)));
         let mut best = *candidates.first().expect("a quorum of them has acknowledged");

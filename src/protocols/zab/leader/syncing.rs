@@ -1,9 +1,7 @@
-//! Syncing: how the leader's handler of one learner brings it up to date.
+//! Brings one learner up to date, in the step order set by the rules. `zab::sync` chooses between
+//! DIFF, TRUNC and SNAP.
 //!
-//! Here: the steps in the order that the rules give, and what waits behind the learner's first
-//! packet.
-//! Never here: the choice of DIFF, TRUNC or SNAP (`zab::sync`).
-//! Modelled on: 3.8.4 `LearnerHandler#run`, `#syncFollower`, `Leader#startForwarding`.
+//! Follows ZooKeeper 3.8.4 `LearnerHandler#run`, `#syncFollower` and `Leader#startForwarding`.
 
 use super::Leader;
 use crate::collections::OrdMap;
@@ -15,35 +13,35 @@ use crate::protocols::zab::rules::SyncStep;
 use crate::protocols::zab::sync::{self, Plan};
 use crate::protocols::zab::types::{Link, Zxid};
 
-/// How long the other threads go on where a handler lets them: the copying of a log or a tree.
+/// How long other threads run while a handler copies a log or a tree.
 const YIELD: SimDuration = SimDuration::from_millis(2);
 
-/// A sync under way.
+/// A synchronisation in progress.
 #[derive(Clone, Debug)]
-pub(super) struct Syncing<M: Machine> {
+pub(super) struct SyncProgress<M: Machine> {
     steps_done: usize,
     /// `needSnap`.
-    sends_state: bool,
+    need_snap: bool,
     forward_after: Zxid,
-    /// `queuedPackets`; none: the sender thread has started.
+    /// `queuedPackets`. `None` once the sender thread has started.
     queued: Option<Vec<ToLearner<M>>>,
 }
 
 impl<M: Machine> Leader<M> {
     /// `syncFollower`, `startForwarding`, NEWLEADER.
     pub(super) fn sync(&mut self, link: Link, core: &mut Core<M>, turn: &mut Turn<'_, M>) {
-        let syncing = Syncing {
+        let syncing = SyncProgress {
             steps_done: 0,
-            sends_state: false,
+            need_snap: false,
             forward_after: Zxid::ZERO,
             queued: Some(Vec::new()),
         };
         self.syncing.insert(link, syncing);
-        self.go_on_syncing(link, core, turn);
+        self.continue_sync(link, core, turn);
     }
 
-    /// The next steps, up to the end or to one that lets others go on.
-    pub(super) fn go_on_syncing(&mut self, link: Link, core: &mut Core<M>, turn: &mut Turn<'_, M>) {
+    /// Runs the remaining steps, stopping early at one that yields to other threads.
+    pub(super) fn continue_sync(&mut self, link: Link, core: &mut Core<M>, turn: &mut Turn<'_, M>) {
         loop {
             let Some(syncing) = self.syncing.get_mut(&link) else { return };
             let step = core.rules.sync.of_leader.get(syncing.steps_done);
@@ -52,12 +50,12 @@ impl<M: Machine> Leader<M> {
                 Some(SyncStep::Plan) => self.plan_sync(link, core, turn),
                 Some(SyncStep::Forward) => self.start_forwarding(link, core, turn),
                 Some(SyncStep::State) => {
-                    if syncing.sends_state {
+                    if syncing.need_snap {
                         let (zxid, state) = (core.db.last_processed(), core.db.tree().clone());
-                        turn.ask(Effect::ToLearner(link, ToLearner::Snap { zxid, state }));
+                        turn.emit(Effect::ToLearner(link, ToLearner::Snap { zxid, state }));
                     }
                     for packet in syncing.queued.take().unwrap_or_default() {
-                        turn.ask(Effect::ToLearner(link, packet));
+                        turn.emit(Effect::ToLearner(link, packet));
                     }
                 }
                 Some(SyncStep::NewLeader) => {
@@ -66,7 +64,7 @@ impl<M: Machine> Leader<M> {
                     queue_packet(&mut self.syncing, (link, packet), turn);
                 }
                 Some(SyncStep::Yield) => {
-                    return turn.ask(Effect::Arm(Timer::Handler(link), YIELD));
+                    return turn.emit(Effect::Arm(Timer::Handler(link), YIELD));
                 }
                 None => break,
             }
@@ -82,13 +80,14 @@ impl<M: Machine> Leader<M> {
         let Plan { packets, forward_after } =
             sync::plan(&core.db, turn.volume, handler.last_zxid, &core.rules);
         if let Some(syncing) = self.syncing.get_mut(&link) {
-            syncing.sends_state = packets.is_empty();
+            syncing.need_snap = packets.is_empty();
             syncing.forward_after = forward_after;
             syncing.queued = Some(packets);
         }
     }
 
-    /// What is committed is applied within the same step here: `toBeApplied` is empty.
+    /// `startForwarding`. The model commits and applies in one step, so `toBeApplied` is always
+    /// empty.
     fn start_forwarding(&mut self, link: Link, core: &mut Core<M>, turn: &Turn<'_, M>) {
         let Some(syncing) = self.syncing.get_mut(&link) else { return };
         let Some(handler) = self.handlers.get_mut(&link) else { return };
@@ -108,14 +107,14 @@ impl<M: Machine> Leader<M> {
     }
 }
 
-/// `queuePacket`: behind whatever waits for the learner's first packet.
+/// `queuePacket`: sends a packet, or queues it if the learner's sender thread has not started.
 pub(super) fn queue_packet<M: Machine>(
-    syncing: &mut OrdMap<Link, Syncing<M>>,
+    syncing: &mut OrdMap<Link, SyncProgress<M>>,
     (link, packet): (Link, ToLearner<M>),
     turn: &mut Turn<'_, M>,
 ) {
     match syncing.get_mut(&link).and_then(|syncing| syncing.queued.as_mut()) {
         Some(queued) => queued.push(packet),
-        None => turn.ask(Effect::ToLearner(link, packet)),
+        None => turn.emit(Effect::ToLearner(link, packet)),
     }
 }

@@ -1,8 +1,7 @@
-//! Learner: one follower, from the connect to the end of broadcast.
+//! The follower role: connecting to the leader, discovery and broadcast.
 //!
-//! Here: the connect and its retries, discovery, following.
-//! Never here: synchronization (`syncing`), sessions, forwarded requests.
-//! Modelled on: 3.8.4 `Learner`, `Follower`, `FollowerZooKeeperServer`, `SendAckRequestProcessor`.
+//! Follows ZooKeeper 3.8.4 `Learner`, `Follower`, `FollowerZooKeeperServer` and
+//! `SendAckRequestProcessor`.
 
 mod reconfig;
 mod syncing;
@@ -10,22 +9,21 @@ mod syncing;
 use std::collections::VecDeque;
 
 use super::core::{Core, Turn};
-use super::interface::{Effect, Leave, Logged, Machine, Timer, ToLeader, ToLearner};
-use super::rules::{Ending, SyncMode};
+use super::interface::{Effect, Logged, Machine, StepDownReason, Timer, ToLeader, ToLearner};
+use super::rules::{ShutdownPhase, SyncMode};
 use super::types::{Epoch, Sid, Zxid};
 use super::verifier::QuorumVerifier;
 use crate::engine::time::{Monotonic, SimDuration};
 use crate::mutation;
 
-/// `connectToLeader` tries.
+/// The number of attempts in `connectToLeader`.
 const CONNECT_TRIES: u32 = 5;
 
-/// Where the thread stands.
+/// The state of the follower's thread.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Phase {
-    /// A connect is under way.
     Connecting,
-    /// Between two connects.
+    /// Waits before the next connection attempt.
     RetrySleep,
     /// Reads LEADERINFO.
     AwaitLeaderInfo,
@@ -35,27 +33,27 @@ enum Phase {
     AwaitMode,
     /// Reads until NEWLEADER.
     Sync,
-    /// Writes NEWLEADER's configuration, before anything else is done about it.
+    /// Writes the configuration in NEWLEADER before processing the packet.
     PersistViews,
     /// Writes at NEWLEADER.
     AtNewLeader,
     /// Reads until UPTODATE.
-    Sync2,
+    AwaitUpToDate,
     /// Writes at UPTODATE.
     AtUpToDate,
-    /// Serves.
+    /// Serves clients and processes broadcasts.
     Follow,
 }
 
-/// A follower of one leader. All volatile.
+/// The volatile state of a follower of one leader.
 #[derive(Clone, Debug)]
 pub struct Learner<M: Machine> {
     leader: Sid,
     phase: Phase,
-    tries: u32,
-    began: Monotonic,
-    last_heard: Monotonic,
-    /// As read before FOLLOWERINFO.
+    attempts: u32,
+    started_at: Monotonic,
+    last_received: Monotonic,
+    /// The last processed zxid, read before sending FOLLOWERINFO.
     last_zxid: Zxid,
     epoch: Epoch,
     /// `newLeaderQV`.
@@ -69,13 +67,13 @@ pub struct Learner<M: Machine> {
     committed: VecDeque<Zxid>,
     /// The last proposal of the sync.
     last_queued: Zxid,
-    /// `pendingTxns`: logged or on the way, not committed.
+    /// `pendingTxns`: submitted to the log but not committed.
     pending: VecDeque<Logged<M::Txn>>,
-    /// Steps at NEWLEADER that are done.
+    /// The number of NEWLEADER steps completed.
     steps_done: usize,
-    /// Acknowledgements of transactions that wait for UPTODATE.
+    /// Transaction acknowledgements held back until UPTODATE.
     held_acks: Option<Vec<Zxid>>,
-    /// Packets that came while the thread wrote.
+    /// Packets that arrived during a blocking write.
     inbox: VecDeque<ToLearner<M>>,
     lost: bool,
     /// `State.ERROR` of its server: a write to the log failed.
@@ -88,9 +86,9 @@ impl<M: Machine> Learner<M> {
         let mut learner = Learner {
             leader,
             phase: Phase::Connecting,
-            tries: 0,
-            began: turn.now,
-            last_heard: turn.now,
+            attempts: 0,
+            started_at: turn.now,
+            last_received: turn.now,
             last_zxid: Zxid::ZERO,
             epoch: Epoch(0),
             config: QuorumVerifier::STATIC,
@@ -111,71 +109,73 @@ impl<M: Machine> Learner<M> {
         learner
     }
 
-    /// Whether the server runs.
+    /// Whether the follower is serving.
     pub fn following(&self) -> bool {
         self.phase == Phase::Follow
     }
 
-    /// How its service ends if it ends now.
-    pub fn ending(&self) -> Ending {
+    /// The kind of shutdown that applies if the role ends now.
+    pub fn ending(&self) -> ShutdownPhase {
         match (self.phase, self.mode) {
-            (Phase::Follow, _) => Ending::Served,
-            (Phase::AtNewLeader | Phase::Sync2 | Phase::AtUpToDate, SyncMode::None) => {
-                Ending::Unserved
+            (Phase::Follow, _) => ShutdownPhase::Served,
+            (Phase::AtNewLeader | Phase::AwaitUpToDate | Phase::AtUpToDate, SyncMode::None) => {
+                ShutdownPhase::Unserved
             }
-            (_, SyncMode::None) => Ending::Early,
-            (_, mode) => Ending::Syncing(mode),
+            (_, SyncMode::None) => ShutdownPhase::Early,
+            (_, mode) => ShutdownPhase::Syncing(mode),
         }
     }
 
-    /// Whether its server has failed and the thread has not looked yet.
+    /// Whether the server has failed without the thread having noticed yet.
     pub const fn failed(&self) -> bool {
         self.failed
     }
 
-    /// The log thread has ended: the loop ends after the next packet. Before UPTODATE nobody
-    /// looks, and `startServing` overwrites the state: the leader closes a follower that
-    /// acknowledges nothing.
-    pub fn log_failed(&mut self, core: &mut Core<M>) -> Result<(), Leave> {
+    /// Handles the death of the log thread. A serving follower leaves its loop after the next
+    /// packet. Before UPTODATE the state is not checked and `startServing` overwrites it, so the
+    /// follower continues until the leader drops it for missing acknowledgements.
+    pub fn log_failed(&mut self, core: &mut Core<M>) -> Result<(), StepDownReason> {
         let awaited = self.awaits_log(core);
         core.log.fail();
         self.failed = mutation!("zab/ignore-dead-log-thread", self.following(), false)
             && core.rules.leading.minds_its_log;
         if awaited {
-            return Err(Leave("Exception when following the leader")); // it waits for the log
+            return Err(StepDownReason("Exception when following the leader"));
         }
         Ok(())
     }
 
-    /// Whom it follows.
     pub const fn leader(&self) -> Sid {
         self.leader
     }
 
-    /// The leader's reign.
     pub const fn epoch(&self) -> Epoch {
         self.epoch
     }
 
     fn dial(&mut self, remaining: SimDuration, turn: &mut Turn<'_, M>) {
         self.phase = Phase::Connecting;
-        self.tries += 1;
-        turn.ask(Effect::DialLeader(self.leader));
-        turn.ask(Effect::Arm(Timer::Learner, remaining));
+        self.attempts += 1;
+        turn.emit(Effect::DialLeader(self.leader));
+        turn.emit(Effect::Arm(Timer::Learner, remaining));
     }
 
-    /// A connect failed: sleep and try again, within tries and budget.
-    pub fn refused(&mut self, core: &Core<M>, turn: &mut Turn<'_, M>) -> Result<(), Leave> {
+    /// Handles a failed connection attempt. Retries after a delay while attempts and time remain.
+    pub fn refused(
+        &mut self,
+        core: &Core<M>,
+        turn: &mut Turn<'_, M>,
+    ) -> Result<(), StepDownReason> {
         if self.phase != Phase::Connecting {
             return Ok(());
         }
         let budget = core.settings.connect_time();
-        let remaining = budget.saturating_sub(turn.now.since(self.began));
-        if remaining <= core.settings.connect_retry || CONNECT_TRIES <= self.tries {
-            return Err(Leave("Failed connect to leader"));
+        let remaining = budget.saturating_sub(turn.now.since(self.started_at));
+        if remaining <= core.settings.connect_retry || CONNECT_TRIES <= self.attempts {
+            return Err(StepDownReason("Failed connect to leader"));
         }
         self.phase = Phase::RetrySleep;
-        turn.ask(Effect::Arm(Timer::Learner, core.settings.connect_retry));
+        turn.emit(Effect::Arm(Timer::Learner, core.settings.connect_retry));
         Ok(())
     }
 
@@ -186,34 +186,35 @@ impl<M: Machine> Learner<M> {
         }
         self.last_zxid = core.db.last_processed();
         self.phase = Phase::AwaitLeaderInfo;
-        self.last_heard = turn.now;
-        let (sid, accepted_epoch) = (core.settings.me, core.bid());
+        self.last_received = turn.now;
+        let (sid, accepted_epoch) = (core.settings.me, core.epoch_floor());
         let version = core.config().version;
-        turn.ask(Effect::ToLeader(ToLeader::FollowerInfo { sid, accepted_epoch, version }));
-        turn.ask(Effect::Arm(Timer::Learner, core.settings.init_time()));
+        turn.emit(Effect::ToLeader(ToLeader::FollowerInfo { sid, accepted_epoch, version }));
+        turn.emit(Effect::Arm(Timer::Learner, core.settings.init_time()));
     }
 
-    /// The connection ended. While the thread writes, it hears of it afterwards.
-    pub fn lost(&mut self) -> Result<(), Leave> {
-        if self.writing() {
+    /// Handles the loss of the connection. During a blocking write, this is deferred until the
+    /// write completes.
+    pub fn lost(&mut self) -> Result<(), StepDownReason> {
+        if self.is_writing() {
             self.lost = true;
             return Ok(());
         }
-        Err(Leave("Exception when following the leader"))
+        Err(StepDownReason("Exception when following the leader"))
     }
 
-    /// The connect's budget, the sleep between two tries, or a read timed out.
-    pub fn timer(&mut self, core: &Core<M>, turn: &mut Turn<'_, M>) -> Result<(), Leave> {
+    /// Handles the connect timeout, the retry delay or a read timeout.
+    pub fn timer(&mut self, core: &Core<M>, turn: &mut Turn<'_, M>) -> Result<(), StepDownReason> {
         match self.phase {
             Phase::Connecting => {
-                turn.ask(Effect::HangUp);
+                turn.emit(Effect::HangUp);
                 self.refused(core, turn)
             }
             Phase::RetrySleep => {
-                let spent = turn.now.since(self.began);
+                let spent = turn.now.since(self.started_at);
                 let remaining = core.settings.connect_time().saturating_sub(spent);
                 if remaining.is_zero() {
-                    return Err(Leave("connectToLeader exceeded on retries"));
+                    return Err(StepDownReason("connectToLeader exceeded on retries"));
                 }
                 self.dial(remaining, turn);
                 Ok(())
@@ -221,13 +222,13 @@ impl<M: Machine> Learner<M> {
             Phase::AwaitLeaderInfo
             | Phase::AwaitMode
             | Phase::Sync
-            | Phase::Sync2
+            | Phase::AwaitUpToDate
             | Phase::Follow => {
-                let (limit, silent) = (self.read_limit(core), turn.now.since(self.last_heard));
-                if limit <= silent {
-                    return Err(Leave("SocketTimeoutException: Read timed out"));
+                let (limit, idle) = (self.read_timeout(core), turn.now.since(self.last_received));
+                if limit <= idle {
+                    return Err(StepDownReason("SocketTimeoutException: Read timed out"));
                 }
-                turn.ask(Effect::Arm(Timer::Learner, limit - silent));
+                turn.emit(Effect::Arm(Timer::Learner, limit - idle));
                 Ok(())
             }
             Phase::PersistAccepted
@@ -237,9 +238,9 @@ impl<M: Machine> Learner<M> {
         }
     }
 
-    const fn read_limit(&self, core: &Core<M>) -> SimDuration {
+    const fn read_timeout(&self, core: &Core<M>) -> SimDuration {
         match self.phase {
-            Phase::Sync2 | Phase::AtUpToDate | Phase::Follow => core.settings.sync_time(),
+            Phase::AwaitUpToDate | Phase::AtUpToDate | Phase::Follow => core.settings.sync_time(),
             Phase::Connecting
             | Phase::RetrySleep
             | Phase::AwaitLeaderInfo
@@ -251,62 +252,62 @@ impl<M: Machine> Learner<M> {
         }
     }
 
-    const fn writing(&self) -> bool {
+    const fn is_writing(&self) -> bool {
         matches!(
             self.phase,
             Phase::PersistAccepted | Phase::PersistViews | Phase::AtNewLeader | Phase::AtUpToDate
         )
     }
 
-    /// A packet of the leader.
+    /// Processes a packet from the leader, or queues it during a blocking write.
     pub fn packet(
         &mut self,
         packet: ToLearner<M>,
         core: &mut Core<M>,
         turn: &mut Turn<'_, M>,
-    ) -> Result<(), Leave> {
-        if self.writing() {
+    ) -> Result<(), StepDownReason> {
+        if self.is_writing() {
             self.inbox.push_back(packet);
             return Ok(());
         }
-        self.last_heard = turn.now;
-        self.mind_config(&packet, core, turn)?;
+        self.last_received = turn.now;
+        self.process_config(&packet, core, turn)?;
         match self.phase {
             Phase::PersistViews => {
                 self.inbox.push_front(packet);
                 Ok(())
             }
-            Phase::AwaitLeaderInfo => self.leader_info(&packet, core, turn),
+            Phase::AwaitLeaderInfo => self.on_leader_info(&packet, core, turn),
             Phase::AwaitMode => self.begin_sync(packet, core, turn),
             Phase::Sync => self.sync(packet, core, turn),
-            Phase::Sync2 => self.sync_2(packet, core, turn),
+            Phase::AwaitUpToDate => self.sync_after_new_leader(packet, core, turn),
             Phase::Follow => {
                 self.follow(packet, core, turn);
                 if core.designated.is_some() {
                     return Err(reconfig::MAJOR_CHANGE);
                 }
-                if self.failed { Err(Leave("Unexpected internal error")) } else { Ok(()) }
+                if self.failed { Err(StepDownReason("Unexpected internal error")) } else { Ok(()) }
             }
             Phase::Connecting
             | Phase::RetrySleep
             | Phase::PersistAccepted
             | Phase::AtNewLeader
-            | Phase::AtUpToDate => Err(Leave("a packet before the connection")),
+            | Phase::AtUpToDate => Err(StepDownReason("a packet before the connection")),
         }
     }
 
-    fn leader_info(
+    fn on_leader_info(
         &mut self,
         packet: &ToLearner<M>,
         core: &mut Core<M>,
         turn: &mut Turn<'_, M>,
-    ) -> Result<(), Leave> {
+    ) -> Result<(), StepDownReason> {
         let ToLearner::LeaderInfo { epoch } = *packet else {
-            return Err(Leave("First packet should have been LEADERINFO"));
+            return Err(StepDownReason("First packet should have been LEADERINFO"));
         };
         let promised = core.promised();
         if epoch < promised {
-            return Err(Leave("Leaders epoch is less than accepted epoch"));
+            return Err(StepDownReason("Leaders epoch is less than accepted epoch"));
         }
         self.epoch = epoch;
         if promised < epoch {
@@ -320,16 +321,16 @@ impl<M: Machine> Learner<M> {
 
     fn ack_epoch(&mut self, current_epoch: Option<Epoch>, turn: &mut Turn<'_, M>) {
         let last_zxid = self.last_zxid;
-        turn.ask(Effect::ToLeader(ToLeader::AckEpoch { current_epoch, last_zxid }));
+        turn.emit(Effect::ToLeader(ToLeader::AckEpoch { current_epoch, last_zxid }));
         self.phase = Phase::AwaitMode;
     }
 
-    /// `acceptedEpoch` is durable: only now the promise is sent.
+    /// Sends ACKEPOCH once `acceptedEpoch` is durable, so that the promise survives a crash.
     pub fn accepted_epoch_written(
         &mut self,
         core: &mut Core<M>,
         turn: &mut Turn<'_, M>,
-    ) -> Result<(), Leave> {
+    ) -> Result<(), StepDownReason> {
         if self.phase != Phase::PersistAccepted {
             return Ok(());
         }
@@ -338,14 +339,16 @@ impl<M: Machine> Learner<M> {
         self.resume(core, turn)
     }
 
-    /// Reads what came while the thread wrote.
-    fn resume(&mut self, core: &mut Core<M>, turn: &mut Turn<'_, M>) -> Result<(), Leave> {
-        self.last_heard = turn.now;
-        turn.ask(Effect::Arm(Timer::Learner, self.read_limit(core)));
-        while !self.writing() {
+    /// Processes the packets that arrived during a blocking write.
+    fn resume(&mut self, core: &mut Core<M>, turn: &mut Turn<'_, M>) -> Result<(), StepDownReason> {
+        self.last_received = turn.now;
+        turn.emit(Effect::Arm(Timer::Learner, self.read_timeout(core)));
+        while !self.is_writing() {
             match self.inbox.pop_front() {
                 Some(packet) => self.packet(packet, core, turn)?,
-                None if self.lost => return Err(Leave("Exception when following the leader")),
+                None if self.lost => {
+                    return Err(StepDownReason("Exception when following the leader"));
+                }
                 None => return Ok(()),
             }
         }
@@ -354,7 +357,7 @@ impl<M: Machine> Learner<M> {
 
     fn follow(&mut self, packet: ToLearner<M>, core: &mut Core<M>, turn: &mut Turn<'_, M>) {
         match packet {
-            ToLearner::Ping { zxid } => turn.ask(Effect::ReplyPing(zxid)),
+            ToLearner::Ping { zxid } => turn.emit(Effect::ReplyPing(zxid)),
             ToLearner::Proposal(logged) => {
                 self.log_request(logged, core);
                 core.kick_log(turn);
@@ -378,26 +381,31 @@ impl<M: Machine> Learner<M> {
         core.log.submit(logged);
     }
 
-    /// `FollowerZooKeeperServer#commit`. It does not wait for the own fsync.
+    /// `FollowerZooKeeperServer#commit`. Does not wait for the local fsync.
     fn commit(&mut self, zxid: Zxid, core: &mut Core<M>, turn: &mut Turn<'_, M>) {
-        let Some(head) = self.pending.pop_front() else { return }; // only a warning
+        // upstream only logs a warning
+        let Some(head) = self.pending.pop_front() else { return };
         if head.zxid != zxid {
-            return turn.ask(Effect::Exit("UNMATCHED_TXN_COMMIT"));
+            return turn.emit(Effect::Exit("UNMATCHED_TXN_COMMIT"));
         }
         core.commit(head, turn);
     }
 
     /// `SendAckRequestProcessor`: a batch is durable.
-    pub fn log_flushed(&mut self, core: &mut Core<M>, turn: &mut Turn<'_, M>) -> Result<(), Leave> {
+    pub fn log_flushed(
+        &mut self,
+        core: &mut Core<M>,
+        turn: &mut Turn<'_, M>,
+    ) -> Result<(), StepDownReason> {
         let durable = core.log_flushed(turn);
         match &mut self.held_acks {
             Some(held) => held.extend(durable),
             None => {
                 for zxid in durable {
-                    turn.ask(Effect::ToLeader(ToLeader::Ack { zxid }));
+                    turn.emit(Effect::ToLeader(ToLeader::Ack { zxid }));
                 }
             }
         }
-        if self.awaits_log(core) { self.at_new_leader(core, turn) } else { Ok(()) }
+        if self.awaits_log(core) { self.run_new_leader_steps(core, turn) } else { Ok(()) }
     }
 }

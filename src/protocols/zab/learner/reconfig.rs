@@ -1,40 +1,39 @@
-//! Reconfig: the packets by which a learner hears of configurations.
+//! The learner's part in reconfiguration. PROPOSAL and NEWLEADER announce a configuration;
+//! COMMITANDACTIVATE and UPTODATE activate it.
 //!
-//! Here: PROPOSAL and NEWLEADER, which show one; COMMITANDACTIVATE and UPTODATE, which activate it.
-//! Never here: what else these packets do.
-//! Modelled on: 3.8.4 `Learner#syncWithLeader`, `Follower#processPacket`,
+//! Follows ZooKeeper 3.8.4 `Learner#syncWithLeader`, `Follower#processPacket` and
 //! `QuorumPeer#processReconfig`.
 
 use super::{Learner, Phase};
 use crate::protocols::zab::core::{Core, Turn};
-use crate::protocols::zab::interface::{Leave, Machine, ToLearner};
-use crate::protocols::zab::reconfig::proposed;
+use crate::protocols::zab::interface::{Machine, StepDownReason, ToLearner};
+use crate::protocols::zab::reconfig::proposed_config;
 use crate::protocols::zab::types::Zxid;
 use crate::protocols::zab::verifier::QuorumVerifier;
 
-/// Its leader is one no more.
-pub(super) const MAJOR_CHANGE: Leave = Leave("changes proposed in reconfig");
+/// A reconfiguration has replaced the leader.
+pub(super) const MAJOR_CHANGE: StepDownReason = StepDownReason("changes proposed in reconfig");
 
 impl<M: Machine> Learner<M> {
-    /// What a packet says about configurations, before anything else is done with it.
-    pub(super) fn mind_config(
+    /// Applies any configuration change in a packet, before the packet's normal processing.
+    pub(super) fn process_config(
         &mut self,
         packet: &ToLearner<M>,
         core: &mut Core<M>,
         turn: &mut Turn<'_, M>,
-    ) -> Result<(), Leave> {
+    ) -> Result<(), StepDownReason> {
         let Some(views) = core.views else { return Ok(()) };
         if let ToLearner::Proposal(logged) = packet
-            && let Some(config) = proposed::<M>(logged)
+            && let Some(config) = proposed_config::<M>(logged)
         {
-            core.see(config, turn);
+            core.set_last_seen(config, turn);
         } else if let ToLearner::NewLeader { config, .. } = *packet {
             self.config = config;
-            // Upstream's NEWLEADER is never older than a proposal of its own reign.
+            // Upstream's NEWLEADER is never older than a proposal of the same epoch.
             let seen = views.last_seen;
             let is_older = seen.version.epoch() == self.epoch && config.version < seen.version;
-            let is_news = !is_older && config != QuorumVerifier::STATIC;
-            core.see(if is_news { config } else { seen }, turn);
+            let is_new = !is_older && config != QuorumVerifier::STATIC;
+            core.set_last_seen(if is_new { config } else { seen }, turn);
             if 0 < core.log.configs_awaited {
                 self.phase = Phase::PersistViews;
             }
@@ -45,32 +44,33 @@ impl<M: Machine> Learner<M> {
         {
             core.designate(designated, zxid);
             if !self.following() {
-                return Err(MAJOR_CHANGE); // who follows commits first
+                return Err(MAJOR_CHANGE); // a serving follower commits before it leaves
             }
         } else if let ToLearner::UpToDate = packet
             && let Some(before) = core.activate(self.config, turn)
             && !(before.contains(self.leader) && self.config.voters.contains(self.leader))
         {
-            return Err(MAJOR_CHANGE); // into an election
+            return Err(MAJOR_CHANGE); // starts an election
         }
         Ok(())
     }
 
-    /// The configuration that a COMMITANDACTIVATE means, if the learner finds it.
+    /// The configuration that a COMMITANDACTIVATE refers to, if the learner can find its proposal.
     fn to_activate(&self, zxid: Zxid, core: &Core<M>) -> Option<QuorumVerifier> {
         if self.following() {
-            return proposed::<M>(self.pending.front()?);
+            return proposed_config::<M>(self.pending.front()?);
         }
         let ahead = self.not_committed.iter().position(|logged| logged.zxid == zxid)?;
-        proposed::<M>(&self.not_committed[ahead]).filter(|_| (core.rules.sync.activates)(ahead))
+        proposed_config::<M>(&self.not_committed[ahead])
+            .filter(|_| (core.rules.sync.activates)(ahead))
     }
 
-    /// NEWLEADER has waited for the file of configurations.
-    pub(in crate::protocols::zab) fn views_written(
+    /// Resumes processing NEWLEADER once the dynamic configuration is durable.
+    pub(in crate::protocols::zab) fn on_views_written(
         &mut self,
         core: &mut Core<M>,
         turn: &mut Turn<'_, M>,
-    ) -> Result<(), Leave> {
+    ) -> Result<(), StepDownReason> {
         if self.phase != Phase::PersistViews || 0 < core.log.configs_awaited {
             return Ok(());
         }

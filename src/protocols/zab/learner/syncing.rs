@@ -1,16 +1,14 @@
-//! Syncing: how a learner takes over its leader's history, from the first packet to UPTODATE.
+//! Synchronises a learner with its leader, from DIFF, TRUNC or SNAP to UPTODATE.
 //!
-//! Here: DIFF, TRUNC and SNAP; the steps at NEWLEADER in the order that the rules give.
-//! Never here: discovery, following.
-//! Modelled on: 3.8.4 and 3.9.4 `Learner#syncWithLeader`, `ZKDatabase#truncateLog`.
+//! Follows ZooKeeper 3.8.4 and 3.9.4 `Learner#syncWithLeader` and `ZKDatabase#truncateLog`.
 
 use super::{Learner, Phase};
 use crate::mutation;
 use crate::protocols::zab::core::{Core, Turn};
 use crate::protocols::zab::interface::{
-    Effect, Leave, Logged, Machine, ToLeader, ToLearner, WriteKind,
+    Effect, Logged, Machine, StepDownReason, ToLeader, ToLearner, WriteKind,
 };
-use crate::protocols::zab::rules::{DiskRules, NewLeaderStep, Newer, Part, SyncMode};
+use crate::protocols::zab::rules::{DiskRules, LogScope, NewLeaderStep, NewerSnapshots, SyncMode};
 use crate::protocols::zab::types::Zxid;
 
 impl<M: Machine> Learner<M> {
@@ -20,7 +18,7 @@ impl<M: Machine> Learner<M> {
         packet: ToLearner<M>,
         core: &mut Core<M>,
         turn: &mut Turn<'_, M>,
-    ) -> Result<(), Leave> {
+    ) -> Result<(), StepDownReason> {
         match packet {
             ToLearner::Diff { .. } => {
                 self.mode = SyncMode::Diff;
@@ -35,7 +33,7 @@ impl<M: Machine> Learner<M> {
                 core.db.replace(state, zxid);
                 if core.rules.disk.snap_begins_log {
                     core.log.rolled();
-                    turn.ask(Effect::RollLog);
+                    turn.emit(Effect::RollLog);
                 }
             }
             ToLearner::LeaderInfo { .. }
@@ -45,19 +43,19 @@ impl<M: Machine> Learner<M> {
             | ToLearner::Commit { .. }
             | ToLearner::CommitAndActivate { .. }
             | ToLearner::Ping { .. }
-            | ToLearner::Other => return Err(Leave("Got unexpected packet from leader")),
+            | ToLearner::Other => return Err(StepDownReason("Got unexpected packet from leader")),
         }
         self.phase = Phase::Sync;
         Ok(())
     }
 
-    /// Until NEWLEADER.
+    /// Handles packets up to and including NEWLEADER.
     pub(super) fn sync(
         &mut self,
         packet: ToLearner<M>,
         core: &mut Core<M>,
         turn: &mut Turn<'_, M>,
-    ) -> Result<(), Leave> {
+    ) -> Result<(), StepDownReason> {
         match packet {
             ToLearner::Proposal(logged) => self.proposal_in_sync(logged, core),
             ToLearner::Commit { zxid } | ToLearner::CommitAndActivate { zxid, .. } => {
@@ -67,7 +65,7 @@ impl<M: Machine> Learner<M> {
                 self.phase = Phase::AtNewLeader;
                 let synced = (core.rules.disk.snapshot_synced)(self.mode);
                 let waits = self.snapshot_needed && core.save(synced, turn);
-                if waits { Ok(()) } else { self.at_new_leader(core, turn) }
+                if waits { Ok(()) } else { self.run_new_leader_steps(core, turn) }
             }
             ToLearner::LeaderInfo { .. }
             | ToLearner::Diff { .. }
@@ -79,99 +77,105 @@ impl<M: Machine> Learner<M> {
         }
     }
 
-    /// `enforceContinuousProposal`: a reign's proposals come without a gap.
-    fn proposal_in_sync(&mut self, logged: Logged<M::Txn>, core: &Core<M>) -> Result<(), Leave> {
+    /// `enforceContinuousProposal`: the proposals of one epoch must arrive without a gap.
+    fn proposal_in_sync(
+        &mut self,
+        logged: Logged<M::Txn>,
+        core: &Core<M>,
+    ) -> Result<(), StepDownReason> {
         let (last, zxid) = (self.last_queued, logged.zxid);
-        let follows = last == Zxid::ZERO || zxid == last.next() || last.epoch() < zxid.epoch();
-        if core.rules.sync.minds_gaps && !follows {
-            return Err(Leave("DIFF sync got a proposal that does not follow"));
+        let is_contiguous =
+            last == Zxid::ZERO || zxid == last.next() || last.epoch() < zxid.epoch();
+        if core.rules.sync.minds_gaps && !is_contiguous {
+            return Err(StepDownReason("DIFF sync got a proposal that does not follow"));
         }
         self.last_queued = zxid;
         self.not_committed.push_back(logged);
         Ok(())
     }
 
-    /// COMMIT during the sync. The head of the queue is looked at first, whatever is to be done
-    /// with it: an empty queue is a NullPointerException (ZOOKEEPER-4394).
-    fn commit_in_sync(&mut self, zxid: Zxid, core: &mut Core<M>) -> Result<(), Leave> {
+    /// Handles COMMIT during synchronisation. Upstream always reads the head of the queue first, so
+    /// an empty queue throws a NullPointerException (ZOOKEEPER-4394).
+    fn commit_in_sync(&mut self, zxid: Zxid, core: &mut Core<M>) -> Result<(), StepDownReason> {
         let Some(head) = self.not_committed.front() else {
-            return Err(Leave("NullPointerException: no proposal for the commit"));
+            return Err(StepDownReason("NullPointerException: no proposal for the commit"));
         };
         if self.write_to_log {
             self.committed.push_back(zxid);
         } else if head.zxid == zxid
             && let Some(logged) = self.not_committed.pop_front()
         {
-            apply(&logged, core); // to memory at once, not logged
+            apply(&logged, core); // applied in memory without being logged
         }
         Ok(())
     }
 
-    /// What the sync brought is durable as a snapshot.
-    pub(in crate::protocols::zab) fn snapshot_written(
+    /// Continues NEWLEADER once the synchronised state is durable as a snapshot.
+    pub(in crate::protocols::zab) fn on_snapshot_written(
         &mut self,
         core: &mut Core<M>,
         turn: &mut Turn<'_, M>,
-    ) -> Result<(), Leave> {
+    ) -> Result<(), StepDownReason> {
         if self.phase != Phase::AtNewLeader {
             return Ok(());
         }
-        // Who stands at the beginning of an epoch in which nothing was proposed is sent a state
-        // that is older than its disk. Not sooner: that disk alone may hold what was committed.
+        // A learner at the start of an epoch with no proposals receives a state older than its
+        // disk. Truncate only now, because until the snapshot is durable that disk may hold the
+        // only copy of committed data.
         let keep = core.db.last_processed();
-        let cuts = core.rules.disk.snap_cuts && self.mode == SyncMode::Snap;
-        if cuts && keep < turn.volume.last_logged() {
-            turn.ask(Effect::TruncateLog(keep));
-            turn.ask(Effect::RemoveSnapshots(keep));
-            core.log.cut(core.rules.disk.reopens);
+        let truncates = core.rules.disk.snap_cuts && self.mode == SyncMode::Snap;
+        if truncates && keep < turn.volume.last_logged() {
+            turn.emit(Effect::TruncateLog(keep));
+            turn.emit(Effect::RemoveSnapshots(keep));
+            core.log.on_truncated(core.rules.disk.reopens);
         }
-        self.at_new_leader(core, turn)
+        self.run_new_leader_steps(core, turn)
     }
 
     /// `currentEpoch` is durable.
-    pub(in crate::protocols::zab) fn current_epoch_written(
+    pub(in crate::protocols::zab) fn on_current_epoch_written(
         &mut self,
         core: &mut Core<M>,
         turn: &mut Turn<'_, M>,
-    ) -> Result<(), Leave> {
-        if !self.writing() {
+    ) -> Result<(), StepDownReason> {
+        if !self.is_writing() {
             return Ok(());
         }
         core.current_epoch = self.epoch;
         self.steps_done += 1;
-        self.at_new_leader(core, turn)
+        self.run_new_leader_steps(core, turn)
     }
 
-    /// NEWLEADER, step by step, in the order that the rules give; what is left behind the
-    /// acknowledgement, at UPTODATE.
-    pub(super) fn at_new_leader(
+    /// Runs the NEWLEADER steps in the order set by the rules. Steps after the acknowledgement run
+    /// at UPTODATE.
+    pub(super) fn run_new_leader_steps(
         &mut self,
         core: &mut Core<M>,
         turn: &mut Turn<'_, M>,
-    ) -> Result<(), Leave> {
+    ) -> Result<(), StepDownReason> {
         self.write_to_log = true;
         let steps = core.rules.sync.at_new_leader;
         while let Some(step) = steps.get(self.steps_done) {
             match step {
                 NewLeaderStep::PersistEpoch => {
                     let ticket = core.ticket(WriteKind::CurrentEpoch);
-                    turn.ask(Effect::WriteCurrentEpoch(self.epoch, ticket));
+                    turn.emit(Effect::WriteCurrentEpoch(self.epoch, ticket));
                     return Ok(());
                 }
                 NewLeaderStep::HoldAcks => self.held_acks = Some(Vec::new()),
-                NewLeaderStep::Log(Part::All) => {
+                NewLeaderStep::Log(LogScope::All) => {
                     self.mode = SyncMode::None;
                     self.queue_to_log(core, turn);
                 }
-                NewLeaderStep::Log(Part::Committed) => self.log_committed(core, turn),
+                NewLeaderStep::Log(LogScope::Committed) => self.log_committed(core, turn),
                 NewLeaderStep::AwaitLog if !core.log.idle() => return Ok(()),
                 NewLeaderStep::AwaitLog => {}
                 NewLeaderStep::Acknowledge => {
                     self.mode = SyncMode::None;
-                    self.phase = Phase::Sync2;
+                    self.phase = Phase::AwaitUpToDate;
                     self.steps_done += 1;
                     let zxid = Zxid::of(self.epoch, 0);
-                    turn.ask(Effect::ToLeader(ToLeader::Ack { zxid }));
+                    turn.emit(Effect::ToLeader(ToLeader::Ack { zxid }));
                     return self.resume(core, turn);
                 }
             }
@@ -184,10 +188,10 @@ impl<M: Machine> Learner<M> {
     /// Whether the thread waits for the log.
     pub(super) fn awaits_log(&self, core: &Core<M>) -> bool {
         let step = core.rules.sync.at_new_leader.get(self.steps_done);
-        self.writing() && step == Some(&NewLeaderStep::AwaitLog)
+        self.is_writing() && step == Some(&NewLeaderStep::AwaitLog)
     }
 
-    /// Every queued proposal to `pendingTxns` and to the log thread.
+    /// Moves every queued proposal to `pendingTxns` and the log thread.
     fn queue_to_log(&mut self, core: &mut Core<M>, turn: &mut Turn<'_, M>) {
         for logged in std::mem::take(&mut self.not_committed) {
             self.log_request(logged, core);
@@ -195,11 +199,11 @@ impl<M: Machine> Learner<M> {
         core.kick_log(turn);
     }
 
-    /// What is committed is appended and applied by this very thread, and acknowledged by nobody.
+    /// Appends and applies the committed proposals on this thread, without acknowledging them.
     fn log_committed(&mut self, core: &mut Core<M>, turn: &mut Turn<'_, M>) {
         let mut written = false;
         for zxid in std::mem::take(&mut self.committed) {
-            // Another one in front is only warned of.
+            // Upstream only logs a warning if the head has a different zxid.
             let head = self.not_committed.pop_front_if(|head| head.zxid == zxid);
             if let Some(logged) = head {
                 apply(&logged, core);
@@ -209,17 +213,17 @@ impl<M: Machine> Learner<M> {
         }
         if written {
             core.log.write_through();
-            turn.ask(Effect::SyncLog(core.ticket(WriteKind::Log)));
+            turn.emit(Effect::SyncLog(core.ticket(WriteKind::Log)));
         }
     }
 
-    /// Between NEWLEADER and UPTODATE.
-    pub(super) fn sync_2(
+    /// Handles packets between NEWLEADER and UPTODATE.
+    pub(super) fn sync_after_new_leader(
         &mut self,
         packet: ToLearner<M>,
         core: &mut Core<M>,
         turn: &mut Turn<'_, M>,
-    ) -> Result<(), Leave> {
+    ) -> Result<(), StepDownReason> {
         match packet {
             ToLearner::Proposal(logged) => self.proposal_in_sync(logged, core),
             ToLearner::Commit { zxid } | ToLearner::CommitAndActivate { zxid, .. } => {
@@ -228,7 +232,7 @@ impl<M: Machine> Learner<M> {
             ToLearner::UpToDate => {
                 if self.steps_done < core.rules.sync.at_new_leader.len() {
                     self.phase = Phase::AtUpToDate;
-                    return self.at_new_leader(core, turn);
+                    return self.run_new_leader_steps(core, turn);
                 }
                 self.serve(core, turn);
                 Ok(())
@@ -246,11 +250,11 @@ impl<M: Machine> Learner<M> {
     fn serve(&mut self, core: &mut Core<M>, turn: &mut Turn<'_, M>) {
         self.phase = Phase::Follow;
         let zxid = Zxid::of(self.epoch, 0);
-        turn.ask(Effect::ToLeader(ToLeader::Ack { zxid }));
+        turn.emit(Effect::ToLeader(ToLeader::Ack { zxid }));
         for zxid in self.held_acks.take().unwrap_or_default() {
-            turn.ask(Effect::ToLeader(ToLeader::Ack { zxid }));
+            turn.emit(Effect::ToLeader(ToLeader::Ack { zxid }));
         }
-        turn.ask(Effect::Follows(self.epoch));
+        turn.emit(Effect::Follows(self.epoch));
         self.queue_to_log(core, turn);
         for zxid in std::mem::take(&mut self.committed) {
             self.commit(zxid, core, turn);
@@ -258,8 +262,8 @@ impl<M: Machine> Learner<M> {
     }
 }
 
-/// `ZooKeeperServer#processTxn` before the server runs. Nobody sees it yet: what a leader sends
-/// may be its own, and commits with the quorum of NEWLEADER.
+/// `ZooKeeperServer#processTxn` before the server starts. The result is not visible yet: the
+/// transaction may exist only on the leader, and is committed by the NEWLEADER quorum.
 fn apply<M: Machine>(logged: &Logged<M::Txn>, core: &mut Core<M>) {
     if core.rules.sync.remembered {
         core.db.commit(logged);
@@ -268,34 +272,34 @@ fn apply<M: Machine>(logged: &Logged<M::Txn>, core: &mut Core<M>) {
     }
 }
 
-/// `truncateLog`. Where newer snapshots go with the log, a learner that cannot get back to `keep`
-/// keeps what it has, and comes again until it is sent a state.
+/// `truncateLog`. If the rules also remove newer snapshots, a learner that cannot roll back to
+/// `keep` keeps its data and reconnects until it receives a snapshot.
 fn truncate<M: Machine>(
     keep: Zxid,
     core: &mut Core<M>,
     turn: &mut Turn<'_, M>,
-) -> Result<(), Leave> {
+) -> Result<(), StepDownReason> {
     let DiskRules { newer, reopens, minds_failed_cut, .. } = core.rules.disk;
     if !turn.volume.has_room() && !minds_failed_cut {
         core.stores_closed = true;
-        return Err(Leave("IOException: No space left on device"));
+        return Err(StepDownReason("IOException: No space left on device"));
     }
-    core.db.cut_back(turn.volume, keep, (newer != Newer::Loaded).then_some(keep));
+    core.db.truncate_log(turn.volume, keep, (newer != NewerSnapshots::Loaded).then_some(keep));
     let reached = core.db.last_processed() == keep || keep.counter() == 0;
-    if newer == Newer::Removed && !reached {
-        return Err(Leave("Not able to truncate the log"));
+    if newer == NewerSnapshots::Removed && !reached {
+        return Err(StepDownReason("Not able to truncate the log"));
     }
-    if !turn.volume.has_room() || !turn.volume.has_log() && newer != Newer::Removed {
-        turn.ask(Effect::Exit("Not able to truncate the log"));
+    if !turn.volume.has_room() || !turn.volume.has_log() && newer != NewerSnapshots::Removed {
+        turn.emit(Effect::Exit("Not able to truncate the log"));
         return Ok(());
     }
     if !mutation!("zab/no-truncate") {
-        turn.ask(Effect::TruncateLog(keep));
+        turn.emit(Effect::TruncateLog(keep));
     }
-    if newer == Newer::Removed {
-        turn.ask(Effect::RemoveSnapshots(keep));
+    if newer == NewerSnapshots::Removed {
+        turn.emit(Effect::RemoveSnapshots(keep));
     }
-    core.log.cut(reopens);
+    core.log.on_truncated(reopens);
     core.db.set_last_processed(keep);
     Ok(())
 }

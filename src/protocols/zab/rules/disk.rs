@@ -1,121 +1,119 @@
-//! Rules of the disk: what is written before what, and what memory may say beyond it.
+//! Rules for durability and recovery: step-down, log truncation, snapshots and epoch files.
 //!
-//! Here: what a step-down keeps, how a log ends and is cut, which snapshots count, which epoch a
-//! start finds.
-//! Never here: files, their layout.
-//! Modelled on: 3.8.4 and 3.9.4 `ZooKeeperServer#shutdown`, `ZKDatabase#truncateLog`,
-//! `FileTxnSnapLog#restore`, `QuorumPeer#loadDataBase`, `#setCurrentEpoch`.
+//! Follows ZooKeeper 3.8.4 and 3.9.4 `ZooKeeperServer#shutdown`, `ZKDatabase#truncateLog`,
+//! `FileTxnSnapLog#restore`, `QuorumPeer#loadDataBase` and `#setCurrentEpoch`.
 
 use crate::mutation;
 use crate::protocols::zab::types::{Epoch, Zxid};
 
-/// `QuorumPeer.SyncMode`: what a learner is in the middle of.
+/// `QuorumPeer.SyncMode`: the kind of synchronisation in progress.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SyncMode {
-    /// Nothing, or it is over.
+    /// Not synchronising.
     None,
-    /// Transactions on top of its own.
+    /// Receiving the missing transactions.
     Diff,
-    /// Its log was cut.
+    /// The log was truncated.
     Trunc,
-    /// It received a state.
+    /// A snapshot was received.
     Snap,
 }
 
-/// How a learner's or leader's service ended.
+/// How far a leader or learner had progressed when its role ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Ending {
-    /// It served.
+pub enum ShutdownPhase {
+    /// Serving clients.
     Served,
     /// Between NEWLEADER and UPTODATE: its log may be ahead of its tree.
     Unserved,
     /// In a sync: its tree may be ahead of its disk.
     Syncing(SyncMode),
-    /// Before any of that.
+    /// Before synchronisation.
     Early,
 }
 
 /// What a step-down does with the tree.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Keep {
-    /// `fastForwardDataBase`: replays what the log has and the tree has not.
+pub enum TreeRecovery {
+    /// `fastForwardDataBase`: replays logged transactions that the tree lacks.
     FastForward,
-    /// Nothing.
+    /// Leaves the tree unchanged.
     AsIs,
     /// Loads it again from the disk.
     Clear,
 }
 
-/// What becomes of a learner's log thread, and of what it had queued, with its role.
+/// What happens to a learner's log thread and its queue when the role ends.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum LogEnd {
     /// It is joined: everything is written first.
     Joined,
-    /// It dies when it acknowledges the batch under way on the closed socket.
+    /// It dies when it acknowledges its current batch on the closed socket.
     Dies,
-    /// Nobody stops it: it writes the rest when it gets to it.
+    /// It is not stopped, and writes the rest of its queue later.
     LivesOn,
 }
 
-/// What becomes of snapshots that are newer than what TRUNC keeps.
+/// What happens to snapshots newer than the TRUNC zxid.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Newer {
+pub enum NewerSnapshots {
     /// They are removed.
     Removed,
-    /// They are passed over now and found by the next start.
+    /// They are skipped now but loaded at the next restart.
     PassedOver,
-    /// The newest is loaded, as ever.
+    /// The newest is loaded regardless.
     Loaded,
 }
 
-/// How far a transaction is applied, as a thread that copies the tree may find it.
+/// How much of a transaction a concurrent snapshot thread can see.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Progress {
-    /// The tree has nothing of it.
+    /// Nothing is applied yet.
     Begun,
-    /// The tree has the first of its parts.
+    /// Only the first part is applied.
     FirstPart,
-    /// The tree has all of it.
+    /// The whole transaction is applied.
     Whole,
 }
 
-/// What disk and memory go by.
+/// Rules that keep memory, log and snapshots consistent.
 #[derive(Clone, Copy, Debug)]
 pub struct DiskRules {
     /// What a step-down does with the tree.
-    pub keep: fn(Ending) -> Keep,
-    /// Whether a tree at the first is loaded again from a disk at the second.
+    pub keep: fn(ShutdownPhase) -> TreeRecovery,
+    /// Given the last zxids in memory and on disk, whether the tree must be reloaded.
     pub ahead: fn(Zxid, Zxid) -> bool,
     /// How a learner's log thread ends.
     pub log_end: LogEnd,
     /// What TRUNC does with newer snapshots.
-    pub newer: Newer,
-    /// Whether appends after TRUNC go to the end of the log as it is then.
+    pub newer: NewerSnapshots,
+    /// Whether the log writer is reopened after TRUNC, so that appends leave no hole.
     pub reopens: bool,
-    /// Whether a learner that cannot cut its log goes no further.
+    /// Whether a learner exits if it cannot truncate its log.
     pub minds_failed_cut: bool,
-    /// Whether what a sync brought is durable as a snapshot before anything is said about it.
+    /// Whether the synchronisation snapshot is made durable before it is acknowledged.
     pub snapshot_synced: fn(SyncMode) -> bool,
-    /// Whether a received state ends the log file: nobody is sent what lies across the gap.
+    /// Whether SNAP starts a new log file, so that no later DIFF spans the gap.
     pub snap_begins_log: bool,
-    /// Whether what the disk has beyond a received state goes, once that state is durable.
+    /// Whether data newer than a received snapshot is removed once that snapshot is durable.
     pub snap_cuts: bool,
-    /// From when on a transaction is `lastProcessedZxid`, after which a snapshot is named.
+    /// When a transaction becomes `lastProcessedZxid`, which names the snapshot.
     pub processed_at: Progress,
-    /// The current epoch that a start finds: the file's, its temporary one's, the last zxid's.
+    /// Chooses the current epoch at startup from `currentEpoch`, `currentEpoch.tmp` and the last
+    /// zxid's epoch.
     pub epoch_found: fn(Epoch, Option<Epoch>, Epoch) -> Epoch,
-    /// Whether a start syncs the log that it reads: a kill may have left its end in memory alone.
-    /// It waits until that succeeds. And the first snapshot, without which no log is believed.
+    /// Whether startup waits for a successful fsync of the log, whose tail may only be in the page
+    /// cache after a kill. Also covers the first snapshot, without which the log is not trusted.
     pub log_synced_at_start: bool,
-    /// Whether `currentEpoch` waits for a log whose fsync has failed: that epoch outvotes servers
-    /// with longer logs, so the history that it stands for must be on the disk first.
+    /// Whether writing `currentEpoch` waits for a log whose fsync has failed. The new epoch
+    /// outvotes servers with longer logs, so its history must be durable first.
     pub log_synced_before_epoch: bool,
-    /// Whether a log is cut from its last file backwards. `FileTxnLog#truncate` goes forwards, and
-    /// a crash on the way leaves a hole.
+    /// Whether the log is truncated from its last file backwards. `FileTxnLog#truncate` works
+    /// forwards, so a crash midway leaves a hole.
     pub cuts_from_end: bool,
-    /// Whether an epoch is remembered only once its file is written.
+    /// Whether the in-memory epoch is updated only after its file is written.
     pub epoch_after_file: bool,
-    /// Whether a log without the snapshot that it follows is taken for the whole history.
+    /// Whether a log without a preceding snapshot is accepted as the complete history.
     pub trusts_log_alone: bool,
     /// Whether a server that has lost its files may vote although `db.autocreate` is off.
     pub amnesiac_votes: bool,
@@ -127,7 +125,7 @@ impl DiskRules {
         keep,
         ahead: |_, _| false,
         log_end: LogEnd::Dies,
-        newer: Newer::Loaded,
+        newer: NewerSnapshots::Loaded,
         reopens: true,
         minds_failed_cut: true,
         snapshot_synced: |mode| matches!(mode, SyncMode::Snap),
@@ -143,18 +141,18 @@ impl DiskRules {
         amnesiac_votes: false,
     };
 
-    /// As in 3.9.4 (log threads are joined) and, where that release lets memory, log and snapshots
-    /// fall apart, with the change that mends it: ZOOKEEPER-4837, 4882, 5094; the epoch that a
-    /// crash kept from its file is that of the last transaction, as 3.4.6 had it.
-    pub const MENDED: DiskRules = DiskRules {
-        keep: keep_level,
+    /// 3.9.4 (log threads are joined), plus fixes for ZOOKEEPER-4837, 4882 and 5094, where memory,
+    /// log and snapshots diverge. If a crash prevented the epoch write, the last transaction's
+    /// epoch is used, as in 3.4.6.
+    pub const PATCHED: DiskRules = DiskRules {
+        keep: keep_consistent,
         ahead: |memory, disk| disk < memory,
         log_end: LogEnd::Joined,
-        newer: Newer::Removed,
+        newer: NewerSnapshots::Removed,
         snapshot_synced: |_| true,
         snap_begins_log: true,
         snap_cuts: true,
-        epoch_found: |file, _, of_zxid| file.max(of_zxid),
+        epoch_found: |file, _, zxid_epoch| file.max(zxid_epoch),
         log_synced_at_start: true,
         log_synced_before_epoch: true,
         cuts_from_end: true,
@@ -163,25 +161,30 @@ impl DiskRules {
 }
 
 /// `Leader#shutdown`, `Learner#shutdown` and `syncWithLeader`'s last lines.
-pub const fn keep(ending: Ending) -> Keep {
+pub const fn keep(ending: ShutdownPhase) -> TreeRecovery {
     match ending {
-        Ending::Served => Keep::FastForward,
-        Ending::Syncing(SyncMode::Snap) => Keep::Clear,
-        Ending::Unserved | Ending::Syncing(_) | Ending::Early => Keep::AsIs,
+        ShutdownPhase::Served => TreeRecovery::FastForward,
+        ShutdownPhase::Syncing(SyncMode::Snap) => TreeRecovery::Clear,
+        ShutdownPhase::Unserved | ShutdownPhase::Syncing(_) | ShutdownPhase::Early => {
+            TreeRecovery::AsIs
+        }
     }
 }
 
-/// No tree stays behind its log, or ahead of its disk.
-pub const fn keep_level(ending: Ending) -> Keep {
+/// Ensures that the tree is neither behind the log nor ahead of the disk.
+pub const fn keep_consistent(ending: ShutdownPhase) -> TreeRecovery {
     match ending {
-        Ending::Served | Ending::Unserved | Ending::Early => Keep::FastForward,
-        Ending::Syncing(_) => Keep::Clear,
+        ShutdownPhase::Served | ShutdownPhase::Unserved | ShutdownPhase::Early => {
+            TreeRecovery::FastForward
+        }
+        ShutdownPhase::Syncing(_) => TreeRecovery::Clear,
     }
 }
 
-/// `loadDataBase`: a temporary file counts where the epoch is older than the last transaction's.
-fn temporary_epoch(file: Epoch, temporary: Option<Epoch>, of_zxid: Epoch) -> Epoch {
-    if mutation!("zab/ignore-epoch-tmp", file < of_zxid, false) {
+/// `loadDataBase`: uses `currentEpoch.tmp` if `currentEpoch` is older than the last transaction's
+/// epoch.
+fn temporary_epoch(file: Epoch, temporary: Option<Epoch>, zxid_epoch: Epoch) -> Epoch {
+    if mutation!("zab/ignore-epoch-tmp", file < zxid_epoch, false) {
         temporary.unwrap_or(file)
     } else {
         file
@@ -193,12 +196,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_start_finds_the_epoch_whose_file_was_under_way() {
+    fn recovers_epoch_after_interrupted_write() {
         let found = |rules: DiskRules, temporary| {
             (rules.epoch_found)(Epoch(1), temporary, Epoch(2)) // the log is ahead
         };
         assert_eq!(found(DiskRules::V3_8_4, Some(Epoch(2))), Epoch(2));
-        assert_eq!(found(DiskRules::V3_8_4, None), Epoch(1)); // and refuses to start
-        assert_eq!(found(DiskRules::MENDED, None), Epoch(2));
+        // the server then refuses to start
+        assert_eq!(found(DiskRules::V3_8_4, None), Epoch(1));
+        assert_eq!(found(DiskRules::PATCHED, None), Epoch(2));
     }
 }

@@ -1,44 +1,43 @@
-//! Rules of the election: which vote is better, when votes agree, who may be believed to lead.
+//! Election rules: vote ordering, vote equality, leader validation and connection handling.
 //!
-//! Here: the order of ballots, the comparison of votes, how the election port connects.
-//! Never here: tallies, rounds, sockets.
-//! Modelled on: 3.8.4 `FastLeaderElection#totalOrderPredicate`, `#checkLeader`, `Vote#equals`,
-//! `QuorumPeer#updateElectionVote`, `QuorumCnxManager`; 3.9.4 is the same.
+//! Follows ZooKeeper 3.8.4 `FastLeaderElection#totalOrderPredicate`, `#checkLeader`, `Vote#equals`,
+//! `QuorumPeer#updateElectionVote` and `QuorumCnxManager`. They are unchanged in 3.9.4.
 
 use crate::collections::{OrdMap, OrdSet};
 use crate::protocols::zab::types::{Ballot, PeerState, Round, Sid, Vote};
 
-/// What was heard, by who said it.
+/// Received votes, by sender.
 pub type Votes = OrdMap<Sid, Vote>;
 
-/// How many election ports a server dials at a time.
+/// How a server connects to its peers' election ports.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Dials {
-    /// Each in a thread of its own.
+pub enum DialMode {
+    /// Concurrently, with one thread per connection.
     AtOnce,
-    /// In the thread that sends: whatever is to be sent waits for it.
+    /// Sequentially, blocking the sender thread.
     InTurn,
 }
 
-/// What an election decides by.
+/// The switchable decisions of leader election.
 #[derive(Clone, Copy, Debug)]
 pub struct ElectionRules {
     /// Whether the first ballot beats the second.
     pub better: fn(&Ballot, &Ballot) -> bool,
     /// Whether two votes agree.
     pub agree: fn(&Vote, &Vote) -> bool,
-    /// Whether votes for a leader, cast in a round, may be believed by a server in another.
+    /// `checkLeader`: whether to accept a leader, given the votes, the leader, the vote's round,
+    /// and this server's id and round.
     pub believed: fn(&Votes, Sid, Round, (Sid, Round)) -> bool,
-    /// Whether the vote that a server tells to others takes on the epoch that it synced to.
+    /// Whether the advertised vote is updated to the epoch that the server synchronised to.
     pub vote_takes_epoch: bool,
-    /// Whether who looks tells its vote to one that has a worse one in the same round.
+    /// Whether a LOOKING server replies to a worse vote of the same round with its own.
     pub answers_worse: bool,
     /// How many ports are dialled at a time.
-    pub dials: Dials,
+    pub dials: DialMode,
     /// Whether the larger sid dials back a smaller one that called.
     pub dials_back: bool,
-    /// Whether who has seen a change of the voters proposed needs their quorum even to believe in a
-    /// leader that others follow.
+    /// Whether a server that has seen a proposed reconfiguration needs a quorum of the new voters
+    /// even to join an established leader.
     pub joins_by_next: bool,
 }
 
@@ -47,48 +46,53 @@ impl ElectionRules {
     pub const UPSTREAM: ElectionRules = ElectionRules {
         better,
         agree,
-        believed,
+        believed: check_leader,
         vote_takes_epoch: true,
         answers_worse: false,
-        dials: Dials::AtOnce,
+        dials: DialMode::AtOnce,
         dials_back: true,
         joins_by_next: true,
     };
 
-    /// Without the election in which the best vote is not repeated, and without the server that a
-    /// lost change of the voters keeps outside (docs/upstream-bugs/README.md).
-    pub const MENDED: ElectionRules =
+    /// Fixes the election that stalls because the best vote is not resent, and the server that
+    /// cannot rejoin after a lost reconfiguration (docs/upstream-bugs/README.md).
+    pub const PATCHED: ElectionRules =
         ElectionRules { answers_worse: true, joins_by_next: false, ..ElectionRules::UPSTREAM };
 }
 
-/// `totalOrderPredicate`: (peerEpoch, zxid, sid), strictly greater. The round is no part of it.
+/// `totalOrderPredicate`: strictly greater by (peerEpoch, zxid, sid). The round is ignored.
 fn better(new: &Ballot, current: &Ballot) -> bool {
     current < new
 }
 
-/// `Vote#equals`: all four fields while one of the two looks; else leader and epoch, or only the
-/// leader if exactly one of the two has a version.
-fn agree(one: &Vote, other: &Vote) -> bool {
-    if one.state == PeerState::Looking || other.state == PeerState::Looking {
-        return one.ballot == other.ballot && one.round == other.round;
+/// `Vote#equals`: compares all four fields if either vote is LOOKING. Otherwise compares leader and
+/// epoch, or only the leader if exactly one vote has a version.
+fn agree(vote: &Vote, other: &Vote) -> bool {
+    if vote.state == PeerState::Looking || other.state == PeerState::Looking {
+        return vote.ballot == other.ballot && vote.round == other.round;
     }
-    let same_leader = one.ballot.leader == other.ballot.leader;
-    if one.versioned != other.versioned {
+    let same_leader = vote.ballot.leader == other.ballot.leader;
+    if vote.versioned != other.versioned {
         return same_leader;
     }
-    same_leader && one.ballot.epoch == other.ballot.epoch
+    same_leader && vote.ballot.epoch == other.ballot.epoch
 }
 
-/// `checkLeader`: another leader must have said itself that it leads; oneself must be of this
-/// round.
-fn believed(votes: &OrdMap<Sid, Vote>, leader: Sid, vote_round: Round, me: (Sid, Round)) -> bool {
+/// `checkLeader`: another server must itself have reported LEADING. A vote for this server must be
+/// from the current round.
+fn check_leader(
+    votes: &OrdMap<Sid, Vote>,
+    leader: Sid,
+    vote_round: Round,
+    me: (Sid, Round),
+) -> bool {
     if leader == me.0 {
         return vote_round == me.1;
     }
     votes.get(&leader).is_some_and(|vote| vote.state == PeerState::Leading)
 }
 
-/// Who of `votes` agrees with `vote`.
+/// The servers whose votes equal `vote`.
 pub fn agreeing(votes: &Votes, vote: &Vote, agree: fn(&Vote, &Vote) -> bool) -> OrdSet<Sid> {
     votes.iter().filter(|(_, cast)| agree(vote, cast)).map(|(sid, _)| *sid).collect()
 }
@@ -103,7 +107,7 @@ mod tests {
     }
 
     #[test]
-    fn epoch_before_zxid_before_sid() {
+    fn orders_ballots_by_epoch_zxid_sid() {
         assert!(better(&ballot(2, 0, 1), &ballot(1, 9, 3)));
         assert!(better(&ballot(1, 9, 1), &ballot(1, 8, 3)));
         assert!(better(&ballot(1, 9, 3), &ballot(1, 9, 2)));
@@ -111,7 +115,7 @@ mod tests {
     }
 
     #[test]
-    fn votes_agree_as_vote_equals_says() {
+    fn vote_equality_matches_upstream() {
         let vote = |round: u64, epoch: u32, state, versioned| Vote {
             ballot: ballot(epoch, 5, 2),
             round: Round(round),
@@ -128,15 +132,15 @@ mod tests {
     }
 
     #[test]
-    fn another_leader_is_believed_only_out_of_its_own_mouth() {
+    fn check_leader_requires_leading_notification() {
         let vote =
             |state| Vote { ballot: ballot(1, 5, 2), round: Round(4), state, versioned: true };
         let mut votes = OrdMap::from([(Sid(3), vote(PeerState::Following))]);
         let me = (Sid(1), Round(4));
-        assert!(!believed(&votes, Sid(2), Round(4), me));
+        assert!(!check_leader(&votes, Sid(2), Round(4), me));
         votes.insert(Sid(2), vote(PeerState::Leading));
-        assert!(believed(&votes, Sid(2), Round(4), me));
-        assert!(believed(&votes, Sid(1), Round(4), me));
-        assert!(!believed(&votes, Sid(1), Round(3), me));
+        assert!(check_leader(&votes, Sid(2), Round(4), me));
+        assert!(check_leader(&votes, Sid(1), Round(4), me));
+        assert!(!check_leader(&votes, Sid(1), Round(3), me));
     }
 }

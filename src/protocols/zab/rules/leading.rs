@@ -1,44 +1,42 @@
-//! Rules of a reign: its epoch, its numbers, when a proposal commits.
+//! Leader rules: choosing the epoch, assigning zxids and committing proposals.
 //!
-//! Here: what a leader asks of itself and of its followers.
-//! Never here: how a learner is brought up to date.
-//! Modelled on: 3.8.4 `Leader#getEpochToPropose`, `#propose`, `#tryToCommit`, `StateSummary`;
-//! 3.9.4 is the same.
+//! Follows ZooKeeper 3.8.4 `Leader#getEpochToPropose`, `#propose`, `#tryToCommit` and
+//! `StateSummary`. They are unchanged in 3.9.4.
 
 use crate::protocols::zab::types::{Epoch, Zxid};
 
 use super::majority;
 
-/// What `tryToCommit` looks at.
+/// The inputs of `tryToCommit`.
 #[derive(Clone, Copy, Debug)]
 pub struct CommitCase {
-    /// Whether the one before it is still outstanding.
+    /// Whether the previous proposal is still outstanding.
     pub previous_outstanding: bool,
-    /// Servers that acknowledged it, voters only; groups, where there are any.
+    /// The number of voters that acknowledged, or of groups with a hierarchical quorum.
     pub acks: usize,
-    /// Voters, or groups.
+    /// The total number of voters or groups.
     pub voters: usize,
 }
 
-/// What a reign is led by.
+/// The switchable decisions of the leader.
 #[derive(Clone, Copy, Debug)]
 pub struct LeadingRules {
-    /// The highest epoch that a server has promised, by its file and its last transaction.
+    /// The highest epoch that a server has promised, given `acceptedEpoch` and its last zxid.
     pub promised: fn(Epoch, Zxid) -> Epoch,
-    /// Whether a new epoch may be proposed to learners, by whether the leader's own file has it.
+    /// Whether a new epoch may be proposed, given whether it is durable on the leader.
     pub may_propose: fn(bool) -> bool,
-    /// Whether a follower knows more than the leader that it acknowledges.
+    /// Whether a follower's history (first argument) is more recent than the leader's.
     pub more_recent: fn((Epoch, Zxid), (Epoch, Zxid)) -> bool,
     /// Whether a proposal may commit.
     pub may_commit: fn(&CommitCase) -> bool,
-    /// The next proposal's place; none: the reign has no more.
+    /// The next zxid, or `None` if the epoch's counter is exhausted.
     pub next: fn(Zxid) -> Option<Zxid>,
     /// Whether a server whose log thread has ended gives up its role.
     pub minds_its_log: bool,
-    /// Whether a leader gives up its role for a voter that has promised a later epoch, and that
-    /// could not follow it otherwise.
+    /// Whether the leader steps down for a voter that has accepted a later epoch and so could never
+    /// follow it.
     pub minds_promises: bool,
-    /// Whether a learner that rejoins has to acknowledge again what it is sent again.
+    /// Whether a rejoining learner must acknowledge resent proposals again.
     pub recounts: bool,
 }
 
@@ -55,9 +53,9 @@ impl LeadingRules {
         recounts: false,
     };
 
-    /// Without the server that stays outside for ever, and without the write that is counted on a
-    /// disk that has dropped it (docs/upstream-bugs/README.md).
-    pub const MENDED: LeadingRules =
+    /// Fixes the server that can never rejoin, and the acknowledgement that still counts after its
+    /// write was discarded (docs/upstream-bugs/README.md).
+    pub const PATCHED: LeadingRules =
         LeadingRules { minds_promises: true, recounts: true, ..LeadingRules::UPSTREAM };
 }
 
@@ -81,7 +79,7 @@ const fn may_commit(case: &CommitCase) -> bool {
     !case.previous_outstanding && majority(case.acks, case.voters)
 }
 
-/// `propose`: the counter never reaches its end, where it would count up the epoch.
+/// `propose`: stops before the counter overflows into the epoch.
 fn next(last: Zxid) -> Option<Zxid> {
     Some(last.next()).filter(|next| next.counter() != Zxid::COUNTER_MAX)
 }

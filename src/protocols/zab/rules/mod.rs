@@ -1,58 +1,55 @@
-//! Rules: the decisions of ZAB, each a small function or word with a name, gathered in one value.
+//! The decisions of ZAB that vary between releases or injected bugs.
 //!
-//! Here: what a release decides, room by room.
-//! Never here: state, messages, timers.
-//! Modelled on: ZooKeeper 3.8.4 and 3.9.4 `server/quorum`; docs/systems/zookeeper-quorum.md.
+//! Follows ZooKeeper 3.8.4 and 3.9.4 `server/quorum`. See docs/systems/zookeeper-quorum.md.
 
 mod disk;
 mod election;
 mod leading;
 mod sync;
 
-pub use disk::{DiskRules, Ending, Keep, LogEnd, Newer, Progress, SyncMode, keep, keep_level};
-pub use election::{Dials, ElectionRules, Votes, agreeing};
+pub use disk::{
+    DiskRules, LogEnd, NewerSnapshots, Progress, ShutdownPhase, SyncMode, TreeRecovery, keep,
+    keep_consistent,
+};
+pub use election::{DialMode, ElectionRules, Votes, agreeing};
 pub use leading::{CommitCase, LeadingRules};
-pub use sync::{NewLeaderStep, Part, Remedy, SyncRules, SyncStep};
+pub use sync::{LogScope, NewLeaderStep, SyncRules, SyncStep, SyncStrategy};
 
-use super::auth::{Principal, is_of_a_member};
+use super::auth::{Principal, is_member_principal};
 use crate::engine::id::HostId;
 
-/// The decisions that a planted bug may replace.
+/// The decisions that an injected bug can replace.
 #[derive(Clone, Copy, Debug)]
 pub struct Rules {
-    /// Whether a set of servers is a quorum of so many voters.
+    /// Whether a number of votes (first argument) is a quorum of the total.
     pub quorum: fn(usize, usize) -> bool,
-    /// Who is elected, and how votes travel.
     pub election: ElectionRules,
-    /// What a leader asks of itself and of its followers.
     pub leading: LeadingRules,
-    /// How a learner is brought to the leader's history.
     pub sync: SyncRules,
-    /// What is on the disk when.
     pub disk: DiskRules,
-    /// Whether a principal may speak to an ensemble on these hosts.
+    /// Whether a principal may connect to an ensemble on these hosts.
     pub authorized: fn(Principal, &[HostId]) -> bool,
 }
 
 impl Rules {
-    /// As in 3.8.4: at NEWLEADER the epoch first, then the log, which nobody awaits. Not safe: a
-    /// leader that dies there can take committed transactions with it.
+    /// As in 3.8.4: at NEWLEADER a learner persists the epoch, then writes the log without waiting.
+    /// A leader crash at that point can lose committed transactions.
     pub const V3_8_4: Rules = Rules {
         quorum: majority,
         election: ElectionRules::UPSTREAM,
         leading: LeadingRules::UPSTREAM,
         sync: SyncRules::V3_8_4,
         disk: DiskRules::V3_8_4,
-        authorized: is_of_a_member,
+        authorized: is_member_principal,
     };
 
-    /// As in 3.9.4: history durable, then the epoch, then the acknowledgement. Where that release
-    /// is known to go wrong still, the change that was proposed for it (docs/systems/README.md).
+    /// As in 3.9.4: a learner persists the history, then the epoch, then acknowledges. Includes the
+    /// proposed fixes for that release's known bugs (docs/systems/README.md).
     pub const V3_9: Rules = Rules {
-        election: ElectionRules::MENDED,
-        leading: LeadingRules::MENDED,
+        election: ElectionRules::PATCHED,
+        leading: LeadingRules::PATCHED,
         sync: SyncRules::V3_9,
-        disk: DiskRules::MENDED,
+        disk: DiskRules::PATCHED,
         ..Rules::V3_8_4
     };
 }

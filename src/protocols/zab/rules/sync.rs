@@ -1,18 +1,16 @@
-//! Rules of synchronization: what a learner is sent, and what it does before it says yes.
+//! Synchronisation rules: DIFF, TRUNC or SNAP, and the order of the leader's and learner's steps.
 //!
-//! Here: DIFF, TRUNC or SNAP; the leader's steps of a sync; the learner's steps at NEWLEADER.
-//! Never here: the packets themselves.
-//! Modelled on: 3.8.4 and 3.9.4 `LearnerHandler#syncFollower`, `#queueCommittedProposals`,
-//! `Learner#syncWithLeader`; reference/zookeeper.md 9.2 has the order of every release.
+//! Follows ZooKeeper 3.8.4 and 3.9.4 `LearnerHandler#syncFollower`, `#queueCommittedProposals` and
+//! `Learner#syncWithLeader`.
 
 use crate::protocols::zab::types::Zxid;
 
 /// What a leader does for a learner whose last transaction is not in its log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Remedy {
-    /// Sends what came after it.
+pub enum SyncStrategy {
+    /// Sends the later transactions.
     Diff,
-    /// Has it cut to the last one before it.
+    /// Truncates the learner's log to the leader's preceding transaction.
     Trunc,
     /// Sends the whole state.
     Snap,
@@ -21,75 +19,75 @@ pub enum Remedy {
 /// One step of a leader that brings a learner up to date.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SyncStep {
-    /// Reads the committed log and queues what the learner lacks of it.
+    /// Queues the committed transactions that the learner lacks.
     Plan,
-    /// `startForwarding`: queues what is outstanding, and from here on every packet.
+    /// `startForwarding`: queues the outstanding proposals and all later packets.
     Forward,
-    /// Sends the tree as it is now, if that is the plan, and then what is queued.
+    /// Sends a snapshot of the current tree if needed, then the queued packets.
     State,
     /// NEWLEADER: the end of the sync.
     NewLeader,
-    /// Holds no lock: the other threads go on.
+    /// Releases the lock so that other threads can run.
     Yield,
 }
 
-/// Which of the proposals that came before NEWLEADER.
+/// Selects which of the proposals received before NEWLEADER to log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Part {
+pub enum LogScope {
     /// All, through the log thread; they are applied at UPTODATE.
     All,
     /// Those whose COMMIT has come; appended and applied at once, and not acknowledged.
     Committed,
 }
 
-/// One step of a learner that hears NEWLEADER. What is left behind the acknowledgement is done at
-/// UPTODATE.
+/// One step of a learner's NEWLEADER handling. Steps after the acknowledgement run at UPTODATE.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum NewLeaderStep {
     /// Write `currentEpoch`, and wait until it is durable.
     PersistEpoch,
     /// Keep the acknowledgements of transactions back until UPTODATE.
     HoldAcks,
-    /// Write transactions to the log; wait for nothing.
-    Log(Part),
+    /// Write transactions to the log without waiting.
+    Log(LogScope),
     /// Wait until the log is durable.
     AwaitLog,
     /// Acknowledge NEWLEADER.
     Acknowledge,
 }
 
-/// What a sync goes by.
+/// The switchable decisions of synchronisation.
 #[derive(Clone, Copy, Debug)]
 pub struct SyncRules {
-    /// Whether a learner, by its last transaction, has what the leader has.
+    /// Whether the learner is up to date, given its last zxid and the leader's.
     pub level: fn(Zxid, Zxid) -> bool,
-    /// What helps a learner whose last transaction the leader does not know; beside it the first
-    /// one that the leader has after it.
-    pub remedy: fn(Zxid, Zxid) -> Remedy,
+    /// How to synchronise a learner whose last zxid is unknown to the leader, given that zxid and
+    /// the leader's next one.
+    pub remedy: fn(Zxid, Zxid) -> SyncStrategy,
     /// What a leader does for a learner, in order.
     pub of_leader: &'static [SyncStep],
     /// What a learner does at NEWLEADER, in order.
     pub at_new_leader: &'static [NewLeaderStep],
-    /// Whether what a sync applies is remembered for the syncs of others.
+    /// Whether transactions applied during a sync enter the committed log, which serves later
+    /// DIFFs.
     pub remembered: bool,
     /// Whether a learner leaves when a proposal is missing.
     pub minds_gaps: bool,
-    /// Whether a learner that syncs activates a configuration at its COMMITANDACTIVATE, by how many
-    /// proposals lie before it in its queue.
+    /// Whether a synchronising learner activates a configuration at COMMITANDACTIVATE, given the
+    /// number of proposals queued before it.
     pub activates: fn(usize) -> bool,
-    /// Whether the NEWLEADER of a leader that serves names a configuration that is only proposed.
+    /// Whether a serving leader puts an uncommitted configuration in NEWLEADER.
     pub sends_open_config: bool,
 }
 
 impl SyncRules {
-    /// The epoch first, then the log, which nobody awaits.
+    /// Persists the epoch, then writes the log without waiting for it.
     pub const V3_8_4: SyncRules = SyncRules {
-        level,
-        remedy,
+        level: is_up_to_date,
+        remedy: choose_strategy,
         of_leader: &[SyncStep::Plan, SyncStep::Forward, SyncStep::State, SyncStep::NewLeader],
         at_new_leader: &[
             NewLeaderStep::PersistEpoch,
-            NewLeaderStep::Log(Part::All),
+            NewLeaderStep::Log(LogScope::All),
             NewLeaderStep::Acknowledge,
         ],
         remembered: false,
@@ -98,11 +96,11 @@ impl SyncRules {
         sends_open_config: true,
     };
 
-    /// What is committed first, then the epoch, then the acknowledgement. Unlike in 3.9.4, a
+    /// Persists committed transactions, then the epoch, then acknowledges. Unlike in 3.9.4, a
     /// configuration is activated if and only if it has committed (docs/upstream-bugs/README.md).
     pub const V3_9: SyncRules = SyncRules {
         at_new_leader: &[
-            NewLeaderStep::Log(Part::Committed),
+            NewLeaderStep::Log(LogScope::Committed),
             NewLeaderStep::AwaitLog,
             NewLeaderStep::PersistEpoch,
             NewLeaderStep::Acknowledge,
@@ -115,18 +113,18 @@ impl SyncRules {
     };
 }
 
-/// `syncFollower`: equal, or not.
-fn level(learner: Zxid, leader: Zxid) -> bool {
+/// `syncFollower`: the zxids must be equal.
+fn is_up_to_date(learner: Zxid, leader: Zxid) -> bool {
     learner == leader
 }
 
 /// `queueCommittedProposals`: TRUNC never crosses an epoch.
-const fn remedy(unknown: Zxid, next: Zxid) -> Remedy {
+const fn choose_strategy(unknown: Zxid, next: Zxid) -> SyncStrategy {
     if unknown.counter() == 0 {
-        Remedy::Diff // a leader that has proposed nothing yet
+        SyncStrategy::Diff // a leader that has proposed nothing yet
     } else if next.epoch().0 == unknown.epoch().0 {
-        Remedy::Trunc
+        SyncStrategy::Trunc
     } else {
-        Remedy::Snap
+        SyncStrategy::Snap
     }
 }

@@ -6,17 +6,17 @@
 
 use super::super::bugs::BUGS;
 use super::super::rules::{CommitCase, Rules};
-use super::crashes::{Death, goes_wrong};
-use super::world::Blow;
+use super::crashes::{FaultFactory, first_violation};
+use super::world::TestFault;
 
 /// The rule, how it is broken, what befalls the leader, and what so many others.
-type Row = (&'static str, fn(&mut Rules), [Death; 2], u32);
+type Row = (&'static str, fn(&mut Rules), [FaultFactory; 2], u32);
 
-const KILL: [Death; 2] = [Blow::Kill, Blow::Kill];
-const POWER: [Death; 2] = [Blow::Power, Blow::Power];
-const CUT: [Death; 2] = [Blow::Cut, Blow::Cut];
-const FULL: [Death; 2] = [Blow::Full, Blow::Full];
-const FULL_POWER: [Death; 2] = [Blow::Full, Blow::Power];
+const KILL: [FaultFactory; 2] = [TestFault::Kill, TestFault::Kill];
+const POWER: [FaultFactory; 2] = [TestFault::PowerLoss, TestFault::PowerLoss];
+const CUT: [FaultFactory; 2] = [TestFault::Disconnect, TestFault::Disconnect];
+const FULL: [FaultFactory; 2] = [TestFault::DiskFull, TestFault::DiskFull];
+const FULL_POWER: [FaultFactory; 2] = [TestFault::DiskFull, TestFault::PowerLoss];
 
 #[test]
 #[ignore = "long: `.ci/long` runs it"]
@@ -26,13 +26,13 @@ fn each_rule_of_zab_is_needed() {
         rules.election.answers_worse = false; // elections go as in the releases that had the bugs
         if count == 1 {
             // For two, see `crashes`.
-            assert_eq!(goes_wrong(rules, 5, blows, count), None, "{name}");
+            assert_eq!(first_violation(rules, 5, blows, count), None, "{name}");
         }
         ablate(&mut rules);
         for bug in BUGS.iter().filter(|bug| bug.name == name) {
             (bug.plant)(&mut rules);
         }
-        let wrong = goes_wrong(rules, 5, blows, count);
+        let wrong = first_violation(rules, 5, blows, count);
         println!("{name}: {wrong:?}");
         assert!(wrong.is_some(), "{name}");
     }

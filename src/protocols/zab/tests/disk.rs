@@ -1,8 +1,5 @@
-//! Disk: one server's volume, as the tests of ZAB need it.
-//!
-//! Here: written and synced marks; a kill keeps what was written, a power loss what was synced.
-//! Never here: the engine's volumes.
-//! Modelled on: reference/zookeeper.md 2.8.
+//! An in-memory volume for ZAB tests. Written data survives a kill, but only synced data survives a
+//! power loss.
 
 use super::super::interface::{Logged, Machine, Volume};
 use super::super::types::{Epoch, Zxid};
@@ -11,13 +8,13 @@ use super::super::verifier::{Views, Voters};
 /// Marks a transaction as a configuration.
 pub(crate) const RECONFIG: u64 = 1 << 63;
 
-/// A machine that remembers what it was told: its state is its history.
+/// A state machine that records the transactions applied to it.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(crate) struct Counted {
+pub(crate) struct RecordingMachine {
     pub(crate) applied: Vec<(Zxid, u64)>,
 }
 
-impl Machine for Counted {
+impl Machine for RecordingMachine {
     type Txn = u64;
     type Outcome = ();
     fn apply(&mut self, zxid: Zxid, txn: &u64) {
@@ -25,7 +22,7 @@ impl Machine for Counted {
             self.applied.push((zxid, *txn));
         }
     }
-    /// With its highest bit set, the others are voters.
+    /// If the highest bit is set, the remaining bits are the voter set.
     fn reconfig(txn: &u64) -> Option<Voters> {
         txn.checked_sub(RECONFIG).map(Voters)
     }
@@ -36,17 +33,17 @@ pub(crate) struct Disk {
     pub(crate) log: Vec<Logged<u64>>,
     pub(crate) synced: usize,
     /// Zxid, state, whether it is durable.
-    pub(crate) snapshots: Vec<(Zxid, Counted, bool)>,
+    pub(crate) snapshots: Vec<(Zxid, RecordingMachine, bool)>,
     pub(crate) accepted_epoch: Option<Epoch>,
     pub(crate) current_epoch: Option<Epoch>,
     pub(crate) current_epoch_tmp: Option<Epoch>,
     pub(crate) views: Option<Views>,
     /// Where the last file of the log begins.
-    pub(crate) file_begins: usize,
+    pub(crate) last_file_start: usize,
     pub(crate) full: bool,
-    /// A record found no room since the last sync.
-    pub(crate) short: bool,
-    /// Somebody emptied it.
+    /// An append has failed for lack of space since the last sync.
+    pub(crate) append_failed: bool,
+    /// The data directory was erased.
     pub(crate) wiped: bool,
 }
 
@@ -65,18 +62,18 @@ impl Disk {
     }
 
     pub(crate) const fn roll(&mut self) {
-        self.file_begins = self.log.len();
+        self.last_file_start = self.log.len();
     }
 }
 
-impl Volume<Counted> for Disk {
-    fn snapshot(&self, newest: Option<Zxid>) -> Option<(Zxid, Counted)> {
+impl Volume<RecordingMachine> for Disk {
+    fn snapshot(&self, newest: Option<Zxid>) -> Option<(Zxid, RecordingMachine)> {
         let within = |zxid: Zxid| newest.is_none_or(|newest| zxid <= newest);
-        let there = self.snapshots.iter().filter(|(zxid, ..)| within(*zxid));
-        let found = there.max_by_key(|(zxid, ..)| *zxid);
+        let candidates = self.snapshots.iter().filter(|(zxid, ..)| within(*zxid));
+        let found = candidates.max_by_key(|(zxid, ..)| *zxid);
         let found = found.map(|(zxid, state, _)| (*zxid, state.clone()));
         // `snapshot.0` of a new server.
-        found.or_else(|| (!self.wiped).then(|| (Zxid::ZERO, Counted::default())))
+        found.or_else(|| (!self.wiped).then(|| (Zxid::ZERO, RecordingMachine::default())))
     }
     fn last_logged(&self) -> Zxid {
         let snapshots = self.snapshots.iter().map(|(zxid, ..)| *zxid);
@@ -87,7 +84,7 @@ impl Volume<Counted> for Disk {
         self.log.iter().filter(|logged| zxid < logged.zxid).cloned().collect()
     }
     fn log_for_sync(&self, zxid: Zxid, one_file: bool) -> Option<Vec<Logged<u64>>> {
-        let log = if one_file { &self.log[self.file_begins..] } else { &self.log[..] };
+        let log = if one_file { &self.log[self.last_file_start..] } else { &self.log[..] };
         log.first().is_some_and(|logged| logged.zxid <= zxid).then(|| log.to_vec())
     }
     fn has_log(&self) -> bool {

@@ -1,65 +1,71 @@
-//! Tests of ZAB: three peers under crashes at every step, and cuts at every message.
-//!
-//! Here: the schedules and what must hold of each.
-//! Never here: rows of single machines (they lie beside them).
-//! Modelled on: reference/zookeeper.md 8, 9, 12.2; the depth of Remix's findings.
+//! Tests three ZAB peers with crashes and broken connections at every step, to the depth of the
+//! bugs that Remix found.
 
 mod ablations;
 mod crashes;
 pub(crate) mod disk;
-mod planted;
+mod effect_labels;
+mod injected_bugs;
 mod reconfig;
-mod rows;
-mod words;
+mod transitions;
 mod world;
 
 use super::bugs::BUGS;
-use super::rules::{DiskRules, Rules, keep_level};
-use world::{Blow, Options, World};
+use super::rules::{DiskRules, Rules, keep_consistent};
+use world::{Options, TestFault, World};
 
-fn options(rules: Rules, seed: u64, blows: Vec<(u64, Blow)>) -> Options {
-    Options { rules, seed, blows, transactions: 40, run_ms: 90_000 }
+fn options(rules: Rules, seed: u64, faults: Vec<(u64, TestFault)>) -> Options {
+    Options { rules, seed, faults, transactions: 40, run_ms: 90_000 }
 }
 
-fn must_hold(options: Options) -> World {
+fn run_and_check(options: Options) -> World {
     let world = World::run(options.clone());
     assert_eq!(world.refused, [false; 3], "{options:?}");
-    assert!(world.wrongs.is_empty(), "{options:?}\n{:#?}\n{:?}", world.wrongs, world.leaves);
+    assert!(
+        world.violations.is_empty(),
+        "{options:?}\n{:#?}\n{:?}",
+        world.violations,
+        world.step_downs
+    );
     world
 }
 
 #[test]
-fn a_calm_ensemble_elects_once_and_commits_all() {
+fn fault_free_ensemble_commits_everything() {
     for seed in 0..20 {
-        let world = must_hold(options(Rules::V3_8_4, seed, vec![]));
+        let world = run_and_check(options(Rules::V3_8_4, seed, vec![]));
         assert_eq!(world.committed.len(), 40);
-        // Whoever joins while proposals are under way may stumble over ZOOKEEPER-4394.
-        let stumbles = |leave: &(usize, &str)| leave.1.starts_with("NullPointerException");
-        assert!(world.leaves.iter().all(stumbles), "{:?}", world.leaves);
+        // A server that joins while proposals are in flight may hit ZOOKEEPER-4394.
+        let is_known_npe = |leave: &(usize, &str)| leave.1.starts_with("NullPointerException");
+        assert!(world.step_downs.iter().all(is_known_npe), "{:?}", world.step_downs);
     }
 }
 
 #[test]
-fn whoever_is_killed_at_whatever_step_nothing_committed_is_lost() {
+fn kill_at_any_step_loses_no_commit() {
     let length = World::run(options(Rules::V3_8_4, 1, vec![])).steps.min(320);
     for step in 1..length {
         for victim in 0..3 {
-            must_hold(options(Rules::V3_8_4, step % 5, vec![(step, Blow::Kill(victim))]));
+            run_and_check(options(Rules::V3_8_4, step % 5, vec![(step, TestFault::Kill(victim))]));
         }
     }
 }
 
 #[test]
-fn whatever_connection_breaks_at_whatever_step_nothing_committed_is_lost() {
+fn disconnect_at_any_step_loses_no_commit() {
     for step in 1..320 {
         let victim = usize::try_from(step % 3).expect("small");
-        must_hold(options(Rules::V3_8_4, step % 5, vec![(step, Blow::Cut(victim))]));
+        run_and_check(options(
+            Rules::V3_8_4,
+            step % 5,
+            vec![(step, TestFault::Disconnect(victim))],
+        ));
     }
 }
 
-/// Several blows, close together, in an ensemble that has its history. Deaths are all of one kind:
-/// what a kill left unsynced, no restart makes durable, and a power loss after it may take.
-fn flurry(seed: u64, power: bool) -> Vec<(u64, Blow)> {
+/// Several faults in quick succession, after some history exists. Kills and power losses are not
+/// mixed: a restart does not sync what a kill left unsynced, so a later power loss could lose it.
+fn fault_burst(seed: u64, power: bool) -> Vec<(u64, TestFault)> {
     let mut state = seed.wrapping_mul(0xd134_2543_de82_ef95) | 1;
     let mut draw = |bound: u64| {
         state ^= state << 13;
@@ -72,67 +78,66 @@ fn flurry(seed: u64, power: bool) -> Vec<(u64, Blow)> {
         .map(|_| {
             step += 1 + draw(90);
             let victim = usize::try_from(draw(3)).expect("small");
-            let blow = match draw(3) {
-                0 => Blow::Cut(victim),
-                1 | 2 if power => Blow::Power(victim),
-                _ => Blow::Kill(victim),
+            let fault = match draw(3) {
+                0 => TestFault::Disconnect(victim),
+                1 | 2 if power => TestFault::PowerLoss(victim),
+                _ => TestFault::Kill(victim),
             };
-            (step, blow)
+            (step, fault)
         })
         .collect()
 }
 
 #[test]
-fn history_first_survives_flurries_of_kills_power_losses_and_cuts() {
+fn v3_9_survives_fault_bursts() {
     for seed in 0..600 {
-        let blows = flurry(seed, seed % 2 == 0);
-        must_hold(options(Rules::V3_9, seed, blows));
+        let faults = fault_burst(seed, seed % 2 == 0);
+        run_and_check(options(Rules::V3_9, seed, faults));
     }
 }
 
 /// 3.8.4, where no server votes with a tree behind its log.
-fn level() -> Rules {
-    let disk = DiskRules { keep: keep_level, ..DiskRules::V3_8_4 };
+fn consistent_tree_rules() -> Rules {
+    let disk = DiskRules { keep: keep_consistent, ..DiskRules::V3_8_4 };
     Rules { disk, ..Rules::V3_8_4 }
 }
 
 fn loses(rules: Rules, seed: u64, power: bool) -> bool {
-    let world = World::run(options(rules, seed, flurry(seed, power)));
-    world.wrongs.iter().any(|wrong| wrong.contains("begins without what was committed"))
+    let world = World::run(options(rules, seed, fault_burst(seed, power)));
+    world.violations.iter().any(|wrong| wrong.contains("begins without what was committed"))
 }
 
-/// If the predicates found nothing here, they would be blind. Kills alone suffice where a follower
-/// votes with a tree behind its log (3.8.4), or acknowledges what only its memory holds
-/// (ZOOKEEPER-3911).
+/// Shows that the checks can detect loss. Kills suffice if a follower votes with a tree behind its
+/// log (3.8.4) or acknowledges data that is only in memory (ZOOKEEPER-3911).
 #[test]
-fn kills_alone_lose_what_was_committed_under_the_older_rules() {
+fn kills_lose_commits_under_older_rules() {
     let losses = |rules| (0..300).filter(|seed| loses(rules, *seed, false)).count();
-    let level = level();
-    let mut logs_late = level;
+    let consistent = consistent_tree_rules();
+    let mut logs_late = consistent;
     let bug = BUGS.iter().find(|bug| bug.name == "ZOOKEEPER-3911").expect("it is there");
     (bug.plant)(&mut logs_late);
     assert!(0 < losses(Rules::V3_8_4));
-    assert_eq!(losses(level), 0);
+    assert_eq!(losses(consistent), 0);
     assert!(0 < losses(logs_late));
 }
 
 /// ZOOKEEPER-4643 and 4646: the epoch is durable, the history it stands for is not.
 #[test]
-fn a_power_loss_between_epoch_and_log_loses_what_was_committed() {
-    assert!(loses(level(), 3_078, true)); // one flurry in 2,000
+fn power_loss_between_epoch_and_log_loses_commits() {
+    assert!(loses(consistent_tree_rules(), 3_078, true)); // about one seed in 2,000
     assert!(!loses(Rules::V3_9, 3_078, true));
 }
 
-/// Reference 12.2: an election takes one, two or three times 200 ms, by a race of milliseconds
-/// between the survivors' shutdowns and messages.
+/// A real election takes 200, 400 or 600 ms, depending on a millisecond race between the survivors'
+/// shutdowns and messages.
 #[test]
-fn after_the_leaders_death_an_election_takes_200_400_or_600_ms() {
+fn reelection_takes_200_400_or_600_ms() {
     let mut modes = [0; 3];
     for seed in 0..200 {
-        let calm = World::run(options(Rules::V3_8_4, seed, vec![]));
-        let blows = vec![(620, Blow::Kill(calm.leader_at_end))];
-        let world = must_hold(options(Rules::V3_8_4, seed, blows));
-        let took = world.won_in.last().expect("somebody won").1 / 1_000_000;
+        let baseline = World::run(options(Rules::V3_8_4, seed, vec![]));
+        let faults = vec![(620, TestFault::Kill(baseline.leader_at_end))];
+        let world = run_and_check(options(Rules::V3_8_4, seed, faults));
+        let took = world.elections.last().expect("somebody won").1 / 1_000_000;
         let mode = modes.get_mut(usize::try_from(took / 200).expect("small") - 1);
         *mode.unwrap_or_else(|| panic!("{took} ms")) += 1;
         assert!(took % 200 < 60, "{took} ms");

@@ -1,8 +1,6 @@
-//! Reconfig: one server of five, of which three vote at first.
+//! Reconfiguration tests that drive one of five servers, three of which are voters initially.
 //!
-//! Here: quorums of two configurations, the order of their writes, who leads afterwards.
-//! Never here: whole ensembles (`scenarios/cases/zookeeper`).
-//! Modelled on: ZooKeeper 3.8.4 `ReconfigRecoveryTest`, `ReconfigDuringLeaderSyncTest`.
+//! Based on ZooKeeper 3.8.4 `ReconfigRecoveryTest` and `ReconfigDuringLeaderSyncTest`.
 
 use super::super::interface::{Input, Logged, Timer, ToLeader, ToLearner};
 use super::super::peer::Peer;
@@ -10,7 +8,7 @@ use super::super::rules::Rules;
 use super::super::types::{Ballot, Epoch, Link, Notification, PeerState, Round, Settings, Sid};
 use super::super::verifier::{QuorumVerifier, Views, Voters};
 use super::disk::{Disk, RECONFIG};
-use super::rows::{Stage, logged, z};
+use super::transitions::{Harness, logged, z};
 use crate::engine::time::{Monotonic, SimDuration};
 use crate::protocols::Outbox;
 
@@ -22,7 +20,7 @@ fn first() -> QuorumVerifier {
     config(0, 0b111)
 }
 
-fn looking(me: u32, rules: Rules, last_seen: QuorumVerifier) -> Stage {
+fn looking(me: u32, rules: Rules, last_seen: QuorumVerifier) -> Harness {
     let disk = Disk {
         accepted_epoch: Some(Epoch(1)),
         current_epoch: Some(Epoch(1)),
@@ -32,177 +30,178 @@ fn looking(me: u32, rules: Rules, last_seen: QuorumVerifier) -> Stage {
     let settings = Settings { first_voters: Some(first().voters), ..Settings::sample(me, 5) };
     let mut peer = Peer::recover(settings, rules, &disk);
     peer.start(&mut Outbox::default());
-    Stage { peer, disk, now: Monotonic::default(), writes: [].into() }
+    Harness { peer, disk, now: Monotonic::default(), writes: [].into() }
 }
 
-fn votes_for_3(stage: &mut Stage, from: u32, config: QuorumVerifier) -> Vec<String> {
+fn votes_for_3(harness: &mut Harness, from: u32, config: QuorumVerifier) -> Vec<String> {
     let ballot = Ballot { epoch: Epoch(1), zxid: z(0, 0), leader: Sid(3) };
     let (from, round, state) = (Sid(from), Round(1), PeerState::Looking);
-    stage.hears(Input::Notification(Notification { from, ballot, round, state, config }))
+    harness.input(Input::Notification(Notification { from, ballot, round, state, config }))
 }
 
-fn elects_3(stage: &mut Stage, voters: &[u32]) -> bool {
+fn elects_3(harness: &mut Harness, voters: &[u32]) -> bool {
     for from in voters {
-        votes_for_3(stage, *from, first());
+        votes_for_3(harness, *from, first());
     }
-    stage.after(SimDuration::from_millis(200), Timer::Poll);
-    stage.peer.state() != PeerState::Looking
+    harness.after(SimDuration::from_millis(200), Timer::Poll);
+    harness.peer.state() != PeerState::Looking
 }
 
-fn all_durable(stage: &mut Stage) -> Vec<String> {
-    let mut said = Vec::new();
-    while !stage.writes.is_empty() {
-        said.extend(stage.durable());
+fn complete_all_writes(harness: &mut Harness) -> Vec<String> {
+    let mut effects = Vec::new();
+    while !harness.writes.is_empty() {
+        effects.extend(harness.complete_write());
     }
-    said
+    effects
 }
 
-/// Server 3 leads epoch 2; all others follow, each on the link of its number.
-fn leader(rules: Rules) -> Stage {
-    let mut stage = looking(3, rules, first());
-    assert!(elects_3(&mut stage, &[3, 1]));
-    stage.hears(Input::LeaderLoaded);
+/// Server 3 leads epoch 2. Each follower's link number equals its sid.
+fn leader(rules: Rules) -> Harness {
+    let mut harness = looking(3, rules, first());
+    assert!(elects_3(&mut harness, &[3, 1]));
+    harness.input(Input::LeaderLoaded);
     for sid in [1, 2, 4, 5] {
-        joins(&mut stage, sid, sid.into());
-        stage.learner_says(sid.into(), ToLeader::Ack { zxid: z(2, 0) });
+        joins(&mut harness, sid, sid.into());
+        harness.learner_sends(sid.into(), ToLeader::Ack { zxid: z(2, 0) });
     }
-    assert!(stage.hears(Input::ServerStarted).contains(&"leads 2".to_string()));
-    stage
+    assert!(harness.input(Input::ServerStarted).contains(&"leads 2".to_string()));
+    harness
 }
 
-fn joins(stage: &mut Stage, sid: u32, link: u64) {
-    stage.hears(Input::LearnerConnected(Link(link)));
+fn joins(harness: &mut Harness, sid: u32, link: u64) {
+    harness.input(Input::LearnerConnected(Link(link)));
     let (sid, accepted_epoch, version) = (Sid(sid), Epoch(1), first().version);
-    stage.learner_says(link, ToLeader::FollowerInfo { sid, accepted_epoch, version });
-    all_durable(stage);
+    harness.learner_sends(link, ToLeader::FollowerInfo { sid, accepted_epoch, version });
+    complete_all_writes(harness);
     let (current_epoch, last_zxid) = (Some(Epoch(1)), z(0, 0));
-    stage.learner_says(link, ToLeader::AckEpoch { current_epoch, last_zxid });
-    all_durable(stage);
+    harness.learner_sends(link, ToLeader::AckEpoch { current_epoch, last_zxid });
+    complete_all_writes(harness);
 }
 
-/// What server 1 hears when a server acknowledges.
-fn acks(stage: &mut Stage, sid: u64, counter: u32) -> Vec<String> {
-    let said = stage.learner_says(sid, ToLeader::Ack { zxid: z(2, counter) });
-    said.into_iter().filter(|word| word.starts_with("1<")).collect()
+/// Delivers an ACK from `sid` and returns the packets sent to server 1.
+fn acks(harness: &mut Harness, sid: u64, counter: u32) -> Vec<String> {
+    let effects = harness.learner_sends(sid, ToLeader::Ack { zxid: z(2, counter) });
+    effects.into_iter().filter(|effect| effect.starts_with("1<")).collect()
 }
 
 /// Server 1 has acknowledged the NEWLEADER of server 3.
-fn synced(rules: Rules) -> Stage {
-    let mut stage = looking(1, rules, first());
-    assert!(elects_3(&mut stage, &[3, 1]));
-    stage.hears(Input::LeaderConnected);
-    stage.leader_says(ToLearner::LeaderInfo { epoch: Epoch(2) });
-    stage.durable();
-    stage.leader_says(ToLearner::Diff { zxid: z(0, 0) });
-    stage.leader_says(ToLearner::NewLeader { epoch: Epoch(2), config: first() });
-    assert_eq!(all_durable(&mut stage), ["ACK 2.0"]);
-    stage
+fn synced(rules: Rules) -> Harness {
+    let mut harness = looking(1, rules, first());
+    assert!(elects_3(&mut harness, &[3, 1]));
+    harness.input(Input::LeaderConnected);
+    harness.leader_sends(ToLearner::LeaderInfo { epoch: Epoch(2) });
+    harness.complete_write();
+    harness.leader_sends(ToLearner::Diff { zxid: z(0, 0) });
+    harness.leader_sends(ToLearner::NewLeader { epoch: Epoch(2), config: first() });
+    assert_eq!(complete_all_writes(&mut harness), ["ACK 2.0"]);
+    harness
 }
 
-fn proposes(stage: &mut Stage, counter: u32, voters: u64) -> Vec<String> {
-    stage.leader_says(ToLearner::Proposal(Logged { zxid: z(2, counter), txn: RECONFIG | voters }))
+fn proposes(harness: &mut Harness, counter: u32, voters: u64) -> Vec<String> {
+    harness
+        .leader_sends(ToLearner::Proposal(Logged { zxid: z(2, counter), txn: RECONFIG | voters }))
 }
 
-fn voters(stage: &Stage) -> u64 {
-    stage.peer.views().expect("it is enabled").committed.voters.0
-}
-
-#[test]
-fn what_is_proposed_during_a_change_needs_a_quorum_of_the_old_and_of_the_new() {
-    let mut stage = leader(Rules::V3_8_4);
-    stage.hears(Input::Propose(RECONFIG | 0b11100));
-    stage.hears(Input::Propose(2));
-    all_durable(&mut stage);
-    assert_eq!(acks(&mut stage, 1, 1), [""; 0]);
-    assert_eq!(acks(&mut stage, 4, 1), ["1<COMMITANDACTIVATE 2.1 3"]);
-    assert_eq!(acks(&mut stage, 4, 2), [""; 0]);
-    assert_eq!(acks(&mut stage, 1, 2), ["1<COMMIT 2.2"]);
-    stage.hears(Input::Propose(3));
-    all_durable(&mut stage);
-    assert_eq!(acks(&mut stage, 1, 3), [""; 0]); // it follows, and has no vote
-    assert_eq!(acks(&mut stage, 5, 3), ["1<COMMIT 2.3"]);
+fn voters(harness: &Harness) -> u64 {
+    harness.peer.views().expect("it is enabled").committed.voters.0
 }
 
 #[test]
-fn a_leader_that_is_removed_names_who_has_most_and_commits_no_more() {
-    let mut stage = leader(Rules::V3_8_4);
-    stage.hears(Input::Propose(RECONFIG | 0b1011));
-    stage.hears(Input::Propose(2));
-    all_durable(&mut stage);
-    acks(&mut stage, 2, 1);
-    acks(&mut stage, 2, 2);
-    assert_eq!(acks(&mut stage, 1, 1), ["1<COMMITANDACTIVATE 2.1 2"]);
-    assert_eq!(acks(&mut stage, 1, 2), [""; 0]);
-
-    let mut stage = synced(Rules::V3_8_4);
-    stage.leader_says(ToLearner::UpToDate);
-    let said = proposes(&mut stage, 1, 0b1011);
-    assert_eq!(said, ["dynamic:=111 next:=1011"]); // the log waits for it
-    assert_eq!(all_durable(&mut stage), ["append 2.1", "fsync", "ACK 2.1"]);
-    stage.leader_says(ToLearner::CommitAndActivate { zxid: z(2, 1), designated: Sid(2) });
-    all_durable(&mut stage);
-    assert_eq!(stage.hears(Input::ShutDown), ["dial 2"]);
+fn proposal_during_reconfig_needs_both_quorums() {
+    let mut harness = leader(Rules::V3_8_4);
+    harness.input(Input::Propose(RECONFIG | 0b11100));
+    harness.input(Input::Propose(2));
+    complete_all_writes(&mut harness);
+    assert_eq!(acks(&mut harness, 1, 1), [""; 0]);
+    assert_eq!(acks(&mut harness, 4, 1), ["1<COMMITANDACTIVATE 2.1 3"]);
+    assert_eq!(acks(&mut harness, 4, 2), [""; 0]);
+    assert_eq!(acks(&mut harness, 1, 2), ["1<COMMIT 2.2"]);
+    harness.input(Input::Propose(3));
+    complete_all_writes(&mut harness);
+    assert_eq!(acks(&mut harness, 1, 3), [""; 0]); // now a non-voting follower
+    assert_eq!(acks(&mut harness, 5, 3), ["1<COMMIT 2.3"]);
 }
 
 #[test]
-fn who_looks_minds_the_next_configuration_and_takes_over_a_later_one() {
+fn removed_leader_designates_successor() {
+    let mut harness = leader(Rules::V3_8_4);
+    harness.input(Input::Propose(RECONFIG | 0b1011));
+    harness.input(Input::Propose(2));
+    complete_all_writes(&mut harness);
+    acks(&mut harness, 2, 1);
+    acks(&mut harness, 2, 2);
+    assert_eq!(acks(&mut harness, 1, 1), ["1<COMMITANDACTIVATE 2.1 2"]);
+    assert_eq!(acks(&mut harness, 1, 2), [""; 0]);
+
+    let mut harness = synced(Rules::V3_8_4);
+    harness.leader_sends(ToLearner::UpToDate);
+    let effects = proposes(&mut harness, 1, 0b1011);
+    assert_eq!(effects, ["dynamic:=111 next:=1011"]); // the log waits for it
+    assert_eq!(complete_all_writes(&mut harness), ["append 2.1", "fsync", "ACK 2.1"]);
+    harness.leader_sends(ToLearner::CommitAndActivate { zxid: z(2, 1), designated: Sid(2) });
+    complete_all_writes(&mut harness);
+    assert_eq!(harness.input(Input::ShutDown), ["dial 2"]);
+}
+
+#[test]
+fn election_honours_pending_and_newer_configs() {
     let next = config(7, 0b11100);
     assert!(!elects_3(&mut looking(1, Rules::V3_8_4, next), &[3, 1]));
     assert!(elects_3(&mut looking(1, Rules::V3_8_4, next), &[3, 1, 4]));
 
-    let mut stage = looking(1, Rules::V3_8_4, first());
-    assert_eq!(votes_for_3(&mut stage, 4, next), ["dynamic:=11100 next:=11100", "halt election"]);
-    let said = stage.after(SimDuration::from_millis(200), Timer::Poll);
-    assert_eq!(said, ["new election", "looking"]);
-    assert!(!stage.peer.is_listed() && !elects_3(&mut stage, &[3, 2]));
-    assert!(elects_3(&mut stage, &[4]));
+    let mut harness = looking(1, Rules::V3_8_4, first());
+    assert_eq!(votes_for_3(&mut harness, 4, next), ["dynamic:=11100 next:=11100", "halt election"]);
+    let effects = harness.after(SimDuration::from_millis(200), Timer::Poll);
+    assert_eq!(effects, ["new election", "looking"]);
+    assert!(!harness.peer.is_listed() && !elects_3(&mut harness, &[3, 2]));
+    assert!(elects_3(&mut harness, &[4]));
 }
 
-/// docs/upstream-bugs/README.md: 1 and 3 are a quorum, and have never heard of the change.
+/// Servers 1 and 3 form a quorum and never received the change (docs/upstream-bugs/README.md).
 #[test]
-fn a_lost_change_keeps_a_server_of_3_8_4_outside() {
+fn v3_8_4_cannot_rejoin_after_lost_reconfig() {
     let follows = |rules| {
-        let mut stage = looking(2, rules, config(7, 0b1011));
+        let mut harness = looking(2, rules, config(7, 0b1011));
         for (from, state) in [(Sid(3), PeerState::Leading), (Sid(1), PeerState::Following)] {
             let ballot = Ballot { epoch: Epoch(2), zxid: z(1, 6), leader: Sid(3) };
             let (round, config) = (Round(4), first());
-            stage.hears(Input::Notification(Notification { from, ballot, round, state, config }));
+            harness.input(Input::Notification(Notification { from, ballot, round, state, config }));
         }
-        stage.peer.state() == PeerState::Following
+        harness.peer.state() == PeerState::Following
     };
     assert!(!follows(Rules::V3_8_4) && follows(Rules::V3_9));
 }
 
-/// docs/upstream-bugs/README.md: what is left of ZOOKEEPER-2172.
+/// The unfixed remainder of ZOOKEEPER-2172 (docs/upstream-bugs/README.md).
 #[test]
-fn a_sync_of_3_8_4_activates_only_the_first_of_its_proposals() {
+fn v3_8_4_sync_activates_only_first_proposal() {
     let after = |rules, others| {
-        let mut stage = synced(rules);
+        let mut harness = synced(rules);
         for counter in 1..=others {
-            stage.leader_says(ToLearner::Proposal(logged(2, counter)));
-            stage.leader_says(ToLearner::Commit { zxid: z(2, counter) });
+            harness.leader_sends(ToLearner::Proposal(logged(2, counter)));
+            harness.leader_sends(ToLearner::Commit { zxid: z(2, counter) });
         }
-        proposes(&mut stage, others + 1, 0b1111);
+        proposes(&mut harness, others + 1, 0b1111);
         let (zxid, designated) = (z(2, others + 1), Sid(3));
-        stage.leader_says(ToLearner::CommitAndActivate { zxid, designated });
-        stage.leader_says(ToLearner::UpToDate);
-        voters(&stage)
+        harness.leader_sends(ToLearner::CommitAndActivate { zxid, designated });
+        harness.leader_sends(ToLearner::UpToDate);
+        voters(&harness)
     };
-    let (old, mended) = (Rules::V3_8_4, Rules::V3_9);
-    assert_eq!([after(old, 0), after(old, 1), after(mended, 1)], [0b1111, 0b111, 0b1111]);
+    let (old, patched) = (Rules::V3_8_4, Rules::V3_9);
+    assert_eq!([after(old, 0), after(old, 1), after(patched, 1)], [0b1111, 0b111, 0b1111]);
 }
 
 /// docs/upstream-bugs/README.md: UPTODATE activates whatever NEWLEADER has named.
 #[test]
-fn newleader_of_3_8_4_names_a_configuration_that_has_not_committed() {
+fn v3_8_4_newleader_carries_uncommitted_config() {
     let named = |rules| {
-        let mut stage = leader(rules);
-        stage.hears(Input::Propose(RECONFIG | 0b11100));
-        stage.hears(Input::LearnerConnected(Link(9)));
+        let mut harness = leader(rules);
+        harness.input(Input::Propose(RECONFIG | 0b11100));
+        harness.input(Input::LearnerConnected(Link(9)));
         let (sid, accepted_epoch, version) = (Sid(2), Epoch(2), first().version);
-        stage.learner_says(9, ToLeader::FollowerInfo { sid, accepted_epoch, version });
+        harness.learner_sends(9, ToLeader::FollowerInfo { sid, accepted_epoch, version });
         let promise = ToLeader::AckEpoch { current_epoch: None, last_zxid: z(2, 0) };
-        stage.learner_says(9, promise).pop().expect("it is synced")
+        harness.learner_sends(9, promise).pop().expect("it is synced")
     };
     assert_eq!(named(Rules::V3_8_4), "9<NEWLEADER 2 11100");
     assert_eq!(named(Rules::V3_9), "9<NEWLEADER 2 111");

@@ -1,36 +1,31 @@
-//! ClientAdmin: what the one who runs a scenario, or an operator, asks a client process.
+//! Commands from the runner or an operator to a client process. There is no upstream equivalent.
 //!
-//! Here: the end of its load, the audit of what it was promised, what people do to files.
-//! Never here: a measure.
-//! Modelled on: nothing upstream; DESIGN, "RPO is found by an audit after recovery".
+//! RPO is measured by auditing acknowledged writes after recovery.
 
 use crate::engine::process::Interface;
-use crate::history::NoteName;
+use crate::history::EventName;
 
-/// Commands of a scenario to a client.
 #[derive(Clone, Copy, Debug)]
 pub struct ClientAdmin;
 
-/// One command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ClientCommand {
-    /// No operation begins from now on; those under way go on.
+    /// Stop issuing operations. Those in flight continue.
     StopLoad,
-    /// Read every write that was acknowledged so far back through the service; note `Audited` for
-    /// each, then [`AUDIT_ENDED`].
+    /// Read back every acknowledged write. Records `Audited` for each, then [`AUDIT_ENDED`].
     Audit,
-    /// Delete every file that was written so far: a job with a wrong path.
+    /// Delete all written files, as a job with a wrong path would.
     DeleteWritten,
-    /// Remove them by hand: `hdfs dfs -rm`, which puts them into the trash if there is one.
+    /// Remove all written files with `hdfs dfs -rm`, which uses the trash if enabled.
     RemoveWritten,
-    /// Take back what is missing of them from the trash or from snapshots.
+    /// Restore missing files from the trash or from snapshots.
     Restore,
-    /// All files that it has written are to have so many copies.
+    /// Set the replication factor of all written files.
     SetReplication(u8),
 }
 
-/// Noted when an audit ended: writes read back, writes absent, writes that could not be read.
-pub const AUDIT_ENDED: NoteName = NoteName::named("hdfs-client/audit-ended");
+/// Recorded when an audit ends. Fields: writes checked, missing and unreadable.
+pub const AUDIT_ENDED: EventName = EventName::named("hdfs-client/audit-ended");
 
 impl Interface for ClientAdmin {
     const NAME: &'static str = "ClientAdmin";
@@ -48,6 +43,6 @@ impl Interface for ClientAdmin {
     }
 
     fn bytes(_command: &ClientCommand) -> u32 {
-        0 // not on the wire
+        0 // not sent over the network
     }
 }

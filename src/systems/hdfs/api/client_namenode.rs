@@ -1,8 +1,6 @@
-//! ClientNamenode: what clients ask a NameNode.
+//! Client-to-NameNode RPCs and their retry semantics.
 //!
-//! Here: the calls of clients, and which of them may be repeated.
-//! Never here: who answers; the data (`data_transfer`).
-//! Modelled on: Hadoop `hdfs/protocol/ClientProtocol.java` and its annotations.
+//! Upstream: Hadoop `hdfs/protocol/ClientProtocol.java` and its annotations.
 
 use super::data_transfer::{Allocated, BlockId, Nodes};
 pub use super::datanode_protocol::LocatedBlock;
@@ -15,7 +13,7 @@ use crate::history::ContentHash;
 #[derive(Clone, Copy, Debug)]
 pub struct ClientNamenode;
 
-/// A path of two levels, `/directory/name`. Numbers, so that no text travels.
+/// A two-level path, `/directory/name`. Components are numeric to keep strings out of messages.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct FilePath {
     /// Directory below the root.
@@ -24,17 +22,15 @@ pub struct FilePath {
     pub name: u64,
 }
 
-/// What lies at a path.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct FileStatus {
-    /// Whether it is a directory.
     pub directory: bool,
-    /// What was written there, hashed.
+    /// Hash of the content.
     pub content: ContentHash,
 }
 
-/// Whether this end of a write shows that an active NameNode was reached: one in safe mode refuses
-/// it, and is believed all the same. An observer answers reads whether or not anybody is active.
+/// Whether a write's result proves that an active NameNode was reached. A safe mode rejection
+/// counts. Reads prove nothing, since an observer serves them without an active.
 pub const fn is_from_an_active(result: &Result<ClientResponse, Failure>) -> bool {
     matches!(
         result,
@@ -42,189 +38,153 @@ pub const fn is_from_an_active(result: &Result<ClientResponse, Failure>) -> bool
     )
 }
 
-/// Calls.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ClientRequest {
-    /// Makes a directory, its parent too; success if it is there already.
+    /// Creates a directory and its parent. Succeeds if it exists.
     Mkdirs {
-        /// Which.
         path: FilePath,
         /// Identity of the write, kept with the directory.
         content: ContentHash,
     },
-    /// Makes an empty, closed file; fails if it is there already.
+    /// Creates an empty, closed file. Fails if it exists.
     Create {
-        /// Which.
         path: FilePath,
-        /// What it contains, hashed.
         content: ContentHash,
     },
     /// Removes a file or directory.
     Delete {
-        /// Which.
         path: FilePath,
     },
-    /// Puts a file into the trash: what a shell asks for with several calls.
+    /// Moves a file to the trash. Represents the several RPCs that the shell makes.
     MoveToTrash {
-        /// Which.
         path: FilePath,
     },
-    /// Where may files of a directory be that were put there? The newest first.
+    /// Lists a directory's trash checkpoints, newest first.
     ListTrash {
-        /// Of which directory.
         directory: u64,
     },
-    /// Gives a file or directory another path; fails if that is taken.
+    /// Renames a file or directory. Fails if the destination exists.
     Rename {
-        /// Which.
         from: FilePath,
-        /// The new path.
         to: FilePath,
     },
-    /// What lies at a path?
     GetFileInfo {
-        /// Which.
         path: FilePath,
     },
-    /// What lies in a directory? In order of names, at most [`LISTING_LIMIT`] at a time.
+    /// Lists up to [`LISTING_LIMIT`] entries of a directory in name order.
     GetListing {
-        /// Which.
         directory: u64,
         /// Only names after this one.
         after: Option<u64>,
     },
-    /// Makes an empty file that the caller holds open (`FSNamesystem.startFile`).
+    /// Creates a file and opens it for writing (`FSNamesystem.startFile`).
     StartFile {
-        /// Which.
         path: FilePath,
-        /// What it will contain, hashed.
+        /// Hash of the content to be written.
         content: ContentHash,
     },
-    /// Where do the next data go?
+    /// Allocates the next block and its pipeline.
     AddBlock {
-        /// Of which file.
         path: FilePath,
-        /// The block before.
         previous: Option<BlockId>,
-        /// How many copies it is to have; upstream keeps that with the file (`dfs.replication`).
+        /// The replication factor (`dfs.replication`). Upstream stores it with the file.
         copies: u8,
-        /// DataNodes that the caller does not reach.
+        /// DataNodes that the client cannot reach.
         excluded: Nodes,
     },
-    /// Another DataNode for a block that has lost some.
+    /// Requests a replacement for a failed DataNode in a pipeline.
     GetAdditionalDatanode {
-        /// Those that it has.
         existing: Nodes,
-        /// Those that it must not get.
         excluded: Nodes,
     },
-    /// A new generation stamp for a block that goes on without some of its DataNodes.
+    /// Requests a new generation stamp for pipeline recovery.
     UpdateBlockForPipeline {
-        /// Of which file.
         path: FilePath,
     },
-    /// The block goes on under that generation stamp.
+    /// Commits a recovered pipeline and its generation stamp.
     UpdatePipeline {
-        /// Of which file.
         path: FilePath,
         /// The block, with the new stamp.
         block: Allocated,
-        /// The DataNodes that still take it.
         nodes: Nodes,
     },
-    /// None of its DataNodes takes the block.
+    /// Abandons a block whose pipeline could not be set up.
     AbandonBlock {
-        /// Of which file.
         path: FilePath,
-        /// Which block.
         block: BlockId,
     },
-    /// The caller is done: closes the file, once its last block has copies enough.
+    /// Closes the file once its last block reaches minimum replication.
     Complete {
-        /// Which.
         path: FilePath,
-        /// Its last block, as the caller has written it.
+        /// The last block that the client wrote.
         last: Allocated,
     },
-    /// Where are the data of a file?
     GetBlockLocations {
-        /// Which.
         path: FilePath,
-        /// As it was in which snapshot; none: as it is.
+        /// The snapshot to read, or `None` for the current file.
         snapshot: Option<u64>,
     },
-    /// From now on the blocks of a file are to have so many copies.
     SetReplication {
-        /// Which.
         path: FilePath,
-        /// How many.
+        /// The replication factor.
         copies: u8,
     },
-    /// Keeps the whole tree as it is now.
+    /// Takes a snapshot of the whole tree.
     CreateSnapshot {
-        /// Under which name.
         snapshot: u64,
     },
-    /// Forgets that.
     DeleteSnapshot {
-        /// Which.
         snapshot: u64,
     },
-    /// Which snapshots are there? The oldest first.
+    /// Lists snapshots, oldest first.
     GetSnapshotListing,
-    /// What has changed?
     GetSnapshotDiffReport {
-        /// Since which snapshot; none: since there was nothing.
+        /// The earlier snapshot, or `None` for the empty tree.
         from: Option<u64>,
-        /// Up to which; none: up to now.
+        /// The later snapshot, or `None` for the current tree.
         to: Option<u64>,
     },
-    /// The caller is still there, and writes to the files that it holds open.
     RenewLease,
-    /// How far has the active NameNode come? The header of its answer tells.
+    /// Fetches the active NameNode's state id, which is returned in the response header.
     Msync,
-    /// Active, standby or observer?
     GetHaServiceState,
 }
 
-/// Answers of a NameNode that executed the call.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ClientResponse {
-    /// To all writes: whether anything is now as asked (`delete` of nothing: false).
+    /// The result of a write. False if, for example, the path to delete did not exist.
     Done(bool),
-    /// To `GetFileInfo`; none: nothing lies there.
+    /// Response to `GetFileInfo`. `None` if the path does not exist.
     FileInfo(Option<FileStatus>),
-    /// To `GetListing`, `ListTrash` and `GetSnapshotListing`.
+    /// Response to `GetListing`, `ListTrash` and `GetSnapshotListing`.
     Listing {
-        /// Name and status; those of a directory in order of names.
+        /// Names and statuses. Directory entries are sorted by name.
         entries: Vec<(u64, FileStatus)>,
         /// Whether the directory has more.
         more: bool,
     },
-    /// To `AddBlock`; to `GetAdditionalDatanode` with no more than the new DataNodes.
+    /// Response to `AddBlock`, or to `GetAdditionalDatanode` (with only the new DataNodes).
     Located(LocatedBlock),
-    /// To `UpdateBlockForPipeline`.
+    /// Response to `UpdateBlockForPipeline`.
     GenerationStamp(u64),
-    /// To `GetBlockLocations`, in order; none: nothing lies there.
+    /// The file's blocks in order, or `None` if it does not exist.
     Locations(Option<Vec<LocatedBlock>>),
-    /// To `GetSnapshotDiffReport`: what lies where now, or nothing; none: a snapshot is missing.
+    /// Changed paths with their new status (`None` if deleted). The outer `None` means that a
+    /// snapshot is missing.
     Difference(Option<Vec<(FilePath, Option<FileStatus>)>>),
-    /// To `GetHaServiceState`.
     State(ServiceState),
 }
 
-/// Entries of one listing (`dfs.ls.limit`).
+/// Maximum entries per listing (`dfs.ls.limit`).
 pub const LISTING_LIMIT: usize = 1_000;
 
-/// Class name of the exception of a `Create` or `Rename` whose target is taken.
 pub const FILE_ALREADY_EXISTS: &str = "FileAlreadyExistsException";
-/// Class name of the exception of a call on a path that is not there.
 pub const FILE_NOT_FOUND: &str = "FileNotFoundException";
-/// Class name of the exception of a write outside startup safe mode that safe mode refuses.
+/// Thrown for a write in safe mode, other than startup safe mode.
 pub const SAFE_MODE: &str = "SafeModeException";
-/// Class name of the exception of a block that is asked for too early: the one before lacks copies.
+/// Thrown by `addBlock` while the previous block is below minimum replication.
 pub const NOT_REPLICATED_YET: &str = "NotReplicatedYetException";
-/// The exception of a block for which there is no DataNode.
+/// The error from `addBlock` when no DataNode is available.
 pub const NO_DATANODE: &str = "could only be written to 0 of the 1 minReplication nodes";
 
 impl ClientRequest {
@@ -288,7 +248,8 @@ impl ClientRequest {
         }
     }
 
-    /// Whether an observer answers it, in step with its caller (`@ReadOnly(isCoordinated = true)`).
+    /// Whether an observer may serve it after reaching the client's state id
+    /// (`@ReadOnly(isCoordinated = true)`).
     pub const fn is_coordinated(&self) -> bool {
         matches!(
             self,
@@ -315,10 +276,10 @@ impl Observed for ClientNamenode {
     }
 }
 
-/// Bytes of a request: headers, and a path of some 40 letters or two.
+/// Headers plus one or two paths of about 40 characters.
 const REQUEST_BYTES: u32 = 200;
-/// Bytes of an answer: headers and a flag.
-const ANSWER_BYTES: u32 = 60;
+/// Headers plus a flag.
+const RESPONSE_BYTES: u32 = 60;
 /// Bytes of a `HdfsFileStatusProto`.
 const STATUS_BYTES: u32 = 120;
 /// Bytes of a `LocatedBlockProto` with three DataNodes.
@@ -362,23 +323,23 @@ impl RpcInterface for ClientNamenode {
 
     fn response_bytes(response: &ClientResponse) -> u32 {
         match response {
-            ClientResponse::Done(_) | ClientResponse::State(_) => ANSWER_BYTES,
+            ClientResponse::Done(_) | ClientResponse::State(_) => RESPONSE_BYTES,
             ClientResponse::FileInfo(status) => {
-                ANSWER_BYTES + if status.is_some() { STATUS_BYTES } else { 0 }
+                RESPONSE_BYTES + if status.is_some() { STATUS_BYTES } else { 0 }
             }
             ClientResponse::Listing { entries, .. } => {
                 let count = u32::try_from(entries.len()).unwrap_or(u32::MAX);
-                ANSWER_BYTES.saturating_add(STATUS_BYTES.saturating_mul(count))
+                RESPONSE_BYTES.saturating_add(STATUS_BYTES.saturating_mul(count))
             }
             ClientResponse::Difference(changed) => {
                 let count = u32::try_from(changed.as_ref().map_or(0, Vec::len)).unwrap_or(u32::MAX);
-                ANSWER_BYTES.saturating_add(STATUS_BYTES.saturating_mul(count))
+                RESPONSE_BYTES.saturating_add(STATUS_BYTES.saturating_mul(count))
             }
-            ClientResponse::GenerationStamp(_) => ANSWER_BYTES,
-            ClientResponse::Located(_) => ANSWER_BYTES + LOCATED_BYTES,
+            ClientResponse::GenerationStamp(_) => RESPONSE_BYTES,
+            ClientResponse::Located(_) => RESPONSE_BYTES + LOCATED_BYTES,
             ClientResponse::Locations(blocks) => {
                 let count = u32::try_from(blocks.as_ref().map_or(0, Vec::len)).unwrap_or(u32::MAX);
-                ANSWER_BYTES.saturating_add(LOCATED_BYTES.saturating_mul(count))
+                RESPONSE_BYTES.saturating_add(LOCATED_BYTES.saturating_mul(count))
             }
         }
     }

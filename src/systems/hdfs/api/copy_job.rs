@@ -1,26 +1,22 @@
-//! CopyJob: what whoever moves users between sites asks of a copying job.
-//!
-//! Here: a run out of turn, and how it ended.
-//! Never here: what is copied (`distcp`, Kudu's `backup`).
-//! Modelled on: an Oozie coordinator whose job is started by hand.
+//! Triggers an unscheduled run of a copy job (DistCp or Kudu backup) during a site switchover, like
+//! starting an Oozie coordinator's job manually.
 
 use crate::engine::process::{Interface, Port};
 
 /// Where a job's scheduler listens (`OOZIE_HTTP_PORT`).
 pub const JOB_PORT: Port = Port(11000);
 
-/// An operator and a scheduler.
+/// The interface between an operator and a job scheduler.
 #[derive(Clone, Copy, Debug)]
 pub struct CopyJob;
 
-/// What they say.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum JobMessage {
     /// Compare everything, and copy what differs.
     Run,
-    /// Who waits for that looks whether the job is there still; one that is says nothing.
+    /// Checks that the scheduler is still alive. It sends no response.
     Poll,
-    /// That is over; whether all of it was copied.
+    /// The run finished. True if everything was copied.
     Ended(bool),
 }
 

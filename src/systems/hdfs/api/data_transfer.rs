@@ -1,12 +1,10 @@
-//! DataTransferProtocol: how data get to DataNodes and back.
+//! Messages for reading and writing block data on DataNodes.
 //!
-//! Here: what a client or DataNode sends to another DataNode.
-//! Never here: who is chosen, what happens when somebody fails.
-//! Modelled on: Hadoop `hdfs/protocol/datatransfer` (`Sender`, `PipelineAck`), 3.4.1.
-//! Left out: checksums on the wire, encryption, short-circuit reads.
+//! Upstream: Hadoop `hdfs/protocol/datatransfer` (`Sender`, `PipelineAck`), 3.4.1. Not modelled:
+//! checksums in transit, encryption, short-circuit reads.
 
 use crate::engine::id::ProcessId;
-use crate::engine::process::{Interface, Port, Turn};
+use crate::engine::process::{Interface, Port, RpcRole};
 use crate::history::ContentHash;
 pub use crate::protocols::namenode::blocks::stored::BlockId;
 pub use crate::protocols::namenode::file_blocks::Allocated;
@@ -14,13 +12,13 @@ pub use crate::protocols::namenode::file_blocks::Allocated;
 /// `dfs.datanode.address`
 pub const DATA_PORT: Port = Port(9866);
 
-/// `HdfsConstants.READ_TIMEOUT_EXTENSION`, for each DataNode behind: milliseconds.
+/// `HdfsConstants.READ_TIMEOUT_EXTENSION`, added per downstream DataNode.
 pub const READ_TIMEOUT_EXTENSION_MS: u64 = 5_000;
 
-/// Most DataNodes that one message names.
+/// Maximum DataNodes per message.
 pub const NODES_MAX: usize = 8;
 
-/// DataNodes in their order.
+/// An ordered, fixed-capacity list of DataNodes.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Nodes {
     nodes: [ProcessId; NODES_MAX],
@@ -28,52 +26,46 @@ pub struct Nodes {
 }
 
 impl Nodes {
-    /// In their order.
     pub fn iter(&self) -> impl Iterator<Item = ProcessId> + use<> {
         let Nodes { nodes, count } = *self;
         nodes.into_iter().take(count.into())
     }
 
-    /// How many.
     pub const fn len(&self) -> usize {
         self.count as usize
     }
 
-    /// Whether there is none.
     pub const fn is_empty(&self) -> bool {
         self.count == 0
     }
 
-    /// The first, and those behind it.
     pub fn split_first(&self) -> Option<(ProcessId, Nodes)> {
         let first = self.iter().next()?;
         Some((first, self.iter().skip(1).collect()))
     }
 
-    /// Without one of them.
     #[must_use]
-    pub fn without(&self, gone: ProcessId) -> Nodes {
-        self.iter().filter(|node| *node != gone).collect()
+    pub fn without(&self, removed: ProcessId) -> Nodes {
+        self.iter().filter(|node| *node != removed).collect()
     }
 
-    /// With one more at the end.
+    /// Returns the list with a DataNode appended.
     #[must_use]
-    pub fn with(&self, more: ProcessId) -> Nodes {
-        self.iter().chain([more]).collect()
+    pub fn with(&self, node: ProcessId) -> Nodes {
+        self.iter().chain([node]).collect()
     }
 
-    /// Whether it is one of them.
     pub fn contains(&self, node: ProcessId) -> bool {
         self.iter().any(|other| other == node)
     }
 }
 
-/// Those beyond [`NODES_MAX`] are left out.
+/// Truncates to [`NODES_MAX`].
 impl FromIterator<ProcessId> for Nodes {
     fn from_iter<I: IntoIterator<Item = ProcessId>>(nodes: I) -> Nodes {
         let mut all = Nodes::default();
-        for (place, node) in all.nodes.iter_mut().zip(nodes) {
-            *place = node;
+        for (slot, node) in all.nodes.iter_mut().zip(nodes) {
+            *slot = node;
             all.count += 1;
         }
         all
@@ -85,43 +77,40 @@ impl FromIterator<ProcessId> for Nodes {
 pub struct PoolBlock {
     /// The nameservice (`blockPoolId`).
     pub pool: u32,
-    /// The block.
     pub block: BlockId,
 }
 
-/// What a writer does to a block (`BlockConstructionStage`).
+/// `BlockConstructionStage`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Stage {
     /// `PIPELINE_SETUP_CREATE`.
     Create,
-    /// `PIPELINE_SETUP_STREAMING_RECOVERY`: it goes on after a failure.
+    /// `PIPELINE_SETUP_STREAMING_RECOVERY`: resumes writing after a failure.
     Recover,
-    /// `PIPELINE_CLOSE_RECOVERY`: all data are there; the block only is to be finished.
+    /// `PIPELINE_CLOSE_RECOVERY`: all data is written, and only finalization remains.
     Close,
-    /// A DataNode copies a block that it has finished.
+    /// Transfers a finalized replica.
     Copy,
-    /// `TRANSFER_RBW`: a DataNode copies what it has of a block that is being written.
+    /// `TRANSFER_RBW`: transfers a replica that is being written.
     CopyOpen,
 }
 
 /// `OP_WRITE_BLOCK`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct WriteBlock {
-    /// Which block.
     pub block: PoolBlock,
-    /// Its generation stamp from now on.
+    /// The new generation stamp.
     pub generation: u64,
-    /// What is to come, hashed.
+    /// Hash of the data to follow.
     pub content: ContentHash,
-    /// How much of it.
     pub bytes: u64,
-    /// How many blocks it stands for.
+    /// The number of real blocks that this block represents.
     pub blocks: u32,
-    /// Why.
     pub stage: Stage,
-    /// To whom it is to be passed on.
+    /// Downstream DataNodes.
     pub targets: Nodes,
-    /// `initReplicaRecovery`: who has no byte of the block says so, with an empty `Content`.
+    /// `initReplicaRecovery`: a DataNode with no data for the block responds with an empty
+    /// `Content`.
     pub needs_data: bool,
 }
 
@@ -129,73 +118,64 @@ pub struct WriteBlock {
 #[derive(Clone, Copy, Debug)]
 pub struct DataTransfer;
 
-/// What travels.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Data {
     /// Data will follow.
     Write(WriteBlock),
-    /// `OP_TRANSFER_BLOCK`: the receiver shall pass on what it has of a block.
-    Transfer {
-        /// Which block.
-        block: PoolBlock,
-        /// To whom.
-        to: ProcessId,
-    },
-    /// The way is there (`BlockOpResponse`), or who on it cannot be reached (`firstBadLink`).
+    /// `OP_TRANSFER_BLOCK`: asks the receiver to copy its replica to `to`.
+    Transfer { block: PoolBlock, to: ProcessId },
+    /// The result of pipeline setup (`BlockOpResponse`).
     SetUp {
-        /// None: it is.
+        /// The first unreachable DataNode (`firstBadLink`), or `None` on success.
         bad: Option<ProcessId>,
     },
-    /// A part of the data.
     Packet {
-        /// Counts from 0.
+        /// Sequence number, starting at 0.
         number: u32,
-        /// How much; nothing in the last one (`lastPacketInBlock`).
+        /// Payload size. The last packet is empty.
         bytes: u32,
-        /// Nothing follows.
+        /// `lastPacketInBlock`.
         last: bool,
     },
-    /// `PipelineAck`: all on the way have it, or who does not.
+    /// `PipelineAck`.
     Ack {
-        /// Which packet.
+        /// The packet's sequence number.
         number: u32,
-        /// None: all have it.
+        /// The failed DataNode, or `None` if the whole pipeline has the packet.
         bad: Option<ProcessId>,
     },
     /// `OP_READ_BLOCK`.
     Read {
-        /// Which block.
         block: PoolBlock,
-        /// An older copy will not do.
+        /// Minimum acceptable generation stamp.
         generation: u64,
-        /// So many bytes the reader has. Asking again stands for TCP's window, which opens.
+        /// Bytes received so far. Repeating the request models the TCP window opening.
         offset: u64,
     },
-    /// What was asked for.
+    /// Response to `Read`.
     Content {
-        /// Hashed; none: it is not there, or cannot be read.
+        /// `None` if the replica is missing or unreadable.
         content: Option<ContentHash>,
-        /// How much. 0, and more: a part is still coming.
+        /// Payload size. Zero with `more` set means that a chunk is still in transit.
         bytes: u32,
-        /// Whether the block goes on.
+        /// Whether more data follows.
         more: bool,
-        /// Its bytes have taken the wire already, as a flow.
+        /// Whether a network flow has already accounted for the payload.
         has_flowed: bool,
     },
 }
 
 impl Data {
-    /// A block is not there, or cannot be read.
+    /// The response for a missing or unreadable replica.
     pub const NO_CONTENT: Data =
         Data::Content { content: None, bytes: 0, more: false, has_flowed: false };
 }
 
-/// `dfs.client-write-packet-size`, and a sender's least transfer.
+/// `dfs.client-write-packet-size`, also the minimum transfer size.
 pub const PACKET_BYTES: u32 = 65_536;
 /// Bytes of an operation's header.
 const HEADER_BYTES: u32 = 300;
-/// Bytes of an answer.
-const ANSWER_BYTES: u32 = 30;
+const RESPONSE_BYTES: u32 = 30;
 
 /// Every kind of message.
 pub const KINDS: [&str; 7] =
@@ -220,20 +200,20 @@ impl Interface for DataTransfer {
     fn bytes(message: &Data) -> u32 {
         match message {
             Data::Write(_) | Data::Transfer { .. } | Data::Read { .. } => HEADER_BYTES,
-            Data::SetUp { .. } | Data::Ack { .. } => ANSWER_BYTES,
+            Data::SetUp { .. } | Data::Ack { .. } => RESPONSE_BYTES,
             Data::Content { has_flowed: true, .. } => 0,
-            Data::Packet { bytes, .. } | Data::Content { bytes, .. } => ANSWER_BYTES + bytes,
+            Data::Packet { bytes, .. } | Data::Content { bytes, .. } => RESPONSE_BYTES + bytes,
         }
     }
 
-    fn turn(message: &Data) -> Option<Turn> {
+    fn turn(message: &Data) -> Option<RpcRole> {
         match message {
             Data::Write(_) | Data::Transfer { .. } | Data::Read { .. } => {
-                Some(Turn::Asks(u32::MAX))
+                Some(RpcRole::Asks(u32::MAX))
             }
-            Data::SetUp { .. } | Data::Content { .. } => Some(Turn::Answers(u32::MAX)),
-            Data::Packet { number, .. } => Some(Turn::Asks(*number)),
-            Data::Ack { number, .. } => Some(Turn::Answers(*number)),
+            Data::SetUp { .. } | Data::Content { .. } => Some(RpcRole::Answers(u32::MAX)),
+            Data::Packet { number, .. } => Some(RpcRole::Asks(*number)),
+            Data::Ack { number, .. } => Some(RpcRole::Answers(*number)),
         }
     }
 }

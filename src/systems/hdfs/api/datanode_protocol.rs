@@ -1,9 +1,7 @@
-//! DatanodeProtocol: what a DataNode tells a NameNode, and is told.
+//! DataNode-to-NameNode RPCs: registration, heartbeats and block reports.
 //!
-//! Here: registration, heartbeats, reports, orders.
-//! Never here: what either makes of it.
-//! Modelled on: Hadoop `hdfs/server/protocol/DatanodeProtocol.java` (3.4.1).
-//! Left out: `versionRequest`, cache reports, slow peers and disks.
+//! Upstream: Hadoop `hdfs/server/protocol/DatanodeProtocol.java` (3.4.1). Not modelled:
+//! `versionRequest`, cache reports, slow peer and disk reports.
 
 use std::sync::Arc;
 
@@ -12,97 +10,86 @@ use crate::clients::hadoop_ipc::RpcInterface;
 use crate::engine::id::ProcessId;
 pub use crate::protocols::namenode::blocks::manager::{Event, ReplicaState, Reported};
 
-/// Where DataNodes call a NameNode: the port of its services, or of its clients.
+/// Represents the NameNode's service RPC port, or its client port if it has none.
 pub const DATANODE_PORT: u16 = 8023;
 
 /// `DatanodeProtocol`, version 28.
 #[derive(Clone, Copy, Debug)]
 pub struct DatanodeProtocol;
 
-/// Calls.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum DatanodeRequest {
-    /// Here I am.
     RegisterDatanode,
-    /// Here I still am.
     SendHeartbeat {
-        /// Blocks that it copies to others (`xmitsInProgress`).
+        /// Outgoing block transfers (`xmitsInProgress`).
         copies: u32,
-        /// It wants to send a full report.
+        /// Requests a full block report lease.
         wants_lease: bool,
     },
-    /// All that it has.
+    /// A full block report.
     BlockReport {
-        /// The right to send it; 0: an operator asked for it.
+        /// The block report lease id, or 0 for an operator-triggered report.
         lease: u64,
-        /// Copies that are finished or were begun.
+        /// All replicas, finalized or not.
         all: Arc<[Reported]>,
     },
-    /// What it has got and removed since the last report.
+    /// An incremental block report.
     BlockReceivedAndDeleted(Arc<[Event]>),
-    /// A block whose writer was lost is the same everywhere.
+    /// Reports that block recovery has finished.
     CommitBlockSynchronization(Recovered),
 }
 
-/// How the recovery of a block has ended.
+/// The result of a block recovery.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Recovered {
     /// The block and its new generation stamp.
     pub block: Allocated,
-    /// `deleteblock`: nobody who answered has a byte of it.
+    /// `deleteblock`: no responding DataNode has any data for the block.
     pub is_empty: bool,
 }
 
-/// What a DataNode shall do (`DatanodeCommand`).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum DatanodeCommand {
-    /// `DNA_REGISTER`: the NameNode does not know it.
+    /// `DNA_REGISTER`: the DataNode must register again.
     Register,
     /// `DNA_TRANSFER`.
-    Transfer {
-        /// Which block.
-        block: BlockId,
-        /// To whom.
-        to: ProcessId,
-    },
-    /// `DNA_INVALIDATE`: copies with just these generation stamps.
+    Transfer { block: BlockId, to: ProcessId },
+    /// `DNA_INVALIDATE`: delete the replicas with exactly these generation stamps.
     Invalidate(Vec<Allocated>),
     /// `DNA_RECOVERBLOCK`.
     Recover {
         /// The block and its new generation stamp.
         block: Allocated,
-        /// Who has a part of it.
+        /// DataNodes with a replica.
         nodes: Nodes,
     },
 }
 
-/// Answers.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum DatanodeResponse {
-    /// To all but heartbeats.
+    /// Response to every call except a heartbeat.
     Done,
     /// `HeartbeatResponse`.
     Heartbeat {
-        /// Whether the NameNode holds itself active, and up to which transaction.
+        /// Whether the NameNode claims to be active, and its latest txid.
         active: (bool, u64),
-        /// The right to send a full report; 0: not now.
+        /// A full block report lease id, or 0 if none was granted.
         lease: u64,
-        /// What is to be done.
         commands: Vec<DatanodeCommand>,
     },
 }
 
-/// Class name of the exception of a report from a DataNode that is not registered.
+/// Thrown for a report from an unregistered DataNode.
 pub const UNREGISTERED: &str = "UnregisteredNodeException";
-/// Class name of the exception of a full report without the right to send it.
+/// Thrown for a full block report without a valid lease.
 pub const INVALID_LEASE: &str = "InvalidBlockReportLeaseException";
 
 /// Bytes of a request without blocks: registration, storages, transfers.
 const REQUEST_BYTES: u32 = 600;
-/// Bytes of a block in a full report, of an entry in an incremental one, of an order.
+/// Size per block in a full report, per incremental report entry and per command.
 const REPORTED_BYTES: u32 = 10;
 const EVENT_BYTES: u32 = 40;
-const ORDER_BYTES: u32 = 150;
+const COMMAND_BYTES: u32 = 150;
 
 fn times(bytes: u32, count: usize) -> u32 {
     bytes.saturating_mul(u32::try_from(count).unwrap_or(u32::MAX))
@@ -138,7 +125,7 @@ impl RpcInterface for DatanodeProtocol {
         match response {
             DatanodeResponse::Done => 60,
             DatanodeResponse::Heartbeat { commands, .. } => {
-                100_u32.saturating_add(times(ORDER_BYTES, commands.len()))
+                100_u32.saturating_add(times(COMMAND_BYTES, commands.len()))
             }
         }
     }
@@ -149,7 +136,6 @@ impl RpcInterface for DatanodeProtocol {
 pub struct LocatedBlock {
     /// The nameservice (`blockPoolId`).
     pub pool: u32,
-    /// Which block.
     pub block: BlockId,
     /// Its generation stamp.
     pub generation: u64,

@@ -1,8 +1,6 @@
-//! HaService: how a NameNode is asked for its health and told its role.
+//! Health check and state transition RPCs, sent to a NameNode by ZKFCs and `haadmin`.
 //!
-//! Here: the calls of failover controllers and of `haadmin`, and the named refusals.
-//! Never here: who decides; how a NameNode changes state.
-//! Modelled on: Hadoop `ha/HAServiceProtocol.java`, `HAServiceStatus.java`.
+//! Upstream: Hadoop `ha/HAServiceProtocol.java`, `HAServiceStatus.java`.
 
 use crate::clients::hadoop_ipc::{RemoteException, RpcInterface};
 
@@ -13,33 +11,28 @@ pub use crate::protocols::namenode::transition::RequestSource;
 #[derive(Clone, Copy, Debug)]
 pub struct HaService;
 
-/// The check of a NameNode that does not hold itself for healthy (`HealthCheckFailedException`).
+/// Thrown by `monitorHealth` on an unhealthy NameNode.
 pub const HEALTH_CHECK_FAILED: RemoteException =
     RemoteException::Other("org.apache.hadoop.ha.HealthCheckFailedException");
-/// A transition that the NameNode refused or could not make (`ServiceFailedException`).
+/// Thrown when a transition is rejected or fails.
 pub const SERVICE_FAILED: RemoteException =
     RemoteException::Other("org.apache.hadoop.ha.ServiceFailedException");
 
-/// Calls.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum HaRequest {
-    /// Which state, and fit for promotion?
     GetServiceStatus,
     /// Fails with [`HEALTH_CHECK_FAILED`].
     MonitorHealth,
-    /// Take over; fails with [`SERVICE_FAILED`].
+    /// May fail with [`SERVICE_FAILED`].
     TransitionToActive {
-        /// Who asks.
         source: RequestSource,
     },
-    /// Step down; fails with [`SERVICE_FAILED`].
+    /// May fail with [`SERVICE_FAILED`].
     TransitionToStandby {
-        /// Who asks.
         source: RequestSource,
     },
-    /// Follow, and answer reads; fails with [`SERVICE_FAILED`].
+    /// May fail with [`SERVICE_FAILED`].
     TransitionToObserver {
-        /// Who asks.
         source: RequestSource,
     },
 }
@@ -47,18 +40,14 @@ pub enum HaRequest {
 /// `HAServiceStatus`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct HaStatus {
-    /// The state.
     pub state: ServiceState,
-    /// Why it is not fit for promotion; none: it is (`isReadyToBecomeActive`).
+    /// Why the NameNode cannot become active, or `None` if it can (`isReadyToBecomeActive`).
     pub not_ready: Option<&'static str>,
 }
 
-/// Answers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum HaResponse {
-    /// To `getServiceStatus`.
     Status(HaStatus),
-    /// To the others.
     Done,
 }
 

@@ -1,8 +1,6 @@
-//! JournalHttp: what a JournalNode serves over HTTP.
+//! The JournalNode HTTP interface, which streams edit log segments.
 //!
-//! Here: one log segment, in parts, in the order of its edits.
-//! Never here: which segments there are (`qjournal`).
-//! Modelled on: Hadoop `qjournal/server/GetJournalEditServlet.java`, `TransferFsImage`.
+//! Upstream: Hadoop `qjournal/server/GetJournalEditServlet.java`, `TransferFsImage`.
 
 use std::sync::Arc;
 
@@ -11,22 +9,20 @@ use crate::engine::process::Interface;
 use crate::protocols::namenode::edit::Edit;
 use crate::protocols::qjm::TxId;
 
-/// HTTP of a JournalNode.
 #[derive(Clone, Copy, Debug)]
 pub struct JournalHttp;
 
-/// `GetJournalEditServlet.buildPath`: a segment by its first edit.
+/// Identifies the requested segment (`GetJournalEditServlet.buildPath`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct WantedSegment {
-    /// Of which log.
     pub journal: JournalId,
     /// First edit.
     pub start: TxId,
-    /// Whether a file in progress will do. If so, one beside a finalized file is an error.
+    /// Whether an in-progress file is acceptable. If so, finding both it and a finalized file is an
+    /// error.
     pub in_progress_ok: bool,
 }
 
-/// What travels.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum JournalHttpMessage {
     /// `GET /getJournal?jid=…&segmentTxId=…&inProgressOk=…`.
@@ -35,12 +31,12 @@ pub enum JournalHttpMessage {
     Part(Arc<[Edit]>),
     /// The body is complete.
     End,
-    /// 404, or 500 of a look-up that failed.
+    /// 404, or 500 if the lookup failed.
     NotFound,
 }
 
 /// Request line or status line and headers.
-const HEAD_BYTES: u32 = 400;
+const HEADER_BYTES: u32 = 400;
 
 impl Interface for JournalHttp {
     const NAME: &'static str = "JournalHttp";
@@ -61,7 +57,7 @@ impl Interface for JournalHttp {
                 u32::try_from(edits_bytes(edits)).unwrap_or(u32::MAX)
             }
             JournalHttpMessage::Get(_) | JournalHttpMessage::End | JournalHttpMessage::NotFound => {
-                HEAD_BYTES
+                HEADER_BYTES
             }
         }
     }

@@ -1,8 +1,6 @@
-//! API: the interfaces that the daemons of HDFS serve.
+//! The interfaces of the HDFS daemons, which other systems may import.
 //!
-//! Here: requests, responses and paths as they travel; what other systems may import.
-//! Never here: a daemon's state.
-//! Modelled on: Hadoop `hdfs/protocol`, `hdfs/server/protocol`, `ha/HAServiceProtocol.java`.
+//! Upstream: Hadoop `hdfs/protocol`, `hdfs/server/protocol`, `ha/HAServiceProtocol.java`.
 
 pub mod client_admin;
 pub mod client_namenode;
@@ -11,19 +9,19 @@ pub mod data_transfer;
 pub mod datanode_protocol;
 pub mod ha_service;
 pub mod journal_http;
-pub mod led;
 pub mod namenode_protocol;
 pub mod nfs;
 pub mod nn_http;
 pub mod qjournal;
+pub mod site_tracker;
 pub mod zkfc_protocol;
 
 pub use super::clients::{default_file_system, file_system};
-pub use super::streams::{AUDITORS, DfsClient, Ended, Found, LOOK_AGAIN_AFTER};
+pub use super::streams::{AUDIT_RETRY_DELAY, AUDITORS, DfsClient, Ended, Found};
 
 use crate::systems::InterfaceSpec;
 
-/// What is spoken, for faults of single messages.
+/// The interfaces and message kinds that message faults can target.
 pub const INTERFACES: [InterfaceSpec; 12] = [
     InterfaceSpec {
         name: "CopyJob",

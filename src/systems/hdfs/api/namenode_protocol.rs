@@ -1,20 +1,18 @@
-//! NamenodeProtocol: what a standby or a Secondary NameNode asks a NameNode.
+//! RPCs from a standby or Secondary NameNode to the active, and the NameNode's ports.
 //!
-//! Here: log roll, transaction ids, the manifest of local edits; the ports of a NameNode.
-//! Never here: images and edits themselves (`nn_http`).
-//! Modelled on: Hadoop `hdfs/server/protocol/NamenodeProtocol.java`.
+//! Upstream: Hadoop `hdfs/server/protocol/NamenodeProtocol.java`.
 
 use crate::clients::hadoop_ipc::RpcInterface;
 
 /// `dfs.namenode.rpc-address`: the calls of clients.
 pub const CLIENT_PORT: u16 = 8020;
-/// The calls of failover controllers. Upstream serves all three protocols at one port, or all but
-/// the clients' at `dfs.namenode.servicerpc-address`; here each has a number, and they share
-/// handlers as upstream's do.
+/// For failover controllers. Upstream serves all protocols on one port, or non-client ones on
+/// `dfs.namenode.servicerpc-address`. The model gives each its own port but shares handlers as
+/// upstream does.
 pub const HA_PORT: u16 = 8021;
-/// The calls of standbys and Secondary NameNodes.
+/// For standby and Secondary NameNodes.
 pub const NAMENODE_PORT: u16 = 8022;
-/// Of health checks, where `dfs.namenode.lifeline.rpc-address` is set.
+/// For health checks, if `dfs.namenode.lifeline.rpc-address` is set.
 pub const LIFELINE_PORT: u16 = 8050;
 /// `dfs.namenode.http-address`.
 pub const HTTP_PORT: u16 = 9870;
@@ -25,10 +23,9 @@ pub const SECONDARY_HTTP_PORT: u16 = 9868;
 #[derive(Clone, Copy, Debug)]
 pub struct NamenodeProtocol;
 
-/// Calls.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum NamenodeRequest {
-    /// End the open segment, begin the next.
+    /// Finalizes the current segment and starts a new one.
     RollEditLog,
     /// The last transaction written (or applied).
     GetTransactionId,
@@ -44,25 +41,21 @@ pub enum NamenodeRequest {
 /// A finalized segment: first and last transaction (`RemoteEditLog`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct SegmentRange {
-    /// First.
     pub first: u64,
-    /// Last.
     pub last: u64,
 }
 
-/// Answers.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum NamenodeResponse {
-    /// To `RollEditLog` (`CheckpointSignature`).
+    /// Response to `RollEditLog` (`CheckpointSignature`).
     Rolled {
-        /// The newest image.
+        /// The txid of the latest image.
         checkpoint: u64,
         /// First transaction of the segment that is open now.
         segment: u64,
     },
-    /// To the calls that ask for a transaction.
     TxId(u64),
-    /// To `GetEditLogManifest`, in order.
+    /// Finalized segments in txid order.
     Manifest(Vec<SegmentRange>),
 }
 

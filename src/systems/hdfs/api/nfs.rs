@@ -1,8 +1,6 @@
-//! Nfs: the file operations of a shared edits directory on a filer.
+//! The NFS operations that `FileJournalManager` performs on a shared edits directory.
 //!
-//! Here: the calls that a `FileJournalManager` on an NFS mount causes, and their results.
-//! Never here: the mount's retries (`nfs::mount`), what lies on the filer's disk.
-//! Modelled on: RFC 7530 (COMPOUND, OPEN, WRITE, COMMIT, RENAME, READDIR, READ, GETATTR).
+//! See RFC 7530 (COMPOUND, OPEN, WRITE, COMMIT, RENAME, READDIR, READ, GETATTR).
 
 use std::sync::Arc;
 
@@ -15,7 +13,7 @@ pub const NFS_PORT: u16 = 2049;
 /// NFS version 4.
 pub struct Nfs;
 
-/// A file handle: follows the file through renames.
+/// A file handle, which stays valid across renames.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct FileHandle(pub u64);
 
@@ -24,27 +22,20 @@ pub struct FileHandle(pub u64);
 pub struct NfsSegment {
     /// First transaction: the file's name.
     pub first: u64,
-    /// Last transaction: of the name if finalized, else of the content; none: it is empty.
+    /// Last txid, from the file name if finalized and otherwise from its contents. `None` if empty.
     pub last: Option<u64>,
-    /// Whether its name says `inprogress`.
     pub in_progress: bool,
 }
 
-/// Operations.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum NfsOp {
-    /// OPEN with create: `edits_inprogress_<first>`, truncated if it was there.
+    /// OPEN: creates or truncates `edits_inprogress_<first>`.
     Create {
         /// First transaction.
         first: u64,
     },
     /// WRITE and COMMIT.
-    Write {
-        /// Where.
-        handle: FileHandle,
-        /// What.
-        edits: Arc<[Edit]>,
-    },
+    Write { handle: FileHandle, edits: Arc<[Edit]> },
     /// RENAME of `edits_inprogress_<first>` to `edits_<first>-<last>`.
     Finalize {
         /// First transaction.
@@ -57,7 +48,7 @@ pub enum NfsOp {
         /// Segments from here on are kept.
         min: u64,
     },
-    /// REMOVE of an open segment that holds nothing.
+    /// REMOVE of an empty in-progress segment.
     RemoveEmpty {
         /// First transaction.
         first: u64,
@@ -73,16 +64,13 @@ pub enum NfsOp {
     Stat,
 }
 
-/// Results.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum NfsResult {
-    /// To `Create`.
     Created(FileHandle),
-    /// To `Write`, `Finalize`, `Purge`, `RemoveEmpty`, `Stat`.
+    /// Result of `Write`, `Finalize`, `Purge`, `RemoveEmpty` and `Stat`.
     Done,
-    /// To `List`, in order.
+    /// Result of `List`, in txid order.
     Listing(Vec<NfsSegment>),
-    /// To `Read`.
     Content(Arc<[Edit]>),
     /// `NFS4ERR_NOENT`.
     NoEntry,
@@ -90,23 +78,16 @@ pub enum NfsResult {
     Failed,
 }
 
-/// What travels.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum NfsMessage {
     /// Mount to filer.
     Call {
-        /// Kept when the call is sent again.
+        /// Unchanged on retransmission.
         xid: u64,
-        /// What.
         op: NfsOp,
     },
     /// Filer to mount.
-    Reply {
-        /// Of which call.
-        xid: u64,
-        /// How it ended.
-        result: NfsResult,
-    },
+    Reply { xid: u64, result: NfsResult },
 }
 
 /// Size of edits on the wire.
@@ -115,7 +96,7 @@ fn size(edits: &[Edit]) -> u32 {
 }
 
 /// RPC and COMPOUND headers.
-const HEAD_BYTES: u32 = 150;
+const HEADER_BYTES: u32 = 150;
 
 impl Interface for Nfs {
     const NAME: &'static str = "Nfs";
@@ -145,6 +126,6 @@ impl Interface for Nfs {
             }
             NfsMessage::Call { .. } | NfsMessage::Reply { .. } => 0,
         };
-        HEAD_BYTES.saturating_add(body)
+        HEADER_BYTES.saturating_add(body)
     }
 }

@@ -1,8 +1,7 @@
-//! NnHttp: what a NameNode or a Secondary NameNode serves over HTTP.
+//! The HTTP interface of a NameNode or Secondary NameNode: image and edits transfer, `/isActive`
+//! and thread dumps.
 //!
-//! Here: images and edits to fetch, images to take, the page that says who is active, thread dumps.
-//! Never here: who may take an image (`protocols::namenode::checkpoint`).
-//! Modelled on: Hadoop `ImageServlet`, `TransferFsImage`, `IsNameNodeActiveServlet`.
+//! Upstream: Hadoop `ImageServlet`, `TransferFsImage`, `IsNameNodeActiveServlet`.
 
 use std::sync::Arc;
 
@@ -10,26 +9,25 @@ use crate::engine::process::Interface;
 use crate::protocols::namenode::edit::Edit;
 use crate::protocols::namenode::image::Image;
 
-/// HTTP of a NameNode.
 pub struct NnHttp;
 
-/// Status of an answer.
+/// An HTTP response status.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Status {
     /// 200.
     Ok,
     /// 404: no such image or segment.
     NotFound,
-    /// 405: `/isActive` of a NameNode that is not.
+    /// 405: `/isActive` on a NameNode that is not active.
     MethodNotAllowed,
-    /// 409: a newer image is here or on its way, or the last one is too recent.
+    /// 409: a newer image exists or is being uploaded, or the last checkpoint is too recent.
     Conflict,
     /// 417: an image offered to a NameNode that is not active.
     ExpectationFailed,
 }
 
-/// What travels. The bytes of an image or segment move as a flow before the message that
-/// hands it over.
+/// An HTTP message. Image and segment bytes are sent as a network flow before the message that
+/// delivers the content.
 #[derive(Clone, Debug)]
 pub enum NnHttpMessage {
     /// `GET /stacks`.
@@ -38,7 +36,7 @@ pub enum NnHttpMessage {
     GetIsActive,
     /// `GET /imagetransfer?getimage=1`: the newest image.
     GetImage {
-        /// `bootstrapstandby=true`: another limit of the rate counts.
+        /// `bootstrapstandby=true`, which has a separate bandwidth limit.
         bootstrap_standby: bool,
     },
     /// `GET /imagetransfer?getedit=1`: a finalized segment.
@@ -48,18 +46,13 @@ pub enum NnHttpMessage {
         /// Last transaction.
         last: u64,
     },
-    /// `PUT /imagetransfer`: an image is offered; it comes if the answer is 200.
-    PutImage {
-        /// Its transaction.
-        txid: u64,
-        /// Its size in bytes.
-        bytes: u64,
-    },
-    /// The answer, or the answer's head if a body follows.
+    /// `PUT /imagetransfer`: offers an image. The body follows a 200 response.
+    PutImage { txid: u64, bytes: u64 },
+    /// A response, or its headers if a body follows.
     Answer(Status),
     /// A thread dump.
     Stacks,
-    /// A part of a body has come.
+    /// Signals that a chunk of the body has arrived.
     Part,
     /// The end of an image's body.
     ImageBody(Arc<Image>),
@@ -67,12 +60,12 @@ pub enum NnHttpMessage {
     EditsBody(Arc<[Edit]>),
 }
 
-/// A body flows in parts of this size, so that whoever waits for it hears that it comes.
+/// Bodies are sent in chunks of this size so that the receiver sees progress.
 pub const PART_BYTES: u64 = 1 << 22;
-/// A thread dump of some hundred threads.
+/// Size of a dump of a few hundred threads.
 const STACKS_BYTES: u32 = 200_000;
 /// Request line or status line and headers.
-const HEAD_BYTES: u32 = 400;
+const HEADER_BYTES: u32 = 400;
 
 impl Interface for NnHttp {
     const NAME: &'static str = "NnHttp";
@@ -103,7 +96,7 @@ impl Interface for NnHttp {
             | NnHttpMessage::PutImage { .. }
             | NnHttpMessage::Answer(_)
             | NnHttpMessage::ImageBody(_)
-            | NnHttpMessage::EditsBody(_) => HEAD_BYTES,
+            | NnHttpMessage::EditsBody(_) => HEADER_BYTES,
             NnHttpMessage::Part => 0,
         }
     }

@@ -1,8 +1,6 @@
-//! QJournal: how NameNodes, and other JournalNodes, speak to a JournalNode.
+//! JournalNode RPCs, their sizes and ports. `protocols::qjm` implements the calls.
 //!
-//! Here: the calls on one journal, their sizes, the ports of a JournalNode.
-//! Never here: what a call does (`protocols::qjm`); segments themselves (`journal_http`).
-//! Modelled on: Hadoop `qjournal/protocol/QJournalProtocol.java`, `InterQJournalProtocol.java`.
+//! Upstream: Hadoop `qjournal/protocol/QJournalProtocol.java`, `InterQJournalProtocol.java`.
 
 use crate::clients::hadoop_ipc::RpcInterface;
 use crate::protocols::namenode::edit::Edit;
@@ -13,7 +11,7 @@ pub const JOURNAL_RPC_PORT: u16 = 8485;
 /// `dfs.journalnode.http-address`.
 pub const JOURNAL_HTTP_PORT: u16 = 8480;
 
-/// One shared log of a cluster: the path of its shared edits URI. Dense.
+/// A dense index for a journal, representing the path of its shared edits URI.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct JournalId(pub u16);
 
@@ -21,9 +19,9 @@ pub struct JournalId(pub u16);
 #[derive(Clone, Copy, Debug)]
 pub struct QJournal;
 
-/// Who asks; it decides the name under which a call is counted.
+/// The kind of caller, which determines the method name in message counts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Asker {
+pub enum Caller {
     /// Over `QJournalProtocol`.
     NameNode,
     /// Over `InterQJournalProtocol`.
@@ -33,17 +31,14 @@ pub enum Asker {
 /// One call on one journal.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct JournalRequest {
-    /// Which log.
     pub journal: JournalId,
-    /// Who asks.
-    pub asker: Asker,
-    /// What.
+    pub asker: Caller,
     pub call: Call<Edit>,
 }
 
-/// Headers, journal id and `RequestInfo`: an assumption.
+/// Assumed size of the headers, journal id and `RequestInfo`.
 const REQUEST_BYTES: u32 = 180;
-/// Headers and a few numbers, or an exception's text: an assumption.
+/// Assumed size of the headers and a few numbers or an exception message.
 const RESPONSE_BYTES: u32 = 60;
 /// One `RemoteEditLogProto`.
 const SEGMENT_BYTES: u32 = 20;
@@ -59,7 +54,7 @@ pub fn edits_bytes(edits: &[Edit]) -> u64 {
 
 impl RpcInterface for QJournal {
     const PROTOCOL: &'static str = "QJournalProtocol";
-    type Request = Box<JournalRequest>; // it is moved from queue to queue
+    type Request = Box<JournalRequest>; // boxed because it moves between queues
     type Response = Reply<Edit>;
     type StateId = ();
 
@@ -76,8 +71,8 @@ impl RpcInterface for QJournal {
             (Call::PurgeLogsOlderThan { .. }, _) => "purgeLogsOlderThan",
             (Call::IsFormatted, _) => "isFormatted",
             (Call::Format { .. }, _) => "format",
-            (Call::EditLogManifest { .. }, Asker::NameNode) => "getEditLogManifest",
-            (Call::EditLogManifest { .. }, Asker::JournalNode) => "getEditLogManifestFromJournal",
+            (Call::EditLogManifest { .. }, Caller::NameNode) => "getEditLogManifest",
+            (Call::EditLogManifest { .. }, Caller::JournalNode) => "getEditLogManifestFromJournal",
             (Call::JournaledEdits { .. }, _) => "getJournaledEdits",
         }
     }
@@ -102,7 +97,7 @@ impl RpcInterface for QJournal {
     }
 
     fn response_bytes(response: &Reply<Edit>) -> u32 {
-        let more = match response {
+        let payload = match response {
             Ok(Answer::Edits { edits }) => saturated(edits_bytes(edits)),
             Ok(Answer::Manifest(manifest)) => {
                 saturated(manifest.segments.len() as u64).saturating_mul(SEGMENT_BYTES)
@@ -116,6 +111,6 @@ impl RpcInterface for QJournal {
             )
             | Err(_) => 0,
         };
-        RESPONSE_BYTES.saturating_add(more)
+        RESPONSE_BYTES.saturating_add(payload)
     }
 }

@@ -1,8 +1,6 @@
-//! ZkfcProtocol: what `haadmin` and peers ask a failover controller.
+//! Graceful failover RPCs, sent to a ZKFC by `haadmin` or another ZKFC.
 //!
-//! Here: the two calls of a graceful failover.
-//! Never here: how a controller carries them out.
-//! Modelled on: Hadoop `ha/ZKFCProtocol.java`.
+//! Upstream: Hadoop `ha/ZKFCProtocol.java`.
 
 use crate::clients::hadoop_ipc::RpcInterface;
 use crate::engine::time::SimDuration;
@@ -11,20 +9,17 @@ use crate::engine::time::SimDuration;
 #[derive(Clone, Copy, Debug)]
 pub struct ZkfcProtocol;
 
-/// Calls. Both fail with [`super::ha_service::SERVICE_FAILED`] or with the error that stopped them.
+/// Either call may fail with `SERVICE_FAILED` or the underlying error.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ZkfcRequest {
     /// Leave the election, demote the local NameNode and stay out for `span`; zero lifts an
     /// earlier delay (upstream sends -1).
-    CedeActive {
-        /// How long.
-        span: SimDuration,
-    },
-    /// Make your NameNode the active one, with the help of the others.
+    CedeActive { span: SimDuration },
+    /// Make the receiver's NameNode active, in coordination with the other ZKFCs.
     GracefulFailover,
 }
 
-/// The answer to both.
+/// The success response.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ZkfcDone;
 

@@ -1,83 +1,82 @@
-//! Actor: the thread that serves one NameNode, one call at a time.
+//! The per-NameNode thread that registers and sends heartbeats and block reports, one RPC at a
+//! time.
 //!
-//! Here: registration, heartbeats, reports, their order, and the pause after an error.
-//! Never here: whose orders count (`service`).
-//! Modelled on: Hadoop `BPServiceActor.offerService`, `IncrementalBlockReportManager` (3.4.1).
-//! Left out: lifelines, `dfs.blockreport.initialDelay`, `dfs.blockreport.split.threshold`.
+//! Upstream: Hadoop `BPServiceActor.offerService`, `IncrementalBlockReportManager` (3.4.1). Not
+//! modelled: lifelines, `dfs.blockreport.initialDelay`, `dfs.blockreport.split.threshold`.
 
 use super::{Node, tags};
 use crate::clients::hadoop_ipc::{
     CallId, CallOutcome, CallPolicy, ConnectionKey, RemoteException, ServerAddress,
 };
 use crate::engine::ctx::Ctx;
-use crate::engine::dice;
 use crate::engine::distributions::uniform;
 use crate::engine::id::ProcessId;
 use crate::engine::process::{Tag, Timer};
+use crate::engine::rng;
 use crate::engine::time::SimDuration;
-use crate::history::Fact;
+use crate::history::HistoryEvent;
 use crate::systems::hdfs::api::data_transfer::{Allocated, PoolBlock};
 use crate::systems::hdfs::api::datanode_protocol::{
     DATANODE_PORT, DatanodeCommand, DatanodeRequest, DatanodeResponse, Event, INVALID_LEASE,
     Recovered,
 };
-use crate::systems::hdfs::datanode_roles::OBEYS;
+use crate::systems::hdfs::datanode_roles::ACTIVE_RECOGNIZED;
 
-const FIRST_REPORT: dice::Purpose = dice::Purpose::named("datanode/first-report");
+const FIRST_REPORT: rng::Purpose = rng::Purpose::named("datanode/first-report");
 
 /// `sleepAfterException`
-const PAUSE: SimDuration = SimDuration::from_secs(1);
-/// `retrieveNamespaceInfo`, with which a registration begins.
-const REGISTRATION_PAUSE: SimDuration = SimDuration::from_secs(5);
+const RETRY_DELAY: SimDuration = SimDuration::from_secs(1);
+/// The retry delay of `retrieveNamespaceInfo`, the first step of registration.
+const REGISTRATION_RETRY_DELAY: SimDuration = SimDuration::from_secs(5);
 
-/// An actor's number among all of a DataNode.
+/// Low bits of an actor id, which hold its index within the nameservice.
 const ACTOR_BITS: u32 = 8;
 
-/// What a round of `offerService` does, in its order: each gets a turn, however long calls take.
+/// The steps of an `offerService` iteration, in order. Each gets a turn, so slow calls cannot
+/// starve the others.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-enum Duty {
+enum Task {
     Heartbeat,
-    Events,
-    Recovered,
-    Report,
+    IncrementalReport,
+    CommitRecovery,
+    FullReport,
 }
 
-/// What it waits for an answer to.
 #[derive(Clone, Debug)]
-enum Asked {
+enum PendingCall {
     Register,
     Heartbeat,
-    /// They are told again if the call fails.
-    Events(Vec<Event>),
-    Recovered,
-    Report,
-    /// An operator wanted it.
-    ExtraReport,
+    /// Keeps the events so that they can be requeued on failure.
+    IncrementalReport(Vec<Event>),
+    CommitRecovery,
+    FullReport,
+    /// A full report triggered by an operator.
+    TriggeredReport,
 }
 
-/// The thread.
+/// `BPServiceActor`.
 #[derive(Clone, Debug)]
 pub(super) struct Actor {
     key: ConnectionKey,
-    asked: Option<(CallId, Asked)>,
-    /// How far the round has come; none: the next begins.
-    done: Option<Duty>,
+    pending: Option<(CallId, PendingCall)>,
+    /// The last task started in this iteration, or `None` between iterations.
+    last_task: Option<Task>,
     registered: bool,
-    sleeps: bool,
+    is_sleeping: bool,
     heartbeat_due: bool,
     report_due: bool,
     reported: bool,
     lease: u64,
-    /// Of the next full report.
-    report: Timer,
-    /// What the NameNode said last of itself.
+    /// Fires when the next full block report is due.
+    report_timer: Timer,
+    /// Whether the NameNode last reported itself active.
     is_active: bool,
     events: Vec<Event>,
     pub(super) recovered: Vec<Recovered>,
-    /// They are told now, not with the next heartbeat.
-    tells: bool,
-    /// A full report behind them, too.
-    tells_all: bool,
+    /// Send the incremental report without waiting for the next heartbeat.
+    incremental_report_due: bool,
+    /// Send a full report after the incremental one.
+    full_report_triggered: bool,
 }
 
 impl Actor {
@@ -85,36 +84,36 @@ impl Actor {
         let server = ServerAddress { process: namenode, port: DATANODE_PORT };
         Actor {
             key: ConnectionKey { server, user: 0, policy },
-            asked: None,
-            done: None,
+            pending: None,
+            last_task: None,
             registered: false,
-            sleeps: false,
+            is_sleeping: false,
             heartbeat_due: true,
             report_due: true,
             reported: false,
             lease: 0,
-            report: Timer::NONE,
+            report_timer: Timer::NONE,
             is_active: false,
             events: Vec::new(),
             recovered: Vec::new(),
-            tells: false,
-            tells_all: false,
+            incremental_report_due: false,
+            full_report_triggered: false,
         }
     }
 
-    /// Once more, if it has told all that it has before.
+    /// Triggers a full report, unless the actor is unregistered or one is already due.
     pub(super) fn report_now(&mut self) {
-        self.tells_all = self.registered && !self.report_due;
+        self.full_report_triggered = self.registered && !self.report_due;
     }
 
-    /// `PerStorageIBR.put`: of each block the newest is told.
-    pub(super) fn tell(&mut self, event: Event) {
+    /// `PerStorageIBR.put`: keeps only the latest event per block.
+    pub(super) fn queue_event(&mut self, event: Event) {
         self.events.retain(|known| known.copy().block != event.copy().block);
         self.events.push(event);
     }
 
-    /// `putMissing`: a call has failed. What is newer stays.
-    fn tell_again(&mut self, mut events: Vec<Event>) {
+    /// `putMissing`: requeues the events of a failed call, except those superseded since.
+    fn requeue_events(&mut self, mut events: Vec<Event>) {
         events.retain(|old| {
             let mut newer = self.events.iter();
             newer.all(|event| event.copy().block != old.copy().block)
@@ -122,20 +121,21 @@ impl Actor {
         self.events.splice(0..0, events);
     }
 
-    /// What is left of this round, or the first of the next.
-    fn next_duty(&self) -> Option<Duty> {
-        let reports = self.lease != 0 || self.tells_all;
-        let duties = [
-            self.heartbeat_due.then_some(Duty::Heartbeat),
-            ((self.tells || reports) && !self.events.is_empty()).then_some(Duty::Events),
-            (!self.recovered.is_empty()).then_some(Duty::Recovered),
-            reports.then_some(Duty::Report),
+    /// The next due task in this iteration, or else the first in the next.
+    fn next_task(&self) -> Option<Task> {
+        let reports = self.lease != 0 || self.full_report_triggered;
+        let tasks = [
+            self.heartbeat_due.then_some(Task::Heartbeat),
+            ((self.incremental_report_due || reports) && !self.events.is_empty())
+                .then_some(Task::IncrementalReport),
+            (!self.recovered.is_empty()).then_some(Task::CommitRecovery),
+            reports.then_some(Task::FullReport),
         ];
-        duties.into_iter().flatten().min_by_key(|duty| Some(*duty) <= self.done)
+        tasks.into_iter().flatten().min_by_key(|task| Some(*task) <= self.last_task)
     }
 
-    /// `reRegister`: the NameNode has forgotten it. A standby need not hear old news.
-    fn register_again(&mut self) {
+    /// `reRegister`. Pending incremental reports for a standby are dropped.
+    fn re_register(&mut self) {
         (self.registered, self.heartbeat_due, self.report_due) = (false, true, true);
         if !self.is_active {
             self.events.clear();
@@ -144,142 +144,170 @@ impl Actor {
 }
 
 impl Node {
-    /// Every thread that has something to say and does not wait says it.
+    /// Handles completed calls, then starts the next due call on each idle actor.
     pub(super) fn call_namenodes(&mut self, ctx: &mut Ctx<'_>) {
-        self.hear(ctx);
+        self.drain_completed(ctx);
         for pool in 0..self.services.len() {
-            for at in 0..self.services[pool].actors.len() {
-                self.call(pool, at, ctx);
+            for actor_index in 0..self.services[pool].actors.len() {
+                self.call(pool, actor_index, ctx);
             }
         }
     }
 
-    fn call(&mut self, pool: usize, at: usize, ctx: &mut Ctx<'_>) {
-        let copies = u32::try_from(self.copying.len()).unwrap_or(u32::MAX);
-        let actor = &mut self.services[pool].actors[at];
-        if actor.asked.is_some() || actor.sleeps {
+    fn call(&mut self, pool: usize, actor_index: usize, ctx: &mut Ctx<'_>) {
+        let copies = u32::try_from(self.transfers.len()).unwrap_or(u32::MAX);
+        let actor = &mut self.services[pool].actors[actor_index];
+        if actor.pending.is_some() || actor.is_sleeping {
             return;
         }
-        actor.done = actor.next_duty().filter(|_| actor.registered);
-        let (request, asked) = match actor.done {
+        actor.last_task = actor.next_task().filter(|_| actor.registered);
+        let (request, pending) = match actor.last_task {
             None if actor.registered => return,
-            None => (DatanodeRequest::RegisterDatanode, Asked::Register),
-            Some(Duty::Heartbeat) => {
+            None => (DatanodeRequest::RegisterDatanode, PendingCall::Register),
+            Some(Task::Heartbeat) => {
                 actor.heartbeat_due = false;
-                ctx.arm(self.options.heartbeat, Tag::with(tags::HEARTBEAT, number_of(pool, at)));
+                ctx.arm(
+                    self.options.heartbeat_interval,
+                    Tag::with(tags::HEARTBEAT, actor_id(pool, actor_index)),
+                );
                 let wants_lease = actor.report_due && actor.lease == 0;
-                (DatanodeRequest::SendHeartbeat { copies, wants_lease }, Asked::Heartbeat)
+                (DatanodeRequest::SendHeartbeat { copies, wants_lease }, PendingCall::Heartbeat)
             }
-            Some(Duty::Events) => {
+            Some(Task::IncrementalReport) => {
                 let events = std::mem::take(&mut actor.events);
-                actor.tells = false;
-                let told = events.clone().into();
-                (DatanodeRequest::BlockReceivedAndDeleted(told), Asked::Events(events))
+                actor.incremental_report_due = false;
+                let payload = events.clone().into();
+                (
+                    DatanodeRequest::BlockReceivedAndDeleted(payload),
+                    PendingCall::IncrementalReport(events),
+                )
             }
-            Some(Duty::Recovered) => {
+            Some(Task::CommitRecovery) => {
                 let block = actor.recovered.pop().expect("it was due");
-                (DatanodeRequest::CommitBlockSynchronization(block), Asked::Recovered)
+                (DatanodeRequest::CommitBlockSynchronization(block), PendingCall::CommitRecovery)
             }
-            Some(Duty::Report) => {
+            Some(Task::FullReport) => {
                 let all = self.replicas.report(u32::try_from(pool).expect("nameservices are few"));
                 let (lease, all) = (actor.lease, all.into());
-                actor.tells_all &= lease != 0;
-                let asked = if lease == 0 { Asked::ExtraReport } else { Asked::Report };
-                (DatanodeRequest::BlockReport { lease, all }, asked)
+                actor.full_report_triggered &= lease != 0;
+                let pending =
+                    if lease == 0 { PendingCall::TriggeredReport } else { PendingCall::FullReport };
+                (DatanodeRequest::BlockReport { lease, all }, pending)
             }
         };
-        actor.asked = Some((self.ipc.call(actor.key, request, ctx), asked));
+        actor.pending = Some((self.ipc.call(actor.key, request, ctx), pending));
     }
 
-    fn hear(&mut self, ctx: &mut Ctx<'_>) {
+    fn drain_completed(&mut self, ctx: &mut Ctx<'_>) {
         while let Some(done) = self.ipc.completed() {
-            let asked = |(pool, service): (usize, &super::Service)| {
-                let is_it = |(call, _): &(CallId, Asked)| *call == done.call;
+            let pending = |(pool, service): (usize, &super::OfferService)| {
+                let is_match = |(call, _): &(CallId, PendingCall)| *call == done.call;
                 let mut actors = service.actors.iter();
-                let at = actors.position(|actor| actor.asked.as_ref().is_some_and(is_it))?;
-                Some((pool, at))
+                let actor_index =
+                    actors.position(|actor| actor.pending.as_ref().is_some_and(is_match))?;
+                Some((pool, actor_index))
             };
-            let (pool, at) = self.services.iter().enumerate().find_map(asked).expect("it asked");
-            let actor = &mut self.services[pool].actors[at];
-            let (_, asked) = actor.asked.take().expect("it asked");
+            let (pool, actor_index) =
+                self.services.iter().enumerate().find_map(pending).expect("it asked");
+            let actor = &mut self.services[pool].actors[actor_index];
+            let (_, pending) = actor.pending.take().expect("it asked");
             match done.outcome {
-                CallOutcome::Reply(answer) => self.on_answer((pool, at), (asked, answer), ctx),
+                CallOutcome::Reply(response) => {
+                    self.on_response((pool, actor_index), (pending, response), ctx)
+                }
                 CallOutcome::Remote(_) | CallOutcome::Failed(_) => {
                     if let CallOutcome::Remote(RemoteException::Other(INVALID_LEASE)) = done.outcome
                     {
                         actor.lease = 0;
                     }
-                    let pause = if actor.registered { PAUSE } else { REGISTRATION_PAUSE };
-                    if let Asked::Events(events) = asked {
-                        actor.tell_again(events);
+                    let pause =
+                        if actor.registered { RETRY_DELAY } else { REGISTRATION_RETRY_DELAY };
+                    if let PendingCall::IncrementalReport(events) = pending {
+                        actor.requeue_events(events);
                     }
-                    (actor.sleeps, actor.done) = (true, None);
-                    ctx.arm(pause, Tag::with(tags::SLEEP, number_of(pool, at)));
+                    (actor.is_sleeping, actor.last_task) = (true, None);
+                    ctx.arm(pause, Tag::with(tags::SLEEP, actor_id(pool, actor_index)));
                 }
             }
         }
     }
 
-    fn on_answer(
+    fn on_response(
         &mut self,
-        (pool, at): (usize, usize),
-        answer: (Asked, DatanodeResponse),
+        (pool, actor_index): (usize, usize),
+        response: (PendingCall, DatanodeResponse),
         ctx: &mut Ctx<'_>,
     ) {
-        let actor = &mut self.services[pool].actors[at];
-        match answer {
-            (Asked::Register, _) => {
+        let actor = &mut self.services[pool].actors[actor_index];
+        match response {
+            (PendingCall::Register, _) => {
                 (actor.registered, actor.lease, actor.report_due) = (true, 0, true);
             }
-            (Asked::Report, _) => {
+            (PendingCall::FullReport, _) => {
                 (actor.lease, actor.report_due) = (0, false);
-                let number = number_of(pool, at);
-                let whole = self.options.report;
+                let number = actor_id(pool, actor_index);
+                let interval = self.options.block_report_interval;
                 let pause = if std::mem::replace(&mut actor.reported, true) {
-                    whole
+                    interval
                 } else {
-                    uniform(SimDuration::ZERO, whole, ctx.dice(FIRST_REPORT, number).first())
+                    uniform(SimDuration::ZERO, interval, ctx.random(FIRST_REPORT, number).first())
                 };
-                ctx.rearm(&mut actor.report, pause, Tag::with(tags::REPORT, number));
+                ctx.rearm(&mut actor.report_timer, pause, Tag::with(tags::REPORT, number));
             }
             (
-                Asked::Events(_) | Asked::Recovered | Asked::Heartbeat | Asked::ExtraReport,
+                PendingCall::IncrementalReport(_)
+                | PendingCall::CommitRecovery
+                | PendingCall::Heartbeat
+                | PendingCall::TriggeredReport,
                 DatanodeResponse::Done,
             ) => {}
             (_, DatanodeResponse::Heartbeat { active, lease, commands }) => {
                 actor.is_active = active.0;
-                actor.tells |= !actor.events.is_empty();
+                actor.incremental_report_due |= !actor.events.is_empty();
                 actor.lease = if lease == 0 { actor.lease } else { lease };
-                if self.services[pool].hears(at, active) {
-                    let namenode = self.services[pool].actors[at].key.server.process;
+                if self.services[pool].on_heartbeat_response(actor_index, active) {
+                    let namenode = self.services[pool].actors[actor_index].key.server.process;
                     let fields = [u64::from(namenode.0), active.1, 0, 0];
-                    ctx.note(Fact::Noted { name: OBEYS.note(), fields });
+                    ctx.record(HistoryEvent::Noted {
+                        name: ACTIVE_RECOGNIZED.event_name(),
+                        fields,
+                    });
                 }
-                commands.into_iter().for_each(|command| self.obey((pool, at), command, ctx));
+                commands
+                    .into_iter()
+                    .for_each(|command| self.process_command((pool, actor_index), command, ctx));
             }
         }
     }
 
-    /// `processCommandFromActor`: anybody may ask it to register; only the active one orders.
-    fn obey(&mut self, (pool, at): (usize, usize), command: DatanodeCommand, ctx: &mut Ctx<'_>) {
-        let obeys = self.services[pool].obeys(at);
+    /// `processCommandFromActor`: accepts `Register` from any NameNode, and other commands only
+    /// from the active.
+    fn process_command(
+        &mut self,
+        (pool, actor_index): (usize, usize),
+        command: DatanodeCommand,
+        ctx: &mut Ctx<'_>,
+    ) {
+        let is_from_active = self.services[pool].is_active(actor_index);
         let block_of =
             |block| PoolBlock { pool: u32::try_from(pool).expect("nameservices are few"), block };
         match command {
-            DatanodeCommand::Register => self.services[pool].actors[at].register_again(),
-            DatanodeCommand::Transfer { block, to } if obeys => {
-                self.copy((block_of(block), to), None, ctx);
+            DatanodeCommand::Register => self.services[pool].actors[actor_index].re_register(),
+            DatanodeCommand::Transfer { block, to } if is_from_active => {
+                self.transfer_block((block_of(block), to), None, ctx);
             }
-            DatanodeCommand::Invalidate(copies) if obeys => {
-                for Allocated { block, generation } in copies {
-                    // Another one than is meant stays.
+            DatanodeCommand::Invalidate(replicas) if is_from_active => {
+                for Allocated { block, generation } in replicas {
+                    // Keep a replica with a different generation stamp.
                     let known = self.replicas.state_of(block_of(block));
-                    if known.is_some_and(|(of_it, _)| of_it == generation) {
+                    if known.is_some_and(|(stored_generation, _)| stored_generation == generation) {
                         self.remove(block_of(block), ctx);
                     }
                 }
             }
-            DatanodeCommand::Recover { block: Allocated { block, generation }, nodes } if obeys => {
+            DatanodeCommand::Recover { block: Allocated { block, generation }, nodes }
+                if is_from_active =>
+            {
                 self.recover((block_of(block), generation), nodes, false, ctx);
             }
             DatanodeCommand::Transfer { .. }
@@ -290,17 +318,18 @@ impl Node {
 
     pub(super) fn on_actor_timer(&mut self, tag: Tag) {
         let index = |number: u64| usize::try_from(number).expect("it was one");
-        let (pool, at) = (index(tag.arg >> ACTOR_BITS), index(tag.arg & ((1 << ACTOR_BITS) - 1)));
-        let actor = &mut self.services[pool].actors[at];
+        let (pool, actor_index) =
+            (index(tag.arg >> ACTOR_BITS), index(tag.arg & ((1 << ACTOR_BITS) - 1)));
+        let actor = &mut self.services[pool].actors[actor_index];
         match tag.kind {
             tags::HEARTBEAT => actor.heartbeat_due = true,
-            tags::SLEEP => actor.sleeps = false,
-            tags::TELL => actor.tells = true,
+            tags::SLEEP => actor.is_sleeping = false,
+            tags::INCREMENTAL_REPORT => actor.incremental_report_due = true,
             _ => actor.report_due = true,
         }
     }
 }
 
-pub(super) const fn number_of(pool: usize, at: usize) -> u64 {
-    (pool as u64) << ACTOR_BITS | at as u64
+pub(super) const fn actor_id(pool: usize, actor_index: usize) -> u64 {
+    (pool as u64) << ACTOR_BITS | actor_index as u64
 }

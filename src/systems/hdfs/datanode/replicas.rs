@@ -1,10 +1,7 @@
-//! Replicas: the copies on a DataNode's disk, and those that are still being written.
+//! A DataNode's replica map and its on-disk state.
 //!
-//! Here: what is there after a restart, and what a power loss takes.
-//! Never here: connections, NameNodes.
-//! Modelled on: Hadoop `FsDatasetImpl`, `ReplicaMap` (3.4.1).
-//! Left out: the data of copies that a DataNode had begun when it ended (RWR): they are no help to
-//! anybody.
+//! Upstream: Hadoop `FsDatasetImpl`, `ReplicaMap` (3.4.1). The data of replicas left open by a
+//! restart (RWR) is not modelled, so recovery cannot use it.
 
 use super::options::DataNodeSetup;
 use super::tags;
@@ -18,167 +15,186 @@ use crate::systems::hdfs::api::data_transfer::{Allocated, PoolBlock};
 use crate::systems::hdfs::api::datanode_protocol::{ReplicaState, Reported};
 
 const FILE: FileName = FileName("replicas", 0);
-/// No packet has such a number.
-const ALL: u32 = 1 << 16;
+/// Higher than any packet sequence number.
+const END_SEQNO: u32 = 1 << 16;
 
-/// A finished copy.
+/// A finalized replica.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Replica {
     pub(super) generation: u64,
     pub(super) content: ContentHash,
     pub(super) bytes: u64,
-    /// How many blocks it stands for.
+    /// The number of real blocks that it represents.
     pub(super) blocks: u32,
 }
 
-/// What becomes of a copy on the disk.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Step {
+enum ReplicaChange {
     /// A file in `rbw`, of this generation stamp.
-    Begun(u64),
-    Finished(Replica),
+    Created(u64),
+    Finalized(Replica),
     Removed,
 }
 
 #[derive(Clone, Copy, Debug)]
 struct Entry {
     block: PoolBlock,
-    step: Step,
-    /// Written before the run: it takes no time.
-    is_old: bool,
+    change: ReplicaChange,
+    /// Existed before the run, so writing it takes no time.
+    is_preexisting: bool,
 }
 
 impl Record for Entry {
     fn bytes(&self) -> u32 {
-        match self.step {
-            Step::Finished(replica) if !self.is_old => {
+        match self.change {
+            ReplicaChange::Finalized(replica) if !self.is_preexisting => {
                 u32::try_from(replica.bytes).unwrap_or(u32::MAX)
             }
-            Step::Finished(_) | Step::Begun(_) | Step::Removed => 0,
+            ReplicaChange::Finalized(_) | ReplicaChange::Created(_) | ReplicaChange::Removed => 0,
         }
     }
 }
 
-/// All copies, and where each lies on the disk.
+/// All replicas. Each finalized one is stored with the index of its disk record.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Replicas {
-    finished: OrdMap<PoolBlock, (Replica, usize)>,
-    open: OrdMap<PoolBlock, Part>,
-    /// `RWR`: begun in an earlier life. Nobody goes on with these.
+    finalized: OrdMap<PoolBlock, (Replica, usize)>,
+    open: OrdMap<PoolBlock, PartialReplica>,
+    /// `RWR` replicas, left open by an earlier incarnation and never resumed.
     left_open: OrdMap<PoolBlock, u64>,
 }
 
-/// What there is of a block that is being written.
+/// A replica being written (`RBW`).
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Part {
-    /// All that will be there.
-    pub(super) whole: Replica,
-    /// The next packet.
-    pub(super) next: u32,
+pub(super) struct PartialReplica {
+    /// The replica as it will be when complete.
+    pub(super) complete: Replica,
+    pub(super) next_packet: u32,
     pub(super) bytes: u64,
 }
 
 impl Replicas {
-    /// What the disk has; at first what was there before the run.
+    /// Loads replicas from disk, first creating the pre-existing ones on the initial start.
     pub(super) fn load(setup: &DataNodeSetup, block_bytes: u64, ctx: &mut Ctx<'_>) -> Replicas {
         if ctx.starts() == 1 && ctx.records::<Entry>(FILE).is_none() {
-            let of_pool = |(pool, of): (u32, &super::ServedNameservice)| {
+            let pool_entries = |(pool, nameservice): (u32, &super::ServedNameservice)| {
                 let entry = move |(block, blocks): &(_, u32)| Entry {
                     block: PoolBlock { pool, block: *block },
-                    step: Step::Finished(Replica {
+                    change: ReplicaChange::Finalized(Replica {
                         generation: LAST_RESERVED_STAMP,
                         content: ContentHash::default(),
                         bytes: block_bytes * u64::from(*blocks),
                         blocks: *blocks,
                     }),
-                    is_old: true,
+                    is_preexisting: true,
                 };
-                of.base.iter().map(entry).collect::<Vec<_>>()
+                nameservice.base.iter().map(entry).collect::<Vec<_>>()
             };
-            let all: Vec<_> = (0..).zip(&setup.nameservices).flat_map(of_pool).collect();
+            let all: Vec<_> = (0..).zip(&setup.nameservices).flat_map(pool_entries).collect();
             ctx.append_all(FILE, &all);
             ctx.sync(FILE, Tag::new(tags::FORMATTED));
         }
-        let (mut finished, mut left_open) = (OrdMap::new(), OrdMap::new());
+        let (mut finalized, mut left_open) = (OrdMap::new(), OrdMap::new());
         let log = ctx.records::<Entry>(FILE).into_iter().flat_map(|log| log.iter());
-        for (at, entry) in log.enumerate() {
+        for (index, entry) in log.enumerate() {
             left_open.remove(&entry.block);
-            match entry.step {
-                Step::Begun(generation) => {
+            match entry.change {
+                ReplicaChange::Created(generation) => {
                     left_open.insert(entry.block, generation);
                 }
-                Step::Finished(replica) => {
-                    finished.insert(entry.block, (replica, at));
+                ReplicaChange::Finalized(replica) => {
+                    finalized.insert(entry.block, (replica, index));
                 }
-                Step::Removed => {
-                    finished.remove(&entry.block);
+                ReplicaChange::Removed => {
+                    finalized.remove(&entry.block);
                 }
             }
         }
-        Replicas { finished, open: OrdMap::new(), left_open }
+        Replicas { finalized, open: OrdMap::new(), left_open }
     }
 
     pub(super) fn get(&self, block: PoolBlock) -> Option<Replica> {
-        self.finished.get(&block).map(|(replica, _)| *replica)
+        self.finalized.get(&block).map(|(replica, _)| *replica)
     }
 
-    /// Whether the disk still has what it should.
+    /// Whether the replica's disk record is intact.
     pub(super) fn is_readable(&self, block: PoolBlock, replica: Replica, ctx: &Ctx<'_>) -> bool {
-        let at = self.finished.get(&block).map(|(_, at)| *at);
-        let entry = at.and_then(|at| ctx.records::<Entry>(FILE)?.get(at));
-        entry.is_some_and(|entry| entry.block == block && entry.step == Step::Finished(replica))
+        let index = self.finalized.get(&block).map(|(_, index)| *index);
+        let entry = index.and_then(|index| ctx.records::<Entry>(FILE)?.get(index));
+        entry.is_some_and(|entry| {
+            entry.block == block && entry.change == ReplicaChange::Finalized(replica)
+        })
     }
 
-    /// Data of a block will come; who begins again goes on where it was.
-    pub(super) fn open(&mut self, block: PoolBlock, whole: Replica, ctx: &mut Ctx<'_>) {
-        let new = Part { whole, next: 0, bytes: 0 };
-        self.open.entry(block).or_insert(new).whole.generation = whole.generation;
+    /// Opens a replica for writing, keeping any data already received.
+    pub(super) fn open(&mut self, block: PoolBlock, complete: Replica, ctx: &mut Ctx<'_>) {
+        let new = PartialReplica { complete, next_packet: 0, bytes: 0 };
+        self.open.entry(block).or_insert(new).complete.generation = complete.generation;
         self.left_open.remove(&block);
-        ctx.append(FILE, Entry { block, step: Step::Begun(whole.generation), is_old: false });
+        ctx.append(
+            FILE,
+            Entry {
+                block,
+                change: ReplicaChange::Created(complete.generation),
+                is_preexisting: false,
+            },
+        );
     }
 
-    /// A part of them has come; perhaps for the second time.
-    pub(super) fn add(&mut self, block: PoolBlock, (number, bytes): (u32, u32)) {
-        if let Some(part) = self.open.get_mut(&block).filter(|part| part.next <= number) {
-            (part.next, part.bytes) = (number + 1, part.bytes + u64::from(bytes));
+    /// Adds a packet, ignoring duplicates.
+    pub(super) fn add_packet(&mut self, block: PoolBlock, (number, bytes): (u32, u32)) {
+        if let Some(part) = self.open.get_mut(&block).filter(|part| part.next_packet <= number) {
+            (part.next_packet, part.bytes) = (number + 1, part.bytes + u64::from(bytes));
         }
     }
 
-    /// Another DataNode has passed on what it has so far.
-    pub(super) fn fill(&mut self, block: PoolBlock, next: u32, bytes: u64) {
+    /// Sets the progress of a replica transferred from another DataNode.
+    pub(super) fn fill(&mut self, block: PoolBlock, next_packet: u32, bytes: u64) {
         if let Some(part) = self.open.get_mut(&block) {
-            (part.next, part.bytes) = (next, bytes);
+            (part.next_packet, part.bytes) = (next_packet, bytes);
         }
     }
 
-    /// What can be passed on of a block that is being written, or was a moment ago.
-    pub(super) fn so_far(&self, block: PoolBlock) -> Option<Part> {
-        let finished = |whole: Replica| Part { whole, next: ALL, bytes: whole.bytes };
-        self.open.get(&block).copied().or_else(|| self.get(block).map(finished))
-    }
-
-    /// What there is of a block: a part has another content than the whole.
-    pub(super) fn part_of(&self, block: PoolBlock) -> Option<Replica> {
-        let of_part = |Part { whole, bytes, .. }: &Part| {
-            let content = if whole.bytes <= *bytes { whole.content.0 } else { !whole.content.0 };
-            Replica { content: ContentHash(content), bytes: whole.bytes.min(*bytes), ..*whole }
+    /// The data available for transfer, from an open or finalized replica.
+    pub(super) fn progress(&self, block: PoolBlock) -> Option<PartialReplica> {
+        let finalized = |complete: Replica| PartialReplica {
+            complete,
+            next_packet: END_SEQNO,
+            bytes: complete.bytes,
         };
-        self.open.get(&block).map(of_part).or_else(|| self.get(block))
+        self.open.get(&block).copied().or_else(|| self.get(block).map(finalized))
     }
 
-    /// Whether there is no copy of a block, or one without a byte. One that was left open counts.
-    pub(super) fn has_nothing_of(&self, block: PoolBlock) -> bool {
+    /// The replica as currently stored. Partial data has a different content hash.
+    pub(super) fn current(&self, block: PoolBlock) -> Option<Replica> {
+        let from_partial = |PartialReplica { complete, bytes, .. }: &PartialReplica| {
+            let content =
+                if complete.bytes <= *bytes { complete.content.0 } else { !complete.content.0 };
+            Replica {
+                content: ContentHash(content),
+                bytes: complete.bytes.min(*bytes),
+                ..*complete
+            }
+        };
+        self.open.get(&block).map(from_partial).or_else(|| self.get(block))
+    }
+
+    /// Whether the replica is missing or empty. An `RWR` replica counts as having data.
+    pub(super) fn is_missing_or_empty(&self, block: PoolBlock) -> bool {
         !self.left_open.contains_key(&block)
-            && self.so_far(block).is_none_or(|part| part.bytes == 0)
+            && self.progress(block).is_none_or(|part| part.bytes == 0)
     }
 
-    /// `finalizeBlock`: in the kernel's hands; only a sync makes it durable.
-    pub(super) fn finish(&mut self, block: PoolBlock, replica: Replica, ctx: &mut Ctx<'_>) {
+    /// `finalizeBlock`. The data is not durable until synced.
+    pub(super) fn finalize(&mut self, block: PoolBlock, replica: Replica, ctx: &mut Ctx<'_>) {
         self.open.remove(&block);
         self.left_open.remove(&block);
-        let at = ctx.records::<Entry>(FILE).map_or(0, |log| log.len());
-        ctx.append(FILE, Entry { block, step: Step::Finished(replica), is_old: false });
-        self.finished.insert(block, (replica, at));
+        let index = ctx.records::<Entry>(FILE).map_or(0, |log| log.len());
+        ctx.append(
+            FILE,
+            Entry { block, change: ReplicaChange::Finalized(replica), is_preexisting: false },
+        );
+        self.finalized.insert(block, (replica, index));
     }
 
     pub(super) fn sync(number: u64, ctx: &mut Ctx<'_>) {
@@ -186,28 +202,31 @@ impl Replicas {
     }
 
     pub(super) fn remove(&mut self, block: PoolBlock, ctx: &mut Ctx<'_>) {
-        let is_there = self.state_of(block).is_some();
+        let exists = self.state_of(block).is_some();
         self.open.remove(&block);
         self.left_open.remove(&block);
-        self.finished.remove(&block);
-        // Written into a full disk, the entry would take later ones with it.
-        if is_there && ctx.has_room() {
-            ctx.append(FILE, Entry { block, step: Step::Removed, is_old: false });
+        self.finalized.remove(&block);
+        // Appending to a full disk would also lose later records.
+        if exists && ctx.has_room() {
+            ctx.append(
+                FILE,
+                Entry { block, change: ReplicaChange::Removed, is_preexisting: false },
+            );
         }
     }
 
-    /// How far the copy of a block is, and its generation stamp.
+    /// The replica's generation stamp and state.
     pub(super) fn state_of(&self, block: PoolBlock) -> Option<(u64, ReplicaState)> {
         let open = self.open.get(&block);
-        let open = open.map(|part| (part.whole.generation, ReplicaState::BeingWritten));
+        let open = open.map(|part| (part.complete.generation, ReplicaState::BeingWritten));
         let left = self.left_open.get(&block).map(|left| (*left, ReplicaState::LeftOpen));
-        let whole = |replica: Replica| (replica.generation, ReplicaState::Finalized);
-        open.or(left).or_else(|| self.get(block).map(whole))
+        let complete = |replica: Replica| (replica.generation, ReplicaState::Finalized);
+        open.or(left).or_else(|| self.get(block).map(complete))
     }
 
-    /// All that it has of a nameservice: a full report.
+    /// Builds the full block report for a block pool.
     pub(super) fn report(&self, pool: u32) -> Vec<Reported> {
-        let all = self.finished.keys().chain(self.open.keys()).chain(self.left_open.keys());
+        let all = self.finalized.keys().chain(self.open.keys()).chain(self.left_open.keys());
         let all: OrdSet<PoolBlock> = all.filter(|block| block.pool == pool).copied().collect();
         let reported = |block: PoolBlock| {
             let (generation, state) = self.state_of(block)?;

@@ -1,8 +1,6 @@
-//! Service: a nameservice as a DataNode sees it, and whose orders it carries out.
+//! A DataNode's view of one nameservice, including which NameNode it considers active.
 //!
-//! Here: the claims of its NameNodes, and what all of them are to be told.
-//! Never here: calls (`actor`).
-//! Modelled on: Hadoop `BPOfferService` (3.4.1).
+//! Upstream: Hadoop `BPOfferService` (3.4.1).
 
 use super::actor::Actor;
 use super::options::ServedNameservice;
@@ -10,63 +8,67 @@ use crate::clients::hadoop_ipc::CallPolicy;
 use crate::mutation;
 use crate::systems::hdfs::api::datanode_protocol::{Event, Recovered};
 
-/// A nameservice.
 #[derive(Clone, Debug)]
-pub(super) struct Service {
+pub(super) struct OfferService {
     /// One for each NameNode.
     pub(super) actors: Vec<Actor>,
     /// `bpServiceToActive`
     active: Option<usize>,
-    /// `lastActiveClaimTxId`; none yet: -1.
+    /// `lastActiveClaimTxId`. `None` corresponds to upstream's -1.
     last_claim: Option<u64>,
 }
 
-impl Service {
-    pub(super) fn new(of: &ServedNameservice, policy: CallPolicy) -> Service {
-        let actors = of.namenodes.iter().map(|namenode| Actor::new(*namenode, policy));
-        Service { actors: actors.collect(), active: None, last_claim: None }
+impl OfferService {
+    pub(super) fn new(nameservice: &ServedNameservice, policy: CallPolicy) -> OfferService {
+        let actors = nameservice.namenodes.iter().map(|namenode| Actor::new(*namenode, policy));
+        OfferService { actors: actors.collect(), active: None, last_claim: None }
     }
 
-    /// A block has come or gone.
-    pub(super) fn tell(&mut self, event: Event) {
-        self.actors.iter_mut().for_each(|actor| actor.tell(event));
+    /// Queues an incremental block report entry for every NameNode.
+    pub(super) fn queue_event(&mut self, event: Event) {
+        self.actors.iter_mut().for_each(|actor| actor.queue_event(event));
     }
 
-    /// `triggerBlockReport`: the active NameNode is told again all that there is.
+    /// `triggerBlockReport`, for the active NameNode only.
     pub(super) fn report_now(&mut self) {
         if let Some(active) = self.active {
             self.actors[active].report_now();
         }
     }
 
-    /// The active NameNode hears that a block is the same everywhere.
+    /// Queues `commitBlockSynchronization` for the active NameNode.
     pub(super) fn recovered(&mut self, recovered: Recovered) {
         if let Some(active) = self.active {
             self.actors[active].recovered.push(recovered);
         }
     }
 
-    /// `updateActorStatesFromHeartbeat`: whoever claims to be active with the newest transaction is
-    /// obeyed. True: that is somebody else from now on.
-    pub(super) fn hears(&mut self, actor: usize, (claims, txid): (bool, u64)) -> bool {
-        let was = self.active;
+    /// `updateActorStatesFromHeartbeat`: accepts an active claim only with a newer txid, so that a
+    /// deposed NameNode cannot issue commands. Returns true if another NameNode became the active
+    /// one.
+    pub(super) fn on_heartbeat_response(
+        &mut self,
+        actor: usize,
+        (claims, txid): (bool, u64),
+    ) -> bool {
+        let previous = self.active;
         if claims
-            && was != Some(actor)
+            && previous != Some(actor)
             && self
                 .last_claim
                 .is_none_or(|last| mutation!("datanodes/trust-latest-active", last < txid, true))
         {
             self.active = Some(actor);
-        } else if !claims && was == Some(actor) {
+        } else if !claims && previous == Some(actor) {
             self.active = None;
         }
         if self.active == Some(actor) {
             self.last_claim = Some(txid);
         }
-        self.active.is_some() && self.active != was
+        self.active.is_some() && self.active != previous
     }
 
-    pub(super) fn obeys(&self, actor: usize) -> bool {
+    pub(super) fn is_active(&self, actor: usize) -> bool {
         self.active == Some(actor)
     }
 }
@@ -79,14 +81,22 @@ mod tests {
     use crate::engine::id::ProcessId;
 
     #[test]
-    fn of_two_that_claim_to_be_active_the_newer_one_is_obeyed() {
-        let of = ServedNameservice { namenodes: vec![ProcessId(1), ProcessId(2)], base: [].into() };
-        let mut service = Service::new(&of, CallPolicy::generic(&Config::stock(HADOOP_3_4)));
-        assert!(service.hears(0, (true, 100)) && !service.hears(1, (false, 90)));
-        assert!(service.hears(1, (true, 120)), "it has taken over");
-        assert!(!service.hears(0, (true, 110)) && service.obeys(1), "the old one lags");
-        assert!(!service.hears(1, (false, 130)) && !service.obeys(1));
-        assert!(!service.hears(0, (true, 110)), "no older claim is believed later");
-        assert!(service.hears(0, (true, 131)));
+    fn active_claim_with_newer_txid_wins() {
+        let nameservice =
+            ServedNameservice { namenodes: vec![ProcessId(1), ProcessId(2)], base: [].into() };
+        let mut service =
+            OfferService::new(&nameservice, CallPolicy::generic(&Config::defaults(HADOOP_3_4)));
+        assert!(
+            service.on_heartbeat_response(0, (true, 100))
+                && !service.on_heartbeat_response(1, (false, 90))
+        );
+        assert!(service.on_heartbeat_response(1, (true, 120)), "it has taken over");
+        assert!(
+            !service.on_heartbeat_response(0, (true, 110)) && service.is_active(1),
+            "the old one lags"
+        );
+        assert!(!service.on_heartbeat_response(1, (false, 130)) && !service.is_active(1));
+        assert!(!service.on_heartbeat_response(0, (true, 110)), "no older claim is believed later");
+        assert!(service.on_heartbeat_response(0, (true, 131)));
     }
 }

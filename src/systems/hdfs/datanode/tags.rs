@@ -1,8 +1,4 @@
-//! Tags: what a DataNode's timers and disk operations are known by.
-//!
-//! Here: one number and one name for each.
-//! Never here: what is done then.
-//! Modelled on: -
+//! Tag kinds for the DataNode's timers and disk operations.
 
 pub(super) const START: u32 = 1;
 pub(super) const HEARTBEAT: u32 = 2;
@@ -13,9 +9,9 @@ pub(super) const COPY: u32 = 6;
 pub(super) const READ: u32 = 7;
 pub(super) const SYNCED: u32 = 8;
 pub(super) const FORMATTED: u32 = 9;
-pub(super) const TELL: u32 = 10;
+pub(super) const INCREMENTAL_REPORT: u32 = 10;
 pub(super) const SENDING: u32 = 11;
-/// First kind of the client that calls NameNodes.
+/// The first kind reserved for the IPC client.
 pub(super) const IPC: u32 = 20;
 
 pub(super) const fn name(kind: u32) -> Option<&'static str> {
@@ -29,7 +25,7 @@ pub(super) const fn name(kind: u32) -> Option<&'static str> {
         READ => Some("block read"),
         SYNCED => Some("block sync"),
         FORMATTED => Some("format"),
-        TELL => Some("incremental report"),
+        INCREMENTAL_REPORT => Some("incremental report"),
         SENDING => Some("block on the wire"),
         _ => None,
     }

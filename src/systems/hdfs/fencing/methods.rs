@@ -1,36 +1,30 @@
-//! Methods: what `dfs.ha.fencing.methods` says, and what a shell command is assumed to do.
+//! Parses `dfs.ha.fencing.methods` and the assumed outcomes of shell commands.
 //!
-//! Here: reading the list as `NodeFencer` does, and the table of outcomes of commands.
-//! Never here: running anything.
-//! Modelled on: `NodeFencer.parseMethods`, `SshFenceByTcpPort.Args`, `ShellCommandFencer`.
+//! Upstream: `NodeFencer.parseMethods`, `SshFenceByTcpPort.Args`, `ShellCommandFencer`.
 
 use crate::engine::time::SimDuration;
 
-/// Stock port of sshd.
+/// The default sshd port.
 pub const SSH_PORT: u16 = 22;
 
-/// One configured way to make an old active harmless.
+/// A fencing method.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Method {
-    /// `sshfence(user:port)`: kill whoever holds the NameNode's port, over ssh.
+    /// `sshfence(user:port)`: kills the process listening on the NameNode's port.
     Ssh {
         /// Port of sshd.
         port: u16,
     },
-    /// `shell(command)`: exit status 0 is success; no time-out. Or the operator's own class,
-    /// which upstream finds on the class path and calls: it is known here as little as a command.
-    Shell {
-        /// What the command does.
-        outcome: Shell,
-    },
+    /// `shell(command)`: succeeds on exit status 0 and has no timeout. Also represents a custom
+    /// fencer class.
+    Shell { outcome: Shell },
     /// `powershell(script)`: cannot be launched on these hosts, so it fails at once.
     Powershell,
 }
 
-/// What a shell command does.
+/// The simulated outcome and duration of a shell command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Shell {
-    /// How it ends.
     pub ends: ShellEnd,
     /// How long it takes from launch to end.
     pub after: SimDuration,
@@ -41,14 +35,13 @@ pub struct Shell {
 pub enum ShellEnd {
     /// Exit status 0.
     Succeeds,
-    /// Any other.
+    /// Non-zero exit status.
     Fails,
-    /// Never.
     Hangs,
 }
 
 impl ShellEnd {
-    /// As written: `success`, `failure` or `hang`.
+    /// Parses `success`, `failure` or `hang`.
     pub fn read(text: &str) -> Option<ShellEnd> {
         match text {
             "success" => Some(ShellEnd::Succeeds),
@@ -59,14 +52,15 @@ impl ShellEnd {
     }
 }
 
-/// The state of the configuration key.
+/// The parsed value of `dfs.ha.fencing.methods`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Methods {
     /// Not set; an empty value counts as not set.
     Missing,
-    /// Upstream cannot read it: the controller does not start.
+    /// Invalid, which prevents the ZKFC from starting.
     Bad(String),
-    /// In order of trial. A value of comments only gives none, and passes upstream's check.
+    /// The methods in the order they are tried. A value with only comments yields an empty list,
+    /// which upstream accepts.
     Configured(Vec<Method>),
 }
 
@@ -79,7 +73,7 @@ impl Methods {
         }
     }
 
-    /// The methods, none if the key is missing or bad.
+    /// The methods. Empty if the key is missing or invalid.
     pub fn list(&self) -> &[Method] {
         match self {
             Methods::Missing | Methods::Bad(_) => &[],
@@ -87,7 +81,7 @@ impl Methods {
         }
     }
 
-    /// Reads the key's value. `shells` says what the commands do.
+    /// Parses the key's value, taking command outcomes from `shells`.
     pub fn parse(text: &str, shells: &Shells) -> Methods {
         if text.is_empty() {
             return Methods::Missing;
@@ -105,12 +99,12 @@ impl Methods {
         };
         match lines(text).map(read).collect() {
             Ok(methods) => Methods::Configured(methods),
-            Err(why) => Methods::Bad(why),
+            Err(reason) => Methods::Bad(reason),
         }
     }
 }
 
-/// A method as it is written.
+/// One parsed line of `dfs.ha.fencing.methods`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Line<'a> {
     /// `sshfence(user:port)`.
@@ -122,11 +116,11 @@ pub enum Line<'a> {
     Shell(&'a str),
     /// `powershell(script)`.
     Powershell,
-    /// A class of the operator's own, with its argument.
+    /// A custom fencer class, with its argument.
     Class(&'a str),
 }
 
-/// The methods of a list; a line that upstream cannot read comes as an error.
+/// Parses a method list. Each line that upstream would reject is returned as an error.
 pub fn lines(text: &str) -> impl Iterator<Item = Result<Line<'_>, &str>> {
     let lines = text.lines().map(|line| line.split('#').next().unwrap_or_default().trim());
     lines.filter(|line| !line.is_empty()).map(|line| read_line(line).ok_or(line))
@@ -152,7 +146,7 @@ fn read_line(line: &str) -> Option<Line<'_>> {
     }
 }
 
-/// The name of a class in a package; one without would be a misspelt method rather than a class.
+/// Requires a package name, since an unqualified name is more likely a misspelt method.
 fn is_class(name: &str) -> bool {
     let is_part = |part: &str| {
         !part.is_empty() && part.chars().all(|c| c.is_ascii_alphanumeric() || "$_".contains(c))
@@ -168,29 +162,29 @@ fn ssh_port(argument: &str) -> Option<u16> {
     }
 }
 
-/// Whether the failure of a shell command is its name.
+/// Whether the command is `false` or an equivalent.
 pub fn always_fails(command: &str) -> bool {
     ["false", "/bin/false", "/usr/bin/false", "exit 1"].contains(&command.trim())
 }
 
-/// What the commands of an installation do. A simulator cannot run them.
+/// The assumed outcomes of fencing commands, which the simulator cannot run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Shells {
     rows: Vec<(String, Shell)>,
-    span: SimDuration,
+    default_duration: SimDuration,
 }
 
 impl Shells {
-    /// Reads lines `command => success|failure|hang [after SPAN]`, where a class stands as it does
-    /// in the list of methods; a command that no line names
-    /// takes `span` and succeeds, but for the two whose failure is their name.
+    /// Parses lines of the form `command => success|failure|hang [after DURATION]`. A class is
+    /// written as in the method list. Unlisted commands take `default_duration` and succeed, unless
+    /// [`always_fails`] matches.
     ///
     /// # Errors
-    /// A sentence that says what was expected.
-    pub fn parse(text: &str, span: SimDuration) -> Result<Shells, String> {
+    /// A line is malformed.
+    pub fn parse(text: &str, default_duration: SimDuration) -> Result<Shells, String> {
         let lines = text.lines().map(str::trim).filter(|line| !line.is_empty());
-        let rows = lines.map(|line| parse_row(line, span)).collect::<Result<_, _>>()?;
-        Ok(Shells { rows, span })
+        let rows = lines.map(|line| parse_row(line, default_duration)).collect::<Result<_, _>>()?;
+        Ok(Shells { rows, default_duration })
     }
 
     fn outcome(&self, command: &str) -> Shell {
@@ -199,20 +193,20 @@ impl Shells {
             return *outcome;
         }
         let ends = if always_fails(command) { ShellEnd::Fails } else { ShellEnd::Succeeds };
-        Shell { ends, after: self.span }
+        Shell { ends, after: self.default_duration }
     }
 }
 
-fn parse_row(line: &str, span: SimDuration) -> Result<(String, Shell), String> {
-    let wrong = || {
+fn parse_row(line: &str, default_duration: SimDuration) -> Result<(String, Shell), String> {
+    let syntax_error = || {
         format!("expected \"command => success|failure|hang [after DURATION]\", found \"{line}\"")
     };
-    let (command, outcome) = line.rsplit_once("=>").ok_or_else(wrong)?;
+    let (command, outcome) = line.rsplit_once("=>").ok_or_else(syntax_error)?;
     let (end, after) = match outcome.split_once(" after ") {
-        Some((end, text)) => (end, crate::engine::config::parse_span(text, None)?),
-        None => (outcome, span),
+        Some((end, text)) => (end, crate::engine::config::parse_duration(text, None)?),
+        None => (outcome, default_duration),
     };
-    let ends = ShellEnd::read(end.trim()).ok_or_else(wrong)?;
+    let ends = ShellEnd::read(end.trim()).ok_or_else(syntax_error)?;
     Ok((command.trim().to_string(), Shell { ends, after }))
 }
 
@@ -244,14 +238,14 @@ mod tests {
     }
 
     #[test]
-    fn nothing_is_missing_and_a_comment_is_not() {
+    fn comment_only_methods_count_as_configured() {
         assert_eq!(parse(""), Methods::Missing);
         assert_eq!(parse("# later"), Methods::Configured(Vec::new()));
         assert!(parse("# later").is_configured());
     }
 
     #[test]
-    fn what_upstream_cannot_read_stops_the_controller() {
+    fn rejects_invalid_fencing_methods() {
         let bad =
             ["shell", "shell()", "sshfence(hdfs:x)", "stonith", "sshfence(hdfs", "org..X", "a.B("];
         for text in bad {
@@ -259,9 +253,10 @@ mod tests {
         }
     }
 
-    /// `NodeFencer.parseMethod` loads it; here the scenario says what it does.
+    /// Upstream loads the class (`NodeFencer.parseMethod`). Here the scenario specifies its
+    /// outcome.
     #[test]
-    fn a_class_of_the_operator_is_a_method() {
+    fn accepts_custom_fencer_class() {
         let shells = Shells::parse("com.example.Pdu(rack 3) => failure", BASH).expect("a row");
         let methods = Methods::parse("com.example.Pdu(rack 3)\norg.example.Ipmi", &shells);
         let expected = vec![shell(ShellEnd::Fails), shell(ShellEnd::Succeeds)];
@@ -269,7 +264,7 @@ mod tests {
     }
 
     #[test]
-    fn a_command_does_what_the_scenario_says() {
+    fn shell_outcomes_are_configurable() {
         let rows = "/sbin/stonith nn1 => hang\n/opt/fence.sh => failure after 3s";
         let shells = Shells::parse(rows, BASH).expect("two rows");
         let outcome = |command| shells.outcome(command);

@@ -1,8 +1,7 @@
-//! Fencing: how a failover controller or `haadmin` makes an old active harmless.
+//! Fences the previous active NameNode for a ZKFC or `haadmin`, using the graceful RPC, SSH and
+//! shell commands. `protocols::elector::fencing` decides the order.
 //!
-//! Here: the graceful call, ssh sessions and shell commands, one fencing at a time.
-//! Never here: when to fence (`protocols::elector::election`), in which order (`…::fencing`).
-//! Modelled on: Hadoop `FailoverController.tryGracefulFence`, `NodeFencer`, `SshFenceByTcpPort`,
+//! Upstream: Hadoop `FailoverController.tryGracefulFence`, `NodeFencer`, `SshFenceByTcpPort`,
 //! `ShellCommandFencer`.
 
 pub mod methods;
@@ -26,23 +25,23 @@ use crate::engine::time::SimDuration;
 use crate::protocols::Outbox;
 use crate::protocols::elector::Rules;
 use crate::protocols::elector::fencing::{
-    AfterCommand, Effect, Fenced, Fencing, Input, Manner, Side, after_fuser, after_nc,
+    AfterCommand, Effect, Fenced, Fencing, FencingOptions, Input, Side, after_fuser, after_nc,
 };
 
-/// Values of `Tag::kind` that a fencer claims, from the base that its owner gives it.
+/// The number of consecutive `Tag::kind` values that a fencer reserves.
 pub const TAG_KINDS: u32 = 2;
 
 const SHELL: u32 = 0;
 const SSH_CONNECT: u32 = 1;
 
-/// What a fencer reads from the configuration.
 #[derive(Clone, Debug)]
 pub struct FencerSettings {
     /// `dfs.ha.fencing.methods`.
     pub methods: Methods,
-    /// NameNodes that are fenced by others: the suffix names the victim (`NNHAServiceTarget`).
+    /// Per-NameNode overrides. The key's suffix names the node to be fenced (`NNHAServiceTarget`).
     pub of_victims: Vec<(ProcessId, Methods)>,
-    /// Of the graceful call: a refused connection is repeated once whatever the key says.
+    /// Policy for the graceful RPC. A refused connection is always retried once, regardless of
+    /// configuration.
     pub graceful: CallPolicy,
     /// `dfs.ha.fencing.ssh.connect-timeout`.
     pub ssh_connect_timeout: SimDuration,
@@ -51,15 +50,15 @@ pub struct FencerSettings {
 }
 
 impl FencerSettings {
-    /// Of one NameNode's scope.
+    /// Reads a configuration scoped to one NameNode.
     ///
     /// # Errors
-    /// The outcomes of commands cannot be read.
+    /// The shell command outcomes are malformed.
     pub fn from_config(config: &Config, rules: &Rules) -> Result<FencerSettings, String> {
-        let span = config.get(keys::HADR_FENCING_COMMAND_SPAN);
+        let duration = config.get(keys::HADR_FENCING_COMMAND_SPAN);
         let outcomes = config.get(keys::HADR_FENCING_SHELL_OUTCOMES);
-        let shells = Shells::parse(&outcomes, span)
-            .map_err(|why| format!("{}: {why}", keys::HADR_FENCING_SHELL_OUTCOMES.name))?;
+        let shells = Shells::parse(&outcomes, duration)
+            .map_err(|reason| format!("{}: {reason}", keys::HADR_FENCING_SHELL_OUTCOMES.name))?;
         let retries = config.get(keys::HA_FAILOVER_CONTROLLER_GRACEFUL_FENCE_CONNECTION_RETRIES);
         let generic = CallPolicy::generic(config);
         let graceful = match rules.asks_briefly {
@@ -75,8 +74,8 @@ impl FencerSettings {
         })
     }
 
-    fn methods_for(&self, victim: &HaTarget) -> &Methods {
-        let own = self.of_victims.iter().find(|(namenode, _)| *namenode == victim.namenode.process);
+    fn methods_for(&self, target: &HaTarget) -> &Methods {
+        let own = self.of_victims.iter().find(|(namenode, _)| *namenode == target.namenode.process);
         own.map_or(&self.methods, |(_, methods)| methods)
     }
 }
@@ -86,12 +85,12 @@ pub fn graceful_fence_timeout(config: &Config) -> SimDuration {
     config.get(keys::HA_FAILOVER_CONTROLLER_GRACEFUL_FENCE_RPC_TIMEOUT_MS)
 }
 
-/// Runs fencings, one at a time, for the process that it is part of.
+/// Runs one fencing attempt at a time within its owning process.
 #[derive(Clone)]
 pub struct Fencer {
     settings: Arc<FencerSettings>,
     tag_base: u32,
-    by: RequestSource,
+    request_source: RequestSource,
     run: Option<Run>,
     ended: Option<Fenced>,
 }
@@ -101,13 +100,11 @@ struct Run {
     fencing: Fencing,
     source: HaTarget,
     target: Option<HaTarget>,
-    waits: Waits,
+    pending: Pending,
 }
 
-/// What the running step waits for.
 #[derive(Clone, Copy)]
-enum Waits {
-    /// The graceful call.
+enum Pending {
     Graceful(CallId),
     /// A shell command; one that hangs has no timer.
     Shell,
@@ -119,9 +116,9 @@ enum Waits {
 struct Session {
     conn: Conn,
     stage: Stage,
-    /// Of connecting and logging in; commands have none.
-    limit: Timer,
-    /// Of the NameNode to kill.
+    /// Covers connect and login. Commands have no timeout.
+    timeout: Timer,
+    /// The port of the NameNode to kill.
     port: Port,
 }
 
@@ -133,7 +130,7 @@ enum Stage {
     Nc,
 }
 
-/// A wish of a manual failover beyond what a controller does.
+/// Fencing options that apply only to manual failover.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Manual<'a> {
     /// The node to become active: each method is run on it first.
@@ -144,8 +141,12 @@ pub struct Manual<'a> {
 
 impl Fencer {
     /// A fencer whose timers have tags of kind `tag_base .. tag_base + TAG_KINDS`.
-    pub const fn new(settings: Arc<FencerSettings>, by: RequestSource, tag_base: u32) -> Fencer {
-        Fencer { settings, tag_base, by, run: None, ended: None }
+    pub const fn new(
+        settings: Arc<FencerSettings>,
+        request_source: RequestSource,
+        tag_base: u32,
+    ) -> Fencer {
+        Fencer { settings, tag_base, request_source, run: None, ended: None }
     }
 
     /// Begins to fence `source`.
@@ -157,50 +158,50 @@ impl Fencer {
         ctx: &mut Ctx<'_>,
     ) {
         assert!(self.run.is_none(), "one fencing at a time");
-        let manner = Manner {
+        let options = FencingOptions {
             methods: self.settings.methods_for(source).list().len(),
             force: manual.force,
             target_first: manual.target.is_some(),
         };
-        let (mut fencing, mut out) = (Fencing::new(manner), Outbox::default());
+        let (mut fencing, mut out) = (Fencing::new(options), Outbox::default());
         fencing.step(Input::Start, &mut out);
         assert_eq!(out.effects, [Effect::AskGracefully]);
-        let request = HaRequest::TransitionToStandby { source: self.by };
+        let request = HaRequest::TransitionToStandby { source: self.request_source };
         let call = ha.call(key(source.namenode, self.settings.graceful), request, ctx);
         self.run = Some(Run {
             fencing,
             source: *source,
             target: manual.target.copied(),
-            waits: Waits::Graceful(call),
+            pending: Pending::Graceful(call),
         });
     }
 
-    /// How the fencing ended, once.
+    /// Takes the result, if fencing has finished.
     pub const fn take_ended(&mut self) -> Option<Fenced> {
         self.ended.take()
     }
 
-    /// A call that ended. False: it is none of this fencer's.
+    /// Handles a completed call. Returns false if it is not this fencer's.
     pub fn on_completed(&mut self, done: &Completion<HaService>, ctx: &mut Ctx<'_>) -> bool {
-        let Some(Run { waits: Waits::Graceful(call), .. }) = self.run else { return false };
+        let Some(Run { pending: Pending::Graceful(call), .. }) = self.run else { return false };
         if call != done.call {
             return false;
         }
-        let worked = match done.outcome {
+        let succeeded = match done.outcome {
             CallOutcome::Reply(_) => true,
             CallOutcome::Remote(_) | CallOutcome::Failed(_) => false,
         };
-        self.go_on(Input::Graceful(worked), ctx);
+        self.advance(Input::Graceful(succeeded), ctx);
         true
     }
 
-    /// A timer's input. False: it is none of this fencer's.
+    /// Handles a timer. Returns false if it is not this fencer's.
     pub fn on_timer(&mut self, tag: Tag, ctx: &mut Ctx<'_>) -> bool {
-        match (tag.kind.checked_sub(self.tag_base), self.run.as_ref().map(|run| run.waits)) {
-            (Some(SHELL), Some(Waits::Shell)) => self.go_on(Input::Tried(tag.arg == 1), ctx),
-            (Some(SSH_CONNECT), Some(Waits::Ssh(session))) => {
+        match (tag.kind.checked_sub(self.tag_base), self.run.as_ref().map(|run| run.pending)) {
+            (Some(SHELL), Some(Pending::Shell)) => self.advance(Input::Tried(tag.arg == 1), ctx),
+            (Some(SSH_CONNECT), Some(Pending::Ssh(session))) => {
                 ctx.abort(session.conn);
-                self.go_on(Input::Tried(false), ctx);
+                self.advance(Input::Tried(false), ctx);
             }
             (Some(SHELL | SSH_CONNECT), _) => {}
             (Some(_) | None, _) => return false,
@@ -217,18 +218,18 @@ impl Fencer {
         }
     }
 
-    /// A connection's input. False: it is none of this fencer's.
+    /// Handles a connection event. Returns false if it is not this fencer's.
     pub fn on_connection(&mut self, conn: Conn, event: ConnEvent, ctx: &mut Ctx<'_>) -> bool {
-        let Some(Run { waits: Waits::Ssh(session), .. }) = self.run else { return false };
+        let Some(Run { pending: Pending::Ssh(session), .. }) = self.run else { return false };
         if session.conn != conn {
             return false;
         }
         match event {
             ConnEvent::Connected => {
-                ctx.cancel(session.limit);
-                let limit = ssh_limit(&self.settings, self.tag_base, ctx);
+                ctx.cancel(session.timeout);
+                let timeout = arm_ssh_timeout(&self.settings, self.tag_base, ctx);
                 ctx.send::<Ssh>(conn, SshMessage::Open { authorized: self.settings.ssh_key });
-                self.wait_for(Session { stage: Stage::LoggingIn, limit, ..session });
+                self.wait_for(Session { stage: Stage::LoggingIn, timeout, ..session });
             }
             ConnEvent::Message(slot) => {
                 let message = ctx.take::<Ssh>(slot);
@@ -239,8 +240,8 @@ impl Fencer {
             | ConnEvent::TimedOut
             | ConnEvent::Reset
             | ConnEvent::Closed => {
-                ctx.cancel(session.limit);
-                self.go_on(Input::Tried(false), ctx);
+                ctx.cancel(session.timeout);
+                self.advance(Input::Tried(false), ctx);
             }
             ConnEvent::Accepted { .. } | ConnEvent::Drained => {}
         }
@@ -250,12 +251,12 @@ impl Fencer {
     fn on_ssh(&mut self, session: Session, message: SshMessage, ctx: &mut Ctx<'_>) {
         let verdict = match (session.stage, message) {
             (Stage::LoggingIn, SshMessage::Opened) => {
-                ctx.cancel(session.limit); // and commands have no limit
+                ctx.cancel(session.timeout); // commands have no timeout
                 self.exec(Session { stage: Stage::Fuser, ..session }, ctx);
                 return;
             }
             (Stage::LoggingIn, SshMessage::AuthFailed) => {
-                ctx.cancel(session.limit);
+                ctx.cancel(session.timeout);
                 AfterCommand::NotFenced
             }
             (Stage::Fuser, SshMessage::Exited { status }) => after_fuser(status),
@@ -267,13 +268,13 @@ impl Fencer {
                 | SshMessage::AuthFailed
                 | SshMessage::Exec(_)
                 | SshMessage::Exited { .. },
-            ) => return, // nothing that a server says at this stage
+            ) => return, // unexpected at this stage
         };
         match verdict {
             AfterCommand::AskNc => self.exec(Session { stage: Stage::Nc, ..session }, ctx),
             AfterCommand::Fenced | AfterCommand::NotFenced => {
                 ctx.close(session.conn);
-                self.go_on(Input::Tried(verdict == AfterCommand::Fenced), ctx);
+                self.advance(Input::Tried(verdict == AfterCommand::Fenced), ctx);
             }
         }
     }
@@ -290,13 +291,12 @@ impl Fencer {
 
     fn wait_for(&mut self, session: Session) {
         if let Some(run) = &mut self.run {
-            run.waits = Waits::Ssh(session);
+            run.pending = Pending::Ssh(session);
         }
     }
 
-    /// Feeds the order of fencing and begins what it asks for; methods that end at once are fed
-    /// back until something takes time.
-    fn go_on(&mut self, input: Input, ctx: &mut Ctx<'_>) {
+    /// Steps the state machine and runs its effects until one has to wait.
+    fn advance(&mut self, input: Input, ctx: &mut Ctx<'_>) {
         let mut next = Some(input);
         while let Some(input) = next.take() {
             let Some(run) = &mut self.run else { return };
@@ -315,42 +315,47 @@ impl Fencer {
         }
     }
 
-    /// Begins a method; some end at once.
+    /// Starts a method. Returns its result if it finishes immediately.
     fn try_method(&mut self, method: usize, side: Side, ctx: &mut Ctx<'_>) -> Option<Input> {
         let run = self.run.as_mut()?;
-        let on = match side {
+        let node = match side {
             Side::Source => &run.source,
             Side::Target => run.target.as_ref().unwrap_or(&run.source),
         };
         match &self.settings.methods_for(&run.source).list()[method] {
             Method::Powershell => return Some(Input::Tried(false)),
             Method::Shell { outcome: Shell { ends, after } } => {
-                run.waits = Waits::Shell;
-                let tag = |worked: bool| Tag::with(self.tag_base + SHELL, worked.into());
-                match script::changed(ctx).unwrap_or(*ends) {
+                run.pending = Pending::Shell;
+                let tag = |succeeded: bool| Tag::with(self.tag_base + SHELL, succeeded.into());
+                match script::outcome_override(ctx).unwrap_or(*ends) {
                     ShellEnd::Succeeds => drop(ctx.arm(*after, tag(true))),
                     ShellEnd::Fails => drop(ctx.arm(*after, tag(false))),
                     ShellEnd::Hangs => {}
                 }
             }
             Method::Ssh { port } => {
-                let conn = ctx.connect::<Ssh>(on.sshd, Port(*port));
-                let limit = ssh_limit(&self.settings, self.tag_base, ctx);
-                let port = Port(on.namenode.port);
-                run.waits = Waits::Ssh(Session { conn, stage: Stage::Connecting, limit, port });
+                let conn = ctx.connect::<Ssh>(node.sshd, Port(*port));
+                let timeout = arm_ssh_timeout(&self.settings, self.tag_base, ctx);
+                let port = Port(node.namenode.port);
+                run.pending =
+                    Pending::Ssh(Session { conn, stage: Stage::Connecting, timeout, port });
             }
         }
         None
     }
 }
 
-/// Of connecting, and of logging in. To JSch 0 is no limit (`Session#connect`).
-fn ssh_limit(settings: &FencerSettings, tag_base: u32, ctx: &mut Ctx<'_>) -> Timer {
-    let span = settings.ssh_connect_timeout;
-    if span.is_zero() { Timer::NONE } else { ctx.arm(span, Tag::new(tag_base + SSH_CONNECT)) }
+/// Arms the connect or login timeout. JSch treats 0 as unlimited (`Session#connect`).
+fn arm_ssh_timeout(settings: &FencerSettings, tag_base: u32, ctx: &mut Ctx<'_>) -> Timer {
+    let duration = settings.ssh_connect_timeout;
+    if duration.is_zero() {
+        Timer::NONE
+    } else {
+        ctx.arm(duration, Tag::new(tag_base + SSH_CONNECT))
+    }
 }
 
-/// A connection to an HA server, as this process makes it.
+/// The IPC connection key for an HA server.
 pub const fn key(server: ServerAddress, policy: CallPolicy) -> ConnectionKey {
     ConnectionKey { server, user: 0, policy }
 }

@@ -1,8 +1,5 @@
-//! Script: the fencing scripts on a controller's host, once somebody has changed them.
-//!
-//! Here: the file that says how they end, and the operator's command that writes it.
-//! Never here: what the configuration says of them (`methods`), how they are run.
-//! Modelled on: a script beside `hdfs-site.xml` that fails, hangs, or says that all is well.
+//! An operator command that overrides the outcome of fencing scripts during a run, as if they had
+//! been edited on the controller's host.
 
 use super::methods::ShellEnd;
 use crate::engine::ctx::Ctx;
@@ -21,7 +18,6 @@ impl Record for Scripts {
     }
 }
 
-/// The command.
 pub const CHANGE: CommandSpec = CommandSpec {
     name: "fencing-scripts",
     meaning: "success|failure|hang [ZKFC...]: sets the result of later fencing scripts on these \
@@ -31,8 +27,8 @@ pub const CHANGE: CommandSpec = CommandSpec {
     give: change,
 };
 
-/// How scripts end, if somebody has changed them.
-pub(super) fn changed(ctx: &Ctx<'_>) -> Option<ShellEnd> {
+/// The overridden script outcome, if any.
+pub(super) fn outcome_override(ctx: &Ctx<'_>) -> Option<ShellEnd> {
     ctx.records::<Scripts>(SCRIPTS)?.last().map(|scripts| scripts.0)
 }
 
@@ -43,8 +39,8 @@ fn change(
 ) -> Result<bool, String> {
     let (end, names) = arguments.split_first().ok_or("expected success, failure or hang")?;
     let end = ShellEnd::read(end).ok_or("expected success, failure or hang")?;
-    let runs = |role: &str| role == "zkfc" || role == "haadmin";
-    let all = population.all().iter().filter(|placed| runs(&placed.role));
+    let runs_scripts = |role: &str| role == "zkfc" || role == "haadmin";
+    let all = population.all().iter().filter(|placed| runs_scripts(&placed.role));
     let chosen: Vec<_> =
         all.filter(|placed| names.is_empty() || names.contains(&placed.name)).collect();
     if chosen.len() < names.len() {

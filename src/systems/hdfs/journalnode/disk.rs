@@ -1,10 +1,8 @@
-//! JournalNode's disk: the files of one journal, and what a restart finds in them.
+//! The on-disk layout of a journal, and loading it after a restart.
 //!
-//! Here: file names, records, the reading of `Stored`.
-//! Never here: when something is written (`protocols::qjm::journal` decides).
-//! Modelled on: Hadoop `qjournal/server/JNStorage.java`, `PersistentLongFile`,
-//! `BestEffortLongFile` (3.4.1); docs/systems/hdfs-journal.md.
-//! Left out: an empty file in progress leaves no trace.
+//! Upstream: Hadoop `qjournal/server/JNStorage.java`, `PersistentLongFile`, `BestEffortLongFile`
+//! (3.4.1). Unlike upstream, an empty in-progress file is not stored. See
+//! docs/systems/hdfs-journal.md.
 
 use crate::engine::ctx::Ctx;
 use crate::engine::volume::{FileName, Record};
@@ -24,19 +22,19 @@ const FINALIZED: &str = "edits";
 const DOWNLOAD: &str = "edits_inprogress.epoch";
 const SYNCED: &str = "edits.sync";
 
-/// Kinds of file of a journal, all but the log itself.
+/// Metadata files.
 const SMALL_FILES: [&str; 4] = [VERSION, PROMISED, WRITER, COMMITTED];
 /// Kinds of file that hold edits.
 const EDIT_FILES: [&str; 4] = [IN_PROGRESS, FINALIZED, DOWNLOAD, SYNCED];
 
-/// A name has three numbers: the journal, the first edit, and a suffix, which is the epoch of a
-/// download and the number of edits of a finalized segment.
+/// A file name packs the journal id, the first txid and a suffix. The suffix is the epoch for a
+/// download and the edit count for a finalized segment.
 const JOURNAL_BITS: u32 = 10;
 const PART_BITS: u32 = 27;
 const PART_MAX: u64 = (1 << PART_BITS) - 1;
 const _: () = assert!(JOURNAL_BITS + 2 * PART_BITS == u64::BITS);
 
-/// A number in one of those files.
+/// The contents of a metadata file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Number(pub(super) u64);
 
@@ -74,14 +72,14 @@ impl Files {
         self.at(VERSION, TxId(0))
     }
 
-    /// The same file where somebody has put it into an empty directory.
+    /// A `VERSION` file that an operator copied into an empty directory.
     pub(super) fn version_copied(self) -> FileName {
         self.name(VERSION, TxId(0), 1)
     }
 
-    /// Whether it has a `VERSION` of either origin.
+    /// Whether a `VERSION` file exists, original or copied.
     pub(super) fn is_formatted(self, ctx: &Ctx<'_>) -> bool {
-        self.own(VERSION, ctx).next().is_some()
+        self.list(VERSION, ctx).next().is_some()
     }
 
     pub(super) fn promised(self) -> FileName {
@@ -123,24 +121,24 @@ impl Files {
         if in_progress { self.in_progress(start) } else { self.finalized(start, edits) }
     }
 
-    fn own(self, kind: &'static str, ctx: &Ctx<'_>) -> impl Iterator<Item = FileName> + use<> {
-        let mine = move |file: &FileName| file.1 >> (2 * PART_BITS) == u64::from(self.0.0);
-        ctx.files(kind).into_iter().filter(mine)
+    fn list(self, kind: &'static str, ctx: &Ctx<'_>) -> impl Iterator<Item = FileName> + use<> {
+        let in_journal = move |file: &FileName| file.1 >> (2 * PART_BITS) == u64::from(self.0.0);
+        ctx.files(kind).into_iter().filter(in_journal)
     }
 
-    /// What a process that has just started finds.
+    /// Loads the persistent state at startup.
     pub(super) fn read(self, ctx: &Ctx<'_>) -> Stored {
         let number = |file| ctx.records::<Number>(file).and_then(|log| log.last()).map(|n| n.0);
-        let held = |file| ctx.records::<Edit>(file).map_or(0, |edits| edits.len() as u64);
+        let edit_count = |file| ctx.records::<Edit>(file).map_or(0, |edits| edits.len() as u64);
         let log = |file, edits, in_progress| LogFile { start: txid_of(file), edits, in_progress };
-        let in_progress = self.own(IN_PROGRESS, ctx).map(|file| log(file, held(file), true));
-        // `FileJournalManager#matchEditLogs` believes the name, and does not look inside.
-        let finalized = self.own(FINALIZED, ctx).map(|file| log(file, suffix_of(file), false));
-        let accepted = self.own(PAXOS, ctx).filter_map(|file| {
+        let in_progress = self.list(IN_PROGRESS, ctx).map(|file| log(file, edit_count(file), true));
+        // `FileJournalManager#matchEditLogs` trusts the file name without reading the contents.
+        let finalized = self.list(FINALIZED, ctx).map(|file| log(file, suffix_of(file), false));
+        let accepted = self.list(PAXOS, ctx).filter_map(|file| {
             let accepted = ctx.records::<Accepted>(file)?.last()?;
             Some((txid_of(file), *accepted))
         });
-        let downloads = self.own(DOWNLOAD, ctx).filter_map(|file| {
+        let downloads = self.list(DOWNLOAD, ctx).filter_map(|file| {
             let edits = ctx.records::<Edit>(file)?.len() as u64;
             Some((txid_of(file), Epoch(suffix_of(file)), edits))
         });
@@ -157,10 +155,10 @@ impl Files {
         }
     }
 
-    /// Deletes everything of this journal: the first half of `format`.
+    /// Deletes all of the journal's files, as the first step of `format`.
     pub(super) fn clear(self, ctx: &mut Ctx<'_>) {
         for kind in SMALL_FILES.into_iter().chain(EDIT_FILES).chain([PAXOS]) {
-            for file in self.own(kind, ctx).collect::<Vec<_>>() {
+            for file in self.list(kind, ctx).collect::<Vec<_>>() {
                 ctx.remove(file);
             }
         }

@@ -1,9 +1,7 @@
-//! JournalNode's HTTP: segments to whoever fetches them.
+//! The JournalNode's HTTP server, which streams segments with throttling.
 //!
-//! Here: connections, and how far each answer has been sent.
-//! Never here: which file a segment is (the JournalNode looks it up).
-//! Modelled on: Hadoop `qjournal/server/GetJournalEditServlet.java` (3.4.1).
-//! Left out: Jetty's thread pool; the file is read from the page cache, at no cost.
+//! Upstream: Hadoop `qjournal/server/GetJournalEditServlet.java` (3.4.1). Jetty's thread pool is
+//! not modelled, and reads come from the page cache at no cost.
 
 use std::sync::Arc;
 
@@ -18,41 +16,39 @@ use crate::protocols::namenode::edit::Edit;
 use crate::systems::hdfs::api::journal_http::{JournalHttp, JournalHttpMessage, WantedSegment};
 use crate::systems::hdfs::api::qjournal::JOURNAL_HTTP_PORT;
 
-/// `DataTransferThrottler` lets the bytes of so long go at once, and then waits for its end.
+/// `DataTransferThrottler` sends one period's bytes at once, then sleeps until the period ends.
 const PERIOD: SimDuration = SimDuration::from_millis(500);
-/// A part of an answer holds the bytes of a period, within these: the stock `io.file.buffer.size`,
-/// and what lets a reader hear something while a long segment comes.
+/// Bounds on the chunk size. The minimum is the default `io.file.buffer.size`. The maximum lets a
+/// reader see progress during a long segment.
 const PART_BYTES: (u64, u64) = (4_096, 1_048_576);
 
-/// What remains of an answer: the file as it was opened, and the next edit.
+/// A response in progress, using the file's contents at the time it was opened.
 #[derive(Clone, Debug)]
 struct Body {
     edits: Log<Edit>,
     next: usize,
-    began: Monotonic,
+    started_at: Monotonic,
     sent_bytes: u64,
-    /// The number of the pause that it is in.
+    /// The id of the current throttle pause.
     paused: Option<u64>,
 }
 
-/// A connection's input, understood.
 pub(super) enum HttpStep {
-    NotMine,
-    Goes,
-    Asked(Conn, WantedSegment),
+    Unrelated,
+    Handled,
+    Request(Conn, WantedSegment),
 }
 
-/// The accept side.
 #[derive(Clone, Debug)]
 pub(super) struct HttpServer {
     period_bytes: u64,
-    /// Counts pauses.
+    /// The last pause id allocated.
     pauses: u64,
     connections: OrdMap<Conn, Option<Body>>,
 }
 
 impl HttpServer {
-    /// Each answer goes at `rate` bytes a second at most; 0 is no limit.
+    /// `rate` limits each response, in bytes/s. 0 means unlimited.
     pub(super) fn listen(rate: u64, ctx: &mut Ctx<'_>) -> HttpServer {
         ctx.listen::<JournalHttp>(Port(JOURNAL_HTTP_PORT));
         let period_bytes = if rate == 0 { u64::MAX } else { rate.div_ceil(2) };
@@ -67,58 +63,58 @@ impl HttpServer {
     ) -> HttpStep {
         if let ConnEvent::Accepted { port: Port(JOURNAL_HTTP_PORT), .. } = event {
             self.connections.insert(conn, None);
-            return HttpStep::Goes;
+            return HttpStep::Handled;
         }
         if !self.connections.contains_key(&conn) {
-            return HttpStep::NotMine;
+            return HttpStep::Unrelated;
         }
         match event {
             ConnEvent::Message(slot) => match ctx.take::<JournalHttp>(slot) {
-                JournalHttpMessage::Get(wanted) => HttpStep::Asked(conn, wanted),
+                JournalHttpMessage::Get(wanted) => HttpStep::Request(conn, wanted),
                 JournalHttpMessage::Part(_)
                 | JournalHttpMessage::End
-                | JournalHttpMessage::NotFound => HttpStep::Goes, // no client sends it
+                | JournalHttpMessage::NotFound => HttpStep::Handled, // no client sends it
             },
             ConnEvent::Drained => {
-                self.send_on(conn, ctx);
-                HttpStep::Goes
+                self.send_chunks(conn, ctx);
+                HttpStep::Handled
             }
-            ConnEvent::Accepted { .. } | ConnEvent::Connected => HttpStep::Goes,
+            ConnEvent::Accepted { .. } | ConnEvent::Connected => HttpStep::Handled,
             ConnEvent::Refused
             | ConnEvent::Unreachable
             | ConnEvent::TimedOut
             | ConnEvent::Reset
             | ConnEvent::Closed => {
                 self.connections.remove(&conn);
-                HttpStep::Goes
+                HttpStep::Handled
             }
         }
     }
 
-    /// Answers with the file, or that there is none.
-    pub(super) fn answer(&mut self, conn: Conn, edits: Option<Log<Edit>>, ctx: &mut Ctx<'_>) {
+    /// Streams `edits`, or responds with 404.
+    pub(super) fn respond(&mut self, conn: Conn, edits: Option<Log<Edit>>, ctx: &mut Ctx<'_>) {
         match edits {
             Some(edits) => {
-                let began = ctx.now().monotonic;
-                let body = Body { edits, next: 0, began, sent_bytes: 0, paused: None };
+                let started_at = ctx.now().monotonic;
+                let body = Body { edits, next: 0, started_at, sent_bytes: 0, paused: None };
                 self.connections.insert(conn, Some(body));
-                self.send_on(conn, ctx);
+                self.send_chunks(conn, ctx);
             }
             None => ctx.send::<JournalHttp>(conn, JournalHttpMessage::NotFound),
         }
     }
 
-    /// An answer goes on, if its reader is still there.
-    pub(super) fn on_pause_over(&mut self, number: u64, ctx: &mut Ctx<'_>) {
+    /// Resumes a throttled response if its connection is still open.
+    pub(super) fn on_throttle_timer(&mut self, number: u64, ctx: &mut Ctx<'_>) {
         let mut bodies =
             self.connections.iter_mut().filter_map(|(conn, body)| Some((*conn, body.as_mut()?)));
         if let Some((conn, body)) = bodies.find(|(_, body)| body.paused == Some(number)) {
             body.paused = None;
-            self.send_on(conn, ctx);
+            self.send_chunks(conn, ctx);
         }
     }
 
-    fn send_on(&mut self, conn: Conn, ctx: &mut Ctx<'_>) {
+    fn send_chunks(&mut self, conn: Conn, ctx: &mut Ctx<'_>) {
         let Some(Some(body)) = self.connections.get_mut(&conn) else { return };
         while body.next < body.edits.len() {
             if body.paused.is_some() || ctx.is_blocked(conn) {
@@ -140,7 +136,7 @@ impl HttpServer {
                 ctx.send::<JournalHttp>(conn, JournalHttpMessage::Part(part));
             }
             let due = PERIOD.times(body.sent_bytes / self.period_bytes);
-            let pause = due.saturating_sub(ctx.now().monotonic.since(body.began));
+            let pause = due.saturating_sub(ctx.now().monotonic.since(body.started_at));
             if !pause.is_zero() && body.next < body.edits.len() {
                 self.pauses += 1;
                 body.paused = Some(self.pauses);

@@ -1,19 +1,16 @@
-//! JournalNode: the process that keeps one copy of each shared log.
+//! The JournalNode process: RPC handlers, HTTP server and syncer around `protocols::qjm::journal`.
 //!
-//! Here: handlers, monitors, the HTTP side and the syncer around `protocols::qjm::journal`.
-//! Never here: guards and decisions, a writer's side, a word about faults.
-//! Modelled on: Hadoop `qjournal/server/JournalNode.java`, `JournalNodeRpcServer.java` (3.4.1);
-//! docs/systems/hdfs-journal.md.
-//! Left out: metrics, upgrade and rollback, access control.
+//! Upstream: Hadoop `qjournal/server/JournalNode.java`, `JournalNodeRpcServer.java` (3.4.1). Not
+//! modelled: metrics, upgrade and rollback, access control. See docs/systems/hdfs-journal.md.
 
 use std::sync::Arc;
 
 use self::disk::{Files, Number};
-use self::held::Held;
 use self::http::{HttpServer, HttpStep};
+use self::loaded_journal::LoadedJournal;
 use self::options::Options;
 pub use self::options::{JournalNodeSetup, JournalSetup};
-use self::syncer::Round;
+use self::syncer::SyncState;
 use crate::clients::hadoop_ipc::client::IpcClient;
 use crate::clients::hadoop_ipc::server::{Incoming, IpcServer};
 use crate::clients::hadoop_ipc::waiting::Waiting;
@@ -26,17 +23,17 @@ use crate::protocols::namenode::edit::Edit;
 use crate::protocols::qjm::{Answer, Call, Manifest, Refusal, TxId};
 use crate::systems::hdfs::api::journal_http::WantedSegment;
 use crate::systems::hdfs::api::qjournal::{
-    Asker, JOURNAL_RPC_PORT, JournalId, JournalRequest, QJournal,
+    Caller, JOURNAL_RPC_PORT, JournalId, JournalRequest, QJournal,
 };
 use crate::systems::hdfs::segment_fetch::FetchStep;
 
 mod disk;
-mod held;
 mod http;
-pub mod marks;
+mod loaded_journal;
 pub mod options;
 mod storage;
 mod syncer;
+pub mod tracepoints;
 
 const RPC_HANDLER: u32 = 1;
 const MONITOR: u32 = 2;
@@ -50,11 +47,10 @@ const SYNC_MONITOR: u32 = 9;
 const WRITEBACK: u32 = 10;
 const JVM_START: u32 = 11;
 const FORMATTED: u32 = 12;
-const FOUND: u32 = 13;
+const STARTUP_SYNC: u32 = 13;
 const HTTP_THROTTLE: u32 = 14;
 const PEER_CLIENT: u32 = 20;
 
-/// A JournalNode.
 #[derive(Clone)]
 pub struct JournalNode {
     setup: Arc<JournalNodeSetup>,
@@ -62,7 +58,7 @@ pub struct JournalNode {
     node: Option<Node>,
 }
 
-/// One life of it, from open ports on.
+/// The state of one incarnation, after its ports are open.
 #[derive(Clone)]
 struct Node {
     setup: Arc<JournalNodeSetup>,
@@ -70,19 +66,18 @@ struct Node {
     server: IpcServer<QJournal>,
     http: HttpServer,
     peers: IpcClient<QJournal>,
-    journals: OrdMap<JournalId, Held>,
+    journals: OrdMap<JournalId, LoadedJournal>,
     calls: Waiting<Incoming<QJournal>>,
 }
 
 impl JournalNode {
-    /// The blueprint of a JournalNode.
     pub fn new(setup: JournalNodeSetup) -> JournalNode {
         let options = Options::read(&setup.config, setup.rules);
         JournalNode { setup: Arc::new(setup), options: Arc::new(options), node: None }
     }
 
-    /// Before the first start an operator formatted the journals that say so. Before a later one
-    /// he may give those that have lost their files a copy of `VERSION`.
+    /// Formats the preformatted journals on the first start. On a restart, optionally models an
+    /// operator copying `VERSION` into a wiped journal.
     #[cold]
     fn on_started(&self, ctx: &mut Ctx<'_>) {
         for journal in &self.setup.journals {
@@ -129,7 +124,7 @@ impl Process for JournalNode {
             WRITEBACK => "kernel writeback",
             JVM_START => "jvm start",
             FORMATTED => "journal format",
-            FOUND => "found segment sync",
+            STARTUP_SYNC => "found segment sync",
             HTTP_THROTTLE => "segment transfer throttle",
             _ => self.node.as_ref().and_then(|node| node.peers.tag_name(tag)).unwrap_or("timer"),
         }
@@ -147,7 +142,7 @@ impl Node {
         let port = (Port(JOURNAL_RPC_PORT), options.backlog);
         Node {
             server: IpcServer::listen(port, handlers, RPC_HANDLER, ctx)
-                .reading_up_to(options.data_length_max),
+                .with_max_data_length(options.data_length_max),
             http: HttpServer::listen(options.segment_rate, ctx),
             peers: IpcClient::new(PEER_CLIENT),
             journals: OrdMap::new(),
@@ -185,19 +180,19 @@ impl Node {
             return;
         }
         match self.http.on_connection(conn, event, ctx) {
-            HttpStep::NotMine => self.on_fetch_event(conn, event, ctx),
-            HttpStep::Goes => {}
-            HttpStep::Asked(conn, wanted) => self.serve_segment(conn, wanted, ctx),
+            HttpStep::Unrelated => self.on_fetch_event(conn, event, ctx),
+            HttpStep::Handled => {}
+            HttpStep::Request(conn, wanted) => self.serve_segment(conn, wanted, ctx),
         }
     }
 
-    /// `getOrCreateJournal`: a journal is read when it is first asked for; its syncer begins then.
+    /// `getOrCreateJournal`: loads a journal and starts its syncer on first use.
     #[cold]
-    fn load(&mut self, id: JournalId, ctx: &mut Ctx<'_>) -> Option<&mut Held> {
+    fn load(&mut self, id: JournalId, ctx: &mut Ctx<'_>) -> Option<&mut LoadedJournal> {
         if !self.journals.contains_key(&id) {
             let setup = self.setup.journals.iter().find(|journal| journal.id == id)?;
-            let held = Held::load(setup, &self.options, ctx);
-            self.journals.insert(id, held);
+            let entry = LoadedJournal::load(setup, &self.options, ctx);
+            self.journals.insert(id, entry);
             self.begin_sync_round(id, ctx);
         }
         self.journals.get_mut(&id)
@@ -209,12 +204,12 @@ impl Node {
     fn on_call(&mut self, incoming: Incoming<QJournal>, ctx: &mut Ctx<'_>) {
         let id = incoming.request.journal;
         let reply_to = incoming.reply_to;
-        let loaded = self.journals.get(&id).map(|held| held.monitor);
+        let loaded = self.journals.get(&id).map(|entry| entry.monitor);
         let Some(monitor) = loaded.or_else(|| Some(self.load(id, ctx)?.monitor)) else {
             self.server.reply(reply_to, Ok(Err(Refusal::NotFormatted)), ctx);
             return self.server.free_handler(ctx);
         };
-        let often = matches!(
+        let is_frequent = matches!(
             incoming.request.call,
             Call::Journal { .. }
                 | Call::Heartbeat { .. }
@@ -223,7 +218,7 @@ impl Node {
         );
         let number = self.calls.push(incoming);
         let Options { call_work, rare_call_work, .. } = *self.options;
-        ctx.work(if often { call_work } else { rare_call_work });
+        ctx.work(if is_frequent { call_work } else { rare_call_work });
         ctx.acquire(monitor, Tag::with(MONITOR, number));
     }
 
@@ -231,19 +226,19 @@ impl Node {
     fn on_monitor(&mut self, number: u64, ctx: &mut Ctx<'_>) {
         let incoming = self.calls.take(number).expect("a call waits for the monitor once");
         let id = incoming.request.journal;
-        let held = self.journals.get_mut(&id).expect("its journal is loaded");
+        let entry = self.journals.get_mut(&id).expect("its journal is loaded");
         let call = (incoming.request.call, incoming.reply_to);
-        held.called(call, &self.server, ctx);
+        entry.on_call(call, &self.server, ctx);
     }
 
     fn on_disk(&mut self, tag: Tag, ok: bool, ctx: &mut Ctx<'_>) {
         let id = journal_of(tag);
-        let Some(held) = self.journals.get_mut(&id) else { return };
+        let Some(entry) = self.journals.get_mut(&id) else { return };
         match tag.kind {
-            JOURNAL_DISK => held.on_disk(ok, &self.server, ctx),
-            DOWNLOAD_DISK => held.downloaded(ok, &self.server, ctx),
-            FOUND if ok => held.on_found_synced(),
-            WRITEBACK => held.storage.on_writeback(ctx),
+            JOURNAL_DISK => entry.on_disk(ok, &self.server, ctx),
+            DOWNLOAD_DISK => entry.on_download_finished(ok, &self.server, ctx),
+            STARTUP_SYNC if ok => entry.on_startup_synced(),
+            WRITEBACK => entry.storage.on_writeback(ctx),
             SYNC_DISK => self.on_sync_stored(id, ok, ctx),
             _ => {}
         }
@@ -252,19 +247,19 @@ impl Node {
     #[cold]
     fn on_timer(&mut self, tag: Tag, ctx: &mut Ctx<'_>) {
         match tag.kind {
-            HTTP_THROTTLE => self.http.on_pause_over(tag.arg, ctx),
+            HTTP_THROTTLE => self.http.on_throttle_timer(tag.arg, ctx),
             SYNC_PERIOD => self.begin_sync_round(journal_of(tag), ctx),
             ACCEPT_FETCH => {
                 let id = journal_of(tag);
-                let Some(held) = self.journals.get_mut(&id) else { return };
-                let Some(fetch) = held.storage.fetch.take() else { return };
+                let Some(entry) = self.journals.get_mut(&id) else { return };
+                let Some(fetch) = entry.storage.fetch.take() else { return };
                 fetch.on_timer(ctx);
-                held.downloaded(false, &self.server, ctx);
+                entry.on_download_finished(false, &self.server, ctx);
             }
             SYNC_FETCH => {
                 let id = journal_of(tag);
-                let Some(held) = self.journals.get_mut(&id) else { return };
-                if let Round::Fetching { fetch, .. } = &held.syncer.round {
+                let Some(entry) = self.journals.get_mut(&id) else { return };
+                if let SyncState::Fetching { fetch, .. } = &entry.syncer.state {
                     fetch.on_timer(ctx);
                     self.end_sync_round(id, ctx);
                 }
@@ -280,48 +275,50 @@ impl Node {
     #[cold]
     fn serve_segment(&mut self, conn: Conn, wanted: WantedSegment, ctx: &mut Ctx<'_>) {
         let WantedSegment { journal, start, in_progress_ok } = wanted;
-        let found = self.load(journal, ctx).and_then(|held| {
-            let segments = held.journal.segments();
+        let found = self.load(journal, ctx).and_then(|entry| {
+            let segments = entry.journal.segments();
             let file = match in_progress_ok {
                 true => segments.at(start).ok().flatten()?,
                 false => segments.finalized_at(start)?,
             };
-            Some((held.storage.files.log(&file), held.storage.files.in_progress(start)))
+            Some((entry.storage.files.log(&file), entry.storage.files.in_progress(start)))
         });
         // A file that is being finalized still has its old name until its edits have been scanned.
         let edits = found.and_then(|(file, renamed)| {
             ctx.records::<Edit>(file).or_else(|| ctx.records::<Edit>(renamed)).cloned()
         });
-        self.http.answer(conn, edits, ctx);
+        self.http.respond(conn, edits, ctx);
     }
 
     #[cold]
     fn on_fetch_event(&mut self, conn: Conn, event: ConnEvent, ctx: &mut Ctx<'_>) {
         let ids: Vec<JournalId> = self.journals.keys().copied().collect();
         for id in ids {
-            let held = self.journals.get_mut(&id).expect("it was just listed");
-            if let Some(fetch) = &mut held.storage.fetch {
+            let entry = self.journals.get_mut(&id).expect("it was just listed");
+            if let Some(fetch) = &mut entry.storage.fetch {
                 match fetch.on_connection(conn, event, ctx) {
                     FetchStep::NotMine => {}
                     FetchStep::Goes => return,
-                    FetchStep::Ended(Ok(edits)) => return held.storage.on_fetched(&edits, ctx),
-                    FetchStep::Ended(Err(_)) => return held.downloaded(false, &self.server, ctx),
+                    FetchStep::Ended(Ok(edits)) => return entry.storage.on_fetched(&edits, ctx),
+                    FetchStep::Ended(Err(_)) => {
+                        return entry.on_download_finished(false, &self.server, ctx);
+                    }
                 }
             }
-            if let Round::Fetching { segment, fetch } = &mut held.syncer.round {
+            if let SyncState::Fetching { segment, fetch } = &mut entry.syncer.state {
                 match fetch.on_connection(conn, event, ctx) {
                     FetchStep::NotMine => {}
                     FetchStep::Goes => return,
                     FetchStep::Ended(Err(_)) => return self.end_sync_round(id, ctx),
                     FetchStep::Ended(Ok(edits)) => {
-                        let file = held.storage.files.synced(segment.start);
+                        let file = entry.storage.files.synced(segment.start);
                         let segment = *segment;
                         ctx.remove(file);
                         for edit in edits.iter() {
                             ctx.append(file, *edit);
                         }
                         ctx.sync(file, Tag::with(SYNC_DISK, u64::from(id.0)));
-                        held.syncer.round = Round::Moving { segment };
+                        entry.syncer.state = SyncState::Moving { segment };
                         return;
                     }
                 }
@@ -337,31 +334,31 @@ impl Node {
             return;
         }
         let policy = self.options.policy;
-        let held = self.journals.get_mut(&id).expect("its journal is loaded");
-        let peer = held.journal.is_formatted().then(|| held.syncer.next_peer()).flatten();
+        let entry = self.journals.get_mut(&id).expect("its journal is loaded");
+        let peer = entry.journal.is_formatted().then(|| entry.syncer.next_peer()).flatten();
         let Some(process) = peer else { return self.end_sync_round(id, ctx) };
         let server = ServerAddress { process, port: JOURNAL_RPC_PORT };
         let call = Call::EditLogManifest { since: TxId(0), in_progress_ok: false };
-        let request = Box::new(JournalRequest { journal: id, asker: Asker::JournalNode, call });
+        let request = Box::new(JournalRequest { journal: id, asker: Caller::JournalNode, call });
         let call = self.peers.call(ConnectionKey { server, user: 0, policy }, request, ctx);
-        held.syncer.round = Round::Listing { call };
+        entry.syncer.state = SyncState::Listing { call };
     }
 
     #[cold]
     fn end_sync_round(&mut self, id: JournalId, ctx: &mut Ctx<'_>) {
-        let held = self.journals.get_mut(&id).expect("its journal is loaded");
-        held.syncer.round = Round::Asleep;
+        let entry = self.journals.get_mut(&id).expect("its journal is loaded");
+        entry.syncer.state = SyncState::Idle;
         let interval = self.options.sync_interval.expect("only a syncer that is on has rounds");
         ctx.arm(interval, Tag::with(SYNC_PERIOD, u64::from(id.0)));
     }
 
     fn on_completions(&mut self, ctx: &mut Ctx<'_>) {
         while let Some(done) = self.peers.completed() {
-            let listing = |held: &Held| match held.syncer.round {
-                Round::Listing { call } => call == done.call,
-                Round::Asleep | Round::Fetching { .. } | Round::Moving { .. } => false,
+            let listing = |entry: &LoadedJournal| match entry.syncer.state {
+                SyncState::Listing { call } => call == done.call,
+                SyncState::Idle | SyncState::Fetching { .. } | SyncState::Moving { .. } => false,
             };
-            let found = self.journals.iter().find(|(_, held)| listing(held));
+            let found = self.journals.iter().find(|(_, entry)| listing(entry));
             let Some(id) = found.map(|(id, _)| *id) else { continue };
             match done.outcome {
                 CallOutcome::Reply(Ok(Answer::Manifest(manifest))) => {
@@ -376,10 +373,10 @@ impl Node {
 
     #[cold]
     fn on_peer_manifest(&mut self, id: JournalId, manifest: &Manifest, ctx: &mut Ctx<'_>) {
-        let held = self.journals.get_mut(&id).expect("its journal is loaded");
-        match held.journal.segments().manifest(TxId(0), false, held.journal.highest()) {
+        let entry = self.journals.get_mut(&id).expect("its journal is loaded");
+        match entry.journal.segments().manifest(TxId(0), false, entry.journal.highest()) {
             Ok(own) => {
-                held.syncer.list(&own, manifest);
+                entry.syncer.find_missing(&own, manifest);
                 self.fetch_next(id, ctx);
             }
             Err(_) => self.end_sync_round(id, ctx),
@@ -388,10 +385,10 @@ impl Node {
 
     fn fetch_next(&mut self, id: JournalId, ctx: &mut Ctx<'_>) {
         let timeouts = self.options.sync_timeouts;
-        let held = self.journals.get_mut(&id).expect("its journal is loaded");
-        let segments = held.journal.segments();
-        held.syncer.skip(|missing| segments.has_finalized(missing.start, missing.end));
-        if !held.syncer.fetch_next(id, timeouts, ctx) {
+        let entry = self.journals.get_mut(&id).expect("its journal is loaded");
+        let segments = entry.journal.segments();
+        entry.syncer.skip(|missing| segments.has_finalized(missing.start, missing.end));
+        if !entry.syncer.fetch_next(id, timeouts, ctx) {
             self.end_sync_round(id, ctx);
         }
     }
@@ -401,19 +398,19 @@ impl Node {
         if !ok {
             return self.end_sync_round(id, ctx);
         }
-        let held = self.journals.get(&id).expect("its journal is loaded");
-        ctx.acquire(held.monitor, Tag::with(SYNC_MONITOR, u64::from(id.0)));
+        let entry = self.journals.get(&id).expect("its journal is loaded");
+        ctx.acquire(entry.monitor, Tag::with(SYNC_MONITOR, u64::from(id.0)));
     }
 
     /// `moveTmpSegmentToCurrent`, under the journal's monitor.
     #[cold]
     fn on_sync_monitor(&mut self, id: JournalId, ctx: &mut Ctx<'_>) {
-        let held = self.journals.get_mut(&id).expect("its journal is loaded");
-        let Round::Moving { segment } = held.syncer.round else {
-            return ctx.release(held.monitor);
+        let entry = self.journals.get_mut(&id).expect("its journal is loaded");
+        let SyncState::Moving { segment } = entry.syncer.state else {
+            return ctx.release(entry.monitor);
         };
-        let taken = held.take_synced(segment, ctx);
-        ctx.release(held.monitor);
+        let taken = entry.take_synced(segment, ctx);
+        ctx.release(entry.monitor);
         if taken {
             self.fetch_next(id, ctx);
         } else {

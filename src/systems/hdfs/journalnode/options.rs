@@ -1,9 +1,7 @@
-//! Options: what a JournalNode is told before it starts.
+//! JournalNode setup, configuration and processing times.
 //!
-//! Here: its journals and peers, every key it reads, and the spans of its own work.
-//! Never here: state.
-//! Modelled on: Hadoop `JournalNode`, `DFSConfigKeys`; spans without a citable figure are
-//! assumptions and stand so in docs/systems/hdfs-journal.md.
+//! Upstream: Hadoop `JournalNode`, `DFSConfigKeys`. Durations without a source are listed as
+//! assumptions in docs/systems/hdfs-journal.md.
 
 use crate::clients::hadoop_ipc::{CallPolicy, listen_backlog};
 use crate::clients::hadoop_ipc_keys::IPC_MAXIMUM_DATA_LENGTH;
@@ -13,7 +11,7 @@ use crate::engine::time::SimDuration;
 use crate::history::ResourceName;
 use crate::protocols::qjm::journal::{JournalRules, JournalSettings};
 use crate::systems::hdfs::api::qjournal::JournalId;
-use crate::systems::hdfs::keys::{self, HADOOP_3_3, HADOOP_3_4, HADOOP_3_4_MENDED};
+use crate::systems::hdfs::keys::{self, HADOOP_3_3, HADOOP_3_4, HADOOP_3_4_PATCHED};
 use crate::systems::hdfs::segment_fetch::FetchTimeouts;
 
 const fn us(us: u64) -> SimDuration {
@@ -86,34 +84,30 @@ const ACCEPT_TIMEOUTS: FetchTimeouts = FetchTimeouts { open: ms(60_000), read: m
 /// One journal of a JournalNode.
 #[derive(Clone, Debug)]
 pub struct JournalSetup {
-    /// Which log.
     pub id: JournalId,
-    /// The log in the history.
+    /// The log's resource name in the history.
     pub resource: ResourceName,
-    /// The namespace id that it was formatted with before the run; none: it never was.
+    /// The namespace id it was formatted with before the run, or `None` if unformatted.
     pub formatted_for: Option<u64>,
     /// The other JournalNodes of its set, in the order of the shared edits URI.
     pub peers: Vec<ProcessId>,
 }
 
-/// Where a JournalNode stands, as the builder of a world knows it.
+/// Everything needed to build a JournalNode.
 #[derive(Clone, Debug)]
 pub struct JournalNodeSetup {
-    /// What the operator wrote.
     pub config: Config,
-    /// Its journals.
     pub journals: Vec<JournalSetup>,
-    /// The rules of its journals; a planted bug replaces one.
+    /// Journal behaviour, including any injected bugs.
     pub rules: JournalRules,
 }
 
-/// All that a JournalNode reads of its configuration.
 #[derive(Clone, Debug)]
 pub(super) struct Options {
     pub(super) handlers: u32,
     pub(super) backlog: u32,
     pub(super) data_length_max: u64,
-    /// Bytes a second of a segment that is fetched: those of an image. 0 is no limit.
+    /// Segment transfer limit in bytes/s, the same as for images. 0 means unlimited.
     pub(super) segment_rate: u64,
     pub(super) settings: JournalSettings,
     pub(super) sync_interval: Option<SimDuration>,
@@ -130,8 +124,8 @@ pub(super) struct Options {
 impl Options {
     pub(super) fn read(config: &Config, rules: JournalRules) -> Options {
         let release_3_3 = config.profile() == HADOOP_3_3;
-        let is_mended = config.profile() == HADOOP_3_4_MENDED;
-        let rules = if is_mended { rules.mended() } else { rules };
+        let is_patched = config.profile() == HADOOP_3_4_PATCHED;
+        let rules = if is_patched { rules.patched() } else { rules };
         let bytes_key = keys::DFS_JOURNALNODE_EDIT_CACHE_SIZE_BYTES;
         let cache_bytes = if release_3_3 || config.written(bytes_key.name).is_some() {
             config.get(bytes_key)
@@ -147,7 +141,7 @@ impl Options {
             data_length_max: config.get(IPC_MAXIMUM_DATA_LENGTH),
             segment_rate: config.get(keys::DFS_IMAGE_TRANSFER_BANDWIDTH_PER_SEC),
             settings: JournalSettings {
-                // HDFS-16659 came with 3.4.
+                // HDFS-16659 was fixed in 3.4.
                 rules: JournalRules { admits_lag: rules.admits_lag && !release_3_3, ..rules },
                 cache_bytes: config.get(keys::DFS_HA_TAIL_EDITS_IN_PROGRESS).then_some(cache_bytes),
             },

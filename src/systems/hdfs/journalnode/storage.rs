@@ -1,19 +1,18 @@
-//! Storage: what one journal of a JournalNode does on its disk, and what the history hears of it.
+//! Executes a journal's disk effects in order, and records in the history when edits become
+//! durable.
 //!
-//! Here: carrying the journal's wishes out, in order; batches that are not synced yet.
-//! Never here: guards and decisions (`protocols::qjm`); callers and the monitor (`held`).
-//! Modelled on: Hadoop `qjournal/server/JNStorage.java`, `FileJournalManager.java` (3.4.1).
+//! Upstream: Hadoop `qjournal/server/JNStorage.java`, `FileJournalManager.java` (3.4.1).
 
 use std::sync::Arc;
 
 use super::disk::{Files, Number};
 use super::options::{JournalSetup, Options};
-use super::{ACCEPT_FETCH, DOWNLOAD_DISK, JOURNAL_DISK, WRITEBACK, marks};
+use super::{ACCEPT_FETCH, DOWNLOAD_DISK, JOURNAL_DISK, WRITEBACK, tracepoints};
 use crate::engine::ctx::Ctx;
 use crate::engine::process::Tag;
-use crate::history::{ContentHash, Fact, Position, ResourceName, Term};
+use crate::history::{ContentHash, HistoryEvent, Position, ResourceName, Term};
 use crate::protocols::namenode::edit::Edit;
-use crate::protocols::qjm::journal::Ask;
+use crate::protocols::qjm::journal::Effect;
 use crate::protocols::qjm::{Epoch, Reply, SegmentState, TxId};
 use crate::systems::hdfs::api::journal_http::WantedSegment;
 use crate::systems::hdfs::segment_fetch::SegmentFetch;
@@ -25,17 +24,17 @@ struct Unsynced {
     term: Epoch,
 }
 
-/// What the call under way waits for, where the history or a mark wants to know.
+/// The pending disk write, which determines the event or tracepoint to record on completion.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Waits {
+enum PendingWrite {
     Promise(Epoch),
-    /// The sync of the segment that begins there.
+    /// A sync of the segment that starts at this txid.
     Batch(TxId),
     Decision,
     Other,
 }
 
-/// The files of one journal, and what is under way to them.
+/// A journal's files and pending writes.
 #[derive(Clone)]
 pub(super) struct Storage {
     pub(super) files: Files,
@@ -43,7 +42,7 @@ pub(super) struct Storage {
     /// acceptRecovery's download.
     pub(super) fetch: Option<SegmentFetch>,
     options: Arc<Options>,
-    waits: Waits,
+    pending: PendingWrite,
     download: Option<(TxId, Epoch)>,
     unsynced: Vec<Unsynced>,
     /// Batches of a finalized segment that the kernel writes back by itself.
@@ -57,7 +56,7 @@ impl Storage {
             resource: setup.resource,
             fetch: None,
             options,
-            waits: Waits::Other,
+            pending: PendingWrite::Other,
             download: None,
             unsynced: Vec::new(),
             writeback: Vec::new(),
@@ -68,28 +67,28 @@ impl Storage {
         Tag::with(kind, u64::from(self.files.0.0))
     }
 
-    /// The disk has, or has not, done what the call waits for. If a batch found no room: its
-    /// segment, and how many edits that holds.
+    /// Handles a disk completion. If a batch failed to sync, returns its segment and the number of
+    /// edits actually stored.
     #[inline(always)]
     pub(super) fn on_disk(&mut self, ok: bool, ctx: &mut Ctx<'_>) -> Option<(TxId, u64)> {
-        match std::mem::replace(&mut self.waits, Waits::Other) {
-            Waits::Promise(epoch) => {
-                ctx.mark(const { marks::PROMISED.mark() });
+        match std::mem::replace(&mut self.pending, PendingWrite::Other) {
+            PendingWrite::Promise(epoch) => {
+                ctx.tracepoint(const { tracepoints::PROMISED.tracepoint() });
                 if ok {
                     let (resource, term) = (self.resource, Term(epoch.0));
-                    ctx.note(Fact::Promised { resource, term });
+                    ctx.record(HistoryEvent::Promised { resource, term });
                 }
             }
-            Waits::Batch(start) => {
-                ctx.mark(const { marks::SYNCED.mark() });
+            PendingWrite::Batch(start) => {
+                ctx.tracepoint(const { tracepoints::SYNCED.tracepoint() });
                 if !ok {
                     return Some((start, self.forget_unwritten(start, ctx)));
                 }
-                self.note_durable(&self.unsynced, ctx);
+                self.record_durable(&self.unsynced, ctx);
                 self.unsynced.clear();
             }
-            Waits::Decision => ctx.mark(const { marks::DECIDED.mark() }),
-            Waits::Other => {}
+            PendingWrite::Decision => ctx.tracepoint(const { tracepoints::DECIDED.tracepoint() }),
+            PendingWrite::Other => {}
         }
         None
     }
@@ -98,18 +97,18 @@ impl Storage {
     fn forget_unwritten(&mut self, start: TxId, ctx: &Ctx<'_>) -> u64 {
         let file = ctx.records::<Edit>(self.files.in_progress(start));
         let edits = file.map_or(0, |edits| edits.len() as u64);
-        let is_there = |edit: &Edit| edit.txid < start.0 + edits;
-        self.unsynced.retain(|batch| batch.edits.last().is_none_or(is_there));
+        let is_stored = |edit: &Edit| edit.txid < start.0 + edits;
+        self.unsynced.retain(|batch| batch.edits.last().is_none_or(is_stored));
         edits
     }
 
     /// The kernel wrote the rest of a finalized segment back.
     pub(super) fn on_writeback(&mut self, ctx: &mut Ctx<'_>) {
         let written = std::mem::take(&mut self.writeback);
-        self.note_durable(&written, ctx);
+        self.record_durable(&written, ctx);
     }
 
-    /// The download lies beside the log; it is synced before it counts.
+    /// Writes a downloaded segment to a temporary file and syncs it.
     pub(super) fn on_fetched(&mut self, edits: &[Edit], ctx: &mut Ctx<'_>) {
         self.fetch = None;
         let (start, epoch) = self.download.expect("a download was asked for");
@@ -121,64 +120,68 @@ impl Storage {
         ctx.sync(file, self.tag(DOWNLOAD_DISK));
     }
 
-    /// The download is over; how many edits it has, if it `came`. If not, it leaves nothing.
-    pub(super) fn end_download(&mut self, came: bool, ctx: &mut Ctx<'_>) -> Option<u64> {
+    /// Returns the downloaded edit count, or deletes the temporary file on failure.
+    pub(super) fn end_download(&mut self, succeeded: bool, ctx: &mut Ctx<'_>) -> Option<u64> {
         self.fetch = None;
         let (start, epoch) = self.download.take().expect("a download was asked for");
         let file = self.files.download(start, epoch);
-        let edits = ctx.records::<Edit>(file).filter(|_| came).map(|edits| edits.len() as u64);
+        let edits = ctx.records::<Edit>(file).filter(|_| succeeded).map(|edits| edits.len() as u64);
         if edits.is_none() {
             ctx.remove(file);
         }
         edits
     }
 
-    /// Does what a journal asks of its disk; an answer is given back.
-    #[inline(always)] // only the one arm is left where it is asked for
-    pub(super) fn perform(&mut self, ask: Ask<Edit>, ctx: &mut Ctx<'_>) -> Option<Reply<Edit>> {
+    /// Executes an effect. Returns the reply if the effect is a response.
+    #[inline(always)] // reduces to a single match arm at each call site
+    pub(super) fn perform(
+        &mut self,
+        effect: Effect<Edit>,
+        ctx: &mut Ctx<'_>,
+    ) -> Option<Reply<Edit>> {
         let (files, disk) = (self.files, self.tag(JOURNAL_DISK));
-        match ask {
-            Ask::Committed(txid) => ctx.overwrite(files.committed(), Number(txid.0)),
-            Ask::Append { writer, segment, first, edits } => {
-                let placed = edits.iter().zip(first.0..).all(|(edit, txid)| edit.txid == txid);
-                ctx.invariant("model/qjm-edits-at-their-place", placed);
+        match effect {
+            Effect::Committed(txid) => ctx.overwrite(files.committed(), Number(txid.0)),
+            Effect::Append { writer, segment, first, edits } => {
+                let txids_match = edits.iter().zip(first.0..).all(|(edit, txid)| edit.txid == txid);
+                ctx.invariant("model/qjm-edits-at-their-place", txids_match);
                 ctx.append_all(files.in_progress(segment), &edits);
                 self.unsynced.push(Unsynced { edits, term: writer });
             }
-            Ask::Sync(segment) => {
-                self.waits = Waits::Batch(segment);
+            Effect::Sync(segment) => {
+                self.pending = PendingWrite::Batch(segment);
                 ctx.sync(files.in_progress(segment), disk);
             }
-            Ask::Scan { edits } => ctx.work_on(self.options.scan_work.times(edits)),
-            Ask::MoveAside(start) => ctx.remove(files.in_progress(start)),
-            Ask::Finalize { start, end } => {
+            Effect::Scan { edits } => ctx.work_on(self.options.scan_work.times(edits)),
+            Effect::MoveAside(start) => ctx.remove(files.in_progress(start)),
+            Effect::Finalize { start, end } => {
                 let finalized = files.finalized(start, start.through(end));
                 ctx.rename(files.in_progress(start), finalized);
-                ctx.mark(const { marks::FINALIZED.mark() });
+                ctx.tracepoint(const { tracepoints::FINALIZED.tracepoint() });
                 if !self.unsynced.is_empty() {
                     self.writeback.append(&mut self.unsynced);
                     ctx.sync(finalized, self.tag(WRITEBACK));
                 }
             }
-            Ask::TakeDownload { start, epoch } => self.take_download(start, epoch, ctx),
-            Ask::ForgetAccepted(start) => ctx.remove(files.paxos(start)),
-            Ask::Purge(file) => ctx.remove(files.log(&file)),
-            Ask::PurgeDownload { start, epoch } => ctx.remove(files.download(start, epoch)),
-            Ask::Promise(epoch) => {
-                self.waits = Waits::Promise(epoch);
+            Effect::TakeDownload { start, epoch } => self.take_download(start, epoch, ctx),
+            Effect::ForgetAccepted(start) => ctx.remove(files.paxos(start)),
+            Effect::Purge(file) => ctx.remove(files.log(&file)),
+            Effect::PurgeDownload { start, epoch } => ctx.remove(files.download(start, epoch)),
+            Effect::Promise(epoch) => {
+                self.pending = PendingWrite::Promise(epoch);
                 ctx.replace(files.promised(), Number(epoch.0), disk);
             }
-            Ask::Writer(epoch) => ctx.replace(files.writer(), Number(epoch.0), disk),
-            Ask::Create(start) => {
+            Effect::Writer(epoch) => ctx.replace(files.writer(), Number(epoch.0), disk),
+            Effect::Create(start) => {
                 let file = files.in_progress(start);
                 if ctx.records::<Edit>(file).is_some() {
-                    self.note_truncated(TxId(start.0 - 1), ctx);
+                    self.record_truncated(TxId(start.0 - 1), ctx);
                 }
                 self.unsynced.clear();
                 ctx.remove(file);
                 ctx.sync(file, disk);
             }
-            Ask::Download { from, segment, epoch } => {
+            Effect::Download { from, segment, epoch } => {
                 self.download = Some((segment.start, epoch));
                 let wanted =
                     WantedSegment { journal: files.0, start: segment.start, in_progress_ok: true };
@@ -186,22 +189,22 @@ impl Storage {
                 let timeouts = self.options.accept_timeouts;
                 self.fetch = Some(SegmentFetch::start(from, wanted, timeouts, tag, ctx));
             }
-            Ask::Accept(accepted) => {
-                self.waits = Waits::Decision;
+            Effect::Accept(accepted) => {
+                self.pending = PendingWrite::Decision;
                 ctx.replace(files.paxos(accepted.segment.start), accepted, disk);
             }
-            Ask::Format { namespace } => {
+            Effect::Format { namespace } => {
                 files.clear(ctx);
                 self.unsynced.clear();
                 ctx.replace(files.version(), Number(namespace), disk);
             }
-            Ask::Answer(reply) => return Some(reply),
-            Ask::Exit => ctx.exit("exit(1): I/O error on a new edit log segment"),
+            Effect::Answer(reply) => return Some(reply),
+            Effect::Exit => ctx.exit("exit(1): I/O error on a new edit log segment"),
         }
         None
     }
 
-    /// The decided segment replaces what was written here.
+    /// Replaces the local segment with the one chosen by recovery.
     #[cold]
     fn take_download(&mut self, start: TxId, epoch: Epoch, ctx: &mut Ctx<'_>) {
         let (download, log) = (self.files.download(start, epoch), self.files.in_progress(start));
@@ -213,13 +216,13 @@ impl Storage {
         self.unsynced.clear();
         ctx.rename(download, log);
         if edits.len() < before {
-            self.note_truncated(TxId(start.0 + edits.len() as u64 - 1), ctx);
+            self.record_truncated(TxId(start.0 + edits.len() as u64 - 1), ctx);
         }
-        self.note_durable(&[Unsynced { edits, term: epoch }], ctx);
+        self.record_durable(&[Unsynced { edits, term: epoch }], ctx);
     }
 
-    /// The syncer's download becomes a finalized segment: under the name that the peer listed,
-    /// whatever it holds.
+    /// Finalizes the syncer's download under the name that the peer listed, without checking its
+    /// contents.
     pub(super) fn take_synced(
         &mut self,
         segment: SegmentState,
@@ -230,17 +233,18 @@ impl Storage {
         let edits = ctx.records::<Edit>(synced);
         let edits: Arc<[Edit]> = edits.map_or(Arc::from([]), |log| log.iter().copied().collect());
         ctx.rename(synced, self.files.finalized(segment.start, segment.edits()));
-        // It is no writer's, and must not make a batch look late that was taken in its time.
+        // These edits have no writer epoch. Use that of the oldest unsynced batch, so that the
+        // batch does not appear stale when it becomes durable.
         let waiting = self.writeback.iter().chain(&self.unsynced).next();
         let term = waiting.map_or(promised, |batch| batch.term);
-        self.note_durable(&[Unsynced { edits, term }], ctx);
+        self.record_durable(&[Unsynced { edits, term }], ctx);
     }
 
     #[inline]
-    fn note_durable(&self, batches: &[Unsynced], ctx: &mut Ctx<'_>) {
+    fn record_durable(&self, batches: &[Unsynced], ctx: &mut Ctx<'_>) {
         for batch in batches {
             for edit in batch.edits.iter() {
-                ctx.note(Fact::Durable {
+                ctx.record(HistoryEvent::Durable {
                     resource: self.resource,
                     term: Term(batch.term.0),
                     position: Position(edit.txid),
@@ -250,7 +254,7 @@ impl Storage {
         }
     }
 
-    fn note_truncated(&self, keep: TxId, ctx: &mut Ctx<'_>) {
-        ctx.note(Fact::Truncated { resource: self.resource, position: Position(keep.0) });
+    fn record_truncated(&self, keep: TxId, ctx: &mut Ctx<'_>) {
+        ctx.record(HistoryEvent::Truncated { resource: self.resource, position: Position(keep.0) });
     }
 }

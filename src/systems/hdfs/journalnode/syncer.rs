@@ -1,9 +1,10 @@
-//! JournalNode's syncer: finalized segments that this node misses, fetched from its peers.
+//! Fetches missing finalized segments from peer JournalNodes.
 //!
-//! Here: one round: list at one peer, fetch what is missing, oldest first, until one fails.
-//! Never here: segments in progress, epochs; whether a fetched one may be moved in (the journal).
-//! Modelled on: Hadoop `qjournal/server/JournalNodeSyncer.java` (3.4.1).
-//! Left out: formatting an empty journal from its peers (off by default).
+//! Each round lists one peer's segments and downloads the missing ones, oldest first, until one
+//! fails.
+//!
+//! Upstream: Hadoop `qjournal/server/JournalNodeSyncer.java` (3.4.1). Formatting an empty journal
+//! from its peers (off by default) is not modelled.
 
 use std::collections::VecDeque;
 
@@ -17,23 +18,27 @@ use crate::systems::hdfs::api::journal_http::WantedSegment;
 use crate::systems::hdfs::api::qjournal::JournalId;
 use crate::systems::hdfs::segment_fetch::{FetchTimeouts, SegmentFetch};
 
-/// Where a round stands.
 #[derive(Clone, Debug)]
-pub(super) enum Round {
-    /// Between two rounds.
-    Asleep,
-    /// A peer was asked for its manifest.
-    Listing { call: CallId },
-    /// A segment comes.
-    Fetching { segment: SegmentState, fetch: SegmentFetch },
-    /// It is being synced beside the log, or waits for the monitor.
-    Moving { segment: SegmentState },
+pub(super) enum SyncState {
+    Idle,
+    /// Waiting for the peer's manifest.
+    Listing {
+        call: CallId,
+    },
+    Fetching {
+        segment: SegmentState,
+        fetch: SegmentFetch,
+    },
+    /// Syncing the temporary file or waiting for the monitor.
+    Moving {
+        segment: SegmentState,
+    },
 }
 
 /// The syncer of one journal.
 #[derive(Clone, Debug)]
 pub(super) struct Syncer {
-    pub(super) round: Round,
+    pub(super) state: SyncState,
     peers: Vec<ProcessId>,
     peer_next: usize,
     peer: ProcessId,
@@ -43,7 +48,7 @@ pub(super) struct Syncer {
 impl Syncer {
     pub(super) const fn new(peers: Vec<ProcessId>) -> Syncer {
         Syncer {
-            round: Round::Asleep,
+            state: SyncState::Idle,
             peers,
             peer_next: 0,
             peer: ProcessId(0),
@@ -51,7 +56,7 @@ impl Syncer {
         }
     }
 
-    /// The peer of the next round; they take turns.
+    /// Selects the next peer, round-robin.
     pub(super) fn next_peer(&mut self) -> Option<ProcessId> {
         let peer = *self.peers.get(self.peer_next)?;
         self.peer_next = (self.peer_next + 1) % self.peers.len();
@@ -59,9 +64,10 @@ impl Syncer {
         Some(peer)
     }
 
-    /// `getMissingLogList`: by first edit only; another end is not repaired.
-    pub(super) fn list(&mut self, own: &[SegmentState], peers: &Manifest) {
-        // Both in order: a journal may have thousands.
+    /// `getMissingLogList`. Compares only first txids, so a segment with a different end is not
+    /// repaired.
+    pub(super) fn find_missing(&mut self, own: &[SegmentState], peers: &Manifest) {
+        // Merge the sorted lists, since a journal may have thousands of segments.
         let mut own = own.iter().map(|segment| segment.start).peekable();
         let missing = |other: &&SegmentState| {
             while own.next_if(|start| *start < other.start).is_some() {}
@@ -70,12 +76,12 @@ impl Syncer {
         self.missing = peers.segments.iter().filter(missing).copied().collect();
     }
 
-    /// Passes over segments that have come another way since they were listed.
-    pub(super) fn skip(&mut self, is_here: impl Fn(&SegmentState) -> bool) {
-        while self.missing.pop_front_if(|segment| is_here(segment)).is_some() {}
+    /// Skips segments that have appeared locally since the listing.
+    pub(super) fn skip(&mut self, is_present: impl Fn(&SegmentState) -> bool) {
+        while self.missing.pop_front_if(|segment| is_present(segment)).is_some() {}
     }
 
-    /// Fetches the next missing segment. `false`: there is none, the round is over.
+    /// Fetches the next missing segment. Returns false if none remains.
     pub(super) fn fetch_next(
         &mut self,
         journal: JournalId,
@@ -86,7 +92,7 @@ impl Syncer {
         let tag = Tag::with(SYNC_FETCH, u64::from(journal.0));
         let wanted = WantedSegment { journal, start: segment.start, in_progress_ok: false };
         let fetch = SegmentFetch::start(self.peer, wanted, timeouts, tag, ctx);
-        self.round = Round::Fetching { segment, fetch };
+        self.state = SyncState::Fetching { segment, fetch };
         true
     }
 }

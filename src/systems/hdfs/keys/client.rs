@@ -1,8 +1,6 @@
-//! Keys of the HDFS client: which NameNode is tried, and how long.
+//! HDFS client configuration keys: failover, retries, reads and writes.
 //!
-//! Here: one row per `dfs.client.*` key of the failover proxy.
-//! Never here: how it is read; keys of the write pipeline.
-//! Modelled on: Hadoop `HdfsClientConfigKeys`.
+//! Upstream: Hadoop `HdfsClientConfigKeys`.
 
 use crate::clients::hadoop_ipc_keys::{HADOOP_3_3, HADOOP_3_4};
 use crate::engine::config::key_table;

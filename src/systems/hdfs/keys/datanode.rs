@@ -1,8 +1,6 @@
-//! Keys of DataNodes and blocks: heartbeats, reports, copies.
+//! Configuration keys for DataNodes and block management.
 //!
-//! Here: one row per key that a DataNode reads, or a NameNode about DataNodes.
-//! Never here: what a client reads of its way to them (`client`).
-//! Modelled on: Hadoop `DFSConfigKeys`, `hdfs-default.xml`.
+//! Upstream: Hadoop `DFSConfigKeys`, `hdfs-default.xml`.
 
 use crate::clients::hadoop_ipc_keys::HADOOP_3_4;
 use crate::engine::config::key_table;

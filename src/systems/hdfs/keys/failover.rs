@@ -1,8 +1,6 @@
-//! Keys of failover: the ZooKeeper failover controller, its fencing, `haadmin`.
+//! Configuration keys for the ZKFC, fencing and `haadmin`.
 //!
-//! Here: one row per `ha.*` and `dfs.ha.*` key that a controller reads.
-//! Never here: how it is read.
-//! Modelled on: Hadoop `CommonConfigurationKeys`, `ZKFailoverController`, `SshFenceByTcpPort`.
+//! Upstream: Hadoop `CommonConfigurationKeys`, `ZKFailoverController`, `SshFenceByTcpPort`.
 
 use crate::clients::hadoop_ipc_keys::HADOOP_3_4;
 use crate::engine::config::key_table;

@@ -1,8 +1,6 @@
-//! Keys of the journal: the QJM writer and reader, and the JournalNode.
+//! Configuration keys for the QJM client and the JournalNode.
 //!
-//! Here: one row per key that the journal reads.
-//! Never here: how it is read.
-//! Modelled on: Hadoop `DFSConfigKeys`, `hdfs-default.xml`.
+//! Upstream: Hadoop `DFSConfigKeys`, `hdfs-default.xml`.
 
 use crate::clients::hadoop_ipc_keys::{HADOOP_3_3, HADOOP_3_4};
 use crate::engine::config::{Millionths, key_table};

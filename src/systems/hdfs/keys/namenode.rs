@@ -1,8 +1,7 @@
-//! Keys of the NameNode: edits, tailing, checkpoints, safe mode, promotion.
+//! Configuration keys for the NameNode and Secondary NameNode. Block management keys are in
+//! `datanode`.
 //!
-//! Here: one row per key that a NameNode or Secondary NameNode reads.
-//! Never here: how it is read; keys of DataNodes and blocks.
-//! Modelled on: Hadoop `DFSConfigKeys`, `hdfs-default.xml`.
+//! Upstream: Hadoop `DFSConfigKeys`, `hdfs-default.xml`.
 
 use crate::clients::hadoop_ipc_keys::HADOOP_3_4;
 use crate::engine::config::{Millionths, key_table};

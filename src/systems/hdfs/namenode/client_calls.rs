@@ -1,16 +1,15 @@
-//! Client calls: from a handler through the namesystem lock to the answer.
+//! The client RPC path: state checks, retry cache, namesystem lock, execution, group commit and
+//! response.
 //!
-//! Here: the checks before and after the lock, execution, the edit, group commit, the answer.
-//! Never here: what an operation does to the tree (`protocols::namenode::namespace`).
-//! Modelled on: Hadoop `NameNodeRpcServer`, `FSNamesystem.mkdirs/startFile/delete/renameTo`,
+//! Upstream: Hadoop `NameNodeRpcServer`, `FSNamesystem.mkdirs/startFile/delete/renameTo`,
 //! `FSEditLogAsync` (3.4.1).
 
 use super::blocks::Blocks;
-use super::journals::Work;
+use super::journals::JournalOp;
 use super::options::EDITS_PER_CALL_MAX;
 use super::procedures::ProcedureId;
 use super::shared_journal::{FlushBatch, SharedJournal};
-use super::{NameNode, ROLE_ACTIVE, marks, tags};
+use super::{NameNode, ROLE_ACTIVE, tags, tracepoints};
 use crate::clients::hadoop_ipc::RemoteException;
 use crate::clients::hadoop_ipc::server::{Incoming, ReplyTo};
 use crate::clients::retry::MethodClass;
@@ -18,7 +17,7 @@ use crate::engine::ctx::Ctx;
 use crate::engine::id::ProcessId;
 use crate::engine::process::Tag;
 use crate::engine::time::{Monotonic, SimDuration};
-use crate::history::{ContentHash, Fact, Position};
+use crate::history::{ContentHash, HistoryEvent, Position};
 use crate::mutation;
 use crate::protocols::namenode::edit::{Edit, EditOp};
 use crate::protocols::namenode::edit_log::QueueFull;
@@ -32,47 +31,48 @@ use crate::systems::hdfs::api::client_namenode::{
     FileStatus, LISTING_LIMIT, LocatedBlock, NO_DATANODE, SAFE_MODE,
 };
 
-pub(super) type Answer = Result<ClientResponse, RemoteException>;
+pub(super) type CallResult = Result<ClientResponse, RemoteException>;
 
-/// A call between its handler and its answer.
+/// A client call in progress.
 #[derive(Clone, Debug)]
 pub(super) struct ClientCall {
     reply_to: ReplyTo,
-    /// Its place in the retry cache, if it may be executed at most once.
+    /// The retry cache key, for an at-most-once call.
     key: Option<CallKey>,
     from: ProcessId,
-    /// Its library: who holds the files that it opens.
+    /// The client id, used as the lease holder.
     client: u64,
     request: ClientRequest,
-    /// Another copy of it is being executed.
-    waits_for_twin: bool,
+    /// Whether an earlier attempt of the same call is still executing.
+    is_duplicate_waiting: bool,
 }
 
-/// Whom to tell when an edit is durable.
+/// A party to notify when an edit becomes durable.
 #[derive(Clone, Debug)]
 pub(super) enum Waiter {
-    /// A client: its answer was postponed. A call that must not be repeated stands at some edit.
+    /// A deferred write response. For an at-most-once call, `call` holds its key and the txid that
+    /// records it.
     Client {
         reply_to: ReplyTo,
         call: Option<(CallKey, u64)>,
-        answer: ClientResponse,
+        response: ClientResponse,
         txid: u64,
         content: u64,
     },
-    /// A client whose answer may show what is not durable yet.
-    Onlooker { reply_to: ReplyTo, answer: Answer },
-    /// A transition or roll that waits for all before it.
+    /// A response with no edit of its own, which may reveal edits that are not yet durable.
+    Reader { reply_to: ReplyTo, response: CallResult },
+    /// A transition or roll waiting for all earlier edits.
     Procedure(ProcedureId),
 }
 
-pub(super) const fn path(of: FilePath) -> [Name; 2] {
-    [Name(of.directory), Name(of.name)]
+pub(super) const fn path(file: FilePath) -> [Name; 2] {
+    [Name(file.directory), Name(file.name)]
 }
 
-fn status(of: Inode) -> FileStatus {
-    // What is still being written has not its length yet.
-    let content = if of.kind == (Kind::File { complete: false }) { 0 } else { of.content };
-    FileStatus { directory: of.kind == Kind::Directory, content: ContentHash(content) }
+fn status(inode: Inode) -> FileStatus {
+    // An open file does not have its final length yet.
+    let content = if inode.kind == (Kind::File { complete: false }) { 0 } else { inode.content };
+    FileStatus { directory: inode.kind == Kind::Directory, content: ContentHash(content) }
 }
 
 fn listing(entries: Vec<(Name, Inode)>, more: bool) -> ClientResponse {
@@ -81,8 +81,8 @@ fn listing(entries: Vec<(Name, Inode)>, more: bool) -> ClientResponse {
 }
 
 /// What the retry cache keeps of an answer.
-fn payload(answer: &ClientResponse) -> Option<u64> {
-    match answer {
+fn payload(response: &ClientResponse) -> Option<u64> {
+    match response {
         ClientResponse::Done(done) => Some(u64::from(*done)),
         ClientResponse::FileInfo(_)
         | ClientResponse::Listing { .. }
@@ -94,8 +94,8 @@ fn payload(answer: &ClientResponse) -> Option<u64> {
     }
 }
 
-pub(super) const fn exception(of: Refusal) -> RemoteException {
-    RemoteException::Other(match of {
+pub(super) const fn exception(error: Refusal) -> RemoteException {
+    RemoteException::Other(match error {
         Refusal::NotFound => FILE_NOT_FOUND,
         Refusal::AlreadyExists => FILE_ALREADY_EXISTS,
         Refusal::ParentNotDirectory => "ParentNotDirectoryException",
@@ -106,28 +106,29 @@ pub(super) const fn exception(of: Refusal) -> RemoteException {
 }
 
 impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
-    /// A handler has taken a call: what is decided without the lock.
+    /// Runs the checks that precede the namesystem lock.
     pub(super) fn on_client_call(&mut self, call: Incoming<ClientNamenode>, ctx: &mut Ctx<'_>) {
         ctx.work(self.options.costs.call);
-        if self.aligns(&call, ctx) {
+        if self.handle_alignment(&call, ctx) {
             return;
         }
         let rules = self.options.rules;
-        if let Err(refused) = self.check_request(&call.request)
+        if let Err(error) = self.check_request(&call.request)
             && (rules.checks_role_first || self.state == HaState::Initializing)
         {
-            return self.answer_now(call.reply_to, Err(refused), ctx);
+            return self.reply_now(call.reply_to, Err(error), ctx);
         }
-        let once = call.request.class() == MethodClass::AtMostOnce
+        let is_at_most_once = call.request.class() == MethodClass::AtMostOnce
             && (rules.deletes_once || !matches!(call.request, ClientRequest::Delete { .. }));
-        let key =
-            once.then(|| CallKey { client: call.client.0, call: u64::from(call.attempt.call.0) });
-        self.calls_last += 1;
-        let id = self.calls_last;
+        let key = is_at_most_once
+            .then(|| CallKey { client: call.client.0, call: u64::from(call.attempt.call.0) });
+        self.last_call_id += 1;
+        let id = self.last_call_id;
         let Incoming { reply_to, from, client, request, .. } = call;
-        let (client, waits_for_twin) = (client.0, false);
-        self.calls.insert(id, ClientCall { reply_to, key, from, client, request, waits_for_twin });
-        self.admit_once(id, ctx);
+        let (client, is_duplicate_waiting) = (client.0, false);
+        self.calls
+            .insert(id, ClientCall { reply_to, key, from, client, request, is_duplicate_waiting });
+        self.check_retry_cache(id, ctx);
     }
 
     /// `checkOperation`: both before and under the lock.
@@ -136,7 +137,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         if allows_stale_reads && request.is_coordinated() { Ok(()) } else { self.check_operation() }
     }
 
-    /// The same of what only an active NameNode does.
+    /// `checkOperation` for calls that require an active NameNode.
     pub(super) fn check_operation(&self) -> Result<(), RemoteException> {
         match self.state {
             HaState::Initializing => Err(RemoteException::Retriable),
@@ -146,7 +147,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         }
     }
 
-    /// `checkNameNodeSafeMode`: in startup safe mode an HA client shall come again.
+    /// `checkNameNodeSafeMode`. With HA, startup safe mode throws a retriable exception.
     pub(super) fn check_safe_mode(&self) -> Result<(), RemoteException> {
         if self.safe_mode.is_on() && self.ha_enabled() {
             Err(RemoteException::Retriable)
@@ -159,21 +160,21 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         }
     }
 
-    /// `checkBlockLocationsInSafeMode`, `checkBlockLocationsWhenObserver`, of a block that lies
-    /// nowhere: DataNodes may not have reported yet.
+    /// `checkBlockLocationsInSafeMode` and `checkBlockLocationsWhenObserver`. A block may have no
+    /// locations only because DataNodes have not reported yet.
     fn check_block_locations(&self) -> Result<(), RemoteException> {
         self.check_safe_mode()?;
         if self.state == HaState::Observer { self.check_operation() } else { Ok(()) }
     }
 
     /// The retry cache decides whether the call is executed.
-    fn admit_once(&mut self, id: u64, ctx: &mut Ctx<'_>) {
+    fn check_retry_cache(&mut self, id: u64, ctx: &mut Ctx<'_>) {
         let call = self.calls.get_mut(&id).expect("a parked call");
         let admission = match call.key {
             Some(key) => self.retry_cache.admit(key, ctx.now().monotonic),
             None => Admission::Execute,
         };
-        call.waits_for_twin = admission == Admission::Wait;
+        call.is_duplicate_waiting = admission == Admission::Wait;
         match admission {
             Admission::Execute => {
                 let tag = Tag::with(tags::CALL_LOCK, id);
@@ -185,46 +186,47 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
             }
             Admission::Answer { payload } => {
                 let call = self.calls.remove(&id).expect("a parked call");
-                self.answer_again(call.reply_to, Ok(ClientResponse::Done(payload != 0)), ctx);
+                self.reply_without_edit(call.reply_to, Ok(ClientResponse::Done(payload != 0)), ctx);
             }
             Admission::Wait => {}
         }
     }
 
-    /// The lock is held: the state may have changed meanwhile.
+    /// Executes a call under the lock, rechecking the HA state because it may have changed during
+    /// the wait.
     pub(super) fn on_call_locked(&mut self, id: u64, ctx: &mut Ctx<'_>) {
         let call = self.calls.get(&id).expect("a parked call");
         let write = call.request.is_write();
-        if let Err(refused) = self.check_request(&call.request)
+        if let Err(error) = self.check_request(&call.request)
             && self.options.rules.checks_role_again
         {
-            return self.end_call(id, Err(refused), ctx);
+            return self.end_call(id, Err(error), ctx);
         }
         if !write {
             let (request, from) = (call.request, call.from);
             ctx.work_on(self.options.costs.read);
-            let answer = self.read((request, from), id, ctx);
-            if let ClientResponse::Locations(Some(blocks)) = &answer
+            let response = self.read((request, from), id, ctx);
+            if let ClientResponse::Locations(Some(blocks)) = &response
                 && blocks.iter().any(|block| block.nodes.is_empty())
-                && let Err(refused) = self.check_block_locations()
+                && let Err(error) = self.check_block_locations()
             {
-                return self.end_call(id, Err(refused), ctx);
+                return self.end_call(id, Err(error), ctx);
             }
-            self.tell_served(ctx);
-            return self.end_call(id, Ok(answer), ctx);
+            self.record_served(ctx);
+            return self.end_call(id, Ok(response), ctx);
         }
-        // A transition holds the retry cache's lock, too: a repeat that came during the promotion
-        // finds what the catch-up has replayed.
-        if let Some(payload) = call.key.and_then(|key| self.retry_cache.answered(key)) {
+        // A transition also holds the retry cache lock, so a retry that arrived during a promotion
+        // sees the entries replayed by catch-up.
+        if let Some(payload) = call.key.and_then(|key| self.retry_cache.cached_result(key)) {
             return self.end_call(id, Ok(ClientResponse::Done(payload != 0)), ctx);
         }
-        if let Err(refused) = self.check_safe_mode() {
-            return self.end_call(id, Err(refused), ctx);
+        if let Err(error) = self.check_safe_mode() {
+            return self.end_call(id, Err(error), ctx);
         }
         if self.edit_log.as_ref().is_none_or(|log| log.has_room(EDITS_PER_CALL_MAX)) {
             self.execute(id, ctx);
         } else {
-            self.blocked.push_back(id); // with the lock, until a flush has ended
+            self.blocked.push_back(id); // keeps the lock until a flush completes
         }
     }
 
@@ -235,10 +237,10 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         ctx: &Ctx<'_>,
     ) -> ClientResponse {
         match request {
-            ClientRequest::GetBlockLocations { path: at, snapshot } => {
+            ClientRequest::GetBlockLocations { path: file_path, snapshot } => {
                 let file = match snapshot {
-                    Some(snapshot) => self.namespace.lookup_in(snapshot, &path(at)),
-                    None => self.namespace.lookup(&path(at)),
+                    Some(snapshot) => self.namespace.lookup_in(snapshot, &path(file_path)),
+                    None => self.namespace.lookup(&path(file_path)),
                 };
                 let namespace = (&self.namespace, id);
                 let located = |blocks: &Blocks| blocks.locations(file?, from, namespace, ctx);
@@ -246,13 +248,13 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
             }
             ClientRequest::GetAdditionalDatanode { existing, excluded } => {
                 let blocks = self.blocks.as_mut();
-                let nodes = blocks.map(|blocks| blocks.additional(existing, excluded, ctx));
+                let nodes = blocks.map(|blocks| blocks.choose_additional(existing, excluded, ctx));
                 let (pool, block, generation) = Default::default();
                 let nodes = nodes.unwrap_or_default();
                 ClientResponse::Located(LocatedBlock { pool, block, generation, nodes })
             }
-            ClientRequest::GetFileInfo { path: at } => {
-                ClientResponse::FileInfo(self.namespace.lookup(&path(at)).map(status))
+            ClientRequest::GetFileInfo { path: file_path } => {
+                ClientResponse::FileInfo(self.namespace.lookup(&path(file_path)).map(status))
             }
             ClientRequest::GetListing { directory, after } => {
                 let found = self.namespace.lookup(&[Name(directory)]);
@@ -272,11 +274,11 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
             }
             ClientRequest::GetSnapshotDiffReport { from, to } => {
                 let changed = self.namespace.changed_between(from, to);
-                let told = |one: Changed| {
-                    let [Name(directory), Name(name)] = one.path;
-                    (FilePath { directory, name }, one.now.map(status))
+                let to_entry = |changed: Changed| {
+                    let [Name(directory), Name(name)] = changed.path;
+                    (FilePath { directory, name }, changed.now.map(status))
                 };
-                let changed = changed.map(|all| all.into_iter().map(told).collect());
+                let changed = changed.map(|all| all.into_iter().map(to_entry).collect());
                 ClientResponse::Difference(changed)
             }
             ClientRequest::Mkdirs { .. }
@@ -304,23 +306,24 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         let ClientCall { reply_to, key, from, client, request, .. } =
             *self.calls.get(&id).expect("it holds the lock");
         match self.change(request, (from, client), ctx) {
-            Ok(answer) if self.scratch.is_empty() => self.end_call(id, Ok(answer), ctx),
+            Ok(response) if self.scratch.is_empty() => self.end_call(id, Ok(response), ctx),
             Ok(_) if self.edit_log.is_none() => {
                 ctx.invariant("model/namenode-logs-its-changes", false);
                 self.end_call(id, Err(RemoteException::Other("NullPointerException")), ctx);
             }
-            Ok(answer) => {
-                let payload = payload(&answer);
-                self.log_changes(reply_to, key, answer, ctx.now().monotonic);
+            Ok(response) => {
+                let payload = payload(&response);
+                self.log_changes(reply_to, key, response, ctx.now().monotonic);
                 self.calls.remove(&id);
-                self.finish_once(key, payload, ctx);
+                self.update_retry_cache(key, payload, ctx);
                 ctx.release(self.threads().namesystem);
                 if self.options.asynclogging {
-                    ctx.release(self.threads().handlers); // the answer is the sync thread's
+                    // the sync thread sends the response
+                    ctx.release(self.threads().handlers);
                 }
                 self.wake_sync_thread(ctx);
             }
-            Err(refused) => self.end_call(id, Err(refused), ctx),
+            Err(error) => self.end_call(id, Err(error), ctx),
         }
     }
 
@@ -329,25 +332,27 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         request: ClientRequest,
         (from, client): (ProcessId, u64),
         ctx: &Ctx<'_>,
-    ) -> Answer {
+    ) -> CallResult {
         let (tree, scratch) = (&mut self.namespace, &mut self.scratch);
         scratch.clear();
         let mut log = |change| scratch.push(change);
         let done = match request {
-            ClientRequest::Mkdirs { path: at, content } => {
-                tree.mkdirs(&path(at), content.0, log).map(|_| true)
+            ClientRequest::Mkdirs { path: file_path, content } => {
+                tree.mkdirs(&path(file_path), content.0, log).map(|_| true)
             }
-            ClientRequest::Create { path: at, content } => {
-                let created = tree.create(&path(at), content.0, false, &mut log);
-                created.and_then(|_| tree.complete(&path(at), log)).map(|()| true)
+            ClientRequest::Create { path: file_path, content } => {
+                let created = tree.create(&path(file_path), content.0, false, &mut log);
+                created.and_then(|_| tree.complete(&path(file_path), log)).map(|()| true)
             }
-            ClientRequest::Delete { path: at } => tree.delete(&path(at), true, log),
-            ClientRequest::MoveToTrash { path: at } => tree.move_to_trash(path(at), log),
+            ClientRequest::Delete { path: file_path } => tree.delete(&path(file_path), true, log),
+            ClientRequest::MoveToTrash { path: file_path } => {
+                tree.move_to_trash(path(file_path), log)
+            }
             ClientRequest::Rename { from, to } => {
                 tree.rename(&path(from), &path(to), log).map(|()| true)
             }
-            ClientRequest::StartFile { path: at, content } => {
-                tree.create(&path(at), content.0, false, log).map(|_| true)
+            ClientRequest::StartFile { path: file_path, content } => {
+                tree.create(&path(file_path), content.0, false, log).map(|_| true)
             }
             ClientRequest::CreateSnapshot { snapshot } => {
                 tree.create_snapshot(snapshot, log).map(|()| true)
@@ -355,9 +360,9 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
             ClientRequest::DeleteSnapshot { snapshot } => {
                 tree.delete_snapshot(snapshot, log).map(|()| true)
             }
-            ClientRequest::SetReplication { path: at, copies } => {
+            ClientRequest::SetReplication { path: file_path, copies } => {
                 self.blocks.as_ref().map_or(Ok(()), |blocks| blocks.verify_replication(copies))?;
-                Ok(tree.set_replication(&path(at), copies, log))
+                Ok(tree.set_replication(&path(file_path), copies, log))
             }
             ClientRequest::RenewLease => {
                 if let Some(blocks) = &mut self.blocks {
@@ -371,7 +376,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
             | ClientRequest::AbandonBlock { .. }
             | ClientRequest::Complete { .. } => {
                 let blocks = self.blocks.as_mut().ok_or(RemoteException::Other(NO_DATANODE))?;
-                return blocks.change(tree, (request, from, Holder(client)), &mut log, ctx);
+                return blocks.execute_write(tree, (request, from, Holder(client)), &mut log, ctx);
             }
             ClientRequest::GetFileInfo { .. }
             | ClientRequest::GetListing { .. }
@@ -386,33 +391,35 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         done.map(ClientResponse::Done).map_err(exception)
     }
 
-    /// One edit for each change; the first names the call (of a creation `OP_ADD` does), the last
-    /// has the answer wait for it.
+    /// Logs one edit per change. The first edit (`OP_ADD` for a create) carries the call id, and
+    /// the response waits for the last.
     #[inline]
     fn log_changes(
         &mut self,
         reply_to: ReplyTo,
         key: Option<CallKey>,
-        answer: ClientResponse,
+        response: ClientResponse,
         now: Monotonic,
     ) {
-        for at in 0..self.scratch.len() {
-            self.change_blocks(self.scratch[at], key, now);
+        for index in 0..self.scratch.len() {
+            self.apply_block_change(self.scratch[index], key, now);
         }
-        let mut answer = Some(answer);
+        let mut response = Some(response);
         let log = self.edit_log.as_mut().expect("an active NameNode writes");
-        // `logOpenFile` names the call, and so who holds the lease; its directories do not.
-        let named = self.scratch.iter().position(|change| matches!(change, Change::Add { .. }));
-        let (count, named) = (self.scratch.len(), named.unwrap_or(0));
-        let named_txid = log.last() + 1 + named as u64;
-        for (at, change) in self.scratch.drain(..).enumerate() {
-            let call = key.filter(|_| at == named);
+        // The call id also identifies the lease holder, so it goes on `logOpenFile` rather than on
+        // parent directories.
+        let call_index =
+            self.scratch.iter().position(|change| matches!(change, Change::Add { .. }));
+        let (count, call_index) = (self.scratch.len(), call_index.unwrap_or(0));
+        let call_txid = log.last() + 1 + call_index as u64;
+        for (index, change) in self.scratch.drain(..).enumerate() {
+            let call = key.filter(|_| index == call_index);
             let edit = Edit::new(log.last() + 1, EditOp::Change(change), call);
-            let waiter = (at + 1 == count).then(|| {
+            let waiter = (index + 1 == count).then(|| {
                 let (txid, content) = (edit.txid, edit.content());
-                let call = key.map(|key| (key, named_txid));
-                let answer = answer.take().expect("one edit is the last");
-                Waiter::Client { reply_to, call, answer, txid, content }
+                let call = key.map(|key| (key, call_txid));
+                let response = response.take().expect("one edit is the last");
+                Waiter::Client { reply_to, call, response, txid, content }
             });
             let queued = log.enqueue(edit.bytes(), waiter, |_| edit);
             assert_ne!(queued, Err(QueueFull), "room was asked for");
@@ -420,120 +427,126 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         self.last_applied = log.last();
     }
 
-    /// A call ends under the lock without an edit.
-    fn end_call(&mut self, id: u64, answer: Answer, ctx: &mut Ctx<'_>) {
+    /// Finishes a call that logged no edit, releasing the lock.
+    fn end_call(&mut self, id: u64, response: CallResult, ctx: &mut Ctx<'_>) {
         let call = self.calls.remove(&id).expect("it held the lock");
         if call.request.is_write() {
             ctx.release(self.threads().namesystem);
         } else {
             ctx.release_shared(self.threads().namesystem);
         }
-        let payload = answer.as_ref().ok().and_then(payload);
-        self.finish_once(call.key, payload, ctx);
-        self.answer_again(call.reply_to, answer, ctx);
+        let payload = response.as_ref().ok().and_then(payload);
+        self.update_retry_cache(call.key, payload, ctx);
+        self.reply_without_edit(call.reply_to, response, ctx);
     }
 
-    /// An answer that logs nothing: what it tells of may still be under way to the journals.
-    fn answer_again(&mut self, reply_to: ReplyTo, answer: Answer, ctx: &mut Ctx<'_>) {
+    /// Responds to a call that logged no edit. Unless `shows_durable_only` is set, this may reveal
+    /// edits that are not yet durable.
+    fn reply_without_edit(&mut self, reply_to: ReplyTo, response: CallResult, ctx: &mut Ctx<'_>) {
         match self.edit_log.as_mut().filter(|log| log.synced() < log.last()) {
             Some(log) if self.options.rules.shows_durable_only => {
-                log.barrier(Waiter::Onlooker { reply_to, answer });
+                log.barrier(Waiter::Reader { reply_to, response });
                 self.wake_sync_thread(ctx);
             }
-            _ => self.answer_now(reply_to, answer, ctx),
+            _ => self.reply_now(reply_to, response, ctx),
         }
     }
 
-    /// The retry cache learns the outcome; copies that waited look again.
+    /// Records the outcome in the retry cache and resumes waiting duplicates.
     #[inline]
-    fn finish_once(&mut self, key: Option<CallKey>, payload: Option<u64>, ctx: &mut Ctx<'_>) {
+    fn update_retry_cache(
+        &mut self,
+        key: Option<CallKey>,
+        payload: Option<u64>,
+        ctx: &mut Ctx<'_>,
+    ) {
         let Some(key) = key else { return };
         self.retry_cache.finish(key, payload);
-        let twins: Vec<u64> = self
+        let duplicates: Vec<u64> = self
             .calls
             .iter()
-            .filter(|(_, call)| call.waits_for_twin && call.key == Some(key))
+            .filter(|(_, call)| call.is_duplicate_waiting && call.key == Some(key))
             .map(|(id, _)| *id)
             .collect();
-        for twin in twins {
-            self.admit_once(twin, ctx);
+        for duplicate in duplicates {
+            self.check_retry_cache(duplicate, ctx);
         }
     }
 
-    pub(super) fn answer_now(&mut self, to: ReplyTo, answer: Answer, ctx: &mut Ctx<'_>) {
+    pub(super) fn reply_now(&mut self, to: ReplyTo, response: CallResult, ctx: &mut Ctx<'_>) {
         let server = self.client_server.as_ref().expect("a call came in");
-        server.reply_gated(to, (answer, self.state_id()), ROLE_ACTIVE, ctx);
+        server.reply_gated(to, (response, self.state_id()), ROLE_ACTIVE, ctx);
         server.free_handler(ctx);
     }
 
-    /// Who queues an edit wakes the sync thread if it sleeps. On a busy machine others queue more
-    /// until it runs; all of that is one batch.
+    /// Wakes the sync thread if it is idle. On a loaded host, edits queued before it runs join the
+    /// same batch.
     pub(super) fn wake_sync_thread(&mut self, ctx: &mut Ctx<'_>) {
         let flushes = self.edit_log.as_ref().is_some_and(|log| log.is_flushing());
-        if flushes || self.sync_thread_wakes {
+        if flushes || self.sync_thread_waking {
             return;
         }
         let wait = ctx.stretched(SimDuration::ZERO);
         if wait.is_zero() {
             return self.sync_edits(ctx);
         }
-        self.sync_thread_wakes = true;
+        self.sync_thread_waking = true;
         ctx.arm(wait, Tag::new(tags::SYNC_THREAD));
     }
 
     pub(super) fn on_sync_thread_awake(&mut self, ctx: &mut Ctx<'_>) {
-        self.sync_thread_wakes = false;
+        self.sync_thread_waking = false;
         self.sync_edits(ctx);
     }
 
     /// The sync thread: if it is idle, takes what is queued and flushes it.
     pub(super) fn sync_edits(&mut self, ctx: &mut Ctx<'_>) {
         // `JournalSet` syncs if any of its streams asks for it.
-        let is_asked = self.options.rules.quorum_forces_sync || 0 < self.journals.local_dirs();
-        let capacity = if is_asked { self.options.buffer_capacity } else { u64::MAX };
+        let forces_sync = self.options.rules.quorum_forces_sync || 0 < self.journals.local_dirs();
+        let capacity = if forces_sync { self.options.buffer_capacity } else { u64::MAX };
         while let Some(batch) = self.edit_log.as_mut().and_then(|log| log.take_batch(capacity)) {
             if batch.edits.is_empty() {
-                self.answer_flushed(ctx); // a barrier with nothing before it
+                self.notify_flush_waiters(ctx); // a barrier with nothing before it
                 continue;
             }
             let log = self.edit_log.as_ref().expect("it gave a batch");
             let segment = log.segment_first().expect("edits go to an open segment");
-            ctx.mark(const { marks::FLUSHING.mark() });
+            ctx.tracepoint(const { tracepoints::FLUSHING.tracepoint() });
             let work =
                 FlushBatch { segment, first: batch.first, edits: batch.edits, bytes: batch.bytes };
-            let ended = self.journals.begin(Work::Flush(work), ctx);
+            let ended = self.journals.begin(JournalOp::Flush(work), ctx);
             return self.on_journals(ended, ctx);
         }
     }
 
-    /// Every journal that counts has the batch.
+    /// Completes a successful flush and starts the next.
     pub(super) fn on_flushed(&mut self, ctx: &mut Ctx<'_>) {
-        ctx.mark(const { marks::FLUSHED.mark() });
-        self.answer_flushed(ctx);
+        ctx.tracepoint(const { tracepoints::FLUSHED.tracepoint() });
+        self.notify_flush_waiters(ctx);
         self.sync_edits(ctx);
         if let Some(id) = self.blocked.pop_front() {
             self.on_call_locked(id, ctx);
         }
     }
 
-    fn answer_flushed(&mut self, ctx: &mut Ctx<'_>) {
+    fn notify_flush_waiters(&mut self, ctx: &mut Ctx<'_>) {
         let waiters = self.edit_log.as_mut().expect("it was flushed").flushed();
         let (resource, term) = (self.setup.resource, self.log_term());
         for waiter in waiters {
             match waiter {
-                Waiter::Client { reply_to, call, answer, txid, content } => {
+                Waiter::Client { reply_to, call, response, txid, content } => {
                     let (position, content) = (Position(txid), ContentHash(content));
-                    ctx.note(Fact::Acknowledged { resource, term, position, content });
-                    self.tell_executed(call, ctx);
+                    ctx.record(HistoryEvent::Acknowledged { resource, term, position, content });
+                    self.record_executed(call, ctx);
                     let server = self.client_server.as_ref().expect("a call came in");
-                    server.reply_gated(reply_to, (Ok(answer), self.state_id()), ROLE_ACTIVE, ctx);
+                    server.reply_gated(reply_to, (Ok(response), self.state_id()), ROLE_ACTIVE, ctx);
                     if !self.options.asynclogging {
-                        server.free_handler(ctx); // it waited in logSync itself
+                        server.free_handler(ctx); // the handler was blocked in `logSync`
                     }
                 }
-                Waiter::Onlooker { reply_to, answer } => self.answer_now(reply_to, answer, ctx),
+                Waiter::Reader { reply_to, response } => self.reply_now(reply_to, response, ctx),
                 Waiter::Procedure(procedure) => {
-                    self.step_ended_of(procedure, StepOutcome::Done, ctx);
+                    self.finish_step(procedure, StepOutcome::Done, ctx);
                 }
             }
         }

@@ -1,9 +1,7 @@
-//! Costs: how long a NameNode's own work takes.
+//! `hadr.*` keys for NameNode processing times, which no upstream setting defines.
 //!
-//! Here: the spans that no upstream key or constant gives, as settings of our own.
-//! Never here: upstream's keys (`keys::namenode`).
-//! Modelled on: hdfs-ha.md 13.0 (promotion phases of 48 real runs), the unloaded end; rates without
-//! a citable figure are assumptions and stand so in docs/systems/hdfs-namenode.md.
+//! Promotion times come from the unloaded end of 48 measured runs. Values without a source are
+//! listed as assumptions in docs/systems/hdfs-namenode.md.
 
 use crate::engine::config::key_table;
 use crate::engine::time::SimDuration;

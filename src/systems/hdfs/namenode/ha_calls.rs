@@ -1,8 +1,7 @@
-//! HA calls: what controllers ask, one at a time under the HA monitors; and calls of peers.
+//! Handles `HAServiceProtocol` calls, which are serialized by the HA monitors, and
+//! `NamenodeProtocol` calls.
 //!
-//! Here: health, status, the admission of transitions; roll, transaction ids, local manifests.
-//! Never here: how a transition is made (`procedures`).
-//! Modelled on: Hadoop `NameNodeRpcServer`, `NameNode.monitorHealth/getServiceStatus` (3.4.1).
+//! Upstream: Hadoop `NameNodeRpcServer`, `NameNode.monitorHealth/getServiceStatus` (3.4.1).
 
 use super::procedures::{Caller, ProcedureKind};
 use super::shared_journal::SharedJournal;
@@ -27,16 +26,16 @@ use crate::systems::hdfs::api::namenode_protocol::{
 pub(super) struct HaCalls {
     waiting: OrdMap<u64, (ReplyTo, HaRequest)>,
     last: u64,
-    /// The one that holds the handler of the lifeline port.
+    /// The call occupying the lifeline port's handler.
     on_lifeline: Option<ReplyTo>,
-    /// A health check that waits for the shared journal's volume, and whether the disks are well.
+    /// A health check waiting on the shared volume, with its result for the local disks.
     probing: Option<(u64, bool)>,
-    /// What the last such look has found.
+    /// The result of the last check of the shared volume.
     shared_is_full: bool,
 }
 
-const fn exception(of: TransitionRefusal) -> RemoteException {
-    match of {
+const fn exception(refusal: TransitionRefusal) -> RemoteException {
+    match refusal {
         TransitionRefusal::Starting => RemoteException::Retriable,
         TransitionRefusal::ManualWhileAutomatic
         | TransitionRefusal::AutomaticIsOff
@@ -64,20 +63,20 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         }
     }
 
-    /// The monitors are held.
+    /// Executes a call that has acquired the HA monitors.
     pub(super) fn on_ha_monitor(&mut self, id: u64, ctx: &mut Ctx<'_>) {
         let (reply_to, request) = *self.ha_calls.waiting.get(&id).expect("it waits");
         if self.state == HaState::Initializing {
             self.ha_calls.waiting.remove(&id);
-            return self.answer_ha(reply_to, Err(RemoteException::Retriable), ctx);
+            return self.reply_ha(reply_to, Err(RemoteException::Retriable), ctx);
         }
         match request {
             HaRequest::GetServiceStatus => {
                 self.ha_calls.waiting.remove(&id);
-                self.answer_ha(reply_to, Ok(HaResponse::Status(self.service_status())), ctx);
+                self.reply_ha(reply_to, Ok(HaResponse::Status(self.service_status())), ctx);
             }
-            // The disks are looked at with the monitors held: a hung one hangs all HA calls.
-            HaRequest::MonitorHealth => ctx.look_for_space(Tag::with(tags::HEALTH_DISK, id)),
+            // The disk check holds the monitors, so a hung disk blocks all HA calls.
+            HaRequest::MonitorHealth => ctx.check_free_space(Tag::with(tags::HEALTH_DISK, id)),
             HaRequest::TransitionToActive { source } => {
                 self.ha_calls.waiting.remove(&id);
                 self.transition(HaState::Active, source, reply_to, ctx);
@@ -118,40 +117,42 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         self.options.not_active_in_safe_mode && self.is_in_safe_mode()
     }
 
-    /// `NameNodeResourceChecker`: less free space than is reserved, here or in a shared directory.
-    pub(super) fn has_space(&self, disks: bool) -> bool {
-        disks && !self.ha_calls.shared_is_full || !self.options.reserves_space
+    /// `NameNodeResourceChecker`: whether local and shared directories have the reserved free
+    /// space.
+    pub(super) fn has_space(&self, local_disks_ok: bool) -> bool {
+        local_disks_ok && !self.ha_calls.shared_is_full || !self.options.reserves_space
     }
 
-    /// Looks again at a shared directory that was full, and gives whether it was: health checks,
-    /// which do so otherwise, may have ceased.
+    /// Rechecks a full shared directory, since the health checks that normally do so may have
+    /// stopped. Returns whether a check was started.
     pub(super) fn probe_if_full(&mut self, ctx: &mut Ctx<'_>) -> bool {
         let full = self.journals.shared.as_mut().filter(|_| self.ha_calls.shared_is_full);
         full.is_some_and(|shared| shared.probe(ctx))
     }
 
-    /// `monitorHealth`, after the look at the disks; a mounted directory is looked at, too.
-    pub(super) fn on_health_checked(&mut self, id: u64, disks: bool, ctx: &mut Ctx<'_>) {
+    /// Continues `monitorHealth` after the local disk check, by checking any mounted shared
+    /// directory.
+    pub(super) fn on_health_checked(&mut self, id: u64, local_disks_ok: bool, ctx: &mut Ctx<'_>) {
         let probes = self.journals.shared.as_mut().is_some_and(|shared| shared.probe(ctx));
         if probes {
-            self.ha_calls.probing = Some((id, disks));
+            self.ha_calls.probing = Some((id, local_disks_ok));
         } else {
-            self.health_checked(id, disks, ctx);
+            self.finish_health_check(id, local_disks_ok, ctx);
         }
     }
 
     pub(super) fn on_shared_probed(&mut self, healthy: bool, ctx: &mut Ctx<'_>) {
         self.ha_calls.shared_is_full = !healthy;
-        if let Some((id, disks)) = self.ha_calls.probing.take() {
-            self.health_checked(id, disks, ctx);
+        if let Some((id, local_disks_ok)) = self.ha_calls.probing.take() {
+            self.finish_health_check(id, local_disks_ok, ctx);
         }
     }
 
-    fn health_checked(&mut self, id: u64, disks: bool, ctx: &mut Ctx<'_>) {
+    fn finish_health_check(&mut self, id: u64, local_disks_ok: bool, ctx: &mut Ctx<'_>) {
         let (reply_to, _) = self.ha_calls.waiting.remove(&id).expect("it held the monitors");
-        let healthy = self.has_space(disks) && !self.safe_mode_forbids();
-        let answer = if healthy { Ok(HaResponse::Done) } else { Err(HEALTH_CHECK_FAILED) };
-        self.answer_ha(reply_to, answer, ctx);
+        let healthy = self.has_space(local_disks_ok) && !self.safe_mode_forbids();
+        let result = if healthy { Ok(HaResponse::Done) } else { Err(HEALTH_CHECK_FAILED) };
+        self.reply_ha(reply_to, result, ctx);
     }
 
     fn transition(
@@ -168,24 +169,24 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
             safe_mode_forbids: self.safe_mode_forbids(),
         };
         match check.admit(target, source) {
-            Err(refusal) => self.answer_ha(reply_to, Err(exception(refusal)), ctx),
-            Ok(false) => self.answer_ha(reply_to, Ok(HaResponse::Done), ctx),
+            Err(refusal) => self.reply_ha(reply_to, Err(exception(refusal)), ctx),
+            Ok(false) => self.reply_ha(reply_to, Ok(HaResponse::Done), ctx),
             Ok(true) => {
                 let kind = match (self.state, target) {
                     (_, HaState::Active) => ProcedureKind::Promotion,
                     (HaState::Active, _) => ProcedureKind::Demotion,
-                    (_, _) => ProcedureKind::Follow(target),
+                    (_, _) => ProcedureKind::ObserverTransition(target),
                 };
                 self.begin_procedure(kind, Caller::Ha(reply_to), ctx);
             }
         }
     }
 
-    /// Ends an HA call: the monitors go first, then the answer.
-    pub(super) fn answer_ha(
+    /// Releases the HA monitors and responds.
+    pub(super) fn reply_ha(
         &mut self,
         to: ReplyTo,
-        answer: Result<HaResponse, RemoteException>,
+        result: Result<HaResponse, RemoteException>,
         ctx: &mut Ctx<'_>,
     ) {
         ctx.release(self.threads().ha_monitor);
@@ -194,19 +195,19 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
             None => self.ha_server.as_ref(),
         };
         let server = server.expect("a call came in");
-        server.reply(to, answer, ctx);
+        server.reply(to, result, ctx);
         server.free_handler(ctx);
     }
 
     pub(super) fn on_namenode_call(&mut self, call: Incoming<NamenodeProtocol>, ctx: &mut Ctx<'_>) {
         ctx.work(self.options.costs.call);
-        let answer = match call.request {
+        let result = match call.request {
             NamenodeRequest::RollEditLog => match self.check_operation() {
                 Ok(()) => {
                     let caller = Caller::Namenode(call.reply_to);
                     return self.begin_procedure(ProcedureKind::Roll, caller, ctx);
                 }
-                Err(refused) => Err(refused),
+                Err(error) => Err(error),
             },
             NamenodeRequest::GetTransactionId => Ok(NamenodeResponse::TxId(self.last_applied)),
             NamenodeRequest::GetMostRecentCheckpointTxId => {
@@ -220,7 +221,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
             }
         };
         let server = self.namenode_server.as_ref().expect("a call came in");
-        server.reply(call.reply_to, answer, ctx);
+        server.reply(call.reply_to, result, ctx);
         server.free_handler(ctx);
     }
 }

@@ -1,14 +1,13 @@
-//! HTTP: what a NameNode serves beside its RPCs.
+//! The NameNode's HTTP server: image and edits downloads, image uploads, thread dumps and
+//! `/isActive`.
 //!
-//! Here: images and edits handed out, images taken, thread dumps, the page of the active one.
-//! Never here: sending images (`checkpointing`).
-//! Modelled on: Hadoop `ImageServlet`, `TransferFsImage`, `IsNameNodeActiveServlet` (3.4.1).
+//! Upstream: Hadoop `ImageServlet`, `TransferFsImage`, `IsNameNodeActiveServlet` (3.4.1).
 
 use std::sync::Arc;
 
 use super::shared_journal::SharedJournal;
 use super::storage::{self, ImageRecord};
-use super::{NameNode, local_journal, marks, tags};
+use super::{NameNode, local_journal, tags, tracepoints};
 use crate::collections::OrdMap;
 use crate::engine::ctx::Ctx;
 use crate::engine::flow::FlowProgress;
@@ -22,26 +21,25 @@ use crate::systems::hdfs::api::namenode_protocol::HTTP_PORT;
 use crate::systems::hdfs::api::nn_http::{NnHttp, NnHttpMessage, Status};
 use crate::systems::hdfs::image_transfer::Bodies;
 
-/// The HTTP server.
 #[derive(Clone, Default)]
 pub(super) struct Http {
     connections: OrdMap<Conn, ProcessId>,
     bodies: Bodies,
-    /// `currentlyDownloadingCheckpoints`: who sends the image of which transaction.
+    /// `currentlyDownloadingCheckpoints`: the uploader's connection, by image txid.
     receiving: OrdMap<u64, Conn>,
-    /// When the newest image came to this volume, in this life.
+    /// When this incarnation last stored an image.
     pub(super) checkpoint_at: Monotonic,
 }
 
 impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
-    /// A connection's input. False: it is none of the HTTP server's, nor an upload's.
+    /// Handles a connection event. Returns false unless it belongs to the HTTP server or an upload.
     pub(super) fn on_http(&mut self, conn: Conn, event: ConnEvent, ctx: &mut Ctx<'_>) -> bool {
         if let ConnEvent::Accepted { port, from } = event {
-            let mine = port.0 == HTTP_PORT;
-            if mine {
+            let is_http = port.0 == HTTP_PORT;
+            if is_http {
                 self.http.connections.insert(conn, from);
             }
-            return mine;
+            return is_http;
         }
         let Some(from) = self.http.connections.get(&conn).copied() else {
             return self.on_upload_connection(conn, event, ctx);
@@ -52,7 +50,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
                 self.on_http_message((conn, from), message, ctx);
             }
             ConnEvent::Closed | ConnEvent::Reset | ConnEvent::TimedOut | ConnEvent::Unreachable => {
-                self.http_closed(conn, ctx)
+                self.on_http_closed(conn, ctx)
             }
             ConnEvent::Accepted { .. }
             | ConnEvent::Connected
@@ -62,9 +60,9 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         true
     }
 
-    fn http_closed(&mut self, conn: Conn, ctx: &mut Ctx<'_>) {
+    fn on_http_closed(&mut self, conn: Conn, ctx: &mut Ctx<'_>) {
         self.http.connections.remove(&conn);
-        self.http.bodies.closed(conn, ctx);
+        self.http.bodies.on_closed(conn, ctx);
         self.http.receiving.retain(|_, sender| *sender != conn);
     }
 
@@ -74,11 +72,11 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         message: NnHttpMessage,
         ctx: &mut Ctx<'_>,
     ) {
-        let answer = |status| NnHttpMessage::Answer(status);
+        let response = |status| NnHttpMessage::Answer(status);
         let reply = match message {
             NnHttpMessage::GetStacks => NnHttpMessage::Stacks,
-            NnHttpMessage::GetIsActive if self.state == HaState::Active => answer(Status::Ok),
-            NnHttpMessage::GetIsActive => answer(Status::MethodNotAllowed),
+            NnHttpMessage::GetIsActive if self.state == HaState::Active => response(Status::Ok),
+            NnHttpMessage::GetIsActive => response(Status::MethodNotAllowed),
             NnHttpMessage::GetImage { bootstrap_standby } => match storage::newest(ctx) {
                 Some(image) => {
                     let bytes = image.bytes(self.options.costs.image_inode_bytes);
@@ -88,21 +86,26 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
                     };
                     let body = NnHttpMessage::ImageBody(image);
                     self.http.bodies.send((conn, from), (bytes, rate), body, ctx);
-                    answer(Status::Ok)
+                    response(Status::Ok)
                 }
-                None => answer(Status::NotFound),
+                None => response(Status::NotFound),
             },
-            NnHttpMessage::GetEdits { first, .. } => match local_journal::around(0, first, ctx) {
-                Some(edits) => {
-                    let bytes = edits.iter().map(|edit| u64::from(edit.bytes())).sum();
-                    let (rate, body) = (self.options.image_rate, NnHttpMessage::EditsBody(edits));
-                    self.http.bodies.send((conn, from), (bytes, rate), body, ctx);
-                    answer(Status::Ok)
+            NnHttpMessage::GetEdits { first, .. } => {
+                match local_journal::segment_containing(0, first, ctx) {
+                    Some(edits) => {
+                        let bytes = edits.iter().map(|edit| u64::from(edit.bytes())).sum();
+                        let (rate, body) =
+                            (self.options.image_rate, NnHttpMessage::EditsBody(edits));
+                        self.http.bodies.send((conn, from), (bytes, rate), body, ctx);
+                        response(Status::Ok)
+                    }
+                    None => response(Status::NotFound),
                 }
-                None => answer(Status::NotFound),
-            },
-            NnHttpMessage::PutImage { txid, .. } => answer(self.offered(conn, txid, ctx)),
-            NnHttpMessage::ImageBody(image) => return self.take_image(conn, image, ctx),
+            }
+            NnHttpMessage::PutImage { txid, .. } => {
+                response(self.check_image_offer(conn, txid, ctx))
+            }
+            NnHttpMessage::ImageBody(image) => return self.store_uploaded_image(conn, image, ctx),
             NnHttpMessage::Answer(_)
             | NnHttpMessage::Stacks
             | NnHttpMessage::Part
@@ -112,7 +115,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
     }
 
     /// `ImageServlet.doPut`, the checks before the body.
-    fn offered(&mut self, conn: Conn, txid: u64, ctx: &mut Ctx<'_>) -> Status {
+    fn check_image_offer(&mut self, conn: Conn, txid: u64, ctx: &mut Ctx<'_>) -> Status {
         let offer = Offer {
             receiver_may_take: matches!(self.state, HaState::Active | HaState::Observer),
             txid,
@@ -130,18 +133,17 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         }
     }
 
-    fn take_image(&mut self, conn: Conn, image: Arc<Image>, ctx: &mut Ctx<'_>) {
+    fn store_uploaded_image(&mut self, conn: Conn, image: Arc<Image>, ctx: &mut Ctx<'_>) {
         if self.http.receiving.get(&image.txid) == Some(&conn) {
             let tag = Tag::with(tags::IMAGE_TAKEN, image.txid);
             ctx.replace(storage::file(image.txid), ImageRecord(image), tag);
         }
     }
 
-    /// A received image is on the disk.
-    pub(super) fn on_image_taken(&mut self, txid: u64, done: bool, ctx: &mut Ctx<'_>) {
+    pub(super) fn on_uploaded_image_stored(&mut self, txid: u64, done: bool, ctx: &mut Ctx<'_>) {
         let sender = self.http.receiving.remove(&txid);
         if done {
-            self.image_saved(txid, ctx);
+            self.on_image_saved(txid, ctx);
         }
         if let Some(sender) = sender {
             let status = if done { Status::Ok } else { Status::Conflict };
@@ -149,10 +151,10 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         }
     }
 
-    /// A new image is on the volume: old storage is purged, by an active also in the journals.
-    pub(super) fn image_saved(&mut self, txid: u64, ctx: &mut Ctx<'_>) {
+    /// Purges old images after a new one is stored. An active NameNode also purges old edits.
+    pub(super) fn on_image_saved(&mut self, txid: u64, ctx: &mut Ctx<'_>) {
         self.checkpoint = self.checkpoint.max(txid);
-        self.say(marks::IMAGE_NOTE, txid, ctx);
+        self.record_event(tracepoints::IMAGE_EVENT, txid, ctx);
         self.http.checkpoint_at = ctx.now().monotonic;
         let retention = self.options.retention;
         let Some(oldest) = storage::purge_images(&retention, ctx) else { return };
@@ -170,7 +172,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         }
     }
 
-    /// A flow's input. False: it is none of the HTTP server's, nor an upload's.
+    /// Handles flow progress. Returns false unless it belongs to the HTTP server or an upload.
     pub(super) fn on_flow(
         &mut self,
         flow: FlowId,

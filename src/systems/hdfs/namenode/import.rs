@@ -1,10 +1,8 @@
-//! Import: a NameNode that an operator starts on an empty volume.
+//! Fetches an image when a NameNode starts on an empty volume, from a peer (`-bootstrapStandby`) or
+//! a backup (`-importCheckpoint`). The operator's reaction time is part of the fault's duration.
 //!
-//! Here: the image comes from another NameNode (`-bootstrapStandby`), or from whoever keeps copies
-//! (`-importCheckpoint`).
-//! Never here: the operator's own time (the fault's end says when the process is started again).
-//! Modelled on: Hadoop `BootstrapStandby`, `FSImage.doImportCheckpoint` (3.4.1).
-//! Left out: the check that the shared edits cover what follows the image (the replay finds a gap).
+//! Upstream: Hadoop `BootstrapStandby`, `FSImage.doImportCheckpoint` (3.4.1). The check that shared
+//! edits continue from the image is not modelled; replay detects any gap.
 
 use std::sync::Arc;
 
@@ -13,11 +11,11 @@ use super::storage::{self, ImageRecord};
 use super::{NameNode, tags};
 use crate::engine::ctx::Ctx;
 use crate::engine::process::{Conn, ConnEvent, Tag};
-use crate::history::{Fact, Position};
+use crate::history::{HistoryEvent, Position};
 use crate::systems::hdfs::api::nn_http::NnHttpMessage;
 use crate::systems::hdfs::image_transfer::{GetStep, HttpGet};
 
-/// An image on its way, from the n-th source.
+/// An image download in progress.
 #[derive(Clone, Debug)]
 pub(super) struct Import {
     source: usize,
@@ -25,19 +23,19 @@ pub(super) struct Import {
 }
 
 impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
-    /// Asks the n-th source.
+    /// Requests an image from `setup.sources[source]`. Terminates if no source remains.
     pub(super) fn import_from(&mut self, source: usize, ctx: &mut Ctx<'_>) {
         let Some(from) = self.setup.sources.get(source) else {
             return self.terminate("NameNode is not formatted.", ctx);
         };
         let (peer, tag) = ((from.process, from.port), Tag::new(tags::IMPORT_SILENCE));
-        let silence = self.options.image_timeout;
+        let idle_timeout = self.options.image_timeout;
         let request = NnHttpMessage::GetImage { bootstrap_standby: true };
-        let get = HttpGet::start(peer, request, silence, tag, ctx);
+        let get = HttpGet::start(peer, request, idle_timeout, tag, ctx);
         self.import = Some(Import { source, get });
     }
 
-    /// A connection's input. False: it is not the import's.
+    /// Handles a connection event. Returns false if it is not the import's.
     pub(super) fn on_import_connection(
         &mut self,
         conn: Conn,
@@ -46,8 +44,8 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
     ) -> bool {
         let Some(import) = &mut self.import else { return false };
         match import.get.on_connection(conn, event, ctx) {
-            GetStep::NotMine => return false,
-            GetStep::Goes => {}
+            GetStep::Unrelated => return false,
+            GetStep::InProgress => {}
             GetStep::Ended(Some(NnHttpMessage::ImageBody(image))) => {
                 self.import = None;
                 let tag = Tag::with(tags::IMPORTED, image.txid);
@@ -61,18 +59,18 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         true
     }
 
-    pub(super) fn on_import_silent(&mut self, ctx: &mut Ctx<'_>) {
+    pub(super) fn on_import_timeout(&mut self, ctx: &mut Ctx<'_>) {
         if let Some(import) = self.import.take() {
             import.get.stop(ctx);
             self.import_from(import.source + 1, ctx);
         }
     }
 
-    /// The image is on the volume: the start goes on as usual.
+    /// Resumes normal startup once the image is stored.
     pub(super) fn on_imported(&mut self, txid: u64, done: bool, ctx: &mut Ctx<'_>) {
         if done && !self.ha_enabled() {
             let (resource, position) = (self.setup.resource, Position(txid));
-            ctx.note(Fact::CopyPromoted { resource, position });
+            ctx.record(HistoryEvent::CopyPromoted { resource, position });
         }
         self.on_image_read(done, ctx);
     }

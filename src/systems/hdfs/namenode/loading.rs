@@ -1,29 +1,24 @@
-//! Loading: selecting streams of the shared journal and applying their edits.
+//! Selects edit streams and replays them, for tailing, failover catch-up and startup.
 //!
-//! Here: one load at a time, for a tail round, a catch-up, a start, or the check before writing.
-//! Never here: when to tail (`tailing`), how streams are found (the shared journal).
-//! Modelled on: Hadoop `EditLogTailer.doTailEdits`, `FSImage.loadEdits`, `FSEditLogLoader` (3.4.1).
+//! Upstream: Hadoop `EditLogTailer.doTailEdits`, `FSImage.loadEdits`, `FSEditLogLoader` (3.4.1).
 
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-use super::procedures::STREAM_LEFT;
+use super::procedures::UNREAD_EDITS;
 use super::shared_journal::{Selection, SharedJournal, Stream};
 use super::{NameNode, tags};
 use crate::engine::ctx::Ctx;
 use crate::engine::process::Tag;
-use crate::history::{ContentHash, Fact, Position};
+use crate::history::{ContentHash, HistoryEvent, Position};
 use crate::protocols::namenode::edit::{Edit, EditOp};
 use crate::protocols::namenode::transition::StepOutcome;
 
-/// For whom.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Purpose {
-    /// A round of the tailer.
     Tail,
     /// A round of `catchupDuringFailover`, with the namesystem lock held.
     CatchUp,
-    /// The start of a NameNode.
     Start,
     /// `openForWrite`: there must be nothing to read beyond the end.
     CheckStreams,
@@ -35,21 +30,20 @@ impl Purpose {
     }
 }
 
-/// How a load ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum LoadEnd {
-    /// So many edits were applied and there is no more.
+pub(super) enum LoadOutcome {
+    /// The number of edits applied.
     Loaded(u64),
-    /// `EditLogInputException`: a stream broke off; a tailer tries again.
-    Broken(&'static str),
-    /// Any other error: the edits do not fit.
-    Unusable(&'static str),
+    /// `EditLogInputException`: a stream failed. The tailer retries.
+    StreamError(&'static str),
+    /// Any other error, such as an edit that cannot be applied.
+    Fatal(&'static str),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum Stage {
     Selecting,
-    /// Waits for the namesystem lock, or (3.3.6) has it before it selects.
+    /// Waiting for the namesystem lock. 3.3.6 instead takes it before selecting.
     Locking(Vec<Stream>),
     Fetching,
     Applying(Arc<[Edit]>),
@@ -65,11 +59,11 @@ struct Load {
     applied: u64,
     /// Whether this load took the namesystem lock.
     locked: bool,
-    /// Whether the stream that is applied ends too soon.
-    breaks_off: bool,
+    /// Whether the current stream ended prematurely.
+    is_truncated: bool,
 }
 
-/// The one load that runs; loads are numbered so that what comes late is known.
+/// The current load. Loads are numbered so that stale events can be ignored.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Loader {
     load: Option<Load>,
@@ -79,7 +73,7 @@ pub(super) struct Loader {
 }
 
 impl Loader {
-    /// What a catch-up has applied, all rounds together.
+    /// Returns and resets the number of edits applied by catch-up.
     pub(super) const fn take_caught_up(&mut self) -> u64 {
         std::mem::replace(&mut self.caught_up, 0)
     }
@@ -96,7 +90,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
             from: self.last_applied,
             applied: 0,
             locked: false,
-            breaks_off: false,
+            is_truncated: false,
         });
         if purpose == Purpose::Tail && self.options.release_3_3 {
             let tag = Tag::with(tags::LOAD_LOCK, self.loader.number);
@@ -106,7 +100,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         }
     }
 
-    /// A start without a shared journal: all that its own directories hold.
+    /// Replays local edits at startup, when there is no shared journal.
     pub(super) fn begin_local_load(&mut self, edits: Arc<[Edit]>) {
         self.loader.number += 1;
         let new = edits.iter().filter(|edit| self.last_applied < edit.txid).count();
@@ -117,7 +111,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
             from: self.last_applied,
             applied: 0,
             locked: false,
-            breaks_off: false,
+            is_truncated: false,
         });
         let tag = Tag::with(tags::LOAD_WORK, self.loader.number);
         self.compute(self.options.costs.replay.times(new as u64), tag);
@@ -158,7 +152,8 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         }
     }
 
-    /// What there is to read. Without a quorum that is nothing: `JournalSet` only warns.
+    /// Handles the selected streams. Without a quorum there are none, since `JournalSet` only logs
+    /// a warning.
     pub(super) fn on_selected(
         &mut self,
         found: Result<Vec<Stream>, &'static str>,
@@ -167,22 +162,22 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         let number = self.loader.number;
         let Some(load) = &mut self.loader.load else { return };
         let streams = match found {
-            Err(why)
+            Err(reason)
                 if load.purpose == Purpose::Tail && !self.options.rules.outlives_lost_quorum =>
             {
-                return self.end_load(LoadEnd::Unusable(why), ctx);
+                return self.end_load(LoadOutcome::Fatal(reason), ctx);
             }
-            Err(why) if load.purpose.is_promotion() && self.options.rules.reads_or_fails => {
+            Err(reason) if load.purpose.is_promotion() && self.options.rules.reads_or_fails => {
                 self.loader.load = None;
-                return self.step_ended(StepOutcome::Failed(why), ctx);
+                return self.finish_current_step(StepOutcome::Failed(reason), ctx);
             }
             found => found.unwrap_or_default(),
         };
         match load.purpose {
             Purpose::CheckStreams => {
                 self.loader.load = None;
-                let outcome = if streams.is_empty() { StepOutcome::Done } else { STREAM_LEFT };
-                self.step_ended(outcome, ctx);
+                let outcome = if streams.is_empty() { StepOutcome::Done } else { UNREAD_EDITS };
+                self.finish_current_step(outcome, ctx);
             }
             Purpose::Tail if !load.locked && !streams.is_empty() => {
                 load.stage = Stage::Locking(streams);
@@ -210,7 +205,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
             }
             Some(_) | None => {
                 let applied = load.applied;
-                self.end_load(LoadEnd::Loaded(applied), ctx);
+                self.end_load(LoadOutcome::Loaded(applied), ctx);
             }
         }
     }
@@ -222,7 +217,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
     ) {
         let Some(load) = &mut self.loader.load else { return };
         match result {
-            Err(why) => self.end_load(LoadEnd::Broken(why), ctx),
+            Err(reason) => self.end_load(LoadOutcome::StreamError(reason), ctx),
             Ok(edits) => {
                 let new = edits.iter().filter(|edit| self.last_applied < edit.txid).count();
                 load.stage = Stage::Applying(edits);
@@ -232,29 +227,29 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         }
     }
 
-    /// What was read before a stream failed is applied, and the next load begins behind it.
-    pub(super) fn on_broke_off(&mut self, edits: Arc<[Edit]>, ctx: &mut Ctx<'_>) {
+    /// Applies the edits read before a stream failed. The next load resumes after them.
+    pub(super) fn on_stream_truncated(&mut self, edits: Arc<[Edit]>, ctx: &mut Ctx<'_>) {
         if let Some(load) = &mut self.loader.load {
-            load.breaks_off = true;
+            load.is_truncated = true;
         }
         self.on_fetched(Ok(edits), ctx);
     }
 
-    /// The replay of a stream is done.
-    pub(super) fn on_load_worked(&mut self, number: u64, ctx: &mut Ctx<'_>) {
+    /// Applies a stream's edits once their processing time has elapsed.
+    pub(super) fn on_replay_timer(&mut self, number: u64, ctx: &mut Ctx<'_>) {
         let limit = self.options.txns_per_lock;
         let Some(load) = self.loader.load.as_mut().filter(|_| number == self.loader.number) else {
             return;
         };
         let stage = std::mem::replace(&mut load.stage, Stage::Fetching);
         let Stage::Applying(edits) = stage else { unreachable!("only a replay takes work") };
-        let (room, breaks_off) = (limit.saturating_sub(load.applied), load.breaks_off);
+        let (max_edits, is_truncated) = (limit.saturating_sub(load.applied), load.is_truncated);
         let before = self.last_applied;
-        match self.replay(&edits, room, ctx) {
-            Ok(applied) if breaks_off && applied < room => {
+        match self.replay(&edits, max_edits, ctx) {
+            Ok(applied) if is_truncated && applied < max_edits => {
                 self.fail_stream(
                     before,
-                    LoadEnd::Broken("an edit log segment ended prematurely"),
+                    LoadOutcome::StreamError("an edit log segment ended prematurely"),
                     ctx,
                 );
             }
@@ -264,21 +259,21 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
                 }
                 self.next_stream(ctx);
             }
-            Err(why) => self.fail_stream(before, LoadEnd::Unusable(why), ctx),
+            Err(reason) => self.fail_stream(before, LoadOutcome::Fatal(reason), ctx),
         }
     }
 
-    /// `loadEditRecords`: applies at most `room` edits that are new, and counts them.
+    /// `loadEditRecords`: applies up to `max_edits` new edits and returns the count.
     fn replay(
         &mut self,
         edits: &[Edit],
-        room: u64,
+        max_edits: u64,
         ctx: &mut Ctx<'_>,
     ) -> Result<u64, &'static str> {
         let first_new = edits.partition_point(|edit| edit.txid <= self.last_applied);
         let mut applied = 0;
         for edit in &edits[first_new..] {
-            if applied == room {
+            if applied == max_edits {
                 break;
             }
             if edit.txid != self.last_applied + 1 {
@@ -292,8 +287,8 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         Ok(applied)
     }
 
-    /// A stream whose replay began behind `before` does not come to its end.
-    fn fail_stream(&mut self, before: u64, end: LoadEnd, ctx: &mut Ctx<'_>) {
+    /// Ends a load that failed mid-stream. `before` is the last txid applied before that stream.
+    fn fail_stream(&mut self, before: u64, end: LoadOutcome, ctx: &mut Ctx<'_>) {
         if !self.options.rules.counts_part_of_a_stream {
             self.last_applied = before;
         }
@@ -302,12 +297,12 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
 
     /// `applyEditLogOp`.
     pub(super) fn apply(&mut self, edit: &Edit, ctx: &mut Ctx<'_>) -> bool {
-        let fits = match edit.op {
+        let applied = match edit.op {
             EditOp::StartLogSegment | EditOp::EndLogSegment => true,
             EditOp::Change(change) => {
-                let fits = self.namespace.apply(change);
-                self.change_blocks(change, edit.call, ctx.now().monotonic);
-                fits
+                let applied = self.namespace.apply(change);
+                self.apply_block_change(change, edit.call, ctx.now().monotonic);
+                applied
             }
         };
         if let Some(call) = edit.call {
@@ -316,15 +311,15 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         self.last_applied = edit.txid;
         let (resource, term) = (self.setup.resource, self.log_term());
         let (position, content) = (Position(edit.txid), ContentHash(edit.content()));
-        ctx.note(Fact::Applied { resource, term, position, content });
-        self.tell_executed(edit.call.map(|call| (call, edit.txid)), ctx);
+        ctx.record(HistoryEvent::Applied { resource, term, position, content });
+        self.record_executed(edit.call.map(|call| (call, edit.txid)), ctx);
         if edit.op == EditOp::EndLogSegment {
-            self.tell_state(ctx);
+            self.record_state(ctx);
         }
-        fits
+        applied
     }
 
-    fn end_load(&mut self, end: LoadEnd, ctx: &mut Ctx<'_>) {
+    fn end_load(&mut self, end: LoadOutcome, ctx: &mut Ctx<'_>) {
         let load = self.loader.load.take().expect("a load ends");
         if load.locked {
             ctx.release(self.threads().namesystem);
@@ -336,25 +331,28 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
             }
             Purpose::CatchUp => {
                 let outcome = match end {
-                    LoadEnd::Loaded(edits) => {
+                    LoadOutcome::Loaded(edits) => {
                         self.loader.caught_up += edits;
                         StepOutcome::Applied(edits)
                     }
-                    LoadEnd::Broken(why) | LoadEnd::Unusable(why) => StepOutcome::Failed(why),
+                    LoadOutcome::StreamError(reason) | LoadOutcome::Fatal(reason) => {
+                        StepOutcome::Failed(reason)
+                    }
                 };
-                self.step_ended(outcome, ctx);
+                self.finish_current_step(outcome, ctx);
             }
             Purpose::Start => self.on_start_loaded(end, ctx),
             Purpose::CheckStreams => unreachable!("nothing is loaded"),
         }
     }
 
-    /// The tailer is interrupted. (While edits are applied nobody else has the lock to do so.)
+    /// Interrupts the tailer's load. The caller holds the namesystem lock, so no edits are being
+    /// applied.
     pub(super) fn cancel_load(&mut self, ctx: &mut Ctx<'_>) {
         let Some(load) = self.loader.load.take() else { return };
         assert!(!load.locked, "whoever interrupts holds the namesystem lock");
         let tag = Tag::with(tags::LOAD_LOCK, self.loader.number);
-        ctx.give_up(self.threads().namesystem, tag);
+        ctx.cancel_acquire(self.threads().namesystem, tag);
         if load.stage == Stage::Selecting
             && let Some(shared) = &mut self.journals.shared
         {

@@ -1,9 +1,7 @@
-//! Local journal: edits in the directories of one NameNode's own volume.
+//! Edit log segments in a NameNode's local directories.
 //!
-//! Here: which files a segment goes through, and what they hold.
-//! Never here: the order of journals, failures of others.
-//! Modelled on: Hadoop `FileJournalManager`, `EditLogFileOutputStream` (3.4.1).
-//! Left out: preallocation of 1 MB chunks; the fsync of `seen_txid` at the start of a segment.
+//! Upstream: Hadoop `FileJournalManager`, `EditLogFileOutputStream` (3.4.1). Not modelled:
+//! preallocation of 1 MB chunks, and the fsync of `seen_txid` when a segment starts.
 
 use std::sync::Arc;
 
@@ -20,7 +18,6 @@ use super::options::LOCAL_EDITS_DIRS_MAX;
 pub(crate) struct EditsRecord {
     /// In order; at least one.
     pub(crate) edits: Arc<[Edit]>,
-    /// Their size.
     pub(crate) bytes: u32,
 }
 
@@ -39,8 +36,8 @@ pub(crate) const fn in_progress(directory: usize, first: u64) -> FileName {
     FileName(IN_PROGRESS[directory], first)
 }
 
-/// `recoverUnfinalizedSegments`: open segments end where their last valid transaction is; empty
-/// ones go.
+/// `recoverUnfinalizedSegments`: finalizes open segments at their last valid txid and deletes empty
+/// ones.
 pub(crate) fn recover(directory: usize, ctx: &mut Ctx<'_>) {
     for open in ctx.files(IN_PROGRESS[directory]) {
         if segment_of(open, ctx).is_some() {
@@ -77,15 +74,20 @@ pub(crate) fn edits(directory: usize, first: u64, ctx: &Ctx<'_>) -> Option<Arc<[
     Some(records.iter().flat_map(|record| record.edits.iter().copied()).collect())
 }
 
-/// The edits of the finalized segment that holds a transaction: an image may end within one.
-pub(crate) fn around(directory: usize, txid: u64, ctx: &Ctx<'_>) -> Option<Arc<[Edit]>> {
+/// The edits of the finalized segment containing `txid`. An image may end mid-segment.
+pub(crate) fn segment_containing(
+    directory: usize,
+    txid: u64,
+    ctx: &Ctx<'_>,
+) -> Option<Arc<[Edit]>> {
     let holds = |(first, last): &(u64, u64)| (*first..=*last).contains(&txid);
     edits(directory, finalized(directory, ctx).into_iter().find(holds)?.0, ctx)
 }
 
-/// With which transaction the newest segment begins, as an operator sees who lists the directory.
-pub(crate) fn newest_segment(world: &World, of: ProcessId) -> Option<u64> {
-    let files = [IN_PROGRESS[0], FINALIZED[0]].into_iter().flat_map(|kind| world.files(of, kind));
+/// The first txid of the latest segment, as an operator would see in a directory listing.
+pub(crate) fn newest_segment(world: &World, namenode: ProcessId) -> Option<u64> {
+    let files =
+        [IN_PROGRESS[0], FINALIZED[0]].into_iter().flat_map(|kind| world.files(namenode, kind));
     files.map(|file| file.1).max()
 }
 

@@ -1,12 +1,12 @@
-//! NameNode: the HDFS master as a process: its servers, locks, threads and files.
+//! The NameNode process: RPC servers, locks, threads and files around `protocols::namenode`.
 //!
-//! Here: the state of one NameNode and the way of an input to the thread that waits for it.
-//! Never here: decisions (`protocols::namenode`), how the shared journal works.
-//! Modelled on: Hadoop `NameNode`, `NameNodeRpcServer`, `FSNamesystem`, `FSImage` (3.4.1, 3.3.6) —
-//! fidelity notes in docs/systems/hdfs-namenode.md.
+//! Upstream: Hadoop `NameNode`, `NameNodeRpcServer`, `FSNamesystem`, `FSImage` (3.4.1, 3.3.6). See
+//! docs/systems/hdfs-namenode.md for fidelity notes.
 
 mod alignment;
 mod blocks;
+#[cfg(test)]
+mod bug_tests;
 mod checkpointing;
 mod client_calls;
 pub mod costs;
@@ -16,23 +16,21 @@ mod import;
 mod journals;
 mod loading;
 pub(crate) mod local_journal;
-pub mod marks;
 mod monitors;
 pub(crate) mod options;
-#[cfg(test)]
-mod planted;
 mod procedures;
 mod quorum;
+#[cfg(test)]
+mod scenario_tests;
 mod shared_edits;
 pub mod shared_journal;
-#[cfg(test)]
-mod stage;
 mod start;
 pub(crate) mod storage;
-#[cfg(test)]
-mod stories;
 mod tags;
 mod tailing;
+#[cfg(test)]
+mod test_harness;
+pub mod tracepoints;
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -43,7 +41,7 @@ pub use shared_edits::INITIALIZE_SHARED_EDITS;
 pub(crate) use tags::SHARED_JOURNAL_TAGS;
 
 use self::client_calls::{ClientCall, Waiter};
-use self::journals::{Ended, Journals};
+use self::journals::{JournalOutcome, Journals};
 use self::options::Options;
 use self::shared_journal::{JournalEvent, SharedJournal};
 use crate::clients::hadoop_ipc::server::IpcServer;
@@ -51,7 +49,7 @@ use crate::collections::OrdMap;
 use crate::engine::ctx::Ctx;
 use crate::engine::process::{ConnEvent, Gate, Input, Process, Resource, Tag};
 use crate::engine::time::SimDuration;
-use crate::history::{ContentHash, Fact, Position, Role, Term};
+use crate::history::{ContentHash, HistoryEvent, Position, Role, Term};
 use crate::protocols::namenode::edit::Edit;
 use crate::protocols::namenode::edit_log::EditLog;
 use crate::protocols::namenode::journal_set::Operation;
@@ -63,11 +61,11 @@ use crate::systems::Inspection;
 use crate::systems::hdfs::api::client_namenode::ClientNamenode;
 use crate::systems::hdfs::api::ha_service::HaService;
 use crate::systems::hdfs::api::namenode_protocol::NamenodeProtocol;
-use crate::systems::registry::NoteSpec;
+use crate::systems::registry::EventSpec;
 
-/// Opens when a NameNode serves as the active one; decides every answer to a client.
+/// Opens when the NameNode starts serving as active. Every client response depends on this gate.
 pub const ROLE_ACTIVE: Gate = Gate::named("nn/role-active");
-/// Locks and pools, made at every start.
+/// Locks and thread pools, created on each start.
 #[derive(Clone, Copy)]
 struct Threads {
     /// `FSNamesystemLock`.
@@ -76,11 +74,11 @@ struct Threads {
     ha_monitor: Resource,
     /// `FSNamesystem.cpLock`.
     cp_lock: Resource,
-    /// What is held while an image is saved: the same.
+    /// Held while saving an image. This is `cp_lock` unless a bug is injected.
     saving_lock: Resource,
     /// `dfs.namenode.handler.count`.
     handlers: Resource,
-    /// The same, or the pool of the service address.
+    /// The service RPC pool, or `handlers` if there is no service address.
     service_handlers: Resource,
 }
 
@@ -96,24 +94,25 @@ pub struct NameNode<S> {
     namenode_server: Option<IpcServer<NamenodeProtocol>>,
     http: http::Http,
     import: Option<import::Import>,
-    /// It runs before the NameNode itself does.
-    tool: Option<shared_edits::Tool>,
+    /// `-initializeSharedEdits`, which runs before the NameNode starts.
+    tool: Option<shared_edits::SharedEditsInitializer>,
 
     state: HaState,
-    /// Under which it writes: the journal's, or how often it was active if the journal has none.
+    /// The writer's term: the journal's epoch or, without epochs, the first txid that this writer
+    /// may use.
     term: Term,
     namespace: Namespace,
     /// The last transaction in `namespace`.
     last_applied: u64,
     retry_cache: RetryCache,
     safe_mode: SafeMode,
-    /// `nameNodeHasResourcesAvailable` is false: safe mode of its own.
+    /// `nameNodeHasResourcesAvailable` is false, which causes a separate kind of safe mode.
     low_on_space: bool,
     /// The transaction of the newest image on the volume.
     checkpoint: u64,
     edit_log: Option<EditLog<Edit, Waiter>>,
     journals: Journals<S>,
-    /// None: there are no DataNodes, and files have no data.
+    /// `None` if the scenario has no DataNodes, in which case files have no data.
     blocks: Option<blocks::Blocks>,
 
     procedures: procedures::Procedures,
@@ -122,21 +121,21 @@ pub struct NameNode<S> {
     loader: loading::Loader,
     checkpointer: checkpointing::CheckpointThread,
     calls: OrdMap<u64, ClientCall>,
-    calls_last: u64,
+    last_call_id: u64,
     alignment: alignment::Alignment,
     /// Calls that hold the namesystem lock and wait for room in the edit queue: at most one.
     blocked: VecDeque<u64>,
-    /// An edit is queued, and the thread waits for a core.
-    sync_thread_wakes: bool,
-    /// Changes of the operation that runs; kept to save allocations.
+    /// The sync thread has been woken and is waiting for a CPU.
+    sync_thread_waking: bool,
+    /// The current operation's changes. Reused to avoid allocation.
     scratch: Vec<Change>,
-    /// Work that threads begin at the end of this step.
+    /// CPU work to start at the end of this step.
     work: Vec<(SimDuration, Tag)>,
     exiting: bool,
 }
 
 impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
-    /// A NameNode that shares `shared` with its peers; without it, it keeps its edits alone.
+    /// Creates a NameNode. HA is enabled if `shared` is set.
     pub fn new(setup: NameNodeSetup, shared: Option<S>) -> NameNode<S> {
         assert!(setup.local_edits_dirs.len() <= LOCAL_EDITS_DIRS_MAX);
         let options = Options::read(&setup.config, setup.rules);
@@ -166,10 +165,10 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
             loader: loading::Loader::default(),
             checkpointer: checkpointing::CheckpointThread::default(),
             calls: OrdMap::new(),
-            calls_last: 0,
+            last_call_id: 0,
             alignment: alignment::Alignment::default(),
             blocked: VecDeque::new(),
-            sync_thread_wakes: false,
+            sync_thread_waking: false,
             scratch: Vec::new(),
             work: Vec::new(),
             exiting: false,
@@ -182,63 +181,61 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         self.threads.expect("made at the start")
     }
 
-    /// Whether the NameNode is one of several.
     fn ha_enabled(&self) -> bool {
         self.journals.shared.is_some()
     }
 
-    /// A thread works for `span`; the timer `tag` goes off when it is done.
-    fn compute(&mut self, span: SimDuration, tag: Tag) {
-        self.work.push((span, tag));
+    /// Schedules CPU work. The timer `tag` fires when it is done.
+    fn compute(&mut self, duration: SimDuration, tag: Tag) {
+        self.work.push((duration, tag));
     }
 
-    /// `terminate(1)`: from now on nothing is answered; the sockets close when the JVM ends.
-    fn terminate(&mut self, why: &'static str, ctx: &mut Ctx<'_>) {
+    /// `terminate(1)`: stops responding immediately. Sockets close when the JVM exits.
+    fn terminate(&mut self, reason: &'static str, ctx: &mut Ctx<'_>) {
         if !self.exiting {
             self.exiting = true;
-            self.say(marks::TERMINATING_NOTE, 0, ctx);
-            ctx.exit_after(self.options.costs.jvm_exit, why);
+            self.record_event(tracepoints::TERMINATING_EVENT, 0, ctx);
+            ctx.exit_after(self.options.costs.jvm_exit, reason);
         }
     }
 
-    /// A line of the timeline.
-    fn say(&self, note: NoteSpec, field: u64, ctx: &mut Ctx<'_>) {
-        ctx.note(Fact::Noted { name: note.note(), fields: [field, 0, 0, 0] });
+    fn record_event(&self, event: EventSpec, field: u64, ctx: &mut Ctx<'_>) {
+        ctx.record(HistoryEvent::Noted { name: event.event_name(), fields: [field, 0, 0, 0] });
     }
 
-    /// What the namespace amounts to at the last transaction applied.
-    fn tell_state(&self, ctx: &mut Ctx<'_>) {
+    /// Records the namespace digest at the last applied txid.
+    fn record_state(&self, ctx: &mut Ctx<'_>) {
         let (resource, position) = (self.setup.resource, Position(self.last_applied));
         let content = ContentHash(self.namespace.digest());
-        ctx.note(Fact::State { resource, position, content, stored: false });
+        ctx.record(HistoryEvent::State { resource, position, content, stored: false });
     }
 
-    /// An answer out of the namespace, of whoever holds itself active.
-    fn tell_served(&self, ctx: &mut Ctx<'_>) {
+    /// Records that a read was served as the active NameNode.
+    fn record_served(&self, ctx: &mut Ctx<'_>) {
         if self.state != HaState::Observer {
             let (resource, position) = (self.setup.resource, Position(self.last_applied));
-            ctx.note(Fact::RoleServed { resource, term: self.term, position });
+            ctx.record(HistoryEvent::RoleServed { resource, term: self.term, position });
         }
     }
 
-    /// An edit is safe or was replayed; if it names a call, that is done now.
-    fn tell_executed(&self, call: Option<(CallKey, u64)>, ctx: &mut Ctx<'_>) {
+    /// Records the execution of the call, if any, behind a durable or replayed edit.
+    fn record_executed(&self, call: Option<(CallKey, u64)>, ctx: &mut Ctx<'_>) {
         if let Some((CallKey { client, call: request }, txid)) = call {
             let (resource, position) = (self.setup.resource, Position(txid));
-            ctx.note(Fact::Executed { resource, position, client, request });
+            ctx.record(HistoryEvent::Executed { resource, position, client, request });
         }
     }
 
-    fn note_role(&self, role: Role, claimed: bool, ctx: &mut Ctx<'_>) {
+    fn record_role(&self, role: Role, claimed: bool, ctx: &mut Ctx<'_>) {
         let (resource, term) = (self.setup.resource, self.term);
-        ctx.note(if claimed {
-            Fact::RoleClaimed { resource, role, term }
+        ctx.record(if claimed {
+            HistoryEvent::RoleClaimed { resource, role, term }
         } else {
-            Fact::RoleLost { resource, role, term }
+            HistoryEvent::RoleLost { resource, role, term }
         });
     }
 
-    /// The term under which entries are known: none, where the journal has no terms.
+    /// The term of log entries in the history, or 0 if the journal has no epochs.
     fn log_term(&self) -> Term {
         Term(self.journals.shared.as_ref().map_or(0, SharedJournal::term))
     }
@@ -250,14 +247,14 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         (conn, event): (crate::engine::process::Conn, ConnEvent),
         ctx: &mut Ctx<'_>,
     ) {
-        let taken = self.journals.shared.as_mut().is_some_and(|s| s.on_input(input, ctx))
+        let handled = self.journals.shared.as_mut().is_some_and(|s| s.on_input(input, ctx))
             || self.client_server.as_mut().is_some_and(|s| s.on_connection(conn, event, ctx))
             || self.ha_server.as_mut().is_some_and(|s| s.on_connection(conn, event, ctx))
             || self.namenode_server.as_mut().is_some_and(|s| s.on_connection(conn, event, ctx))
             || self.blocks.as_mut().is_some_and(|blocks| blocks.on_connection(conn, event, ctx))
             || self.lifeline_server.as_mut().is_some_and(|s| s.on_connection(conn, event, ctx))
             || self.tail.client.on_connection(conn, event, ctx);
-        if taken {
+        if handled {
             return;
         }
         if !self.on_http(conn, event, ctx)
@@ -306,28 +303,28 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
 
     fn on_timer(&mut self, tag: Tag, ctx: &mut Ctx<'_>) {
         match tag.kind {
-            tags::STEP_WORK => self.on_step_worked(tag.arg, ctx),
-            tags::TAIL_PERIOD => self.on_tail_awake(tag.arg, ctx),
-            tags::TAIL_ROLL_LIMIT => self.on_roll_limit(tag.arg, ctx),
-            tags::LOAD_WORK => self.on_load_worked(tag.arg, ctx),
-            tags::CHECKPOINT_PERIOD => self.on_checkpoint_awake(tag.arg, ctx),
+            tags::STEP_WORK => self.on_step_work_done(tag.arg, ctx),
+            tags::TAIL_PERIOD => self.on_tail_timer(tag.arg, ctx),
+            tags::TAIL_ROLL_LIMIT => self.on_roll_timeout(tag.arg, ctx),
+            tags::LOAD_WORK => self.on_replay_timer(tag.arg, ctx),
+            tags::CHECKPOINT_PERIOD => self.on_checkpoint_timer(tag.arg, ctx),
             tags::CHECKPOINT_SAVE => self.on_image_built(tag.arg, ctx),
             tags::SYNC_THREAD => self.on_sync_thread_awake(ctx),
-            tags::ROLLER_PERIOD => self.on_roller_awake(tag.arg, ctx),
+            tags::ROLLER_PERIOD => self.on_roller_timer(tag.arg, ctx),
             tags::RESOURCE_PERIOD => self.on_resource_check(tag.arg, ctx),
-            tags::RESOURCES_TURNED => self.on_resources_turned(tag.arg),
-            tags::SAFE_MODE_POLL => self.watch_safe_mode(ctx),
+            tags::RESOURCES_TURNED => self.on_resources_changed(tag.arg),
+            tags::SAFE_MODE_POLL => self.poll_safe_mode(ctx),
             tags::HEARTBEAT_CHECK => self.on_heartbeat_check(ctx),
             tags::REDUNDANCY => self.on_redundancy(tag.arg, ctx),
             tags::LEASE_CHECK => self.on_lease_check(tag.arg, ctx),
             tags::TRASH_PERIOD => self.on_trash_period(tag.arg, ctx),
             tags::JVM_START => self.on_jvm_started(ctx),
             tags::IMAGE_LOAD => self.on_image_loaded(ctx),
-            tags::IMPORT_SILENCE => self.on_import_silent(ctx),
-            tags::UPLOAD_SILENCE => self.on_transfer_silent(tag, ctx),
+            tags::IMPORT_SILENCE => self.on_import_timeout(ctx),
+            tags::UPLOAD_SILENCE => self.on_upload_timeout(tag, ctx),
             _ => {
                 if self.tail.client.on_timer(tag, ctx) {
-                    self.on_roll_answers(ctx);
+                    self.on_roll_responses(ctx);
                 } else {
                     self.on_shared_input(Input::Timer(tag), ctx);
                 }
@@ -340,11 +337,11 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         let done = outcome == crate::engine::process::DiskOutcome::Done;
         match tag.kind {
             tags::LOCAL_SYNC => {
-                let ended = self.journals.answered(done, ctx);
-                self.on_journals(ended, ctx);
+                let journal_outcome = self.journals.on_result(done, ctx);
+                self.on_journals(journal_outcome, ctx);
             }
             tags::CHECKPOINT_DISK => self.on_image_synced(tag.arg, done, ctx),
-            tags::IMAGE_TAKEN => self.on_image_taken(tag.arg, done, ctx),
+            tags::IMAGE_TAKEN => self.on_uploaded_image_stored(tag.arg, done, ctx),
             tags::HEALTH_DISK => self.on_health_checked(tag.arg, done, ctx),
             tags::RESOURCE_DISK => self.on_resources_checked(tag.arg, done, ctx),
             tags::FORMATTED => {}
@@ -360,41 +357,41 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         }
     }
 
-    /// What the shared journal has to say after any input.
+    /// Handles the shared journal's pending events.
     fn drain_shared(&mut self, ctx: &mut Ctx<'_>) {
         while let Some(event) = self.journals.shared.as_mut().and_then(SharedJournal::event) {
             match event {
                 JournalEvent::Ended(result) if self.tool.is_some() => {
-                    self.on_tool_answered(result.is_ok(), ctx);
+                    self.on_initializer_result(result.is_ok(), ctx);
                 }
                 JournalEvent::Ended(result) => {
-                    let ended = self.journals.answered(result.is_ok(), ctx);
-                    self.on_journals(ended, ctx);
+                    let journal_outcome = self.journals.on_result(result.is_ok(), ctx);
+                    self.on_journals(journal_outcome, ctx);
                 }
                 JournalEvent::Selected(streams) => self.on_selected(streams, ctx),
                 JournalEvent::Fetched(result) => self.on_fetched(result, ctx),
-                JournalEvent::BrokeOff(edits) => self.on_broke_off(edits, ctx),
+                JournalEvent::BrokeOff(edits) => self.on_stream_truncated(edits, ctx),
                 JournalEvent::Probed(healthy) => self.on_shared_probed(healthy, ctx),
             }
         }
     }
 
-    /// An operation of the journal set has ended, or goes on.
-    fn on_journals(&mut self, ended: Option<Ended>, ctx: &mut Ctx<'_>) {
-        match ended {
+    /// Handles the result of a journal set operation, if it has finished.
+    fn on_journals(&mut self, journal_outcome: Option<JournalOutcome>, ctx: &mut Ctx<'_>) {
+        match journal_outcome {
             None => {}
-            Some(Ended::Exit(why)) => self.terminate(why, ctx),
-            Some(Ended::Done(Operation::Flush)) => self.on_flushed(ctx),
-            Some(Ended::Done(Operation::Recover)) => {
-                self.step_ended(StepOutcome::Done, ctx);
+            Some(JournalOutcome::Exit(reason)) => self.terminate(reason, ctx),
+            Some(JournalOutcome::Done(Operation::Flush)) => self.on_flushed(ctx),
+            Some(JournalOutcome::Done(Operation::Recover)) => {
+                self.finish_current_step(StepOutcome::Done, ctx);
             }
-            Some(Ended::Done(Operation::StartSegment)) => {
+            Some(JournalOutcome::Done(Operation::StartSegment)) => {
                 self.edit_log.as_mut().expect("open for writing").segment_started();
-                self.step_ended(StepOutcome::Done, ctx);
+                self.finish_current_step(StepOutcome::Done, ctx);
             }
-            Some(Ended::Done(Operation::Finalize)) => {
+            Some(JournalOutcome::Done(Operation::Finalize)) => {
                 self.edit_log.as_mut().expect("open for writing").segment_ended();
-                self.step_ended(StepOutcome::Done, ctx);
+                self.finish_current_step(StepOutcome::Done, ctx);
             }
         }
     }
@@ -420,7 +417,7 @@ impl<S: SharedJournal + Clone + Send + 'static> Process for NameNode<S> {
             Input::Connection(conn, event) => {
                 self.on_connection(input, (conn, event), ctx);
                 if self.tail.client.has_completed() {
-                    self.on_roll_answers(ctx);
+                    self.on_roll_responses(ctx);
                 }
             }
             Input::Granted(tag) => self.on_granted(tag, ctx),
@@ -433,13 +430,13 @@ impl<S: SharedJournal + Clone + Send + 'static> Process for NameNode<S> {
             }
             Input::Admin(slot) => {
                 ctx.take::<Inspection>(slot);
-                self.tell_state(ctx);
+                self.record_state(ctx);
             }
         }
         self.drain_shared(ctx);
-        self.release_held(ctx);
-        for &(span, tag) in &self.work {
-            ctx.work(span);
+        self.requeue_deferred(ctx);
+        for &(duration, tag) in &self.work {
+            ctx.work(duration);
             ctx.arm(SimDuration::ZERO, tag);
         }
         self.work.clear();

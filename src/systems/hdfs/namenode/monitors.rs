@@ -1,14 +1,11 @@
-//! Monitors: the small periodic threads of a NameNode.
+//! Periodic NameNode threads: log roller, resource monitor, safe mode monitor and trash emptier.
 //!
-//! Here: the roller of an active, the look at the disks, the poll of safe mode, who empties the
-//! trash.
-//! Never here: monitors of DataNodes and their blocks (`blocks`).
-//! Modelled on: Hadoop `NameNodeEditLogRoller`, `NameNodeResourceMonitor`,
+//! Upstream: Hadoop `NameNodeEditLogRoller`, `NameNodeResourceMonitor`,
 //! `BlockManagerSafeMode.SafeModeMonitor`, `TrashPolicyDefault.Emptier` (3.4.1).
 
 use super::procedures::{Caller, ProcedureKind};
 use super::shared_journal::SharedJournal;
-use super::{NameNode, ROLE_ACTIVE, marks, tags};
+use super::{NameNode, ROLE_ACTIVE, tags, tracepoints};
 use crate::engine::ctx::Ctx;
 use crate::engine::process::Tag;
 use crate::engine::time::SimDuration;
@@ -19,18 +16,18 @@ use crate::protocols::namenode::transition::HaState;
 const SAFE_MODE_POLL: SimDuration = SimDuration::from_secs(1);
 
 impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
-    /// An active's monitors; they are known by its term, so that a demotion ends them.
+    /// Starts the active's monitors. Their timers carry the term, so they stop after a demotion.
     pub(super) fn start_monitors(&mut self, ctx: &mut Ctx<'_>) {
         let roller = Tag::with(tags::ROLLER_PERIOD, self.term.0);
         ctx.arm(self.options.autoroll_period, roller);
         self.on_resource_check(self.term.0, ctx);
-        self.watch_safe_mode(ctx);
+        self.poll_safe_mode(ctx);
         self.start_block_monitors(ctx);
-        self.await_trash(ctx);
+        self.schedule_trash_emptier(ctx);
     }
 
-    /// `Trash.Emptier` comes at whole multiples of its interval on the clock.
-    fn await_trash(&self, ctx: &mut Ctx<'_>) {
+    /// `Trash.Emptier` wakes at wall-clock multiples of its interval.
+    fn schedule_trash_emptier(&self, ctx: &mut Ctx<'_>) {
         let period = self.options.trash_period.as_nanos();
         if period != 0 {
             let left = SimDuration::from_nanos(period - ctx.now().wall.as_nanos() % period);
@@ -48,12 +45,12 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         if self.is_active_in(term) {
             if !self.safe_mode.is_on() {
                 let (now, interval) = (ctx.now().wall.as_nanos(), self.options.trash_interval);
-                let [now, interval] = [now, interval.as_nanos()].map(|span| span / 1_000_000_000);
+                let [now, interval] = [now, interval.as_nanos()].map(|nanos| nanos / 1_000_000_000);
                 for change in self.namespace.empty_trash(now, interval) {
-                    self.log_own(&[change], ctx);
+                    self.log_internal(&[change], ctx);
                 }
             }
-            self.await_trash(ctx);
+            self.schedule_trash_emptier(ctx);
         }
         ctx.release(self.threads().namesystem);
     }
@@ -62,14 +59,14 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         self.state == HaState::Active && self.term.0 == term
     }
 
-    /// `NameNodeEditLogRoller`: too many transactions in the open segment.
-    pub(super) fn on_roller_awake(&mut self, term: u64, ctx: &mut Ctx<'_>) {
+    /// `NameNodeEditLogRoller`: rolls if the open segment has too many transactions.
+    pub(super) fn on_roller_timer(&mut self, term: u64, ctx: &mut Ctx<'_>) {
         if !self.is_active_in(term) {
             return;
         }
         let open = self.edit_log.as_ref().map_or(0, |log| log.segment_transactions());
         if self.options.autoroll_txns < open {
-            self.begin_procedure(ProcedureKind::Roll, Caller::Own, ctx);
+            self.begin_procedure(ProcedureKind::Roll, Caller::Internal, ctx);
         }
         ctx.arm(self.options.autoroll_period, Tag::with(tags::ROLLER_PERIOD, term));
     }
@@ -77,16 +74,22 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
     /// `NameNodeResourceMonitor`.
     pub(super) fn on_resource_check(&mut self, term: u64, ctx: &mut Ctx<'_>) {
         if self.is_active_in(term) {
-            ctx.look_for_space(Tag::with(tags::RESOURCE_DISK, term));
+            ctx.check_free_space(Tag::with(tags::RESOURCE_DISK, term));
         }
     }
 
-    pub(super) fn on_resources_checked(&mut self, term: u64, disks: bool, ctx: &mut Ctx<'_>) {
+    pub(super) fn on_resources_checked(
+        &mut self,
+        term: u64,
+        local_disks_ok: bool,
+        ctx: &mut Ctx<'_>,
+    ) {
         if !self.is_active_in(term) {
             return;
         }
-        // 3.4.1 leaves this safe mode by itself, 3.3.6 never does.
-        let low = !self.has_space(disks) || (self.low_on_space && self.options.release_3_3);
+        // 3.4.1 leaves low-resource safe mode automatically; 3.3.6 does not.
+        let low =
+            !self.has_space(local_disks_ok) || (self.low_on_space && self.options.release_3_3);
         let (period, next) = (self.options.resource_period, Tag::with(tags::RESOURCE_PERIOD, term));
         if low != self.low_on_space {
             ctx.arm(SimDuration::ZERO, Tag::with(tags::RESOURCES_TURNED, term));
@@ -94,29 +97,28 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         } else if self.probe_if_full(ctx) {
             ctx.arm(period, next);
         } else {
-            ctx.arm_round(period, next, &[]);
+            ctx.arm_periodic(period, next, &[]);
         }
     }
 
-    /// The check found what the last one had not.
-    pub(super) fn on_resources_turned(&mut self, term: u64) {
+    pub(super) fn on_resources_changed(&mut self, term: u64) {
         if self.is_active_in(term) {
             self.low_on_space = !self.low_on_space;
         }
     }
 
-    /// `leaveSafeMode`: clients that were told to come again are served now.
+    /// `leaveSafeMode`.
     fn on_safe_mode_left(&mut self, ctx: &mut Ctx<'_>) {
-        self.say(marks::SAFE_MODE_LEFT_NOTE, self.namespace.blocks().total(), ctx);
-        ctx.mark(marks::SAFE_MODE_LEFT.mark());
+        self.record_event(tracepoints::SAFE_MODE_LEFT_EVENT, self.namespace.blocks().total(), ctx);
+        ctx.tracepoint(tracepoints::SAFE_MODE_LEFT.tracepoint());
         if self.state == HaState::Active {
             ctx.open_gate(ROLE_ACTIVE);
         }
-        self.care_for_blocks();
+        self.init_replication_queues();
     }
 
     /// Polls while safe mode waits for its extension.
-    pub(super) fn watch_safe_mode(&mut self, ctx: &mut Ctx<'_>) {
+    pub(super) fn poll_safe_mode(&mut self, ctx: &mut Ctx<'_>) {
         if self.safe_mode.check(ctx.now().monotonic) {
             self.on_safe_mode_left(ctx);
         }

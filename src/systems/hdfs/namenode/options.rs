@@ -1,8 +1,6 @@
-//! Options: what a NameNode is told before it starts.
+//! NameNode setup and configuration.
 //!
-//! Here: its place in the nameservice, and every key it reads, read once.
-//! Never here: state.
-//! Modelled on: Hadoop `NameNode.initializeGenericKeys`, `DFSConfigKeys`, `CheckpointConf`.
+//! Upstream: Hadoop `NameNode.initializeGenericKeys`, `DFSConfigKeys`, `CheckpointConf`.
 
 use super::blocks::{BlocksOptions, BlocksSetup};
 use super::costs;
@@ -19,47 +17,47 @@ use crate::protocols::namenode::safe_mode::SafeModeOptions;
 use crate::protocols::namenode::tailer::TailerOptions;
 use crate::systems::hdfs::keys;
 
-/// Most local edits directories of one NameNode.
+/// Maximum local edits directories per NameNode.
 pub const LOCAL_EDITS_DIRS_MAX: usize = 4;
 
-/// An operation of a client writes at most so many edits: two parents, a file and its close.
+/// The worst case is two parent directories, a file and its close.
 pub(super) const EDITS_PER_CALL_MAX: usize = 4;
 
-/// Edits that an observer is trusted to catch up with in each second for which its server keeps a
-/// connection: `ESTIMATED_TRANSACTIONS_PER_SECOND` times `ESTIMATED_SERVER_TIME_MULTIPLIER`.
+/// Edits that an observer is expected to apply per second of the server's idle timeout:
+/// `ESTIMATED_TRANSACTIONS_PER_SECOND` times `ESTIMATED_SERVER_TIME_MULTIPLIER`.
 const CAUGHT_UP_PER_SECOND: u64 = 8_000;
 
-/// Where a NameNode stands, as the builder of a world knows it.
+/// Everything needed to build a NameNode.
 #[derive(Clone, Debug)]
 pub struct NameNodeSetup {
     /// Scoped to the nameservice and the NameNode.
     pub config: Config,
-    /// The nameservice's active role and its log.
+    /// The history resource for the nameservice's active role and edit log.
     pub resource: ResourceName,
-    /// The other NameNodes of the nameservice; none: no HA.
+    /// The other NameNodes of the nameservice. Empty without HA.
     pub peers: Vec<ProcessId>,
-    /// Inodes that the namespace has before the run.
+    /// Number of pre-existing inodes.
     pub base_inodes: u64,
-    /// The DataNodes; none: files have no data.
+    /// The DataNodes, or `None` if files have no data.
     pub blocks: Option<BlocksSetup>,
-    /// Local edits directories, each written after the shared journal: whether it is required. At
-    /// most [`LOCAL_EDITS_DIRS_MAX`].
+    /// Whether each local edits directory is required. They are written after the shared journal.
+    /// At most [`LOCAL_EDITS_DIRS_MAX`].
     pub local_edits_dirs: Vec<bool>,
-    /// Where an operator who starts it on an empty volume takes an image from, in order.
+    /// Image sources to try, in order, when starting on an empty volume.
     pub sources: Vec<ImageSource>,
-    /// The rules that it decides by; a planted bug replaces one.
+    /// NameNode behaviour, including any injected bugs.
     pub rules: Rules,
 }
 
 impl NameNodeSetup {
-    /// The namespace that a format leaves.
+    /// The namespace after formatting.
     pub(super) fn formatted(&self) -> Namespace {
         let blocks = self.blocks.as_ref().map_or(0, |blocks| blocks.base);
         Namespace::formatted(self.base_inodes).with_blocks(blocks)
     }
 }
 
-/// Who has images of a namespace.
+/// A process that serves images of a namespace.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ImageSource {
     /// A NameNode, Secondary NameNode or backup.
@@ -68,19 +66,18 @@ pub struct ImageSource {
     pub port: u16,
 }
 
-/// All that a NameNode reads of its configuration.
 #[derive(Clone, Debug)]
 pub(crate) struct Options {
-    /// Edits are synced by a thread of their own.
+    /// Whether a dedicated thread syncs edits.
     pub(crate) asynclogging: bool,
     pub(crate) queue_limit: usize,
-    /// So many bytes of edits are synced although more are queued.
+    /// Bytes of edits that force a sync even if more are queued.
     pub(crate) buffer_capacity: u64,
     pub(crate) edits_dir_minimum: usize,
     pub(crate) tailer: TailerOptions,
     pub(crate) in_progress: bool,
     pub(crate) roll_attempts: u64,
-    pub(crate) roll_limit: SimDuration,
+    pub(crate) roll_timeout: SimDuration,
     pub(crate) roll_policy: CallPolicy,
     pub(crate) txns_per_lock: u64,
     pub(crate) autoroll_txns: u64,
@@ -96,7 +93,8 @@ pub(crate) struct Options {
     pub(crate) not_active_in_safe_mode: bool,
     pub(crate) automatic_failover: bool,
     pub(crate) starts_as_observer: bool,
-    /// Edits that an observer may lack of what a caller has seen; none: there is no state context.
+    /// Maximum edits by which an observer may trail a client. `None` if the state context is
+    /// disabled.
     pub(crate) lag_max: Option<u64>,
     pub(crate) quota_threads: u64,
     pub(crate) handlers: u32,
@@ -105,10 +103,10 @@ pub(crate) struct Options {
     pub(crate) has_lifeline: bool,
     pub(crate) backlog: u32,
     pub(crate) resource_period: SimDuration,
-    /// A full volume has no free space, which is less than any reserve but none.
+    /// Whether the reserve is non-zero. A full volume fails the resource check only if it is.
     pub(crate) reserves_space: bool,
     pub(crate) retry_cache_expiry: SimDuration,
-    /// How long a file stays in the trash, and how often that is looked at; zero: nobody does.
+    /// Trash retention, followed by the emptier's period. Zero disables the emptier.
     pub(crate) trash_interval: SimDuration,
     pub(crate) trash_period: SimDuration,
     /// 3.3.6 selects the streams to tail under the namesystem lock.
@@ -118,15 +116,14 @@ pub(crate) struct Options {
     pub(crate) costs: Costs,
 }
 
-/// `NameNode.getHttpServerBindAddress`: what comes of opening it.
+/// The effect of `NameNode.getHttpServerBindAddress`.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum HttpPort {
-    /// It is where others look for it.
-    Found,
-    /// It is open, and others call another host.
-    Missed,
-    /// The address is not this host's.
-    Unbound,
+    Reachable,
+    /// The port is open, but peers connect to a different host.
+    Misaddressed,
+    /// The address does not belong to this host.
+    BindFailure,
 }
 
 impl HttpPort {
@@ -136,14 +133,16 @@ impl HttpPort {
             config.get(keys::HADR_NAMENODE_HTTP_ELSEWHERE),
             false
         ) {
-            false => HttpPort::Found,
-            true if config.get(keys::DFS_NAMENODE_HTTP_BIND_HOST).is_empty() => HttpPort::Unbound,
-            true => HttpPort::Missed,
+            false => HttpPort::Reachable,
+            true if config.get(keys::DFS_NAMENODE_HTTP_BIND_HOST).is_empty() => {
+                HttpPort::BindFailure
+            }
+            true => HttpPort::Misaddressed,
         }
     }
 }
 
-/// How long its own work takes.
+/// NameNode processing times.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Costs {
     pub(crate) jvm_start: SimDuration,
@@ -163,21 +162,21 @@ pub(crate) struct Costs {
     pub(crate) clear_queues: SimDuration,
 }
 
-fn share(of: u64, share: Millionths) -> u64 {
-    let whole = u128::from(of) * u128::from(share.0) / 1_000_000;
-    u64::try_from(whole).unwrap_or(u64::MAX)
+fn share(total: u64, share: Millionths) -> u64 {
+    let scaled = u128::from(total) * u128::from(share.0) / 1_000_000;
+    u64::try_from(scaled).unwrap_or(u64::MAX)
 }
 
 impl Options {
-    /// With the rules of the release that the configuration names.
+    /// Reads the configuration and adjusts `rules` for its Hadoop version.
     pub(crate) fn read(config: &Config, mut rules: Rules) -> Options {
         let release_3_3 = config.profile() == keys::HADOOP_3_3;
-        rules.catch_up.in_progress |= release_3_3; // HDFS-16689 came with 3.4
-        let is_mended = config.profile() == keys::HADOOP_3_4_MENDED;
-        rules.shows_durable_only |= is_mended;
-        rules.image_keeps_calls |= is_mended;
-        rules.reads_or_fails |= is_mended;
-        rules.msync_takes_lock |= is_mended;
+        rules.catch_up.in_progress |= release_3_3; // HDFS-16689 was fixed in 3.4
+        let is_patched = config.profile() == keys::HADOOP_3_4_PATCHED;
+        rules.shows_durable_only |= is_patched;
+        rules.image_keeps_calls |= is_patched;
+        rules.reads_or_fails |= is_patched;
+        rules.msync_takes_lock |= is_patched;
         let count = |key| usize::try_from(config.get(key)).unwrap_or(usize::MAX);
         let small = |key| u32::try_from(config.get(key)).unwrap_or(u32::MAX).max(1);
         let queue =
@@ -189,7 +188,8 @@ impl Options {
         let minutes = |key| SimDuration::from_secs(60).times(config.get(key));
         let trash_interval = minutes(keys::FS_TRASH_INTERVAL);
         let trash_period = minutes(keys::FS_TRASH_CHECKPOINT_INTERVAL);
-        let idle_max = CallPolicy::generic(config).max_idle.times(2); // a server's
+        // the server-side idle timeout
+        let idle_max = CallPolicy::generic(config).max_idle.times(2);
         Options {
             http_port: HttpPort::read(config),
             asynclogging: config.get(keys::DFS_NAMENODE_EDITS_ASYNCLOGGING),
@@ -203,7 +203,7 @@ impl Options {
             },
             in_progress: config.get(keys::DFS_HA_TAIL_EDITS_IN_PROGRESS),
             roll_attempts: config.get(keys::DFS_HA_TAIL_EDITS_NAMENODE_RETRIES),
-            roll_limit: config.get(keys::DFS_HA_TAIL_EDITS_ROLLEDITS_TIMEOUT),
+            roll_timeout: config.get(keys::DFS_HA_TAIL_EDITS_ROLLEDITS_TIMEOUT),
             roll_policy: CallPolicy::generic(config).with_rpc_timeout(
                 if (rules.interrupts)(LongCall::Roll) {
                     config.get(keys::DFS_HA_LOG_ROLL_RPC_TIMEOUT)
@@ -293,12 +293,12 @@ impl Costs {
         }
     }
 
-    /// Bytes over a rate.
-    pub(crate) fn write_span(&self, bytes: u64) -> SimDuration {
+    /// Time to write an image of this size.
+    pub(crate) fn write_time(&self, bytes: u64) -> SimDuration {
         SimDuration::from_secs(1).scaled(bytes, self.image_write_rate)
     }
 
-    /// The quota walk of so many inodes.
+    /// Time to recompute quota counts.
     pub(crate) fn quota_walk(&self, inodes: u64, threads: u64) -> SimDuration {
         self.quota_fixed.saturating_add(self.quota.scaled(inodes, threads))
     }

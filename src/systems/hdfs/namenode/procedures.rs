@@ -1,15 +1,14 @@
-//! Procedures: changes of state, log roll and a start alone, step by step.
+//! Executes the steps of HA transitions, log rolls and non-HA startup, in the order set by
+//! `protocols::namenode::transition`.
 //!
-//! Here: what each step does, under which lock, and what the caller hears.
-//! Never here: the order of steps (`protocols::namenode::transition`).
-//! Modelled on: Hadoop `FSNamesystem.startActiveServices/stopActiveServices/rollEditLog`,
+//! Upstream: Hadoop `FSNamesystem.startActiveServices/stopActiveServices/rollEditLog`,
 //! `FSEditLog.openForWrite/rollEditLog` (3.4.1).
 
 use super::client_calls::Waiter;
-use super::journals::Work;
+use super::journals::JournalOp;
 use super::loading::Purpose;
 use super::shared_journal::SharedJournal;
-use super::{NameNode, ROLE_ACTIVE, local_journal, marks, tags};
+use super::{NameNode, ROLE_ACTIVE, local_journal, tags, tracepoints};
 use crate::clients::hadoop_ipc::RemoteException;
 use crate::clients::hadoop_ipc::server::ReplyTo;
 use crate::collections::OrdMap;
@@ -22,28 +21,28 @@ use crate::protocols::namenode::edit::{Edit, EditOp};
 use crate::protocols::namenode::edit_log::EditLog;
 use crate::protocols::namenode::rules::Rules;
 use crate::protocols::namenode::transition::{
-    CHANGE_OF_FOLLOWER, DEMOTION, HaState, NextStep, Procedure, ROLL, START_ALONE, Step,
+    DEMOTION, HaState, NON_HA_START, NextStep, OBSERVER_TRANSITION, Procedure, ROLL, Step,
     StepOutcome,
 };
 use crate::systems::hdfs::api::ha_service::HaResponse;
 use crate::systems::hdfs::api::namenode_protocol::NamenodeResponse;
 
-/// `openForWrite`: an open segment counts, be it empty, for its name begins where this log would.
-pub(super) const STREAM_LEFT: StepOutcome =
+/// The `openForWrite` failure. Even an empty in-progress segment causes it, since its name claims
+/// the next txid.
+pub(super) const UNREAD_EDITS: StepOutcome =
     StepOutcome::Failed("the shared log has edits beyond the last applied txid");
 
-/// Counts the procedures of one life.
+/// Unique within one incarnation.
 pub(super) type ProcedureId = u64;
 
-/// What is to be done.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum ProcedureKind {
     Promotion,
     Demotion,
     /// A standby becomes an observer, or an observer a standby.
-    Follow(HaState),
+    ObserverTransition(HaState),
     Roll,
-    StartAlone,
+    NonHaStart,
 }
 
 impl ProcedureKind {
@@ -51,14 +50,13 @@ impl ProcedureKind {
         match self {
             ProcedureKind::Promotion => rules.promotion,
             ProcedureKind::Demotion => DEMOTION,
-            ProcedureKind::Follow(_) => CHANGE_OF_FOLLOWER,
+            ProcedureKind::ObserverTransition(_) => OBSERVER_TRANSITION,
             ProcedureKind::Roll => ROLL,
-            ProcedureKind::StartAlone => START_ALONE,
+            ProcedureKind::NonHaStart => NON_HA_START,
         }
     }
 }
 
-/// Who waits for the end.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Caller {
     /// A controller; it holds the HA monitors and a service handler.
@@ -66,7 +64,7 @@ pub(super) enum Caller {
     /// A standby or Secondary NameNode; it holds a service handler.
     Namenode(ReplyTo),
     /// A thread of this NameNode.
-    Own,
+    Internal,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -100,14 +98,16 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         self.procedures.running.insert(id, Running { kind, procedure, caller });
         match kind {
             ProcedureKind::Promotion => {
-                ctx.mark(marks::TRANSITION_STARTED.mark());
-                self.say(marks::TRANSITION_NOTE, self.last_applied, ctx);
+                ctx.tracepoint(tracepoints::TRANSITION_STARTED.tracepoint());
+                self.record_event(tracepoints::TRANSITION_EVENT, self.last_applied, ctx);
             }
             ProcedureKind::Demotion => {
-                ctx.mark(marks::DEMOTION_STARTED.mark());
-                self.say(marks::DEMOTION_NOTE, self.last_applied, ctx);
+                ctx.tracepoint(tracepoints::DEMOTION_STARTED.tracepoint());
+                self.record_event(tracepoints::DEMOTION_EVENT, self.last_applied, ctx);
             }
-            ProcedureKind::Follow(_) | ProcedureKind::Roll | ProcedureKind::StartAlone => {}
+            ProcedureKind::ObserverTransition(_)
+            | ProcedureKind::Roll
+            | ProcedureKind::NonHaStart => {}
         }
         self.do_step(id, procedure.step(), ctx);
     }
@@ -116,38 +116,33 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
     pub(super) fn on_procedure_locked(&mut self, id: ProcedureId, ctx: &mut Ctx<'_>) {
         let running = self.procedures.running[&id];
         if running.kind == ProcedureKind::Roll {
-            let refused = self.check_operation().and_then(|()| self.check_safe_mode());
-            if let Err(refused) = refused {
+            let check = self.check_operation().and_then(|()| self.check_safe_mode());
+            if let Err(check) = check {
                 self.procedures.running.remove(&id);
                 ctx.release(self.threads().namesystem);
-                return self.answer_roll(running.caller, Err(refused), ctx);
+                return self.reply_roll(running.caller, Err(check), ctx);
             }
         }
         self.procedures.current = Some(id);
-        self.step_ended_of(id, StepOutcome::Done, ctx);
+        self.finish_step(id, StepOutcome::Done, ctx);
     }
 
-    /// A step's own work is done.
-    pub(super) fn on_step_worked(&mut self, id: ProcedureId, ctx: &mut Ctx<'_>) {
-        self.step_ended_of(id, StepOutcome::Done, ctx);
+    /// A step's CPU work has finished.
+    pub(super) fn on_step_work_done(&mut self, id: ProcedureId, ctx: &mut Ctx<'_>) {
+        self.finish_step(id, StepOutcome::Done, ctx);
     }
 
     /// The step of the procedure that holds the lock has ended.
-    pub(super) fn step_ended(&mut self, outcome: StepOutcome, ctx: &mut Ctx<'_>) {
+    pub(super) fn finish_current_step(&mut self, outcome: StepOutcome, ctx: &mut Ctx<'_>) {
         let id = self.procedures.current.expect("only the holder of the lock uses the journals");
-        self.step_ended_of(id, outcome, ctx);
+        self.finish_step(id, outcome, ctx);
     }
 
-    pub(super) fn step_ended_of(
-        &mut self,
-        id: ProcedureId,
-        outcome: StepOutcome,
-        ctx: &mut Ctx<'_>,
-    ) {
+    pub(super) fn finish_step(&mut self, id: ProcedureId, outcome: StepOutcome, ctx: &mut Ctx<'_>) {
         let running = self.procedures.running.get_mut(&id).expect("it runs");
         match running.procedure.ended(outcome) {
             NextStep::Do(step) => self.do_step(id, step, ctx),
-            NextStep::Exit(why) => self.terminate(why, ctx),
+            NextStep::Exit(reason) => self.terminate(reason, ctx),
             NextStep::Finished => self.procedure_finished(id, ctx),
         }
     }
@@ -157,7 +152,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         match step {
             Step::CancelCheckpoint => {
                 self.cancel_checkpoint(ctx);
-                self.step_ended_of(id, StepOutcome::Done, ctx);
+                self.finish_step(id, StepOutcome::Done, ctx);
             }
             Step::TakeLocks => {
                 ctx.acquire(self.threads().namesystem, Tag::with(tags::PROCEDURE_LOCK, id));
@@ -169,8 +164,11 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
                 self.stop_standby(ctx);
                 // From here on a client's write passes the first check and waits for the lock.
                 let kind = self.procedures.running[&id].kind;
-                self.state =
-                    if let ProcedureKind::Follow(next) = kind { next } else { HaState::Active };
+                self.state = if let ProcedureKind::ObserverTransition(next) = kind {
+                    next
+                } else {
+                    HaState::Active
+                };
                 self.work_on_step(id, costs.stop_standby);
             }
             Step::InitJournals => {
@@ -179,25 +177,28 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
                 }
                 self.work_on_step(id, costs.init_journals);
             }
-            Step::RecoverJournals => self.on_step_journals(Work::Recover, ctx),
+            Step::RecoverJournals => self.run_journal_step(JournalOp::Recover, ctx),
             Step::CatchUp => self.begin_load(Purpose::CatchUp, ctx),
             Step::ReprocessDatanodes => {
-                ctx.mark(marks::CAUGHT_UP.mark());
+                ctx.tracepoint(tracepoints::CAUGHT_UP.tracepoint());
                 let edits = self.loader.take_caught_up();
-                self.say(marks::CAUGHT_UP_NOTE, edits, ctx);
-                ctx.invariant("model/promotion-keeps-good-copies", !self.waits_to_condemn());
-                let outcome = self.lead_blocks();
+                self.record_event(tracepoints::CAUGHT_UP_EVENT, edits, ctx);
+                ctx.invariant(
+                    "model/promotion-keeps-good-copies",
+                    !self.has_outdated_pending_report(),
+                );
+                let outcome = self.activate_block_manager();
                 ctx.invariant("model/promotion-needs-no-datanode", outcome == StepOutcome::Done);
                 if outcome == StepOutcome::Done {
                     self.work_on_step(id, costs.clear_queues);
                 } else {
-                    self.step_ended_of(id, outcome, ctx);
+                    self.finish_step(id, outcome, ctx);
                 }
             }
             Step::CheckStreams => self.check_streams(id, ctx),
             Step::StartSegment => {
                 let txid = self.last_applied + 1;
-                self.on_step_journals(Work::Start { txid }, ctx);
+                self.run_journal_step(JournalOp::Start { txid }, ctx);
             }
             Step::SyncHeader => self.sync_marker(id, EditOp::StartLogSegment, ctx),
             Step::WalkQuota => {
@@ -206,58 +207,59 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
             }
             Step::StartActive => {
                 self.start_active(ctx);
-                self.step_ended_of(id, StepOutcome::Done, ctx);
+                self.finish_step(id, StepOutcome::Done, ctx);
             }
-            Step::StopActive => self.step_ended_of(id, StepOutcome::Done, ctx), // by its term
+            // monitors stop when the term changes
+            Step::StopActive => self.finish_step(id, StepOutcome::Done, ctx),
             Step::SyncTrailer => self.sync_marker(id, EditOp::EndLogSegment, ctx),
             Step::FinalizeSegment => {
-                self.tell_state(ctx); // as whoever replays the segment must find it
+                self.record_state(ctx); // replaying the segment must produce this state
                 let log = self.edit_log.as_ref().expect("open for writing");
                 let first = log.segment_first().expect("a segment is open");
                 let last = log.last();
-                self.on_step_journals(Work::Finalize { first, last }, ctx);
+                self.run_journal_step(JournalOp::Finalize { first, last }, ctx);
             }
             Step::EnterStandby => {
-                self.note_role(Role::Active, false, ctx);
+                self.record_role(Role::Active, false, ctx);
                 self.state = HaState::Standby;
                 self.edit_log = None;
-                self.follow_blocks();
+                self.deactivate_block_manager();
                 if let Some(shared) = &mut self.journals.shared {
                     shared.close_writer(ctx);
                 }
-                self.journals_closed(ctx);
-                self.step_ended_of(id, StepOutcome::Done, ctx);
+                self.on_journals_closed(ctx);
+                self.finish_step(id, StepOutcome::Done, ctx);
             }
             Step::InitJournalsForRead => self.work_on_step(id, costs.init_journals),
             Step::StartStandby => {
                 self.start_standby(ctx);
-                self.step_ended_of(id, StepOutcome::Done, ctx);
+                self.finish_step(id, StepOutcome::Done, ctx);
             }
             Step::Unlock => {
                 self.procedures.current = None;
                 ctx.release(self.threads().namesystem);
-                self.step_ended_of(id, StepOutcome::Done, ctx);
+                self.finish_step(id, StepOutcome::Done, ctx);
             }
         }
     }
 
-    /// A thread has come back from a long call, and can be interrupted now.
-    pub(super) fn thread_is_free(&mut self, ctx: &mut Ctx<'_>) {
+    /// Resumes a transition that was waiting for a standby thread's blocking call.
+    pub(super) fn on_thread_unblocked(&mut self, ctx: &mut Ctx<'_>) {
         if let Some(id) = self.procedures.joining.take() {
             self.do_step(id, Step::StopStandby, ctx);
         }
     }
 
-    fn work_on_step(&mut self, id: ProcedureId, span: SimDuration) {
-        self.compute(span, Tag::with(tags::STEP_WORK, id));
+    fn work_on_step(&mut self, id: ProcedureId, duration: SimDuration) {
+        self.compute(duration, Tag::with(tags::STEP_WORK, id));
     }
 
-    fn on_step_journals(&mut self, work: Work, ctx: &mut Ctx<'_>) {
+    fn run_journal_step(&mut self, work: JournalOp, ctx: &mut Ctx<'_>) {
         let ended = self.journals.begin(work, ctx);
         self.on_journals(ended, ctx);
     }
 
-    /// The end and the start of a segment are edits; the step waits for their flush.
+    /// Logs a segment start or end marker. The step ends when it is flushed.
     fn sync_marker(&mut self, id: ProcedureId, op: EditOp, ctx: &mut Ctx<'_>) {
         let log = self.edit_log.as_mut().expect("open for writing");
         let edit = Edit::new(log.last() + 1, op, None);
@@ -270,16 +272,16 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
     fn stop_standby(&mut self, ctx: &mut Ctx<'_>) {
         self.stop_checkpointer(ctx);
         self.stop_tailer(ctx);
-        self.journals_closed(ctx);
-        self.note_role(Role::Standby, false, ctx);
+        self.on_journals_closed(ctx);
+        self.record_role(Role::Standby, false, ctx);
     }
 
-    /// `FSEditLog#close`. The JVM has one IPC client, which ends with its last proxy; the tailer
-    /// never gives back the one through which it asked for a roll. So the next journals have new
-    /// connections before the first roll, and the old ones after it, dead ones among them.
-    fn journals_closed(&mut self, ctx: &mut Ctx<'_>) {
-        let has_asked = self.tail.client.is_used();
-        if let Some(shared) = self.journals.shared.as_mut().filter(|_| !has_asked) {
+    /// `FSEditLog#close`. The JVM's single IPC client stops when its last proxy is released, but
+    /// the tailer never releases its roll proxy. So until the first roll request, new journals get
+    /// fresh connections. After it they reuse the old ones, which may be dead.
+    fn on_journals_closed(&mut self, ctx: &mut Ctx<'_>) {
+        let has_requested_roll = self.tail.client.is_used();
+        if let Some(shared) = self.journals.shared.as_mut().filter(|_| !has_requested_roll) {
             shared.stop_client(ctx);
         }
     }
@@ -288,36 +290,39 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         let log = EditLog::open_after(self.last_applied, self.options.queue_limit);
         let next = log.last() + 1;
         self.edit_log = Some(log);
-        // A journal without terms: its writer is known by the first transaction it may write.
+        // Without journal epochs, identify the writer by the first txid that it may write.
         let journal_term = self.log_term();
         self.term = if journal_term == Term::default() { Term(next) } else { journal_term };
-        let mut own =
+        let mut local_segments =
             (0..self.journals.local_dirs()).flat_map(|at| local_journal::finalized(at, ctx));
-        if own.any(|(_, last)| mutation!("namenode/ignore-local-edits", next <= last, false)) {
-            self.step_ended_of(id, STREAM_LEFT, ctx); // more than the shared log has kept
+        if local_segments
+            .any(|(_, last)| mutation!("namenode/ignore-local-edits", next <= last, false))
+        {
+            // local edits are ahead of the shared log
+            self.finish_step(id, UNREAD_EDITS, ctx);
         } else if self.journals.shared.is_some() {
             self.begin_load(Purpose::CheckStreams, ctx);
         } else {
-            self.step_ended_of(id, StepOutcome::Done, ctx);
+            self.finish_step(id, StepOutcome::Done, ctx);
         }
     }
 
     fn start_active(&mut self, ctx: &mut Ctx<'_>) {
         self.state = HaState::Active;
-        self.lead_blocks(); // without HA there was no catch-up
+        self.activate_block_manager(); // without HA there was no catch-up
         self.count_after_edits(ctx);
         self.start_monitors(ctx);
-        self.note_role(Role::Active, true, ctx);
-        ctx.mark(marks::ACTIVE.mark());
+        self.record_role(Role::Active, true, ctx);
+        ctx.tracepoint(tracepoints::ACTIVE.tracepoint());
         ctx.open_gate(ROLE_ACTIVE);
     }
 
-    /// `startStandbyServices`: at a start and after a change of state. To the history an observer
-    /// is a standby.
+    /// `startStandbyServices`, at startup and after a transition. The history records an observer
+    /// as a standby.
     pub(super) fn start_standby(&mut self, ctx: &mut Ctx<'_>) {
         self.term = Term::default();
-        self.note_role(Role::Standby, true, ctx);
-        ctx.mark(marks::STANDBY.mark());
+        self.record_role(Role::Standby, true, ctx);
+        ctx.tracepoint(tracepoints::STANDBY.tracepoint());
         self.start_tailer(ctx);
         self.start_checkpointer(ctx);
     }
@@ -325,34 +330,36 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
     fn procedure_finished(&mut self, id: ProcedureId, ctx: &mut Ctx<'_>) {
         let running = self.procedures.running.remove(&id).expect("it ran");
         match running.kind {
-            ProcedureKind::Promotion | ProcedureKind::Demotion | ProcedureKind::Follow(_) => {
+            ProcedureKind::Promotion
+            | ProcedureKind::Demotion
+            | ProcedureKind::ObserverTransition(_) => {
                 let Caller::Ha(reply_to) = running.caller else { return };
-                self.answer_ha(reply_to, Ok(HaResponse::Done), ctx);
+                self.reply_ha(reply_to, Ok(HaResponse::Done), ctx);
             }
             ProcedureKind::Roll => {
-                ctx.mark(marks::ROLLED.mark());
+                ctx.tracepoint(tracepoints::ROLLED.tracepoint());
                 let log = self.edit_log.as_ref().expect("open for writing");
                 let segment = log.segment_first().expect("a segment is open");
                 let rolled = NamenodeResponse::Rolled { checkpoint: self.checkpoint, segment };
-                self.answer_roll(running.caller, Ok(rolled), ctx);
+                self.reply_roll(running.caller, Ok(rolled), ctx);
             }
-            ProcedureKind::StartAlone => self.open_ports(ctx),
+            ProcedureKind::NonHaStart => self.open_ports(ctx),
         }
     }
 
-    fn answer_roll(
+    fn reply_roll(
         &mut self,
         caller: Caller,
-        answer: Result<NamenodeResponse, RemoteException>,
+        result: Result<NamenodeResponse, RemoteException>,
         ctx: &mut Ctx<'_>,
     ) {
         match caller {
             Caller::Namenode(reply_to) => {
                 let server = self.namenode_server.as_ref().expect("a call came in");
-                server.reply(reply_to, answer, ctx);
+                server.reply(reply_to, result, ctx);
                 server.free_handler(ctx);
             }
-            Caller::Own | Caller::Ha(_) => {}
+            Caller::Internal | Caller::Ha(_) => {}
         }
     }
 }

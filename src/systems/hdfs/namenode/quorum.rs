@@ -1,8 +1,6 @@
-//! Quorum: the log that JournalNodes keep, as a NameNode's shared journal.
+//! Adapts `QuorumJournal` to the `SharedJournal` trait.
 //!
-//! Here: the words of one in the words of the other.
-//! Never here: behaviour (`quorum_journal`).
-//! Modelled on: Hadoop `QuorumJournalManager implements JournalManager`.
+//! Upstream: Hadoop `QuorumJournalManager implements JournalManager`.
 
 use super::shared_journal::{FlushBatch, JournalEvent, Selection, SharedJournal, Stream};
 use crate::engine::ctx::Ctx;
@@ -11,7 +9,7 @@ use crate::protocols::qjm::TxId;
 use crate::protocols::qjm::writer::{Outcome, QuorumFailure};
 use crate::systems::hdfs::quorum_journal::{QuorumEvent, QuorumJournal, Readable};
 
-const fn written(outcome: Outcome) -> Result<(), &'static str> {
+const fn write_result(outcome: Outcome) -> Result<(), &'static str> {
     match outcome {
         Outcome::Recovered { .. }
         | Outcome::SegmentStarted
@@ -26,8 +24,8 @@ const fn written(outcome: Outcome) -> Result<(), &'static str> {
     }
 }
 
-const fn stream(of: Readable) -> Stream {
-    Stream { first: of.start.0, last: of.end.0, in_progress: of.in_progress }
+const fn stream(readable: Readable) -> Stream {
+    Stream { first: readable.start.0, last: readable.end.0, in_progress: readable.in_progress }
 }
 
 impl SharedJournal for QuorumJournal {
@@ -93,7 +91,7 @@ impl SharedJournal for QuorumJournal {
     #[inline]
     fn event(&mut self) -> Option<JournalEvent> {
         self.event().map(|event| match event {
-            QuorumEvent::Written(outcome) => JournalEvent::Ended(written(outcome)),
+            QuorumEvent::Written(outcome) => JournalEvent::Ended(write_result(outcome)),
             QuorumEvent::Selected(found) => {
                 let found = found.map(|found| found.into_iter().map(stream).collect());
                 JournalEvent::Selected(

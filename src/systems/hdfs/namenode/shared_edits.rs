@@ -1,28 +1,27 @@
-//! Shared edits: `hdfs namenode -initializeSharedEdits -force`, the way back from lost journals.
+//! `hdfs namenode -initializeSharedEdits -force`, which rebuilds lost JournalNodes. The tool runs
+//! in the NameNode's process, before startup.
 //!
-//! A NameNode has on its own volume only what it wrote as the active one. The tool takes that for
-//! the whole log, and erases what the JournalNodes still have.
+//! A NameNode's local directories hold only the edits it wrote while active. The tool treats them
+//! as the whole log and erases whatever the JournalNodes still have. The scenario must stop and
+//! start the other NameNodes.
 //!
-//! Here: the operator's command; the tool, which runs in the place of its NameNode.
-//! Never here: stopping and starting the other NameNodes (faults of the scenario).
-//! Modelled on: Hadoop `NameNode.initializeSharedEdits`, `copyEditLogSegmentsToSharedDir` (3.4.1).
-//! Left out: a filer's directory.
+//! Upstream: Hadoop `NameNode.initializeSharedEdits`, `copyEditLogSegmentsToSharedDir` (3.4.1). An
+//! NFS shared directory is not supported.
 
 use std::collections::VecDeque;
 
-use super::journals::Work;
+use super::journals::JournalOp;
 use super::shared_journal::{FlushBatch, SharedJournal};
-use super::{NameNode, local_journal, marks, tags};
+use super::{NameNode, local_journal, tags, tracepoints};
 use crate::engine::ctx::Ctx;
 use crate::engine::process::Tag;
 use crate::engine::volume::{FileName, Record};
 use crate::engine::world::World;
-use crate::history::Fact;
+use crate::history::HistoryEvent;
 use crate::mutation;
 use crate::protocols::namenode::edit::EditOp;
 use crate::systems::{CommandSpec, Population};
 
-/// The command.
 pub const INITIALIZE_SHARED_EDITS: CommandSpec = CommandSpec {
     name: "namenode-initialize-shared-edits",
     meaning: "[NAMENODE]: stops the NameNode, formats its JournalNodes, copies its local edits to \
@@ -30,25 +29,29 @@ pub const INITIALIZE_SHARED_EDITS: CommandSpec = CommandSpec {
               nameservice",
     aimed: false,
     tried: ("", &[]),
-    give,
+    give: run_command,
 };
 
-/// So many edits fill the 512 KB of a `QuorumOutputStream`.
+/// The number of edits that fill a `QuorumOutputStream`'s 512 KB buffer.
 const BATCH_EDITS_MAX: usize = 2_600;
 
-/// Stands for the command line of the next start.
-const ASKED: FileName = FileName("-initializeSharedEdits", 0);
+/// A marker file representing the command-line flag for the next start.
+const REQUEST_FILE: FileName = FileName("-initializeSharedEdits", 0);
 
 #[derive(Clone)]
-struct Asked;
+struct Request;
 
-impl Record for Asked {
+impl Record for Request {
     fn bytes(&self) -> u32 {
         0
     }
 }
 
-fn give(world: &mut World, population: &Population, arguments: &[String]) -> Result<bool, String> {
+fn run_command(
+    world: &mut World,
+    population: &Population,
+    arguments: &[String],
+) -> Result<bool, String> {
     let mut namenodes = population.of_role("namenode");
     let chosen = match arguments {
         [name] => namenodes.find(|placed| placed.name == *name),
@@ -66,33 +69,31 @@ fn give(world: &mut World, population: &Population, arguments: &[String]) -> Res
         return Ok(false);
     }
     world.kill(chosen.process);
-    world.write_file(chosen.process, ASKED, Asked);
+    world.write_file(chosen.process, REQUEST_FILE, Request);
     world.start(chosen.process);
     Ok(true)
 }
 
-/// The tool at work.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Tool {
+pub(super) struct SharedEditsInitializer {
     has_formatted: bool,
-    /// The transaction with which the new log ends.
+    /// The last txid of the new log.
     end: u64,
-    /// What the journals are asked for next.
-    left: VecDeque<Work>,
+    pending_ops: VecDeque<JournalOp>,
 }
 
-impl Tool {
-    /// At a start: whether it is the tool that starts.
-    pub(super) fn asked(ctx: &mut Ctx<'_>) -> Option<Tool> {
-        ctx.records::<Asked>(ASKED)?;
-        ctx.remove(ASKED);
-        Some(Tool::default())
+impl SharedEditsInitializer {
+    /// Returns the tool if it was requested for this start, consuming the marker file.
+    pub(super) fn take_request(ctx: &mut Ctx<'_>) -> Option<SharedEditsInitializer> {
+        ctx.records::<Request>(REQUEST_FILE)?;
+        ctx.remove(REQUEST_FILE);
+        Some(SharedEditsInitializer::default())
     }
 }
 
 impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
-    /// The image of this transaction is loaded. No edit is replayed, and nobody looks for a gap
-    /// (measured); every JournalNode must answer.
+    /// Formats the JournalNodes, all of which must respond, and queues the local edits after txid
+    /// `image`. As measured on real Hadoop, edits are neither replayed nor checked for gaps.
     pub(super) fn format_journals(&mut self, image: u64, ctx: &mut Ctx<'_>) {
         let edits = self.recover_local_edits(image, ctx);
         let edits = &edits[mutation!(
@@ -100,20 +101,20 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
             edits.partition_point(|edit| edit.txid <= image),
             edits.len()
         )..];
-        let Tool { left, end, .. } = self.tool.as_mut().expect("it runs");
-        left.push_back(Work::Recover);
+        let SharedEditsInitializer { pending_ops, end, .. } = self.tool.as_mut().expect("it runs");
+        pending_ops.push_back(JournalOp::Recover);
         for segment in edits.chunk_by(|_, next| next.op != EditOp::StartLogSegment) {
             let (first, last) = (segment[0].txid, segment[segment.len() - 1].txid);
-            left.push_back(Work::Start { txid: first });
-            left.extend(segment.chunks(BATCH_EDITS_MAX).map(|batch| {
-                Work::Flush(FlushBatch {
+            pending_ops.push_back(JournalOp::Start { txid: first });
+            pending_ops.extend(segment.chunks(BATCH_EDITS_MAX).map(|batch| {
+                JournalOp::Flush(FlushBatch {
                     segment: first,
                     first: batch[0].txid,
                     edits: batch.into(),
                     bytes: batch.iter().map(|edit| u64::from(edit.bytes())).sum(),
                 })
             }));
-            left.push_back(Work::Finalize { first, last });
+            pending_ops.push_back(JournalOp::Finalize { first, last });
         }
         *end = edits.last().map_or(image, |edit| edit.txid);
         let shared = self.journals.shared.as_mut().expect("the command has looked");
@@ -121,24 +122,24 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         shared.format(ctx);
     }
 
-    /// The journals have done what the tool asked for, or have not.
-    pub(super) fn on_tool_answered(&mut self, is_done: bool, ctx: &mut Ctx<'_>) {
-        if !is_done {
+    /// Handles the result of a journal operation and starts the next.
+    pub(super) fn on_initializer_result(&mut self, succeeded: bool, ctx: &mut Ctx<'_>) {
+        if !succeeded {
             return self.terminate("Could not initialize shared edits dir", ctx);
         }
         let (Some(tool), Some(shared)) = (&mut self.tool, &mut self.journals.shared) else {
             return;
         };
         if !std::mem::replace(&mut tool.has_formatted, true) {
-            ctx.note(Fact::Formatted { resource: self.setup.resource });
+            ctx.record(HistoryEvent::Formatted { resource: self.setup.resource });
         }
-        if let Some(work) = tool.left.pop_front() {
-            return work.ask_of(shared, ctx);
+        if let Some(work) = tool.pending_ops.pop_front() {
+            return work.run_on(shared, ctx);
         }
         shared.close_writer(ctx);
         let end = tool.end;
         self.tool = None;
-        self.say(marks::SHARED_EDITS_NOTE, end, ctx);
+        self.record_event(tracepoints::SHARED_EDITS_EVENT, end, ctx);
         ctx.arm(self.options.costs.jvm_start, Tag::new(tags::JVM_START));
     }
 }

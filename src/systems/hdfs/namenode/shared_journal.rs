@@ -1,8 +1,6 @@
-//! Shared journal: the log that the NameNodes of a nameservice share, whatever keeps it.
+//! The interface to a nameservice's shared edit log, implemented by QJM and NFS.
 //!
-//! Here: what a NameNode asks of it and what it answers; which kinds there are.
-//! Never here: how a kind does it (`qjm_writer`, `nfs`).
-//! Modelled on: Hadoop `JournalManager`, `FileJournalManager`, `QuorumJournalManager`.
+//! Upstream: Hadoop `JournalManager`, `FileJournalManager`, `QuorumJournalManager`.
 
 use std::sync::Arc;
 
@@ -10,7 +8,7 @@ use crate::engine::ctx::Ctx;
 use crate::engine::process::{Input, Tag};
 use crate::protocols::namenode::edit::Edit;
 
-/// One run of edits that can be read (`EditLogInputStream`).
+/// A readable range of edits (`EditLogInputStream`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Stream {
     /// First transaction.
@@ -24,39 +22,38 @@ pub struct Stream {
 /// Edits to be flushed.
 #[derive(Clone, Debug)]
 pub struct FlushBatch {
-    /// The open segment.
+    /// First txid of the open segment.
     pub segment: u64,
     /// First transaction.
     pub first: u64,
     /// At least one, in order.
     pub edits: Arc<[Edit]>,
-    /// Their size.
     pub bytes: u64,
 }
 
-/// What to select.
+/// Arguments of `selectInputStreams`.
 #[derive(Clone, Copy, Debug)]
 pub struct Selection {
     /// First transaction wanted.
     pub from: u64,
-    /// Whether the open segment counts.
+    /// Whether to include the in-progress segment.
     pub in_progress_ok: bool,
     /// Whether only what a quorum holds may be read.
     pub only_durable: bool,
 }
 
-/// What a shared journal tells its NameNode.
+/// The result of a shared journal operation.
 #[derive(Clone, Debug)]
 pub enum JournalEvent {
     /// Format, recover, start, flush or finalize has ended.
     Ended(Result<(), &'static str>),
-    /// What can be read, or that no quorum said.
+    /// The readable streams, or an error if no quorum responded.
     Selected(Result<Vec<Stream>, &'static str>),
     /// The edits of a stream, in order; an error is an `EditLogInputException`.
     Fetched(Result<Arc<[Edit]>, &'static str>),
-    /// The first edits of a stream, and that exception behind them.
+    /// The edits read before an `EditLogInputException`.
     BrokeOff(Arc<[Edit]>),
-    /// The state of its volume, if it has one that the NameNode looks at.
+    /// Whether the shared volume has free space.
     Probed(bool),
 }
 
@@ -67,33 +64,34 @@ pub trait SharedJournal {
     fn open_for_write(&mut self, ctx: &mut Ctx<'_>);
     /// The writer is done (`close`, after its last segment was finalized).
     fn close_writer(&mut self, ctx: &mut Ctx<'_>);
-    /// It was closed, and no other proxy keeps the JVM's IPC client alive.
+    /// Stops the JVM's IPC client, after the journal is closed and no other proxy uses it.
     fn stop_client(&mut self, _ctx: &mut Ctx<'_>) {}
-    /// `format`, of a journal that is no file.
+    /// `format`. Does nothing for a file-based journal.
     fn format(&mut self, _ctx: &mut Ctx<'_>) {}
     /// `recoverUnfinalizedSegments`.
     fn recover(&mut self, ctx: &mut Ctx<'_>);
-    /// The writer's term, once recovered; 0 if the journal knows none.
+    /// The writer's epoch after recovery, or 0 if the journal has no epochs.
     fn term(&self) -> u64;
     /// `startLogSegment`.
     fn start_segment(&mut self, txid: u64, ctx: &mut Ctx<'_>);
-    /// `flushAndSync` of a ready buffer that holds something.
+    /// `flushAndSync` of a non-empty buffer.
     fn flush(&mut self, batch: FlushBatch, ctx: &mut Ctx<'_>);
     /// `finalizeLogSegment`.
     fn finalize(&mut self, first: u64, last: u64, ctx: &mut Ctx<'_>);
-    /// `purgeLogsOlderThan`; nobody waits for it.
+    /// `purgeLogsOlderThan`. Produces no event.
     fn purge(&mut self, min: u64, ctx: &mut Ctx<'_>);
     /// `selectInputStreams`.
     fn select(&mut self, selection: Selection, ctx: &mut Ctx<'_>);
     /// Reads a stream that was selected.
     fn fetch(&mut self, stream: Stream, ctx: &mut Ctx<'_>);
-    /// The reading thread was interrupted: no event will come.
+    /// Cancels the current read, which then produces no event.
     fn cancel_read(&mut self, ctx: &mut Ctx<'_>);
-    /// `NameNodeResourceChecker`: looks at the volume, if it is a mounted one. False: it is none.
+    /// `NameNodeResourceChecker`: starts a free space check. Returns false if the journal is not a
+    /// mounted volume.
     fn probe(&mut self, _ctx: &mut Ctx<'_>) -> bool {
         false
     }
-    /// An input. False: it is none of this journal's.
+    /// Handles an input. Returns false if it is not this journal's.
     fn on_input(&mut self, input: Input, ctx: &mut Ctx<'_>) -> bool;
     /// The next event.
     fn event(&mut self) -> Option<JournalEvent>;

@@ -1,25 +1,22 @@
-//! Start: from the JVM to the state in which calls are taken.
+//! NameNode startup: creates locks and pools, loads the image and edits, then opens the ports.
 //!
-//! Here: locks and pools, image, edits, ports.
-//! Never here: transitions later in life.
-//! Modelled on: Hadoop `NameNode.initialize`, `FSNamesystem.loadFromDisk`, `FSImage.loadFSImage`
-//! (3.4.1).
-//! Left out: saving the namespace at start when the image is stale.
+//! Upstream: Hadoop `NameNode.initialize`, `FSNamesystem.loadFromDisk`, `FSImage.loadFSImage`
+//! (3.4.1). Saving the namespace at startup when the image is stale is not modelled.
 
 use std::sync::Arc;
 
-use super::loading::LoadEnd;
+use super::loading::LoadOutcome;
 use super::options::HttpPort;
 use super::procedures::{Caller, ProcedureKind};
-use super::shared_edits::Tool;
+use super::shared_edits::SharedEditsInitializer;
 use super::shared_journal::SharedJournal;
 use super::storage::{self, ImageRecord};
-use super::{NameNode, Threads, local_journal, marks, tags};
+use super::{NameNode, Threads, local_journal, tags, tracepoints};
 use crate::clients::hadoop_ipc::server::IpcServer;
 use crate::collections::OrdMap;
 use crate::engine::ctx::Ctx;
 use crate::engine::process::{Port, Tag};
-use crate::history::{Fact, Position};
+use crate::history::{HistoryEvent, Position};
 use crate::protocols::namenode::edit::Edit;
 use crate::protocols::namenode::image::Image;
 use crate::protocols::namenode::safe_mode::SafeMode;
@@ -31,7 +28,7 @@ use crate::systems::hdfs::api::nn_http::NnHttp;
 
 impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
     pub(super) fn on_started(&mut self, ctx: &mut Ctx<'_>) {
-        ctx.mark(marks::STARTED.mark());
+        ctx.tracepoint(tracepoints::STARTED.tracepoint());
         let handlers = ctx.pool("namenode handlers", self.options.handlers);
         let namesystem = ctx.lock("namesystem lock");
         let ha_monitor = ctx.lock("namenode ha monitor");
@@ -43,26 +40,26 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
             saving_lock: if self.options.rules.saves_beside_calls { cp_lock } else { namesystem },
             handlers,
             service_handlers: match self.options.service_handlers {
-                Some(places) => ctx.pool("namenode service handlers", places),
+                Some(count) => ctx.pool("namenode service handlers", count),
                 None => handlers,
             },
         });
         if ctx.starts() == 1 && storage::newest(ctx).is_none() {
-            // The world begins with formatted NameNodes; a wiped volume stays wiped.
+            // Format only on the first start, so that a wiped volume stays empty.
             let image = Arc::new(Image::formatted(self.setup.formatted()));
             ctx.append(storage::file(0), ImageRecord(image));
             ctx.sync(storage::file(0), Tag::new(tags::FORMATTED));
         }
-        self.tool = Tool::asked(ctx);
+        self.tool = SharedEditsInitializer::take_request(ctx);
         ctx.arm(self.options.costs.jvm_start, Tag::new(tags::JVM_START));
     }
 
     pub(super) fn on_jvm_started(&mut self, ctx: &mut Ctx<'_>) {
         if self.tool.is_none() {
             match self.options.http_port {
-                HttpPort::Found => ctx.listen::<NnHttp>(Port(HTTP_PORT)),
-                HttpPort::Missed => {}
-                HttpPort::Unbound => {
+                HttpPort::Reachable => ctx.listen::<NnHttp>(Port(HTTP_PORT)),
+                HttpPort::Misaddressed => {}
+                HttpPort::BindFailure => {
                     return self.terminate("BindException: cannot bind to the HTTP address", ctx);
                 }
             }
@@ -80,8 +77,8 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         match storage::newest(ctx).filter(|_| done) {
             Some(image) => {
                 let inodes = image.namespace.inodes();
-                let span = self.options.costs.image_load.times(inodes);
-                self.compute(span, Tag::new(tags::IMAGE_LOAD));
+                let duration = self.options.costs.image_load.times(inodes);
+                self.compute(duration, Tag::new(tags::IMAGE_LOAD));
             }
             None => self.terminate("Failed to load FSImage file, see error(s) above", ctx),
         }
@@ -97,12 +94,12 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
             blocks.leases.load(&image.open_files, ctx.now().monotonic);
         }
         if let Some(calls) = &image.calls {
-            self.retry_cache.recall(calls, ctx.now().monotonic);
+            self.retry_cache.restore(calls, ctx.now().monotonic);
         }
         self.last_applied = image.txid;
         self.checkpoint = image.txid;
         let (resource, position) = (self.setup.resource, Position(image.txid));
-        ctx.note(Fact::Restored { resource, position });
+        ctx.record(HistoryEvent::Restored { resource, position });
         self.http.checkpoint_at = ctx.now().monotonic;
         if self.journals.shared.is_some() {
             self.begin_load(super::loading::Purpose::Start, ctx);
@@ -112,7 +109,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         }
     }
 
-    /// All edits after the image, of any directory.
+    /// Recovers all local directories and merges their segments that end after txid `image`.
     pub(super) fn recover_local_edits(&self, image: u64, ctx: &mut Ctx<'_>) -> Arc<[Edit]> {
         let mut edits: OrdMap<u64, Edit> = OrdMap::new();
         for directory in 0..self.journals.local_dirs() {
@@ -128,23 +125,25 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         edits.into_values().collect()
     }
 
-    pub(super) fn on_start_loaded(&mut self, end: LoadEnd, ctx: &mut Ctx<'_>) {
+    pub(super) fn on_start_loaded(&mut self, end: LoadOutcome, ctx: &mut Ctx<'_>) {
         match end {
-            LoadEnd::Loaded(_) => {}
-            LoadEnd::Broken(why) | LoadEnd::Unusable(why) => return self.terminate(why, ctx),
+            LoadOutcome::Loaded(_) => {}
+            LoadOutcome::StreamError(reason) | LoadOutcome::Fatal(reason) => {
+                return self.terminate(reason, ctx);
+            }
         }
-        // No DataNode has reported yet; where there are none, nothing has to be.
+        // Without DataNodes there are no block reports to wait for.
         let blocks = self.blocks.as_ref().map_or(0, |_| self.namespace.blocks().total());
         self.safe_mode = SafeMode::activate(self.options.safe_mode, blocks);
-        self.watch_safe_mode(ctx);
-        self.start_blocks(ctx);
+        self.poll_safe_mode(ctx);
+        self.schedule_heartbeat_check(ctx);
         if self.ha_enabled() {
             self.open_ports(ctx);
             let observes = self.options.starts_as_observer;
             self.state = if observes { HaState::Observer } else { HaState::Standby };
             self.start_standby(ctx);
         } else {
-            self.begin_procedure(ProcedureKind::StartAlone, Caller::Own, ctx);
+            self.begin_procedure(ProcedureKind::NonHaStart, Caller::Internal, ctx);
         }
     }
 
@@ -156,7 +155,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         self.ha_server =
             Some(IpcServer::listen(port(HA_PORT), service_handlers, tags::HA_HANDLER, ctx));
         if self.options.has_lifeline {
-            // More handlers would wait for the HA monitor.
+            // One handler suffices, since calls are serialized by the HA monitor.
             let handler = ctx.pool("namenode lifeline handler", 1);
             let server =
                 IpcServer::listen(port(LIFELINE_PORT), handler, tags::LIFELINE_HANDLER, ctx);

@@ -1,8 +1,6 @@
-//! Storage: the images on a NameNode's volume.
+//! Image files on a NameNode's volume, and their retention.
 //!
-//! Here: what an image file is, the newest one, and which are purged.
-//! Never here: saving and sending (`checkpointing`, `http`).
-//! Modelled on: Hadoop `NNStorage`, `FSImage`, `NNStorageRetentionManager` (3.4.1).
+//! Upstream: Hadoop `NNStorage`, `FSImage`, `NNStorageRetentionManager` (3.4.1).
 
 use std::sync::Arc;
 
@@ -11,10 +9,10 @@ use crate::engine::volume::{FileName, Record};
 use crate::protocols::namenode::checkpoint::Retention;
 use crate::protocols::namenode::image::Image;
 
-/// `fsimage_<txid>`; the number is the transaction.
+/// `fsimage_<txid>`.
 const FSIMAGE: &str = "fsimage";
 
-/// An image on a volume. The time of its bytes is spent by whoever serializes it.
+/// A stored image. The caller accounts for the time to write its contents.
 #[derive(Clone, Debug)]
 pub(crate) struct ImageRecord(pub(crate) Arc<Image>);
 
@@ -35,7 +33,7 @@ pub(crate) fn newest(ctx: &Ctx<'_>) -> Option<Arc<Image>> {
     Some(Arc::clone(&ctx.records::<ImageRecord>(name)?.last()?.0))
 }
 
-/// Drops images that are not retained; gives the oldest one kept.
+/// Deletes images beyond the retention limit. Returns the oldest remaining txid.
 pub(crate) fn purge_images(retention: &Retention, ctx: &mut Ctx<'_>) -> Option<u64> {
     let images: Vec<u64> = ctx.files(FSIMAGE).into_iter().map(|name| name.1).collect();
     let oldest = retention.oldest_image_kept(images.clone())?;

@@ -1,15 +1,12 @@
-//! Tags: what a NameNode's timers, grants and disk operations are known by.
-//!
-//! Here: one number and one name for each.
-//! Never here: what is done then.
-//! Modelled on: Hadoop's thread and lock names, for timelines.
+//! Tag kinds for the NameNode's timers, lock grants and disk operations, named after Hadoop's
+//! threads and locks.
 
 /// Declares kinds of tags with the names that phases and timelines print.
 macro_rules! tags {
     ($($name:ident = $kind:literal: $text:literal,)+) => {
         $(pub(super) const $name: u32 = $kind;)+
 
-        /// The printed name of a kind; none: an embedded client's.
+        /// The display name of a kind, or `None` if it belongs to an embedded client.
         pub(super) const fn name(kind: u32) -> Option<&'static str> {
             match kind {
                 $($kind => Some($text),)+
@@ -64,7 +61,7 @@ tags! {
     LIFELINE_HANDLER = 42: "namenode lifeline rpc handler",
 }
 
-/// First kind of the client that asks the active to roll.
+/// The first kind reserved for the tailer's IPC client.
 pub(super) const ROLL_CLIENT: u32 = 100;
-/// First kind of the shared journal's tags; it may use all from there on.
+/// This and all higher kinds are reserved for the shared journal.
 pub(crate) const SHARED_JOURNAL_TAGS: u32 = 200;

@@ -1,12 +1,11 @@
-//! Tailing: the thread of a standby that follows the shared log and has the active roll it.
+//! The standby's tailer thread, which triggers log rolls and loads new edits.
+//! `protocols::namenode::tailer` sets the timing.
 //!
-//! Here: its rounds, the roll call, its interruption.
-//! Never here: the rules of a round (`protocols::namenode::tailer`), loading (`loading`).
-//! Modelled on: Hadoop `EditLogTailer`, `MultipleNameNodeProxy` (3.4.1).
+//! Upstream: Hadoop `EditLogTailer`, `MultipleNameNodeProxy` (3.4.1).
 
-use super::loading::{LoadEnd, Purpose};
+use super::loading::{LoadOutcome, Purpose};
 use super::shared_journal::SharedJournal;
-use super::{NameNode, marks, tags};
+use super::{NameNode, tags, tracepoints};
 use crate::clients::hadoop_ipc::client::IpcClient;
 use crate::clients::hadoop_ipc::{CallId, CallOutcome, ConnectionKey, ServerAddress};
 use crate::engine::ctx::Ctx;
@@ -17,7 +16,6 @@ use crate::systems::hdfs::api::namenode_protocol::{
     NAMENODE_PORT, NamenodeProtocol, NamenodeRequest,
 };
 
-/// What the thread does.
 #[derive(Clone, Copy, Debug)]
 enum State {
     Off,
@@ -26,7 +24,7 @@ enum State {
     Rolling {
         call: CallId,
         attempts: u64,
-        limit: Timer,
+        timeout: Timer,
     },
     /// Waits for the checkpoint lock.
     Locking,
@@ -34,12 +32,12 @@ enum State {
     Tailing,
 }
 
-/// The tailer's thread and the proxy with which it asks for a roll.
+/// The tailer thread and its RPC client for log rolls.
 #[derive(Clone)]
 pub(super) struct TailThread {
     state: State,
     tailer: Option<Tailer>,
-    /// Counts waits, so that what comes late is known.
+    /// Incremented for each wait, so that stale timers and grants can be ignored.
     serial: u64,
     /// The peer that is asked next.
     peer: usize,
@@ -54,27 +52,27 @@ impl TailThread {
 }
 
 impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
-    /// The standby state is entered: the first round comes at once.
+    /// Starts the tailer, which polls immediately.
     pub(super) fn start_tailer(&mut self, ctx: &mut Ctx<'_>) {
         let now = ctx.now().monotonic;
         self.tail.tailer = Some(Tailer::new(self.options.tailer, now));
         self.tail_round(ctx);
     }
 
-    /// `stop`: interrupted wherever it waits, and joined.
+    /// `stop`: interrupts and joins the thread.
     pub(super) fn stop_tailer(&mut self, ctx: &mut Ctx<'_>) {
         match self.tail.state {
             State::Off => {}
             State::Asleep(timer) => {
                 ctx.cancel(timer);
             }
-            State::Rolling { call, limit, .. } => {
-                ctx.cancel(limit);
+            State::Rolling { call, timeout, .. } => {
+                ctx.cancel(timeout);
                 self.tail.client.abandon(call, ctx);
             }
             State::Locking => {
                 let tag = Tag::with(tags::TAIL_CP_LOCK, self.tail.serial);
-                ctx.give_up(self.threads().cp_lock, tag);
+                ctx.cancel_acquire(self.threads().cp_lock, tag);
             }
             State::Tailing => {
                 self.cancel_load(ctx);
@@ -86,7 +84,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         self.tail.tailer = None;
     }
 
-    pub(super) fn on_tail_awake(&mut self, serial: u64, ctx: &mut Ctx<'_>) {
+    pub(super) fn on_tail_timer(&mut self, serial: u64, ctx: &mut Ctx<'_>) {
         if serial == self.tail.serial {
             self.tail_round(ctx);
         }
@@ -104,47 +102,46 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
 
     /// `triggerActiveLogRoll`.
     fn trigger_roll(&mut self, ctx: &mut Ctx<'_>) {
-        ctx.mark(marks::ROLL_TRIGGERED.mark());
+        ctx.tracepoint(tracepoints::ROLL_TRIGGERED.tracepoint());
         self.tail.serial += 1;
         let tag = Tag::with(tags::TAIL_ROLL_LIMIT, self.tail.serial);
-        let limit = ctx.arm(self.options.roll_limit, tag);
-        self.ask_for_roll(1, limit, ctx);
+        let timeout = ctx.arm(self.options.roll_timeout, tag);
+        self.request_roll(1, timeout, ctx);
     }
 
-    fn ask_for_roll(&mut self, attempts: u64, limit: Timer, ctx: &mut Ctx<'_>) {
+    fn request_roll(&mut self, attempts: u64, timeout: Timer, ctx: &mut Ctx<'_>) {
         let peers = &self.setup.peers;
         let process = peers[self.tail.peer % peers.len()];
         let server = ServerAddress { process, port: NAMENODE_PORT };
         let key = ConnectionKey { server, user: 0, policy: self.options.roll_policy };
         let call = self.tail.client.call(key, NamenodeRequest::RollEditLog, ctx);
-        self.tail.state = State::Rolling { call, attempts, limit };
+        self.tail.state = State::Rolling { call, attempts, timeout };
     }
 
-    /// Answers that came to the roll proxy.
     #[cold]
-    pub(super) fn on_roll_answers(&mut self, ctx: &mut Ctx<'_>) {
+    pub(super) fn on_roll_responses(&mut self, ctx: &mut Ctx<'_>) {
         while let Some(completion) = self.tail.client.completed() {
-            let State::Rolling { call, attempts, limit } = self.tail.state else { continue };
+            let State::Rolling { call, attempts, timeout } = self.tail.state else { continue };
             if completion.call != call {
                 continue;
             }
             match completion.outcome {
                 CallOutcome::Reply(_) => {
-                    ctx.cancel(limit);
+                    ctx.cancel(timeout);
                     let now = ctx.now().monotonic;
                     if let Some(tailer) = &mut self.tail.tailer {
                         tailer.rolled(now);
                     }
                     self.tail_after_roll(ctx);
                 }
-                // Whatever went wrong: the next in turn, some rounds of them.
+                // After any error, try the next peer, up to `roll_attempts` times each.
                 CallOutcome::Remote(_) | CallOutcome::Failed(_) => {
                     self.tail.peer += 1;
                     let peers = self.setup.peers.len() as u64;
                     if attempts < self.options.roll_attempts * peers {
-                        self.ask_for_roll(attempts + 1, limit, ctx);
+                        self.request_roll(attempts + 1, timeout, ctx);
                     } else {
-                        ctx.cancel(limit);
+                        ctx.cancel(timeout);
                         self.tail_after_roll(ctx);
                     }
                 }
@@ -152,12 +149,12 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         }
     }
 
-    /// `dfs.ha.tail-edits.rolledits.timeout`: the call is interrupted, the round goes on.
-    pub(super) fn on_roll_limit(&mut self, serial: u64, ctx: &mut Ctx<'_>) {
+    /// `dfs.ha.tail-edits.rolledits.timeout`: abandons the call and continues tailing.
+    pub(super) fn on_roll_timeout(&mut self, serial: u64, ctx: &mut Ctx<'_>) {
         let State::Rolling { call, .. } = self.tail.state else { return };
         if serial == self.tail.serial && (self.options.rules.interrupts)(LongCall::Roll) {
             self.tail.client.abandon(call, ctx);
-            self.tail.peer += 1; // another one next time
+            self.tail.peer += 1; // try another peer next time
             self.tail_after_roll(ctx);
         }
     }
@@ -166,7 +163,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         self.tail.serial += 1;
         self.tail.state = State::Locking;
         ctx.acquire(self.threads().cp_lock, Tag::with(tags::TAIL_CP_LOCK, self.tail.serial));
-        self.thread_is_free(ctx);
+        self.on_thread_unblocked(ctx);
     }
 
     /// Whether the thread waits for an answer and cannot be interrupted.
@@ -184,16 +181,18 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         self.begin_load(Purpose::Tail, ctx);
     }
 
-    /// The round has loaded what there was.
-    pub(super) fn on_tailed(&mut self, end: LoadEnd, ctx: &mut Ctx<'_>) {
+    /// Finishes a poll and schedules the next.
+    pub(super) fn on_tailed(&mut self, end: LoadOutcome, ctx: &mut Ctx<'_>) {
         ctx.release(self.threads().cp_lock);
         let last = self.last_applied;
         let Some(tailer) = &mut self.tail.tailer else { return };
         let sleep = match end {
-            LoadEnd::Loaded(edits) => tailer.tailed(edits, last),
-            LoadEnd::Broken(_) => tailer.broke_off(),
-            LoadEnd::Unusable(_) if !self.options.rules.ends_at_unfit_edit => tailer.broke_off(),
-            LoadEnd::Unusable(why) => return self.terminate(why, ctx),
+            LoadOutcome::Loaded(edits) => tailer.tailed(edits, last),
+            LoadOutcome::StreamError(_) => tailer.on_stream_error(),
+            LoadOutcome::Fatal(_) if !self.options.rules.ends_at_unfit_edit => {
+                tailer.on_stream_error()
+            }
+            LoadOutcome::Fatal(reason) => return self.terminate(reason, ctx),
         };
         self.tail.serial += 1;
         let timer = ctx.arm(sleep, Tag::with(tags::TAIL_PERIOD, self.tail.serial));

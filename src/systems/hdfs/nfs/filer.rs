@@ -1,9 +1,6 @@
-//! Filer: a machine that serves one shared edits directory.
+//! An NFSv4 server for one shared edits directory. Writes are stable, and any client may write.
 //!
-//! Here: its files, their names, and answers after the disk.
-//! Never here: who may write (nobody asks).
-//! Modelled on: an NFS 4 server with stable writes; duplicate requests are recognised by their
-//! transaction id as in a session's slot table.
+//! Duplicate requests are detected by XID, as in a session's slot table.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -13,28 +10,27 @@ use crate::engine::ctx::Ctx;
 use crate::engine::id::ProcessId;
 use crate::engine::process::{Conn, ConnEvent, DiskOutcome, Input, Port, Process, Tag};
 use crate::engine::volume::{FileName, Record};
-use crate::history::{ContentHash, Fact, Position, ResourceName, Term};
+use crate::history::{ContentHash, HistoryEvent, Position, ResourceName, Term};
 use crate::protocols::namenode::edit::Edit;
 use crate::systems::hdfs::api::nfs::{
     FileHandle, NFS_PORT, Nfs, NfsMessage, NfsOp, NfsResult, NfsSegment,
 };
 
-/// The disk has answered.
+/// Tag kind for disk operations.
 const DISK: u32 = 1;
 
-/// More calls than a mount has open at a time.
+/// Exceeds the number of calls that a mount has in flight.
 const DUPLICATES_KEPT: usize = 16;
 
-/// One name in the directory.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct Entry {
     handle: FileHandle,
     first: u64,
-    /// In the name of a finalized segment.
+    /// The last txid, if the segment is finalized.
     last: Option<u64>,
 }
 
-/// The directory as the disk has it.
+/// The persistent directory contents.
 #[derive(Clone, Debug, Default)]
 struct Directory {
     entries: Vec<Entry>,
@@ -49,9 +45,9 @@ impl Record for Directory {
 
 /// Edits as they were written together.
 #[derive(Clone, Debug)]
-struct Written(Arc<[Edit]>);
+struct EditBatch(Arc<[Edit]>);
 
-impl Record for Written {
+impl Record for EditBatch {
     fn bytes(&self) -> u32 {
         self.0.iter().fold(0, |sum, edit| edit.bytes().saturating_add(sum))
     }
@@ -69,11 +65,10 @@ struct Pending {
     conn: Conn,
     xid: u64,
     result: NfsResult,
-    /// Edits that are then on the disk.
+    /// Edits that become durable on completion.
     durable: Option<Arc<[Edit]>>,
 }
 
-/// The filer.
 #[derive(Clone)]
 pub struct Filer {
     resource: ResourceName,
@@ -81,8 +76,8 @@ pub struct Filer {
     connections: OrdMap<Conn, ProcessId>,
     pending: OrdMap<u64, Pending>,
     pending_last: u64,
-    /// The newest results of each mount, by transaction id: the duplicate request cache.
-    answered: OrdMap<ProcessId, VecDeque<(u64, NfsResult)>>,
+    /// The duplicate request cache: each client's latest results, by XID.
+    reply_cache: OrdMap<ProcessId, VecDeque<(u64, NfsResult)>>,
 }
 
 impl Filer {
@@ -94,13 +89,13 @@ impl Filer {
             connections: OrdMap::new(),
             pending: OrdMap::new(),
             pending_last: 0,
-            answered: OrdMap::new(),
+            reply_cache: OrdMap::new(),
         }
     }
 
     fn on_call(&mut self, conn: Conn, xid: u64, op: NfsOp, ctx: &mut Ctx<'_>) {
         let from = self.connections.get(&conn).copied();
-        let seen = from.and_then(|from| self.answered.get(&from));
+        let seen = from.and_then(|from| self.reply_cache.get(&from));
         if let Some((_, result)) = seen.and_then(|seen| seen.iter().find(|seen| seen.0 == xid)) {
             let result = result.clone();
             return ctx.send::<Nfs>(conn, NfsMessage::Reply { xid, result });
@@ -135,18 +130,18 @@ impl Filer {
             }
             NfsOp::List => {
                 let listing = self.list(ctx);
-                self.answer(conn, xid, NfsResult::Listing(listing), ctx);
+                self.reply(conn, xid, NfsResult::Listing(listing), ctx);
             }
             NfsOp::Read { first } => {
                 let result = match self.directory.entries.iter().find(|e| e.first == first) {
                     Some(entry) => NfsResult::Content(read(entry.handle, ctx)),
                     None => NfsResult::NoEntry,
                 };
-                self.answer(conn, xid, result, ctx);
+                self.reply(conn, xid, result, ctx);
             }
             NfsOp::Stat => {
                 let result = if ctx.has_room() { NfsResult::Done } else { NfsResult::Failed };
-                self.answer(conn, xid, result, ctx);
+                self.reply(conn, xid, result, ctx);
             }
         }
     }
@@ -166,7 +161,7 @@ impl Filer {
         listing
     }
 
-    /// A write at an offset: what is there already is not written twice.
+    /// Idempotent, like a write at a fixed offset.
     fn write(
         &mut self,
         conn: Conn,
@@ -176,7 +171,7 @@ impl Filer {
     ) {
         let stored = last_of(handle, ctx);
         if edits.last().is_some_and(|edit| stored < Some(edit.txid)) {
-            ctx.append(content(handle), Written(Arc::clone(&edits)));
+            ctx.append(content(handle), EditBatch(Arc::clone(&edits)));
         }
         let durable = Some(edits);
         let tag = self.wait_for_disk(Pending { conn, xid, result: NfsResult::Done, durable });
@@ -204,30 +199,30 @@ impl Filer {
             let (resource, term) = (self.resource, Term::default());
             for edit in pending.durable.iter().flat_map(|edits| edits.iter()) {
                 let (position, content) = (Position(edit.txid), ContentHash(edit.content()));
-                ctx.note(Fact::Durable { resource, term, position, content });
+                ctx.record(HistoryEvent::Durable { resource, term, position, content });
             }
         }
-        self.answer(pending.conn, pending.xid, result, ctx);
+        self.reply(pending.conn, pending.xid, result, ctx);
     }
 
-    fn answer(&mut self, conn: Conn, xid: u64, result: NfsResult, ctx: &mut Ctx<'_>) {
+    fn reply(&mut self, conn: Conn, xid: u64, result: NfsResult, ctx: &mut Ctx<'_>) {
         let Some(from) = self.connections.get(&conn).copied() else { return };
-        let answered = self.answered.entry(from).or_default();
-        answered.push_back((xid, result.clone()));
-        if DUPLICATES_KEPT < answered.len() {
-            answered.pop_front();
+        let reply_cache = self.reply_cache.entry(from).or_default();
+        reply_cache.push_back((xid, result.clone()));
+        if DUPLICATES_KEPT < reply_cache.len() {
+            reply_cache.pop_front();
         }
         ctx.send::<Nfs>(conn, NfsMessage::Reply { xid, result });
     }
 }
 
 fn read(handle: FileHandle, ctx: &Ctx<'_>) -> Arc<[Edit]> {
-    let records = ctx.records::<Written>(content(handle));
+    let records = ctx.records::<EditBatch>(content(handle));
     records.into_iter().flat_map(|log| log.iter()).flat_map(|w| w.0.iter().copied()).collect()
 }
 
 fn last_of(handle: FileHandle, ctx: &Ctx<'_>) -> Option<u64> {
-    Some(ctx.records::<Written>(content(handle))?.last()?.0.last()?.txid)
+    Some(ctx.records::<EditBatch>(content(handle))?.last()?.0.last()?.txid)
 }
 
 impl Process for Filer {

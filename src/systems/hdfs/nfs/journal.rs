@@ -1,8 +1,6 @@
-//! NFS journal: the shared edits directory as a NameNode's shared journal.
+//! Implements `SharedJournal` with NFS file operations.
 //!
-//! Here: which file operations each operation of the journal is.
-//! Never here: the mount's persistence.
-//! Modelled on: Hadoop `FileJournalManager`, `EditLogFileOutputStream` (3.4.1).
+//! Upstream: Hadoop `FileJournalManager`, `EditLogFileOutputStream` (3.4.1).
 
 use std::collections::VecDeque;
 
@@ -15,11 +13,11 @@ use crate::systems::hdfs::namenode::SHARED_JOURNAL_TAGS;
 use crate::systems::hdfs::namenode::shared_journal::{
     FlushBatch, JournalEvent, Selection, SharedJournal, Stream,
 };
-use crate::systems::registry::MarkSpec;
+use crate::systems::registry::TracepointSpec;
 
 /// What the writing thread waits for.
 #[derive(Clone, Debug)]
-enum Writing {
+enum WriteState {
     Idle,
     /// The list of open segments.
     Scanning(u64),
@@ -31,7 +29,7 @@ enum Writing {
 
 /// What the reading thread waits for.
 #[derive(Clone, Copy, Debug)]
-enum Reading {
+enum ReadState {
     Idle,
     Listing(u64, Selection),
     Fetching(u64, Stream),
@@ -41,16 +39,15 @@ enum Reading {
 #[derive(Clone, Debug)]
 pub struct NfsJournal {
     mount: Mount,
-    writing: Writing,
-    reading: Reading,
+    writing: WriteState,
+    reading: ReadState,
     probing: Option<u64>,
     /// The open segment's file.
     open: Option<FileHandle>,
     events: VecDeque<JournalEvent>,
 }
 
-/// The directory has no open segment: the end of the phase "journal recovery".
-pub const RECOVERED: MarkSpec = MarkSpec {
+pub const RECOVERED: TracepointSpec = TracepointSpec {
     name: "nfs/recovered",
     ends_phase: Some("journal recovery"),
     meaning: "a new writer has finalized the in-progress segments in the shared edits directory",
@@ -63,8 +60,8 @@ impl NfsJournal {
     pub const fn new(filer: ProcessId) -> NfsJournal {
         NfsJournal {
             mount: Mount::new(filer, SHARED_JOURNAL_TAGS),
-            writing: Writing::Idle,
-            reading: Reading::Idle,
+            writing: WriteState::Idle,
+            reading: ReadState::Idle,
             probing: None,
             open: None,
             events: VecDeque::new(),
@@ -73,29 +70,29 @@ impl NfsJournal {
 
     fn write(&mut self, op: NfsOp, ctx: &mut Ctx<'_>) {
         let xid = self.mount.call(op, ctx);
-        self.writing = Writing::Calling(xid);
+        self.writing = WriteState::Calling(xid);
     }
 
-    fn answered(&mut self, xid: u64, result: NfsResult, ctx: &mut Ctx<'_>) {
+    fn on_reply(&mut self, xid: u64, result: NfsResult, ctx: &mut Ctx<'_>) {
         if self.probing == Some(xid) {
             self.probing = None;
             return self.events.push_back(JournalEvent::Probed(result == NfsResult::Done));
         }
         match self.reading {
-            Reading::Listing(mine, selection) if mine == xid => {
-                self.reading = Reading::Idle;
+            ReadState::Listing(expected, selection) if expected == xid => {
+                self.reading = ReadState::Idle;
                 return self
                     .events
                     .push_back(JournalEvent::Selected(Ok(select(result, selection))));
             }
-            Reading::Fetching(mine, stream) if mine == xid => {
-                self.reading = Reading::Idle;
+            ReadState::Fetching(expected, stream) if expected == xid => {
+                self.reading = ReadState::Idle;
                 return self.events.push_back(JournalEvent::Fetched(content(result, stream)));
             }
-            Reading::Idle | Reading::Listing(..) | Reading::Fetching(..) => {}
+            ReadState::Idle | ReadState::Listing(..) | ReadState::Fetching(..) => {}
         }
-        match std::mem::replace(&mut self.writing, Writing::Idle) {
-            Writing::Scanning(mine) if mine == xid => match result {
+        match std::mem::replace(&mut self.writing, WriteState::Idle) {
+            WriteState::Scanning(expected) if expected == xid => match result {
                 NfsResult::Listing(segments) => {
                     let open = segments.into_iter().filter(|segment| segment.in_progress);
                     self.recover_next(open.collect(), ctx);
@@ -106,26 +103,27 @@ impl NfsJournal {
                 | NfsResult::NoEntry
                 | NfsResult::Failed => self.events.push_back(FAILED),
             },
-            Writing::Recovering(mine, rest) if mine == xid => {
+            WriteState::Recovering(expected, rest) if expected == xid => {
                 if result == NfsResult::Done {
                     self.recover_next(rest, ctx);
                 } else {
                     self.events.push_back(FAILED);
                 }
             }
-            Writing::Calling(mine) if mine == xid => self.called(&result),
+            WriteState::Calling(expected) if expected == xid => self.on_write_reply(&result),
             // A purge, or a read that was interrupted.
-            waiting @ (Writing::Idle
-            | Writing::Scanning(_)
-            | Writing::Recovering(..)
-            | Writing::Calling(_)) => self.writing = waiting,
+            waiting @ (WriteState::Idle
+            | WriteState::Scanning(_)
+            | WriteState::Recovering(..)
+            | WriteState::Calling(_)) => self.writing = waiting,
         }
     }
 
-    /// `recoverUnfinalizedSegments`: the next open segment ends where its content does.
+    /// `recoverUnfinalizedSegments`: finalizes the next open segment at its last edit, or removes
+    /// it if empty.
     fn recover_next(&mut self, mut open: VecDeque<NfsSegment>, ctx: &mut Ctx<'_>) {
         let Some(segment) = open.pop_front() else {
-            ctx.mark(RECOVERED.mark());
+            ctx.tracepoint(RECOVERED.tracepoint());
             return self.events.push_back(JournalEvent::Ended(Ok(())));
         };
         let first = segment.first;
@@ -134,10 +132,10 @@ impl NfsJournal {
             None => NfsOp::RemoveEmpty { first },
         };
         let xid = self.mount.call(op, ctx);
-        self.writing = Writing::Recovering(xid, open);
+        self.writing = WriteState::Recovering(xid, open);
     }
 
-    fn called(&mut self, result: &NfsResult) {
+    fn on_write_reply(&mut self, result: &NfsResult) {
         let event = match result {
             NfsResult::Created(handle) => {
                 self.open = Some(*handle);
@@ -168,7 +166,7 @@ fn content(
     stream: Stream,
 ) -> Result<std::sync::Arc<[crate::protocols::namenode::edit::Edit]>, &'static str> {
     match result {
-        // What a writer that was not fenced put behind a segment's end is not read.
+        // Ignore edits that an unfenced writer appended after the segment's end.
         NfsResult::Content(edits) => {
             Ok(edits.iter().filter(|edit| edit.txid <= stream.last).copied().collect())
         }
@@ -191,7 +189,7 @@ impl SharedJournal for NfsJournal {
 
     fn recover(&mut self, ctx: &mut Ctx<'_>) {
         let xid = self.mount.call(NfsOp::List, ctx);
-        self.writing = Writing::Scanning(xid);
+        self.writing = WriteState::Scanning(xid);
     }
 
     fn term(&self) -> u64 {
@@ -218,16 +216,16 @@ impl SharedJournal for NfsJournal {
 
     fn select(&mut self, selection: Selection, ctx: &mut Ctx<'_>) {
         let xid = self.mount.call(NfsOp::List, ctx);
-        self.reading = Reading::Listing(xid, selection);
+        self.reading = ReadState::Listing(xid, selection);
     }
 
     fn fetch(&mut self, stream: Stream, ctx: &mut Ctx<'_>) {
         let xid = self.mount.call(NfsOp::Read { first: stream.first }, ctx);
-        self.reading = Reading::Fetching(xid, stream);
+        self.reading = ReadState::Fetching(xid, stream);
     }
 
     fn cancel_read(&mut self, _ctx: &mut Ctx<'_>) {
-        self.reading = Reading::Idle;
+        self.reading = ReadState::Idle;
     }
 
     fn probe(&mut self, ctx: &mut Ctx<'_>) -> bool {
@@ -238,9 +236,9 @@ impl SharedJournal for NfsJournal {
     fn on_input(&mut self, input: Input, ctx: &mut Ctx<'_>) -> bool {
         match input {
             Input::Connection(conn, event) => match self.mount.on_connection(conn, event, ctx) {
-                Some(answer) => {
-                    if let Some((xid, result)) = answer {
-                        self.answered(xid, result, ctx);
+                Some(reply) => {
+                    if let Some((xid, result)) = reply {
+                        self.on_reply(xid, result, ctx);
                     }
                     true
                 }

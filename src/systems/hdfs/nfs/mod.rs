@@ -1,9 +1,7 @@
-//! NFS: a shared edits directory on a filer that all NameNodes mount.
+//! A shared edits directory on NFS. There are no epochs, so safety depends entirely on fencing.
 //!
-//! Here: the filer, the kernel's mount, and the journal upon it.
-//! Never here: epochs: a filer takes what any mount writes, so that safety rests on fencing.
-//! Modelled on: Hadoop `FileJournalManager` on a hard NFS mount (HDFSHighAvailabilityWithNFS.md) —
-//! fidelity notes in docs/systems/hdfs-nfs.md.
+//! Upstream: Hadoop `FileJournalManager` on a hard NFS mount (HDFSHighAvailabilityWithNFS.md). See
+//! docs/systems/hdfs-nfs.md for fidelity notes.
 
 pub mod filer;
 pub mod journal;

@@ -1,8 +1,6 @@
-//! Mount: the kernel's NFS client of one host: a hard mount, which never gives up.
+//! The kernel's NFS client for a hard mount, which retransmits calls indefinitely.
 //!
-//! Here: one connection, calls sent again until they are answered.
-//! Never here: what the calls are for.
-//! Modelled on: Linux `net/sunrpc` over TCP, `hard,timeo=600` (nfs(5)).
+//! Upstream: Linux `net/sunrpc` over TCP, `hard,timeo=600` (nfs(5)).
 
 use crate::collections::OrdMap;
 use crate::engine::ctx::Ctx;
@@ -12,9 +10,9 @@ use crate::engine::time::SimDuration;
 use crate::mutation;
 use crate::systems::hdfs::api::nfs::{NFS_PORT, Nfs, NfsMessage, NfsOp, NfsResult};
 
-/// `timeo=600`: a call that is not answered so long is sent again on a new connection.
+/// `timeo=600`: after this, a call is retransmitted on a new connection.
 const CALL_TIMEOUT: SimDuration = SimDuration::from_secs(60);
-/// `XS_TCP_INIT_REEST_TO`: the first pause before a new connection.
+/// `XS_TCP_INIT_REEST_TO`: the initial reconnect delay.
 const RECONNECT_FIRST: SimDuration = SimDuration::from_secs(3);
 /// Longest pause between attempts.
 const RECONNECT_MAX: SimDuration = SimDuration::from_secs(60);
@@ -27,7 +25,7 @@ enum Link {
     Down,
     Connecting(Conn),
     Up(Conn),
-    Pausing,
+    BackingOff,
 }
 
 /// A hard mount.
@@ -36,10 +34,10 @@ pub(super) struct Mount {
     filer: ProcessId,
     tag_base: u32,
     link: Link,
-    pause: SimDuration,
+    backoff: SimDuration,
     calls: OrdMap<u64, NfsOp>,
     xid_last: u64,
-    limit: Timer,
+    timeout: Timer,
 }
 
 impl Mount {
@@ -48,17 +46,18 @@ impl Mount {
             filer,
             tag_base,
             link: Link::Down,
-            pause: RECONNECT_FIRST,
+            backoff: RECONNECT_FIRST,
             calls: OrdMap::new(),
             xid_last: 0,
-            limit: Timer::NONE,
+            timeout: Timer::NONE,
         }
     }
 
-    /// Sends a call; it will be answered, be it in a year.
+    /// Sends a call and returns its XID.
     pub(super) fn call(&mut self, op: NfsOp, ctx: &mut Ctx<'_>) -> u64 {
         if self.xid_last == 0 {
-            self.xid_last = u64::from(ctx.starts()) << 32; // no boot repeats another's numbers
+            // keep XIDs unique across restarts
+            self.xid_last = u64::from(ctx.starts()) << 32;
         }
         self.xid_last += 1;
         let xid = self.xid_last;
@@ -66,19 +65,19 @@ impl Mount {
             ctx.send::<Nfs>(conn, NfsMessage::Call { xid, op: op.clone() });
         }
         self.calls.insert(xid, op);
-        self.watch(ctx);
+        self.reset_timeout(ctx);
         if matches!(self.link, Link::Down) {
             self.connect(ctx);
         }
         xid
     }
 
-    /// One timer for the oldest call that is open.
-    fn watch(&mut self, ctx: &mut Ctx<'_>) {
-        ctx.cancel(self.limit);
-        self.limit = Timer::NONE;
+    /// Restarts the single timer that covers all outstanding calls.
+    fn reset_timeout(&mut self, ctx: &mut Ctx<'_>) {
+        ctx.cancel(self.timeout);
+        self.timeout = Timer::NONE;
         if !self.calls.is_empty() {
-            self.limit = ctx.arm(CALL_TIMEOUT, Tag::new(self.tag_base + CALL));
+            self.timeout = ctx.arm(CALL_TIMEOUT, Tag::new(self.tag_base + CALL));
         }
     }
 
@@ -86,27 +85,28 @@ impl Mount {
         self.link = Link::Connecting(ctx.connect::<Nfs>(self.filer, Port(NFS_PORT)));
     }
 
-    fn lost(&mut self, ctx: &mut Ctx<'_>) {
-        self.link = Link::Pausing;
-        ctx.arm(self.pause, Tag::new(self.tag_base + RECONNECT));
-        self.pause = self.pause.times(2).min(RECONNECT_MAX);
+    fn on_disconnected(&mut self, ctx: &mut Ctx<'_>) {
+        self.link = Link::BackingOff;
+        ctx.arm(self.backoff, Tag::new(self.tag_base + RECONNECT));
+        self.backoff = self.backoff.times(2).min(RECONNECT_MAX);
     }
 
-    /// A connection's input. `None`: it is not the mount's; else the call that was answered.
+    /// Handles a connection event. Returns `None` for an unrelated connection, otherwise any
+    /// completed call.
     pub(super) fn on_connection(
         &mut self,
         conn: Conn,
         event: ConnEvent,
         ctx: &mut Ctx<'_>,
     ) -> Option<Option<(u64, NfsResult)>> {
-        let (Link::Connecting(mine) | Link::Up(mine)) = self.link else { return None };
-        if mine != conn {
+        let (Link::Connecting(current) | Link::Up(current)) = self.link else { return None };
+        if current != conn {
             return None;
         }
         match event {
             ConnEvent::Connected => {
                 self.link = Link::Up(conn);
-                self.pause = RECONNECT_FIRST;
+                self.backoff = RECONNECT_FIRST;
                 for (xid, op) in &self.calls {
                     if !mutation!("nfs/no-retransmission") {
                         ctx.send::<Nfs>(conn, NfsMessage::Call { xid: *xid, op: op.clone() });
@@ -117,7 +117,7 @@ impl Mount {
                 if let NfsMessage::Reply { xid, result } = ctx.take::<Nfs>(slot)
                     && self.calls.remove(&xid).is_some()
                 {
-                    self.watch(ctx);
+                    self.reset_timeout(ctx);
                     return Some(Some((xid, result)));
                 }
             }
@@ -125,28 +125,28 @@ impl Mount {
             | ConnEvent::Unreachable
             | ConnEvent::TimedOut
             | ConnEvent::Reset
-            | ConnEvent::Closed => self.lost(ctx),
+            | ConnEvent::Closed => self.on_disconnected(ctx),
             ConnEvent::Accepted { .. } | ConnEvent::Drained => {}
         }
         Some(None)
     }
 
-    /// A timer's input. False: it is not the mount's.
+    /// Handles a timer. Returns false if it is not the mount's.
     pub(super) fn on_timer(&mut self, tag: Tag, ctx: &mut Ctx<'_>) -> bool {
         if tag.kind == self.tag_base + RECONNECT {
             self.connect(ctx);
             return true;
         }
-        let mine = tag.kind == self.tag_base + CALL;
-        if mine {
+        let is_call_timeout = tag.kind == self.tag_base + CALL;
+        if is_call_timeout {
             // "server not responding, still trying"
             if let Link::Connecting(conn) | Link::Up(conn) = self.link {
                 ctx.abort(conn);
                 self.connect(ctx);
             }
-            self.watch(ctx);
+            self.reset_timeout(ctx);
         }
-        mine
+        is_call_timeout
     }
 
     pub(super) const fn tag_name(&self, tag: Tag) -> Option<&'static str> {

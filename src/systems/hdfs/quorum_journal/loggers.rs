@@ -1,8 +1,6 @@
-//! Loggers: the calls of a NameNode to the JournalNodes of its log.
+//! Sends a NameNode's RPCs to its JournalNodes and matches each result to the writer or reader.
 //!
-//! Here: sending one, whose it was when it ends, and what its end is to the protocol.
-//! Never here: what is asked, and when.
-//! Modelled on: the proxies of Hadoop `qjournal/client/IPCLoggerChannel.java` (3.4.1).
+//! Upstream: the proxies of Hadoop `qjournal/client/IPCLoggerChannel.java` (3.4.1).
 
 use super::QuorumJournalSetup;
 use crate::clients::hadoop_ipc::client::IpcClient;
@@ -15,25 +13,23 @@ use crate::protocols::namenode::edit::Edit;
 use crate::protocols::qjm::channel::{Failure, IpcFailure};
 use crate::protocols::qjm::{Answer, Call, LoggerId, Reply};
 use crate::systems::hdfs::api::qjournal::{
-    Asker, JOURNAL_RPC_PORT, JournalId, JournalRequest, QJournal,
+    Caller, JOURNAL_RPC_PORT, JournalId, JournalRequest, QJournal,
 };
 
-/// Whose call it was.
 #[derive(Clone, Copy, Debug)]
-pub(super) enum Asked {
+pub(super) enum CallOrigin {
     Writer { writer: u64, logger: LoggerId },
     Reader { number: u64, logger: LoggerId },
 }
 
-/// The JournalNodes of one log, as their caller sees them.
 #[derive(Clone)]
 pub(super) struct Loggers {
     pub(super) ipc: IpcClient<QJournal>,
     journal: JournalId,
-    /// Of each.
+    /// One per JournalNode.
     keys: Vec<ConnectionKey>,
-    /// A handful, in no order: each journal is asked one thing at a time.
-    calls: Vec<(CallId, Asked)>,
+    /// In-flight calls, unordered. There are few, since calls to each JournalNode are serialized.
+    calls: Vec<(CallId, CallOrigin)>,
 }
 
 impl Loggers {
@@ -49,11 +45,11 @@ impl Loggers {
     }
 
     #[inline(always)]
-    pub(super) fn call(&mut self, asked: Asked, call: Call<Edit>, ctx: &mut Ctx<'_>) {
-        let (Asked::Writer { logger, .. } | Asked::Reader { logger, .. }) = asked;
-        let request = JournalRequest { journal: self.journal, asker: Asker::NameNode, call };
+    pub(super) fn call(&mut self, origin: CallOrigin, call: Call<Edit>, ctx: &mut Ctx<'_>) {
+        let (CallOrigin::Writer { logger, .. } | CallOrigin::Reader { logger, .. }) = origin;
+        let request = JournalRequest { journal: self.journal, asker: Caller::NameNode, call };
         let id = self.send(logger, Box::new(request), ctx);
-        self.calls.push((id, asked));
+        self.calls.push((id, origin));
     }
 
     #[inline(never)]
@@ -61,9 +57,9 @@ impl Loggers {
         self.ipc.call(self.keys[to.index()], request, ctx)
     }
 
-    /// The next call that ended, and how.
+    /// Takes the next completed call.
     #[inline(always)]
-    pub(super) fn ended(&mut self) -> Option<(Asked, Result<Answer<Edit>, Failure>)> {
+    pub(super) fn next_completed(&mut self) -> Option<(CallOrigin, Result<Answer<Edit>, Failure>)> {
         loop {
             let Completion { call, outcome, .. } = self.ipc.completed()?;
             if let Some(at) = self.calls.iter().position(|(id, _)| *id == call) {
@@ -72,15 +68,18 @@ impl Loggers {
         }
     }
 
-    pub(super) fn abandon(&mut self, which: impl Fn(&Asked) -> bool, ctx: &mut Ctx<'_>) {
-        let gone: OrdSet<CallId> =
-            self.calls.extract_if(.., |(_, asked)| which(asked)).map(|(call, _)| call).collect();
-        for call in gone {
+    pub(super) fn abandon(&mut self, predicate: impl Fn(&CallOrigin) -> bool, ctx: &mut Ctx<'_>) {
+        let abandoned: OrdSet<CallId> = self
+            .calls
+            .extract_if(.., |(_, origin)| predicate(origin))
+            .map(|(call, _)| call)
+            .collect();
+        for call in abandoned {
             self.ipc.abandon(call, ctx);
         }
     }
 
-    /// Connections close, and no call under way will end.
+    /// Closes all connections and drops in-flight calls.
     pub(super) fn stop(&mut self, ctx: &mut Ctx<'_>) {
         self.ipc.stop(ctx);
         self.calls.clear();

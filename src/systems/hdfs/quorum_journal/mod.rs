@@ -1,17 +1,15 @@
-//! Quorum journal: a NameNode's end of the log that JournalNodes keep, embedded in its process.
+//! The QJM client embedded in a NameNode. Connects the `protocols::qjm` writer and reader to RPC,
+//! HTTP and timers.
 //!
-//! Here: the writer of this promotion, the reader, and the calls, timers and facts around them.
-//! Never here: decisions of the protocol (`protocols::qjm`); when a NameNode writes or reads.
-//! Modelled on: Hadoop `qjournal/client/QuorumJournalManager.java`, `IPCLoggerChannel.java`
-//! (3.4.1).
+//! Upstream: Hadoop `qjournal/client/QuorumJournalManager.java`, `IPCLoggerChannel.java` (3.4.1).
 
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-use self::loggers::{Asked, Loggers};
+use self::loggers::{CallOrigin, Loggers};
 use self::options::Options;
 pub use self::options::QuorumJournalSetup;
-use self::writing::Writing;
+use self::writer_sink::WriterSink;
 use crate::clients::hadoop_ipc::client::TAG_KINDS;
 use crate::collections::OrdMap;
 use crate::engine::ctx::Ctx;
@@ -19,27 +17,27 @@ use crate::engine::process::{Conn, ConnEvent, Input, Tag, Timer};
 use crate::mutation;
 use crate::protocols::Outbox;
 use crate::protocols::namenode::edit::Edit;
-use crate::protocols::qjm::select::{self, Selection, Selector, Stream, Wanted};
+use crate::protocols::qjm::select::{self, SelectRequest, Selection, Selector, Stream};
 use crate::protocols::qjm::writer::{self, Outcome, QuorumFailure, Writer};
 use crate::protocols::qjm::{Epoch, LoggerId, TxId};
 use crate::systems::hdfs::api::journal_http::WantedSegment;
 use crate::systems::hdfs::segment_fetch::{FetchFailure, FetchStep, SegmentFetch};
 
 mod loggers;
-pub mod marks;
 mod options;
 #[cfg(test)]
 mod tests;
-mod writing;
+pub mod tracepoints;
+mod writer_sink;
 
 const WRITER_WAIT: u32 = TAG_KINDS;
 const READER_WAIT: u32 = TAG_KINDS + 1;
 const FETCH: u32 = TAG_KINDS + 2;
 
-/// How many values of `Tag::kind` it claims, from the base that its owner gives it.
+/// The number of consecutive `Tag::kind` values that a [`QuorumJournal`] reserves.
 pub const QUORUM_JOURNAL_TAG_KINDS: u32 = TAG_KINDS + 3;
 
-/// One run of edits that can be read.
+/// A readable range of edits.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Readable {
     /// First edit.
@@ -50,39 +48,41 @@ pub struct Readable {
     pub in_progress: bool,
 }
 
-/// What it tells its NameNode. Each operation ends with one.
+/// The result of a journal operation.
 #[derive(Clone, Debug)]
 pub enum QuorumEvent {
     /// Recover, start, flush, finalize or format has ended.
     Written(Outcome),
-    /// What can be read, or that a quorum did not say.
+    /// The readable ranges, or an error if no quorum responded.
     Selected(Result<Vec<Readable>, QuorumFailure>),
-    /// The edits of a run, in order, up to its end; or that no source had them.
+    /// All edits of a range, or an error if no JournalNode served any.
     Fetched(Result<Arc<[Edit]>, FetchFailure>),
-    /// The first edits of a run, of which no source gave the rest.
+    /// A prefix of a range that no JournalNode served in full.
     BrokeOff(Arc<[Edit]>),
 }
 
-/// A run that is being fetched, and who else has it.
+/// A fetch in progress, with its fallback sources.
 #[derive(Clone, Debug)]
 struct Fetching {
     start: TxId,
     end: TxId,
-    others: VecDeque<(LoggerId, TxId)>,
-    /// The most that a source gave before it failed.
-    begun: Arc<[Edit]>,
+    fallbacks: VecDeque<(LoggerId, TxId)>,
+    /// The longest prefix received from a failed source.
+    prefix: Arc<[Edit]>,
     fetch: SegmentFetch,
 }
 
-/// Edits that came with the selection itself.
+/// Edits returned directly by `getJournaledEdits`.
 #[derive(Clone, Debug)]
-struct ByRpc {
+struct RpcEdits {
     start: TxId,
     edits: Arc<[Edit]>,
 }
 
-/// A NameNode's end of the shared log. One write and one read at a time. Its owner hands it every
-/// `Connection` and `Timer` input and then drains [`QuorumJournal::event`].
+/// A NameNode's QJM client. Supports one write and one read at a time.
+///
+/// The owner passes it every `Connection` and `Timer` input and then drains
+/// [`QuorumJournal::event`].
 #[derive(Clone)]
 pub struct QuorumJournal {
     setup: Arc<QuorumJournalSetup>,
@@ -90,37 +90,37 @@ pub struct QuorumJournal {
     tag_base: u32,
     loggers: Loggers,
     writer: Option<Writer<Edit>>,
-    /// Counts writers; the present one has this number.
-    writers: u64,
-    /// Closed ones whose channels still have something to send.
+    /// Incremented for each new writer.
+    writer_id: u64,
+    /// Closed writers that still have queued calls.
     closed: OrdMap<u64, Writer<Edit>>,
     writer_timer: Timer,
     selector: Selector<Edit>,
     selector_timer: Timer,
     wanted_from: TxId,
     streams: Vec<Stream>,
-    by_rpc: Option<ByRpc>,
+    rpc_edits: Option<RpcEdits>,
     fetching: Option<Fetching>,
     events: VecDeque<QuorumEvent>,
 }
 
 impl QuorumJournal {
-    /// Neither writing nor reading. Its tags have kinds `tag_base ..` of
-    /// [`QUORUM_JOURNAL_TAG_KINDS`].
+    /// Creates an idle client that uses [`QUORUM_JOURNAL_TAG_KINDS`] tag kinds, starting at
+    /// `tag_base`.
     pub fn new(setup: QuorumJournalSetup, tag_base: u32) -> QuorumJournal {
         let options = Options::read(&setup);
         QuorumJournal {
             tag_base,
             loggers: Loggers::new(&setup, options.policy, tag_base),
             writer: None,
-            writers: 0,
+            writer_id: 0,
             closed: OrdMap::new(),
             writer_timer: Timer::NONE,
             selector: Selector::new(options.select),
             selector_timer: Timer::NONE,
             wanted_from: TxId::default(),
             streams: Vec::new(),
-            by_rpc: None,
+            rpc_edits: None,
             fetching: None,
             events: VecDeque::new(),
             setup: Arc::new(setup),
@@ -149,45 +149,44 @@ impl QuorumJournal {
     /// `initJournalsForWrite`: a new writer, with new channels and without an epoch.
     pub fn open_for_write(&mut self, ctx: &mut Ctx<'_>) {
         self.close_writer(ctx);
-        self.writers += 1;
+        self.writer_id += 1;
         self.writer = Some(Writer::new(self.options.writer.clone()));
     }
 
-    /// Closes the writer. What waits for a slow journal still goes there, unless a newer epoch
-    /// has been promised meanwhile.
+    /// Closes the writer. Calls queued for a slow JournalNode are still delivered, unless it has
+    /// since promised a newer epoch.
     pub fn close_writer(&mut self, ctx: &mut Ctx<'_>) {
         let Some(mut writer) = self.writer.take() else { return };
         ctx.cancel(self.writer_timer);
         writer.close();
         if mutation!("qjm/close-drops-queue", !writer.is_idle(), false) {
-            self.closed.insert(self.writers, writer);
+            self.closed.insert(self.writer_id, writer);
         }
     }
 
-    /// `RPC.stopProxy` of the JVM's last proxy: connections close, and what was still to be sent is
-    /// not.
+    /// `RPC.stopProxy` on the JVM's last proxy: closes connections and drops queued calls.
     pub fn stop_client(&mut self, ctx: &mut Ctx<'_>) {
         self.loggers.stop(ctx);
         self.closed.clear();
     }
 
-    /// A call of a closed writer ended: the next one in that channel.
+    /// Handles a closed writer's completed call by sending the next one on that channel.
     #[cold]
-    fn finish(&mut self, number: u64, ended: writer::Input<Edit>, ctx: &mut Ctx<'_>) {
+    fn step_closed_writer(&mut self, number: u64, ended: writer::Input<Edit>, ctx: &mut Ctx<'_>) {
         let Some(writer) = self.closed.get_mut(&number) else { return };
         let mut out = Outbox::default();
         writer.step(ended, ctx.now().monotonic, &mut out);
         if writer.is_idle() {
             self.closed.remove(&number);
         }
-        for ask in out.effects {
-            if let writer::Ask::Call { logger, call } = ask {
-                self.loggers.call(Asked::Writer { writer: number, logger }, call, ctx);
+        for effect in out.effects {
+            if let writer::Effect::Call { logger, call } = effect {
+                self.loggers.call(CallOrigin::Writer { writer: number, logger }, call, ctx);
             }
         }
     }
 
-    /// The writer's epoch; none before a quorum promised it.
+    /// The writer's epoch, or `Epoch::NONE` until a quorum has promised one.
     pub fn epoch(&self) -> Epoch {
         self.writer.as_ref().map_or(Epoch::NONE, Writer::epoch)
     }
@@ -211,7 +210,7 @@ impl QuorumJournal {
         ctx: &mut Ctx<'_>,
     ) {
         self.step_writer(writer::Input::Flush { segment, first, edits, bytes }, ctx);
-        self.settle(ctx);
+        self.drain_completed(ctx);
     }
 
     /// `finalizeLogSegment`.
@@ -224,7 +223,7 @@ impl QuorumJournal {
         self.write(writer::Input::Purge { min }, ctx);
     }
 
-    /// `format`, by an operator, through a writer that was opened for it.
+    /// `format`. Requires an open writer.
     pub fn format(&mut self, ctx: &mut Ctx<'_>) {
         self.write(writer::Input::Format, ctx);
     }
@@ -232,15 +231,15 @@ impl QuorumJournal {
     #[inline(never)]
     fn write(&mut self, input: writer::Input<Edit>, ctx: &mut Ctx<'_>) {
         self.step_writer(input, ctx);
-        self.settle(ctx);
+        self.drain_completed(ctx);
     }
 
     #[inline(always)]
     fn step_writer(&mut self, input: writer::Input<Edit>, ctx: &mut Ctx<'_>) {
         let Some(writer) = &mut self.writer else { return };
         let now = ctx.now().monotonic;
-        let mut writing = Writing {
-            writer: self.writers,
+        let mut writing = WriterSink {
+            writer: self.writer_id,
             resource: self.setup.resource,
             loggers: &mut self.loggers,
             timer: (&mut self.writer_timer, Tag::new(self.tag_base + WRITER_WAIT)),
@@ -252,7 +251,7 @@ impl QuorumJournal {
 
     // Reading.
 
-    /// `selectInputStreams`; one under way is given up.
+    /// `selectInputStreams`. Cancels any read in progress.
     pub fn select(
         &mut self,
         from: TxId,
@@ -263,68 +262,71 @@ impl QuorumJournal {
         self.cancel_read(ctx);
         self.wanted_from = from;
         let over_rpc = self.options.over_rpc;
-        let wanted = Wanted { from, in_progress_ok, only_durable, over_rpc };
+        let wanted = SelectRequest { from, in_progress_ok, only_durable, over_rpc };
         let mut out = Outbox::default();
         self.selector.select(wanted, ctx.now().monotonic, &mut out);
         self.perform_reads(out, ctx);
-        self.settle(ctx);
+        self.drain_completed(ctx);
     }
 
-    /// Reads a run of the last selection, from its first source that has it.
-    pub fn fetch(&mut self, run: Readable, ctx: &mut Ctx<'_>) {
-        if let Some(by_rpc) = self.by_rpc.as_ref().filter(|held| held.start == run.start) {
-            let edits = Arc::clone(&by_rpc.edits);
+    /// Reads a range from the last selection, trying its sources in order.
+    pub fn fetch(&mut self, range: Readable, ctx: &mut Ctx<'_>) {
+        if let Some(rpc_edits) =
+            self.rpc_edits.as_ref().filter(|cached| cached.start == range.start)
+        {
+            let edits = Arc::clone(&rpc_edits.edits);
             return self.events.push_back(QuorumEvent::Fetched(Ok(edits)));
         }
-        let stream = self.streams.iter().find(|stream| stream.start == run.start);
-        let mut others: VecDeque<_> =
+        let stream = self.streams.iter().find(|stream| stream.start == range.start);
+        let mut fallbacks: VecDeque<_> =
             stream.map_or(&[][..], |found| &found.sources).to_vec().into();
-        let Some(source) = others.pop_front() else {
+        let Some(source) = fallbacks.pop_front() else {
             return self.events.push_back(QuorumEvent::Fetched(Err(FetchFailure::NotFound)));
         };
-        self.fetch_from(source, (run.start, Arc::default()), others, ctx);
+        self.fetch_from(source, (range.start, Arc::default()), fallbacks, ctx);
     }
 
     fn fetch_from(
         &mut self,
         (logger, end): (LoggerId, TxId),
-        (start, begun): (TxId, Arc<[Edit]>),
-        others: VecDeque<(LoggerId, TxId)>,
+        (start, prefix): (TxId, Arc<[Edit]>),
+        fallbacks: VecDeque<(LoggerId, TxId)>,
         ctx: &mut Ctx<'_>,
     ) {
         let from = self.setup.journal_nodes[logger.index()];
         let wanted = WantedSegment { journal: self.setup.journal, start, in_progress_ok: true };
         let tag = Tag::new(self.tag_base + FETCH);
         let fetch = SegmentFetch::start(from, wanted, self.options.fetch, tag, ctx);
-        self.fetching = Some(Fetching { start, end, others, begun, fetch });
+        self.fetching = Some(Fetching { start, end, fallbacks, prefix, fetch });
     }
 
-    /// `RedundantEditLogInputStream`: another source after a failure, until there is none.
-    fn fetched(&mut self, result: Result<Arc<[Edit]>, FetchFailure>, ctx: &mut Ctx<'_>) {
-        let Fetching { start, end, mut others, mut begun, fetch } =
+    /// `RedundantEditLogInputStream`: falls back to the next source after a failure.
+    fn on_fetched(&mut self, result: Result<Arc<[Edit]>, FetchFailure>, ctx: &mut Ctx<'_>) {
+        let Fetching { start, end, mut fallbacks, mut prefix, fetch } =
             self.fetching.take().expect("a fetch that ends was under way");
         let wanted = self.wanted_from.0..=end.0;
         let within = |edits: &[Edit]| -> Arc<[Edit]> {
             edits.iter().filter(|edit| wanted.contains(&edit.txid)).copied().collect()
         };
         let (received, failure) = match result {
-            Ok(edits) => (edits, FetchFailure::Broken), // if it is shorter than it was said to be
+            // applies if the segment is shorter than listed
+            Ok(edits) => (edits, FetchFailure::Broken),
             Err(failure) => (fetch.into_received().into(), failure),
         };
         if received.last().is_some_and(|last| end.0 <= last.txid) {
             return self.events.push_back(QuorumEvent::Fetched(Ok(within(&received))));
         }
-        if mutation!("qjm/discard-partial-read", begun.len() < received.len(), false) {
-            begun = received;
+        if mutation!("qjm/discard-partial-read", prefix.len() < received.len(), false) {
+            prefix = received;
         }
-        match others.pop_front() {
-            Some(source) => self.fetch_from(source, (start, begun), others, ctx),
-            None if begun.is_empty() => self.events.push_back(QuorumEvent::Fetched(Err(failure))),
-            None => self.events.push_back(QuorumEvent::BrokeOff(within(&begun))),
+        match fallbacks.pop_front() {
+            Some(source) => self.fetch_from(source, (start, prefix), fallbacks, ctx),
+            None if prefix.is_empty() => self.events.push_back(QuorumEvent::Fetched(Err(failure))),
+            None => self.events.push_back(QuorumEvent::BrokeOff(within(&prefix))),
         }
     }
 
-    /// The reading thread was interrupted: no event will come.
+    /// Cancels the current read, which then produces no event.
     pub fn cancel_read(&mut self, ctx: &mut Ctx<'_>) {
         let mut out = Outbox::default();
         self.selector.stop(&mut out);
@@ -335,41 +337,41 @@ impl QuorumJournal {
         self.events.retain(|event| matches!(event, QuorumEvent::Written(_)));
     }
 
-    fn perform_reads(&mut self, out: Outbox<select::Ask<Edit>>, ctx: &mut Ctx<'_>) {
-        for ask in out.effects {
-            match ask {
-                select::Ask::CallAll { number, call } => {
+    fn perform_reads(&mut self, out: Outbox<select::Effect<Edit>>, ctx: &mut Ctx<'_>) {
+        for effect in out.effects {
+            match effect {
+                select::Effect::CallAll { number, call } => {
                     for logger in (0..).map(LoggerId).take(self.setup.journal_nodes.len()) {
-                        self.loggers.call(Asked::Reader { number, logger }, call.clone(), ctx);
+                        self.loggers.call(CallOrigin::Reader { number, logger }, call.clone(), ctx);
                     }
                 }
-                select::Ask::CancelCalls { number } => {
-                    let same = |asked: &Asked| match asked {
-                        Asked::Reader { number: of, .. } => *of == number,
-                        Asked::Writer { .. } => false,
+                select::Effect::CancelCalls { number } => {
+                    let same = |origin: &CallOrigin| match origin {
+                        CallOrigin::Reader { number: call_number, .. } => *call_number == number,
+                        CallOrigin::Writer { .. } => false,
                     };
                     self.loggers.abandon(same, ctx);
                 }
-                select::Ask::Arm(span) => {
+                select::Effect::Arm(duration) => {
                     ctx.rearm(
                         &mut self.selector_timer,
-                        span,
+                        duration,
                         Tag::new(self.tag_base + READER_WAIT),
                     );
                 }
-                select::Ask::Disarm => {
+                select::Effect::Disarm => {
                     ctx.cancel(self.selector_timer);
                 }
-                select::Ask::Done(result) => {
-                    let found = result.map(|selection| self.selected(selection));
+                select::Effect::Done(result) => {
+                    let found = result.map(|selection| self.on_selected(selection));
                     self.events.push_back(QuorumEvent::Selected(found));
                 }
             }
         }
     }
 
-    fn selected(&mut self, selection: Selection<Edit>) -> Vec<Readable> {
-        (self.streams, self.by_rpc) = (Vec::new(), None);
+    fn on_selected(&mut self, selection: Selection<Edit>) -> Vec<Readable> {
+        (self.streams, self.rpc_edits) = (Vec::new(), None);
         match selection {
             Selection::Streams(streams) => {
                 self.streams = streams;
@@ -383,7 +385,7 @@ impl QuorumJournal {
             Selection::Edits(edits) => {
                 let start = self.wanted_from;
                 let Some(end) = start.last_of(edits.len() as u64) else { return Vec::new() };
-                self.by_rpc = Some(ByRpc { start, edits: edits.into() });
+                self.rpc_edits = Some(RpcEdits { start, edits: edits.into() });
                 vec![Readable { start, end, in_progress: true }]
             }
         }
@@ -391,10 +393,10 @@ impl QuorumJournal {
 
     // Inputs.
 
-    /// An input. False: it is none of its.
+    /// Handles an input. Returns false if it is not this journal's.
     #[inline(always)]
     pub fn on_input(&mut self, input: Input, ctx: &mut Ctx<'_>) -> bool {
-        let mine = match input {
+        let handled = match input {
             Input::Connection(conn, event) => self.on_connection(conn, event, ctx),
             Input::Timer(tag) => self.on_timer(tag, ctx),
             Input::Started
@@ -403,10 +405,10 @@ impl QuorumJournal {
             | Input::Flow(..)
             | Input::Admin(_) => false,
         };
-        if mine {
-            self.settle(ctx);
+        if handled {
+            self.drain_completed(ctx);
         }
-        mine
+        handled
     }
 
     fn on_connection(&mut self, conn: Conn, event: ConnEvent, ctx: &mut Ctx<'_>) -> bool {
@@ -417,7 +419,7 @@ impl QuorumJournal {
         match fetching.fetch.on_connection(conn, event, ctx) {
             FetchStep::NotMine => return false,
             FetchStep::Goes => {}
-            FetchStep::Ended(result) => self.fetched(result, ctx),
+            FetchStep::Ended(result) => self.on_fetched(result, ctx),
         }
         true
     }
@@ -433,7 +435,7 @@ impl QuorumJournal {
             Some(FETCH) => {
                 if let Some(fetching) = &self.fetching {
                     let failure = fetching.fetch.on_timer(ctx);
-                    self.fetched(Err(failure), ctx);
+                    self.on_fetched(Err(failure), ctx);
                 }
             }
             Some(_) | None => return self.loggers.ipc.on_timer(tag, ctx),
@@ -441,26 +443,26 @@ impl QuorumJournal {
         true
     }
 
-    /// Calls that ended, and what they set off, until nothing more ends at once.
+    /// Handles completed calls until none remain.
     #[inline(always)]
-    fn settle(&mut self, ctx: &mut Ctx<'_>) {
+    fn drain_completed(&mut self, ctx: &mut Ctx<'_>) {
         if self.loggers.ipc.has_completed() {
-            self.settle_all(ctx);
+            self.drain_completed_slow(ctx);
         }
     }
 
-    fn settle_all(&mut self, ctx: &mut Ctx<'_>) {
-        while let Some((asked, result)) = self.loggers.ended() {
-            match asked {
-                Asked::Writer { writer, logger } => {
+    fn drain_completed_slow(&mut self, ctx: &mut Ctx<'_>) {
+        while let Some((origin, result)) = self.loggers.next_completed() {
+            match origin {
+                CallOrigin::Writer { writer, logger } => {
                     let ended = writer::Input::RpcEnded { logger, result };
-                    if writer == self.writers && self.writer.is_some() {
+                    if writer == self.writer_id && self.writer.is_some() {
                         self.step_writer(ended, ctx);
                     } else {
-                        self.finish(writer, ended, ctx);
+                        self.step_closed_writer(writer, ended, ctx);
                     }
                 }
-                Asked::Reader { number, logger } => {
+                CallOrigin::Reader { number, logger } => {
                     let input = select::Input::RpcEnded { number, logger, result };
                     let mut out = Outbox::default();
                     self.selector.step(input, ctx.now().monotonic, &mut out);

@@ -1,8 +1,6 @@
-//! Options: what a NameNode's end of the shared log is told.
+//! QJM client setup and configuration.
 //!
-//! Here: the journals and every key of the quorum writer and reader.
-//! Never here: state.
-//! Modelled on: Hadoop `QuorumJournalManager` constructor, `IPCLoggerChannel` constructor (3.4.1).
+//! Upstream: the constructors of Hadoop `QuorumJournalManager` and `IPCLoggerChannel` (3.4.1).
 
 use std::sync::Arc;
 
@@ -17,31 +15,28 @@ use crate::systems::hdfs::api::qjournal::JournalId;
 use crate::systems::hdfs::keys;
 use crate::systems::hdfs::segment_fetch::FetchTimeouts;
 
-/// Where a NameNode's shared log lies, as the builder of a world knows it.
+/// Everything needed to build a NameNode's QJM client.
 #[derive(Clone, Debug)]
 pub struct QuorumJournalSetup {
     /// Scoped to the nameservice and the NameNode.
     pub config: Config,
-    /// Which log of the JournalNodes.
     pub journal: JournalId,
-    /// The log in the history.
+    /// The log's resource name in the history.
     pub resource: ResourceName,
-    /// The namespace id.
     pub namespace: u64,
     /// The JournalNodes, in the order of the shared edits URI; at least one.
     pub journal_nodes: Vec<ProcessId>,
-    /// The rules of the log; a planted bug replaces one.
+    /// QJM behaviour, including any injected bugs.
     pub rules: Rules,
 }
 
-/// All that is read of the configuration.
 #[derive(Clone, Debug)]
 pub(super) struct Options {
     pub(super) writer: WriterSettings,
     pub(super) select: SelectSettings,
     pub(super) fetch: FetchTimeouts,
     pub(super) policy: CallPolicy,
-    /// getJournaledEdits is tried first where segments in progress count.
+    /// Whether to try `getJournaledEdits` first when in-progress segments are allowed.
     pub(super) over_rpc: bool,
 }
 
@@ -65,8 +60,8 @@ impl Options {
                 loggers: loggers.len(),
                 timeout: config.get(keys::DFS_QJOURNAL_SELECT_INPUT_STREAMS_TIMEOUT_MS),
                 rpc_max_txns: config.get(keys::DFS_HA_TAIL_EDITS_QJM_RPC_MAX_TXNS),
-                rules: match config.profile() == keys::HADOOP_3_4_MENDED {
-                    true => setup.rules.reader.mended(),
+                rules: match config.profile() == keys::HADOOP_3_4_PATCHED {
+                    true => setup.rules.reader.patched(),
                     false => setup.rules.reader,
                 },
             },
@@ -74,7 +69,8 @@ impl Options {
                 loggers,
                 namespace: setup.namespace,
                 timeouts,
-                // Upstream's bytes are an int: 2,048 MiB are negative, and as good as none.
+                // Upstream stores the limit in an int, so 2,048 MiB overflows to a negative value,
+                // which acts as zero.
                 queue_limit_bytes: match limit_mebibytes % 4_096 {
                     mebibytes @ ..2_048 => mebibytes << 20,
                     _ => 0,

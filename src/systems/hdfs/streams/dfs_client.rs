@@ -1,16 +1,14 @@
-//! Client: the `FileSystem` of a process, with the files that it has open.
+//! A process's HDFS `FileSystem`: its open streams, NameNode calls and lease renewal.
 //!
-//! Here: streams by the key that their owner gave them, the lease for those that are written.
-//! Never here: what the files are for.
-//! Modelled on: Hadoop `DFSClient`, `LeaseRenewer` (3.4.1).
+//! Upstream: Hadoop `DFSClient`, `LeaseRenewer` (3.4.1).
 
 use std::sync::Arc;
 
-use super::input::{Found, Handle, InputStream, Wanted};
+use super::input::{Found, Handle, InputStream, ReadTarget};
 use super::open::{OpenStreams, Stream};
 use super::output::OutputStream;
 use super::peer_cache::PeerCache;
-use super::{Namenodes, PAUSE, SILENCE, StreamOptions, tag_name};
+use super::{BACKOFF, Namenodes, SOCKET_TIMEOUT, StreamOptions, tag_name};
 use crate::clients::hadoop_ipc::CallId;
 use crate::clients::retry::{Failure, ProxyId, RetryInvocationHandler};
 use crate::collections::OrdMap;
@@ -24,24 +22,24 @@ use crate::systems::hdfs::api::client_namenode::{
 use crate::systems::hdfs::file_system::ClientOptions;
 
 pub(super) const FILE_SYSTEM: ProxyId = ProxyId(0);
-/// Another one: what a copy is made from, or who gets one as well.
+/// The second file system: a DistCp source or the other dual-ingest site.
 const SOURCE: ProxyId = ProxyId(1);
-/// Timers of the calls.
+/// RPC timers.
 const CALLS: u32 = 0x110;
-/// The lease is renewed, half way to its soft limit.
+/// Renews the lease at half the soft limit.
 const RENEW: u32 = 0x102;
-const RENEW_AFTER: SimDuration = SimDuration::from_secs(30);
+const RENEW_INTERVAL: SimDuration = SimDuration::from_secs(30);
 
-/// What is over.
+/// A completed stream or call.
 #[derive(Clone, Debug)]
 pub enum Ended {
-    /// The stream of that key: whether all of it is written, or what a reader has found.
+    /// The stream's key and the result of its read or write.
     Stream(u64, Found),
-    /// A call that is no stream's.
+    /// A call that does not belong to a stream.
     Call(CallId, Result<ClientResponse, Failure>),
 }
 
-/// A process's way to HDFS. Its timers have kinds from 0x100 on.
+/// An HDFS client embedded in a process. Its timers use tag kinds from 0x100.
 #[derive(Clone)]
 pub struct DfsClient {
     options: ClientOptions,
@@ -49,18 +47,17 @@ pub struct DfsClient {
     stream_options: Arc<StreamOptions>,
     calls: RetryInvocationHandler<ClientNamenode>,
     open: OpenStreams,
-    /// Of each file system.
+    /// The pending lease renewal of each file system.
     renewals: [Option<CallId>; 2],
-    /// File systems that are closed after one call, and the last one that was made.
-    brief: OrdMap<CallId, ProxyId>,
-    last: ProxyId,
+    /// File systems to close when their only call completes.
+    one_shot_proxies: OrdMap<CallId, ProxyId>,
+    last_proxy: ProxyId,
     peers: PeerCache,
-    /// Files that stay open once they were read; none: each reader opens its own.
+    /// The file handle cache, or `None` if each read opens the file again.
     handles: Option<OrdMap<FilePath, Handle>>,
 }
 
 impl DfsClient {
-    /// A client that has not started.
     pub fn new(options: ClientOptions, stream_options: StreamOptions) -> DfsClient {
         DfsClient {
             options,
@@ -69,60 +66,60 @@ impl DfsClient {
             calls: RetryInvocationHandler::new(CALLS),
             open: OpenStreams::default(),
             renewals: [None; 2],
-            brief: OrdMap::new(),
-            last: SOURCE,
+            one_shot_proxies: OrdMap::new(),
+            last_proxy: SOURCE,
             peers: PeerCache::default(),
             handles: None,
         }
     }
 
-    /// The same, whose files stay open once they were read.
+    /// Keeps files open after they have been read.
     #[must_use]
     pub fn with_handles(self) -> DfsClient {
         DfsClient { handles: Some(OrdMap::new()), ..self }
     }
 
-    /// The same with a second file system, to copy from.
+    /// Adds a second file system, used by the `*_source` methods.
     #[must_use]
     pub fn with_source(self, source: ClientOptions) -> DfsClient {
         DfsClient { source: Some(source), ..self }
     }
 
-    /// The same, which asks all NameNodes at once.
+    /// Sends requests to all NameNodes in parallel.
     #[must_use]
     pub fn with_hedging(self) -> DfsClient {
         DfsClient { options: self.options.hedging(), ..self }
     }
 
-    /// The process has started.
+    /// Call when the owning process starts.
     pub fn start(&mut self, ctx: &mut Ctx<'_>) {
         self.calls.open(FILE_SYSTEM, self.options.proxy(FILE_SYSTEM, ctx));
         if let Some(source) = &self.source {
             self.calls.open(SOURCE, source.proxy(SOURCE, ctx));
         }
-        ctx.arm(RENEW_AFTER, Tag::new(RENEW));
+        ctx.arm(RENEW_INTERVAL, Tag::new(RENEW));
     }
 
-    /// From now on no read seeks an observer: an audit asks what is there, not what one has seen.
+    /// Sends all further reads to the active, since an audit needs the latest state.
     pub fn disable_observer_reads(&mut self) {
         self.calls.disable_observer_reads();
     }
 
-    /// Asks the NameNodes for something that needs no DataNode.
+    /// Sends a metadata request to the NameNodes.
     pub fn call(&mut self, request: ClientRequest, ctx: &mut Ctx<'_>) -> CallId {
         self.calls.invoke(FILE_SYSTEM, request.class(), request, ctx)
     }
 
-    /// The same by a file system of its own, which has to find the active NameNode first.
-    pub fn call_afresh(&mut self, request: ClientRequest, ctx: &mut Ctx<'_>) -> CallId {
-        self.last.0 += 1;
-        self.calls.open(self.last, self.options.proxy(self.last, ctx));
-        let call = self.calls.invoke(self.last, request.class(), request, ctx);
-        self.brief.insert(call, self.last);
+    /// Like `call`, but uses a new file system, which must first locate the active NameNode.
+    pub fn call_with_new_proxy(&mut self, request: ClientRequest, ctx: &mut Ctx<'_>) -> CallId {
+        self.last_proxy.0 += 1;
+        self.calls.open(self.last_proxy, self.options.proxy(self.last_proxy, ctx));
+        let call = self.calls.invoke(self.last_proxy, request.class(), request, ctx);
+        self.one_shot_proxies.insert(call, self.last_proxy);
         call
     }
 
-    /// The same of the source's NameNodes.
+    /// Like `call`, on the source file system.
     pub fn call_source(&mut self, request: ClientRequest, ctx: &mut Ctx<'_>) -> CallId {
         self.calls.invoke(SOURCE, request.class(), request, ctx)
     }
@@ -134,7 +131,7 @@ impl DfsClient {
         self.open.insert(key, Stream::Output(stream));
     }
 
-    /// Reads a file of the source whole, as it is or as it was in a snapshot.
+    /// Reads a whole file from the source, optionally from a snapshot.
     pub fn read_source(
         &mut self,
         key: u64,
@@ -142,13 +139,13 @@ impl DfsClient {
         (path, content): (FilePath, ContentHash),
         ctx: &mut Ctx<'_>,
     ) {
-        let wanted = Wanted { path, snapshot, content };
+        let wanted = ReadTarget { path, snapshot, content };
         let namenodes = &mut Namenodes { calls: &mut self.calls, proxy: SOURCE };
         let stream = InputStream::open(&self.stream_options, (key, false), wanted, namenodes, ctx);
         self.open.insert(key, Stream::Input(stream));
     }
 
-    /// Reads a file whole as it was in a snapshot.
+    /// Reads a whole file from a snapshot.
     pub fn read_snapshot(
         &mut self,
         key: u64,
@@ -156,7 +153,7 @@ impl DfsClient {
         (path, content): (FilePath, ContentHash),
         ctx: &mut Ctx<'_>,
     ) {
-        let wanted = Wanted { path, snapshot: Some(snapshot), content };
+        let wanted = ReadTarget { path, snapshot: Some(snapshot), content };
         let namenodes = &mut Namenodes { calls: &mut self.calls, proxy: FILE_SYSTEM };
         let stream = InputStream::open(&self.stream_options, (key, true), wanted, namenodes, ctx);
         self.open.insert(key, Stream::Input(stream));
@@ -169,14 +166,14 @@ impl DfsClient {
         self.open.insert(key, Stream::Output(stream));
     }
 
-    /// Reads a file whole. An auditor does not wait for DataNodes that may come back.
+    /// Reads a whole file. An audit read does not wait for DataNodes to recover.
     pub fn read(
         &mut self,
         (key, is_audit): (u64, bool),
         (path, content): (FilePath, ContentHash),
         ctx: &mut Ctx<'_>,
     ) {
-        let wanted = Wanted { path, snapshot: None, content };
+        let wanted = ReadTarget { path, snapshot: None, content };
         let handle = self.handles.as_ref().and_then(|handles| handles.get(&path).cloned());
         let options = &self.stream_options;
         let stream = match handle {
@@ -191,10 +188,10 @@ impl DfsClient {
         self.open.insert(key, Stream::Input(stream));
     }
 
-    /// An event of a connection. `false`: it is not one of these.
+    /// Handles a connection event. Returns false if it is not this client's.
     pub fn on_connection(&mut self, conn: Conn, event: ConnEvent, ctx: &mut Ctx<'_>) -> bool {
         let namenodes = &mut Namenodes { calls: &mut self.calls, proxy: FILE_SYSTEM };
-        if let Some(key) = self.open.talking_over(conn) {
+        if let Some(key) = self.open.key_for_connection(conn) {
             self.open.step(key, |stream| match stream {
                 Stream::Output(stream) => stream.on_connection(event, namenodes, ctx),
                 Stream::Input(stream) => stream.on_connection(event, &mut self.peers, ctx),
@@ -206,7 +203,7 @@ impl DfsClient {
         true
     }
 
-    /// `false`: the timer is not one of these.
+    /// Handles a timer. Returns false if it is not this client's.
     pub fn on_timer(&mut self, tag: Tag, ctx: &mut Ctx<'_>) -> bool {
         match tag.kind {
             RENEW => {
@@ -221,16 +218,16 @@ impl DfsClient {
                         *renewal = Some(call);
                     }
                 }
-                ctx.arm(RENEW_AFTER, Tag::new(RENEW));
+                ctx.arm(RENEW_INTERVAL, Tag::new(RENEW));
             }
-            SILENCE | PAUSE => {
+            SOCKET_TIMEOUT | BACKOFF => {
                 let namenodes = &mut Namenodes { calls: &mut self.calls, proxy: FILE_SYSTEM };
-                let is_pause = tag.kind == PAUSE;
+                let is_pause = tag.kind == BACKOFF;
                 self.open.step(tag.arg, |stream| match stream {
-                    Stream::Output(stream) if is_pause => stream.on_pause_over(namenodes, ctx),
-                    Stream::Input(stream) if is_pause => stream.on_pause_over(namenodes, ctx),
-                    Stream::Output(stream) => stream.on_silence(namenodes, ctx),
-                    Stream::Input(stream) => stream.on_silence(&mut self.peers, ctx),
+                    Stream::Output(stream) if is_pause => stream.on_backoff_elapsed(namenodes, ctx),
+                    Stream::Input(stream) if is_pause => stream.on_backoff_elapsed(namenodes, ctx),
+                    Stream::Output(stream) => stream.on_socket_timeout(namenodes, ctx),
+                    Stream::Input(stream) => stream.on_socket_timeout(&mut self.peers, ctx),
                 });
             }
             _ => return self.calls.on_timer(tag, ctx),
@@ -238,25 +235,28 @@ impl DfsClient {
         true
     }
 
-    /// The next thing that is over.
+    /// Takes the next completed stream or call.
     pub fn ended(&mut self, ctx: &mut Ctx<'_>) -> Option<Ended> {
         while let Some(finished) = self.calls.finished() {
             let (call, result) = (finished.call, finished.result);
-            self.brief.remove(&call).into_iter().for_each(|proxy| self.calls.close(proxy));
+            self.one_shot_proxies
+                .remove(&call)
+                .into_iter()
+                .for_each(|proxy| self.calls.close(proxy));
             let namenodes = &mut Namenodes { calls: &mut self.calls, proxy: FILE_SYSTEM };
             let renewal = self.renewals.iter_mut().find(|renewal| **renewal == Some(call));
             if let Some(renewal) = renewal {
                 *renewal = None;
-            } else if let Some(key) = self.open.calling(call) {
+            } else if let Some(key) = self.open.key_for_call(call) {
                 self.open.step(key, |stream| match stream {
-                    Stream::Output(stream) => stream.on_called(&result, namenodes, ctx),
-                    Stream::Input(stream) => stream.on_called(&result, &mut self.peers, ctx),
+                    Stream::Output(stream) => stream.on_response(&result, namenodes, ctx),
+                    Stream::Input(stream) => stream.on_response(&result, &mut self.peers, ctx),
                 });
             } else {
                 return Some(Ended::Call(call, result));
             }
         }
-        let (key, found, stream) = self.open.take_ended()?;
+        let (key, found, stream) = self.open.take_finished()?;
         if let Stream::Input(stream) = *stream
             && let Some(handles) = &mut self.handles
         {

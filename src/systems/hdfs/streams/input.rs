@@ -1,21 +1,20 @@
-//! Input: one file read from whoever has its blocks.
+//! Reads a file, trying each block's DataNodes in order and refetching locations when all have
+//! failed.
 //!
-//! Here: the order of DataNodes, and when a reader asks the NameNode again.
-//! Never here: who is near (the NameNode).
-//! Modelled on: Hadoop `DFSInputStream.blockSeekTo/chooseDataNode/refetchLocations` (3.4.1).
+//! Upstream: Hadoop `DFSInputStream.blockSeekTo/chooseDataNode/refetchLocations` (3.4.1).
 
 use std::sync::Arc;
 
 use super::dfs_client::FILE_SYSTEM;
-use super::peer::{Heard, Peer};
+use super::peer::{Peer, PeerEvent};
 use super::peer_cache::PeerCache;
-use super::{Namenodes, PAUSE, StreamOptions, content_of_block};
+use super::{BACKOFF, Namenodes, StreamOptions, content_of_block};
 use crate::clients::hadoop_ipc::CallId;
 use crate::clients::retry::{Failure, ProxyId};
 use crate::engine::ctx::Ctx;
-use crate::engine::dice::{self, below};
 use crate::engine::id::ProcessId;
 use crate::engine::process::{Conn, ConnEvent, Tag};
+use crate::engine::rng::{self, below};
 use crate::engine::time::SimDuration;
 use crate::history::ContentHash;
 use crate::mutation;
@@ -27,36 +26,37 @@ use crate::systems::hdfs::api::data_transfer::{Data, DataTransfer, Nodes, PoolBl
 /// `dfs.client.cached.conn.retry`
 const CACHED_TRIES: u32 = 3;
 
-const PAUSE_OF_READER: dice::Purpose = dice::Purpose::named("hdfs-client/refetch-pause");
+const REFETCH_BACKOFF: rng::Purpose = rng::Purpose::named("hdfs-client/refetch-pause");
 
-/// What a reader finds.
+/// The result of reading or writing a file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Found {
-    /// The content that was expected.
+    /// The expected content was read or written.
     Content,
-    /// Nothing, or something else.
+    /// The file or a block is missing, or the content differs. For a write, the path already
+    /// exists.
     Absent,
-    /// Nobody tells.
+    /// The operation failed without a definite result.
     Unknown,
 }
 
-/// What a stream that stays open knows: where the blocks are, and who of them does not answer.
+/// The cached block locations and dead DataNodes of an open file.
 #[derive(Clone, Debug)]
 pub(super) struct Handle {
     blocks: Vec<LocatedBlock>,
     dead: Nodes,
 }
 
-/// A file that is opened, and what a reader expects there.
+/// A file to read and its expected content.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Wanted {
+pub(super) struct ReadTarget {
     pub(super) path: FilePath,
-    /// As it was then; none: as it is.
+    /// The snapshot to read, or `None` for the current file.
     pub(super) snapshot: Option<u64>,
     pub(super) content: ContentHash,
 }
 
-impl Wanted {
+impl ReadTarget {
     const fn request(self) -> ClientRequest {
         ClientRequest::GetBlockLocations { path: self.path, snapshot: self.snapshot }
     }
@@ -67,100 +67,99 @@ impl Wanted {
 pub(super) struct InputStream {
     options: Arc<StreamOptions>,
     file_system: ProxyId,
-    wanted: Wanted,
-    /// An auditor does not wait for DataNodes that may come back.
+    target: ReadTarget,
+    /// An audit read fails immediately if a block has no locations.
     is_audit: bool,
     peer: Peer,
-    number: u64,
+    key: u64,
     call: Option<CallId>,
     blocks: Vec<LocatedBlock>,
-    at: usize,
-    /// Bytes that it has of that block.
+    block_index: usize,
+    /// Bytes read from the current block.
     offset: u64,
     node: ProcessId,
-    /// The connection is an earlier reader's: it may be stale, which says nothing of the DataNode.
+    /// Whether the connection came from the cache. If so it may be stale, and a failure does not
+    /// mark the DataNode dead.
     is_cached: bool,
     cached_tries: u32,
     dead: Nodes,
     failures: u64,
-    ended: Option<Found>,
+    outcome: Option<Found>,
 }
 
 impl InputStream {
-    /// Begins with the question where the blocks are.
+    /// Starts by requesting the block locations.
     pub(super) fn open(
         options: &Arc<StreamOptions>,
-        number: (u64, bool),
-        wanted: Wanted,
+        key: (u64, bool),
+        target: ReadTarget,
         namenodes: &mut Namenodes<'_>,
         ctx: &mut Ctx<'_>,
     ) -> InputStream {
-        let call = Some(namenodes.ask(wanted.request(), ctx));
+        let call = Some(namenodes.invoke(target.request(), ctx));
         let file_system = namenodes.proxy;
-        InputStream { call, file_system, ..InputStream::new(options, number, wanted) }
+        InputStream { call, file_system, ..InputStream::new(options, key, target) }
     }
 
     fn new(
         options: &Arc<StreamOptions>,
-        (number, is_audit): (u64, bool),
-        wanted: Wanted,
+        (key, is_audit): (u64, bool),
+        target: ReadTarget,
     ) -> InputStream {
         InputStream {
             options: Arc::clone(options),
             file_system: FILE_SYSTEM,
-            wanted,
+            target,
             is_audit,
-            peer: Peer::new(number),
-            number,
+            peer: Peer::new(key),
+            key,
             call: None,
             blocks: Vec::new(),
-            at: 0,
+            block_index: 0,
             offset: 0,
             node: ProcessId::default(),
             is_cached: false,
             cached_tries: 0,
             dead: Nodes::default(),
             failures: 0,
-            ended: None,
+            outcome: None,
         }
     }
 
-    /// Reads from the beginning what was open already: the NameNode is not asked.
+    /// Rereads a file from a cached handle, without contacting the NameNode.
     pub(super) fn reopen(
         options: &Arc<StreamOptions>,
-        number: u64,
-        (wanted, Handle { blocks, dead }): (Wanted, Handle),
+        key: u64,
+        (target, Handle { blocks, dead }): (ReadTarget, Handle),
         cache: &mut PeerCache,
         ctx: &mut Ctx<'_>,
     ) -> InputStream {
-        let mut stream = InputStream::new(options, (number, false), wanted);
+        let mut stream = InputStream::new(options, (key, false), target);
         (stream.blocks, stream.dead) = (blocks, dead);
         stream.read(cache, ctx);
         stream
     }
 
-    /// Its file, and what it can be opened again with.
     pub(super) fn into_handle(self) -> (FilePath, Handle) {
-        (self.wanted.path, Handle { blocks: self.blocks, dead: self.dead })
+        (self.target.path, Handle { blocks: self.blocks, dead: self.dead })
     }
 
-    /// What it has found; none: it is not over.
-    pub(super) const fn ended(&self) -> Option<Found> {
-        self.ended
+    /// The result, or `None` while reading.
+    pub(super) const fn outcome(&self) -> Option<Found> {
+        self.outcome
     }
 
     fn end(&mut self, found: Found, ctx: &mut Ctx<'_>) {
         self.peer.close(ctx);
-        self.ended = Some(found);
+        self.outcome = Some(found);
     }
 
-    /// Its call to the NameNodes, and its connection to a DataNode.
-    pub(super) const fn awaits(&self) -> (Option<CallId>, Option<Conn>) {
+    /// The pending NameNode call and the current DataNode connection.
+    pub(super) const fn pending_io(&self) -> (Option<CallId>, Option<Conn>) {
         (self.call, self.peer.conn())
     }
 
-    /// Its call has ended.
-    pub(super) fn on_called(
+    pub(super) fn on_response(
         &mut self,
         result: &Result<ClientResponse, Failure>,
         cache: &mut PeerCache,
@@ -168,7 +167,7 @@ impl InputStream {
     ) {
         self.call = None;
         match result {
-            Ok(ClientResponse::Locations(Some(blocks))) if self.at < blocks.len() => {
+            Ok(ClientResponse::Locations(Some(blocks))) if self.block_index < blocks.len() => {
                 self.blocks.clone_from(blocks);
                 self.read(cache, ctx);
             }
@@ -179,74 +178,75 @@ impl InputStream {
 
     /// `chooseDataNode`.
     fn read(&mut self, cache: &mut PeerCache, ctx: &mut Ctx<'_>) {
-        let nodes = self.blocks[self.at].nodes;
+        let nodes = self.blocks[self.block_index].nodes;
         if let Some(node) = nodes.iter().find(|node| !self.dead.contains(*node)) {
             (self.node, self.cached_tries) = (node, 0);
-            return self.begin(cache, ctx);
+            return self.connect(cache, ctx);
         }
         if self.options.acquire_failures_max <= self.failures || (self.is_audit && nodes.is_empty())
         {
             return self.end(Found::Absent, ctx); // BlockMissingException
         }
         let window = self.options.retry_window;
-        let ordinal = self.number << 32 | u64::from(self.wanted.path.name.to_le_bytes()[0]);
-        let word = ctx.dice(PAUSE_OF_READER, ordinal << 8 | self.failures).first();
-        let drawn = below(word, window.times(self.failures + 1).as_nanos().max(1));
-        let pause = window.times(self.failures).saturating_add(SimDuration::from_nanos(drawn));
+        let ordinal = self.key << 32 | u64::from(self.target.path.name.to_le_bytes()[0]);
+        let random = ctx.random(REFETCH_BACKOFF, ordinal << 8 | self.failures).first();
+        let jitter = below(random, window.times(self.failures + 1).as_nanos().max(1));
+        let pause = window.times(self.failures).saturating_add(SimDuration::from_nanos(jitter));
         self.failures += 1;
-        ctx.arm(pause, Tag::with(PAUSE, self.number));
+        ctx.arm(pause, Tag::with(BACKOFF, self.key));
     }
 
     /// `BlockReaderFactory.nextTcpPeer`.
-    fn begin(&mut self, cache: &mut PeerCache, ctx: &mut Ctx<'_>) {
+    fn connect(&mut self, cache: &mut PeerCache, ctx: &mut Ctx<'_>) {
         let may_reuse = self.cached_tries < CACHED_TRIES;
         let cached = if may_reuse { cache.get(self.node, ctx) } else { None };
         self.is_cached = cached.is_some();
-        let patience = self.options.patience(0);
+        let timeouts = self.options.timeouts(0);
         match cached {
             Some(conn) => {
                 self.cached_tries += 1;
-                self.peer.adopt(conn, patience.1, ctx);
-                self.ask(ctx);
+                self.peer.adopt(conn, timeouts.1, ctx);
+                self.request_block(ctx);
             }
-            None => self.peer.connect(self.node, patience, ctx),
+            None => self.peer.connect(self.node, timeouts, ctx),
         }
     }
 
-    fn ask(&self, ctx: &mut Ctx<'_>) {
-        let LocatedBlock { pool, block, generation, .. } = self.blocks[self.at];
+    fn request_block(&self, ctx: &mut Ctx<'_>) {
+        let LocatedBlock { pool, block, generation, .. } = self.blocks[self.block_index];
         self.peer.send(
             Data::Read { block: PoolBlock { pool, block }, generation, offset: self.offset },
             ctx,
         );
     }
 
-    /// `refetchLocations`: all DataNodes get another chance.
-    pub(super) fn on_pause_over(&mut self, namenodes: &mut Namenodes<'_>, ctx: &mut Ctx<'_>) {
-        if self.ended.is_none() {
+    /// `refetchLocations`, which also clears the dead node list.
+    pub(super) fn on_backoff_elapsed(&mut self, namenodes: &mut Namenodes<'_>, ctx: &mut Ctx<'_>) {
+        if self.outcome.is_none() {
             self.dead = Nodes::default();
             namenodes.proxy = self.file_system;
-            self.call = Some(namenodes.ask(self.wanted.request(), ctx));
+            self.call = Some(namenodes.invoke(self.target.request(), ctx));
         }
     }
 
-    /// An event of its connection.
     pub(super) fn on_connection(
         &mut self,
         event: ConnEvent,
         cache: &mut PeerCache,
         ctx: &mut Ctx<'_>,
     ) {
-        match self.peer.hear(event, ctx) {
-            Heard::Connected => self.ask(ctx),
-            Heard::Said(slot) => match ctx.take::<DataTransfer>(slot) {
+        match self.peer.on_event(event, ctx) {
+            PeerEvent::Connected => self.request_block(ctx),
+            PeerEvent::Message(slot) => match ctx.take::<DataTransfer>(slot) {
                 Data::Content { bytes: 0, more: true, .. } => self.is_cached = false,
                 Data::Content { bytes, more: true, .. } => {
                     (self.offset, self.is_cached) = (self.offset + u64::from(bytes), false);
-                    self.ask(ctx);
+                    self.request_block(ctx);
                 }
-                Data::Content { content: Some(content), .. } => self.has_read(content, cache, ctx),
-                Data::Content { content: None, .. } => self.fails(cache, ctx),
+                Data::Content { content: Some(content), .. } => {
+                    self.on_block_read(content, cache, ctx)
+                }
+                Data::Content { content: None, .. } => self.on_datanode_failure(cache, ctx),
                 Data::Write(_)
                 | Data::Transfer { .. }
                 | Data::SetUp { .. }
@@ -254,18 +254,18 @@ impl InputStream {
                 | Data::Ack { .. }
                 | Data::Read { .. } => {}
             },
-            Heard::Lost => self.fails(cache, ctx),
-            Heard::Nothing => {}
+            PeerEvent::Lost => self.on_datanode_failure(cache, ctx),
+            PeerEvent::Ignored => {}
         }
     }
 
-    fn has_read(&mut self, content: ContentHash, cache: &mut PeerCache, ctx: &mut Ctx<'_>) {
+    fn on_block_read(&mut self, content: ContentHash, cache: &mut PeerCache, ctx: &mut Ctx<'_>) {
         if let Some(conn) = self.peer.release(ctx) {
             cache.put(self.node, conn, ctx);
         }
-        (self.at, self.offset, self.failures) = (self.at + 1, 0, 0);
-        let is_last = self.at == self.blocks.len();
-        if content != content_of_block(self.wanted.content, is_last) {
+        (self.block_index, self.offset, self.failures) = (self.block_index + 1, 0, 0);
+        let is_last = self.block_index == self.blocks.len();
+        if content != content_of_block(self.target.content, is_last) {
             self.end(Found::Absent, ctx);
         } else if is_last {
             self.end(Found::Content, ctx);
@@ -274,18 +274,18 @@ impl InputStream {
         }
     }
 
-    /// A DataNode was silent for too long.
-    pub(super) fn on_silence(&mut self, cache: &mut PeerCache, ctx: &mut Ctx<'_>) {
-        if self.ended.is_none() {
-            self.fails(cache, ctx);
+    pub(super) fn on_socket_timeout(&mut self, cache: &mut PeerCache, ctx: &mut Ctx<'_>) {
+        if self.outcome.is_none() {
+            self.on_datanode_failure(cache, ctx);
         }
     }
 
-    /// `addToLocalDeadNodes`: the next one, unless only a connection was stale.
-    fn fails(&mut self, cache: &mut PeerCache, ctx: &mut Ctx<'_>) {
+    /// `addToLocalDeadNodes`, then tries the next DataNode. A failed cached connection retries the
+    /// same one.
+    fn on_datanode_failure(&mut self, cache: &mut PeerCache, ctx: &mut Ctx<'_>) {
         self.peer.close(ctx);
         if self.is_cached {
-            return self.begin(cache, ctx);
+            return self.connect(cache, ctx);
         }
         if !mutation!("datanodes/no-dead-node-list") {
             self.dead = self.dead.with(self.node);

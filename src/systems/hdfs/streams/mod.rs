@@ -1,10 +1,7 @@
-//! Streams: how a client writes and reads the data of files.
+//! Client streams for reading and writing file data.
 //!
-//! Here: one stream for each file that is open; what both kinds need.
-//! Never here: when a file is written or read (`file_client`); NameNodes that do not answer
-//! (`clients::retry`).
-//! Modelled on: Hadoop `DFSOutputStream`, `DataStreamer`, `DFSInputStream` (3.4.1).
-//! Left out: `hflush` and append, hedged and short-circuit reads.
+//! Upstream: Hadoop `DFSOutputStream`, `DataStreamer`, `DFSInputStream` (3.4.1). Not modelled:
+//! `hflush`, append, hedged reads, short-circuit reads.
 
 mod dfs_client;
 mod input;
@@ -25,41 +22,39 @@ use crate::engine::ctx::Ctx;
 use crate::engine::time::SimDuration;
 use crate::history::ContentHash;
 
-/// The kind of a stream's timer that ends its patience with a DataNode; its argument is the number
-/// of the stream.
-const SILENCE: u32 = 0x100;
-/// The kind of a stream's timer that ends a pause.
-const PAUSE: u32 = 0x101;
+/// Timer kind for a DataNode socket timeout. The argument is the stream's key.
+const SOCKET_TIMEOUT: u32 = 0x100;
+/// Timer kind for a retry delay.
+const BACKOFF: u32 = 0x101;
 
 /// The name of a stream's timer.
 const fn tag_name(kind: u32) -> Option<&'static str> {
     match kind {
-        SILENCE => Some("client socket time-out"),
-        PAUSE => Some("client pause"),
+        SOCKET_TIMEOUT => Some("client socket time-out"),
+        BACKOFF => Some("client pause"),
         _ => None,
     }
 }
 
-/// The way of a stream to the NameNodes.
+/// The NameNode proxy that a stream uses.
 struct Namenodes<'a> {
     calls: &'a mut RetryInvocationHandler<ClientNamenode>,
     proxy: ProxyId,
 }
 
 impl Namenodes<'_> {
-    fn ask(&mut self, request: ClientRequest, ctx: &mut Ctx<'_>) -> CallId {
+    fn invoke(&mut self, request: ClientRequest, ctx: &mut Ctx<'_>) -> CallId {
         self.calls.invoke(self.proxy, request.class(), request, ctx)
     }
 }
 
-/// Files that an audit reads at one time.
+/// Number of files that an audit reads concurrently.
 pub const AUDITORS: usize = 32;
-/// An audit looks again after so long. A NameNode that was started again does not know of copies
-/// until their DataNodes give their old connections up, after `ipc.client.rpc-timeout.ms` at most.
-pub const LOOK_AGAIN_AFTER: SimDuration = SimDuration::from_secs(150);
+/// A restarted NameNode learns of replicas only after DataNodes abandon their old connections,
+/// which takes up to `ipc.client.rpc-timeout.ms`. The audit waits this long before retrying.
+pub const AUDIT_RETRY_DELAY: SimDuration = SimDuration::from_secs(150);
 
-/// What a block of a file holds. The last differs from the others, so a file that has lost its end
-/// does not read as whole.
+/// A block's content hash. The last block's differs, so that truncation is detected.
 const fn content_of_block(file: ContentHash, is_last: bool) -> ContentHash {
     if is_last { file } else { ContentHash(file.0 ^ 1) }
 }

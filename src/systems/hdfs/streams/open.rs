@@ -1,8 +1,5 @@
-//! Open: the streams of one client. In a long outage thousands of them wait for a NameNode.
-//!
-//! Here: which of them talks over a connection, and which are over, without a look at the others.
-//! Never here: what a stream does (`input`, `output`).
-//! Modelled on: -
+//! A client's open streams, indexed by connection and completion because thousands can accumulate
+//! during an outage.
 
 use super::input::{Found, InputStream};
 use super::output::OutputStream;
@@ -18,43 +15,43 @@ pub(super) enum Stream {
 }
 
 impl Stream {
-    /// Its call to the NameNodes, and its connection to a DataNode.
-    const fn awaits(&self) -> (Option<CallId>, Option<Conn>) {
+    /// The pending NameNode call and the current DataNode connection.
+    const fn pending_io(&self) -> (Option<CallId>, Option<Conn>) {
         match self {
-            Stream::Output(stream) => stream.awaits(),
-            Stream::Input(stream) => stream.awaits(),
+            Stream::Output(stream) => stream.pending_io(),
+            Stream::Input(stream) => stream.pending_io(),
         }
     }
 
-    const fn ended(&self) -> Option<Found> {
+    const fn outcome(&self) -> Option<Found> {
         match self {
-            Stream::Output(stream) => stream.ended(),
-            Stream::Input(stream) => stream.ended(),
+            Stream::Output(stream) => stream.outcome(),
+            Stream::Input(stream) => stream.outcome(),
         }
     }
 }
 
-/// Streams by the key that their owner gave them.
+/// Streams by caller-assigned key.
 #[derive(Clone, Debug, Default)]
 pub(super) struct OpenStreams {
     all: OrdMap<u64, Box<Stream>>,
     by_conn: OrdMap<Conn, u64>,
-    over: OrdSet<u64>,
+    finished: OrdSet<u64>,
 }
 
 impl OpenStreams {
-    /// It takes the place of one that has the same key.
+    /// Replaces any stream with the same key.
     pub(super) fn insert(&mut self, key: u64, stream: Stream) {
         self.remove(key);
-        self.by_conn.extend(stream.awaits().1.map(|conn| (conn, key)));
-        self.over.extend(stream.ended().map(|_| key));
+        self.by_conn.extend(stream.pending_io().1.map(|conn| (conn, key)));
+        self.finished.extend(stream.outcome().map(|_| key));
         self.all.insert(key, Box::new(stream));
     }
 
     fn remove(&mut self, key: u64) -> Option<Box<Stream>> {
         let stream = self.all.remove(&key)?;
-        self.over.remove(&key);
-        if let (_, Some(conn)) = stream.awaits() {
+        self.finished.remove(&key);
+        if let (_, Some(conn)) = stream.pending_io() {
             self.by_conn.remove(&conn);
         }
         Some(stream)
@@ -64,35 +61,33 @@ impl OpenStreams {
         self.all.values().map(Box::as_ref)
     }
 
-    /// The key of the stream whose connection it is.
-    pub(super) fn talking_over(&self, conn: Conn) -> Option<u64> {
+    pub(super) fn key_for_connection(&self, conn: Conn) -> Option<u64> {
         self.by_conn.get(&conn).copied()
     }
 
-    /// The key of the stream whose call it is.
-    pub(super) fn calling(&self, call: CallId) -> Option<u64> {
-        self.all.iter().find(|(_, stream)| stream.awaits().0 == Some(call)).map(|(key, _)| *key)
+    pub(super) fn key_for_call(&self, call: CallId) -> Option<u64> {
+        self.all.iter().find(|(_, stream)| stream.pending_io().0 == Some(call)).map(|(key, _)| *key)
     }
 
-    /// The only way to change a stream. Nothing happens if there is none.
+    /// Mutates a stream, if it exists, and updates the indexes.
     pub(super) fn step(&mut self, key: u64, step: impl FnOnce(&mut Stream)) {
         let Some(stream) = self.all.get_mut(&key) else { return };
-        let (_, before) = stream.awaits();
+        let (_, before) = stream.pending_io();
         step(stream);
-        let (_, after) = stream.awaits();
+        let (_, after) = stream.pending_io();
         if before != after {
             if let Some(conn) = before {
                 self.by_conn.remove(&conn);
             }
             self.by_conn.extend(after.map(|conn| (conn, key)));
         }
-        self.over.extend(stream.ended().map(|_| key));
+        self.finished.extend(stream.outcome().map(|_| key));
     }
 
-    /// Takes the one with the lowest key of those that are over.
-    pub(super) fn take_ended(&mut self) -> Option<(u64, Found, Box<Stream>)> {
-        let key = *self.over.first()?;
+    /// Removes the finished stream with the lowest key.
+    pub(super) fn take_finished(&mut self) -> Option<(u64, Found, Box<Stream>)> {
+        let key = *self.finished.first()?;
         let stream = self.remove(key).expect("it is open until it is taken");
-        Some((key, stream.ended().expect("what is over stays so"), stream))
+        Some((key, stream.outcome().expect("what is over stays so"), stream))
     }
 }

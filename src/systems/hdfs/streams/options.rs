@@ -1,8 +1,6 @@
-//! Options: how patient a client is with DataNodes.
+//! Client configuration for reading and writing file data.
 //!
-//! Here: every key that its streams read, read once.
-//! Never here: state.
-//! Modelled on: Hadoop `DfsClientConf`, `ReplaceDatanodeOnFailure` (3.4.1).
+//! Upstream: Hadoop `DfsClientConf`, `ReplaceDatanodeOnFailure` (3.4.1).
 
 use crate::engine::config::Config;
 use crate::engine::time::SimDuration;
@@ -10,24 +8,23 @@ use crate::mutation;
 use crate::systems::hdfs::api::data_transfer::READ_TIMEOUT_EXTENSION_MS;
 use crate::systems::hdfs::keys;
 
-/// What a configuration says.
 #[derive(Clone, Debug)]
 pub struct StreamOptions {
-    /// How much a measured file holds.
+    /// The size of each file written.
     pub file_bytes: u64,
-    /// How many of its files a measured client keeps; 0: all.
+    /// Number of files that a measured client retains. 0 retains all.
     pub files_kept: u64,
-    /// Whether a shell moves what it removes.
+    /// Whether `hdfs dfs -rm` uses the trash.
     pub has_trash: bool,
     pub(super) block_bytes: u64,
-    pub(super) copies: u8,
+    pub(super) replication: u8,
     pub(super) write_retries: u64,
     pub(super) close_delay: SimDuration,
     pub(super) close_retries: u64,
     pub(super) acquire_failures_max: u64,
     pub(super) retry_window: SimDuration,
     socket_timeout: SimDuration,
-    replaces: Replacement,
+    replacement: Replacement,
     pub(super) best_effort: bool,
 }
 
@@ -46,14 +43,14 @@ impl StreamOptions {
             files_kept: config.get(keys::HADR_CLIENT_FILES_KEPT),
             has_trash: config.get(keys::FS_TRASH_INTERVAL) != 0,
             block_bytes: config.get(keys::DFS_BLOCKSIZE).max(1),
-            copies: u8::try_from(config.get(keys::DFS_REPLICATION)).unwrap_or(u8::MAX),
+            replication: u8::try_from(config.get(keys::DFS_REPLICATION)).unwrap_or(u8::MAX),
             write_retries: config.get(keys::DFS_CLIENT_BLOCK_WRITE_RETRIES),
             close_delay: config.get(keys::DFS_CLIENT_LOCATE_FOLLOWING_BLOCK_INITIAL_DELAY_MS),
             close_retries: config.get(keys::DFS_CLIENT_LOCATE_FOLLOWING_BLOCK_RETRIES),
             acquire_failures_max: config.get(keys::DFS_CLIENT_MAX_BLOCK_ACQUIRE_FAILURES),
             retry_window: config.get(keys::DFS_CLIENT_RETRY_WINDOW_BASE),
             socket_timeout: config.get(keys::DFS_CLIENT_SOCKET_TIMEOUT),
-            replaces: match config.get(keys::DFS_CLIENT_REPLACE_DATANODE_POLICY).as_str() {
+            replacement: match config.get(keys::DFS_CLIENT_REPLACE_DATANODE_POLICY).as_str() {
                 "NEVER" => Replacement::Never,
                 "ALWAYS" => Replacement::Always,
                 _ => Replacement::Default,
@@ -62,22 +59,22 @@ impl StreamOptions {
         }
     }
 
-    /// For how long a connect may take, and an answer through so many DataNodes
+    /// The connect and read timeouts for a pipeline of `nodes` DataNodes
     /// (`getDatanodeReadTimeout`).
-    pub(super) fn patience(&self, nodes: usize) -> (SimDuration, SimDuration) {
+    pub(super) fn timeouts(&self, nodes: usize) -> (SimDuration, SimDuration) {
         let extension = SimDuration::from_millis(READ_TIMEOUT_EXTENSION_MS * nodes as u64);
         (self.socket_timeout, self.socket_timeout.saturating_add(extension))
     }
 
-    /// `ReplaceDatanodeOnFailure.satisfy`, for files that were never flushed by hand.
-    pub(super) fn wants_another(&self, left: usize) -> bool {
-        let copies = usize::from(self.copies);
-        left < copies
-            && match self.replaces {
+    /// `ReplaceDatanodeOnFailure.satisfy`, for a file without `hflush`.
+    pub(super) fn should_replace_datanode(&self, remaining: usize) -> bool {
+        let replication = usize::from(self.replication);
+        remaining < replication
+            && match self.replacement {
                 Replacement::Never => false,
                 Replacement::Default => mutation!(
                     "datanodes/no-pipeline-replacement",
-                    3 <= copies && left <= copies / 2,
+                    3 <= replication && remaining <= replication / 2,
                     false
                 ),
                 Replacement::Always => true,
@@ -91,11 +88,11 @@ mod tests {
     use crate::clients::hadoop_ipc_keys::HADOOP_3_4;
 
     #[test]
-    fn of_three_the_last_one_gets_company() {
+    fn datanode_replacement_follows_policy() {
         let with = |policy| {
             let key = keys::DFS_CLIENT_REPLACE_DATANODE_POLICY.name;
-            let options = StreamOptions::read(&Config::stock(HADOOP_3_4).with(key, policy));
-            [3, 2, 1].map(|left| options.wants_another(left))
+            let options = StreamOptions::read(&Config::defaults(HADOOP_3_4).with(key, policy));
+            [3, 2, 1].map(|remaining| options.should_replace_datanode(remaining))
         };
         assert_eq!(with("DEFAULT"), [false, false, true]);
         assert_eq!(with("ALWAYS"), [false, true, true]);

@@ -1,15 +1,13 @@
-//! Output: one file from its creation to its end, through pipelines that may break.
+//! Writes a file through DataNode pipelines, recovering from DataNode failures.
 //!
-//! Here: blocks, packets, and what follows the failure of a DataNode.
-//! Never here: where blocks go (the NameNode).
-//! Modelled on: Hadoop `DFSOutputStream`, `DataStreamer` (3.4.1).
-//! Left out: beats through an idle pipeline; a packet here stands for several.
+//! Upstream: Hadoop `DFSOutputStream`, `DataStreamer` (3.4.1). Idle pipeline heartbeats are not
+//! modelled, and one packet may represent several.
 
 use std::sync::Arc;
 
 use super::input::Found;
-use super::peer::{Heard, Peer};
-use super::{Namenodes, PAUSE, StreamOptions, content_of_block};
+use super::peer::{Peer, PeerEvent};
+use super::{BACKOFF, Namenodes, StreamOptions, content_of_block};
 use crate::clients::hadoop_ipc::{CallId, RemoteException};
 use crate::clients::retry::{Failure, ProxyId};
 use crate::engine::ctx::Ctx;
@@ -17,7 +15,7 @@ use crate::engine::id::ProcessId;
 use crate::engine::process::{Conn, ConnEvent, Tag};
 use crate::engine::time::SimDuration;
 use crate::history::ContentHash;
-use crate::systems::MarkSpec;
+use crate::systems::TracepointSpec;
 use crate::systems::hdfs::api::client_namenode::{
     ClientRequest, ClientResponse, FILE_ALREADY_EXISTS, FilePath, LocatedBlock, NOT_REPLICATED_YET,
 };
@@ -25,37 +23,35 @@ use crate::systems::hdfs::api::data_transfer::{
     Allocated, BlockId, Data, DataTransfer, Nodes, PACKET_BYTES, PoolBlock, Stage, WriteBlock,
 };
 
-/// Data are on their way.
-pub const STREAMING: MarkSpec = MarkSpec {
+pub const STREAMING: TracepointSpec = TracepointSpec {
     name: "hdfs-client/streaming",
     ends_phase: None,
     meaning: "a client has set up a write pipeline and starts sending data",
 };
 
-/// A block is sent in at most so many packets.
+/// Maximum simulated packets per block.
 const PACKETS_MAX: u64 = 8;
 /// `dfs.client.pipeline.recovery.max-retries`.
 const RECOVERIES_MAX: u32 = 5;
 /// `dfs.client.block.write.locateFollowingBlock.max.delay.ms`.
-const PAUSE_MAX: SimDuration = SimDuration::from_secs(60);
-/// `addDatanode2ExistingPipeline` tries so many.
+const MAX_BACKOFF: SimDuration = SimDuration::from_secs(60);
+/// Attempts made by `addDatanode2ExistingPipeline`.
 const REPLACEMENTS_MAX: u32 = 3;
 
-/// What it waits for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum State {
     Creating,
     Allocating,
-    /// None of the DataNodes of the first pipeline counts; another block is asked for.
+    /// Initial pipeline setup failed, so the block is abandoned before allocating another.
     Abandoning,
-    /// The way through all DataNodes.
+    /// Waiting for pipeline setup.
     SettingUp(Stage),
-    /// Acknowledgements.
+    /// Waiting for acknowledgements.
     Streaming,
-    AskingDatanode,
-    /// A DataNode copies what there is to this one.
+    RequestingDatanode,
+    /// Transferring the partial replica to this replacement DataNode.
     Copying(ProcessId),
-    AskingGeneration,
+    RequestingGenerationStamp,
     Updating,
     Completing,
 }
@@ -69,7 +65,7 @@ pub(super) struct OutputStream {
     content: ContentHash,
     bytes_left: u64,
     peer: Peer,
-    number: u64,
+    key: u64,
     state: State,
     call: Option<CallId>,
     pool: u32,
@@ -78,35 +74,34 @@ pub(super) struct OutputStream {
     nodes: Nodes,
     /// DataNodes that have failed this stream.
     failed: Nodes,
-    /// One that has failed while the NameNode is told of the pipeline.
+    /// A DataNode that failed during `updatePipeline`.
     failed_meanwhile: Option<ProcessId>,
     acknowledged: u32,
     tries: u64,
     recoveries: u32,
     replacements: u32,
-    /// How often it has waited for the copies of its last block.
-    pauses: u64,
-    /// None: not yet.
-    ended: Option<Found>,
+    /// Retries so far while waiting for the last block to reach minimum replication.
+    backoffs: u64,
+    outcome: Option<Found>,
 }
 
 impl OutputStream {
-    /// Begins with the file's creation.
+    /// Starts by creating the file.
     pub(super) fn open(
         options: &Arc<StreamOptions>,
-        number: u64,
+        key: u64,
         (path, content): (FilePath, ContentHash),
         namenodes: &mut Namenodes<'_>,
         ctx: &mut Ctx<'_>,
     ) -> OutputStream {
-        let call = namenodes.ask(ClientRequest::StartFile { path, content }, ctx);
+        let call = namenodes.invoke(ClientRequest::StartFile { path, content }, ctx);
         OutputStream {
             file_system: namenodes.proxy,
             path,
             content,
             bytes_left: options.file_bytes,
-            peer: Peer::new(number),
-            number,
+            peer: Peer::new(key),
+            key,
             state: State::Creating,
             call: Some(call),
             pool: 0,
@@ -119,29 +114,28 @@ impl OutputStream {
             tries: 0,
             recoveries: 0,
             replacements: 0,
-            pauses: 0,
-            ended: None,
+            backoffs: 0,
+            outcome: None,
             options: Arc::clone(options),
         }
     }
 
-    /// Whether the file is written and closed (`Content`), or its path is taken (`Absent`); none:
-    /// it is not over.
-    pub(super) const fn ended(&self) -> Option<Found> {
-        self.ended
+    /// `Content` if written and closed, `Absent` if the path already exists, `Unknown` on failure,
+    /// or `None` while writing.
+    pub(super) const fn outcome(&self) -> Option<Found> {
+        self.outcome
     }
 
-    /// Whose NameNodes it asks.
     pub(super) const fn file_system(&self) -> ProxyId {
         self.file_system
     }
 
     fn end(&mut self, is_written: bool, ctx: &mut Ctx<'_>) {
         self.peer.close(ctx);
-        self.ended = Some(if is_written { Found::Content } else { Found::Unknown });
+        self.outcome = Some(if is_written { Found::Content } else { Found::Unknown });
     }
 
-    fn ask(
+    fn call_namenode(
         &mut self,
         state: State,
         request: ClientRequest,
@@ -150,28 +144,27 @@ impl OutputStream {
     ) {
         self.state = state;
         namenodes.proxy = self.file_system;
-        self.call = Some(namenodes.ask(request, ctx));
+        self.call = Some(namenodes.invoke(request, ctx));
     }
 
     fn allocate(&mut self, namenodes: &mut Namenodes<'_>, ctx: &mut Ctx<'_>) {
         let (path, previous, excluded) = (self.path, self.previous, self.failed);
-        let copies = self.options.copies;
+        let copies = self.options.replication;
         let request = ClientRequest::AddBlock { path, previous, copies, excluded };
-        self.ask(State::Allocating, request, namenodes, ctx);
+        self.call_namenode(State::Allocating, request, namenodes, ctx);
     }
 
     fn complete(&mut self, namenodes: &mut Namenodes<'_>, ctx: &mut Ctx<'_>) {
         let request = ClientRequest::Complete { path: self.path, last: self.block };
-        self.ask(State::Completing, request, namenodes, ctx);
+        self.call_namenode(State::Completing, request, namenodes, ctx);
     }
 
-    /// Its call to the NameNodes, and its connection to a DataNode.
-    pub(super) const fn awaits(&self) -> (Option<CallId>, Option<Conn>) {
+    /// The pending NameNode call and the current DataNode connection.
+    pub(super) const fn pending_io(&self) -> (Option<CallId>, Option<Conn>) {
         (self.call, self.peer.conn())
     }
 
-    /// Its call has ended.
-    pub(super) fn on_called(
+    pub(super) fn on_response(
         &mut self,
         result: &Result<ClientResponse, Failure>,
         namenodes: &mut Namenodes<'_>,
@@ -179,14 +172,14 @@ impl OutputStream {
     ) {
         self.call = None;
         if *result == Err(Failure::Remote(RemoteException::Other(NOT_REPLICATED_YET))) {
-            self.pause(ctx);
+            self.backoff(ctx);
             return;
         }
         let Ok(response) = result else {
             self.end(false, ctx);
-            let taken = Err(Failure::Remote(RemoteException::Other(FILE_ALREADY_EXISTS)));
-            if self.state == State::Creating && *result == taken {
-                self.ended = Some(Found::Absent);
+            let already_exists = Err(Failure::Remote(RemoteException::Other(FILE_ALREADY_EXISTS)));
+            if self.state == State::Creating && *result == already_exists {
+                self.outcome = Some(Found::Absent);
             }
             return;
         };
@@ -199,17 +192,19 @@ impl OutputStream {
                 self.acknowledged = 0;
                 self.set_up(Stage::Create, ctx);
             }
-            (State::AskingDatanode, ClientResponse::Located(located)) => {
+            (State::RequestingDatanode, ClientResponse::Located(located)) => {
                 match located.nodes.iter().next() {
-                    Some(another) => self.copy_to(another, ctx),
-                    None if self.options.best_effort => self.renew(namenodes, ctx),
+                    Some(replacement) => self.copy_to(replacement, ctx),
+                    None if self.options.best_effort => {
+                        self.request_generation_stamp(namenodes, ctx)
+                    }
                     None => self.end(false, ctx),
                 }
             }
-            (State::AskingGeneration, ClientResponse::GenerationStamp(generation)) => {
+            (State::RequestingGenerationStamp, ClientResponse::GenerationStamp(generation)) => {
                 self.block.generation = *generation;
-                let all_there = self.acknowledged == self.packets();
-                self.set_up(if all_there { Stage::Close } else { Stage::Recover }, ctx);
+                let all_acknowledged = self.acknowledged == self.packets();
+                self.set_up(if all_acknowledged { Stage::Close } else { Stage::Recover }, ctx);
             }
             (State::Updating, _) => match self.failed_meanwhile.take() {
                 _ if self.acknowledged == self.packets() => self.end_block(namenodes, ctx),
@@ -217,24 +212,23 @@ impl OutputStream {
                 None => self.stream(ctx),
             },
             (State::Completing, ClientResponse::Done(true)) => self.end(true, ctx),
-            (State::Completing, _) => self.pause(ctx),
+            (State::Completing, _) => self.backoff(ctx),
             _ => self.end(false, ctx),
         }
     }
 
-    /// `completeFile`, `addBlock`: the last block has too few copies yet.
-    fn pause(&mut self, ctx: &mut Ctx<'_>) {
-        if self.options.close_retries <= self.pauses {
+    /// Backs off in `completeFile` or `addBlock` while the last block has too few replicas.
+    fn backoff(&mut self, ctx: &mut Ctx<'_>) {
+        if self.options.close_retries <= self.backoffs {
             return self.end(false, ctx);
         }
-        let pause = self.options.close_delay.times(1 << self.pauses.min(16)).min(PAUSE_MAX);
-        self.pauses += 1;
-        ctx.arm(pause, Tag::with(PAUSE, self.number));
+        let backoff = self.options.close_delay.times(1 << self.backoffs.min(16)).min(MAX_BACKOFF);
+        self.backoffs += 1;
+        ctx.arm(backoff, Tag::with(BACKOFF, self.key));
     }
 
-    /// It asks again.
-    pub(super) fn on_pause_over(&mut self, namenodes: &mut Namenodes<'_>, ctx: &mut Ctx<'_>) {
-        match self.ended {
+    pub(super) fn on_backoff_elapsed(&mut self, namenodes: &mut Namenodes<'_>, ctx: &mut Ctx<'_>) {
+        match self.outcome {
             None if self.state == State::Allocating => self.allocate(namenodes, ctx),
             None => self.complete(namenodes, ctx),
             Some(_) => {}
@@ -245,7 +239,7 @@ impl OutputStream {
         self.bytes_left.min(self.options.block_bytes)
     }
 
-    /// Packets with data; one without follows.
+    /// The number of data packets. An empty final packet follows them.
     fn packets(&self) -> u32 {
         let packets = self.block_bytes().div_ceil(PACKET_BYTES.into()).clamp(1, PACKETS_MAX);
         u32::try_from(packets).expect("it is clamped")
@@ -255,34 +249,35 @@ impl OutputStream {
     fn set_up(&mut self, stage: Stage, ctx: &mut Ctx<'_>) {
         self.state = State::SettingUp(stage);
         let first = self.nodes.iter().next().expect("a pipeline has a first DataNode");
-        self.peer.connect(first, self.options.patience(self.nodes.len()), ctx);
+        self.peer.connect(first, self.options.timeouts(self.nodes.len()), ctx);
     }
 
-    /// An event of its connection.
     pub(super) fn on_connection(
         &mut self,
         event: ConnEvent,
         namenodes: &mut Namenodes<'_>,
         ctx: &mut Ctx<'_>,
     ) {
-        match self.peer.hear(event, ctx) {
-            Heard::Connected => self.greet(ctx),
-            Heard::Said(slot) => match ctx.take::<DataTransfer>(slot) {
-                Data::SetUp { bad: None } => self.is_set_up(namenodes, ctx),
+        match self.peer.on_event(event, ctx) {
+            PeerEvent::Connected => self.send_request(ctx),
+            PeerEvent::Message(slot) => match ctx.take::<DataTransfer>(slot) {
+                Data::SetUp { bad: None } => self.on_pipeline_ready(namenodes, ctx),
                 Data::Ack { number, bad: None } => self.on_acknowledged(number, namenodes, ctx),
-                Data::SetUp { bad } | Data::Ack { bad, .. } => self.fails(bad, namenodes, ctx),
+                Data::SetUp { bad } | Data::Ack { bad, .. } => {
+                    self.on_pipeline_failure(bad, namenodes, ctx)
+                }
                 Data::Write(_)
                 | Data::Transfer { .. }
                 | Data::Packet { .. }
                 | Data::Read { .. }
                 | Data::Content { .. } => {}
             },
-            Heard::Lost => self.fails(None, namenodes, ctx),
-            Heard::Nothing => {}
+            PeerEvent::Lost => self.on_pipeline_failure(None, namenodes, ctx),
+            PeerEvent::Ignored => {}
         }
     }
 
-    fn greet(&self, ctx: &mut Ctx<'_>) {
+    fn send_request(&self, ctx: &mut Ctx<'_>) {
         let block = PoolBlock { pool: self.pool, block: self.block.block };
         let data = match self.state {
             State::Copying(to) => Data::Transfer { block, to },
@@ -303,41 +298,41 @@ impl OutputStream {
             | State::Allocating
             | State::Abandoning
             | State::Streaming
-            | State::AskingDatanode
-            | State::AskingGeneration
+            | State::RequestingDatanode
+            | State::RequestingGenerationStamp
             | State::Updating
             | State::Completing => return,
         };
         self.peer.send(data, ctx);
     }
 
-    fn is_set_up(&mut self, namenodes: &mut Namenodes<'_>, ctx: &mut Ctx<'_>) {
+    fn on_pipeline_ready(&mut self, namenodes: &mut Namenodes<'_>, ctx: &mut Ctx<'_>) {
         match self.state {
             State::SettingUp(Stage::Create) => self.stream(ctx),
             State::SettingUp(_) => {
                 let (path, block, nodes) = (self.path, self.block, self.nodes);
                 let request = ClientRequest::UpdatePipeline { path, block, nodes };
-                self.ask(State::Updating, request, namenodes, ctx);
+                self.call_namenode(State::Updating, request, namenodes, ctx);
             }
             State::Copying(to) => {
                 self.nodes = self.nodes.with(to);
-                self.renew(namenodes, ctx);
+                self.request_generation_stamp(namenodes, ctx);
             }
             State::Creating
             | State::Allocating
             | State::Abandoning
             | State::Streaming
-            | State::AskingDatanode
-            | State::AskingGeneration
+            | State::RequestingDatanode
+            | State::RequestingGenerationStamp
             | State::Updating
             | State::Completing => {}
         }
     }
 
-    /// Sends all that is not acknowledged.
+    /// Sends all unacknowledged packets.
     fn stream(&mut self, ctx: &mut Ctx<'_>) {
         self.state = State::Streaming;
-        ctx.mark(STREAMING.mark());
+        ctx.tracepoint(STREAMING.tracepoint());
         let packets = self.packets();
         if self.acknowledged == packets {
             return self.peer.send(Data::Packet { number: packets, bytes: 0, last: true }, ctx);
@@ -358,7 +353,7 @@ impl OutputStream {
         if number == packets {
             self.end_block(namenodes, ctx);
         } else if self.acknowledged == packets {
-            self.stream(ctx); // only now the last one, which has no data
+            self.stream(ctx); // send the empty final packet
         }
     }
 
@@ -366,7 +361,7 @@ impl OutputStream {
         self.peer.close(ctx);
         self.bytes_left -= self.block_bytes();
         self.previous = Some(self.block.block);
-        (self.tries, self.pauses) = (0, 0);
+        (self.tries, self.backoffs) = (0, 0);
         if self.bytes_left == 0 {
             self.complete(namenodes, ctx);
         } else {
@@ -374,19 +369,23 @@ impl OutputStream {
         }
     }
 
-    /// A DataNode was silent for too long.
-    pub(super) fn on_silence(&mut self, namenodes: &mut Namenodes<'_>, ctx: &mut Ctx<'_>) {
-        if self.ended.is_none() {
-            self.fails(None, namenodes, ctx);
+    pub(super) fn on_socket_timeout(&mut self, namenodes: &mut Namenodes<'_>, ctx: &mut Ctx<'_>) {
+        if self.outcome.is_none() {
+            self.on_pipeline_failure(None, namenodes, ctx);
         }
     }
 
-    /// Somebody in the pipeline has failed; if nobody says who, it is the first.
-    fn fails(&mut self, bad: Option<ProcessId>, namenodes: &mut Namenodes<'_>, ctx: &mut Ctx<'_>) {
+    /// Handles a pipeline failure, blaming the first DataNode if none was named.
+    fn on_pipeline_failure(
+        &mut self,
+        bad: Option<ProcessId>,
+        namenodes: &mut Namenodes<'_>,
+        ctx: &mut Ctx<'_>,
+    ) {
         self.peer.close(ctx);
         let first = self.nodes.iter().next().unwrap_or_default();
         match self.state {
-            // `nextBlockOutputStream`: another block, without that one.
+            // `nextBlockOutputStream`: allocate a new block, excluding the failed DataNode.
             State::SettingUp(Stage::Create) => {
                 self.failed = self.failed.with(bad.unwrap_or(first));
                 self.tries += 1;
@@ -395,20 +394,20 @@ impl OutputStream {
                 }
                 let request =
                     ClientRequest::AbandonBlock { path: self.path, block: self.block.block };
-                self.ask(State::Abandoning, request, namenodes, ctx);
+                self.call_namenode(State::Abandoning, request, namenodes, ctx);
             }
             State::Copying(to) => {
                 self.failed = self.failed.with(to);
                 self.replacements += 1;
                 if self.replacements < REPLACEMENTS_MAX {
-                    self.ask_datanode(namenodes, ctx);
+                    self.request_datanode(namenodes, ctx);
                 } else if self.options.best_effort {
-                    self.renew(namenodes, ctx);
+                    self.request_generation_stamp(namenodes, ctx);
                 } else {
                     self.end(false, ctx);
                 }
             }
-            // One thread streams and calls: it learns of that when its call has ended.
+            // The streamer thread is blocked in the RPC, so it sees the failure only afterwards.
             State::Updating => self.failed_meanwhile = Some(bad.unwrap_or(first)),
             State::SettingUp(_) | State::Streaming => {
                 self.recover(bad.unwrap_or(first), namenodes, ctx);
@@ -416,13 +415,13 @@ impl OutputStream {
             State::Creating
             | State::Allocating
             | State::Abandoning
-            | State::AskingDatanode
-            | State::AskingGeneration
+            | State::RequestingDatanode
+            | State::RequestingGenerationStamp
             | State::Completing => {}
         }
     }
 
-    /// `setupPipelineForAppendOrRecovery`: the block goes on without that one.
+    /// `setupPipelineForAppendOrRecovery`: continues the block without `bad`.
     fn recover(&mut self, bad: ProcessId, namenodes: &mut Namenodes<'_>, ctx: &mut Ctx<'_>) {
         self.nodes = self.nodes.without(bad);
         self.failed = self.failed.with(bad);
@@ -431,29 +430,29 @@ impl OutputStream {
             return self.end(false, ctx);
         }
         self.replacements = 0;
-        if self.options.wants_another(self.nodes.len()) {
-            self.ask_datanode(namenodes, ctx);
+        if self.options.should_replace_datanode(self.nodes.len()) {
+            self.request_datanode(namenodes, ctx);
         } else {
-            self.renew(namenodes, ctx);
+            self.request_generation_stamp(namenodes, ctx);
         }
     }
 
-    fn ask_datanode(&mut self, namenodes: &mut Namenodes<'_>, ctx: &mut Ctx<'_>) {
+    fn request_datanode(&mut self, namenodes: &mut Namenodes<'_>, ctx: &mut Ctx<'_>) {
         let (existing, excluded) = (self.nodes, self.failed);
         let request = ClientRequest::GetAdditionalDatanode { existing, excluded };
-        self.ask(State::AskingDatanode, request, namenodes, ctx);
+        self.call_namenode(State::RequestingDatanode, request, namenodes, ctx);
     }
 
-    /// `transfer`: one that has the block so far passes it on.
-    fn copy_to(&mut self, another: ProcessId, ctx: &mut Ctx<'_>) {
-        self.state = State::Copying(another);
+    /// `transfer`: asks a remaining DataNode to copy its replica to `replacement`.
+    fn copy_to(&mut self, replacement: ProcessId, ctx: &mut Ctx<'_>) {
+        self.state = State::Copying(replacement);
         let nth = self.replacements as usize % self.nodes.len();
         let source = self.nodes.iter().nth(nth).expect("one is left");
-        self.peer.connect(source, self.options.patience(2), ctx);
+        self.peer.connect(source, self.options.timeouts(2), ctx);
     }
 
-    fn renew(&mut self, namenodes: &mut Namenodes<'_>, ctx: &mut Ctx<'_>) {
+    fn request_generation_stamp(&mut self, namenodes: &mut Namenodes<'_>, ctx: &mut Ctx<'_>) {
         let request = ClientRequest::UpdateBlockForPipeline { path: self.path };
-        self.ask(State::AskingGeneration, request, namenodes, ctx);
+        self.call_namenode(State::RequestingGenerationStamp, request, namenodes, ctx);
     }
 }

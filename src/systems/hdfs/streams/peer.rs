@@ -1,74 +1,69 @@
-//! Peer: a stream's connection to a DataNode, and its patience with it.
+//! A stream's connection to a DataNode. One idle timer models the connect, read and write timeouts.
 //!
-//! Here: connect, read and write time-outs as one limit of silence.
-//! Never here: what is said.
-//! Modelled on: Hadoop `DataStreamer.createSocketForPipeline`, `DFSClient.newConnectedPeer`
-//! (3.4.1).
+//! Upstream: Hadoop `DataStreamer.createSocketForPipeline`, `DFSClient.newConnectedPeer` (3.4.1).
 
-use super::SILENCE;
-use crate::clients::selector::given_up_after;
+use super::SOCKET_TIMEOUT;
+use crate::clients::selector::with_timer_slack;
 use crate::engine::ctx::Ctx;
 use crate::engine::id::ProcessId;
 use crate::engine::process::{Conn, ConnEvent, Slot, Tag, Timer};
 use crate::engine::time::SimDuration;
 use crate::systems::hdfs::api::data_transfer::{DATA_PORT, Data, DataTransfer};
 
-/// What came of it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Heard {
+pub(super) enum PeerEvent {
     Connected,
-    Said(Slot),
-    /// It cannot be reached, or is gone.
+    Message(Slot),
+    /// The connection failed or closed.
     Lost,
-    Nothing,
+    Ignored,
 }
 
 /// The DataNode that a stream talks to.
 #[derive(Clone, Debug)]
 pub(super) struct Peer {
-    /// The stream's number.
-    number: u64,
+    stream_key: u64,
     conn: Option<Conn>,
-    silence: Timer,
-    patience: SimDuration,
+    timer: Timer,
+    read_timeout: SimDuration,
 }
 
 impl Peer {
-    pub(super) const fn new(number: u64) -> Peer {
-        Peer { number, conn: None, silence: Timer::NONE, patience: SimDuration::ZERO }
+    pub(super) const fn new(stream_key: u64) -> Peer {
+        Peer { stream_key, conn: None, timer: Timer::NONE, read_timeout: SimDuration::ZERO }
     }
 
-    /// Waits `to_connect` for a connection, and `patience` for each answer from then on.
     pub(super) fn connect(
         &mut self,
         to: ProcessId,
-        (to_connect, patience): (SimDuration, SimDuration),
+        (connect_timeout, read_timeout): (SimDuration, SimDuration),
         ctx: &mut Ctx<'_>,
     ) {
         self.close(ctx);
         self.conn = Some(ctx.connect::<DataTransfer>(to, DATA_PORT));
-        self.patience = patience;
-        self.silence = ctx.arm(given_up_after(to_connect), Tag::with(SILENCE, self.number));
+        self.read_timeout = read_timeout;
+        self.timer =
+            ctx.arm(with_timer_slack(connect_timeout), Tag::with(SOCKET_TIMEOUT, self.stream_key));
     }
 
-    /// Goes on over a connection of an earlier reader.
-    pub(super) fn adopt(&mut self, conn: Conn, patience: SimDuration, ctx: &mut Ctx<'_>) {
+    /// Reuses a cached connection.
+    pub(super) fn adopt(&mut self, conn: Conn, read_timeout: SimDuration, ctx: &mut Ctx<'_>) {
         self.close(ctx);
-        (self.conn, self.patience) = (Some(conn), patience);
-        self.wait(ctx);
+        (self.conn, self.read_timeout) = (Some(conn), read_timeout);
+        self.reset_timer(ctx);
     }
 
-    /// Leaves the connection to another reader.
+    /// Detaches the connection so that it can be cached.
     pub(super) fn release(&mut self, ctx: &mut Ctx<'_>) -> Option<Conn> {
-        ctx.cancel(self.silence);
+        ctx.cancel(self.timer);
         self.conn.take()
     }
 
-    fn wait(&mut self, ctx: &mut Ctx<'_>) {
+    fn reset_timer(&mut self, ctx: &mut Ctx<'_>) {
         ctx.rearm(
-            &mut self.silence,
-            given_up_after(self.patience),
-            Tag::with(SILENCE, self.number),
+            &mut self.timer,
+            with_timer_slack(self.read_timeout),
+            Tag::with(SOCKET_TIMEOUT, self.stream_key),
         );
     }
 
@@ -82,28 +77,27 @@ impl Peer {
         self.conn
     }
 
-    /// An event of its connection.
-    pub(super) fn hear(&mut self, event: ConnEvent, ctx: &mut Ctx<'_>) -> Heard {
+    pub(super) fn on_event(&mut self, event: ConnEvent, ctx: &mut Ctx<'_>) -> PeerEvent {
         match event {
             ConnEvent::Connected => {
-                self.wait(ctx);
-                Heard::Connected
+                self.reset_timer(ctx);
+                PeerEvent::Connected
             }
             ConnEvent::Message(slot) => {
-                self.wait(ctx);
-                Heard::Said(slot)
+                self.reset_timer(ctx);
+                PeerEvent::Message(slot)
             }
             ConnEvent::Refused
             | ConnEvent::Unreachable
             | ConnEvent::TimedOut
             | ConnEvent::Reset
-            | ConnEvent::Closed => Heard::Lost,
-            ConnEvent::Accepted { .. } | ConnEvent::Drained => Heard::Nothing,
+            | ConnEvent::Closed => PeerEvent::Lost,
+            ConnEvent::Accepted { .. } | ConnEvent::Drained => PeerEvent::Ignored,
         }
     }
 
     pub(super) fn close(&mut self, ctx: &mut Ctx<'_>) {
-        ctx.cancel(self.silence);
+        ctx.cancel(self.timer);
         if let Some(conn) = self.conn.take() {
             ctx.close(conn);
         }

@@ -1,11 +1,9 @@
-//! Peer cache: connections to DataNodes that a reader leaves to the next one.
+//! A cache of DataNode connections for reuse between reads.
 //!
-//! Who gets one whose DataNode has fallen silent waits twice: for an answer over it, and for a new
-//! connection.
+//! A cached connection to an unresponsive DataNode costs two timeouts: one for the read and one for
+//! the reconnect.
 //!
-//! Here: whose they are, and for how long.
-//! Never here: what is read over them (`input`).
-//! Modelled on: Hadoop `PeerCache` (3.4.1). Old ones are closed when somebody looks, not by a
+//! Upstream: Hadoop `PeerCache` (3.4.1). The model expires entries on access rather than in a
 //! thread.
 
 use std::collections::VecDeque;
@@ -20,7 +18,7 @@ const CAPACITY: usize = 16;
 /// `dfs.client.socketcache.expiryMsec`
 const EXPIRY: SimDuration = SimDuration::from_secs(3);
 
-/// A process's; the oldest first.
+/// One process's idle connections, oldest first.
 #[derive(Clone, Debug, Default)]
 pub(super) struct PeerCache {
     peers: VecDeque<(ProcessId, Conn, Monotonic)>,
@@ -34,8 +32,8 @@ impl PeerCache {
 
     pub(super) fn get(&mut self, node: ProcessId, ctx: &mut Ctx<'_>) -> Option<Conn> {
         self.expire(CAPACITY, ctx);
-        let place = self.peers.iter().position(|(of, ..)| *of == node)?;
-        self.peers.remove(place).map(|(_, conn, _)| conn)
+        let index = self.peers.iter().position(|(peer, ..)| *peer == node)?;
+        self.peers.remove(index).map(|(_, conn, _)| conn)
     }
 
     fn expire(&mut self, count: usize, ctx: &mut Ctx<'_>) {
@@ -47,7 +45,7 @@ impl PeerCache {
         }
     }
 
-    /// A connection has ended.
+    /// Removes a closed connection.
     pub(super) fn forget(&mut self, conn: Conn) {
         self.peers.retain(|(_, other, _)| *other != conn);
     }

@@ -1,12 +1,10 @@
-//! Callbacks: what the elector asks of the controller.
+//! Elector callbacks that fence the old active and promote or demote the local NameNode, holding
+//! both locks.
 //!
-//! Here: fencing the old active, promoting and demoting the local NameNode, under both locks.
-//! Never here: when (`protocols::elector::election`), how fencing goes (`hdfs::fencing`).
-//! Modelled on: `ZKFailoverController.ElectorCallbacks`, `becomeActive`, `becomeStandby`,
-//! `doFence`.
+//! Upstream: `ZKFailoverController.ElectorCallbacks`, `becomeActive`, `becomeStandby`, `doFence`.
 
 use super::tags::{self, Thread};
-use super::{Life, record};
+use super::{ZkfcState, record};
 use crate::clients::hadoop_ipc::{CallOutcome, Completion};
 use crate::engine::ctx::Ctx;
 use crate::engine::process::Tag;
@@ -26,12 +24,12 @@ pub(super) enum Callback {
     BecomeStandby,
 }
 
-impl Life {
-    /// Only the event thread calls back; it does not hold the controller's lock yet.
-    pub(super) fn want_callback(&mut self, callback: Callback, ctx: &mut Ctx<'_>) {
+impl ZkfcState {
+    /// Acquires the controller's lock for a callback. Only the event thread runs callbacks.
+    pub(super) fn schedule_callback(&mut self, callback: Callback, ctx: &mut Ctx<'_>) {
         assert_eq!(self.elector_holder, Some(Thread::Events));
         self.callback = Some(callback);
-        self.want_controller_lock(Thread::Events, ctx);
+        self.acquire_controller_lock(Thread::Events, ctx);
     }
 
     /// Both locks are held.
@@ -50,7 +48,7 @@ impl Life {
         match callback {
             Callback::Fence(data) => self.fence(data, ctx),
             Callback::BecomeActive => {
-                ctx.mark(record::PROMOTING);
+                ctx.tracepoint(record::PROMOTING);
                 let request = HaRequest::TransitionToActive { source };
                 let call = self.ha.call(key(local, self.settings.promotion), request, ctx);
                 self.callback_call = Some(call);
@@ -68,18 +66,18 @@ impl Life {
             // The breadcrumb names a node that the configuration does not know.
             return self.end_callback(Input::Fenced(false), ctx);
         };
-        let whom = target.namenode.process.0.into();
-        self.note(record::SHOULD_FENCE, [whom, 0, 0, 0], ctx);
-        ctx.mark(record::FENCING);
+        let target_id = target.namenode.process.0.into();
+        self.record_event(record::SHOULD_FENCE, [target_id, 0, 0, 0], ctx);
+        ctx.tracepoint(record::FENCING);
         self.fencer.start(target, Manual::default(), &mut self.ha, ctx);
     }
 
     pub(super) fn on_fenced(&mut self, fenced: Fenced, ctx: &mut Ctx<'_>) {
-        let how = match fenced {
+        let method_code = match fenced {
             Fenced::Gracefully => 0,
             Fenced::ByMethod(method) => (method as u64 + 1).min(3),
             Fenced::NotConfigured | Fenced::Failed => {
-                self.note(record::FENCE_FAILED, [self.me(), 0, 0, 0], ctx);
+                self.record_event(record::FENCE_FAILED, [self.local_namenode_id(), 0, 0, 0], ctx);
                 self.record_attempt(false, ctx);
                 return self.end_callback(Input::Fenced(false), ctx);
             }
@@ -87,14 +85,14 @@ impl Life {
         let Some(Callback::Fence(data)) = self.callback else {
             unreachable!("a fencing runs for the elector")
         };
-        let whom = self.settings.target(data).map_or(0, |node| node.namenode.process.0.into());
-        self.note(record::FENCED, [whom, how, 0, 0], ctx);
-        ctx.mark(record::FENCED_MARK);
+        let target_id = self.settings.target(data).map_or(0, |node| node.namenode.process.0.into());
+        self.record_event(record::FENCED, [target_id, method_code, 0, 0], ctx);
+        ctx.tracepoint(record::FENCED_TRACEPOINT);
         self.end_callback(Input::Fenced(true), ctx);
     }
 
-    /// A call of a callback ended. False: it is none of theirs.
-    pub(super) fn on_callback_called(
+    /// Handles a completed call. Returns false if it is not a callback's.
+    pub(super) fn on_callback_response(
         &mut self,
         done: &Completion<HaService>,
         ctx: &mut Ctx<'_>,
@@ -103,25 +101,33 @@ impl Life {
             return false;
         }
         self.callback_call = None;
-        let worked = match done.outcome {
+        let succeeded = match done.outcome {
             CallOutcome::Reply(_) => true,
             CallOutcome::Remote(_) | CallOutcome::Failed(_) => false,
         };
         match self.callback {
             Some(Callback::BecomeActive) => {
-                if worked {
+                if succeeded {
                     self.controller.set_service_state(ServiceState::Active);
-                    self.note(record::PROMOTED, [self.me(), 0, 0, 0], ctx);
+                    self.record_event(record::PROMOTED, [self.local_namenode_id(), 0, 0, 0], ctx);
                 } else {
-                    self.note(record::NOT_PROMOTED, [self.me(), 0, 0, 0], ctx);
+                    self.record_event(
+                        record::NOT_PROMOTED,
+                        [self.local_namenode_id(), 0, 0, 0],
+                        ctx,
+                    );
                 }
-                self.record_attempt(worked, ctx);
-                self.end_callback(Input::BecameActive(worked), ctx);
+                self.record_attempt(succeeded, ctx);
+                self.end_callback(Input::BecameActive(succeeded), ctx);
             }
             Some(Callback::BecomeStandby) => {
-                // Whatever came of it.
+                // The state becomes standby even if the call failed.
                 self.controller.set_service_state(ServiceState::Standby);
-                self.note(record::DEMOTED, [self.me(), worked.into(), 0, 0], ctx);
+                self.record_event(
+                    record::DEMOTED,
+                    [self.local_namenode_id(), succeeded.into(), 0, 0],
+                    ctx,
+                );
                 self.end_callback(Input::BecameStandby, ctx);
             }
             Some(Callback::Fence(_)) | None => unreachable!("fencing makes its own calls"),
@@ -129,9 +135,9 @@ impl Life {
         true
     }
 
-    fn end_callback(&mut self, answer: Input, ctx: &mut Ctx<'_>) {
+    fn end_callback(&mut self, result: Input, ctx: &mut Ctx<'_>) {
         self.callback = None;
         ctx.release(self.controller_lock);
-        self.elect(answer, ctx);
+        self.step_elector(result, ctx);
     }
 }

@@ -1,31 +1,29 @@
-//! Dump: the thread dump of a NameNode that does not answer or says that it is unhealthy.
+//! Fetches a thread dump from an unhealthy or unresponsive NameNode. The health monitor holds the
+//! controller's lock meanwhile, which delays failover.
 //!
-//! Here: one HTTP request with its two limits; the monitor waits for it with a lock held.
-//! Never here: what is in the dump.
-//! Modelled on: `DFSZKFailoverController.getLocalNNThreadDump`.
+//! Upstream: `DFSZKFailoverController.getLocalNNThreadDump`.
 
-use super::{Life, tags};
-use crate::clients::selector::given_up_after;
+use super::{ZkfcState, tags};
+use crate::clients::selector::with_timer_slack;
 use crate::engine::ctx::Ctx;
 use crate::engine::process::{Conn, ConnEvent, Tag, Timer};
 use crate::systems::hdfs::api::nn_http::{NnHttp, NnHttpMessage};
 
-/// A request under way.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Dump {
     conn: Conn,
-    limit: Timer,
+    timeout: Timer,
 }
 
-impl Life {
+impl ZkfcState {
     pub(super) fn begin_dump(&mut self, ctx: &mut Ctx<'_>) {
         let (server, port) = self.settings.local().http;
         let conn = ctx.connect::<NnHttp>(server, port);
-        let limit = ctx.arm(given_up_after(self.settings.http_timeout), Tag::new(tags::DUMP));
-        self.dump = Some(Dump { conn, limit });
+        let timeout = ctx.arm(with_timer_slack(self.settings.http_timeout), Tag::new(tags::DUMP));
+        self.dump = Some(Dump { conn, timeout });
     }
 
-    /// A connection's input. False: it is not that of a dump.
+    /// Handles a connection event. Returns false if it is not the dump's.
     pub(super) fn on_dump_connection(
         &mut self,
         conn: Conn,
@@ -35,10 +33,10 @@ impl Life {
         let Some(dump) = self.dump.filter(|dump| dump.conn == conn) else { return false };
         match event {
             ConnEvent::Connected => {
-                ctx.cancel(dump.limit);
-                let limit =
-                    ctx.arm(given_up_after(self.settings.http_timeout), Tag::new(tags::DUMP));
-                self.dump = Some(Dump { limit, ..dump });
+                ctx.cancel(dump.timeout);
+                let timeout =
+                    ctx.arm(with_timer_slack(self.settings.http_timeout), Tag::new(tags::DUMP));
+                self.dump = Some(Dump { timeout, ..dump });
                 ctx.send::<NnHttp>(conn, NnHttpMessage::GetStacks);
             }
             ConnEvent::Message(slot) => {
@@ -56,7 +54,7 @@ impl Life {
         true
     }
 
-    pub(super) fn on_dump_limit(&mut self, ctx: &mut Ctx<'_>) {
+    pub(super) fn on_dump_timeout(&mut self, ctx: &mut Ctx<'_>) {
         if let Some(dump) = self.dump {
             ctx.abort(dump.conn);
             self.end_dump(dump, ctx);
@@ -64,7 +62,7 @@ impl Life {
     }
 
     fn end_dump(&mut self, dump: Dump, ctx: &mut Ctx<'_>) {
-        ctx.cancel(dump.limit);
+        ctx.cancel(dump.timeout);
         self.dump = None;
         self.on_health_set(ctx);
     }

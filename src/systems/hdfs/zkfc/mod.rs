@@ -1,37 +1,37 @@
-//! Zkfc: the daemon that watches one NameNode and may make it active.
+//! The ZooKeeper failover controller (ZKFC), which monitors one NameNode and runs its election.
 //!
-//! Here: its state, its two locks, and which room takes which input.
-//! Never here: decisions (`protocols::elector`), time-outs of libraries (`clients`).
-//! Modelled on: Hadoop 3.4.1 `ZKFailoverController`, `DFSZKFailoverController`;
-//! docs/systems/hdfs-zkfc.md. Locks in the original's order: the elector's, then the controller's.
+//! As upstream, a thread that needs both locks takes the elector's before the controller's.
+//!
+//! Upstream: Hadoop 3.4.1 `ZKFailoverController`, `DFSZKFailoverController`. See
+//! docs/systems/hdfs-zkfc.md.
 
-mod ballots;
+#[cfg(test)]
+mod bug_tests;
 mod callbacks;
 mod dump;
+mod elector_driver;
 mod monitor;
 pub mod node_info;
-#[cfg(test)]
-mod planted;
 mod record;
-mod serve;
+mod rpc_server;
 pub mod settings;
-#[cfg(test)]
-mod stage;
 mod start;
 mod tags;
+#[cfg(test)]
+mod test_harness;
 #[cfg(test)]
 mod tests;
 
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-pub use record::{MARKS, MILESTONES, NOTES};
+pub use record::{EVENTS, MILESTONES, TRACEPOINTS};
 
-use self::ballots::{Asked, Event};
 use self::callbacks::Callback;
 use self::dump::Dump;
+use self::elector_driver::{Event, RequestKind};
 use self::record::Claim;
-use self::serve::{Attempt, Handler};
+use self::rpc_server::{Attempt, Handler};
 use self::settings::Settings;
 use self::start::MainStage;
 use self::tags::Thread;
@@ -49,13 +49,13 @@ use crate::protocols::elector::{Controller, Election, Health, HealthMonitor, Ser
 #[derive(Clone)]
 pub struct Zkfc {
     settings: Arc<Settings>,
-    /// What only a started one has.
-    life: Option<Box<Life>>,
+    /// `None` until started.
+    state: Option<Box<ZkfcState>>,
 }
 
-/// A started failover controller.
+/// The state of one ZKFC incarnation.
 #[derive(Clone)]
-struct Life {
+struct ZkfcState {
     settings: Arc<Settings>,
 
     election: Election,
@@ -70,42 +70,41 @@ struct Life {
 
     elector_lock: Resource,
     controller_lock: Resource,
-    /// Who holds the elector's lock.
+    /// The thread holding the elector's lock.
     elector_holder: Option<Thread>,
 
     /// The main thread.
     main: MainStage,
-    /// The health monitor's thread: what it waits for.
+    /// The health monitor's pending call.
     monitor_call: Option<(CallId, HaRequest)>,
     monitor_job: Option<MonitorJob>,
-    /// What the last round left behind, unless it decided something.
-    round_left: Option<(HealthMonitor, Controller)>,
+    /// The state after the last health check, or `None` if that check triggered an action.
+    last_round_state: Option<(HealthMonitor, Controller)>,
     dump: Option<Dump>,
-    /// The event thread: what it has still to tell the elector, and whether it waits for the lock
-    /// or holds it.
+    /// The event thread's queue. `events_busy` is set while it holds or waits for the lock.
     events: VecDeque<Event>,
     events_busy: bool,
-    /// The delay timer's thread: rechecks that are due, the first of them under way.
+    /// Rechecks due on the delay timer's thread, including the one in progress.
     rechecks_due: u32,
     /// The handlers of the RPC server.
     handlers: OrdMap<u64, Handler>,
     handlers_count: u64,
     last_attempt: Option<Attempt>,
 
-    /// The client that the elector uses (`zkClient`); none: null.
+    /// The id of the elector's current `zkClient`, if any.
     handle: Option<u32>,
     handles: u32,
-    requests: OrdMap<RequestId, (Option<u32>, Asked)>,
+    requests: OrdMap<RequestId, (Option<u32>, RequestKind)>,
     first_event: Option<Timer>,
-    /// What the elector asked of the controller, and the call that carries it out.
+    /// The elector callback in progress.
     callback: Option<Callback>,
     callback_call: Option<CallId>,
-    /// The demotion of a handler that cedes.
+    /// The pending `transitionToStandby` of a `cedeActive` handler.
     cede_call: Option<CallId>,
 
     claim: Option<Claim>,
-    /// What the history knows the controller to hold its NameNode for.
-    belief: ServiceState,
+    /// The controller's view of its NameNode's state, as last recorded in the history.
+    recorded_state: ServiceState,
 }
 
 /// What the health monitor's thread does with the locks.
@@ -120,42 +119,41 @@ enum MonitorJob {
 }
 
 impl Zkfc {
-    /// A controller that will be started.
     pub const fn new(settings: Arc<Settings>) -> Zkfc {
-        Zkfc { settings, life: None }
+        Zkfc { settings, state: None }
     }
 }
 
 impl Process for Zkfc {
     fn step(&mut self, input: Input, ctx: &mut Ctx<'_>) {
         if input == Input::Started {
-            self.life = Some(Box::new(Life::new(&self.settings, ctx)));
+            self.state = Some(Box::new(ZkfcState::new(&self.settings, ctx)));
         }
-        let Some(life) = &mut self.life else { return };
+        let Some(state) = &mut self.state else { return };
         match input {
-            Input::Started => life.start(ctx),
-            Input::Connection(conn, event) => life.on_connection(conn, event, ctx),
-            Input::Timer(tag) => life.on_timer(tag, ctx),
-            Input::Granted(tag) => life.on_granted(tag, ctx),
-            Input::Admin(slot) => ctx.discard(slot), // it takes its orders over RPC
+            Input::Started => state.start(ctx),
+            Input::Connection(conn, event) => state.on_connection(conn, event, ctx),
+            Input::Timer(tag) => state.on_timer(tag, ctx),
+            Input::Granted(tag) => state.on_granted(tag, ctx),
+            Input::Admin(slot) => ctx.discard(slot), // commands arrive only by RPC
             Input::Disk(..) | Input::Flow(..) => {}
         }
-        life.settle(ctx);
-        life.tell_belief(ctx);
+        state.drain_events(ctx);
+        state.record_service_state(ctx);
     }
 
     fn tag_name(&self, tag: Tag) -> &'static str {
-        let of_libraries = self.life.as_ref().and_then(|life| {
-            let ha = life.ha.tag_name(tag).or_else(|| life.peers.tag_name(tag));
-            ha.or_else(|| life.zookeeper.tag_name(tag)).or_else(|| life.fencer.tag_name(tag))
+        let client_name = self.state.as_ref().and_then(|state| {
+            let ha = state.ha.tag_name(tag).or_else(|| state.peers.tag_name(tag));
+            ha.or_else(|| state.zookeeper.tag_name(tag)).or_else(|| state.fencer.tag_name(tag))
         });
-        of_libraries.unwrap_or(tags::name(tag))
+        client_name.unwrap_or(tags::name(tag))
     }
 }
 
-impl Life {
-    fn new(settings: &Arc<Settings>, ctx: &mut Ctx<'_>) -> Life {
-        Life {
+impl ZkfcState {
+    fn new(settings: &Arc<Settings>, ctx: &mut Ctx<'_>) -> ZkfcState {
+        ZkfcState {
             election: Election::new(settings.op_retries, settings.rules),
             controller: Controller::new(&settings.rules),
             monitor: HealthMonitor::new(settings.pace),
@@ -170,7 +168,7 @@ impl Life {
             main: MainStage::Starting,
             monitor_call: None,
             monitor_job: None,
-            round_left: None,
+            last_round_state: None,
             dump: None,
             events: VecDeque::new(),
             events_busy: false,
@@ -186,38 +184,38 @@ impl Life {
             callback_call: None,
             cede_call: None,
             claim: None,
-            belief: ServiceState::Initializing,
+            recorded_state: ServiceState::Initializing,
             settings: settings.clone(),
         }
     }
 
     fn on_connection(&mut self, conn: Conn, event: ConnEvent, ctx: &mut Ctx<'_>) {
-        let taken = self.ha.on_connection(conn, event, ctx)
+        let handled = self.ha.on_connection(conn, event, ctx)
             || self.peers.on_connection(conn, event, ctx)
             || self.zookeeper.on_connection(conn, event, ctx)
             || self.fencer.on_connection(conn, event, ctx)
             || self.on_dump_connection(conn, event, ctx)
             || self.server.as_mut().is_some_and(|it| it.on_connection(conn, event, ctx));
-        if let (false, ConnEvent::Message(slot)) = (taken, event) {
-            ctx.discard(slot); // said on a connection that was given up
+        if let (false, ConnEvent::Message(slot)) = (handled, event) {
+            ctx.discard(slot); // arrived after its connection was closed
         }
     }
 
     fn on_timer(&mut self, tag: Tag, ctx: &mut Ctx<'_>) {
-        let taken = self.ha.on_timer(tag, ctx)
+        let handled = self.ha.on_timer(tag, ctx)
             || self.peers.on_timer(tag, ctx)
             || self.zookeeper.on_timer(tag, ctx)
             || self.fencer.on_timer(tag, ctx);
-        if taken {
+        if handled {
             return;
         }
         match tag.kind {
-            tags::ROUND => self.begin_round(ctx),
+            tags::HEALTH_CHECK => self.begin_health_check(ctx),
             tags::ELECTOR_SLEEP => self.on_elector_slept(ctx),
-            tags::FIRST_EVENT => self.on_no_first_event(ctx),
+            tags::FIRST_EVENT => self.on_first_event_timeout(ctx),
             tags::RECHECK => self.on_recheck_due(ctx),
-            tags::DUMP => self.on_dump_limit(ctx),
-            tags::ATTEMPT => self.look_for_attempt(tag.arg, ctx),
+            tags::DUMP => self.on_dump_timeout(ctx),
+            tags::ATTEMPT => self.wake_attempt_waiter(tag.arg, ctx),
             tags::CALLBACK => self.begin_callback(ctx),
             other => unreachable!("no timer of kind {other} was armed"),
         }
@@ -225,24 +223,24 @@ impl Life {
 
     fn on_granted(&mut self, tag: Tag, ctx: &mut Ctx<'_>) {
         match tag.kind {
-            tags::ELECTOR_LOCK => self.on_elector_lock(Thread::of(tag.arg), ctx),
-            tags::CONTROLLER_LOCK => self.on_controller_lock(Thread::of(tag.arg), ctx),
+            tags::ELECTOR_LOCK => self.on_elector_lock(Thread::from_code(tag.arg), ctx),
+            tags::CONTROLLER_LOCK => self.on_controller_lock(Thread::from_code(tag.arg), ctx),
             tags::HANDLER => self.on_handler_free(tag, ctx),
             other => unreachable!("nothing of kind {other} was asked for"),
         }
     }
 
-    /// Hands on what the libraries have to tell until they have nothing more.
-    fn settle(&mut self, ctx: &mut Ctx<'_>) {
+    /// Dispatches client events and completions until none remain.
+    fn drain_events(&mut self, ctx: &mut Ctx<'_>) {
         loop {
             if let Some(event) = self.zookeeper.poll() {
                 self.on_zookeeper(event, ctx);
             } else if let Some(done) = self.ha.completed() {
                 if !self.fencer.on_completed(&done, ctx) {
-                    self.on_called(&done, ctx);
+                    self.on_ha_response(&done, ctx);
                 }
             } else if let Some(done) = self.peers.completed() {
-                self.on_peer_called(&done, ctx);
+                self.on_peer_response(&done, ctx);
             } else if let Some(fenced) = self.fencer.take_ended() {
                 self.on_fenced(fenced, ctx);
             } else {
@@ -253,12 +251,12 @@ impl Life {
 }
 
 /// Locks. Both are fair here; Java's monitors are not.
-impl Life {
-    fn want_elector_lock(&self, thread: Thread, ctx: &mut Ctx<'_>) {
+impl ZkfcState {
+    fn acquire_elector_lock(&self, thread: Thread, ctx: &mut Ctx<'_>) {
         ctx.acquire(self.elector_lock, Tag::with(tags::ELECTOR_LOCK, thread.code()));
     }
 
-    fn want_controller_lock(&self, thread: Thread, ctx: &mut Ctx<'_>) {
+    fn acquire_controller_lock(&self, thread: Thread, ctx: &mut Ctx<'_>) {
         ctx.acquire(self.controller_lock, Tag::with(tags::CONTROLLER_LOCK, thread.code()));
     }
 
@@ -266,9 +264,9 @@ impl Life {
         self.elector_holder = Some(thread);
         match thread {
             Thread::Main => self.on_main_locked(ctx),
-            Thread::Events => self.tell_elector(ctx),
+            Thread::Events => self.deliver_event(ctx),
             Thread::Monitor | Thread::Delay | Thread::Handler(_) => {
-                self.want_controller_lock(thread, ctx);
+                self.acquire_controller_lock(thread, ctx);
             }
         }
     }
@@ -283,7 +281,7 @@ impl Life {
         }
     }
 
-    /// The elector's operation is over: its thread gives the locks back and goes on.
+    /// Releases the locks and resumes the calling thread after an elector operation.
     fn on_elector_returned(&mut self, ctx: &mut Ctx<'_>) {
         let thread = self.elector_holder.expect("an operation runs under the lock");
         match thread {

@@ -1,8 +1,7 @@
-//! NodeInfo: which NameNode a lock or a breadcrumb names.
+//! The NameNode identity stored in the lock and breadcrumb znodes, and the addresses of a
+//! NameNode's daemons.
 //!
-//! Here: the bytes that a controller writes into ZooKeeper, and where a NameNode's daemons are.
-//! Never here: what follows from finding one's own name or another's.
-//! Modelled on: Hadoop `HAZKInfo.proto` (`ActiveNodeInfo`), `NNHAServiceTarget.java`.
+//! Upstream: Hadoop `HAZKInfo.proto` (`ActiveNodeInfo`), `NNHAServiceTarget.java`.
 
 use crate::clients::hadoop_ipc::ServerAddress;
 use crate::clients::zookeeper::wire::ZnodeData;
@@ -26,13 +25,13 @@ pub struct ActiveNodeInfo<'a> {
 }
 
 impl ActiveNodeInfo<'_> {
-    /// As a node of the simulated ZooKeeper carries it: hashed, with its real size.
+    /// The simulated znode data: a hash and the real encoded size.
     pub fn data(&self) -> ZnodeData {
         let bytes = self.encode();
         ZnodeData { word: hash(&bytes), bytes: u32::try_from(bytes.len()).unwrap_or(u32::MAX) }
     }
 
-    /// As protobuf writes it.
+    /// The protobuf encoding.
     fn encode(&self) -> Vec<u8> {
         let mut bytes = Vec::new();
         for (field, text) in [(1, self.nameservice), (2, self.namenode), (3, self.host)] {
@@ -56,7 +55,7 @@ fn varint(mut value: u64, bytes: &mut Vec<u8>) {
     bytes.push((value & 0x7f) as u8);
 }
 
-/// Where the daemons around one NameNode listen.
+/// The addresses of a NameNode and its companion daemons.
 #[derive(Clone, Copy, Debug)]
 pub struct HaTarget {
     /// What its controller writes into ZooKeeper.
@@ -65,7 +64,7 @@ pub struct HaTarget {
     pub namenode: ServerAddress,
     /// Its HTTP server.
     pub http: (ProcessId, Port),
-    /// Its failover controller; none: failovers are made by hand.
+    /// Its ZKFC, or `None` with manual failover.
     pub zkfc: Option<ServerAddress>,
     /// The sshd of its host.
     pub sshd: ProcessId,
@@ -77,7 +76,7 @@ mod tests {
 
     /// The bytes that a real controller logged when it found a breadcrumb (calibration, nn_stop).
     #[test]
-    fn the_bytes_are_those_of_a_real_controller() {
+    fn node_info_encoding_matches_real_zkfc() {
         let info = ActiveNodeInfo {
             nameservice: "ns1",
             namenode: "nn2",

@@ -1,15 +1,12 @@
-//! Record: what a controller writes into history, and the marks of its steps.
-//!
-//! Here: names of notes with their fields, marks with the phases they end, the claim to the lock.
-//! Never here: a reader of them.
-//! Modelled on: the log lines of `ZKFailoverController` and `ActiveStandbyElector`.
+//! ZKFC history events and tracepoints, based on the log messages of `ZKFailoverController` and
+//! `ActiveStandbyElector`.
 
-use super::Life;
+use super::ZkfcState;
 use crate::engine::ctx::Ctx;
-use crate::engine::process::Mark;
-use crate::history::{Fact, NoteName, Role, Term};
+use crate::engine::process::Tracepoint;
+use crate::history::{EventName, HistoryEvent, Role, Term};
 use crate::protocols::elector::health::ServiceState;
-use crate::systems::{MarkSpec, NoteSpec};
+use crate::systems::{EventSpec, TracepointSpec};
 
 /// A claim to the nameservice's lock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -18,121 +15,121 @@ pub(super) struct Claim {
     term: Term,
 }
 
-pub(super) const HEALTH: NoteName = NoteName::named("zkfc/health");
-pub(super) const WON: NoteName = NoteName::named("elector/won");
-pub(super) const QUIT: NoteName = NoteName::named("elector/quit");
-pub(super) const NEUTRAL: NoteName = NoteName::named("elector/neutral");
-pub(super) const BREADCRUMB: NoteName = NoteName::named("elector/breadcrumb");
-pub(super) const SHOULD_FENCE: NoteName = NoteName::named("zkfc/should-fence");
-pub(super) const FENCED: NoteName = NoteName::named("zkfc/fenced");
-pub(super) const FENCE_FAILED: NoteName = NoteName::named("zkfc/fence-failed");
-pub(super) const PROMOTED: NoteName = NoteName::named("zkfc/promoted");
-pub(super) const NOT_PROMOTED: NoteName = NoteName::named("zkfc/not-promoted");
-pub(super) const DEMOTED: NoteName = NoteName::named("zkfc/demoted");
-pub(super) const CHANGED: NoteName = NoteName::named("zkfc/state-changed");
-pub(super) const CEDED: NoteName = NoteName::named("zkfc/ceded");
-pub(super) const FATAL: NoteName = NoteName::named("zkfc/fatal");
+pub(super) const HEALTH: EventName = EventName::named("zkfc/health");
+pub(super) const WON: EventName = EventName::named("elector/won");
+pub(super) const QUIT: EventName = EventName::named("elector/quit");
+pub(super) const NEUTRAL: EventName = EventName::named("elector/neutral");
+pub(super) const BREADCRUMB: EventName = EventName::named("elector/breadcrumb");
+pub(super) const SHOULD_FENCE: EventName = EventName::named("zkfc/should-fence");
+pub(super) const FENCED: EventName = EventName::named("zkfc/fenced");
+pub(super) const FENCE_FAILED: EventName = EventName::named("zkfc/fence-failed");
+pub(super) const PROMOTED: EventName = EventName::named("zkfc/promoted");
+pub(super) const NOT_PROMOTED: EventName = EventName::named("zkfc/not-promoted");
+pub(super) const DEMOTED: EventName = EventName::named("zkfc/demoted");
+pub(super) const CHANGED: EventName = EventName::named("zkfc/state-changed");
+pub(super) const CEDED: EventName = EventName::named("zkfc/ceded");
+pub(super) const FATAL: EventName = EventName::named("zkfc/fatal");
 
-const fn note(name: &'static str, phrase: &'static str, headline: bool) -> NoteSpec {
-    NoteSpec { name, phrase, headline }
+const fn event_spec(name: &'static str, phrase: &'static str, headline: bool) -> EventSpec {
+    EventSpec { name, phrase, headline }
 }
 
-/// Every note. The first field is the NameNode in question.
-pub const NOTES: &[NoteSpec] = &[
-    note("zkfc/health", "marked {0p} as {1:unknown|not responding|healthy|unhealthy}", true),
-    note("elector/won", "acquired the election lock for {0p}", true),
-    note("elector/quit", "left the election; {0p} {1:does not need|needs} fencing", true),
-    note(
+/// All ZKFC events. The first field is the NameNode concerned.
+pub const EVENTS: &[EventSpec] = &[
+    event_spec("zkfc/health", "marked {0p} as {1:unknown|not responding|healthy|unhealthy}", true),
+    event_spec("elector/won", "acquired the election lock for {0p}", true),
+    event_spec("elector/quit", "left the election; {0p} {1:does not need|needs} fencing", true),
+    event_spec(
         "elector/neutral",
         "entered neutral mode (active NameNode unknown); {0p} keeps its state",
         false,
     ),
-    note("elector/breadcrumb", "recorded {0p} in the breadcrumb znode", false),
-    note("zkfc/should-fence", "started fencing {0p}", true),
-    note(
+    event_spec("elector/breadcrumb", "recorded {0p} in the breadcrumb znode", false),
+    event_spec("zkfc/should-fence", "started fencing {0p}", true),
+    event_spec(
         "zkfc/fenced",
         "fenced {0p} {1:gracefully|with the first method|with the second method|with a later \
          method}",
         true,
     ),
-    note("zkfc/fence-failed", "failed to fence the old active NameNode; will retry", true),
-    note("zkfc/promoted", "transitioned {0p} to active", true),
-    note("zkfc/not-promoted", "failed to transition {0p} to active", true),
-    note("zkfc/demoted", "{1:failed to transition|transitioned} {0p} to standby", false),
-    note("zkfc/state-changed", "found {0p} in an unexpected HA state", true),
-    note(
+    event_spec("zkfc/fence-failed", "failed to fence the old active NameNode; will retry", true),
+    event_spec("zkfc/promoted", "transitioned {0p} to active", true),
+    event_spec("zkfc/not-promoted", "failed to transition {0p} to active", true),
+    event_spec("zkfc/demoted", "{1:failed to transition|transitioned} {0p} to standby", false),
+    event_spec("zkfc/state-changed", "found {0p} in an unexpected HA state", true),
+    event_spec(
         "zkfc/ceded",
         "ceded the active role for {2s} s; {0p} {1:was not demoted|is standby}",
         true,
     ),
-    note("zkfc/fatal", "hit a fatal error and stopped managing {0p}", true),
+    event_spec("zkfc/fatal", "hit a fatal error and stopped managing {0p}", true),
 ];
 
-/// Attempts in vain, which would else count as the way to the next lock.
-pub const MILESTONES: &[(NoteName, &str)] =
+/// Gives failed attempts their own phases, so that their time is not attributed to the next lock
+/// acquisition.
+pub const MILESTONES: &[(EventName, &str)] =
     &[(FENCE_FAILED, "failed fencing"), (NOT_PROMOTED, "failed promotion")];
 
-pub(super) const NOT_RESPONDING_QUIT: Mark = Mark::named("zkfc/not-responding-quit");
-pub(super) const LOCK_ACQUIRED: Mark = Mark::named("elector/lock-acquired");
-pub(super) const FENCING: Mark = Mark::named("zkfc/fencing");
-pub(super) const FENCED_MARK: Mark = Mark::named("zkfc/fenced");
-pub(super) const BREADCRUMB_WRITTEN: Mark = Mark::named("elector/breadcrumb-written");
-pub(super) const PROMOTING: Mark = Mark::named("zkfc/transition-to-active:sent");
+pub(super) const NOT_RESPONDING_QUIT: Tracepoint = Tracepoint::named("zkfc/not-responding-quit");
+pub(super) const LOCK_ACQUIRED: Tracepoint = Tracepoint::named("elector/lock-acquired");
+pub(super) const FENCING: Tracepoint = Tracepoint::named("zkfc/fencing");
+pub(super) const FENCED_TRACEPOINT: Tracepoint = Tracepoint::named("zkfc/fenced");
+pub(super) const BREADCRUMB_WRITTEN: Tracepoint = Tracepoint::named("elector/breadcrumb-written");
+pub(super) const PROMOTING: Tracepoint = Tracepoint::named("zkfc/transition-to-active:sent");
 
-/// Every mark.
-pub const MARKS: &[MarkSpec] = &[
-    MarkSpec {
+pub const TRACEPOINTS: &[TracepointSpec] = &[
+    TracepointSpec {
         name: "zkfc/not-responding-quit",
         ends_phase: Some("detection"),
         meaning: "a ZKFC leaves the election because its NameNode must be fenced",
     },
-    MarkSpec {
+    TracepointSpec {
         name: "elector/lock-acquired",
         ends_phase: Some("lock"),
         meaning: "a ZKFC acquires the election lock",
     },
-    MarkSpec {
+    TracepointSpec {
         name: "zkfc/fencing",
         ends_phase: None,
         meaning: "a ZKFC starts fencing the old active NameNode",
     },
-    MarkSpec {
+    TracepointSpec {
         name: "zkfc/fenced",
         ends_phase: Some("fencing"),
         meaning: "the old active NameNode has been fenced",
     },
-    MarkSpec {
+    TracepointSpec {
         name: "elector/breadcrumb-written",
         ends_phase: None,
         meaning: "a ZKFC has recorded its NameNode in the breadcrumb znode",
     },
-    MarkSpec {
+    TracepointSpec {
         name: "zkfc/transition-to-active:sent",
         ends_phase: None,
         meaning: "a ZKFC sends transitionToActive to its NameNode",
     },
 ];
 
-impl Life {
-    /// The local NameNode, as the field of a note.
-    pub(super) fn me(&self) -> u64 {
+impl ZkfcState {
+    /// The local NameNode's process id, as an event field.
+    pub(super) fn local_namenode_id(&self) -> u64 {
         self.settings.local().namenode.process.0.into()
     }
 
-    pub(super) fn note(&self, name: NoteName, fields: [u64; 4], ctx: &mut Ctx<'_>) {
-        ctx.note(Fact::Noted { name, fields });
+    pub(super) fn record_event(&self, name: EventName, fields: [u64; 4], ctx: &mut Ctx<'_>) {
+        ctx.record(HistoryEvent::Noted { name, fields });
     }
 
-    pub(super) fn tell_belief(&mut self, ctx: &mut Ctx<'_>) {
+    pub(super) fn record_service_state(&mut self, ctx: &mut Ctx<'_>) {
         let state = self.controller.service_state();
-        if state != std::mem::replace(&mut self.belief, state) {
+        if state != std::mem::replace(&mut self.recorded_state, state) {
             let process = self.settings.local().namenode.process;
             let role = match state {
                 ServiceState::Active => Some(Role::Active),
                 ServiceState::Standby => Some(Role::Standby),
                 ServiceState::Initializing | ServiceState::Observer => None,
             };
-            ctx.note(Fact::Believed { process, role });
+            ctx.record(HistoryEvent::Believed { process, role });
         }
     }
 
@@ -140,14 +137,14 @@ impl Life {
         if self.claim.is_none() {
             self.claim = Some(Claim { term });
             let resource = self.settings.resource;
-            ctx.note(Fact::RoleClaimed { resource, role: Role::Controller, term });
+            ctx.record(HistoryEvent::RoleClaimed { resource, role: Role::Controller, term });
         }
     }
 
-    pub(super) fn disclaim(&mut self, ctx: &mut Ctx<'_>) {
+    pub(super) fn release_claim(&mut self, ctx: &mut Ctx<'_>) {
         if let Some(Claim { term }) = self.claim.take() {
             let resource = self.settings.resource;
-            ctx.note(Fact::RoleLost { resource, role: Role::Controller, term });
+            ctx.record(HistoryEvent::RoleLost { resource, role: Role::Controller, term });
         }
     }
 }

@@ -1,54 +1,51 @@
-//! Start: the main thread: what it checks before it serves, and how it ends.
+//! The ZKFC's main thread: start-up checks, exit codes and fatal errors.
 //!
-//! Here: the order of the checks, exit codes, the fatal error.
-//! Never here: the election.
-//! Modelled on: `ZKFailoverController.run`, `doRun`, `mainLoop`, `fatalError`.
-//! Left out: waiting for the monitor's thread to end, which the process's end overtakes.
+//! Follows `ZKFailoverController.run`, `doRun`, `mainLoop` and `fatalError`. Joining the monitor
+//! thread is not modelled, because the process exits first.
 
 use super::tags::{self, Thread};
-use super::{Life, record};
+use super::{ZkfcState, record};
 use crate::clients::hadoop_ipc::IpcServer;
 use crate::clients::zookeeper::wire::{ZkError, ZnodeData, ZnodeMode};
 use crate::engine::ctx::Ctx;
 use crate::mutation;
 use crate::protocols::elector::Input;
 
-use super::ballots::Asked;
+use super::elector_driver::RequestKind;
 
 /// `ZKFCRpcServer.HANDLER_COUNT`.
 const HANDLERS: u32 = 3;
 
-/// Where the main thread is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum MainStage {
     /// Waits for ZooKeeper, in the elector's constructor.
     Starting,
-    /// The constructor heard from a server, or did not.
-    Met(bool),
-    /// `-formatZK`: makes the n-th node on the way to the parent.
+    /// The constructor has finished; `true` if a server responded.
+    ConnectFinished(bool),
+    /// `-formatZK`: creates the n-th component of the parent path.
     Formatting(usize),
-    /// Looks for the parent node.
+    /// Checks that the parent znode exists.
     CheckingParent,
     /// `mainLoop`.
     Serving,
     /// Quits the election after a fatal error.
-    Ending(&'static str),
+    Exiting(&'static str),
 }
 
-impl Life {
+impl ZkfcState {
     pub(super) fn start(&mut self, ctx: &mut Ctx<'_>) {
         if !self.settings.automatic {
             return ctx.exit("exit(5): automatic failover is not enabled");
         }
-        self.want_elector_lock(Thread::Main, ctx);
+        self.acquire_elector_lock(Thread::Main, ctx);
     }
 
-    /// The main thread has the elector's lock.
+    /// Called when the main thread acquires the elector's lock.
     pub(super) fn on_main_locked(&mut self, ctx: &mut Ctx<'_>) {
         match self.main {
-            MainStage::Starting => self.elect(Input::Start, ctx),
-            MainStage::Ending(_) => self.elect(Input::Quit { need_fence: true }, ctx),
-            MainStage::Met(_)
+            MainStage::Starting => self.step_elector(Input::Start, ctx),
+            MainStage::Exiting(_) => self.step_elector(Input::Quit { need_fence: true }, ctx),
+            MainStage::ConnectFinished(_)
             | MainStage::Formatting(_)
             | MainStage::CheckingParent
             | MainStage::Serving => {
@@ -57,21 +54,23 @@ impl Life {
         }
     }
 
-    pub(super) const fn on_zookeeper_met(&mut self, met: bool) {
-        self.main = MainStage::Met(met);
+    pub(super) const fn on_initial_connect(&mut self, connected: bool) {
+        self.main = MainStage::ConnectFinished(connected);
     }
 
-    /// The elector's operation of the main thread is over.
+    /// Called when the main thread's call to the elector returns.
     pub(super) fn on_main_returned(&mut self, ctx: &mut Ctx<'_>) {
         match self.main {
-            MainStage::Met(true) if self.formats(ctx) => self.format(0, ctx),
-            MainStage::Met(true) => self.check_parent(ctx),
-            MainStage::Met(false) if self.formats(ctx) => {
+            MainStage::ConnectFinished(true) if self.should_format(ctx) => self.format(0, ctx),
+            MainStage::ConnectFinished(true) => self.check_parent(ctx),
+            MainStage::ConnectFinished(false) if self.should_format(ctx) => {
                 self.main = MainStage::Starting; // the operator repeats the command
-                self.want_elector_lock(Thread::Main, ctx);
+                self.acquire_elector_lock(Thread::Main, ctx);
             }
-            MainStage::Met(false) => ctx.exit("exit(6): unable to connect to ZooKeeper"),
-            MainStage::Ending(why) => ctx.exit(why),
+            MainStage::ConnectFinished(false) => {
+                ctx.exit("exit(6): unable to connect to ZooKeeper")
+            }
+            MainStage::Exiting(reason) => ctx.exit(reason),
             MainStage::Starting
             | MainStage::Formatting(_)
             | MainStage::CheckingParent
@@ -81,12 +80,13 @@ impl Life {
         }
     }
 
-    /// Before its first start the operator ran `hdfs zkfc -formatZK` on this host.
-    fn formats(&self, ctx: &Ctx<'_>) -> bool {
+    /// Whether the operator runs `hdfs zkfc -formatZK` first. This happens only before the first
+    /// start.
+    fn should_format(&self, ctx: &Ctx<'_>) -> bool {
         self.settings.format && mutation!("zkfc/format-on-restart", ctx.starts() == 1, true)
     }
 
-    /// `ensureParentZNode`: each node on the way, one after another.
+    /// `ensureParentZNode`: creates each path component in turn.
     fn format(&mut self, nth: usize, ctx: &mut Ctx<'_>) {
         let parent = &self.settings.parent;
         let ends = parent.match_indices('/').map(|(at, _)| at).skip(1).chain([parent.len()]);
@@ -94,17 +94,17 @@ impl Life {
         let path = parent[..end].into();
         self.main = MainStage::Formatting(nth);
         let id = self.zookeeper.create(&path, ZnodeData::default(), ZnodeMode::PERSISTENT, ctx);
-        self.await_reply(id, Asked::Parent);
+        self.await_reply(id, RequestKind::Parent);
     }
 
     fn check_parent(&mut self, ctx: &mut Ctx<'_>) {
         self.main = MainStage::CheckingParent;
         let path = self.settings.parent.clone();
         let id = self.zookeeper.exists(&path, false, ctx);
-        self.await_reply(id, Asked::Parent);
+        self.await_reply(id, RequestKind::Parent);
     }
 
-    /// A node was made, or the parent node exists.
+    /// Handles the result of creating a path component or checking for the parent znode.
     pub(super) fn on_parent(&mut self, result: Result<(), ZkError>, ctx: &mut Ctx<'_>) {
         if let MainStage::Formatting(nth) = self.main {
             return match result {
@@ -126,16 +126,16 @@ impl Life {
         let handlers = ctx.pool("zkfc handlers", HANDLERS);
         let port = (self.settings.port, self.settings.backlog);
         self.server = Some(IpcServer::listen(port, handlers, tags::HANDLER, ctx));
-        self.begin_round(ctx);
+        self.begin_health_check(ctx);
     }
 
     /// `fatalError`: the main thread stops serving, quits the election and exits with 1.
-    pub(super) fn on_fatal(&mut self, why: &'static str, ctx: &mut Ctx<'_>) {
+    pub(super) fn on_fatal(&mut self, reason: &'static str, ctx: &mut Ctx<'_>) {
         if self.main == MainStage::Serving {
-            self.note(record::FATAL, [self.me(), 0, 0, 0], ctx);
-            self.main = MainStage::Ending(why);
+            self.record_event(record::FATAL, [self.local_namenode_id(), 0, 0, 0], ctx);
+            self.main = MainStage::Exiting(reason);
             ctx.unlisten(self.settings.port);
-            self.want_elector_lock(Thread::Main, ctx);
+            self.acquire_elector_lock(Thread::Main, ctx);
         }
     }
 }

@@ -1,29 +1,27 @@
-//! Loading: tables that coordinators need, and the Metastore's events that make them old.
+//! Loads tables for coordinators and reloads them on Metastore events.
 //!
-//! Here: fetches that wait for a table, tables that wait for a thread, the event processor.
-//! Never here: what is known (`metadata`).
-//! Modelled on: Impala `TableLoadingMgr`, `CatalogServiceCatalog.getPartialCatalogObject`,
-//! `MetastoreEventsProcessor`.
-//! Left out: events that the Metastore has cleaned before anybody read them; the executors that
-//! apply events side by side: a table that has to be loaded again waits like any other.
+//! Follows Impala `TableLoadingMgr`, `CatalogServiceCatalog.getPartialCatalogObject` and
+//! `MetastoreEventsProcessor`. Events cleaned before they are read and parallel event executors are
+//! not modelled: a reload queues like any other load.
 
-use super::super::api::{CatalogMessage, CatalogService, Known};
+use super::super::api::{CatalogMessage, CatalogService, TableState};
 use super::threads::Work;
-use super::{Catalogd, LOADED, POLL, Standing, version};
+use super::{Catalogd, LOADED, POLL, State, version};
 use crate::engine::ctx::Ctx;
 use crate::engine::process::Tag;
-use crate::history::{Fact, Position};
+use crate::history::{HistoryEvent, Position};
 use crate::systems::hms::api::{HmsRequest, HmsResponse, TableName};
 
 impl Catalogd {
-    /// `partialObjectFetchAccess_`: so many fetches at a time, those included that wait for tables.
+    /// Serves fetches up to the `partialObjectFetchAccess_` limit, which includes those waiting for
+    /// a table.
     pub(super) fn serve_fetches(&mut self, ctx: &mut Ctx<'_>) {
         while !self.fetches.is_empty()
             && self.loading.values().map(Vec::len).sum::<usize>() < self.options.fetches
             && let Some((conn, message)) = self.fetches.pop_front()
         {
             let reset = self.subscriber.topic.reset();
-            let answer = match message {
+            let response = match message {
                 CatalogMessage::GetTables(database) => {
                     CatalogMessage::Tables(reset, self.metadata.names(database))
                 }
@@ -34,13 +32,13 @@ impl Catalogd {
                     Some(definition) => CatalogMessage::Done(reset, HmsResponse::Table(definition)),
                     None => {
                         self.loading.entry(name).or_default().push(conn);
-                        self.wants(name);
+                        self.queue_load(name);
                         continue;
                     }
                 },
                 CatalogMessage::PrioritizeLoad(name) => {
                     if self.metadata.definition(name).is_none() && !self.is_loading(name) {
-                        self.wants(name);
+                        self.queue_load(name);
                     }
                     CatalogMessage::Done(reset, HmsResponse::Done)
                 }
@@ -51,24 +49,28 @@ impl Catalogd {
                 | CatalogMessage::InStandbyMode
                 | CatalogMessage::Failed => continue,
             };
-            if let Standing::Prepares(term) | Standing::Serves(term) = self.standing {
+            if let State::Preparing(term) | State::Serving(term) = self.state {
                 let (resource, position) = (self.options.resource, self.subscriber.topic.last());
-                ctx.note(Fact::RoleServed { resource, term, position: Position(position) });
+                ctx.record(HistoryEvent::RoleServed {
+                    resource,
+                    term,
+                    position: Position(position),
+                });
             }
-            ctx.send::<CatalogService>(conn, answer);
+            ctx.send::<CatalogService>(conn, response);
         }
     }
 
-    fn wants(&mut self, name: TableName) {
+    fn queue_load(&mut self, name: TableName) {
         if !self.to_load.contains(&name) {
             self.to_load.push_back(name);
         }
     }
 
-    /// Threads that are free take tables.
+    /// Assigns queued tables to free loader threads.
     pub(super) fn load(&mut self, ctx: &mut Ctx<'_>) {
         while !self.to_load.is_empty()
-            && self.threads.takes_load()
+            && self.threads.can_start_load()
             && let Some(next) = self.to_load.iter().position(|name| !self.is_loading(*name))
             && let Some(name) = self.to_load.remove(next)
         {
@@ -77,10 +79,10 @@ impl Catalogd {
     }
 
     fn is_loading(&self, name: TableName) -> bool {
-        self.threads.is_at(Work::Load(name))
+        self.threads.is_running(Work::Load(name))
     }
 
-    /// The Metastore has answered; the files come next.
+    /// Handles the Metastore's response to a load, then lists the table's files.
     pub(super) fn on_table(
         &mut self,
         thread: usize,
@@ -90,14 +92,14 @@ impl Catalogd {
     ) {
         if let Some(HmsResponse::Table(definition)) = reply {
             self.definitions.insert(thread, definition);
-            let span = ctx.stretched(self.options.files);
-            ctx.arm(span, Tag::with(LOADED, thread as u64));
+            let duration = ctx.stretched(self.options.files);
+            ctx.arm(duration, Tag::with(LOADED, thread as u64));
             return;
         }
         self.threads.free(thread);
         // `invalidate_metadata_on_event_processing_failure`
         let was_loaded = self.metadata.invalidate(name);
-        let answer = match reply {
+        let response = match reply {
             Some(HmsResponse::NoSuchObject) => {
                 self.metadata.load(name, None);
                 CatalogMessage::Done(self.subscriber.topic.reset(), HmsResponse::NoSuchObject)
@@ -105,25 +107,25 @@ impl Catalogd {
             _ => CatalogMessage::Failed,
         };
         if was_loaded || self.options.is_full {
-            self.subscriber.topic.publish((name, Known::Failed), version(ctx));
+            self.subscriber.topic.publish((name, TableState::Failed), version(ctx));
         }
-        self.answer(name, &answer, ctx);
+        self.reply(name, &response, ctx);
     }
 
-    /// A table is loaded: whoever has an older one is told to forget it.
+    /// Completes a load and publishes it, which invalidates older cached versions.
     pub(super) fn on_files(&mut self, thread: usize, ctx: &mut Ctx<'_>) {
         let Some(Work::Load(name)) = self.threads.free(thread) else { return };
         let Some(definition) = self.definitions.remove(&thread) else { return };
         self.metadata.load(name, Some(definition));
-        self.subscriber.topic.publish((name, Known::Loaded(definition)), version(ctx));
+        self.subscriber.topic.publish((name, TableState::Loaded(definition)), version(ctx));
         let reset = self.subscriber.topic.reset();
-        let answer = CatalogMessage::Done(reset, HmsResponse::Table(definition));
-        self.answer(name, &answer, ctx);
+        let response = CatalogMessage::Done(reset, HmsResponse::Table(definition));
+        self.reply(name, &response, ctx);
     }
 
-    fn answer(&mut self, name: TableName, answer: &CatalogMessage, ctx: &mut Ctx<'_>) {
+    fn reply(&mut self, name: TableName, reply: &CatalogMessage, ctx: &mut Ctx<'_>) {
         for conn in self.loading.remove(&name).unwrap_or_default() {
-            ctx.send::<CatalogService>(conn, answer.clone());
+            ctx.send::<CatalogService>(conn, reply.clone());
         }
     }
 
@@ -134,13 +136,12 @@ impl Catalogd {
         }
         ctx.arm(self.options.poll, Tag::new(POLL));
         let is_listed = self.listing.is_none() && self.metadata.synced.is_some();
-        if is_listed && !self.threads.follows_events() {
+        if is_listed && !self.threads.is_polling_events() {
             self.threads.begin(Work::Poll, HmsRequest::GetEventId, ctx);
         }
     }
 
-    /// There are new events, or here they are. If the Metastore did not answer, the next poll will
-    /// do.
+    /// Handles the latest event ID or a batch of events. Failures are left to the next poll.
     pub(super) fn on_events(&mut self, reply: Option<HmsResponse>, ctx: &mut Ctx<'_>) {
         let Some(synced) = self.metadata.synced.filter(|_| self.listing.is_none()) else { return };
         match reply {
@@ -153,7 +154,7 @@ impl Catalogd {
                     let topic = &mut self.subscriber.topic;
                     let event = (number, name);
                     if self.metadata.apply(event, is_loading, topic, version(ctx)) {
-                        self.wants(name);
+                        self.queue_load(name);
                     }
                 }
             }

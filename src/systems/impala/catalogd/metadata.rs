@@ -1,32 +1,29 @@
-//! Metadata: what a catalogd knows of tables.
+//! A catalogd's metadata cache.
 //!
-//! Here: which tables there are, which are loaded, how far the Metastore's events are applied.
-//! Never here: calls to the Metastore, who asks.
-//! Modelled on: Impala `CatalogServiceCatalog`, `IncompleteTable`,
+//! Follows Impala `CatalogServiceCatalog`, `IncompleteTable` and
 //! `CatalogOpExecutor.addTableIfNotRemovedLater`.
 
 use super::super::table_names::TableNames;
-use super::super::topic::{Known, Topic};
+use super::super::topic::{TableState, Topic};
 use crate::collections::{OrdMap, OrdSet};
 use crate::mutation;
 use crate::systems::hms::api::TableName;
 
-/// The cache.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Metadata {
-    /// Names of tables by database, without the stock ones.
+    /// Table names by database, excluding pre-existing databases.
     names: OrdMap<u32, TableNames>,
-    /// Definitions of those that somebody has needed.
+    /// Definitions of the loaded tables.
     loaded: OrdMap<TableName, u64>,
-    /// Own changes whose events are still to come.
-    own: OrdSet<TableName>,
-    /// `lastSyncedEventId`; none: nothing is listed yet.
+    /// Tables changed by this catalogd whose events have not arrived yet.
+    self_events: OrdSet<TableName>,
+    /// `lastSyncedEventId`. `None` before the first reset.
     pub synced: Option<u64>,
 }
 
 impl Metadata {
-    /// `reset`: tables as they were at an event, none of them loaded.
-    pub(super) fn of(tables: impl Iterator<Item = TableName>, event: u64) -> Metadata {
+    /// `reset`: the tables as of `event`, all unloaded.
+    pub(super) fn from_listing(tables: impl Iterator<Item = TableName>, event: u64) -> Metadata {
         let mut metadata = Metadata { synced: Some(event), ..Metadata::default() };
         tables.for_each(|name| metadata.insert(name));
         metadata
@@ -36,34 +33,35 @@ impl Metadata {
         self.names.entry(name.database).or_default().insert(name.table);
     }
 
-    /// The names of a database's tables; none: it was there before the run.
+    /// A database's table names, or `None` for a pre-existing database.
     pub(super) fn names(&self, database: u32) -> Option<TableNames> {
         let names = || self.names.get(&database).cloned().unwrap_or_default();
-        (database < TableName::STOCK).then(names)
+        (database < TableName::PREEXISTING).then(names)
     }
 
     pub(super) fn has(&self, name: TableName) -> bool {
         let names = self.names.get(&name.database);
-        TableName::STOCK <= name.database || names.is_some_and(|names| names.contains(name.table))
+        TableName::PREEXISTING <= name.database
+            || names.is_some_and(|names| names.contains(name.table))
     }
 
     pub(super) fn definition(&self, name: TableName) -> Option<u64> {
         self.loaded.get(&name).copied()
     }
 
-    /// All that it knows.
+    /// Publishes the whole cache.
     pub(super) fn publish(&self, topic: &mut Topic) {
         for (&database, tables) in &self.names {
             for table in tables.iter() {
-                topic.publish((TableName { database, table }, Known::Name), 0);
+                topic.publish((TableName { database, table }, TableState::Name), 0);
             }
         }
         for (name, definition) in &self.loaded {
-            topic.publish((*name, Known::Loaded(*definition)), 0);
+            topic.publish((*name, TableState::Loaded(*definition)), 0);
         }
     }
 
-    /// A table was loaded; none: the Metastore does not have it.
+    /// Stores a loaded definition, or removes the table if the Metastore does not have it.
     pub(super) fn load(&mut self, name: TableName, definition: Option<u64>) {
         match definition {
             Some(definition) => {
@@ -78,20 +76,20 @@ impl Metadata {
         }
     }
 
-    /// It is loaded when somebody needs it next; whether it was.
+    /// Unloads a table. Returns whether it was loaded.
     pub(super) fn invalidate(&mut self, name: TableName) -> bool {
         self.loaded.remove(&name).is_some()
     }
 
-    /// A statement of this catalogd has made a table.
-    pub(super) fn make(&mut self, name: TableName, topic: &mut Topic, version: u64) {
+    /// Adds a table created through this catalogd.
+    pub(super) fn add_created(&mut self, name: TableName, topic: &mut Topic, version: u64) {
         self.insert(name);
-        self.own.insert(name);
+        self.self_events.insert(name);
         self.invalidate(name);
-        topic.publish((name, Known::Name), version);
+        topic.publish((name, TableState::Name), version);
     }
 
-    /// An event: somebody has made or changed a table. Whether it must be loaded again.
+    /// Applies a create or alter event. Returns whether the table must be reloaded.
     pub(super) fn apply(
         &mut self,
         (number, name): (u64, TableName),
@@ -100,12 +98,12 @@ impl Metadata {
         version: u64,
     ) -> bool {
         self.synced = Some(number);
-        if self.own.remove(&name) {
+        if self.self_events.remove(&name) {
             return false;
         }
         if !self.has(name) {
             self.insert(name);
-            topic.publish((name, Known::Name), version);
+            topic.publish((name, TableState::Name), version);
         }
         mutation!(
             "impala/no-table-invalidation",
@@ -124,21 +122,21 @@ mod tests {
     }
 
     #[test]
-    fn an_event_matters_for_new_tables_and_loaded_ones_that_somebody_else_changed() {
-        let mut metadata = Metadata::of([table(1), table(2)].into_iter(), 7);
+    fn events_add_new_tables_and_reload_loaded_ones() {
+        let mut metadata = Metadata::from_listing([table(1), table(2)].into_iter(), 7);
         let mut topic = Topic::default();
         metadata.load(table(1), Some(5));
-        metadata.make(table(3), &mut topic, 1);
+        metadata.add_created(table(3), &mut topic, 1);
         let reloads = [1, 2, 3, 3, 4].map(|name| {
             let event = (8 + u64::from(name), table(name));
             metadata.apply(event, false, &mut topic, 1)
         });
         assert_eq!(reloads, [true, false, false, false, false]);
         assert_eq!(metadata.synced, Some(12));
-        // The own table and the new one; loaded ones are told when they are loaded again.
+        // Only the two new tables. A loaded table is published after its reload.
         assert_eq!(
             topic.after(0).tables,
-            [(1, (table(3), Known::Name)), (2, (table(4), Known::Name))]
+            [(1, (table(3), TableState::Name)), (2, (table(4), TableState::Name))]
         );
         assert!(metadata.has(table(4)) && !metadata.has(table(5)));
     }

@@ -1,10 +1,8 @@
-//! Catalogd: knows for all coordinators what the Metastore has, and changes it for them.
+//! The catalogd, which caches Metastore metadata and executes DDL for all coordinators. A standby
+//! lists tables and follows events like the active one.
 //!
-//! Here: which of two serves, what it does before, statements on their way to the Metastore.
-//! Never here: who decides that (`protocols::statestore::catalogds`), what it knows (`metadata`).
-//! Modelled on: Impala `catalog-server.cc`, `catalog-op-executor.cc`,
-//! `CatalogServiceCatalog.reset`. A standby lists tables and follows events as the active one does.
-//! Left out: locks of tables, which hold up the topic; a reset that serves what it has listed.
+//! Follows Impala `catalog-server.cc`, `catalog-op-executor.cc` and `CatalogServiceCatalog.reset`.
+//! Table locks that delay topic updates, and serving during a reset, are not modelled.
 
 mod loading;
 mod metadata;
@@ -16,38 +14,37 @@ use super::api::{CATALOG_SERVICE_PORT, CatalogMessage, CatalogService, HAS_CATAL
 use super::subscriber::Subscriber;
 use super::system::{CATALOG_ACTIVE, CAUGHT_UP, RESET};
 use super::topic::Topic;
-use crate::clients::metastore::{Called, MetaStoreOptions};
+use crate::clients::metastore::{CallResult, MetaStoreOptions};
 use crate::collections::{OrdMap, OrdSet};
 use crate::engine::ctx::Ctx;
 use crate::engine::process::{Conn, ConnEvent, Input, Process, Tag};
 use crate::engine::time::SimDuration;
-use crate::history::{Fact, ResourceName, Role, Term};
+use crate::history::{HistoryEvent, ResourceName, Role, Term};
 use crate::mutation;
 use crate::protocols::statestore::bugs::Rules;
 use crate::systems::hms::api::{HmsRequest, HmsResponse, TableName};
 use metadata::Metadata;
-use threads::{LIBRARY, Threads, Work};
+use threads::{CLIENT_TIMER_BASE, Threads, Work};
 
 const READY: u32 = 1;
 const LISTED: u32 = 2;
 const POLL: u32 = 3;
 const LOADED: u32 = 4;
-const TOO_LATE: u32 = 5;
+const CATCH_UP_TIMEOUT: u32 = 5;
 
-/// What a catalogd is made with.
 #[derive(Clone, Debug)]
 pub(super) struct Options {
     pub resource: ResourceName,
     pub start: SimDuration,
-    /// There is no other one, and nobody has to make it active.
+    /// Without a peer, the catalogd is active without an election.
     pub is_alone: bool,
-    /// How long it lists tables that were there before the run.
+    /// Time to list the pre-existing tables.
     pub reset: SimDuration,
-    /// `hms_event_polling_interval_s`; zero: never.
+    /// `hms_event_polling_interval_s`. Zero disables polling.
     pub poll: SimDuration,
     /// `num_metadata_loading_threads`
     pub loaders: usize,
-    /// How long the files of a table are listed.
+    /// Time to list a table's files.
     pub files: SimDuration,
     /// `catalog_max_parallel_partial_fetch_rpc`
     pub fetches: usize,
@@ -61,52 +58,49 @@ pub(super) struct Options {
     pub rules: Rules,
 }
 
-/// What it does.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Standing {
-    /// Another one serves, or it has not been told.
+enum State {
+    /// Another catalogd is active, or no role has been assigned yet.
     Standby,
-    /// It lists what the Metastore has, or catches up with its events.
-    Prepares(Term),
-    /// It serves.
-    Serves(Term),
+    /// Active, but still resetting or catching up with events.
+    Preparing(Term),
+    Serving(Term),
 }
 
-/// Tables that a reset has listed, and the last event before it.
+/// The last event ID before a reset, and the tables listed so far.
 type Listing = (u64, Vec<TableName>);
 
-/// A catalogd.
 #[derive(Clone, Debug)]
 pub(super) struct Catalogd {
     options: Options,
     subscriber: Subscriber,
-    /// Whether its port is open; none: it has not begun to register.
+    /// Whether the port is open. `None` before registration starts.
     is_open: Option<bool>,
-    standing: Standing,
-    /// It has been told that another one is active.
-    stands_by: Option<Term>,
+    state: State,
+    /// Set once another catalogd is known to be active.
+    standby_term: Option<Term>,
     terms: u64,
     metadata: Metadata,
-    /// A reset is under way.
+    /// `Some` during a reset.
     listing: Option<Listing>,
-    /// Tables of statements that have ended during it: its list may lack them (IMPALA-9211).
-    made_meanwhile: Vec<TableName>,
-    /// The event that has to be applied before it serves.
-    awaited: u64,
+    /// Tables created during the reset, which its listing may lack (IMPALA-9211).
+    created_during_reset: Vec<TableName>,
+    /// The event that must be applied before serving.
+    catch_up_event: u64,
     threads: Threads,
     /// Statements that wait for a thread.
     waiting: VecDeque<(Conn, CatalogMessage)>,
-    /// Who waits for the end of a reset.
-    invalidates: Vec<Conn>,
-    /// `SYNC_DDL`: what is done, and answered when all coordinators are as far.
-    synced: Vec<(u64, Conn, HmsResponse)>,
-    /// Fetches that wait for others to end.
+    /// Connections waiting for the reset to finish.
+    reset_waiters: Vec<Conn>,
+    /// Executed `SYNC_DDL` statements, waiting for all coordinators to reach their version.
+    sync_ddl_waiters: Vec<(u64, Conn, HmsResponse)>,
+    /// Fetches waiting for a free slot.
     fetches: VecDeque<(Conn, CatalogMessage)>,
     /// Fetches that wait for a table.
     loading: OrdMap<TableName, Vec<Conn>>,
     /// Tables that wait for a thread.
     to_load: VecDeque<TableName>,
-    /// By the number of its thread: a definition whose files are being listed.
+    /// Definitions whose files are being listed, by thread.
     definitions: OrdMap<usize, u64>,
     coordinators: OrdSet<Conn>,
 }
@@ -120,20 +114,20 @@ impl Catalogd {
         Catalogd {
             subscriber,
             is_open: None,
-            standing: Standing::Standby,
-            stands_by: None,
+            state: State::Standby,
+            standby_term: None,
             terms: 0,
             metadata: Metadata::default(),
             listing: None,
-            made_meanwhile: Vec::new(),
-            awaited: 0,
+            created_during_reset: Vec::new(),
+            catch_up_event: 0,
             threads: Threads::new(
                 &options.metastore,
                 mutation!("impala/unlimited-loaders", options.loaders, 1_000),
             ),
             waiting: VecDeque::new(),
-            invalidates: Vec::new(),
-            synced: Vec::new(),
+            reset_waiters: Vec::new(),
+            sync_ddl_waiters: Vec::new(),
             fetches: VecDeque::new(),
             loading: OrdMap::new(),
             to_load: VecDeque::new(),
@@ -143,8 +137,8 @@ impl Catalogd {
         }
     }
 
-    /// `UpdateActiveCatalogd`: the statestored has said who is active.
-    fn look(&mut self, ctx: &mut Ctx<'_>) {
+    /// `UpdateActiveCatalogd`: applies the role that the statestored has assigned.
+    fn update_role(&mut self, ctx: &mut Ctx<'_>) {
         if self.is_open == Some(false) && self.subscriber.has_started() {
             self.is_open = Some(true);
             ctx.listen::<CatalogService>(CATALOG_SERVICE_PORT);
@@ -153,40 +147,41 @@ impl Catalogd {
             || self.options.is_alone && self.is_open == Some(true);
         let (resource, role) = (self.options.resource, Role::Active);
         let term = Term(u64::from(ctx.starts()) << 32 | self.terms);
-        match self.standing {
-            Standing::Standby if is_active => {
-                let stood_by = self.stands_by.take();
-                if let Some(term) = stood_by {
-                    ctx.note(Fact::RoleLost { resource, role: Role::Standby, term });
+        match self.state {
+            State::Standby if is_active => {
+                let standby_term = self.standby_term.take();
+                if let Some(term) = standby_term {
+                    ctx.record(HistoryEvent::RoleLost { resource, role: Role::Standby, term });
                 }
                 self.terms += 1;
                 let term = Term(u64::from(ctx.starts()) << 32 | self.terms);
-                self.standing = Standing::Prepares(term);
-                ctx.note(Fact::RoleClaimed { resource, role, term });
-                // Who keeps all tables would believe what a reset is about to replace.
+                self.state = State::Preparing(term);
+                ctx.record(HistoryEvent::RoleClaimed { resource, role, term });
+                // Full-catalog coordinators would trust metadata that the reset is about to
+                // replace.
                 if self.options.is_full && !self.is_warm() {
                     self.subscriber.topic = Topic::default();
                 } else {
                     self.begin_topic(ctx);
                 }
                 self.subscriber.publish_all();
-                self.prepare(stood_by.is_some(), ctx);
+                self.prepare(standby_term.is_some(), ctx);
             }
-            Standing::Prepares(term) | Standing::Serves(term) if !is_active => {
-                self.standing = Standing::Standby;
-                ctx.note(Fact::RoleLost { resource, role, term });
+            State::Preparing(term) | State::Serving(term) if !is_active => {
+                self.state = State::Standby;
+                ctx.record(HistoryEvent::RoleLost { resource, role, term });
                 self.refuse_all(ctx);
             }
-            Standing::Standby | Standing::Prepares(_) | Standing::Serves(_) => {}
+            State::Standby | State::Preparing(_) | State::Serving(_) => {}
         }
-        let is_told = self.subscriber.catalogd().is_some();
-        if self.standing == Standing::Standby && is_told && self.stands_by.is_none() {
-            self.stands_by = Some(term);
-            ctx.note(Fact::RoleClaimed { resource, role: Role::Standby, term });
+        let knows_active = self.subscriber.catalogd().is_some();
+        if self.state == State::Standby && knows_active && self.standby_term.is_none() {
+            self.standby_term = Some(term);
+            ctx.record(HistoryEvent::RoleClaimed { resource, role: Role::Standby, term });
         }
     }
 
-    /// Whether it keeps what it knows when it becomes active.
+    /// Whether the cache is kept on becoming active.
     const fn is_warm(&self) -> bool {
         !self.options.resets && !self.options.poll.is_zero() && self.metadata.synced.is_some()
     }
@@ -200,31 +195,31 @@ impl Catalogd {
 
     fn refuse_all(&mut self, ctx: &mut Ctx<'_>) {
         let waiting = self.waiting.drain(..).chain(self.fetches.drain(..)).map(|(conn, _)| conn);
-        let mut refused: Vec<Conn> = waiting.chain(self.invalidates.drain(..)).collect();
+        let mut refused: Vec<Conn> = waiting.chain(self.reset_waiters.drain(..)).collect();
         refused.extend(std::mem::take(&mut self.loading).into_values().flatten());
         if self.options.rules.ends_waiting {
-            refused.extend(self.synced.drain(..).map(|(_, conn, _)| conn));
+            refused.extend(self.sync_ddl_waiters.drain(..).map(|(_, conn, _)| conn));
         }
         for conn in refused {
             ctx.send::<CatalogService>(conn, CatalogMessage::InStandbyMode);
         }
     }
 
-    /// It has become active: what it knows is void, or `WaitUntilHmsEventsSynced`. Nobody has
-    /// shown anything newer before the first one is.
+    /// On becoming active, resets the cache or runs `WaitUntilHmsEventsSynced`. The first active
+    /// catalogd need not catch up, because no newer metadata has been served.
     fn prepare(&mut self, is_failover: bool, ctx: &mut Ctx<'_>) {
         if mutation!("impala/no-catalog-reset", !self.is_warm(), false) {
             self.reset(ctx);
         } else if is_failover && self.options.rules.catches_up {
-            self.awaited = u64::MAX;
-            if !self.threads.is_at(Work::CatchUp) {
+            self.catch_up_event = u64::MAX;
+            if !self.threads.is_running(Work::CatchUp) {
                 self.threads.begin(Work::CatchUp, HmsRequest::GetEventId, ctx);
             }
-            ctx.arm(self.options.catch_up, Tag::with(TOO_LATE, self.terms));
+            ctx.arm(self.options.catch_up, Tag::with(CATCH_UP_TIMEOUT, self.terms));
         }
     }
 
-    /// `CatalogServiceCatalog.reset`: it forgets all, and lists what the Metastore has.
+    /// `CatalogServiceCatalog.reset`: rebuilds the cache from the Metastore's table list.
     fn reset(&mut self, ctx: &mut Ctx<'_>) {
         if self.listing.is_none() {
             self.listing = Some((0, Vec::new()));
@@ -232,7 +227,7 @@ impl Catalogd {
         }
     }
 
-    /// A page of tables, or the event before them; none: the reset begins anew.
+    /// Handles the initial event ID or a page of tables. A failure restarts the reset.
     fn on_listed(&mut self, response: Option<HmsResponse>, ctx: &mut Ctx<'_>) {
         let Some((event, tables)) = &mut self.listing else { return };
         let next = match response {
@@ -260,76 +255,82 @@ impl Catalogd {
 
     fn end_reset(&mut self, ctx: &mut Ctx<'_>) {
         let Some((event, tables)) = self.listing.take() else { return };
-        self.metadata =
-            Metadata::of(tables.into_iter().chain(self.made_meanwhile.drain(..)), event);
-        self.awaited = 0;
-        self.to_load.extend(self.threads.loads()); // they may be older than the list
+        self.metadata = Metadata::from_listing(
+            tables.into_iter().chain(self.created_during_reset.drain(..)),
+            event,
+        );
+        self.catch_up_event = 0;
+        // in-flight loads may predate the listing
+        self.to_load.extend(self.threads.loads());
         self.begin_topic(ctx);
         ctx.open_gate(HAS_CATALOG);
-        for conn in std::mem::take(&mut self.invalidates) {
+        for conn in std::mem::take(&mut self.reset_waiters) {
             let done = CatalogMessage::Done(self.subscriber.topic.reset(), HmsResponse::Done);
             ctx.send::<CatalogService>(conn, done);
         }
-        if let Standing::Prepares(_) = self.standing {
-            ctx.note(Fact::Noted { name: RESET.note(), fields: [0; 4] });
+        if let State::Preparing(_) = self.state {
+            ctx.record(HistoryEvent::Noted { name: RESET.event_name(), fields: [0; 4] });
         }
     }
 
-    /// Whether it takes what coordinators ask.
-    fn serves(&mut self, ctx: &mut Ctx<'_>) -> bool {
-        // An event is applied when the tables that it concerns are loaded again.
+    /// Starts serving if preparation has finished. Returns whether requests can be processed.
+    fn update_readiness(&mut self, ctx: &mut Ctx<'_>) -> bool {
+        // An event counts as applied once its tables have been reloaded.
         let has_applied = || self.to_load.is_empty() && self.threads.loads().next().is_none();
         let is_ready = self.metadata.synced.is_some_and(|event| {
-            mutation!("impala/no-event-catch-up", self.awaited <= event, true)
-        }) && (self.awaited == 0 || has_applied());
-        if let Standing::Prepares(term) = self.standing
+            mutation!("impala/no-event-catch-up", self.catch_up_event <= event, true)
+        }) && (self.catch_up_event == 0 || has_applied());
+        if let State::Preparing(term) = self.state
             && self.listing.is_none()
             && is_ready
         {
-            self.standing = Standing::Serves(term);
-            ctx.mark(CATALOG_ACTIVE.mark());
+            self.state = State::Serving(term);
+            ctx.tracepoint(CATALOG_ACTIVE.tracepoint());
             ctx.open_gate(HAS_CATALOG);
         }
-        match self.standing {
-            Standing::Serves(_) => self.listing.is_none(),
-            Standing::Standby => !self.options.rules.standby_refuses,
-            Standing::Prepares(_) => false,
+        match self.state {
+            State::Serving(_) => self.listing.is_none(),
+            State::Standby => !self.options.rules.standby_refuses,
+            State::Preparing(_) => false,
         }
     }
 
     fn serve(&mut self, ctx: &mut Ctx<'_>) {
-        if !self.serves(ctx) {
+        if !self.update_readiness(ctx) {
             return;
         }
         while let Some((conn, message)) =
-            self.waiting.pop_front_if(|_| self.threads.takes_statement())
+            self.waiting.pop_front_if(|_| self.threads.can_start_statement())
         {
-            ctx.invariant("model/catalogd-serves-while-active", self.standing != Standing::Standby);
-            if let CatalogMessage::ExecDdl(request, is_synced) = message {
-                self.threads.begin(Work::Statement(conn, request, is_synced), request, ctx);
+            ctx.invariant("model/catalogd-serves-while-active", self.state != State::Standby);
+            if let CatalogMessage::ExecDdl(request, sync_ddl) = message {
+                self.threads.begin(Work::Statement(conn, request, sync_ddl), request, ctx);
             } else {
-                self.invalidates.push(conn);
+                self.reset_waiters.push(conn);
                 return self.reset(ctx);
             }
         }
         self.serve_fetches(ctx);
     }
 
-    fn on_called(&mut self, ctx: &mut Ctx<'_>) {
-        while let Some((thread, work, Called { reply, .. })) = self.threads.ended() {
+    fn poll_threads(&mut self, ctx: &mut Ctx<'_>) {
+        while let Some((thread, work, CallResult { reply, .. })) = self.threads.poll() {
             match work {
                 Work::Reset | Work::List => self.on_listed(reply, ctx),
                 Work::Poll | Work::Events => self.on_events(reply, ctx),
                 Work::CatchUp => match reply {
                     Some(HmsResponse::EventId(last)) => {
-                        self.awaited = last;
-                        ctx.note(Fact::Noted { name: CAUGHT_UP.note(), fields: [last, 0, 0, 0] });
+                        self.catch_up_event = last;
+                        ctx.record(HistoryEvent::Noted {
+                            name: CAUGHT_UP.event_name(),
+                            fields: [last, 0, 0, 0],
+                        });
                     }
                     _ => self.reset(ctx),
                 },
                 Work::Load(name) => self.on_table(thread, name, reply, ctx),
-                Work::Statement(conn, request, is_synced) => {
-                    self.on_statement(conn, (request, is_synced), reply, ctx);
+                Work::Statement(conn, request, sync_ddl) => {
+                    self.on_statement(conn, (request, sync_ddl), reply, ctx);
                 }
             }
         }
@@ -338,7 +339,7 @@ impl Catalogd {
     fn on_statement(
         &mut self,
         conn: Conn,
-        (request, is_synced): (HmsRequest, bool),
+        (request, sync_ddl): (HmsRequest, bool),
         reply: Option<HmsResponse>,
         ctx: &mut Ctx<'_>,
     ) {
@@ -346,30 +347,30 @@ impl Catalogd {
             return ctx.send::<CatalogService>(conn, CatalogMessage::Failed);
         };
         let topic = &mut self.subscriber.topic;
-        if let (Some(name), HmsResponse::Done) = (request.makes(), &response) {
-            self.metadata.make(name, topic, version(ctx));
-            self.made_meanwhile.extend(self.listing.is_some().then_some(name));
+        if let (Some(name), HmsResponse::Done) = (request.created_table(), &response) {
+            self.metadata.add_created(name, topic, version(ctx));
+            self.created_during_reset.extend(self.listing.is_some().then_some(name));
         }
-        if is_synced {
-            self.synced.push((topic.last(), conn, response));
+        if sync_ddl {
+            self.sync_ddl_waiters.push((topic.last(), conn, response));
         } else {
             ctx.send::<CatalogService>(conn, CatalogMessage::Done(topic.reset(), response));
         }
     }
 
     /// `waitForSyncDdlVersion`
-    fn end_synced(&mut self, ctx: &mut Ctx<'_>) {
-        let (everywhere, reset) = (self.subscriber.everywhere, self.subscriber.topic.reset());
+    fn complete_sync_ddl(&mut self, ctx: &mut Ctx<'_>) {
+        let (min_version, reset) = (self.subscriber.everywhere, self.subscriber.topic.reset());
         for (_, conn, response) in self
-            .synced
-            .extract_if(.., |one| mutation!("impala/no-sync-ddl", one.0 <= everywhere, true))
+            .sync_ddl_waiters
+            .extract_if(.., |waiter| mutation!("impala/no-sync-ddl", waiter.0 <= min_version, true))
         {
             ctx.send::<CatalogService>(conn, CatalogMessage::Done(reset, response));
         }
     }
 
     fn on_request(&mut self, conn: Conn, message: CatalogMessage, ctx: &mut Ctx<'_>) {
-        if self.standing == Standing::Standby && self.options.rules.standby_refuses {
+        if self.state == State::Standby && self.options.rules.standby_refuses {
             return ctx.send::<CatalogService>(conn, CatalogMessage::InStandbyMode);
         }
         match message {
@@ -412,8 +413,8 @@ impl Catalogd {
                 self.coordinators.remove(&conn);
                 self.waiting.retain(|(waiting, _)| *waiting != conn);
                 self.fetches.retain(|(waiting, _)| *waiting != conn);
-                self.invalidates.retain(|waiting| *waiting != conn);
-                self.synced.retain(|(_, waiting, _)| *waiting != conn);
+                self.reset_waiters.retain(|waiting| *waiting != conn);
+                self.sync_ddl_waiters.retain(|(_, waiting, _)| *waiting != conn);
                 self.loading.values_mut().for_each(|all| all.retain(|waiting| *waiting != conn));
             }
         }
@@ -430,12 +431,12 @@ impl Catalogd {
             LISTED => self.end_reset(ctx),
             POLL => self.poll(ctx),
             LOADED => self.on_files(usize::try_from(tag.arg).expect("a thread"), ctx),
-            TOO_LATE => {
-                if tag.arg == self.terms && matches!(self.standing, Standing::Prepares(_)) {
+            CATCH_UP_TIMEOUT => {
+                if tag.arg == self.terms && matches!(self.state, State::Preparing(_)) {
                     self.reset(ctx);
                 }
             }
-            LIBRARY.. => self.threads.on_timer(tag, ctx),
+            CLIENT_TIMER_BASE.. => self.threads.on_timer(tag, ctx),
             _ => {
                 self.subscriber.on_timer(tag, ctx);
             }
@@ -454,9 +455,9 @@ impl Process for Catalogd {
             Input::Admin(slot) => ctx.discard(slot),
             Input::Disk(..) | Input::Granted(_) | Input::Flow(..) => {}
         }
-        self.on_called(ctx);
-        self.end_synced(ctx);
-        self.look(ctx);
+        self.poll_threads(ctx);
+        self.complete_sync_ddl(ctx);
+        self.update_role(ctx);
         self.serve(ctx);
         self.load(ctx);
     }
@@ -467,7 +468,7 @@ impl Process for Catalogd {
             LISTED => "metadata reset",
             POLL => "notification poll",
             LOADED => "file listing",
-            TOO_LATE => "catch-up time-out",
+            CATCH_UP_TIMEOUT => "catch-up time-out",
             _ => {
                 Subscriber::tag_name(tag).or_else(|| self.threads.tag_name(tag)).unwrap_or("timer")
             }

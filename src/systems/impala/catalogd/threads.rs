@@ -1,36 +1,30 @@
-//! Threads: a catalogd's clients of the Metastore, and what each is at.
-//!
-//! Here: who is free, how many do what side by side.
-//! Never here: what an answer means.
-//! Modelled on: Impala `MetaStoreClientPool`, `TableLoadingMgr`.
+//! A catalogd's pool of Metastore client threads, after Impala `MetaStoreClientPool` and
+//! `TableLoadingMgr`.
 
-use crate::clients::metastore::{Called, MetaStoreClient, MetaStoreOptions};
+use crate::clients::metastore::{CallResult, MetaStoreClient, MetaStoreOptions};
 use crate::engine::ctx::Ctx;
 use crate::engine::process::{Conn, ConnEvent, Tag};
 use crate::systems::hms::api::{HmsRequest, TableName};
 
-/// The first tag kind of their timers.
-pub(super) const LIBRARY: u32 = 0x100;
+pub(super) const CLIENT_TIMER_BASE: u32 = 0x100;
 
-/// Statements side by side.
-const STATEMENTS: usize = 16;
+/// Maximum concurrent DDL statements.
+const STATEMENTS_MAX: usize = 16;
 
-/// What a thread is at.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Work {
-    /// Asks for the last event, before a reset.
+    /// Fetches the latest event ID before a reset.
     Reset,
-    /// Asks for all tables.
+    /// Lists all tables.
     List,
-    /// Asks for the last event, to see whether there are new ones.
+    /// Fetches the latest event ID to check for new events.
     Poll,
-    /// Asks for them.
+    /// Fetches new events.
     Events,
-    /// Asks how far it has to come before it serves.
+    /// Fetches the event ID that must be reached before serving.
     CatchUp,
-    /// Loads a table.
     Load(TableName),
-    /// For a coordinator, and whether it wants to hear when all coordinators know it.
+    /// Executes a coordinator's DDL. The flag is `SYNC_DDL`.
     Statement(Conn, HmsRequest, bool),
 }
 
@@ -40,41 +34,38 @@ struct Thread {
     work: Option<Work>,
 }
 
-/// All of them.
 #[derive(Clone, Debug)]
 pub(super) struct Threads {
-    /// Made as they are needed.
+    /// Created on demand.
     all: Vec<Thread>,
     options: MetaStoreOptions,
     loaders: usize,
 }
 
 impl Threads {
-    /// So many of them load tables; one follows events, one resets, one looks how far to come.
+    /// Allows `loaders` loading threads, plus one each for events, resets and catch-up.
     pub(super) fn new(options: &MetaStoreOptions, loaders: usize) -> Threads {
         Threads { all: Vec::new(), options: options.clone(), loaders }
     }
 
     fn client(&self, nth: u32) -> MetaStoreClient {
-        let base_kind = LIBRARY + nth * MetaStoreClient::TIMER_KINDS;
+        let base_kind = CLIENT_TIMER_BASE + nth * MetaStoreClient::TIMER_KINDS;
         MetaStoreClient::new(MetaStoreOptions { base_kind, ..self.options.clone() })
     }
 
-    fn count(&self, is: fn(Work) -> bool) -> usize {
-        self.all.iter().filter(|thread| thread.work.is_some_and(is)).count()
+    fn count(&self, predicate: fn(Work) -> bool) -> usize {
+        self.all.iter().filter(|thread| thread.work.is_some_and(predicate)).count()
     }
 
-    /// Whether another statement can begin.
-    pub(super) fn takes_statement(&self) -> bool {
-        self.count(|work| matches!(work, Work::Statement(..))) < STATEMENTS
+    pub(super) fn can_start_statement(&self) -> bool {
+        self.count(|work| matches!(work, Work::Statement(..))) < STATEMENTS_MAX
     }
 
-    /// Whether another table can be loaded.
-    pub(super) fn takes_load(&self) -> bool {
+    pub(super) fn can_start_load(&self) -> bool {
         self.count(|work| matches!(work, Work::Load(_))) < self.loaders
     }
 
-    pub(super) fn is_at(&self, work: Work) -> bool {
+    pub(super) fn is_running(&self, work: Work) -> bool {
         self.all.iter().any(|thread| thread.work == Some(work))
     }
 
@@ -86,44 +77,43 @@ impl Threads {
         })
     }
 
-    /// Whether events are being asked for.
-    pub(super) fn follows_events(&self) -> bool {
-        self.is_at(Work::Poll) || self.is_at(Work::Events)
+    pub(super) fn is_polling_events(&self) -> bool {
+        self.is_running(Work::Poll) || self.is_running(Work::Events)
     }
 
     pub(super) fn begin(&mut self, work: Work, request: HmsRequest, ctx: &mut Ctx<'_>) {
         let free = self.all.iter().position(|thread| thread.work.is_none());
-        let at = free.unwrap_or(self.all.len());
-        assert!(at < self.loaders + STATEMENTS + 3, "each kind of work has its threads");
+        let index = free.unwrap_or(self.all.len());
+        assert!(index < self.loaders + STATEMENTS_MAX + 3, "each kind of work has its threads");
         if free.is_none() {
-            let metastore = self.client(u32::try_from(at).expect("threads are few"));
+            let metastore = self.client(u32::try_from(index).expect("threads are few"));
             self.all.push(Thread { metastore, work: None });
         }
-        let thread = &mut self.all[at];
+        let thread = &mut self.all[index];
         thread.work = Some(work);
         thread.metastore.call(request, ctx);
     }
 
-    /// The next call that has ended. Its thread is free, but for one that loads a table: that has
-    /// to list its files yet.
-    pub(super) fn ended(&mut self) -> Option<(usize, Work, Called)> {
-        let ended = |(at, thread): (usize, &mut Thread)| {
-            let called = thread.metastore.ended()?;
-            Some((at, thread.work?, called))
+    /// Takes the next finished call and frees its thread, unless it is a load that still has to
+    /// list files.
+    pub(super) fn poll(&mut self) -> Option<(usize, Work, CallResult)> {
+        let poll = |(index, thread): (usize, &mut Thread)| {
+            let result = thread.metastore.ended()?;
+            Some((index, thread.work?, result))
         };
-        let (at, work, called) = self.all.iter_mut().enumerate().find_map(ended)?;
+        let (index, work, result) = self.all.iter_mut().enumerate().find_map(poll)?;
         if !matches!(work, Work::Load(_)) {
-            self.all[at].work = None;
+            self.all[index].work = None;
         }
-        Some((at, work, called))
+        Some((index, work, result))
     }
 
-    /// A thread has its table.
-    pub(super) fn free(&mut self, at: usize) -> Option<Work> {
-        self.all[at].work.take()
+    /// Frees a loader thread.
+    pub(super) fn free(&mut self, index: usize) -> Option<Work> {
+        self.all[index].work.take()
     }
 
-    /// `false`: the connection is not one of these.
+    /// Returns `false` for an unrelated connection.
     pub(super) fn on_connection(
         &mut self,
         conn: Conn,
@@ -134,11 +124,12 @@ impl Threads {
     }
 
     pub(super) fn on_timer(&mut self, tag: Tag, ctx: &mut Ctx<'_>) {
-        let thread = (tag.kind - LIBRARY) / MetaStoreClient::TIMER_KINDS;
+        let thread = (tag.kind - CLIENT_TIMER_BASE) / MetaStoreClient::TIMER_KINDS;
         self.all[thread as usize].metastore.on_timer(tag, ctx);
     }
 
     pub(super) fn tag_name(&self, tag: Tag) -> Option<&'static str> {
-        self.client(tag.kind.checked_sub(LIBRARY)? / MetaStoreClient::TIMER_KINDS).tag_name(tag)
+        self.client(tag.kind.checked_sub(CLIENT_TIMER_BASE)? / MetaStoreClient::TIMER_KINDS)
+            .tag_name(tag)
     }
 }

@@ -1,11 +1,7 @@
-//! Statestored: keeps a list of who lives, and tells everybody.
+//! The statestored process: registration, heartbeats, topic updates and role notifications.
 //!
-//! Here: registration, heartbeats, the topic `impala-membership`, the part a peer plays, who hears
-//! of the active catalogd.
-//! Never here: which of two is active (`protocols::statestore`), what a daemon makes of the list.
-//! Modelled on: Impala `be/src/statestore/statestore.cc`.
-//! Left out: topic updates that would say nothing, but for one to whoever no longer answers: it
-//! holds a thread as upstream's do.
+//! Follows Impala `be/src/statestore/statestore.cc`. Empty topic updates are skipped, except for
+//! one to an unresponsive subscriber, which blocks a thread as it does upstream.
 
 mod catalog_topic;
 mod options;
@@ -19,25 +15,25 @@ use super::api::{
     CATALOGD_HUNG_UP, Load, Registration, STATESTORE_HA_PORT, STATESTORE_PORT, StatestoreHaService,
     StatestoreMessage, StatestoreService, StatestoreSubscriber, SubscriberMessage,
 };
-use super::call::{Called, Caller};
+use super::call::{CallResult, RpcClient};
 use super::system::{ACTIVE, CATALOGD_GONE, GONE, REMOVED};
 use super::threads::Threads;
 use super::topic::Topic;
 use crate::collections::OrdMap;
 use crate::engine::ctx::Ctx;
-use crate::engine::dice::Purpose;
 use crate::engine::distributions::uniform;
 use crate::engine::id::ProcessId;
 use crate::engine::process::{Conn, ConnEvent, Input, Port, Process, Tag, Timer};
+use crate::engine::rng::Purpose;
 use crate::engine::time::{Monotonic, SimDuration};
-use crate::history::{Fact, Role, Term};
+use crate::history::{HistoryEvent, Role, Term};
 use crate::mutation;
 use crate::protocols::statestore::catalogds::Catalogds;
 use crate::protocols::statestore::pair::Pair;
 
-pub(super) use options::{Backup, LIBRARY, Options};
+pub(super) use options::{HaMode, Options, ZOOKEEPER_TIMER_BASE};
 use pair::Peer;
-use shared::{Kept, Shared, State, Told};
+use shared::{LeaseEvent, Shared, State, StoredSubscriber};
 
 const STATESTORE_ID: Purpose = Purpose::named("statestored/id");
 
@@ -46,48 +42,46 @@ const HEARTBEAT_PHASE: Purpose = Purpose::named("statestored/heartbeat-phase");
 
 const READY: u32 = 1;
 const HEARTBEAT: u32 = 2;
-const HEARTBEAT_OVER: u32 = 3;
+const HEARTBEAT_TIMEOUT: u32 = 3;
 const UPDATE: u32 = 4;
-const UPDATE_OVER: u32 = 5;
+const UPDATE_TIMEOUT: u32 = 5;
 const ROLE: u32 = 6;
-const ROLE_OVER: u32 = 7;
+const ROLE_TIMEOUT: u32 = 7;
 const MONITOR: u32 = 8;
-const PEER_OVER: u32 = 9;
+const PEER_TIMEOUT: u32 = 9;
 const CATALOGD: u32 = 10;
-const CATALOGD_OVER: u32 = 11;
+const CATALOGD_TIMEOUT: u32 = 11;
 const CATALOGD_WAIT: u32 = 12;
 const TOPIC: u32 = 13;
-const TOPIC_OVER: u32 = 14;
+const TOPIC_TIMEOUT: u32 = 14;
 
 /// `update_statestore_rpc_resend_interval_ms`, `update_catalogd_rpc_resend_interval_ms`
-const ROLE_AGAIN: SimDuration = SimDuration::from_millis(100);
+const RESEND_INTERVAL: SimDuration = SimDuration::from_millis(100);
 /// `statestore_update_statestore_tcp_timeout_seconds`, and the same for a catalogd.
-const ROLE_MAX: SimDuration = SimDuration::from_secs(3);
-/// The `statestore_id` of a list that outlives its statestoreds.
+const NOTIFICATION_RPC_TIMEOUT: SimDuration = SimDuration::from_secs(3);
+/// The fixed `statestore_id` used when the state is shared through ZooKeeper.
 const SHARED_ID: u64 = 1;
 
-/// A subscriber, under its registration.
 #[derive(Clone, Debug)]
 struct Subscriber {
     process: ProcessId,
     is_catalogd: bool,
     /// It has not answered a heartbeat yet.
     is_new: bool,
-    /// Of its next heartbeat.
-    beat: Timer,
+    heartbeat_timer: Timer,
     missed: u64,
-    /// `active_conn_states_`: it does not hear the active statestored.
-    misses_active: bool,
-    /// The version of the list that it has, and that it is being told.
-    has: Option<u64>,
-    told: u64,
-    /// When it was last told something: from then on every `update`.
+    /// `active_conn_states_`: the subscriber has lost the active statestored.
+    lost_active: bool,
+    /// The membership version that the subscriber has acknowledged.
+    acked_version: Option<u64>,
+    sent_version: u64,
+    /// The time of the last update, which sets the phase of later ones.
     updated: Monotonic,
-    is_awaited: bool,
+    update_scheduled: bool,
     registered: Monotonic,
-    /// How far it is with the topic `catalog-update`.
+    /// The subscriber's version of the `catalog-update` topic.
     catalog: u64,
-    awaits_topic: bool,
+    topic_scheduled: bool,
 }
 
 impl Subscriber {
@@ -96,34 +90,33 @@ impl Subscriber {
             process,
             is_catalogd,
             is_new: true,
-            beat: Timer::NONE,
+            heartbeat_timer: Timer::NONE,
             missed: 0,
-            misses_active: false,
-            has: None,
-            told: 0,
+            lost_active: false,
+            acked_version: None,
+            sent_version: 0,
             updated: now,
-            is_awaited: false,
+            update_scheduled: false,
             registered: now,
             catalog: 0,
-            awaits_topic: false,
+            topic_scheduled: false,
         }
     }
 }
 
-/// A statestored.
 #[derive(Clone, Debug)]
 pub(super) struct Statestored {
     options: Options,
     id: u64,
     peer: Option<Peer>,
-    /// The list lies elsewhere, too.
+    /// `Some` if the state is also stored in ZooKeeper.
     shared: Option<Shared>,
-    /// It is active. Its terms in the history are its lives: a clock may be set back.
+    /// `Some` while active. The term is the start count, because a clock can go backwards.
     active_since: Option<Term>,
-    stands_by: Option<Term>,
+    standby_term: Option<Term>,
     subscribers: OrdMap<u64, Subscriber>,
     last: u64,
-    /// Who is a member, and which registration says so.
+    /// Each member and the registration that published it.
     members: OrdMap<ProcessId, u64>,
     /// `impala-request-queue`
     loads: OrdMap<ProcessId, Load>,
@@ -132,12 +125,12 @@ pub(super) struct Statestored {
     updates: Threads,
     roles: Threads,
     catalogds: Catalogds,
-    /// Tells everybody of the active catalogd.
+    /// Sends notifications of the active catalogd.
     catalogd: Threads,
-    /// `catalog-update`, and who tells it.
+    /// The `catalog-update` topic.
     catalog: Topic,
     topics: Threads,
-    /// Who has connected, and to which port.
+    /// The local port and peer of each inbound connection.
     inbound: OrdMap<Conn, (Port, ProcessId)>,
 }
 
@@ -148,7 +141,7 @@ impl Statestored {
             peer: None,
             shared: None,
             active_since: None,
-            stands_by: None,
+            standby_term: None,
             subscribers: OrdMap::new(),
             last: 0,
             members: OrdMap::new(),
@@ -156,9 +149,9 @@ impl Statestored {
             version: 0,
             heartbeats: options.heartbeats.clone(),
             updates: options.updates.clone(),
-            roles: Threads::new(1, ROLE_MAX, ROLE_OVER),
+            roles: Threads::new(1, NOTIFICATION_RPC_TIMEOUT, ROLE_TIMEOUT),
             catalogds: options.catalogds.clone(),
-            catalogd: Threads::new(1, ROLE_MAX, CATALOGD_OVER),
+            catalogd: Threads::new(1, NOTIFICATION_RPC_TIMEOUT, CATALOGD_TIMEOUT),
             catalog: Topic::default(),
             topics: options.topics.clone(),
             inbound: OrdMap::new(),
@@ -167,76 +160,78 @@ impl Statestored {
     }
 
     fn start(&mut self, ctx: &mut Ctx<'_>) {
-        self.id = ctx.dice(STATESTORE_ID, u64::from(ctx.starts())).first();
+        self.id = ctx.random(STATESTORE_ID, u64::from(ctx.starts())).first();
         ctx.listen::<StatestoreService>(STATESTORE_PORT);
-        let peer = match &self.options.backup {
-            Backup::None => return self.serve(ctx),
-            Backup::Lease(options, address) => {
+        let peer = match &self.options.ha_mode {
+            HaMode::None => return self.become_active(ctx),
+            HaMode::Lease(options, address) => {
                 self.id = SHARED_ID;
                 let shared = self.shared.insert(Shared::new(options.clone(), *address));
                 return shared.start(ctx);
             }
-            Backup::Peer(peer) => *peer,
+            HaMode::Peer(peer) => *peer,
         };
         ctx.listen::<StatestoreHaService>(STATESTORE_HA_PORT);
         let now = ctx.now().monotonic;
         self.peer = Some(Peer {
             pair: Pair::new(self.id, self.options.pair, now),
-            caller: Caller::new(peer, STATESTORE_HA_PORT, Tag::new(PEER_OVER)),
+            caller: RpcClient::new(peer, STATESTORE_HA_PORT, Tag::new(PEER_TIMEOUT)),
         });
         self.monitor(ctx);
     }
 
-    /// It is active from now on.
-    fn serve(&mut self, ctx: &mut Ctx<'_>) {
+    fn become_active(&mut self, ctx: &mut Ctx<'_>) {
         let term = Term(ctx.starts().into());
         self.active_since = Some(term);
-        if let Some(term) = self.stands_by.take() {
+        if let Some(term) = self.standby_term.take() {
             let resource = self.options.resource;
-            ctx.note(Fact::RoleLost { resource, role: Role::Standby, term });
+            ctx.record(HistoryEvent::RoleLost { resource, role: Role::Standby, term });
         }
-        ctx.mark(ACTIVE.mark());
-        ctx.note(Fact::RoleClaimed { resource: self.options.resource, role: Role::Active, term });
+        ctx.tracepoint(ACTIVE.tracepoint());
+        ctx.record(HistoryEvent::RoleClaimed {
+            resource: self.options.resource,
+            role: Role::Active,
+            term,
+        });
         for registration in self.subscribers.keys().copied().collect::<Vec<_>>() {
-            self.roles.is_due(registration);
-            self.await_update(registration, ctx);
+            self.roles.enqueue(registration);
+            self.schedule_update(registration, ctx);
         }
     }
 
-    /// What the lease says.
-    fn on_told(&mut self, told: Told, ctx: &mut Ctx<'_>) {
-        match told {
-            Told::Serve(state) => {
+    fn on_lease_event(&mut self, event: LeaseEvent, ctx: &mut Ctx<'_>) {
+        match event {
+            LeaseEvent::Serve(state) => {
                 self.restore(state, ctx);
-                self.serve(ctx);
+                self.become_active(ctx);
             }
-            Told::Resume => self.serve(ctx),
-            Told::StandBy => {
-                self.stop(ctx);
-                self.stand_by(ctx);
+            LeaseEvent::Resume => self.become_active(ctx),
+            LeaseEvent::StandBy => {
+                self.step_down(ctx);
+                self.become_standby(ctx);
             }
         }
     }
 
-    /// The list as its last holder left it. Nobody has to register anew.
+    /// Loads the previous lease holder's state, so that subscribers need not re-register.
     fn restore(&mut self, state: State, ctx: &mut Ctx<'_>) {
         for registration in self.subscribers.keys().copied().collect::<Vec<_>>() {
             self.unregister(registration, ctx);
         }
-        self.catalog = Topic::default(); // of an earlier reign: the catalogd is to send all again
+        self.catalog = Topic::default(); // stale: make the catalogd resend everything
         self.last = state.subscribers.last_key_value().map_or(0, |(last, _)| *last);
-        let catalogds = state.subscribers.iter().filter(|(_, kept)| kept.is_catalogd);
-        let catalogds = catalogds.map(|(registration, kept)| (kept.process, *registration));
+        let catalogds = state.subscribers.iter().filter(|(_, stored)| stored.is_catalogd);
+        let catalogds = catalogds.map(|(registration, stored)| (stored.process, *registration));
         self.catalogds.restore(catalogds.collect(), state.catalogd);
-        for (registration, kept) in state.subscribers {
+        for (registration, stored) in state.subscribers {
             let now = ctx.now().monotonic;
-            let subscriber = Subscriber::new(kept.process, kept.is_catalogd, now);
+            let subscriber = Subscriber::new(stored.process, stored.is_catalogd, now);
             self.subscribers.insert(registration, subscriber);
-            if kept.is_member {
-                self.members.insert(kept.process, registration);
+            if stored.is_member {
+                self.members.insert(stored.process, registration);
             }
-            self.heartbeats.is_due(registration);
-            self.await_topic(registration, ctx);
+            self.heartbeats.enqueue(registration);
+            self.schedule_topic_update(registration, ctx);
         }
         self.version += 1;
         if let Some(shared) = &self.shared {
@@ -244,26 +239,26 @@ impl Statestored {
         }
     }
 
-    /// Writes down what is known of a subscriber.
-    fn keep(&mut self, registration: u64, ctx: &mut Ctx<'_>) {
+    /// Stores a subscriber's state in ZooKeeper, if the state is shared.
+    fn persist_subscriber(&mut self, registration: u64, ctx: &mut Ctx<'_>) {
         let Some(shared) = &mut self.shared else { return };
-        let kept = self.subscribers.get(&registration).map(|subscriber| Kept {
+        let stored = self.subscribers.get(&registration).map(|subscriber| StoredSubscriber {
             process: subscriber.process,
             is_catalogd: subscriber.is_catalogd,
             is_member: self.members.get(&subscriber.process) == Some(&registration),
         });
-        shared.keep(registration, kept, ctx);
-        self.keep_catalogd(ctx);
+        shared.store_subscriber(registration, stored, ctx);
+        self.persist_catalogd(ctx);
     }
 
-    fn keep_catalogd(&mut self, ctx: &mut Ctx<'_>) {
+    fn persist_catalogd(&mut self, ctx: &mut Ctx<'_>) {
         if let Some(shared) = &mut self.shared {
-            shared.keep_catalogd(self.catalogds.active(), ctx);
+            shared.store_catalogd(self.catalogds.active(), ctx);
         }
     }
 
     fn register(&mut self, conn: Conn, process: ProcessId, is_catalogd: bool, ctx: &mut Ctx<'_>) {
-        let old = self.subscribers.iter().find(|(_, one)| one.process == process);
+        let old = self.subscribers.iter().find(|(_, subscriber)| subscriber.process == process);
         if let Some(old) = old.map(|(old, _)| *old) {
             self.unregister(old, ctx);
         }
@@ -271,117 +266,126 @@ impl Statestored {
         let subscriber = Subscriber::new(process, is_catalogd, ctx.now().monotonic);
         self.subscribers.insert(self.last, subscriber);
         if is_catalogd {
-            let id = ctx.dice(REGISTRATION_ID, self.last).first();
+            let id = ctx.random(REGISTRATION_ID, self.last).first();
             if self.catalogds.register(process, id, ctx.now().monotonic) {
-                self.tell_of_catalogd();
+                self.announce_catalogd();
             }
             ctx.arm(self.options.catalogd_wait, Tag::new(CATALOGD_WAIT));
         }
-        self.keep(self.last, ctx);
+        self.persist_subscriber(self.last, ctx);
         let is_active = self.active_since.is_some();
         let registration = Registration { statestore: self.id, id: self.last };
         let catalogd = self.catalogds.active().filter(|_| is_active);
         let registered = StatestoreMessage::Registered { registration, is_active, catalogd };
         ctx.send::<StatestoreService>(conn, registered);
-        self.heartbeats.is_due(self.last);
-        self.topics.is_due(self.last);
+        self.heartbeats.enqueue(self.last);
+        self.topics.enqueue(self.last);
         if !is_catalogd {
-            self.updates.is_due(self.last);
+            self.updates.enqueue(self.last);
         }
     }
 
     /// `SendUpdateCatalogdNotification`
-    fn tell_of_catalogd(&mut self) {
-        self.subscribers.keys().for_each(|one| self.catalogd.is_due(*one));
+    fn announce_catalogd(&mut self) {
+        self.subscribers.keys().for_each(|id| self.catalogd.enqueue(*id));
     }
 
     fn unregister(&mut self, registration: u64, ctx: &mut Ctx<'_>) {
         let Some(subscriber) = self.subscribers.remove(&registration) else { return };
         let Statestored { heartbeats, updates, roles, catalogd, topics, .. } = self;
         for threads in [heartbeats, updates, roles, catalogd, topics] {
-            threads.forget(registration, ctx);
+            threads.remove(registration, ctx);
         }
         if self.members.get(&subscriber.process) == Some(&registration) {
             self.members.remove(&subscriber.process);
             self.loads.remove(&subscriber.process);
-            ctx.mark(REMOVED.mark());
+            ctx.tracepoint(REMOVED.tracepoint());
             if !mutation!("impala/no-removal-update") {
-                self.changed(ctx);
+                self.on_topics_changed(ctx);
             }
         }
         if self.active_since.is_some() {
-            self.keep(registration, ctx);
+            self.persist_subscriber(registration, ctx);
         }
     }
 
-    /// Threads that are free take who is due.
-    fn call(&mut self, ctx: &mut Ctx<'_>) {
+    /// Starts the due calls on free threads.
+    fn dispatch_calls(&mut self, ctx: &mut Ctx<'_>) {
         let (id, is_active) = (self.id, self.active_since.is_some());
         if self.shared.is_some() && !is_active {
-            return; // it may not speak for the list
+            return; // only the lease holder may contact subscribers
         }
-        let registration = |one| Registration { statestore: id, id: one };
-        while let Some(one) = self.heartbeats.next() {
-            let Some(subscriber) = self.subscribers.get(&one) else { continue };
-            let asks = self.peer.is_some() && !is_active;
-            let heartbeat = SubscriberMessage::Heartbeat { registration: registration(one), asks };
-            self.heartbeats.call(one, subscriber.process, heartbeat, ctx);
+        let registration = |subscriber_id| Registration { statestore: id, id: subscriber_id };
+        while let Some(subscriber_id) = self.heartbeats.next() {
+            let Some(subscriber) = self.subscribers.get(&subscriber_id) else { continue };
+            let wants_conn_state = self.peer.is_some() && !is_active;
+            let heartbeat = SubscriberMessage::Heartbeat {
+                registration: registration(subscriber_id),
+                asks: wants_conn_state,
+            };
+            self.heartbeats.call(subscriber_id, subscriber.process, heartbeat, ctx);
         }
-        while let Some(one) = self.updates.next() {
-            let Some(subscriber) = self.subscribers.get_mut(&one) else { continue };
+        while let Some(subscriber_id) = self.updates.next() {
+            let Some(subscriber) = self.subscribers.get_mut(&subscriber_id) else { continue };
             if !is_active {
                 continue;
             }
-            subscriber.told = self.version;
+            subscriber.sent_version = self.version;
             let update = SubscriberMessage::UpdateState {
-                registration: registration(one),
+                registration: registration(subscriber_id),
                 members: Arc::new(self.members.keys().copied().collect()),
                 loads: Arc::new(self.loads.clone()),
-                is_delta: subscriber.has.is_some(),
+                is_delta: subscriber.acked_version.is_some(),
             };
-            self.updates.call(one, subscriber.process, update, ctx);
+            self.updates.call(subscriber_id, subscriber.process, update, ctx);
         }
-        while let Some(one) = self.topics.next() {
-            let told = self.topic_for(one).filter(|_| is_active);
-            if let (Some((version, everywhere, delta)), Some(subscriber)) =
-                (told, self.subscribers.get(&one))
+        while let Some(subscriber_id) = self.topics.next() {
+            let update = self.topic_for(subscriber_id).filter(|_| is_active);
+            if let (Some((version, min_version, delta)), Some(subscriber)) =
+                (update, self.subscribers.get(&subscriber_id))
             {
-                let registration = registration(one);
-                let catalog =
-                    SubscriberMessage::UpdateCatalog { registration, version, everywhere, delta };
-                self.topics.call(one, subscriber.process, catalog, ctx);
+                let registration = registration(subscriber_id);
+                let catalog = SubscriberMessage::UpdateCatalog {
+                    registration,
+                    version,
+                    everywhere: min_version,
+                    delta,
+                };
+                self.topics.call(subscriber_id, subscriber.process, catalog, ctx);
             } else {
-                self.await_topic(one, ctx);
+                self.schedule_topic_update(subscriber_id, ctx);
             }
         }
-        while let Some(one) = self.roles.next() {
-            let Some(subscriber) = self.subscribers.get(&one) else { continue };
+        while let Some(subscriber_id) = self.roles.next() {
+            let Some(subscriber) = self.subscribers.get(&subscriber_id) else { continue };
             if is_active {
                 let catalogd = self.catalogds.active();
-                let role = SubscriberMessage::UpdateStatestoredRole(registration(one), catalogd);
-                self.roles.call(one, subscriber.process, role, ctx);
+                let role =
+                    SubscriberMessage::UpdateStatestoredRole(registration(subscriber_id), catalogd);
+                self.roles.call(subscriber_id, subscriber.process, role, ctx);
             }
         }
-        while let Some(one) = self.catalogd.next() {
-            let Some(subscriber) = self.subscribers.get(&one) else { continue };
+        while let Some(subscriber_id) = self.catalogd.next() {
+            let Some(subscriber) = self.subscribers.get(&subscriber_id) else { continue };
             if let Some(active) = self.catalogds.active().filter(|_| is_active) {
-                let catalogd = SubscriberMessage::UpdateCatalogd(registration(one), active);
-                self.catalogd.call(one, subscriber.process, catalogd, ctx);
+                let catalogd =
+                    SubscriberMessage::UpdateCatalogd(registration(subscriber_id), active);
+                self.catalogd.call(subscriber_id, subscriber.process, catalogd, ctx);
             }
         }
     }
 
-    fn on_heartbeat(&mut self, one: u64, called: &Called<SubscriberMessage>, ctx: &mut Ctx<'_>) {
-        let Some(subscriber) = self.subscribers.get_mut(&one) else {
-            return self.heartbeats.forget(one, ctx);
+    fn on_heartbeat(&mut self, id: u64, result: &CallResult<SubscriberMessage>, ctx: &mut Ctx<'_>) {
+        let Some(subscriber) = self.subscribers.get_mut(&id) else {
+            return self.heartbeats.remove(id, ctx);
         };
-        if let Called::Answer(SubscriberMessage::Alive { misses_other }) = called {
+        if let CallResult::Response(SubscriberMessage::Alive { misses_other }) = result {
             subscriber.missed = 0;
-            subscriber.misses_active = *misses_other && self.active_since.is_none();
+            subscriber.lost_active = *misses_other && self.active_since.is_none();
         } else {
             subscriber.missed += 1;
-            if subscriber.missed == 1 && !subscriber.is_catalogd && !self.updates.is_calling(one) {
-                self.updates.is_due(one);
+            if subscriber.missed == 1 && !subscriber.is_catalogd && !self.updates.is_calling(id) {
+                self.updates.enqueue(id);
             }
             if mutation!(
                 "impala/no-heartbeat-threshold",
@@ -390,45 +394,50 @@ impl Statestored {
             ) {
                 let process = subscriber.process;
                 let fields = [u64::from(process.0), 0, 0, 0];
-                ctx.note(Fact::Noted { name: GONE.note(), fields });
+                ctx.record(HistoryEvent::Noted { name: GONE.event_name(), fields });
                 let is_catalogd = subscriber.is_catalogd;
-                self.unregister(one, ctx);
+                self.unregister(id, ctx);
                 if is_catalogd && self.catalogds.unregister(process) {
-                    ctx.mark(CATALOGD_GONE.mark());
-                    self.keep_catalogd(ctx);
-                    self.tell_of_catalogd();
+                    ctx.tracepoint(CATALOGD_GONE.tracepoint());
+                    self.persist_catalogd(ctx);
+                    self.announce_catalogd();
                 }
                 return;
             }
         }
         let period = self.options.heartbeat;
-        // After a while of running, heartbeats of two statestoreds are at any phase of each other.
-        let word = ctx.dice(HEARTBEAT_PHASE, one).first();
+        // Randomise the phase, as in a long-running pair whose heartbeats have drifted apart.
+        let random = ctx.random(HEARTBEAT_PHASE, id).first();
         let is_new = std::mem::replace(&mut subscriber.is_new, false);
-        let pause = if is_new { uniform(SimDuration::ZERO, period, word) } else { period };
-        ctx.cancel(subscriber.beat); // one from an earlier reign may have been answered too
-        subscriber.beat = ctx.arm(pause, Tag::with(HEARTBEAT, one));
+        let pause = if is_new { uniform(SimDuration::ZERO, period, random) } else { period };
+        ctx.cancel(subscriber.heartbeat_timer); // a heartbeat from an earlier term may have armed it
+        subscriber.heartbeat_timer = ctx.arm(pause, Tag::with(HEARTBEAT, id));
     }
 
-    fn on_role_told(&mut self, one: u64, called: &Called<SubscriberMessage>, ctx: &mut Ctx<'_>) {
-        if !self.subscribers.contains_key(&one) {
-            self.roles.forget(one, ctx);
-        } else if let Called::Failed { .. } = called {
-            ctx.arm(ROLE_AGAIN, Tag::with(ROLE, one));
+    fn on_role_response(
+        &mut self,
+        id: u64,
+        result: &CallResult<SubscriberMessage>,
+        ctx: &mut Ctx<'_>,
+    ) {
+        if !self.subscribers.contains_key(&id) {
+            self.roles.remove(id, ctx);
+        } else if let CallResult::Failed { .. } = result {
+            ctx.arm(RESEND_INTERVAL, Tag::with(ROLE, id));
         }
     }
 
-    fn on_catalogd_told(
+    fn on_catalogd_response(
         &mut self,
-        one: u64,
-        called: &Called<SubscriberMessage>,
+        id: u64,
+        result: &CallResult<SubscriberMessage>,
         ctx: &mut Ctx<'_>,
     ) {
-        let heard = SubscriberMessage::updated(false);
-        if !self.subscribers.contains_key(&one) {
-            self.catalogd.forget(one, ctx);
-        } else if *called != Called::Answer(heard) && self.options.rules.tells_again {
-            ctx.arm(ROLE_AGAIN, Tag::with(CATALOGD, one));
+        let ack = SubscriberMessage::updated(false);
+        if !self.subscribers.contains_key(&id) {
+            self.catalogd.remove(id, ctx);
+        } else if *result != CallResult::Response(ack) && self.options.rules.tells_again {
+            ctx.arm(RESEND_INTERVAL, Tag::with(CATALOGD, id));
         }
     }
 
@@ -436,35 +445,39 @@ impl Statestored {
         if self.shared.as_mut().is_some_and(|shared| shared.on_connection(conn, event, ctx)) {
             return;
         }
-        if let Some(peer) = self.peer.as_mut().filter(|peer| peer.caller.has(conn)) {
-            if let Some(called) = peer.caller.on_connection(conn, event, ctx) {
-                self.on_peer_called(called, ctx);
+        if let Some(peer) = self.peer.as_mut().filter(|peer| peer.caller.owns(conn)) {
+            if let Some(result) = peer.caller.on_connection(conn, event, ctx) {
+                self.on_peer_response(result, ctx);
             }
-        } else if let Some((one, called)) = self.heartbeats.on_connection(conn, event, ctx) {
+        } else if let Some((subscriber, result)) = self.heartbeats.on_connection(conn, event, ctx) {
             if matches!(event, ConnEvent::Closed | ConnEvent::Reset)
                 && let Some((active, _)) = self.catalogds.active()
-                && self.subscribers.get(&one).is_some_and(|one| one.process == active)
+                && self
+                    .subscribers
+                    .get(&subscriber)
+                    .is_some_and(|subscriber| subscriber.process == active)
             {
                 ctx.open_gate(CATALOGD_HUNG_UP);
             }
-            called.iter().for_each(|called| self.on_heartbeat(one, called, ctx));
+            result.iter().for_each(|result| self.on_heartbeat(subscriber, result, ctx));
         } else if let ConnEvent::Message(slot) = event
-            && let Some(one) = self.updates.whose(conn)
+            && let Some(subscriber) = self.updates.registration_of(conn)
             && *ctx.peek::<StatestoreSubscriber>(slot) == SubscriberMessage::HasLoad
         {
             ctx.discard(slot);
-            self.await_update(one, ctx);
-        } else if let Some((one, called)) = self.updates.on_connection(conn, event, ctx) {
-            called.iter().for_each(|called| self.on_updated(one, called, ctx));
-            if called.is_none() && self.updates.whose(conn).is_none() {
-                self.await_update(one, ctx); // without a connection it cannot ask to be asked
+            self.schedule_update(subscriber, ctx);
+        } else if let Some((subscriber, result)) = self.updates.on_connection(conn, event, ctx) {
+            result.iter().for_each(|result| self.on_updated(subscriber, result, ctx));
+            if result.is_none() && self.updates.registration_of(conn).is_none() {
+                // the subscriber needs a connection to send `HasLoad`
+                self.schedule_update(subscriber, ctx);
             }
-        } else if let Some((one, called)) = self.roles.on_connection(conn, event, ctx) {
-            called.iter().for_each(|called| self.on_role_told(one, called, ctx));
-        } else if let Some((one, called)) = self.catalogd.on_connection(conn, event, ctx) {
-            called.iter().for_each(|called| self.on_catalogd_told(one, called, ctx));
-        } else if let Some((one, called)) = self.topics.on_connection(conn, event, ctx) {
-            called.iter().for_each(|called| self.on_topic_told(one, called, ctx));
+        } else if let Some((subscriber, result)) = self.roles.on_connection(conn, event, ctx) {
+            result.iter().for_each(|result| self.on_role_response(subscriber, result, ctx));
+        } else if let Some((subscriber, result)) = self.catalogd.on_connection(conn, event, ctx) {
+            result.iter().for_each(|result| self.on_catalogd_response(subscriber, result, ctx));
+        } else if let Some((subscriber, result)) = self.topics.on_connection(conn, event, ctx) {
+            result.iter().for_each(|result| self.on_topic_response(subscriber, result, ctx));
         } else {
             self.on_inbound(conn, event, ctx);
         }
@@ -504,46 +517,46 @@ impl Statestored {
     fn on_timer(&mut self, Tag { kind, arg }: Tag, ctx: &mut Ctx<'_>) {
         match kind {
             READY => self.start(ctx),
-            HEARTBEAT => self.heartbeats.is_due(arg),
+            HEARTBEAT => self.heartbeats.enqueue(arg),
             UPDATE => {
                 if let Some(subscriber) = self.subscribers.get_mut(&arg) {
-                    subscriber.is_awaited = false;
-                    self.updates.is_due(arg);
+                    subscriber.update_scheduled = false;
+                    self.updates.enqueue(arg);
                 }
             }
-            ROLE => self.roles.is_due(arg),
-            CATALOGD => self.catalogd.is_due(arg),
+            ROLE => self.roles.enqueue(arg),
+            CATALOGD => self.catalogd.enqueue(arg),
             TOPIC => self.on_topic_due(arg),
-            TOPIC_OVER => {
-                let called = self.topics.on_timeout(arg, ctx);
-                called.iter().for_each(|called| self.on_topic_told(arg, called, ctx));
+            TOPIC_TIMEOUT => {
+                let result = self.topics.on_timeout(arg, ctx);
+                result.iter().for_each(|result| self.on_topic_response(arg, result, ctx));
             }
             CATALOGD_WAIT => {
                 if self.catalogds.check(ctx.now().monotonic) {
-                    self.keep_catalogd(ctx);
-                    self.tell_of_catalogd();
+                    self.persist_catalogd(ctx);
+                    self.announce_catalogd();
                 }
             }
             MONITOR => self.monitor(ctx),
-            HEARTBEAT_OVER => {
-                let called = self.heartbeats.on_timeout(arg, ctx);
-                called.iter().for_each(|called| self.on_heartbeat(arg, called, ctx));
+            HEARTBEAT_TIMEOUT => {
+                let result = self.heartbeats.on_timeout(arg, ctx);
+                result.iter().for_each(|result| self.on_heartbeat(arg, result, ctx));
             }
-            UPDATE_OVER => {
-                let called = self.updates.on_timeout(arg, ctx);
-                called.iter().for_each(|called| self.on_updated(arg, called, ctx));
+            UPDATE_TIMEOUT => {
+                let result = self.updates.on_timeout(arg, ctx);
+                result.iter().for_each(|result| self.on_updated(arg, result, ctx));
             }
-            CATALOGD_OVER => {
-                let called = self.catalogd.on_timeout(arg, ctx);
-                called.iter().for_each(|called| self.on_catalogd_told(arg, called, ctx));
+            CATALOGD_TIMEOUT => {
+                let result = self.catalogd.on_timeout(arg, ctx);
+                result.iter().for_each(|result| self.on_catalogd_response(arg, result, ctx));
             }
-            ROLE_OVER => {
-                let called = self.roles.on_timeout(arg, ctx);
-                called.iter().for_each(|called| self.on_role_told(arg, called, ctx));
+            ROLE_TIMEOUT => {
+                let result = self.roles.on_timeout(arg, ctx);
+                result.iter().for_each(|result| self.on_role_response(arg, result, ctx));
             }
-            PEER_OVER => {
-                let called = self.peer.as_mut().map(|peer| peer.caller.on_timeout(ctx));
-                called.into_iter().for_each(|called| self.on_peer_called(called, ctx));
+            PEER_TIMEOUT => {
+                let result = self.peer.as_mut().map(|peer| peer.caller.on_timeout(ctx));
+                result.into_iter().for_each(|result| self.on_peer_response(result, ctx));
             }
             _ => {
                 let _taken = self
@@ -566,27 +579,27 @@ impl Process for Statestored {
             Input::Admin(slot) => ctx.discard(slot),
             Input::Disk(..) | Input::Granted(_) | Input::Flow(..) => {}
         }
-        while let Some(told) = self.shared.as_mut().and_then(|shared| shared.poll(ctx)) {
-            self.on_told(told, ctx);
+        while let Some(event) = self.shared.as_mut().and_then(|shared| shared.poll(ctx)) {
+            self.on_lease_event(event, ctx);
         }
-        self.call(ctx);
+        self.dispatch_calls(ctx);
     }
 
     fn tag_name(&self, tag: Tag) -> &'static str {
         match tag.kind {
             READY => "statestored start",
             HEARTBEAT => "statestore heartbeat interval",
-            HEARTBEAT_OVER => "statestore heartbeat time-out",
+            HEARTBEAT_TIMEOUT => "statestore heartbeat time-out",
             UPDATE => "topic update interval",
-            UPDATE_OVER => "topic update time-out",
-            ROLE | ROLE_OVER => "statestored role notification",
-            CATALOGD | CATALOGD_OVER => "catalogd notification",
+            UPDATE_TIMEOUT => "topic update time-out",
+            ROLE | ROLE_TIMEOUT => "statestored role notification",
+            CATALOGD | CATALOGD_TIMEOUT => "catalogd notification",
             CATALOGD_WAIT => "catalogd preemption wait",
             TOPIC => "catalog topic interval",
-            TOPIC_OVER => "catalog topic time-out",
+            TOPIC_TIMEOUT => "catalog topic time-out",
             MONITOR => "statestored monitor",
-            PEER_OVER => "statestored peer time-out",
-            _ => self.shared.as_ref().and_then(|one| one.tag_name(tag)).unwrap_or("timer"),
+            PEER_TIMEOUT => "statestored peer time-out",
+            _ => self.shared.as_ref().and_then(|shared| shared.tag_name(tag)).unwrap_or("timer"),
         }
     }
 }

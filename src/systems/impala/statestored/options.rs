@@ -1,12 +1,8 @@
-//! Options: what a statestored is made with.
-//!
-//! Here: its flags, and who stands by.
-//! Never here: what it does with them.
-//! Modelled on: Impala `statestore.cc`.
+//! A statestored's configuration, from the flags in Impala's `statestore.cc`.
 
 use super::super::keys;
 use super::super::threads::Threads;
-use super::{HEARTBEAT_OVER, TOPIC_OVER, UPDATE_OVER};
+use super::{HEARTBEAT_TIMEOUT, TOPIC_TIMEOUT, UPDATE_TIMEOUT};
 use crate::clients::zookeeper::ZkOptions;
 use crate::engine::config::Config;
 use crate::engine::id::ProcessId;
@@ -16,17 +12,16 @@ use crate::protocols::statestore::bugs::Rules;
 use crate::protocols::statestore::catalogds::Catalogds;
 use crate::protocols::statestore::pair::Settings;
 
-/// The first kind of timers of its ZooKeeper library.
-pub(in crate::systems::impala) const LIBRARY: u32 = 0x100;
+/// The first timer kind of the ZooKeeper client.
+pub(in crate::systems::impala) const ZOOKEEPER_TIMER_BASE: u32 = 0x100;
 
 /// `statestore_num_update_threads`
 const UPDATE_THREADS: usize = 10;
 
-/// What a statestored is made with.
 #[derive(Clone, Debug)]
 pub(in crate::systems::impala) struct Options {
     pub(super) resource: ResourceName,
-    pub(super) backup: Backup,
+    pub(super) ha_mode: HaMode,
     pub(super) start: SimDuration,
     pub(super) heartbeat: SimDuration,
     pub(super) missed_max: u64,
@@ -42,14 +37,13 @@ pub(in crate::systems::impala) struct Options {
     pub(super) topics: Threads,
 }
 
-/// Who serves when this statestored does not.
+/// How another statestored takes over.
 #[derive(Clone, Debug)]
-pub(in crate::systems::impala) enum Backup {
-    /// Nobody.
+pub(in crate::systems::impala) enum HaMode {
     None,
-    /// `enable_statestored_ha`: the other one of a pair.
+    /// `enable_statestored_ha`, with this peer.
     Peer(ProcessId),
-    /// Whoever gets the lease in ZooKeeper, under this address.
+    /// The holder of a ZooKeeper lease serves at this address.
     Lease(ZkOptions, ProcessId),
 }
 
@@ -57,7 +51,7 @@ impl Options {
     pub(in crate::systems::impala) fn read(
         config: &Config,
         resource: ResourceName,
-        backup: Backup,
+        ha_mode: HaMode,
         catalogds: usize,
         rules: Rules,
     ) -> Options {
@@ -65,7 +59,7 @@ impl Options {
         let count = |key| usize::try_from(config.get(key)).unwrap_or(usize::MAX);
         Options {
             resource,
-            backup,
+            ha_mode,
             start: config.get(keys::HADR_STATESTORED_START),
             heartbeat: config.get(keys::HEARTBEAT_FREQUENCY),
             missed_max: config.get(keys::MAX_MISSED_HEARTBEATS),
@@ -82,14 +76,18 @@ impl Options {
             heartbeats: Threads::new(
                 count(keys::NUM_HEARTBEAT_THREADS),
                 config.get(keys::HEARTBEAT_TCP_TIMEOUT),
-                HEARTBEAT_OVER,
+                HEARTBEAT_TIMEOUT,
             ),
             updates: Threads::new(
                 count(keys::NUM_PRIORITY_UPDATE_THREADS),
                 config.get(keys::UPDATE_TCP_TIMEOUT),
-                UPDATE_OVER,
+                UPDATE_TIMEOUT,
             ),
-            topics: Threads::new(UPDATE_THREADS, config.get(keys::UPDATE_TCP_TIMEOUT), TOPIC_OVER),
+            topics: Threads::new(
+                UPDATE_THREADS,
+                config.get(keys::UPDATE_TCP_TIMEOUT),
+                TOPIC_TIMEOUT,
+            ),
         }
     }
 }

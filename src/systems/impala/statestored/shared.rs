@@ -1,10 +1,7 @@
-//! Shared: a statestored's list outlives it in ZooKeeper, and a lease says who may use it.
+//! Stores a statestored's state in ZooKeeper, with a lease that selects the active instance.
 //!
-//! Here: the lease, what is written beside the list, what a new holder reads.
-//! Never here: what the list is for.
-//! Modelled on: no release of Impala does this. It is the active and standby with shared storage
-//! that operators have drawn: one name, one state, one who may write.
-//! Left out: a token by which subscribers could tell an old holder from the new one.
+//! This active/standby design with shared storage is an alternative that no Impala release has.
+//! There is no fencing token by which subscribers could reject a former holder.
 
 use std::collections::VecDeque;
 
@@ -24,71 +21,73 @@ const LOCK: &str = "/impala-statestore/lock";
 const CATALOGD: &str = "/impala-statestore/catalogd";
 const LIST: &str = "/impala-statestore/subscribers";
 
-/// How many bytes a subscriber's address and topics take.
+/// The size of a subscriber's address and topics.
 const BYTES: u32 = 200;
 
-/// A subscriber, as it is written down.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Kept {
+pub(super) struct StoredSubscriber {
     pub process: ProcessId,
     pub is_catalogd: bool,
     pub is_member: bool,
 }
 
-impl Kept {
-    fn word(self) -> u64 {
+impl StoredSubscriber {
+    fn encode(self) -> u64 {
         let flags = u64::from(self.is_catalogd) << 32 | u64::from(self.is_member) << 33;
         flags | u64::from(self.process.0)
     }
 
     #[expect(clippy::cast_possible_truncation, reason = "the lower half is the process")]
-    const fn of(word: u64) -> Kept {
+    const fn decode(word: u64) -> StoredSubscriber {
         let process = ProcessId(word as u32);
-        Kept { process, is_catalogd: word >> 32 & 1 == 1, is_member: word >> 33 & 1 == 1 }
+        StoredSubscriber {
+            process,
+            is_catalogd: word >> 32 & 1 == 1,
+            is_member: word >> 33 & 1 == 1,
+        }
     }
 }
 
-/// What lies in ZooKeeper.
+/// The state stored in ZooKeeper.
 #[derive(Clone, Debug, Default)]
 pub(super) struct State {
     /// By registration.
-    pub subscribers: OrdMap<u64, Kept>,
+    pub subscribers: OrdMap<u64, StoredSubscriber>,
     pub catalogd: Option<ActiveCatalogd>,
 }
 
-/// What a statestored is told.
 #[derive(Clone, Debug)]
-pub(super) enum Told {
-    /// It has the lease, and this is the list.
+pub(super) enum LeaseEvent {
+    /// The lease was acquired and this state loaded.
     Serve(State),
-    /// It still has the lease, after it could not be sure of it.
+    /// The session reconnected and still holds the lease.
     Resume,
-    /// It may have lost the lease, or another has it.
+    /// The lease may be lost, or another statestored holds it.
     StandBy,
 }
 
 #[derive(Clone, Debug)]
 enum Stage {
-    /// Somebody else has the lease, or ZooKeeper cannot be asked.
-    Waits,
-    Locks(RequestId),
-    Looks(RequestId),
-    Lists(RequestId),
-    /// Some answers are missing; none: the catalogd's.
-    Reads(OrdMap<RequestId, Option<u64>>),
-    Holds,
+    /// Another statestored holds the lease, or ZooKeeper is unreachable.
+    Waiting,
+    Locking(RequestId),
+    CheckingOwner(RequestId),
+    Listing(RequestId),
+    /// Outstanding reads and their registrations. `None` is the catalogd's znode.
+    Reading(OrdMap<RequestId, Option<u64>>),
+    Holding,
 }
 
-/// The lease, and the way to the list.
+/// The client for the lease and the shared state.
 #[derive(Clone, Debug)]
 pub(super) struct Shared {
     options: ZkOptions,
-    /// The name under which subscribers find whoever has the lease.
+    /// The address at which subscribers reach the lease holder.
     pub address: ProcessId,
     zookeeper: ZkClientLib,
     stage: Stage,
     state: State,
-    told: VecDeque<Told>,
+    events: VecDeque<LeaseEvent>,
 }
 
 fn path(registration: u64) -> ZnodePath {
@@ -98,28 +97,33 @@ fn path(registration: u64) -> ZnodePath {
 impl Shared {
     pub(super) fn new(options: ZkOptions, address: ProcessId) -> Shared {
         let zookeeper = ZkClientLib::new(options.clone());
-        let (stage, state, told) = (Stage::Waits, State::default(), VecDeque::new());
-        Shared { options, address, zookeeper, stage, state, told }
+        let (stage, state, events) = (Stage::Waiting, State::default(), VecDeque::new());
+        Shared { options, address, zookeeper, stage, state, events }
     }
 
     pub(super) fn start(&mut self, ctx: &mut Ctx<'_>) {
         self.zookeeper.start(ctx);
     }
 
-    /// A subscriber is registered, is a member from now on, or (none) is gone.
-    pub(super) fn keep(&mut self, registration: u64, kept: Option<Kept>, ctx: &mut Ctx<'_>) {
+    /// Creates or updates a subscriber's znode, or deletes it for `None`.
+    pub(super) fn store_subscriber(
+        &mut self,
+        registration: u64,
+        stored: Option<StoredSubscriber>,
+        ctx: &mut Ctx<'_>,
+    ) {
         let path = path(registration);
-        let data = |kept: Kept| ZnodeData { word: kept.word(), bytes: BYTES };
-        let known = match kept {
-            Some(kept) => self.state.subscribers.insert(registration, kept),
+        let data = |stored: StoredSubscriber| ZnodeData { word: stored.encode(), bytes: BYTES };
+        let known = match stored {
+            Some(stored) => self.state.subscribers.insert(registration, stored),
             None => self.state.subscribers.remove(&registration),
         };
-        match (known, kept) {
-            (None, Some(kept)) => {
-                self.zookeeper.create(&path, data(kept), ZnodeMode::PERSISTENT, ctx);
+        match (known, stored) {
+            (None, Some(stored)) => {
+                self.zookeeper.create(&path, data(stored), ZnodeMode::PERSISTENT, ctx);
             }
-            (Some(known), Some(kept)) if known != kept => {
-                self.zookeeper.set_data(&path, data(kept), None, ctx);
+            (Some(known), Some(stored)) if known != stored => {
+                self.zookeeper.set_data(&path, data(stored), None, ctx);
             }
             (Some(_), None) => {
                 self.zookeeper.delete(&path, None, ctx);
@@ -128,8 +132,8 @@ impl Shared {
         }
     }
 
-    /// Another catalogd is active.
-    pub(super) fn keep_catalogd(&mut self, catalogd: Option<ActiveCatalogd>, ctx: &mut Ctx<'_>) {
+    /// Stores the active catalogd if it has changed.
+    pub(super) fn store_catalogd(&mut self, catalogd: Option<ActiveCatalogd>, ctx: &mut Ctx<'_>) {
         if let Some((process, version)) = catalogd.filter(|_| catalogd != self.state.catalogd) {
             self.state.catalogd = catalogd;
             let data = ZnodeData { word: version << 32 | u64::from(process.0), bytes: BYTES };
@@ -140,21 +144,21 @@ impl Shared {
     fn lock(&mut self, ctx: &mut Ctx<'_>) {
         let data = ZnodeData { word: u64::from(ctx.me().0), bytes: BYTES };
         let id = self.zookeeper.create(&LOCK.into(), data, ZnodeMode::EPHEMERAL, ctx);
-        self.stage = Stage::Locks(id);
+        self.stage = Stage::Locking(id);
     }
 
-    /// What the statestored has to hear, one after the other.
-    pub(super) fn poll(&mut self, ctx: &mut Ctx<'_>) -> Option<Told> {
+    /// Takes the next lease event.
+    pub(super) fn poll(&mut self, ctx: &mut Ctx<'_>) -> Option<LeaseEvent> {
         while let Some(event) = self.zookeeper.poll() {
             self.on_event(event, ctx);
         }
-        self.told.pop_front()
+        self.events.pop_front()
     }
 
     fn on_event(&mut self, event: ZkEvent, ctx: &mut Ctx<'_>) {
         match event {
-            ZkEvent::SyncConnected if matches!(self.stage, Stage::Holds) => {
-                self.told.push_back(Told::Resume);
+            ZkEvent::SyncConnected if matches!(self.stage, Stage::Holding) => {
+                self.events.push_back(LeaseEvent::Resume);
             }
             ZkEvent::SyncConnected => {
                 for parent in [ROOT, LIST, CATALOGD] {
@@ -164,12 +168,12 @@ impl Shared {
                 self.lock(ctx);
             }
             ZkEvent::Disconnected => {
-                if matches!(self.stage, Stage::Holds) {
-                    self.told.push_back(Told::StandBy);
+                if matches!(self.stage, Stage::Holding) {
+                    self.events.push_back(LeaseEvent::StandBy);
                 }
             }
             ZkEvent::Expired | ZkEvent::Closed => {
-                self.stage = Stage::Waits;
+                self.stage = Stage::Waiting;
                 self.zookeeper = ZkClientLib::new(self.options.clone());
                 self.zookeeper.start(ctx);
             }
@@ -184,53 +188,59 @@ impl Shared {
 
     fn on_reply(&mut self, id: RequestId, result: ZkResult, ctx: &mut Ctx<'_>) {
         match (&mut self.stage, result) {
-            (Stage::Locks(asked), Ok(_)) if *asked == id => self.list(ctx),
-            (Stage::Locks(asked), Err(ZkError::NodeExists)) if *asked == id => {
-                self.stage = Stage::Looks(self.zookeeper.exists(&LOCK.into(), true, ctx));
+            (Stage::Locking(expected), Ok(_)) if *expected == id => self.list(ctx),
+            (Stage::Locking(expected), Err(ZkError::NodeExists)) if *expected == id => {
+                self.stage = Stage::CheckingOwner(self.zookeeper.exists(&LOCK.into(), true, ctx));
             }
-            // Its own: the answer to an earlier attempt was lost.
-            (Stage::Looks(asked), Ok(ZkAnswer::Stat(stat)))
-                if *asked == id && stat.ephemeral_owner == self.zookeeper.session() =>
+            // This session owns the lock: the reply to an earlier attempt was lost.
+            (Stage::CheckingOwner(expected), Ok(ZkAnswer::Stat(stat)))
+                if *expected == id && stat.ephemeral_owner == self.zookeeper.session() =>
             {
                 self.list(ctx);
             }
-            (Stage::Looks(asked), Ok(_)) if *asked == id => self.told.push_back(Told::StandBy),
-            (Stage::Looks(asked), Err(ZkError::NoNode)) if *asked == id => self.lock(ctx),
-            (Stage::Lists(asked), Ok(ZkAnswer::Children(names, _))) if *asked == id => {
-                let mut open = OrdMap::new();
-                open.insert(self.zookeeper.get_data(&CATALOGD.into(), false, ctx), None);
+            (Stage::CheckingOwner(expected), Ok(_)) if *expected == id => {
+                self.events.push_back(LeaseEvent::StandBy)
+            }
+            (Stage::CheckingOwner(expected), Err(ZkError::NoNode)) if *expected == id => {
+                self.lock(ctx)
+            }
+            (Stage::Listing(expected), Ok(ZkAnswer::Children(names, _))) if *expected == id => {
+                let mut pending = OrdMap::new();
+                pending.insert(self.zookeeper.get_data(&CATALOGD.into(), false, ctx), None);
                 for registration in names.iter().filter_map(|name| name.parse().ok()) {
                     let id = self.zookeeper.get_data(&path(registration), false, ctx);
-                    open.insert(id, Some(registration));
+                    pending.insert(id, Some(registration));
                 }
-                (self.stage, self.state) = (Stage::Reads(open), State::default());
+                (self.stage, self.state) = (Stage::Reading(pending), State::default());
             }
-            (Stage::Reads(open), Ok(ZkAnswer::Data(data, _))) => {
-                match open.remove(&id) {
+            (Stage::Reading(pending), Ok(ZkAnswer::Data(data, _))) => {
+                match pending.remove(&id) {
                     Some(Some(registration)) => {
-                        self.state.subscribers.insert(registration, Kept::of(data.word));
+                        self.state
+                            .subscribers
+                            .insert(registration, StoredSubscriber::decode(data.word));
                     }
                     Some(None) if data.word != 0 => {
-                        let process = Kept::of(data.word).process;
+                        let process = StoredSubscriber::decode(data.word).process;
                         self.state.catalogd = Some((process, data.word >> 32));
                     }
                     Some(None) | None => {}
                 }
-                if open.is_empty() {
-                    self.stage = Stage::Holds;
-                    self.told.push_back(Told::Serve(self.state.clone()));
+                if pending.is_empty() {
+                    self.stage = Stage::Holding;
+                    self.events.push_back(LeaseEvent::Serve(self.state.clone()));
                 }
             }
-            // Of a write, or lost with the connection: all begins anew with the next one.
+            // Ignore replies to writes and connection losses. Reconnecting restarts the sequence.
             _ => {}
         }
     }
 
     fn list(&mut self, ctx: &mut Ctx<'_>) {
-        self.stage = Stage::Lists(self.zookeeper.get_children(&LIST.into(), false, ctx));
+        self.stage = Stage::Listing(self.zookeeper.get_children(&LIST.into(), false, ctx));
     }
 
-    /// `false`: the connection is not one of these.
+    /// Returns `false` for an unrelated connection.
     pub(super) fn on_connection(
         &mut self,
         conn: Conn,
@@ -240,7 +250,7 @@ impl Shared {
         self.zookeeper.on_connection(conn, event, ctx)
     }
 
-    /// `false`: the timer is not one of these.
+    /// Returns `false` for an unrelated timer.
     pub(super) fn on_timer(&mut self, tag: Tag, ctx: &mut Ctx<'_>) -> bool {
         self.zookeeper.on_timer(tag, ctx)
     }

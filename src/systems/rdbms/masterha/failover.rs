@@ -1,29 +1,27 @@
-//! Failover: from a dead primary to the next one, in MHA's phases.
+//! The phases of an MHA failover.
 //!
-//! Here: what is asked and told in each phase, what ends the manager.
-//! Never here: whether the primary is dead (`masterha`).
-//! Modelled on: mha4mysql-manager 0.58 `MasterFailover.pm` (`do_master_failover`).
-//! Left out: replicas stop copying before they are compared; what they lack the new primary sends
-//! them, upstream the manager from files.
+//! Follows mha4mysql-manager 0.58 `MasterFailover.pm` (`do_master_failover`). Unlike upstream,
+//! replication is not stopped before replicas are compared, and they catch up from the new primary
+//! rather than from the manager's files.
 
 use super::super::api::{Statement, Transaction};
 use super::super::system::{DEAD_PRIMARY, PROMOTES};
 use super::node::Script;
-use super::{LOOK, LOOK_PERIOD, Masterha, POWER, Ping, Stage};
+use super::{Masterha, POLL, POLL_INTERVAL, POWER, Ping, Stage};
 use crate::engine::ctx::Ctx;
 use crate::engine::process::Tag;
 use crate::engine::time::{SimDuration, Wall};
 use crate::engine::volume::{FileName, Record};
-use crate::history::Fact;
-use crate::protocols::rdbms::masterha::{Refusal, Wishes, may_fail_over, select_new_master};
-use crate::systems::NoteSpec;
+use crate::history::HistoryEvent;
+use crate::protocols::rdbms::masterha::{Refusal, ServerOptions, may_fail_over, select_new_master};
+use crate::systems::EventSpec;
 
 /// `app1.failover.complete`
 const COMPLETE: FileName = FileName("failover.complete", 0);
 
 /// `mysql_connect_timeout` of `DBHelper::connect`, and of its `check_connection_fast_util`.
-const CONNECT_MAX: SimDuration = SimDuration::from_secs(4);
-const DOUBLE_CHECK_MAX: SimDuration = SimDuration::from_secs(1);
+const CONNECT_TIMEOUT: SimDuration = SimDuration::from_secs(4);
+const DOUBLE_CHECK_TIMEOUT: SimDuration = SimDuration::from_secs(1);
 
 /// When a failover ended.
 #[derive(Clone, Copy, Debug)]
@@ -36,59 +34,61 @@ impl Record for Complete {
 }
 
 impl Masterha {
-    /// What the others have received; none: they are dead. With the place of each.
-    fn received(&self) -> Vec<(usize, (Wishes, Option<u64>))> {
-        let received = |at: usize| self.status(at).map(|status| status.received);
-        let one = |at: usize| (at, (self.options.servers[at].wishes, received(at)));
-        self.others().into_iter().map(one).collect()
+    /// The index, options and received position (`None` if dead) of every server but the primary.
+    fn received(&self) -> Vec<(usize, (ServerOptions, Option<u64>))> {
+        let received = |index: usize| self.status(index).map(|status| status.received);
+        let entry = |index: usize| (index, (self.options.servers[index].wishes, received(index)));
+        self.others().into_iter().map(entry).collect()
     }
 
-    fn living(&self) -> Vec<usize> {
+    fn live_replicas(&self) -> Vec<usize> {
         let received = self.received().into_iter();
-        received.filter(|(_, (_, received))| received.is_some()).map(|(at, _)| at).collect()
+        received.filter(|(_, (_, received))| received.is_some()).map(|(index, _)| index).collect()
     }
 
-    /// `connect_all_and_read_server_status`, and the primary once more.
-    pub(super) fn count(&mut self, ctx: &mut Ctx<'_>) {
-        self.stage = Stage::Counts;
-        self.said.iter_mut().for_each(|said| *said = None);
+    /// `connect_all_and_read_server_status`, with a second check of the primary.
+    pub(super) fn check_servers(&mut self, ctx: &mut Ctx<'_>) {
+        self.stage = Stage::CheckingServers;
+        self.replies.iter_mut().for_each(|reply| *reply = None);
         if self.options.ping != Ping::Insert {
-            self.instances.connect_max = DOUBLE_CHECK_MAX;
-            self.ask(&[self.primary], Statement::Ping, ctx);
+            self.instances.connect_timeout = DOUBLE_CHECK_TIMEOUT;
+            self.query(&[self.primary], Statement::Ping, ctx);
         }
-        self.instances.connect_max = CONNECT_MAX;
-        self.ask(&self.others(), Statement::Status, ctx);
+        self.instances.connect_timeout = CONNECT_TIMEOUT;
+        self.query(&self.others(), Statement::Status, ctx);
     }
 
-    /// Everybody who was asked has answered, or cannot be reached.
-    pub(super) fn on_all_said(&mut self, ctx: &mut Ctx<'_>) {
+    /// Called when every queried server has replied or failed.
+    pub(super) fn on_all_replies(&mut self, ctx: &mut Ctx<'_>) {
         match self.stage {
-            Stage::Connects => self.begin(ctx),
-            Stage::Counts => self.check_settings(ctx),
-            Stage::Compares => self.save_binlog(ctx),
-            Stage::Evens { next, latest } => self.even(next, latest, ctx),
-            Stage::Promotes(next) => self.on_promoted(next, ctx),
-            Stage::Regroups => {
-                self.stage = Stage::Ends;
+            Stage::Connecting => self.start_monitoring(ctx),
+            Stage::CheckingServers => self.check_settings(ctx),
+            Stage::Comparing => self.save_binlog(ctx),
+            Stage::CatchingUp { next, latest } => self.catch_up(next, latest, ctx),
+            Stage::Promoting(next) => self.on_promoted(next, ctx),
+            Stage::RecoveringReplicas => {
+                self.stage = Stage::Finishing;
                 ctx.replace(COMPLETE, Complete(ctx.now().wall), Tag::new(0));
             }
-            Stage::Watches | Stage::Fences | Stage::Saves | Stage::Ends => {}
+            Stage::Monitoring | Stage::Fencing | Stage::SavingBinlog | Stage::Finishing => {}
         }
     }
 
-    fn note(&self, what: NoteSpec, at: usize, ctx: &mut Ctx<'_>) {
-        let fields = [u64::from(self.options.servers[at].process.0), 0, 0, 0];
-        ctx.note(Fact::Noted { name: what.note(), fields });
+    fn record(&self, event: EventSpec, index: usize, ctx: &mut Ctx<'_>) {
+        let fields = [u64::from(self.options.servers[index].process.0), 0, 0, 0];
+        ctx.record(HistoryEvent::Noted { name: event.event_name(), fields });
     }
 
-    /// Phase 1. What forbids a failover ends the manager.
+    /// Phase 1: exits if failover is not allowed.
     fn check_settings(&mut self, ctx: &mut Ctx<'_>) {
-        if self.said[self.primary].is_some() {
+        if self.replies[self.primary].is_some() {
             return ctx.exit("failover aborted: the primary is reachable");
         }
         let last = ctx.records::<Complete>(COMPLETE).and_then(|file| file.last()).copied();
         let now = ctx.now().wall.as_nanos();
-        let last = last.map(|Complete(at)| SimDuration::from_nanos(now - now.min(at.as_nanos())));
+        let last = last.map(|Complete(completed)| {
+            SimDuration::from_nanos(now - now.min(completed.as_nanos()))
+        });
         let others: Vec<_> = self.received().into_iter().map(|(_, other)| other).collect();
         match may_fail_over(&others, last, self.options.last_failover) {
             Ok(()) => {}
@@ -99,13 +99,13 @@ impl Masterha {
                 return ctx.exit("failover aborted: the previous failover was too recent");
             }
         }
-        self.note(DEAD_PRIMARY, self.primary, ctx);
+        self.record(DEAD_PRIMARY, self.primary, ctx);
         self.shut_down(ctx);
     }
 
-    /// Phase 2: by ssh, or by the management controller of a host that cannot be reached.
+    /// Phase 2: fences the primary over SSH, or through its management controller if SSH fails.
     fn shut_down(&mut self, ctx: &mut Ctx<'_>) {
-        self.stage = Stage::Fences;
+        self.stage = Stage::Fencing;
         if !self.options.shuts_down {
             self.compare(ctx);
         } else if self.checks.ssh == Some(true) {
@@ -130,15 +130,15 @@ impl Masterha {
         self.compare(ctx);
     }
 
-    /// Phase 3.1
+    /// Phase 3.1: finds the latest replica.
     fn compare(&mut self, ctx: &mut Ctx<'_>) {
-        self.stage = Stage::Compares;
-        self.ask(&self.living(), Statement::Status, ctx);
+        self.stage = Stage::Comparing;
+        self.query(&self.live_replicas(), Statement::Status, ctx);
     }
 
-    /// Phase 3.2: what no replica has may still lie on the dead primary's disk.
+    /// Phase 3.2: saves unreplicated transactions from the dead primary's disk.
     fn save_binlog(&mut self, ctx: &mut Ctx<'_>) {
-        self.stage = Stage::Saves;
+        self.stage = Stage::SavingBinlog;
         let last = self.received().into_iter().filter_map(|(_, (_, received))| received).max();
         if self.options.saves_binlogs && self.checks.ssh == Some(true) {
             let dead = self.options.servers[self.primary];
@@ -150,8 +150,8 @@ impl Masterha {
     }
 
     pub(super) fn on_saved(&mut self, saved: Vec<Transaction>, ctx: &mut Ctx<'_>) {
-        if let Stage::Evens { next, .. } = self.stage {
-            self.instances.feed(next, saved, ctx);
+        if let Stage::CatchingUp { next, .. } = self.stage {
+            self.instances.send_transactions(next, saved, ctx);
             self.promote(next, ctx);
         } else {
             self.rescued = saved;
@@ -159,77 +159,80 @@ impl Masterha {
         }
     }
 
-    /// Phase 3.3
+    /// Phase 3.3: selects the new primary.
     fn choose(&mut self, ctx: &mut Ctx<'_>) {
         let received = self.received();
         let others: Vec<_> = received.iter().map(|(_, other)| *other).collect();
         let Some(next) = select_new_master(&others) else {
             return ctx.exit("failover aborted: no replica is eligible for promotion");
         };
-        let latest = (0..others.len()).max_by_key(|at| (others[*at].1, usize::MAX - at));
+        let latest = (0..others.len()).max_by_key(|index| (others[*index].1, usize::MAX - index));
         let latest = latest.filter(|latest| others[next].1 < others[*latest].1);
         let next = received[next].0;
         match latest {
-            Some(latest) => self.even(next, received[latest].0, ctx),
+            Some(latest) => self.catch_up(next, received[latest].0, ctx),
             None => self.promote(next, ctx),
         }
     }
 
-    /// Phase 3.4: the next primary gets what another one has and it has not.
-    fn even(&mut self, next: usize, latest: usize, ctx: &mut Ctx<'_>) {
-        self.stage = Stage::Evens { next, latest };
-        let has = |at: usize| self.status(at).map(|status| (status.applied, status.received));
-        let (Some((_, lacks)), Some((applied, received))) = (has(next), has(latest)) else {
+    /// Phase 3.4: fetches what the new primary lacks from the latest replica.
+    fn catch_up(&mut self, next: usize, latest: usize, ctx: &mut Ctx<'_>) {
+        self.stage = Stage::CatchingUp { next, latest };
+        let positions =
+            |index: usize| self.status(index).map(|status| (status.applied, status.received));
+        let (Some((_, next_received)), Some((applied, received))) =
+            (positions(next), positions(latest))
+        else {
             return ctx.exit("failover aborted: a replica became unavailable");
         };
         if applied < received {
-            ctx.arm(LOOK_PERIOD, Tag::new(LOOK));
+            ctx.arm(POLL_INTERVAL, Tag::new(POLL));
         } else {
             let latest = self.options.servers[latest];
-            self.shells.run(latest.node, Script::SaveBinlog(latest.process, lacks), ctx);
+            self.shells.run(latest.node, Script::SaveBinlog(latest.process, next_received), ctx);
         }
     }
 
-    /// Phase 3.5
+    /// Phase 3.5: applies the saved transactions and promotes.
     fn promote(&mut self, next: usize, ctx: &mut Ctx<'_>) {
-        self.stage = Stage::Promotes(next);
-        self.note(PROMOTES, next, ctx);
+        self.stage = Stage::Promoting(next);
+        self.record(PROMOTES, next, ctx);
         let rescued = std::mem::take(&mut self.rescued);
-        self.instances.feed(next, rescued, ctx);
-        self.instances.tell(next, Statement::Promote, ctx);
-        self.ask(&[next], Statement::Status, ctx);
+        self.instances.send_transactions(next, rescued, ctx);
+        self.instances.send(next, Statement::Promote, ctx);
+        self.query(&[next], Statement::Status, ctx);
     }
 
-    /// Phase 4, once the new primary accepts writes.
+    /// Phase 4: repoints the replicas once the new primary accepts writes.
     fn on_promoted(&mut self, next: usize, ctx: &mut Ctx<'_>) {
         match self.status(next) {
             None => ctx.exit("failover aborted: the new primary became unavailable"),
             Some(status) if !status.writable => {
-                ctx.arm(LOOK_PERIOD, Tag::new(LOOK));
+                ctx.arm(POLL_INTERVAL, Tag::new(POLL));
             }
             Some(_) => {
-                self.stage = Stage::Regroups;
+                self.stage = Stage::RecoveringReplicas;
                 let primary = self.options.servers[next].process;
-                let mut others = self.living();
+                let mut others = self.live_replicas();
                 others.retain(|other| *other != next);
-                self.ask(&others, Statement::Follow(primary), ctx);
+                self.query(&others, Statement::Follow(primary), ctx);
             }
         }
     }
 
-    /// Some server has something to do first.
-    pub(super) fn look(&mut self, ctx: &mut Ctx<'_>) {
+    /// Polls the servers that the current phase is waiting for.
+    pub(super) fn poll(&mut self, ctx: &mut Ctx<'_>) {
         match self.stage {
-            Stage::Connects => self.connect(ctx),
-            Stage::Evens { latest, .. } => self.ask(&[latest], Statement::Status, ctx),
-            Stage::Promotes(next) => self.ask(&[next], Statement::Status, ctx),
-            Stage::Watches
-            | Stage::Counts
-            | Stage::Fences
-            | Stage::Compares
-            | Stage::Saves
-            | Stage::Regroups
-            | Stage::Ends => {}
+            Stage::Connecting => self.connect(ctx),
+            Stage::CatchingUp { latest, .. } => self.query(&[latest], Statement::Status, ctx),
+            Stage::Promoting(next) => self.query(&[next], Statement::Status, ctx),
+            Stage::Monitoring
+            | Stage::CheckingServers
+            | Stage::Fencing
+            | Stage::Comparing
+            | Stage::SavingBinlog
+            | Stage::RecoveringReplicas
+            | Stage::Finishing => {}
         }
     }
 }

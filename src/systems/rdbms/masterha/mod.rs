@@ -1,12 +1,8 @@
-//! MHA: `masterha_manager`, which watches a primary and replaces it once.
+//! MHA's `masterha_manager`, which monitors a primary, fails over once and exits.
 //!
-//! Here: pings, and what is asked of others when they fail.
-//! Never here: who is chosen (`protocols::rdbms::masterha`), the failover (`failover`), what runs
-//! on other hosts (`node`).
-//! Modelled on: mha4mysql-manager 0.58 `MasterMonitor.pm`, `HealthCheck.pm`. An operator starts it
-//! when all servers run.
-//! Left out: the advisory lock that keeps a second manager away; several tiers of replicas; a
-//! failover by hand.
+//! Follows mha4mysql-manager 0.58 `MasterMonitor.pm` and `HealthCheck.pm`. An operator starts it
+//! once all servers are up. Not modelled: the advisory lock that excludes a second manager,
+//! multi-tier replication and manual failover.
 
 mod failover;
 pub(super) mod node;
@@ -14,7 +10,7 @@ pub(super) mod node;
 use std::sync::Arc;
 
 use super::api::{Reply, Row, Statement, Status, Transaction};
-use super::instances::{Instances, Said};
+use super::instances::{Instances, QueryResult};
 use super::masterha_keys as keys;
 use crate::collections::OrdSet;
 use crate::engine::config::Config;
@@ -23,21 +19,20 @@ use crate::engine::id::ProcessId;
 use crate::engine::process::{Input, Process, Tag};
 use crate::engine::time::{Monotonic, SimDuration};
 use crate::mutation;
-use crate::protocols::rdbms::masterha::{Health, Wishes};
-use node::{Exit, Ran, Script, Shells};
+use crate::protocols::rdbms::masterha::{Health, ServerOptions};
+use node::{Exit, Script, ScriptResult, SshSessions};
 
 const PING: u32 = 1;
-const OVER: u32 = 2;
-const SHELL_OVER: u32 = 3;
+const QUERY_TIMEOUT: u32 = 2;
+const SSH_TIMEOUT: u32 = 3;
 const POWER: u32 = 4;
-const LOOK: u32 = 5;
+const POLL: u32 = 5;
 
-/// From one look at a server that has something to do to the next.
-const LOOK_PERIOD: SimDuration = SimDuration::from_millis(100);
-/// An operator who sets the manager up looks so often whether all servers run.
+const POLL_INTERVAL: SimDuration = SimDuration::from_millis(100);
+/// How often the operator checks, during initial set-up, whether all servers are up.
 const SET_UP_RETRY: SimDuration = SimDuration::from_secs(1);
 /// `infra.chk_masterha`
-const CHECKED: Row = Row { table: u16::MAX, id: 1 };
+const PING_ROW: Row = Row { table: u16::MAX, id: 1 };
 
 /// `ping_type`
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -47,32 +42,31 @@ enum Ping {
     Insert,
 }
 
-/// A server as the configuration has it.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Server {
     pub process: ProcessId,
-    /// The agent of its host.
+    /// The agent on the server's host.
     pub node: ProcessId,
-    pub wishes: Wishes,
+    pub wishes: ServerOptions,
 }
 
 impl Server {
     pub(super) fn read(config: &Config, process: ProcessId, node: ProcessId) -> Server {
-        let wishes = Wishes {
+        let options = ServerOptions {
             is_candidate: config.get(keys::CANDIDATE_MASTER) != 0,
             is_never: config.get(keys::NO_MASTER) != 0,
             may_fail: config.get(keys::IGNORE_FAIL) != 0,
         };
-        Server { process, node, wishes }
+        Server { process, node, wishes: options }
     }
 }
 
-/// Whether `master_ip_failover_script` is there.
+/// Whether `master_ip_failover_script` is set.
 pub(super) fn moves_address(config: &Config) -> bool {
     !config.get(keys::MASTER_IP_FAILOVER_SCRIPT).is_empty()
 }
 
-/// Names of the hosts that `masterha_secondary_check` asks.
+/// The hosts that `masterha_secondary_check` probes from.
 pub(super) fn secondary_hosts(config: &Config) -> Vec<String> {
     let script = config.get(keys::SECONDARY_CHECK_SCRIPT);
     let words: Vec<&str> = script.split_whitespace().collect();
@@ -80,19 +74,19 @@ pub(super) fn secondary_hosts(config: &Config) -> Vec<String> {
     hosts.collect()
 }
 
-/// What a manager is made with.
 #[derive(Clone, Debug)]
 pub(super) struct MasterhaOptions {
     servers: Vec<Server>,
-    /// Agents of the hosts that try to reach a primary, too.
+    /// Agents on the secondary check hosts.
     secondary: Vec<ProcessId>,
     interval: SimDuration,
     ping: Ping,
-    ssh_max: SimDuration,
+    ssh_timeout: SimDuration,
     shuts_down: bool,
     power_off: SimDuration,
     last_failover: SimDuration,
-    /// Replicas do not ask by GTID: what they lack is fetched from the logs of others.
+    /// Set without GTID replication, where missing transactions are fetched from other servers'
+    /// logs.
     saves_binlogs: bool,
 }
 
@@ -116,7 +110,7 @@ impl MasterhaOptions {
             secondary,
             interval: config.get(keys::PING_INTERVAL),
             ping,
-            ssh_max: config.get(keys::SSH_CONNECTION_TIMEOUT),
+            ssh_timeout: config.get(keys::SSH_CONNECTION_TIMEOUT),
             shuts_down: !config.get(keys::SHUTDOWN_SCRIPT).is_empty(),
             power_off: config.get(keys::HADR_POWER_OFF),
             last_failover: SimDuration::from_secs(60).times(config.get(keys::LAST_FAILOVER_MINUTE)),
@@ -125,63 +119,60 @@ impl MasterhaOptions {
     }
 }
 
-/// What it is at.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Stage {
-    /// It reads what all servers are.
-    Connects,
+    /// Reading the initial status of all servers.
+    Connecting,
     /// `wait_until_unreachable`
-    Watches,
-    /// `wait_until_master_is_dead`: who else is dead?
-    Counts,
+    Monitoring,
+    /// `wait_until_master_is_dead`: checking the other servers.
+    CheckingServers,
     /// `force_shutdown`
-    Fences,
+    Fencing,
     /// `check_set_latest_slaves`
-    Compares,
+    Comparing,
     /// `save_master_binlog`
-    Saves,
-    /// The next primary lacks what another replica has, which applies all first.
-    Evens { next: usize, latest: usize },
-    /// It applies all, and accepts writes.
-    Promotes(usize),
+    SavingBinlog,
+    /// The new primary lags another replica, which must first apply its relay log.
+    CatchingUp { next: usize, latest: usize },
+    /// The new primary is applying its relay log before it accepts writes.
+    Promoting(usize),
     /// `recover_slaves`
-    Regroups,
+    RecoveringReplicas,
     /// `failover.complete` is being written.
-    Ends,
+    Finishing,
 }
 
-/// What others say of a primary that has failed a ping.
+/// The SSH and secondary checks that follow a failed ping.
 #[derive(Clone, Copy, Debug, Default)]
 struct Checks {
-    are_asked: bool,
-    /// Whether its host can be reached by ssh.
+    started: bool,
+    /// Whether the primary's host is reachable over SSH.
     ssh: Option<bool>,
-    /// How many of the others have tried in vain.
-    in_vain: usize,
+    /// How many secondary hosts failed to reach the primary.
+    failed_probes: usize,
     is_dead: Option<bool>,
-    /// The fourth failure has come: what they say decides.
+    /// Set after the fourth failed ping, when these checks decide the outcome.
     decide: bool,
 }
 
-/// The manager.
 #[derive(Clone)]
 pub(super) struct Masterha {
     options: Arc<MasterhaOptions>,
     instances: Instances,
-    shells: Shells,
+    shells: SshSessions,
     stage: Stage,
     primary: usize,
     health: Health,
-    /// When the present ping began.
-    began: Monotonic,
+    ping_started: Monotonic,
     pings: u64,
-    /// The row of an INSERT is written, and not committed yet.
+    /// The INSERT ping has written its row but not committed.
     is_put: bool,
     checks: Checks,
-    /// Who has not answered yet, and what the others said.
+    /// Servers that have not replied yet.
     awaited: OrdSet<usize>,
-    said: Vec<Option<Reply>>,
-    /// What the dead primary's log has and no replica has.
+    replies: Vec<Option<Reply>>,
+    /// Unreplicated transactions saved from the dead primary's binlog.
     rescued: Vec<Transaction>,
 }
 
@@ -189,99 +180,99 @@ impl Masterha {
     pub(super) fn new(options: MasterhaOptions) -> Masterha {
         let servers = options.servers.iter().map(|server| server.process);
         Masterha {
-            instances: Instances::new(servers, [options.interval; 2], OVER),
-            shells: Shells::new(options.ssh_max, SHELL_OVER),
-            stage: Stage::Connects,
+            instances: Instances::new(servers, [options.interval; 2], QUERY_TIMEOUT),
+            shells: SshSessions::new(options.ssh_timeout, SSH_TIMEOUT),
+            stage: Stage::Connecting,
             primary: 0,
             health: Health::default(),
-            began: Monotonic::default(),
+            ping_started: Monotonic::default(),
             pings: 0,
             is_put: false,
             checks: Checks::default(),
             awaited: OrdSet::new(),
-            said: vec![None; options.servers.len()],
+            replies: vec![None; options.servers.len()],
             rescued: Vec::new(),
             options: Arc::new(options),
         }
     }
 
-    /// Asks servers. When all have answered or failed, `on_all_said` follows.
-    fn ask(&mut self, whom: &[usize], statement: Statement, ctx: &mut Ctx<'_>) {
-        self.awaited.extend(whom);
-        for at in whom {
-            self.instances.ask(*at, statement, ctx);
+    /// Queries servers. `on_all_replies` runs when all have replied or failed.
+    fn query(&mut self, servers: &[usize], statement: Statement, ctx: &mut Ctx<'_>) {
+        self.awaited.extend(servers);
+        for index in servers {
+            self.instances.query(*index, statement, ctx);
         }
         if self.awaited.is_empty() {
-            self.on_all_said(ctx);
+            self.on_all_replies(ctx);
         }
     }
 
     fn others(&self) -> Vec<usize> {
-        (0..self.said.len()).filter(|at| *at != self.primary).collect()
+        (0..self.replies.len()).filter(|index| *index != self.primary).collect()
     }
 
-    fn status(&self, at: usize) -> Option<&Status> {
-        match &self.said[at] {
+    fn status(&self, index: usize) -> Option<&Status> {
+        match &self.replies[index] {
             Some(Reply::Status(status)) => Some(status),
             Some(_) | None => None,
         }
     }
 
     fn connect(&mut self, ctx: &mut Ctx<'_>) {
-        let all: Vec<usize> = (0..self.said.len()).collect();
-        self.ask(&all, Statement::Status, ctx);
+        let all: Vec<usize> = (0..self.replies.len()).collect();
+        self.query(&all, Statement::Status, ctx);
     }
 
-    /// All servers have said what they are.
-    fn begin(&mut self, ctx: &mut Ctx<'_>) {
-        let is_writable = |at: &usize| self.status(*at).is_some_and(|status| status.writable);
-        let mut primaries = (0..self.said.len()).filter(is_writable);
+    /// Starts monitoring if there is one primary and all required replicas are replicating.
+    fn start_monitoring(&mut self, ctx: &mut Ctx<'_>) {
+        let is_writable = |index: &usize| self.status(*index).is_some_and(|status| status.writable);
+        let mut primaries = (0..self.replies.len()).filter(is_writable);
         let primary = (primaries.next(), primaries.next());
-        let is_well = |at: usize| {
-            let status = self.status(at);
+        let is_healthy = |index: usize| {
+            let status = self.status(index);
             status.is_some_and(|status| status.writable || status.hears_source)
-                || self.options.servers[at].wishes.may_fail
+                || self.options.servers[index].wishes.may_fail
         };
-        if let ((Some(primary), None), true) = (primary, (0..self.said.len()).all(is_well)) {
+        if let ((Some(primary), None), true) = (primary, (0..self.replies.len()).all(is_healthy)) {
             self.primary = primary;
-            self.stage = Stage::Watches;
+            self.stage = Stage::Monitoring;
             return self.ping(ctx);
         }
         if ctx.starts() == 1 {
-            ctx.arm(SET_UP_RETRY, Tag::new(LOOK));
+            ctx.arm(SET_UP_RETRY, Tag::new(POLL));
         } else {
             ctx.exit("a required server is down or is not replicating from the primary");
         }
     }
 
     fn ping(&mut self, ctx: &mut Ctx<'_>) {
-        (self.began, self.is_put) = (ctx.now().monotonic, false);
+        (self.ping_started, self.is_put) = (ctx.now().monotonic, false);
         let statement = match self.options.ping {
             Ping::Select => Statement::Ping,
             Ping::Connect => {
-                self.instances.leave(self.primary, ctx);
+                self.instances.disconnect(self.primary, ctx);
                 Statement::Ping
             }
             Ping::Insert => {
                 self.pings += 1;
-                Statement::Put(CHECKED, self.pings)
+                Statement::Put(PING_ROW, self.pings)
             }
         };
-        self.instances.ask(self.primary, statement, ctx);
+        self.instances.query(self.primary, statement, ctx);
     }
 
     fn on_pinged(&mut self, reply: Option<&Reply>, ctx: &mut Ctx<'_>) {
         if matches!(reply, Some(Reply::Done)) {
             if self.options.ping == Ping::Insert && !std::mem::replace(&mut self.is_put, true) {
-                return self.instances.ask(self.primary, Statement::Commit, ctx);
+                return self.instances.query(self.primary, Statement::Commit, ctx);
             }
-            self.health.is_well();
-            self.forget_checks(ctx);
+            self.health.record_success();
+            self.reset_checks(ctx);
             return self.sleep(ctx);
         }
-        self.instances.leave(self.primary, ctx);
-        self.checks.decide = self.health.fails();
-        self.ask_others(ctx);
+        self.instances.disconnect(self.primary, ctx);
+        self.checks.decide = self.health.record_failure();
+        self.start_checks(ctx);
         if self.checks.decide {
             self.decide(ctx);
         } else {
@@ -291,70 +282,70 @@ impl Masterha {
 
     /// `sleep_until`
     fn sleep(&self, ctx: &mut Ctx<'_>) {
-        let passed = ctx.now().monotonic.since(self.began);
+        let passed = ctx.now().monotonic.since(self.ping_started);
         ctx.arm(self.options.interval.saturating_sub(passed), Tag::new(PING));
     }
 
-    fn forget_checks(&mut self, ctx: &mut Ctx<'_>) {
-        if std::mem::take(&mut self.checks).are_asked {
-            self.shells.leave(ctx);
+    fn reset_checks(&mut self, ctx: &mut Ctx<'_>) {
+        if std::mem::take(&mut self.checks).started {
+            self.shells.abort_all(ctx);
         }
     }
 
-    /// `handle_failing`: both checks run beside the next pings.
-    fn ask_others(&mut self, ctx: &mut Ctx<'_>) {
-        if !std::mem::replace(&mut self.checks.are_asked, true) {
+    /// `handle_failing`: both checks run concurrently with the next pings.
+    fn start_checks(&mut self, ctx: &mut Ctx<'_>) {
+        if !std::mem::replace(&mut self.checks.started, true) {
             let node = self.options.servers[self.primary].node;
-            self.shells.run(node, Script::Nothing, ctx);
-            self.knock(ctx);
+            self.shells.run(node, Script::Noop, ctx);
+            self.run_secondary_check(ctx);
         }
     }
 
-    /// The next of the other hosts tries; when none is left, the primary is dead for all.
-    fn knock(&mut self, ctx: &mut Ctx<'_>) {
+    /// Probes from the next secondary host. The primary is dead if none could reach it.
+    fn run_secondary_check(&mut self, ctx: &mut Ctx<'_>) {
         let primary = self.options.servers[self.primary].process;
-        match self.options.secondary.get(self.checks.in_vain) {
-            Some(node) => self.shells.run(*node, Script::Knock(primary), ctx),
+        match self.options.secondary.get(self.checks.failed_probes) {
+            Some(node) => self.shells.run(*node, Script::SecondaryCheck(primary), ctx),
             None => self.checks.is_dead = Some(true),
         }
     }
 
-    /// When both checks have ended.
+    /// Decides whether to fail over, once both checks have finished.
     fn decide(&mut self, ctx: &mut Ctx<'_>) {
         let Checks { ssh: Some(_), is_dead: Some(is_dead), decide: true, .. } = self.checks else {
             return;
         };
         if is_dead {
-            return self.count(ctx);
+            return self.check_servers(ctx);
         }
-        self.health.is_well();
-        self.forget_checks(ctx);
+        self.health.record_success();
+        self.reset_checks(ctx);
         self.sleep(ctx);
     }
 
-    fn on_said(&mut self, (at, reply): Said, ctx: &mut Ctx<'_>) {
-        if self.stage == Stage::Watches {
+    fn on_reply(&mut self, (index, reply): QueryResult, ctx: &mut Ctx<'_>) {
+        if self.stage == Stage::Monitoring {
             return self.on_pinged(reply.as_ref(), ctx);
         }
-        self.said[at] = reply;
-        if self.awaited.remove(&at) && self.awaited.is_empty() {
-            self.on_all_said(ctx);
+        self.replies[index] = reply;
+        if self.awaited.remove(&index) && self.awaited.is_empty() {
+            self.on_all_replies(ctx);
         }
     }
 
-    fn on_ran(&mut self, (script, exit): Ran, ctx: &mut Ctx<'_>) {
+    fn on_script_result(&mut self, (script, exit): ScriptResult, ctx: &mut Ctx<'_>) {
         match (script, exit) {
-            (Script::Nothing, exit) => {
+            (Script::Noop, exit) => {
                 self.checks.ssh = Some(exit.is_some());
                 self.decide(ctx);
             }
-            (Script::Knock(_), Some(Exit::Zero)) => {
-                self.checks.in_vain += 1;
-                self.knock(ctx);
+            (Script::SecondaryCheck(_), Some(Exit::Zero)) => {
+                self.checks.failed_probes += 1;
+                self.run_secondary_check(ctx);
                 self.decide(ctx);
             }
-            // Who cannot ask is cut off himself, perhaps.
-            (Script::Knock(_), _) => {
+            // If the secondary host is unreachable, the manager itself may be partitioned.
+            (Script::SecondaryCheck(_), _) => {
                 self.checks.is_dead = Some(mutation!("rdbms/no-secondary-check", false, true));
                 self.decide(ctx);
             }
@@ -370,25 +361,27 @@ impl Process for Masterha {
         match input {
             Input::Started => self.connect(ctx),
             Input::Connection(conn, event) => match self.shells.on_connection(conn, event, ctx) {
-                Ok(ran) => ran.into_iter().for_each(|ran| self.on_ran(ran, ctx)),
+                Ok(result) => {
+                    result.into_iter().for_each(|result| self.on_script_result(result, ctx))
+                }
                 Err(()) => {
-                    let said = self.instances.on_connection(conn, event, ctx);
-                    said.into_iter().for_each(|said| self.on_said(said, ctx));
+                    let result = self.instances.on_connection(conn, event, ctx);
+                    result.into_iter().for_each(|result| self.on_reply(result, ctx));
                 }
             },
             Input::Timer(Tag { kind, arg }) => match kind {
                 PING => self.ping(ctx),
-                OVER => {
-                    let at = usize::try_from(arg).expect("a server");
-                    let said = self.instances.on_timeout(at, ctx);
-                    said.into_iter().for_each(|said| self.on_said(said, ctx));
+                QUERY_TIMEOUT => {
+                    let index = usize::try_from(arg).expect("a server");
+                    let result = self.instances.on_timeout(index, ctx);
+                    result.into_iter().for_each(|result| self.on_reply(result, ctx));
                 }
-                SHELL_OVER => {
-                    let ran = self.shells.on_timeout(arg, ctx);
-                    ran.into_iter().for_each(|ran| self.on_ran(ran, ctx));
+                SSH_TIMEOUT => {
+                    let result = self.shells.on_timeout(arg, ctx);
+                    result.into_iter().for_each(|result| self.on_script_result(result, ctx));
                 }
                 POWER => self.cut_power(ctx),
-                _ => self.look(ctx),
+                _ => self.poll(ctx),
             },
             Input::Disk(..) => ctx.exit("failover completed"),
             Input::Admin(slot) => ctx.discard(slot),
@@ -399,8 +392,8 @@ impl Process for Masterha {
     fn tag_name(&self, tag: Tag) -> &'static str {
         match tag.kind {
             PING => "ping interval",
-            OVER => "ping time-out",
-            SHELL_OVER => "ssh connect time-out",
+            QUERY_TIMEOUT => "ping time-out",
+            SSH_TIMEOUT => "ssh connect time-out",
             POWER => "power off",
             _ => "look at a server",
         }

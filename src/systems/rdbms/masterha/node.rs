@@ -1,10 +1,8 @@
-//! Node: what MHA runs on other hosts, by ssh.
+//! The scripts that MHA runs over SSH, the agent that executes them, and the manager's SSH
+//! sessions.
 //!
-//! Here: the scripts of MHA Node and the agent that runs them; the manager's end of a session.
-//! Never here: which script runs when (`failover`).
-//! Modelled on: mha4mysql-node 0.58 `save_binary_logs`; `masterha_secondary_check`,
-//! `samples/scripts/power_manager` (`stopssh`).
-//! Left out: binary logs as files, whose headers and formats need care.
+//! Follows mha4mysql-node 0.58 `save_binary_logs`, `masterha_secondary_check` and
+//! `samples/scripts/power_manager` (`stopssh`). Binlog file headers and formats are not modelled.
 
 use super::super::api::{MYSQL_PORT, MySql, Transaction};
 use super::super::server::BINLOG;
@@ -17,44 +15,38 @@ use crate::engine::time::SimDuration;
 /// `ssh_port`
 const SSH_PORT: Port = Port(22);
 /// `masterha_secondary_check --timeout`
-const KNOCK_MAX: SimDuration = SimDuration::from_secs(5);
+const SECONDARY_CHECK_TIMEOUT: SimDuration = SimDuration::from_secs(5);
 
 const RUN: u32 = 1;
-const KNOCKED: u32 = 2;
+const PROBE_TIMEOUT: u32 = 2;
 
-/// A command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(in super::super) enum Script {
-    /// `exit 0`: whether the host can be reached.
-    Nothing,
-    /// Whether a server accepts connections from here.
-    Knock(ProcessId),
+    /// `exit 0`: checks that the host is reachable.
+    Noop,
+    /// Checks whether a server accepts connections from this host.
+    SecondaryCheck(ProcessId),
     /// `killall -9 mysqld`
     KillServer,
-    /// `save_binary_logs --command=save`: what a server's log has behind a position.
+    /// `save_binary_logs --command=save`: reads a server's log after a position.
     SaveBinlog(ProcessId, u64),
 }
 
-/// How it ended.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(in super::super) enum Exit {
-    /// Well, or: the server cannot be reached.
+    /// Success. For a secondary check, this means that the server is unreachable.
     Zero,
-    /// The server can be reached.
+    /// The secondary check reached the server.
     Reachable,
-    /// What was found.
     Saved(Vec<Transaction>),
 }
 
-/// What is spoken with the agent.
+/// The protocol between the manager and an agent.
 pub(in super::super) struct MhaNode;
 
-/// Messages.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(in super::super) enum NodeMessage {
-    /// Log in, and run this.
     Run(Script),
-    /// It has ended.
     Exited(Exit),
 }
 
@@ -69,8 +61,8 @@ impl Interface for MhaNode {
 
     fn kind(message: &NodeMessage) -> &'static str {
         match message {
-            NodeMessage::Run(Script::Nothing) => "exit 0",
-            NodeMessage::Run(Script::Knock(_)) => "secondary check",
+            NodeMessage::Run(Script::Noop) => "exit 0",
+            NodeMessage::Run(Script::SecondaryCheck(_)) => "secondary check",
             NodeMessage::Run(Script::KillServer) => "killall",
             NodeMessage::Run(Script::SaveBinlog(..)) => "save_binary_logs",
             NodeMessage::Exited(_) => "exit-status",
@@ -79,7 +71,7 @@ impl Interface for MhaNode {
 
     fn bytes(message: &NodeMessage) -> u32 {
         match message {
-            NodeMessage::Run(_) => 3_000, // a key exchange, about
+            NodeMessage::Run(_) => 3_000, // roughly one key exchange
             NodeMessage::Exited(Exit::Saved(saved)) => {
                 200 + 600 * u32::try_from(saved.len()).unwrap_or(0)
             }
@@ -88,29 +80,29 @@ impl Interface for MhaNode {
     }
 }
 
-/// The agent of a host.
+/// The agent that runs scripts on one host.
 #[derive(Clone, Debug)]
 pub(in super::super) struct Node {
-    /// Of a login and a command.
-    span: SimDuration,
+    /// Time to log in and run a command.
+    command_time: SimDuration,
     count: u64,
     running: OrdMap<u64, (Conn, Script)>,
-    /// Attempts to reach a server, by command: for whom, over what, until when.
-    knocks: OrdMap<u64, (Conn, Conn, Timer)>,
+    /// Secondary checks by command number: manager connection, probe connection and timeout.
+    probes: OrdMap<u64, (Conn, Conn, Timer)>,
 }
 
 impl Node {
-    pub(in super::super) const fn new(span: SimDuration) -> Node {
-        Node { span, count: 0, running: OrdMap::new(), knocks: OrdMap::new() }
+    pub(in super::super) const fn new(command_time: SimDuration) -> Node {
+        Node { command_time, count: 0, running: OrdMap::new(), probes: OrdMap::new() }
     }
 
     fn run(&mut self, number: u64, conn: Conn, script: Script, ctx: &mut Ctx<'_>) {
         let exit = match script {
-            Script::Nothing => Exit::Zero,
-            Script::Knock(server) => {
-                let knock = ctx.connect::<MySql>(server, MYSQL_PORT);
-                let limit = ctx.arm(KNOCK_MAX, Tag::with(KNOCKED, number));
-                self.knocks.insert(number, (conn, knock, limit));
+            Script::Noop => Exit::Zero,
+            Script::SecondaryCheck(server) => {
+                let probe = ctx.connect::<MySql>(server, MYSQL_PORT);
+                let timer = ctx.arm(SECONDARY_CHECK_TIMEOUT, Tag::with(PROBE_TIMEOUT, number));
+                self.probes.insert(number, (conn, probe, timer));
                 return;
             }
             Script::KillServer => {
@@ -120,34 +112,36 @@ impl Node {
             Script::SaveBinlog(server, after) => {
                 let log = ctx.records_of::<Transaction>(server, BINLOG);
                 let log = log.into_iter().flat_map(|log| log.iter());
-                Exit::Saved(log.filter(|one| after < one.position).cloned().collect())
+                Exit::Saved(
+                    log.filter(|transaction| after < transaction.position).cloned().collect(),
+                )
             }
         };
         ctx.send::<MhaNode>(conn, NodeMessage::Exited(exit));
     }
 
-    fn end_knock(&mut self, number: u64, exit: Exit, ctx: &mut Ctx<'_>) {
-        if let Some((conn, knock, limit)) = self.knocks.remove(&number) {
-            ctx.cancel(limit);
-            ctx.abort(knock);
+    fn finish_probe(&mut self, number: u64, exit: Exit, ctx: &mut Ctx<'_>) {
+        if let Some((conn, probe, timer)) = self.probes.remove(&number) {
+            ctx.cancel(timer);
+            ctx.abort(probe);
             ctx.send::<MhaNode>(conn, NodeMessage::Exited(exit));
         }
     }
 
     fn on_connection(&mut self, conn: Conn, event: ConnEvent, ctx: &mut Ctx<'_>) {
-        let mut knocks = self.knocks.iter();
-        let knock = knocks.find(|(_, (_, knock, _))| *knock == conn).map(|(number, _)| *number);
-        match (event, knock) {
+        let mut probes = self.probes.iter();
+        let probe = probes.find(|(_, (_, probe, _))| *probe == conn).map(|(number, _)| *number);
+        match (event, probe) {
             (ConnEvent::Message(slot), Some(_)) => ctx.discard(slot),
             (ConnEvent::Message(slot), None) => {
                 if let NodeMessage::Run(script) = ctx.take::<MhaNode>(slot) {
                     self.count += 1;
                     self.running.insert(self.count, (conn, script));
-                    ctx.arm(self.span, Tag::with(RUN, self.count));
+                    ctx.arm(self.command_time, Tag::with(RUN, self.count));
                 }
             }
-            // A server that is stopped accepts all the same: its kernel does.
-            (ConnEvent::Connected, Some(number)) => self.end_knock(number, Exit::Reachable, ctx),
+            // The kernel accepts connections even for a paused server.
+            (ConnEvent::Connected, Some(number)) => self.finish_probe(number, Exit::Reachable, ctx),
             (
                 ConnEvent::Refused
                 | ConnEvent::Unreachable
@@ -155,7 +149,7 @@ impl Node {
                 | ConnEvent::Reset
                 | ConnEvent::Closed,
                 Some(number),
-            ) => self.end_knock(number, Exit::Zero, ctx),
+            ) => self.finish_probe(number, Exit::Zero, ctx),
             (_, _) => {}
         }
     }
@@ -171,7 +165,7 @@ impl Process for Node {
                     self.run(arg, conn, script, ctx);
                 }
             }
-            Input::Timer(Tag { arg, .. }) => self.end_knock(arg, Exit::Zero, ctx),
+            Input::Timer(Tag { arg, .. }) => self.finish_probe(arg, Exit::Zero, ctx),
             Input::Admin(slot) => ctx.discard(slot),
             Input::Disk(..) | Input::Granted(_) | Input::Flow(..) => {}
         }
@@ -182,43 +176,42 @@ impl Process for Node {
     }
 }
 
-/// Sessions of a manager: a script each.
+/// The manager's SSH sessions, one per script.
 #[derive(Clone, Debug)]
-pub(super) struct Shells {
+pub(super) struct SshSessions {
     /// `ssh_connection_timeout`
-    connect_max: SimDuration,
-    /// The kind of its timers.
-    over: u32,
+    connect_timeout: SimDuration,
+    timeout_kind: u32,
     last: u64,
     open: OrdMap<Conn, (u64, Script, Timer)>,
 }
 
-/// A script, and how it ended; none: its host cannot be reached.
-pub(super) type Ran = (Script, Option<Exit>);
+/// A script and its outcome, or `None` if the host was unreachable.
+pub(super) type ScriptResult = (Script, Option<Exit>);
 
-impl Shells {
-    pub(super) const fn new(connect_max: SimDuration, over: u32) -> Shells {
-        Shells { connect_max, over, last: 0, open: OrdMap::new() }
+impl SshSessions {
+    pub(super) const fn new(connect_timeout: SimDuration, timeout_kind: u32) -> SshSessions {
+        SshSessions { connect_timeout, timeout_kind, last: 0, open: OrdMap::new() }
     }
 
     pub(super) fn run(&mut self, node: ProcessId, script: Script, ctx: &mut Ctx<'_>) {
         self.last += 1;
         let conn = ctx.connect::<MhaNode>(node, SSH_PORT);
-        let limit = ctx.arm(self.connect_max, Tag::with(self.over, self.last));
-        self.open.insert(conn, (self.last, script, limit));
+        let timer = ctx.arm(self.connect_timeout, Tag::with(self.timeout_kind, self.last));
+        self.open.insert(conn, (self.last, script, timer));
     }
 
-    /// `Err`: the connection is not one of these.
+    /// Returns `Err` if the connection belongs to none of these sessions.
     pub(super) fn on_connection(
         &mut self,
         conn: Conn,
         event: ConnEvent,
         ctx: &mut Ctx<'_>,
-    ) -> Result<Option<Ran>, ()> {
-        let (_, script, limit) = *self.open.get(&conn).ok_or(())?;
+    ) -> Result<Option<ScriptResult>, ()> {
+        let (_, script, timer) = *self.open.get(&conn).ok_or(())?;
         let exit = match event {
             ConnEvent::Connected => {
-                ctx.cancel(limit);
+                ctx.cancel(timer);
                 ctx.send::<MhaNode>(conn, NodeMessage::Run(script));
                 return Ok(None);
             }
@@ -233,7 +226,7 @@ impl Shells {
             | ConnEvent::Reset
             | ConnEvent::Closed => None,
         };
-        ctx.cancel(limit);
+        ctx.cancel(timer);
         self.open.remove(&conn);
         if exit.is_some() {
             ctx.close(conn);
@@ -241,18 +234,18 @@ impl Shells {
         Ok(Some((script, exit)))
     }
 
-    pub(super) fn on_timeout(&mut self, number: u64, ctx: &mut Ctx<'_>) -> Option<Ran> {
+    pub(super) fn on_timeout(&mut self, number: u64, ctx: &mut Ctx<'_>) -> Option<ScriptResult> {
         let mut open = self.open.iter();
-        let (conn, script) =
-            open.find(|(_, one)| one.0 == number).map(|(conn, one)| (*conn, one.1))?;
+        let (conn, script) = open
+            .find(|(_, session)| session.0 == number)
+            .map(|(conn, session)| (*conn, session.1))?;
         self.open.remove(&conn);
         ctx.abort(conn);
         Some((script, None))
     }
-    /// Nobody waits for any of them any more.
-    pub(super) fn leave(&mut self, ctx: &mut Ctx<'_>) {
-        for (conn, (_, _, limit)) in std::mem::take(&mut self.open) {
-            ctx.cancel(limit);
+    pub(super) fn abort_all(&mut self, ctx: &mut Ctx<'_>) {
+        for (conn, (_, _, timer)) in std::mem::take(&mut self.open) {
+            ctx.cancel(timer);
             ctx.abort(conn);
         }
     }

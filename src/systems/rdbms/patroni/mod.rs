@@ -1,18 +1,16 @@
-//! Patroni: the controller beside each PostgreSQL server, with its lock in ZooKeeper.
+//! The Patroni controller of a PostgreSQL server, with ZooKeeper as its DCS.
 //!
-//! Here: a round: what is read, who is asked, what is done; the key of the synchronous standby.
-//! Never here: the decision (`protocols::rdbms::patroni`).
-//! Modelled on: Patroni 4 `ha.py` (`run_cycle`, `_process_multisync_replication`),
-//! `dcs/zookeeper.py`, with `use_pg_rewind` and one synchronous node.
-//! Left out: its REST interface (servers are asked themselves), `primary_start_timeout`. A watchdog
-//! kills the server and gives the lock up; upstream it resets the host, whose session expires.
+//! Follows Patroni 4 `ha.py` (`run_cycle`, `_process_multisync_replication`) and
+//! `dcs/zookeeper.py`, with `use_pg_rewind` and one synchronous node. `primary_start_timeout` and
+//! the REST API are not modelled; servers are queried directly. The watchdog kills the server and
+//! releases the lock, whereas upstream resets the host and lets the session expire.
 
 mod options;
 
 use std::sync::Arc;
 
 pub(super) use self::options::PatroniOptions;
-use super::api::{MYSQL_PORT, MySql, Names, Packet, Reply, Statement};
+use super::api::{MYSQL_PORT, MySql, Packet, Reply, Statement, SyncStandbys};
 use super::system::{DEMOTES, LOCKED};
 use crate::clients::zookeeper::wire::{
     WatchKind, ZkAnswer, ZkError, ZkResult, ZnodeData, ZnodeMode, ZnodePath,
@@ -23,75 +21,76 @@ use crate::engine::ctx::Ctx;
 use crate::engine::id::ProcessId;
 use crate::engine::process::{Conn, ConnEvent, Input, Process, Tag, Timer};
 use crate::engine::time::{Monotonic, SimDuration};
-use crate::history::Fact;
-use crate::protocols::rdbms::patroni::{Act, Seen, Server, SyncState, decide, pick_standby};
+use crate::history::HistoryEvent;
+use crate::protocols::rdbms::patroni::{
+    Action, ClusterState, Server, SyncState, decide, pick_standby,
+};
 use crate::protocols::rdbms::standbys::Standby;
 
-const ROUND: u32 = 1;
-const AGAIN: u32 = 2;
-const STORE_OVER: u32 = 3;
-const SERVERS_OVER: u32 = 4;
-const NAMED: u32 = 5;
+const CYCLE: u32 = 1;
+const RETRY: u32 = 2;
+const DCS_TIMEOUT: u32 = 3;
+const STATUS_EXPIRED: u32 = 4;
+const SYNC_CHECK: u32 = 5;
 const UNHEALTHY: u32 = 6;
 const ZOOKEEPER: u32 = 0x10;
 
 /// `KazooRetry`: from 0.1 to 1 s.
 const RETRY_PAUSE: SimDuration = SimDuration::from_millis(500);
 /// `fetch_node_status`
-const STATUS_MAX: SimDuration = SimDuration::from_secs(2);
+const STATUS_TIMEOUT: SimDuration = SimDuration::from_secs(2);
 /// How long a standby gets to become synchronous before the key names it.
 const SYNC_PAUSE: SimDuration = SimDuration::from_secs(2);
 
-/// `scope`: where a cluster's keys are.
+/// `scope`: the parent paths of the cluster's keys.
 const PARENTS: [&str; 2] = ["/service", "/service/database"];
 const LEADER: &str = "/service/database/leader";
 const SYNC: &str = "/service/database/sync";
 const STATUS: &str = "/service/database/status";
 
-/// What it waits for.
+/// The request that the current cycle is waiting for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Asks {
+enum Pending {
     Nothing,
-    /// The content of a key.
     Key(&'static str, RequestId),
     Servers,
     Lock(RequestId),
-    /// The key says that nobody is synchronous any more; then it may be so.
-    Release(RequestId, Option<Standby>),
+    /// Clearing the standby in the sync key, which must finish before the server stops waiting for
+    /// that standby.
+    ClearSync(RequestId, Option<Standby>),
 }
 
-/// A controller.
 #[derive(Clone)]
 pub(super) struct Patroni {
     options: Arc<PatroniOptions>,
     zk: ZkClientLib,
-    asks: Asks,
-    began: Monotonic,
+    pending: Pending,
+    cycle_started: Monotonic,
     next: Timer,
-    limit: Timer,
-    /// Something changed while a round was under way.
+    timeout: Timer,
+    /// Something changed during the cycle, so the next one starts early.
     woken: bool,
-    /// When its server last answered, or did not run.
-    answered: Monotonic,
-    /// Connections to servers, and whether those have greeted.
+    /// When the local server last responded or was found not running.
+    last_response: Monotonic,
+    /// Server connections, and whether each has completed its handshake.
     links: OrdMap<ProcessId, (Conn, bool)>,
     awaited: OrdSet<ProcessId>,
     servers: OrdMap<ProcessId, Server>,
-    /// Whom its server hears and copies, and who copies it.
-    copies: Option<ProcessId>,
+    /// The source from which the local server is streaming.
+    source: Option<ProcessId>,
     streaming: Vec<Standby>,
     leader: Option<Standby>,
-    /// Whom it last saw with the lock.
+    /// The last known holder of the lock.
     former: Option<Standby>,
     sync: SyncState,
     last: u64,
-    /// Whom it has told its server to wait for.
-    wanted: Option<Standby>,
-    /// It has asked its server whether that one has caught up.
-    is_naming: bool,
+    /// The synchronous standby configured on the local server.
+    sync_standby: Option<Standby>,
+    /// A status query is checking whether that standby has caught up.
+    is_checking_sync: bool,
 }
 
-fn word_of(sync: SyncState) -> u64 {
+fn encode_sync(sync: SyncState) -> u64 {
     let part = |standby: Option<Standby>| match standby {
         Some(standby) => u64::from(standby) + 1,
         None => 0,
@@ -99,7 +98,7 @@ fn word_of(sync: SyncState) -> u64 {
     part(sync.leader) << 32 | part(sync.standby)
 }
 
-fn sync_of(word: u64) -> SyncState {
+fn decode_sync(word: u64) -> SyncState {
     let part = |part: u64| u32::try_from(part & u64::from(u32::MAX)).ok()?.checked_sub(1);
     SyncState { leader: part(word >> 32), standby: part(word) }
 }
@@ -113,23 +112,23 @@ impl Patroni {
         Patroni {
             zk: ZkClientLib::new(options.zookeeper.clone()),
             options: Arc::new(options),
-            asks: Asks::Nothing,
-            began: Monotonic::default(),
+            pending: Pending::Nothing,
+            cycle_started: Monotonic::default(),
             next: Timer::NONE,
-            limit: Timer::NONE,
+            timeout: Timer::NONE,
             woken: false,
-            answered: Monotonic::default(),
+            last_response: Monotonic::default(),
             links: OrdMap::new(),
             awaited: OrdSet::new(),
             servers: OrdMap::new(),
-            copies: None,
+            source: None,
             streaming: Vec::new(),
             leader: None,
             former: None,
             sync: SyncState::default(),
             last: 0,
-            wanted: None,
-            is_naming: false,
+            sync_standby: None,
+            is_checking_sync: false,
         }
     }
 
@@ -137,37 +136,37 @@ impl Patroni {
         self.options.own.0
     }
 
-    fn round(&mut self, ctx: &mut Ctx<'_>) {
-        if self.asks != Asks::Nothing {
+    fn run_cycle(&mut self, ctx: &mut Ctx<'_>) {
+        if self.pending != Pending::Nothing {
             self.woken = true;
             return;
         }
         ctx.cancel(self.next);
-        (self.began, self.woken) = (ctx.now().monotonic, false);
+        (self.cycle_started, self.woken) = (ctx.now().monotonic, false);
         for &(server, _) in &self.options.servers {
             let dial = || (ctx.connect::<MySql>(server, MYSQL_PORT), false);
             self.links.entry(server).or_insert_with(dial);
         }
-        self.limit = ctx.arm(self.options.retry_timeout, Tag::new(STORE_OVER));
+        self.timeout = ctx.arm(self.options.retry_timeout, Tag::new(DCS_TIMEOUT));
         self.read(LEADER, ctx);
     }
 
-    fn ends_round(&mut self, ctx: &mut Ctx<'_>) {
-        self.asks = Asks::Nothing;
-        ctx.cancel(self.limit);
-        let took = ctx.now().monotonic.since(self.began);
+    fn end_cycle(&mut self, ctx: &mut Ctx<'_>) {
+        self.pending = Pending::Nothing;
+        ctx.cancel(self.timeout);
+        let took = ctx.now().monotonic.since(self.cycle_started);
         let left = self.options.loop_wait.saturating_sub(took);
         let pause = if self.woken { RETRY_PAUSE } else { left };
-        self.next = ctx.arm(pause, Tag::new(ROUND));
+        self.next = ctx.arm(pause, Tag::new(CYCLE));
     }
 
     fn read(&mut self, key: &'static str, ctx: &mut Ctx<'_>) {
         let id = self.zk.get_data(&ZnodePath::from(key), key == LEADER, ctx);
-        self.asks = Asks::Key(key, id);
+        self.pending = Pending::Key(key, id);
     }
 
-    /// The first of a cluster makes its keys.
-    fn make_path(&mut self, ctx: &mut Ctx<'_>) {
+    /// Creates the keys of a new cluster.
+    fn create_keys(&mut self, ctx: &mut Ctx<'_>) {
         for key in PARENTS.iter().chain(&[SYNC, STATUS]) {
             self.zk.create(&ZnodePath::from(*key), data(0), ZnodeMode::PERSISTENT, ctx);
         }
@@ -177,13 +176,13 @@ impl Patroni {
         self.zk.set_data(&ZnodePath::from(key), data(word), None, ctx)
     }
 
-    /// A key was read: the next one, or the servers.
+    /// Handles a key's value, then reads the next key or queries the servers.
     fn on_key(&mut self, key: &'static str, result: ZkResult, ctx: &mut Ctx<'_>) {
         let found = match result {
             Ok(ZkAnswer::Data(data, stat)) => Some((data.word, stat.ephemeral_owner)),
             Err(ZkError::NoNode) => None,
             Ok(_) | Err(_) => {
-                ctx.arm(RETRY_PAUSE, Tag::new(AGAIN));
+                ctx.arm(RETRY_PAUSE, Tag::new(RETRY));
                 return;
             }
         };
@@ -193,7 +192,7 @@ impl Patroni {
             self.former = self.leader.or(self.former);
             let is_mine = self.leader == Some(self.me());
             if is_mine && found.is_some_and(|(_, owner)| owner != self.zk.session()) {
-                // The lock of an earlier session of its own.
+                // The lock belongs to an earlier session of this controller.
                 self.zk.delete(&ZnodePath::from(LEADER), None, ctx);
                 self.leader = None;
             }
@@ -201,24 +200,25 @@ impl Patroni {
                 return self.read(SYNC, ctx);
             }
         } else if key == SYNC {
-            self.sync = sync_of(word);
+            self.sync = decode_sync(word);
             if self.leader.is_none() {
                 return self.read(STATUS, ctx);
             }
         } else {
             self.last = word;
         }
-        self.ask_servers(ctx);
+        self.query_servers(ctx);
     }
 
-    fn ask_servers(&mut self, ctx: &mut Ctx<'_>) {
-        ctx.rearm(&mut self.limit, STATUS_MAX, Tag::new(SERVERS_OVER));
-        self.asks = Asks::Servers;
+    fn query_servers(&mut self, ctx: &mut Ctx<'_>) {
+        ctx.rearm(&mut self.timeout, STATUS_TIMEOUT, Tag::new(STATUS_EXPIRED));
+        self.pending = Pending::Servers;
         self.servers.clear();
-        let is_asked = |server: &&ProcessId| self.leader.is_none() || **server == self.options.own;
-        let links = self.links.iter().filter(|(server, _)| is_asked(server));
+        let is_queried =
+            |server: &&ProcessId| self.leader.is_none() || **server == self.options.own;
+        let links = self.links.iter().filter(|(server, _)| is_queried(server));
         self.awaited = links.clone().map(|(server, _)| *server).collect();
-        for (_, (conn, _)) in links.filter(|(_, (_, greeted))| *greeted) {
+        for (_, (conn, _)) in links.filter(|(_, (_, ready))| *ready) {
             ctx.send::<MySql>(*conn, Packet::Query(Statement::Status, 3));
         }
         if let Some(health_max) = self.options.rules.health_max {
@@ -228,7 +228,7 @@ impl Patroni {
     }
 
     fn act_if_answered(&mut self, ctx: &mut Ctx<'_>) {
-        if self.asks == Asks::Servers && self.awaited.is_empty() {
+        if self.pending == Pending::Servers && self.awaited.is_empty() {
             self.act(ctx);
         }
     }
@@ -237,7 +237,7 @@ impl Patroni {
         let (own, rules) = (self.options.own, self.options.rules);
         let others = self.servers.iter().filter(|(server, _)| **server != own);
         let sync = self.options.sync.filter(|_| rules.asks_who_has_all).map(|_| self.sync);
-        let seen = Seen {
+        let cluster = ClusterState {
             me: self.me(),
             leader: self.leader,
             own: self.servers.get(&own).copied(),
@@ -247,148 +247,156 @@ impl Patroni {
             sync,
         };
         let now = ctx.now().monotonic;
-        if seen.own.is_some() || !self.links.contains_key(&own) {
-            self.answered = now;
+        if cluster.own.is_some() || !self.links.contains_key(&own) {
+            self.last_response = now;
         }
-        let hangs = |max| max <= now.since(self.answered);
-        if self.leader == Some(self.me()) && self.options.hang_max.is_some_and(hangs) {
-            self.give_lock_up(ctx);
+        let hangs = |max| max <= now.since(self.last_response);
+        if self.leader == Some(self.me()) && self.options.watchdog_timeout.is_some_and(hangs) {
+            self.release_lock(ctx);
             self.demote(ctx);
-            return self.ends_round(ctx);
+            return self.end_cycle(ctx);
         }
-        let has_nothing = seen.own.is_some_and(|own| own.received == 0);
-        match decide(&seen, self.options.lag_max) {
-            Act::Start => {
-                // `recover`: who has the lock starts it as the primary, without another round.
+        let has_no_data = cluster.own.is_some_and(|own| own.received == 0);
+        match decide(&cluster, self.options.lag_max) {
+            Action::Start => {
+                // `recover`: the lock holder starts its server as primary without waiting for
+                // `loop_wait`.
                 self.woken |= self.leader == Some(self.me()) && !self.links.contains_key(&own);
                 ctx.start_process(own);
             }
-            Act::Demote => self.demote(ctx),
-            Act::Follow(leader) if self.copies != Some(ProcessId(leader)) => {
-                self.tell(Statement::Follow(ProcessId(leader)), ctx);
+            Action::Demote => self.demote(ctx),
+            Action::Follow(leader) if self.source != Some(ProcessId(leader)) => {
+                self.send(Statement::Follow(ProcessId(leader)), ctx);
             }
-            Act::Promote => return self.promote(ctx),
-            Act::Release => self.give_lock_up(ctx),
-            // Who has no data yet needs a leader to copy it from.
-            Act::Race if has_nothing && !self.options.bootstraps() => {}
-            Act::Race => {
+            Action::Promote => return self.promote(ctx),
+            Action::Release => self.release_lock(ctx),
+            // A member without data needs a leader to clone from.
+            Action::Race if has_no_data && !self.options.bootstraps() => {}
+            Action::Race => {
                 let (path, mode) = (ZnodePath::from(LEADER), ZnodeMode::EPHEMERAL);
                 let id = self.zk.create(&path, data(self.me().into()), mode, ctx);
-                ctx.rearm(&mut self.limit, self.options.retry_timeout, Tag::new(STORE_OVER));
-                self.asks = Asks::Lock(id);
+                ctx.rearm(&mut self.timeout, self.options.retry_timeout, Tag::new(DCS_TIMEOUT));
+                self.pending = Pending::Lock(id);
                 return;
             }
-            Act::Rest if self.leader == Some(self.me()) => {
-                self.write(STATUS, seen.own.map_or(0, |own| own.received), ctx);
+            Action::Rest if self.leader == Some(self.me()) => {
+                self.write(STATUS, cluster.own.map_or(0, |own| own.received), ctx);
                 if self.options.sync.is_some() {
-                    return self.look_after_standby(ctx);
+                    return self.update_sync_standby(ctx);
                 }
             }
-            Act::Follow(_) | Act::Rest => {}
+            Action::Follow(_) | Action::Rest => {}
         }
-        self.ends_round(ctx);
+        self.end_cycle(ctx);
     }
 
-    fn tell(&self, statement: Statement, ctx: &mut Ctx<'_>) {
+    fn send(&self, statement: Statement, ctx: &mut Ctx<'_>) {
         if let Some((conn, true)) = self.links.get(&self.options.own) {
             ctx.send::<MySql>(*conn, Packet::Query(statement, 1));
         }
     }
 
-    fn give_lock_up(&mut self, ctx: &mut Ctx<'_>) {
+    fn release_lock(&mut self, ctx: &mut Ctx<'_>) {
         self.leader = None;
         self.zk.delete(&ZnodePath::from(LEADER), None, ctx);
     }
 
-    /// `pg_ctl stop -m immediate`, and a start as a copy.
+    /// `pg_ctl stop -m immediate`, then a restart as a replica.
     fn demote(&self, ctx: &mut Ctx<'_>) {
-        ctx.note(Fact::Noted { name: DEMOTES.note(), fields: [self.me().into(), 0, 0, 0] });
+        ctx.record(HistoryEvent::Noted {
+            name: DEMOTES.event_name(),
+            fields: [self.me().into(), 0, 0, 0],
+        });
         ctx.kill_listener(MYSQL_PORT);
         ctx.start_process(self.options.own);
     }
 
-    /// First the key says that nobody but the new leader has everything.
+    /// In synchronous mode, first resets the sync key so that only the new leader counts as up to
+    /// date.
     fn promote(&mut self, ctx: &mut Ctx<'_>) {
         if self.options.sync.is_some() {
-            return self.release(None, ctx);
+            return self.clear_sync_key(None, ctx);
         }
         self.promote_server(ctx);
-        self.ends_round(ctx);
+        self.end_cycle(ctx);
     }
 
-    /// From here on it has a primary to stop if the store falls silent.
+    /// Marks the server writable at once, so that a DCS timeout from now on demotes it.
     fn promote_server(&mut self, ctx: &mut Ctx<'_>) {
-        self.tell(Statement::Promote, ctx);
+        self.send(Statement::Promote, ctx);
         self.servers.entry(self.options.own).and_modify(|own| own.writable = true);
     }
 
-    fn release(&mut self, next: Option<Standby>, ctx: &mut Ctx<'_>) {
+    fn clear_sync_key(&mut self, next: Option<Standby>, ctx: &mut Ctx<'_>) {
         let state = SyncState { leader: Some(self.me()), standby: None };
-        let id = self.write(SYNC, word_of(state), ctx);
-        self.asks = Asks::Release(id, next);
+        let id = self.write(SYNC, encode_sync(state), ctx);
+        self.pending = Pending::ClearSync(id, next);
     }
 
-    /// One standby is waited for; if it is gone, another one, or nobody.
-    fn look_after_standby(&mut self, ctx: &mut Ctx<'_>) {
-        let tagged = |copy: &Standby| (*copy, self.options.tags_of(ProcessId(*copy)));
-        let picked = pick_standby(self.streaming.iter().map(tagged), self.wanted);
-        if picked != self.wanted || picked != self.sync.standby {
-            return self.release(picked, ctx);
+    /// Replaces or clears the synchronous standby if it has stopped streaming.
+    fn update_sync_standby(&mut self, ctx: &mut Ctx<'_>) {
+        let tagged = |replica: &Standby| (*replica, self.options.tags_of(ProcessId(*replica)));
+        let picked = pick_standby(self.streaming.iter().map(tagged), self.sync_standby);
+        if picked != self.sync_standby || picked != self.sync.standby {
+            return self.clear_sync_key(picked, ctx);
         }
-        self.ends_round(ctx);
+        self.end_cycle(ctx);
     }
 
-    fn on_released(&mut self, next: Option<Standby>, ctx: &mut Ctx<'_>) {
+    fn on_sync_key_cleared(&mut self, next: Option<Standby>, ctx: &mut Ctx<'_>) {
         let names = match next {
-            Some(standby) => Names::One(standby),
-            None if self.options.sync == Some(true) => Names::Anybody,
-            None => Names::Nobody,
+            Some(standby) => SyncStandbys::One(standby),
+            None if self.options.sync == Some(true) => SyncStandbys::Anybody,
+            None => SyncStandbys::Nobody,
         };
-        (self.wanted, self.is_naming) = (next, false);
-        self.tell(Statement::WaitFor(names), ctx);
-        self.promote_server(ctx); // nothing, if it is the primary
+        (self.sync_standby, self.is_checking_sync) = (next, false);
+        self.send(Statement::WaitFor(names), ctx);
+        self.promote_server(ctx); // no-op on a primary
         if next.is_some() {
-            ctx.arm(SYNC_PAUSE, Tag::new(NAMED));
+            ctx.arm(SYNC_PAUSE, Tag::new(SYNC_CHECK));
         }
-        self.ends_round(ctx);
+        self.end_cycle(ctx);
     }
 
-    /// The key names a standby once that has all; if it has not, the next round tries again.
-    fn name_standby(&mut self, ready: &[Standby], ctx: &mut Ctx<'_>) {
-        let standby = self.wanted.filter(|wanted| ready.contains(wanted));
-        let leads = self.leader == Some(self.me());
-        if std::mem::take(&mut self.is_naming) && leads && standby.is_some() {
-            self.write(SYNC, word_of(SyncState { leader: self.leader, standby }), ctx);
+    /// Writes the standby to the sync key if it has caught up. Otherwise the next cycle retries.
+    fn publish_sync_standby(&mut self, ready: &[Standby], ctx: &mut Ctx<'_>) {
+        let standby = self.sync_standby.filter(|sync_standby| ready.contains(sync_standby));
+        let is_leader = self.leader == Some(self.me());
+        if std::mem::take(&mut self.is_checking_sync) && is_leader && standby.is_some() {
+            self.write(SYNC, encode_sync(SyncState { leader: self.leader, standby }), ctx);
         }
     }
 
     fn on_zookeeper(&mut self, event: ZkEvent, ctx: &mut Ctx<'_>) {
         match event {
-            ZkEvent::Reply { id, result } => match self.asks {
-                Asks::Key(key, asked) if asked == id => self.on_key(key, result, ctx),
-                Asks::Lock(asked) if asked == id => {
+            ZkEvent::Reply { id, result } => match self.pending {
+                Pending::Key(key, expected) if expected == id => self.on_key(key, result, ctx),
+                Pending::Lock(expected) if expected == id => {
                     if result.is_ok() {
-                        ctx.note(Fact::Noted { name: LOCKED.note(), fields: [0; 4] });
+                        ctx.record(HistoryEvent::Noted {
+                            name: LOCKED.event_name(),
+                            fields: [0; 4],
+                        });
                         self.leader = Some(self.me());
                         return self.promote(ctx);
                     }
                     if result == Err(ZkError::NoNode) {
-                        self.make_path(ctx);
+                        self.create_keys(ctx);
                     }
                     self.woken = true;
-                    self.ends_round(ctx);
+                    self.end_cycle(ctx);
                 }
-                Asks::Release(asked, next) if asked == id => match result {
-                    Ok(_) => self.on_released(next, ctx),
-                    Err(_) => self.ends_round(ctx),
+                Pending::ClearSync(expected, next) if expected == id => match result {
+                    Ok(_) => self.on_sync_key_cleared(next, ctx),
+                    Err(_) => self.end_cycle(ctx),
                 },
-                Asks::Nothing
-                | Asks::Key(..)
-                | Asks::Servers
-                | Asks::Lock(_)
-                | Asks::Release(..) => {}
+                Pending::Nothing
+                | Pending::Key(..)
+                | Pending::Servers
+                | Pending::Lock(_)
+                | Pending::ClearSync(..) => {}
             },
-            ZkEvent::Watch { kind: WatchKind::Deleted, .. } => self.round(ctx),
+            ZkEvent::Watch { kind: WatchKind::Deleted, .. } => self.run_cycle(ctx),
             ZkEvent::Expired => self.zk.start(ctx),
             ZkEvent::SyncConnected
             | ZkEvent::Watch { .. }
@@ -397,14 +405,14 @@ impl Patroni {
         }
     }
 
-    /// Nobody in the store has answered: a leader cannot know whether it is one still.
-    fn on_store_silent(&mut self, ctx: &mut Ctx<'_>) {
+    /// A leader that cannot reach the DCS may have lost the lock, so it demotes its server.
+    fn on_dcs_timeout(&mut self, ctx: &mut Ctx<'_>) {
         let own = self.servers.get(&self.options.own);
         if self.options.rules.fences_itself && own.is_some_and(|own| own.writable) {
             self.servers.clear();
             self.demote(ctx);
         }
-        self.ends_round(ctx);
+        self.end_cycle(ctx);
     }
 
     fn on_server(&mut self, conn: Conn, event: ConnEvent, ctx: &mut Ctx<'_>) {
@@ -425,9 +433,9 @@ impl Patroni {
                 }
                 Packet::Reply(Reply::Status(status)) => {
                     if server == self.options.own {
-                        self.copies = status.source.filter(|_| status.hears_source);
+                        self.source = status.source.filter(|_| status.hears_source);
                         self.streaming = status.standbys;
-                        self.name_standby(&status.ready, ctx);
+                        self.publish_sync_standby(&status.ready, ctx);
                     }
                     let (writable, received) = (status.writable, status.received);
                     let (diverged, tags) = (status.diverged, self.options.tags_of(server));
@@ -458,19 +466,19 @@ impl Patroni {
     }
 
     fn on_timer(&mut self, tag: Tag, ctx: &mut Ctx<'_>) {
-        match (tag.kind, self.asks) {
-            (ROUND, _) => self.round(ctx),
-            (AGAIN, Asks::Key(key, _)) => self.read(key, ctx),
-            (STORE_OVER, _) => self.on_store_silent(ctx),
-            (SERVERS_OVER, Asks::Servers) => self.act(ctx),
-            (UNHEALTHY, Asks::Servers) if self.leader == Some(self.me()) => {
-                self.give_lock_up(ctx);
+        match (tag.kind, self.pending) {
+            (CYCLE, _) => self.run_cycle(ctx),
+            (RETRY, Pending::Key(key, _)) => self.read(key, ctx),
+            (DCS_TIMEOUT, _) => self.on_dcs_timeout(ctx),
+            (STATUS_EXPIRED, Pending::Servers) => self.act(ctx),
+            (UNHEALTHY, Pending::Servers) if self.leader == Some(self.me()) => {
+                self.release_lock(ctx);
                 self.demote(ctx);
-                self.ends_round(ctx);
+                self.end_cycle(ctx);
             }
-            (NAMED, _) => {
-                self.is_naming = true;
-                self.tell(Statement::Status, ctx);
+            (SYNC_CHECK, _) => {
+                self.is_checking_sync = true;
+                self.send(Statement::Status, ctx);
             }
             _ => {}
         }
@@ -482,7 +490,7 @@ impl Process for Patroni {
         match input {
             Input::Started => {
                 self.zk.start(ctx);
-                self.round(ctx);
+                self.run_cycle(ctx);
             }
             Input::Connection(conn, event) => {
                 if !self.zk.on_connection(conn, event, ctx) {
@@ -504,11 +512,11 @@ impl Process for Patroni {
 
     fn tag_name(&self, tag: Tag) -> &'static str {
         match tag.kind {
-            ROUND => "patroni loop_wait",
-            AGAIN => "patroni retry",
-            STORE_OVER => "patroni retry_timeout",
-            SERVERS_OVER => "patroni status time-out",
-            NAMED => "patroni synchronous standby",
+            CYCLE => "patroni loop_wait",
+            RETRY => "patroni retry",
+            DCS_TIMEOUT => "patroni retry_timeout",
+            STATUS_EXPIRED => "patroni status time-out",
+            SYNC_CHECK => "patroni synchronous standby",
             _ => self.zk.tag_name(tag).unwrap_or("timer"),
         }
     }

@@ -1,9 +1,7 @@
-//! Options: what a Patroni controller reads before it starts.
+//! Patroni's configuration, following Patroni 4 `config.py` and `tags.py`.
 //!
-//! Here: timers as Patroni adjusts them, the tags of all members.
-//! Never here: a round.
-//! Modelled on: Patroni 4 `config.py`, `tags.py`.
-//! Left out: members' keys in the store. Each knows the tags with which the others were set up.
+//! Member keys in the DCS are not modelled: each controller knows the tags with which the others
+//! were set up.
 
 use super::ZOOKEEPER;
 use crate::clients::zookeeper::ZkOptions;
@@ -16,14 +14,13 @@ use crate::protocols::rdbms::rules::Rules;
 use crate::systems::Placed;
 use crate::systems::rdbms::postgres_keys::patroni as keys;
 
-/// `_kazoo_connect`: a store that is silent for so much less than a round is left.
-const ROUND_MARGIN: SimDuration = SimDuration::from_secs(2);
+/// `_kazoo_connect`: the ZooKeeper read timeout is `loop_wait` minus this margin.
+const READ_TIMEOUT_MARGIN: SimDuration = SimDuration::from_secs(2);
 /// `watchdog.safety_margin`
 const SAFETY_MARGIN: SimDuration = SimDuration::from_secs(5);
-/// Log of a transaction: a lag in bytes is so many of them.
+/// WAL size of a transaction, used to convert a lag in bytes.
 const TRANSACTION_BYTES: u64 = 1_000;
 
-/// What a controller is made with.
 #[derive(Clone, Debug)]
 pub(in crate::systems::rdbms) struct PatroniOptions {
     pub(super) own: ProcessId,
@@ -34,8 +31,8 @@ pub(in crate::systems::rdbms) struct PatroniOptions {
     pub(super) lag_max: u64,
     /// `synchronous_mode`, and whether it is strict.
     pub(super) sync: Option<bool>,
-    /// How long a leader's server may hang; none: for ever.
-    pub(super) hang_max: Option<SimDuration>,
+    /// How long the leader's server may hang. `None` means no limit.
+    pub(super) watchdog_timeout: Option<SimDuration>,
     pub(super) rules: Rules,
 }
 
@@ -50,32 +47,38 @@ impl PatroniOptions {
         let [ttl, loop_wait, retry_timeout] =
             adjusted([keys::TTL, keys::LOOP_WAIT, keys::RETRY_TIMEOUT].map(|key| config.get(key)));
         let strict = config.get(keys::SYNCHRONOUS_MODE_STRICT);
-        let tagged = |one: &Placed| tags(if one.process == own { config } else { &one.config });
+        let tagged =
+            |member: &Placed| tags(if member.process == own { config } else { &member.config });
         PatroniOptions {
             own,
             servers: servers.iter().map(|server| (server.process, tagged(server))).collect(),
             zookeeper: ZkOptions {
                 servers: zookeeper,
                 session_timeout: ttl,
-                silence_max: Some(loop_wait.saturating_sub(ROUND_MARGIN).max(ROUND_MARGIN)),
+                silence_max: Some(
+                    loop_wait.saturating_sub(READ_TIMEOUT_MARGIN).max(READ_TIMEOUT_MARGIN),
+                ),
                 base_kind: ZOOKEEPER,
             },
             loop_wait,
             retry_timeout,
             lag_max: config.get(keys::MAXIMUM_LAG_ON_FAILOVER) / TRANSACTION_BYTES,
             sync: config.get(keys::SYNCHRONOUS_MODE).then_some(strict),
-            hang_max: (config.get(keys::WATCHDOG_MODE) == "required")
+            watchdog_timeout: (config.get(keys::WATCHDOG_MODE) == "required")
                 .then(|| ttl.saturating_sub(SAFETY_MARGIN)),
             rules,
         }
     }
 
-    /// Those of a member.
     pub(super) fn tags_of(&self, server: ProcessId) -> Tags {
-        self.servers.iter().find(|(one, _)| *one == server).map_or(Tags::NONE, |(_, tags)| *tags)
+        self.servers
+            .iter()
+            .find(|(member, _)| *member == server)
+            .map_or(Tags::NONE, |(_, tags)| *tags)
     }
 
-    /// Whether its server makes the cluster's first data. If none may lead, their tags came later.
+    /// Whether the local server initialises the cluster. If all members are `nofailover`, the tags
+    /// are assumed to have been set after bootstrap.
     pub(super) fn bootstraps(&self) -> bool {
         let first = self.servers.iter().min_by_key(|(_, tags)| tags.nofailover);
         first.is_some_and(|(server, _)| *server == self.own)
@@ -84,15 +87,15 @@ impl PatroniOptions {
 
 fn tags(config: &Config) -> Tags {
     let failover_priority = config.get(keys::TAGS_FAILOVER_PRIORITY);
-    let is_unsaid = config.written(keys::TAGS_NOFAILOVER.name).is_none();
+    let is_unset = config.written(keys::TAGS_NOFAILOVER.name).is_none();
     Tags {
-        nofailover: config.get(keys::TAGS_NOFAILOVER) || is_unsaid && failover_priority == 0,
+        nofailover: config.get(keys::TAGS_NOFAILOVER) || is_unset && failover_priority == 0,
         failover_priority,
         nosync: config.get(keys::TAGS_NOSYNC),
     }
 }
 
-/// `Config._validate_and_adjust_timeouts`: a round and two tries fit into the lock's life.
+/// `Config._validate_and_adjust_timeouts`: enforces `loop_wait + 2 * retry_timeout <= ttl`.
 fn adjusted([ttl, loop_wait, retry]: [SimDuration; 3]) -> [SimDuration; 3] {
     let [second, retry_min, ttl_min] = [1, 3, 20].map(SimDuration::from_secs);
     let (ttl, retry) = (ttl.max(ttl_min), retry.max(retry_min));
@@ -107,12 +110,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn timers_that_do_not_fit_into_the_lock_are_shortened() {
-        let spans = |secs: [u64; 3]| secs.map(SimDuration::from_secs);
-        for (said, taken) in
+    fn shortens_timeouts_to_fit_ttl() {
+        let durations = |secs: [u64; 3]| secs.map(SimDuration::from_secs);
+        for (configured, effective) in
             [([30, 10, 10], [30, 10, 10]), ([25, 10, 10], [25, 5, 10]), ([10, 10, 10], [20, 1, 9])]
         {
-            assert_eq!(adjusted(spans(said)), spans(taken));
+            assert_eq!(adjusted(durations(configured)), durations(effective));
         }
     }
 }

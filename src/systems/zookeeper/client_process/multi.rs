@@ -1,11 +1,9 @@
-//! Multis: writes that change two nodes in one transaction.
+//! Writes that change two nodes in one transaction, like a queue that counts its entries.
 //!
-//! Here: which write is one, its parts, what its caller hears.
-//! Never here: whether both parts last (`oracle::state`).
-//! Modelled on: ZooKeeper 3.8.4 `ZooKeeper#multiInternal`; a queue that counts its entries.
+//! Follows ZooKeeper 3.8.4 `ZooKeeper#multiInternal`.
 
 use crate::engine::ctx::Ctx;
-use crate::engine::dice::{Purpose, Ratio};
+use crate::engine::rng::{Purpose, Ratio};
 use crate::history::OpId;
 use crate::systems::zookeeper::api::{
     ZkAnswer, ZkRequest, ZkResult, ZnodeData, ZnodeMode, ZnodePath,
@@ -13,7 +11,8 @@ use crate::systems::zookeeper::api::{
 
 const IS_MULTI: Purpose = Purpose::named("zk-client/is-multi");
 
-/// Sets the data of a node; a share of such writes makes a child of it in the same transaction.
+/// Builds a setData request. With probability `multis`, it also creates a child in the same
+/// transaction.
 pub(super) fn write(
     path: ZnodePath,
     data: ZnodeData,
@@ -22,7 +21,7 @@ pub(super) fn write(
     ctx: &Ctx<'_>,
 ) -> ZkRequest {
     let set = |path| ZkRequest::SetData { path, data, version: None };
-    if multis.is_zero() || !multis.hits(ctx.dice(IS_MULTI, op.0).first()) {
+    if multis.is_zero() || !multis.hits(ctx.random(IS_MULTI, op.0).first()) {
         return set(path);
     }
     let child = ZnodePath::from(format!("{path}/{}", data.word));
@@ -30,8 +29,8 @@ pub(super) fn write(
     ZkRequest::Multi([set(path), create].into())
 }
 
-/// A multi fails with the first error among its parts; else it is answered as its first part is.
-pub(super) fn as_one(result: ZkResult) -> ZkResult {
+/// Reduces a multi's results to the first error, or else the first result.
+pub(super) fn flatten_result(result: ZkResult) -> ZkResult {
     if let Ok(ZkAnswer::Multi(parts)) = &result
         && let Some(part) = parts.iter().find(|part| part.is_err()).or(parts.first())
     {

@@ -1,24 +1,20 @@
-//! Shared nodes: what sessions do to nodes that all of them use.
-//!
-//! Here: the draw of an operation, its requests, what the history hears of it.
-//! Never here: whether an answer was right.
-//! Modelled on: Jepsen's tests of registers on ZooKeeper.
+//! Random operations on nodes that all sessions share, as in Jepsen's ZooKeeper register tests.
 
-use super::{Outcome, Pace, Session, WRITE_BYTES, Why, ZkWorkloadClient, content_of};
+use super::{Outcome, Pace, RequestPurpose, Session, WRITE_BYTES, ZkWorkloadClient, content_of};
 use crate::engine::ctx::Ctx;
-use crate::engine::dice::{Purpose, below};
 use crate::engine::digest::name_hash;
 use crate::engine::process::Tag;
+use crate::engine::rng::{Purpose, below};
 use crate::engine::time::{Monotonic, SimDuration};
-use crate::history::{Action, ContentHash, Fact, ObjectName, OpId, Position, SessionName};
+use crate::history::{Action, ContentHash, HistoryEvent, ObjectName, OpId, Position, SessionName};
 use crate::systems::zookeeper::api::{
     ZkAnswer, ZkError, ZkRequest, ZkResult, ZnodeData, ZnodeMode, ZnodePath,
 };
 
 const OPERATION: Purpose = Purpose::named("zk-client/shared-operation");
-/// So many nodes; few, so that sessions meet.
+/// The number of shared nodes, kept small so that sessions contend.
 const NODES: u64 = 3;
-/// What is drawn from.
+/// Operations are sampled uniformly from this list.
 const ACTIONS: [Action; 8] = [
     Action::Write,
     Action::Write,
@@ -30,11 +26,11 @@ const ACTIONS: [Action; 8] = [
     Action::ReadNewest,
 ];
 
-/// An operation under way.
+/// An operation in flight.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct SharedCall {
     op: OpId,
-    began: Monotonic,
+    started_at: Monotonic,
     action: Action,
     path: ZnodePath,
 }
@@ -50,8 +46,8 @@ impl SharedCall {
         }
     }
 
-    /// How it ended, and what was read.
-    fn heard(&self, result: &ZkResult) -> (Outcome, ContentHash) {
+    /// The operation's outcome and the value read.
+    fn outcome(&self, result: &ZkResult) -> (Outcome, ContentHash) {
         let nothing = ContentHash::default();
         let reads = matches!(self.action, Action::Read | Action::ReadNewest);
         match result {
@@ -67,21 +63,22 @@ impl SharedCall {
 
 impl ZkWorkloadClient {
     pub(super) fn operate_on_shared(&mut self, n: usize, op: OpId, ctx: &mut Ctx<'_>) {
-        let drawn = below(ctx.dice(OPERATION, op.0).first(), NODES * ACTIONS.len() as u64);
+        let drawn = below(ctx.random(OPERATION, op.0).first(), NODES * ACTIONS.len() as u64);
         let (node, action) = (drawn % NODES, ACTIONS[usize::try_from(drawn / NODES).unwrap_or(0)]);
         let path = ZnodePath::from(format!("{}-{node}", self.shared_prefix));
         let (object, content) = (ObjectName(name_hash(&path)), content_of(op));
-        ctx.note(Fact::Touched { op, object, action, content });
-        let call = SharedCall { op, began: ctx.now().monotonic, action, path };
+        ctx.record(HistoryEvent::Touched { op, object, action, content });
+        let call = SharedCall { op, started_at: ctx.now().monotonic, action, path };
         let session = &mut self.sessions[n];
         if action == Action::ReadNewest {
-            session.ask(ZkRequest::Sync, Why::SharedSync(call), ctx);
+            session.send(ZkRequest::Sync, RequestPurpose::SharedSync(call), ctx);
         } else {
-            session.ask(call.request(), Why::Shared(call), ctx);
+            session.send(call.request(), RequestPurpose::Shared(call), ctx);
         }
     }
 
-    /// Only behind a `sync()` that was answered does a read see all that was acknowledged before.
+    /// Sends the read only after a successful `sync()`, which guarantees that it sees all
+    /// acknowledged writes.
     pub(super) fn on_shared_synced(
         &mut self,
         n: usize,
@@ -90,7 +87,7 @@ impl ZkWorkloadClient {
         ctx: &mut Ctx<'_>,
     ) {
         match result {
-            Ok(_) => self.sessions[n].ask(call.request(), Why::Shared(call), ctx),
+            Ok(_) => self.sessions[n].send(call.request(), RequestPurpose::Shared(call), ctx),
             Err(error) => self.on_shared_ended(n, &call, &Err(error), ctx),
         }
     }
@@ -102,29 +99,29 @@ impl ZkWorkloadClient {
         result: &ZkResult,
         ctx: &mut Ctx<'_>,
     ) {
-        let (op, (outcome, content)) = (call.op, call.heard(result));
+        let (op, (outcome, content)) = (call.op, call.outcome(result));
         let session = &self.sessions[n];
         if outcome == Outcome::Served {
-            session.tell_answered(op, content, ctx);
+            session.record_response(op, content, ctx);
         }
-        ctx.note(Fact::Ended { service: self.shared, op, outcome });
-        session.think(n, call.began, ctx);
+        ctx.record(HistoryEvent::Ended { service: self.shared, op, outcome });
+        session.think(n, call.started_at, ctx);
     }
 }
 
 impl Session {
-    /// Out of which state the last answer came.
-    pub(super) fn tell_answered(&self, op: OpId, content: ContentHash, ctx: &mut Ctx<'_>) {
+    /// Records the session and zxid at which the last response was served.
+    pub(super) fn record_response(&self, op: OpId, content: ContentHash, ctx: &mut Ctx<'_>) {
         let session = SessionName(self.zk.session());
         let position = Position(self.zk.last_zxid());
-        ctx.note(Fact::Answered { op, session, position, content });
+        ctx.record(HistoryEvent::Answered { op, session, position, content });
     }
 
-    /// The rest of a closed loop's period, in whole milliseconds, as `Thread.sleep` of the
-    /// calibration's clients.
-    pub(super) fn think(&self, n: usize, began: Monotonic, ctx: &mut Ctx<'_>) {
+    /// Sleeps for the rest of a closed loop's period, in whole milliseconds like `Thread.sleep` in
+    /// the calibration clients.
+    pub(super) fn think(&self, n: usize, started_at: Monotonic, ctx: &mut Ctx<'_>) {
         if let Some(Pace::Closed(period)) = self.pace() {
-            let took = SimDuration::from_millis(ctx.now().monotonic.since(began).as_millis());
+            let took = SimDuration::from_millis(ctx.now().monotonic.since(started_at).as_millis());
             ctx.arm(ctx.think_time(period).saturating_sub(took), Tag::with(super::NEXT, n as u64));
         }
     }

@@ -1,9 +1,7 @@
-//! Clients: the connections of the client port and their sessions' beginnings.
+//! Client connections: the session handshake, revalidation and disconnection.
 //!
-//! Here: the handshake in the original's order, revalidation, the end of a connection.
-//! Never here: requests (`pipeline`).
-//! Modelled on: ZooKeeper 3.8.4 `ZooKeeperServer#processConnectRequest`, `NIOServerCnxn`.
-//! Left out: the reaper of silent connections, `globalOutstandingLimit`, passwords.
+//! Follows ZooKeeper 3.8.4 `ZooKeeperServer#processConnectRequest` and `NIOServerCnxn`. Idle
+//! connection expiry, `globalOutstandingLimit` and passwords are not modelled.
 
 use crate::collections::OrdMap;
 use crate::engine::ctx::Ctx;
@@ -16,11 +14,11 @@ use crate::protocols::zookeeper::{
     WatcherId, Watches,
 };
 use crate::systems::zookeeper::api::{ZkClient, ZkMessage};
-use crate::systems::zookeeper::marks;
+use crate::systems::zookeeper::tracepoints;
 use crate::systems::zookeeper::translate;
 
 use super::ZooKeeperServer;
-use super::pipeline::Asked;
+use super::pipeline::PendingRequest;
 use super::roles::Serving;
 
 /// A connection of the client port.
@@ -28,59 +26,59 @@ use super::roles::Serving;
 pub(super) struct Client {
     from: ProcessId,
     pub(super) watcher: WatcherId,
-    /// Wished or taken over; the connection speaks for it once `ready`.
+    /// The session being created or resumed. Requests are accepted once `ready` is set.
     pub(super) session: Option<SessionId>,
     pub(super) timeout: SimDuration,
     pub(super) ready: bool,
 }
 
-/// The client port and what stands behind it. All volatile.
+/// The volatile state of the client port and request pipeline.
 #[derive(Clone, Default)]
 pub(super) struct Clients {
     pub(super) conns: OrdMap<Conn, Client>,
-    pub(super) of_session: OrdMap<SessionId, Conn>,
-    pub(super) of_watcher: OrdMap<WatcherId, Conn>,
-    watchers_made: u64,
+    pub(super) conn_by_session: OrdMap<SessionId, Conn>,
+    pub(super) conn_by_watcher: OrdMap<WatcherId, Conn>,
+    last_watcher_id: u64,
     pub(super) next_session: SessionId,
     revalidating: OrdMap<SessionId, Conn>,
-    pub(super) commit: CommitProcessor<Asked>,
+    pub(super) commit: CommitProcessor<PendingRequest>,
     pub(super) watches: Watches,
     pub(super) prep: Prep,
-    /// The leader's.
+    /// Leader only.
     pub(super) tracker: Option<SessionTracker>,
     pub(super) sweep: Option<Timer>,
-    /// A learner's.
+    /// Learner only.
     pub(super) touched: TouchTable,
-    /// A leader's: learners' `sync()`s by the proposal whose commit answers them.
+    /// Leader only: learners' pending `sync()` calls, keyed by the proposal that must commit first.
     pub(super) syncs: OrdMap<Zxid, Vec<(Link, SessionId, Cxid)>>,
 }
 
 impl Clients {
-    pub(super) fn knows(&self, conn: Conn) -> bool {
+    pub(super) fn owns(&self, conn: Conn) -> bool {
         self.conns.contains_key(&conn)
     }
 }
 
 impl ZooKeeperServer {
-    pub(super) fn client_accepted(&mut self, conn: Conn, from: ProcessId, ctx: &mut Ctx<'_>) {
-        let of_it = self.clients.conns.values().filter(|client| client.from == from).count();
+    pub(super) fn on_client_accepted(&mut self, conn: Conn, from: ProcessId, ctx: &mut Ctx<'_>) {
+        let open_count = self.clients.conns.values().filter(|client| client.from == from).count();
         let limit = self.options.client_cnxns_max;
-        if limit != 0 && limit <= of_it as u64 {
+        if limit != 0 && limit <= open_count as u64 {
             return ctx.close(conn);
         }
-        self.clients.watchers_made += 1;
-        let watcher = WatcherId(self.clients.watchers_made);
-        self.clients.of_watcher.insert(watcher, conn);
+        self.clients.last_watcher_id += 1;
+        let watcher = WatcherId(self.clients.last_watcher_id);
+        self.clients.conn_by_watcher.insert(watcher, conn);
         let timeout = SimDuration::ZERO;
         let client = Client { from, watcher, session: None, timeout, ready: false };
         self.clients.conns.insert(conn, client);
     }
 
-    pub(super) fn client_event(&mut self, conn: Conn, event: ConnEvent, ctx: &mut Ctx<'_>) {
+    pub(super) fn on_client_event(&mut self, conn: Conn, event: ConnEvent, ctx: &mut Ctx<'_>) {
         match event {
             ConnEvent::Message(slot) => {
                 let message = ctx.take::<ZkClient>(slot);
-                self.client_message(conn, message, ctx);
+                self.on_client_message(conn, message, ctx);
             }
             ConnEvent::Reset | ConnEvent::Closed | ConnEvent::TimedOut => self.forget_client(conn),
             ConnEvent::Accepted { .. }
@@ -91,19 +89,19 @@ impl ZooKeeperServer {
         }
     }
 
-    fn client_message(&mut self, conn: Conn, message: ZkMessage, ctx: &mut Ctx<'_>) {
+    fn on_client_message(&mut self, conn: Conn, message: ZkMessage, ctx: &mut Ctx<'_>) {
         let refuses = match self.serving {
-            Serving::Nobody => true,
+            Serving::NotServing => true,
             Serving::AsLeader(_) => !self.options.leader_serves,
             Serving::AsLearner(_) => false,
         };
         let failed = self.peer.as_ref().is_some_and(|peer| peer.failed());
         if refuses || failed {
-            return self.close_client(conn, ctx); // at the first bytes
+            return self.close_client(conn, ctx); // as soon as the client sends anything
         }
         match message {
             ZkMessage::Connect { last_zxid_seen, timeout, session } => {
-                self.connect_request(conn, (last_zxid_seen, timeout, SessionId(session)), ctx);
+                self.on_connect_request(conn, (last_zxid_seen, timeout, SessionId(session)), ctx);
             }
             ZkMessage::Request { xid, request } => {
                 self.request(conn, xid, translate::request(&request), ctx);
@@ -116,7 +114,7 @@ impl ZooKeeperServer {
         }
     }
 
-    fn connect_request(
+    fn on_connect_request(
         &mut self,
         conn: Conn,
         (last_zxid_seen, timeout, session): (u64, SimDuration, SessionId),
@@ -128,42 +126,47 @@ impl ZooKeeperServer {
         let (min, max) = (self.options.session_timeout_min, self.options.session_timeout_max);
         let timeout = timeout.max(min).min(max);
         let is_new = session == SessionId::NONE;
-        if !is_new && let Some(older) = self.clients.of_session.get(&session).copied() {
+        if !is_new && let Some(older) = self.clients.conn_by_session.get(&session).copied() {
             self.close_client(older, ctx);
         }
         let session = if is_new { self.clients.next_session } else { session };
         let Some(client) = self.clients.conns.get_mut(&conn) else { return };
         (client.session, client.timeout) = (Some(session), timeout);
-        self.clients.of_session.insert(session, conn);
+        self.clients.conn_by_session.insert(session, conn);
         if is_new {
             self.clients.next_session = session.next();
             let create = Request::Write(Op::CreateSession { timeout });
-            return self.submit((session, Cxid(0)), create, Asked::CreateSession(conn), ctx);
+            return self.submit(
+                (session, Cxid(0)),
+                create,
+                PendingRequest::CreateSession(conn),
+                ctx,
+            );
         }
         if matches!(self.serving, Serving::AsLeader(_)) {
             let valid = self.revalidate(session, timeout, Owner::Leader, ctx);
-            return self.session_answered(conn, valid, ctx);
+            return self.send_connect_response(conn, valid, ctx);
         }
         self.clients.revalidating.insert(session, conn);
-        self.ask_revalidation(session, timeout, ctx);
+        self.request_revalidation(session, timeout, ctx);
     }
 
     /// The leader's answer to a learner's REVALIDATE.
-    pub(super) fn revalidated(&mut self, session: SessionId, valid: bool, ctx: &mut Ctx<'_>) {
+    pub(super) fn on_revalidated(&mut self, session: SessionId, valid: bool, ctx: &mut Ctx<'_>) {
         if let Some(conn) = self.clients.revalidating.remove(&session) {
-            self.session_answered(conn, valid, ctx);
+            self.send_connect_response(conn, valid, ctx);
         }
     }
 
-    /// ConnectResponse: the session, or a time-out of zero and the end.
-    pub(super) fn session_answered(&mut self, conn: Conn, valid: bool, ctx: &mut Ctx<'_>) {
+    /// Sends ConnectResponse. An invalid session gets a zero timeout, and the connection is closed.
+    pub(super) fn send_connect_response(&mut self, conn: Conn, valid: bool, ctx: &mut Ctx<'_>) {
         let Some(client) = self.clients.conns.get_mut(&conn) else { return };
         let Some(session) = client.session else { return };
         client.ready = valid;
         let timeout = if valid { client.timeout } else { SimDuration::ZERO };
         let session = if valid { session.0 } else { 0 };
-        let answer = ZkMessage::Connected { timeout, session };
-        ctx.send_gated::<ZkClient>(conn, answer, marks::SERVING);
+        let response = ZkMessage::Connected { timeout, session };
+        ctx.send_gated::<ZkClient>(conn, response, tracepoints::SERVING);
         if !valid {
             self.close_client(conn, ctx);
         }
@@ -177,10 +180,10 @@ impl ZooKeeperServer {
     fn forget_client(&mut self, conn: Conn) {
         let Some(client) = self.clients.conns.remove(&conn) else { return };
         self.clients.watches.remove(client.watcher);
-        self.clients.of_watcher.remove(&client.watcher);
+        self.clients.conn_by_watcher.remove(&client.watcher);
         if let Some(session) = client.session {
-            if self.clients.of_session.get(&session) == Some(&conn) {
-                self.clients.of_session.remove(&session);
+            if self.clients.conn_by_session.get(&session) == Some(&conn) {
+                self.clients.conn_by_session.remove(&session);
             }
             if self.clients.revalidating.get(&session) == Some(&conn) {
                 self.clients.revalidating.remove(&session);
@@ -188,7 +191,7 @@ impl ZooKeeperServer {
         }
     }
 
-    /// The server steps down: every connection closes, every request is forgotten.
+    /// Closes all connections and drops all requests when the server steps down.
     pub(super) fn drop_clients(&mut self, ctx: &mut Ctx<'_>) {
         if let Some(sweep) = self.clients.sweep {
             ctx.cancel(sweep);
@@ -196,7 +199,7 @@ impl ZooKeeperServer {
         let conns: Vec<Conn> = self.clients.conns.keys().copied().collect();
         let dropped = std::mem::take(&mut self.clients);
         self.clients.next_session = dropped.next_session;
-        self.clients.watchers_made = dropped.watchers_made;
+        self.clients.last_watcher_id = dropped.last_watcher_id;
         for conn in conns {
             ctx.close(conn);
         }

@@ -1,8 +1,6 @@
-//! Disk: the server's writes, in the order in which the protocol asks for them.
+//! Performs the protocol's disk writes in order, and records in the history what becomes durable.
 //!
-//! Here: which file a record goes to, what each outcome means, what the history says is durable.
-//! Never here: the protocol's view of the volume (`files`).
-//! Modelled on: ZooKeeper 3.8.4 `FileTxnLog#append`, `#commit`, `FileTxnSnapLog#save`.
+//! Follows ZooKeeper 3.8.4 `FileTxnLog#append`, `#commit` and `FileTxnSnapLog#save`.
 
 use std::sync::Arc;
 
@@ -10,7 +8,7 @@ use crate::collections::OrdMap;
 use crate::engine::ctx::Ctx;
 use crate::engine::process::{DiskOutcome, Tag};
 use crate::engine::volume::FileName;
-use crate::history::{ContentHash, Fact, Position, Term};
+use crate::history::{ContentHash, HistoryEvent, Position, Term};
 use crate::mutation;
 use crate::protocols::zab::{self, Epoch, Logged, Peer, Ticket, Views, Zxid};
 use crate::protocols::zookeeper::{DataTree, SessionTxn};
@@ -32,30 +30,31 @@ struct Write {
     stored: Vec<Stored>,
     /// The log file that it makes durable.
     log: Option<FileName>,
-    /// The current epoch that waits for it, and whose ticket it has.
+    /// The `currentEpoch` to write after this sync. `ticket` belongs to that write.
     epoch: Option<Epoch>,
 }
 
-/// What is open and under way. All volatile.
+/// Open files and writes in flight. Volatile.
 #[derive(Clone, Default)]
-pub(super) struct DiskEnd {
-    /// The log file that appends go to; none: the next append begins one.
+pub(super) struct DiskState {
+    /// The open log file. If `None`, the next append starts one.
     log: Option<FileName>,
     /// The file last appended to.
     log_last: Option<FileName>,
-    /// Others whose last fsync failed: `streamsToFlush`. The next one is for all of them.
+    /// `streamsToFlush`: log files whose last fsync failed. The next sync retries them all.
     unflushed: Vec<FileName>,
-    /// The newest reign that the server took part in.
+    /// The epoch that the server most recently took part in.
     term: Term,
     unsynced: Vec<Stored>,
     writes: OrdMap<u64, Write>,
     writes_begun: u64,
 }
 
-impl DiskEnd {
-    /// What still waits when a role ends is stored under the reign that proposed it. A later one
-    /// may have a lower epoch: many are proposed while no disk has room to accept them.
-    pub(super) fn under(&mut self, term: Term) {
+impl DiskState {
+    /// Remembers the term, so that entries still queued when a role ends are recorded under the
+    /// term that proposed them. It may decrease, because many epochs can be proposed while full
+    /// disks accept none.
+    pub(super) fn set_term(&mut self, term: Term) {
         if term != Term(0) {
             self.term = term;
         }
@@ -84,14 +83,15 @@ impl DiskEnd {
 }
 
 impl ZooKeeperServer {
-    /// An empty volume: the epochs' files, and `snapshot.0` if it may be empty (`db.autocreate`).
-    pub(super) fn first_files(&mut self, peer: &Peer<DataTree>, ctx: &mut Ctx<'_>) {
+    /// Initialises an empty volume with the epoch files, and with `snapshot.0` if an empty database
+    /// is allowed (`db.autocreate`).
+    pub(super) fn create_initial_files(&mut self, peer: &Peer<DataTree>, ctx: &mut Ctx<'_>) {
         let (accepted, current) = peer.epochs();
         let tag = self.disk.begin(None, Vec::new());
         ctx.replace(files::CURRENT_EPOCH, EpochRecord(current), tag);
         let tag = self.disk.begin(None, Vec::new());
         ctx.replace(files::ACCEPTED_EPOCH, EpochRecord(accepted), tag);
-        if !peer.is_amnesiac() {
+        if !peer.has_lost_data() {
             let (file, empty) = (files::snapshot(Zxid::ZERO), peer.database().tree().clone());
             if self.options.rules.disk.log_synced_at_start {
                 let tag = self.disk.begin(None, Vec::new());
@@ -102,9 +102,10 @@ impl ZooKeeperServer {
         }
     }
 
-    /// Before the volume is read, which waits for it: an append to a new file waits for nobody.
+    /// Syncs the existing logs before the volume is read. The read waits for this, whereas an
+    /// append to a new file would not.
     pub(super) fn sync_old_log(&mut self, ctx: &mut Ctx<'_>) {
-        // Not the last alone: which syncs have failed, the process before has taken with it.
+        // Sync every file, since it is unknown which syncs failed before the restart.
         for log in mutation!(
             "zab/sync-last-file-only",
             ctx.files("log"),
@@ -142,7 +143,7 @@ impl ZooKeeperServer {
         ctx.replace(files::DYNAMIC, ViewsRecord(views), tag);
     }
 
-    /// With a ticket durably, else in place.
+    /// Writes a snapshot: durably if there is a ticket, otherwise in place without fsync.
     pub(super) fn write_snapshot(
         &mut self,
         (zxid, state): (Zxid, DataTree),
@@ -161,7 +162,7 @@ impl ZooKeeperServer {
     pub(super) fn append(&mut self, logged: Logged<Arc<SessionTxn>>, ctx: &mut Ctx<'_>) {
         let file = *self.disk.log.get_or_insert_with(|| files::log(logged.zxid));
         self.disk.log_last = Some(file);
-        self.disk.under(self.term());
+        self.disk.set_term(self.term());
         self.disk.unsynced.push(Stored {
             term: self.disk.term,
             position: Position(logged.zxid.0),
@@ -175,7 +176,7 @@ impl ZooKeeperServer {
         let stored = std::mem::take(&mut self.disk.unsynced);
         match file {
             Some(file) => {
-                for other in self.disk.unflushed.clone().into_iter().filter(|one| *one != file) {
+                for other in self.disk.unflushed.clone().into_iter().filter(|name| *name != file) {
                     let tag = self.disk.begin_sync(other, (None, Vec::new()));
                     ctx.sync(other, tag);
                 }
@@ -197,11 +198,11 @@ impl ZooKeeperServer {
 
     pub(super) fn truncate_log(&mut self, keep: Zxid, ctx: &mut Ctx<'_>) {
         let files = Files { ctx, snapshot_size_factor: self.options.snapshot_size_factor };
-        let mut cuts = files.cuts(keep);
+        let mut truncations = files.truncations(keep);
         if self.options.rules.disk.cuts_from_end {
-            cuts.reverse();
+            truncations.reverse();
         }
-        for (file, records) in cuts {
+        for (file, records) in truncations {
             if records == 0 {
                 ctx.remove(file);
             } else {
@@ -214,7 +215,7 @@ impl ZooKeeperServer {
             self.disk.unflushed.clear();
         }
         let (resource, position) = (self.options.log, Position(keep.0));
-        ctx.note(Fact::Truncated { resource, position });
+        ctx.record(HistoryEvent::Truncated { resource, position });
     }
 
     pub(super) fn remove_snapshots(&self, newest: Zxid, ctx: &mut Ctx<'_>) {
@@ -225,11 +226,11 @@ impl ZooKeeperServer {
         }
     }
 
-    pub(super) fn written(&mut self, write: u64, outcome: DiskOutcome, ctx: &mut Ctx<'_>) {
+    pub(super) fn on_write_done(&mut self, write: u64, outcome: DiskOutcome, ctx: &mut Ctx<'_>) {
         let Some(write) = self.disk.writes.remove(&write) else { return };
         let mut done = outcome == DiskOutcome::Done;
         if let Some(log) = write.log {
-            self.disk.unflushed.retain(|one| *one != log);
+            self.disk.unflushed.retain(|name| *name != log);
             self.disk.unflushed.extend(mutation!(
                 "zab/forget-failed-sync",
                 (!done).then_some(log),
@@ -243,7 +244,7 @@ impl ZooKeeperServer {
         if done {
             let resource = self.options.log;
             for Stored { term, position, content } in write.stored {
-                ctx.note(Fact::Durable { resource, term, position, content });
+                ctx.record(HistoryEvent::Durable { resource, term, position, content });
             }
         }
         if let Some(ticket) = write.ticket {

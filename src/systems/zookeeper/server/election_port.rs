@@ -1,8 +1,6 @@
-//! Election port: the connection manager's sockets, and the threads a notification passes.
+//! The election port's sockets, connect timeouts and receive delay.
 //!
-//! Here: links to connections, dials with their time-out, the receiver's delay.
-//! Never here: who keeps a connection (`protocols::zab::connections`), votes.
-//! Modelled on: ZooKeeper 3.8.4 `QuorumCnxManager`, `FastLeaderElection.Messenger`.
+//! Follows ZooKeeper 3.8.4 `QuorumCnxManager` and `FastLeaderElection.Messenger`.
 
 use std::collections::VecDeque;
 
@@ -19,43 +17,43 @@ use crate::systems::zookeeper::quorum_api::{ELECTION_PORT, ElectionMessage, Elec
 
 use super::{HOP, ZooKeeperServer, kind};
 
-/// One end of the election port. All volatile.
+/// The volatile state of the election port.
 #[derive(Clone)]
-pub(super) struct ElectionEnd {
+pub(super) struct ElectionPortState {
     pub(super) connections: Connections,
     conns: OrdMap<Link, Conn>,
     links: OrdMap<Conn, Link>,
-    links_made: u64,
+    last_link_id: u64,
     dials: OrdMap<Sid, (Conn, Timer)>,
-    /// Between the socket and the election.
-    hops: VecDeque<Notification>,
-    hop_due: Monotonic,
+    /// Notifications received but not yet delivered to the election.
+    recv_queue: VecDeque<Notification>,
+    recv_due: Monotonic,
 }
 
-impl ElectionEnd {
-    pub(super) fn new(options: &ServerOptions) -> ElectionEnd {
-        ElectionEnd {
+impl ElectionPortState {
+    pub(super) fn new(options: &ServerOptions) -> ElectionPortState {
+        ElectionPortState {
             connections: Connections::new(&options.zab, options.rules.election),
             conns: OrdMap::new(),
             links: OrdMap::new(),
-            links_made: 0,
+            last_link_id: 0,
             dials: OrdMap::new(),
-            hops: VecDeque::new(),
-            hop_due: Monotonic::default(),
+            recv_queue: VecDeque::new(),
+            recv_due: Monotonic::default(),
         }
     }
 
-    pub(super) fn knows(&self, conn: Conn) -> bool {
+    pub(super) fn owns(&self, conn: Conn) -> bool {
         self.links.contains_key(&conn)
     }
 
     pub(super) fn accepted(&mut self, conn: Conn) {
-        self.enter(conn);
+        self.register(conn);
     }
 
-    fn enter(&mut self, conn: Conn) {
-        self.links_made += 1;
-        let link = Link(self.links_made);
+    fn register(&mut self, conn: Conn) {
+        self.last_link_id += 1;
+        let link = Link(self.last_link_id);
         self.conns.insert(link, conn);
         self.links.insert(conn, link);
     }
@@ -72,18 +70,19 @@ impl ElectionEnd {
 }
 
 impl ZooKeeperServer {
-    /// `sendqueue`: to oneself it loops back.
+    /// `sendqueue`: sends a notification, or loops it back if it is for this server.
     pub(super) fn notify(&mut self, to: Sid, notification: Notification, ctx: &mut Ctx<'_>) {
         if to == self.options.zab.me {
-            return self.hop(notification, ctx);
+            return self.queue_notification(notification, ctx);
         }
-        self.connect_with(ctx, |connections, out| connections.send(to, notification, out));
+        self.with_connections(ctx, |connections, out| connections.send(to, notification, out));
     }
 
-    /// `QuorumCnxManager#halt`: the next manager knows nothing of this one.
+    /// `QuorumCnxManager#halt`: closes all connections and discards the manager's state.
     pub(super) fn close_election_port(&mut self, ctx: &mut Ctx<'_>) {
         ctx.unlisten(ELECTION_PORT);
-        let mut halted = std::mem::replace(&mut self.election, ElectionEnd::new(&self.options));
+        let mut halted =
+            std::mem::replace(&mut self.election, ElectionPortState::new(&self.options));
         for (conn, timer) in halted.dials.into_values() {
             halted.links.remove(&conn);
             ctx.cancel(timer);
@@ -93,10 +92,10 @@ impl ZooKeeperServer {
     }
 
     pub(super) fn connect_all(&mut self, ctx: &mut Ctx<'_>) {
-        self.connect_with(ctx, Connections::connect_all);
+        self.with_connections(ctx, Connections::connect_all);
     }
 
-    fn connect_with(
+    fn with_connections(
         &mut self,
         ctx: &mut Ctx<'_>,
         act: impl FnOnce(&mut Connections, &mut Outbox<Effect>),
@@ -109,7 +108,7 @@ impl ZooKeeperServer {
                     let process = self.options.process(to).expect("a voter has a process");
                     let conn = ctx.connect::<ElectionPort>(process, ELECTION_PORT);
                     let timer = ctx.arm(within, Tag::with(kind::DIAL, u64::from(to.0)));
-                    self.election.enter(conn);
+                    self.election.register(conn);
                     self.election.dials.insert(to, (conn, timer));
                 }
                 Effect::Hello(link) => {
@@ -136,7 +135,7 @@ impl ZooKeeperServer {
         }
     }
 
-    pub(super) fn election_event(&mut self, conn: Conn, event: ConnEvent, ctx: &mut Ctx<'_>) {
+    pub(super) fn on_election_event(&mut self, conn: Conn, event: ConnEvent, ctx: &mut Ctx<'_>) {
         let Some(link) = self.election.links.get(&conn).copied() else { return };
         match event {
             ConnEvent::Connected => {
@@ -144,21 +143,27 @@ impl ZooKeeperServer {
                 if let Some((_, timer)) = self.election.dials.remove(&to) {
                     ctx.cancel(timer);
                 }
-                self.connect_with(ctx, |connections, out| connections.dialled(to, link, out));
+                self.with_connections(ctx, |connections, out| connections.dialled(to, link, out));
             }
             ConnEvent::Message(slot) => match ctx.take::<ElectionPort>(slot) {
-                ElectionMessage::Hello(_, shown)
-                    if mutation!("zab/no-election-auth", !self.options.admits(shown), false) =>
+                ElectionMessage::Hello(_, principal)
+                    if mutation!(
+                        "zab/no-election-auth",
+                        !self.options.admits(principal),
+                        false
+                    ) =>
                 {
                     self.election.forget(conn);
                     ctx.close(conn);
                 }
                 ElectionMessage::Hello(from, _) => {
-                    self.connect_with(ctx, |connections, out| connections.hello(from, link, out));
+                    self.with_connections(ctx, |connections, out| {
+                        connections.hello(from, link, out)
+                    });
                 }
                 ElectionMessage::Notification(notification) => {
                     if self.election.connections.sender(link).is_some() {
-                        self.hop(notification, ctx);
+                        self.queue_notification(notification, ctx);
                     }
                 }
             },
@@ -169,7 +174,7 @@ impl ZooKeeperServer {
             | ConnEvent::Closed => {
                 self.election.forget(conn);
                 if let Some(to) = self.election.dialled(conn) {
-                    self.dial_ended(to, ctx);
+                    self.on_dial_failed(to, ctx);
                 }
                 self.election.connections.lost(link);
             }
@@ -178,33 +183,33 @@ impl ZooKeeperServer {
     }
 
     /// `cnxTimeout`.
-    pub(super) fn dial_timed_out(&mut self, to: u64, ctx: &mut Ctx<'_>) {
+    pub(super) fn on_dial_timeout(&mut self, to: u64, ctx: &mut Ctx<'_>) {
         let to = Sid(u32::try_from(to).expect("a sid was put in"));
         if let Some((conn, _)) = self.election.dials.get(&to).copied() {
             self.election.forget(conn);
             ctx.abort(conn);
-            self.dial_ended(to, ctx);
+            self.on_dial_failed(to, ctx);
         }
     }
 
-    fn dial_ended(&mut self, to: Sid, ctx: &mut Ctx<'_>) {
+    fn on_dial_failed(&mut self, to: Sid, ctx: &mut Ctx<'_>) {
         if let Some((_, timer)) = self.election.dials.remove(&to) {
             ctx.cancel(timer);
         }
-        self.connect_with(ctx, |connections, out| connections.dial_failed(to, out));
+        self.with_connections(ctx, |connections, out| connections.dial_failed(to, out));
     }
 
-    /// Through the receiver's threads, in order.
-    fn hop(&mut self, notification: Notification, ctx: &mut Ctx<'_>) {
+    /// Delays a notification as the receiver's threads do, preserving order.
+    fn queue_notification(&mut self, notification: Notification, ctx: &mut Ctx<'_>) {
         let now = ctx.now().monotonic;
-        let due = now + self.span(HOP, self.options.spans.hop, ctx);
-        self.election.hop_due = self.election.hop_due.max(due);
-        self.election.hops.push_back(notification);
-        ctx.arm(self.election.hop_due.since(now), Tag::new(kind::HOP));
+        let due = now + self.sample_delay(HOP, self.options.spans.hop, ctx);
+        self.election.recv_due = self.election.recv_due.max(due);
+        self.election.recv_queue.push_back(notification);
+        ctx.arm(self.election.recv_due.since(now), Tag::new(kind::HOP));
     }
 
-    pub(super) fn hop_over(&mut self, ctx: &mut Ctx<'_>) {
-        if let Some(notification) = self.election.hops.pop_front() {
+    pub(super) fn deliver_notification(&mut self, ctx: &mut Ctx<'_>) {
+        if let Some(notification) = self.election.recv_queue.pop_front() {
             self.run(zab::Input::Notification(notification), ctx);
         }
     }

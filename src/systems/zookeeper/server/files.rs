@@ -1,9 +1,8 @@
-//! Files: a server's volume as records, and the protocol's view of it.
+//! A server's log, snapshot, epoch and dynamic configuration files, and the protocol's view of
+//! them.
 //!
-//! Here: `log.N`, `snapshot.N`, `acceptedEpoch`, `currentEpoch`, the dynamic file.
-//! Never here: when they are written.
-//! Modelled on: ZooKeeper 3.8.4 `FileTxnLog`, `FileSnap`, `QuorumPeer#writeLongToFile`.
-//! Left out: checksums, torn records (a torn tail reads as the end of the file).
+//! Follows ZooKeeper 3.8.4 `FileTxnLog`, `FileSnap` and `QuorumPeer#writeLongToFile`. Checksums and
+//! torn records are not modelled: a torn tail reads as the end of the file.
 
 use std::sync::Arc;
 
@@ -13,13 +12,12 @@ use crate::engine::volume::{FileName, Record};
 use crate::protocols::zab::{Epoch, Logged, Views, Volume, Zxid};
 use crate::protocols::zookeeper::{DataTree, SessionTxn};
 
-/// The file `acceptedEpoch`.
 pub(super) const ACCEPTED_EPOCH: FileName = FileName("acceptedEpoch", 0);
-/// The file `currentEpoch`.
 pub(super) const CURRENT_EPOCH: FileName = FileName("currentEpoch", 0);
-/// `currentEpoch.tmp`, which is renamed over the other: one that stays is never newer than that.
+/// Renamed over `currentEpoch`. After a completed write, a leftover copy is never the newer of the
+/// two.
 pub(super) const CURRENT_EPOCH_TMP: FileName = FileName("currentEpoch.tmp", 0);
-/// `zoo.cfg.dynamic.VERSION` and `zoo.cfg.dynamic.next`, as one.
+/// Stands for both `zoo.cfg.dynamic.VERSION` and `zoo.cfg.dynamic.next`.
 pub(super) const DYNAMIC: FileName = FileName("zoo.cfg.dynamic", 0);
 /// `preAllocSize`: a log file's size on disk.
 const PREALLOCATED_BYTES: u64 = 64 * 1024 * 1024;
@@ -30,8 +28,8 @@ pub(super) const fn log(first: Zxid) -> FileName {
 }
 
 /// The snapshot of a zxid.
-pub(super) const fn snapshot(of: Zxid) -> FileName {
-    FileName("snapshot", of.0)
+pub(super) const fn snapshot(zxid: Zxid) -> FileName {
+    FileName("snapshot", zxid.0)
 }
 
 /// A record of a log file.
@@ -44,7 +42,6 @@ impl Record for LogRecord {
     }
 }
 
-/// A snapshot.
 #[derive(Clone)]
 pub(super) struct SnapshotRecord(pub(super) DataTree);
 
@@ -64,24 +61,23 @@ impl Record for EpochRecord {
     }
 }
 
-/// The configurations.
 #[derive(Clone)]
 pub(super) struct ViewsRecord(pub(super) Views);
 
 impl Record for ViewsRecord {
     fn bytes(&self) -> u32 {
-        60 * self.0.last_seen.voters.0.count_ones() // a line for each
+        60 * self.0.last_seen.voters.0.count_ones() // one line per voter
     }
 }
 
-/// The volume, as reads see it now.
+/// A read-only view of the volume.
 pub(super) struct Files<'a, 'c> {
     pub(super) ctx: &'a Ctx<'c>,
     pub(super) snapshot_size_factor: Millionths,
 }
 
 impl Files<'_, '_> {
-    /// The newest snapshot that can be read: one whose bytes were lost is passed over.
+    /// The newest readable snapshot. Snapshots whose contents were lost are skipped.
     fn newest(&self, up_to: Option<Zxid>) -> Option<(Zxid, &DataTree)> {
         let names = self.ctx.files("snapshot");
         let within = |name: &FileName| up_to.is_none_or(|newest| name.1 <= newest.0);
@@ -91,7 +87,7 @@ impl Files<'_, '_> {
         })
     }
 
-    /// Log files from the one that holds `zxid` on.
+    /// The log files, starting with the one that holds `zxid`.
     fn logs_from(&self, zxid: Zxid) -> Vec<FileName> {
         let names = self.ctx.files("log");
         let holds = names.iter().rposition(|name| name.1 <= zxid.0).unwrap_or(0);
@@ -103,14 +99,14 @@ impl Files<'_, '_> {
         files.flat_map(|file| file.iter()).map(|record| &record.0)
     }
 
-    /// Whether a start meets a record with a wrong checksum: upstream's reader takes only an end of
-    /// the file for the end of a log.
+    /// Whether recovery would hit a checksum error. Upstream only accepts end-of-file as the end of
+    /// a log.
     pub(super) fn are_damaged(&self) -> bool {
         let from = self.newest(None).map_or(Zxid::ZERO, |(zxid, _)| zxid);
         self.logs_from(from).into_iter().any(|log| self.ctx.is_damaged(log))
     }
 
-    /// Bytes that a start reads: the newest snapshot and the log after it.
+    /// The bytes read at startup: the newest snapshot and the log after it.
     pub(super) fn start_bytes(&self) -> u64 {
         let (zxid, state) = self.newest(None).map_or((Zxid::ZERO, 0), |(z, s)| (z, s.bytes()));
         let names = self.logs_from(zxid);
@@ -118,21 +114,21 @@ impl Files<'_, '_> {
         state + logged
     }
 
-    /// How many records each file from `keep` on may keep: what TRUNC cuts.
-    pub(super) fn cuts(&self, keep: Zxid) -> Vec<(FileName, usize)> {
-        let mut cut = false;
-        let mut cuts = Vec::new();
+    /// The files that TRUNC to `keep` shortens, each with the number of records that remain.
+    pub(super) fn truncations(&self, keep: Zxid) -> Vec<(FileName, usize)> {
+        let mut truncated = false;
+        let mut truncations = Vec::new();
         for name in self.logs_from(keep) {
             let Some(file) = self.ctx.records::<LogRecord>(name) else { continue };
             let beyond = file.iter().position(|record| keep < record.0.zxid);
-            if cut {
-                cuts.push((name, 0));
+            if truncated {
+                truncations.push((name, 0));
             } else if let Some(first) = beyond {
-                cut = true;
-                cuts.push((name, first));
+                truncated = true;
+                truncations.push((name, first));
             }
         }
-        cuts
+        truncations
     }
 }
 
@@ -180,7 +176,7 @@ impl Volume<DataTree> for Files<'_, '_> {
         self.ctx.has_room()
     }
 
-    /// Who brings up a new server runs `zkServer-initialize.sh` first.
+    /// Assumes that the operator runs `zkServer-initialize.sh` before the first start.
     fn is_meant_to_be_empty(&self) -> bool {
         self.ctx.starts() == 1
     }

@@ -1,13 +1,10 @@
-//! Inspection: what the history hears of a server's state and of its promises.
+//! Records a server's state, promises and acknowledgements in the history, for the checkers.
 //!
-//! Here: the tree in memory beside the one that the volume would rebuild; epochs promised, entries
-//! confirmed.
-//! Never here: whether these are as they should be.
-//! Modelled on: ZooKeeper 3.8.4 `DataTree#serialize`, the admin server's `dump`.
+//! Comparable to ZooKeeper 3.8.4 `DataTree#serialize` and the admin server's `dump`.
 
 use crate::engine::ctx::Ctx;
 use crate::engine::digest::name_hash;
-use crate::history::{ContentHash, Fact, ObjectName, Position, SessionName, Term};
+use crate::history::{ContentHash, HistoryEvent, ObjectName, Position, SessionName, Term};
 use crate::protocols::zab::{Epoch, Peer, ToLeader, ToLearner, Zxid};
 use crate::protocols::zookeeper::{DataTree, SessionId};
 
@@ -16,80 +13,89 @@ use super::files::Files;
 use super::roles::Serving;
 
 impl ZooKeeperServer {
-    fn tell_tree(&self, of: &Peer<DataTree>, stored: bool, ctx: &mut Ctx<'_>) {
-        let position = Position(of.database().last_processed().0);
-        let content = ContentHash(of.database().tree().digest());
-        ctx.note(Fact::State { resource: self.options.log, position, content, stored });
+    fn record_tree(&self, peer: &Peer<DataTree>, stored: bool, ctx: &mut Ctx<'_>) {
+        let position = Position(peer.database().last_processed().0);
+        let content = ContentHash(peer.database().tree().digest());
+        ctx.record(HistoryEvent::State { resource: self.options.log, position, content, stored });
     }
 
-    /// The tree in memory. A leader's after each commit is what all others are held against.
-    pub(super) fn tell_held(&self, ctx: &mut Ctx<'_>) {
-        self.peer.iter().for_each(|peer| self.tell_tree(peer, false, ctx));
-        self.tell_voters(ctx);
+    /// Records the in-memory tree. Replicas are compared with the leader's tree after each commit.
+    pub(super) fn record_memory_state(&self, ctx: &mut Ctx<'_>) {
+        self.peer.iter().for_each(|peer| self.record_tree(peer, false, ctx));
+        self.record_voters(ctx);
     }
 
-    /// Who votes, in the eyes of a server that serves. A reign may begin with other voters.
-    pub(super) fn tell_voters(&self, ctx: &mut Ctx<'_>) {
+    /// Records the voters known to a serving server. They may change at the start of an epoch.
+    pub(super) fn record_voters(&self, ctx: &mut Ctx<'_>) {
         if let Some(resource) = self.options.voters
             && let Serving::AsLeader(epoch) | Serving::AsLearner(epoch) = self.serving
             && let Some(views) = self.peer.as_ref().and_then(|peer| peer.views())
         {
             let position = Position(self.last_processed().max(Zxid::of(epoch, 0)).0);
             let content = ContentHash(views.committed.voters.0);
-            ctx.note(Fact::State { resource, position, content, stored: false });
+            ctx.record(HistoryEvent::State { resource, position, content, stored: false });
         }
     }
 
-    /// That, and what the next start would rebuild, whatever rule it goes by. A later snapshot
-    /// hides what is wrong with it, so the end of a run is too late to ask.
-    pub(super) fn tell_held_and_stored(&self, ctx: &mut Ctx<'_>) {
+    /// Records the in-memory tree and the tree that a restart would recover. This cannot wait for
+    /// the end of the run, because a later snapshot would hide a discrepancy.
+    pub(super) fn record_memory_and_disk_state(&self, ctx: &mut Ctx<'_>) {
         let files = Files { ctx, snapshot_size_factor: self.options.snapshot_size_factor };
         let restarted = Peer::recover(self.options.zab.clone(), self.options.rules, &files);
-        self.tell_held(ctx);
-        self.tell_tree(&restarted, true, ctx);
+        self.record_memory_state(ctx);
+        self.record_tree(&restarted, true, ctx);
     }
 
-    /// All that is there, once a run is over.
-    pub(super) fn tell_state(&self, ctx: &mut Ctx<'_>) {
+    /// Records the full state, including ephemeral owners, at the end of a run.
+    pub(super) fn record_final_state(&self, ctx: &mut Ctx<'_>) {
         let Some(peer) = &self.peer else { return };
-        self.tell_held_and_stored(ctx);
+        self.record_memory_and_disk_state(ctx);
         let resource = self.options.log;
         let tree = peer.database().tree();
         for (path, owner) in tree.owned() {
             let object = ObjectName(name_hash(path.as_str()));
             let known = tree.session_timeout(owner).is_some();
-            ctx.note(Fact::Owned { resource, object, session: SessionName(owner.0), known });
+            ctx.record(HistoryEvent::Owned {
+                resource,
+                object,
+                session: SessionName(owner.0),
+                known,
+            });
         }
     }
 
-    /// The tree was not built entry by entry: from here on it is.
-    pub(super) fn tell_restored(&self, ctx: &mut Ctx<'_>) {
+    /// Records that the tree was restored as a whole. Later entries are applied one by one.
+    pub(super) fn record_restored(&self, ctx: &mut Ctx<'_>) {
         let (resource, position) = (self.options.log, Position(self.last_processed().0));
-        ctx.note(Fact::Restored { resource, position });
-        self.tell_held_and_stored(ctx);
+        ctx.record(HistoryEvent::Restored { resource, position });
+        self.record_memory_and_disk_state(ctx);
     }
 
-    /// A leader keeps the epoch that it proposes: the first LEADERINFO says that it has.
-    pub(super) fn tell_proposed(&mut self, packet: &ToLearner<DataTree>, ctx: &mut Ctx<'_>) {
+    /// Records the leader's own promise of its epoch when it sends the first LEADERINFO.
+    pub(super) fn record_proposed_epoch(
+        &mut self,
+        packet: &ToLearner<DataTree>,
+        ctx: &mut Ctx<'_>,
+    ) {
         if let ToLearner::LeaderInfo { epoch } = packet
             && !std::mem::replace(&mut self.proposed, true)
         {
-            self.tell_promised(*epoch, ctx);
+            self.record_promise(*epoch, ctx);
         }
     }
 
-    /// What a learner tells its leader binds it.
-    pub(super) fn tell_acknowledged(&self, packet: ToLeader, ctx: &mut Ctx<'_>) {
+    /// Records the promise or durability claim that a learner's packet makes.
+    pub(super) fn record_ack(&self, packet: ToLeader, ctx: &mut Ctx<'_>) {
         match packet {
             ToLeader::AckEpoch { current_epoch: Some(_), .. } => {
                 // The learner itself may have ended in the same step.
                 let (accepted, _) = self.peer.as_ref().expect("it speaks for one").epochs();
-                self.tell_promised(accepted, ctx);
+                self.record_promise(accepted, ctx);
             }
-            // Without `forceSync` nobody claims that anything is on a disk.
+            // Without `forceSync`, an ACK does not claim durability.
             ToLeader::Ack { zxid } if 0 < zxid.counter() && self.options.force_sync => {
                 let (resource, term) = (self.options.log, self.term());
-                ctx.note(Fact::Confirmed { resource, term, position: Position(zxid.0) });
+                ctx.record(HistoryEvent::Confirmed { resource, term, position: Position(zxid.0) });
             }
             ToLeader::AckEpoch { .. }
             | ToLeader::Ack { .. }
@@ -98,16 +104,16 @@ impl ZooKeeperServer {
         }
     }
 
-    /// Whoever leads says it, so that it is said once.
-    pub(super) fn tell_session_begun(&self, session: SessionId, ctx: &mut Ctx<'_>) {
+    /// Records a new session id. Only the leader does, so that it appears once.
+    pub(super) fn record_session_created(&self, session: SessionId, ctx: &mut Ctx<'_>) {
         if matches!(self.serving, Serving::AsLeader(_)) {
             let (resource, among) = (self.options.log, name_hash("session"));
-            ctx.note(Fact::Issued { resource, among, number: session.0 });
+            ctx.record(HistoryEvent::Issued { resource, among, number: session.0 });
         }
     }
 
-    fn tell_promised(&self, epoch: Epoch, ctx: &mut Ctx<'_>) {
+    fn record_promise(&self, epoch: Epoch, ctx: &mut Ctx<'_>) {
         let (resource, term) = (self.options.log, Term(u64::from(epoch.0)));
-        ctx.note(Fact::Promised { resource, term });
+        ctx.record(HistoryEvent::Promised { resource, term });
     }
 }

@@ -1,10 +1,8 @@
-//! Server: the ZooKeeper server process around ZAB and the replicated state.
+//! The ZooKeeper server process, which connects ZAB and the data tree to sockets, timers and the
+//! disk.
 //!
-//! Here: the parts of the process, its inputs, its timers.
-//! Never here: decisions of the protocol (`protocols::zab`) or of the tree
-//! (`protocols::zookeeper`).
-//! Modelled on: ZooKeeper 3.8.4 `QuorumPeerMain`, `QuorumPeer`; its threads are one here, but for
-//! the log's, whose fsync is asynchronous.
+//! Follows ZooKeeper 3.8.4 `QuorumPeerMain` and `QuorumPeer`. All threads are merged into one,
+//! except that the log's fsync is asynchronous.
 
 mod clients;
 mod disk;
@@ -21,9 +19,9 @@ use std::sync::Arc;
 use crate::collections::OrdMap;
 use crate::engine::Pings;
 use crate::engine::ctx::Ctx;
-use crate::engine::dice::Purpose;
 use crate::engine::distributions::Latency;
 use crate::engine::process::{Conn, ConnEvent, Input, Process, Tag, Timer};
+use crate::engine::rng::Purpose;
 use crate::engine::time::SimDuration;
 use crate::mutation;
 use crate::protocols::Outbox;
@@ -35,10 +33,10 @@ use super::api::CLIENT_PORT;
 use super::options::ServerOptions;
 use super::quorum_api::{ELECTION_PORT, ElectionPort, QUORUM_PORT};
 use clients::Clients;
-use disk::DiskEnd;
-use election_port::ElectionEnd;
+use disk::DiskState;
+use election_port::ElectionPortState;
 use files::Files;
-use quorum_port::QuorumEnd;
+use quorum_port::QuorumPortState;
 use roles::Serving;
 
 const START: Purpose = Purpose::named("zk/start");
@@ -48,8 +46,8 @@ const CONNECT: Purpose = Purpose::named("zk/first-connect");
 const START_SERVER: Purpose = Purpose::named("zk/start-server");
 const HOP: Purpose = Purpose::named("zk/election-hop");
 const ROLL: Purpose = Purpose::named("zk/snap-count");
-/// A start whose sync of the log has failed tries again so much later. No release syncs there.
-const SYNC_AGAIN: SimDuration = SimDuration::from_secs(1);
+/// The delay before retrying a failed log sync at startup. No upstream release syncs there.
+const SYNC_RETRY_DELAY: SimDuration = SimDuration::from_secs(1);
 
 /// Kinds of tags.
 mod kind {
@@ -72,29 +70,29 @@ mod kind {
     pub(super) const LOG: u32 = 16;
 }
 
-/// One server of an ensemble. Its volume is all that survives.
+/// One server of an ensemble. Only its volume survives a restart.
 #[derive(Clone)]
 pub struct ZooKeeperServer {
     options: Arc<ServerOptions>,
     /// None until the process has started and loaded.
     peer: Option<Box<Peer<DataTree>>>,
     timers: OrdMap<zab::Timer, Timer>,
-    /// Of the role that begins or ends: bind, load, start, shut down.
-    stage: Timer,
+    /// The timer of the current role transition: bind, load, start or shut down.
+    transition_timer: Timer,
     serving: Serving,
-    /// Whether it has proposed the epoch of the reign that it begins.
+    /// Whether this leader has proposed its new epoch.
     proposed: bool,
-    /// The last transaction of the history that it led with, the last time that it led.
+    /// The last zxid of the history with which this server most recently became leader.
     led_from: Zxid,
-    election: ElectionEnd,
-    quorum: QuorumEnd,
-    disk: DiskEnd,
+    election: ElectionPortState,
+    quorum: QuorumPortState,
+    disk: DiskState,
     clients: Clients,
-    /// Draws so far that this incarnation made for its own spans.
-    spans_drawn: u64,
-    /// What the protocol hears when the present input is done with.
+    /// The number of random samples taken by this incarnation.
+    sample_count: u64,
+    /// Protocol inputs to deliver after the current one.
     follow_ups: VecDeque<zab::Input<DataTree>>,
-    /// Empty between two steps: room for what the protocol asks.
+    /// A reusable buffer for protocol effects. Empty between steps.
     outbox: Outbox<zab::Effect<DataTree>>,
 }
 
@@ -102,32 +100,37 @@ impl ZooKeeperServer {
     /// A server that has not started.
     pub fn new(options: ServerOptions) -> ZooKeeperServer {
         ZooKeeperServer {
-            election: ElectionEnd::new(&options),
-            quorum: QuorumEnd::default(),
-            disk: DiskEnd::default(),
+            election: ElectionPortState::new(&options),
+            quorum: QuorumPortState::default(),
+            disk: DiskState::default(),
             clients: Clients::default(),
             peer: None,
             timers: OrdMap::new(),
-            stage: Timer::NONE,
-            serving: Serving::Nobody,
+            transition_timer: Timer::NONE,
+            serving: Serving::NotServing,
             proposed: false,
             led_from: Zxid::default(),
-            spans_drawn: 0,
+            sample_count: 0,
             follow_ups: VecDeque::new(),
             outbox: Outbox::default(),
             options: Arc::new(options),
         }
     }
 
-    /// A span of this incarnation's work, drawn anew; longer on a busy machine.
-    fn span(&mut self, purpose: Purpose, of: Latency, ctx: &mut Ctx<'_>) -> SimDuration {
-        self.spans_drawn += 1;
-        let ordinal = u64::from(ctx.starts()) << 32 | self.spans_drawn;
-        let alone = of.of(ctx.dice(purpose, ordinal).first());
-        ctx.stretched(alone)
+    /// Samples a processing delay, scaled by the host's load.
+    fn sample_delay(
+        &mut self,
+        purpose: Purpose,
+        latency: Latency,
+        ctx: &mut Ctx<'_>,
+    ) -> SimDuration {
+        self.sample_count += 1;
+        let ordinal = u64::from(ctx.starts()) << 32 | self.sample_count;
+        let unloaded = latency.of(ctx.random(purpose, ordinal).first());
+        ctx.stretched(unloaded)
     }
 
-    /// The JVM is up: read the volume.
+    /// Starts reading the volume once the JVM is up.
     #[cold]
     fn load(&mut self, ctx: &mut Ctx<'_>) {
         if self.options.rules.disk.log_synced_at_start {
@@ -139,12 +142,12 @@ impl ZooKeeperServer {
         ctx.read(bytes, Tag::new(kind::LOAD));
     }
 
-    /// The volume is read: into the first election.
+    /// Recovers the peer from the volume and starts the first election.
     #[cold]
-    fn loaded(&mut self, ctx: &mut Ctx<'_>) {
-        // What it read may be on no disk, and a new file behind it could leave a hole.
+    fn on_loaded(&mut self, ctx: &mut Ctx<'_>) {
+        // The log just read may not be durable, so starting a new file could leave a hole.
         if mutation!("zab/ignore-startup-sync", self.disk.has_unflushed(), false) {
-            ctx.arm(SYNC_AGAIN, Tag::new(kind::START));
+            ctx.arm(SYNC_RETRY_DELAY, Tag::new(kind::START));
             return;
         }
         let files = Files { ctx, snapshot_size_factor: self.options.snapshot_size_factor };
@@ -158,7 +161,7 @@ impl ZooKeeperServer {
         }
         let is_new = ctx.files("snapshot").is_empty() && ctx.files("log").is_empty();
         if is_new {
-            self.first_files(&peer, ctx);
+            self.create_initial_files(&peer, ctx);
         }
         let server = u8::try_from(self.options.zab.me.0).expect("myid is at most 255");
         let boot_ms = ctx.now().monotonic.as_nanos() / 1_000_000;
@@ -167,35 +170,35 @@ impl ZooKeeperServer {
         ctx.listen::<ElectionPort>(ELECTION_PORT);
         peer.start(&mut self.outbox);
         self.peer = Some(Box::new(peer));
-        self.tell_held(ctx);
+        self.record_memory_state(ctx);
         self.perform(ctx);
     }
 
-    /// `snapCount / 2` and a draw below that.
+    /// `snapCount / 2` plus a random number below that.
     fn roll_after(&mut self, ctx: &Ctx<'_>) -> u64 {
         let half = self.options.zab.snap_count / 2;
-        self.spans_drawn += 1;
-        let ordinal = u64::from(ctx.starts()) << 32 | self.spans_drawn;
-        half + crate::engine::dice::below(ctx.dice(ROLL, ordinal).first(), half.max(1))
+        self.sample_count += 1;
+        let ordinal = u64::from(ctx.starts()) << 32 | self.sample_count;
+        half + crate::engine::rng::below(ctx.random(ROLL, ordinal).first(), half.max(1))
     }
 
-    /// One input of the protocol, and all that it asks for.
+    /// Delivers one input to the protocol and performs its effects.
     fn run(&mut self, input: zab::Input<DataTree>, ctx: &mut Ctx<'_>) {
-        self.disk.under(self.term()); // before a role may end in this step
+        self.disk.set_term(self.term()); // before a role may end in this step
         let Some(peer) = &mut self.peer else { return };
         let files = Files { ctx, snapshot_size_factor: self.options.snapshot_size_factor };
         peer.begin(files.ctx.now().monotonic, input, &files, &mut self.outbox);
         self.perform(ctx);
-        while self.go_on(ctx) {}
+        while self.advance(ctx) {}
     }
 
-    /// The next transaction, and what it lets through.
-    fn go_on(&mut self, ctx: &mut Ctx<'_>) -> bool {
+    /// Processes the leader's next durable transaction. Returns false if there is none.
+    fn advance(&mut self, ctx: &mut Ctx<'_>) -> bool {
         let Some(peer) = &mut self.peer else { return false };
         let files = Files { ctx, snapshot_size_factor: self.options.snapshot_size_factor };
-        let goes_on = peer.go_on(files.ctx.now().monotonic, &files, &mut self.outbox);
+        let advanced = peer.advance(files.ctx.now().monotonic, &files, &mut self.outbox);
         self.perform(ctx);
-        goes_on
+        advanced
     }
 
     fn run_follow_ups(&mut self, ctx: &mut Ctx<'_>) {
@@ -204,45 +207,47 @@ impl ZooKeeperServer {
         }
     }
 
-    fn arm(&mut self, timer: zab::Timer, span: SimDuration, ctx: &mut Ctx<'_>) {
+    fn arm(&mut self, timer: zab::Timer, delay: SimDuration, ctx: &mut Ctx<'_>) {
         if let Some(armed) = self.timers.get_mut(&timer) {
             ctx.cancel(*armed);
         }
         let armed = match timer {
-            zab::Timer::Poll => ctx.arm(span, Tag::new(kind::POLL)),
-            zab::Timer::Leader => ctx.arm(span, Tag::new(kind::LEADER_WAIT)),
-            zab::Timer::HalfTick => self.arm_half_tick(span, ctx),
+            zab::Timer::Poll => ctx.arm(delay, Tag::new(kind::POLL)),
+            zab::Timer::Leader => ctx.arm(delay, Tag::new(kind::LEADER_WAIT)),
+            zab::Timer::HalfTick => self.arm_half_tick(delay, ctx),
             zab::Timer::Handler(link) => {
                 let tag = Tag::with(kind::HANDLER, link.0);
                 let leader = self.peer.as_ref().and_then(|peer| peer.leader());
                 let pinged = leader.is_some_and(|leader| leader.active_learner(link).is_some());
-                if pinged { ctx.arm_watch_of_pings(span, tag) } else { ctx.arm(span, tag) }
+                if pinged { ctx.arm_watch_of_pings(delay, tag) } else { ctx.arm(delay, tag) }
             }
             zab::Timer::Learner => {
                 let tag = Tag::new(kind::LEARNER);
                 let learner = self.peer.as_ref().and_then(|peer| peer.learner());
                 let pinged = learner.is_some_and(|learner| learner.following());
-                if pinged { ctx.arm_watch_of_pings(span, tag) } else { ctx.arm(span, tag) }
+                if pinged { ctx.arm_watch_of_pings(delay, tag) } else { ctx.arm(delay, tag) }
             }
-            zab::Timer::Log => ctx.arm(span, Tag::new(kind::LOG)),
+            zab::Timer::Log => ctx.arm(delay, Tag::new(kind::LOG)),
         };
         self.timers.insert(timer, armed);
     }
 
-    /// Each other half tick begins a round of PINGs that leaves the leader as it was.
-    fn arm_half_tick(&self, span: SimDuration, ctx: &mut Ctx<'_>) -> Timer {
+    /// Every second half tick starts a round of PINGs that leaves the leader's state unchanged, so
+    /// it can be fast-forwarded.
+    fn arm_half_tick(&self, delay: SimDuration, ctx: &mut Ctx<'_>) -> Timer {
         let tag = Tag::new(kind::HALF_TICK);
         let leader = self.peer.as_ref().and_then(|peer| peer.leader());
         if leader.is_some_and(|leader| !leader.tick_skip) {
-            return ctx.arm_quietly(span, tag);
+            return ctx.arm_quietly(delay, tag);
         }
         let settings = &self.options.zab;
         let longest = self.clients.tracker.as_ref().map(|tracker| tracker.longest());
-        // By then every session that nobody keeps alive is closed, and every silence noticed.
+        // Long enough for every abandoned session to expire and every unresponsive learner to time
+        // out.
         let remembered = settings.sync_time().max(longest.unwrap_or_default());
         let on: Vec<Conn> = self.quorum.learners().collect();
         let remembered = remembered + settings.tick.times(2);
-        ctx.arm_pings(span, tag, Pings { on: &on, remembered, apart: false })
+        ctx.arm_pings(delay, tag, Pings { on: &on, remembered, apart: false })
     }
 
     fn disarm(&mut self, timer: zab::Timer, ctx: &mut Ctx<'_>) {
@@ -251,7 +256,7 @@ impl ZooKeeperServer {
         }
     }
 
-    fn protocol_timer(&mut self, timer: zab::Timer, ctx: &mut Ctx<'_>) {
+    fn on_protocol_timer(&mut self, timer: zab::Timer, ctx: &mut Ctx<'_>) {
         self.timers.remove(&timer);
         let delivered = self.election.connections.delivered();
         self.run(zab::Input::Timer { timer, delivered }, ctx);
@@ -260,20 +265,20 @@ impl ZooKeeperServer {
     fn on_timer(&mut self, tag: Tag, ctx: &mut Ctx<'_>) {
         match tag.kind {
             kind::START => self.load(ctx),
-            kind::HOP => self.hop_over(ctx),
-            kind::DIAL => self.dial_timed_out(tag.arg, ctx),
+            kind::HOP => self.deliver_notification(ctx),
+            kind::DIAL => self.on_dial_timeout(tag.arg, ctx),
             kind::BIND => self.bind_quorum_port(ctx),
-            kind::LEADER_LOAD => self.leader_loaded(ctx),
+            kind::LEADER_LOAD => self.on_leader_loaded(ctx),
             kind::START_SERVER => self.run(zab::Input::ServerStarted, ctx),
             kind::SHUTDOWN => self.run(zab::Input::ShutDown, ctx),
             kind::SWEEP => self.sweep(ctx),
             kind::CONNECT => self.connect_to_leader(tag.arg, ctx),
-            kind::POLL => self.protocol_timer(zab::Timer::Poll, ctx),
-            kind::LEADER_WAIT => self.protocol_timer(zab::Timer::Leader, ctx),
-            kind::HALF_TICK => self.protocol_timer(zab::Timer::HalfTick, ctx),
-            kind::HANDLER => self.protocol_timer(zab::Timer::Handler(Link(tag.arg)), ctx),
-            kind::LEARNER => self.protocol_timer(zab::Timer::Learner, ctx),
-            kind::LOG => self.protocol_timer(zab::Timer::Log, ctx),
+            kind::POLL => self.on_protocol_timer(zab::Timer::Poll, ctx),
+            kind::LEADER_WAIT => self.on_protocol_timer(zab::Timer::Leader, ctx),
+            kind::HALF_TICK => self.on_protocol_timer(zab::Timer::HalfTick, ctx),
+            kind::HANDLER => self.on_protocol_timer(zab::Timer::Handler(Link(tag.arg)), ctx),
+            kind::LEARNER => self.on_protocol_timer(zab::Timer::Learner, ctx),
+            kind::LOG => self.on_protocol_timer(zab::Timer::Log, ctx),
             other => unreachable!("no timer has kind {other}"),
         }
     }
@@ -283,33 +288,33 @@ impl Process for ZooKeeperServer {
     fn step(&mut self, input: Input, ctx: &mut Ctx<'_>) {
         match input {
             Input::Started => {
-                let span = self.span(START, self.options.spans.start, ctx);
-                ctx.arm(span, Tag::new(kind::START));
+                let delay = self.sample_delay(START, self.options.spans.start, ctx);
+                ctx.arm(delay, Tag::new(kind::START));
             }
             Input::Timer(tag) => self.on_timer(tag, ctx),
-            Input::Disk(tag, _) if tag.kind == kind::LOAD => self.loaded(ctx),
-            Input::Disk(tag, outcome) => self.written(tag.arg, outcome, ctx),
+            Input::Disk(tag, _) if tag.kind == kind::LOAD => self.on_loaded(ctx),
+            Input::Disk(tag, outcome) => self.on_write_done(tag.arg, outcome, ctx),
             Input::Connection(conn, event) => {
                 if let ConnEvent::Accepted { port, from } = event {
                     match port {
                         ELECTION_PORT => self.election.accepted(conn),
-                        QUORUM_PORT => self.learner_accepted(conn, ctx),
-                        CLIENT_PORT => self.client_accepted(conn, from, ctx),
+                        QUORUM_PORT => self.on_learner_accepted(conn, ctx),
+                        CLIENT_PORT => self.on_client_accepted(conn, from, ctx),
                         other => unreachable!("nobody listens on {other:?}"),
                     }
-                } else if self.election.knows(conn) {
-                    self.election_event(conn, event, ctx);
-                } else if self.quorum.knows(conn) {
-                    self.quorum_event(conn, event, ctx);
-                } else if self.clients.knows(conn) {
-                    self.client_event(conn, event, ctx);
+                } else if self.election.owns(conn) {
+                    self.on_election_event(conn, event, ctx);
+                } else if self.quorum.owns(conn) {
+                    self.on_quorum_event(conn, event, ctx);
+                } else if self.clients.owns(conn) {
+                    self.on_client_event(conn, event, ctx);
                 } else if let ConnEvent::Message(slot) = event {
-                    ctx.discard(slot); // of a connection that was closed in this instant
+                    ctx.discard(slot); // the connection has just been closed
                 }
             }
             Input::Admin(slot) => {
                 ctx.take::<Inspection>(slot);
-                self.tell_state(ctx);
+                self.record_final_state(ctx);
             }
             Input::Granted(_) | Input::Flow(..) => {}
         }

@@ -1,43 +1,41 @@
-//! Pipeline: a request's way from a client through the leader to every server's tree.
+//! The request pipeline: session touches, preparation, commits, responses, watches and session
+//! expiry.
 //!
-//! Here: touches, preparation at the leader, the wait behind writes, answers, watches, expiry.
-//! Never here: agreement, what a transaction does.
-//! Modelled on: ZooKeeper 3.8.4 `LeaderRequestProcessor`, `FollowerRequestProcessor`,
-//! `PrepRequestProcessor`, `FinalRequestProcessor`, `SessionTrackerImpl`.
+//! Follows ZooKeeper 3.8.4 `LeaderRequestProcessor`, `FollowerRequestProcessor`,
+//! `PrepRequestProcessor`, `FinalRequestProcessor` and `SessionTrackerImpl`.
 
 use std::sync::Arc;
 
 use crate::engine::ctx::Ctx;
 use crate::engine::process::{Conn, Tag};
 use crate::engine::time::SimDuration;
-use crate::history::{ContentHash, Fact, Position, Term};
+use crate::history::{ContentHash, HistoryEvent, Position, Term};
 use crate::protocols::zab::{self, Link, Logged};
 use crate::protocols::zookeeper::{
     Answer, Applied, Change, Code, Cxid, Op, Owner, Prepared, Request, SessionId, SessionTracker,
     SessionTxn, Source, Txn,
 };
 use crate::systems::zookeeper::api::{ZkClient, ZkMessage};
-use crate::systems::zookeeper::marks;
 use crate::systems::zookeeper::quorum_api::QuorumMessage;
+use crate::systems::zookeeper::tracepoints;
 use crate::systems::zookeeper::translate;
 
 use super::roles::Serving;
 use super::{ZooKeeperServer, kind};
 
-/// What a request that waits will be answered with.
+/// What the server needs in order to respond to a queued request.
 #[derive(Clone, Debug)]
-pub(super) enum Asked {
+pub(super) enum PendingRequest {
     /// A connection whose session is being created.
     CreateSession(Conn),
-    /// A numbered request.
+    /// A request with its xid.
     Request(Conn, u32, Request),
-    /// A ping.
     Ping(Conn),
     /// A request that the leader refuses without a transaction.
     Refused(Conn, u32, Code),
-    /// At the leader: a write that a learner forwarded, or the end of an expired session. Nobody is
-    /// answered here, but a session that moves to this server waits behind it.
-    Elsewhere,
+    /// A forwarded write or session expiry on the leader. It gets no local response, but a session
+    /// that moves to this server waits behind it.
+    Remote,
 }
 
 impl ZooKeeperServer {
@@ -45,8 +43,8 @@ impl ZooKeeperServer {
         self.peer.as_ref().map_or(zab::Zxid::ZERO, |peer| peer.database().last_processed())
     }
 
-    /// A request on a client's connection: it keeps the session alive, and a session that is
-    /// closing has it dropped without a word.
+    /// Keeps the connection's session alive. Returns `None` if the request must be dropped
+    /// silently, for example because the session is closing.
     fn touch(&mut self, conn: Conn, ctx: &Ctx<'_>) -> Option<SessionId> {
         let client = self.clients.conns.get(&conn).filter(|client| client.ready)?;
         let (session, timeout) = (client.session?, client.timeout);
@@ -63,63 +61,71 @@ impl ZooKeeperServer {
 
     pub(super) fn request(&mut self, conn: Conn, xid: u32, request: Request, ctx: &mut Ctx<'_>) {
         let Some(session) = self.touch(conn, ctx) else { return };
-        let asked = Asked::Request(conn, xid, request.clone());
-        self.submit((session, Cxid(xid)), request, asked, ctx);
+        let pending = PendingRequest::Request(conn, xid, request.clone());
+        self.submit((session, Cxid(xid)), request, pending, ctx);
     }
 
     pub(super) fn ping(&mut self, conn: Conn, ctx: &mut Ctx<'_>) {
         let Some(session) = self.touch(conn, ctx) else { return };
-        self.submit((session, Cxid(0)), Request::Ping, Asked::Ping(conn), ctx);
+        self.submit((session, Cxid(0)), Request::Ping, PendingRequest::Ping(conn), ctx);
     }
 
-    /// Into the chain of this server's role.
+    /// Submits a request to the processor chain of the current role.
     pub(super) fn submit(
         &mut self,
         (session, cxid): (SessionId, Cxid),
         request: Request,
-        asked: Asked,
+        pending: PendingRequest,
         ctx: &mut Ctx<'_>,
     ) {
         match self.serving {
-            Serving::Nobody => {}
+            Serving::NotServing => {}
             Serving::AsLeader(_) => {
                 let source = Source { session, cxid, owner: Owner::Leader };
                 match self.prepare(source, &request, ctx) {
                     Some(Prepared::Propose(txn)) => {
-                        self.wait(session, Some(cxid), asked, ctx);
+                        self.enqueue(session, Some(cxid), pending, ctx);
                         self.run(zab::Input::Propose(Arc::new(txn)), ctx);
                     }
-                    Some(Prepared::Pass) => self.wait(session, None, asked, ctx),
+                    Some(Prepared::Pass) => self.enqueue(session, None, pending, ctx),
                     Some(Prepared::Refused(code)) => {
-                        let asked = match asked {
-                            Asked::Request(conn, xid, _) => Asked::Refused(conn, xid, code),
-                            Asked::CreateSession(_)
-                            | Asked::Ping(_)
-                            | Asked::Refused(..)
-                            | Asked::Elsewhere => asked,
+                        let pending = match pending {
+                            PendingRequest::Request(conn, xid, _) => {
+                                PendingRequest::Refused(conn, xid, code)
+                            }
+                            PendingRequest::CreateSession(_)
+                            | PendingRequest::Ping(_)
+                            | PendingRequest::Refused(..)
+                            | PendingRequest::Remote => pending,
                         };
-                        self.wait(session, None, asked, ctx);
+                        self.enqueue(session, None, pending, ctx);
                     }
                     None => {}
                 }
             }
             Serving::AsLearner(_) => {
                 let write = request.needs_commit(true).then_some(cxid);
-                self.wait(session, write, asked, ctx);
+                self.enqueue(session, write, pending, ctx);
                 if write.is_some() {
-                    self.send_up(QuorumMessage::Request { session, cxid, request }, ctx);
+                    self.send_to_leader(QuorumMessage::Request { session, cxid, request }, ctx);
                 }
             }
         }
     }
 
-    fn wait(&mut self, session: SessionId, write: Option<Cxid>, asked: Asked, ctx: &mut Ctx<'_>) {
-        if let Some(asked) = self.clients.commit.submit(session, write, asked) {
-            self.answer(asked, ctx);
+    fn enqueue(
+        &mut self,
+        session: SessionId,
+        write: Option<Cxid>,
+        pending: PendingRequest,
+        ctx: &mut Ctx<'_>,
+    ) {
+        if let Some(pending) = self.clients.commit.submit(session, write, pending) {
+            self.answer_locally(pending, ctx);
         }
     }
 
-    /// `PrepRequestProcessor`. None: this server does not broadcast (any more).
+    /// `PrepRequestProcessor`. Returns `None` unless this server is the serving leader.
     fn prepare(&mut self, source: Source, request: &Request, ctx: &Ctx<'_>) -> Option<Prepared> {
         let peer = self.peer.as_mut()?;
         let zxid = peer.next_zxid()?;
@@ -127,15 +133,15 @@ impl ZooKeeperServer {
         if let Request::Write(Op::Reconfig(change)) = request
             && let Some(views) = peer.views()
         {
-            let in_step = peer.leader()?.in_step(self.options.zab.me);
-            return Some(change.prepare(source, tracker, (views, &in_step)));
+            let synced_servers = peer.leader()?.synced_servers(self.options.zab.me);
+            return Some(change.prepare(source, tracker, (views, &synced_servers)));
         }
         let (now, tree) = (ctx.now().monotonic, peer.database_mut().tree_mut());
         Some(self.clients.prep.prepare(source, request, zxid, (now, tree, tracker)))
     }
 
-    /// A learner's client asks for something that the leader must prepare, or for a `sync()`.
-    pub(super) fn forwarded(
+    /// Handles a write or `sync()` forwarded by a learner.
+    pub(super) fn on_forwarded_request(
         &mut self,
         (session, cxid): (SessionId, Cxid),
         request: &Request,
@@ -149,31 +155,31 @@ impl ZooKeeperServer {
                 let after = leader.last_proposed();
                 self.clients.syncs.entry(after).or_default().push((link, session, cxid));
             } else {
-                self.send_down(link, QuorumMessage::Synced { session, cxid }, ctx);
+                self.send_to_learner(link, QuorumMessage::Synced { session, cxid }, ctx);
             }
             return;
         }
-        self.propose_for_others(source, request, ctx);
+        self.propose_remote(source, request, ctx);
     }
 
-    /// `ProposalRequestProcessor`: what no client of this server asked for is queued all the same.
-    fn propose_for_others(&mut self, source: Source, request: &Request, ctx: &mut Ctx<'_>) {
+    /// `ProposalRequestProcessor`: requests without a local client enter the commit queue too.
+    fn propose_remote(&mut self, source: Source, request: &Request, ctx: &mut Ctx<'_>) {
         if let Some(Prepared::Propose(txn)) = self.prepare(source, request, ctx) {
-            self.wait(source.session, Some(source.cxid), Asked::Elsewhere, ctx);
+            self.enqueue(source.session, Some(source.cxid), PendingRequest::Remote, ctx);
             self.run(zab::Input::Propose(Arc::new(txn)), ctx);
         }
     }
 
-    /// The leader's SYNC came, behind all the commits it stands for.
-    pub(super) fn synced(&mut self, session: SessionId, cxid: Cxid, ctx: &mut Ctx<'_>) {
+    /// Handles the leader's SYNC, which arrives after all the commits that it covers.
+    pub(super) fn on_synced(&mut self, session: SessionId, cxid: Cxid, ctx: &mut Ctx<'_>) {
         let released = self.clients.commit.committed(session, cxid);
-        for asked in released.answered.into_iter().chain(released.reads) {
-            self.answer(asked, ctx);
+        for pending in released.answered.into_iter().chain(released.reads) {
+            self.answer_locally(pending, ctx);
         }
     }
 
-    /// A learner's report.
-    pub(super) fn touched(&mut self, sessions: &[(SessionId, SimDuration)], ctx: &Ctx<'_>) {
+    /// Touches the sessions that a learner reported.
+    pub(super) fn on_touch_report(&mut self, sessions: &[(SessionId, SimDuration)], ctx: &Ctx<'_>) {
         if let Some(tracker) = &mut self.clients.tracker {
             for (session, timeout) in sessions {
                 tracker.touch(*session, *timeout, ctx.now().monotonic);
@@ -181,7 +187,8 @@ impl ZooKeeperServer {
         }
     }
 
-    /// At the leader: whether the session lives; it then belongs to `owner`. No quorum is asked.
+    /// On the leader, checks that the session is live and moves it to `owner`. This needs no
+    /// quorum.
     pub(super) fn revalidate(
         &mut self,
         session: SessionId,
@@ -197,65 +204,65 @@ impl ZooKeeperServer {
         valid
     }
 
-    pub(super) fn ask_revalidation(
+    pub(super) fn request_revalidation(
         &self,
         session: SessionId,
         timeout: SimDuration,
         ctx: &mut Ctx<'_>,
     ) {
-        self.send_up(QuorumMessage::Revalidate { session, timeout }, ctx);
+        self.send_to_leader(QuorumMessage::Revalidate { session, timeout }, ctx);
     }
 
-    /// `FinalRequestProcessor`: the tree has changed. Watches first, then the answer, then the
-    /// reads that waited behind it.
-    pub(super) fn committed(
+    /// `FinalRequestProcessor`: after a commit, fires watches, responds, then answers the reads
+    /// queued behind it.
+    pub(super) fn on_committed(
         &mut self,
         logged: &Logged<Arc<SessionTxn>>,
         applied: Applied,
         ctx: &mut Ctx<'_>,
     ) {
-        self.note_commit(logged, ctx);
+        self.record_commit(logged, ctx);
         let zxid = logged.zxid;
         for (watcher, change) in self.clients.watches.trigger(&applied.changes) {
-            if let Some(conn) = self.clients.of_watcher.get(&watcher).copied() {
-                tell(conn, &change, ctx);
+            if let Some(conn) = self.clients.conn_by_watcher.get(&watcher).copied() {
+                send_watch_event(conn, &change, ctx);
             }
         }
         let (session, cxid) = (logged.txn.session, logged.txn.cxid);
         self.account_session(session, &logged.txn.txn);
         self.clients.prep.applied(zxid);
         let released = self.clients.commit.committed(session, cxid);
-        if let Some(asked) = released.answered {
-            self.reply(asked, applied.answer, ctx);
+        if let Some(pending) = released.answered {
+            self.reply(pending, applied.answer, ctx);
         }
-        for asked in released.reads {
-            self.answer(asked, ctx);
+        for pending in released.reads {
+            self.answer_locally(pending, ctx);
         }
         if matches!(logged.txn.txn, Txn::CreateSession { .. }) {
-            self.tell_session_begun(session, ctx);
+            self.record_session_created(session, ctx);
         }
         if matches!(logged.txn.txn, Txn::CloseSession { .. }) {
             if self.clients.tracker.is_some() {
-                ctx.mark(marks::CLOSE_SESSION_APPLIED.mark());
+                ctx.tracepoint(tracepoints::CLOSE_SESSION_APPLIED.tracepoint());
             }
-            if let Some(conn) = self.clients.of_session.get(&session).copied() {
+            if let Some(conn) = self.clients.conn_by_session.get(&session).copied() {
                 self.close_client(conn, ctx);
             }
         }
         for (link, session, cxid) in self.clients.syncs.remove(&zxid).unwrap_or_default() {
-            self.send_down(link, QuorumMessage::Synced { session, cxid }, ctx);
+            self.send_to_learner(link, QuorumMessage::Synced { session, cxid }, ctx);
         }
     }
 
-    fn note_commit(&self, logged: &Logged<Arc<SessionTxn>>, ctx: &mut Ctx<'_>) {
+    fn record_commit(&self, logged: &Logged<Arc<SessionTxn>>, ctx: &mut Ctx<'_>) {
         let (resource, term) = (self.options.log, self.term());
         let position = Position(logged.zxid.0);
         let content = ContentHash(logged.txn.content());
         if matches!(self.serving, Serving::AsLeader(_)) {
-            ctx.note(Fact::Acknowledged { resource, term, position, content });
-            self.tell_held(ctx);
+            ctx.record(HistoryEvent::Acknowledged { resource, term, position, content });
+            self.record_memory_state(ctx);
         }
-        ctx.note(Fact::Applied { resource, term, position, content });
+        ctx.record(HistoryEvent::Applied { resource, term, position, content });
     }
 
     fn account_session(&mut self, session: SessionId, txn: &Txn) {
@@ -281,48 +288,52 @@ impl ZooKeeperServer {
         }
     }
 
-    /// `FinalRequestProcessor`: every answer tells the last transaction of the tree, also that of
-    /// an earlier one.
-    fn reply(&mut self, asked: Asked, result: Result<Answer, Code>, ctx: &mut Ctx<'_>) {
-        match asked {
-            Asked::CreateSession(conn) => self.session_answered(conn, true, ctx),
-            Asked::Request(conn, ..) if result == Err(Code::SessionMoved) => {
+    /// `FinalRequestProcessor`: every response carries the tree's last zxid, even for an earlier
+    /// transaction.
+    fn reply(&mut self, pending: PendingRequest, result: Result<Answer, Code>, ctx: &mut Ctx<'_>) {
+        match pending {
+            PendingRequest::CreateSession(conn) => self.send_connect_response(conn, true, ctx),
+            PendingRequest::Request(conn, ..) if result == Err(Code::SessionMoved) => {
                 self.close_client(conn, ctx);
             }
-            Asked::Request(conn, xid, _) => {
-                if self.clients.knows(conn) {
+            PendingRequest::Request(conn, xid, _) => {
+                if self.clients.owns(conn) {
                     let (zxid, result) = (self.last_processed().0, translate::result(result));
                     let reply = ZkMessage::Reply { xid, zxid, result };
                     ctx.send::<ZkClient>(conn, reply);
                 }
             }
-            Asked::Ping(_) | Asked::Refused(..) => self.answer(asked, ctx),
-            Asked::Elsewhere => {}
+            PendingRequest::Ping(_) | PendingRequest::Refused(..) => {
+                self.answer_locally(pending, ctx)
+            }
+            PendingRequest::Remote => {}
         }
     }
 
-    /// Answers what needs no transaction, out of this server's own tree.
-    fn answer(&mut self, asked: Asked, ctx: &mut Ctx<'_>) {
-        match asked {
-            Asked::Request(conn, xid, request) => {
+    /// Answers a request that needs no transaction from the local tree.
+    fn answer_locally(&mut self, pending: PendingRequest, ctx: &mut Ctx<'_>) {
+        match pending {
+            PendingRequest::Request(conn, xid, request) => {
                 if let Some(result) = self.read(conn, &request, ctx) {
-                    self.reply(Asked::Request(conn, xid, request), result, ctx);
+                    self.reply(PendingRequest::Request(conn, xid, request), result, ctx);
                 }
             }
-            Asked::Ping(conn) => {
-                if self.clients.knows(conn) {
+            PendingRequest::Ping(conn) => {
+                if self.clients.owns(conn) {
                     ctx.send::<ZkClient>(conn, ZkMessage::Pong);
                 }
             }
-            Asked::Refused(conn, xid, code) => {
-                let request = Request::Ping; // whatever it was
-                self.reply(Asked::Request(conn, xid, request), Err(code), ctx);
+            PendingRequest::Refused(conn, xid, code) => {
+                let request = Request::Ping; // placeholder, unused
+                self.reply(PendingRequest::Request(conn, xid, request), Err(code), ctx);
             }
-            Asked::CreateSession(_) | Asked::Elsewhere => unreachable!("it is a transaction"),
+            PendingRequest::CreateSession(_) | PendingRequest::Remote => {
+                unreachable!("it is a transaction")
+            }
         }
     }
 
-    /// None: the connection is gone.
+    /// Executes a read. Returns `None` if the connection has closed.
     fn read(
         &mut self,
         conn: Conn,
@@ -338,13 +349,13 @@ impl ZooKeeperServer {
                 if let Serving::AsLeader(epoch) = self.serving {
                     let (resource, term) = (self.options.log, Term(u64::from(epoch.0)));
                     let position = Position(self.last_processed().0);
-                    ctx.note(Fact::RoleServed { resource, term, position });
+                    ctx.record(HistoryEvent::RoleServed { resource, term, position });
                 }
                 Some(result)
             }
             Request::SetWatches(set) => {
                 for change in self.clients.watches.set_watches(watcher, set, tree) {
-                    tell(conn, &change, ctx);
+                    send_watch_event(conn, &change, ctx);
                 }
                 Some(Ok(Answer::Done))
             }
@@ -352,26 +363,26 @@ impl ZooKeeperServer {
         }
     }
 
-    /// A new leader: every session of the table gets its full time-out.
+    /// Starts session tracking on a new leader. Every session gets its full timeout.
     pub(super) fn begin_tracking(&mut self, ctx: &mut Ctx<'_>) {
         let Some(peer) = &self.peer else { return };
         let sessions: Vec<_> = peer.database().tree().sessions().collect();
         let now = ctx.now().monotonic;
         let (rules, tick) = (self.options.sessions, self.options.zab.tick);
         let tracker = SessionTracker::new(rules, tick, now, sessions);
-        let span = tracker.until_sweep(now);
+        let delay = tracker.until_sweep(now);
         self.clients.tracker = Some(tracker);
-        self.clients.sweep = Some(ctx.arm_watch_of_pings(span, Tag::new(kind::SWEEP)));
+        self.clients.sweep = Some(ctx.arm_watch_of_pings(delay, Tag::new(kind::SWEEP)));
     }
 
-    /// The tracker's thread: each bucket that is due, in turn.
+    /// Expires the sessions of every due bucket.
     pub(super) fn sweep(&mut self, ctx: &mut Ctx<'_>) {
         let now = ctx.now().monotonic;
         loop {
             let Some(tracker) = &mut self.clients.tracker else { return };
-            let span = tracker.until_sweep(now);
-            if !span.is_zero() {
-                self.clients.sweep = Some(ctx.arm_watch_of_pings(span, Tag::new(kind::SWEEP)));
+            let delay = tracker.until_sweep(now);
+            if !delay.is_zero() {
+                self.clients.sweep = Some(ctx.arm_watch_of_pings(delay, Tag::new(kind::SWEEP)));
                 return;
             }
             for session in tracker.sweep(now) {
@@ -381,15 +392,15 @@ impl ZooKeeperServer {
     }
 
     fn expire(&mut self, session: SessionId, ctx: &mut Ctx<'_>) {
-        ctx.mark(marks::SESSION_EXPIRED.mark());
+        ctx.tracepoint(tracepoints::SESSION_EXPIRED.tracepoint());
         let SessionId(id) = session;
         let fields = [id >> 56, id >> 16 & 0xff_ffff_ffff, id & 0xffff, 0];
-        ctx.note(Fact::Noted { name: marks::EXPIRED.note(), fields });
+        ctx.record(HistoryEvent::Noted { name: tracepoints::EXPIRED.event_name(), fields });
         let source = Source { session, cxid: Cxid(0), owner: Owner::Leader };
-        self.propose_for_others(source, &Request::Write(Op::CloseSession), ctx);
+        self.propose_remote(source, &Request::Write(Op::CloseSession), ctx);
     }
 }
 
-fn tell(conn: Conn, change: &Change, ctx: &mut Ctx<'_>) {
+fn send_watch_event(conn: Conn, change: &Change, ctx: &mut Ctx<'_>) {
     ctx.send::<ZkClient>(conn, translate::notification(change));
 }

@@ -1,8 +1,6 @@
-//! Quorum port: a leader's learners, and a learner's connection to its leader.
+//! Connections between a leader and its learners. Routes each packet to ZAB or to session handling.
 //!
-//! Here: links to connections, which packet is the log's and which the sessions'.
-//! Never here: what a packet makes the protocol do.
-//! Modelled on: ZooKeeper 3.8.4 `LearnerHandler#run`, `Learner#processPacket`.
+//! Follows ZooKeeper 3.8.4 `LearnerHandler#run` and `Learner#processPacket`.
 
 use crate::collections::OrdMap;
 use crate::engine::ctx::Ctx;
@@ -10,26 +8,26 @@ use crate::engine::process::{Conn, ConnEvent, Slot, Tag};
 use crate::mutation;
 use crate::protocols::zab::{self, Link, Sid, ToLeader, ToLearner};
 use crate::protocols::zookeeper::{DataTree, Owner};
-use crate::systems::registry::MarkSpec;
-use crate::systems::zookeeper::marks;
+use crate::systems::registry::TracepointSpec;
 use crate::systems::zookeeper::quorum_api::{QUORUM_PORT, QuorumMessage, QuorumPort};
+use crate::systems::zookeeper::tracepoints;
 
 use super::{CONNECT, ZooKeeperServer, kind};
 
-/// Both ends of the quorum port. All volatile.
+/// The volatile state of the quorum port, for both roles.
 #[derive(Clone, Default)]
-pub(super) struct QuorumEnd {
-    /// To the leader; whether it is up.
+pub(super) struct QuorumPortState {
+    /// The connection to the leader, and whether it is established.
     upstream: Option<(Conn, bool)>,
-    /// The role has tried to connect.
+    /// Whether the current role has tried to connect.
     pub(super) dialled: bool,
     conns: OrdMap<Link, Conn>,
     links: OrdMap<Conn, Link>,
-    links_made: u64,
+    last_link_id: u64,
 }
 
-impl QuorumEnd {
-    pub(super) fn knows(&self, conn: Conn) -> bool {
+impl QuorumPortState {
+    pub(super) fn owns(&self, conn: Conn) -> bool {
         self.links.contains_key(&conn) || self.is_upstream(conn)
     }
 
@@ -44,13 +42,14 @@ impl QuorumEnd {
 }
 
 impl ZooKeeperServer {
-    /// The first connect after an election waits for what is constructed before it.
+    /// Connects to the leader. The first attempt after an election is delayed by the follower's
+    /// setup time.
     pub(super) fn dial_leader(&mut self, to: Sid, ctx: &mut Ctx<'_>) {
         if self.quorum.dialled {
             return self.connect_to_leader(u64::from(to.0), ctx);
         }
-        let span = self.span(CONNECT, self.options.spans.connect, ctx);
-        self.stage = ctx.arm(span, Tag::with(kind::CONNECT, u64::from(to.0)));
+        let delay = self.sample_delay(CONNECT, self.options.spans.connect, ctx);
+        self.transition_timer = ctx.arm(delay, Tag::with(kind::CONNECT, u64::from(to.0)));
     }
 
     pub(super) fn connect_to_leader(&mut self, to: u64, ctx: &mut Ctx<'_>) {
@@ -61,30 +60,30 @@ impl ZooKeeperServer {
         self.quorum.upstream = Some((conn, false));
     }
 
-    pub(super) fn hang_up(&mut self, ctx: &mut Ctx<'_>) {
-        ctx.cancel(self.stage);
+    pub(super) fn disconnect_from_leader(&mut self, ctx: &mut Ctx<'_>) {
+        ctx.cancel(self.transition_timer);
         if let Some((conn, _)) = self.quorum.upstream.take() {
             ctx.close(conn);
         }
     }
 
     /// `connectToLeader` authenticates before the first packet.
-    pub(super) fn tell_leader(&self, packet: ToLeader, ctx: &mut Ctx<'_>) {
+    pub(super) fn send_packet_to_leader(&self, packet: ToLeader, ctx: &mut Ctx<'_>) {
         let is_first = matches!(packet, ToLeader::FollowerInfo { .. });
         let message = match self.options.auth.shows.filter(|_| is_first) {
             Some(principal) => QuorumMessage::Authenticated(packet, principal),
             None => QuorumMessage::Up(packet),
         };
-        self.send_up(message, ctx);
+        self.send_to_leader(message, ctx);
     }
 
-    pub(super) fn send_up(&self, message: QuorumMessage, ctx: &mut Ctx<'_>) {
+    pub(super) fn send_to_leader(&self, message: QuorumMessage, ctx: &mut Ctx<'_>) {
         if let Some((conn, true)) = self.quorum.upstream {
             ctx.send::<QuorumPort>(conn, message);
         }
     }
 
-    pub(super) fn send_down(&self, link: Link, message: QuorumMessage, ctx: &mut Ctx<'_>) {
+    pub(super) fn send_to_learner(&self, link: Link, message: QuorumMessage, ctx: &mut Ctx<'_>) {
         if let Some(conn) = self.quorum.conns.get(&link) {
             ctx.send::<QuorumPort>(*conn, message);
         }
@@ -97,7 +96,7 @@ impl ZooKeeperServer {
         }
     }
 
-    /// Connections whose handler has not begun go with the port.
+    /// Closes all learner connections, including those still in the backlog.
     pub(super) fn close_learners(&mut self, ctx: &mut Ctx<'_>) {
         let links: Vec<Link> = self.quorum.conns.keys().copied().collect();
         for link in links {
@@ -105,19 +104,19 @@ impl ZooKeeperServer {
         }
     }
 
-    pub(super) fn learner_accepted(&mut self, conn: Conn, ctx: &mut Ctx<'_>) {
-        self.quorum.links_made += 1;
-        let link = Link(self.quorum.links_made);
+    pub(super) fn on_learner_accepted(&mut self, conn: Conn, ctx: &mut Ctx<'_>) {
+        self.quorum.last_link_id += 1;
+        let link = Link(self.quorum.last_link_id);
         self.quorum.conns.insert(link, conn);
         self.quorum.links.insert(conn, link);
         self.run(zab::Input::LearnerConnected(link), ctx);
     }
 
-    pub(super) fn quorum_event(&mut self, conn: Conn, event: ConnEvent, ctx: &mut Ctx<'_>) {
+    pub(super) fn on_quorum_event(&mut self, conn: Conn, event: ConnEvent, ctx: &mut Ctx<'_>) {
         let link = self.quorum.links.get(&conn).copied();
         match (event, link) {
-            (ConnEvent::Message(slot), Some(link)) => self.learner_said(link, slot, ctx),
-            (ConnEvent::Message(slot), None) => self.leader_said(slot, ctx),
+            (ConnEvent::Message(slot), Some(link)) => self.on_learner_message(link, slot, ctx),
+            (ConnEvent::Message(slot), None) => self.on_leader_message(slot, ctx),
             (ConnEvent::Connected, _) => {
                 self.quorum.upstream = Some((conn, true));
                 self.run(zab::Input::LeaderConnected, ctx);
@@ -150,9 +149,9 @@ impl ZooKeeperServer {
         }
     }
 
-    fn learner_said(&mut self, link: Link, slot: Slot, ctx: &mut Ctx<'_>) {
+    fn on_learner_message(&mut self, link: Link, slot: Slot, ctx: &mut Ctx<'_>) {
         let message = ctx.take::<QuorumPort>(slot);
-        let (heard, shown) = match &message {
+        let (packet, principal) = match &message {
             QuorumMessage::Up(packet) => (*packet, None),
             QuorumMessage::Authenticated(packet, principal) => (*packet, Some(*principal)),
             QuorumMessage::Pong { .. }
@@ -162,28 +161,28 @@ impl ZooKeeperServer {
             | QuorumMessage::Revalidated { .. }
             | QuorumMessage::Synced { .. } => (ToLeader::Other, None),
         };
-        if matches!(heard, ToLeader::FollowerInfo { .. })
-            && mutation!("zab/no-quorum-auth", !self.options.admits(shown), false)
+        if matches!(packet, ToLeader::FollowerInfo { .. })
+            && mutation!("zab/no-quorum-auth", !self.options.admits(principal), false)
         {
             self.close_learner(link, ctx);
             return self.run(zab::Input::LearnerLost(link), ctx);
         }
-        self.run(zab::Input::LearnerPacket(link, heard), ctx);
+        self.run(zab::Input::LearnerPacket(link, packet), ctx);
         let active = self.peer.as_ref().and_then(|peer| peer.leader()?.active_learner(link));
         if active.is_none() {
             return;
         }
         match message {
             QuorumMessage::Pong { touched, .. } => {
-                self.put_off_silence(zab::Timer::Handler(link), ctx);
-                self.touched(&touched, ctx);
+                self.reset_read_timeout(zab::Timer::Handler(link), ctx);
+                self.on_touch_report(&touched, ctx);
             }
             QuorumMessage::Request { session, cxid, request } => {
-                self.forwarded((session, cxid), &request, link, ctx);
+                self.on_forwarded_request((session, cxid), &request, link, ctx);
             }
             QuorumMessage::Revalidate { session, timeout } => {
                 let valid = self.revalidate(session, timeout, Owner::Handler(link.0), ctx);
-                self.send_down(link, QuorumMessage::Revalidated { session, valid }, ctx);
+                self.send_to_learner(link, QuorumMessage::Revalidated { session, valid }, ctx);
             }
             QuorumMessage::Up(_)
             | QuorumMessage::Authenticated(..)
@@ -193,52 +192,52 @@ impl ZooKeeperServer {
         }
     }
 
-    /// A read's time-out counts from the last packet, and its timer looks when that came. With each
-    /// ping it is put off, so that it is where it was however long pings have rested.
-    pub(super) fn put_off_silence(&mut self, silence: zab::Timer, ctx: &mut Ctx<'_>) {
-        self.arm(silence, self.options.zab.sync_time(), ctx);
+    /// Restarts a read timeout. Doing so on every ping keeps the timer in the same phase, however
+    /// many pings were fast-forwarded.
+    pub(super) fn reset_read_timeout(&mut self, timer: zab::Timer, ctx: &mut Ctx<'_>) {
+        self.arm(timer, self.options.zab.sync_time(), ctx);
     }
 
-    fn leader_said(&mut self, slot: Slot, ctx: &mut Ctx<'_>) {
+    fn on_leader_message(&mut self, slot: Slot, ctx: &mut Ctx<'_>) {
         match ctx.take::<QuorumPort>(slot) {
             QuorumMessage::Down(packet) => {
-                if let Some(step) = step_of_sync(&packet) {
-                    ctx.mark(step.mark());
+                if let Some(step) = sync_tracepoint(&packet) {
+                    ctx.tracepoint(step.tracepoint());
                 }
                 if let ToLearner::Trunc { .. } = packet {
-                    ctx.mark(marks::TRUNCATING.mark());
+                    ctx.tracepoint(tracepoints::TRUNCATING.tracepoint());
                 }
                 self.run(zab::Input::LeaderPacket(packet), ctx);
             }
             QuorumMessage::Revalidated { session, valid } => {
-                self.other_of_leader(ctx);
-                self.revalidated(session, valid, ctx);
+                self.on_other_leader_packet(ctx);
+                self.on_revalidated(session, valid, ctx);
             }
             QuorumMessage::Synced { session, cxid } => {
-                self.other_of_leader(ctx);
-                self.synced(session, cxid, ctx);
+                self.on_other_leader_packet(ctx);
+                self.on_synced(session, cxid, ctx);
             }
             QuorumMessage::Up(_)
             | QuorumMessage::Authenticated(..)
             | QuorumMessage::Pong { .. }
             | QuorumMessage::Request { .. }
-            | QuorumMessage::Revalidate { .. } => self.other_of_leader(ctx),
+            | QuorumMessage::Revalidate { .. } => self.on_other_leader_packet(ctx),
         }
     }
 
-    fn other_of_leader(&mut self, ctx: &mut Ctx<'_>) {
+    fn on_other_leader_packet(&mut self, ctx: &mut Ctx<'_>) {
         let other: ToLearner<DataTree> = ToLearner::Other;
         self.run(zab::Input::LeaderPacket(other), ctx);
     }
 }
 
-/// What a packet begins at the learner.
-const fn step_of_sync(packet: &ToLearner<DataTree>) -> Option<MarkSpec> {
+/// The tracepoint that a packet triggers on the learner.
+const fn sync_tracepoint(packet: &ToLearner<DataTree>) -> Option<TracepointSpec> {
     match packet {
         ToLearner::Diff { .. } | ToLearner::Trunc { .. } | ToLearner::Snap { .. } => {
-            Some(marks::SYNCHRONIZING)
+            Some(tracepoints::SYNCHRONIZING)
         }
-        ToLearner::NewLeader { .. } => Some(marks::SYNCHRONIZED),
+        ToLearner::NewLeader { .. } => Some(tracepoints::SYNCHRONIZED),
         ToLearner::LeaderInfo { .. }
         | ToLearner::UpToDate
         | ToLearner::Proposal(_)

@@ -1,15 +1,13 @@
-//! Client calls about blocks: where data go, where they are, and what becomes of a failed pipeline.
+//! Client RPCs for block allocation, block locations and pipeline recovery.
 //!
-//! Here: which DataNodes a client is told, in which order.
-//! Never here: the way of a call to its answer (`super::super::client_calls`).
-//! Modelled on: Hadoop `FSNamesystem.getAdditionalBlock/getAdditionalDatanode/getBlockLocations`,
+//! Upstream: Hadoop `FSNamesystem.getAdditionalBlock/getAdditionalDatanode/getBlockLocations`,
 //! `DatanodeManager.sortLocatedBlocks` (3.4.1).
 
-use super::{Blocks, draws};
+use super::{Blocks, placement_sampler};
 use crate::clients::hadoop_ipc::RemoteException;
 use crate::engine::ctx::Ctx;
-use crate::engine::dice;
 use crate::engine::id::ProcessId;
+use crate::engine::rng;
 use crate::protocols::namenode::blocks::datanodes::DatanodeId;
 use crate::protocols::namenode::blocks::stored::BlockId;
 use crate::protocols::namenode::leases::Holder;
@@ -18,25 +16,25 @@ use crate::systems::hdfs::api::client_namenode::{
     ClientRequest, ClientResponse, LocatedBlock, NO_DATANODE, NOT_REPLICATED_YET,
 };
 use crate::systems::hdfs::api::data_transfer::{Allocated, Nodes};
-use crate::systems::hdfs::namenode::client_calls::{Answer, exception, path};
+use crate::systems::hdfs::namenode::client_calls::{CallResult, exception, path};
 
-const READ_ORDER: dice::Purpose = dice::Purpose::named("namenode/read-order");
+const READ_ORDER: rng::Purpose = rng::Purpose::named("namenode/read-order");
 
 impl Blocks {
     /// `chooseTarget4NewBlock`.
-    fn targets(
+    fn choose_targets(
         &mut self,
-        copies: usize,
+        replication: usize,
         writer: ProcessId,
         excluded: Nodes,
         ctx: &Ctx<'_>,
     ) -> Result<Nodes, RemoteException> {
         let excluded: Vec<DatanodeId> =
             excluded.iter().filter_map(|process| self.id_of(process)).collect();
-        let (writer, now) = (self.place_of(writer), ctx.now().monotonic);
+        let (writer, now) = (self.location_of(writer), ctx.now().monotonic);
         let chosen = {
-            let draw = &mut draws(&mut self.draws, ctx);
-            self.manager.place((copies, writer), &excluded, now, draw)
+            let draw = &mut placement_sampler(&mut self.sample_count, ctx);
+            self.manager.place((replication, writer), &excluded, now, draw)
         };
         let nodes: Nodes = chosen.into_iter().map(|id| self.process_of(id)).collect();
         if nodes.len() < self.options.replication_min.max(1) {
@@ -46,61 +44,66 @@ impl Blocks {
         }
     }
 
-    fn expect(&mut self, block: BlockId, nodes: Nodes) {
+    fn set_expected_locations(&mut self, block: BlockId, nodes: Nodes) {
         let nodes = nodes.iter().filter_map(|process| self.id_of(process)).collect();
         self.manager.expect(block, nodes);
     }
 
-    /// The writes of a client that concern its open file. The answer tells a block's DataNodes.
-    pub(in super::super) fn change(
+    /// Executes a write on a file that the client has open.
+    pub(in super::super) fn execute_write(
         &mut self,
         tree: &mut Namespace,
         (request, from, holder): (ClientRequest, ProcessId, Holder),
         log: &mut dyn FnMut(Change),
         ctx: &Ctx<'_>,
-    ) -> Answer {
-        let check_lease = |at| self.check_lease(&path(at), holder, tree);
+    ) -> CallResult {
+        let check_lease = |file| self.check_lease(&path(file), holder, tree);
         let done = match request {
-            ClientRequest::AddBlock { path: at, previous, copies, excluded } => {
-                check_lease(at)?;
-                if previous.is_some_and(|previous| !self.may_go_on(&path(at), previous, tree)) {
+            ClientRequest::AddBlock { path: file, previous, copies: replication, excluded } => {
+                check_lease(file)?;
+                if previous
+                    .is_some_and(|previous| !self.check_file_progress(&path(file), previous, tree))
+                {
                     return Err(RemoteException::Other(NOT_REPLICATED_YET));
                 }
-                let nodes = self.targets(copies.into(), from, excluded, ctx)?;
+                let nodes = self.choose_targets(replication.into(), from, excluded, ctx)?;
                 let is_open = |id: &BlockId| tree.blocks().get(*id).is_some_and(|b| !b.complete);
                 let done = previous.filter(is_open);
-                let block = tree.add_block(&path(at), previous, copies, log).map_err(exception)?;
+                let block =
+                    tree.add_block(&path(file), previous, replication, log).map_err(exception)?;
                 if let Some(done) = done {
                     self.manager.commit(done, self.options.replication_min);
                 }
                 let Allocated { block, generation } = block;
-                self.expect(block, nodes);
+                self.set_expected_locations(block, nodes);
                 let pool = self.setup.pool;
                 let located = LocatedBlock { pool, block, generation, nodes };
                 return Ok(ClientResponse::Located(located));
             }
-            ClientRequest::UpdateBlockForPipeline { path: at } => {
-                check_lease(at)?;
-                let generation = tree.next_generation(&path(at), log).map_err(exception)?;
+            ClientRequest::UpdateBlockForPipeline { path: file } => {
+                check_lease(file)?;
+                let generation = tree.next_generation(&path(file), log).map_err(exception)?;
                 return Ok(ClientResponse::GenerationStamp(generation));
             }
-            ClientRequest::UpdatePipeline { path: at, block, nodes } => {
-                check_lease(at)?;
-                self.expect(block.block, nodes);
-                tree.update_block(&path(at), block, log).map(|()| true)
+            ClientRequest::UpdatePipeline { path: file, block, nodes } => {
+                check_lease(file)?;
+                self.set_expected_locations(block.block, nodes);
+                tree.update_block(&path(file), block, log).map(|()| true)
             }
-            ClientRequest::AbandonBlock { path: at, block } => {
-                check_lease(at)?;
-                tree.abandon_block(&path(at), block, log).map(|()| true)
+            ClientRequest::AbandonBlock { path: file, block } => {
+                check_lease(file)?;
+                tree.abandon_block(&path(file), block, log).map(|()| true)
             }
-            // Its writer has not heard the first answer (HDFS-3031).
-            ClientRequest::Complete { path: at, last } if tree.is_closed_at(&path(at), last) => {
+            // A retry after the first response was lost (HDFS-3031).
+            ClientRequest::Complete { path: file, last }
+                if tree.is_closed_at(&path(file), last) =>
+            {
                 Ok(true)
             }
-            ClientRequest::Complete { path: at, .. } => {
-                check_lease(at)?;
-                match self.may_close(&path(at), tree) {
-                    true => tree.complete(&path(at), log).map(|()| true),
+            ClientRequest::Complete { path: file, .. } => {
+                check_lease(file)?;
+                match self.may_close(&path(file), tree) {
+                    true => tree.complete(&path(file), log).map(|()| true),
                     false => Ok(false),
                 }
             }
@@ -127,7 +130,7 @@ impl Blocks {
         done.map(ClientResponse::Done).map_err(exception)
     }
 
-    /// `checkLease`: only who holds a file open may go on with it.
+    /// `checkLease`: only the lease holder may modify an open file.
     fn check_lease(
         &self,
         path: &[Name],
@@ -135,12 +138,13 @@ impl Blocks {
         tree: &Namespace,
     ) -> Result<(), RemoteException> {
         let file = tree.lookup(path).ok_or(exception(Refusal::NotFound))?;
-        let is_its_own = self.leases.files().holder_of(file.id) == Some(holder);
-        if is_its_own { Ok(()) } else { Err(exception(Refusal::NotUnderConstruction)) }
+        let is_holder = self.leases.files().holder_of(file.id) == Some(holder);
+        if is_holder { Ok(()) } else { Err(exception(Refusal::NotUnderConstruction)) }
     }
 
-    /// `getAdditionalDatanode`: one more beside `existing`; none: there is nobody.
-    pub(in super::super) fn additional(
+    /// `getAdditionalDatanode`: picks one DataNode to add to `existing`. Empty if none is
+    /// available.
+    pub(in super::super) fn choose_additional(
         &mut self,
         existing: Nodes,
         excluded: Nodes,
@@ -151,16 +155,23 @@ impl Blocks {
         let excluded: Vec<DatanodeId> =
             excluded.iter().filter_map(|process| self.id_of(process)).collect();
         let (now, writer) =
-            (ctx.now().monotonic, self.place_of(existing.iter().next().unwrap_or_default()));
+            (ctx.now().monotonic, self.location_of(existing.iter().next().unwrap_or_default()));
         let datanodes = &self.manager.datanodes;
-        let more =
-            datanodes.choose((chosen, 1, writer), &excluded, now, &mut draws(&mut self.draws, ctx));
+        let more = datanodes.choose(
+            (chosen, 1, writer),
+            &excluded,
+            now,
+            &mut placement_sampler(&mut self.sample_count, ctx),
+        );
         more.into_iter().map(|at| self.process_of(at)).collect()
     }
 
-    /// `verifyReplication`: nobody may ask for fewer copies than a block needs to be complete.
-    pub(in super::super) fn verify_replication(&self, copies: u8) -> Result<(), RemoteException> {
-        let is_enough = self.options.replication_min <= usize::from(copies);
+    /// `verifyReplication`: rejects a replication factor below the minimum.
+    pub(in super::super) fn verify_replication(
+        &self,
+        replication: u8,
+    ) -> Result<(), RemoteException> {
+        let is_enough = self.options.replication_min <= usize::from(replication);
         if is_enough { Ok(()) } else { Err(RemoteException::Other("IOException")) }
     }
 
@@ -169,7 +180,7 @@ impl Blocks {
         self.leases.renew(Holder(client), ctx.now().monotonic);
     }
 
-    /// `getBlockLocations`, each block's nearest copies first. None: it is no file.
+    /// `getBlockLocations`, with the nearest replicas first. Returns `None` for a directory.
     pub(in super::super) fn locations(
         &self,
         inode: Inode,
@@ -180,24 +191,24 @@ impl Blocks {
         if inode.kind == Kind::Directory {
             return None;
         }
-        let reader = self.place_of(reader);
+        let reader = self.location_of(reader);
         let located = |block: BlockId| {
             let generation = namespace.blocks().get(block).map_or(0, |stored| stored.generation);
             let now = ctx.now().monotonic;
             let distance = |id: DatanodeId| {
-                let place = self.place_of(self.process_of(id));
-                let is_last =
+                let location = self.location_of(self.process_of(id));
+                let is_stale =
                     self.options.reads_stale_last && self.manager.datanodes.is_late(id, now);
-                2 + 3 * u8::from(is_last)
-                    - u8::from(place.host == reader.host)
-                    - u8::from(place.rack == reader.rack)
+                2 + 3 * u8::from(is_stale)
+                    - u8::from(location.host == reader.host)
+                    - u8::from(location.rack == reader.rack)
             };
             let mut draw = number << 8;
             let mut nodes: Vec<(u8, u64, ProcessId)> = Vec::new();
             for id in self.manager.locations(block) {
                 draw += 1;
                 let process = self.process_of(id);
-                nodes.push((distance(id), ctx.dice(READ_ORDER, draw).first(), process));
+                nodes.push((distance(id), ctx.random(READ_ORDER, draw).first(), process));
             }
             nodes.sort_unstable();
             let nodes = nodes.into_iter().map(|(_, _, process)| process).collect();
@@ -206,13 +217,13 @@ impl Blocks {
         Some(namespace.blocks().of(inode.id).map(located).collect())
     }
 
-    /// `checkFileProgress`: whether a file may get a block behind `previous`.
-    fn may_go_on(&self, path: &[Name], previous: BlockId, namespace: &Namespace) -> bool {
+    /// `checkFileProgress`: whether a block may be added after `previous`.
+    fn check_file_progress(&self, path: &[Name], previous: BlockId, namespace: &Namespace) -> bool {
         let Some(inode) = namespace.lookup(path) else { return true };
         namespace.blocks().of(inode.id).all(|id| previous <= id || !self.manager.is_committed(id))
     }
 
-    /// Whether every block of a file that is to be closed has copies enough, or has had them.
+    /// Whether every block of the file is complete or has reached minimum replication.
     fn may_close(&self, path: &[Name], namespace: &Namespace) -> bool {
         let Some(inode) = namespace.lookup(path) else { return true };
         let is_complete = |id| namespace.blocks().get(id).is_some_and(|block| block.complete);

@@ -1,9 +1,8 @@
-//! DataNode calls: registrations, heartbeats and reports, from a handler through the lock.
+//! Handles DataNode RPCs. Heartbeats take the namesystem read lock, and all other calls take the
+//! write lock.
 //!
-//! Here: what each call does to the record of copies, and its answer.
-//! Never here: calls of clients.
-//! Modelled on: Hadoop `NameNodeRpcServer`, `FSNamesystem.handleHeartbeat`,
-//! `BlockReportProcessingThread` (3.4.1): heartbeats share the lock, all else has it alone.
+//! Upstream: Hadoop `NameNodeRpcServer`, `FSNamesystem.handleHeartbeat`,
+//! `BlockReportProcessingThread` (3.4.1).
 
 use super::Blocks;
 use crate::clients::hadoop_ipc::RemoteException;
@@ -12,7 +11,7 @@ use crate::collections::OrdMap;
 use crate::engine::ctx::Ctx;
 use crate::engine::process::{Conn, ConnEvent, Port, Tag};
 use crate::engine::time::SimDuration;
-use crate::history::Fact;
+use crate::history::HistoryEvent;
 use crate::protocols::namenode::blocks::datanodes::DatanodeId;
 use crate::protocols::namenode::blocks::manager::Recount;
 use crate::protocols::namenode::blocks::redundancy::Order;
@@ -32,15 +31,14 @@ struct DatanodeCall {
     request: DatanodeRequest,
 }
 
-/// Calls between their handler and their answer.
 #[derive(Clone, Default)]
 pub(super) struct DatanodeCalls {
     server: Option<IpcServer<DatanodeProtocol>>,
-    under_way: OrdMap<u64, DatanodeCall>,
-    last: u64,
+    in_flight: OrdMap<u64, DatanodeCall>,
+    last_id: u64,
 }
 
-type Answer = Result<DatanodeResponse, RemoteException>;
+type CallResult = Result<DatanodeResponse, RemoteException>;
 
 impl Blocks {
     pub(in super::super) fn open_port(
@@ -53,7 +51,7 @@ impl Blocks {
         self.calls.server = Some(IpcServer::listen(port, threads.service_handlers, tag, ctx));
     }
 
-    /// `false`: no DataNode's.
+    /// Returns false if the connection is not from a DataNode.
     pub(in super::super) fn on_connection(
         &mut self,
         conn: Conn,
@@ -63,21 +61,22 @@ impl Blocks {
         self.calls.server.as_mut().is_some_and(|server| server.on_connection(conn, event, ctx))
     }
 
-    /// `handleHeartbeat`; the answer names the NameNode's state.
+    /// `handleHeartbeat`. The response includes the NameNode's HA state.
     fn heartbeat(
         &mut self,
         from: DatanodeId,
         (copies, wants_lease): (u32, bool),
-        (active, is_safe): ((bool, u64), bool),
+        (active, in_safe_mode): ((bool, u64), bool),
         ctx: &Ctx<'_>,
     ) -> DatanodeResponse {
         let now = ctx.now().monotonic;
-        if !self.manager.datanodes.beat(from, now) {
+        if !self.manager.datanodes.on_heartbeat(from, now) {
             let commands = vec![DatanodeCommand::Register];
             return DatanodeResponse::Heartbeat { active, lease: 0, commands };
         }
         let lease = if wants_lease { self.manager.datanodes.lease(from, now) } else { 0 };
-        let orders = if is_safe { Vec::new() } else { self.manager.orders(from, copies as usize) };
+        let orders =
+            if in_safe_mode { Vec::new() } else { self.manager.orders(from, copies as usize) };
         let command = |order| match order {
             Order::Copy { block, to } => {
                 DatanodeCommand::Transfer { block, to: self.process_of(to) }
@@ -94,7 +93,6 @@ impl Blocks {
 }
 
 impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
-    /// A handler may have taken a call.
     pub(in super::super) fn on_datanode_handler(&mut self, tag: Tag, ctx: &mut Ctx<'_>) {
         let blocks = self.blocks.as_mut().expect("the port is open");
         let server = blocks.calls.server.as_mut().expect("the port is open");
@@ -103,10 +101,10 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         };
         ctx.work(self.options.costs.call);
         let from = blocks.id_of(from).expect("only DataNodes of the nameservice call");
-        blocks.calls.last += 1;
-        let tag = Tag::with(tags::DATANODE_LOCK, blocks.calls.last);
+        blocks.calls.last_id += 1;
+        let tag = Tag::with(tags::DATANODE_LOCK, blocks.calls.last_id);
         let is_heartbeat = matches!(request, DatanodeRequest::SendHeartbeat { .. });
-        blocks.calls.under_way.insert(tag.arg, DatanodeCall { reply_to, from, request });
+        blocks.calls.in_flight.insert(tag.arg, DatanodeCall { reply_to, from, request });
         if is_heartbeat {
             ctx.acquire_shared(self.threads().namesystem, tag);
         } else {
@@ -114,21 +112,21 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         }
     }
 
-    /// The call has the namesystem lock.
+    /// Executes a call that has acquired the namesystem lock.
     pub(in super::super) fn on_datanode_locked(&mut self, number: u64, ctx: &mut Ctx<'_>) {
         let blocks = self.blocks.as_mut().expect("a call came in");
-        let call = blocks.calls.under_way.remove(&number).expect("it waited");
+        let call = blocks.calls.in_flight.remove(&number).expect("it waited");
         let DatanodeCall { reply_to, from, request } = call;
         let stored = self.namespace.blocks();
         let now = ctx.now().monotonic;
         let is_known = blocks.manager.datanodes.is_alive(from);
-        let answer: Answer = match request {
+        let result: CallResult = match request {
             DatanodeRequest::SendHeartbeat { copies, wants_lease } => {
                 let active = (self.state == HaState::Active, self.last_applied);
                 let state = (active, self.safe_mode.is_on());
-                let answer = blocks.heartbeat(from, (copies, wants_lease), state, ctx);
+                let result = blocks.heartbeat(from, (copies, wants_lease), state, ctx);
                 ctx.release_shared(self.threads().namesystem);
-                return self.answer_datanode(reply_to, Ok(answer), ctx);
+                return self.reply_to_datanode(reply_to, Ok(result), ctx);
             }
             DatanodeRequest::RegisterDatanode => {
                 blocks.manager.datanodes.register(from, now);
@@ -144,50 +142,52 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
                 }
             }
             DatanodeRequest::BlockReport { lease, all } => {
-                let copies = all
-                    .iter()
-                    .map(|one| stored.get(one.copy.block).map_or(1, |group| group.blocks as usize));
-                // Those whom a process stands for report together at a start, and later one by one.
-                let many = blocks.manager.datanodes.sites[from.index()].nodes.max(1) as usize;
-                let share = if self.safe_mode.is_on() { 1 } else { many };
-                ctx.work_on(blocks.work_of(copies.sum::<usize>() / share));
-                // Who was asked for it by hand has told all before.
+                let copies = all.iter().map(|reported| {
+                    stored.get(reported.copy.block).map_or(1, |group| group.blocks as usize)
+                });
+                // The DataNodes that one process represents report together at startup, and
+                // separately afterwards.
+                let represented_nodes =
+                    blocks.manager.datanodes.sites[from.index()].nodes.max(1) as usize;
+                let share = if self.safe_mode.is_on() { 1 } else { represented_nodes };
+                ctx.work_on(blocks.report_cost(copies.sum::<usize>() / share));
+                // A triggered report (lease 0) is never the first.
                 let is_first = lease != 0 && !blocks.manager.datanodes.has_reported(from);
                 let recount = blocks.manager.report(from, &all, stored);
                 blocks.manager.complete_reported(blocks.options.replication_min);
                 if !is_first && self.state == HaState::Active && !self.safe_mode.is_on() {
                     let (resource, holder) = (self.setup.resource, blocks.process_of(from));
                     let Recount { copies, counted } = recount;
-                    ctx.note(Fact::Recounted { resource, holder, copies, counted });
+                    ctx.record(HistoryEvent::Recounted { resource, holder, copies, counted });
                 }
                 Ok(DatanodeResponse::Done)
             }
             DatanodeRequest::BlockReceivedAndDeleted(events) => {
-                ctx.work_on(blocks.work_of(events.len()));
+                ctx.work_on(blocks.report_cost(events.len()));
                 blocks.manager.events(from, &events, stored);
                 blocks.manager.complete_reported(blocks.options.replication_min);
                 Ok(DatanodeResponse::Done)
             }
             DatanodeRequest::CommitBlockSynchronization(recovered) => {
-                self.end_recovery(recovered, ctx);
+                self.commit_block_synchronization(recovered, ctx);
                 Ok(DatanodeResponse::Done)
             }
         };
         ctx.release(self.threads().namesystem);
-        self.answer_datanode(reply_to, answer, ctx);
+        self.reply_to_datanode(reply_to, result, ctx);
         self.count_safe_blocks(ctx);
     }
 
-    fn answer_datanode(&self, to: ReplyTo, answer: Answer, ctx: &mut Ctx<'_>) {
+    fn reply_to_datanode(&self, to: ReplyTo, result: CallResult, ctx: &mut Ctx<'_>) {
         let server = self.blocks.as_ref().and_then(|blocks| blocks.calls.server.as_ref());
         let server = server.expect("a call came in");
-        server.reply(to, answer, ctx);
+        server.reply(to, result, ctx);
         server.free_handler(ctx);
     }
 }
 
 impl Blocks {
-    fn work_of(&self, replicas: usize) -> SimDuration {
+    fn report_cost(&self, replicas: usize) -> SimDuration {
         self.options.report_work.times(replicas as u64)
     }
 }

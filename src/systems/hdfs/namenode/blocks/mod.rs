@@ -1,9 +1,7 @@
-//! Blocks: what a NameNode has beside its namespace when there are DataNodes.
+//! Connects the block manager to the NameNode process: edits, safe mode and monitors. Used only if
+//! there are DataNodes.
 //!
-//! Here: its state, what an edit means for copies, safe mode's count, the monitors.
-//! Never here: decisions (`protocols::namenode::blocks`); calls of DataNodes (`datanode_calls`) and
-//! clients (`client_blocks`).
-//! Modelled on: Hadoop `FSNamesystem`, `HeartbeatManager.Monitor`, `RedundancyMonitor` (3.4.1).
+//! Upstream: Hadoop `FSNamesystem`, `HeartbeatManager.Monitor`, `RedundancyMonitor` (3.4.1).
 
 mod client_blocks;
 mod datanode_calls;
@@ -14,13 +12,13 @@ use self::datanode_calls::DatanodeCalls;
 pub(in super::super) use self::options::BlocksOptions;
 pub use self::options::BlocksSetup;
 use super::shared_journal::SharedJournal;
-use super::{NameNode, marks, tags};
+use super::{NameNode, tags, tracepoints};
 use crate::engine::ctx::Ctx;
-use crate::engine::dice::{self, below};
 use crate::engine::id::ProcessId;
 use crate::engine::process::Tag;
+use crate::engine::rng::{self, below};
 use crate::engine::time::{Monotonic, SimDuration};
-use crate::history::Fact;
+use crate::history::HistoryEvent;
 use crate::protocols::namenode::blocks::datanodes::{DatanodeId, Datanodes};
 use crate::protocols::namenode::blocks::manager::{BlockManager, Unregistered};
 use crate::protocols::namenode::blocks::placement::Place;
@@ -30,12 +28,12 @@ use crate::protocols::namenode::namespace::Change;
 use crate::protocols::namenode::retry_cache::CallKey;
 use crate::protocols::namenode::transition::{HaState, StepOutcome};
 
-const PLACEMENT: dice::Purpose = dice::Purpose::named("namenode/placement");
+const PLACEMENT: rng::Purpose = rng::Purpose::named("namenode/placement");
 
-/// `HeartbeatManager.Monitor` looks every 5 s whether the recheck interval is over.
+/// How often `HeartbeatManager.Monitor` checks whether the recheck interval has elapsed.
 const HEARTBEAT_TICK: SimDuration = SimDuration::from_secs(5);
 
-/// What knows of copies.
+/// The NameNode's block, DataNode and lease state.
 #[derive(Clone)]
 pub(super) struct Blocks {
     setup: BlocksSetup,
@@ -43,14 +41,13 @@ pub(super) struct Blocks {
     manager: BlockManager,
     calls: DatanodeCalls,
     pub(super) leases: Leases,
-    /// By process.
+    /// Indexed by process id.
     ids: Vec<Option<DatanodeId>>,
-    /// Counts draws.
-    draws: u64,
-    /// Whether copies were lacking after the last round.
-    lacked: bool,
-    /// When the timer of the next look for dead DataNodes was armed.
-    looked: Monotonic,
+    /// Ordinal of the last random sample used for placement.
+    sample_count: u64,
+    /// Whether repairable under-replicated blocks remained after the last iteration.
+    was_under_replicated: bool,
+    heartbeat_check_armed_at: Monotonic,
 }
 
 impl Blocks {
@@ -66,9 +63,9 @@ impl Blocks {
             calls: DatanodeCalls::default(),
             leases: Leases::new(options.lease_hard_limit),
             ids,
-            draws: 0,
-            lacked: false,
-            looked: Monotonic::from_nanos(0),
+            sample_count: 0,
+            was_under_replicated: false,
+            heartbeat_check_armed_at: Monotonic::from_nanos(0),
             setup,
             options,
         }
@@ -82,31 +79,36 @@ impl Blocks {
         self.setup.datanodes[id.index()].0
     }
 
-    fn place_of(&self, process: ProcessId) -> Place {
+    fn location_of(&self, process: ProcessId) -> Place {
         self.setup.places.get(process.index()).copied().unwrap_or_default()
     }
 }
 
-/// Draws of one decision.
-fn draws(first: &mut u64, ctx: &Ctx<'_>) -> impl FnMut(u64) -> u64 {
+/// Returns a sampler of bounded random values for block placement.
+fn placement_sampler(ordinal: &mut u64, ctx: &Ctx<'_>) -> impl FnMut(u64) -> u64 {
     |bound| {
-        *first += 1;
-        below(ctx.dice(PLACEMENT, *first).first(), bound)
+        *ordinal += 1;
+        below(ctx.random(PLACEMENT, *ordinal).first(), bound)
     }
 }
 
 impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
-    /// Edits have been loaded at a start: from here on DataNodes are heard.
-    pub(super) fn start_blocks(&mut self, ctx: &mut Ctx<'_>) {
+    /// Schedules the next check for dead DataNodes.
+    pub(super) fn schedule_heartbeat_check(&mut self, ctx: &mut Ctx<'_>) {
         if let Some(blocks) = &mut self.blocks {
-            blocks.looked = ctx.now().monotonic;
+            blocks.heartbeat_check_armed_at = ctx.now().monotonic;
             let ticks = blocks.options.recheck.as_nanos() / HEARTBEAT_TICK.as_nanos() + 1;
             ctx.arm_quietly(HEARTBEAT_TICK.times(ticks), Tag::new(tags::HEARTBEAT_CHECK));
         }
     }
 
-    /// A change of the namespace was made or replayed.
-    pub(super) fn change_blocks(&mut self, change: Change, call: Option<CallKey>, now: Monotonic) {
+    /// Updates leases and the block manager for a new or replayed edit.
+    pub(super) fn apply_block_change(
+        &mut self,
+        change: Change,
+        call: Option<CallKey>,
+        now: Monotonic,
+    ) {
         let Some(blocks) = &mut self.blocks else { return };
         blocks.leases.apply(change, call, now);
         let touched: Vec<BlockId> = match change {
@@ -136,74 +138,82 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         }
     }
 
-    /// Whether a promotion would believe old news of an unfinished copy that is whole by now.
-    pub(super) fn waits_to_condemn(&self) -> bool {
+    /// Whether a promotion would mark a finalized replica corrupt because of an outdated queued
+    /// report.
+    pub(super) fn has_outdated_pending_report(&self) -> bool {
         let stored = self.namespace.blocks();
-        self.blocks.as_ref().is_some_and(|blocks| blocks.manager.waits_to_condemn(stored))
+        self.blocks
+            .as_ref()
+            .is_some_and(|blocks| blocks.manager.has_queued_false_corruption(stored))
     }
 
-    /// Part of a promotion: the catch-up is over.
-    pub(super) fn lead_blocks(&mut self) -> StepOutcome {
-        if let Some(blocks) = self.blocks.as_mut().filter(|blocks| !blocks.manager.leads())
-            && blocks.manager.lead(self.namespace.blocks()) == Err(Unregistered)
+    /// Activates the block manager during a promotion, after catch-up.
+    pub(super) fn activate_block_manager(&mut self) -> StepOutcome {
+        if let Some(blocks) = self.blocks.as_mut().filter(|blocks| !blocks.manager.is_active())
+            && blocks.manager.become_active(self.namespace.blocks()) == Err(Unregistered)
         {
             return StepOutcome::Failed("corrupt block reported for an unregistered DataNode");
         }
-        self.care_for_blocks();
+        self.init_replication_queues();
         StepOutcome::Done
     }
 
-    /// Part of a demotion.
-    pub(super) fn follow_blocks(&mut self) {
+    /// Returns the block manager to standby during a demotion.
+    pub(super) fn deactivate_block_manager(&mut self) {
         if let Some(blocks) = &mut self.blocks {
-            blocks.manager.follow();
+            blocks.manager.become_standby();
         }
     }
 
-    /// Copies are made up for by an active NameNode that is out of safe mode.
-    pub(super) fn care_for_blocks(&mut self) {
-        let is_on = self.safe_mode.is_on();
-        if let Some(blocks) = self.blocks.as_mut().filter(|blocks| !is_on && blocks.manager.leads())
+    /// Enables re-replication if this NameNode is active and out of safe mode.
+    pub(super) fn init_replication_queues(&mut self) {
+        let in_safe_mode = self.safe_mode.is_on();
+        if let Some(blocks) =
+            self.blocks.as_mut().filter(|blocks| !in_safe_mode && blocks.manager.is_active())
         {
-            blocks.manager.care(self.namespace.blocks());
+            blocks.manager.initialize_queues(self.namespace.blocks());
         }
     }
 
-    /// `adjustBlockTotals`: edits were replayed, or all of them are.
+    /// `adjustBlockTotals`, after replaying edits.
     pub(super) fn count_after_edits(&mut self, ctx: &mut Ctx<'_>) {
         if self.blocks.as_ref().is_some_and(|blocks| blocks.manager.rules.counts_after_edits) {
             self.count_safe_blocks(ctx);
         }
     }
 
-    /// `checkSafeMode`: something was reported or replayed.
+    /// `checkSafeMode`, after a block report or replay.
     pub(super) fn count_safe_blocks(&mut self, ctx: &mut Ctx<'_>) {
         let Some(blocks) = self.blocks.as_ref().filter(|_| self.safe_mode.is_on()) else { return };
         let stored = self.namespace.blocks();
         let safe = blocks.manager.safe(blocks.options.replication_min, stored);
         self.safe_mode.reported(stored.total(), safe, blocks.manager.datanodes.live());
-        self.watch_safe_mode(ctx);
+        self.poll_safe_mode(ctx);
     }
 
     /// `HeartbeatManager.heartbeatCheck`.
     pub(super) fn on_heartbeat_check(&mut self, ctx: &mut Ctx<'_>) {
         let now = ctx.now().monotonic;
-        // `shouldAbortHeartbeatCheck`: it was the NameNode that stood still.
+        // `shouldAbortHeartbeatCheck`: after a NameNode pause, missing heartbeats do not mean that
+        // DataNodes are dead.
         let paused = |blocks: &Blocks| {
-            blocks.options.recheck.times(2) + HEARTBEAT_TICK < now.since(blocks.looked)
+            blocks.options.recheck.times(2) + HEARTBEAT_TICK
+                < now.since(blocks.heartbeat_check_armed_at)
         };
         let skips = self.safe_mode.is_on() || self.blocks.as_ref().is_some_and(paused);
-        self.start_blocks(ctx);
+        self.schedule_heartbeat_check(ctx);
         let Some(blocks) = self.blocks.as_mut().filter(|_| !skips) else { return };
         for (dead, lost) in blocks.manager.expire(now, self.namespace.blocks()) {
-            let (_, missing) = blocks.manager.lacking(self.namespace.blocks());
+            let (_, missing) = blocks.manager.low_redundancy_counts(self.namespace.blocks());
             let datanode = u64::from(blocks.process_of(dead).0);
             let fields = [datanode, lost, missing, 0];
-            ctx.note(Fact::Noted { name: marks::DATANODE_DEAD.note(), fields });
+            ctx.record(HistoryEvent::Noted {
+                name: tracepoints::DATANODE_DEAD.event_name(),
+                fields,
+            });
         }
     }
 
-    /// The redundancy monitor of an active NameNode begins.
     fn start_redundancy(&mut self, ctx: &mut Ctx<'_>) {
         if let Some(blocks) = &self.blocks {
             let tag = Tag::with(tags::REDUNDANCY, self.term.0);
@@ -211,28 +221,41 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         }
     }
 
-    /// The monitors that care for blocks and leases.
     pub(super) fn start_block_monitors(&mut self, ctx: &mut Ctx<'_>) {
         self.start_redundancy(ctx);
         self.start_leases(ctx);
     }
 
-    /// `RedundancyMonitor`, one round.
+    /// One iteration of `RedundancyMonitor`.
     pub(super) fn on_redundancy(&mut self, term: u64, ctx: &mut Ctx<'_>) {
         if self.state != HaState::Active || self.term.0 != term {
             return;
         }
         self.start_redundancy(ctx);
-        let Some(blocks) = self.blocks.as_mut().filter(|blocks| blocks.manager.cares()) else {
+        let Some(blocks) =
+            self.blocks.as_mut().filter(|blocks| blocks.manager.is_populating_queues())
+        else {
             return;
         };
         let now = ctx.now().monotonic;
-        blocks.manager.work(now, self.namespace.blocks(), &mut draws(&mut blocks.draws, ctx));
-        if blocks.lacked != blocks.manager.can_be_mended() {
-            blocks.lacked = !blocks.lacked;
-            let (lacking, missing) = blocks.manager.lacking(self.namespace.blocks());
-            let note = if blocks.lacked { marks::COPIES_LACKING } else { marks::COPIES_THERE };
-            ctx.note(Fact::Noted { name: note.note(), fields: [lacking, missing, 0, 0] });
+        blocks.manager.work(
+            now,
+            self.namespace.blocks(),
+            &mut placement_sampler(&mut blocks.sample_count, ctx),
+        );
+        if blocks.was_under_replicated != blocks.manager.has_recoverable_blocks() {
+            blocks.was_under_replicated = !blocks.was_under_replicated;
+            let (under_replicated, missing) =
+                blocks.manager.low_redundancy_counts(self.namespace.blocks());
+            let event = if blocks.was_under_replicated {
+                tracepoints::REREPLICATION_STARTED
+            } else {
+                tracepoints::REREPLICATION_FINISHED
+            };
+            ctx.record(HistoryEvent::Noted {
+                name: event.event_name(),
+                fields: [under_replicated, missing, 0, 0],
+            });
         }
     }
 }

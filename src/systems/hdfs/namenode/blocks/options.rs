@@ -1,8 +1,6 @@
-//! Options: what a NameNode is told of DataNodes before it starts.
+//! A NameNode's DataNode topology and block management configuration.
 //!
-//! Here: who they are and where they stand; every key about them, read once.
-//! Never here: state.
-//! Modelled on: Hadoop `DatanodeManager`, `BlockManager` constructors (3.4.1).
+//! Upstream: the constructors of Hadoop `DatanodeManager` and `BlockManager` (3.4.1).
 
 use std::sync::Arc;
 
@@ -18,24 +16,23 @@ use crate::systems::hdfs::keys;
 /// The DataNodes of a nameservice.
 #[derive(Clone, Debug)]
 pub struct BlocksSetup {
-    /// The nameservice, as DataNodes know it.
+    /// The block pool id.
     pub pool: u32,
-    /// They and where they stand.
+    /// The DataNodes and their locations.
     pub datanodes: Arc<[(ProcessId, Site)]>,
-    /// Where everybody stands, by process.
+    /// The host and rack of every process, indexed by process id.
     pub places: Arc<[Place]>,
-    /// Blocks that the namespace has before the run.
+    /// Number of pre-existing blocks.
     pub base: u64,
-    /// The rules that it decides by; a planted bug replaces one.
+    /// Block manager behaviour, including any injected bugs.
     pub rules: Rules,
 }
 
-/// What a configuration says of them.
 #[derive(Clone, Copy, Debug)]
 pub(in super::super::super) struct BlocksOptions {
     pub(super) datanodes: DatanodeOptions,
     pub(super) redundancy: RedundancyOptions,
-    /// From one check of heartbeats to the next: sooner if stale DataNodes are to be avoided.
+    /// The heartbeat check interval, capped at the stale interval if writes avoid stale DataNodes.
     pub(super) recheck: SimDuration,
     pub(super) redundancy_interval: SimDuration,
     pub(super) replication_min: usize,
@@ -49,7 +46,8 @@ impl BlocksOptions {
         let count = |key| usize::try_from(config.get(key)).unwrap_or(usize::MAX);
         let heartbeat = config.get(keys::DFS_HEARTBEAT_INTERVAL);
         let recheck = config.get(keys::DFS_NAMENODE_HEARTBEAT_RECHECK_INTERVAL);
-        // `DatanodeManager` raises these two to what the heartbeat asks for, in whole seconds.
+        // `DatanodeManager` derives minimums for these two from the heartbeat interval in whole
+        // seconds.
         let heartbeat_s = heartbeat.as_millis() / 1_000;
         let stale = config
             .get(keys::DFS_NAMENODE_STALE_DATANODE_INTERVAL)
@@ -87,9 +85,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_too_small_is_raised_as_upstream_raises_it() {
+    fn block_options_apply_upstream_minimums() {
         let options = BlocksOptions::read(
-            &Config::stock(keys::HADOOP_3_4)
+            &Config::defaults(keys::HADOOP_3_4)
                 .with("dfs.heartbeat.interval", "60")
                 .with("dfs.namenode.reconstruction.pending.timeout-sec", "0"),
         );

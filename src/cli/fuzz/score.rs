@@ -1,0 +1,105 @@
+//! `hadr fuzz --score`: measures how quickly the fuzzer finds each known bug.
+//!
+//! Each bug is fuzzed with several base seeds. Results are cached so that an interrupted run can
+//! resume.
+
+use std::collections::BTreeMap;
+use std::path::Path;
+use std::sync::atomic::Ordering;
+
+use serde_json::{Value, json};
+
+use super::super::common::{print_stderr, write_file};
+use super::super::{Failure, compare::models, files::Disk};
+use super::design::{Design, SearchOptions};
+use crate::campaign::fuzz::VERSION;
+use crate::campaign::pool::Pool;
+use crate::report::fuzz_text::coincidence;
+use crate::report::plants_table::{CampaignResult, Row, table};
+use crate::scenario::FileReader;
+
+/// Fuzzes each bug whose name starts with one of `prefixes` and whose difficulty is in `grades`
+/// (any, if empty).
+pub(super) fn score(
+    design: &mut Design,
+    (prefixes, grades, base_seeds): (&[String], &[String], u64),
+    options: SearchOptions<'_>,
+    pool: &Pool<'_>,
+) -> Result<String, Failure> {
+    let wanted = |name: &str| prefixes.iter().any(|prefix| name.starts_with(prefix.as_str()));
+    let registry = design.registry.clone();
+    let bugs: Vec<_> = registry.bugs().filter(|bug| wanted(bug.name)).collect();
+    if bugs.is_empty() {
+        let message =
+            format!("--score {}: no bug name matches; see `hadr list bugs`", prefixes.join(","));
+        return Err(Failure::BadInput(message));
+    }
+    let file = design.folder.join("plants.json");
+    let mut cache = read(&file);
+    // Cached results are valid only for the same model and fuzzer versions.
+    let models: Vec<_> = models(&registry).into_iter().map(|(name, at)| name + &at).collect();
+    let models = format!("{},search{VERSION}", models.join(","));
+    let mut campaigns: BTreeMap<&str, Vec<CampaignResult>> = BTreeMap::new();
+    let is_selected =
+        |grade: &str| grades.is_empty() || grades.iter().any(|selected| selected == grade);
+    for bug in bugs.into_iter().filter(|bug| is_selected(bug.difficulty.name())) {
+        design.injected_bugs = vec![bug.name.to_string()];
+        let hash = design.fault_free(&[])?.hash;
+        for base_seed in (0..base_seeds).map(|nth| options.base_seed.wrapping_add(nth)) {
+            let key = format!(
+                "{} {:?} {hash:016x} {models}",
+                bug.name,
+                SearchOptions { base_seed, ..options }
+            );
+            if !cache.contains_key(&key) {
+                let result = run_campaign(design, SearchOptions { base_seed, ..options }, pool)?;
+                if pool.stop.load(Ordering::Relaxed) {
+                    let name = bug.name;
+                    print_stderr(&format!(
+                        "interrupted at {name}, base seed {base_seed}; rerun the command to resume"
+                    ));
+                    // An interrupted campaign is not cached.
+                    return Err(Failure::Status(3));
+                }
+                print_stderr(&format!("{}, base seed {base_seed}: {result}", bug.name));
+                cache.insert(key.clone(), result);
+                let all: Value = cache.clone().into_iter().collect();
+                write_file(&file, crate::report::pretty(&all))?;
+            }
+            campaigns.entry(bug.name).or_default().push(CampaignResult::from(&cache[&key]));
+        }
+    }
+    let rows = registry.bugs().map(|bug| Row {
+        name: bug.name,
+        meaning: bug.meaning,
+        difficulty: bug.difficulty.name(),
+    });
+    Ok(table(&rows.collect::<Vec<_>>(), &campaigns))
+}
+
+/// Reads the cached results of earlier campaigns.
+fn read(file: &Path) -> BTreeMap<String, Value> {
+    let text = Disk.read(&file.to_string_lossy()).unwrap_or_default();
+    serde_json::from_slice(&text).unwrap_or_default()
+}
+
+fn run_campaign(
+    design: &Design,
+    options: SearchOptions<'_>,
+    pool: &Pool<'_>,
+) -> Result<Value, Failure> {
+    let searched = design.search(options, pool)?;
+    let Some(found) = searched.found.first() else { return Ok(json!({ "runs": options.runs })) };
+    let stored = design.store(found, pool)?;
+    let file = stored.path.file_name().unwrap_or_default().to_string_lossy();
+    if let Some(both) = &stored.coincidence {
+        return Ok(json!({ "runs": found.run, "file": file, "missed": coincidence(both) }));
+    }
+    Ok(json!({
+        "file": file,
+        "runs": found.run,
+        "events": found.events,
+        "property": found.violation.property,
+        "faults": stored.shrunk.case.plan.len(),
+    }))
+}

@@ -1,0 +1,167 @@
+//! Formats results for CI systems: JUnit XML, SARIF 2.1.0, and GitHub annotations and job
+//! summaries.
+
+use std::fmt::Write;
+
+use serde_json::{Value, json};
+
+use super::machines::{self, text, uri, value};
+
+/// The result of one check, as reported to CI.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct TestResult {
+    /// The name of the scenario or finding.
+    pub name: String,
+    /// The repository file that the result refers to.
+    pub file: String,
+    /// The line number, starting at 1.
+    pub line: usize,
+    /// The violated property, or `None` if the check passed.
+    pub property: Option<String>,
+    /// A one-sentence message.
+    pub claim: String,
+    /// The command that reproduces the result.
+    pub reproduce: String,
+    /// A stable identifier that does not depend on the message.
+    pub fingerprint: String,
+}
+
+impl TestResult {
+    /// The `property` value of an inconclusive result.
+    pub const INCONCLUSIVE: &str = "inconclusive";
+}
+
+/// GitHub shows ten annotations per step. Five leaves room for other tools.
+const ANNOTATIONS_MAX: usize = 5;
+
+/// Replaces control characters, U+FFFE and U+FFFF, which XML forbids even when escaped.
+pub(super) fn for_xml(text: &str) -> String {
+    let is_forbidden =
+        |c: char| c.is_control() && c != '\n' || matches!(c, '\u{fffe}' | '\u{ffff}');
+    text.replace(is_forbidden, " ")
+}
+
+fn escape(text: &str) -> String {
+    quick_xml::escape::escape(for_xml(text)).into_owned()
+}
+
+/// Renders one JUnit suite with a test case per result.
+pub fn junit(all: &[TestResult]) -> String {
+    let failures = all.iter().filter(|result| result.property.is_some()).count();
+    let mut out = String::from("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n");
+    let tests = all.len();
+    let _ = writeln!(out, "<testsuite name=\"hadr\" tests=\"{tests}\" failures=\"{failures}\">");
+    for result in all {
+        let (name, file) = (escape(&result.name), escape(&result.file));
+        let _ = write!(out, "  <testcase classname=\"{file}\" name=\"{name}\"");
+        match &result.property {
+            None => out.push_str("/>\n"),
+            Some(property) => {
+                let (kind, claim) = (escape(property), escape(&result.claim));
+                let reproduce = escape(&result.reproduce);
+                let _ = writeln!(out, ">");
+                let _ = writeln!(
+                    out,
+                    "    <failure type=\"{kind}\" message=\"{claim}\">{reproduce}</failure>"
+                );
+                out.push_str("  </testcase>\n");
+            }
+        }
+    }
+    out.push_str("</testsuite>\n");
+    out
+}
+
+/// Renders one SARIF run with a rule per violated property. Passing results are omitted.
+pub fn sarif(all: &[TestResult]) -> Value {
+    let failures = || all.iter().filter_map(|result| Some((result, result.property.as_deref()?)));
+    let rules: std::collections::BTreeSet<&str> =
+        failures().map(|(_, property)| property).collect();
+    let rules: Vec<Value> = rules.into_iter().map(|rule| json!({ "id": rule })).collect();
+    let results = failures().map(|(result, property)| {
+        json!({
+            "ruleId": property,
+            "level": "error",
+            "message": { "text": format!("{}\nreproduce: {}", result.claim, result.reproduce) },
+            "locations": [{ "physicalLocation": {
+                "artifactLocation": { "uri": uri(&result.file) },
+                "region": { "startLine": result.line.max(1) },
+            }}],
+            "partialFingerprints": { "hadrFinding/v1": result.fingerprint },
+        })
+    });
+    machines::sarif(&rules, &results.collect::<Vec<_>>())
+}
+
+/// Renders GitHub annotation commands for the first few failures. The job summary lists all of
+/// them.
+pub fn annotations(all: &[TestResult]) -> String {
+    let mut out = String::new();
+    let failures: Vec<_> = all.iter().filter(|result| result.property.is_some()).collect();
+    for result in failures.iter().take(ANNOTATIONS_MAX) {
+        let property = result.property.as_deref().unwrap_or_default();
+        let (file, line) = (value(&result.file), result.line.max(1));
+        let message = text(&format!("{}\nreproduce: {}", result.claim, result.reproduce));
+        let _ =
+            writeln!(out, "::error file={file},line={line},title={}::{message}", value(property));
+    }
+    if ANNOTATIONS_MAX < failures.len() {
+        let more = failures.len() - ANNOTATIONS_MAX;
+        let _ = writeln!(out, "::notice::{more} more findings in the job's summary");
+    }
+    out
+}
+
+/// Renders a Markdown table for the GitHub job summary.
+pub fn summary(all: &[TestResult]) -> String {
+    let mut out = String::from("| name | property | result | reproduce |\n|---|---|---|---|\n");
+    for result in all {
+        let cell = |text: &str| text.replace('|', "\\|").replace('\n', " ");
+        let (property, claim) =
+            (result.property.as_deref().unwrap_or("passed"), cell(&result.claim));
+        let (name, reproduce) = (cell(&result.name), cell(&result.reproduce));
+        let _ = writeln!(out, "| {name} | {property} | {claim} | `{reproduce}` |");
+    }
+    out
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn result(name: &str, property: Option<&str>) -> TestResult {
+        TestResult {
+            name: name.to_string(),
+            file: "scenarios/my ha.toml".to_string(),
+            line: 12,
+            property: property.map(str::to_string),
+            claim: "nn1 & nn2 <both> wrote,\n100%".to_string(),
+            reproduce: "hadr replay a.toml".to_string(),
+            fingerprint: "00ff".to_string(),
+        }
+    }
+
+    #[test]
+    fn escapes_messages_in_each_format() {
+        let all = [result("a", None), result("b", Some("log/matching"))];
+        let junit = junit(&all);
+        assert!(junit.contains("tests=\"2\" failures=\"1\""));
+        assert!(junit.contains("message=\"nn1 &amp; nn2 &lt;both&gt; wrote,"));
+        let sarif = sarif(&all);
+        let results = sarif["runs"][0]["results"].as_array().expect("a list");
+        assert_eq!(results.len(), 1);
+        assert_eq!(results[0]["ruleId"], "log/matching");
+        let lines = annotations(&all);
+        assert!(
+            lines.starts_with("::error file=scenarios/my ha.toml,line=12,title=log/matching::")
+        );
+        assert!(lines.contains("wrote,%0A100%25%0Areproduce: hadr"));
+        assert_eq!(lines.lines().count(), 1);
+    }
+
+    #[test]
+    fn limits_annotation_count() {
+        let all = vec![result("b", Some("log/matching")); 12];
+        assert_eq!(annotations(&all).lines().count(), ANNOTATIONS_MAX + 1);
+    }
+}

@@ -1,0 +1,253 @@
+//! Sharded and resumed campaigns must produce the same bytes as uninterrupted ones.
+
+use std::process::{Child, Command, Stdio};
+
+use crate::cli::{Folder, KILL, SMALL, outcome};
+use crate::years::hazard;
+
+/// Asserts that the merged shards match the unsharded command, and returns its stdout.
+fn assert_merge_matches(folder: &Folder, command: &str, file: Option<&str>) -> String {
+    let path = |name: &str| folder.path(name).display().to_string();
+    let result = |command: &str| {
+        let output =
+            outcome(&format!("{command} --out {}", path("out")).split(' ').collect::<Vec<_>>());
+        let written = file.map(|prefix| {
+            let all = std::fs::read_dir(path("out")).expect("it was made").flatten();
+            let mut names = all.map(|entry| entry.file_name().to_string_lossy().into_owned());
+            let name = names.find(|name| name.starts_with(prefix)).expect("it was written");
+            folder.read(&format!("out/{name}"))
+        });
+        let _ignored = std::fs::remove_dir_all(path("out"));
+        (output, written)
+    };
+    let parts = [3, 1, 2].map(|nth| {
+        let part = format!("{command} --shard {nth}/3 --jobs 1 --out {}", path("parts"));
+        let (saved, stderr, status) = outcome(&part.split(' ').collect::<Vec<_>>());
+        assert_eq!(status, 0, "{stderr}");
+        saved.trim().to_string()
+    });
+    let whole = result(command);
+    assert_eq!(result(&format!("merge {}", parts.join(" "))), whole);
+    whole.0.0
+}
+
+#[test]
+fn sweep_and_screening_shards_merge() {
+    let folder = Folder::new();
+    let design = folder.file("design.toml", &format!("{SMALL}{KILL}"));
+    let sweep = format!("sweep {design} --runs 7 --over fault.0.for=2s,9s");
+    assert_merge_matches(&folder, &sweep, Some("runs.csv"));
+    let pair = concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios/fuzz/hdfs-ha.toml");
+    let setting = "config.hdfs.dfs.client.failover.sleep.base.millis = 500";
+    let pair = folder.file("pair.toml", &format!("include = '{pair}'\n{setting}\n{KILL}"));
+    let ranked = assert_merge_matches(&folder, &format!("sweep {pair} --runs 4 --screen"), None);
+    assert!(
+        ranked.contains("sleep.base") && ranked.contains("no parameter had an effect"),
+        "{ranked}"
+    );
+}
+
+#[test]
+fn screening_varies_overrides() {
+    const KEY: &str = "hadr.namenode.jvm-start";
+    const WARM: &str = "run.warm_up=30s";
+    let folder = Folder::new();
+    let (own, out) = (format!("override.nn1.{KEY}"), folder.path("out").display().to_string());
+    // The cluster-wide setting is screened too, even with the same value, but the override masks
+    // it.
+    let global = format!("config.hdfs.{KEY} = 2000");
+    for (global, others) in [("", &[][..]), (&global, &[["0.0", KEY, "0..20000"]])] {
+        let design = folder.file("design.toml", &format!("{global}\n{own} = 2000\n{SMALL}{KILL}"));
+        let (ranked, stderr, status) =
+            outcome(&["sweep", &design, "--screen", "--runs", "3", "--set", WARM, "--out", &out]);
+        assert_eq!(status, 0, "{stderr}");
+        let parameters = ranked.lines().filter(|line| line.contains(KEY));
+        let parameters: Vec<Vec<_>> =
+            parameters.map(|line| line.split_whitespace().collect()).collect();
+        assert_eq!(
+            parameters[0][1..],
+            [&own, "0..20000", "increases", "with", "the", "value"],
+            "{ranked}"
+        );
+        assert_eq!(parameters[1..], *others, "{ranked}");
+    }
+}
+
+#[test]
+fn years_shards_merge() {
+    let folder = Folder::new();
+    let design = folder.file("design.toml", SMALL);
+    let hazards = folder.file("hazards.toml", &hazard("100d", "1m", 0));
+    let command = format!("years {design} --hazards {hazards} --runs 5");
+    assert_merge_matches(&folder, &command, Some("summary.json"));
+}
+
+#[test]
+#[ignore = "long: `.ci/long` runs it"]
+fn fuzz_shards_merge() {
+    let folder = Folder::new();
+    let search = "fuzz scenarios/fuzz/hdfs-ha-busy.toml --leg 16";
+    assert!(
+        assert_merge_matches(&folder, &format!("{search} --runs 64"), None).starts_with("64 runs")
+    );
+    // Each command has a finding outside the first batch.
+    for (more, file) in [
+        ("--runs 96 --plant HDFS-3891", "role-standby-outlives-"),
+        ("--runs 64 --plant HDFS-2634 --keep-going", "log-complete-"),
+    ] {
+        assert_merge_matches(&folder, &format!("{search} {more}"), Some(file));
+    }
+}
+
+/// A finding is usable without waiting for the other shards.
+#[test]
+fn shard_saves_its_findings() {
+    let out = Folder::new();
+    let search = "fuzz scenarios/fuzz/hdfs-ha-busy.toml --plant HDFS-3891 --leg 16 --runs 96";
+    let part = format!("{search} --shard 6/6 --out {}", out.path("part").display());
+    let (_, stderr, status) = outcome(&part.split(' ').collect::<Vec<_>>());
+    assert_eq!(status, 0, "{stderr}");
+    let (claim, file) = stderr.trim().split_once("\n  hadr replay ").expect(&stderr);
+    assert!(claim.contains("\nrole/standby-outlives: "), "{stderr}");
+    let (replayed, ..) = outcome(&["replay", file]);
+    assert!(replayed.contains("role/standby-outlives is violated; same run"), "{replayed}");
+}
+
+#[test]
+#[ignore = "long: `.ci/long` runs it"]
+fn score_cache_depends_on_model_versions() {
+    let folder = Folder::new();
+    let score = "fuzz scenarios/fuzz/hdfs-ha-formatted.toml --score HDFS-3884 --roots 1 --runs 32";
+    let score = format!("{score} --out {}", folder.path("").display());
+    let score = || outcome(&score.split(' ').collect::<Vec<_>>());
+    let (table, searched, _) = score();
+    assert!(table.contains("1 of 1") && searched.contains("base seed 0"), "{table}{searched}");
+    assert_eq!(score(), (table.clone(), String::new(), 0));
+    folder.file("plants.json", &folder.read("plants.json").replace(",hdfs", ",hdfs0"));
+    assert_eq!(score(), (table, searched, 0));
+}
+
+/// With this base seed, the first finding is data loss that half of all seeds show without the bug.
+#[test]
+fn score_excludes_design_flaws() {
+    let folder = Folder::new();
+    let score = "fuzz scenarios/fuzz/hdfs-data-rare-beats.toml --score HDFS-1972 --seed 6";
+    let score = format!("{score} --roots 1 --runs 256 --out {}", folder.path("").display());
+    let (table, searched, _) = outcome(&score.split(' ').collect::<Vec<_>>());
+    assert!(searched.contains("injected bug may not be the cause"), "{searched}");
+    assert!(table.contains("0 of 1"), "{table}");
+    let file = searched.split('"').find(|word| word.ends_with(".toml")).expect(&searched);
+    let stored = folder.read(file).replace("\n# ", " ");
+    assert!(stored.contains("injected bug may not be the cause"), "{stored}");
+}
+
+#[test]
+fn fault_pair_sweep_shards_merge() {
+    let alone = "scenarios/fuzz/zookeeper-quiet.toml --set topology.roles.zookeeper=1";
+    let runs = ["single", "pairs"].map(|depth| {
+        let output =
+            assert_merge_matches(&Folder::new(), &format!("fuzz {alone} --sweep {depth}"), None);
+        output.split(' ').next().and_then(|runs| runs.parse::<u64>().ok()).expect(&output)
+    });
+    assert!(8 <= runs[0] && runs[0] + 8 * 8 < runs[1], "{runs:?}");
+}
+
+/// Batch 17 is the first whose initial fault is triggered by a tracepoint.
+#[test]
+fn all_pairs_triggers_first_fault_at_tracepoints() {
+    let folder = Folder::new();
+    let alone = "scenarios/fuzz/zookeeper-quiet.toml --set topology.roles.zookeeper=1";
+    let output = [17, 18].map(|nth| {
+        let part = format!("--shard {nth}/145 --out {}", folder.path("").display());
+        let part = format!("fuzz {alone} --sweep all-pairs {part}");
+        let (saved, stderr, status) = outcome(&part.split(' ').collect::<Vec<_>>());
+        assert_eq!(status, 0, "{stderr}");
+        String::from_utf8(std::fs::read(saved.trim()).expect("it was kept")).expect("it is JSON")
+    });
+    assert!(!output[0].contains("\"kill\"") && output[1].contains("\"kill\""), "{output:?}");
+}
+
+#[test]
+fn shards_generate_opt_in_fault_kinds() {
+    let search = "fuzz scenarios/fuzz/hdfs-ha.toml --runs 48 --leg 16 --also restore,typo";
+    let output = assert_merge_matches(&Folder::new(), search, None);
+    assert!(output.contains("\nrestore ") && output.contains("\nmisconfigure "), "{output}");
+}
+
+/// Starts a campaign that writes to `out` and waits until it has finished two runs.
+fn start_campaign(folder: &Folder, words: &[&str]) -> Child {
+    let mut campaign = Command::new(env!("CARGO_BIN_EXE_hadr"));
+    let mut campaign = campaign.args(words).stdout(Stdio::null()).spawn().expect("it starts");
+    let lines = |text: Vec<u8>| text.iter().filter(|byte| **byte == b'\n').count();
+    while std::fs::read(folder.path("out/finished.jsonl")).map_or(0, lines) < 3 {
+        assert!(campaign.try_wait().expect("it is ours").is_none(), "{words:?} was too fast");
+    }
+    campaign
+}
+
+#[cfg(unix)]
+#[test]
+fn interrupted_campaign_is_inconclusive_and_tied_to_objectives() {
+    let folder = Folder::new();
+    let design =
+        |bound| folder.file("a.toml", &format!("objectives = ['rto < {bound}']\n{SMALL}{KILL}"));
+    let (file, out, junit) = (design("1h"), folder.path("out"), folder.file("junit.xml", ""));
+    let out = &*out.to_string_lossy();
+    let no_objectives = folder.file("b.toml", &format!("{SMALL}{KILL}"));
+    for (command, more) in [
+        ("compare", &[&*no_objectives][..]),
+        ("sweep", &[&file, "--over", "fault.0.for=2s,9s"]),
+        ("compare", &[&file, "--junit", &junit]),
+    ] {
+        let _ignored = std::fs::remove_dir_all(out);
+        let words = [command, "--runs", "100000", "--jobs", "1", "--out", out];
+        let mut campaign = start_campaign(&folder, &[&words[..], more].concat());
+        let signal = format!("kill {}", campaign.id());
+        assert!(Command::new("sh").args(["-c", &signal]).status().expect("a shell").success());
+        assert_eq!(campaign.wait().expect("it is ours").code(), Some(3), "{command}");
+    }
+    assert!(folder.read("junit.xml").contains("type=\"inconclusive\""));
+    let (_, stderr, _) = outcome(&["compare", &design("1ms"), "--runs", "2", "--out", out]);
+    assert!(!stderr.contains("runs already completed"), "{stderr}");
+}
+
+#[test]
+fn merge_allows_new_prices_but_not_new_objectives() {
+    let folder = Folder::new();
+    let design =
+        |bound| folder.file("a.toml", &format!("objectives = ['rto < {bound}']\n{SMALL}{KILL}"));
+    let out = folder.path("out").display().to_string();
+    let (part, ..) =
+        outcome(&["compare", &design("1h"), "--runs", "2", "--shard", "1/1", "--out", &out]);
+    let prices = folder.file("prices.toml", &outcome(&["list", "prices"]).0);
+    let merge = || outcome(&["merge", part.trim(), "--prices", &prices, "--out", &out]).2;
+    assert_eq!(merge(), 0);
+    design("1ms");
+    assert_eq!(merge(), 2);
+}
+
+/// Finished runs are not repeated, and the results are identical.
+#[test]
+#[ignore = "long: `.ci/long` runs it"]
+fn killed_campaign_resumes() {
+    let folder = Folder::new();
+    let pair = "builtin/architectures/stock-qjm.toml builtin/disasters/process-kill.toml";
+    let design = folder.file("design.toml", SMALL);
+    let hazards = folder.file("hazards.toml", &hazard("100d", "1m", 0));
+    for (command, file) in [
+        (format!("compare {pair} --runs 10"), "out/runs.csv"),
+        (format!("sweep {pair} --runs 5 --over run.jitter=2s,9s"), "out/runs.csv"),
+        (format!("years {design} --hazards {hazards} --runs 10"), "out/summary.json"),
+    ] {
+        let command = format!("{command} --jobs 1 --out {}", folder.path("out").display());
+        let words: Vec<&str> = command.split(' ').collect();
+        let (mut first, saved) =
+            (start_campaign(&folder, &words), folder.path("out/finished.jsonl"));
+        first.kill().and_then(|()| first.wait()).expect("it is ours");
+
+        assert!(outcome(&words).1.contains("resuming an interrupted campaign"), "{command}");
+        let resumed = folder.read(file);
+        assert!(!saved.exists() && !outcome(&words).1.contains("interrupted"));
+        assert_eq!(resumed, folder.read(file));
+    }
+}
