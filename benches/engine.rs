@@ -16,15 +16,15 @@ mod cases;
 #[path = "parts/heap.rs"]
 mod heap;
 
-use hadr::engine::event_list::EventList;
-use hadr::engine::id::EventId;
-use hadr::engine::rng::{CounterRng, below};
-use hadr::engine::time::{SimDuration, SimTime};
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 use std::hint::black_box;
 use std::time::Instant;
 
+use hadr_core::engine::id::EventId;
+use hadr_core::engine::queue::event_list::EventList;
+use hadr_core::engine::random::rng::{CounterRng, below};
+use hadr_core::engine::time::{SimDuration, SimTime};
 use heap::{Bare, Instrumented};
 
 const REPEATS: usize = 5;

@@ -11,12 +11,12 @@ use std::num::NonZeroUsize;
 use std::sync::Arc;
 use std::time::Instant;
 
-use hadr::campaign::finding::CaseRunner;
-use hadr::campaign::fuzz::Search;
-use hadr::campaign::pool::Pool;
-use hadr::runner::Session;
-use hadr::scenario::Vocabulary;
-use hadr::systems::Registry;
+use hadr_campaign::finding::CaseRunner;
+use hadr_campaign::fuzz::Search;
+use hadr_campaign::pool::Pool;
+use hadr_core::model::Registry;
+use hadr_runner::Session;
+use hadr_scenario::Vocabulary;
 
 #[expect(dead_code, reason = "scenarios are read here, and run in another way")]
 #[path = "parts/cases.rs"]

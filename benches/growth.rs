@@ -16,10 +16,10 @@ mod cases;
 use std::error::Error;
 use std::time::Instant;
 
-use hadr::campaign::cost::annual_cost;
-use hadr::engine::time::{SimDuration, SimTime};
-use hadr::scenario::prices::{PRICES, Prices};
-use hadr::systems::Registry;
+use hadr_campaign::cost::annual_cost;
+use hadr_core::engine::time::{SimDuration, SimTime};
+use hadr_core::model::Registry;
+use hadr_scenario::assumptions::prices::{PRICES, Prices};
 use plotters::prelude::*;
 
 const EVENTS: u64 = 500_000;

@@ -16,10 +16,10 @@
 use std::sync::Arc;
 use std::time::Instant;
 
-use hadr::engine::time::{SimDuration, SimTime};
-use hadr::runner::{Session, Watch};
-use hadr::scenario::Scenario;
-use hadr::systems::Registry;
+use hadr_core::engine::time::{SimDuration, SimTime};
+use hadr_core::model::Registry;
+use hadr_runner::{Session, Watch};
+use hadr_scenario::Scenario;
 
 #[path = "parts/cases.rs"]
 mod cases;

@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
-use hadr::runner::{Session, Watch};
-use hadr::scenario::{Document, FileReader, Scenario, Vocabulary, load};
-use hadr::systems::Registry;
+use hadr_core::model::Registry;
+use hadr_runner::{Session, Watch};
+use hadr_scenario::{Document, FileReader, Scenario, Vocabulary, load};
 
 /// The same allocator as the `hadr` binary.
 #[global_allocator]

@@ -6,8 +6,9 @@
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
-use hadr::engine::digest::Digest;
-use hadr::engine::{CounterRng, SimDuration, below, distributions};
+use hadr_core::engine::digest::Digest;
+use hadr_core::engine::random::distributions;
+use hadr_core::engine::{CounterRng, SimDuration, below};
 
 /// Per-event work other than the event list and the model.
 pub(crate) trait Overhead: Default {

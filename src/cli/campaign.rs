@@ -5,20 +5,20 @@ use std::num::NonZeroUsize;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock};
 
+use hadr_campaign::compare::{Cell, Comparison, Plan, compare};
+use hadr_campaign::pool::Pool;
+use hadr_campaign::shard::ShardIndex;
+use hadr_core::engine::time::SimDuration;
+use hadr_core::model::Registry;
+use hadr_runner::warm::WarmUps;
+use hadr_runner::{Record, Session, Watch, check_commands};
+use hadr_scenario::Scenario;
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 
 use super::checkpoint::Checkpoint;
 use super::common::print_stderr;
 use super::deadline::Deadline;
 use super::{Failure, Outcome};
-use crate::campaign::compare::{Cell, Comparison, Plan, compare};
-use crate::campaign::pool::Pool;
-use crate::campaign::shard::ShardIndex;
-use crate::engine::time::SimDuration;
-use crate::runner::warm::WarmUps;
-use crate::runner::{Record, Session, Watch, check_commands};
-use crate::scenario::Scenario;
-use crate::systems::Registry;
 
 pub(super) struct CampaignOptions<'a> {
     /// The shard to run.

@@ -4,20 +4,21 @@
 use std::sync::Arc;
 
 use clap::{Args, ValueEnum};
+use hadr_campaign::pool::Pool;
+use hadr_check::{CheckReport, Design, Finding, Origin, Severity, check};
+use hadr_core::model::Registry;
+use hadr_import::{Files, Imported, fingerprint, import};
+use hadr_runner::{Record, Session, Watch};
+use hadr_scenario::syntax::diagnostic::Diagnostic;
+use hadr_scenario::{Document, FileReader, Loaded, RawSetting, Scenario, Vocabulary, load};
 
 use super::common::{OutputStyle, SetArgs, print, print_stderr, program, quoted};
 use super::files::Disk;
 use super::import::UpstreamArgs;
 use super::{Failure, Outcome, locations};
-use crate::campaign::pool::Pool;
-use crate::check::{CheckReport, Design, Finding, Origin, Severity, check};
+use crate::report;
+use crate::report::check::{json as check_json, text as check_text};
 use crate::report::ci::{self, TestResult};
-use crate::report::{self, check_json, check_text};
-use crate::runner::{Record, Session, Watch};
-use crate::scenario::diagnostic::Diagnostic;
-use crate::scenario::import::{Files, Imported, fingerprint, import};
-use crate::scenario::{Document, FileReader, Loaded, RawSetting, Scenario, Vocabulary, load};
-use crate::systems::Registry;
 
 /// In which form findings are printed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]

@@ -9,13 +9,13 @@ use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, OnceLock, PoisonError};
 
+use hadr_campaign::shard::ShardIndex;
+use hadr_core::engine::digest::hash;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 use super::Failure;
 use super::common::print_stderr;
-use crate::campaign::shard::ShardIndex;
-use crate::engine::digest::hash;
 
 /// Runs by cell and seed.
 pub(super) struct Checkpoint<T> {

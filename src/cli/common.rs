@@ -8,15 +8,15 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, OnceLock};
 
 use clap::{Args, ValueEnum};
+use hadr_core::engine::config::{Unit, parse_duration};
+use hadr_core::engine::time::SimDuration;
+use hadr_oracle::Verdict;
+use hadr_scenario::syntax::source::{parse_file_override, read_text};
+use hadr_scenario::{Document, Scenario, Vocabulary, load};
 
 use super::files::Disk;
 use super::{Failure, Outcome};
-use crate::engine::config::{Unit, parse_duration};
-use crate::engine::time::SimDuration;
-use crate::oracle::Verdict;
-use crate::report::paint::Paint;
-use crate::scenario::source::{parse_file_override, read_text};
-use crate::scenario::{Document, Scenario, Vocabulary, load};
+use crate::report::format::paint::Paint;
 
 /// When to colour.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]

@@ -7,8 +7,20 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use clap::{Args, value_parser};
+use hadr_campaign::compare::{Cell, Comparison, Plan};
+use hadr_campaign::cost::annual_cost;
+use hadr_campaign::decision::{PricedDesign, decide};
+use hadr_campaign::precision;
+use hadr_campaign::regression::Criterion;
+use hadr_campaign::summary::{Summary, summarize};
+use hadr_core::engine::time::SimDuration;
+use hadr_core::model::Registry;
+use hadr_runner::objectives::Objectives;
+use hadr_runner::{Record, check_commands};
+use hadr_scenario::assumptions::prices::{PRICES, Prices};
+use hadr_scenario::model::Disaster;
+use hadr_scenario::{Document, Scenario, Vocabulary};
 
-use super::builtin;
 use super::campaign::{CampaignOptions, RUNS_MAX, check_fault_free_availability, replicate};
 use super::checkpoint::Checkpoint;
 use super::ci::CiArgs;
@@ -17,23 +29,10 @@ use super::common::{
     read_design_or_disaster, read_scenario, warn_about_keys, write_files,
 };
 use super::sharding::{Campaign, ShardArgs, input_hash};
-use super::{Failure, Outcome, compare_gate, compare_page};
-use crate::campaign::compare::{Cell, Comparison, Plan};
-use crate::campaign::cost::annual_cost;
-use crate::campaign::decision::{PricedDesign, decide};
-use crate::campaign::precision;
-use crate::campaign::regression::Criterion;
-use crate::campaign::summary::{Summary, summarize};
-use crate::engine::time::SimDuration;
+use super::{Failure, Outcome, builtin, compare_gate, compare_page};
 use crate::report;
-use crate::report::compare_page::Language;
-use crate::report::run_text::TextOptions;
-use crate::runner::objectives::Objectives;
-use crate::runner::{Record, check_commands};
-use crate::scenario::model::Disaster;
-use crate::scenario::prices::{PRICES, Prices};
-use crate::scenario::{Document, Scenario, Vocabulary};
-use crate::systems::Registry;
+use crate::report::compare::page::Language;
+use crate::report::run::text::TextOptions;
 
 /// Compare designs under disasters: RTO, RPO, split brain and cost
 ///
@@ -511,10 +510,10 @@ fn report_results(
     }
     let (digest, reproduce) = (comparison.digest_of_digests(), args.reproduce());
     let plots = report::plots::plots(&summary);
-    let csv = report::runs_csv::runs(comparison);
+    let csv = report::compare::runs_csv::runs(comparison);
     let csv = csv.map_err(|error| Failure::BadInput(format!("runs.csv: {error}")))?;
-    let json = report::pretty(&report::compare_json::summary(&summary));
-    let manifest = report::compare_json::manifest(comparison, &models(&registry), &reproduce);
+    let json = report::pretty(&report::compare::json::summary(&summary));
+    let manifest = report::compare::json::manifest(comparison, &models(&registry), &reproduce);
     let found = (&summary, &manifest, comparison);
     let vocabulary = Vocabulary::of(&registry);
     let designs = compare_page::designs(grid, &registry)?;
@@ -536,9 +535,9 @@ fn report_results(
             let options = TextOptions { paint: args.output.paint(), details: args.details };
             let is_overview = args.files.iter().any(|file| file == builtin::OVERVIEW_FAMILY);
             args.output.print(&if is_overview && !args.details {
-                report::compare_brief::render(&summary, options.paint, &reproduce)
+                report::compare::brief::render(&summary, options.paint, &reproduce)
             } else {
-                report::compare_text::compare((&summary, &designs), options, digest, &reproduce)
+                report::compare::text::compare((&summary, &designs), options, digest, &reproduce)
             });
             let folder = args.folder.out.display();
             args.output

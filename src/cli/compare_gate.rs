@@ -1,16 +1,18 @@
 //! Evaluates a comparison against its objectives and baseline, producing CI results and an exit
 //! status.
 
+use hadr_campaign::regression;
+use hadr_campaign::regression::{Criterion, Judgement};
+use hadr_campaign::summary::Summary;
+use hadr_core::engine::digest::hash;
+use hadr_scenario::Vocabulary;
+
 use super::campaign::was_interrupted;
 use super::common::print_stderr;
 use super::compare::{BASELINE, CompareArgs, Design};
 use super::{Failure, Outcome, locations};
-use crate::campaign::regression::{self, Criterion, Judgement};
-use crate::campaign::summary::Summary;
-use crate::engine::digest::hash;
 use crate::report::ci::TestResult;
-use crate::report::run_json::hex;
-use crate::scenario::Vocabulary;
+use crate::report::run::json::hex;
 
 const STOPPED: &str = "inconclusive: the comparison was interrupted";
 

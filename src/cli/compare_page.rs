@@ -6,21 +6,23 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use hadr_campaign::compare::Comparison;
+use hadr_campaign::layout::Layout;
+use hadr_campaign::pool::Pool;
+use hadr_campaign::summary::{CellSummary, ExampleSeeds, Summary};
+use hadr_check as check;
+use hadr_check::{CheckReport, Origin, check};
+use hadr_core::model::Registry;
+use hadr_runner::warm::WarmUps;
+use hadr_runner::{Record, Watch};
+use hadr_scenario::{Document, Loaded, Vocabulary, load};
 use serde_json::Value;
 
 use super::compare::{CompareArgs, Design, Grid};
 use super::files::Disk;
 use super::{Failure, screening};
-use crate::campaign::compare::Comparison;
-use crate::campaign::layout::Layout;
-use crate::campaign::pool::Pool;
-use crate::campaign::summary::{CellSummary, ExampleSeeds, Summary};
-use crate::check::{self, CheckReport, Origin, check};
-use crate::report::compare_page::{self, Source};
-use crate::runner::warm::WarmUps;
-use crate::runner::{Record, Watch};
-use crate::scenario::{Document, Loaded, Vocabulary, load};
-use crate::systems::Registry;
+use crate::report::compare::page as compare_page;
+use crate::report::compare::page::Source;
 
 /// Renders the HTML report of a comparison.
 pub(super) fn page(

@@ -6,25 +6,26 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, OnceLock};
 
+use hadr_campaign::expect::unmet_expectations;
+use hadr_campaign::pool::Pool;
+use hadr_core::model::Registry;
+use hadr_faults::{Fault, Kind, Trigger};
+use hadr_oracle::PROPERTIES;
+use hadr_runner::{Record, Watch};
+use hadr_scenario::model::{Expect, ExpectedVerdict, Finding, Scenario};
+use hadr_scenario::syntax::diagnostic::Sources;
+use hadr_scenario::syntax::source::read_tree;
+use hadr_scenario::syntax::tree::Value;
+use hadr_scenario::{Vocabulary, serialize};
+
 use super::ci::{COMPLETION_PROPERTY, CiArgs, aborted};
 use super::common::{SetArgs, print, print_stderr, read_scenario, replay_command};
 use super::files::{Disk, read_json};
 use super::fuzz::RetimingResult;
 use super::run_spec::RunSpec;
 use super::{Failure, Outcome, catch_panic, compare, fuzz};
-use crate::campaign::expect::unmet_expectations;
-use crate::campaign::pool::Pool;
-use crate::faults::{Fault, Kind, Trigger};
-use crate::oracle::PROPERTIES;
 use crate::report::ci::TestResult;
-use crate::report::run_json::hex;
-use crate::runner::{Record, Watch};
-use crate::scenario::diagnostic::Sources;
-use crate::scenario::model::{Expect, ExpectedVerdict, Finding, Scenario};
-use crate::scenario::source::read_tree;
-use crate::scenario::tree::Value;
-use crate::scenario::{Vocabulary, serialize};
-use crate::systems::Registry;
+use crate::report::run::json::hex;
 
 /// Repeat count for checking that a finding that now passes does so deterministically.
 const REPEATS: usize = 4;

@@ -6,7 +6,7 @@
 
 use std::time::{Duration, Instant};
 
-use crate::engine::time::SimDuration;
+use hadr_core::engine::time::SimDuration;
 
 /// An optional wall-clock time limit.
 pub(super) struct Deadline {

@@ -3,14 +3,15 @@
 use std::fmt::Write;
 use std::sync::Arc;
 
+use hadr_core::engine::encoded_event::Stamped;
+use hadr_core::model::Registry;
+use hadr_runner::{Session, Watch};
+use hadr_scenario::Vocabulary;
+
 use super::common::print;
 use super::run_spec::RunSpec;
 use super::{Failure, Outcome, replay};
-use crate::engine::encoded_event::Stamped;
-use crate::report::run_json::hex;
-use crate::runner::{Session, Watch};
-use crate::scenario::Vocabulary;
-use crate::systems::Registry;
+use crate::report::run::json::hex;
 
 /// The number of identical events shown before the first difference.
 const CONTEXT_EVENTS: usize = 5;

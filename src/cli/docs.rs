@@ -2,11 +2,12 @@
 
 use clap::Args;
 use clap_complete::Shell;
+use hadr_core::model::Registry;
+use hadr_scenario::Vocabulary;
+use hadr_scenario::definition::schema as scenario_schema;
 
 use super::common::print;
 use super::{Failure, Outcome, help};
-use crate::scenario::{Vocabulary, schema as scenario_schema};
-use crate::systems::Registry;
 
 /// Print the JSON Schema for scenario files
 #[derive(Args)]

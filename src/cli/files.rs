@@ -1,9 +1,9 @@
 //! Reads input files from disk or from the built-in scenarios.
 
+use hadr_scenario::FileReader;
 use serde_json::Value;
 
 use super::{Failure, builtin};
-use crate::scenario::FileReader;
 
 /// The size limit for input files (256 MiB).
 const FILE_BYTES_MAX: u64 = 256 << 20;

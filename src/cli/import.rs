@@ -3,14 +3,14 @@
 use std::path::PathBuf;
 
 use clap::Args;
+use hadr_core::model::Registry;
+use hadr_import::{Files, import};
+use hadr_scenario::Vocabulary;
 
 use super::check::lost_by_import;
 use super::common::{print, print_stderr, write_files};
 use super::files::Disk;
 use super::{Failure, Outcome};
-use crate::scenario::Vocabulary;
-use crate::scenario::import::{Files, import};
-use crate::systems::Registry;
 
 /// The operator's own files.
 #[derive(Args)]

@@ -3,20 +3,21 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use clap::{Args, Command, CommandFactory, ValueEnum};
+use hadr_check::FAMILIES;
+use hadr_core::model::Registry;
+use hadr_oracle::PROPERTIES;
+use hadr_scenario::aliases::{ALIASES, standard_name};
+use hadr_scenario::assumptions::cities::round_trips;
+use hadr_scenario::assumptions::hazards::HAZARDS;
+use hadr_scenario::assumptions::prices::PRICES;
+use hadr_scenario::{Document, Vocabulary};
 use serde_json::{Value, json};
 
 use super::common::{Format, SetArgs, print, program, read};
 use super::{Cli, Failure, Outcome, builtin};
-use crate::check::FAMILIES;
-use crate::oracle::PROPERTIES;
-use crate::report::check_text::label;
-use crate::report::{columns, pretty};
-use crate::scenario::aliases::{ALIASES, standard_name};
-use crate::scenario::cities::round_trips;
-use crate::scenario::hazards::HAZARDS;
-use crate::scenario::prices::PRICES;
-use crate::scenario::{Document, Vocabulary};
-use crate::systems::Registry;
+use crate::report::check::text::label;
+use crate::report::format::columns;
+use crate::report::pretty;
 
 /// List built-in scenarios, faults, configuration keys and other names
 #[derive(Args)]

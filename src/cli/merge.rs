@@ -4,6 +4,8 @@
 use std::path::PathBuf;
 
 use clap::{Args, Parser};
+use hadr_core::model::Registry;
+use hadr_scenario::FileReader;
 use serde_json::Value;
 
 use super::ci::CiArgs;
@@ -12,8 +14,6 @@ use super::compare::FolderArgs;
 use super::files::Disk;
 use super::{Cli, Command, Failure, Outcome, dispatch};
 use crate::report::shard::{Shard, read};
-use crate::scenario::FileReader;
-use crate::systems::Registry;
 
 /// The maximum number of missing shards listed in an error.
 const MISSING_LISTED_MAX: usize = 20;

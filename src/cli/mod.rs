@@ -35,9 +35,8 @@ use std::path::Path;
 use std::process::ExitCode;
 
 use clap::{FromArgMatches, Parser, Subcommand};
-
-use crate::campaign::pool::Panicked;
-use crate::systems::Registry;
+use hadr_campaign::pool::Panicked;
+use hadr_core::model::Registry;
 
 /// Simulate high availability (HA) and disaster recovery (DR) for the Hadoop stack
 ///

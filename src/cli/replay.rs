@@ -7,6 +7,10 @@ use std::path::Path;
 use std::sync::Arc;
 
 use clap::{Args, Parser};
+use hadr_campaign::pool::Pool;
+use hadr_core::model::Registry;
+use hadr_runner::{Session, Watch, Watched};
+use hadr_scenario::{FileReader, Vocabulary};
 use serde_json::Value;
 
 use super::ci::CiArgs;
@@ -15,11 +19,7 @@ use super::files::{Disk, read_json};
 use super::run::history_lines;
 use super::run_spec::RunSpec;
 use super::{Cli, Command, Failure, Outcome, compare, corpus};
-use crate::campaign::pool::Pool;
-use crate::report::run_json::hex;
-use crate::runner::{Session, Watch, Watched};
-use crate::scenario::{FileReader, Vocabulary};
-use crate::systems::Registry;
+use crate::report::run::json::hex;
 
 /// Rerun a saved run, comparison or fuzzing finding and check the result
 ///

@@ -4,16 +4,16 @@ use std::fmt::Write;
 use std::path::PathBuf;
 
 use clap::Args;
+use hadr_core::engine::encoded_event::Stamped;
+use hadr_core::history::HistoryEvent;
+use hadr_core::model::Registry;
+use hadr_runner::{Watch, Watched};
+use hadr_scenario::Vocabulary;
 
 use super::Outcome;
 use super::common::{Format, OutputArgs, warn_about_keys, write_together};
 use super::run_spec::RunSpec;
-use crate::engine::encoded_event::Stamped;
-use crate::history::HistoryEvent;
 use crate::report;
-use crate::runner::{Watch, Watched};
-use crate::scenario::Vocabulary;
-use crate::systems::Registry;
 
 /// Simulate one scenario once and print its timeline, RTO, RPO and verdict
 #[derive(Args)]
@@ -54,12 +54,14 @@ pub(super) fn run(args: &RunArgs, registry: Registry) -> Outcome {
         audit: false,
     };
     let Watched { record, history, trace } = args.which.simulate(registry, watch)?;
-    let json = report::pretty(&report::run_json::run(&record));
+    let json = report::pretty(&report::run::json::run(&record));
     match args.output.format {
         Format::Text => {
-            let options =
-                report::run_text::TextOptions { paint: args.output.paint(), details: args.details };
-            args.output.print(&report::run_text::run(&record, options));
+            let options = report::run::text::TextOptions {
+                paint: args.output.paint(),
+                details: args.details,
+            };
+            args.output.print(&report::run::text::run(&record, options));
         }
         Format::Json => args.output.print(&json),
     }
@@ -69,7 +71,7 @@ pub(super) fn run(args: &RunArgs, registry: Registry) -> Outcome {
         files.push((folder.join("history.jsonl"), history_lines(&history)));
     }
     if let (Some(path), Some(trace)) = (&args.html, &trace) {
-        files.push((path.clone(), report::run_page::page(&record, trace)));
+        files.push((path.clone(), report::run::page::page(&record, trace)));
     }
     write_together(&files)?;
     args.output.style.end_with(&record.verdict(), &record.reproduce)
@@ -82,7 +84,7 @@ pub(super) fn history_lines(history: &[Stamped]) -> String {
         let event = HistoryEvent::read(&entry.note);
         let text = event.map_or_else(String::new, |event| format!("{event:?}"));
         let line = serde_json::json!({
-            "at_s": report::decimal::moment(entry.at),
+            "at_s": report::format::decimal::moment(entry.at),
             "by": entry.by.0,
             "event": entry.event.0,
             "kind": entry.note.kind,

@@ -4,13 +4,13 @@
 use std::sync::Arc;
 
 use clap::Args;
+use hadr_core::model::Registry;
+use hadr_runner::objectives::Objectives;
+use hadr_runner::{Lineage, Session, Watch, Watched, check_commands};
+use hadr_scenario::{Document, Scenario, Vocabulary};
 
 use super::common::{SetArgs, program, quoted, read_design_or_disaster, read_scenario};
 use super::{Failure, Outcome};
-use crate::runner::objectives::Objectives;
-use crate::runner::{Lineage, Session, Watch, Watched, check_commands};
-use crate::scenario::{Document, Scenario, Vocabulary};
-use crate::systems::Registry;
 
 /// A run's identity.
 #[derive(Args, Clone, Default)]

@@ -2,21 +2,22 @@
 
 use std::sync::Arc;
 
+use hadr_campaign::pool::Pool;
+use hadr_campaign::screen::{LEVELS, rankings, trajectory};
+use hadr_campaign::summary::Summary;
+use hadr_campaign::sweep::{Axis, between};
+use hadr_core::model::Registry;
+use hadr_runner::{Session, Watch};
+use hadr_scenario::aliases::standard_name;
+use hadr_scenario::model::{ConfigLayer, Disaster, Settings};
+use hadr_scenario::{Document, Scenario, Vocabulary, load};
+
 use super::Failure;
 use super::campaign::{interrupt_flag, was_interrupted};
 use super::common::{is_disaster_override, print_stderr, read_scenario};
 use super::compare::{CompareArgs, Design, Grid};
 use super::files::Disk;
-use crate::campaign::pool::Pool;
-use crate::campaign::screen::{LEVELS, rankings, trajectory};
-use crate::campaign::summary::Summary;
-use crate::campaign::sweep::{Axis, between};
-use crate::report::compare_page::Screened;
-use crate::runner::{Session, Watch};
-use crate::scenario::aliases::standard_name;
-use crate::scenario::model::{ConfigLayer, Disaster, Settings};
-use crate::scenario::{Document, Scenario, Vocabulary, load};
-use crate::systems::Registry;
+use crate::report::compare::page::Screened;
 
 /// Returns an axis for each numeric setting in the file or `sets`. Values that make the design
 /// invalid, such as more replicas than servers, are excluded. `with_overrides` loads the design

@@ -4,6 +4,10 @@
 use std::path::Path;
 
 use clap::Args;
+use hadr_campaign::shard::{ShardIndex, interleave};
+use hadr_core::engine::digest::hash;
+use hadr_core::model::Registry;
+use hadr_scenario::Scenario;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::json;
@@ -13,11 +17,7 @@ use super::campaign::was_interrupted;
 use super::checkpoint::{Checkpoint, remove};
 use super::common::{OutputStyle, write_file};
 use super::compare::models;
-use crate::campaign::shard::{ShardIndex, interleave};
-use crate::engine::digest::hash;
 use crate::report::shard::{self, Shard};
-use crate::scenario::Scenario;
-use crate::systems::Registry;
 
 /// Flags of every campaign that can be cut.
 #[derive(Args, Default)]

@@ -5,6 +5,16 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use clap::Args;
+use hadr_campaign::compare::{Cell, Comparison, Plan};
+use hadr_campaign::screen::{rankings, trajectory};
+use hadr_campaign::shard::ShardIndex;
+use hadr_campaign::summary::summarize;
+use hadr_campaign::sweep::{Axis, points};
+use hadr_core::model::Registry;
+use hadr_oracle::Gap;
+use hadr_runner::objectives::Objectives;
+use hadr_runner::record::Record;
+use hadr_scenario::{Document, Scenario, Vocabulary};
 
 use super::campaign::{CampaignOptions, RUNS_MAX, replicate, was_interrupted};
 use super::checkpoint::Checkpoint;
@@ -14,17 +24,7 @@ use super::common::{
 };
 use super::sharding::{Campaign, ShardArgs, input_hash};
 use super::{Failure, Outcome, screening};
-use crate::campaign::compare::{Cell, Comparison, Plan};
-use crate::campaign::screen::{rankings, trajectory};
-use crate::campaign::shard::ShardIndex;
-use crate::campaign::summary::summarize;
-use crate::campaign::sweep::{Axis, points};
-use crate::oracle::Gap;
 use crate::report;
-use crate::runner::objectives::Objectives;
-use crate::runner::record::Record;
-use crate::scenario::{Document, Scenario, Vocabulary};
-use crate::systems::Registry;
 
 /// Vary parameters of a design and measure their effect on RTO and RPO
 ///
@@ -210,7 +210,7 @@ impl SweepArgs {
         plan.check_prefix(&replications).map_err(Failure::BadInput)?;
         let comparison = Comparison::of(plan, replications);
         let summary = summarize(&comparison);
-        let csv = report::runs_csv::runs(&comparison);
+        let csv = report::compare::runs_csv::runs(&comparison);
         let csv = csv.map_err(|error| Failure::BadInput(format!("runs.csv: {error}")))?;
         let mut files = vec![("runs.csv".to_string(), csv.into_bytes())];
         for (name, svg) in report::plots::sweep(&summary, &self.over) {
@@ -226,7 +226,7 @@ impl SweepArgs {
             );
         }
         let names: Vec<&str> = self.over.iter().map(Axis::name).collect();
-        self.style.print(&report::sweep_text::table(&summary, &names, self.style.paint()));
+        self.style.print(&report::sweep::table(&summary, &names, self.style.paint()));
         for (cell, runs) in comparison.plan.cells.iter().zip(&comparison.records) {
             self.print_violations(&cell.architecture, runs.iter());
         }
@@ -238,7 +238,7 @@ impl SweepArgs {
     }
 
     fn print_violations<'a>(&self, point: &str, runs: impl Iterator<Item = &'a Record>) {
-        if let Some(line) = report::sweep_text::violations(point, runs, self.style.paint()) {
+        if let Some(line) = report::sweep::violations(point, runs, self.style.paint()) {
             self.style.print(&line);
         }
     }
@@ -290,7 +290,7 @@ impl SweepArgs {
             .check_prefix(&trajectories)
             .map_err(Failure::BadInput)?;
         for ranking in rankings(&parameters, &trajectories) {
-            self.style.print(&report::sweep_text::ranking(&ranking, self.style.paint()));
+            self.style.print(&report::sweep::ranking(&ranking, self.style.paint()));
         }
         self.print_violations("all combinations", trajectories.iter().flatten());
         self.style.print(&format!("reproduce: {}", self.reproduce()));

@@ -5,18 +5,18 @@
 use std::path::{Path, PathBuf};
 
 use clap::{Args, ValueEnum};
+use hadr_core::engine::config::{Unit, parse_duration};
+use hadr_core::engine::id::EventId;
+use hadr_core::engine::time::{SimDuration, SimTime};
+use hadr_core::model::Registry;
+use hadr_runner::trace::{Step, Trace, TraceFilter};
+use hadr_runner::{Record, Watch};
 
 use super::common::{print, print_stderr, write_file};
 use super::replay::{self, Stored};
 use super::run_spec::RunSpec;
 use super::{Failure, Outcome, diff};
-use crate::engine::config::{Unit, parse_duration};
-use crate::engine::id::EventId;
-use crate::engine::time::{SimDuration, SimTime};
 use crate::report;
-use crate::runner::trace::{Step, Trace, TraceFilter};
-use crate::runner::{Record, Watch};
-use crate::systems::Registry;
 
 /// What a trace becomes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -184,7 +184,7 @@ pub(super) fn run(args: &TraceArgs, registry: Registry) -> Outcome {
     let watched = which.simulate(registry, watch)?;
     let (record, trace) = (watched.record, watched.trace.unwrap_or_default());
     if let Some(Stored { history_digest, .. }) = &stored
-        && *history_digest != report::run_json::hex(record.history_digest)
+        && *history_digest != report::run::json::hex(record.history_digest)
     {
         print_stderr(&format!(
             "{file}: this trace differs from the saved run because the scenario or a model has \
@@ -203,14 +203,14 @@ pub(super) fn run(args: &TraceArgs, registry: Registry) -> Outcome {
         return Err(Failure::BadInput(message));
     }
     let content = match args.format {
-        TraceFormat::Text => report::trace_text::trace(&record, &part),
+        TraceFormat::Text => report::trace::text::trace(&record, &part),
         TraceFormat::Svg => report::plots::space_time::draw(&record, &part, (from, to))
             .ok_or_else(|| Failure::BadInput("--to must be later than --from".to_string()))?,
         TraceFormat::Perfetto => {
-            format!("{}\n", report::perfetto::trace(&record, &part, (from, to)))
+            format!("{}\n", report::trace::perfetto::trace(&record, &part, (from, to)))
         }
-        TraceFormat::Shiviz => report::shiviz::log(&trace, &part),
-        TraceFormat::Edn => report::edn::history(&record, &part),
+        TraceFormat::Shiviz => report::trace::shiviz::log(&trace, &part),
+        TraceFormat::Edn => report::trace::edn::history(&record, &part),
     };
     match &args.output {
         Some(path) => write_file(path, content),
@@ -223,12 +223,13 @@ pub(super) fn run(args: &TraceArgs, registry: Registry) -> Outcome {
 
 #[cfg(test)]
 mod tests {
+    use hadr_runner::record::Violation;
+
     use super::*;
-    use crate::runner::record::Violation;
 
     #[test]
     fn window_includes_first_non_audit_violation() {
-        let mut record = crate::runner::sample::record();
+        let mut record = hadr_runner::sample::record();
         record.services.retain(|service| !service.measure.rto.censored());
         record.violations.clear();
         let ((from, to), end, s) = (outage(&record), record.ended_at, SimDuration::from_secs);

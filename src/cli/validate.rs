@@ -5,6 +5,13 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use clap::Args;
+use hadr_campaign::compare::{Cell, Plan};
+use hadr_campaign::drill::load_drill;
+use hadr_campaign::shard::ShardIndex;
+use hadr_campaign::validate::{Match, can_show, same_clients, validate, verdict};
+use hadr_core::model::Registry;
+use hadr_runner::objectives::Objectives;
+use hadr_scenario::{Scenario, Vocabulary};
 
 use super::campaign::{CampaignOptions, RUNS_MAX, replicate};
 use super::common::{
@@ -12,14 +19,7 @@ use super::common::{
 };
 use super::files::Disk;
 use super::{Failure, Outcome};
-use crate::campaign::compare::{Cell, Plan};
-use crate::campaign::drill::load_drill;
-use crate::campaign::shard::ShardIndex;
-use crate::campaign::validate::{Match, can_show, same_clients, validate, verdict};
 use crate::report;
-use crate::runner::objectives::Objectives;
-use crate::scenario::{Scenario, Vocabulary};
-use crate::systems::Registry;
 
 /// Compare measurements from a real cluster with the simulation
 ///
@@ -160,8 +160,8 @@ pub(super) fn run(args: &ValidateArgs, registry: Registry) -> Outcome {
         drills.into_iter().zip(&scenarios).map(|(drill, scenario)| (drill, &**scenario)).collect();
     let table = validate(&cases, &simulated);
 
-    let json = report::pretty(&report::validate_json::table(&table, &reproduce));
-    let document = report::validate_table::markdown(&table, "plots");
+    let json = report::pretty(&report::validate::json::table(&table, &reproduce));
+    let document = report::validate::table::markdown(&table, "plots");
     let mut files = vec![
         ("validation.json".to_string(), json.clone().into_bytes()),
         ("validation.md".to_string(), document.into_bytes()),
@@ -174,7 +174,7 @@ pub(super) fn run(args: &ValidateArgs, registry: Registry) -> Outcome {
         Format::Json => args.output.print(&json),
         Format::Text => {
             let paint = args.output.paint();
-            args.output.print(&report::validate_table::text(&table, paint, &reproduce));
+            args.output.print(&report::validate::table::text(&table, paint, &reproduce));
             let written = args.out.display();
             args.output.print(&format!("written: {written}/validation.md, validation.json, plots"));
         }

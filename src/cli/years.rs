@@ -5,6 +5,15 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use clap::{Args, value_parser};
+use hadr_campaign::long_horizon::episode::Exposure;
+use hadr_campaign::long_horizon::estimate::estimate;
+use hadr_campaign::long_horizon::{EpisodeRun, Replication, horizon, replicate, run_episode};
+use hadr_campaign::pool::Pool;
+use hadr_core::engine::digest::hash;
+use hadr_core::model::Registry;
+use hadr_runner::{Session, Watch};
+use hadr_scenario::assumptions::hazards::{HAZARDS, Hazard};
+use hadr_scenario::{Scenario, Vocabulary, serialize};
 
 use super::campaign::{check_fault_free_availability, interrupt_flag, progress_bar};
 use super::checkpoint::Checkpoint;
@@ -14,16 +23,7 @@ use super::common::{
 };
 use super::sharding::{Campaign, ShardArgs};
 use super::{Failure, Outcome};
-use crate::campaign::long_horizon::episode::Exposure;
-use crate::campaign::long_horizon::estimate::estimate;
-use crate::campaign::long_horizon::{EpisodeRun, Replication, horizon, replicate, run_episode};
-use crate::campaign::pool::Pool;
-use crate::engine::digest::hash;
 use crate::report;
-use crate::runner::{Session, Watch};
-use crate::scenario::hazards::{HAZARDS, Hazard};
-use crate::scenario::{Scenario, Vocabulary, serialize};
-use crate::systems::Registry;
 
 /// Estimate the annual availability of a design under random host, rack and site failures
 ///

@@ -3,11 +3,10 @@
 //! The first line holds the campaign's parameters. Each further line is a replication or a fuzzing
 //! batch.
 
+use hadr_campaign::shard::ShardIndex;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
-
-use crate::campaign::shard::ShardIndex;
 
 /// A shard file whose header has been parsed.
 #[derive(Clone, Debug, PartialEq)]
@@ -68,9 +67,10 @@ pub fn read(text: String) -> Result<Shard, String> {
 
 #[cfg(test)]
 mod tests {
+    use hadr_campaign::sample;
+    use hadr_runner::record::Record;
+
     use super::*;
-    use crate::campaign::sample;
-    use crate::runner::record::Record;
 
     #[test]
     fn shard_file_round_trips() {

@@ -1,16 +1,16 @@
 //! Renders an annual availability estimate and its breakdown by episode type, as text or
 //! `hadr.years/1`.
 
+use hadr_campaign::long_horizon::EpisodeRun;
+use hadr_campaign::long_horizon::estimate::{Estimate, Mean, Service, Tally, ViolatedProperty};
+use hadr_campaign::long_horizon::splitting::DEPTH_MAX;
 use serde_json::{Value, json};
 
-use super::columns::table;
-use super::compare_year::{downtime_text, percent};
-use super::decimal::seconds;
-use super::paint::{Ink, Paint};
-use super::run_text::plural;
-use crate::campaign::long_horizon::EpisodeRun;
-use crate::campaign::long_horizon::estimate::{Estimate, Mean, Service, Tally, ViolatedProperty};
-use crate::campaign::long_horizon::splitting::DEPTH_MAX;
+use super::compare::annual::{downtime_text, percent};
+use super::format::columns::table;
+use super::format::decimal::seconds;
+use super::format::paint::{Ink, Paint};
+use super::run::text::plural;
 
 /// Returns the command that reproduces an episode.
 pub type Repeat<'a> = &'a dyn Fn(&EpisodeRun) -> String;

@@ -1,8 +1,8 @@
 //! Checks that the benchmark workloads allocate nothing per event once they are warm.
 
 use assert_cmd::Command;
-use hadr::engine::time::{SimDuration, SimTime};
-use hadr::runner::Watch;
+use hadr_core::engine::time::{SimDuration, SimTime};
+use hadr_runner::Watch;
 
 use crate::test_support::Case;
 

@@ -1,9 +1,9 @@
 //! Checks the annual cost model against explicit sums, and its handling of invalid price files.
 
-use hadr::campaign::cost::annual_cost;
-use hadr::scenario::prices::{PRICES, Prices};
-use hadr::scenario::{Document, FileReader, Scenario, Vocabulary, load};
-use hadr::systems::Registry;
+use hadr_campaign::cost::annual_cost;
+use hadr_core::model::Registry;
+use hadr_scenario::assumptions::prices::{PRICES, Prices};
+use hadr_scenario::{Document, FileReader, Scenario, Vocabulary, load};
 
 struct Text(String);
 

@@ -4,11 +4,11 @@
 
 use std::num::NonZeroUsize;
 
-use hadr::campaign::pool::Pool;
-use hadr::engine::digest::hash;
-use hadr::oracle::Verdict;
-use hadr::runner::record::Record;
-use hadr::runner::{Session, Watch};
+use hadr_campaign::pool::Pool;
+use hadr_core::engine::digest::hash;
+use hadr_oracle::Verdict;
+use hadr_runner::record::Record;
+use hadr_runner::{Session, Watch};
 
 use crate::test_support::Case;
 

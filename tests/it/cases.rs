@@ -4,12 +4,12 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, OnceLock};
 
-use hadr::campaign::expect::unmet_expectations;
-use hadr::campaign::pool::Pool;
-use hadr::runner::{Record, Watch};
-use hadr::scenario::model::Statistic;
-use hadr::scenario::{Document, FileReader, Loaded, Vocabulary, load};
-use hadr::systems::Registry;
+use hadr_campaign::expect::unmet_expectations;
+use hadr_campaign::pool::Pool;
+use hadr_core::model::Registry;
+use hadr_runner::{Record, Watch};
+use hadr_scenario::model::Statistic;
+use hadr_scenario::{Document, FileReader, Loaded, Vocabulary, load};
 
 use crate::test_support::Case;
 

@@ -3,10 +3,10 @@
 
 use std::collections::BTreeMap;
 
-use hadr::check::{Design, Finding, Origin, Severity, check};
-use hadr::scenario::Vocabulary;
-use hadr::scenario::import::{Files as Paths, Imported, import};
-use hadr::systems::Registry;
+use hadr_check::{Design, Finding, Origin, Severity, check};
+use hadr_core::model::Registry;
+use hadr_import::{Files as Paths, Imported, import};
+use hadr_scenario::Vocabulary;
 
 use crate::field;
 use crate::scenario::Files;

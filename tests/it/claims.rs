@@ -1,11 +1,11 @@
 //! Tests HA claims from two articles by simulation and generates docs/reference/claims.md.
 
 use expect_test::expect_file;
-use hadr::campaign::pool::Pool;
-use hadr::engine::time::SimDuration;
-use hadr::history::{HistoryEvent, Outcome};
-use hadr::runner::Watch;
-use hadr::runner::record::{Record, ServiceRecord};
+use hadr_campaign::pool::Pool;
+use hadr_core::engine::time::SimDuration;
+use hadr_core::history::{HistoryEvent, Outcome};
+use hadr_runner::Watch;
+use hadr_runner::record::{Record, ServiceRecord};
 
 use crate::test_support::Case;
 
@@ -164,7 +164,7 @@ fn quorum() -> Claim {
 /// How far the standby's namespace lags at failover.
 fn standby() -> Claim {
     let case = Case::load("nn-process-kill", &["fault.0.at=3m"]).expect("a committed scenario");
-    let caught_up = hadr::history::EventName::named("nn/caught-up");
+    let caught_up = hadr_core::history::EventName::named("nn/caught-up");
     let age = |seed| {
         let watched = case.open(seed, Watch { history: true, ..Watch::default() }).finish_watched();
         let (mut logs, mut lag) = (std::collections::BTreeMap::<_, Vec<_>>::new(), 0);

@@ -3,7 +3,7 @@
 //!
 //! Each sample mean must lie within five standard errors of the theoretical value.
 
-use hadr::runner::record::Record;
+use hadr_runner::record::Record;
 
 use crate::test_support::Case;
 use crate::theory::{seconds, z};
@@ -85,7 +85,7 @@ fn variable_apply_time_gives_mm1_lag() {
     let of_mean = z(&found, rho * behind, (rho * (2.0 - rho)).sqrt() * behind);
     assert!(of_mean.abs() < 5.0, "{of_mean}");
     for limit in [0.1, 0.5, 1.0] {
-        let share = rho * hadr::engine::floats::exp(-limit / behind);
+        let share = rho * hadr_core::engine::random::floats::exp(-limit / behind);
         let beyond: Vec<f64> = found.iter().map(|lag| f64::from(limit < *lag)).collect();
         let z = z(&beyond, share, (share * (1.0 - share)).sqrt());
         println!("z of the mean {of_mean:.1}, beyond {limit} s {z:.1}");

@@ -4,11 +4,11 @@
 use std::num::NonZeroUsize;
 use std::sync::Arc;
 
-use hadr::campaign::pool::Pool;
-use hadr::engine::time::{SimDuration, SimTime};
-use hadr::runner::record::Record;
-use hadr::runner::warm::WarmUps;
-use hadr::runner::{Session, Watch};
+use hadr_campaign::pool::Pool;
+use hadr_core::engine::time::{SimDuration, SimTime};
+use hadr_runner::record::Record;
+use hadr_runner::warm::WarmUps;
+use hadr_runner::{Session, Watch};
 
 use crate::cases::scenarios;
 use crate::test_support::Case;
@@ -212,10 +212,10 @@ fn shared_warm_up_preserves_results() {
         .map(|of| {
             let first = &cases[0].scenario;
             let faults = of.scenario.faults.clone();
-            Some(Arc::new(hadr::scenario::Scenario { faults, ..(**first).clone() }))
+            Some(Arc::new(hadr_scenario::Scenario { faults, ..(**first).clone() }))
         })
         .collect();
-    let registry = Arc::new(hadr::systems::Registry::builtin());
+    let registry = Arc::new(hadr_core::model::Registry::builtin());
     let warm_ups = WarmUps::new(&scenarios, registry.clone(), Watch::default());
     for (at, scenario) in scenarios.iter().flatten().enumerate() {
         let whole = Session::open(scenario.clone(), registry.clone(), 5, Watch::default());

@@ -3,14 +3,14 @@
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 
-use hadr::campaign::pool::Panicked;
-use hadr::engine::time::Monotonic;
-use hadr::engine::{Ctx, Input, Process, SimDuration, Tag};
-use hadr::measure::Rto;
-use hadr::oracle::Verdict;
-use hadr::runner::{Record, Session, Watch};
-use hadr::scenario::{Document, Scenario, Vocabulary, load};
-use hadr::systems::{Registry, RoleSpec, System};
+use hadr_campaign::pool::Panicked;
+use hadr_core::engine::time::Monotonic;
+use hadr_core::engine::{Ctx, Input, Process, SimDuration, Tag};
+use hadr_core::model::{Registry, RoleSpec, System};
+use hadr_measure::Rto;
+use hadr_oracle::Verdict;
+use hadr_runner::{Record, Session, Watch};
+use hadr_scenario::{Document, Scenario, Vocabulary, load};
 
 use crate::cases::Disk;
 use crate::test_support::Case;

@@ -1,8 +1,8 @@
 //! Tests that `replay` and `fuzz` do not pass a design merely because one run missed its flaw.
 
-use hadr::faults::Group;
-use hadr::scenario::Vocabulary;
-use hadr::systems::Registry;
+use hadr_core::model::Registry;
+use hadr_faults::Group;
+use hadr_scenario::Vocabulary;
 
 use crate::cli::{Folder, outcome};
 use crate::test_support::Case;

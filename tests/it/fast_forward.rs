@@ -2,12 +2,12 @@
 
 use std::sync::atomic::{AtomicUsize, Ordering};
 
-use hadr::campaign::pool::Pool;
-use hadr::engine::time::{SimDuration, SimTime};
-use hadr::faults::draw::{PlanGenerator, final_supervision};
-use hadr::runner::record::Record;
-use hadr::runner::{Session, Watch};
-use hadr::scenario::Vocabulary;
+use hadr_campaign::pool::Pool;
+use hadr_core::engine::time::{SimDuration, SimTime};
+use hadr_faults::draw::{PlanGenerator, final_supervision};
+use hadr_runner::record::Record;
+use hadr_runner::{Session, Watch};
+use hadr_scenario::Vocabulary;
 
 use crate::cases::{CASE_EVENT_BUDGET, first_run, scenarios};
 use crate::test_support::Case;

@@ -1,6 +1,6 @@
 //! Tests that a fault lasts as long as specified and that a run continues until its faults end.
 
-use hadr::runner::record::Record;
+use hadr_runner::record::Record;
 
 use crate::cli::{Folder, outcome};
 use crate::faults::{ack_gap_s, fault, run, run_on, run_seed};

@@ -3,10 +3,10 @@
 
 use std::sync::Arc;
 
-use hadr::runner::record::{Gap, Record};
-use hadr::runner::{Session, Watch};
-use hadr::scenario::{Document, FileReader, Vocabulary, load};
-use hadr::systems::Registry;
+use hadr_core::model::Registry;
+use hadr_runner::record::{Gap, Record};
+use hadr_runner::{Session, Watch};
+use hadr_scenario::{Document, FileReader, Vocabulary, load};
 
 use crate::test_support::Case;
 

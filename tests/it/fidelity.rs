@@ -5,14 +5,14 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use hadr::campaign::compare::{Cell, Plan, compare};
-use hadr::campaign::drill::load_drill;
-use hadr::campaign::pool::Pool;
-use hadr::campaign::shard::ShardIndex;
-use hadr::campaign::validate::{Match, validate};
-use hadr::runner::objectives::Objectives;
-use hadr::scenario::Vocabulary;
-use hadr::systems::Registry;
+use hadr_campaign::compare::{Cell, Plan, compare};
+use hadr_campaign::drill::load_drill;
+use hadr_campaign::pool::Pool;
+use hadr_campaign::shard::ShardIndex;
+use hadr_campaign::validate::{Match, validate};
+use hadr_core::model::Registry;
+use hadr_runner::objectives::Objectives;
+use hadr_scenario::Vocabulary;
 
 use crate::cases::{Disk, scenarios};
 use crate::test_support::Case;

@@ -8,11 +8,11 @@ use std::collections::BTreeSet;
 use std::path::Path;
 use std::sync::Arc;
 
-use hadr::check::{CheckReport, Design, Finding, Origin, check};
-use hadr::runner::{Record, Session, Watch};
-use hadr::scenario::import::{Files as Paths, Imported, import};
-use hadr::scenario::{Document, Loaded, Scenario, Vocabulary, load};
-use hadr::systems::Registry;
+use hadr_check::{CheckReport, Design, Finding, Origin, check};
+use hadr_core::model::Registry;
+use hadr_import::{Files as Paths, Imported, import};
+use hadr_runner::{Record, Session, Watch};
+use hadr_scenario::{Document, Loaded, Scenario, Vocabulary, load};
 
 use crate::cases::Disk;
 use crate::scenario::Files;

@@ -3,10 +3,10 @@
 
 use std::collections::BTreeSet;
 
-use hadr::engine::time::SimDuration;
-use hadr::history::{EventName, HistoryEvent};
-use hadr::runner::record::Record;
-use hadr::runner::{Watch, Watched};
+use hadr_core::engine::time::SimDuration;
+use hadr_core::history::{EventName, HistoryEvent};
+use hadr_runner::record::Record;
+use hadr_runner::{Watch, Watched};
 
 use crate::phases::run;
 use crate::test_support::Case;

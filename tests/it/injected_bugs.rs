@@ -5,8 +5,8 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use hadr::engine::time::SimDuration;
-use hadr::scenario::Scenario;
+use hadr_core::engine::time::SimDuration;
+use hadr_scenario::Scenario;
 
 use crate::test_support::Case;
 

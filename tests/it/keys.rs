@@ -4,9 +4,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use hadr::clients::hadoop_ipc_keys::{self, HADOOP_3_3, HADOOP_3_4};
-use hadr::engine::config::{Key, Profile, Unit, parse_duration};
-use hadr::systems::{hdfs, zookeeper};
+use hadr_core::engine::config::{Key, Profile, Unit, parse_duration};
+use hadr_core::rpc::hadoop_ipc_keys;
+use hadr_core::rpc::hadoop_ipc_keys::{HADOOP_3_3, HADOOP_3_4};
+use hadr_hdfs as hdfs;
+use hadr_zookeeper as zookeeper;
 
 /// Keys whose defaults appear only in the upstream source code.
 const SOURCE_ONLY: &[&str] = &[

@@ -7,9 +7,9 @@
 
 use std::collections::BTreeMap;
 
-use hadr::engine::time::{SimDuration, SimTime};
-use hadr::history::Role;
-use hadr::runner::{Session, Watch};
+use hadr_core::engine::time::{SimDuration, SimTime};
+use hadr_core::history::Role;
+use hadr_runner::{Session, Watch};
 
 use crate::test_support::Case;
 

@@ -15,7 +15,7 @@ fn mutations() -> impl Iterator<Item = (&'static str, &'static str)> {
 
 #[test]
 fn each_mutation_has_one_site_and_an_existing_test() {
-    let sources = files(&["src"], "rs");
+    let sources = files(&["src", "crates"], "rs");
     let calls = sources.iter().flat_map(|source| source.text.split("mutation!(").skip(1));
     let mut sites = Vec::from_iter(
         calls.filter_map(|call| call.trim_start().strip_prefix('"')?.split('"').next()),
@@ -23,7 +23,7 @@ fn each_mutation_has_one_site_and_an_existing_test() {
     sites.sort_unstable();
     assert_eq!(sites, Vec::from_iter(BTreeSet::from_iter(mutations().map(|(name, _)| name))));
 
-    let sources = files(&["src", "tests"], "rs");
+    let sources = files(&["src", "crates", "tests"], "rs");
     let functions = sources.iter().flat_map(|source| source.text.split("fn ").skip(1));
     let functions = BTreeSet::from_iter(functions.filter_map(|rest| rest.split('(').next()));
     for (name, test) in mutations() {

@@ -2,7 +2,7 @@
 //!
 //! Based on Hadoop's `TestObserverNode` and `TestConsistentReadsObserver`.
 
-use hadr::runner::{Record, Watch};
+use hadr_runner::{Record, Watch};
 
 use crate::cli::outcome;
 use crate::test_support::Case;

@@ -1,9 +1,9 @@
 //! Tests that operator commands, misconfigurations and restores that have no effect are reported as
 //! such.
 
-use hadr::faults::Group;
-use hadr::runner::{Watch, check_commands};
-use hadr::scenario::{Document, Vocabulary, load};
+use hadr_faults::Group;
+use hadr_runner::{Watch, check_commands};
+use hadr_scenario::{Document, Vocabulary, load};
 
 use crate::cases::Disk;
 use crate::cli::{Folder, outcome};

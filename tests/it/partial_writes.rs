@@ -2,8 +2,8 @@
 //!
 //! Based on Hadoop's `TestFailureToReadEdits` and `TestLeaseRecovery`.
 
-use hadr::history::{HistoryEvent, Outcome, Role};
-use hadr::runner::Watch;
+use hadr_core::history::{HistoryEvent, Outcome, Role};
+use hadr_runner::Watch;
 
 use crate::test_support::Case;
 

@@ -4,13 +4,13 @@ use std::collections::BTreeMap;
 use std::path::Path;
 use std::sync::Arc;
 
-use hadr::engine::SimDuration;
-use hadr::measure::Rto;
-use hadr::runner::record::{Record, ServiceRecord};
-use hadr::runner::trace::Step;
-use hadr::runner::{Session, Watch};
-use hadr::scenario::{Document, Vocabulary, load};
-use hadr::systems::Registry;
+use hadr_core::engine::SimDuration;
+use hadr_core::model::Registry;
+use hadr_measure::Rto;
+use hadr_runner::record::{Record, ServiceRecord};
+use hadr_runner::trace::Step;
+use hadr_runner::{Session, Watch};
+use hadr_scenario::{Document, Vocabulary, load};
 
 use crate::cases::Disk;
 use crate::test_support::Case;

@@ -3,14 +3,14 @@
 use std::process::{Command, Stdio};
 use std::sync::{Arc, OnceLock};
 
-use hadr::engine::{Process, SimDuration, SimTime};
 use hadr::fuzz::{Finding, Fuzz};
-use hadr::history::ResourceName;
-use hadr::oracle::{Gap, Verdict};
-use hadr::runner::{Session, Watch};
-use hadr::scenario::{Document, Vocabulary, load};
-use hadr::systems::piped::{Piped, PipedOptions, ProgramFailed};
-use hadr::systems::{Registry, RoleSpec, System};
+use hadr_core::engine::{Process, SimDuration, SimTime};
+use hadr_core::history::ResourceName;
+use hadr_core::model::{Registry, RoleSpec, System};
+use hadr_oracle::{Gap, Verdict};
+use hadr_runner::piped::{Piped, PipedOptions, ProgramFailed};
+use hadr_runner::{Session, Watch};
+use hadr_scenario::{Document, Vocabulary, load};
 
 use crate::cases::Disk;
 use crate::examples::my_controller::MINE;
@@ -20,7 +20,7 @@ const DESIGN: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/examples/my_controlle
 
 struct EmptyInterface;
 
-impl hadr::engine::Interface for EmptyInterface {
+impl hadr_core::engine::Interface for EmptyInterface {
     const NAME: &'static str = "Mute";
     type Message = ();
     fn kind((): &()) -> &'static str {

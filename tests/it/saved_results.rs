@@ -3,11 +3,11 @@
 use std::io::{BufRead, BufReader};
 use std::process::{Command, Stdio};
 
-use hadr::campaign::fuzz::Search;
-use hadr::campaign::pool::Pool;
-use hadr::faults::Group;
-use hadr::runner::Session;
-use hadr::scenario::{Vocabulary, serialize};
+use hadr_campaign::fuzz::Search;
+use hadr_campaign::pool::Pool;
+use hadr_faults::Group;
+use hadr_runner::Session;
+use hadr_scenario::{Vocabulary, serialize};
 
 use crate::cli::{Folder, outcome};
 use crate::gates::{ENSEMBLE, WRITER};

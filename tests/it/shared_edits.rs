@@ -1,9 +1,9 @@
 //! Checks `-initializeSharedEdits` against the real outcomes recorded by
 //! docs/findings/shared_edits.py.
 
-use hadr::engine::time::{SimDuration, SimTime};
-use hadr::history::Role;
-use hadr::runner::{Record, Watch};
+use hadr_core::engine::time::{SimDuration, SimTime};
+use hadr_core::history::Role;
+use hadr_runner::{Record, Watch};
 
 use crate::test_support::Case;
 

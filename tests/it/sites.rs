@@ -6,13 +6,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use hadr::campaign::pool::Pool;
-use hadr::engine::id::ProcessId;
-use hadr::engine::time::{SimDuration, SimTime};
-use hadr::history::{EventName, HistoryEvent};
-use hadr::runner::{Session, Watch, Watched};
-use hadr::scenario::{Document, Loaded, Scenario, Vocabulary, load};
-use hadr::systems::Registry;
+use hadr_campaign::pool::Pool;
+use hadr_core::engine::id::ProcessId;
+use hadr_core::engine::time::{SimDuration, SimTime};
+use hadr_core::history::{EventName, HistoryEvent};
+use hadr_core::model::Registry;
+use hadr_runner::{Session, Watch, Watched};
+use hadr_scenario::{Document, Loaded, Scenario, Vocabulary, load};
 
 use crate::cases::Disk;
 use crate::test_support::Case;
@@ -155,7 +155,7 @@ fn periodic_copy_loses_exactly_uncopied_writes() {
                     }
                     Some(HistoryEvent::Ended {
                         op,
-                        outcome: hadr::history::Outcome::Served,
+                        outcome: hadr_core::history::Outcome::Served,
                         ..
                     }) => {
                         acknowledged.insert(op, entry.at);
@@ -214,7 +214,7 @@ fn image_restore_loses_exactly_later_writes() {
                     }
                     Some(HistoryEvent::Ended {
                         op,
-                        outcome: hadr::history::Outcome::Served,
+                        outcome: hadr_core::history::Outcome::Served,
                         ..
                     }) => {
                         acked_at.insert(op, entry.at);
@@ -246,7 +246,9 @@ fn audited(case: &str, sets: &[String]) -> (Vec<Write>, Watched) {
     let (mut acked_at, mut writes) = (BTreeMap::new(), Vec::new());
     for entry in &watched.history {
         match HistoryEvent::read(&entry.note) {
-            Some(HistoryEvent::Ended { op, outcome: hadr::history::Outcome::Served, .. }) => {
+            Some(HistoryEvent::Ended {
+                op, outcome: hadr_core::history::Outcome::Served, ..
+            }) => {
                 acked_at.insert(op, entry.at);
             }
             Some(HistoryEvent::Audited { op, present, .. }) => {

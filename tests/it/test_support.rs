@@ -3,10 +3,10 @@
 use std::path::Path;
 use std::sync::Arc;
 
-use hadr::runner::record::Record;
-use hadr::runner::{Session, Watch};
-use hadr::scenario::{Document, Scenario, Vocabulary, load};
-use hadr::systems::Registry;
+use hadr_core::model::Registry;
+use hadr_runner::record::Record;
+use hadr_runner::{Session, Watch};
+use hadr_scenario::{Document, Scenario, Vocabulary, load};
 
 use crate::cases::Disk;
 

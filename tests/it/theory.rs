@@ -5,10 +5,10 @@
 //! bound |z| < 5 fails by chance about once in two million.
 #![expect(clippy::float_arithmetic, reason = "statistics")]
 
-use hadr::engine::time::SimDuration;
-use hadr::history::{EventName, HistoryEvent};
-use hadr::runner::record::Record;
-use hadr::runner::{Watch, Watched};
+use hadr_core::engine::time::SimDuration;
+use hadr_core::history::{EventName, HistoryEvent};
+use hadr_runner::record::Record;
+use hadr_runner::{Watch, Watched};
 
 use crate::test_support::Case;
 

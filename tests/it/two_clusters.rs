@@ -2,11 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use hadr::campaign::finding::CaseRunner;
-use hadr::campaign::shrink;
-use hadr::faults::Group;
-use hadr::runner::{Session, Watch};
-use hadr::scenario::Vocabulary;
+use hadr_campaign::finding::CaseRunner;
+use hadr_campaign::shrink;
+use hadr_faults::Group;
+use hadr_runner::{Session, Watch};
+use hadr_scenario::Vocabulary;
 
 use crate::cli::{Folder, outcome};
 use crate::test_support::Case;

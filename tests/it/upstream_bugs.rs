@@ -2,7 +2,7 @@
 //!
 //! See docs/upstream-bugs/README.md.
 
-use hadr::runner::Record;
+use hadr_runner::Record;
 
 use crate::test_support::Case;
 

@@ -3,12 +3,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use hadr::campaign::long_horizon::episode::{Episode, Exposure};
-use hadr::campaign::long_horizon::estimate::estimate;
-use hadr::campaign::long_horizon::{Cost, EpisodeImpact, replicate, run_episode};
-use hadr::engine::time::SimDuration;
-use hadr::runner::{Session, Watch};
-use hadr::scenario::hazards::{HAZARDS, Hazard};
+use hadr_campaign::long_horizon::episode::{Episode, Exposure};
+use hadr_campaign::long_horizon::estimate::estimate;
+use hadr_campaign::long_horizon::{Cost, EpisodeImpact, replicate, run_episode};
+use hadr_core::engine::time::SimDuration;
+use hadr_runner::{Session, Watch};
+use hadr_scenario::assumptions::hazards::{HAZARDS, Hazard};
 use serde_json::Value;
 
 use crate::cli::{Folder, KILL, SMALL, outcome};

@@ -3,23 +3,23 @@
 //!
 //! T is the session timeout.
 
-use hadr::engine::config::Config;
-use hadr::engine::id::{HostId, ProcessId};
-use hadr::engine::net::LinkClasses;
-use hadr::engine::rng::Ratio;
-use hadr::engine::time::{SimDuration, SimTime};
-use hadr::engine::world::{HostOptions, ProcessOptions, World};
-use hadr::history::{EventName, HistoryEvent, Outcome, ResourceName, Role, ServiceName};
-use hadr::protocols::zab::Sid;
-use hadr::systems::zookeeper::api::{
+use hadr_core::engine::config::Config;
+use hadr_core::engine::id::{HostId, ProcessId};
+use hadr_core::engine::network::net::LinkClasses;
+use hadr_core::engine::random::rng::Ratio;
+use hadr_core::engine::time::{SimDuration, SimTime};
+use hadr_core::engine::world::{HostOptions, ProcessOptions, World};
+use hadr_core::history::{EventName, HistoryEvent, Outcome, ResourceName, Role, ServiceName};
+use hadr_zookeeper::api::{
     AUDIT_ENDED, CLIENT_PORT, CONNECTED, DISCONNECTED, EPHEMERAL_GONE, EPHEMERAL_OWNED, EXPIRED,
     ZkLoadAdmin, ZkLoadCommand,
 };
-use hadr::systems::zookeeper::client_process::{Pace, Task, ZkWorkload, ZkWorkloadClient};
-use hadr::systems::zookeeper::keys::{CLIENT_JVM_START, ZOOKEEPER_3_8};
-use hadr::systems::zookeeper::options::ServerOptions;
-use hadr::systems::zookeeper::server::ZooKeeperServer;
-use hadr::systems::zookeeper::tracepoints::{CHOSEN, LOOKING, SERVES};
+use hadr_zookeeper::client_process::{Pace, Task, ZkWorkload, ZkWorkloadClient};
+use hadr_zookeeper::keys::{CLIENT_JVM_START, ZOOKEEPER_3_8};
+use hadr_zookeeper::options::ServerOptions;
+use hadr_zookeeper::protocol::zab::Sid;
+use hadr_zookeeper::server::ZooKeeperServer;
+use hadr_zookeeper::tracepoints::{CHOSEN, LOOKING, SERVES};
 
 const WRITE: ServiceName = ServiceName(0);
 const READ: ServiceName = ServiceName(1);

@@ -6,23 +6,24 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
+use hadr_campaign::finding::CaseRunner;
+use hadr_campaign::fuzz::batch::BatchSummary;
+use hadr_campaign::fuzz::neighbours::NeighbourReport;
+use hadr_campaign::fuzz::{AbortedRun, Depth, FuzzReport, Search};
+use hadr_campaign::pool::{Panicked, Pool};
+use hadr_campaign::shrink::Case;
+use hadr_core::engine::time::SimDuration;
+use hadr_core::model::Registry;
+use hadr_faults::draw::{Rare, final_supervision};
+use hadr_faults::{Fault, Kind};
+use hadr_oracle::sometimes::HEALED;
+use hadr_runner::{Session, Watch};
+use hadr_scenario::model::Finding;
+use hadr_scenario::{Scenario, Vocabulary};
+
 use super::super::common::{SetArgs, read_scenario};
 use super::super::run_spec::{check_bug_names, merge_bug_names};
 use super::super::{Failure, catch_panic};
-use crate::campaign::finding::CaseRunner;
-use crate::campaign::fuzz::batch::BatchSummary;
-use crate::campaign::fuzz::neighbours::NeighbourReport;
-use crate::campaign::fuzz::{AbortedRun, Depth, FuzzReport, Search};
-use crate::campaign::pool::{Panicked, Pool};
-use crate::campaign::shrink::Case;
-use crate::engine::time::SimDuration;
-use crate::faults::draw::{Rare, final_supervision};
-use crate::faults::{Fault, Kind};
-use crate::oracle::sometimes::HEALED;
-use crate::runner::{Session, Watch};
-use crate::scenario::model::Finding;
-use crate::scenario::{Scenario, Vocabulary};
-use crate::systems::Registry;
 
 /// A scenario to fuzz.
 #[derive(Clone)]

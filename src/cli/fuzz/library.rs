@@ -9,12 +9,13 @@
 use std::fmt;
 use std::path::PathBuf;
 
+use hadr_campaign::pool::Pool;
+use hadr_core::model::{Registry, System};
+use hadr_faults::draw::Rare;
+
 use super::design::{BATCH_RUNS, Design, SearchOptions};
-use crate::campaign::pool::Pool;
 use crate::cli::common::SetArgs;
 use crate::cli::{Failure, catch_panic};
-use crate::faults::draw::Rare;
-use crate::systems::{Registry, System};
 
 /// A builder for a fuzzing campaign.
 #[derive(Clone)]

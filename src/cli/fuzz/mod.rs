@@ -11,6 +11,19 @@ use std::sync::atomic::Ordering;
 
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use clap::{Args, ValueEnum};
+use hadr_campaign::fuzz::batch::BatchSummary;
+use hadr_campaign::fuzz::neighbours::NeighbourReport;
+use hadr_campaign::fuzz::{Depth, FORKS, FailingRun, FuzzReport, VERSION};
+use hadr_campaign::pool::Pool;
+use hadr_campaign::shard::ShardIndex;
+use hadr_core::engine::digest::hash;
+use hadr_core::engine::time::SimDuration;
+use hadr_core::model::Registry;
+use hadr_faults::Kind;
+use hadr_faults::draw::Rare;
+use hadr_scenario::aliases::standard_name;
+use hadr_scenario::model::Finding;
+use hadr_scenario::{Scenario, serialize};
 
 use self::design::{BATCH_RUNS, Design, SearchOptions};
 use self::store::{ABORTED_DIR, Stored, UNSHRUNK_DIR};
@@ -20,21 +33,8 @@ use super::common::{Format, OutputArgs, SetArgs, print_stderr, program, quoted, 
 use super::deadline::Deadline;
 use super::sharding::{Campaign, ShardArgs};
 use super::{Failure, Outcome, locations};
-use crate::campaign::fuzz::batch::BatchSummary;
-use crate::campaign::fuzz::neighbours::NeighbourReport;
-use crate::campaign::fuzz::{Depth, FORKS, FailingRun, FuzzReport, VERSION};
-use crate::campaign::pool::Pool;
-use crate::campaign::shard::ShardIndex;
-use crate::engine::digest::hash;
-use crate::engine::time::SimDuration;
-use crate::faults::Kind;
-use crate::faults::draw::Rare;
 use crate::report;
 use crate::report::ci::TestResult;
-use crate::scenario::aliases::standard_name;
-use crate::scenario::model::Finding;
-use crate::scenario::{Scenario, serialize};
-use crate::systems::Registry;
 
 /// Search for fault schedules that violate a safety or liveness property
 ///
@@ -394,10 +394,10 @@ pub(super) fn run(args: &FuzzArgs, registry: Registry) -> Outcome {
         Format::Text => {
             let paint = args.output.paint();
             for Stored { record, .. } in &stored {
-                let options = report::run_text::TextOptions { paint, details: false };
-                args.output.print(&report::run_text::run(record, options));
+                let options = report::run::text::TextOptions { paint, details: false };
+                args.output.print(&report::run::text::run(record, options));
             }
-            args.output.print(&report::fuzz_text::campaign(&searched, paint));
+            args.output.print(&report::fuzz::text::campaign(&searched, paint));
             for Stored { path, shrunk, is_known, coincidence, .. } in &stored {
                 let (path, faults) = (path.display(), shrunk.case.plan.len());
                 let (trials, noun) = (shrunk.trials, if faults == 1 { "fault" } else { "faults" });
@@ -407,19 +407,19 @@ pub(super) fn run(args: &FuzzArgs, registry: Registry) -> Outcome {
                     args.output.print(KNOWN_BUG_NOTE);
                 }
                 if let Some(both) = coincidence {
-                    args.output.print(&format!("  {}", report::fuzz_text::coincidence(both)));
+                    args.output.print(&format!("  {}", report::fuzz::text::coincidence(both)));
                 }
             }
         }
         Format::Json => {
             let saved =
-                Vec::from_iter(stored.iter().map(|stored| report::fuzz_json::SavedFinding {
+                Vec::from_iter(stored.iter().map(|stored| report::fuzz::json::SavedFinding {
                     file: stored.path.display().to_string(),
                     claim: &stored.message,
                     faults: stored.shrunk.case.plan.len(),
                     is_coincidence: stored.coincidence.is_some(),
                 }));
-            let json = report::fuzz_json::campaign(&searched, &saved, inconclusive);
+            let json = report::fuzz::json::campaign(&searched, &saved, inconclusive);
             args.output.print(&report::pretty(&json));
         }
     }
@@ -443,7 +443,7 @@ pub(super) fn run(args: &FuzzArgs, registry: Registry) -> Outcome {
     if inconclusive.is_some() {
         print_stderr(&format!("inconclusive: {claim}"));
     }
-    let (reproduce, fingerprint) = (name.clone(), report::run_json::hex(hash(file.as_bytes())));
+    let (reproduce, fingerprint) = (name.clone(), report::run::json::hex(hash(file.as_bytes())));
     let ci_result = TestResult { name, file, line: 1, property, claim, ..TestResult::default() };
     args.ci.report(&[TestResult { reproduce, fingerprint, ..ci_result }])?;
     inconclusive.map_or(Ok(()), |_| Err(Failure::Status(3)))
@@ -512,8 +512,8 @@ fn ci_result(
         file,
         line,
         property: Some(found.violation.property.to_string()),
-        claim: report::fuzz_text::with_caveat(&stored.message, stored.coincidence),
+        claim: report::fuzz::text::with_caveat(&stored.message, stored.coincidence),
         reproduce: replay_command(&stored.path),
-        fingerprint: report::run_json::hex(stored.record.history_digest),
+        fingerprint: report::run::json::hex(stored.record.history_digest),
     }
 }

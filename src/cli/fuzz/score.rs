@@ -7,16 +7,18 @@ use std::collections::BTreeMap;
 use std::path::Path;
 use std::sync::atomic::Ordering;
 
+use hadr_campaign::fuzz::VERSION;
+use hadr_campaign::pool::Pool;
+use hadr_scenario::FileReader;
 use serde_json::{Value, json};
 
+use super::super::Failure;
 use super::super::common::{print_stderr, write_file};
-use super::super::{Failure, compare::models, files::Disk};
+use super::super::compare::models;
+use super::super::files::Disk;
 use super::design::{Design, SearchOptions};
-use crate::campaign::fuzz::VERSION;
-use crate::campaign::pool::Pool;
-use crate::report::fuzz_text::coincidence;
-use crate::report::plants_table::{CampaignResult, Row, table};
-use crate::scenario::FileReader;
+use crate::report::fuzz::scores::{CampaignResult, Row, table};
+use crate::report::fuzz::text::coincidence;
 
 /// Fuzzes each bug whose name starts with one of `prefixes` and whose difficulty is in `grades`
 /// (any, if empty).

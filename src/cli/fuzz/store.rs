@@ -3,27 +3,28 @@
 use std::num::NonZeroUsize;
 use std::path::{Path, PathBuf};
 
+use hadr_campaign::control::{Coincidence, coincidence};
+use hadr_campaign::finding::CaseRunner;
+use hadr_campaign::fuzz::{AbortedRun, FailingRun, RunawayRun};
+use hadr_campaign::pool::{Panicked, Pool};
+use hadr_campaign::shrink::{Case, Shrunk};
+use hadr_core::engine::digest::hash;
+use hadr_core::engine::time::SimTime;
+use hadr_faults::Fault;
+use hadr_oracle::Violation;
+use hadr_runner::{Record, Watch};
+use hadr_scenario::model::Finding;
+use hadr_scenario::serialize;
+use hadr_scenario::syntax::overlay::overlay;
+
 use super::super::ci::COMPLETION_PROPERTY;
 use super::super::common::{print_stderr, replay_command, write_file};
 use super::super::files::Disk;
 use super::super::run_spec::RunSpec;
 use super::super::{Failure, Outcome, builtin, compare};
 use super::design::Design;
-use crate::campaign::control::{Coincidence, coincidence};
-use crate::campaign::finding::CaseRunner;
-use crate::campaign::fuzz::{AbortedRun, FailingRun, RunawayRun};
-use crate::campaign::pool::{Panicked, Pool};
-use crate::campaign::shrink::{Case, Shrunk};
-use crate::engine::digest::hash;
-use crate::engine::time::SimTime;
-use crate::faults::Fault;
-use crate::oracle::Violation;
-use crate::report::fuzz_text::with_caveat;
-use crate::report::run_json::hex;
-use crate::runner::{Record, Watch};
-use crate::scenario::model::Finding;
-use crate::scenario::overlay::overlay;
-use crate::scenario::serialize;
+use crate::report::fuzz::text::with_caveat;
+use crate::report::run::json::hex;
 
 /// The subdirectory for runs aborted at the event limit.
 pub(super) const ABORTED_DIR: &str = "given-up";

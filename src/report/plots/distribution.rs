@@ -6,17 +6,18 @@
 
 use std::collections::BTreeMap;
 
+use hadr_campaign::summary::{Quantile, Rto, ServiceSummary};
+use hadr_core::engine::time::SimDuration;
+use plotters::style::RGBColor;
+
 use super::canvas::{
     Anchor, BAD, COLOURS, Canvas, DARK, DrawResult, LIGHT, LabelStyle, MIDDLE, PALE, render_svg,
 };
 use super::scale::Scale;
 use super::{Line, Table};
-use crate::campaign::summary::{Quantile, Rto, ServiceSummary};
-use crate::engine::time::SimDuration;
-use crate::report::compare_overview::flags;
-use crate::report::compare_table::rto_text;
-use crate::report::paint::Ink;
-use plotters::style::RGBColor;
+use crate::report::compare::overview::flags;
+use crate::report::compare::table::rto_text;
+use crate::report::format::paint::Ink;
 
 const WIDTH: u32 = 1_000;
 const TOP: i32 = 64;

@@ -8,10 +8,11 @@ pub mod space_time;
 mod sweep;
 mod validation;
 
-use super::compare_table::{Table, tables};
-use crate::campaign::summary::{CellSummary, ServiceSummary, Summary, merge_phase_order};
-use crate::campaign::sweep::Axis;
-use crate::campaign::validate::Experiment;
+use hadr_campaign::summary::{CellSummary, ServiceSummary, Summary, merge_phase_order};
+use hadr_campaign::sweep::Axis;
+use hadr_campaign::validate::Experiment;
+
+use super::compare::table::{Table, tables};
 
 /// A rendered plot for one disaster and service.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -137,12 +138,13 @@ fn line<'a>(summary: &'a Summary, table: &Table, architecture: &str) -> Option<L
 
 #[cfg(test)]
 mod tests {
-    use super::*;
-    use crate::campaign::sample;
-    use crate::campaign::summary::summarize;
-    use crate::engine::time::SimDuration;
-    use crate::runner::record::{Record, Rto};
     use expect_test::expect_file;
+    use hadr_campaign::sample;
+    use hadr_campaign::summary::summarize;
+    use hadr_core::engine::time::SimDuration;
+    use hadr_runner::record::{Record, Rto};
+
+    use super::*;
 
     #[test]
     fn plots_match_snapshots() {

@@ -3,16 +3,17 @@
 //! Only runs that recovered are included. An outlier is truncated, marked with two notches and
 //! labelled with its full value.
 
+use hadr_campaign::summary::ServiceSummary;
+use hadr_core::engine::time::SimDuration;
+use plotters::style::{RGBColor, WHITE};
+
 use super::canvas::{
     Anchor, COLOURS, Canvas, DARK, DrawResult, LIGHT, LabelStyle, MIDDLE, render_svg,
 };
 use super::scale::Scale;
 use super::{Line, Table};
-use crate::campaign::summary::ServiceSummary;
-use crate::engine::time::SimDuration;
-use crate::report::compare_table::duration_text;
-use crate::report::labels::display_label;
-use plotters::style::{RGBColor, WHITE};
+use crate::report::compare::table::duration_text;
+use crate::report::format::labels::display_label;
 
 const WIDTH: u32 = 1_000;
 const TOP: i32 = 84;

@@ -1,7 +1,7 @@
 //! Linear and logarithmic time axes, with ticks at round values such as 10 s and 1 min.
 
-use crate::engine::floats;
-use crate::engine::time::SimDuration;
+use hadr_core::engine::random::floats;
+use hadr_core::engine::time::SimDuration;
 
 /// Tick values in nanoseconds, with their labels.
 const TICKS: [(u64, &str); 27] = [

@@ -3,17 +3,17 @@
 //! Each process has a lane, and time runs linearly to the right. `runner::trace` selects the
 //! events.
 
+use hadr_core::engine::time::SimTime;
+use hadr_runner::record::{Record, ServiceRecord};
+use hadr_runner::trace::{Message, PathSegment, RequestResult, State, Trace};
+use hadr_scenario::aliases::standard_name;
 use plotters::style::{RGBColor, WHITE};
 
 use super::canvas::{
     Anchor, BAD, COLOURS, Canvas, DARK, DrawResult, LIGHT, LabelStyle, MIDDLE, PALE, render_svg,
 };
-use crate::engine::time::SimTime;
-use crate::report::decimal::{rounded, thousandths};
-use crate::report::labels::display_label;
-use crate::runner::record::{Record, ServiceRecord};
-use crate::runner::trace::{Message, PathSegment, RequestResult, State, Trace};
-use crate::scenario::aliases::standard_name;
+use crate::report::format::decimal::{rounded, thousandths};
+use crate::report::format::labels::display_label;
 
 const WIDTH: i32 = 1_210;
 const LEFT: i32 = 130;
@@ -327,10 +327,11 @@ impl Diagram<'_, '_> {
 
 #[cfg(test)]
 mod tests {
+    use hadr_core::engine::time::SimDuration;
+    use hadr_runner::record::{Rto, Violation};
+    use hadr_runner::sample;
+
     use super::*;
-    use crate::engine::time::SimDuration;
-    use crate::runner::record::{Rto, Violation};
-    use crate::runner::sample;
 
     #[test]
     fn draws_lanes_faults_and_phases_unless_empty() {

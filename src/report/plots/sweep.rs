@@ -1,15 +1,15 @@
 //! Plots sweep results: a curve for one parameter, or a heat map for two.
 
+use hadr_campaign::summary::{Quantile, Rpo, ServiceSummary};
+use hadr_campaign::sweep::Axis;
+use hadr_core::engine::time::SimDuration;
 use plotters::style::RGBColor;
 
 use super::canvas::{
     Anchor, BAD, COLOURS, Canvas, DARK, DrawResult, LIGHT, LabelStyle, MIDDLE, render_svg,
 };
 use super::scale::Scale;
-use crate::campaign::summary::{Quantile, Rpo, ServiceSummary};
-use crate::campaign::sweep::Axis;
-use crate::engine::time::SimDuration;
-use crate::report::compare_table::duration_text;
+use crate::report::compare::table::duration_text;
 
 const WIDTH: u32 = 900;
 const LEFT: i32 = 90;

@@ -5,13 +5,14 @@
 
 use std::collections::BTreeMap;
 
+use hadr_campaign::validate::{Experiment, Match, Observation, SpanRow};
+use hadr_core::engine::time::SimDuration;
+
 use super::canvas::{
     Anchor, BAD, COLOURS, Canvas, DARK, DrawResult, LIGHT, LabelStyle, MIDDLE, PALE, render_svg,
 };
 use super::scale::Scale;
-use crate::campaign::validate::{Experiment, Match, Observation, SpanRow};
-use crate::engine::time::SimDuration;
-use crate::report::validate_table::verdict_label;
+use crate::report::validate::table::verdict_label;
 
 const WIDTH: u32 = 900;
 const TOP: i32 = 60;

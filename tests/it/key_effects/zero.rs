@@ -4,11 +4,11 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use hadr::engine::SimDuration;
-use hadr::engine::config::{Key, Zero};
-use hadr::runner::{Session, Watch};
-use hadr::scenario::{Scenario, Vocabulary};
-use hadr::systems::Registry;
+use hadr_core::engine::SimDuration;
+use hadr_core::engine::config::{Key, Zero};
+use hadr_core::model::Registry;
+use hadr_runner::{Session, Watch};
+use hadr_scenario::{Scenario, Vocabulary};
 
 use super::cases::{KILLED, SmallCase};
 use super::{case_of, keys};

@@ -1,10 +1,11 @@
 //! Old and new names are interchangeable in input, and output uses the new ones.
 
-use hadr::scenario::overlay::overlay;
-use hadr::scenario::prices::{PRICES, Prices};
-use hadr::scenario::schema::schema;
-use hadr::scenario::{Diagnostic, Document, Scenario, Vocabulary, import, load, serialize};
-use hadr::systems::Registry;
+use hadr_core::model::Registry;
+use hadr_import as import;
+use hadr_scenario::assumptions::prices::{PRICES, Prices};
+use hadr_scenario::definition::schema::schema;
+use hadr_scenario::syntax::overlay::overlay;
+use hadr_scenario::{Diagnostic, Document, Scenario, Vocabulary, load, serialize};
 use serde_json::{Value, json};
 
 use super::Files;

@@ -1,7 +1,7 @@
 //! Checks that the scenario reference covers every field and that its examples are valid.
 
-use hadr::scenario::format::{KINDS, ROOT};
-use hadr::scenario::shape::{Field, Shape};
+use hadr_scenario::definition::format::{KINDS, ROOT};
+use hadr_scenario::definition::shape::{Field, Shape};
 
 use super::{CLUSTER, read, scenario};
 

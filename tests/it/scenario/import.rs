@@ -2,15 +2,14 @@
 //! `QuorumPeerConfig`.
 
 use expect_test::{Expect, expect};
-use proptest::prelude::*;
-
-use hadr::engine::SimDuration;
-use hadr::scenario::import::{Files as Paths, Imported, import};
-use hadr::scenario::{Document, Scenario, Vocabulary, load};
-use hadr::systems::Registry;
-use hadr::systems::hdfs::keys::{
+use hadr_core::engine::SimDuration;
+use hadr_core::model::Registry;
+use hadr_hdfs::keys::{
     DFS_HA_FENCING_METHODS, DFS_HA_TAIL_EDITS_PERIOD, DFS_NAMENODE_CHECKPOINT_PERIOD,
 };
+use hadr_import::{Files as Paths, Imported, import};
+use hadr_scenario::{Document, Scenario, Vocabulary, load};
+use proptest::prelude::*;
 
 use super::{Files, test_vocabulary};
 
@@ -130,7 +129,7 @@ pub(super) fn two_pairs_and(more: &[(&str, &str)]) -> String {
 }
 
 fn roles(scenario: &Scenario) -> Vec<String> {
-    let place = |p: &hadr::scenario::model::ProcessSpec| {
+    let place = |p: &hadr_scenario::model::ProcessSpec| {
         format!("{} {}", p.name, scenario.topology.hosts[p.host].name)
     };
     scenario.topology.processes.iter().filter(|p| p.load.is_none()).map(place).collect()

@@ -3,16 +3,16 @@
 //!
 //! Based on `Configuration`, `QuorumPeerConfig`, `JournalNode` and `QuorumJournalManager`.
 
-use hadr::faults::Group;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use hadr::check::{Design, Origin, check};
-use hadr::history::Role;
-use hadr::runner::{Session, Watch};
-use hadr::scenario::import::Imported;
-use hadr::scenario::{Scenario, Vocabulary, load};
-use hadr::systems::Registry;
+use hadr_check::{Design, Origin, check};
+use hadr_core::history::Role;
+use hadr_core::model::Registry;
+use hadr_faults::Group;
+use hadr_import::Imported;
+use hadr_runner::{Session, Watch};
+use hadr_scenario::{Scenario, Vocabulary, load};
 
 use super::import::{import_files, load_imported, pair_and, two_pairs_and};
 use super::{Files, import_stack};

@@ -4,8 +4,8 @@
 
 use std::sync::Arc;
 
-use hadr::runner::{Session, Watch};
-use hadr::systems::Registry;
+use hadr_core::model::Registry;
+use hadr_runner::{Session, Watch};
 
 use super::import_stack::{import_files, placed};
 use crate::cli::{Folder, outcome};

@@ -1,9 +1,9 @@
 //! Property tests: random or mutated input must not make the scenario loader panic or hang.
 
+use hadr_scenario::load;
 use proptest::prelude::*;
 
 use super::{CLUSTER, Files, read, test_vocabulary};
-use hadr::scenario::load;
 
 const LONG: &str = "
 include = []

@@ -15,12 +15,13 @@ mod semantics;
 
 use std::collections::BTreeMap;
 
-use hadr::clients::hadoop_ipc_keys;
-use hadr::scenario::vocabulary::{
+use hadr_core::rpc::hadoop_ipc_keys;
+use hadr_hdfs as hdfs;
+use hadr_scenario::vocabulary::{
     CommandInfo, NameInfo, RoleInfo, Section, SelectorInfo, ServiceInfo, SizeInfo, Vocabulary,
 };
-use hadr::scenario::{Diagnostic, Document, FileReader, Loaded, Scenario, load};
-use hadr::systems::{hdfs, zookeeper};
+use hadr_scenario::{Diagnostic, Document, FileReader, Loaded, Scenario, load};
+use hadr_zookeeper as zookeeper;
 
 /// In-memory files by path.
 pub(crate) struct Files(pub(crate) BTreeMap<String, Vec<u8>>);
@@ -49,12 +50,10 @@ pub(crate) fn test_vocabulary() -> Vocabulary {
     };
     let hadoop = "hadoop";
     let profiles = &[hdfs::keys::HADOOP_3_4, hdfs::keys::HADOOP_3_3];
-    let section = |name,
-                   family,
-                   keys: &'static [&'static dyn hadr::engine::config::Key],
-                   profiles| {
-        Section { name, family, keys, profiles, mended: &[] }
-    };
+    let section =
+        |name, family, keys: &'static [&'static dyn hadr_core::engine::config::Key], profiles| {
+            Section { name, family, keys, profiles, mended: &[] }
+        };
     Vocabulary {
         phases: Vec::new(),
         parts: Vec::new(),

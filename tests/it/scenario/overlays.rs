@@ -2,8 +2,8 @@
 //!
 //! See docs/reference/scenarios.md.
 
-use hadr::scenario::{Document, Scenario, Vocabulary, load};
-use hadr::systems::Registry;
+use hadr_core::model::Registry;
+use hadr_scenario::{Document, Scenario, Vocabulary, load};
 
 use super::Files;
 

@@ -1,8 +1,7 @@
 //! Tests the generated JSON Schema (2020-12) for scenario files.
 
+use hadr_scenario::definition::schema::schema;
 use serde_json::Value;
-
-use hadr::scenario::schema::schema;
 
 use super::test_vocabulary;
 

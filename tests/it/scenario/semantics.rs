@@ -1,13 +1,13 @@
 //! Tests that valid scenario files load as docs/reference/scenarios.md describes.
 
-use hadr::engine::time::SimDuration;
-use hadr::faults::{Direction, End, Group, Kind, Trigger};
-use hadr::scenario::model::{Arrival, Restart};
-use hadr::scenario::{Document, load};
-use hadr::systems::hdfs::keys::{
+use hadr_core::engine::time::SimDuration;
+use hadr_faults::{Direction, End, Group, Kind, Trigger};
+use hadr_hdfs::keys::{
     DFS_HA_FENCING_METHODS, DFS_HA_LOG_ROLL_PERIOD, DFS_NAMENODE_CHECKPOINT_PERIOD, HADOOP_3_3,
     HADOOP_3_4,
 };
+use hadr_scenario::model::{Arrival, Restart};
+use hadr_scenario::{Document, load};
 
 use super::{CLUSTER, Files, read, scenario, test_vocabulary};
 

@@ -4,7 +4,8 @@ use super::{assert_no_problems, file, files};
 
 #[test]
 fn sources_cite_existing_pages() {
-    let folders = ["src", "tests", "examples", "benches", "scenarios"];
+    let folders =
+        ["src", "crates", "tests/it", "tests/findings", "examples", "benches", "scenarios"];
     let mut missing = Vec::new();
     for source in files(&folders, "rs").into_iter().chain(files(&folders, "toml")) {
         let words = source.text.split(|c: char| !c.is_alphanumeric() && !"/-_.".contains(c));

@@ -3,9 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::process::Command;
 
-use hadr::engine::Gate;
-use hadr::history::EventName;
-use hadr::systems::Registry;
+use hadr_core::engine::Gate;
+use hadr_core::history::EventName;
+use hadr_core::model::Registry;
 
 use super::{Source, assert_no_problems, files};
 
@@ -22,7 +22,7 @@ fn is_test_module(source: &Source, all: &[Source]) -> bool {
 /// The string literals passed to a constructor outside tests, with their file paths.
 fn literals(constructor: &str) -> Vec<(String, String)> {
     let mut found = Vec::new();
-    let sources = files(&["src"], "rs");
+    let sources = files(&["src", "crates"], "rs");
     for source in sources.iter().filter(|source| !is_test_module(source, &sources)) {
         let code = source.code();
         let production = code.split("#[cfg(test)]").next().unwrap_or_default();
@@ -64,7 +64,8 @@ fn registered_names_and_hashes_are_unique() {
     let gates = literals("Gate::named(");
     unique("gate", gates.iter().map(|(name, _)| (&**name, Gate::named(name))), &mut problems);
     let purposes = literals("Purpose::named(");
-    let hashed = purposes.iter().map(|(name, _)| (&**name, hadr::engine::rng::entity(name)));
+    let hashed =
+        purposes.iter().map(|(name, _)| (&**name, hadr_core::engine::random::rng::entity(name)));
     unique("purpose", hashed, &mut problems);
     for (what, names) in [
         ("role", registry.roles().map(|role| role.name).collect::<Vec<_>>()),
@@ -84,13 +85,13 @@ fn all_tracepoints_and_events_are_registered() {
     let registry = Registry::builtin();
     let mut problems = Vec::new();
     let tracepoints: BTreeSet<&str> = registry.tracepoints().map(|spec| spec.name).collect();
-    for (name, path) in literals("Mark::named(") {
+    for (name, path) in literals("Tracepoint::named(") {
         if !tracepoints.contains(&*name) {
             problems.push(format!("{path}: nobody registers the mark {name}"));
         }
     }
     let events: BTreeSet<EventName> = registry.events().map(|spec| spec.event_name()).collect();
-    for (name, path) in literals("NoteName::named(") {
+    for (name, path) in literals("EventName::named(") {
         if !events.contains(&EventName::named(&name)) {
             problems.push(format!("{path}: nobody registers the note {name}"));
         }
@@ -133,7 +134,7 @@ fn list_describes_all_registered_names() {
         ("keys", keys.map(|key| (key.name(), key.meaning())).collect()),
         (
             "properties",
-            hadr::oracle::PROPERTIES.map(|property| (property.name, property.meaning)).to_vec(),
+            hadr_oracle::PROPERTIES.map(|property| (property.name, property.meaning)).to_vec(),
         ),
     ] {
         let listing = listed(what);

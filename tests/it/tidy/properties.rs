@@ -3,14 +3,14 @@
 //! A property needs a test with a violation and a similar valid history. A bug also needs a history
 //! based on its upstream report.
 
-use hadr::oracle::PROPERTIES;
-use hadr::systems::Registry;
+use hadr_core::model::Registry;
+use hadr_oracle::PROPERTIES;
 
 use super::{assert_no_problems, file, files};
 
 #[test]
 fn every_property_is_tested_and_documented() {
-    let oracle = files(&["src/oracle"], "rs");
+    let oracle = files(&["crates/oracle"], "rs");
     let reference = file("docs/reference/properties.md");
     let mut problems = Vec::new();
     for property in PROPERTIES {
@@ -22,10 +22,10 @@ fn every_property_is_tested_and_documented() {
         };
         let tested = home.text.lines().any(|line| {
             let line = line.trim_start();
-            line.starts_with("fn catches_") && line.contains("_spares_")
+            line.starts_with("fn catches_") && line.contains("_ignores_")
         });
         if !tested {
-            problems.push(format!("{}: no test `catches_…_and_spares_…`", home.path));
+            problems.push(format!("{}: no test `catches_…_and_ignores_…`", home.path));
         }
         let documented = format!("| `{}` | {} |", property.name, property.meaning);
         if !reference.lines().any(|line| line.starts_with(&documented)) {
@@ -37,13 +37,13 @@ fn every_property_is_tested_and_documented() {
 
 #[test]
 fn every_bug_has_a_report_history() {
-    let reports = files(&["src/oracle/reports"], "rs");
+    let reports = files(&["crates/oracle/src/bug_report_tests"], "rs");
     let mut problems = Vec::new();
     for bug in Registry::builtin().bugs() {
         let quoted = format!("\"{}\"", bug.name);
         let is_covered = reports.iter().any(|source| source.text.contains(&quoted));
         if !is_covered {
-            problems.push(format!("src/oracle/reports: {} has none", bug.name));
+            problems.push(format!("crates/oracle/src/bug_report_tests: {} has none", bug.name));
         }
     }
     assert_no_problems(&problems);
@@ -51,7 +51,7 @@ fn every_bug_has_a_report_history() {
 
 #[test]
 fn every_bug_is_tested_and_documented() {
-    let tests = files(&["tests", "src"], "rs");
+    let tests = files(&["tests", "src", "crates"], "rs");
     let reference =
         file("docs/reference/bug-detection.md") + &file("docs/reference/injected-bugs.md");
     let mut problems = Vec::new();

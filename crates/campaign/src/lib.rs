@@ -1,0 +1,31 @@
+//! Experiments that consist of many runs: comparisons, sweeps, fuzzing and their statistics.
+//!
+//! Runs execute in parallel, but each run is single-threaded.
+
+mod bad_year;
+pub mod compare;
+mod compat;
+pub mod control;
+pub mod cost;
+pub mod decision;
+pub mod drill;
+pub mod expect;
+pub mod finding;
+pub mod fuzz;
+pub mod layout;
+pub mod lead;
+pub mod level;
+pub mod long_horizon;
+pub mod pool;
+pub mod precision;
+pub mod regression;
+#[cfg(any(test, feature = "test-support"))]
+pub mod sample;
+pub mod screen;
+pub mod severity;
+pub mod shard;
+pub mod shrink;
+pub mod summary;
+pub mod sweep;
+pub mod validate;
+pub mod year;

@@ -1,0 +1,231 @@
+//! Minimal cut sets: the smallest sets of hosts whose loss prevents writes, elections or failover.
+//!
+//! Each goal requires several quorums. These are thresholds rather than paths in a graph, so all
+//! sets of up to three hosts are enumerated. See fault tree analysis (MOCUS).
+
+use std::collections::BTreeSet;
+
+use hadr_scenario::model::{ProcessSpec, Topology};
+
+use super::design::{Design, Nameservice, Origin};
+use super::failure_domains::{FailureDomain, failure_domains};
+use super::quorum::Quorum;
+use super::{fencing, voters};
+
+/// Larger sets are rarely lost together.
+const ORDER_MAX: usize = 3;
+
+/// A capability that the cluster must keep.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Goal {
+    /// For example `writing`.
+    pub name: &'static str,
+    /// The nameservice or ensemble, if there are several.
+    pub of: Option<String>,
+    /// Its minimal cut sets, grouped.
+    pub cuts: Vec<Cut>,
+}
+
+/// A group of minimal cut sets: losing `any` of the hosts in `of` breaks the goal.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Cut {
+    /// The number of hosts that must fail.
+    pub any: usize,
+    /// The candidate hosts.
+    pub of: Vec<String>,
+    /// Racks (including their switches) that contain a cut set. Empty if there is only one rack.
+    pub racks: Vec<String>,
+    /// Sites that contain a cut set. Empty if there is only one site.
+    pub sites: Vec<String>,
+    /// Failure domains, such as shared switches or power feeds, that contain a cut set.
+    pub domains: Vec<String>,
+}
+
+fn majority(of: &[&ProcessSpec]) -> Quorum {
+    Quorum::majority(of.iter().map(|process| process.host))
+}
+
+fn any_one(of: &[&ProcessSpec]) -> Quorum {
+    Quorum::any_one(of.iter().map(|process| process.host))
+}
+
+/// The quorums required to write edits.
+pub(super) fn write_quorums(service: &Nameservice<'_>) -> Vec<Quorum> {
+    let log = service.filer.map_or_else(|| majority(&service.journals), |filer| any_one(&[filer]));
+    vec![log, any_one(&service.namenodes)]
+}
+
+/// The quorums required to elect a leader among `servers`.
+pub(super) fn election_quorums(design: &Design<'_>, servers: &[&ProcessSpec]) -> Vec<Quorum> {
+    if servers.is_empty() || voters::are_standalone(design) {
+        return Vec::new(); // There is no election.
+    }
+    let alone = voters::allowed_by_oracle(design, servers);
+    if !alone.is_empty() {
+        return vec![any_one(&alone)];
+    }
+    let host_of = |id: usize| {
+        let name = format!("zk{id}"); // The name that the importer assigns.
+        servers.iter().find(|server| server.name == name).map(|server| server.host)
+    };
+    let groups = voters::groups(design).into_iter().map(|group| {
+        group.into_iter().filter_map(|(id, votes)| Some((host_of(id)?, votes))).collect()
+    });
+    // `zoo.cfg` does not describe other ensembles.
+    let groups = Vec::from_iter(groups.filter(|group: &Vec<(usize, u64)>| !group.is_empty()));
+    vec![if groups.is_empty() { majority(servers) } else { Quorum::hierarchy(groups) }]
+}
+
+/// To acquire the lock, a ZKFC needs a leader and a live server in its connect string.
+pub(super) fn lock_quorums(design: &Design<'_>, service: &Nameservice<'_>) -> Vec<Quorum> {
+    let mut quorums = election_quorums(design, &service.servers);
+    quorums.extend(design.partial_connect_string(service).map(|named| any_one(&named)));
+    quorums
+}
+
+/// Whether all quorums survive the loss of `lost`.
+pub(super) fn all_met(quorums: &[Quorum], lost: &BTreeSet<usize>) -> bool {
+    quorums.iter().all(|quorum| quorum.is_met(lost))
+}
+
+/// Every minimal set of at most three hosts whose loss breaks a quorum.
+fn minimal(quorums: &[Quorum]) -> Vec<BTreeSet<usize>> {
+    // Skip quorums that tolerate any three failures.
+    let quorums =
+        &Vec::from_iter(quorums.iter().filter(|quorum| !quorum.tolerates(ORDER_MAX)).cloned());
+    let hosts: BTreeSet<usize> = quorums.iter().flat_map(Quorum::voters).collect();
+    let mut found: Vec<BTreeSet<usize>> = Vec::new();
+    let mut sets: Vec<BTreeSet<usize>> = vec![BTreeSet::new()];
+    for _order in 1..=ORDER_MAX {
+        let mut larger = Vec::new();
+        for set in &sets {
+            let later = hosts.iter().filter(|host| set.last().is_none_or(|last| last < *host));
+            for host in later {
+                let with: BTreeSet<usize> = set.iter().copied().chain([*host]).collect();
+                if found.iter().any(|cut| cut.is_subset(&with)) {
+                    continue;
+                }
+                match all_met(quorums, &with) {
+                    true => larger.push(with),
+                    false => found.push(with),
+                }
+            }
+        }
+        sets = larger;
+    }
+    found
+}
+
+/// The goals of a design whose servers are known.
+pub(super) fn goals(design: &Design<'_>) -> Vec<Goal> {
+    if design.origin == Origin::Client {
+        return Vec::new();
+    }
+    let topology = &design.scenario.topology;
+    let services = design.nameservices();
+    let mut goals = Vec::new();
+    let several = 1 < services.len();
+    for service in &services {
+        let of = service.name.filter(|_| several).map(str::to_string);
+        let write = write_quorums(service);
+        goals.push(goal("writing", of.clone(), &write, topology));
+        if service.automatic {
+            let mut all = [write, lock_quorums(design, service)].concat();
+            if fencing::needs_old_host(design, service) {
+                all.extend(service.namenodes.iter().map(|namenode| any_one(&[namenode])));
+            }
+            goals.push(goal("failover", of, &all, topology));
+        }
+    }
+    let used = services.is_empty() || services.iter().any(|service| service.automatic);
+    let ensembles = design.groups("zookeeper");
+    let several = 1 < ensembles.len();
+    for (name, servers) in ensembles {
+        let elect = election_quorums(design, &servers);
+        if used && !elect.is_empty() {
+            let of = name.filter(|_| several).map(str::to_string);
+            goals.push(goal("election", of, &elect, topology));
+        }
+    }
+    goals
+}
+
+fn goal(name: &'static str, of: Option<String>, quorums: &[Quorum], topology: &Topology) -> Goal {
+    let [_, racks, sites, _, domains] = failure_domains(topology);
+    let cut = |any: usize, of: &BTreeSet<usize>| {
+        let enough = |places: &[FailureDomain<'_>]| {
+            let hold = places.iter().filter(|place| any <= place.hosts.intersection(of).count());
+            hold.map(|place| place.name.to_string()).collect()
+        };
+        let of = of.iter().map(|host| topology.hosts[*host].name.clone()).collect();
+        Cut { any, of, racks: enough(&racks), sites: enough(&sites), domains: enough(&domains) }
+    };
+    let cuts = minimal(quorums);
+    let mut grouped: BTreeSet<Cut> = BTreeSet::new();
+    let single: BTreeSet<usize> =
+        cuts.iter().filter(|cut| cut.len() == 1).flatten().copied().collect();
+    if !single.is_empty() {
+        grouped.insert(cut(1, &single));
+    }
+    for quorum in quorums {
+        let breaks = |cut: &&BTreeSet<usize>| !all_met(std::slice::from_ref(quorum), cut);
+        for order in 2..=ORDER_MAX {
+            let of_order = cuts.iter().filter(|cut| cut.len() == order).filter(breaks);
+            let of_order: Vec<&BTreeSet<usize>> = of_order.collect();
+            let union: BTreeSet<usize> = of_order.iter().copied().flatten().copied().collect();
+            if of_order.len() == choose(union.len(), order) && !of_order.is_empty() {
+                grouped.insert(cut(order, &union));
+            } else {
+                grouped.extend(of_order.into_iter().map(|set| cut(order, set)));
+            }
+        }
+    }
+    // Two quorums may share cut sets. Drop groups that a wider one subsumes.
+    let subsumes = |wide: &Cut, cut: &Cut| {
+        wide != cut && wide.any == cut.any && cut.of.iter().all(|host| wide.of.contains(host))
+    };
+    let is_maximal = |cut: &&Cut| !grouped.iter().any(|wide| subsumes(wide, cut));
+    Goal { name, of, cuts: grouped.iter().filter(is_maximal).cloned().collect() }
+}
+
+/// The binomial coefficient.
+fn choose(n: usize, k: usize) -> usize {
+    (0..k).fold(1, |product, taken| product * n.saturating_sub(taken) / (taken + 1))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Reference implementation: enumerates all subsets and keeps the minimal ones.
+    fn by_brute_force(quorums: &[Quorum], hosts: usize) -> BTreeSet<BTreeSet<usize>> {
+        let sets = (0_u32..1 << hosts)
+            .map(|bits| (0..hosts).filter(|host| bits >> host & 1 == 1).collect::<BTreeSet<_>>());
+        let broken: Vec<_> = sets.filter(|set| !all_met(quorums, set)).collect();
+        let minimal = broken.iter().filter(|set| {
+            !broken.iter().any(|other| other.is_subset(set) && other.len() < set.len())
+        });
+        minimal.filter(|set| set.len() <= ORDER_MAX).cloned().collect()
+    }
+
+    #[test]
+    fn minimal_cut_sets_match_brute_force() {
+        let majority = |of: &[usize]| Quorum::majority(of.iter().copied());
+        let any_one = |of: &[usize]| Quorum::any_one(of.iter().copied());
+        let heavy = Quorum::hierarchy([vec![(0, 10), (1, 1), (2, 1)]]);
+        let cases = [
+            vec![majority(&[0, 1, 2]), any_one(&[3, 4])],
+            vec![majority(&[0, 1, 2]), any_one(&[0, 1]), majority(&[2, 3, 4])],
+            vec![majority(&[0, 0, 1])],
+            vec![majority(&[0, 1, 2, 3, 4]), any_one(&[0, 5])],
+            vec![majority(&[0, 1, 2, 3]), any_one(&[4])],
+            vec![heavy, any_one(&[1, 3])],
+            vec![majority(&[0, 1, 2, 3, 4, 5, 6]), any_one(&[0, 1])],
+            vec![majority(&[0, 0, 1, 2, 3, 4, 5]), any_one(&[0, 1, 2, 3])],
+        ];
+        for quorums in cases {
+            let found: BTreeSet<_> = minimal(&quorums).into_iter().collect();
+            assert_eq!(found, by_brute_force(&quorums, 7), "{quorums:?}");
+        }
+    }
+}

@@ -1,0 +1,80 @@
+//! Check rules and their findings, which correspond to SARIF rules and results.
+
+use hadr_scenario::{RawSetting, SourceSpan};
+
+use super::reproduction::{Proof, Reproduction};
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Severity {
+    /// Upstream's default behaviour, which often surprises users.
+    Note,
+    /// A failure has more impact than necessary or leaves no redundancy.
+    Warning,
+    /// Critical: the configuration cannot work, or one ordinary failure loses acknowledged data or
+    /// causes an outage that needs an operator.
+    Lethal,
+}
+
+/// The metadata of a check rule.
+#[derive(Debug, PartialEq, Eq)]
+pub struct Rule {
+    /// For example `fencing/ssh-alone`.
+    pub id: &'static str,
+    pub severity: Severity,
+    /// A one-line description of the problem.
+    pub title: &'static str,
+    /// The upstream mechanism that causes it.
+    pub because: &'static str,
+}
+
+/// A problem that a rule found in a design.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Finding {
+    pub rule: &'static Rule,
+    /// The location of the setting, or of a related one if it is missing.
+    pub at: Option<SourceSpan>,
+    /// The setting as `key = value`, or `None` if it is missing.
+    pub wrote: Option<String>,
+    /// What will happen, and when.
+    pub consequence: String,
+    /// The smallest fix, ready to paste.
+    pub instead: String,
+    /// A scenario that reproduces the problem.
+    pub drill: Option<Reproduction>,
+    /// The reproduction's results, if it was run.
+    pub proof: Option<Proof>,
+}
+
+impl Finding {
+    /// A finding about an existing setting.
+    pub(super) fn about(rule: &'static Rule, setting: Option<&RawSetting>) -> Finding {
+        let wrote = setting.map(|setting| match (setting.family, setting.value.as_str()) {
+            // A role written as a list has no scalar value.
+            (None, "") => setting.name.clone(),
+            (_, value) => format!("{} = {value}", setting.name),
+        });
+        Finding { wrote, ..Finding::missing(rule, setting) }
+    }
+
+    /// A finding about a missing setting, located at `anchor`.
+    pub(super) fn missing(rule: &'static Rule, anchor: Option<&RawSetting>) -> Finding {
+        Finding {
+            rule,
+            at: anchor.map(|setting| setting.at.clone()),
+            wrote: None,
+            consequence: String::new(),
+            instead: String::new(),
+            drill: None,
+            proof: None,
+        }
+    }
+
+    /// Sets the consequence and the suggested fix.
+    pub(super) fn explain(self, consequence: impl Into<String>, fix: impl Into<String>) -> Finding {
+        Finding { consequence: consequence.into(), instead: fix.into(), ..self }
+    }
+
+    pub(super) fn with_reproduction(self, repro: Reproduction) -> Finding {
+        Finding { drill: Some(repro), ..self }
+    }
+}

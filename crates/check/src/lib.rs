@@ -1,0 +1,159 @@
+//! Checks a cluster configuration for HA risks and suggests fixes.
+//!
+//! Families of rules inspect a design and produce findings. Most findings have a reproduction
+//! scenario, which is run on request.
+
+mod clients;
+mod compat;
+pub mod cut_sets;
+mod data;
+mod defaults;
+pub mod design;
+mod disks;
+mod failover;
+mod failure_domains;
+mod fencing;
+pub mod finding;
+mod keys;
+mod names;
+mod observed;
+mod placement;
+mod quorum;
+pub mod reproduction;
+mod statements;
+mod timeouts;
+mod voters;
+
+use std::collections::BTreeSet;
+
+pub use cut_sets::Goal;
+pub use design::{Design, Origin};
+pub use finding::{Finding, Rule, Severity};
+use hadr_scenario::Scenario;
+pub use hadr_scenario::SourceSpan;
+pub use reproduction::{Observation, Proof, Reproduction, Run};
+
+/// A group of related rules.
+pub struct Family {
+    /// The prefix of its rule IDs.
+    pub name: &'static str,
+    /// A description of what the rules cover.
+    pub about: &'static str,
+    pub rules: &'static [&'static Rule],
+    find: fn(&Design<'_>) -> Vec<Finding>,
+}
+
+/// All rule families, in documentation order.
+pub const FAMILIES: &[Family] = &[
+    fencing::FAMILY,
+    failover::FAMILY,
+    voters::FAMILY,
+    placement::FAMILY,
+    timeouts::FAMILY,
+    clients::FAMILY,
+    disks::FAMILY,
+    names::FAMILY,
+    data::FAMILY,
+    statements::FAMILY,
+    keys::FAMILY,
+    defaults::FAMILY,
+];
+
+/// The result of checking a design.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct CheckReport {
+    /// A one-line summary of the design.
+    pub design: String,
+    /// Sorted by descending severity, then by location.
+    pub findings: Vec<Finding>,
+    /// The minimal cut sets of each goal.
+    pub goals: Vec<Goal>,
+}
+
+/// Runs all rules on a design.
+pub fn check(design: &Design<'_>) -> CheckReport {
+    let mut findings: Vec<Finding> =
+        FAMILIES.iter().flat_map(|family| (family.find)(design)).collect();
+    // An unparsable value invalidates all other findings about that setting.
+    let is_unparsable = |finding: &Finding| finding.rule == &keys::NOT_A_NUMBER;
+    let unparsable = findings
+        .iter()
+        .filter(|finding| is_unparsable(finding))
+        .map(|finding| finding.wrote.clone());
+    let unparsable: Vec<Option<String>> = unparsable.collect();
+    findings.retain(|finding| is_unparsable(finding) || !unparsable.contains(&finding.wrote));
+    findings.sort_by(|one, other| {
+        let rank = |finding: &Finding| {
+            (std::cmp::Reverse(finding.rule.severity), finding.at.is_none(), finding.at.clone())
+        };
+        rank(one).cmp(&rank(other))
+    });
+    // A reproduction replaces the clients, which would break references to them by name.
+    let Scenario { topology, settings, .. } = design.scenario;
+    let mut clients = topology.processes.iter().filter(|process| process.load.is_some());
+    let is_named = |name: &String| {
+        settings.overrides.contains_key(name)
+            || topology.domains.iter().any(|domain| domain.named.contains(name))
+    };
+    // Most reproductions need a standby, and an observer does not count.
+    let lacks_successor =
+        design.client_nameservices().iter().any(|service| service.namenodes.len() < 2);
+    if lacks_successor || clients.any(|client| is_named(&client.name)) {
+        findings.iter_mut().for_each(|finding| finding.drill = None);
+    }
+    // They also need exactly one active NameNode, with all its JournalNodes in sync.
+    let masks_others = |finding: &Finding| {
+        [&disks::FEW_DIRECTORIES, &disks::NO_QUEUE, &failover::TWO_LOCKS, &failover::OBSERVERS_ONLY]
+            .contains(&finding.rule)
+    };
+    if findings.iter().any(masks_others) {
+        findings
+            .iter_mut()
+            .filter(|finding| !masks_others(finding))
+            .for_each(|finding| finding.drill = None);
+    }
+    statements::drop_unpromotable_reproductions(design, &mut findings);
+    for repro in findings.iter_mut().filter_map(|finding| finding.drill.as_mut()) {
+        adapt_reproduction(repro, design);
+    }
+    // Nameservices that share a setting produce duplicate findings.
+    let mut seen = BTreeSet::new();
+    findings.retain(|finding| {
+        seen.insert((
+            finding.rule.id,
+            finding.at.clone(),
+            finding.consequence.clone(),
+            finding.instead.clone(),
+        ))
+    });
+    CheckReport { design: design.summary(), findings, goals: cut_sets::goals(design) }
+}
+
+/// Adapts a reproduction to the design's manual promotions, overrides and client timeouts.
+fn adapt_reproduction(repro: &mut Reproduction, design: &Design<'_>) {
+    failover::promotions(design).iter().for_each(|command| repro.prepend_fault(command));
+    let Some(overrides) = &mut repro.advice else { return };
+    *overrides = overrides.iter().flat_map(|set| design.with_overrides(set)).collect();
+    if repro.shows == reproduction::Symptom::Outage && defaults::clients_wait_for_tcp(design) {
+        overrides.push("run.horizon=30m".to_string());
+    }
+}
+
+impl CheckReport {
+    /// The number of findings with this severity.
+    pub fn count(&self, severity: Severity) -> usize {
+        self.findings.iter().filter(|finding| finding.rule.severity == severity).count()
+    }
+
+    /// Runs a finding's reproduction. Returns `None` if it has none or another finding masks it.
+    ///
+    /// # Errors
+    /// Returns any error from `run`.
+    pub fn prove(&self, finding: usize, run: Run<'_>) -> Result<Option<Proof>, String> {
+        let Some(repro) = &self.findings[finding].drill else { return Ok(None) };
+        let others = self.findings.iter().enumerate().filter(|(at, _)| *at != finding);
+        let others = others.filter_map(|(_, other)| other.drill.as_ref());
+        let changes: Vec<String> = others.flat_map(Reproduction::design_changes).cloned().collect();
+        repro.prove(&changes, run)
+    }
+}

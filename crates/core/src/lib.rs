@@ -1,0 +1,11 @@
+//! The deterministic simulation engine, the history it records, and the interface for models.
+
+pub mod collections;
+mod compat;
+pub mod engine;
+pub mod history;
+pub mod model;
+#[doc(hidden)]
+pub mod mutations;
+pub mod protocol;
+pub mod rpc;

@@ -1,0 +1,20 @@
+//! The modelled systems, one module each.
+
+mod address;
+pub mod build;
+pub mod copy_job;
+pub mod inspection;
+pub mod operations;
+pub mod registry;
+
+pub use address::Address;
+pub use build::{Arrival, Build, Load, Names, Placed, Population};
+pub use inspection::{Inspection, inspect};
+pub use operations::{Operation, Operations};
+pub use registry::{
+    BugSpec, Builder, ClientSpec, CommandSpec, Companion, EventSpec, InterfaceSpec, KeySection,
+    PartSpec, Registry, RoleSpec, SelectionRule, SelectorSpec, ServiceSpec, SizeSpec, System,
+    TracepointSpec,
+};
+
+pub use crate::protocol::Difficulty;

@@ -1,0 +1,527 @@
+//! A scheduled DistCp job that replicates one nameservice to another using snapshot diffs.
+//!
+//! Upstream: Hadoop `DistCp -update -diff`, `DistCpSync`, `CopyMapper` (3.4.1).
+//!
+//! Renames are not detected as such. After a failed run, files already copied are skipped instead
+//! of using `-rdiff`. Files are written in place (`-direct`). The single job represents one job per
+//! directory.
+
+use std::collections::VecDeque;
+
+use hadr_core::collections::{OrdMap, OrdSet};
+use hadr_core::engine::config::Config;
+use hadr_core::engine::ctx::Ctx;
+use hadr_core::engine::process::{Conn, ConnEvent, Input, Process, Tag};
+use hadr_core::engine::random::distributions::uniform;
+use hadr_core::engine::random::rng;
+use hadr_core::engine::storage::volume::{FileName, Record};
+use hadr_core::engine::time::{Monotonic, SimDuration};
+use hadr_core::history::HistoryEvent;
+use hadr_core::model::EventSpec;
+use hadr_core::model::copy_job::{CopyJob, JOB_PORT, JobMessage};
+use hadr_core::rpc::hadoop_ipc::CallId;
+use hadr_core::rpc::retry::Failure;
+use hadr_core::{key_table, mutation};
+
+use super::api::client_namenode::{ClientRequest, ClientResponse, FilePath, FileStatus};
+use super::streams::{DfsClient, Ended, Found};
+use crate::keys::HADOOP_3_4;
+use crate::protocol::namenode::namespace::Name;
+use crate::protocol::namenode::trash::is_trash;
+
+key_table! {
+    /// Source nameservice of the DistCp job.
+    HADR_DISTCP_SOURCE: &'static str {
+        name: "hadr.distcp.source",
+        unit: Plain,
+        stock: &[(HADOOP_3_4, "")],
+        sweep: ("", ""),
+        mechanism: "hdfs/distcp",
+    }
+    /// Interval between the starts of DistCp runs (seconds). 0 means on demand only.
+    HADR_DISTCP_INTERVAL: SimDuration {
+        name: "hadr.distcp.interval",
+        unit: Secs,
+        stock: &[(HADOOP_3_4, SimDuration::from_secs(900))],
+        sweep: (SimDuration::from_secs(300), SimDuration::from_secs(86_400)),
+        mechanism: "hdfs/distcp",
+    }
+    /// Minimum YARN job start-up time (seconds). Capped at the maximum start-up time. The default
+    /// is an assumption.
+    HADR_DISTCP_START_MIN: SimDuration {
+        name: "hadr.distcp.start-min",
+        unit: Secs,
+        stock: &[(HADOOP_3_4, SimDuration::from_secs(20))],
+        sweep: (SimDuration::from_secs(0), SimDuration::from_secs(60)),
+        mechanism: "hdfs/distcp",
+    }
+    /// Maximum YARN job start-up time (seconds). The default is an assumption.
+    HADR_DISTCP_START: SimDuration {
+        name: "hadr.distcp.start",
+        unit: Secs,
+        stock: &[(HADOOP_3_4, SimDuration::from_secs(60))],
+        sweep: (SimDuration::from_secs(0), SimDuration::from_secs(600)),
+        mechanism: "hdfs/distcp",
+    }
+    /// Number of files copied in parallel.
+    DISTCP_MAX_MAPS: u64 {
+        name: "distcp.max.maps",
+        unit: Plain,
+        stock: &[(HADOOP_3_4, 20)],
+        sweep: (1, 100),
+        mechanism: "hdfs/distcp",
+    }
+}
+
+pub const COPIED: EventSpec = EventSpec {
+    name: "distcp/copied",
+    phrase: "copied {0} changed paths; the target is {1s} s behind the source",
+    headline: false,
+};
+pub const FAILED: EventSpec = EventSpec {
+    name: "distcp/failed",
+    phrase: "DistCp run failed; the next run will retry from the same point",
+    headline: true,
+};
+
+/// `DistCpSync.checkNoChange` failed, for example because clients have failed over to the target.
+pub const SKIPPED: EventSpec = EventSpec {
+    name: "distcp/left-alone",
+    phrase: "skipped {0} paths because their directories were modified on the target",
+    headline: true,
+};
+
+/// `RetriableCommand`: attempts per file before its map task fails.
+const TRIES: u32 = 3;
+/// Attempts per file before the job fails, with `mapreduce.map.maxattempts` = 4.
+const ATTEMPTS: u32 = 4 * TRIES;
+
+const SCHEDULE: u32 = 1;
+const STARTED: u32 = 2;
+const SAVED: u32 = 3;
+
+const FIRST_RUN: rng::Purpose = rng::Purpose::named("distcp/first-round");
+const JOB_START: rng::Purpose = rng::Purpose::named("distcp/job-start");
+
+/// Persists the latest snapshot that source and target share.
+const COMMON: FileName = FileName("distcp-snapshot", 0);
+
+/// The snapshot name, and the directories protected from deletion.
+#[derive(Clone, Debug)]
+struct CommonSnapshot(u64, OrdSet<u64>);
+
+impl Record for CommonSnapshot {
+    fn bytes(&self) -> u32 {
+        32
+    }
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Phase {
+    Idle,
+    SnapshottingSource(CallId),
+    /// Waiting for YARN to start the job.
+    StartingJob,
+    DiffingSource(CallId),
+    /// Checking for changes that other writers made on the target.
+    DiffingTarget(CallId),
+    Copying,
+    SnapshottingTarget(CallId),
+}
+
+type Changed = (FilePath, Option<FileStatus>);
+
+/// Excludes the trash, as a `-filters` file would.
+fn is_copied((path, _): &Changed) -> bool {
+    !is_trash(Name(path.directory))
+}
+
+#[derive(Clone, Copy, Debug)]
+struct MapTask {
+    path: FilePath,
+    new_status: Option<FileStatus>,
+    step: Step,
+    failures: u32,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Step {
+    /// `CopyMapper.checkUpdate`.
+    Checking(CallId),
+    /// Deleting a target path that is outdated or was deleted on the source.
+    Deleting(CallId),
+    CreatingDirectory(CallId),
+    Reading,
+    Writing,
+}
+
+/// The job and its schedule.
+#[derive(Clone)]
+pub struct DistCp {
+    interval: SimDuration,
+    start_min: SimDuration,
+    start: SimDuration,
+    hdfs: DfsClient,
+    common: Option<u64>,
+    runs: u64,
+    snapshot: u64,
+    began: Monotonic,
+    phase: Phase,
+    changed: VecDeque<Changed>,
+    count: u64,
+    maps: Vec<Option<MapTask>>,
+    /// Paths that this job has copied, or started to copy, since the common snapshot.
+    copied_paths: OrdSet<FilePath>,
+    /// Target directories that other writers have modified since the common snapshot.
+    modified_dirs: OrdSet<u64>,
+    /// Target directories that other writers have ever modified. Nothing is deleted in them, since
+    /// that would echo their own deletion back.
+    protected_dirs: OrdSet<u64>,
+    skipped: u64,
+    failed: bool,
+    /// Manual run requests: the caller's connection (`None` for an operator command) and whether
+    /// the run has started.
+    requests: Vec<(Option<Conn>, bool)>,
+}
+
+impl DistCp {
+    /// `hdfs` must have the target as its file system and the source as its second one.
+    pub fn new(config: &Config, hdfs: DfsClient) -> DistCp {
+        let maps = usize::try_from(config.get(DISTCP_MAX_MAPS)).unwrap_or(usize::MAX);
+        DistCp {
+            interval: config.get(HADR_DISTCP_INTERVAL),
+            start_min: config.get(HADR_DISTCP_START_MIN),
+            start: config.get(HADR_DISTCP_START),
+            hdfs,
+            common: None,
+            runs: 0,
+            snapshot: 0,
+            began: Monotonic::from_nanos(0),
+            phase: Phase::Idle,
+            changed: VecDeque::new(),
+            count: 0,
+            maps: vec![None; maps.clamp(1, 1_000)],
+            copied_paths: OrdSet::new(),
+            modified_dirs: OrdSet::new(),
+            protected_dirs: OrdSet::new(),
+            skipped: 0,
+            failed: false,
+            requests: Vec::new(),
+        }
+    }
+
+    fn on_started(&mut self, ctx: &mut Ctx<'_>) {
+        self.hdfs.start(ctx);
+        let common = ctx.records::<CommonSnapshot>(COMMON).and_then(|file| file.last());
+        if let Some(CommonSnapshot(snapshot, protected_dirs)) = common {
+            (self.common, self.protected_dirs) = (
+                Some(*snapshot),
+                mutation!("sites/forget-remote-writers", protected_dirs.clone(), OrdSet::new()),
+            );
+        }
+        ctx.listen::<CopyJob>(JOB_PORT);
+        if !self.interval.is_zero() {
+            let random = ctx.random(FIRST_RUN, u64::from(ctx.starts())).first();
+            ctx.arm(uniform(SimDuration::ZERO, self.interval, random), Tag::new(SCHEDULE));
+        }
+    }
+
+    fn on_run_request(&mut self, conn: Option<Conn>, ctx: &mut Ctx<'_>) {
+        self.requests.push((conn, false));
+        if self.phase == Phase::Idle {
+            self.run(ctx);
+        }
+    }
+
+    /// Skips the scheduled run if the previous one is still in progress.
+    fn on_schedule(&mut self, ctx: &mut Ctx<'_>) {
+        ctx.arm(self.interval, Tag::new(SCHEDULE));
+        if self.phase == Phase::Idle {
+            self.run(ctx);
+        }
+    }
+
+    fn run(&mut self, ctx: &mut Ctx<'_>) {
+        for (_, has_begun) in &mut self.requests {
+            *has_begun = true;
+            self.common = None; // a manual run compares everything
+        }
+        self.runs += 1;
+        self.snapshot = u64::from(ctx.me().0) << 32 | u64::from(ctx.starts()) << 24 | self.runs;
+        self.began = ctx.now().monotonic;
+        let request = ClientRequest::CreateSnapshot { snapshot: self.snapshot };
+        self.phase = Phase::SnapshottingSource(self.hdfs.call_source(request, ctx));
+    }
+
+    fn end_run(&mut self, ctx: &mut Ctx<'_>) {
+        self.phase = Phase::Idle;
+        for (conn, _) in self.requests.extract_if(.., |(_, has_begun)| *has_begun) {
+            if let Some(conn) = conn {
+                ctx.send::<CopyJob>(conn, JobMessage::Ended(!self.failed));
+            }
+        }
+        if self.failed {
+            self.failed = false;
+            ctx.record(HistoryEvent::Noted { name: FAILED.event_name(), fields: [0; 4] });
+        }
+        if !self.requests.is_empty() {
+            self.run(ctx);
+        }
+    }
+
+    fn fail_run(&mut self, ctx: &mut Ctx<'_>) {
+        self.failed = true;
+        self.end_run(ctx);
+    }
+
+    fn on_response(
+        &mut self,
+        call: CallId,
+        result: &Result<ClientResponse, Failure>,
+        ctx: &mut Ctx<'_>,
+    ) {
+        match (self.phase, result) {
+            (Phase::SnapshottingSource(pending), result) if pending == call => {
+                if result.is_err() {
+                    return self.fail_run(ctx);
+                }
+                let random = ctx.random(JOB_START, self.snapshot).first();
+                let shortest = self.start_min.min(self.start);
+                ctx.arm(uniform(shortest, self.start, random), Tag::new(STARTED));
+                self.phase = Phase::StartingJob;
+            }
+            (Phase::DiffingSource(pending), result) if pending == call => match result {
+                Ok(ClientResponse::Difference(Some(changed))) => {
+                    self.changed = changed.iter().copied().filter(is_copied).collect();
+                    self.count = self.changed.len() as u64;
+                    self.modified_dirs.clear();
+                    if self.common.is_none() {
+                        return self.copy(ctx);
+                    }
+                    let request =
+                        ClientRequest::GetSnapshotDiffReport { from: self.common, to: None };
+                    self.phase = Phase::DiffingTarget(self.hdfs.call(request, ctx));
+                }
+                result => self.on_diff_failed(result.is_ok(), ctx),
+            },
+            (Phase::DiffingTarget(pending), result) if pending == call => match result {
+                Ok(ClientResponse::Difference(Some(changed))) => {
+                    let others = changed.iter().filter(|one| is_copied(one));
+                    // A path that matches the source was copied by this job, possibly in a run that
+                    // crashed.
+                    let wanted: OrdMap<_, _> = self.changed.iter().copied().collect();
+                    let others = others.filter(|(path, new_status)| {
+                        !self.copied_paths.contains(path) && wanted.get(path) != Some(new_status)
+                    });
+                    self.modified_dirs = others.map(|(path, _)| path.directory).collect();
+                    self.protected_dirs.extend(&self.modified_dirs);
+                    self.copy(ctx);
+                }
+                result => self.on_diff_failed(result.is_ok(), ctx),
+            },
+            (Phase::SnapshottingTarget(pending), result) if pending == call => {
+                if result.is_err() {
+                    return self.fail_run(ctx);
+                }
+                if let Some(snapshot) = self.common.replace(self.snapshot) {
+                    self.hdfs.call(ClientRequest::DeleteSnapshot { snapshot }, ctx);
+                    self.hdfs.call_source(ClientRequest::DeleteSnapshot { snapshot }, ctx);
+                }
+                self.copied_paths.clear();
+                ctx.replace(
+                    COMMON,
+                    CommonSnapshot(self.snapshot, self.protected_dirs.clone()),
+                    Tag::new(SAVED),
+                );
+                let age = ctx.now().monotonic.since(self.began);
+                let fields = [self.count, age.as_nanos(), 0, 0];
+                ctx.record(HistoryEvent::Noted { name: COPIED.event_name(), fields });
+                self.end_run(ctx);
+            }
+            _ => self.on_map_response(call, result, ctx),
+        }
+    }
+
+    fn on_diff_failed(&mut self, is_snapshot_missing: bool, ctx: &mut Ctx<'_>) {
+        if is_snapshot_missing {
+            // a snapshot is missing, so the next run copies everything
+            self.common = None;
+        }
+        self.fail_run(ctx);
+    }
+
+    fn copy(&mut self, ctx: &mut Ctx<'_>) {
+        self.phase = Phase::Copying;
+        let paths = self.changed.iter().map(|(path, _)| *path);
+        self.copied_paths
+            .extend(paths.filter(|path| !self.modified_dirs.contains(&path.directory)));
+        (0..self.maps.len()).for_each(|index| self.take_next(index, ctx));
+        self.finish_if_done(ctx);
+    }
+
+    fn on_map_response(
+        &mut self,
+        call: CallId,
+        result: &Result<ClientResponse, Failure>,
+        ctx: &mut Ctx<'_>,
+    ) {
+        let pending = |map: &Option<MapTask>| {
+            map.is_some_and(|map| match map.step {
+                Step::Checking(pending)
+                | Step::Deleting(pending)
+                | Step::CreatingDirectory(pending) => pending == call,
+                Step::Reading | Step::Writing => false,
+            })
+        };
+        let Some(index) = self.maps.iter().position(pending) else { return };
+        let map @ MapTask { path, new_status, step, .. } = self.maps[index].expect("it waits");
+        let is_check = matches!(step, Step::Checking(_));
+        let excluded_dirs =
+            if new_status.is_some() { &self.modified_dirs } else { &self.protected_dirs };
+        match (result, new_status) {
+            (Ok(ClientResponse::FileInfo(existing)), _) if is_check && *existing == new_status => {
+                self.on_map_finished(index, true, ctx);
+            }
+            (Ok(_), _) if is_check && excluded_dirs.contains(&path.directory) => {
+                self.skipped += 1;
+                self.on_map_finished(index, true, ctx);
+            }
+            (Ok(ClientResponse::FileInfo(Some(_))), _) if is_check => {
+                let call = self.hdfs.call(ClientRequest::Delete { path }, ctx);
+                self.maps[index] = Some(MapTask { step: Step::Deleting(call), ..map });
+            }
+            (Ok(_), Some(status)) if !matches!(step, Step::CreatingDirectory(_)) => {
+                let step = if status.directory {
+                    let request = ClientRequest::Mkdirs { path, content: status.content };
+                    Step::CreatingDirectory(self.hdfs.call(request, ctx))
+                } else {
+                    self.hdfs.read_source(
+                        index as u64,
+                        Some(self.snapshot),
+                        (path, status.content),
+                        ctx,
+                    );
+                    Step::Reading
+                };
+                self.maps[index] = Some(MapTask { step, ..map });
+            }
+            (Err(_), _) if map.failures + TRIES < ATTEMPTS => {
+                self.maps[index] =
+                    Some(self.check_target((path, new_status), map.failures + TRIES, ctx));
+            }
+            (result, _) => self.on_map_finished(index, result.is_ok(), ctx),
+        }
+    }
+
+    fn on_stream(&mut self, index: usize, found: Found, ctx: &mut Ctx<'_>) {
+        let Some(map @ MapTask { path, new_status: Some(new_status), step, failures }) =
+            self.maps[index]
+        else {
+            return;
+        };
+        match (step, found) {
+            (Step::Reading, Found::Content) => {
+                self.hdfs.write(index as u64, (path, new_status.content), ctx);
+                self.maps[index] = Some(MapTask { step: Step::Writing, ..map });
+            }
+            (_, Found::Absent | Found::Unknown) if failures + 1 < ATTEMPTS => {
+                self.maps[index] =
+                    Some(self.check_target((path, map.new_status), failures + 1, ctx));
+            }
+            (_, found) => self.on_map_finished(index, found == Found::Content, ctx),
+        }
+    }
+
+    fn on_map_finished(&mut self, index: usize, succeeded: bool, ctx: &mut Ctx<'_>) {
+        self.failed |= !succeeded;
+        self.take_next(index, ctx);
+        self.finish_if_done(ctx);
+    }
+
+    fn take_next(&mut self, index: usize, ctx: &mut Ctx<'_>) {
+        if self.failed {
+            self.changed.clear();
+        }
+        let next = self.changed.pop_front();
+        self.maps[index] = next.map(|changed| self.check_target(changed, 0, ctx));
+    }
+
+    fn check_target(
+        &mut self,
+        (path, new_status): Changed,
+        failures: u32,
+        ctx: &mut Ctx<'_>,
+    ) -> MapTask {
+        let call = self.hdfs.call(ClientRequest::GetFileInfo { path }, ctx);
+        MapTask { path, new_status, step: Step::Checking(call), failures }
+    }
+
+    fn finish_if_done(&mut self, ctx: &mut Ctx<'_>) {
+        if self.phase != Phase::Copying || self.maps.iter().any(Option::is_some) {
+            return;
+        }
+        if self.failed {
+            return self.end_run(ctx);
+        }
+        if let count @ 1.. = std::mem::take(&mut self.skipped) {
+            ctx.record(HistoryEvent::Noted {
+                name: SKIPPED.event_name(),
+                fields: [count, 0, 0, 0],
+            });
+        }
+        let request = ClientRequest::CreateSnapshot { snapshot: self.snapshot };
+        self.phase = Phase::SnapshottingTarget(self.hdfs.call(request, ctx));
+    }
+}
+
+impl Process for DistCp {
+    fn step(&mut self, input: Input, ctx: &mut Ctx<'_>) {
+        match input {
+            Input::Started => self.on_started(ctx),
+            Input::Timer(Tag { kind: SCHEDULE, .. }) => self.on_schedule(ctx),
+            Input::Timer(Tag { kind: STARTED, .. }) => {
+                let (from, to) = (self.common, Some(self.snapshot));
+                let request = ClientRequest::GetSnapshotDiffReport { from, to };
+                self.phase = Phase::DiffingSource(self.hdfs.call_source(request, ctx));
+            }
+            Input::Timer(tag) => {
+                self.hdfs.on_timer(tag, ctx);
+            }
+            Input::Connection(conn, event) => {
+                let taken = self.hdfs.on_connection(conn, event, ctx);
+                if let (false, ConnEvent::Message(slot)) = (taken, event) {
+                    if !ctx.is::<CopyJob>(slot) {
+                        ctx.discard(slot); // arrived after its connection was closed
+                    } else if ctx.take::<CopyJob>(slot) == JobMessage::Run {
+                        self.on_run_request(Some(conn), ctx);
+                    }
+                }
+            }
+            Input::Admin(slot) => {
+                ctx.take::<CopyJob>(slot);
+                self.on_run_request(None, ctx);
+            }
+            Input::Disk(..) | Input::Granted(_) | Input::Flow(..) => {}
+        }
+        while let Some(ended) = self.hdfs.ended(ctx) {
+            match ended {
+                Ended::Call(call, result) => self.on_response(call, &result, ctx),
+                Ended::Stream(key, found) => {
+                    self.on_stream(usize::try_from(key).expect("a map"), found, ctx);
+                }
+            }
+        }
+    }
+
+    fn is_on_errand(&self) -> bool {
+        self.requests.iter().any(|(caller, _)| caller.is_none())
+    }
+
+    fn tag_name(&self, tag: Tag) -> &'static str {
+        match tag.kind {
+            SCHEDULE => "interval of DistCp",
+            STARTED => "start of a YARN job",
+            _ => self.hdfs.tag_name(tag).unwrap_or("DistCp timer"),
+        }
+    }
+}

@@ -1,0 +1,279 @@
+//! Parses `dfs.ha.fencing.methods` and the assumed outcomes of shell commands.
+//!
+//! Upstream: `NodeFencer.parseMethods`, `SshFenceByTcpPort.Args`, `ShellCommandFencer`.
+
+use hadr_core::engine::time::SimDuration;
+
+/// The default sshd port.
+pub const SSH_PORT: u16 = 22;
+
+/// A fencing method.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Method {
+    /// `sshfence(user:port)`: kills the process listening on the NameNode's port.
+    Ssh {
+        /// Port of sshd.
+        port: u16,
+    },
+    /// `shell(command)`: succeeds on exit status 0 and has no timeout. Also represents a custom
+    /// fencer class.
+    Shell { outcome: Shell },
+    /// `powershell(script)`: cannot be launched on these hosts, so it fails at once.
+    Powershell,
+}
+
+/// The simulated outcome and duration of a shell command.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Shell {
+    pub ends: ShellEnd,
+    /// How long it takes from launch to end.
+    pub after: SimDuration,
+}
+
+/// How a shell command ends.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ShellEnd {
+    /// Exit status 0.
+    Succeeds,
+    /// Non-zero exit status.
+    Fails,
+    Hangs,
+}
+
+impl ShellEnd {
+    /// Parses `success`, `failure` or `hang`.
+    pub fn read(text: &str) -> Option<ShellEnd> {
+        match text {
+            "success" => Some(ShellEnd::Succeeds),
+            "failure" => Some(ShellEnd::Fails),
+            "hang" => Some(ShellEnd::Hangs),
+            _ => None,
+        }
+    }
+}
+
+/// The parsed value of `dfs.ha.fencing.methods`.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Methods {
+    /// Not set; an empty value counts as not set.
+    Missing,
+    /// Invalid, which prevents the ZKFC from starting.
+    Bad(String),
+    /// The methods in the order they are tried. A value with only comments yields an empty list,
+    /// which upstream accepts.
+    Configured(Vec<Method>),
+}
+
+impl Methods {
+    /// `checkFencingConfigured`.
+    pub const fn is_configured(&self) -> bool {
+        match self {
+            Methods::Missing | Methods::Bad(_) => false,
+            Methods::Configured(_) => true,
+        }
+    }
+
+    /// The methods. Empty if the key is missing or invalid.
+    pub fn list(&self) -> &[Method] {
+        match self {
+            Methods::Missing | Methods::Bad(_) => &[],
+            Methods::Configured(methods) => methods,
+        }
+    }
+
+    /// Parses the key's value, taking command outcomes from `shells`.
+    pub fn parse(text: &str, shells: &Shells) -> Methods {
+        if text.is_empty() {
+            return Methods::Missing;
+        }
+        let read = |line| match line {
+            Ok(Line::Ssh { port }) => Ok(Method::Ssh { port }),
+            Ok(Line::Shell(command) | Line::Class(command)) => {
+                Ok(Method::Shell { outcome: shells.outcome(command) })
+            }
+            Ok(Line::Powershell) => Ok(Method::Powershell),
+            Err(line) => Err(format!(
+                "invalid fencing method \"{line}\"; expected a method such as sshfence or \
+                     shell(COMMAND)"
+            )),
+        };
+        match lines(text).map(read).collect() {
+            Ok(methods) => Methods::Configured(methods),
+            Err(reason) => Methods::Bad(reason),
+        }
+    }
+}
+
+/// One parsed line of `dfs.ha.fencing.methods`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Line<'a> {
+    /// `sshfence(user:port)`.
+    Ssh {
+        /// Port of sshd.
+        port: u16,
+    },
+    /// The command of `shell(command)`.
+    Shell(&'a str),
+    /// `powershell(script)`.
+    Powershell,
+    /// A custom fencer class, with its argument.
+    Class(&'a str),
+}
+
+/// Parses a method list. Each line that upstream would reject is returned as an error.
+pub fn lines(text: &str) -> impl Iterator<Item = Result<Line<'_>, &str>> {
+    let lines = text.lines().map(|line| line.split('#').next().unwrap_or_default().trim());
+    lines.filter(|line| !line.is_empty()).map(|line| read_line(line).ok_or(line))
+}
+
+fn read_line(line: &str) -> Option<Line<'_>> {
+    let (class, argument) = match line.split_once('(') {
+        Some((class, rest)) => {
+            (class, Some(rest.strip_suffix(')').filter(|inside| !inside.is_empty())?))
+        }
+        None => (line, None),
+    };
+    match (class, argument) {
+        ("sshfence" | "org.apache.hadoop.ha.SshFenceByTcpPort", argument) => {
+            ssh_port(argument.unwrap_or_default()).map(|port| Line::Ssh { port })
+        }
+        ("shell" | "org.apache.hadoop.ha.ShellCommandFencer", Some(command)) => {
+            Some(Line::Shell(command))
+        }
+        ("powershell", Some(_)) => Some(Line::Powershell),
+        (class, _) if is_class(class) => Some(Line::Class(line)),
+        _ => None,
+    }
+}
+
+/// Requires a package name, since an unqualified name is more likely a misspelt method.
+fn is_class(name: &str) -> bool {
+    let is_part = |part: &str| {
+        !part.is_empty() && part.chars().all(|c| c.is_ascii_alphanumeric() || "$_".contains(c))
+    };
+    name.contains('.') && name.split('.').all(is_part)
+}
+
+/// `[user][:port]`.
+fn ssh_port(argument: &str) -> Option<u16> {
+    match argument.split_once(':') {
+        None => Some(SSH_PORT),
+        Some((_user, port)) => port.parse().ok(),
+    }
+}
+
+/// Whether the command is `false` or an equivalent.
+pub fn always_fails(command: &str) -> bool {
+    ["false", "/bin/false", "/usr/bin/false", "exit 1"].contains(&command.trim())
+}
+
+/// The assumed outcomes of fencing commands, which the simulator cannot run.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Shells {
+    rows: Vec<(String, Shell)>,
+    default_duration: SimDuration,
+}
+
+impl Shells {
+    /// Parses lines of the form `command => success|failure|hang [after DURATION]`. A class is
+    /// written as in the method list. Unlisted commands take `default_duration` and succeed, unless
+    /// [`always_fails`] matches.
+    ///
+    /// # Errors
+    /// A line is malformed.
+    pub fn parse(text: &str, default_duration: SimDuration) -> Result<Shells, String> {
+        let lines = text.lines().map(str::trim).filter(|line| !line.is_empty());
+        let rows = lines.map(|line| parse_row(line, default_duration)).collect::<Result<_, _>>()?;
+        Ok(Shells { rows, default_duration })
+    }
+
+    fn outcome(&self, command: &str) -> Shell {
+        let command = command.trim();
+        if let Some((_, outcome)) = self.rows.iter().find(|row| row.0 == command) {
+            return *outcome;
+        }
+        let ends = if always_fails(command) { ShellEnd::Fails } else { ShellEnd::Succeeds };
+        Shell { ends, after: self.default_duration }
+    }
+}
+
+fn parse_row(line: &str, default_duration: SimDuration) -> Result<(String, Shell), String> {
+    let syntax_error = || {
+        format!("expected \"command => success|failure|hang [after DURATION]\", found \"{line}\"")
+    };
+    let (command, outcome) = line.rsplit_once("=>").ok_or_else(syntax_error)?;
+    let (end, after) = match outcome.split_once(" after ") {
+        Some((end, text)) => (end, hadr_core::engine::config::parse_duration(text, None)?),
+        None => (outcome, default_duration),
+    };
+    let ends = ShellEnd::read(end.trim()).ok_or_else(syntax_error)?;
+    Ok((command.trim().to_string(), Shell { ends, after }))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const BASH: SimDuration = SimDuration::from_millis(20);
+
+    fn parse(text: &str) -> Methods {
+        Methods::parse(text, &Shells::parse("", BASH).expect("no rows"))
+    }
+
+    fn shell(ends: ShellEnd) -> Method {
+        Method::Shell { outcome: Shell { ends, after: BASH } }
+    }
+
+    #[test]
+    fn methods_are_read_line_by_line_without_comments() {
+        let text =
+            "\n  sshfence(hdfs:2222)  # first\n\nshell(/bin/true)\nsshfence\npowershell(x.ps1)";
+        let expected = vec![
+            Method::Ssh { port: 2_222 },
+            shell(ShellEnd::Succeeds),
+            Method::Ssh { port: SSH_PORT },
+            Method::Powershell,
+        ];
+        assert_eq!(parse(text), Methods::Configured(expected));
+    }
+
+    #[test]
+    fn comment_only_methods_count_as_configured() {
+        assert_eq!(parse(""), Methods::Missing);
+        assert_eq!(parse("# later"), Methods::Configured(Vec::new()));
+        assert!(parse("# later").is_configured());
+    }
+
+    #[test]
+    fn rejects_invalid_fencing_methods() {
+        let bad =
+            ["shell", "shell()", "sshfence(hdfs:x)", "stonith", "sshfence(hdfs", "org..X", "a.B("];
+        for text in bad {
+            assert!(!parse(text).is_configured(), "{text}");
+        }
+    }
+
+    /// Upstream loads the class (`NodeFencer.parseMethod`). Here the scenario specifies its
+    /// outcome.
+    #[test]
+    fn accepts_custom_fencer_class() {
+        let shells = Shells::parse("com.example.Pdu(rack 3) => failure", BASH).expect("a row");
+        let methods = Methods::parse("com.example.Pdu(rack 3)\norg.example.Ipmi", &shells);
+        let expected = vec![shell(ShellEnd::Fails), shell(ShellEnd::Succeeds)];
+        assert_eq!(methods, Methods::Configured(expected));
+    }
+
+    #[test]
+    fn shell_outcomes_are_configurable() {
+        let rows = "/sbin/stonith nn1 => hang\n/opt/fence.sh => failure after 3s";
+        let shells = Shells::parse(rows, BASH).expect("two rows");
+        let outcome = |command| shells.outcome(command);
+        assert_eq!(outcome("/sbin/stonith nn1").ends, ShellEnd::Hangs);
+        let slow = Shell { ends: ShellEnd::Fails, after: SimDuration::from_secs(3) };
+        assert_eq!(outcome("/opt/fence.sh"), slow);
+        assert_eq!(outcome("/bin/false").ends, ShellEnd::Fails);
+        assert_eq!(outcome("/opt/other.sh").ends, ShellEnd::Succeeds);
+        assert!(Shells::parse("x => maybe", BASH).is_err());
+        assert!(Shells::parse("x", BASH).is_err());
+    }
+}

@@ -1,0 +1,38 @@
+//! HDFS processes: NameNodes, JournalNodes, DataNodes, failover controllers and clients.
+//!
+//! Upstream: Hadoop 3.3.6 and 3.4.1. See docs/systems/README.md for fidelity notes on each daemon.
+
+pub mod api;
+pub mod client;
+pub mod client_load;
+pub mod clients;
+mod compat;
+pub mod controllers;
+pub mod datanode;
+pub mod datanode_roles;
+pub mod distcp;
+pub mod dual_ingest;
+pub mod edit_files;
+pub mod fencing;
+pub mod file_client;
+pub mod file_system;
+pub mod haadmin;
+mod image_transfer;
+pub mod journal_roles;
+pub mod journalnode;
+pub mod keys;
+pub mod namenode;
+pub mod namenode_roles;
+pub mod nfs;
+pub mod protocol;
+pub mod quorum_journal;
+mod repair_tracker;
+mod restore;
+pub mod secondary;
+pub mod secondary_backup;
+pub mod segment_fetch;
+pub mod snapshot_policy;
+pub mod sshd;
+pub mod streams;
+pub mod system;
+pub mod zkfc;

@@ -1,0 +1,156 @@
+//! Safe mode: the NameNode rejects writes until enough blocks have been reported.
+//!
+//! Upstream: Hadoop `BlockManagerSafeMode` (3.4.1). Blocks with future generation stamps are not
+//! modelled.
+
+use hadr_core::engine::time::{Monotonic, SimDuration};
+use hadr_core::mutation;
+
+#[derive(Clone, Copy, Debug)]
+pub struct SafeModeOptions {
+    /// `dfs.namenode.safemode.threshold-pct`, in parts per million.
+    pub threshold_millionths: u32,
+    /// `dfs.namenode.safemode.min.datanodes`.
+    pub datanodes_min: u64,
+    /// `dfs.namenode.safemode.extension`.
+    pub extension: SimDuration,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum SafeModeStatus {
+    /// Waits for blocks or DataNodes.
+    PendingThreshold,
+    /// Thresholds are met; waiting for the extension to elapse.
+    Extension {
+        /// When the thresholds were reached.
+        reached: Monotonic,
+    },
+    /// Changes are allowed.
+    Off,
+}
+
+/// Tracks the block and DataNode thresholds.
+#[derive(Clone, Copy, Debug)]
+pub struct SafeMode {
+    options: SafeModeOptions,
+    status: SafeModeStatus,
+    blocks_total: u64,
+    blocks_safe: u64,
+    datanodes_live: u64,
+}
+
+impl SafeMode {
+    /// `activate`: enters safe mode at startup, unless the thresholds are already met.
+    pub fn activate(options: SafeModeOptions, blocks_total: u64) -> SafeMode {
+        let status = SafeModeStatus::PendingThreshold;
+        let (blocks_safe, datanodes_live) = (0, 0);
+        let mut mode = SafeMode { options, status, blocks_total, blocks_safe, datanodes_live };
+        if mutation!("namenode/safe-mode-without-blocks", mode.thresholds_met(), false) {
+            mode.status = SafeModeStatus::Off;
+        }
+        mode
+    }
+
+    pub fn is_on(&self) -> bool {
+        self.status != SafeModeStatus::Off
+    }
+
+    pub const fn status(&self) -> SafeModeStatus {
+        self.status
+    }
+
+    /// `dfsadmin -safemode leave`.
+    pub fn leave(&mut self) {
+        self.status = SafeModeStatus::Off;
+    }
+
+    /// Updates the counts (`setBlockTotal`, `incrementSafeBlockCount`, DataNode registration or
+    /// death).
+    pub fn reported(&mut self, blocks_total: u64, blocks_safe: u64, datanodes_live: u64) {
+        assert!(blocks_safe <= blocks_total);
+        self.blocks_total = blocks_total;
+        self.blocks_safe = blocks_safe;
+        self.datanodes_live = datanodes_live;
+    }
+
+    /// `checkSafeMode` and the monitor's poll (every second while the extension runs): true when
+    /// this call left safe mode.
+    pub fn check(&mut self, now: Monotonic) -> bool {
+        match self.status {
+            SafeModeStatus::Off => false,
+            SafeModeStatus::PendingThreshold if !self.thresholds_met() => false,
+            SafeModeStatus::PendingThreshold => {
+                let waits = !self.options.extension.is_zero() && 0 < self.blocks_total;
+                self.status = if waits {
+                    SafeModeStatus::Extension { reached: now }
+                } else {
+                    SafeModeStatus::Off
+                };
+                !waits
+            }
+            SafeModeStatus::Extension { reached } => {
+                let over = self.options.extension <= now.since(reached);
+                if over && self.thresholds_met() {
+                    self.status = SafeModeStatus::Off;
+                }
+                !self.is_on()
+            }
+        }
+    }
+
+    fn thresholds_met(&self) -> bool {
+        let share = u128::from(self.options.threshold_millionths);
+        let needed = u128::from(self.blocks_total) * share / 1_000_000;
+        needed <= u128::from(self.blocks_safe) && self.options.datanodes_min <= self.datanodes_live
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const DEFAULTS: SafeModeOptions = SafeModeOptions {
+        threshold_millionths: 999_000,
+        datanodes_min: 0,
+        extension: SimDuration::from_secs(30),
+    };
+
+    fn at(secs: u64) -> Monotonic {
+        Monotonic::from_nanos(secs * 1_000_000_000)
+    }
+
+    #[test]
+    fn no_blocks_no_safe_mode() {
+        assert!(!SafeMode::activate(DEFAULTS, 0).is_on());
+        let waits_for_a_datanode = SafeModeOptions { datanodes_min: 1, ..DEFAULTS };
+        let mut mode = SafeMode::activate(waits_for_a_datanode, 0);
+        assert!(mode.is_on());
+        mode.reported(0, 0, 1);
+        assert!(mode.check(at(5)), "the extension is skipped when there are no blocks");
+    }
+
+    #[test]
+    fn extension_starts_at_rounded_down_threshold() {
+        let mut mode = SafeMode::activate(DEFAULTS, 1_500);
+        mode.reported(1_500, 1_497, 3); // the threshold is 1,498.5
+        assert!(!mode.check(at(10)));
+        assert_eq!(mode.status(), SafeModeStatus::PendingThreshold);
+        mode.reported(1_500, 1_498, 3);
+        assert!(!mode.check(at(11)));
+        assert_eq!(mode.status(), SafeModeStatus::Extension { reached: at(11) });
+        assert!(!mode.check(at(40)));
+        assert!(mode.check(at(41)));
+        assert!(!mode.check(at(42)), "left once");
+    }
+
+    #[test]
+    fn stays_in_safe_mode_if_blocks_lost_during_extension() {
+        let mut mode = SafeMode::activate(DEFAULTS, 1_000);
+        mode.reported(1_000, 999, 3);
+        mode.check(at(0));
+        mode.reported(1_000, 900, 2);
+        assert!(!mode.check(at(31)));
+        mode.reported(1_000, 1_000, 3);
+        assert!(mode.check(at(32)));
+    }
+}

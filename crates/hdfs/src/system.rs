@@ -1,0 +1,116 @@
+//! The registry entry for HDFS, combining the tables of all its modules.
+
+use hadr_core::history;
+use hadr_core::model::{KeySection, SelectionRule, SelectorSpec, System};
+use hadr_core::rpc::hadoop_ipc_keys;
+
+use super::keys::{self, HADOOP_3_3, HADOOP_3_4, HADOOP_3_4_PATCHED};
+use super::{
+    api, clients, controllers, datanode_roles, fencing, haadmin, journal_roles, journalnode,
+    namenode, namenode_roles, quorum_journal, streams, zkfc,
+};
+
+/// HDFS high availability.
+pub const SYSTEM: System = System {
+    name: "hdfs",
+    model_version: 23,
+    roles: &[
+        &namenode_roles::ROLES,
+        &journal_roles::ROLES,
+        &controllers::ROLES,
+        &datanode_roles::ROLES,
+        &clients::ROLES,
+    ],
+    interfaces: &[&api::INTERFACES, &controllers::INTERFACES],
+    sections: &[
+        KeySection {
+            name: "core",
+            family: "hadoop",
+            profiles: &[HADOOP_3_4, HADOOP_3_3, HADOOP_3_4_PATCHED],
+            mended: &[(HADOOP_3_4, HADOOP_3_4_PATCHED)],
+            keys: hadoop_ipc_keys::ALL,
+        },
+        KeySection {
+            name: "hdfs",
+            family: "hadoop",
+            profiles: &[HADOOP_3_4, HADOOP_3_3, HADOOP_3_4_PATCHED],
+            mended: &[(HADOOP_3_4, HADOOP_3_4_PATCHED)],
+            keys: keys::ALL,
+        },
+    ],
+    services: &[&clients::SERVICES],
+    rests_on: &["sites", "dns"],
+    sizes: &[&namenode_roles::SIZES, &datanode_roles::SIZES, &controllers::SIZES],
+    marks: &[
+        &namenode_roles::TRACEPOINTS,
+        quorum_journal::tracepoints::TRACEPOINTS,
+        journalnode::tracepoints::TRACEPOINTS,
+        zkfc::TRACEPOINTS,
+        &[streams::STREAMING],
+    ],
+    notes: &[
+        &namenode_roles::EVENTS,
+        quorum_journal::tracepoints::EVENTS,
+        journalnode::tracepoints::EVENTS,
+        zkfc::EVENTS,
+        haadmin::EVENTS,
+        &datanode_roles::EVENTS,
+        &clients::EVENTS,
+    ],
+    milestones: zkfc::MILESTONES,
+    waits: &[],
+    selectors: &[&namenode_roles::SELECTORS, &datanode_roles::SELECTORS, &SELECTORS],
+    commands: &[
+        &controllers::COMMANDS,
+        &clients::COMMANDS,
+        &[fencing::script::CHANGE, namenode::INITIALIZE_SHARED_EDITS],
+    ],
+    plants: &[
+        &journal_roles::BUG_SPECS,
+        &namenode_roles::BUG_SPECS,
+        &datanode_roles::BUG_SPECS,
+        &controllers::BUG_SPECS,
+        &clients::BUG_SPECS,
+    ],
+    parts: &[],
+    same_files: &["namenode", "secondary-namenode", "fsimage-backup"],
+    command_ends: &[super::haadmin::DONE],
+    inspected: &namenode_roles::INSPECTED,
+    companions: controllers::companions,
+};
+
+const SELECTORS: [SelectorSpec; 5] = [
+    SelectorSpec {
+        name: "jn-storing",
+        of: "journalnode",
+        who: SelectionRule::Stores,
+        meaning: "the JournalNode that stored edits most recently (pick = \"oldest\": least \
+                  recently)",
+    },
+    SelectorSpec {
+        name: "active-zkfc",
+        of: "zkfc",
+        who: SelectionRule::Holds(history::Role::Controller),
+        meaning: "the ZKFC that holds the election lock",
+    },
+    SelectorSpec {
+        name: "standby-zkfc",
+        of: "zkfc",
+        who: SelectionRule::HoldsNot(history::Role::Controller),
+        meaning: "the ZKFCs that do not hold the election lock",
+    },
+    SelectorSpec {
+        name: "jn-minority",
+        of: "journalnode",
+        who: SelectionRule::Minority,
+        meaning: "the largest minority of JournalNodes in each quorum (the quorum survives their \
+                  loss)",
+    },
+    SelectorSpec {
+        name: "jn-majority",
+        of: "journalnode",
+        who: SelectionRule::Majority,
+        meaning: "the smallest majority of JournalNodes in each quorum (their loss breaks the \
+                  quorum)",
+    },
+];

@@ -1,0 +1,26 @@
+//! The Hive Metastore: stateless servers in front of a database, and their workloads. Follows Hive
+//! 4.0.1 standalone-metastore.
+
+mod alter_client;
+pub mod api;
+pub mod bugs;
+mod client;
+pub mod client_lib;
+mod clients;
+mod compaction_queue;
+mod compactor;
+mod compat;
+#[cfg(test)]
+mod exhaustive;
+mod handler;
+mod housekeeping;
+mod inserts;
+pub mod keys;
+mod local;
+mod object_store;
+mod repl;
+mod script;
+mod server;
+pub mod system;
+mod txns;
+mod warehouse;

@@ -1,0 +1,232 @@
+//! Registers the Metastore's roles, keys, events and commands, and builds its processes.
+
+use hadr_core::engine::process::Process;
+use hadr_core::history::Role;
+use hadr_core::model::{
+    BugSpec, Build, InterfaceSpec, KeySection, Placed, RoleSpec, SelectionRule, SelectorSpec,
+    System,
+};
+use hadr_core::protocol::with_injected_bugs;
+use hadr_hdfs::api::default_file_system;
+use hadr_rdbms::api::MYSQL_PORT;
+
+use super::bugs::{BUGS, Rules};
+use super::compactor::{self, Compactor};
+use super::handler::{self, HmsOptions};
+use super::housekeeping::{self, Election, HousekeepingOptions, Initiator};
+use super::keys::{self, HIVE_4_0, HIVE_4_0_PATCHED};
+use super::repl::{self, HiveRepl};
+use super::server::{HANDLER, HOUSEKEEPING, Metastore};
+use super::warehouse::Warehouse;
+use super::{clients, inserts};
+use crate::client_lib::wire;
+
+/// The role of Metastores.
+pub const METASTORE: &str = "metastore";
+pub(super) const DATABASE: &str = "database";
+const COMPACTOR: &str = "hive-compactor";
+/// Roles that can front the databases, in order of precedence.
+const DATABASE_FRONTENDS: [&str; 2] = ["database-proxy", "database-address"];
+
+const ROLES: [RoleSpec; 3] = [
+    RoleSpec {
+        name: METASTORE,
+        short: "hms",
+        beside: None,
+        family: "hive",
+        client: None,
+        grouped: false,
+        meaning: "Hive Metastore; all instances are active and share one database",
+        build: metastore,
+    },
+    RoleSpec {
+        name: repl::ROLE,
+        short: "hiverepl",
+        beside: None,
+        family: "hive",
+        client: None,
+        grouped: false,
+        meaning: "Hive replication job; copies changes from another group's Metastores to its own",
+        build: hive_repl,
+    },
+    RoleSpec {
+        name: COMPACTOR,
+        short: "compactor",
+        beside: Some(METASTORE),
+        family: "hive",
+        client: None,
+        grouped: false,
+        meaning: "HiveServer2 worker that runs the compactions queued by the Metastores",
+        build: |build, placed| {
+            let options = clients::metastore_options(build.population, &placed.config)?;
+            Ok(Box::new(Compactor::new(placed, options, build.resource("compactions"))))
+        },
+    },
+];
+
+const PLANTS: [BugSpec; BUGS.len()] = BugSpec::of(&BUGS);
+
+/// The Metastore's registry entry.
+pub const SYSTEM: System = System {
+    name: "hms",
+    model_version: 13,
+    roles: &[&ROLES, &clients::ROLES],
+    interfaces: &[&[
+        InterfaceSpec {
+            name: "ThriftHiveMetastore",
+            kinds: &wire::KINDS,
+            meaning: "between a client and a Metastore",
+        },
+        InterfaceSpec {
+            name: "HiveReplAdmin",
+            kinds: &["bootstrap"],
+            meaning: "between an operator and the Hive replication job",
+        },
+        InterfaceSpec {
+            name: "HmsClientAdmin",
+            kinds: &["stop-load", "audit", "watch"],
+            meaning: "between the simulator and its Metastore clients",
+        },
+    ]],
+    sections: &[KeySection {
+        name: "hive",
+        family: "hive",
+        profiles: &[HIVE_4_0, HIVE_4_0_PATCHED],
+        mended: &[(HIVE_4_0, HIVE_4_0_PATCHED)],
+        keys: keys::ALL,
+    }],
+    services: &[&clients::SERVICES],
+    rests_on: &["rdbms", "hdfs"],
+    sizes: &[],
+    marks: &[&[inserts::LOCKED]],
+    notes: &[
+        &clients::NOTES,
+        &[housekeeping::BECAME_LEADER, compactor::COMPACTION_STARTED, handler::STUCK],
+        &[repl::LOADED, repl::STUCK, repl::BOOTSTRAP, repl::FAILED],
+    ],
+    milestones: &[],
+    waits: &[],
+    selectors: &[&[
+        SelectorSpec {
+            name: "busiest-metastore",
+            of: METASTORE,
+            who: SelectionRule::Busiest,
+            meaning: "the Metastore with the most clients",
+        },
+        SelectorSpec {
+            name: "housekeeping-leader",
+            of: METASTORE,
+            who: SelectionRule::Holds(Role::Active),
+            meaning: "the Metastore that holds the housekeeping lease",
+        },
+    ]],
+    commands: &[&[clients::WATCH, repl::BOOTSTRAP_COMMAND]],
+    plants: &[&PLANTS],
+    parts: &[],
+    same_files: &[],
+    command_ends: &[],
+    inspected: &[],
+    companions: |_| Vec::new(),
+};
+
+fn metastore(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, String> {
+    let options = handler_options(build, placed, HANDLER)?;
+    let housekeeping = housekeeping_options(build, placed)?;
+    let hdfs = default_file_system(build.population, placed.group.as_deref());
+    let hedges = placed.config.get(keys::HADR_HEDGES);
+    let hdfs = hdfs.map(|hdfs| if hedges { hdfs.with_hedging() } else { hdfs });
+    let warehouse = hdfs.map(|hdfs| Warehouse::new(hdfs, placed.config.get(keys::EXECUTE_SETUGI)));
+    Ok(Box::new(Metastore::new(
+        options,
+        housekeeping,
+        warehouse,
+        placed.config.get(keys::HADR_START),
+    )))
+}
+
+/// Returns `None` if housekeeping has nothing to do.
+fn housekeeping_options(
+    build: &mut Build<'_>,
+    placed: &Placed,
+) -> Result<Option<HousekeepingOptions>, String> {
+    let config = &placed.config;
+    let election = match config.get(keys::HOUSEKEEPING_LEADER_ELECTION).as_str() {
+        "lock" => Election::Lock(match placed.group.as_deref() {
+            Some(group) => build.resource(&format!("housekeeping/{group}")),
+            None => build.resource("housekeeping"),
+        }),
+        "host" => {
+            let host = config.get(keys::HOUSEKEEPING_LEADER_HOSTNAME);
+            Election::Host(host.is_empty() || host == placed.name)
+        }
+        other => {
+            let key = keys::HOUSEKEEPING_LEADER_ELECTION.name;
+            return Err(format!("{key} must be host or lock, not {other}"));
+        }
+    };
+    let initiator = build.population.of_role(COMPACTOR).next().map(|_| Initiator {
+        interval: config.get(keys::COMPACTOR_CHECK_INTERVAL),
+        timeout: config.get(keys::COMPACTOR_WORKER_TIMEOUT),
+        revokes: (!rules(build).spares_local_workers).then_some(placed.host),
+    });
+    let has_work = initiator.is_some() || clients::has_transactions(build.population);
+    if matches!(election, Election::Host(_)) && !has_work {
+        return Ok(None);
+    }
+    Ok(Some(HousekeepingOptions {
+        election,
+        has_threads: config.get(keys::HOUSEKEEPING_THREADS_ON),
+        interval: config.get(keys::ACID_HOUSEKEEPER_INTERVAL),
+        timeout: config.get(keys::TXN_TIMEOUT),
+        lock_retries: clients::count(config, keys::LOCK_NUMRETRIES),
+        lock_pause: config.get(keys::LOCK_SLEEP_BETWEEN_RETRIES),
+        aborts: rules(build).aborts_without_election,
+        initiator,
+        base_kind: HOUSEKEEPING,
+    }))
+}
+
+fn rules(build: &Build<'_>) -> Rules {
+    with_injected_bugs(Rules::CORRECT, &BUGS, |name| build.is_injected(name))
+}
+
+fn hive_repl(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, String> {
+    let (source, own) = (placed.config.get(keys::HADR_HIVE_REPL_SOURCE), placed.group.as_deref());
+    if source.is_empty() || Some(source.as_str()) == own {
+        let key = keys::HADR_HIVE_REPL_SOURCE.name;
+        return Err(format!("{key} must name another group of Metastores"));
+    }
+    let source = clients::options_of_group(build, Some(&source), placed)?;
+    let target = clients::options_of_group(build, own, placed)?;
+    Ok(Box::new(HiveRepl::new(&placed.config, [source, target])))
+}
+
+/// Handler options for a server or an embedded Metastore.
+pub(super) fn handler_options(
+    build: &mut Build<'_>,
+    placed: &Placed,
+    base_kind: u32,
+) -> Result<HmsOptions, String> {
+    let group = placed.group.as_deref();
+    let serving = |role| build.population.serving(role, group);
+    let front = DATABASE_FRONTENDS.into_iter().find(|role| !serving(*role).is_empty());
+    let named = |name: &str| {
+        let found = serving(DATABASE).into_iter().find(|server| server.name == name.trim());
+        found.ok_or_else(|| format!("{}: \"{name}\" is not a database", keys::HADR_DATABASES.name))
+    };
+    let databases = match placed.config.get(keys::HADR_DATABASES).as_str() {
+        "" => serving(front.unwrap_or(DATABASE)),
+        names => names.split(',').map(named).collect::<Result<_, _>>()?,
+    };
+    let databases: Vec<_> =
+        databases.into_iter().map(|server| (server.process, MYSQL_PORT)).collect();
+    if databases.is_empty() {
+        return Err("it requires a database; add one to the scenario".to_owned());
+    }
+    let rules = rules(build);
+    let events = match group {
+        Some(group) => build.resource(&format!("notification-log/{group}")),
+        None => build.resource("notification-log"),
+    };
+    HmsOptions::read(&placed.config, databases, (events, rules), base_kind)
+}

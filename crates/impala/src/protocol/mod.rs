@@ -1,0 +1,4 @@
+//! Impala's membership and failover algorithms as pure state machines.
+
+pub mod gossip;
+pub mod statestore;

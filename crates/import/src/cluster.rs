@@ -1,0 +1,651 @@
+//! Derives the placement of NameNodes, JournalNodes and ZKFCs from Hadoop configuration keys.
+//!
+//! Follows Hadoop's `DFSUtil.getAddresses`, `HAUtil` and the URI parsing in `QuorumJournalManager`.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use hadr_scenario::syntax::diagnostic::{SourcePos, SpannedError, shortened};
+
+use super::hosts::{HostTable, NAMES_MAX};
+use super::resources::{ResolvedProperty, Resources};
+use super::secrets::redact;
+use super::zoo_cfg::Server;
+use super::{addresses, consistency, host_and_port, same_host};
+
+/// A process on a host.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct ImportedProcess {
+    pub(super) role: &'static str,
+    pub(super) name: Option<String>,
+    pub(super) group: Option<String>,
+}
+
+/// The topology derived from the imported files.
+#[derive(Default)]
+pub(super) struct Cluster {
+    /// In order of first mention.
+    pub(super) hosts: Vec<(String, Vec<ImportedProcess>)>,
+    /// Nameservice IDs, or a single `None` without HA.
+    pub(super) groups: Vec<Option<String>>,
+    /// New names for NameNode IDs that clash between nameservices. Key suffixes are renamed to
+    /// match.
+    pub(super) renamed: BTreeMap<(String, String), String>,
+    /// The first NameNode of each nameservice without automatic failover.
+    pub(super) manual_actives: Vec<String>,
+    /// For each nameservice whose ZKFCs list only part of the ensemble: the listed servers and the
+    /// setting's position.
+    pub(super) partial_quorums: BTreeMap<String, (Vec<String>, SourcePos)>,
+    /// The NameNode whose host the files came from, if they identify it.
+    pub(super) local_namenode: Option<String>,
+    /// The files are a client configuration, so the servers are placeholders with default settings.
+    pub(super) client_only: bool,
+    /// The databases are PostgreSQL servers under Patroni.
+    pub(super) is_postgres: bool,
+    /// The database configuration has options that MariaDB does not support.
+    pub(super) is_mysql: bool,
+    /// The Metastore uses an embedded Derby database.
+    pub(super) derby: bool,
+    /// Notes to show the user.
+    pub(super) notes: Vec<(SourcePos, String)>,
+}
+
+impl Cluster {
+    pub(super) fn run(&mut self, host: &str, run: ImportedProcess) {
+        match self.hosts.iter_mut().find(|(name, _)| name == host) {
+            Some((_, processes)) => processes.push(run),
+            None => self.hosts.push((host.to_string(), vec![run])),
+        }
+    }
+
+    pub(super) fn note(&mut self, place: SourcePos, note: &str) {
+        self.notes.push((place, note.to_string()));
+    }
+
+    /// The host of each process with `role`, in numbering order.
+    pub(super) fn hosts_of(&self, role: &str) -> impl Iterator<Item = &String> {
+        let all = self
+            .hosts
+            .iter()
+            .flat_map(|(host, processes)| processes.iter().map(move |run| (host, run)));
+        all.filter(move |(_, run)| run.role == role).map(|(host, _)| host)
+    }
+
+    pub(super) fn count(&self, role: &str) -> usize {
+        self.hosts_of(role).count()
+    }
+
+    /// The ZKFCs that list only part of the ensemble, by generated process name.
+    pub(super) fn zkfcs_with_partial_quorum(
+        &self,
+    ) -> impl Iterator<Item = (String, &(Vec<String>, SourcePos))> {
+        let processes =
+            self.hosts.iter().flat_map(|(_, processes)| processes).filter(|run| run.role == ZKFC);
+        (1_u32..).zip(processes).filter_map(|(number, run)| {
+            Some((format!("{ZKFC}{number}"), self.partial_quorums.get(run.group.as_ref()?)?))
+        })
+    }
+
+    /// Moves `host` ahead of all other hosts that run `role`, including those from earlier files.
+    pub(super) fn put_first(&mut self, role: &str, host: &str) {
+        let at = |host: &str| self.hosts.iter().position(|(name, _)| name == host);
+        let first = self.hosts_of(role).next().and_then(|one| at(one));
+        if let Some((first, at)) = first.zip(at(host))
+            && first < at
+        {
+            self.hosts[first..=at].rotate_right(1);
+        }
+    }
+}
+
+impl ImportedProcess {
+    /// A process that needs neither a name nor a nameservice.
+    pub(super) const fn new(role: &'static str) -> ImportedProcess {
+        ImportedProcess { role, name: None, group: None }
+    }
+}
+
+pub(super) const NAMENODE: &str = "namenode";
+pub(super) const JOURNALNODE: &str = "journalnode";
+pub(super) const ZKFC: &str = "zkfc";
+pub(super) const ZOOKEEPER: &str = "zookeeper";
+pub(super) const SECONDARY: &str = "secondary-namenode";
+pub(super) const FILER: &str = "filer";
+
+pub(super) const SHARED_EDITS: &str = "dfs.namenode.shared.edits.dir";
+/// The number of JournalNodes or ZooKeeper servers assumed when the files list none.
+pub(super) const PLACEHOLDER_COUNT: u32 = 3;
+/// Prefixes of the keys that list nameservices, NameNodes, JournalNodes or ZooKeeper servers.
+const LIST_KEYS: &[&str] = &[
+    "dfs.nameservices",
+    "dfs.internal.nameservices",
+    "dfs.ha.namenodes.",
+    "dfs.namenode.shared.edits.dir",
+    "ha.zookeeper.quorum",
+];
+
+pub(super) const RPC: &str = "dfs.namenode.rpc-address";
+const HTTP: &str = "dfs.namenode.http-address";
+/// Proxy providers that are modelled.
+const PROVIDERS: [&str; 3] = [
+    "ConfiguredFailoverProxyProvider",
+    "RequestHedgingProxyProvider",
+    ".ObserverReadProxyProvider",
+];
+/// Keys that identify the local NameNode. The topology replaces them.
+const LOCAL_ID_KEYS: [&str; 2] = ["dfs.nameservice.id", "dfs.ha.namenode.id"];
+
+/// Derives the cluster. `servers` are those of zoo.cfg, if there is one.
+pub(super) fn derive(
+    keys: &mut Resources,
+    servers: Option<Vec<Server>>,
+    table: &HostTable,
+) -> Result<Cluster, SpannedError> {
+    check_list_lengths(keys, servers.as_deref().unwrap_or_default())?;
+    let mut builder = ClusterBuilder::new(Cluster::default(), keys, table);
+    // Importing only `zoo.cfg` yields a ZooKeeper-only cluster.
+    let zookeeper_only = builder.keys.properties.is_empty() && servers.is_some();
+    let automatic = !zookeeper_only && builder.nameservices()?;
+    builder.zookeeper(servers, automatic)?;
+    let [group, id] = LOCAL_ID_KEYS.map(|key| builder.keys.take(key));
+    let renamed = group.zip(id.clone()).and_then(|ids| builder.cluster.renamed.get(&ids));
+    builder.cluster.local_namenode = renamed.cloned().or_else(|| id.as_deref().map(sanitize_name));
+    Ok(builder.cluster)
+}
+
+fn check_list_lengths(keys: &Resources, servers: &[Server]) -> Result<(), SpannedError> {
+    let lists = keys
+        .properties
+        .iter()
+        .filter(|(key, _)| LIST_KEYS.iter().any(|list| key.starts_with(list)));
+    let lists =
+        lists.map(|(key, set)| (key.as_str(), set.value.split([',', ';']).count(), set.place));
+    let last = servers.last().map(|server| ("server", servers.len(), server.place));
+    match lists.chain(last).find(|(_, names, _)| NAMES_MAX < *names) {
+        Some((key, names, place)) => {
+            Err(SpannedError::at(place, format!("{key} lists {names} entries"))
+                .hint(format!("at most {NAMES_MAX} can be imported")))
+        }
+        None => Ok(()),
+    }
+}
+
+pub(super) struct ClusterBuilder<'a> {
+    pub(super) keys: &'a mut Resources,
+    pub(super) table: &'a HostTable,
+    journals: BTreeSet<(String, String, Option<String>)>,
+    /// Nameservices that share no JournalNode with another.
+    dedicated_journals: BTreeSet<String>,
+    pub(super) cluster: Cluster,
+}
+
+impl<'a> ClusterBuilder<'a> {
+    pub(super) fn new(
+        cluster: Cluster,
+        keys: &'a mut Resources,
+        table: &'a HostTable,
+    ) -> ClusterBuilder<'a> {
+        ClusterBuilder {
+            keys,
+            table,
+            journals: BTreeSet::new(),
+            dedicated_journals: BTreeSet::new(),
+            cluster,
+        }
+    }
+}
+
+impl ClusterBuilder<'_> {
+    fn nameservices(&mut self) -> Result<bool, SpannedError> {
+        if let Some(place) = self.keys.place("fs.defaultFs") {
+            let note =
+                "Hadoop ignores fs.defaultFs because keys are case-sensitive; use fs.defaultFS";
+            self.note(place, note);
+        }
+        let listed = self.keys.take("dfs.nameservices").unwrap_or_default();
+        let internal = self.keys.take("dfs.internal.nameservices");
+        consistency::check_internal_nameservices(self.keys, &list(&listed))?;
+        let mut ids: Vec<(String, Vec<String>)> = Vec::new();
+        for name in list(internal.as_deref().unwrap_or(&listed)) {
+            let key = format!("dfs.ha.namenodes.{name}");
+            let namenodes = list(&self.keys.take(&key).unwrap_or_default());
+            if namenodes.is_empty() && listed.contains(',') {
+                let note = format!("{key} is not set; skipping nameservice {name}");
+                self.note(self.place("dfs.nameservices"), &note);
+            } else if name.contains('.') && !namenodes.is_empty() {
+                let message = format!(
+                    "nameservice {}: hadr does not support dots in nameservice names",
+                    shortened(&name)
+                );
+                let error = SpannedError::at(self.place("dfs.nameservices"), message);
+                return Err(error.hint(
+                    "Hadoop allows them; import copies of the files with - instead of the dot",
+                ));
+            } else if !namenodes.is_empty() {
+                ids.push((name, namenodes));
+            }
+        }
+        if ids.is_empty() {
+            self.single_namenode()?;
+            return Ok(false);
+        }
+        let ids = self.local_nameservices(ids)?;
+        self.check_local_ids()?;
+        consistency::check_distinct_journals(
+            self.keys,
+            ids.iter().map(|(group, _)| group.as_str()),
+        )?;
+        let mut taken: BTreeSet<String> = BTreeSet::new();
+        for (group, ids) in &ids {
+            for id in ids {
+                let name = match taken.contains(&sanitize_name(id)) {
+                    false => sanitize_name(id),
+                    true => sanitize_name(&format!("{group}-{id}")),
+                };
+                if *id != name {
+                    self.cluster.renamed.insert((group.clone(), id.clone()), name.clone());
+                }
+                taken.insert(name);
+            }
+        }
+        self.dedicated_journals = self.with_dedicated_journals(&ids);
+        let mut automatic = false;
+        for (group, ids) in &ids {
+            automatic |= self.nameservice(group, ids)?;
+        }
+        self.default_filesystem(&ids.iter().map(|(group, _)| group.as_str()).collect::<Vec<_>>());
+        Ok(automatic)
+    }
+
+    /// Explicit IDs must match an RPC address key, because `NameNode.initializeGenericKeys` looks
+    /// up the address by them.
+    fn check_local_ids(&self) -> Result<(), SpannedError> {
+        if self.cluster.client_only || self.keys.place(RPC).is_some() {
+            return Ok(());
+        }
+        let suffixes = self.keys.properties.keys().filter_map(|key| key.strip_prefix(RPC));
+        let mut suffixes = Vec::from_iter(suffixes.map(|suffix| format!("{suffix}.")));
+        for (key, list) in LOCAL_ID_KEYS.iter().zip(["dfs.nameservices", "dfs.ha.namenodes"]) {
+            let is_known =
+                |set: &&ResolvedProperty| !set.value.is_empty() && !set.value.contains("${");
+            let Some(set) = self.keys.properties.get(*key).filter(is_known) else { continue };
+            let id = format!(".{}.", set.value);
+            suffixes.retain(|suffix| suffix.contains(&id));
+            if suffixes.is_empty() {
+                let message = format!("{key}: unknown NameNode ID \"{}\"", shortened(&set.value));
+                return Err(
+                    SpannedError::at(set.place, message).hint(format!("expected one of {list}"))
+                );
+            }
+        }
+        Ok(())
+    }
+
+    fn with_dedicated_journals(&mut self, ids: &[(String, Vec<String>)]) -> BTreeSet<String> {
+        let mut journals: Vec<(&str, BTreeSet<String>)> = Vec::new();
+        for (group, ids) in ids {
+            let shared = self.shared_edits_uri(group, ids).unwrap_or_default();
+            let authority = shared.trim_start_matches("qjournal://").split('/').next();
+            let addresses = authority.unwrap_or_default().split(';');
+            journals.push((group, addresses.map(|address| address.trim().to_string()).collect()));
+        }
+        let is_disjoint = |entry: &&(&str, BTreeSet<String>)| {
+            let mut others = journals.iter().filter(|other| other.0 != entry.0);
+            1 < journals.len() && others.all(|other| other.1.is_disjoint(&entry.1))
+        };
+        // Nameservices with overlapping JournalNodes share a quorum only if their lists are
+        // identical.
+        let shared = BTreeSet::from_iter(
+            journals.iter().filter(|entry| !is_disjoint(entry)).map(|entry| &entry.1),
+        );
+        let is_own = |entry: &&(&str, BTreeSet<String>)| 1 < shared.len() || is_disjoint(entry);
+        journals.iter().filter(is_own).map(|entry| entry.0.to_string()).collect()
+    }
+
+    /// Keeps the nameservices that have a shared edits directory. The others are remote clusters,
+    /// listed for clients.
+    fn local_nameservices(
+        &mut self,
+        ids: Vec<(String, Vec<String>)>,
+    ) -> Result<Vec<(String, Vec<String>)>, SpannedError> {
+        let remote = self.non_owners_of_journal(&ids);
+        let mut local = Vec::new();
+        let mut others = Vec::new();
+        for (group, ids) in &ids {
+            match self.shared_edits_uri(group, ids).filter(|_| !remote.contains(group)) {
+                Some(_) => local.push((group.clone(), ids.clone())),
+                None => others.push(group.clone()),
+            }
+        }
+        let place = self.place("dfs.nameservices");
+        if local.is_empty() {
+            consistency::check_shared_edits_spelling(self.keys)?;
+            let note = format!(
+                "{SHARED_EDITS} is not set, so this is treated as a client configuration; assuming \
+                 {PLACEHOLDER_COUNT} JournalNodes, {PLACEHOLDER_COUNT} ZooKeeper servers and fencing by \
+                 shell(/bin/true)"
+            );
+            self.note(place, &note);
+            self.cluster.client_only = true;
+            return Ok(ids);
+        }
+        for group in others {
+            let note =
+                format!("{SHARED_EDITS} is not set for {group}; skipping it as a remote cluster");
+            self.note(place, &note);
+        }
+        Ok(local)
+    }
+
+    /// An unsuffixed shared edits key is inherited by every nameservice but belongs to one. If the
+    /// owner can be identified, returns the others that inherit it.
+    fn non_owners_of_journal(&self, ids: &[(String, Vec<String>)]) -> BTreeSet<String> {
+        let value_of = |key: &str| self.keys.properties.get(key).map(|set| set.value.as_str());
+        let inherits = |(group, ids): &&(String, Vec<String>)| {
+            let own = ids.iter().map(|id| format!("{SHARED_EDITS}.{group}.{id}"));
+            own.chain([format!("{SHARED_EDITS}.{group}")]).all(|key| value_of(&key).is_none())
+        };
+        let mut inheritors =
+            BTreeSet::from_iter(ids.iter().filter(inherits).map(|entry| entry.0.clone()));
+        let names = [
+            value_of("dfs.nameservice.id"),
+            value_of(SHARED_EDITS).and_then(|journal| journal.rsplit('/').next()),
+            value_of("fs.defaultFS").and_then(|default| default.split('/').nth(2)),
+        ];
+        let is_open = value_of("dfs.internal.nameservices").is_none();
+        let has_owner = is_open && names.into_iter().flatten().any(|name| inheritors.remove(name));
+        if has_owner { inheritors } else { BTreeSet::new() }
+    }
+
+    fn shared_edits_uri(&mut self, group: &str, ids: &[String]) -> Option<String> {
+        let each = ids.iter().filter_map(|id| self.keys.take_scoped(SHARED_EDITS, &[group, id]));
+        each.collect::<Vec<_>>().into_iter().next()
+    }
+
+    /// Checks that all NameNodes use the same journal. Hadoop does not: each reads only the key
+    /// with its own suffix. Directories are not compared, since one may be mounted at two paths.
+    fn check_same_journal(&mut self, group: &str, ids: &[String]) -> Result<(), SpannedError> {
+        let table = self.table;
+        let journal = |shared: &str| {
+            let (authority, id) = shared.strip_prefix("qjournal://")?.split_once('/')?;
+            let addresses = authority.split(';').filter(|one| !one.is_empty()).map(host_and_port);
+            let daemon = |(host, port): (&str, Option<&str>)| {
+                let is_own = host == "localhost" || host.starts_with("127.");
+                ((!is_own).then(|| table.name(host)), port.unwrap_or("8485").to_string())
+            };
+            Some((Vec::from_iter(addresses.map(daemon)), id.to_string()))
+        };
+        // A loopback address may match any host.
+        let may_match = |one: &(Option<String>, String), other: &(Option<String>, String)| {
+            let hosts = one.0.as_ref().zip(other.0.as_ref());
+            one.1 == other.1 && hosts.is_none_or(|(one, other)| same_host(one, other))
+        };
+        let is_within = |one: &str, other: &str| match (journal(one), journal(other)) {
+            (Some((some, id)), Some((all, other_id))) => {
+                id == other_id
+                    && some.iter().all(|one| all.iter().any(|other| may_match(one, other)))
+            }
+            (one, other) => one.is_none() && other.is_none(),
+        };
+        let read =
+            |id| Some((id, self.keys.take_scoped(SHARED_EDITS, &[group, String::as_str(id)])?));
+        let mut each = ids.iter().filter_map(read);
+        let Some((first, text)) = each.next() else { return Ok(()) };
+        let differs = |own: &str| own != text && !(is_within(own, &text) && is_within(&text, own));
+        let Some((other, _)) = each.find(|(_, own)| differs(own)) else { return Ok(()) };
+        let place = |id| self.keys.place(&format!("{SHARED_EDITS}.{group}.{id}"));
+        let message = format!(
+            "{SHARED_EDITS}: {first} and {other} name different journals, so neither ever reads the \
+             other's edits"
+        );
+        Err(SpannedError::at(place(other).or_else(|| place(first)).unwrap_or_default(), message)
+            .hint("use the same JournalNodes and journal ID; declare host aliases with --hosts"))
+    }
+
+    /// Adds an HA nameservice. Returns whether it uses automatic failover.
+    fn nameservice(&mut self, group: &str, ids: &[String]) -> Result<bool, SpannedError> {
+        let key = "dfs.ha.automatic-failover.enabled";
+        let automatic = self.keys.take_scoped(key, &[group]);
+        let automatic = automatic.is_some_and(|flag| flag.eq_ignore_ascii_case("true"))
+            || self.cluster.client_only;
+        consistency::check_distinct_addresses(self.keys, group, ids)?;
+        self.cluster.groups.push(Some(sanitize_name(group)));
+        for id in ids {
+            self.keys.take(&format!("{HTTP}.{group}.{id}")); // the same host
+            let key = format!("{RPC}.{group}.{id}");
+            let list = format!("dfs.ha.namenodes.{group}");
+            let Some(address) = self.keys.take(&key) else {
+                let place = self.place(&list);
+                return Err(SpannedError::at(
+                    place,
+                    format!("{key} is not set; add it to give the host of {id}"),
+                ));
+            };
+            let host = self.host_of(&address, &key)?;
+            let renamed = self.cluster.renamed.get(&(group.to_string(), id.clone()));
+            let name = Some(renamed.cloned().unwrap_or_else(|| id.clone()));
+            let group = Some(sanitize_name(group));
+            self.run(&host, ImportedProcess { role: NAMENODE, name, group: group.clone() });
+            if automatic {
+                self.run(&host, ImportedProcess { role: ZKFC, name: None, group });
+            }
+        }
+        let provider = format!("dfs.client.failover.proxy.provider.{group}");
+        let is_modelled =
+            |set: &ResolvedProperty| PROVIDERS.iter().any(|class| set.value.ends_with(class));
+        match self.keys.properties.get(&provider) {
+            Some(set) if is_modelled(set) => addresses::reject_nameservice_port(self.keys, group)?,
+            Some(set) => {
+                let note = format!("{provider} is not modelled; using {} instead", PROVIDERS[0]);
+                self.note(set.place, &note);
+            }
+            None => {
+                let note = format!(
+                    "{provider} is not set, so clients that use these files cannot fail over"
+                );
+                self.note(self.place("dfs.nameservices"), &note);
+            }
+        }
+        if !automatic {
+            let renamed = self.cluster.renamed.get(&(group.to_string(), ids[0].clone()));
+            self.cluster.manual_actives.push(renamed.unwrap_or(&ids[0]).clone());
+            let note =
+                "automatic failover is off; assuming an operator makes the first NameNode active";
+            self.note(self.place(&format!("dfs.ha.namenodes.{group}")), note);
+        }
+        match self.shared_edits_uri(group, ids) {
+            Some(shared) => self.shared_edits(group, &shared)?,
+            None => self.add_placeholders(JOURNALNODE, "unknown-jn"),
+        }
+        let has_zkfc = automatic && !self.cluster.client_only;
+        for id in ids {
+            addresses::validate(self.keys, [group, id], has_zkfc)?;
+        }
+        self.cluster.notes.extend(consistency::disjoint_quorums_note(self.keys, group, ids));
+        consistency::check_all_share_edits(self.keys, group, ids)?;
+        self.check_same_journal(group, ids)?;
+        Ok(automatic)
+    }
+
+    fn shared_edits(&mut self, group: &str, shared: &str) -> Result<(), SpannedError> {
+        let (key, place) = (SHARED_EDITS, self.place(SHARED_EDITS));
+        let Some(rest) = shared.strip_prefix("qjournal://") else {
+            if shared.contains("://") && !shared.starts_with("file:") {
+                let message = format!("{key}: unsupported journal URI \"{}\"", shortened(shared));
+                return Err(SpannedError::at(place, message)
+                    .hint("expected qjournal://jn1:8485;…/id or file:///dir"));
+            }
+            let note = "assuming the shared edits directory is an NFS mount that all NameNodes \
+                        use; a local directory would not be shared";
+            self.note(place, note);
+            self.run(
+                "nfs1",
+                ImportedProcess { role: FILER, name: None, group: Some(sanitize_name(group)) },
+            );
+            return Ok(());
+        };
+        let (authority, id) = rest.split_once('/').unwrap_or((rest, ""));
+        let mut journals = 0;
+        for address in authority.split(';').filter(|address| !address.trim().is_empty()) {
+            if address.contains(',') {
+                let message = format!("{key}: separate JournalNodes with ';', not ','");
+                return Err(SpannedError::at(place, message));
+            }
+            let host = self.host_of(address, key)?;
+            // One JournalNode per host and port serves all nameservices. A JournalNode in two
+            // different quorums is modelled as two processes.
+            let port = host_and_port(address).1.map_or("8485", str::trim);
+            let group = self.dedicated_journals.contains(group).then(|| sanitize_name(group));
+            if self.journals.insert((host.clone(), port.to_string(), group.clone())) {
+                self.run(&host, ImportedProcess { role: JOURNALNODE, name: None, group });
+            }
+            journals += 1;
+        }
+        match journals {
+            0 => {
+                return Err(SpannedError::at(
+                    place,
+                    format!("{key}: the URI must list at least one JournalNode"),
+                ));
+            }
+            n if n % 2 == 0 => {
+                let note = format!("{n} JournalNodes tolerate no more failures than {}", n - 1);
+                self.note(place, &note);
+            }
+            _ => {}
+        }
+        if id.is_empty() || rest.contains(char::is_whitespace) {
+            let message = format!("{key}: the URI must have a journal ID and no whitespace");
+            return Err(SpannedError::at(place, message)
+                .hint("expected qjournal://jn1:8485;jn2:8485;jn3:8485/id"));
+        }
+        // `QuorumJournalManager.checkJournalId`
+        if id.contains('/') || id.starts_with('.') {
+            let message = format!("{key}: invalid journal ID \"{}\"", shortened(id));
+            return Err(SpannedError::at(place, message)
+                .hint("the ID must not contain '/' or start with '.'"));
+        }
+        self.check_max_rpc_length()?;
+        self.check_journal_directory(group)
+    }
+
+    /// The edit buffer must fit in one RPC (`QuorumJournalManager.setOutputBufferCapacity`).
+    fn check_max_rpc_length(&self) -> Result<(), SpannedError> {
+        const KEY: &str = "ipc.maximum.data.length";
+        const BUFFER_BYTES: u64 = 512 * 1024;
+        let is_short = |value: &str| value.parse().is_ok_and(|bytes: u64| bytes <= BUFFER_BYTES);
+        match self.keys.properties.get(KEY).filter(|set| is_short(&set.value)) {
+            Some(set) => Err(SpannedError::at(
+                set.place,
+                format!("{KEY}: NameNodes cannot start with this value"),
+            )
+            .hint(format!("it must exceed the edit buffer size of {BUFFER_BYTES} bytes"))),
+            None => Ok(()),
+        }
+    }
+
+    /// Unlike a NameNode directory, this must be a path, not a URI
+    /// (`JournalNode.validateAndCreateJournalDir`).
+    fn check_journal_directory(&self, group: &str) -> Result<(), SpannedError> {
+        const KEY: &str = "dfs.journalnode.edits.dir";
+        let is_relative = |first: char| first.is_ascii_alphanumeric() || ".~".contains(first);
+        let set = self
+            .keys
+            .properties
+            .get(&format!("{KEY}.{group}"))
+            .or_else(|| self.keys.properties.get(KEY));
+        match set.filter(|set| set.value.starts_with(is_relative)) {
+            Some(set) => Err(SpannedError::at(
+                set.place,
+                format!("{KEY}: JournalNodes cannot start with this value"),
+            )
+            .hint("expected an absolute path without the file: scheme")),
+            None => Ok(()),
+        }
+    }
+
+    pub(super) fn add_placeholders(&mut self, role: &'static str, host: &str) {
+        for host in (1..=PLACEHOLDER_COUNT).map(|number| format!("{host}{number}")) {
+            if self.cluster.hosts.iter().all(|(known, _)| *known != host) {
+                self.run(&host, ImportedProcess::new(role));
+            }
+        }
+    }
+
+    fn single_namenode(&mut self) -> Result<(), SpannedError> {
+        let address = self.keys.take(RPC);
+        self.keys.take(HTTP); // the same host
+        let default = self.keys.take("fs.defaultFS");
+        let from_default = || {
+            let rest = default.as_deref()?.strip_prefix("hdfs://")?;
+            rest.split('/').next().filter(|authority| !authority.is_empty())
+        };
+        let Some(address) = address.as_deref().or_else(from_default) else {
+            return Err(SpannedError::at(SourcePos::default(), "no NameNode in these files")
+                .hint("looked for dfs.nameservices, dfs.namenode.rpc-address and fs.defaultFS"));
+        };
+        consistency::check_not_nameservice(self.keys, host_and_port(address).0)?;
+        let host = self.host_of(address, "fs.defaultFS")?;
+        self.run(&host, ImportedProcess::new(NAMENODE));
+        let secondary = self.keys.take("dfs.namenode.secondary.http-address");
+        let explicit = secondary.as_deref().filter(|address| !address.starts_with("0.0.0.0"));
+        let key = "dfs.namenode.secondary.http-address";
+        let host = explicit.map_or(Ok(host), |address| self.host_of(address, key))?;
+        self.run(&host, ImportedProcess::new(SECONDARY));
+        self.cluster.groups.push(None);
+        Ok(())
+    }
+
+    fn default_filesystem(&mut self, groups: &[&str]) {
+        let Some(default) = self.keys.take("fs.defaultFS") else { return };
+        let authority = default.strip_prefix("hdfs://").unwrap_or_default();
+        let authority = authority.split('/').next().unwrap_or_default();
+        if !groups.contains(&host_and_port(authority).0) {
+            let note = format!(
+                "fs.defaultFS = \"{}\" is not one of the nameservices ({}), so clients that use \
+                 the default file system will not fail over",
+                shortened(&redact("fs.defaultFS", &default)),
+                groups.join(", ")
+            );
+            self.note(self.place("fs.defaultFS"), &note);
+        }
+    }
+
+    /// The canonical host name in `host:port`.
+    pub(super) fn host_of(&self, address: &str, key: &str) -> Result<String, SpannedError> {
+        self.table.host(host_and_port(address).0, self.place(key))
+    }
+
+    pub(super) fn run(&mut self, host: &str, run: ImportedProcess) {
+        self.cluster.run(host, run);
+    }
+
+    pub(super) fn note(&mut self, place: SourcePos, note: &str) {
+        self.cluster.note(place, note);
+    }
+
+    /// The position of the first setting.
+    pub(super) fn first_place(&self) -> SourcePos {
+        self.keys.properties.values().map(|set| set.place).min().unwrap_or_default()
+    }
+
+    /// Where a key or one of its suffixed forms was set.
+    pub(super) fn place(&self, key: &str) -> SourcePos {
+        let suffixed =
+            |name: &str| name.strip_prefix(key).is_some_and(|rest| rest.starts_with('.'));
+        let mut set = self.keys.properties.iter();
+        let found = set.find(|(name, _)| *name == key || suffixed(name));
+        found.map_or_else(SourcePos::default, |(_, set)| set.place)
+    }
+}
+
+/// Splits a comma-separated list, trimming whitespace and dropping empty items.
+pub(super) fn list(text: &str) -> Vec<String> {
+    let items = text.split(',').map(str::trim).filter(|item| !item.is_empty());
+    items.map(str::to_string).collect()
+}
+
+/// Replaces characters that are invalid in scenario names.
+pub(super) fn sanitize_name(name: &str) -> String {
+    let fits = |c: char| c.is_ascii_alphanumeric() || "-_.".contains(c);
+    name.chars().map(|c| if fits(c) { c } else { '-' }).take(253).collect()
+}

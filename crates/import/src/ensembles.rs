@@ -1,0 +1,263 @@
+//! Derives ZooKeeper ensembles from `ha.zookeeper.quorum` and `zoo.cfg`.
+//!
+//! Follows Hadoop's `DFSZKFailoverController` and ZooKeeper's `ConnectStringParser`.
+
+use std::collections::BTreeSet;
+
+use hadr_scenario::syntax::diagnostic::{SourcePos, SpannedError};
+
+use super::cluster::{ClusterBuilder, ImportedProcess, PLACEHOLDER_COUNT, ZOOKEEPER};
+use super::same_host;
+use super::zoo_cfg::Server;
+
+pub(super) const QUORUM: &str = "ha.zookeeper.quorum";
+
+/// The servers listed by one quorum key.
+#[derive(Default)]
+struct ConnectString {
+    key: String,
+    text: String,
+    hosts: Vec<String>,
+    /// The nameservices whose ZKFCs use it.
+    groups: Vec<String>,
+    /// The value refers to an undefined variable, for example from a pod's environment.
+    is_unresolved: bool,
+}
+
+impl ConnectString {
+    fn overlaps(&self, hosts: &[String]) -> bool {
+        self.hosts.iter().any(|own| hosts.iter().any(|host| same_host(own, host)))
+    }
+}
+
+impl ClusterBuilder<'_> {
+    /// Places the ZooKeeper servers. The shared ensemble is `servers` (from `zoo.cfg`), or else the
+    /// first connect string. A nameservice that lists none of its members gets a separate ensemble.
+    pub(super) fn zookeeper(
+        &mut self,
+        servers: Option<Vec<Server>>,
+        automatic: bool,
+    ) -> Result<(), SpannedError> {
+        let mut lists = self.lists()?;
+        let listed =
+            Vec::from_iter(servers.iter().flatten().map(|server| self.table.name(&server.host)));
+        let described = lists.iter().position(|list| list.overlaps(&listed));
+        let unset = || ConnectString { key: QUORUM.to_string(), ..ConnectString::default() };
+        let common = if lists.is_empty() { unset() } else { lists.remove(described.unwrap_or(0)) };
+        let has_zoo = servers.is_some();
+        let voters = self.common_ensemble(&common, servers, automatic)?;
+        for list in lists.iter().chain([&common]) {
+            // A name that was only inferred to be the `0.0.0.0` server may be an alias for the
+            // whole ensemble.
+            let is_listed = |host: &String| listed.iter().any(|own| same_host(own, host));
+            if listed.is_empty() || list.hosts.iter().all(is_listed) {
+                self.record_partial_quorum(list, &voters);
+            }
+        }
+        let hosts = Vec::from_iter(voters.into_iter().map(|(_, host)| host));
+        for list in lists.into_iter().filter(|list| list.text != common.text) {
+            let (key, place) = (&list.key, self.place(&list.key));
+            if list.overlaps(&hosts) || list.overlaps(&common.hosts) {
+                self.note(
+                    place,
+                    &format!("assuming {key} names the same ensemble as {}", common.key),
+                );
+                continue;
+            }
+            if has_zoo {
+                let note = "a separate ensemble; assuming it uses the settings in zoo.cfg, apart \
+                            from the server list";
+                self.note(place, &format!("{key}: {note}"));
+            }
+            self.add_separate_ensemble(list);
+        }
+        Ok(())
+    }
+
+    /// Records a connect string that omits some voters, since clients contact only listed servers.
+    ///
+    /// Skips strings with a non-voter, which may be an observer or an alias of an omitted voter,
+    /// and strings that apply to a single NameNode.
+    fn record_partial_quorum(&mut self, list: &ConnectString, voters: &[(String, String)]) {
+        let votes = |host: &String| voters.iter().any(|(_, own)| same_host(own, host));
+        let is_per_namenode = QUORUM.split('.').count() + 1 < list.key.split('.').count();
+        if is_per_namenode || list.hosts.is_empty() || !list.hosts.iter().all(votes) {
+            return;
+        }
+        let named = voters.iter().filter(|(_, host)| list.overlaps(std::slice::from_ref(host)));
+        let named = Vec::from_iter(named.map(|(name, _)| name.clone()));
+        if named.len() < voters.len() {
+            let entry = (named, self.place(&list.key));
+            self.cluster
+                .partial_quorums
+                .extend(list.groups.iter().map(|group| (group.clone(), entry.clone())));
+        }
+    }
+
+    fn add_separate_ensemble(&mut self, list: ConnectString) {
+        let ConnectString { key, mut hosts, groups, .. } = list;
+        if hosts.is_empty() {
+            self.note(
+                self.place(&key),
+                &format!("{key}: cannot determine the servers; assuming {PLACEHOLDER_COUNT}"),
+            );
+            hosts.extend(
+                (1..=PLACEHOLDER_COUNT).map(|n| format!("unknown-{}-zk{n}", groups.join("-"))),
+            );
+        }
+        for group in groups {
+            for (number, host) in (1_u32..).zip(&hosts) {
+                let (name, group) = (Some(format!("{group}-zk{number}")), Some(group.clone()));
+                self.run(host, ImportedProcess { role: ZOOKEEPER, name, group });
+            }
+        }
+    }
+
+    /// Each nameservice may override the connect string (`ZKFC_CONF_KEYS`).
+    fn lists(&mut self) -> Result<Vec<ConnectString>, SpannedError> {
+        let mut lists: Vec<ConnectString> = Vec::new();
+        for group in self.cluster.groups.clone() {
+            let is_own = |key: &&String| {
+                let suffix = key.strip_prefix(QUORUM).and_then(|rest| rest.split('.').nth(1));
+                let is_set = !self.keys.properties[*key].value.is_empty();
+                is_set && suffix.is_some() && suffix == group.as_deref()
+            };
+            let key =
+                self.keys.properties.keys().find(is_own).map_or(QUORUM, |key| key).to_string();
+            if let Some(list) = lists.iter_mut().find(|list| list.key == key) {
+                list.groups.extend(group);
+            } else if let Some(list) = self.list(key)? {
+                lists.push(ConnectString { groups: Vec::from_iter(group), ..list });
+            }
+        }
+        Ok(lists)
+    }
+
+    fn list(&mut self, key: String) -> Result<Option<ConnectString>, SpannedError> {
+        let Some(quorum) = self.keys.take(&key) else { return Ok(None) };
+        let (text, is_unresolved) = (quorum.clone(), quorum.contains("${"));
+        let mut list = ConnectString { key, text, is_unresolved, ..ConnectString::default() };
+        if list.is_unresolved {
+            return Ok(Some(list));
+        }
+        let is_bad_separator = |c: char| c == ';' || c.is_whitespace();
+        if quorum.split(',').any(|part| part.trim().contains(is_bad_separator)) {
+            let note = "ZKFCs cannot reach servers in this list that are not separated by commas; \
+                        imported as if they were";
+            self.note(self.place(&list.key), note);
+        }
+        let addresses = quorum.split('/').next().unwrap_or_default();
+        let addresses = addresses.split(|c: char| c == ',' || is_bad_separator(c));
+        for address in addresses.filter(|address| !address.is_empty()) {
+            list.hosts.push(self.host_of(address, &list.key)?);
+        }
+        Ok(Some(list))
+    }
+
+    /// Places the shared ensemble and returns its (name, host) pairs.
+    fn common_ensemble(
+        &mut self,
+        list: &ConnectString,
+        servers: Option<Vec<Server>>,
+        automatic: bool,
+    ) -> Result<Vec<(String, String)>, SpannedError> {
+        const AUTOMATIC: &str = "dfs.ha.automatic-failover.enabled";
+        let (place, named) = (self.place(&list.key), &list.hosts);
+        if automatic && named.is_empty() && !list.is_unresolved && servers.is_some() {
+            let note = format!(
+                "{QUORUM} is not set, and ZKFCs cannot start without it; assuming the servers in \
+                 zoo.cfg"
+            );
+            self.note(self.place(AUTOMATIC), &note);
+        }
+        let voters = match servers {
+            Some(servers) => self.voters(servers, named, place)?,
+            None => (1..).map(|n: u32| format!("zk{n}")).zip(named.iter().cloned()).collect(),
+        };
+        if (self.cluster.client_only || list.is_unresolved) && voters.is_empty() {
+            if list.is_unresolved {
+                self.note(
+                    place,
+                    &format!(
+                        "{}: cannot determine the servers; assuming {PLACEHOLDER_COUNT}",
+                        list.key
+                    ),
+                );
+            }
+            self.add_placeholders(ZOOKEEPER, "unknown-zk");
+        } else if automatic && voters.is_empty() {
+            let message = "automatic failover is enabled, but no ZooKeeper servers are configured";
+            return Err(SpannedError::at(self.place(AUTOMATIC), message)
+                .hint("pass a core-site.xml that sets ha.zookeeper.quorum, or a zoo.cfg"));
+        }
+        for (name, host) in &voters {
+            self.run(
+                host,
+                ImportedProcess { role: ZOOKEEPER, name: Some(name.clone()), group: None },
+            );
+        }
+        Ok(voters)
+    }
+
+    /// The voters in `zoo.cfg`, falling back to the connect string if it lists none.
+    fn voters(
+        &mut self,
+        servers: Vec<Server>,
+        named: &[String],
+        quorum: SourcePos,
+    ) -> Result<Vec<(String, String)>, SpannedError> {
+        if servers.is_empty() {
+            // Standalone mode: there is only one server.
+            let hosts = named.first().cloned().unwrap_or_else(|| "zk1".to_string());
+            return Ok(vec![("zk1".to_string(), hosts)]);
+        }
+        let mut voters = Vec::new();
+        let mut endpoints = BTreeSet::new();
+        let listed: Vec<String> =
+            servers.iter().map(|server| self.table.name(&server.host)).collect();
+        let is_unlisted = |name: &&String| !listed.iter().any(|host| same_host(host, name));
+        let unlisted: Vec<&String> = named.iter().filter(is_unlisted).collect();
+        for server in servers {
+            // A server's own entry may give its bind address instead of its host name.
+            let host = match (server.host.as_str(), &unlisted[..]) {
+                ("0.0.0.0", [own]) => {
+                    let note = format!("assuming 0.0.0.0 is {own}, which no other line names");
+                    self.note(server.place, &note);
+                    (*own).clone()
+                }
+                _ => self.table.host(&server.host, server.place)?,
+            };
+            if !endpoints.insert((host.clone(), server.ports.0.clone()))
+                || !endpoints.insert((host.clone(), server.ports.1.clone()))
+            {
+                let message = format!(
+                    "server.{}: another server on {host} already uses this port",
+                    server.id
+                );
+                return Err(SpannedError::at(server.place, message)
+                    .hint("give each server its own host or ports"));
+            }
+            if server.observer {
+                let note =
+                    format!("skipping server.{}: it is an observer and does not vote", server.id);
+                self.note(server.place, &note);
+                continue;
+            }
+            voters.push((format!("zk{}", server.id), host));
+        }
+        let non_voters: Vec<&str> = named
+            .iter()
+            .filter(|name| voters.iter().all(|(_, host)| host != *name))
+            .map(String::as_str)
+            .collect();
+        if !non_voters.is_empty() {
+            let note = format!(
+                "ha.zookeeper.quorum lists {}, not among the voters in zoo.cfg; assuming ZKFCs \
+                 reach all voters, as through a load balancer (declare host aliases with --hosts)",
+                non_voters.join(", ")
+            );
+            self.note(quorum, &note);
+        }
+        Ok(voters)
+    }
+}

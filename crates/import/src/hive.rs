@@ -1,0 +1,246 @@
+//! Derives Metastores, databases and their load balancers from `hive-site.xml`.
+//!
+//! Follows Hive's `MetastoreConf.THRIFT_URIS` and `CONNECT_URL_KEY`, and MySQL Connector/J's URL
+//! syntax.
+
+use hadr_core::engine::time::SimDuration;
+use hadr_hms::api::driver::{Driver, is_modelled, options};
+use hadr_scenario::syntax::diagnostic::{SourcePos, SpannedError, shortened};
+
+use super::cluster::{Cluster, ClusterBuilder, ImportedProcess, list};
+use super::host_and_port;
+use super::hosts::HostTable;
+use super::resources::{ResolvedProperty, Resources};
+use super::secrets::sanitize_jdbc_url;
+
+pub(super) const METASTORE: &str = "metastore";
+pub(super) const METASTORE_PROXY: &str = "metastore-proxy";
+pub(super) const DATABASE: &str = "database";
+pub(super) const DATABASE_PROXY: &str = "database-proxy";
+
+const URIS: [&str; 2] = ["metastore.thrift.uris", "hive.metastore.uris"];
+const DISCOVERY: [&str; 2] =
+    ["metastore.service.discovery.mode", "hive.metastore.service.discovery.mode"];
+const CONNECTION_URL: &str = "javax.jdo.option.ConnectionURL";
+
+/// Backend servers known from other files. Any other address that clients use is a load balancer.
+pub(super) struct Backends<'a> {
+    pub(super) hosts: &'a [String],
+    /// Ports used only by the load balancer, which may share a host with a backend.
+    pub(super) binds: Vec<String>,
+}
+
+impl Backends<'_> {
+    fn is_server(&self, host: &String, address: &str) -> bool {
+        let is_bound = self.binds.iter().any(|port| Some(&**port) == host_and_port(address).1);
+        self.hosts.is_empty() || self.hosts.contains(host) && !is_bound
+    }
+}
+
+/// Adds Metastores and their database to a cluster.
+pub(super) fn add(
+    cluster: Cluster,
+    keys: &mut Resources,
+    (table, [backends, databases]): (&HostTable, [&Backends<'_>; 2]),
+) -> Result<Cluster, SpannedError> {
+    import_hedging(keys);
+    let mut builder = ClusterBuilder::new(cluster, keys, table);
+    let set = URIS.iter().find(|key| builder.keys.place(key).is_some());
+    let uris = set.and_then(|key| Some((*key, builder.keys.take(key)?)));
+    let Some((key, uris)) = uris else {
+        let note = format!("{} lists no Metastore, so each client runs an embedded one", URIS[1]);
+        builder.note(builder.first_place(), &note);
+        builder.databases(true, databases)?;
+        return Ok(builder.cluster);
+    };
+    let is_discovered = |mode: String| mode.eq_ignore_ascii_case("zookeeper");
+    let mut uris = list(&uris);
+    if DISCOVERY.iter().filter_map(|key| builder.keys.take(key)).any(is_discovered) {
+        let note = "Metastore discovery through ZooKeeper is not modelled; assuming two Metastores \
+                    on separate hosts, both known to clients";
+        builder.note(builder.place(key), note);
+        uris = vec!["metastore1".to_string(), "metastore2".to_string()];
+    }
+    for uri in uris {
+        let address = uri.split_once("://").map_or(uri.as_str(), |(_, address)| address);
+        let host = builder.host_of(address, key)?;
+        let is_server = backends.is_server(&host, address);
+        builder
+            .run(&host, ImportedProcess::new(if is_server { METASTORE } else { METASTORE_PROXY }));
+    }
+    if !backends.hosts.is_empty() && builder.cluster.count(METASTORE_PROXY) == 0 {
+        let note = "clients connect directly to the Metastores; skipping the load balancer";
+        builder.note(builder.place(key), note);
+    }
+    builder.databases(false, databases)?;
+    Ok(builder.cluster)
+}
+
+/// `hive-site.xml` may override the failover proxy provider for Hive's HDFS clients.
+fn import_hedging(keys: &mut Resources) {
+    let hedges = |name: &String, set: &mut ResolvedProperty| {
+        name.starts_with("dfs.client.failover.proxy.provider")
+            && set.value.ends_with("RequestHedgingProxyProvider")
+    };
+    if let Some((_, set)) = keys.properties.extract_if(.., hedges).last() {
+        let name = "hadr.metastore.hedges".to_string();
+        keys.properties
+            .insert(name.clone(), ResolvedProperty { name, value: "true".to_string(), ..set });
+    }
+}
+
+/// The number of Metastore URIs.
+pub(super) fn uri_count(keys: &Resources) -> usize {
+    let set = URIS.iter().find_map(|key| keys.properties.get(*key));
+    set.map_or(0, |set| list(&set.value).len())
+}
+
+/// The ports of the first Metastore URI and the first database server.
+pub(super) fn ports(keys: &Resources) -> [Option<String>; 2] {
+    let uris = URIS.iter().find_map(|key| keys.properties.get(*key));
+    [uris, keys.properties.get(CONNECTION_URL)].map(|set| {
+        let first = set?.value.split_once("://")?.1.split(['/', ';', '?', ',']).next()?;
+        host_and_port(first).1.map(str::to_string)
+    })
+}
+
+/// The position of the JDBC URL, if it names a server.
+pub(super) fn jdbc_url_position(keys: &Resources) -> Option<SourcePos> {
+    keys.properties
+        .get(CONNECTION_URL)
+        .filter(|set| servers_of(&set.value).is_some())
+        .map(|set| set.place)
+}
+
+/// Splits `jdbc:mysql://host:3306,host/name?option` into the product and the server addresses.
+fn servers_of(url: &str) -> Option<(&str, Vec<String>)> {
+    let (product, rest) = url.strip_prefix("jdbc:")?.split_once("://")?;
+    let servers = rest.split(['/', ';', '?']).next()?;
+    Some((product, list(servers)))
+}
+
+/// The only modelled key whose default unit is days.
+const IN_DAYS: &str = "metastore.repl.event.db.listener.timetolive";
+
+/// Converts a Hive duration to Hadoop's syntax, which has fewer unit spellings
+/// (`MetastoreConf.convertTimeStr`).
+pub(super) fn normalize_duration(key: &str, text: &str) -> String {
+    const UNITS: [(&str, &str); 7] = [
+        ("day", "d"),
+        ("hour", "h"),
+        ("min", "m"),
+        ("sec", "s"),
+        ("msec", "ms"),
+        ("usec", "us"),
+        ("nsec", "ns"),
+    ];
+    let text = text.to_lowercase();
+    let (number, unit) = text.split_at(text.find(char::is_alphabetic).unwrap_or(text.len()));
+    let unit = if unit.is_empty() && key == IN_DAYS { "d" } else { unit };
+    let short = UNITS.iter().find(|(long, _)| unit.starts_with(long));
+    format!("{}{}", number.trim(), short.map_or(unit, |(_, short)| short))
+}
+
+/// The socket read timeout in a JDBC URL, or `None` if it is unlimited.
+pub fn read_timeout(url: &str) -> Option<SimDuration> {
+    let driver = Driver::read(url, SimDuration::MAX).ok()?;
+    Some(driver.read_max).filter(|timeout| *timeout != SimDuration::MAX)
+}
+
+impl ClusterBuilder<'_> {
+    /// Validates the JDBC URL and strips the parts that are not modelled.
+    fn driver(&mut self, url: &str, place: SourcePos) -> Result<(), SpannedError> {
+        let driver = Driver::read(url, SimDuration::MAX).map_err(|reason| {
+            SpannedError::at(place, format!("{CONNECTION_URL}: {}", shortened(&reason)))
+        })?;
+        let has_several = servers_of(url).is_some_and(|(_, servers)| 1 < servers.len());
+        if self.cluster.is_postgres && has_several && !driver.seeks_primary {
+            let note = "targetServerType=primary is not set; assuming Metastores write to the \
+                        first listed server that responds, even if it is a standby";
+            self.note(place, note);
+        }
+        let others = options(url).filter(|option| !is_modelled(option)).map(|(name, _)| name);
+        let others: Vec<&str> = others.collect();
+        if !others.is_empty() {
+            let note = format!("{CONNECTION_URL}: options not modelled: {}", others.join(", "));
+            self.note(place, &shortened(&note));
+        }
+        if let Some(set) = self.keys.properties.get_mut(CONNECTION_URL) {
+            set.value = sanitize_jdbc_url(url);
+        }
+        Ok(())
+    }
+
+    fn databases(&mut self, is_local: bool, backends: &Backends<'_>) -> Result<(), SpannedError> {
+        let url = self.keys.take(CONNECTION_URL).unwrap_or_default();
+        self.driver(&url, self.place(CONNECTION_URL))?;
+        if is_local && (url.is_empty() || url.starts_with("jdbc:derby:")) {
+            self.note(
+                self.first_place(),
+                "the database is embedded Derby, which only one process can open at a time",
+            );
+            self.run("database", ImportedProcess::new(DATABASE));
+            self.cluster.derby = true;
+            return Ok(());
+        }
+        let (place, url) = (self.place(CONNECTION_URL), sanitize_jdbc_url(&url));
+        let Some((product, servers)) = servers_of(&url) else {
+            let what = match url.is_empty() {
+                true => format!("{CONNECTION_URL} is not set, as in a client configuration"),
+                false => format!("{} names no server", shortened(&url)),
+            };
+            let place = if url.is_empty() { self.first_place() } else { place };
+            self.note(place, &format!("{what}; assuming one database on a separate host"));
+            self.run("database", ImportedProcess::new(DATABASE));
+            return Ok(());
+        };
+        let is_mysql = product.starts_with("mysql") || product.starts_with("mariadb");
+        if !is_mysql && !self.cluster.is_postgres {
+            self.note(place, &format!("{product} is modelled as MariaDB"));
+        }
+        if 1 < servers.len() {
+            self.note(
+                place,
+                "assuming the first database is the primary and the others are replicas",
+            );
+        }
+        let mut primary = None;
+        for server in servers {
+            let host = self.host_of(host_and_port(&server).0, CONNECTION_URL)?;
+            let is_server = backends.is_server(&host, &server);
+            self.run(
+                &host,
+                ImportedProcess::new(if is_server { DATABASE } else { DATABASE_PROXY }),
+            );
+            if is_server {
+                self.cluster.put_first(DATABASE, primary.get_or_insert(host));
+            }
+        }
+        Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{normalize_duration, servers_of};
+
+    #[test]
+    fn parses_jdbc_url_servers() {
+        let two = servers_of("jdbc:mysql://db1:3306,db2/hive?useSSL=false");
+        assert_eq!(two, Some(("mysql", vec!["db1:3306".to_string(), "db2".to_string()])));
+        let old = servers_of("jdbc:postgresql://pg/metastore");
+        assert_eq!(old, Some(("postgresql", vec!["pg".to_string()])));
+        assert_eq!(servers_of("jdbc:derby:;databaseName=metastore_db;create=true"), None);
+    }
+
+    #[test]
+    fn normalizes_hive_duration_units() {
+        let read = ["600sec", "600S", "1hour", "5 minutes", "20msec", "7", "3weeks"]
+            .map(|text| normalize_duration("", text));
+        assert_eq!(read, ["600s", "600s", "1h", "5m", "20ms", "7", "3weeks"]);
+        assert_eq!(
+            ["10", "10s"].map(|text| normalize_duration(super::IN_DAYS, text)),
+            ["10d", "10s"]
+        );
+    }
+}

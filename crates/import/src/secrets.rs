@@ -1,0 +1,105 @@
+//! Redacts secrets before values appear in a scenario or finding.
+//!
+//! Follows Hadoop's `ConfigRedactor` and `hadoop.security.sensitive-config-keys`.
+
+use hadr_hms::api::driver::{is_modelled, options};
+
+const REDACTED: &str = "(not shown)";
+/// Substrings that mark a key as sensitive.
+const KEYS: [&str; 10] = [
+    "password",
+    "passwd",
+    "pwd",
+    "secret",
+    "token",
+    "credential",
+    "account.key",
+    "access.key",
+    "encryption.key",
+    "encrypt_key",
+];
+/// Password parameters in a URL.
+const PASSWORD_PARAMETERS: [&str; 3] = ["password=", "passwd=", "pwd="];
+/// Substrings that mark a value as sensitive.
+const VALUES: [&str; 4] = ["password", "passwd", "pwd=", "auth "];
+
+/// Redacts the value only if its key is sensitive. Used for modelled settings.
+pub(super) fn redact_by_key<'a>(key: &str, value: &'a str) -> &'a str {
+    let key = key.to_lowercase();
+    let is_secret = key.ends_with("auth") || KEYS.iter().any(|word| key.contains(word));
+    if is_secret { REDACTED } else { value }
+}
+
+/// Redacts the value if either it or its key looks sensitive.
+pub(super) fn redact(key: &str, value: &str) -> String {
+    let value = redact_by_key(key, value).trim();
+    if value.starts_with("jdbc:") {
+        return sanitize_jdbc_url(value);
+    }
+    let lower = value.to_lowercase();
+    let has_user = lower.split_once("://").is_some_and(|(_, rest)| rest.contains('@'));
+    let is_secret = has_user || VALUES.iter().any(|word| lower.contains(word));
+    if is_secret { REDACTED } else { value }.to_string()
+}
+
+/// Strips credentials and unmodelled options from a JDBC URL.
+pub(super) fn sanitize_jdbc_url(url: &str) -> String {
+    // Credentials precede the `@` and may contain any character. An `@` inside an option does not
+    // count.
+    let password_offset = |text: &str| {
+        PASSWORD_PARAMETERS.iter().filter_map(|name| text.to_ascii_lowercase().find(name)).min()
+    };
+    let has_option =
+        |text: &str| text.split_once(['?', ';']).is_some_and(|(_, rest)| rest.contains('='));
+    let user = url
+        .split_once('@')
+        .filter(|(before, _)| !has_option(before) && password_offset(before).is_none());
+    let without_user = user.map_or(url.to_string(), |(before, rest)| {
+        let rest = rest.split(['?', ';']).next().and_then(|one| one.rsplit('@').next());
+        let rest = rest.unwrap_or_default();
+        match before.split_once("//") {
+            Some((scheme, _)) => format!("{scheme}//{rest}"),
+            // `jdbc:oracle:thin:user/password@servers`
+            None => format!("{}:@{rest}", Vec::from_iter(before.split(':').take(3)).join(":")),
+        }
+    });
+    let mut kept = without_user.split(['?', ';']).next().unwrap_or_default().to_string();
+    kept.truncate(password_offset(&kept).unwrap_or(kept.len()));
+    for (name, value) in options(url).filter(is_modelled) {
+        let separator = if kept.contains('?') { '&' } else { '?' };
+        kept.push_str(&format!("{separator}{name}={value}"));
+    }
+    kept
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn strips_jdbc_credentials() {
+        let url = "jdbc:mysql://hive:secret@db1:3306,db2/hive?password=secret&socketTimeout=60000";
+        assert_eq!(sanitize_jdbc_url(url), "jdbc:mysql://db1:3306,db2/hive?socketTimeout=60000");
+        assert_eq!(sanitize_jdbc_url("jdbc:sqlserver://db;password=x"), "jdbc:sqlserver://db");
+        assert_eq!(sanitize_jdbc_url("jdbc:db2://db/h:password=x@y;"), "jdbc:db2://db/h:");
+        assert_eq!(sanitize_jdbc_url("jdbc:mysql://u:a;b@c@db/h"), "jdbc:mysql://db/h");
+        assert_eq!(sanitize_jdbc_url("jdbc:mysql://u:a==@passwd-db/h"), "jdbc:mysql://passwd-db/h");
+        assert_eq!(sanitize_jdbc_url("jdbc:derby:;create=true"), "jdbc:derby:");
+        assert_eq!(sanitize_jdbc_url("jdbc:oracle:thin:u/p@//db/h"), "jdbc:oracle:thin:@//db/h");
+    }
+
+    #[test]
+    fn redacts_unmodelled_secrets() {
+        for (key, value) in [
+            ("stats", "auth admin:PW"),
+            ("user", "admin insecure-password PW"),
+            ("wsrep_sst_auth", "sst:PW"),
+            ("primary_conninfo", "host=a password=PW"),
+            ("fs.azure.account.key.x.blob.core.windows.net", "PW"),
+            ("proxy", "http://me:PW@proxy"),
+        ] {
+            assert_eq!(redact(key, value), REDACTED, "{key}");
+        }
+        assert_eq!(redact("hadoop.security.authentication", "kerberos"), "kerberos");
+    }
+}

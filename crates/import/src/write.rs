@@ -1,0 +1,280 @@
+//! Writes an imported scenario as TOML, with each value's source line in a comment.
+//!
+//! The format is described in docs/reference/scenarios.md.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt::Write as _;
+
+use hadr_core::engine::config::Key;
+use hadr_scenario::aliases::standard_name;
+use hadr_scenario::syntax::diagnostic::SourcePos;
+use hadr_scenario::vocabulary::{Section, Vocabulary};
+
+use super::Files;
+use super::cluster::{Cluster, ImportedProcess, NAMENODE, ZOOKEEPER, sanitize_name};
+use super::hive::DATABASE;
+use super::hosts::HostTable;
+use super::options::Line;
+use super::stack::{CATALOGD, IMPALAD};
+
+const POSTGRESQL: &str = "postgresql";
+
+const GROUP_NAME: &str = "group_replication_group_name";
+
+/// Collects the imported values of one configuration section.
+pub(super) struct ImportedSection {
+    pub(super) section: &'static str,
+    pub(super) family: &'static str,
+    pub(super) rows: BTreeMap<&'static str, &'static dyn Key>,
+    profile: Option<&'static str>,
+    found: Values,
+    /// Values by role or process name.
+    overrides: BTreeMap<String, Values>,
+}
+
+/// Values and source positions by key. Assumed values have no position.
+type Values = BTreeMap<String, (String, Option<SourcePos>)>;
+
+impl ImportedSection {
+    pub(super) fn new(section: &Section) -> ImportedSection {
+        let mut rows: BTreeMap<&'static str, &'static dyn Key> = BTreeMap::new();
+        for key in section.keys.iter().copied() {
+            rows.extend(key.deprecated().iter().map(|old| (*old, key)));
+            rows.insert(key.name(), key);
+        }
+        let profile = section.profiles.first().map(|profile| profile.0);
+        let (section, family) = (section.name, section.family);
+        ImportedSection {
+            section,
+            family,
+            rows,
+            profile,
+            found: Values::new(),
+            overrides: BTreeMap::new(),
+        }
+    }
+
+    pub(super) fn add(&mut self, name: String, value: String, place: SourcePos) {
+        self.found.insert(name, (value, Some(place)));
+    }
+
+    pub(super) fn add_line(&mut self, name: String, value: String, line: &Line) {
+        match &line.only {
+            Some(target) => self.add_for(target.clone(), name, value, line.place),
+            None => self.add(name, value, line.place),
+        }
+    }
+
+    /// Where another file set the key to a different value, if one did.
+    pub(super) fn conflicting_position(
+        &self,
+        name: &str,
+        value: &str,
+        at: SourcePos,
+    ) -> Option<SourcePos> {
+        let (before, place) = self.found.get(name)?;
+        place.filter(|place| place.source != at.source && before != value)
+    }
+
+    pub(super) fn add_for(
+        &mut self,
+        target: String,
+        name: String,
+        value: String,
+        place: SourcePos,
+    ) {
+        self.overrides.entry(target).or_default().insert(name, (value, Some(place)));
+    }
+
+    /// Restricts a globally enabled flag to `target`. Returns its position, or `None` if it was not
+    /// enabled.
+    pub(super) fn restrict_to(&mut self, name: &str, target: &str) -> Option<SourcePos> {
+        self.found.get(name).filter(|(value, _)| value.eq_ignore_ascii_case("true"))?;
+        let (value, place) = self.found.remove(name)?;
+        self.add_for(target.to_string(), name.to_string(), value, place?);
+        place
+    }
+
+    /// Sets a value unless the files already did.
+    pub(super) fn assume(&mut self, name: &str, value: &str) {
+        self.found.entry(name.to_string()).or_insert_with(|| (value.to_string(), None));
+    }
+}
+
+pub(super) struct ScenarioWriter<'a> {
+    pub(super) vocabulary: &'a Vocabulary,
+    pub(super) cluster: &'a Cluster,
+    pub(super) table: &'a HostTable,
+    pub(super) at: &'a dyn Fn(SourcePos) -> String,
+}
+
+impl ScenarioWriter<'_> {
+    pub(super) fn toml(
+        &self,
+        files: &Files,
+        keys: &[ImportedSection],
+        (notes, unused): (&[String], &[String]),
+    ) -> String {
+        let mut out = String::new();
+        let paths: Vec<&str> = files.flags().into_iter().map(|(_, path)| path).collect();
+        let _ = writeln!(out, "# Imported from {}.", comment_text(&paths.join(", ")));
+        let _ = writeln!(
+            out,
+            "# Add [[fault]] entries, or pass this design to `hadr compare` with disasters."
+        );
+        for note in notes {
+            let _ = writeln!(out, "# NOTE {}", comment_text(note));
+        }
+        self.sites(&mut out);
+        self.hosts(&mut out);
+        if self.cluster.is_postgres {
+            let (database, postgres) = (DATABASE, quoted(POSTGRESQL));
+            let _ = writeln!(out, "\n[topology.replace]\n{database} = {postgres}");
+        }
+        // Group Replication exists only in MySQL, not in MariaDB.
+        let has_group = keys.iter().any(|keys| keys.found.contains_key(GROUP_NAME));
+        for keys in keys {
+            let profile = match keys.family {
+                "hadoop" => files.profile.as_deref().or(keys.profile),
+                // Otherwise omit the profile, so that a design using this configuration keeps its
+                // own.
+                "mysql" => (has_group || self.cluster.is_mysql).then_some("mysql-8.4"),
+                _ => keys.profile,
+            };
+            self.section(&mut out, keys, profile);
+        }
+        self.workload(&mut out);
+        for name in &self.cluster.manual_actives {
+            let name = quoted(name);
+            let _ = writeln!(out, "\n[[fault]]\nkind = \"admin\"\ntarget = {name}\nat = \"0s\"");
+            let _ =
+                writeln!(out, "command = \"haadmin-transition-to-active\"\narguments = [{name}]");
+        }
+        if !unused.is_empty() {
+            let _ = writeln!(out, "\n# Keys that the simulation does not use ({}):", unused.len());
+        }
+        for row in unused {
+            let _ = writeln!(out, "#   {}", comment_text(row));
+        }
+        out
+    }
+
+    fn sites(&self, out: &mut String) {
+        let mut sites: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
+        let hosts = self.cluster.hosts.iter();
+        for (site, rack) in hosts.filter_map(|(host, _)| self.table.place(host)) {
+            sites.entry(sanitize_name(site)).or_default().insert(rack_name(site, rack));
+        }
+        for (site, racks) in sites {
+            let racks: Vec<String> = racks.iter().map(|rack| quoted(rack)).collect();
+            let (site, racks) = (quoted(&site), racks.join(", "));
+            let _ = writeln!(out, "\n[[topology.site]]\nname = {site}\nracks = [{racks}]");
+        }
+    }
+
+    fn hosts(&self, out: &mut String) {
+        for (host, runs) in &self.cluster.hosts {
+            let _ = writeln!(out, "\n[[topology.host]]\nname = {}", quoted(host));
+            if let Some((site, rack)) = self.table.place(host) {
+                let _ = writeln!(out, "rack = {}", quoted(&rack_name(site, rack)));
+            }
+            let runs: Vec<String> = runs.iter().map(entry).collect();
+            let _ = writeln!(out, "runs = [\n    {},\n]", runs.join(",\n    "));
+        }
+    }
+
+    fn section(&self, out: &mut String, keys: &ImportedSection, profile: Option<&str>) {
+        // Without Metastore servers, the embedded Metastores in the clients read these keys.
+        let is_embedded = keys.family == "hive" && !keys.found.is_empty();
+        if !self.has_family(keys.family) && !is_embedded {
+            return;
+        }
+        let _ = writeln!(out, "\n[config.{}]", keys.section);
+        if let Some(profile) = profile.map(|profile| standard_name("profiles", profile)) {
+            let _ = writeln!(out, "profile = {} # provides the defaults", quoted(profile));
+        }
+        self.values(out, &keys.found);
+        for (role, values) in &keys.overrides {
+            let _ = writeln!(out, "\n[override.{role}]");
+            self.values(out, values);
+        }
+    }
+
+    fn values(&self, out: &mut String, values: &Values) {
+        for (name, (value, place)) in values {
+            let name = standard_name("keys", name);
+            let at = place.map_or_else(|| "assumed".to_string(), |at| comment_text(&(self.at)(at)));
+            let _ = writeln!(out, "{} = {} # {at}", quoted(name), bare_or_quoted(value));
+        }
+    }
+
+    fn has_family(&self, family: &str) -> bool {
+        let mut runs = self.cluster.hosts.iter().flat_map(|(_, runs)| runs);
+        let built_by = |role| match self.cluster.is_postgres && role == DATABASE {
+            true => POSTGRESQL,
+            false => role,
+        };
+        let role = |run: &ImportedProcess| self.vocabulary.role(built_by(run.role));
+        runs.any(|run| role(run).is_some_and(|role| role.family == family))
+    }
+
+    fn workload(&self, out: &mut String) {
+        let groups = &self.cluster.groups;
+        let has =
+            |role| self.cluster.hosts.iter().flat_map(|(_, runs)| runs).any(|run| run.role == role);
+        let mut needed: Vec<(&str, Option<&String>)> =
+            groups.iter().map(|group| (NAMENODE, group.as_ref())).collect();
+        if groups.is_empty() && has(ZOOKEEPER) {
+            needed.push((ZOOKEEPER, None));
+        }
+        let others = [DATABASE, IMPALAD, CATALOGD].into_iter().filter(|role| has(role));
+        needed.extend(others.map(|role| (role, None)));
+        for (needs, group) in needed {
+            // SQL inserts need HDFS. Hive inserts take seconds each and block one another.
+            let is_suitable = |name| match name {
+                "sql-insert" => has(NAMENODE),
+                "hive-insert" => false,
+                _ => true,
+            };
+            let services = self.vocabulary.services.iter().filter(|service| service.needs == needs);
+            let services = services.filter(|service| is_suitable(service.name));
+            for service in services {
+                let _ = writeln!(out, "\n[[workload]]\nservice = {}", quoted(service.name));
+                let _ = writeln!(out, "clients = 4\nrate = \"20/s\"");
+                if let Some(group) = group {
+                    let _ = writeln!(out, "group = {}", quoted(group));
+                }
+            }
+        }
+    }
+}
+
+/// Rack names must be globally unique in a scenario, unlike in a topology table.
+fn rack_name(site: &str, rack: &str) -> String {
+    sanitize_name(&format!("{site}-{rack}"))
+}
+
+fn entry(run: &ImportedProcess) -> String {
+    let mut entry = format!("{{ role = {}", quoted(run.role));
+    for (field, value) in [("name", &run.name), ("group", &run.group)] {
+        if let Some(value) = value {
+            let _ = write!(entry, ", {field} = {}", quoted(value));
+        }
+    }
+    entry.push_str(" }");
+    entry
+}
+
+fn quoted(text: &str) -> String {
+    toml::Value::String(text.to_string()).to_string()
+}
+
+fn bare_or_quoted(text: &str) -> String {
+    let is_count = text.parse::<i64>().is_ok_and(|number| number.to_string() == text);
+    if is_count || text == "true" || text == "false" { text.to_string() } else { quoted(text) }
+}
+
+/// Replaces control characters so that the text fits in a one-line comment.
+fn comment_text(text: &str) -> String {
+    text.chars().map(|c| if c.is_control() { ' ' } else { c }).collect()
+}

@@ -1,0 +1,143 @@
+//! Flattens YAML 1.2.2 or JSON into dotted keys with source positions.
+//!
+//! Only the first document is read. Aliases are rejected and tags ignored.
+
+use std::str::Chars;
+
+use hadr_scenario::syntax::diagnostic::{SourcePos, SpannedError, shortened};
+use saphyr_parser::{Event, Marker, Parser, ScalarStyle};
+
+use super::options::Line;
+
+/// Guards against malformed or malicious input.
+const DEPTH_MAX: usize = 32;
+
+/// Bounds memory, since each value stores its full key path.
+const NAME_BYTES_MAX: usize = 256;
+
+/// Bounds the cost of computing a column, which scans from the start of the line.
+const LINE_BYTES_MAX: usize = 16_384;
+
+/// The parser state in an open mapping or list.
+enum Level {
+    /// The next scalar is a key.
+    Key,
+    /// The next value belongs to this key.
+    Value(String),
+    List,
+}
+
+/// Converts the parser's increasing character indices to byte offsets.
+struct Cursor<'a> {
+    source: usize,
+    chars: Chars<'a>,
+    index: usize,
+    offset: usize,
+}
+
+impl Cursor<'_> {
+    fn advance_to(&mut self, marker: &Marker) -> SourcePos {
+        let passed = marker.index().saturating_sub(self.index);
+        self.offset += self.chars.by_ref().take(passed).map(char::len_utf8).sum::<usize>();
+        self.index += passed;
+        SourcePos { source: self.source, offset: self.offset }
+    }
+}
+
+/// Returns each scalar under its path, such as `postgresql.parameters.wal_level`. List items share
+/// a path.
+pub(super) fn read(source: usize, text: &str) -> Result<Vec<Line>, SpannedError> {
+    let mut offset = 0;
+    for line in text.split_inclusive('\n') {
+        if LINE_BYTES_MAX < line.len() {
+            let message =
+                format!("the line has {} bytes; the limit is {LINE_BYTES_MAX}", line.len());
+            return Err(SpannedError::at(SourcePos { source, offset }, message));
+        }
+        offset += line.len();
+    }
+    let mut cursor = Cursor { source, chars: text.chars(), index: 0, offset: 0 };
+    let mut levels: Vec<Level> = Vec::new();
+    let mut found = Vec::new();
+    for event in Parser::new_from_str(text) {
+        let (event, span) = event.map_err(|error| {
+            SpannedError::at(cursor.advance_to(error.marker()), shortened(error.info()).to_string())
+        })?;
+        let at = cursor.advance_to(&span.start);
+        match event {
+            Event::MappingStart(..) | Event::SequenceStart(..) => {
+                if levels.len() == DEPTH_MAX {
+                    return Err(SpannedError::at(
+                        at,
+                        format!("settings are nested deeper than {DEPTH_MAX} levels"),
+                    ));
+                }
+                let is_mapping = matches!(event, Event::MappingStart(..));
+                levels.push(if is_mapping { Level::Key } else { Level::List });
+            }
+            Event::MappingEnd | Event::SequenceEnd => {
+                levels.pop();
+                end_value(&mut levels);
+            }
+            Event::Alias(_) => {
+                return Err(SpannedError::at(at, "YAML aliases (`*`) are not supported")
+                    .hint("use a literal value"));
+            }
+            Event::Scalar(value, style, ..) => match levels.last_mut() {
+                Some(names @ Level::Key) => *names = Level::Value(value.into_owned()),
+                _ => {
+                    let names = levels.iter().filter_map(|level| match level {
+                        Level::Value(name) => Some(name.as_str()),
+                        Level::Key | Level::List => None,
+                    });
+                    let name = names.collect::<Vec<_>>().join(".");
+                    if NAME_BYTES_MAX < name.len() {
+                        let message = format!("the key path exceeds {NAME_BYTES_MAX} bytes");
+                        return Err(SpannedError::at(at, message));
+                    }
+                    let is_quoted = style != ScalarStyle::Plain;
+                    found.push(Line { is_quoted, ..Line::new(name, value, at) });
+                    end_value(&mut levels);
+                }
+            },
+            Event::DocumentEnd => break,
+            Event::Nothing | Event::StreamStart | Event::StreamEnd | Event::DocumentStart(_) => {}
+        }
+    }
+    Ok(found)
+}
+
+/// After a value in a mapping, expects the next key.
+fn end_value(levels: &mut [Level]) {
+    if let Some(value @ Level::Value(_)) = levels.last_mut() {
+        *value = Level::Key;
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn flatten(text: &str) -> Vec<String> {
+        let lines = read(0, text).expect("it can be read");
+        let flatten = |line: &Line| format!("{}={} @{}", line.key, line.value, line.place.offset);
+        lines.iter().map(flatten).collect()
+    }
+
+    #[test]
+    fn flattens_yaml_to_dotted_keys() {
+        let yaml = "a:\n  b: 1   # one\n  c: [x, y]\nd: 'two words'\n---\ne: 3\n";
+        assert_eq!(flatten(yaml), ["a.b=1 @8", "a.c=x @24", "a.c=y @27", "d=two words @33"]);
+        assert_eq!(flatten("{\"ä\": {\"b\": true}, \"c\": []}"), ["ä.b=true @13"]);
+        assert_eq!(flatten("# nothing\n"), [""; 0]);
+    }
+
+    #[test]
+    fn rejects_yaml_aliases_and_oversized_input() {
+        assert!(read(0, "a: &x 1\nb: *x\n").is_err());
+        assert!(read(0, &"[".repeat(100)).is_err());
+        assert!(read(0, "a: [1\nb: 2").is_err());
+        assert!(read(0, &"x".repeat(20_000)).is_err());
+        assert!(read(0, &format!("{}: [1, 2]", "x".repeat(300))).is_err());
+    }
+}

@@ -1,0 +1,133 @@
+//! Registers Kudu's client roles, the `kudu-upsert` service and their events.
+
+use hadr_core::engine::id::ProcessId;
+use hadr_core::engine::process::Process;
+use hadr_core::engine::world::World;
+use hadr_core::model::{
+    Address, Build, ClientSpec, EventSpec, Operations, Placed, RoleSpec, ServiceSpec,
+};
+
+use super::api::{AUDIT_ENDED, KuduClientAdmin, KuduClientCommand};
+use super::backup::{FAILED, KuduBackup, RESTORED, SOURCE, TARGET};
+use super::client::{LIBRARY_TIMER_BASE, UpsertClient};
+use super::keys;
+use super::system::{MASTER, TABLETS, TSERVER, tablets};
+use crate::client_lib::{KuduClient, KuduClientOptions};
+
+const CLIENT: &str = "kudu-client";
+const UPSERT: &str = "kudu-upsert";
+const NAME: &str = "kudu-master-name";
+
+pub(super) const ROLES: [RoleSpec; 3] = [
+    RoleSpec {
+        name: CLIENT,
+        short: "kuduclient",
+        beside: None,
+        family: "kudu",
+        client: Some(ClientSpec { stop_load, audit, audit_ended: AUDIT_ENDED }),
+        grouped: false,
+        meaning: "Kudu client shared by all threads of the process",
+        build: client,
+    },
+    RoleSpec {
+        name: NAME,
+        short: "kuduname",
+        beside: None,
+        family: "kudu",
+        client: None,
+        grouped: false,
+        meaning: "DNS name for a Kudu master; can be redirected to another site",
+        build: |_, _| Ok(Box::new(Address)),
+    },
+    RoleSpec {
+        name: "kudu-backup",
+        short: "kudubackup",
+        beside: None,
+        family: "kudu",
+        client: None,
+        grouped: false,
+        meaning: "job that periodically copies rows from another Kudu cluster to its own group's",
+        build: backup,
+    },
+];
+
+pub(super) const SERVICES: [ServiceSpec; 1] = [ServiceSpec {
+    name: UPSERT,
+    client_role: CLIENT,
+    needs: TSERVER,
+    operations: &["upsert"],
+    writes: true,
+    last_phase: "client retry",
+    meaning: "row upserts into a Kudu table",
+}];
+
+pub(super) const EVENTS: [EventSpec; 3] = [
+    EventSpec {
+        name: "kudu-client/audit-ended",
+        phrase: "audit finished: {0} rows checked, {1} missing, {2} unreadable",
+        headline: false,
+    },
+    RESTORED,
+    FAILED,
+];
+
+fn stop_load(world: &mut World, client: ProcessId) -> bool {
+    world.command::<KuduClientAdmin>(client, KuduClientCommand::StopLoad)
+}
+
+fn audit(world: &mut World, client: ProcessId) -> bool {
+    world.command::<KuduClientAdmin>(client, KuduClientCommand::Audit)
+}
+
+/// Builds client options. `masters` are the masters or the DNS names that resolve to them.
+fn options(
+    masters: Vec<&Placed>,
+    placed: &Placed,
+    base_kind: u32,
+) -> Result<KuduClientOptions, String> {
+    let masters: Vec<ProcessId> = masters.into_iter().map(|master| master.process).collect();
+    if masters.is_empty() {
+        return Err(format!("it requires a {MASTER}; add one to the scenario"));
+    }
+    let timeout = placed.config.get(keys::DEFAULT_RPC_TIMEOUT);
+    let locations_live = placed.config.get(keys::TABLE_LOCATIONS_TTL);
+    let configured = placed.config.get(keys::OPERATION_TIMEOUT);
+    let operation_timeout = if configured.is_zero() { timeout } else { configured };
+    Ok(KuduClientOptions { masters, timeout, operation_timeout, locations_live, base_kind })
+}
+
+fn backup(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, String> {
+    let (source_group, own) =
+        (placed.config.get(keys::HADR_KUDU_BACKUP_SOURCE), placed.group.as_deref());
+    let is_failback = Some(source_group.as_str()) == own;
+    let groups = build.population.of_role(MASTER).map(|master| master.group.as_deref());
+    let is_candidate = |group: &Option<&str>| {
+        source_group.is_empty() || is_failback || *group == Some(&source_group)
+    };
+    let Some(source) = groups.filter(is_candidate).find(|group| *group != own) else {
+        let key = keys::HADR_KUDU_BACKUP_SOURCE.name;
+        return Err(format!("{key} must name another group of {MASTER}s"));
+    };
+    let of = |group| build.population.of_group(MASTER, group).collect();
+    let source = options(of(source), placed, SOURCE)?;
+    let target = options(of(own), placed, TARGET)?;
+    let tablets = tablets(build.size(TABLETS))?;
+    Ok(Box::new(KuduBackup::new(&placed.config, is_failback, tablets, [source, target])))
+}
+
+fn client(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, String> {
+    let load = placed.load.as_ref().ok_or("a kudu-client requires a load")?;
+    if load.service != UPSERT || load.fresh {
+        return Err(format!(
+            "a kudu-client supports only {UPSERT}, and does not support `fresh = true`"
+        ));
+    }
+    let group = placed.group.as_deref();
+    let names = build.population.serving(NAME, group);
+    let masters = if names.is_empty() { build.population.serving(MASTER, group) } else { names };
+    let kudu = KuduClient::new(options(masters, placed, LIBRARY_TIMER_BASE)?);
+    let service = build.service(UPSERT);
+    let (operations, _threads) = Operations::of(service, true, load);
+    let tablets = tablets(build.size(TABLETS))?;
+    Ok(Box::new(UpsertClient::new(service, operations, kudu, tablets)))
+}

@@ -1,0 +1,22 @@
+//! Kudu masters, tablet servers and clients.
+//!
+//! Follows Kudu 1.18 (22028a2); see docs/systems/kudu.md. Raft is in `protocols::raft` and leader
+//! lookup in `clients::kudu`.
+
+pub mod api;
+mod backup;
+mod catalog;
+mod client;
+pub mod client_lib;
+mod clients;
+mod compat;
+mod consensus;
+mod consensus_api;
+mod heartbeats;
+mod hosted_replica;
+pub mod keys;
+pub mod krpc;
+mod master;
+pub mod protocol;
+pub mod system;
+mod tserver;

@@ -1,0 +1,351 @@
+//! Measures data loss (RPO) from the audit after recovery, like Jepsen's set checker.
+//!
+//! A write is lost if it was acknowledged and its last audit did not find it. A write with an
+//! unknown outcome is never lost.
+//!
+//! The RPO runs from the acknowledgement of the oldest lost write to the next onset. Onsets are
+//! those of outages, plus faults during an outage. If there was no outage, or data was damaged,
+//! every fault is an onset. If all writes up to a later onset are lost too, the RPO extends to the
+//! last write before that onset. If a later onset destroys a longer unbroken sequence of writes,
+//! that one determines the RPO.
+//!
+//! A write acknowledged after every onset, for example by a deposed server, has age zero but counts
+//! towards lost operations and bytes. The RPO is censored unless every write acknowledged before
+//! the audit was audited.
+
+use hadr_core::collections::{OrdMap, OrdSet};
+use hadr_core::engine::time::{SimDuration, SimTime};
+use hadr_core::history::{OpId, Outcome, SharedLog};
+
+/// The data loss of one service.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+pub struct Loss {
+    /// Age of the loss, or zero if nothing was lost. `None` if the audit was incomplete or [may
+    /// have seen only one side of a split brain](Loss::of_one_side).
+    pub rpo: Option<SimDuration>,
+    /// Lost writes that `rpo` does not cover, converted to a duration at the write rate before the
+    /// first onset. If `rpo` is `None`, this covers all known loss.
+    #[serde(default)]
+    pub later: SimDuration,
+    /// Number of acknowledged writes that were lost.
+    pub lost_ops: u64,
+    /// Total payload of the lost writes.
+    pub lost_bytes: u64,
+    /// When the oldest lost write was acknowledged.
+    pub oldest_lost: Option<SimTime>,
+    /// Whether `rpo` is only a lower bound, because the loss reaches back to the start of the
+    /// history.
+    #[serde(default)]
+    pub rpo_at_least: bool,
+    /// Number of writes acknowledged before the audit that were not audited.
+    pub unaudited: u64,
+    /// Number of partially present writes (lost or unacknowledged), such as metadata without its
+    /// data.
+    #[serde(default)]
+    pub halves: u64,
+}
+
+impl Loss {
+    /// Returns a lower bound on the duration of lost writes, before and after the fault.
+    pub fn span(self) -> SimDuration {
+        self.rpo.unwrap_or_default() + self.later
+    }
+
+    /// Marks the RPO as unknown if no loss was found.
+    ///
+    /// Used when two servers hold conflicting writes and the deposed one serves during the audit:
+    /// each client may then find its writes on its own side.
+    pub fn of_one_side(self) -> Loss {
+        Loss { rpo: self.rpo.filter(|_| 0 < self.lost_ops), ..self }
+    }
+
+    /// Whether writes were lost although the RPO is zero, because all were acknowledged after the
+    /// last onset.
+    pub fn is_ageless(self) -> bool {
+        0 < self.lost_ops && self.rpo == Some(SimDuration::ZERO)
+    }
+}
+
+#[derive(Clone, Copy, Debug)]
+struct Write {
+    op: OpId,
+    at: SimTime,
+    bytes: u64,
+}
+
+/// A sequence of consecutively acknowledged writes that were all lost.
+#[derive(Clone, Debug)]
+struct LostRange {
+    /// Acknowledgement times. Never empty.
+    lost: Vec<SimTime>,
+    /// Acknowledgement time of the next write that was not lost.
+    survivor: SimTime,
+}
+
+impl LostRange {
+    fn contains_onset(&self, onsets: &[SimTime]) -> bool {
+        onsets.iter().any(|onset| (self.lost[0]..=self.survivor).contains(onset))
+    }
+
+    /// Returns the first onset after the first lost write, or the last lost write before a later
+    /// onset if the loss continues that far. A response may still have been in flight at the later
+    /// onset.
+    fn end(&self, onsets: &[SimTime]) -> Option<SimTime> {
+        let first = onsets.iter().copied().find(|onset| self.lost[0] <= *onset)?;
+        let met = onsets.iter().copied().rfind(|onset| *onset <= self.survivor);
+        let last = self.lost.iter().copied().rfind(|at| Some(*at) <= met);
+        last.max(Some(first))
+    }
+
+    fn age(&self, onsets: &[SimTime]) -> SimDuration {
+        self.end(onsets).map_or(SimDuration::ZERO, |end| end.since(self.lost[0]))
+    }
+}
+
+/// Whether the loss may predate the history: the surviving prefix is no longer than a gap between
+/// lost writes, as when a disk held a fraction of all data.
+fn reaches_back(lost_ranges: &[LostRange], first: SimTime, onsets: &[SimTime]) -> bool {
+    let Some(oldest) = lost_ranges.first() else { return false };
+    let onset = onsets.iter().find(|onset| oldest.lost[0] <= **onset);
+    let before = lost_ranges.windows(2).take_while(|two| Some(&two[1].lost[0]) < onset);
+    let longest_gap = before.map(|two| two[1].lost[0].since(two[0].survivor)).max();
+    oldest.lost[0].since(first) <= longest_gap.unwrap_or_default()
+}
+
+/// The writes of one service.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Tracker {
+    pending: OrdMap<OpId, u64>,
+    acknowledged: SharedLog<Write>,
+    audit_began: Option<SimTime>,
+    present: OrdMap<OpId, bool>,
+    partial_writes: OrdSet<OpId>,
+}
+
+impl Tracker {
+    pub(super) fn on_invoked(&mut self, op: OpId, bytes: u64) {
+        self.pending.insert(op, bytes);
+    }
+
+    pub(super) fn on_ended(&mut self, at: SimTime, op: OpId, outcome: Outcome) {
+        let Some(bytes) = self.pending.remove(&op) else { return };
+        match outcome {
+            Outcome::Served => self.acknowledged.push(Write { op, at, bytes }),
+            Outcome::Refused | Outcome::Failed | Outcome::Unknown => {}
+        }
+    }
+
+    /// Writes acknowledged after `at` need not be audited.
+    pub(super) fn audit_began(&mut self, at: SimTime) {
+        self.audit_began = Some(at);
+    }
+
+    pub(super) fn on_audited(&mut self, op: OpId, present: bool) {
+        self.present.insert(op, present);
+    }
+
+    /// Records how many parts of a write the audit found.
+    pub(super) fn on_parts_found(&mut self, op: OpId, (parts, of): (u64, u64)) {
+        if (1..of).contains(&parts) {
+            self.partial_writes.insert(op);
+        }
+    }
+
+    /// Returns the ranges of lost writes, oldest first.
+    fn lost_ranges(&self) -> Vec<LostRange> {
+        let mut found: Vec<LostRange> = Vec::new();
+        for write in self.acknowledged.iter() {
+            let (at, is_lost) = (write.at, self.present.get(&write.op) == Some(&false));
+            match found.last_mut().filter(|last| last.survivor == SimTime::NEVER) {
+                Some(open) if is_lost => open.lost.push(at),
+                Some(open) => open.survivor = at,
+                None if is_lost => {
+                    found.push(LostRange { lost: vec![at], survivor: SimTime::NEVER })
+                }
+                None => {}
+            }
+        }
+        found
+    }
+
+    /// See [`Loss::later`]. Zero if the write rate is unknown.
+    fn later(&self, end: Option<SimTime>, onsets: &[SimTime]) -> SimDuration {
+        let is_lost = |write: &&Write| self.present.get(&write.op) == Some(&false);
+        let lost = self.acknowledged.iter().filter(is_lost);
+        let later = lost.filter(|write| end < Some(write.at)).count() as u64;
+        let onset = onsets.first().copied().unwrap_or(SimTime::NEVER);
+        let before_onset =
+            || self.acknowledged.iter().map(|write| write.at).take_while(|at| *at < onset);
+        match before_onset().next().zip(before_onset().enumerate().last()) {
+            Some((first, (gaps @ 1.., last))) => last.since(first).scaled(later, gaps as u64),
+            Some(_) | None => SimDuration::ZERO,
+        }
+    }
+
+    /// `onsets` must be sorted.
+    pub(super) fn finish(&self, onsets: &[SimTime]) -> Option<Loss> {
+        let first = self.acknowledged.iter().next()?.at;
+        let due = |at: SimTime| self.audit_began.is_none_or(|began| at < began);
+        let no_loss = Loss {
+            rpo: None,
+            later: SimDuration::ZERO,
+            lost_ops: 0,
+            lost_bytes: 0,
+            oldest_lost: None,
+            rpo_at_least: false,
+            unaudited: 0,
+            halves: self.partial_writes.len() as u64,
+        };
+        let mut loss = self.acknowledged.iter().fold(no_loss, |loss, write| {
+            match self.present.get(&write.op) {
+                Some(true) => loss,
+                Some(false) => Loss {
+                    lost_ops: loss.lost_ops + 1,
+                    lost_bytes: loss.lost_bytes.saturating_add(write.bytes),
+                    oldest_lost: loss.oldest_lost.or(Some(write.at)),
+                    ..loss
+                },
+                None => Loss { unaudited: loss.unaudited + u64::from(due(write.at)), ..loss },
+            }
+        });
+        let lost_ranges = if loss.lost_ops == 0 { Vec::new() } else { self.lost_ranges() };
+        let oldest = lost_ranges.first().map_or(SimDuration::ZERO, |first| first.age(onsets));
+        let at_onsets = lost_ranges.iter().filter(|range| range.contains_onset(onsets));
+        let rpo = at_onsets.map(|range| range.age(onsets)).fold(oldest, SimDuration::max);
+        let later = lost_ranges.first().map(|first| self.later(first.end(onsets), onsets));
+        let span = rpo.max(oldest + later.unwrap_or_default());
+        loss.rpo = (loss.unaudited == 0).then_some(rpo);
+        loss.later = span - loss.rpo.unwrap_or_default();
+        loss.rpo_at_least =
+            loss.rpo.is_some() && !rpo.is_zero() && reaches_back(&lost_ranges, first, onsets);
+        Some(loss)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn s(s: u64) -> SimTime {
+        SimTime::from_nanos(s * 1_000_000_000)
+    }
+
+    fn acknowledged(writes: &[(u64, u64)]) -> Tracker {
+        let mut tracker = Tracker::default();
+        for (op, at) in writes {
+            tracker.on_invoked(OpId(*op), 100);
+            tracker.on_ended(s(*at), OpId(*op), Outcome::Served);
+        }
+        tracker
+    }
+
+    #[test]
+    fn rpo_is_age_of_oldest_lost_write() {
+        let mut tracker = acknowledged(&[(1, 10), (2, 20), (3, 25), (4, 35)]);
+        for (op, present) in [(1, true), (2, false), (3, false), (4, false)] {
+            tracker.on_audited(OpId(op), present);
+        }
+        let loss = tracker.finish(&[s(15), s(30)]).expect("writes");
+        assert_eq!((loss.lost_ops, loss.lost_bytes), (3, 300));
+        assert_eq!((loss.rpo, loss.rpo_at_least), (Some(SimDuration::from_secs(10)), false));
+        tracker.on_audited(OpId(1), false);
+        let loss = tracker.finish(&[s(15), s(30)]).expect("writes");
+        assert_eq!((loss.rpo, loss.rpo_at_least), (Some(SimDuration::from_secs(15)), true));
+    }
+
+    #[test]
+    fn rpo_spans_onsets_only_if_loss_is_contiguous() {
+        let rpo = |third_survives| {
+            let mut tracker = acknowledged(&[(1, 10), (2, 20), (3, 40), (4, 50), (5, 70)]);
+            for (op, present) in (1..).zip([true, false, third_survives, false, true]) {
+                tracker.on_audited(OpId(op), present);
+            }
+            tracker.finish(&[s(30), s(60), s(90)]).and_then(|loss| loss.rpo)
+        };
+        assert_eq!([false, true].map(rpo), [30, 10].map(|age| Some(SimDuration::from_secs(age))));
+    }
+
+    #[test]
+    fn later_larger_loss_determines_rpo() {
+        let loss = |onsets: &[SimTime]| {
+            let writes: Vec<_> = (1..=9).map(|op| (op, 10 * op)).collect();
+            let mut tracker = acknowledged(&writes);
+            (1..=9).for_each(|op| tracker.on_audited(OpId(op), [1, 3, 9].contains(&op)));
+            let loss = tracker.finish(onsets).expect("writes");
+            [loss.rpo.expect("audited"), loss.span()].map(|span| span.as_millis() / 1_000)
+        };
+        assert_eq!([loss(&[s(25), s(85)]), loss(&[s(25), s(95)])], [[45, 55], [5, 55]]);
+    }
+
+    #[test]
+    fn post_fault_loss_uses_pre_fault_write_rate() {
+        let lost = |lost_ops: &[u64]| {
+            let mut tracker = acknowledged(&[(1, 10), (2, 20), (3, 30), (4, 90), (5, 91), (6, 92)]);
+            (1..=6).for_each(|op| tracker.on_audited(OpId(op), !lost_ops.contains(&op)));
+            let loss = tracker.finish(&[s(35)]).expect("writes");
+            [loss.rpo.expect("audited"), loss.span()].map(|span| span.as_millis() / 1_000)
+        };
+        assert_eq!([&[3][..], &[4, 5], &[3, 6]].map(lost), [[5, 5], [0, 20], [5, 15]]);
+    }
+
+    #[test]
+    fn scattered_loss_makes_rpo_lower_bound() {
+        let is_lower_bound = |lost_ops: [u64; 2]| {
+            let mut tracker = acknowledged(&Vec::from_iter((1..=9).map(|op| (op, 10 * op))));
+            (1..=9).for_each(|op| tracker.on_audited(OpId(op), !lost_ops.contains(&op)));
+            tracker.finish(&[s(75)]).expect("writes").rpo_at_least
+        };
+        assert_eq!([[2, 6], [5, 7], [2, 9]].map(is_lower_bound), [true, false, false]);
+    }
+
+    #[test]
+    fn incomplete_audit_keeps_known_loss() {
+        let mut tracker = acknowledged(&[(1, 10), (2, 20), (3, 25)]);
+        tracker.on_audited(OpId(2), false);
+        let loss = tracker.finish(&[s(30)]).expect("writes");
+        assert_eq!((loss.rpo, loss.span()), (None, SimDuration::from_secs(10)));
+    }
+
+    #[test]
+    fn counts_partial_write_once() {
+        let mut tracker = acknowledged(&[(1, 10), (2, 20), (3, 25)]);
+        for (op, parts) in [(1, 1), (2, 0), (3, 2), (1, 1)] {
+            tracker.on_parts_found(OpId(op), (parts, 2));
+        }
+        assert_eq!(tracker.finish(&[]).expect("writes").halves, 1);
+    }
+
+    #[test]
+    fn unknown_and_recovered_writes_are_not_lost() {
+        let mut tracker = acknowledged(&[(1, 10)]);
+        tracker.on_invoked(OpId(2), 100);
+        tracker.on_ended(s(11), OpId(2), Outcome::Unknown);
+        tracker.on_audited(OpId(1), false);
+        tracker.on_audited(OpId(2), false);
+        tracker.on_audited(OpId(1), true);
+        let loss = tracker.finish(&[s(30)]).expect("writes");
+        assert_eq!((loss.rpo, loss.lost_ops), (Some(SimDuration::ZERO), 0));
+    }
+
+    #[test]
+    fn only_unaudited_earlier_writes_censor_rpo() {
+        let mut tracker = acknowledged(&[(1, 10), (2, 20)]);
+        assert_eq!(tracker.finish(&[s(15)]).expect("writes").rpo, None);
+        // The first is read back only after the second was acknowledged.
+        tracker.audit_began(s(15));
+        tracker.on_audited(OpId(1), true);
+        assert_eq!(tracker.finish(&[s(15)]).expect("writes").rpo, Some(SimDuration::ZERO));
+        let mut late = acknowledged(&[(1, 10), (2, 20)]);
+        late.audit_began(s(21));
+        late.on_audited(OpId(1), true);
+        assert_eq!(late.finish(&[s(15)]).expect("writes").unaudited, 1);
+    }
+
+    #[test]
+    fn write_lost_after_onset_has_age_zero() {
+        let mut tracker = acknowledged(&[(1, 50)]);
+        tracker.on_audited(OpId(1), false);
+        let loss = tracker.finish(&[s(30)]).expect("writes");
+        assert_eq!((loss.rpo, loss.lost_ops), (Some(SimDuration::ZERO), 1));
+    }
+}

@@ -1,0 +1,32 @@
+//! The relational database behind a Metastore: servers, failover managers and backups.
+//!
+//! The server follows MariaDB 10.11 and MySQL 8.0 with row-based binlog and GTIDs, and has a
+//! PostgreSQL mode.
+
+pub mod api;
+mod archive;
+mod backup;
+pub mod backup_keys;
+mod binlog;
+mod commands;
+mod commit;
+mod compat;
+mod group;
+mod instances;
+pub mod jdbc;
+pub mod keys;
+mod masterha;
+pub mod masterha_keys;
+mod orchestrator;
+mod patroni;
+mod postgres;
+pub mod postgres_keys;
+pub mod protocol;
+mod recovery;
+mod replica;
+mod role_state;
+mod server;
+pub mod system;
+#[cfg(test)]
+mod tests;
+mod xcom;

@@ -1,0 +1,10 @@
+//! keepalived 2.3: a virtual IP that either moves to a host with a healthy server (VRRP) or
+//! balances across all healthy servers (LVS).
+
+pub mod api;
+mod checker;
+mod daemon;
+mod director;
+pub mod keys;
+pub mod system;
+pub mod vrrp;

@@ -1,0 +1,165 @@
+//! Registers the Metastores' virtual address, their keepalived daemons and LVS directors.
+
+use hadr_core::engine::ctx::Ctx;
+use hadr_core::engine::id::ProcessId;
+use hadr_core::engine::process::{Input, Port, Process};
+use hadr_core::model::{
+    Build, EventSpec, InterfaceSpec, KeySection, Placed, RoleSpec, System, TracepointSpec,
+};
+use hadr_hms::api::{HMS_PORT, ThriftHiveMetastore};
+
+use super::daemon::{Endpoints, Keepalived};
+use super::director::{Director, Servers};
+use super::keys::{self, KEEPALIVED_2_3};
+
+const METASTORE: &str = "metastore";
+const ADDRESS: &str = "metastore-address";
+const DAEMON: &str = "metastore-keepalived";
+const DIRECTOR: &str = "metastore-lvs";
+
+const ROLES: [RoleSpec; 3] = [
+    RoleSpec {
+        name: ADDRESS,
+        short: "hmsvip",
+        beside: None,
+        family: "keepalived",
+        client: None,
+        grouped: false,
+        meaning: "virtual IP held by one Metastore host; clients use only this address",
+        build: |_, _| Ok(Box::new(Address)),
+    },
+    RoleSpec {
+        name: DAEMON,
+        short: "keepalived",
+        beside: Some(METASTORE),
+        family: "keepalived",
+        client: None,
+        grouped: false,
+        meaning: "keepalived; assigns the virtual IP to a host with a healthy Metastore",
+        build: daemon,
+    },
+    RoleSpec {
+        name: DIRECTOR,
+        short: "lvs",
+        beside: None,
+        family: "keepalived",
+        client: None,
+        grouped: false,
+        meaning: "LVS director (keepalived) that routes all client traffic to its group's \
+                  Metastores; several directors share a metastore-address",
+        build: director,
+    },
+];
+
+/// The tracepoint at which a host acquires the virtual address.
+pub const TAKEN: TracepointSpec = TracepointSpec {
+    name: "vrrp/master",
+    ends_phase: Some("address takeover"),
+    meaning: "a host acquires a virtual IP",
+};
+/// A host acquired the virtual address.
+pub const MASTER: EventSpec =
+    EventSpec { name: "vrrp/master", phrase: "acquired the virtual IP", headline: true };
+/// A host released the virtual address.
+pub const BACKUP: EventSpec =
+    EventSpec { name: "vrrp/backup", phrase: "released the virtual IP", headline: true };
+/// A real server was marked down.
+pub const REAL_SERVER_DOWN: EventSpec = EventSpec {
+    name: "lvs/down",
+    phrase: "marked {0p} DOWN (health check failed)",
+    headline: true,
+};
+/// A real server was marked up.
+pub const REAL_SERVER_UP: EventSpec =
+    EventSpec { name: "lvs/up", phrase: "marked {0p} UP (health check passed)", headline: true };
+
+/// The registry entry for keepalived.
+pub const SYSTEM: System = System {
+    name: "keepalived",
+    model_version: 3,
+    roles: &[&ROLES],
+    interfaces: &[&[InterfaceSpec {
+        name: "VRRP",
+        kinds: &["advertisement"],
+        meaning: "between keepalived instances",
+    }]],
+    sections: &[KeySection {
+        name: "keepalived",
+        family: "keepalived",
+        profiles: &[KEEPALIVED_2_3],
+        mended: &[],
+        keys: keys::ALL,
+    }],
+    services: &[],
+    rests_on: &[],
+    sizes: &[],
+    marks: &[&[TAKEN]],
+    notes: &[&[MASTER, BACKUP, REAL_SERVER_DOWN, REAL_SERVER_UP]],
+    milestones: &[],
+    waits: &[],
+    selectors: &[],
+    commands: &[],
+    plants: &[],
+    parts: &[],
+    same_files: &[],
+    command_ends: &[],
+    inspected: &[],
+    companions: |_| Vec::new(),
+};
+
+/// The virtual address, unassigned until a daemon claims it.
+#[derive(Clone)]
+struct Address;
+
+impl Process for Address {
+    fn step(&mut self, _input: Input, _ctx: &mut Ctx<'_>) {}
+}
+
+fn daemon(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, String> {
+    let mut metastores = build.population.of_role(METASTORE);
+    let server = metastores.find(|one| one.host == placed.host);
+    let server = server.ok_or("it must run on the same host as a Metastore")?;
+    if build.population.of_role(DIRECTOR).next().is_some() {
+        return Err(format!(
+            "{DIRECTOR} already manages the virtual IP; use only one of the two roles"
+        ));
+    }
+    let tracked = placed.config.get(keys::TRACK_SCRIPT).then_some(HMS_PORT);
+    let daemon = vrrp(build, placed, (server.process, tracked));
+    Ok(Box::new(daemon.ok_or_else(|| format!("it requires a {ADDRESS}; add one to the scenario"))?))
+}
+
+/// Builds the VRRP instance for a server. Returns `None` if there is no virtual address.
+fn vrrp(
+    build: &Build<'_>,
+    placed: &Placed,
+    (server, tracked): (ProcessId, Option<Port>),
+) -> Option<Keepalived<ThriftHiveMetastore>> {
+    let address = build.population.of_role(ADDRESS).next()?.process;
+    let peers = build.population.of_role(&placed.role).map(|peer| peer.process);
+    let peers = peers.filter(|peer| *peer != placed.process).collect();
+    Some(Keepalived::new(&placed.config, Endpoints { address, server, tracked, peers }))
+}
+
+fn director(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, String> {
+    let metastores = build.population.serving(METASTORE, placed.group.as_deref());
+    let name = placed.config.get(keys::SORRY_SERVER);
+    let (sorry, real): (Vec<&Placed>, Vec<&Placed>) =
+        metastores.into_iter().partition(|server| *server.name == *name);
+    if real.is_empty() {
+        return Err(format!("it has no backend; add a {METASTORE} to the scenario"));
+    }
+    if sorry.is_empty() && name != "none" {
+        return Err(format!("sorry_server {name} is not a {METASTORE}"));
+    }
+    let vrrp = vrrp(build, placed, (placed.process, None));
+    if vrrp.is_none() && 1 < build.population.of_role(DIRECTOR).count() {
+        return Err(format!("multiple directors require a shared {ADDRESS}; add one"));
+    }
+    let servers = Servers {
+        port: HMS_PORT,
+        real: real.into_iter().map(|server| server.process).collect(),
+        sorry: sorry.first().map(|server| server.process),
+    };
+    Ok(Box::new(Director::new(&placed.config, servers, vrrp)?))
+}

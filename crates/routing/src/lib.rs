@@ -1,0 +1,5 @@
+//! Ways to route clients to a healthy server: HAProxy, keepalived and DNS failover.
+
+pub mod dns;
+pub mod keepalived;
+pub mod proxy;

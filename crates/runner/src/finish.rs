@@ -1,0 +1,327 @@
+//! Ends a run: performs the audit and builds its `Record` (`hadr.run/1`).
+
+use hadr_core::collections::OrdMap;
+use hadr_core::engine::core::Lifecycle;
+use hadr_core::engine::encoded_event::Stamped;
+use hadr_core::engine::time::{SimDuration, SimTime};
+use hadr_core::history::ServiceName;
+use hadr_core::model::Arrival;
+use hadr_faults::{End, InjectionOutcome, Kind, SkipReason, When};
+use hadr_measure::{Loss, Measured};
+use hadr_oracle::Gap;
+
+use super::critical_path::PathAnalyser;
+use super::objectives::Objectives;
+use super::record::{
+    COMMAND_FAILED, CUT_SHORT, ExitRecord, FailoverRecord, FaultRecord, MessageCountRow,
+    NOT_YET_UP, Phase, Record, ResourceRecord, ServiceRecord, TOO_LATE, TimelineLine, Weight,
+};
+use super::session::Session;
+use super::trace::Trace;
+
+/// A Poisson gap exceeds this multiple of its mean with a probability of about 2 in a billion.
+const MEAN_GAPS_MAX: u64 = 20;
+
+/// A finished run with its optional history and trace.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Watched {
+    /// The result of the run.
+    pub record: Record,
+    /// Empty unless the history was requested.
+    pub history: Vec<Stamped>,
+    /// Ends before the audit unless the audit was also requested.
+    pub trace: Option<Trace>,
+}
+
+impl Session {
+    /// Runs to the end, audits the writes and returns the result.
+    pub fn finish(self) -> Record {
+        self.finish_watched().record
+    }
+
+    /// Like [`Self::finish`], but also returns any requested history and trace.
+    pub fn finish_watched(mut self) -> Watched {
+        self.advance_to_end();
+        let end = self.now();
+        // Extract critical paths first, so that they exclude the audit's events.
+        let before = self.measures.clone().finish(end);
+        let mut by_service = self.recovery_phases(&before);
+        let holders = self.holders(hadr_core::history::Role::Active);
+        let active_at_end = holders.into_iter().map(str::to_string).collect();
+        let pending_command = self.injector.unfinished_command(&self.world);
+        let has_failed =
+            self.event_times.commands_failed == Some(true) && self.scenario.finding.is_none();
+        let before_audit = (self.watch.trace && !self.watch.audit).then(|| self.clone());
+        if !self.scenario.loads.is_empty() && self.world.limit_hit().is_none() {
+            self.audit();
+        }
+        self.inspect();
+        let mut record = self.record(end, before);
+        record.active_at_end = active_at_end;
+        record.gaps.extend(pending_command.map(|what| Gap::Unseen { what }));
+        if has_failed
+            && !record.faults.iter().any(FaultRecord::is_disruptive)
+            && record.had_no_impact()
+        {
+            record.gaps.push(Gap::Unseen { what: COMMAND_FAILED.to_string() });
+        }
+        for service in &mut record.services {
+            let (phases, gaps) = by_service.remove(&service.name).unwrap_or_default();
+            service.phases = phases;
+            record.gaps.extend(gaps);
+        }
+        let (violations, gaps) = Objectives::by(&self.scenario).of_run(&record);
+        record.violations.extend(violations);
+        record.gaps.extend(gaps);
+        let trace =
+            self.watch.trace.then(|| before_audit.as_ref().unwrap_or(&self).to_trace(&record));
+        if let Some(trace) = &trace {
+            record.led_to = trace.violation_causes(&record);
+        }
+        let history = if self.watch.history { self.history } else { Vec::new() };
+        Watched { record, history, trace }
+    }
+
+    /// Returns the recovery phases of each service's worst outage, and why any are incomplete.
+    fn recovery_phases(&self, measured: &Measured) -> OrdMap<String, (Vec<Phase>, Vec<Gap>)> {
+        let paths = PathAnalyser { world: &self.world, registry: &self.registry };
+        let services = self.names.services.iter().zip(&measured.services);
+        let by_service = services.map(|(name, measure)| {
+            let mut gaps = Vec::new();
+            let phases = paths.phases(name, measure, &mut gaps);
+            (name.clone(), (phases, gaps))
+        });
+        by_service.collect()
+    }
+
+    /// `before` holds the measurements from before the audit, which contributes only data loss.
+    fn record(&mut self, end: SimTime, before: Measured) -> Record {
+        self.world.catch_up(); // Include fast-forwarded events in the counts.
+        let name = |process| self.world.process_name(process).to_string();
+        let measured = self.measures.clone().finish(end);
+        let (violations, mut gaps) = self.oracle.clone().finish(end);
+        if let Some(limit) = self.world.limit_hit() {
+            gaps.insert(
+                0,
+                Gap::Unseen { what: format!("the run was aborted at a limit: {limit}") },
+            );
+        }
+        let faults = self.fault_records(end, &mut gaps);
+        // A fault near the horizon may cause an outage that has not started yet, so the run must
+        // not pass.
+        let disruptive = faults.iter().filter(|fault| fault.kind != Kind::Supervise.name());
+        let is_late = |at| end < at + self.scenario.run.stability;
+        if self.horizon() <= end
+            && disruptive.filter_map(|fault| fault.at).any(is_late)
+            && !before.services.iter().any(|service| service.rto.censored())
+        {
+            gaps.push(Gap::Unseen { what: CUT_SHORT.to_string() });
+        }
+        let failovers = before.failovers.iter().map(|found| FailoverRecord {
+            resource: self.names.resources[found.resource.0 as usize].clone(),
+            from: name(found.from),
+            to: name(found.to),
+            at: found.at,
+        });
+        let failovers = failovers.collect();
+        let exits = self.transitions.iter().filter(|transition| transition.at <= end).filter_map(
+            |transition| {
+                let Lifecycle::Exited(reason) = transition.life else { return None };
+                let (process, reason) = (name(transition.process), reason.to_string());
+                Some(ExitRecord { process, at: transition.at, reason })
+            },
+        );
+        let exits = exits.collect();
+        let mut split_brain: Vec<ResourceRecord> = Vec::new();
+        let resources = self.names.resources.iter().zip(&self.names.owners);
+        let mut diverged_services = Vec::new();
+        let both = before.split_brain.into_iter().zip(&measured.split_brain);
+        for ((resource, owner), (found, audited)) in resources.zip(both) {
+            let mut services = self.registry.reached_from(owner);
+            services.retain(|service| self.names.services.iter().any(|name| name == service));
+            let deposed_served_audit =
+                found.dual_is_open && found.stale_reads < audited.stale_reads;
+            if 0 < found.conflicting_writes && deposed_served_audit {
+                diverged_services.extend_from_slice(&services);
+            }
+            let services = services.into_iter().map(str::to_string).collect();
+            split_brain.push(ResourceRecord { resource: resource.clone(), services, found });
+        }
+        split_brain.sort_by(|one, other| one.resource.cmp(&other.resource));
+        let mut services: Vec<ServiceRecord> = Vec::new();
+        let zero = SimTime::START + self.scenario.run.warm_up;
+        let no_requests =
+            |name| format!("{name} received no requests; increase its rate or run.horizon");
+        gaps.extend(self.idle_services().map(|name| Gap::Unseen { what: no_requests(name) }));
+        let first_fault = faults.iter().filter_map(|fault| fault.at).filter(|at| zero <= *at).min();
+        let all = (0..).map(ServiceName).zip(self.names.services.iter().zip(measured.services));
+        for (at, (service, mut measure)) in all.filter(|(_, (_, measure))| 0 < measure.requests()) {
+            let onset = measure
+                .worst
+                .map(|worst| measure.outages[worst])
+                .map(|outage| outage.onset.max(outage.from));
+            let was_warm = self.measures.was_warm(at);
+            let was_cold = onset.is_some() && !was_warm;
+            let began_late = first_fault.is_some_and(|fault| self.began_late(at, fault));
+            if was_cold && onset < first_fault || !was_warm && began_late {
+                gaps.push(Gap::Unseen { what: format!("{service} {NOT_YET_UP}") });
+            } else if was_cold && first_fault.is_none() && measure.acked == 0 {
+                gaps.push(Gap::Unseen { what: format!("{service} never served a request") });
+            }
+            if let Some(loss) = measure.loss.as_ref().filter(|loss| loss.unaudited != 0) {
+                let (service, unaudited) = (service.clone(), loss.unaudited);
+                gaps.push(Gap::AuditIncomplete { service, unaudited });
+            }
+            if diverged_services.contains(&service.as_str()) {
+                measure.loss = measure.loss.map(Loss::of_one_side);
+            }
+            let phases = Vec::new();
+            services.push(ServiceRecord { name: service.clone(), measure, phases });
+        }
+        services.sort_by(|one, other| one.name.cmp(&other.name));
+        let message_counts = self.world.message_counts();
+        let mut message_counts: Vec<MessageCountRow> = message_counts
+            .iter()
+            .map(|row| MessageCountRow {
+                kind: format!("{}.{}", row.interface, row.kind),
+                from: name(row.from),
+                to: name(row.to),
+                count: row.count,
+                bytes: row.bytes,
+            })
+            .collect();
+        // The sort is stable, so ties stay ordered by process pair.
+        message_counts.sort_by_key(|row| std::cmp::Reverse(row.count));
+        let mut timeline = self.timeline.clone().into_lines();
+        for service in &services {
+            timeline.extend(service_lines(service, &faults));
+        }
+        timeline.retain(|line| line.at <= end); // Exclude the audit.
+        timeline.sort_by_key(|line| line.at);
+        Record {
+            scenario: self.scenario.name.clone(),
+            seed: self.seed,
+            lineage: self.lineage.texts(),
+            digest: self.digest(),
+            history_digest: self.history_digest(),
+            events: self.events(),
+            ended_at: end,
+            faults,
+            services,
+            split_brain,
+            failovers,
+            active_at_onset: self.event_times.active_at_onset().to_vec(),
+            active_at_end: Vec::new(), // Set by the caller, from before the audit.
+            exits,
+            moments: self.event_times.records(end, &self.registry),
+            violations,
+            gaps,
+            // Set by the caller, which knows the scenario's path.
+            reproduce: String::new(),
+            timeline,
+            led_to: Vec::new(), // Set from the trace.
+            census: message_counts,
+            reached: self.sometimes.reached.clone(),
+        }
+    }
+
+    /// Whether the first request came after the fault and later than the load's rate explains.
+    /// Client setup, such as creating ZooKeeper nodes, is not a request, so a stall there shows no
+    /// outage.
+    fn began_late(&self, service: ServiceName, fault: SimTime) -> bool {
+        let Some(first_request) = self.measures.first_request_at(service).filter(|at| fault < *at)
+        else {
+            return false;
+        };
+        let waited = first_request.since(SimTime::START + self.scenario.run.warm_up);
+        let name = &self.names.services[service.0 as usize];
+        let mut loads = self.scenario.loads.iter().filter(|load| load.service == *name);
+        self.scenario.run.noticeable < waited
+            && loads.any(|load| {
+                let (Arrival::Open { mean_gap: gap } | Arrival::Closed { pace: gap }) =
+                    load.arrival;
+                gap < waited.scaled(1, MEAN_GAPS_MAX)
+            })
+    }
+
+    fn fault_records(&self, end: SimTime, gaps: &mut Vec<Gap>) -> Vec<FaultRecord> {
+        let mut records = Vec::new();
+        for (injection, fault) in self.injector.outcomes().into_iter().zip(self.injector.faults()) {
+            let kind = fault.kind.name().to_string();
+            let mut skipped = |reason: &str| {
+                gaps.push(Gap::FaultNeverStruck {
+                    index: injection.fault,
+                    why: reason.to_string(),
+                });
+                let (kind, target) = (kind.clone(), fault.target.of.phrase());
+                FaultRecord { at: None, kind, target, until: None }
+            };
+            let is_overdue = |at| {
+                let End::On(when) = &fault.until else { return false };
+                let zero = SimTime::START + self.scenario.run.warm_up;
+                super::injector::needs_duration(&fault.kind)
+                    && when.window.before.is_some_and(|end| zero + end <= at)
+            };
+            let record = match injection.fate {
+                // Injected during the audit, when there was no load.
+                InjectionOutcome::Struck { at, .. } if end < at => skipped(TOO_LATE),
+                InjectionOutcome::Struck { at, until, .. }
+                    if until == Some(at) && is_overdue(at) =>
+                {
+                    skipped("it was scheduled after its own end (jitter does not shift `before`)")
+                }
+                InjectionOutcome::NeverStruck(SkipReason::NoTrigger)
+                    if fault.when == When::at(fault.when.after) =>
+                {
+                    skipped(TOO_LATE)
+                }
+                InjectionOutcome::Struck { at, processes, hosts, until } => {
+                    let processes =
+                        processes.iter().map(|process| self.world.process_name(*process));
+                    let hosts = hosts.iter().map(|host| self.world.host_name(*host));
+                    let target = processes.chain(hosts).collect::<Vec<_>>().join(" ");
+                    FaultRecord { at: Some(at), kind, target, until }
+                }
+                InjectionOutcome::NeverStruck(reason) => skipped(SkipReason::phrase(reason)),
+            };
+            records.push(record);
+        }
+        records
+    }
+}
+
+fn service_lines(service: &ServiceRecord, faults: &[FaultRecord]) -> Vec<TimelineLine> {
+    let mut lines = Vec::new();
+    let mut continues = false;
+    for outage in &service.measure.outages {
+        let mut line = |at, what: String| {
+            let event = outage.ended_by.unwrap_or_default();
+            let (who, weight) = (service.name.clone(), Weight::Alarm);
+            lines.push(TimelineLine { at, event, who, what, weight });
+        };
+        if !continues {
+            line(outage.from, "outage started: requests fail or hang".to_string());
+        }
+        // Nothing was served afterwards, so the next outage continues this one.
+        continues = outage.ended_by.is_none();
+        if !outage.rto.censored() && !continues {
+            // Round to the nearest millisecond.
+            let after = outage.rto.span() + SimDuration::from_micros(500);
+            let minutes = (after.as_millis() + 30_000) / 60_000;
+            let after = match after.as_millis() / 1_000 {
+                0..600 => format!("{} s", SimDuration::from_millis(after.as_millis())),
+                600..7_200 => format!("{minutes} min"),
+                7_200.. => format!("{} h {} min", minutes / 60, minutes % 60),
+            };
+            let first_fault = faults.iter().filter_map(|fault| fault.at).min();
+            let what = match first_fault {
+                Some(at) if at <= outage.onset => "the fault",
+                Some(_) | None if outage.onset < outage.from => "run.measure_from",
+                Some(_) | None => "the outage started (no fault)",
+            };
+            let ends = outage.failed_by.map_or("recovered", |_| "last request failed");
+            line(outage.to, format!("{ends} {after} after {what}"));
+        }
+    }
+    lines
+}

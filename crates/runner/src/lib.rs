@@ -1,0 +1,38 @@
+//! Assembles and runs a single simulation.
+//!
+//! `Session` opens, advances, forks and finishes a run, much like madsim's runtime handle. This
+//! module does no I/O.
+
+mod assemble;
+mod claims;
+mod compat;
+pub mod coverage;
+mod critical_path;
+mod event_text;
+mod event_times;
+mod finish;
+mod injector;
+pub mod lineage;
+pub mod objectives;
+pub mod piped;
+pub mod record;
+#[cfg(any(test, feature = "test-support"))]
+pub mod sample;
+pub mod search;
+pub mod session;
+mod shared_prefix;
+mod targets;
+mod timeline;
+pub mod trace;
+pub mod warm;
+
+pub use assemble::check_commands;
+pub use finish::Watched;
+pub use lineage::Lineage;
+pub use record::Record;
+pub use search::CheckedRun;
+pub use session::{Session, Watch};
+pub use shared_prefix::SharedPrefix;
+pub use trace::Trace;
+
+pub use crate::piped::ProgramFailed;

@@ -1,0 +1,495 @@
+//! Evaluates a scenario's service level objectives against finished runs.
+//!
+//! A per-run bound is checked on each run. For a design, a bound on a statistic is met if the whole
+//! 95 % interval satisfies it, missed if none of the interval does, and otherwise inconclusive. For
+//! a fixed sample, such as one run or a test, the sample statistic is used directly.
+//!
+//! A missing measurement is inconclusive, as is a loss count from an incomplete audit. A censored
+//! duration or RPO exceeds every bound.
+
+use std::cmp::Ordering;
+
+use hadr_core::engine::time::{SimDuration, SimTime};
+use hadr_measure::mean::Mean;
+use hadr_measure::quantile::{Level, is_beyond, quantile};
+use hadr_measure::{Loss, Rto};
+use hadr_scenario::Scenario;
+use hadr_scenario::model::{Bound, Measure, Objective, Statistic};
+
+use super::record::{Gap, Record, ServiceRecord, Violation};
+
+/// The property name reported for a missed objective.
+pub const PROPERTY: &str = "objective";
+
+/// Smaller samples may be identical by chance, giving an interval of zero width.
+const MEAN_RUNS_MIN: usize = 30;
+
+/// The objectives of a scenario.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Objectives {
+    /// In file order.
+    pub objectives: Vec<Objective>,
+    /// The default service for objectives that name none. Loss objectives then cover all services.
+    pub service: String,
+}
+
+impl Objectives {
+    /// Reads a scenario's objectives. The default service is that of its first load.
+    pub fn by(scenario: &Scenario) -> Objectives {
+        let service = scenario.loads.first().map_or("", |load| load.service.as_str());
+        Objectives { objectives: scenario.objectives.clone(), service: service.to_owned() }
+    }
+
+    /// Checks the per-run bounds. Returns the missed and the inconclusive ones.
+    pub fn of_run(&self, record: &Record) -> (Vec<Violation>, Vec<Gap>) {
+        let each =
+            self.objectives.iter().filter(|objective| objective.statistic == Statistic::Each);
+        self.evaluate_all(each, std::slice::from_ref(record), Scope::Sample)
+    }
+
+    /// Checks bounds on statistics against this exact sample, without confidence intervals.
+    pub fn of_sample(&self, records: &[Record]) -> (Vec<Violation>, Vec<Gap>) {
+        let statistics =
+            self.objectives.iter().filter(|objective| objective.statistic != Statistic::Each);
+        self.evaluate_all(statistics, records, Scope::Sample)
+    }
+
+    /// Checks all bounds for the design that these runs sample. Returns the missed and the
+    /// inconclusive ones.
+    pub fn of_design(&self, records: &[Record]) -> (Vec<Violation>, Vec<Gap>) {
+        self.evaluate_all(self.objectives.iter(), records, Scope::Design)
+    }
+
+    /// Returns the per-run bounds that are inconclusive for these runs.
+    pub fn inconclusive_bounds(&self, records: &[Record]) -> Vec<Gap> {
+        let each =
+            self.objectives.iter().filter(|objective| objective.statistic == Statistic::Each);
+        self.evaluate_all(each, records, Scope::Sample).1
+    }
+
+    fn evaluate_all<'a>(
+        &self,
+        objectives: impl Iterator<Item = &'a Objective>,
+        records: &[Record],
+        scope: Scope,
+    ) -> (Vec<Violation>, Vec<Gap>) {
+        let (mut violations, mut gaps) = (Vec::new(), Vec::new());
+        for objective in objectives {
+            match evaluate(objective, &self.service, records, scope) {
+                Evaluation::Met => {}
+                Evaluation::Missed { value, at } => violations.push(Violation {
+                    property: PROPERTY,
+                    at,
+                    claim: format!(
+                        "{}: measured {}",
+                        objective.text,
+                        format_value(objective.measure, value)
+                    ),
+                    evidence: vec![],
+                }),
+                Evaluation::Inconclusive(reason) => {
+                    gaps.push(Gap::Unseen { what: format!("{}: {reason}", objective.text) });
+                }
+            }
+        }
+        (violations, gaps)
+    }
+}
+
+/// Whether a statistic describes the sample itself or estimates the design.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Scope {
+    Sample,
+    Design,
+}
+
+enum Evaluation {
+    Met,
+    Missed { value: Option<u64>, at: SimTime },
+    Inconclusive(&'static str),
+}
+
+fn evaluate(
+    objective: &Objective,
+    default_service: &str,
+    records: &[Record],
+    scope: Scope,
+) -> Evaluation {
+    let Objective { measure, bound, statistic, .. } = *objective;
+    let seen = |record| Some((value(record, objective, default_service)?, record));
+    let mut runs: Vec<_> = records.iter().filter_map(seen).collect();
+    // Ascending, with censored values last.
+    runs.sort_by_key(|(value, _)| (value.is_none(), *value));
+    let Some(longest) = runs.last() else {
+        return Evaluation::Inconclusive("no run produced this measurement");
+    };
+    let values: Vec<Option<u64>> = runs.iter().map(|(value, _)| *value).collect();
+    let ((value, record), is_conclusive) = match statistic {
+        Statistic::Each => {
+            (*runs.iter().rfind(|(value, _)| !bound.holds(*value)).unwrap_or(longest), true)
+        }
+        Statistic::Mean => {
+            let (mean, is_conclusive) = mean(&values, bound);
+            ((mean, runs[0].1), is_conclusive)
+        }
+        Statistic::Quantile(thousandths) => {
+            let level = Level::thousandths(thousandths);
+            (runs[level.rank(runs.len())], is_quantile_conclusive(&values, level, bound))
+        }
+    };
+    let is_loss = matches!(measure, Measure::LostAcked | Measure::LostBytes | Measure::HalfThere);
+    let mut losses = records.iter().flat_map(|record| &record.services);
+    let unaudited = |service: &ServiceRecord| {
+        applies_to(objective, service)
+            && service.measure.loss.is_some_and(|loss| loss.rpo.is_none())
+    };
+    let is_cut_short =
+        |service: &ServiceRecord| is_lower_bound(objective, default_service, service);
+    let is_ageless = |service: &ServiceRecord| {
+        let is_beyond = |loss: Loss| !bound.holds(Some(loss.span().as_nanos()));
+        let has_uncounted_loss = service
+            .measure
+            .loss
+            .is_some_and(|loss| loss.is_ageless() || !loss.later.is_zero() && is_beyond(loss));
+        measure == Measure::Rpo && applies_to(objective, service) && has_uncounted_loss
+    };
+    let is_split = |service: &ServiceRecord| {
+        measure == Measure::Rto
+            && service.name == objective.service.as_deref().unwrap_or(default_service)
+            && service.measure.merged_rto().is_some_and(|span| !bound.holds(Some(span.as_nanos())))
+    };
+    match bound.holds(value) {
+        _ if scope == Scope::Design && !is_conclusive => Evaluation::Inconclusive("too few runs"),
+        false => Evaluation::Missed { value, at: record.ended_at },
+        true if is_loss && bound.high.is_some() && losses.any(unaudited) => {
+            Evaluation::Inconclusive("some acknowledged writes could not be read back")
+        }
+        true if scope == Scope::Design && records.iter().any(Record::faults_were_ineffective) => {
+            Evaluation::Inconclusive(
+                "in some runs faults were skipped or mistimed, or operator commands failed",
+            )
+        }
+        true if may_exceed(objective, is_cut_short, &runs, scope) => Evaluation::Inconclusive(
+            "the value is only a lower bound; a longer run would measure more",
+        ),
+        true if may_exceed(objective, is_split, &runs, scope) => Evaluation::Inconclusive(
+            "no request succeeded between two outages; increase the request rate or run.stability",
+        ),
+        true if scope == Scope::Design
+            && may_exceed(
+                objective,
+                |service| is_cut_short(service) || is_ageless(service),
+                &runs,
+                scope,
+            ) =>
+        {
+            Evaluation::Inconclusive(
+                "writes made after the fault were lost, which RPO does not count; see lost_acked",
+            )
+        }
+        true => Evaluation::Met,
+    }
+}
+
+fn applies_to(objective: &Objective, service: &ServiceRecord) -> bool {
+    objective.service.as_ref().is_none_or(|name| *name == service.name)
+}
+
+/// Whether an upper bound could be missed, given that some runs understate their value.
+fn may_exceed(
+    objective: &Objective,
+    understates: impl Fn(&ServiceRecord) -> bool,
+    runs: &[(Option<u64>, &Record)],
+    scope: Scope,
+) -> bool {
+    if objective.bound.high.is_none() {
+        return false;
+    }
+    let is_exact = |run: &Record| !run.services.iter().any(&understates);
+    let Statistic::Quantile(thousandths) = objective.statistic else {
+        return !runs.iter().all(|(_, run)| is_exact(run));
+    };
+    let exact = runs.iter().filter(|(_, run)| is_exact(run));
+    let mut at_most: Vec<Option<u64>> = exact.map(|(value, _)| *value).collect();
+    at_most.resize(runs.len(), None);
+    let level = Level::thousandths(thousandths);
+    !objective.bound.holds(at_most[level.rank(runs.len())])
+        || scope == Scope::Design && !is_quantile_conclusive(&at_most, level, objective.bound)
+}
+
+/// Whether the value is limited by the run's length: the service never recovered, or the loss
+/// reaches back to the first write.
+fn is_lower_bound(objective: &Objective, default_service: &str, service: &ServiceRecord) -> bool {
+    if objective.measure == Measure::Rpo {
+        return applies_to(objective, service)
+            && service.measure.loss.is_some_and(|loss| loss.rpo_at_least);
+    }
+    matches!(
+        objective.measure,
+        Measure::Unavailable | Measure::AckGap | Measure::Failed | Measure::Unknown
+    ) && service.name == objective.service.as_deref().unwrap_or(default_service)
+        && service.measure.rto.censored()
+}
+
+/// Returns whether the value is below, within or above the bound.
+fn side(bound: Bound, value: Option<u64>) -> Ordering {
+    match value {
+        _ if bound.holds(value) => Ordering::Equal,
+        Some(value) if value < bound.low => Ordering::Less,
+        Some(_) | None => Ordering::Greater,
+    }
+}
+
+/// Whether the quantile's position relative to `bound` is statistically conclusive.
+fn is_quantile_conclusive(sorted: &[Option<u64>], level: Level, bound: Bound) -> bool {
+    let sides: Vec<Ordering> = sorted.iter().map(|value| side(bound, *value)).collect();
+    quantile(&sides, level).is_some_and(|found| found.lower == found.upper)
+        || is_beyond(sides.len(), level, sides.iter().filter(|side| side.is_gt()).count())
+}
+
+/// Returns the mean and whether its position relative to `bound` is statistically conclusive.
+#[expect(
+    clippy::cast_precision_loss,
+    clippy::cast_possible_truncation,
+    clippy::cast_sign_loss,
+    reason = "the width of an interval"
+)]
+fn mean(values: &[Option<u64>], bound: Bound) -> (Option<u64>, bool) {
+    let Some(values) = values.iter().copied().collect::<Option<Vec<u64>>>() else {
+        return (None, true);
+    };
+    let sum: u128 = values.iter().copied().map(u128::from).sum();
+    let mean = u64::try_from(sum / values.len() as u128).unwrap_or(u64::MAX);
+    let floats: Vec<f64> = values.iter().map(|value| *value as f64).collect();
+    let width = Mean::of(&floats).give_or_take as u64;
+    let [lower, upper] = [mean.saturating_sub(width), mean.saturating_add(width)];
+    let is_conclusive = side(bound, Some(lower)) == side(bound, Some(upper));
+    (Some(mean), is_conclusive && MEAN_RUNS_MIN <= values.len())
+}
+
+/// Returns the objective's measure, with durations in nanoseconds. `None` is unmeasured and
+/// `Some(None)` is censored.
+fn value(record: &Record, objective: &Objective, first: &str) -> Option<Option<u64>> {
+    let named =
+        |service: &&ServiceRecord| service.name == objective.service.as_deref().unwrap_or(first);
+    let service = record.services.iter().find(named).map(|service| &service.measure);
+    if objective.service.is_some() && service.is_none() {
+        return None;
+    }
+    let about = record.services.iter().filter(|service| applies_to(objective, service));
+    let losses = about.filter_map(|service| service.measure.loss);
+    let lost = |of: fn(Loss) -> u64| losses.clone().map(of).reduce(u64::saturating_add).map(Some);
+    let found = || record.split_brain.iter().map(|resource| &resource.found);
+    let span = |span: Option<SimDuration>| Some(span.map(|duration| duration.as_nanos()));
+    let sum = |values: &mut dyn Iterator<Item = u64>| Some(Some(values.sum()));
+    match objective.measure {
+        Measure::Rto => match service?.rto {
+            Rto::Lasted(lasted) => span(Some(lasted)),
+            Rto::LongerThan(_) => Some(None),
+        },
+        Measure::RtoFirst => match (service?.rto_first, service?.worst) {
+            (None, None) => Some(Some(0)),
+            (first, _) => span(first),
+        },
+        Measure::AckGap => span(service?.ack_gap),
+        Measure::Staleness => span(Some(service?.staleness?)),
+        Measure::Unavailable => span(Some(service?.unavailable)),
+        Measure::Rpo => span(losses.map(|loss| loss.rpo).max_by_key(|rpo| (rpo.is_none(), *rpo))?),
+        Measure::LostAcked => lost(|loss| loss.lost_ops),
+        Measure::LostBytes => lost(|loss| loss.lost_bytes),
+        Measure::HalfThere => lost(|loss| loss.halves),
+        Measure::Failed => Some(Some(service?.failed)),
+        Measure::Unknown => Some(Some(service?.unknown)),
+        Measure::Outages => Some(Some(service?.outages.len() as u64)),
+        Measure::Failovers => Some(Some(record.failovers.len() as u64)),
+        Measure::SplitBrain => {
+            Some(Some(found().map(|brain| u64::from(brain.grade())).max().unwrap_or(0)))
+        }
+        Measure::DualBelief if found().any(|brain| brain.dual_is_open) => Some(None),
+        Measure::DualBelief => {
+            span(Some(found().map(|brain| brain.dual_belief).max().unwrap_or_default()))
+        }
+        Measure::StaleReads => sum(&mut found().map(|brain| brain.stale_reads)),
+        Measure::ConflictingWrites => sum(&mut found().map(|brain| brain.conflicting_writes)),
+    }
+}
+
+fn format_value(measure: Measure, value: Option<u64>) -> String {
+    let Some(value) = value else { return "no value (the run ended first)".to_owned() };
+    match measure {
+        Measure::Rto
+        | Measure::RtoFirst
+        | Measure::AckGap
+        | Measure::Staleness
+        | Measure::Unavailable
+        | Measure::Rpo
+        | Measure::DualBelief => {
+            format!("{} s", SimDuration::from_nanos(value))
+        }
+        Measure::LostAcked
+        | Measure::LostBytes
+        | Measure::HalfThere
+        | Measure::Failed
+        | Measure::Unknown
+        | Measure::Outages
+        | Measure::Failovers
+        | Measure::SplitBrain
+        | Measure::StaleReads
+        | Measure::ConflictingWrites => value.to_string(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::sample;
+
+    fn objective(measure: Measure, statistic: Statistic, high: u64) -> Objective {
+        let bound = Bound { low: 0, high: Some(high) };
+        Objective { text: "bound".into(), service: None, measure, statistic, bound }
+    }
+
+    fn with_rto(rto: Rto) -> Record {
+        let mut record = sample::record();
+        record.services[1].measure.outages.clear();
+        record.services[1].measure.rto = rto;
+        record
+    }
+
+    fn objectives(objective: Objective) -> Objectives {
+        Objectives { objectives: vec![objective], service: "hdfs-meta-write".to_owned() }
+    }
+
+    #[test]
+    fn dual_active_time_is_not_summed_over_resources() {
+        let mut record = sample::record();
+        let dual = objective(Measure::DualBelief, Statistic::Each, 0);
+        let alone = value(&record, &dual, "");
+        record.split_brain.extend_from_within(..);
+        assert!(Some(Some(0)) < alone && alone == value(&record, &dual, ""));
+    }
+
+    /// Returns the numbers of missed and inconclusive objectives.
+    fn count_results(objective: Objective, records: &[Record]) -> (usize, usize) {
+        let (missed, open) = objectives(objective).of_design(records);
+        (missed.len(), open.len())
+    }
+
+    #[test]
+    fn single_run_statistic_equals_its_value() {
+        let run = [sample::record()]; // its RTO is 2.531 s
+        for statistic in [Statistic::Each, Statistic::Mean, Statistic::Quantile(990)] {
+            let missed = |high| {
+                let objectives = objectives(objective(Measure::Rto, statistic, high));
+                objectives.of_run(&run[0]).0.len() + objectives.of_sample(&run).0.len()
+            };
+            assert_eq!([2_531_000_000, 2_530_999_999].map(missed), [0, 1]);
+        }
+        assert_eq!(count_results(objective(Measure::LostAcked, Statistic::Each, 0), &run), (1, 0));
+        assert_eq!(count_results(objective(Measure::SplitBrain, Statistic::Each, 3), &run), (0, 0));
+    }
+
+    #[test]
+    fn censored_run_misses_bound_and_small_sample_is_inconclusive() {
+        let second = SimDuration::from_secs(1);
+        let mut runs = vec![with_rto(Rto::Lasted(second)); 20];
+        let p95 = || objective(Measure::Rto, Statistic::Quantile(950), 2_000_000_000);
+        assert_eq!(count_results(p95(), &runs[..1]), (0, 1), "too few runs");
+        assert_eq!(count_results(p95(), &runs), (0, 1), "too few runs");
+        runs.resize(200, with_rto(Rto::Lasted(second)));
+        assert_eq!(count_results(p95(), &runs), (0, 0));
+        runs[17] = with_rto(Rto::LongerThan(second));
+        assert_eq!(count_results(p95(), &runs), (0, 0));
+        assert_eq!(
+            count_results(objective(Measure::Rto, Statistic::Each, u64::MAX), &runs),
+            (1, 0)
+        );
+        assert_eq!(
+            count_results(objective(Measure::Rto, Statistic::Mean, u64::MAX), &runs),
+            (1, 0)
+        );
+    }
+
+    /// Runs of 1 to 100 s: the median lies above 41 s and at most at 61 s, the mean between 44.7
+    /// and 56.3 s.
+    #[test]
+    fn bound_inside_interval_is_inconclusive() {
+        let runs: Vec<_> =
+            (1..=100).map(|s| with_rto(Rto::Lasted(SimDuration::from_secs(s)))).collect();
+        let within = |statistic, runs: &[Record], s: u64| {
+            count_results(objective(Measure::Rto, statistic, s * 1_000_000_000), runs)
+        };
+        let [missed, open, kept] = [(1, 0), (0, 1), (0, 0)];
+        let median = [41, 42, 60, 61].map(|s| within(Statistic::Quantile(500), &runs, s));
+        assert_eq!(median, [missed, open, open, kept]);
+        let mean = [44, 45, 56, 57].map(|s| within(Statistic::Mean, &runs, s));
+        assert_eq!(mean, [missed, open, open, kept]);
+        assert_eq!(within(Statistic::Mean, &runs[..29], 100), open);
+        let of_twenty = [16, 17].map(|s| within(Statistic::Quantile(950), &runs[..20], s));
+        assert_eq!(of_twenty, [missed, open]);
+    }
+
+    #[test]
+    fn lower_bound_value_is_inconclusive() {
+        let under = |measure, run: &Record| {
+            count_results(objective(measure, Statistic::Each, u64::MAX), std::slice::from_ref(run))
+        };
+        let mut run = with_rto(Rto::LongerThan(SimDuration::from_secs(80)));
+        assert_eq!(under(Measure::Unavailable, &run), (0, 1));
+        assert_eq!(under(Measure::Failed, &run), (0, 1));
+        let alone =
+            objectives(objective(Measure::Unavailable, Statistic::Each, u64::MAX)).of_run(&run);
+        assert_eq!(alone.1.len(), 1);
+        let median = |never: usize| {
+            let mut runs = vec![run.clone(); never];
+            runs.resize(100, with_rto(Rto::Lasted(SimDuration::from_secs(1))));
+            count_results(
+                objective(Measure::Unavailable, Statistic::Quantile(500), u64::MAX),
+                &runs,
+            )
+        };
+        assert_eq!([10, 45, 60].map(median), [(0, 0), (0, 1), (0, 1)]);
+        assert_eq!(under(Measure::Rpo, &run), (0, 0));
+        run.services[1].measure.loss.as_mut().expect("it writes").rpo_at_least = true;
+        assert_eq!(under(Measure::Rpo, &run), (0, 1));
+    }
+
+    #[test]
+    fn post_fault_loss_makes_rpo_bound_inconclusive() {
+        let losing = |lost_ops| {
+            let mut run = sample::record();
+            let loss = run.services[1].measure.loss.as_mut().expect("it writes");
+            (loss.lost_ops, loss.rpo) = (lost_ops, Some(SimDuration::ZERO));
+            run
+        };
+        let none =
+            |statistic, runs: &[Record]| count_results(objective(Measure::Rpo, statistic, 0), runs);
+        assert_eq!([0, 44].map(|lost| none(Statistic::Each, &[losing(lost)])), [(0, 0), (0, 1)]);
+        let median = |count: usize| {
+            let mut runs = vec![losing(44); count];
+            runs.resize(100, losing(0));
+            none(Statistic::Quantile(500), &runs)
+        };
+        assert_eq!([10, 60].map(median), [(0, 0), (0, 1)]);
+        // One lost write predates the fault.
+        let mut run = [losing(44)];
+        let loss = run[0].services[1].measure.loss.as_mut().expect("it writes");
+        (loss.rpo, loss.later) = (Some(SimDuration::from_nanos(1)), SimDuration::from_nanos(5));
+        let at_most = |ns| count_results(objective(Measure::Rpo, Statistic::Each, ns), &run);
+        assert_eq!([2, 6].map(at_most), [(0, 1), (0, 0)]);
+    }
+
+    #[test]
+    fn unaudited_writes_make_loss_bound_inconclusive() {
+        let mut run = sample::record();
+        let loss = run.services[1].measure.loss.as_mut().expect("it writes");
+        (loss.lost_ops, loss.unaudited, loss.rpo) = (2, 400, None);
+        let run = [run];
+        let at_most =
+            |lost| count_results(objective(Measure::LostAcked, Statistic::Each, lost), &run);
+        assert_eq!([1, 2].map(at_most), [(1, 0), (0, 1)]);
+        let absent = Some("kudu-upsert".to_owned());
+        let absent = Objective { service: absent, ..objective(Measure::Rto, Statistic::Each, 1) };
+        assert_eq!(count_results(absent, &run), (0, 1));
+    }
+}

@@ -1,0 +1,281 @@
+//! The result of a run (`hadr.run/1`) as plain data, with names instead of IDs. `hadr run` prints
+//! it and campaigns aggregate it.
+
+use hadr_core::engine::id::EventId;
+use hadr_core::engine::time::{SimDuration, SimTime};
+pub use hadr_measure::{Loss, Occurrence, Outage, Rto, ServiceMeasure, SplitBrain};
+use hadr_oracle::sometimes::Reached;
+pub use hadr_oracle::{Gap, Verdict, Violation};
+
+pub use super::event_times::NTH_MAX;
+
+/// A finished run.
+#[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+pub struct Record {
+    /// The scenario's name.
+    pub scenario: String,
+    /// The seed of all randomness in the run.
+    pub seed: u64,
+    /// The run's forks as `EVENTS:BRANCH`, oldest first.
+    pub lineage: Vec<String>,
+    /// Digest of all engine events. Comparable only within one hadr version.
+    pub digest: u64,
+    /// Digest of the system-neutral history. This is the digest to cite.
+    pub history_digest: u64,
+    /// Events dispatched.
+    pub events: u64,
+    /// Simulated end time, excluding the audit.
+    pub ended_at: SimTime,
+    /// The faults of the plan, in its order.
+    pub faults: Vec<FaultRecord>,
+    /// The services, in order of their names.
+    pub services: Vec<ServiceRecord>,
+    /// The resources, in order of their names.
+    pub split_brain: Vec<ResourceRecord>,
+    /// In order of time.
+    pub failovers: Vec<FailoverRecord>,
+    /// The active processes when the first fault was injected.
+    pub active_at_onset: Vec<String>,
+    /// The active processes at the end of the run, before the audit.
+    pub active_at_end: Vec<String>,
+    /// Daemons that exited on their own, in time order.
+    pub exits: Vec<ExitRecord>,
+    /// The first [`NTH_MAX`] occurrences of each named event after the first fault, in time order.
+    pub moments: Vec<EventRecord>,
+    /// Properties and objectives that do not hold.
+    pub violations: Vec<Violation>,
+    /// Reasons why the result is inconclusive.
+    pub gaps: Vec<Gap>,
+    /// The command that repeats the run.
+    pub reproduce: String,
+    /// The human-readable timeline.
+    pub timeline: Vec<TimelineLine>,
+    /// The events that led to the first violation, without routine traffic. Empty unless the run
+    /// was traced.
+    pub led_to: Vec<TimelineLine>,
+    /// Message counts by kind and process pair, most frequent first. Empty unless requested.
+    pub census: Vec<MessageCountRow>,
+    /// The coverage goals reached. Not serialised.
+    #[serde(skip)]
+    pub reached: Reached,
+}
+
+/// Reported if the horizon is less than `stability` after a fault.
+pub(super) const CUT_SHORT: &str =
+    "the run ended too soon after the last fault; increase run.horizon";
+/// Follows the name of a service whose worst outage is its own startup.
+pub(super) const NOT_YET_UP: &str = "was not available before the fault; increase run.warm_up";
+/// Reported if the plan has only commands, and they failed with no client impact.
+pub(super) const COMMAND_FAILED: &str =
+    "the operator command failed, so its impact was not measured";
+/// Skip reason of a fault that was due after the horizon.
+pub(super) const TOO_LATE: &str = "it was scheduled after the end of the run";
+
+/// The same four messages as version 0.1.0 wrote them. Stored runs and shards contain these.
+mod v0_1 {
+    pub(super) const CUT_SHORT: &str = "what the last fault does: the run ended too soon after it";
+    pub(super) const NOT_YET_UP: &str = "was not up before the fault: lengthen run.warm_up";
+    pub(super) const COMMAND_FAILED: &str = "what the operator's command costs: it has failed";
+    pub(super) const TOO_LATE: &str = "it came after the run's end";
+}
+
+impl Record {
+    /// Describes runs for which [`Self::faults_were_ineffective`] is true.
+    pub const INEFFECTIVE_FAULTS: &str =
+        "faults were skipped or mistimed, or operator commands failed";
+
+    /// Whether the run did not test its planned failure, because the faults were skipped, came
+    /// before the service was up, or came too late to show an effect.
+    ///
+    /// Commands and supervisors may be mere setup, so they count only if there are no other faults.
+    pub fn faults_were_ineffective(&self) -> bool {
+        let is_untimely = |gap: &Gap| match gap {
+            Gap::Unseen { what } => {
+                [CUT_SHORT, COMMAND_FAILED, v0_1::CUT_SHORT, v0_1::COMMAND_FAILED]
+                    .contains(&&**what)
+                    || what.ends_with(v0_1::NOT_YET_UP)
+                    || what.ends_with(NOT_YET_UP)
+            }
+            Gap::FaultNeverStruck { why, .. } => why == TOO_LATE || why == v0_1::TOO_LATE,
+            Gap::CheckerGaveUp { .. } | Gap::AuditIncomplete { .. } => false,
+        };
+        if self.gaps.iter().any(is_untimely) {
+            return true;
+        }
+        let disruptive: Vec<_> = self.faults.iter().filter(|fault| fault.is_disruptive()).collect();
+        let planned = if disruptive.is_empty() { self.faults.iter().collect() } else { disruptive };
+        !planned.is_empty() && planned.iter().all(|fault| fault.at.is_none())
+    }
+
+    /// Whether the [faults were ineffective](Self::faults_were_ineffective) and no impact was
+    /// measured.
+    pub fn is_blank(&self) -> bool {
+        self.faults_were_ineffective() && self.had_no_impact()
+    }
+
+    pub(super) fn had_no_impact(&self) -> bool {
+        let is_unaffected = |ServiceRecord { measure, .. }: &ServiceRecord| {
+            measure.unavailable.is_zero()
+                && measure.rto == Rto::Lasted(SimDuration::ZERO)
+                && measure.loss.is_none_or(|loss| loss.lost_ops == 0)
+        };
+        self.services.iter().all(is_unaffected)
+            && self.split_brain.iter().all(|resource| resource.found.grade() == 0)
+    }
+
+    /// Returns the time of the first fault, excluding setup. Requires the timeline.
+    pub fn first_fault_at(&self) -> Option<SimTime> {
+        let first = self.timeline.iter().find(|line| line.weight == Weight::Fault);
+        first.map(|line| line.at)
+    }
+}
+
+/// The outcome of a planned fault.
+#[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+pub struct FaultRecord {
+    /// Injection time, or `None` if the fault was skipped.
+    pub at: Option<SimTime>,
+    /// For example `power-loss`.
+    pub kind: String,
+    /// The affected processes or hosts, or the intended target if skipped.
+    pub target: String,
+    /// When the fault healed, if it did.
+    pub until: Option<SimTime>,
+}
+
+impl FaultRecord {
+    pub(super) fn is_disruptive(&self) -> bool {
+        !["admin", "supervise"].contains(&self.kind.as_str())
+    }
+}
+
+/// The results of one service.
+#[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+pub struct ServiceRecord {
+    /// For example `hdfs-meta-write`.
+    pub name: String,
+    /// The measurements as seen by clients.
+    pub measure: ServiceMeasure,
+    /// The breakdown of the RTO along the critical path. Empty if there was no outage or it did not
+    /// end.
+    pub phases: Vec<Phase>,
+}
+
+/// A recovery phase on the critical path.
+#[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+pub struct Phase {
+    /// For example `detection`.
+    pub name: String,
+    /// The phase's duration.
+    pub span: SimDuration,
+    /// Time by cause (a timer, lock or link), largest first.
+    pub parts: Vec<(String, SimDuration)>,
+}
+
+/// The split-brain results of an exclusive resource.
+#[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+pub struct ResourceRecord {
+    /// For example `hdfs:ns1`.
+    pub resource: String,
+    /// The services that a split brain can affect.
+    pub services: Vec<String>,
+    /// The split-brain measurements.
+    pub found: SplitBrain,
+}
+
+/// A change of active node or leader.
+#[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+pub struct FailoverRecord {
+    pub resource: String,
+    /// The previous holder of the role.
+    pub from: String,
+    /// The new holder.
+    pub to: String,
+    pub at: SimTime,
+}
+
+/// A daemon that exited on its own.
+#[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+pub struct ExitRecord {
+    pub process: String,
+    pub at: SimTime,
+    /// The reason, as upstream would report it.
+    pub reason: String,
+}
+
+/// An occurrence of a named event, for comparing runs.
+#[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+pub struct EventRecord {
+    /// For example `zkfc/fenced`.
+    pub name: String,
+    pub at: SimTime,
+}
+
+/// A line of the human-readable timeline.
+#[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+pub struct TimelineLine {
+    pub at: SimTime,
+    /// The event ID, for `--trace` and evidence.
+    pub event: EventId,
+    /// The acting or affected process, host or service.
+    pub who: String,
+    /// The message.
+    pub what: String,
+    /// Importance, which determines how the line is displayed.
+    pub weight: Weight,
+}
+
+/// The importance of a timeline line.
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, serde::Serialize, serde::Deserialize,
+)]
+pub enum Weight {
+    /// A minor detail.
+    Detail,
+    /// A major protocol step.
+    Step,
+    /// A fault was injected or healed.
+    Fault,
+    /// An outage, a recovery or a violation.
+    Alarm,
+}
+
+/// The message count for one kind and process pair.
+#[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+pub struct MessageCountRow {
+    /// For example `QJournal.journal`.
+    pub kind: String,
+    pub from: String,
+    pub to: String,
+    pub count: u64,
+    /// Total size of the messages.
+    pub bytes: u64,
+}
+
+impl Record {
+    pub fn verdict(&self) -> Verdict {
+        Verdict::of(self.violations.clone(), self.gaps.clone())
+    }
+
+    /// Drops the timelines and message counts, which campaigns do not keep.
+    pub fn without_timeline(self) -> Record {
+        let (timeline, led_to, census) = (Vec::new(), Vec::new(), Vec::new());
+        Record { timeline, led_to, census, ..self }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::sample;
+
+    #[test]
+    fn recognizes_mistimed_faults_in_records_of_version_0_1() {
+        let with = |gaps| Record { gaps, ..sample::record() }.faults_were_ineffective();
+        assert!(!with(vec![]));
+        for what in [v0_1::CUT_SHORT, v0_1::COMMAND_FAILED, &format!("hdfs {}", v0_1::NOT_YET_UP)] {
+            assert!(with(vec![Gap::Unseen { what: what.to_owned() }]), "{what}");
+        }
+        assert!(with(vec![Gap::FaultNeverStruck { index: 0, why: v0_1::TOO_LATE.to_owned() }]));
+    }
+}

@@ -1,0 +1,89 @@
+//! Dispatches history events, in order, to the measures, oracle, coverage, triggers and timeline.
+
+use hadr_core::engine::encoded_event::Stamped;
+use hadr_core::engine::process::Tracepoint;
+use hadr_core::history::{HistoryEvent, kind};
+
+use super::Session;
+use crate::injector::FaultInjector;
+
+impl Session {
+    /// Dispatches all new history entries and returns whether there were any.
+    pub(super) fn dispatch_events(&mut self) -> bool {
+        let mut entries = std::mem::take(&mut self.event_buffer);
+        self.world.swap_history(&mut entries);
+        for entry in &entries {
+            match entry.note.kind {
+                kind::INVOKED => self.on_frequent::<{ kind::INVOKED }>(entry),
+                kind::DURABLE => self.on_frequent::<{ kind::DURABLE }>(entry),
+                kind::CONFIRMED => self.on_frequent::<{ kind::CONFIRMED }>(entry),
+                kind::ACKNOWLEDGED => self.on_frequent::<{ kind::ACKNOWLEDGED }>(entry),
+                kind::APPLIED => self.on_frequent::<{ kind::APPLIED }>(entry),
+                kind::ENDED => self.on_frequent::<{ kind::ENDED }>(entry),
+                _ => self.on_entry(entry),
+            }
+        }
+        let any = !entries.is_empty();
+        entries.clear();
+        self.event_buffer = entries;
+        any
+    }
+
+    /// Specialises dispatch for the event kinds that every write records, so that observers'
+    /// branches on the kind are compiled out.
+    #[inline(never)]
+    fn on_frequent<const KIND: u16>(&mut self, entry: &Stamped) {
+        assert!(entry.note.kind == KIND);
+        self.on_entry(entry);
+    }
+
+    #[inline(always)]
+    fn on_entry(&mut self, entry: &Stamped) {
+        let Some(event) = &HistoryEvent::read(&entry.note) else { return };
+        self.measures.observe(entry, event);
+        self.oracle.observe(entry, event);
+        self.sometimes.observe(entry.by, event);
+        if let Some(coverage) = &mut self.coverage {
+            coverage.observe(entry.at, entry.by, event);
+        }
+        if let HistoryEvent::Durable { .. } = event {
+            self.claims.on_stored(entry.by);
+        } else if FaultInjector::can_trigger(event) {
+            self.on_trigger_event(entry, event);
+        }
+        if self.watch.story {
+            self.timeline.history_event(entry, event, (&self.world, &self.names));
+        }
+        if self.watch.history || self.watch.trace {
+            self.history.push(*entry);
+        }
+    }
+
+    /// Handles an event that can fire a trigger.
+    #[inline(never)]
+    fn on_trigger_event(&mut self, entry: &Stamped, event: &HistoryEvent) {
+        // A trigger's selector must match the role just gained or just lost, so apply gains before
+        // it and losses after.
+        let is_loss = matches!(event, HistoryEvent::RoleLost { .. });
+        if !is_loss {
+            self.claims.observe(entry.by, event);
+        }
+        if let HistoryEvent::Noted { name, fields } = *event {
+            self.event_times.on_event(entry.at, name);
+            if self.registry.ends_a_command(name) {
+                self.event_times.on_command_ended(fields[0] == 0);
+            }
+            if let Some(phase) = self.registry.phase_ended_by(name) {
+                self.world.add_milestone(entry.event, Tracepoint::named(phase));
+            }
+            if self.audit_names.contains(&name) {
+                self.audits_open = self.audits_open.saturating_sub(1);
+            }
+        }
+        let context = (&*self.population, &*self.registry, &self.claims);
+        self.injector.on_event(entry, event, &self.world, &context);
+        if is_loss {
+            self.claims.observe(entry.by, event);
+        }
+    }
+}

@@ -1,0 +1,552 @@
+//! A single run: advances the world and the fault plan together, and feeds the history to the
+//! measures and the oracle.
+
+use std::sync::Arc;
+
+use hadr_core::collections::OrdMap;
+use hadr_core::engine::core::{Lifecycle, LifecycleEvent};
+use hadr_core::engine::encoded_event::Stamped;
+use hadr_core::engine::id::{EventId, HostId, ProcessId};
+use hadr_core::engine::time::{SimDuration, SimTime};
+use hadr_core::engine::world::World;
+use hadr_core::history::{EventName, HistoryEvent, Role, ServiceName};
+use hadr_core::model::{Names, Population, Registry, inspect};
+use hadr_faults::InjectionOutcome;
+use hadr_measure::{Measures, Setup};
+use hadr_oracle as oracle;
+use hadr_oracle::Oracle;
+use hadr_oracle::sometimes::Sometimes;
+use hadr_scenario::Scenario;
+
+use super::assemble::{Assembled, assemble};
+use super::claims::Claims;
+use super::coverage::Coverage;
+use super::event_times::EventTimes;
+use super::injector::FaultInjector;
+use super::lineage::Lineage;
+use super::record::Weight;
+use super::timeline::Timeline;
+
+mod dispatch;
+
+/// Optional outputs to collect during a run.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Watch {
+    /// The human-readable timeline.
+    pub story: bool,
+    /// Counts of messages.
+    pub census: bool,
+    /// The full history, returned by `finish_watched`.
+    pub history: bool,
+    /// Every event with its cause, every message, and each process's states over time.
+    pub trace: bool,
+    /// Whether the trace includes the audit.
+    pub audit: bool,
+}
+
+/// A run in progress. Cloning it forks the run.
+#[derive(Clone)]
+pub struct Session {
+    pub(super) scenario: Arc<Scenario>,
+    pub(super) registry: Arc<Registry>,
+    pub(super) seed: u64,
+    pub(super) lineage: Lineage,
+    pub(super) watch: Watch,
+    pub(super) world: World,
+    pub(super) population: Arc<Population>,
+    pub(super) names: Arc<Names>,
+    pub(super) measures: Measures,
+    pub(super) oracle: Oracle,
+    pub(super) sometimes: Sometimes,
+    pub(super) claims: Claims,
+    pub(super) injector: FaultInjector,
+    pub(super) timeline: Timeline,
+    pub(super) transitions: Vec<LifecycleEvent>,
+    pub(super) event_times: EventTimes,
+    pub(super) history: Vec<Stamped>,
+    /// Reusable buffer for the world's new history entries.
+    event_buffer: Vec<Stamped>,
+    pub(super) audits_open: u32,
+    audit_names: Arc<[EventName]>,
+    heal_recorded: bool,
+    pub(super) ends_when_violated: bool,
+    /// Collected only when fuzzing.
+    pub(super) coverage: Option<Coverage>,
+}
+
+/// A condition that stops `advance_to` early.
+#[derive(Clone, Copy)]
+pub(super) enum Goal {
+    /// Stop only at the time limit.
+    Time,
+    /// This many events have been dispatched.
+    Events(u64),
+    /// All faults have ended and the services are stable.
+    End,
+    /// Every client has read its writes back.
+    Audited,
+}
+
+/// Writes that the audit does not reach within this time are reported as unaudited.
+const AUDIT_TIMEOUT: SimDuration = SimDuration::from_secs(1_800);
+/// A fuzzing run ends after this long in a steady but degraded state.
+const DEGRADED_MAX: SimDuration = SimDuration::from_secs(120);
+/// Time allowed for an inspection. Servers respond at once, but replica holders first send their
+/// reports.
+const INSPECTION: SimDuration = SimDuration::from_millis(100);
+
+impl Session {
+    /// Assembles the world and schedules the fault plan.
+    ///
+    /// # Errors
+    /// Fails if a role's builder rejects its configuration.
+    pub fn open(
+        scenario: Arc<Scenario>,
+        registry: Arc<Registry>,
+        seed: u64,
+        watch: Watch,
+    ) -> Result<Session, String> {
+        let Assembled { mut world, population, names } = assemble(&scenario, &registry, seed)?;
+        if watch.census {
+            world.count_messages();
+        }
+        if watch.trace {
+            world.trace();
+        }
+        let count = |names: &[String]| u32::try_from(names.len()).expect("names are few");
+        let zero = SimTime::START + scenario.run.warm_up;
+        let setup = Setup {
+            stability: scenario.run.stability,
+            noticeable_min: scenario.run.noticeable,
+            measure_from: scenario.run.measure_from.map(|from| zero + from),
+            since: zero,
+            ..Setup::new(count(&names.services), count(&names.resources))
+        };
+        let processes: Vec<String> = (0..world.process_count())
+            .map(|index| {
+                let index = u32::try_from(index).expect("ids are u32");
+                world.process_name(ProcessId(index)).to_string()
+            })
+            .collect();
+        let mut groups = vec![0; processes.len()];
+        let mut numbers = OrdMap::new();
+        for placed in population.all() {
+            let next = numbers.len();
+            groups[placed.process.index()] = *numbers.entry(&placed.group).or_insert(next);
+        }
+        let oracle = Oracle::new(oracle::Names {
+            processes: processes.into(),
+            groups: groups.into(),
+            resources: names.resources.clone().into(),
+            services: names.services.clone().into(),
+        })
+        .with_notations(super::event_text::notations(&names).collect());
+        let injector = FaultInjector::plan(&scenario, names.clone(), seed);
+        let audit_names: Vec<EventName> =
+            registry.roles().filter_map(|role| role.client).map(|spec| spec.audit_ended).collect();
+        Ok(Session {
+            measures: Measures::new(&setup),
+            timeline: Timeline::new(watch.story, &registry),
+            scenario,
+            registry,
+            seed,
+            lineage: Lineage::default(),
+            watch,
+            world,
+            population: Arc::new(population),
+            names: Arc::new(names),
+            oracle,
+            sometimes: Sometimes::default(),
+            claims: Claims::default(),
+            injector,
+            transitions: Vec::new(),
+            event_times: EventTimes::default(),
+            history: Vec::new(),
+            event_buffer: Vec::new(),
+            audits_open: 0,
+            audit_names: audit_names.into(),
+            heal_recorded: false,
+            ends_when_violated: false,
+            coverage: None,
+        })
+    }
+
+    /// Simulates idle periodic events instead of fast-forwarding them. The history is unchanged.
+    pub fn disable_fast_forward(&mut self) {
+        self.world.disable_fast_forward();
+    }
+
+    /// Returns the process name and a description of a history entry of this scenario.
+    pub fn describe(&self, entry: &Stamped) -> Option<(String, String)> {
+        let event = HistoryEvent::read(&entry.note)?;
+        Some(self.timeline.describe(entry.by, &event, (&self.world, &self.names)))
+    }
+
+    /// Returns the current simulated time.
+    pub const fn now(&self) -> SimTime {
+        self.world.now()
+    }
+
+    /// Returns the number of events dispatched so far.
+    pub const fn events(&self) -> u64 {
+        self.world.events()
+    }
+
+    /// The digest of kernel events so far.
+    pub const fn digest(&self) -> u64 {
+        self.world.digest().0
+    }
+
+    /// The digest of the history so far.
+    pub const fn history_digest(&self) -> u64 {
+        self.world.history_digest().0
+    }
+
+    pub const fn world(&self) -> &World {
+        &self.world
+    }
+
+    /// Returns the time limit of the run, including the warm-up.
+    pub fn horizon(&self) -> SimTime {
+        let run = &self.scenario.run;
+        SimTime::START + run.warm_up + run.horizon
+    }
+
+    /// Advances to `until`, injecting and healing faults as they become due.
+    pub fn advance(&mut self, until: SimTime) {
+        self.advance_to(until, Goal::Time);
+    }
+
+    /// Advances until `events` events have been dispatched in total.
+    pub fn advance_to_event(&mut self, events: u64) {
+        let horizon = self.horizon() + AUDIT_TIMEOUT;
+        self.advance_to(horizon, Goal::Events(events));
+    }
+
+    /// Advances until all faults have ended and the services are stable, or to the horizon.
+    pub fn advance_to_end(&mut self) {
+        let horizon = self.horizon();
+        self.advance_to(horizon, Goal::End);
+    }
+
+    fn is_over(&self) -> bool {
+        if self.ends_when_violated && self.oracle.violated() {
+            return true;
+        }
+        if !self.injector.all_over() {
+            return false;
+        }
+        let run = &self.scenario.run;
+        // Applies even without faults.
+        let earliest_end = SimTime::START + run.warm_up + run.stability;
+        let now = self.world.now();
+        let good_enough = || self.ends_when_violated && self.measures.is_steady(now, DEGRADED_MAX);
+        let is_healthy = || self.measures.settled(now) && self.idle_services().next().is_none();
+        let settled = earliest_end <= now && (is_healthy() || good_enough());
+        settled && !self.injector.is_in_progress() && !self.oracle.has_pending_checks(now)
+    }
+
+    /// Returns the workload's services that have had no request since the warm-up, so their health
+    /// is unknown.
+    pub(super) fn idle_services(&self) -> impl Iterator<Item = &String> {
+        let is_loaded =
+            |name: &String| self.scenario.loads.iter().any(|load| load.service == *name);
+        let services = (0..).map(ServiceName).zip(&self.names.services);
+        services
+            .filter(move |(at, name)| {
+                self.measures.first_request_at(*at).is_none() && is_loaded(name)
+            })
+            .map(|(_, name)| name)
+    }
+
+    #[inline]
+    fn has_reached(&self, goal: Goal) -> bool {
+        match goal {
+            Goal::Time => false,
+            Goal::Events(events) => events <= self.world.events(),
+            Goal::End => self.is_over(),
+            Goal::Audited => self.audits_open == 0,
+        }
+    }
+
+    /// Whether history entries up to `stop` can be processed in one batch, because none can end the
+    /// advance or fire a trigger.
+    fn can_batch_events(&self, goal: Goal, stop: SimTime) -> bool {
+        let continues = match goal {
+            Goal::Time => true,
+            Goal::End => !(self.injector.all_over() && self.measures.may_settle_by(stop)),
+            Goal::Events(_) | Goal::Audited => false,
+        };
+        // Fuzzing stops at the first violation, and needs tracepoints and events in their original
+        // order.
+        let is_fuzzing = self.ends_when_violated || self.coverage.is_some();
+        continues && !is_fuzzing && !self.injector.has_armed_trigger()
+    }
+
+    /// The main loop. The goal is checked at whole seconds and after each event that may reach it,
+    /// so that the end of a run does not depend on where it was forked.
+    pub(super) fn advance_to(&mut self, until: SimTime, goal: Goal) {
+        loop {
+            if self.world.limit_hit().is_some() || self.has_reached(goal) {
+                return;
+            }
+            // A traced run keeps recording causes, so that event IDs do not depend on its length.
+            if self.world.is_recording_causes() && !self.watch.trace && self.is_over() {
+                // No later event can be on an outage's critical path.
+                self.world.stop_recording_causes();
+            }
+            let second = self.world.now().as_nanos() / 1_000_000_000 + 1;
+            let check_at = SimTime::START + SimDuration::from_secs(second);
+            let planned = self.injector.next_due().unwrap_or(SimTime::NEVER);
+            let stop = until.min(check_at).min(planned);
+            let single_steps = matches!(goal, Goal::Events(_));
+            let is_batched = self.can_batch_events(goal, stop) && !self.world.has_output();
+            let step = match (single_steps, is_batched) {
+                (true, _) => World::step_by,
+                (false, true) => World::step_batched,
+                (false, false) => World::step_until_output,
+            };
+            while step(&mut self.world, stop) {
+                if self.world.has_output() || single_steps {
+                    self.process_output();
+                    if self.has_reached(goal) {
+                        return;
+                    }
+                    if self.injector.next_due().is_some_and(|due| due < stop) {
+                        break; // A trigger scheduled an earlier action.
+                    }
+                }
+                if self.world.limit_hit().is_some() {
+                    return;
+                }
+            }
+            if is_batched {
+                self.dispatch_events();
+            }
+            let stop = stop.min(self.injector.next_due().unwrap_or(SimTime::NEVER));
+            if self.world.next_due().is_none_or(|due| stop < due) {
+                self.world.advance(stop.max(self.world.now()));
+            }
+            while self.injector.next_due().is_some_and(|due| due <= self.world.now()) {
+                self.run_due_faults();
+                self.process_output();
+            }
+            if until <= self.world.now() {
+                return;
+            }
+        }
+    }
+
+    /// Executes the fault actions that are due.
+    fn run_due_faults(&mut self) {
+        let Session { injector, world, population, registry, claims, .. } = self;
+        let report = injector.run_due(world, &(&**population, &**registry, &*claims));
+        // Commands before time zero are cluster setup.
+        let zero = SimTime::START + self.scenario.run.warm_up;
+        for (at, line) in report.lines {
+            let weight = if zero <= at { Weight::Fault } else { Weight::Step };
+            self.timeline.fault(at, EventId(self.world.events()), line, weight);
+        }
+        for at in report.injected {
+            self.measures.fault_injected(at);
+            if zero <= at {
+                // The fault's effects are not processed yet, so the claims still show the state
+                // before it.
+                let active = self.holders(Role::Active).into_iter().map(str::to_string).collect();
+                self.event_times.on_fault(active);
+            }
+        }
+        if let Some(coverage) = &mut self.coverage {
+            for (at, kind, victims) in &report.affected {
+                coverage.on_fault(*at, *kind, victims);
+            }
+        }
+        for at in report.healed {
+            self.measures.fault_healed(at);
+        }
+        for process in report.permanently_paused {
+            // A permanently paused process's roles no longer matter.
+            self.on_death(process, false);
+        }
+        if self.injector.all_over() && !self.heal_recorded && self.injector.all_heal() {
+            self.heal_recorded = true;
+            self.world.record(ProcessId::NONE, HistoryEvent::Healed);
+        }
+    }
+
+    /// Passes the world's pending output to all observers.
+    fn process_output(&mut self) {
+        let is_rare = self.world.has_non_history_output();
+        let mut had_events = is_rare && self.process_transitions();
+        if let Some(coverage) = &mut self.coverage {
+            self.world
+                .drain_tracepoints()
+                .for_each(|passed| coverage.on_tracepoint(passed.at, passed.process, passed.mark));
+        }
+        had_events |= self.dispatch_events();
+        if had_events {
+            let Session { injector, world, population, registry, claims, .. } = self;
+            injector.retarget_crash_points(world, &(&**population, &**registry, &*claims));
+        }
+        if is_rare {
+            self.process_invariants_and_hits();
+        }
+    }
+
+    /// Handles process lifecycle changes. Returns whether any history entries preceded them.
+    #[cold]
+    fn process_transitions(&mut self) -> bool {
+        let transitions = self.world.take_lifecycle_events();
+        // A process that crashes mid-step may have recorded events first.
+        let had_events = !transitions.is_empty() && self.dispatch_events();
+        transitions.into_iter().for_each(|transition| self.on_transition(transition));
+        had_events
+    }
+
+    #[cold]
+    fn process_invariants_and_hits(&mut self) {
+        for broken in self.world.take_violations() {
+            let event = EventId(self.world.events());
+            self.oracle.report_invariant(broken.name, (broken.at, event, broken.process));
+        }
+        for hit in self.world.take_hits() {
+            let Session { injector, world, population, registry, claims, .. } = self;
+            injector.on_hit(hit, world, &(&**population, &**registry, &*claims));
+        }
+    }
+
+    fn on_transition(&mut self, transition: LifecycleEvent) {
+        let LifecycleEvent { at, process, life } = transition;
+        self.transitions.push(transition);
+        self.timeline.on_transition(
+            at,
+            EventId(self.world.events()),
+            self.world.process_name(process),
+            life,
+        );
+        match life {
+            Lifecycle::Started => {
+                let intact = self.volume_is_intact(process);
+                self.world.record(process, HistoryEvent::Started { intact });
+            }
+            Lifecycle::Exited(_) => self.on_death(process, true),
+            Lifecycle::Killed => self.on_death(process, false),
+            Lifecycle::Stopped => self.measures.process_stopped(process, at),
+            Lifecycle::Resumed => self.measures.process_resumed(process, at),
+        }
+    }
+
+    fn on_death(&mut self, process: ProcessId, by_itself: bool) {
+        if self.world.is_running_command(process) && !self.world.is_alive(process) {
+            let at = (self.world.now(), EventId(self.world.events()));
+            self.timeline.on_command_interrupted(at, self.world.process_name(process));
+        }
+        self.world.record(process, HistoryEvent::Died { by_itself });
+        self.measures.process_ended(process, self.world.now());
+        // A dead process cannot record the loss of its roles, so do it here.
+        for claim in self.claims.of(process) {
+            let (resource, role, term) = (claim.resource, claim.role, claim.term);
+            self.world.record(process, HistoryEvent::RoleLost { resource, role, term });
+        }
+    }
+
+    /// Whether no fault so far has destroyed durable data on the process's volume.
+    fn volume_is_intact(&self, process: ProcessId) -> bool {
+        let outcomes = self.injector.outcomes().into_iter().zip(self.injector.faults());
+        let mut damaging = outcomes.filter(|(_, fault)| fault.kind.damages_disk());
+        !damaging.any(|(injection, _)| match &injection.fate {
+            InjectionOutcome::Struck { processes, hosts, .. } => {
+                let runs_process =
+                    |host: &HostId| self.world.processes_on(*host).contains(&process);
+                processes.contains(&process) || hosts.iter().any(runs_process)
+            }
+            InjectionOutcome::NeverStruck(_) => false,
+        })
+    }
+
+    /// Forks the run into `branch`, with different random values from now on.
+    #[must_use]
+    pub fn fork(&self, branch: u64) -> Session {
+        let mut fork = self.clone();
+        fork.world = self.world.fork(branch);
+        fork.lineage.push(self.world.events(), branch);
+        fork
+    }
+
+    /// Replays a lineage from the start.
+    ///
+    /// Its event counts assume fast-forwarding, which tracing disables, so a trace starts at the
+    /// last fork.
+    ///
+    /// # Errors
+    /// Fails if a role's builder rejects its configuration or a fork is beyond the horizon.
+    pub fn open_lineage(
+        scenario: Arc<Scenario>,
+        registry: Arc<Registry>,
+        seed: u64,
+        options: (Watch, &Lineage),
+    ) -> Result<Session, String> {
+        let (watch, lineage) = options;
+        let untraced = Watch { trace: false, history: watch.history || watch.trace, ..watch };
+        let mut session = Session::open(scenario, registry, seed, untraced)?;
+        for (events, branch) in lineage.forks() {
+            session.advance_to_event(*events);
+            if session.horizon() < session.now() {
+                return Err(format!(
+                    "cannot fork at event {events}: the run ends before that event"
+                ));
+            }
+            session = session.fork(*branch);
+        }
+        session.watch = watch;
+        if watch.trace {
+            session.world.trace();
+        }
+        Ok(session)
+    }
+
+    /// Stops the load, then waits while clients read back their acknowledged writes.
+    pub(super) fn audit(&mut self) {
+        self.measures.load_stopped(self.now());
+        self.for_clients(|spec| spec.stop_load);
+        self.advance(self.now() + SimDuration::from_secs(1));
+        self.measures.audit_began(self.now());
+        self.audits_open = self.for_clients(|spec| spec.audit);
+        let deadline = self.now() + AUDIT_TIMEOUT;
+        self.advance_to(deadline, Goal::Audited);
+    }
+
+    /// Asks every server to report its state.
+    pub(super) fn inspect(&mut self) {
+        for placed in Arc::clone(&self.population).all() {
+            if self.registry.is_inspected(&placed.built_by) {
+                // Has no effect on a dead process.
+                inspect(&mut self.world, placed.process);
+            }
+        }
+        self.advance(self.now() + INSPECTION);
+    }
+
+    fn for_clients(
+        &mut self,
+        command: impl Fn(&hadr_core::model::ClientSpec) -> fn(&mut World, ProcessId) -> bool,
+    ) -> u32 {
+        let mut delivered = 0;
+        for index in 0..self.population.all().len() {
+            let (role, process) = {
+                let placed = &self.population.all()[index];
+                (self.registry.role(&placed.built_by).and_then(|role| role.client), placed.process)
+            };
+            if let Some(spec) = role {
+                delivered += u32::from(command(&spec)(&mut self.world, process));
+            }
+        }
+        delivered
+    }
+
+    /// Returns the current holders of a role, oldest claim first.
+    pub fn holders(&self, role: Role) -> Vec<&str> {
+        let holders = self.claims.holders(role);
+        holders.into_iter().map(|process| self.world.process_name(process)).collect()
+    }
+}

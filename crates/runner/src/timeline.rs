@@ -1,0 +1,140 @@
+//! Builds the human-readable timeline of a run from its significant events.
+
+use std::sync::Arc;
+
+use hadr_core::collections::OrdMap;
+use hadr_core::engine::core::Lifecycle;
+use hadr_core::engine::encoded_event::Stamped;
+use hadr_core::engine::id::{EventId, ProcessId};
+use hadr_core::engine::time::SimTime;
+use hadr_core::engine::world::World;
+use hadr_core::history::{EventName, HistoryEvent, Role};
+use hadr_core::model::{EventSpec, Names, Registry};
+
+use super::event_text::EventFormatter;
+use super::record::{TimelineLine, Weight};
+
+/// Further lines are dropped.
+const LINES_MAX: usize = 20_000;
+
+#[derive(Clone)]
+pub(super) struct Timeline {
+    enabled: bool,
+    specs: Arc<OrdMap<EventName, EventSpec>>,
+    lines: Vec<TimelineLine>,
+}
+
+impl Timeline {
+    pub(super) fn new(enabled: bool, registry: &Registry) -> Timeline {
+        let specs = registry.events().map(|spec| (spec.event_name(), *spec)).collect();
+        Timeline { enabled, specs: Arc::new(specs), lines: Vec::new() }
+    }
+
+    fn line(&mut self, at: (SimTime, EventId), who: &str, what: String, weight: Weight) {
+        if self.enabled && self.lines.len() < LINES_MAX {
+            let (at, event) = at;
+            self.lines.push(TimelineLine { at, event, who: who.to_string(), what, weight });
+        }
+    }
+
+    pub(super) fn fault(
+        &mut self,
+        at: SimTime,
+        event: EventId,
+        (who, what): (String, String),
+        weight: Weight,
+    ) {
+        self.line((at, event), &who, what, weight);
+    }
+
+    pub(super) fn on_transition(
+        &mut self,
+        at: SimTime,
+        event: EventId,
+        who: &str,
+        life: Lifecycle,
+    ) {
+        let (what, weight) = match life {
+            Lifecycle::Started => ("started".to_string(), Weight::Detail),
+            Lifecycle::Exited(reason) => (format!("exited: {reason}"), Weight::Alarm),
+            // Already covered by the fault's line.
+            Lifecycle::Killed | Lifecycle::Stopped | Lifecycle::Resumed => return,
+        };
+        self.line((at, event), who, what, weight);
+    }
+
+    pub(super) fn on_command_interrupted(&mut self, at: (SimTime, EventId), who: &str) {
+        self.line(at, who, "died while running an operator command".to_string(), Weight::Alarm);
+    }
+
+    /// Returns the process name and a description of the event.
+    pub(super) fn describe(
+        &self,
+        by: ProcessId,
+        history_event: &HistoryEvent,
+        (world, names): (&World, &Names),
+    ) -> (String, String) {
+        let formatter = EventFormatter { world, names, specs: &self.specs };
+        (formatter.process_name(by).to_string(), formatter.describe(history_event))
+    }
+
+    pub(super) fn history_event(
+        &mut self,
+        entry: &Stamped,
+        history_event: &HistoryEvent,
+        context: (&World, &Names),
+    ) {
+        let weight = match *history_event {
+            HistoryEvent::RoleClaimed { role, .. } | HistoryEvent::RoleLost { role, .. } => {
+                match role {
+                    Role::Active | Role::Leader => Weight::Step,
+                    Role::Standby | Role::Follower | Role::Controller => Weight::Detail,
+                }
+            }
+            HistoryEvent::Noted { name, .. } => {
+                let Some(spec) = self.specs.get(&name) else { return };
+                if spec.headline { Weight::Step } else { Weight::Detail }
+            }
+            HistoryEvent::CopyPromoted { .. } | HistoryEvent::Formatted { .. } => Weight::Step,
+            HistoryEvent::Truncated { .. } => Weight::Detail,
+            HistoryEvent::Invoked { .. }
+            | HistoryEvent::Threaded { .. }
+            | HistoryEvent::Touched { .. }
+            | HistoryEvent::Ended { .. }
+            | HistoryEvent::Answered { .. }
+            | HistoryEvent::Audited { .. }
+            | HistoryEvent::Believed { .. }
+            | HistoryEvent::RoleServed { .. }
+            | HistoryEvent::RoleWrote { .. }
+            | HistoryEvent::Led { .. }
+            | HistoryEvent::Reached { .. }
+            | HistoryEvent::Collided { .. }
+            | HistoryEvent::TermBegun { .. }
+            | HistoryEvent::Promised { .. }
+            | HistoryEvent::Acknowledged { .. }
+            | HistoryEvent::Durable { .. }
+            | HistoryEvent::Confirmed { .. }
+            | HistoryEvent::Restored { .. }
+            | HistoryEvent::Applied { .. }
+            | HistoryEvent::Executed { .. }
+            | HistoryEvent::Recounted { .. }
+            | HistoryEvent::Issued { .. }
+            | HistoryEvent::State { .. }
+            | HistoryEvent::Found { .. }
+            | HistoryEvent::Repaired { .. }
+            | HistoryEvent::Owned { .. }
+            | HistoryEvent::Listening { .. }
+            | HistoryEvent::GaveUp { .. }
+            | HistoryEvent::CopyShipped { .. }
+            | HistoryEvent::Started { .. }
+            | HistoryEvent::Died { .. }
+            | HistoryEvent::Healed => return,
+        };
+        let (who, what) = self.describe(entry.by, history_event, context);
+        self.line((entry.at, entry.event), &who, what, weight);
+    }
+
+    pub(super) fn into_lines(self) -> Vec<TimelineLine> {
+        self.lines
+    }
+}

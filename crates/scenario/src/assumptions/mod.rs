@@ -1,0 +1,5 @@
+//! Default prices, failure rates and distances between cities.
+
+pub mod cities;
+pub mod hazards;
+pub mod prices;

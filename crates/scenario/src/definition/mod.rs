@@ -1,0 +1,6 @@
+//! The fields that a scenario file may contain, for validation and the JSON Schema.
+
+pub(super) mod fault_format;
+pub mod format;
+pub mod schema;
+pub mod shape;

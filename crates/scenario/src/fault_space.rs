@@ -1,0 +1,155 @@
+//! Derives the targets, triggers and commands that the fuzzer may use in a scenario.
+//!
+//! As in FoundationDB's simulator, the topology determines what may be destroyed.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use hadr_core::engine::trigger::DISK_WRITE;
+use hadr_core::history::{EventName, Role};
+use hadr_faults::draw::{FaultSpace, Misconfigurations};
+use hadr_faults::{Group, Trigger};
+
+use super::model::{Scenario, Topology};
+use super::vocabulary::Vocabulary;
+
+impl Scenario {
+    /// The fault targets, triggers and operator commands available to the fuzzer.
+    pub fn fault_space(&self, vocabulary: &Vocabulary) -> FaultSpace {
+        let processes = &self.topology.processes;
+        let has = |role: &str| processes.iter().any(|process| process.role == role);
+        let is_daemon = |role: &str| vocabulary.role(role).is_some_and(|role| !role.is_client);
+        let selectors = vocabulary.selectors.iter().filter(|selector| has(selector.role));
+        let selectors = selectors.map(|selector| Group::Selector(selector.name.to_string()));
+        let daemons = processes.iter().filter(|process| is_daemon(&process.role));
+        let daemons = daemons.map(|process| Group::Process(process.name.clone()));
+        let roles = vocabulary.roles.iter().filter(|role| !role.is_client && has(role.name));
+        let roles = roles.map(|role| Group::Role(role.name.to_string()));
+        let roles: Vec<Group> = roles.collect();
+        let racks = self.topology.racks.iter().map(|rack| Group::Rack(rack.name.clone()));
+        let sites = self.topology.sites.iter().map(|site| Group::Site(site.name.clone()));
+        let (racks, sites): (Vec<_>, Vec<_>) = (racks.collect(), sites.collect());
+        let places = [racks, sites].into_iter().filter(|places| 1 < places.len()).flatten();
+        let mut targets: Vec<Group> = selectors.chain(daemons).collect();
+        let mut others = vec![Group::Everything];
+        others.extend(roles.iter().chain(&targets).cloned());
+        targets.extend(places);
+        targets.extend(self.servers_near_clients());
+        targets
+            .extend(self.topology.domains.iter().map(|domain| Group::Domain(domain.name.clone())));
+
+        let tracepoints = vocabulary.marks.iter().filter(|mark| mark.name != DISK_WRITE);
+        let crash_points: Vec<String> = tracepoints.map(|mark| mark.name.to_string()).collect();
+        let steps = crash_points.iter();
+        let steps = steps.map(|mark| Trigger::Mark { mark: mark.clone(), nth: 1, by: None });
+        let events = vocabulary.notes.iter().map(|note| EventName::named(note.name));
+        let events = events.map(|note| Trigger::Noted { note, nth: 1, by: None });
+        let claims = Role::ALL.map(|role| Trigger::RoleClaimed { role, nth: 1, by: None });
+        let losses = Role::ALL.map(|role| Trigger::RoleLost { role, nth: 1, by: None });
+        let steps = steps.chain(events).chain(claims).chain(losses).collect();
+        let messages = vocabulary.messages.clone();
+        let commands = vocabulary.commands.iter().flat_map(|command| {
+            let (role, tried) = command.tried;
+            let mut invocations: Vec<(String, Vec<String>)> = Vec::new();
+            for process in processes.iter().filter(|process| process.role == role) {
+                for arguments in tried {
+                    let arguments = arguments.replace("{}", &process.name);
+                    for other in processes {
+                        let line = arguments.replace(&format!("{{{}}}", other.role), &other.name);
+                        let words = line.split_whitespace().map(str::to_string).collect();
+                        invocations
+                            .extend((!line.contains('{')).then(|| (command.name.into(), words)));
+                    }
+                }
+            }
+            invocations.dedup();
+            invocations
+        });
+        let commands = commands.collect();
+        // Allow wiping one fixed disk in each quorum that can spare a member. Wiping more would
+        // make data loss legitimate.
+        let voters = vocabulary.selectors.iter().filter(|selector| selector.is_minority);
+        let last_of_each = |role: &str| {
+            let mut groups: BTreeMap<_, Vec<_>> = BTreeMap::new();
+            for process in processes.iter().filter(|process| process.role == role) {
+                groups.entry(&process.group).or_default().push(process);
+            }
+            groups.into_values().filter(|all| 2 < all.len()).filter_map(|all| all.last().copied())
+        };
+        let wiped = voters.flat_map(|selector| last_of_each(selector.role));
+        let parts = |role: &str| {
+            let parts =
+                vocabulary.parts.iter().filter(|part| part.role == role).map(|part| part.files);
+            [None].into_iter().chain(parts.map(|files| Some(files.to_string()))).collect::<Vec<_>>()
+        };
+        let wiped = wiped.flat_map(|process| {
+            let target = Group::Process(process.name.clone());
+            parts(&process.role).into_iter().map(move |files| (target.clone(), files))
+        });
+        let wiped = wiped.collect();
+        let members = |role| processes.iter().filter(|process| process.role == role).count();
+        let mut expendable: BTreeMap<&str, Vec<Group>> = BTreeMap::new();
+        for selector in vocabulary.selectors.iter().filter(|selector| selector.is_expendable) {
+            if (if selector.is_minority { 2 } else { 1 }) < members(selector.role) {
+                let group = Group::Selector(selector.name.to_string());
+                expendable.entry(selector.role).or_default().push(group);
+            }
+        }
+        let expendable = expendable.into_values().collect();
+        FaultSpace {
+            targets,
+            others,
+            steps,
+            crash_points,
+            commands,
+            messages,
+            roles,
+            wiped,
+            expendable,
+            also: Vec::new(),
+            typos: self.misconfigurations(vocabulary),
+        }
+    }
+
+    /// Targets for just the servers of each rack or site that also has clients. The clients must
+    /// survive to read back what was written.
+    fn servers_near_clients(&self) -> Vec<Group> {
+        let Topology { processes, hosts, racks, sites, .. } = &self.topology;
+        let places = |for_clients: bool| {
+            let occupied = processes.iter().filter(|process| process.load.is_some() == for_clients);
+            let occupied = BTreeSet::from_iter(occupied.map(|process| hosts[process.host].rack));
+            let groups_of = |rack: usize| {
+                let (site, rack) = (&sites[racks[rack].site].name, &racks[rack].name);
+                let rack = (1 < racks.len()).then(|| Group::Rack(rack.clone()));
+                rack.into_iter().chain((1 < sites.len()).then(|| Group::Site(site.clone())))
+            };
+            Vec::from_iter(occupied.into_iter().flat_map(groups_of))
+        };
+        let (mut shared, with_servers) = (places(true), places(false));
+        shared.retain(|place| with_servers.contains(place));
+        let first =
+            shared.iter().enumerate().filter(|(nth, place)| !shared[..*nth].contains(place));
+        let role = Group::SERVERS.to_string();
+        first
+            .map(|(_, at)| Group::Beside { role: role.clone(), whom: Box::new(at.clone()) })
+            .collect()
+    }
+
+    /// Sets each upstream key to either end of its sweep range.
+    fn misconfigurations(&self, vocabulary: &Vocabulary) -> Vec<Misconfigurations> {
+        let mut readers: BTreeMap<&str, Vec<Group>> = BTreeMap::new();
+        for process in &self.topology.processes {
+            if let Some(role) = vocabulary.role(&process.built_by).filter(|role| !role.is_client) {
+                readers.entry(role.family).or_default().push(Group::Process(process.name.clone()));
+            }
+        }
+        let misconfigurations = readers.into_iter().map(|(family, of)| {
+            let keys = vocabulary.keys_of(family).into_values();
+            let lines = keys.filter(|key| !key.name().starts_with("hadr.")).flat_map(|key| {
+                let ends = <[String; 2]>::from(key.sweep_text()).into_iter();
+                ends.filter(|end| !end.is_empty()).map(|end| (key.name().to_string(), end))
+            });
+            Misconfigurations { of, lines: Vec::from_iter(BTreeSet::from_iter(lines)) }
+        });
+        misconfigurations.filter(|misconfigurations| !misconfigurations.lines.is_empty()).collect()
+    }
+}

@@ -1,0 +1,25 @@
+//! The scenario file format, its validation, and import of upstream configuration.
+//!
+//! Files are parsed into trees with source positions, so that diagnostics can give a line and
+//! column.
+
+#[doc(hidden)]
+pub mod aliases;
+pub mod assumptions;
+mod compat;
+pub mod definition;
+mod disaster;
+mod fault_space;
+pub mod model;
+pub mod reader;
+pub mod serialize;
+mod shrink;
+pub mod syntax;
+pub mod vocabulary;
+
+pub use model::{Disaster, Scenario};
+pub use reader::raw_settings::{RawSetting, SourceSpan};
+pub use reader::read::{Document, Loaded, load};
+pub use syntax::diagnostic::Diagnostic;
+pub use syntax::source::FileReader;
+pub use vocabulary::Vocabulary;

@@ -1,0 +1,12 @@
+//! Converts a validated document tree into a scenario.
+
+pub mod bounds;
+pub(super) mod fault_kinds;
+pub(super) mod fields;
+pub(super) mod plan;
+pub mod raw_settings;
+pub mod read;
+#[doc(hidden)]
+pub mod settings;
+pub(super) mod suffix;
+pub(super) mod topology;

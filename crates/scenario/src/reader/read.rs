@@ -1,0 +1,422 @@
+//! Loads a scenario or disaster file.
+//!
+//! As in Cargo's manifest reader, the file is parsed into a tree, checked against its shape and
+//! then interpreted.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use hadr_core::engine::config::{Unit, parse_duration};
+use hadr_core::engine::digest::hash;
+use hadr_core::engine::time::SimDuration;
+
+use super::bounds::{read_bound, read_measure, read_objective};
+use super::fields::Fields;
+use super::plan::PlanReader;
+use super::raw_settings::{RawSetting, collect_settings};
+use super::settings::{UnusedKey, read_settings};
+use super::topology::TopologyBuilder;
+use crate::aliases::standard_name;
+use crate::definition::format::ROOT;
+use crate::definition::shape::Shape;
+use crate::model::{
+    Arrival, Disaster, Expect, ExpectedVerdict, Finding, Load, Objective, ProcessSpec, RunTiming,
+    Scenario, Topology,
+};
+use crate::syntax::diagnostic::{Diagnostic, SourcePos, Sources, SpannedError, shortened};
+use crate::syntax::source::{FileReader, SET_SOURCE, read_tree};
+use crate::syntax::spelling::Spelling;
+use crate::syntax::tree::{Node, Value};
+use crate::vocabulary::Vocabulary;
+
+/// Annual totals assume that disasters do not overlap, so they must be rare.
+const EVERY_MIN: SimDuration = SimDuration::from_secs(86_400);
+/// Time for daemons to start and pass a load balancer's health checks.
+const SETTLED_AFTER: SimDuration = SimDuration::from_secs(12);
+
+/// The contents of a scenario file.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Document {
+    /// A topology, with or without faults.
+    Scenario(Box<Scenario>),
+    /// Faults without a topology.
+    Disaster(Disaster),
+}
+
+/// A document and the source information collected while loading it.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Loaded {
+    pub document: Document,
+    /// Keys that no model reads: `file:line: key`.
+    pub unused: Vec<String>,
+    /// The settings as written, with source locations.
+    pub said: Vec<RawSetting>,
+}
+
+impl Loaded {
+    /// The upstream settings still inherited from `design` after a user's configuration was
+    /// applied. The user's real cluster has the defaults for these keys.
+    pub fn kept_from(&self, design: &Loaded) -> Vec<(&str, &str)> {
+        let Document::Scenario(scenario) = &self.document else { return Vec::new() };
+        let user_keys = self.said.iter().filter(|setting| !design.said.contains(setting));
+        let user_keys: BTreeSet<&str> = user_keys.map(|setting| &*setting.key).collect();
+        let families = scenario.settings.families.values().map(|written| &written.keys);
+        let touched = families.filter(|keys| keys.keys().any(|key| user_keys.contains(&**key)));
+        let all = touched.flatten().map(|(key, value)| (&**key, &**value));
+        all.filter(|(key, _)| !user_keys.contains(key) && !key.starts_with("hadr.")).collect()
+    }
+}
+
+/// Loads a file with its includes and applies the `path=value` overrides in `sets`.
+///
+/// # Errors
+/// Returns the first error found.
+pub fn load(
+    path: &str,
+    sets: &[String],
+    reader: &dyn FileReader,
+    vocabulary: &Vocabulary,
+) -> Result<Loaded, Diagnostic> {
+    let mut sources = Sources::default();
+    let root = read_tree(path, sets, reader, &mut sources)?;
+    let stem = path.rsplit('/').next().unwrap_or(path);
+    let stem = stem.rsplit_once('.').map_or(stem, |(stem, _)| stem);
+    let (document, mut unused) =
+        read_root(&root, stem, vocabulary).map_err(|error| sources.diagnostic(error))?;
+    // Unmodelled keys are normal in a file, but a key given with `--set` is expected to have an
+    // effect.
+    let is_from_cli = |place: SourcePos| sources.name(place.source) == SET_SOURCE;
+    let is_overridden_by_cli =
+        |key: &UnusedKey| key.overridden_by.is_some_and(|(_, place)| is_from_cli(place));
+    unused.retain(|key| !is_overridden_by_cli(key));
+    if let Some(UnusedKey { key, place, overridden_by: overruled_by }) =
+        unused.iter().find(|key| is_from_cli(key.place))
+    {
+        let message = format!(
+            "no model uses the key \"{}\", so setting it has no effect",
+            shortened(standard_name("keys", key))
+        );
+        let hint = overruled_by.map_or("see `hadr list keys`".to_string(), |(section, _)| {
+            format!("[config.{section}] overrides this key; set it there instead")
+        });
+        return Err(sources.diagnostic(SpannedError::at(*place, message).hint(hint)));
+    }
+    let unused = unused
+        .iter()
+        .map(|UnusedKey { key, place, overridden_by: overruled_by }| {
+            let (line, _) = sources.line_and_column(*place);
+            let reason =
+                overruled_by.map(|(section, _)| format!(", overridden by [config.{section}]"));
+            let (file, reason) = (sources.name(place.source), reason.unwrap_or_default());
+            format!("{file}:{line}: {}{reason}", shortened(standard_name("keys", key)))
+        })
+        .collect();
+    let said = collect_settings(&root, &sources, vocabulary);
+    Ok(Loaded { document, unused, said })
+}
+
+fn read_root(
+    root: &Node,
+    stem: &str,
+    vocabulary: &Vocabulary,
+) -> Result<(Document, Vec<UnusedKey>), SpannedError> {
+    Shape::Table(ROOT).check(root, vocabulary)?;
+    let fields = Fields(root);
+    let name = fields.text("name").unwrap_or(stem).to_string();
+    let about = fields.text("about").unwrap_or_default().trim().to_string();
+    if fields.node("topology").is_none() {
+        let stray = root.table().into_iter().flatten();
+        let mut stray =
+            stray.filter(|(name, _)| !["name", "about", "fault", "every"].contains(&name.as_str()));
+        if fields.node("fault").is_none() || stray.next().is_some() {
+            let error = SpannedError::at(root.place, "[topology] is missing");
+            return Err(error.hint(
+                "add it, or keep only name, about, every and [[fault]] to define a disaster",
+            ));
+        }
+        let faults = PlanReader { vocabulary, topology: None }.read(fields.items("fault"))?;
+        let every = fields.duration("every");
+        if let Some(node) = fields.node("every").filter(|_| every < Some(EVERY_MIN)) {
+            let error = SpannedError::at(node.place, "`every` must be at least one day");
+            return Err(error.hint(
+                "for example, every = \"365d\"; use `hadr years` for failures that may overlap",
+            ));
+        }
+        return Ok((Document::Disaster(Disaster { name, about, faults, every }), Vec::new()));
+    }
+    let mut builder = TopologyBuilder::new(root, vocabulary)?;
+    let run = read_run(fields.table("run"))?;
+    let loads = read_loads(fields, run.warm_up, vocabulary, &mut builder)?;
+    let topology = builder.finish()?;
+    if topology.processes.is_empty() {
+        let place = fields.node("topology").map_or(root.place, |node| node.place);
+        return Err(SpannedError::at(place, "the topology has no processes").hint(
+            "set counts in [topology.roles], or list roles in `runs` of a [[topology.host]]",
+        ));
+    }
+    check_loads(fields, &loads, &topology, vocabulary)?;
+    let (settings, unused) = read_settings(root, &topology.processes, vocabulary)?;
+    let faults =
+        PlanReader { vocabulary, topology: Some(&topology) }.read(fields.items("fault"))?;
+    let objectives = fields
+        .items("objectives")
+        .iter()
+        .map(|node| read_objective(node.place, node.text().unwrap_or_default(), vocabulary))
+        .collect::<Result<_, _>>()?;
+    let expect = fields
+        .table("expect")
+        .map_or(Ok(Expect::default()), |fields| read_expect(fields, &topology, vocabulary))?;
+    let bugs = fields.items("plants").iter().filter_map(Node::text).map(str::to_string);
+    let scenario = Scenario {
+        name,
+        about,
+        hash: tree_hash(root),
+        settings,
+        sizes: read_sizes(fields, vocabulary),
+        loads,
+        faults,
+        objectives,
+        expect,
+        run,
+        plants: bugs.collect(),
+        finding: fields.table("finding").map(read_finding),
+        topology,
+    };
+    Ok((Document::Scenario(Box::new(scenario)), unused))
+}
+
+/// Hashes everything that can affect a run, which excludes names, comments and expectations.
+fn tree_hash(root: &Node) -> u64 {
+    let mut root = root.clone();
+    if let Value::Table(table) = &mut root.value {
+        let ignored = ["name", "about", "objectives", "expect", "finding", "every"];
+        table.retain(|name, _| !ignored.contains(&name.as_str()));
+    }
+    hash(root.canonical().as_bytes())
+}
+
+fn read_finding(fields: Fields<'_>) -> Finding {
+    let text = |name: &str| fields.text(name).unwrap_or_default().to_string();
+    let models = fields.node("models").and_then(Node::table).into_iter().flatten();
+    Finding {
+        property: text("property"),
+        seed: fields.node("seed").and_then(Node::scalar).and_then(|n| n.parse().ok()).unwrap_or(0),
+        digests: [text("digest"), text("history_digest")],
+        models: models
+            .map(|(name, entry)| (name.clone(), entry.node.scalar().unwrap_or_default()))
+            .collect(),
+    }
+}
+
+fn read_run(fields: Option<Fields<'_>>) -> Result<RunTiming, SpannedError> {
+    let duration = |name: &str, default_s: u64| {
+        fields.and_then(|fields| fields.duration(name)).unwrap_or(SimDuration::from_secs(default_s))
+    };
+    let run = RunTiming {
+        warm_up: duration("warm_up", 30),
+        horizon: duration("horizon", 600),
+        jitter: duration("jitter", 60),
+        measure_from: fields.and_then(|fields| fields.duration("measure_from")),
+        stability: duration("stability", 30),
+        noticeable: duration("noticeable", 1),
+    };
+    if run.horizon.is_zero() {
+        let place = fields.and_then(|fields| fields.node("horizon")).map(|node| node.place);
+        return Err(SpannedError::at(
+            place.unwrap_or_default(),
+            "`horizon` must be greater than zero",
+        ));
+    }
+    if run.measure_from.is_some_and(|from| run.horizon <= from) {
+        let place = fields.and_then(|fields| fields.node("measure_from")).map(|node| node.place);
+        let message =
+            format!("`measure_from` must be earlier than the horizon ({} s)", run.horizon);
+        return Err(SpannedError::at(place.unwrap_or_default(), message));
+    }
+    Ok(run)
+}
+
+fn read_sizes(fields: Fields<'_>, vocabulary: &Vocabulary) -> BTreeMap<String, u64> {
+    let defaults = vocabulary.sizes.iter().map(|size| (size.name.to_string(), size.stock));
+    let mut sizes: BTreeMap<String, u64> = defaults.collect();
+    for (name, entry) in fields.node("sizes").and_then(Node::table).into_iter().flatten() {
+        let count = entry.node.scalar().and_then(|text| text.parse().ok());
+        sizes.insert(name.clone(), count.unwrap_or_default());
+    }
+    sizes
+}
+
+fn read_loads(
+    fields: Fields<'_>,
+    warm_up: SimDuration,
+    vocabulary: &Vocabulary,
+    builder: &mut TopologyBuilder<'_>,
+) -> Result<Vec<Load>, SpannedError> {
+    let mut loads = Vec::new();
+    for node in fields.items("workload") {
+        let load = read_load(Fields(node), warm_up, vocabulary)?;
+        let service = vocabulary.service(&load.service).expect("the shape checks services");
+        builder.clients(loads.len(), service.client, node)?;
+        loads.push(load);
+    }
+    Ok(loads)
+}
+
+fn read_load(
+    fields: Fields<'_>,
+    warm_up: SimDuration,
+    vocabulary: &Vocabulary,
+) -> Result<Load, SpannedError> {
+    let service = fields.text("service").unwrap_or_default();
+    let operations = vocabulary.service(service).map_or(&[][..], |service| service.operations);
+    let mut mix: Vec<(String, u32)> = Vec::new();
+    for (name, entry) in fields.node("mix").and_then(Node::table).into_iter().flatten() {
+        if !operations.contains(&name.as_str()) {
+            let known = operations.iter().copied();
+            return Err(SpannedError::unknown(entry.place, "operation", name, known));
+        }
+        mix.push((name.clone(), super::fields::count_in(&entry.node, 0..=1_000_000)?));
+    }
+    if mix.is_empty() {
+        mix = operations.first().map(|name| ((*name).to_string(), 1)).into_iter().collect();
+    }
+    if mix.iter().all(|(_, weight)| *weight == 0) {
+        let place = fields.node("mix").map_or(fields.0.place, |node| node.place);
+        return Err(SpannedError::at(place, "at least one weight in `mix` must be above zero"));
+    }
+    let arrival = match (fields.node("rate"), fields.node("pace")) {
+        (Some(_), Some(pace)) => {
+            return Err(SpannedError::at(pace.place, "set either `rate` or `pace`, not both"));
+        }
+        (None, Some(_)) => Arrival::Closed { pace: fields.duration("pace").unwrap_or_default() },
+        (rate, None) => {
+            let text = rate.and_then(Node::text).unwrap_or("20/s");
+            let place = rate.map_or(fields.0.place, |node| node.place);
+            Arrival::Open { mean_gap: read_rate(place, text)? }
+        }
+    };
+    Ok(Load {
+        service: service.to_string(),
+        clients: fields.count_in("clients", 4, 1..=4_096)?,
+        threads: fields.count_in("threads", 1, 1..=4_096)?,
+        arrival,
+        settled_after: SETTLED_AFTER.min(warm_up.scaled(3, 5)),
+        fresh: fields.flag("fresh"),
+        mix,
+    })
+}
+
+/// Converts a rate such as `20/s`, `3/m` or `1/10s` to the mean interval between requests.
+fn read_rate(place: SourcePos, text: &str) -> Result<SimDuration, SpannedError> {
+    let error = || {
+        SpannedError::at(place, format!("invalid rate \"{}\"", shortened(text)))
+            .hint("use a rate such as \"20/s\" or \"3/m\", up to 1000000000/s")
+    };
+    let (count, per) = text.split_once('/').ok_or_else(error)?;
+    let per = per.trim();
+    let per = if per.starts_with(|c: char| c.is_ascii_digit()) {
+        per.to_string()
+    } else {
+        format!("1{per}")
+    };
+    let per = parse_duration(&per, Some(Unit::Secs)).map_err(|_| error())?;
+    let count: u64 = count.trim().parse().map_err(|_| error())?;
+    let gap = per.as_nanos().checked_div(count).filter(|gap| *gap > 0).ok_or_else(error)?;
+    Ok(SimDuration::from_nanos(gap))
+}
+
+fn check_loads(
+    fields: Fields<'_>,
+    loads: &[Load],
+    topology: &Topology,
+    vocabulary: &Vocabulary,
+) -> Result<(), SpannedError> {
+    for (load, node) in loads.iter().zip(fields.items("workload")) {
+        let service = vocabulary.service(&load.service).expect("the shape checks services");
+        if topology.processes.iter().all(|process| process.role != service.needs) {
+            let place = node.get("service").map_or(node.place, |node| node.place);
+            let message = format!(
+                "service {} needs the role {}; add it to the topology",
+                service.name, service.needs
+            );
+            return Err(SpannedError::at(place, message));
+        }
+        let groups = || topology.processes.iter().filter(|process| process.load.is_none());
+        let groups = || groups().filter_map(|process| process.group.as_deref());
+        if let Some(group) = node.get("group") {
+            let name = group.text().unwrap_or_default();
+            if groups().all(|known| known != name) {
+                return Err(SpannedError::unknown(group.place, "group", name, groups()));
+            }
+        }
+    }
+    Ok(())
+}
+
+fn read_expect(
+    fields: Fields<'_>,
+    topology: &Topology,
+    vocabulary: &Vocabulary,
+) -> Result<Expect, SpannedError> {
+    let mut measures: Vec<Objective> = Vec::new();
+    for (name, entry) in fields.node("measures").and_then(Node::table).into_iter().flatten() {
+        let text = entry.node.scalar().unwrap_or_default();
+        let bound = (entry.node.place, text.trim());
+        measures.push(read_measure(
+            (entry.place, &Spelling::Standard.measure(name)),
+            bound,
+            vocabulary,
+        )?);
+    }
+    let mut phases = BTreeMap::new();
+    for (name, entry) in fields.node("phases").and_then(Node::table).into_iter().flatten() {
+        if !vocabulary.phases.contains(&name.as_str()) {
+            return Err(SpannedError::unknown(
+                entry.place,
+                "phase",
+                name,
+                vocabulary.phases.iter().copied(),
+            ));
+        }
+        let text = entry.node.scalar().unwrap_or_default();
+        phases.insert(name.clone(), read_bound(entry.node.place, &text, true)?);
+    }
+    let mut moments = BTreeMap::new();
+    for (name, entry) in fields.node("moments").and_then(Node::table).into_iter().flatten() {
+        if vocabulary.notes.iter().all(|note| note.name != name) {
+            let known = vocabulary.notes.iter().map(|note| note.name);
+            return Err(SpannedError::unknown(entry.place, "event", name, known));
+        }
+        let text = entry.node.scalar().unwrap_or_default();
+        moments.insert(name.clone(), read_bound(entry.node.place, &text, true)?);
+    }
+    let processes = |name: &str| -> Result<Option<Vec<String>>, SpannedError> {
+        let Some(_) = fields.node(name) else { return Ok(None) };
+        let mut names = Vec::new();
+        for node in fields.items(name) {
+            let name = node.text().unwrap_or_default();
+            // A process name, a role (any of its processes) or `*` (any process).
+            let matches =
+                |process: &ProcessSpec| name == "*" || process.name == name || process.role == name;
+            if !topology.processes.iter().any(matches) {
+                let known = topology.processes.iter().map(|process| process.name.as_str());
+                return Err(SpannedError::unknown(node.place, "process", name, known));
+            }
+            names.push(name.to_string());
+        }
+        Ok(Some(names))
+    };
+    Ok(Expect {
+        seeds: fields.count_in("seeds", 20, 1..=100_000)?,
+        measures,
+        phases,
+        moments,
+        active_at_end: processes("active_at_end")?,
+        exits: processes("exits")?,
+        verdict: match fields.text("verdict") {
+            Some("violated") => Some(ExpectedVerdict::Violated),
+            Some("inconclusive") => Some(ExpectedVerdict::Inconclusive),
+            Some("any") => None,
+            Some(_) | None => Some(ExpectedVerdict::Passed),
+        },
+    })
+}

@@ -1,0 +1,367 @@
+//! Merges a file, its includes and `--set` overrides into one tree.
+//!
+//! A file overrides its includes and `--set` overrides both, as with Hadoop's resources and Cargo's
+//! `--config`. All I/O goes through a [`FileReader`].
+
+use super::diagnostic::{Diagnostic, SourcePos, Sources, SpannedError};
+use super::json::read_json;
+use super::spelling::Spelling;
+use super::tree::{Entry, Node, Table, Value, read_set_value, read_toml};
+use crate::reader::suffix::strip_nameservice_suffixes;
+
+/// The source name of command-line overrides.
+pub(crate) const SET_SOURCE: &str = "--set";
+
+/// Provides file contents, so that this module does no I/O itself.
+pub trait FileReader {
+    /// Returns the contents of a file.
+    ///
+    /// # Errors
+    /// Returns the reason why it cannot be read.
+    fn read(&self, path: &str) -> Result<Vec<u8>, String>;
+}
+
+/// Size limit for scenario and imported files. The largest known real export is half as large.
+#[doc(hidden)]
+pub const FILE_BYTES_MAX: usize = 1 << 20;
+const INCLUDE_DEPTH_MAX: usize = 8;
+/// Files in one scenario.
+const FILES_MAX: usize = 64;
+
+/// Reads a file and its includes into one tree and applies `sets`.
+///
+/// # Errors
+/// Returns the first unreadable file, syntax error or invalid override.
+pub fn read_tree(
+    path: &str,
+    sets: &[String],
+    reader: &dyn FileReader,
+    sources: &mut Sources,
+) -> Result<Node, Diagnostic> {
+    let mut root = read_file(path, reader, sources, 0)?;
+    for set in sets {
+        let source = sources.add(SET_SOURCE, set);
+        match parse_file_override(set) {
+            Some((path, file)) => {
+                merge_table(&mut root, &steps(path), (file, source), reader, sources)?
+            }
+            None => {
+                apply_set(&mut root, source, set).map_err(|error| sources.diagnostic(error))?;
+            }
+        }
+    }
+    Ok(root)
+}
+
+/// Reads a UTF-8 file and normalises CR and CRLF to LF, as XML and Java properties do.
+///
+/// # Errors
+/// Fails if the file is unreadable, too large or not UTF-8.
+pub fn read_text(
+    path: &str,
+    reader: &dyn FileReader,
+    bytes_max: usize,
+) -> Result<String, Diagnostic> {
+    let bytes = reader.read(path).map_err(|reason| Diagnostic::of_file(path, reason))?;
+    if bytes.len() > bytes_max {
+        let message = format!("the file has {} bytes; the limit is {bytes_max}", bytes.len());
+        return Err(Diagnostic::of_file(path, message));
+    }
+    if let [0xff, 0xfe, ..] | [0xfe, 0xff, ..] = bytes[..] {
+        return Err(Diagnostic::of_file(path, "the file is UTF-16; save it as UTF-8"));
+    }
+    let text = String::from_utf8(bytes).map_err(|error| {
+        let at = error.utf8_error().valid_up_to();
+        let line = error.as_bytes()[..at].iter().filter(|byte| **byte == b'\n').count() + 1;
+        Diagnostic::of_file(path, format!("not UTF-8: line {line}, byte {at} of the file"))
+    })?;
+    Ok(text.strip_prefix('\u{feff}').unwrap_or(&text).replace("\r\n", "\n").replace('\r', "\n"))
+}
+
+fn read_file(
+    path: &str,
+    reader: &dyn FileReader,
+    sources: &mut Sources,
+    depth: usize,
+) -> Result<Node, Diagnostic> {
+    let text = read_text(path, reader, FILE_BYTES_MAX)?;
+    let source = sources.add(path, &text);
+    let is_json = path.ends_with(".json") || text.trim_start().starts_with('{');
+    let read = if is_json { read_json } else { read_toml };
+    let mut root = read(source, &text)
+        .and_then(flatten_keys)
+        .and_then(|root| Spelling::Internal.tree(root, &[]))
+        .map_err(|error| sources.diagnostic(error))?;
+    let Value::Table(table) = &mut root.value else { return Ok(root) };
+    let Some(include) = table.remove("include") else { return Ok(root) };
+    let names: Vec<Node> = match include.node.value {
+        Value::List(list) => list,
+        Value::Text(_) | Value::Number(_) | Value::Flag(_) | Value::Table(_) => vec![include.node],
+    };
+    let mut base: Option<Node> = None;
+    for name in names {
+        let too_many = depth >= INCLUDE_DEPTH_MAX || sources.len() >= FILES_MAX;
+        let error = match name.text() {
+            None => Some(format!("expected the name of a file, found {}", name.kind())),
+            Some(_) if too_many => Some(
+                "too many files or nested includes; check whether a file includes itself"
+                    .to_string(),
+            ),
+            Some(_) => None,
+        };
+        if let Some(message) = error {
+            return Err(sources.diagnostic(SpannedError::at(name.place, message)));
+        }
+        let other = resolve_path(path, name.text().unwrap_or_default());
+        let included = read_file(&other, reader, sources, depth + 1).map_err(|diagnostic| {
+            let missing = diagnostic.file == other && diagnostic.line == 0;
+            match missing {
+                true => sources.diagnostic(SpannedError::at(name.place, diagnostic.to_string())),
+                false => diagnostic,
+            }
+        })?;
+        match &mut base {
+            Some(base) => base.merge(included),
+            None => base = Some(included),
+        }
+    }
+    Ok(match base {
+        Some(mut base) => {
+            let place = root.place;
+            base.merge(root);
+            Node { place, ..base }
+        }
+        None => root,
+    })
+}
+
+/// Prefix of built-in files, whose names are never relative to the including file.
+const BUILTIN: &str = "builtin/";
+
+/// Resolves `other` relative to the folder of `path`.
+#[doc(hidden)]
+pub fn resolve_path(path: &str, other: &str) -> String {
+    let is_absolute = other.starts_with('/') || other.starts_with(BUILTIN);
+    match path.rsplit_once('/') {
+        Some((folder, _)) if !is_absolute => format!("{folder}/{other}"),
+        Some(_) | None => other.to_string(),
+    }
+}
+
+/// Joins the nested tables that TOML makes of an unquoted key such as `dfs.ha.log-roll.period`.
+fn flatten_keys(mut root: Node) -> Result<Node, SpannedError> {
+    for part in ["config", "override"] {
+        let Value::Table(table) = &mut root.value else { return Ok(root) };
+        let Some(sections) = table.get_mut(part) else { continue };
+        let Value::Table(sections) = &mut sections.node.value else { continue };
+        for section in sections.values_mut() {
+            let Value::Table(keys) = &mut section.node.value else { continue };
+            let mut flat = Table::new();
+            flatten(String::new(), std::mem::take(keys), &mut flat)?;
+            *keys = flat;
+        }
+    }
+    Ok(root)
+}
+
+fn flatten(prefix: String, table: Table, into: &mut Table) -> Result<(), SpannedError> {
+    for (name, entry) in table {
+        let name = if prefix.is_empty() { name } else { format!("{prefix}.{name}") };
+        match entry.node.value {
+            Value::Table(inner) => flatten(name, inner, into)?,
+            Value::Text(_) | Value::Number(_) | Value::Flag(_) | Value::List(_) => {
+                let place = entry.place;
+                if into.insert(name.clone(), entry).is_some() {
+                    return Err(SpannedError::at(
+                        place,
+                        format!("duplicate key \"{name}\"; remove one"),
+                    ));
+                }
+            }
+        }
+    }
+    Ok(())
+}
+
+fn apply_set(root: &mut Node, source: usize, set: &str) -> Result<(), SpannedError> {
+    let place = SourcePos { source, offset: 0 };
+    let (path, value) = split_set(set)
+        .ok_or_else(|| SpannedError::at(place, "expected path=value, such as run.horizon=5m"))?;
+    let steps = steps(path);
+    let value = read_set_value(source, path.len() + 1, value);
+    let value =
+        Spelling::Internal.tree(value, &Vec::from_iter(steps.iter().map(String::as_str)))?;
+    let mut node = root;
+    for (nth, step) in steps.iter().enumerate() {
+        node = match &mut node.value {
+            Value::Table(table) => {
+                let empty = Node { place, value: Value::Table(Table::new()) };
+                let entry = || Entry { place, node: empty };
+                let entry = table.entry(step.clone()).or_insert_with(entry);
+                if nth + 1 == steps.len() {
+                    entry.place = place; // Point diagnostics at the latest definition.
+                }
+                &mut entry.node
+            }
+            Value::List(list) => {
+                let message = format!("invalid index {step} for a list of length {}", list.len());
+                let item = step.parse::<usize>().ok().and_then(|index| list.get_mut(index));
+                item.ok_or_else(|| SpannedError::at(place, message).hint("indexes start at 0"))?
+            }
+            Value::Text(_) | Value::Number(_) | Value::Flag(_) => {
+                return Err(SpannedError::at(
+                    place,
+                    format!("cannot set \"{step}\": its parent is not a table or list"),
+                ));
+            }
+        };
+    }
+    *node = value;
+    Ok(())
+}
+
+/// Splits an override such as `config=@bank.toml` into the table path and the file. Deeper paths
+/// are excluded, because upstream values may start with `@`.
+pub fn parse_file_override(set: &str) -> Option<(&str, &str)> {
+    let (path, value) = split_set(set)?;
+    let file = value.strip_prefix('@')?;
+    (steps(path).len() <= 2).then_some((path, file))
+}
+
+/// Merges one table of another file into this tree.
+fn merge_table(
+    root: &mut Node,
+    steps: &[String],
+    (file, source): (&str, usize),
+    reader: &dyn FileReader,
+    sources: &mut Sources,
+) -> Result<(), Diagnostic> {
+    let mut part = read_file(file, reader, sources, 0)?;
+    if steps.first().is_some_and(|step| step == "config") {
+        strip_nameservice_suffixes(&mut part, steps.get(1), root)
+            .map_err(|error| sources.diagnostic(error))?;
+    }
+    let place = SourcePos { source, offset: 0 };
+    for step in steps {
+        let Value::Table(mut table) = part.value else { break };
+        let missing = || {
+            SpannedError::at(
+                place,
+                format!("{file} has no [{}]", Spelling::Standard.path(steps).join(".")),
+            )
+        };
+        part = table.remove(step).ok_or_else(|| sources.diagnostic(missing()))?.node;
+    }
+    for step in steps.iter().rev() {
+        let wrapper = Table::from_iter([(step.clone(), Entry { place, node: part })]);
+        part = Node { place, value: Value::Table(wrapper) };
+    }
+    root.merge(part);
+    Ok(())
+}
+
+/// Splits at the first `=` outside double quotes.
+fn split_set(set: &str) -> Option<(&str, &str)> {
+    let mut quoted = false;
+    let at = set.char_indices().find_map(|(at, c)| {
+        quoted ^= c == '"';
+        (c == '=' && !quoted).then_some(at)
+    })?;
+    let path = set[..at].trim();
+    (!path.is_empty()).then(|| (&set[..at], set[at + 1..].trim()))
+}
+
+/// Splits a dotted path. Everything after `config.<section>` or `override.<name>` is one upstream
+/// key.
+fn steps(path: &str) -> Vec<String> {
+    let mut steps = vec![String::new()];
+    let mut quoted = false;
+    for c in path.trim().chars() {
+        let is_key = steps.len() == 3 && matches!(steps[0].as_str(), "config" | "override");
+        match c {
+            '"' => quoted = !quoted,
+            '.' if !quoted && !is_key => steps.push(String::new()),
+            c => steps.last_mut().expect("never empty").push(c),
+        }
+    }
+    Spelling::Internal.path(&steps)
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeMap;
+
+    use super::*;
+
+    struct Files(BTreeMap<&'static str, &'static str>);
+
+    impl FileReader for Files {
+        fn read(&self, path: &str) -> Result<Vec<u8>, String> {
+            let text = self.0.get(path).ok_or("no such file")?;
+            Ok(text.as_bytes().to_vec())
+        }
+    }
+
+    fn tree(files: &[(&'static str, &'static str)], sets: &[&str]) -> Result<String, String> {
+        let files = Files(files.iter().copied().collect());
+        let sets: Vec<String> = sets.iter().map(ToString::to_string).collect();
+        let read = read_tree("d/a.toml", &sets, &files, &mut Sources::default());
+        read.map(|node| node.canonical()).map_err(|diagnostic| diagnostic.to_string())
+    }
+
+    #[test]
+    fn set_overrides_file_and_includes() {
+        let a = ("d/a.toml", "include = \"b.toml\"\n[run]\nhorizon = \"1m\"\n");
+        let b = ("d/b.toml", "[run]\nhorizon = \"9m\"\njitter = \"0s\"\n");
+        let run =
+            |horizon| Ok(format!("{{\"run\":{{\"horizon\":\"{horizon}\",\"jitter\":\"0s\",}},}}"));
+        assert_eq!(tree(&[a, b], &[]), run("1m"));
+        assert_eq!(tree(&[a, b], &["run.horizon=3m"]), run("3m"));
+    }
+
+    #[test]
+    fn dotted_keys_need_no_quotes() {
+        let a = ("d/a.toml", "[config.hdfs]\ndfs.ha.log-roll.period = 5\n");
+        let keys = |period| {
+            Ok(format!("{{\"config\":{{\"hdfs\":{{\"dfs.ha.log-roll.period\":{period},}},}},}}"))
+        };
+        assert_eq!(tree(&[a], &[]), keys("5"));
+        assert_eq!(tree(&[a], &["config.hdfs.dfs.ha.log-roll.period=7"]), keys("7"));
+    }
+
+    #[test]
+    fn merges_table_from_another_file() {
+        let a = ("d/a.toml", "[config.hdfs]\na = 1\nb = 1\n[run]\njitter = \"0s\"\n");
+        let b = ("b.toml", "[config.hdfs]\nb = 2\n[run]\njitter = \"9s\"\n");
+        let merged = "{\"config\":{\"hdfs\":{\"a\":1,\"b\":2,},},\"run\":{\"jitter\":\"0s\",},}";
+        assert_eq!(tree(&[a, b], &["config=@b.toml"]), Ok(merged.to_string()));
+        let error = tree(&[a, b], &["config.core=@b.toml"]).unwrap_err();
+        assert!(error.contains("b.toml has no [config.core]"), "{error}");
+        let literal = tree(&[a], &["config.hdfs.ha.zookeeper.auth=@/etc/auth"]).unwrap();
+        assert!(literal.contains("\"@/etc/auth\""), "{literal}");
+    }
+
+    #[test]
+    fn override_keeps_latest_position() {
+        let a = ("d/a.toml", "[config.hdfs]\na = 1\nb = 1\n");
+        let files = Files([a, ("b.toml", "[config.hdfs]\n\na = 2\n")].into());
+        let (sets, mut sources) =
+            (["config=@b.toml", "config.hdfs.b=2"].map(String::from), Sources::default());
+        let root = read_tree("d/a.toml", &sets, &files, &mut sources).unwrap();
+        let keys = root.get("config").and_then(|config| config.get("hdfs")).unwrap();
+        let place = |key| {
+            let span = sources.source_span(keys.table().unwrap()[key].place, 1);
+            (span.file, span.line)
+        };
+        assert_eq!(place("a"), ("b.toml".to_string(), 3));
+        assert_eq!(place("b"), ("--set".to_string(), 1));
+    }
+
+    #[test]
+    fn reports_position_of_bad_include() {
+        let error = tree(&[("d/a.toml", "include = [\"a.toml\"]")], &[]).unwrap_err();
+        assert!(error.starts_with("d/a.toml:1:12: too many files"), "{error}");
+        let error = tree(&[("d/a.toml", "include = \"x.toml\"")], &[]).unwrap_err();
+        assert!(error.starts_with("d/a.toml:1:11: d/x.toml: no such file"), "{error}");
+    }
+}

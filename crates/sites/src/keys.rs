@@ -1,0 +1,142 @@
+//! Configuration keys for site failover, all specific to hadr.
+//!
+//! The 5-minute page response time is from Google's SRE book. The other defaults are assumptions.
+
+use hadr_core::engine::config::Profile;
+use hadr_core::engine::time::SimDuration;
+use hadr_core::key_table;
+
+/// The default profile.
+pub const PLAIN: Profile = Profile("plain");
+
+const fn s(s: u64) -> SimDuration {
+    SimDuration::from_secs(s)
+}
+
+key_table! {
+    /// Comma-separated nameservices that the group's DNS names point to, in failover order,
+    /// starting with the primary.
+    NAMESERVICES: &'static str {
+        name: "hadr.site-failover.nameservices",
+        unit: Plain,
+        stock: &[(PLAIN, "")],
+        sweep: ("", ""),
+        mechanism: "sites/failover",
+    }
+    /// Comma-separated database servers to promote, one per site failover.
+    DATABASES: &'static str {
+        name: "hadr.site-failover.databases",
+        unit: Plain,
+        stock: &[(PLAIN, "")],
+        sweep: ("", ""),
+        mechanism: "sites/failover",
+    }
+    /// Interval between site health checks (seconds).
+    CHECK_INTERVAL: SimDuration {
+        name: "hadr.site-failover.check-interval",
+        unit: Secs,
+        zero: Refused,
+        stock: &[(PLAIN, s(30))],
+        sweep: (s(5), s(300)),
+        mechanism: "sites/watch",
+    }
+    /// Consecutive failed health checks before an alert is raised.
+    THRESHOLD: u64 {
+        name: "hadr.site-failover.threshold",
+        unit: Plain,
+        stock: &[(PLAIN, 3)],
+        sweep: (1, 10),
+        mechanism: "sites/watch",
+    }
+    /// Whether a second monitor in the group must confirm the site failure from its own location.
+    SECOND_OPINION: bool {
+        name: "hadr.site-failover.second-opinion",
+        unit: Plain,
+        stock: &[(PLAIN, false)],
+        sweep: (false, true),
+        mechanism: "sites/watch",
+    }
+    /// Whether operators respond, decide and run the failover. If false, failover is automatic and
+    /// immediate.
+    PEOPLE: bool {
+        name: "hadr.site-failover.people",
+        unit: Plain,
+        stock: &[(PLAIN, true)],
+        sweep: (false, true),
+        mechanism: "sites/people",
+    }
+    /// Median response time of the on-call operator (seconds).
+    ANSWER: SimDuration {
+        name: "hadr.site-failover.answer",
+        unit: Secs,
+        stock: &[(PLAIN, s(300))],
+        sweep: (s(60), s(3_600)),
+        mechanism: "sites/people",
+    }
+    /// Median time to decide on a site failover (seconds).
+    DECISION: SimDuration {
+        name: "hadr.site-failover.decision",
+        unit: Secs,
+        stock: &[(PLAIN, s(1_800))],
+        sweep: (s(60), s(7_200)),
+        mechanism: "sites/people",
+    }
+    /// Median duration of one runbook step (seconds).
+    STEP: SimDuration {
+        name: "hadr.site-failover.step",
+        unit: Secs,
+        stock: &[(PLAIN, s(300))],
+        sweep: (s(10), s(3_600)),
+        mechanism: "sites/people",
+    }
+    /// Number of manual steps before the switch, to install, restore and start the standby site.
+    PREPARATIONS: u64 {
+        name: "hadr.site-failover.preparations",
+        unit: Plain,
+        stock: &[(PLAIN, 0)],
+        sweep: (0, 100),
+        mechanism: "sites/people",
+    }
+    /// Percentage of runbook steps that fail and must be repeated.
+    WRONG_STEPS: u64 {
+        name: "hadr.site-failover.wrong-steps",
+        unit: Plain,
+        stock: &[(PLAIN, 5)],
+        sweep: (0, 50),
+        mechanism: "sites/people",
+    }
+    /// Time for which hosts cache a DNS name (seconds). The default is a 60 s record TTL plus 30 s
+    /// in the JVM.
+    NAME_TTL: SimDuration {
+        name: "hadr.site-failover.name-ttl",
+        unit: Secs,
+        stock: &[(PLAIN, s(90))],
+        sweep: (s(1), s(3_600)),
+        mechanism: "sites/names",
+    }
+    /// Percentage of hosts that cache a DNS name beyond its TTL.
+    STALE_HOSTS: u64 {
+        name: "hadr.site-failover.stale-hosts",
+        unit: Plain,
+        stock: &[(PLAIN, 0)],
+        sweep: (0, 100),
+        mechanism: "sites/names",
+    }
+    /// DNS cache lifetime on hosts that ignore the TTL (seconds). The default is an assumption.
+    STALE_TTL: SimDuration {
+        name: "hadr.site-failover.stale-ttl",
+        unit: Secs,
+        stock: &[(PLAIN, s(1_800))],
+        sweep: (s(60), s(7_200)),
+        mechanism: "sites/names",
+    }
+    /// Whether failover moves virtual IPs instead of changing DNS records, so that DNS caches never
+    /// become stale.
+    MOVES_ADDRESSES: bool {
+        name: "hadr.site-failover.moves-addresses",
+        unit: Plain,
+        stock: &[(PLAIN, false)],
+        sweep: (false, true),
+        mechanism: "sites/names",
+    }
+}

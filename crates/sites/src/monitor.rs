@@ -1,0 +1,158 @@
+//! Site health checks, as seen from the monitor's location.
+//!
+//! Each round models `hdfs haadmin -getAllServiceState` and `SELECT @@read_only`, run by a
+//! scheduler.
+
+use hadr_core::engine::ctx::Ctx;
+use hadr_core::engine::id::ProcessId;
+use hadr_core::engine::process::{Conn, ConnEvent, Tag};
+use hadr_core::rpc::hadoop_ipc::client::TAG_KINDS;
+use hadr_core::rpc::hadoop_ipc::{
+    CallOutcome, CallPolicy, ConnectionKey, IpcClient, ServerAddress,
+};
+use hadr_hdfs::api::ha_service::{HaRequest, HaResponse, HaService, ServiceState};
+use hadr_rdbms::api::{MYSQL_PORT, MySql, Packet, Reply, Statement};
+
+/// First timer kind of the IPC client.
+const CALLS: u32 = 0x100;
+/// The IPC user of the checks.
+const MONITOR: u32 = 0;
+
+/// The state of the current round of checks.
+#[derive(Clone)]
+pub(super) struct SiteMonitor {
+    policy: CallPolicy,
+    calls: IpcClient<HaService>,
+    sessions: Vec<(Conn, ProcessId)>,
+    /// Databases that responded in the current and in the previous round.
+    answered: [Vec<ProcessId>; 2],
+    /// Whether a NameNode is active, and whether a database is writable.
+    seen: [bool; 2],
+    expected: [bool; 2],
+    /// A database accepted writes in the round before.
+    had_primary: bool,
+    /// Whether the site has served once or its startup grace period has passed.
+    is_armed: bool,
+}
+
+impl SiteMonitor {
+    /// `nth` gives each monitor within a process its own timer kinds.
+    pub(super) const fn new(policy: CallPolicy, nth: u32) -> SiteMonitor {
+        SiteMonitor {
+            policy,
+            calls: IpcClient::new(CALLS + nth * TAG_KINDS),
+            sessions: Vec::new(),
+            answered: [Vec::new(), Vec::new()],
+            seen: [false; 2],
+            expected: [false; 2],
+            had_primary: false,
+            is_armed: false,
+        }
+    }
+
+    /// Whether failed checks count. They do not during startup, to avoid a spurious failover.
+    pub(super) const fn is_armed(&self) -> bool {
+        self.is_armed
+    }
+
+    /// Ends the startup grace period.
+    pub(super) const fn arm(&mut self) {
+        self.is_armed = true;
+    }
+
+    /// Ignores the round in flight, which probes the previously active site.
+    pub(super) const fn ignore_round(&mut self) {
+        self.expected = [false; 2];
+    }
+
+    fn is_healthy(&self) -> bool {
+        self.seen.iter().zip(self.expected).all(|(seen, expected)| *seen || !expected)
+    }
+
+    fn record_result(&mut self, part: usize, is_healthy: bool) {
+        self.seen[part] |= is_healthy;
+        self.is_armed |= self.is_healthy();
+    }
+
+    /// Starts a new round and returns whether the previous one passed.
+    pub(super) fn check(
+        &mut self,
+        namenodes: &[ServerAddress],
+        databases: &[ProcessId],
+        ctx: &mut Ctx<'_>,
+    ) -> bool {
+        let is_healthy = self.is_healthy() || !self.is_armed;
+        self.calls.stop(ctx);
+        self.sessions.drain(..).for_each(|(conn, _)| ctx.abort(conn));
+        self.answered.swap(0, 1);
+        self.answered[0].clear();
+        self.expected = [!namenodes.is_empty(), !databases.is_empty()];
+        (self.had_primary, self.seen) = (self.seen[1], [false; 2]);
+        for server in namenodes {
+            let key = ConnectionKey { server: *server, user: MONITOR, policy: self.policy };
+            self.calls.call(key, HaRequest::GetServiceStatus, ctx);
+        }
+        for server in databases {
+            self.sessions.push((ctx.connect::<MySql>(*server, MYSQL_PORT), *server));
+        }
+        is_healthy
+    }
+
+    /// Whether a database server has answered in this round or the one before.
+    pub(super) fn has_answered(&self, server: ProcessId) -> bool {
+        self.answered.iter().any(|round| round.contains(&server))
+    }
+
+    /// Whether a database server has accepted writes in this round or the one before.
+    pub(super) const fn has_primary(&self) -> bool {
+        self.seen[1] || self.had_primary
+    }
+
+    /// Returns `false` for an unrelated connection.
+    pub(super) fn on_connection(
+        &mut self,
+        conn: Conn,
+        event: ConnEvent,
+        ctx: &mut Ctx<'_>,
+    ) -> bool {
+        if self.calls.on_connection(conn, event, ctx) {
+            while let Some(done) = self.calls.completed() {
+                if let CallOutcome::Reply(HaResponse::Status(status)) = done.outcome {
+                    self.record_result(0, status.state == ServiceState::Active);
+                }
+            }
+            return true;
+        }
+        let session = self.sessions.iter().find(|(session, _)| *session == conn);
+        let Some((_, server)) = session.copied() else { return false };
+        if let ConnEvent::Message(slot) = event {
+            match ctx.take::<MySql>(slot) {
+                Packet::Handshake => {
+                    ctx.send::<MySql>(conn, Packet::Query(Statement::Status, 1));
+                }
+                Packet::Reply(Reply::Status(status)) => {
+                    self.record_result(1, status.writable);
+                    self.answered[0].push(server);
+                }
+                Packet::Reply(_)
+                | Packet::Query(..)
+                | Packet::Dump { .. }
+                | Packet::Event(_)
+                | Packet::Diverged(_)
+                | Packet::Standing(..)
+                | Packet::Ack(_)
+                | Packet::Backup(_) => {}
+            }
+        }
+        true
+    }
+
+    pub(super) fn on_timer(&mut self, tag: Tag, ctx: &mut Ctx<'_>) {
+        self.calls.on_timer(tag, ctx);
+        while self.calls.completed().is_some() {}
+    }
+
+    pub(super) fn tag_name(&self, tag: Tag) -> Option<&'static str> {
+        self.calls.tag_name(tag)
+    }
+}

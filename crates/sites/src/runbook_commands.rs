@@ -1,0 +1,94 @@
+//! Commands sent to load balancers and copy jobs during a site switch, each on its own connection.
+
+use hadr_core::engine::ctx::Ctx;
+use hadr_core::engine::id::ProcessId;
+use hadr_core::engine::process::{Conn, ConnEvent};
+use hadr_core::model::copy_job::{CopyJob, JOB_PORT, JobMessage};
+use hadr_routing::proxy::api::{HaproxyStats, STATS_PORT, StatsCommand};
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum PendingCommand {
+    Balancer(StatsCommand),
+    Copy,
+    /// The job has been asked to run.
+    Copying,
+}
+
+/// Commands that have not completed.
+#[derive(Clone, Debug, Default)]
+pub(super) struct PendingCommands(Vec<(Conn, PendingCommand)>);
+
+impl PendingCommands {
+    /// Sends `command` to each load balancer.
+    pub(super) fn send_to_balancers(
+        &mut self,
+        balancers: &[ProcessId],
+        command: StatsCommand,
+        ctx: &mut Ctx<'_>,
+    ) {
+        let pending = PendingCommand::Balancer(command);
+        let connect =
+            |balancer: &ProcessId| (ctx.connect::<HaproxyStats>(*balancer, STATS_PORT), pending);
+        self.0.extend(balancers.iter().map(connect));
+    }
+
+    /// Requests a run of each copy job.
+    pub(super) fn copy(&mut self, jobs: &[ProcessId], ctx: &mut Ctx<'_>) {
+        let connect =
+            |job: &ProcessId| (ctx.connect::<CopyJob>(*job, JOB_PORT), PendingCommand::Copy);
+        self.0.extend(jobs.iter().map(connect));
+    }
+
+    /// Whether all copy jobs have finished.
+    pub(super) fn copies_finished(&self) -> bool {
+        self.0.iter().all(|(_, pending)| matches!(pending, PendingCommand::Balancer(_)))
+    }
+
+    /// Polls running jobs, because a job whose host lost power reports nothing.
+    pub(super) fn poll(&self, ctx: &mut Ctx<'_>) {
+        for (conn, _) in self.0.iter().filter(|(_, pending)| *pending == PendingCommand::Copying) {
+            ctx.send::<CopyJob>(*conn, JobMessage::Poll);
+        }
+    }
+
+    /// Returns `None` for an unrelated connection, and `Some(Some(succeeded))` when a copy job
+    /// ends.
+    pub(super) fn on_connection(
+        &mut self,
+        conn: Conn,
+        event: ConnEvent,
+        ctx: &mut Ctx<'_>,
+    ) -> Option<Option<bool>> {
+        let index = self.0.iter().position(|(known, _)| *known == conn)?;
+        let is_copy = !matches!(self.0[index].1, PendingCommand::Balancer(_));
+        match (event, self.0[index].1) {
+            (ConnEvent::Connected, PendingCommand::Balancer(command)) => {
+                ctx.send::<HaproxyStats>(conn, command);
+                self.0.remove(index);
+                return Some(None);
+            }
+            (ConnEvent::Connected, PendingCommand::Copy | PendingCommand::Copying) => {
+                self.0[index].1 = PendingCommand::Copying;
+                ctx.send::<CopyJob>(conn, JobMessage::Run);
+                return Some(None);
+            }
+            (ConnEvent::Message(slot), _) => {
+                let succeeded = ctx.take::<CopyJob>(slot) == JobMessage::Ended(true);
+                ctx.close(conn);
+                self.0.remove(index);
+                return Some(Some(succeeded));
+            }
+            (ConnEvent::Accepted { .. } | ConnEvent::Drained, _) => return Some(None),
+            (
+                ConnEvent::Refused
+                | ConnEvent::Unreachable
+                | ConnEvent::TimedOut
+                | ConnEvent::Reset
+                | ConnEvent::Closed,
+                _,
+            ) => {}
+        }
+        self.0.remove(index);
+        Some(is_copy.then_some(false))
+    }
+}

@@ -1,0 +1,71 @@
+//! Redirects clients to another site, by changing a DNS record or moving a virtual IP address on a
+//! stretched network.
+//!
+//! Route convergence after an address moves (a few seconds) is not modelled.
+
+use hadr_core::engine::config::Config;
+use hadr_core::engine::id::ProcessId;
+use hadr_core::engine::time::SimDuration;
+use hadr_core::engine::{Claim, Ctx, Lifetime, Ratio};
+use hadr_core::history::{HistoryEvent, ResourceName};
+use hadr_core::mutation;
+use hadr_core::rpc::hadoop_ipc::ServerAddress;
+
+use super::keys;
+
+/// One of the sites that can serve.
+#[derive(Clone, Debug)]
+pub(super) struct Site {
+    /// The NameNode addresses that failover controllers use.
+    pub(super) namenodes: Vec<ServerAddress>,
+    /// Each name that applications use, with its target while this site is active.
+    pub(super) names: Vec<(ProcessId, ProcessId)>,
+    /// Load balancers, disabled on failover unless the site has its own users.
+    pub(super) balancers: Vec<ProcessId>,
+    /// Whether other clients use this as their primary site.
+    pub(super) has_own_users: bool,
+    /// Jobs that copy data from another site to this one.
+    pub(super) copy_jobs: Vec<ProcessId>,
+}
+
+/// Routes the clients of one group to a site.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Switch {
+    /// The history resource for which routing changes are recorded.
+    resource: ResourceName,
+    /// Cache lifetime of the DNS records, or `None` if addresses move instead.
+    lifetime: Option<Lifetime>,
+}
+
+impl Switch {
+    /// Fails if the percentage of stale hosts exceeds 100.
+    pub(super) fn read(config: &Config, resource: ResourceName) -> Result<Switch, String> {
+        let stale = config.get(keys::STALE_HOSTS);
+        let percent = u32::try_from(stale).ok().filter(|percent| *percent <= 100);
+        let invalid = || format!("{}: expected 0 to 100, found {stale}", keys::STALE_HOSTS.name);
+        let lifetime = Lifetime {
+            ttl: config.get(keys::NAME_TTL),
+            ignored_by: Ratio::new(percent.ok_or_else(invalid)?, 100),
+            kept_for: config.get(keys::STALE_TTL),
+        };
+        Ok(Switch { resource, lifetime: (!config.get(keys::MOVES_ADDRESSES)).then_some(lifetime) })
+    }
+
+    pub(super) fn route_to(&self, site: &Site, ctx: &mut Ctx<'_>) {
+        for (name, to) in site.names.iter().copied() {
+            if let Some(lifetime) = self.lifetime {
+                ctx.publish(name, to, lifetime);
+            } else {
+                // Republish the unchanged record so that critical-path analysis can find the
+                // process that moved the address.
+                ctx.publish(name, name, Lifetime::of(SimDuration::ZERO));
+                if !mutation!("sites/no-address-move") {
+                    ctx.claim_address(name, to, Claim::Takes);
+                }
+            }
+        }
+        if let Some(first) = site.namenodes.first() {
+            ctx.record(HistoryEvent::Led { resource: self.resource, to: first.process });
+        }
+    }
+}

@@ -1,0 +1,370 @@
+//! The registry entry and process builders for site failover.
+
+use hadr_core::engine::id::ProcessId;
+use hadr_core::engine::process::{Interface, Process};
+use hadr_core::model::{
+    Build, CommandSpec, Companion, EventSpec, InterfaceSpec, KeySection, Placed, RoleSpec, System,
+    TracepointSpec,
+};
+use hadr_core::rpc::hadoop_ipc::{CallPolicy, ServerAddress};
+use hadr_hdfs::api::namenode_protocol::HA_PORT;
+use hadr_hdfs::api::site_tracker::site_of;
+use hadr_impala::api::CATALOG_SERVICE_PORT;
+
+use super::failover::{Plan, SiteFailover};
+use super::gslb::Gslb;
+use super::impala_operations::{self, ImpalaOperations};
+use super::keys::{self, PLAIN};
+use super::operator::OperatorModel;
+use super::switch::{Site, Switch};
+use super::systemctl::Systemctl;
+
+const ROLE: &str = "site-failover";
+const GSLB: &str = "gslb";
+const NAMENODE: &str = "namenode";
+const DATABASE: &str = "database";
+
+/// Roles of the names that applications use, each with its possible target roles. The first role
+/// present at a site is used.
+const NAMES: [(&str, &[&str]); 3] = [
+    ("namenode-name", &[NAMENODE]),
+    ("impala-name", &[BALANCER, "impalad"]),
+    ("kudu-master-name", &["kudu-master"]),
+];
+const BALANCER: &str = "impala-proxy";
+
+const IMPALA_OPERATIONS: &str = "impala-operations";
+const SYSTEMCTL: &str = "systemctl";
+const CATALOGD: &str = "catalogd";
+
+const ROLES: [RoleSpec; 4] = [
+    RoleSpec {
+        name: ROLE,
+        short: "operations",
+        beside: None,
+        family: "sites",
+        client: None,
+        grouped: true,
+        meaning: "operators or automation that fail the group's applications over to another site",
+        build: failover,
+    },
+    RoleSpec {
+        name: GSLB,
+        short: GSLB,
+        beside: None,
+        family: "sites",
+        client: None,
+        grouped: true,
+        meaning: "global load balancer; points the group's DNS names at the first healthy site, \
+                  with automatic failback",
+        build: gslb,
+    },
+    RoleSpec {
+        name: IMPALA_OPERATIONS,
+        short: "impalaops",
+        beside: None,
+        family: "sites",
+        client: None,
+        grouped: false,
+        meaning: "operators who restart a catalogd when all catalogds in the group are standby",
+        build: impala_operations,
+    },
+    RoleSpec {
+        name: SYSTEMCTL,
+        short: SYSTEMCTL,
+        beside: Some(CATALOGD),
+        family: "sites",
+        client: None,
+        grouped: false,
+        meaning: "service manager that operators use to restart a catalogd; added automatically",
+        build: systemctl,
+    },
+];
+
+/// Places a `systemctl` agent with each catalogd if the scenario has an Impala operator.
+fn companions(placed: &[Placed]) -> Vec<Companion> {
+    if placed.iter().all(|placed| placed.role != IMPALA_OPERATIONS) {
+        return Vec::new();
+    }
+    let catalogds = placed.iter().filter(|placed| placed.role == CATALOGD);
+    let beside = |catalogd: &Placed| Companion {
+        name: shell_of(&catalogd.name),
+        role: SYSTEMCTL,
+        beside: catalogd.name.clone(),
+        group: None,
+    };
+    catalogds.map(beside).collect()
+}
+
+fn shell_of(catalogd: &str) -> String {
+    format!("{SYSTEMCTL}-{catalogd}")
+}
+
+/// Monitoring reached its failure threshold.
+pub const OUTAGE_DETECTED: TracepointSpec = TracepointSpec {
+    name: "sites/called",
+    ends_phase: Some("monitoring"),
+    meaning: "a site has failed several consecutive health checks",
+};
+/// The operator responded to the page.
+pub const ANSWERED: TracepointSpec = TracepointSpec {
+    name: "sites/answered",
+    ends_phase: Some("on call"),
+    meaning: "the on-call operator responds to the alert",
+};
+/// The decision to fail over was made.
+pub const DECIDED: TracepointSpec = TracepointSpec {
+    name: "sites/decided",
+    ends_phase: Some("decision"),
+    meaning: "the decision to fail over to another site is made",
+};
+/// The failover runbook is complete.
+pub const MOVED: TracepointSpec = TracepointSpec {
+    name: "sites/moved",
+    ends_phase: Some("runbook"),
+    meaning: "the last step of the site failover runbook is complete",
+};
+
+/// An operator began restarting a catalogd.
+pub const RESTARTED: TracepointSpec = TracepointSpec {
+    name: "sites/restarted",
+    ends_phase: Some("runbook"),
+    meaning: "an operator restarts a catalogd because none is active",
+};
+
+/// Timeline event for [`RESTARTED`].
+pub const RESTARTS: EventSpec = EventSpec {
+    name: "sites/restarts",
+    phrase: "began restarting {0p} because all catalogds are standby",
+    headline: true,
+};
+/// The operator was paged.
+pub const PAGED: EventSpec = EventSpec {
+    name: "sites/paged",
+    phrase: "raised an alert: the site failed {0} consecutive health checks",
+    headline: true,
+};
+/// The site recovered, so the failover was cancelled.
+pub const FAILOVER_CANCELLED: EventSpec = EventSpec {
+    name: "sites/stands-down",
+    phrase: "cancelled the failover because the site recovered",
+    headline: true,
+};
+/// Applications are being switched to another site.
+pub const SWITCH_STARTED: EventSpec = EventSpec {
+    name: "sites/leads",
+    phrase: "started switching applications to site {0}",
+    headline: true,
+};
+
+/// Failback started.
+pub const FAILBACK_STARTED: EventSpec = EventSpec {
+    name: "sites/returns",
+    phrase: "started failback: copying data to the primary site",
+    headline: true,
+};
+/// Failback completed.
+pub const FAILBACK_COMPLETED: EventSpec = EventSpec {
+    name: "sites/returned",
+    phrase: "switched applications back to the primary site",
+    headline: true,
+};
+
+/// Admin interface of the site failover process. Its only command starts failback.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct SitesAdmin;
+
+impl Interface for SitesAdmin {
+    const NAME: &'static str = "SitesAdmin";
+    type Message = ();
+
+    fn kind((): &()) -> &'static str {
+        "return"
+    }
+
+    fn bytes((): &()) -> u32 {
+        0
+    }
+}
+
+const FAILBACK: CommandSpec = CommandSpec {
+    name: "sites-return",
+    meaning: "fails back: copies data written since the failover to the primary site, then routes \
+              clients to it",
+    aimed: true,
+    tried: (ROLE, &[]),
+    give: |world, population, arguments| {
+        CommandSpec::no_arguments(arguments)?;
+        let all: Vec<_> = population.of_role(ROLE).map(|placed| placed.process).collect();
+        let send = |process| world.command::<SitesAdmin>(process, ());
+        Ok(all.into_iter().map(send).filter(|sent| *sent).count() > 0)
+    },
+};
+
+/// The registry entry for site failover.
+pub const SYSTEM: System = System {
+    name: "sites",
+    model_version: 6,
+    roles: &[&ROLES],
+    interfaces: &[&[
+        InterfaceSpec {
+            name: "SitesAdmin",
+            kinds: &["return"],
+            meaning: "between an operator and the site failover process",
+        },
+        InterfaceSpec {
+            name: "SecondOpinion",
+            kinds: &["ask", "answer"],
+            meaning: "between two monitors of the same site",
+        },
+        InterfaceSpec {
+            name: "Shell",
+            kinds: &["restart"],
+            meaning: "between an operator and a host's shell",
+        },
+    ]],
+    sections: &[KeySection {
+        name: "sites",
+        family: "sites",
+        profiles: &[PLAIN],
+        mended: &[],
+        keys: keys::ALL,
+    }],
+    services: &[],
+    rests_on: &[],
+    sizes: &[],
+    marks: &[&[OUTAGE_DETECTED, ANSWERED, DECIDED, MOVED, RESTARTED]],
+    notes: &[&[
+        PAGED,
+        FAILOVER_CANCELLED,
+        SWITCH_STARTED,
+        FAILBACK_STARTED,
+        FAILBACK_COMPLETED,
+        RESTARTS,
+    ]],
+    milestones: &[],
+    waits: &[],
+    selectors: &[],
+    commands: &[&[FAILBACK]],
+    plants: &[],
+    parts: &[],
+    same_files: &[],
+    command_ends: &[],
+    inspected: &[],
+    companions,
+};
+
+fn impala_operations(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, String> {
+    let catalogds = build.population.serving(CATALOGD, placed.group.as_deref());
+    let with_shell = |catalogd: &Placed| {
+        let shell = build.population.named(&shell_of(&catalogd.name));
+        (catalogd.process, shell.expect("it comes with it").process)
+    };
+    let catalogds: Vec<_> = catalogds.into_iter().map(with_shell).collect();
+    if catalogds.is_empty() {
+        return Err(format!("it requires a {CATALOGD}; add one to the scenario"));
+    }
+    let config = &placed.config;
+    let (interval, threshold) = (config.get(keys::CHECK_INTERVAL), config.get(keys::THRESHOLD));
+    let plan = impala_operations::Plan { catalogds, interval, threshold: threshold.max(1) };
+    Ok(Box::new(ImpalaOperations::new(plan, OperatorModel::read(config))))
+}
+
+fn systemctl(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, String> {
+    let mut catalogds = build.population.of_role(CATALOGD);
+    let own = catalogds.find(|catalogd| shell_of(&catalogd.name) == placed.name);
+    let own =
+        own.ok_or_else(|| format!("{} must run on the same host as a {CATALOGD}", placed.name))?;
+    Ok(Box::new(Systemctl::new((own.process, CATALOG_SERVICE_PORT))))
+}
+
+fn parse_list(text: &str) -> Vec<String> {
+    let names = text.split(',').map(str::trim).filter(|name| !name.is_empty());
+    names.map(str::to_string).collect()
+}
+
+/// Builds the routing switch and the list of sites for the process's group.
+fn routing(build: &mut Build<'_>, placed: &Placed) -> Result<(Switch, Vec<Site>), String> {
+    let (population, config) = (build.population, &placed.config);
+    let mut sites = Vec::new();
+    for nameservice in parse_list(&config.get(keys::NAMESERVICES)) {
+        let of_role =
+            |role| population.of_group(role, Some(&nameservice)).map(|placed| placed.process);
+        let address = |process| ServerAddress { process, port: HA_PORT };
+        let namenodes: Vec<ServerAddress> = of_role(NAMENODE).map(address).collect();
+        if namenodes.is_empty() {
+            let key = keys::NAMESERVICES.name;
+            return Err(format!("{key} lists {nameservice}, which has no NameNode"));
+        }
+        let names = NAMES.iter().flat_map(|(name, roles)| {
+            let names = population.of_group(name, placed.group.as_deref());
+            let targets = roles.iter().find(|role| of_role(role).next().is_some());
+            let targets = targets.into_iter().flat_map(|role| of_role(role)).collect::<Vec<_>>();
+            names.map(|name| name.process).zip(targets.into_iter().cycle()).collect::<Vec<_>>()
+        });
+        let (balancers, copy_jobs) = (
+            of_role(BALANCER).collect(),
+            of_role("distcp").chain(of_role("kudu-backup")).collect(),
+        );
+        let controllers = population.of_role(ROLE).chain(population.of_role(GSLB));
+        let mut others = controllers.filter(|other| other.group != placed.group);
+        let primary_site =
+            |other: &Placed| parse_list(&other.config.get(keys::NAMESERVICES)).into_iter().next();
+        let has_own_users = others.any(|other| primary_site(other).as_ref() == Some(&nameservice));
+        sites.push(Site { names: names.collect(), balancers, has_own_users, copy_jobs, namenodes });
+    }
+    let switch = Switch::read(config, site_of(build, placed.group.as_deref()))?;
+    Ok((switch, sites))
+}
+
+/// Returns the call policy for NameNode health checks.
+fn policy(build: &Build<'_>) -> Result<CallPolicy, String> {
+    let first = build.population.of_role(NAMENODE).next();
+    let policy = first.map(|placed| CallPolicy::generic(&placed.config));
+    policy.ok_or_else(|| "it requires a NameNode; add one to the scenario".to_owned())
+}
+
+fn gslb(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, String> {
+    let (routing, config) = (routing(build, placed)?, &placed.config);
+    if routing.1.is_empty() {
+        return Err(format!("{} must list at least one nameservice", keys::NAMESERVICES.name));
+    }
+    let (interval, threshold) = (config.get(keys::CHECK_INTERVAL), config.get(keys::THRESHOLD));
+    Ok(Box::new(Gslb::new(routing, policy(build)?, interval, threshold.max(1))))
+}
+
+fn failover(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, String> {
+    let (population, config) = (build.population, &placed.config);
+    let (switch, sites) = routing(build, placed)?;
+    let database = |name: &String| -> Result<ProcessId, String> {
+        let found = population.named(name).filter(|placed| placed.role == DATABASE);
+        let found = found.map(|placed| placed.process);
+        found.ok_or_else(|| format!("{name} is not a database server"))
+    };
+    let candidates = parse_list(&config.get(keys::DATABASES));
+    let others = population.of_group(ROLE, placed.group.as_deref());
+    let others = others.map(|one| one.process).filter(|other| *other != placed.process);
+    let needs_second_opinion = config.get(keys::SECOND_OPINION);
+    let others: Vec<ProcessId> = others.filter(|_| needs_second_opinion).collect();
+    if needs_second_opinion && others.is_empty() {
+        let key = keys::SECOND_OPINION.name;
+        return Err(format!("{key} requires a second {ROLE} in the same group"));
+    }
+    let candidates: Vec<ProcessId> = candidates.iter().map(database).collect::<Result<_, _>>()?;
+    let all = || population.of_role(DATABASE).map(|server| server.process);
+    let databases: Vec<ProcessId> =
+        if candidates.is_empty() { Vec::new() } else { all().collect() };
+    let plan = Plan {
+        switch,
+        sites,
+        others,
+        initial_primary: databases.iter().copied().find(|server| !candidates.contains(server)),
+        databases,
+        candidates,
+        interval: config.get(keys::CHECK_INTERVAL),
+        threshold: config.get(keys::THRESHOLD).max(1),
+        preparations: config.get(keys::PREPARATIONS),
+        policy: policy(build)?,
+    };
+    Ok(Box::new(SiteFailover::new(plan, OperatorModel::read(config))))
+}

@@ -1,0 +1,20 @@
+//! The ZooKeeper system: server and client processes, their interfaces, keys, services and role
+//! selectors.
+//!
+//! Follows ZooKeeper 3.8.4. See docs/systems/zookeeper-sessions.md for fidelity notes.
+
+pub mod admin;
+pub mod api;
+mod auth;
+pub mod client_lib;
+pub mod client_process;
+pub mod clients;
+mod compat;
+pub mod keys;
+pub mod options;
+pub mod protocol;
+pub mod quorum_api;
+pub mod server;
+pub mod system;
+pub mod tracepoints;
+pub mod translate;

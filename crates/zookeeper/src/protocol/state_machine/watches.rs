@@ -1,0 +1,224 @@
+//! One server's one-shot data and child watches.
+//!
+//! Follows ZooKeeper 3.8.4 `server/watch/WatchManager.java` and `DataTree.setWatches`. Persistent
+//! watches (`addWatch`) are not modelled.
+
+use hadr_core::collections::{OrdMap, OrdSet};
+use hadr_core::mutation;
+
+use super::tree::DataTree;
+use super::types::{Answer, Change, ChangeKind, Code, Path, Read, WatchSet};
+
+/// Identifies a client connection on this server.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct WatcherId(pub u64);
+
+type Table = OrdMap<Path, OrdSet<WatcherId>>;
+
+/// The watches registered on one server. They are not replicated.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Watches {
+    data: Table,
+    child: Table,
+}
+
+impl Watches {
+    /// Registers the watch that a read requested. Only successful reads set watches, except
+    /// `Exists`, which also watches a missing node.
+    pub fn register(&mut self, watcher: WatcherId, read: &Read, answer: &Result<Answer, Code>) {
+        match read {
+            Read::Exists { path, watch: true } => add_watch(&mut self.data, path, watcher),
+            Read::GetData { path, watch: true } if answer.is_ok() => {
+                add_watch(&mut self.data, path, watcher);
+            }
+            Read::GetChildren { path, watch: true } if answer.is_ok() => {
+                add_watch(&mut self.child, path, watcher);
+            }
+            Read::Exists { .. } | Read::GetData { .. } | Read::GetChildren { .. } => {}
+        }
+    }
+
+    /// Removes and returns the watches that `changes` fire. A connection that watches both data and
+    /// children gets one deletion event.
+    pub fn trigger(&mut self, changes: &[Change]) -> Vec<(WatcherId, Change)> {
+        let mut fired = Vec::new();
+        for change in changes {
+            let mut watchers = match change.kind {
+                ChangeKind::Created | ChangeKind::DataChanged | ChangeKind::Deleted => {
+                    self.data.remove(&change.path).unwrap_or_default()
+                }
+                ChangeKind::ChildrenChanged => OrdSet::new(),
+            };
+            match change.kind {
+                ChangeKind::Deleted | ChangeKind::ChildrenChanged => {
+                    if !mutation!("zookeeper/no-child-watch") {
+                        watchers.extend(self.child.remove(&change.path).unwrap_or_default());
+                    }
+                }
+                ChangeKind::Created | ChangeKind::DataChanged => {}
+            }
+            fired.extend(watchers.into_iter().map(|watcher| (watcher, change.clone())));
+        }
+        fired
+    }
+
+    /// `SetWatches`: returns the events that the client missed and restores the other watches. As
+    /// upstream, a node created and deleted while the client was disconnected produces no event.
+    pub fn set_watches(
+        &mut self,
+        watcher: WatcherId,
+        set: &WatchSet,
+        db: &DataTree,
+    ) -> Vec<Change> {
+        let mut missed = Vec::new();
+        let mut notify = |path: &Path, kind| missed.push(Change { path: path.clone(), kind });
+        for path in &set.data {
+            match db.stat(path) {
+                None => notify(path, ChangeKind::Deleted),
+                Some(stat) if set.relative_zxid < stat.mzxid => {
+                    notify(path, ChangeKind::DataChanged);
+                }
+                Some(_) => add_watch(&mut self.data, path, watcher),
+            }
+        }
+        for path in &set.exist {
+            match db.stat(path) {
+                Some(_) => notify(path, ChangeKind::Created),
+                None => add_watch(&mut self.data, path, watcher),
+            }
+        }
+        for path in &set.child {
+            match db.stat(path) {
+                None => notify(path, ChangeKind::Deleted),
+                Some(stat) if set.relative_zxid < stat.pzxid => {
+                    notify(path, ChangeKind::ChildrenChanged);
+                }
+                Some(_) => add_watch(&mut self.child, path, watcher),
+            }
+        }
+        missed
+    }
+
+    /// Removes the watches of a closed connection.
+    pub fn remove(&mut self, watcher: WatcherId) {
+        for table in [&mut self.data, &mut self.child] {
+            table.retain(|_, watchers| {
+                watchers.remove(&watcher);
+                !watchers.is_empty()
+            });
+        }
+    }
+
+    pub fn clear(&mut self) {
+        *self = Watches::default();
+    }
+}
+
+fn add_watch(table: &mut Table, path: &Path, watcher: WatcherId) {
+    table.entry(path.clone()).or_default().insert(watcher);
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::protocol::state_machine::types::{Cxid, Data, SessionId, SessionTxn, Txn, Zxid};
+    use crate::protocol::zab::Epoch;
+
+    const ANN: WatcherId = WatcherId(1);
+    const BOB: WatcherId = WatcherId(2);
+
+    fn apply(db: &mut DataTree, counter: u32, txn: &Txn) -> Vec<Change> {
+        let entry = SessionTxn { session: SessionId(1), cxid: Cxid(counter), txn: txn.clone() };
+        db.apply(Zxid::of(Epoch(1), counter), &entry).changes
+    }
+
+    fn create(path: &str) -> Txn {
+        let data = Data::default();
+        Txn::Create { path: path.into(), data, ephemeral_owner: None, parent_cversion: 1 }
+    }
+
+    fn watch(watches: &mut Watches, watcher: WatcherId, read: &Read, db: &DataTree) {
+        watches.register(watcher, read, &db.read(read));
+    }
+
+    fn kinds(fired: &[(WatcherId, Change)]) -> Vec<(WatcherId, ChangeKind)> {
+        fired.iter().map(|(watcher, change)| (*watcher, change.kind)).collect()
+    }
+
+    #[test]
+    fn watch_types_fire_on_matching_changes() {
+        use ChangeKind::{ChildrenChanged, Created, DataChanged, Deleted};
+        let exists = |path: &str| Read::Exists { path: path.into(), watch: true };
+        let get = |path: &str| Read::GetData { path: path.into(), watch: true };
+        let children = |path: &str| Read::GetChildren { path: path.into(), watch: true };
+        let set = Txn::SetData { path: "/a".into(), data: Data::default(), version: 1 };
+        let delete = Txn::Delete { path: "/a".into() };
+        let rows: [(&[Txn], Read, &Txn, &[ChangeKind]); 9] = [
+            (&[], exists("/a"), &create("/a"), &[Created]),
+            (&[], get("/a"), &create("/a"), &[]), // the read failed: no watch
+            (&[], children("/"), &create("/a"), &[ChildrenChanged]),
+            (&[create("/a")], exists("/a"), &set, &[DataChanged]),
+            (&[create("/a")], get("/a"), &set, &[DataChanged]),
+            (&[create("/a")], children("/a"), &set, &[]),
+            (&[create("/a")], get("/a"), &delete, &[Deleted]),
+            (&[create("/a")], children("/a"), &delete, &[Deleted]),
+            (&[create("/a")], children("/"), &delete, &[ChildrenChanged]),
+        ];
+        for (before, read, txn, expected) in rows {
+            let (mut db, mut watches) = (DataTree::new(), Watches::default());
+            for (counter, txn) in (1..).zip(before) {
+                apply(&mut db, counter, txn);
+            }
+            watch(&mut watches, ANN, &read, &db);
+            let fired = watches.trigger(&apply(&mut db, 9, txn));
+            let events: Vec<_> = fired.iter().map(|(_, change)| change.kind).collect();
+            assert_eq!(events, expected, "{read:?} then {txn:?}");
+        }
+    }
+
+    #[test]
+    fn watch_fires_once_per_connection() {
+        let (mut db, mut watches) = (DataTree::new(), Watches::default());
+        apply(&mut db, 1, &create("/a"));
+        watch(&mut watches, ANN, &Read::GetData { path: "/a".into(), watch: true }, &db);
+        watch(&mut watches, ANN, &Read::GetChildren { path: "/a".into(), watch: true }, &db);
+        watch(&mut watches, BOB, &Read::GetChildren { path: "/a".into(), watch: true }, &db);
+        let delete = Txn::Delete { path: "/a".into() };
+        let fired = watches.trigger(&apply(&mut db, 2, &delete));
+        assert_eq!(kinds(&fired), [(ANN, ChangeKind::Deleted), (BOB, ChangeKind::Deleted)]);
+        apply(&mut db, 3, &create("/a"));
+        assert_eq!(watches.trigger(&apply(&mut db, 4, &delete)), []);
+    }
+
+    #[test]
+    fn set_watches_fires_missed_and_restores_others() {
+        let (mut db, mut watches) = (DataTree::new(), Watches::default());
+        apply(&mut db, 1, &create("/a"));
+        apply(&mut db, 2, &create("/b"));
+        let set = Txn::SetData { path: "/a".into(), data: Data::default(), version: 1 };
+        apply(&mut db, 3, &set);
+        let paths = |paths: &[&str]| paths.iter().map(|path| Path::from(*path)).collect();
+        let restored = WatchSet {
+            relative_zxid: Zxid::of(Epoch(1), 2),
+            data: paths(&["/a", "/b", "/gone"]),
+            exist: paths(&["/b", "/never"]),
+            child: paths(&["/", "/gone"]),
+        };
+        let missed = watches.set_watches(ANN, &restored, &db);
+        let events: Vec<_> = missed.iter().map(|c| (c.path.as_str(), c.kind)).collect();
+        assert_eq!(
+            events,
+            [
+                ("/a", ChangeKind::DataChanged),
+                ("/gone", ChangeKind::Deleted),
+                ("/b", ChangeKind::Created),
+                ("/gone", ChangeKind::Deleted),
+            ]
+        );
+        let fired = watches.trigger(&apply(&mut db, 4, &create("/never")));
+        assert_eq!(kinds(&fired), [(ANN, ChangeKind::Created), (ANN, ChangeKind::ChildrenChanged)]);
+        watches.remove(ANN);
+        let fired = watches.trigger(&apply(&mut db, 5, &Txn::Delete { path: "/b".into() }));
+        assert_eq!(fired, []);
+    }
+}

@@ -1,0 +1,4 @@
+//! Output of `hadr check`.
+
+pub mod json;
+pub mod text;

@@ -1,0 +1,155 @@
+//! Renders a comparison as a self-contained HTML page in English and Chinese.
+
+mod data;
+
+use hadr_campaign::layout::Layout;
+use hadr_campaign::screen::Ranking;
+use hadr_campaign::summary::Summary;
+use hadr_check::CheckReport;
+use hadr_runner::Record;
+use serde_json::Value;
+
+use crate::report::format::html;
+
+const TEMPLATE: &str = include_str!("page.html");
+const STYLES: [&str; 6] = [
+    include_str!("page.css"),
+    include_str!("matrix.css"),
+    include_str!("choice.css"),
+    include_str!("cell.css"),
+    include_str!("designs.css"),
+    include_str!("media.css"),
+];
+const TEXTS: &str = include_str!("texts.json");
+const SCRIPTS: [&str; 7] = [
+    include_str!("words.js"),
+    include_str!("matrix.js"),
+    include_str!("curves.js"),
+    include_str!("choice.js"),
+    include_str!("cell.js"),
+    include_str!("designs.js"),
+    include_str!("page.js"),
+];
+
+/// The page's initial language. Readers can switch it on the page.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Language {
+    English,
+    /// Simplified Chinese.
+    Chinese,
+}
+
+impl Language {
+    /// All supported languages.
+    pub const ALL: [Language; 2] = [Language::English, Language::Chinese];
+
+    /// The language code used by `--lang` and in the translation table.
+    pub const fn code(self) -> &'static str {
+        match self {
+            Language::English => "en",
+            Language::Chinese => "zh",
+        }
+    }
+}
+
+/// The settings of one design, ranked by sensitivity screening.
+pub struct Screened {
+    pub architecture: String,
+    /// The disaster used for screening.
+    pub disaster: String,
+    /// The number of times each parameter was varied.
+    pub trajectories: usize,
+    /// One ranking per service and measure.
+    pub rankings: Vec<Ranking>,
+}
+
+/// The page's inputs other than the summary.
+pub struct Source<'a> {
+    /// `hadr.manifest/1`: version, digests, the command.
+    pub manifest: &'a Value,
+    /// For each cell, the command that reproduces a run, without the seed.
+    pub commands: &'a [String],
+    /// For each cell, representative runs with their timelines.
+    pub stories: &'a [Vec<Record>],
+    /// The site layout and static check findings of each design.
+    pub designs: &'a [(Layout, CheckReport)],
+    /// Sensitivity rankings, for the designs that were screened.
+    pub screened: &'a [Screened],
+    /// The name and description of each disaster.
+    pub disasters: &'a [(String, String)],
+}
+
+/// Renders the complete HTML file.
+pub fn page(summary: &Summary, source: &Source<'_>, language: Language) -> String {
+    let parts = [
+        ("style", STYLES.concat()),
+        ("texts", TEXTS.replace('<', "\\u003c")),
+        ("data", html::embed_json(&data::data(summary, source))),
+        ("script", SCRIPTS.concat()),
+    ];
+    html::render(TEMPLATE, &[("language", language.code())], &parts)
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeSet;
+
+    use super::*;
+    use crate::report::format::labels::display_label;
+
+    fn texts() -> serde_json::Map<String, Value> {
+        let texts: Value = serde_json::from_str(TEXTS).expect("the texts are JSON");
+        texts.as_object().expect("by key").clone()
+    }
+
+    #[test]
+    fn all_texts_are_translated() {
+        for (key, text) in texts() {
+            for language in Language::ALL {
+                let translation = text[language.code()].as_str().unwrap_or_default();
+                assert!(!translation.is_empty(), "{key} is not said in {language:?}");
+            }
+            // All translations must use the same placeholders.
+            let placeholders = |language: Language| {
+                let translation = text[language.code()].as_str().unwrap_or_default();
+                let placeholders =
+                    translation.split('{').skip(1).filter_map(|rest| rest.split('}').next());
+                placeholders.map(str::to_string).collect::<BTreeSet<_>>()
+            };
+            assert_eq!(placeholders(Language::English), placeholders(Language::Chinese), "{key}");
+        }
+    }
+
+    #[test]
+    fn phase_names_match_the_text_reports() {
+        for (key, text) in texts() {
+            if let Some(phase) = key.strip_prefix("phase.") {
+                assert_eq!(text["en"], display_label(phase));
+            }
+        }
+    }
+
+    #[test]
+    fn no_text_is_missing_or_unused() {
+        let texts = texts();
+        let keys_passed_to = |call: &'static str| {
+            let calls = SCRIPTS.into_iter().flat_map(move |script| script.split(call).skip(1));
+            calls.filter_map(|rest| rest.split('\'').next()).map(str::to_string)
+        };
+        let used: BTreeSet<String> =
+            keys_passed_to("say('").chain(keys_passed_to("named('")).collect();
+        let is_family = |key: &&String| key.ends_with('.');
+        let missing = used.iter().filter(|key| !is_family(key) && !texts.contains_key(*key));
+        let missing: Vec<_> = missing.collect();
+        assert!(missing.is_empty(), "{missing:?}");
+        // Keys with a prefix such as `severity.` are looked up dynamically.
+        let families: Vec<&String> = used.iter().filter(is_family).collect();
+        let unused = |key: &&String| {
+            let quoted = format!("'{key}'");
+            !SCRIPTS.iter().any(|script| script.contains(&quoted))
+                && !families.iter().any(|family| key.starts_with(&***family))
+        };
+        let unused: Vec<_> = texts.keys().filter(unused).collect();
+        assert!(unused.is_empty(), "{unused:?}");
+    }
+}

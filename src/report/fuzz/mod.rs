@@ -1,0 +1,5 @@
+//! Output of `hadr fuzz`.
+
+pub mod json;
+pub mod scores;
+pub mod text;

@@ -1,0 +1,23 @@
+//! Renders one run as a self-contained HTML page with a space-time diagram.
+
+mod data;
+
+pub(crate) use data::{timeline_json, us};
+use hadr_runner::{Record, Trace};
+
+use crate::report::format::html;
+
+const TEMPLATE: &str = include_str!("page.html");
+const STYLE: &str = include_str!("page.css");
+const SCRIPTS: [&str; 3] =
+    [include_str!("view.js"), include_str!("lanes.js"), include_str!("page.js")];
+
+/// Renders the complete HTML file.
+pub fn page(record: &Record, trace: &Trace) -> String {
+    let parts = [
+        ("style", STYLE.to_string()),
+        ("data", html::embed_json(&data::data(record, trace))),
+        ("script", SCRIPTS.concat()),
+    ];
+    html::render(TEMPLATE, &[("title", &record.scenario)], &parts)
+}

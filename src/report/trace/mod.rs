@@ -1,0 +1,6 @@
+//! Output of `hadr trace`.
+
+pub mod edn;
+pub mod perfetto;
+pub mod shiviz;
+pub mod text;

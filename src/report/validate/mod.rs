@@ -1,0 +1,4 @@
+//! Output of `hadr validate`.
+
+pub mod json;
+pub mod table;

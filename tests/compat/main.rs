@@ -1,0 +1,22 @@
+//! Programs written against release 0.1.0 still compile.
+//!
+//! `examples/` is an unchanged copy of the examples of that release. Do not edit it.
+#![expect(deprecated, reason = "these programs use the released names")]
+#![expect(dead_code, reason = "the examples are compiled, not run")]
+
+mod paths;
+
+#[path = "examples/flow_resumes.rs"]
+mod flow_resumes;
+#[path = "examples/fork_at_a_mark.rs"]
+mod fork_at_a_mark;
+#[path = "examples/gate_found_open.rs"]
+mod gate_found_open;
+#[path = "examples/lock_on_the_path.rs"]
+mod lock_on_the_path;
+#[path = "examples/my_controller/main.rs"]
+mod my_controller;
+#[path = "examples/my_zkfc.rs"]
+mod my_zkfc;
+#[path = "examples/power_cut.rs"]
+mod power_cut;
