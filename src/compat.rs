@@ -886,7 +886,7 @@ pub(crate) mod systems {
 }
 
 mod methods {
-    use crate::cli::fuzz::library::Fuzz;
+    use crate::fuzz::Fuzz;
     use crate::report::compare::overview::Overview;
 
     #[doc(hidden)]

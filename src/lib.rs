@@ -1,12 +1,53 @@
 //! A deterministic simulator of high availability and disaster recovery in the Hadoop stack.
+//!
+//! | To | Start with |
+//! |---|---|
+//! | Load a scenario, override values or apply a disaster | [`Simulation::builder`] |
+//! | Run it and read its RTO, RPO and verdict | [`Simulation::run`] |
+//! | Compare designs, or gate a change against a baseline | [`Compare`] |
+//! | Search for fault schedules that violate a property | [`Fuzz`] |
+//! | Register your own process | [`extend`] |
+//!
+//! ```
+//! let simulation = hadr::Simulation::builder("builtin/architectures/stock-qjm.toml")
+//!     .under("builtin/disasters/process-kill.toml")
+//!     .load()?;
+//! let record = simulation.run(3)?;
+//! for service in &record.services {
+//!     println!("{}: RTO {:?}", service.name, service.measure.rto);
+//! }
+//! assert_eq!(record.verdict(), hadr::Verdict::Passed);
+//! # Ok::<(), hadr::Error>(())
+//! ```
+//!
+//! The `hadr` command uses the same code, so the same input gives the same digests in both. To
+//! build that command with your own processes, call [`cli::run`].
 
+mod builtin;
+mod checkpoint;
 pub mod cli;
+mod command_line;
+pub mod compare;
 mod compat;
+mod error;
+pub mod extend;
+mod files;
+pub mod fuzz;
+mod load;
+#[doc(hidden)]
 pub mod report;
+mod run_spec;
+mod simulation;
+mod stderr;
 pub mod systems;
+mod versions;
 
-pub use cli::fuzz::library as fuzz;
-pub use compat::{
-    campaign, check, clients, collections, engine, faults, history, measure, oracle, protocols,
-    runner, scenario,
-};
+pub use compare::Compare;
+#[doc(hidden)]
+pub use compat::{campaign, check, faults, measure, oracle, protocols, runner, scenario};
+pub use compat::{clients, collections, engine, history};
+pub use error::Error;
+pub use fuzz::Fuzz;
+pub use hadr_runner::record::{Record, Rto, Verdict};
+pub use hadr_scenario::{Diagnostic, Scenario};
+pub use simulation::{Simulation, SimulationBuilder};

@@ -1,24 +1,24 @@
-//! Runs campaigns for CLI commands, with a progress bar, Ctrl-C handling and panic reporting.
+//! Runs campaigns for CLI commands, with a progress bar and Ctrl-C handling.
 
 use std::io::IsTerminal;
 use std::num::NonZeroUsize;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock};
 
-use hadr_campaign::compare::{Cell, Comparison, Plan, compare};
+use hadr_campaign::compare::{Comparison, Plan};
 use hadr_campaign::pool::Pool;
 use hadr_campaign::shard::ShardIndex;
 use hadr_core::engine::time::SimDuration;
 use hadr_core::model::Registry;
-use hadr_runner::warm::WarmUps;
-use hadr_runner::{Record, Session, Watch, check_commands};
+use hadr_runner::Record;
 use hadr_scenario::Scenario;
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 
-use super::checkpoint::Checkpoint;
+use super::Failure;
 use super::common::print_stderr;
 use super::deadline::Deadline;
-use super::{Failure, Outcome};
+use crate::checkpoint::Checkpoint;
+use crate::compare::replicate::Replicator;
 
 pub(super) struct CampaignOptions<'a> {
     /// The shard to run.
@@ -40,46 +40,20 @@ pub(super) struct CampaignOptions<'a> {
 pub(super) fn replicate(
     plan: Plan,
     scenarios: &[Option<Arc<Scenario>>],
-    registry: Registry,
+    registry: &Registry,
     options: &CampaignOptions<'_>,
 ) -> Result<Comparison, Failure> {
-    let registry = Arc::new(registry);
-    // Report scenarios that cannot be built as bad input before the campaign starts.
-    for scenario in scenarios.iter().flatten() {
-        let opened = Session::open(scenario.clone(), registry.clone(), plan.root, Watch::default());
-        let checked = opened.and_then(|_| check_commands(scenario, &registry));
-        checked.map_err(|error| Failure::BadInput(format!("{}: {error}", scenario.name)))?;
-    }
-    options.checkpoint.map(Checkpoint::begin).transpose()?;
     let stop = interrupt_flag();
     let applicable = scenarios.iter().flatten().count() as u64;
     let requested = options.part.size(plan.runs);
     let bar = progress_bar(applicable * requested, options.quiet);
     let progress = |done: usize| bar.set_position(done as u64);
     let pool = Pool { jobs: options.jobs, progress: &progress, stop: &stop };
-    let names = plan.cells.clone();
-    let watch = Watch { story: options.timelines, ..Watch::default() };
-    let warm_ups = WarmUps::new(scenarios, registry, watch);
-    let run = |cell, seed| {
-        let record = warm_ups.run(cell, seed);
-        let record = if options.timelines { record } else { record.without_timeline() };
-        if let Some(checkpoint) = options.checkpoint {
-            checkpoint.save((cell, seed), &record.clone().without_timeline());
-        }
-        record
-    };
-    let comparison = compare(plan, options.part, &pool, |cell, seed| {
-        options
-            .checkpoint
-            .and_then(|checkpoint| checkpoint.finished((cell, seed)))
-            .unwrap_or_else(|| run(cell, seed))
-    });
+    let CampaignOptions { part: shard, timelines, checkpoint, reproduce, .. } = *options;
+    let replicator = Replicator { scenarios, registry, shard, timelines, checkpoint, reproduce };
+    let comparison = replicator.run(plan, &pool);
     bar.finish_and_clear();
-    let comparison = comparison.map_err(|(panicked, cell, seed)| {
-        let Cell { architecture, disaster, .. } = &names[cell];
-        let which = format!("{architecture} under {disaster}, seed {seed}");
-        Failure::from_panic(&panicked, format!("{}  # {which}", options.reproduce))
-    })?;
+    let comparison = comparison?;
     if stop.load(Ordering::Relaxed) {
         let done = comparison.plan.runs;
         print_stderr(&format!("interrupted: {done} of {requested} seeds completed"));
@@ -87,31 +61,11 @@ pub(super) fn replicate(
     Ok(comparison)
 }
 
-/// Far above any practical run count, but small enough to multiply by the cell count without
-/// overflow.
-pub(super) const RUNS_MAX: u64 = 1 << 40;
-
-/// Rejects a design in which a service is unavailable even without faults. The error suggests
-/// `inspect_command`.
-pub(super) fn check_fault_free_availability(
-    (design, file): (&Scenario, &str),
-    inspect_command: &str,
-    registry: &Registry,
-    (seed, reproduce): (u64, String),
-) -> Outcome {
-    let bad = |error: String| Failure::BadInput(format!("{file}: {error}"));
-    let (design, registry) = (Arc::new(design.clone()), Arc::new(registry.clone()));
-    let fault_free = Session::open(design, registry, seed, Watch::default()).map_err(bad)?;
-    let fault_free = super::catch_panic(reproduce, || Ok(fault_free.finish()))?;
-    fault_free.services.iter().find(|service| service.measure.rto.censored()).map_or(
-        Ok(()),
-        |unavailable| {
-            Err(bad(format!(
-                "{} is unavailable even without faults; see `{inspect_command}`",
-                unavailable.name
-            )))
-        },
-    )
+/// Reports how many runs were found in a checkpoint, if any.
+pub(super) fn announce_resume(runs: usize) {
+    if 0 < runs {
+        print_stderr(&format!("resuming an interrupted campaign: {runs} runs already completed"));
+    }
 }
 
 /// The flag that Ctrl-C sets. A second Ctrl-C exits the program, except within one second, because

@@ -6,8 +6,10 @@ use std::path::PathBuf;
 
 use clap::Args;
 
-use super::common::{print_stderr, write_together};
+use super::common::print_stderr;
 use super::{Failure, Outcome};
+use crate::files::write_together;
+use crate::fuzz::store::COMPLETION_PROPERTY;
 use crate::report::ci::{TestResult, annotations, junit, sarif, summary};
 use crate::report::pretty;
 
@@ -23,9 +25,6 @@ pub(super) struct CiArgs {
     #[arg(long, value_name = "FILE", help_heading = "Output")]
     sarif: Option<PathBuf>,
 }
-
-/// The property violated when a run panics or its external program fails.
-pub(super) const COMPLETION_PROPERTY: &str = "model/runs-to-its-end";
 
 /// The result for a file that could not be evaluated.
 pub(super) fn aborted(failure: &Failure, file: &str, reproduce: String) -> TestResult {

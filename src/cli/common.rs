@@ -1,22 +1,24 @@
-//! Flags and helpers shared by commands: scenario loading, colour, printing and file output.
+//! Flags and helpers shared by commands: colour, printing and warnings.
 //!
 //! Colour follows <https://no-color.org>.
 
 use std::collections::BTreeSet;
 use std::io::{IsTerminal, Write};
-use std::path::{Path, PathBuf};
-use std::sync::{Arc, OnceLock};
 
 use clap::{Args, ValueEnum};
 use hadr_core::engine::config::{Unit, parse_duration};
 use hadr_core::engine::time::SimDuration;
 use hadr_oracle::Verdict;
-use hadr_scenario::syntax::source::{parse_file_override, read_text};
-use hadr_scenario::{Document, Scenario, Vocabulary, load};
+use hadr_scenario::syntax::source::parse_file_override;
+use hadr_scenario::{Document, Vocabulary, load};
 
-use super::files::Disk;
 use super::{Failure, Outcome};
+pub(super) use crate::command_line::{program, quoted};
+use crate::files::Disk;
+pub(super) use crate::files::write_files;
+use crate::load::design_overrides;
 use crate::report::format::paint::Paint;
+pub(super) use crate::stderr::print_stderr;
 
 /// When to colour.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -131,29 +133,13 @@ pub(super) fn print(text: &str) {
     }
 }
 
-pub(super) fn print_stderr(text: &str) {
-    let mut out = std::io::stderr().lock();
-    let _closed = writeln!(out, "{text}");
-}
-
-/// Reads one scenario or disaster.
-pub(super) fn read(
-    path: &str,
-    sets: &SetArgs,
-    vocabulary: &Vocabulary,
-) -> Result<Document, Failure> {
-    let loaded = load(path, &sets.sets, &Disk, vocabulary);
-    Ok(loaded.map_err(|diagnostic| Failure::BadInput(diagnostic.to_string()))?.document)
-}
-
 /// Warns once about each key that may not act as the user expects: it is unused, an override takes
 /// precedence, or the design supplies it because the user's file does not. Load errors are reported
 /// elsewhere.
-pub(super) fn warn_about_keys(designs: &[(&str, &SetArgs)], vocabulary: &Vocabulary) {
+pub(super) fn warn_about_keys(designs: &[(&str, &[String])], vocabulary: &Vocabulary) {
     let mut reported = BTreeSet::new();
-    for (path, set) in designs {
-        let sets =
-            Vec::from_iter(set.sets.iter().filter(|set| !is_disaster_override(set)).cloned());
+    for (path, sets) in designs {
+        let sets = design_overrides(sets);
         let Ok(loaded) = load(path, &sets, &Disk, vocabulary) else { continue };
         let mut lines = Vec::from_iter(loaded.unused.iter().map(|key| format!("unused: {key}")));
         if let Document::Scenario(scenario) = &loaded.document {
@@ -175,139 +161,4 @@ pub(super) fn warn_about_keys(designs: &[(&str, &SetArgs)], vocabulary: &Vocabul
             .filter(|line| reported.insert((*line).clone()))
             .for_each(|line| print_stderr(line));
     }
-}
-
-/// Reads one scenario.
-pub(super) fn read_scenario(
-    path: &str,
-    sets: &SetArgs,
-    vocabulary: &Vocabulary,
-) -> Result<Arc<Scenario>, Failure> {
-    match read(path, sets, vocabulary)? {
-        Document::Scenario(scenario) => Ok(Arc::new(*scenario)),
-        Document::Disaster(_) => Err(Failure::BadInput(format!(
-            "{path}: a disaster has no topology and cannot run by itself; apply it to a design \
-             with `hadr run DESIGN --under DISASTER` or `hadr compare`"
-        ))),
-    }
-}
-
-/// Whether a `--set` argument changes the faults or their frequency.
-pub(super) fn is_disaster_override(set: &str) -> bool {
-    set.split(['.', '=']).next().is_some_and(|first| ["fault", "every"].contains(&first.trim()))
-}
-
-/// Whether the document has faults other than the design's set-up steps.
-pub(super) fn has_faults(document: &Document) -> bool {
-    match document {
-        Document::Scenario(scenario) => !scenario.is_architecture(),
-        Document::Disaster(_) => true,
-    }
-}
-
-/// Reads a design or disaster with the `--set` arguments that apply to it: fault overrides if it
-/// has faults, and all others if it is a design.
-pub(super) fn read_design_or_disaster(
-    path: &str,
-    set: &SetArgs,
-    vocabulary: &Vocabulary,
-) -> Result<Document, Failure> {
-    let as_written = read(path, &SetArgs::default(), vocabulary)?;
-    let (design, faults) = (matches!(as_written, Document::Scenario(_)), has_faults(&as_written));
-    let applies = |set: &&String| if is_disaster_override(set) { faults } else { design };
-    let sets: Vec<String> = set.sets.iter().filter(applies).cloned().collect();
-    if sets.is_empty() { Ok(as_written) } else { read(path, &SetArgs { sets }, vocabulary) }
-}
-
-/// The name of a custom binary. Printed commands must use it, because only it has the user's
-/// systems.
-pub(super) static CUSTOM_PROGRAM: OnceLock<String> = OnceLock::new();
-
-/// The program name for printed commands.
-pub(super) fn program() -> &'static str {
-    CUSTOM_PROGRAM.get().map_or("hadr", String::as_str)
-}
-
-/// The command that replays a finding or a directory of findings.
-pub(super) fn replay_command(path: &Path) -> String {
-    quoted(&[program().into(), "replay".into(), path.display().to_string()])
-}
-
-/// Parses a file of assumptions, or the built-in defaults if `path` is `None`.
-pub(super) fn read_assumptions<T>(
-    path: Option<&str>,
-    defaults: &str,
-    read: fn(&str) -> Result<T, String>,
-) -> Result<T, Failure> {
-    const BYTES_MAX: usize = 65_536;
-    let text =
-        path.map_or_else(|| Ok(defaults.to_string()), |path| read_text(path, &Disk, BYTES_MAX));
-    let text = text.map_err(|diagnostic| Failure::BadInput(diagnostic.to_string()))?;
-    read(&text).map_err(|message| {
-        Failure::BadInput(format!("{}: {message}", path.unwrap_or("built-in defaults")))
-    })
-}
-
-fn unwritable(path: &Path, error: &std::io::Error) -> Failure {
-    Failure::BadInput(format!("{}: cannot be written: {error}", path.display()))
-}
-
-pub(super) fn make_folder(path: &Path) -> Outcome {
-    std::fs::create_dir_all(path).map_err(|error| unwritable(path, &error))
-}
-
-/// Writes a file atomically.
-pub(super) fn write_file(path: &Path, content: impl AsRef<[u8]>) -> Outcome {
-    write_together(&[(path.to_path_buf(), content)])
-}
-
-/// Writes all files or none, as far as the file system allows, by renaming them only once all are
-/// complete.
-pub(super) fn write_together(files: &[(PathBuf, impl AsRef<[u8]>)]) -> Outcome {
-    // Symbolic links, devices and pipes are written to rather than replaced.
-    let (special, plain): (Vec<_>, Vec<_>) = files
-        .iter()
-        .partition(|(path, _)| path.symlink_metadata().is_ok_and(|metadata| !metadata.is_file()));
-    let temp_path = |path: &Path| path.with_added_extension(format!("{}.part", std::process::id()));
-    let write = || {
-        let mut seen = BTreeSet::new();
-        for (path, content) in &plain {
-            path.parent().map_or(Ok(()), make_folder)?;
-            std::fs::write(temp_path(path), content).map_err(|error| unwritable(path, &error))?;
-            if !seen.insert(temp_path(path).canonicalize().unwrap_or_else(|_| path.clone())) {
-                let message = "two outputs use this path; choose a different file for each";
-                return Err(Failure::BadInput(format!("{}: {message}", path.display())));
-            }
-        }
-        for (path, content) in &special {
-            std::fs::write(path, content).map_err(|error| unwritable(path, &error))?;
-        }
-        plain.iter().try_for_each(|(path, _)| {
-            std::fs::rename(temp_path(path), path).map_err(|error| unwritable(path, &error))
-        })
-    };
-    write().inspect_err(|_| {
-        for (path, _) in &plain {
-            let _ignored = std::fs::remove_file(temp_path(path));
-        }
-    })
-}
-
-/// Writes files into a folder.
-pub(super) fn write_files(folder: &Path, files: &[(String, Vec<u8>)]) -> Outcome {
-    files.iter().try_for_each(|(name, content)| write_file(&folder.join(name), content))
-}
-
-/// Joins arguments into a shell-quoted command line.
-pub(super) fn quoted(words: &[String]) -> String {
-    let words = words.iter().map(|word| match shlex::try_quote(word) {
-        Ok(quoted) => quoted.into_owned(),
-        Err(_) => format!("{word:?}"),
-    });
-    words.collect::<Vec<_>>().join(" ")
-}
-
-/// Splits a command line using shell rules.
-pub(super) fn unquoted(line: &str) -> Option<Vec<String>> {
-    shlex::split(line)
 }

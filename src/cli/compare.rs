@@ -1,48 +1,46 @@
 //! `hadr compare`: runs designs under disasters with the same seeds and writes the report
 //! directory.
 
-use std::collections::BTreeMap;
 use std::num::NonZeroUsize;
 use std::path::PathBuf;
-use std::sync::Arc;
 
 use clap::{Args, value_parser};
-use hadr_campaign::compare::{Cell, Comparison, Plan};
-use hadr_campaign::cost::annual_cost;
-use hadr_campaign::decision::{PricedDesign, decide};
-use hadr_campaign::precision;
+use hadr_campaign::compare::Comparison;
+use hadr_campaign::precision::Sample;
 use hadr_campaign::regression::Criterion;
-use hadr_campaign::summary::{Summary, summarize};
-use hadr_core::engine::time::SimDuration;
 use hadr_core::model::Registry;
-use hadr_runner::objectives::Objectives;
-use hadr_runner::{Record, check_commands};
-use hadr_scenario::assumptions::prices::{PRICES, Prices};
-use hadr_scenario::model::Disaster;
-use hadr_scenario::{Document, Scenario, Vocabulary};
+use hadr_runner::Record;
+use hadr_scenario::Vocabulary;
+use hadr_scenario::assumptions::prices::Prices;
 
-use super::campaign::{CampaignOptions, RUNS_MAX, check_fault_free_availability, replicate};
-use super::checkpoint::Checkpoint;
+use super::campaign::{CampaignOptions, announce_resume, replicate};
 use super::ci::CiArgs;
-use super::common::{
-    Format, OutputArgs, SetArgs, has_faults, print_stderr, program, quoted, read, read_assumptions,
-    read_design_or_disaster, read_scenario, warn_about_keys, write_files,
-};
-use super::sharding::{Campaign, ShardArgs, input_hash};
-use super::{Failure, Outcome, builtin, compare_gate, compare_page};
+use super::common::{Format, OutputArgs, SetArgs, print_stderr, warn_about_keys};
+use super::sharding::{Campaign, ShardArgs};
+use super::{Failure, Outcome, compare_gate, compare_page};
+use crate::builtin;
+use crate::checkpoint::{Checkpoint, input_hash};
+use crate::command_line::program;
+use crate::compare::availability::check_availability;
+use crate::compare::grid::Grid;
+use crate::compare::replicate::RUNS_MAX;
+use crate::compare::spec::{CompareSpec, DEFAULT_RUNS};
+use crate::files::write_files;
 use crate::report;
 use crate::report::compare::page::Language;
 use crate::report::run::text::TextOptions;
+use crate::versions::model_versions;
 
 /// Compare designs under disasters: RTO, RPO, split brain and cost
 ///
 /// Runs each design under each disaster with the same seeds, prints a summary and writes an HTML
-/// report. Start with `hadr compare overview`. Without arguments, it runs the family `whole`, which
-/// takes an hour or more on two cores. `hadr list families` describes the built-in families.
+/// report. Start with `hadr compare overview`. Without arguments, it compares all built-in DR
+/// designs and disasters (`whole`), which takes an hour or more on two cores. `hadr list families`
+/// describes these named sets of designs and disasters.
 ///
 /// A file with a [topology] is a design, and a file with only faults is a disaster. A design that
-/// defines its own faults runs with those faults only. `--set` applies `fault` and `every` to the
-/// disasters, and all other keys to the designs.
+/// defines its own faults runs with those faults only. With --set, the keys `fault` and `every`
+/// (frequency) change the disasters, and all other keys change the designs.
 #[derive(Args)]
 #[command(after_long_help = super::EXIT_STATUS_OF_DISASTERS)]
 #[command(mut_arg("shard", |shard| shard.conflicts_with_all(["junit", "sarif"])))]
@@ -54,7 +52,7 @@ pub(super) struct CompareArgs {
     pub(super) set: SetArgs,
 
     /// Runs per design and disaster (`overview` defaults to 10)
-    #[arg(long, value_name = "N", default_value_t = 60, help_heading = "Reproduction",
+    #[arg(long, value_name = "N", default_value_t = DEFAULT_RUNS, help_heading = "Reproduction",
           default_value_if("files", builtin::OVERVIEW_FAMILY, "10"),
           value_parser = value_parser!(u64).range(1..=RUNS_MAX))]
     pub(super) runs: u64,
@@ -67,7 +65,7 @@ pub(super) struct CompareArgs {
     /// Stop before --runs once the results are this precise
     ///
     /// Each median RTO must be known to ±PERCENT (or ±0.5 s), and the rates of data loss and split
-    /// brain to ±PERCENT points. Objectives and --fail-if-worse must also be decided.
+    /// brain to ±PERCENT points. Objectives and --fail-if-worse must also clearly pass or fail.
     #[arg(
         long,
         value_name = "PERCENT",
@@ -96,8 +94,8 @@ pub(super) struct CompareArgs {
     )]
     pub(super) fail_if_worse: Vec<Criterion>,
 
-    /// Rank the settings of each design by their effect, in report.html. N is the number of
-    /// trajectories of the sensitivity analysis (see `hadr sweep --screen`)
+    /// Rank the settings of each design by their effect, in report.html. A larger N is slower but
+    /// more precise (see `hadr sweep --screen`)
     #[arg(long, value_name = "N", value_parser = value_parser!(u64).range(1..=1_000),
           help_heading = "Output")]
     pub(super) screen: Option<u64>,
@@ -142,12 +140,6 @@ pub(super) struct FolderArgs {
     pub(super) prices: Option<String>,
 }
 
-impl FolderArgs {
-    fn prices(&self) -> Result<Prices, Failure> {
-        read_assumptions(self.prices.as_deref(), PRICES, Prices::read)
-    }
-}
-
 fn criterion(text: &str) -> Result<Criterion, String> {
     let found = Criterion::ALL.iter().find(|(name, _)| *name == text);
     let names = || Criterion::ALL.map(|(name, _)| name).join(", ");
@@ -163,198 +155,37 @@ pub(super) fn language(text: &str) -> Result<Language, String> {
 /// repeated.
 const TIMELINE_RUNS_MAX: u64 = 20;
 
-/// The name given to the `--baseline` design.
-pub(super) const BASELINE: &str = "baseline";
-
-/// The disaster name used for a design that defines its own faults.
-const NO_DISASTER: &str = "as it is";
-
-const EXAMPLE_DISASTER: &str = "builtin/disasters/process-kill.toml";
-
-/// All design and disaster combinations, with a scenario for each applicable one.
-pub(super) struct Grid {
-    pub(super) cells: Vec<Cell>,
-    pub(super) scenarios: Vec<Option<Arc<Scenario>>>,
-    /// For each cell, the command that reproduces a run, without the seed.
-    pub(super) commands: Vec<String>,
-    pub(super) designs: Vec<Design>,
-    pub(super) disasters: Vec<Disaster>,
-}
-
-/// A design with its source file and overrides.
-pub(super) struct Design {
-    pub(super) scenario: Scenario,
-    pub(super) file: String,
-    pub(super) set: SetArgs,
-}
-
-impl Design {
-    /// The command that reproduces a run, without the seed.
-    fn command(&self, under: Option<&str>) -> String {
-        let mut argv = vec![program(), "run", &self.file];
-        argv.extend(under.iter().flat_map(|file| ["--under", file]));
-        argv.extend(self.set.sets.iter().flat_map(|set| ["--set", set]));
-        quoted(&argv.into_iter().map(str::to_string).collect::<Vec<_>>())
-    }
-}
-
 impl CompareArgs {
-    pub(super) fn reproduce(&self) -> String {
-        let mut argv = vec![program().to_string(), "compare".to_string()];
-        argv.extend(self.files.iter().cloned());
-        if let Some(baseline) = &self.baseline {
-            argv.extend(["--baseline".to_string(), baseline.clone()]);
+    fn spec(&self) -> CompareSpec {
+        CompareSpec {
+            files: self.files.clone(),
+            sets: self.set.sets.clone(),
+            baseline: self.baseline.clone(),
+            fail_if_worse: self.fail_if_worse.clone(),
+            runs: self.runs,
+            seed: self.seed,
+            precision: self.precision,
+            screen: self.screen,
+            prices: self.folder.prices.clone(),
         }
-        if !self.fail_if_worse.is_empty() {
-            let names: Vec<&str> =
-                self.fail_if_worse.iter().map(|criterion| criterion.name()).collect();
-            argv.extend(["--fail-if-worse".to_string(), names.join(",")]);
-        }
-        argv.extend(["--runs".to_string(), self.runs.to_string()]);
-        argv.extend(["--seed".to_string(), self.seed.to_string()]);
-        if let Some(percent) = self.precision {
-            argv.extend(["--precision".to_string(), percent.to_string()]);
-        }
-        if let Some(trajectories) = self.screen {
-            argv.extend(["--screen".to_string(), trajectories.to_string()]);
-        }
-        for set in &self.set.sets {
-            argv.extend(["--set".to_string(), set.clone()]);
-        }
-        if let Some(prices) = &self.folder.prices {
-            argv.extend(["--prices".to_string(), prices.clone()]);
-        }
-        quoted(&argv)
     }
 
-    /// Loads the files. Cells are identified by name, so duplicate names are replaced by file
-    /// paths.
-    fn documents(
-        &self,
-        files: &[String],
-        vocabulary: &Vocabulary,
-    ) -> Result<Vec<Document>, Failure> {
-        let each = |read: &dyn Fn(&str) -> Result<Document, Failure>| {
-            files.iter().map(|file| read(file)).collect::<Result<Vec<_>, _>>()
-        };
-        let mut documents = each(&|file| read_design_or_disaster(file, &self.set, vocabulary))?;
-        if !documents.iter().any(has_faults) {
-            // Without a disaster, fault overrides apply to the designs.
-            documents = each(&|file| read(file, &self.set, vocabulary))?;
-        }
-        let mut names = Vec::from_iter(documents.iter_mut().map(|document| match document {
-            Document::Scenario(scenario) => &mut scenario.name,
-            Document::Disaster(disaster) => &mut disaster.name,
-        }));
-        let mut all = Vec::from_iter(names.iter().map(|name| (**name).clone()));
-        all.extend(self.baseline.as_ref().map(|_| BASELINE.to_string()));
-        for (name, file) in names.iter_mut().zip(files) {
-            if 1 < all.iter().filter(|other| **other == **name).count() {
-                name.clone_from(file);
-            }
-        }
-        Ok(documents)
+    pub(super) fn reproduce(&self) -> String {
+        self.spec().reproduce()
     }
 
     pub(super) fn grid(&self, registry: &Registry) -> Result<Grid, Failure> {
-        let vocabulary = Vocabulary::of(registry);
-        let files = builtin::expand_families(&self.files);
-        let (mut designs, mut disasters) = (Vec::new(), Vec::new());
-        if let Some(file) = &self.baseline {
-            // The baseline is renamed because the new design may have the same name.
-            let set = SetArgs::default();
-            let baseline = (*read_scenario(file, &set, &vocabulary)?).clone();
-            // An objective that the baseline misses must not fail the change that fixes it.
-            let scenario =
-                Scenario { name: BASELINE.to_string(), objectives: Vec::new(), ..baseline };
-            designs.push(Design { scenario, file: file.clone(), set });
+        let grid = Grid::load(&self.spec(), registry)?;
+        if let Some(warning) = &grid.warning {
+            print_stderr(warning);
         }
-        for (document, file) in self.documents(&files, &vocabulary)?.into_iter().zip(&files) {
-            match document {
-                Document::Scenario(scenario) => {
-                    let (file, set) = (file.clone(), self.set.clone());
-                    designs.push(Design { scenario: *scenario, file, set });
-                }
-                Document::Disaster(disaster) => disasters.push((disaster, file)),
-            }
-        }
-        if designs.is_empty() {
-            let message = "no design to compare: at least one file needs a [topology]";
-            return Err(Failure::BadInput(message.to_string()));
-        }
-        super::compare_gate::check_outage_thresholds(&self.fail_if_worse, &designs)?;
-        let (mut cells, mut scenarios, mut commands) = (Vec::new(), Vec::new(), Vec::new());
-        let mut add = |design: &Design, applied: (&str, Option<SimDuration>), scenario| {
-            let scenario: Result<Scenario, String> = scenario;
-            let (disaster, every) = applied;
-            let hash = scenario.as_ref().map(|scenario| scenario.hash);
-            cells.push(Cell {
-                architecture: design.scenario.name.clone(),
-                disaster: disaster.to_string(),
-                scenario: hash.map_err(Clone::clone),
-                asked: scenario.as_ref().map(Objectives::by).unwrap_or_default(),
-                every,
-            });
-            scenarios.push(scenario.ok().map(Arc::new));
-        };
-        let is_architecture = |design: &&Design| design.scenario.is_architecture();
-        let is_gated = |design: &&Design| {
-            !self.fail_if_worse.is_empty() || !design.scenario.objectives.is_empty()
-        };
-        if let Some((_, disaster)) = disasters.first()
-            && let Some(Design { file, .. }) =
-                designs.iter().filter(is_gated).find(|design| !is_architecture(design))
-        {
-            let hint = "remove its [[fault]] entries or omit the disaster";
-            return Err(Failure::BadInput(format!(
-                "cannot apply {disaster} to {file}, which already defines faults; {hint}"
-            )));
-        }
-        if let Some(Design { file, .. }) = designs.iter().filter(is_gated).rfind(is_architecture)
-            && disasters.is_empty()
-        {
-            let message =
-                format!("{file}: no fault is injected; add a disaster, such as {EXAMPLE_DISASTER}");
-            if !self.fail_if_worse.is_empty() {
-                return Err(Failure::BadInput(message));
-            }
-            // Only a warning: objectives may target fault-free operation.
-            print_stderr(&message);
-        }
-        for (disaster, file) in &disasters {
-            let (mut refusal, mut is_accepted) = (None, false);
-            for design in designs.iter().filter(is_architecture) {
-                let under =
-                    design.scenario.with_disaster(disaster, &vocabulary).and_then(|scenario| {
-                        check_commands(&scenario, registry)
-                            .inspect_err(|reason| refusal = Some(reason.clone()))?;
-                        is_accepted = true;
-                        Ok(scenario)
-                    });
-                add(design, (disaster.name.as_str(), disaster.every), under);
-                commands.push(design.command(Some(file)));
-            }
-            // A command that no design accepts is an input error, not a "not applicable" result.
-            if let Some(reason) = refusal.filter(|_| !is_accepted) {
-                return Err(Failure::BadInput(format!("{file}: {reason}")));
-            }
-        }
-        for design in
-            designs.iter().filter(|design| !is_architecture(design) || disasters.is_empty())
-        {
-            add(design, (NO_DISASTER, None), Ok(design.scenario.clone()));
-            commands.push(design.command(None));
-        }
-        let disasters = disasters.into_iter().map(|(disaster, _)| disaster).collect();
-        Ok(Grid { cells, scenarios, commands, designs, disasters })
+        Ok(grid)
     }
 
     /// Runs the grid, reusing runs that an interrupted campaign saved in the output directory.
-    fn resume(&self, grid: &Grid, registry: Registry) -> Result<Comparison, Failure> {
-        let inputs =
-            Vec::from_iter(grid.scenarios.iter().map(|one| one.as_deref().map(input_hash)));
-        let checkpoint =
-            Checkpoint::open(&self.folder.out, self.parts.part(), &format!("{inputs:?}"));
+    fn resume(&self, grid: &Grid, registry: &Registry) -> Result<Comparison, Failure> {
+        let checkpoint = grid.checkpoint(&self.folder.out, self.parts.part());
+        announce_resume(checkpoint.resumed_runs());
         self.simulate(grid, registry, Some(&checkpoint))
     }
 
@@ -362,7 +193,7 @@ impl CompareArgs {
     pub(super) fn simulate(
         &self,
         grid: &Grid,
-        registry: Registry,
+        registry: &Registry,
         checkpoint: Option<&Checkpoint<Record>>,
     ) -> Result<Comparison, Failure> {
         let reproduce = self.reproduce();
@@ -371,48 +202,22 @@ impl CompareArgs {
         let timelines = self.parts.shard.is_none() && self.runs <= TIMELINE_RUNS_MAX;
         let options =
             CampaignOptions { part, jobs, quiet, timelines, checkpoint, reproduce: &reproduce };
-        let run = |root, runs| {
-            let plan = Plan { cells: grid.cells.clone(), root, runs };
-            replicate(plan, &grid.scenarios, registry.clone(), &options)
-        };
-        let step = self.precision.map_or(self.runs, |_| precision::STEP.min(self.runs));
-        let mut found = run(self.seed, step)?;
-        let mut requested = step;
-        while let Some(percent) = self.precision.filter(|_| found.plan.runs == requested) {
-            let summary = summarize(&found);
-            let is_reached = precision::is_reached(&summary, percent);
-            let is_decided = || precision::is_decided(&found, &summary, &self.fail_if_worse);
-            if requested == self.runs || is_reached && is_decided() {
-                let is = if is_reached { "was" } else { "was not" };
-                if !(is_reached && quiet) {
-                    print_stderr(&format!(
-                        "--precision {percent} {is} reached after {requested} runs"
-                    ));
-                }
-                break;
-            }
-            let step = precision::STEP.min(self.runs - requested);
-            found = found.followed_by(run(self.seed + requested, step)?);
-            requested += step;
+        let run = |plan| replicate(plan, &grid.scenarios, registry, &options);
+        let Sample { comparison, is_precise, .. } =
+            self.spec().stopping_rule().run(&grid.plan, run)?;
+        if let (Some(percent), Some(is_precise)) = (self.precision, is_precise)
+            && !(is_precise && quiet)
+        {
+            let (was, runs) = (if is_precise { "was" } else { "was not" }, comparison.plan.runs);
+            print_stderr(&format!("--precision {percent} {was} reached after {runs} runs"));
         }
-        Ok(found)
+        Ok(comparison)
     }
-}
-
-/// Versions of the models in a registry.
-pub(super) fn models(registry: &Registry) -> BTreeMap<String, String> {
-    let systems = registry.systems().iter();
-    systems.map(|system| (system.name.to_string(), system.model_version.to_string())).collect()
 }
 
 pub(super) fn run(args: &CompareArgs, registry: Registry) -> Outcome {
     // Validate before the campaign, which may take hours.
-    let prices = args.folder.prices()?;
-    if let Some(role) = prices.roles().find(|role| registry.role(role).is_none()) {
-        let file = args.folder.prices.as_deref().unwrap_or("built in");
-        let reason = format!("{file}: unknown role \"{role}\"; see `hadr list roles`");
-        return Err(Failure::BadInput(reason));
-    }
+    let prices = args.spec().load_prices(&registry)?;
     let grid = args.grid(&registry)?;
     let vocabulary = Vocabulary::of(&registry);
     if !args.output.style.quiet {
@@ -420,15 +225,11 @@ pub(super) fn run(args: &CompareArgs, registry: Registry) -> Outcome {
             announce_full_comparison(args, &grid);
         }
         warn_about_keys(
-            &Vec::from_iter(grid.designs.iter().map(|design| (&*design.file, &design.set))),
+            &Vec::from_iter(grid.designs.iter().map(|design| (&*design.file, &*design.sets))),
             &vocabulary,
         );
     }
-    if grid.scenarios.iter().all(Option::is_none) {
-        let reason = grid.cells.iter().find_map(|cell| cell.scenario.clone().err());
-        let reason = reason.unwrap_or_default();
-        return Err(Failure::BadInput(format!("no disaster applies to any design: {reason}")));
-    }
+    grid.check_applicable()?;
     let campaign = Campaign {
         command: args.reproduce(),
         inputs: grid.scenarios.iter().flatten().map(|scenario| input_hash(scenario)).collect(),
@@ -436,29 +237,21 @@ pub(super) fn run(args: &CompareArgs, registry: Registry) -> Outcome {
         registry: &registry,
         out: (&args.folder.out, &args.output.style),
     };
-    let run = || Ok(args.resume(&grid, registry.clone())?.into_replications());
+    let run = || Ok(args.resume(&grid, &registry)?.into_replications());
     let gathered = args.parts.gather(&campaign, run);
     let gathered = args.ci.report_on_error(gathered, &grid.designs[0].file, args.reproduce())?;
     let Some(replications) = gathered else { return Ok(()) };
-    let plan = Plan { cells: grid.cells.clone(), root: args.seed, runs: args.runs };
-    plan.check_prefix(&replications).map_err(Failure::BadInput)?;
-    let comparison = Comparison::of(plan, replications);
-    for design @ Design { scenario, file, .. } in &grid.designs {
-        // A service that never works would be blamed on every disaster. Rerun without faults only
-        // if one acknowledged nothing.
-        if scenario.is_architecture() && has_idle_service(&comparison, &scenario.name) {
-            let (inspect_command, reproduction) =
-                (design.command(None), (args.seed, args.reproduce()));
-            let serves = check_fault_free_availability(
-                (scenario, file),
-                &inspect_command,
-                &registry,
-                reproduction,
-            );
-            args.ci.report_on_error(serves, file, inspect_command)?;
-        }
+    grid.plan.check_prefix(&replications).map_err(Failure::BadInput)?;
+    let comparison = Comparison::of(grid.plan.clone(), replications);
+    for design in &grid.designs {
+        let checked = check_availability(design, &comparison, &registry, &args.reproduce());
+        args.ci.report_on_error(
+            checked.map_err(Failure::from),
+            &design.file,
+            design.command(None),
+        )?;
     }
-    report_results(args, &grid, &comparison, registry)
+    report_results(args, &grid, &comparison, &prices, registry)
 }
 
 /// Warns that `hadr compare` without arguments takes long, before the first run starts.
@@ -474,29 +267,15 @@ fn announce_full_comparison(args: &CompareArgs, grid: &Grid) {
     ));
 }
 
-/// Whether, in some run of the design, a service acknowledged nothing and never recovered.
-fn has_idle_service(comparison: &Comparison, design: &str) -> bool {
-    let cells = comparison.plan.cells.iter().zip(&comparison.records);
-    let records = cells.filter(|(cell, _)| cell.architecture == design).flat_map(|(_, runs)| runs);
-    let mut services = records.flat_map(|record| &record.services);
-    services.any(|service| service.measure.acked == 0 && service.measure.rto.censored())
-}
-
 /// Writes the report directory, prints the results and evaluates the gates.
 fn report_results(
     args: &CompareArgs,
     grid: &Grid,
     comparison: &Comparison,
+    prices: &Prices,
     registry: Registry,
 ) -> Outcome {
-    let prices = args.folder.prices()?;
-    let offers = grid.designs.iter().map(|Design { scenario, .. }| PricedDesign {
-        architecture: &scenario.name,
-        bill: annual_cost(scenario, &prices),
-    });
-    let offers = (&*offers.collect::<Vec<_>>(), args.baseline.as_ref().map(|_| BASELINE));
-    let decision = decide(comparison, &grid.commands, offers, &prices.currency);
-    let summary = Summary { decision, ..summarize(comparison) };
+    let summary = grid.summarize(comparison, prices);
     if summary.decision.is_none() && !summary.years.is_empty() && !args.output.style.quiet {
         print_stderr(
             "note: costs and recommendations are omitted, because the designs have no service in \
@@ -513,7 +292,8 @@ fn report_results(
     let csv = report::compare::runs_csv::runs(comparison);
     let csv = csv.map_err(|error| Failure::BadInput(format!("runs.csv: {error}")))?;
     let json = report::pretty(&report::compare::json::summary(&summary));
-    let manifest = report::compare::json::manifest(comparison, &models(&registry), &reproduce);
+    let manifest =
+        report::compare::json::manifest(comparison, &model_versions(&registry), &reproduce);
     let found = (&summary, &manifest, comparison);
     let vocabulary = Vocabulary::of(&registry);
     let designs = compare_page::designs(grid, &registry)?;
@@ -545,9 +325,5 @@ fn report_results(
         }
         Format::Json => args.output.print(&json),
     }
-    compare_gate::evaluate(args, &summary, &grid.designs, &vocabulary)?;
-    match summary.verdict().exit_status() {
-        0 => Ok(()),
-        status => Err(Failure::Status(status)),
-    }
+    compare_gate::report(args, &summary, &grid.designs, &vocabulary)
 }

@@ -1,55 +1,37 @@
-//! Evaluates a comparison against its objectives and baseline, producing CI results and an exit
-//! status.
+//! Reports the gate of a comparison as messages, CI results and an exit status.
 
-use hadr_campaign::regression;
-use hadr_campaign::regression::{Criterion, Judgement};
+use hadr_campaign::gate::{Gate, GateOutcome};
+use hadr_campaign::regression::Judgement;
 use hadr_campaign::summary::Summary;
 use hadr_core::engine::digest::hash;
 use hadr_scenario::Vocabulary;
 
 use super::campaign::was_interrupted;
 use super::common::print_stderr;
-use super::compare::{BASELINE, CompareArgs, Design};
+use super::compare::CompareArgs;
 use super::{Failure, Outcome, locations};
+use crate::compare::grid::{BASELINE, Design};
 use crate::report::ci::TestResult;
 use crate::report::run::json::hex;
 
 const STOPPED: &str = "inconclusive: the comparison was interrupted";
 
-/// Rejects an RTO gate if a design has a higher outage threshold than the baseline (the first
-/// design).
-pub(super) fn check_outage_thresholds(criteria: &[Criterion], designs: &[Design]) -> Outcome {
-    let of_rto = criteria
-        .iter()
-        .any(|criterion| !matches!(criterion, Criterion::Rpo | Criterion::SplitBrain));
-    let threshold = |design: &Design| design.scenario.run.noticeable;
-    let before = threshold(&designs[0]);
-    let Some(design) = designs.iter().find(|design| of_rto && before < threshold(design)) else {
-        return Ok(());
-    };
-    Err(Failure::BadInput(format!(
-        "{}: run.outage_threshold is {} s, which hides outages that count for the baseline; set \
-         it to at most the baseline's {before} s (--set does not apply to the baseline)",
-        design.file,
-        threshold(design)
-    )))
-}
-
-/// Fails if a design is worse than the baseline or the comparison is inconclusive.
-pub(super) fn evaluate(
+/// Fails if a design misses an objective or regresses, or if the comparison is inconclusive.
+pub(super) fn report(
     args: &CompareArgs,
     summary: &Summary,
     designs: &[Design],
     vocabulary: &Vocabulary,
 ) -> Outcome {
-    let mut comparisons = regression::judge(summary, &args.fail_if_worse);
-    comparisons.extend(regression::unmatched(summary, &args.fail_if_worse));
+    let scenarios = designs.iter().map(|design| &design.scenario);
+    let gate = Gate::evaluate(summary, scenarios, &args.fail_if_worse, was_interrupted());
+    let comparisons = &gate.judgements;
     let mut all = objectives(summary, designs);
     for entry in all.iter().filter(|entry| args.output.style.quiet && entry.property.is_some()) {
         print_stderr(&format!("{}: {}", entry.name, entry.claim));
     }
-    let mut unevaluated = unevaluated(summary, designs);
-    if comparisons.is_empty() && !args.fail_if_worse.is_empty() {
+    let mut unevaluated = unevaluated(&gate, designs);
+    if gate.is_baseline_unmatched {
         unevaluated.push(TestResult {
             name: BASELINE.to_string(),
             file: args.baseline.clone().unwrap_or_default(),
@@ -83,25 +65,17 @@ pub(super) fn evaluate(
             entry.architecture, entry.disaster, entry.claim
         ));
     }
-    let is_any = |worse| comparisons.iter().any(|entry| entry.worse == worse);
-    let is_missed = summary.cells.iter().any(|cell| !cell.missed.is_empty());
-    if is_any(Some(true)) {
-        return Err(Failure::Status(1));
-    }
-    if is_any(None) && !is_missed {
-        return Err(Failure::Status(3));
-    }
-    if was_interrupted() && !is_missed {
+    let is_no_worse =
+        !comparisons.is_empty() && comparisons.iter().all(|entry| entry.worse == Some(false));
+    if gate.outcome == GateOutcome::Interrupted {
         print_stderr(STOPPED);
-        return Err(Failure::Status(3));
-    }
-    if !unevaluated.is_empty() && summary.verdict().exit_status() == 0 {
-        return Err(Failure::Status(3));
-    }
-    if !comparisons.is_empty() && !is_any(None) {
+    } else if is_no_worse && gate.outcome != GateOutcome::NotEvaluated {
         print_stderr("no worse than the baseline");
     }
-    Ok(())
+    match gate.outcome.exit_status() {
+        0 => Ok(()),
+        status => Err(Failure::Status(status)),
+    }
 }
 
 /// The result for one measure, located at the first line that differs from the baseline.
@@ -153,11 +127,9 @@ fn objectives(summary: &Summary, designs: &[Design]) -> Vec<TestResult> {
 }
 
 /// Inconclusive results for designs that have objectives but no applicable disaster.
-fn unevaluated(summary: &Summary, designs: &[Design]) -> Vec<TestResult> {
-    let is_unevaluated = |Design { scenario, .. }: &&Design| {
-        let mut cells = summary.cells.iter().filter(|cell| cell.architecture == scenario.name);
-        !scenario.objectives.is_empty() && cells.all(|cell| cell.not_applicable.is_some())
-    };
+fn unevaluated(gate: &Gate, designs: &[Design]) -> Vec<TestResult> {
+    let is_unevaluated =
+        |design: &&Design| gate.unevaluated_designs.contains(&design.scenario.name);
     let results = designs.iter().filter(is_unevaluated).map(|design| TestResult {
         name: format!("{}: objectives", design.scenario.name),
         file: design.file.clone(),

@@ -18,9 +18,11 @@ use hadr_runner::{Record, Watch};
 use hadr_scenario::{Document, Loaded, Vocabulary, load};
 use serde_json::Value;
 
-use super::compare::{CompareArgs, Design, Grid};
-use super::files::Disk;
+use super::compare::CompareArgs;
 use super::{Failure, screening};
+use crate::compare::grid::{Design, Grid};
+use crate::files::Disk;
+use crate::load::design_overrides;
 use crate::report::compare::page as compare_page;
 use crate::report::compare::page::Source;
 
@@ -56,10 +58,7 @@ pub(super) fn designs(
 }
 
 fn check_design(design: &Design, vocabulary: &Vocabulary) -> Result<CheckReport, Failure> {
-    // Fault overrides belong to the disaster, not to the design.
-    let sets: Vec<String> =
-        design.set.sets.iter().filter(|set| !set.starts_with("fault.")).cloned().collect();
-    let loaded = load(&design.file, &sets, &Disk, vocabulary);
+    let loaded = load(&design.file, &design_overrides(&design.sets), &Disk, vocabulary);
     let loaded = loaded.map_err(|diagnostic| Failure::BadInput(diagnostic.to_string()))?;
     let Loaded { document: Document::Scenario(scenario), said: settings, .. } = loaded else {
         return Err(Failure::BadInput(format!(

@@ -18,14 +18,19 @@ use hadr_scenario::syntax::source::read_tree;
 use hadr_scenario::syntax::tree::Value;
 use hadr_scenario::{Vocabulary, serialize};
 
-use super::ci::{COMPLETION_PROPERTY, CiArgs, aborted};
-use super::common::{SetArgs, print, print_stderr, read_scenario, replay_command};
-use super::files::{Disk, read_json};
+use super::ci::{CiArgs, aborted};
+use super::common::{print, print_stderr};
 use super::fuzz::RetimingResult;
-use super::run_spec::RunSpec;
-use super::{Failure, Outcome, catch_panic, compare, fuzz};
+use super::{Failure, Outcome, fuzz};
+use crate::command_line::replay_command;
+use crate::error::catch_panic;
+use crate::files::{Disk, read_json};
+use crate::fuzz::store::COMPLETION_PROPERTY;
+use crate::load::read_scenario;
 use crate::report::ci::TestResult;
 use crate::report::run::json::hex;
+use crate::run_spec::RunSpec;
+use crate::versions::model_versions;
 
 /// Repeat count for checking that a finding that now passes does so deterministically.
 const REPEATS: usize = 4;
@@ -66,7 +71,7 @@ pub(super) fn replay_all(
         files.iter().filter(|file| !file.canonicalize().is_ok_and(|it| parts.contains(&it)));
     let read = standalone.map(|file| Ok((file, read(&file.to_string_lossy(), &vocabulary)?)));
     // Report invalid files before running any.
-    let mut read: Vec<_> = read.collect::<Result<_, _>>()?;
+    let mut read: Vec<_> = read.collect::<Result<_, Failure>>()?;
     // Files without expectations exist only to be included.
     let is_other =
         |scenario: &Scenario| scenario.finding.is_none() && scenario.expect == Expect::default();
@@ -169,7 +174,7 @@ fn include_only_files(files: &[PathBuf]) -> BTreeSet<PathBuf> {
 
 /// Loads a scenario, rejecting a finding that names an unknown property.
 fn read(file: &str, vocabulary: &Vocabulary) -> Result<Arc<Scenario>, Failure> {
-    let scenario = read_scenario(file, &SetArgs::default(), vocabulary)?;
+    let scenario = read_scenario(file, &[], vocabulary)?;
     let Some(Finding { property, .. }) = &scenario.finding else { return Ok(scenario) };
     if !property.starts_with("model/") && PROPERTIES.iter().all(|known| known.name != property) {
         let line = super::locations::of_finding(file);
@@ -196,7 +201,7 @@ fn replay_case(
     let records = pool.run_until(scenario.expect.seeds as usize, run, Result::is_err);
     let records = records
         .map_err(|panicked| Failure::from_panic(&panicked, replay_command(Path::new(file))))?;
-    let records: Vec<Record> = records.into_iter().collect::<Result<_, _>>()?;
+    let records: Vec<Record> = records.into_iter().collect::<Result<_, Failure>>()?;
     let mismatches = unmet_expectations(scenario, &records);
     let claim = match &mismatches[..] {
         [] => format!("as expected with {} seeds", records.len()),
@@ -232,8 +237,7 @@ fn replay_finding(
         None => outcome(finding, &record, scenario),
         Some(rest) => {
             let list = serialize::standard_list(&rest.faults, &Vocabulary::of(registry));
-            let which =
-                RunSpec { set: SetArgs { sets: vec![format!("fault={list}")] }, ..which.clone() };
+            let which = RunSpec { sets: vec![format!("fault={list}")], ..which.clone() };
             (reduced, rerun) = (rest, which.simulate(registry.clone(), Watch::default())?);
             let (unexpected, outcome) = outcome(finding, &rerun.record, &reduced);
             (unexpected, format!("{outcome} after removing the faults that were never triggered"))
@@ -326,9 +330,10 @@ fn outcome<'a>(
     let needs_clients = own.starts_with("service/") || own.starts_with("audit/");
     let untriggered = injected.iter().filter(|was_injected| !**was_injected).count();
     match violated().next() {
-        _ if violated().any(|property| property == own) => {
-            ((!expects_violation).then_some(own), format!("{own} is violated"))
-        }
+        _ if violated().any(|property| property == own) => match expects_violation {
+            true => (None, format!("{own} is violated as expected")),
+            false => (Some(own), format!("{own} is violated")),
+        },
         _ if expects_violation => (Some(own), format!("{own} holds")),
         Some(other) => (Some(other), format!("{other} is violated instead of {own}")),
         None if injected.contains(&false) && !injected.contains(&true) => (
@@ -358,12 +363,12 @@ fn changes(finding: &Finding, record: &Record, registry: &Registry) -> String {
         return "no digest was stored".to_string();
     }
     if finding.digests == [digest, history.clone()] {
-        return "same run".to_string();
+        return "digests match".to_string();
     }
     if finding.digests[1] == history {
         return "same history".to_string();
     }
-    let now = compare::models(registry);
+    let now = model_versions(registry);
     let changed = finding.models.iter().filter_map(|(name, then)| {
         let now = now.get(name).map_or("removed", String::as_str);
         (now != then).then(|| format!("{name} {then} -> {now}"))

@@ -9,9 +9,9 @@ use hadr_runner::{Session, Watch};
 use hadr_scenario::Vocabulary;
 
 use super::common::print;
-use super::run_spec::RunSpec;
 use super::{Failure, Outcome, replay};
 use crate::report::run::json::hex;
+use crate::run_spec::RunSpec;
 
 /// The number of identical events shown before the first difference.
 const CONTEXT_EVENTS: usize = 5;

@@ -13,8 +13,11 @@ use hadr_scenario::assumptions::prices::PRICES;
 use hadr_scenario::{Document, Vocabulary};
 use serde_json::{Value, json};
 
-use super::common::{Format, SetArgs, print, program, read};
-use super::{Cli, Failure, Outcome, builtin};
+use super::common::{Format, print};
+use super::{Cli, Failure, Outcome};
+use crate::builtin;
+use crate::command_line::program;
+use crate::load::read;
 use crate::report::check::text::label;
 use crate::report::format::columns;
 use crate::report::pretty;
@@ -248,7 +251,7 @@ fn scenarios(registry: &Registry) -> Result<Table, Failure> {
     let vocabulary = Vocabulary::of(registry);
     let mut rows = Vec::new();
     for path in builtin::all() {
-        let about = match read(&path, &SetArgs::default(), &vocabulary)? {
+        let about = match read(&path, &[], &vocabulary)? {
             Document::Scenario(scenario) => scenario.about,
             Document::Disaster(disaster) => disaster.about,
         };

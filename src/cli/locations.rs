@@ -6,7 +6,7 @@ use std::path::Path;
 
 use hadr_scenario::{FileReader, RawSetting, SourceSpan, Vocabulary, load};
 
-use super::files::Disk;
+use crate::files::Disk;
 
 /// A file and a line number, starting at 1.
 pub(super) type Line = (String, usize);

@@ -9,10 +9,11 @@ use hadr_scenario::FileReader;
 use serde_json::Value;
 
 use super::ci::CiArgs;
-use super::common::{Format, OutputArgs, program, quoted, unquoted};
+use super::common::{Format, OutputArgs};
 use super::compare::FolderArgs;
-use super::files::Disk;
 use super::{Cli, Command, Failure, Outcome, dispatch};
+use crate::command_line::{program, quoted, unquoted};
+use crate::files::Disk;
 use crate::report::shard::{Shard, read};
 
 /// The maximum number of missing shards listed in an error.

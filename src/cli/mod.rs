@@ -1,9 +1,7 @@
-//! The command-line interface, which handles all file access, terminal output and exit statuses.
+//! The command-line interface, which parses arguments, prints results and sets the exit status.
 
-mod builtin;
 mod campaign;
 mod check;
-mod checkpoint;
 mod ci;
 mod common;
 mod compare;
@@ -13,8 +11,7 @@ mod corpus;
 mod deadline;
 mod diff;
 mod docs;
-mod files;
-pub(crate) mod fuzz;
+mod fuzz;
 mod help;
 mod import;
 mod list;
@@ -22,7 +19,7 @@ mod locations;
 mod merge;
 mod replay;
 mod run;
-mod run_spec;
+mod run_args;
 mod screening;
 mod sharding;
 mod sweep;
@@ -30,13 +27,16 @@ mod trace;
 mod validate;
 mod years;
 
-use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::Path;
 use std::process::ExitCode;
 
 use clap::{FromArgMatches, Parser, Subcommand};
 use hadr_campaign::pool::Panicked;
 use hadr_core::model::Registry;
+
+use crate::command_line::{CUSTOM_PROGRAM, quoted};
+use crate::error::catch_panic;
+use crate::{Error, files};
 
 /// Simulate high availability (HA) and disaster recovery (DR) for the Hadoop stack
 ///
@@ -65,7 +65,7 @@ Exit status:
 const EXIT_STATUS_OF_DISASTERS: &str = "\
 Exit status:
   0    completed; property violations are reported but do not fail the command
-  1    an objective or --fail-if-worse failed (not evaluated by `years` or `sweep --screen`)
+  1    an objective or --fail-if-worse failed
   2    invalid arguments or input
   3    inconclusive: too few runs; in a sweep, a fault was not injected or a checker hit its limit
   101  internal error (a bug in hadr)";
@@ -102,20 +102,17 @@ enum Failure {
 impl Failure {
     /// Classifies an aborted run. The message of an internal panic has already been printed.
     fn from_panic(panicked: &Panicked, reproduce: String) -> Failure {
-        match panicked.is_foreign {
-            true => Failure::BadInput(format!("{}\n  reproduce: {reproduce}", panicked.message)),
-            false => Failure::Bug(reproduce),
-        }
+        Error::from_panic(panicked, reproduce).into()
     }
 }
 
-/// Runs `action` and converts a panic into a [`Failure`].
-fn catch_panic<T>(
-    reproduce: String,
-    action: impl FnOnce() -> Result<T, Failure>,
-) -> Result<T, Failure> {
-    let ended = catch_unwind(AssertUnwindSafe(action));
-    ended.map_err(|cause| Failure::from_panic(&Panicked::of(0, cause.as_ref()), reproduce))?
+impl From<Error> for Failure {
+    fn from(error: Error) -> Failure {
+        if let Error::Panic { reproduce, .. } = error {
+            return Failure::Bug(reproduce);
+        }
+        Failure::BadInput(error.to_string())
+    }
 }
 
 type Outcome = Result<(), Failure>;
@@ -126,11 +123,11 @@ pub fn run(registry: Registry) -> ExitCode {
     let cli = Cli::from_arg_matches(&matches).unwrap_or_else(|error| error.exit());
     let argv = std::env::args_os().map(|word| word.to_string_lossy().into_owned());
     let argv = Vec::from_iter(argv);
-    let line = common::quoted(&argv);
+    let line = quoted(&argv);
     let is_custom_build = crate::systems::ALL.len() < registry.systems().len();
     if is_custom_build && let Some(name) = argv.first().and_then(|path| Path::new(path).file_name())
     {
-        common::CUSTOM_PROGRAM.get_or_init(|| name.to_string_lossy().into_owned());
+        CUSTOM_PROGRAM.get_or_init(|| name.to_string_lossy().into_owned());
     }
     let location = match is_custom_build {
         true => "in hadr or in a system added to it; see the panic location above",

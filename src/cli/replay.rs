@@ -14,12 +14,14 @@ use hadr_scenario::{FileReader, Vocabulary};
 use serde_json::Value;
 
 use super::ci::CiArgs;
-use super::common::{print, print_stderr, unquoted};
-use super::files::{Disk, read_json};
+use super::common::{print, print_stderr};
 use super::run::history_lines;
-use super::run_spec::RunSpec;
 use super::{Cli, Command, Failure, Outcome, compare, corpus};
+use crate::command_line::unquoted;
+use crate::files::{Disk, read_json};
 use crate::report::run::json::hex;
+use crate::run_spec::RunSpec;
+use crate::versions::model_versions;
 
 /// Rerun a saved run, comparison or fuzzing finding and check the result
 ///
@@ -76,7 +78,7 @@ fn stored_as(stored: &Value, which: RunSpec) -> Stored {
 pub(super) fn stored_run(file: &str) -> Result<Option<Stored>, Failure> {
     let stored = read_json(file)?;
     match (stored["schema"].as_str() == Some("hadr.run/1")).then(|| command(file, &stored)) {
-        Some(Ok(Command::Run(saved))) => Ok(Some(stored_as(&stored, saved.which))),
+        Some(Ok(Command::Run(saved))) => Ok(Some(stored_as(&stored, saved.which.spec()))),
         Some(Err(failure)) => Err(failure),
         Some(Ok(_)) | None => Ok(None),
     }
@@ -94,19 +96,19 @@ pub(super) fn run(args: &ReplayArgs, registry: Registry) -> Outcome {
 /// Replays a saved run or campaign.
 fn repeat(file: &str, args: &ReplayArgs, registry: Registry) -> Outcome {
     if 1 < args.files.len() {
-        let reason = "expected a finding, scenario or directory; replay a run.json or manifest.json \
-                   on its own";
+        let reason = "expected a finding, scenario or directory; replay a run.json or \
+                      manifest.json on its own";
         return Err(Failure::BadInput(format!("{file}: {reason}")));
     }
     if args.ci.is_requested() {
-        let reason = "--junit and --sarif apply only to findings and scenarios; use the exit status \
-                   for a run.json or manifest.json";
+        let reason = "--junit and --sarif apply only to findings and scenarios; use the exit \
+                      status for a run.json or manifest.json";
         return Err(Failure::BadInput(format!("{file}: {reason}")));
     }
     let stored = read_json(file)?;
     match (stored["schema"].as_str(), command(file, &stored)?) {
         (Some("hadr.run/1"), Command::Run(saved)) => {
-            replay_run(file, &stored_as(&stored, saved.which), registry)
+            replay_run(file, &stored_as(&stored, saved.which.spec()), registry)
         }
         (Some("hadr.manifest/1"), Command::Compare(mut saved)) => {
             saved.jobs = args.jobs;
@@ -203,15 +205,18 @@ fn check_determinism(saved: &RunSpec, registry: Registry) -> Outcome {
 fn replay_campaign(stored: &Value, mut saved: compare::CompareArgs, registry: Registry) -> Outcome {
     // An interrupted campaign has fewer runs than its command requests.
     saved.runs = saved.runs.min(stored["runs"].as_u64().unwrap_or(u64::MAX));
-    let models = compare::models(&registry);
-    let comparison = saved.simulate(&saved.grid(&registry)?, registry, None)?;
+    let models = model_versions(&registry);
+    let comparison = saved.simulate(&saved.grid(&registry)?, &registry, None)?;
     let found = hex(comparison.digest_of_digests());
     let wanted = stored["digest_of_digests"].as_str().unwrap_or("");
     if found == wanted {
         let cells = comparison.plan.cells.len();
         let runs = comparison.plan.runs;
+        let pairs = if cells == 1 { "pair" } else { "pairs" };
+        let noun = if runs == 1 { "run" } else { "runs" };
+        let each = if cells == 1 { "" } else { " each" };
         print(&format!(
-            "same campaign: {cells} design/disaster pairs, {runs} runs each, combined digest \
+            "same campaign: {cells} design/disaster {pairs}, {runs} {noun}{each}, combined digest \
              {found}"
         ));
         return Ok(());

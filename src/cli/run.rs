@@ -11,8 +11,9 @@ use hadr_runner::{Watch, Watched};
 use hadr_scenario::Vocabulary;
 
 use super::Outcome;
-use super::common::{Format, OutputArgs, warn_about_keys, write_together};
-use super::run_spec::RunSpec;
+use super::common::{Format, OutputArgs, warn_about_keys};
+use super::run_args::RunSpecArgs;
+use crate::files::write_together;
 use crate::report;
 
 /// Simulate one scenario once and print its timeline, RTO, RPO and verdict
@@ -20,7 +21,7 @@ use crate::report;
 #[command(after_long_help = super::EXIT_STATUS)]
 pub(super) struct RunArgs {
     #[command(flatten)]
-    pub(super) which: RunSpec,
+    pub(super) which: RunSpecArgs,
 
     /// Count messages by type, sender and receiver
     #[arg(long = "message-counts", alias = "census", help_heading = "Output")]
@@ -44,7 +45,10 @@ pub(super) struct RunArgs {
 
 pub(super) fn run(args: &RunArgs, registry: Registry) -> Outcome {
     if !args.output.style.quiet {
-        warn_about_keys(&[(&args.which.scenario, &args.which.set)], &Vocabulary::of(&registry));
+        warn_about_keys(
+            &[(&args.which.scenario, &args.which.set.sets)],
+            &Vocabulary::of(&registry),
+        );
     }
     let watch = Watch {
         story: true,
@@ -53,7 +57,7 @@ pub(super) fn run(args: &RunArgs, registry: Registry) -> Outcome {
         trace: args.html.is_some(),
         audit: false,
     };
-    let Watched { record, history, trace } = args.which.simulate(registry, watch)?;
+    let Watched { record, history, trace } = args.which.spec().simulate(registry, watch)?;
     let json = report::pretty(&report::run::json::run(&record));
     match args.output.format {
         Format::Text => {

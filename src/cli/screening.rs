@@ -14,9 +14,11 @@ use hadr_scenario::{Document, Scenario, Vocabulary, load};
 
 use super::Failure;
 use super::campaign::{interrupt_flag, was_interrupted};
-use super::common::{is_disaster_override, print_stderr, read_scenario};
-use super::compare::{CompareArgs, Design, Grid};
-use super::files::Disk;
+use super::common::print_stderr;
+use super::compare::CompareArgs;
+use crate::compare::grid::{Design, Grid};
+use crate::files::Disk;
+use crate::load::{design_overrides, read_scenario};
 use crate::report::compare::page::Screened;
 
 /// Returns an axis for each numeric setting in the file or `sets`. Values that make the design
@@ -33,7 +35,7 @@ pub(super) fn parameters(
         with_overrides(&[set]).is_ok_and(|design| open(design).is_ok())
     };
     let mut parameters: Vec<Axis> = Vec::new();
-    let sets = Vec::from_iter(sets.iter().filter(|set| !is_disaster_override(set)).cloned());
+    let sets = design_overrides(sets);
     let loaded = load(file, &sets, &Disk, vocabulary);
     let loaded = loaded.map_err(|error| Failure::BadInput(error.to_string()))?;
     // A role or process override takes precedence over the cluster-wide value, so vary the
@@ -117,15 +119,15 @@ fn screen_design(
 ) -> Result<Option<Screened>, Failure> {
     let (vocabulary, shared) = (Vocabulary::of(registry), Arc::new(registry.clone()));
     let with_overrides = |sets: &[String]| {
-        let mut set = design.set.clone();
-        set.sets.retain(|set| disaster.is_none() || !set.starts_with("fault."));
-        set.sets.extend_from_slice(sets);
-        let design = Arc::unwrap_or_clone(read_scenario(&design.file, &set, &vocabulary)?);
+        let mut all =
+            if disaster.is_some() { design_overrides(&design.sets) } else { design.sets.clone() };
+        all.extend_from_slice(sets);
+        let design = Arc::unwrap_or_clone(read_scenario(&design.file, &all, &vocabulary)?);
         let combined = disaster.map(|disaster| design.with_disaster(disaster, &vocabulary));
         combined.unwrap_or(Ok(design)).map_err(Failure::BadInput)
     };
     let parameters =
-        parameters((&design.file, &design.set.sets), &with_overrides, (registry, &vocabulary))?;
+        parameters((&design.file, &design.sets), &with_overrides, (registry, &vocabulary))?;
     let mut runs = Vec::new();
     for nth in 0..args.screen.filter(|_| !parameters.is_empty()).unwrap_or_default() {
         for step in trajectory(parameters.len(), args.seed + nth) {

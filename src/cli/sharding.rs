@@ -5,19 +5,18 @@ use std::path::Path;
 
 use clap::Args;
 use hadr_campaign::shard::{ShardIndex, interleave};
-use hadr_core::engine::digest::hash;
 use hadr_core::model::Registry;
-use hadr_scenario::Scenario;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::json;
 
 use super::Failure;
-use super::campaign::was_interrupted;
-use super::checkpoint::{Checkpoint, remove};
-use super::common::{OutputStyle, write_file};
-use super::compare::models;
+use super::campaign::{announce_resume, was_interrupted};
+use super::common::OutputStyle;
+use crate::checkpoint::{Checkpoint, remove};
+use crate::files::write_file;
 use crate::report::shard::{self, Shard};
+use crate::versions::model_versions;
 
 /// Flags of every campaign that can be cut.
 #[derive(Args, Default)]
@@ -54,13 +53,6 @@ pub(super) struct Campaign<'a> {
     pub(super) out: (&'a Path, &'a OutputStyle),
 }
 
-/// Hashes what a run's result depends on besides its seed. This includes objectives, which are
-/// evaluated per run.
-pub(super) fn input_hash(scenario: &Scenario) -> u64 {
-    let objectives = Vec::from_iter(scenario.objectives.iter().map(|objective| &objective.text));
-    hash(format!("{} {objectives:?}", scenario.hash).as_bytes())
-}
-
 impl ShardArgs {
     /// The shard that this process runs.
     pub(super) fn part(&self) -> ShardIndex {
@@ -78,7 +70,10 @@ impl ShardArgs {
     ) -> Result<Option<Vec<T>>, Failure> {
         self.gather(campaign, || {
             let Campaign { command, inputs, out: (folder, _), .. } = campaign;
-            run(&Checkpoint::open(folder, self.part(), &format!("{command} {inputs:?}")))
+            let checkpoint =
+                Checkpoint::open(folder, self.part(), &format!("{command} {inputs:?}"));
+            announce_resume(checkpoint.resumed_runs());
+            run(&checkpoint)
         })
     }
 
@@ -99,7 +94,7 @@ impl ShardArgs {
         let bad = |reason: &str| Failure::BadInput(reason.to_string());
         let header = json!({
             "version": env!("CARGO_PKG_VERSION"),
-            "models": models(campaign.registry),
+            "models": model_versions(campaign.registry),
             "command": campaign.command,
             "inputs": campaign.inputs,
         });

@@ -16,14 +16,15 @@ use hadr_runner::objectives::Objectives;
 use hadr_runner::record::Record;
 use hadr_scenario::{Document, Scenario, Vocabulary};
 
-use super::campaign::{CampaignOptions, RUNS_MAX, replicate, was_interrupted};
-use super::checkpoint::Checkpoint;
-use super::common::{
-    OutputStyle, SetArgs, is_disaster_override, print_stderr, program, quoted, read,
-    warn_about_keys, write_files,
-};
-use super::sharding::{Campaign, ShardArgs, input_hash};
+use super::campaign::{CampaignOptions, replicate, was_interrupted};
+use super::common::{OutputStyle, SetArgs, print_stderr, warn_about_keys};
+use super::sharding::{Campaign, ShardArgs};
 use super::{Failure, Outcome, screening};
+use crate::checkpoint::{Checkpoint, input_hash};
+use crate::command_line::{program, quoted};
+use crate::compare::replicate::RUNS_MAX;
+use crate::files::write_files;
+use crate::load::{is_disaster_override, read};
 use crate::report;
 
 /// Vary parameters of a design and measure their effect on RTO and RPO
@@ -105,15 +106,13 @@ impl SweepArgs {
         for file in &self.files {
             let is_alone = self.files.len() == 1;
             let sets = if is_alone { [&others[..], &faults].concat() } else { others.clone() };
-            match read(file, &SetArgs::default(), vocabulary)? {
-                Document::Scenario(_) => match read(file, &SetArgs { sets }, vocabulary)? {
+            match read(file, &[], vocabulary)? {
+                Document::Scenario(_) => match read(file, &sets, vocabulary)? {
                     Document::Scenario(scenario) => design = Some(*scenario),
                     Document::Disaster(_) => {}
                 },
                 Document::Disaster(_) => {
-                    if let Document::Disaster(read) =
-                        read(file, &SetArgs { sets: faults.clone() }, vocabulary)?
-                    {
+                    if let Document::Disaster(read) = read(file, &faults, vocabulary)? {
                         disaster = Some(read);
                     }
                 }
@@ -178,7 +177,7 @@ impl SweepArgs {
             checkpoint: Some(checkpoint),
             reproduce,
         };
-        replicate(plan, &all, registry.clone(), &options).map(Comparison::into_replications)
+        replicate(plan, &all, registry, &options).map(Comparison::into_replications)
     }
 
     fn run_grid(&self, registry: &Registry, vocabulary: &Vocabulary) -> Outcome {
@@ -320,7 +319,7 @@ fn check_conclusive<'a>(runs: impl Iterator<Item = &'a Record> + Clone) -> Outco
 }
 
 fn is_disaster(file: &str, vocabulary: &Vocabulary) -> bool {
-    matches!(read(file, &SetArgs::default(), vocabulary), Ok(Document::Disaster(_)))
+    matches!(read(file, &[], vocabulary), Ok(Document::Disaster(_)))
 }
 
 pub(super) fn run(args: &SweepArgs, registry: &Registry) -> Outcome {
@@ -328,9 +327,9 @@ pub(super) fn run(args: &SweepArgs, registry: &Registry) -> Outcome {
     if !args.style.quiet {
         let first = |axis: &Axis| Some(format!("{}={}", axis.path, axis.values.first()?));
         let varied = args.over.iter().filter_map(first);
-        let set = SetArgs { sets: args.set.sets.iter().cloned().chain(varied).collect() };
+        let sets = Vec::from_iter(args.set.sets.iter().cloned().chain(varied));
         warn_about_keys(
-            &Vec::from_iter(args.files.iter().map(|file| (&**file, &set))),
+            &Vec::from_iter(args.files.iter().map(|file| (&**file, &*sets))),
             &vocabulary,
         );
         if args.scenario(&[], &vocabulary).is_ok_and(|design| design.is_architecture()) {

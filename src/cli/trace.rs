@@ -12,10 +12,11 @@ use hadr_core::model::Registry;
 use hadr_runner::trace::{Step, Trace, TraceFilter};
 use hadr_runner::{Record, Watch};
 
-use super::common::{print, print_stderr, write_file};
+use super::common::{print, print_stderr};
 use super::replay::{self, Stored};
-use super::run_spec::RunSpec;
+use super::run_args::RunSpecArgs;
 use super::{Failure, Outcome, diff};
+use crate::files::write_file;
 use crate::report;
 
 /// What a trace becomes.
@@ -41,7 +42,7 @@ enum TraceFormat {
 #[derive(Args)]
 pub(super) struct TraceArgs {
     #[command(flatten)]
-    which: RunSpec,
+    which: RunSpecArgs,
 
     /// Show only this process, or all processes with this role (repeatable)
     #[arg(long = "process", value_name = "NAME", help_heading = "Filter")]
@@ -153,8 +154,8 @@ pub(super) fn run(args: &TraceArgs, registry: Registry) -> Outcome {
     let file = &args.which.scenario;
     let stored = if file.ends_with(".json") { replay::stored_run(file)? } else { None };
     if stored.is_some() && args.which.has_flags() {
-        let message = "a saved run cannot be modified; pass its scenario file to change the seed or \
-                   settings";
+        let message = "a saved run cannot be modified; pass its scenario file to change the seed \
+                       or settings";
         return Err(Failure::BadInput(format!("{file}: {message}")));
     }
     let real = |path: &Path| path.canonicalize().ok();
@@ -174,10 +175,11 @@ pub(super) fn run(args: &TraceArgs, registry: Registry) -> Outcome {
             "--format edn exports requests, not events; remove --kind, --causes and --path";
         return Err(Failure::BadInput(message.to_string()));
     }
+    let requested = args.which.spec();
     if let Some(other) = &args.diff {
-        return diff::first_difference(&args.which, other, registry);
+        return diff::first_difference(&requested, other, registry);
     }
-    let which = stored.as_ref().map_or(&args.which, |stored| &stored.which);
+    let which = stored.as_ref().map_or(&requested, |stored| &stored.which);
     // The evidence for a lost write is an audit event, so `--causes` needs the audit traced.
     let audit = args.audit || args.past.is_some();
     let watch = Watch { story: true, trace: true, audit, ..Watch::default() };
@@ -213,7 +215,7 @@ pub(super) fn run(args: &TraceArgs, registry: Registry) -> Outcome {
         TraceFormat::Edn => report::trace::edn::history(&record, &part),
     };
     match &args.output {
-        Some(path) => write_file(path, content),
+        Some(path) => Ok(write_file(path, content)?),
         None => {
             print(&content);
             Ok(())

@@ -13,12 +13,13 @@ use hadr_core::model::Registry;
 use hadr_runner::objectives::Objectives;
 use hadr_scenario::{Scenario, Vocabulary};
 
-use super::campaign::{CampaignOptions, RUNS_MAX, replicate};
-use super::common::{
-    Format, OutputArgs, SetArgs, make_folder, program, quoted, read_scenario, write_files,
-};
-use super::files::Disk;
+use super::campaign::{CampaignOptions, replicate};
+use super::common::{Format, OutputArgs, SetArgs};
 use super::{Failure, Outcome};
+use crate::command_line::{program, quoted};
+use crate::compare::replicate::RUNS_MAX;
+use crate::files::{Disk, make_folder, write_files};
+use crate::load::read_scenario;
 use crate::report;
 
 /// Compare measurements from a real cluster with the simulation
@@ -126,7 +127,7 @@ pub(super) fn run(args: &ValidateArgs, registry: Registry) -> Outcome {
     for file in &args.measurements {
         let drill = load_drill(file, &Disk, &vocabulary);
         let drill = drill.map_err(|diagnostic| Failure::BadInput(diagnostic.to_string()))?;
-        let scenario = read_scenario(&args.scenario_of(file)?, &args.set, &vocabulary)?;
+        let scenario = read_scenario(&args.scenario_of(file)?, &args.set.sets, &vocabulary)?;
         same_clients(&drill, &scenario)
             .and_then(|()| can_show(&drill, &scenario))
             .map_err(|error| Failure::BadInput(format!("{file}: {error}")))?;
@@ -155,7 +156,7 @@ pub(super) fn run(args: &ValidateArgs, registry: Registry) -> Outcome {
     };
     let all: Vec<_> = scenarios.iter().cloned().map(Some).collect();
     make_folder(&args.out)?; // Fail before the runs if the directory is not writable.
-    let simulated = replicate(plan, &all, registry, &options)?;
+    let simulated = replicate(plan, &all, &registry, &options)?;
     let cases: Vec<_> =
         drills.into_iter().zip(&scenarios).map(|(drill, scenario)| (drill, &**scenario)).collect();
     let table = validate(&cases, &simulated);

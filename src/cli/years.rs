@@ -15,14 +15,15 @@ use hadr_runner::{Session, Watch};
 use hadr_scenario::assumptions::hazards::{HAZARDS, Hazard};
 use hadr_scenario::{Scenario, Vocabulary, serialize};
 
-use super::campaign::{check_fault_free_availability, interrupt_flag, progress_bar};
-use super::checkpoint::Checkpoint;
-use super::common::{
-    Format, OutputArgs, SetArgs, print_stderr, program, quoted, read_assumptions, read_scenario,
-    write_files,
-};
+use super::campaign::{interrupt_flag, progress_bar};
+use super::common::{Format, OutputArgs, SetArgs, print_stderr};
 use super::sharding::{Campaign, ShardArgs};
 use super::{Failure, Outcome};
+use crate::checkpoint::Checkpoint;
+use crate::command_line::{program, quoted};
+use crate::compare::availability::FaultFreeCheck;
+use crate::files::write_files;
+use crate::load::{read_assumptions, read_scenario};
 use crate::report;
 
 /// Estimate the annual availability of a design under random host, rack and site failures
@@ -152,7 +153,7 @@ impl YearsArgs {
 pub(super) fn run(args: &YearsArgs, registry: Registry) -> Outcome {
     let (vocabulary, registry) = (Vocabulary::of(&registry), Arc::new(registry));
     let bad = |reason: &str| Failure::BadInput(format!("{}: {reason}", args.design));
-    let design = read_scenario(&args.design, &args.set, &vocabulary)?;
+    let design = read_scenario(&args.design, &args.set.sets, &vocabulary)?;
     if !design.is_architecture() {
         return Err(bad("expected a design without faults; remove them with --set 'fault=[]'"));
     }
@@ -166,12 +167,14 @@ pub(super) fn run(args: &YearsArgs, registry: Registry) -> Outcome {
         ));
     }
     // Time between episodes counts as available, so the design must work without faults.
-    check_fault_free_availability(
-        (&design, &args.design),
-        &args.command("run", &[]),
-        &registry,
-        (args.seed, args.reproduce()),
-    )?;
+    FaultFreeCheck {
+        design: &design,
+        file: &args.design,
+        seed: args.seed,
+        inspect_command: &args.command("run", &[]),
+        reproduce: &args.reproduce(),
+    }
+    .run(&registry)?;
     if !design.objectives.is_empty() && !args.output.style.quiet {
         print_stderr("note: `years` ignores objectives; use `hadr compare` to check them");
     }

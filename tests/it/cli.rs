@@ -247,7 +247,7 @@ fn campaign_is_thread_independent_and_replays() {
     let manifest = folder.path("one/manifest.json").to_string_lossy().into_owned();
     let (text, _, status) = outcome(&["replay", &manifest]);
     assert_eq!(status, 0);
-    assert!(text.starts_with("same campaign: 1 design/disaster pairs, 8 runs each"), "{text}");
+    assert!(text.starts_with("same campaign: 1 design/disaster pair, 8 runs, "), "{text}");
 
     let mut stored: Value = serde_json::from_str(&folder.read("one/manifest.json")).expect("JSON");
     stored["digest_of_digests"] = "0123456789abcdef".into();

@@ -147,5 +147,8 @@ fn finding_for_a_builtin_scenario_replays_from_any_folder() {
     elsewhere.file("regressions/moved.toml", &origin.read(finding));
 
     let (stdout, stderr, status) = hadr(&elsewhere, "replay regressions");
-    assert!(status == 0 && stdout.contains("is violated; same run"), "{stdout}{stderr}");
+    assert!(
+        status == 0 && stdout.contains("is violated as expected; digests match"),
+        "{stdout}{stderr}"
+    );
 }

@@ -29,6 +29,7 @@ mod inconclusive;
 mod injected_bugs;
 mod key_effects;
 mod keys;
+mod library;
 mod loss_reporting;
 mod manual;
 mod message_counts;

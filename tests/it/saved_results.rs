@@ -131,7 +131,7 @@ fn finding_pins_its_workload() {
     assert_eq!(outcome(&["fuzz", &design, "--sweep", "single", "--out", &out]).2, 1);
     folder.file("a.toml", &pair);
     let (output, _, status) = outcome(&["replay", &out]);
-    assert!(status == 1 && output.contains("same run"), "{output}");
+    assert!(status == 1 && output.contains("digests match"), "{output}");
 }
 
 #[test]
@@ -204,7 +204,7 @@ fn keep_going_saves_32_schedules_per_property() {
     let (_, output, _) = outcome(&search);
     assert!(output.contains("before minimization: 32 saved"), "{output}");
     let (text, _, status) = outcome(&["replay", &format!("{out}/unshrunk")]);
-    assert_eq!((status, text.matches(" is violated; same run").count()), (1, 32), "{text}");
+    assert_eq!((status, text.matches(" is violated; digests match").count()), (1, 32), "{text}");
 }
 
 #[test]
@@ -220,7 +220,7 @@ fn finding_survives_kill_during_minimisation() {
             .any(|line| line.is_ok_and(|line| line.ends_with("minimizing its fault schedule")))
     );
     job.kill().and_then(|()| job.wait()).expect("it is ours");
-    let findings = || outcome(&["replay", &out]).0.matches(" is violated; same run").count();
+    let findings = || outcome(&["replay", &out]).0.matches(" is violated; digests match").count();
     assert!(0 < findings());
     assert_eq!(outcome(&search).0.matches(": minimized to ").count(), findings());
 }

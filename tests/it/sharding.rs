@@ -110,7 +110,10 @@ fn shard_saves_its_findings() {
     let (claim, file) = stderr.trim().split_once("\n  hadr replay ").expect(&stderr);
     assert!(claim.contains("\nrole/standby-outlives: "), "{stderr}");
     let (replayed, ..) = outcome(&["replay", file]);
-    assert!(replayed.contains("role/standby-outlives is violated; same run"), "{replayed}");
+    assert!(
+        replayed.contains("role/standby-outlives is violated as expected; digests match"),
+        "{replayed}"
+    );
 }
 
 #[test]

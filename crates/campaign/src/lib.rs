@@ -12,6 +12,7 @@ pub mod drill;
 pub mod expect;
 pub mod finding;
 pub mod fuzz;
+pub mod gate;
 pub mod layout;
 pub mod lead;
 pub mod level;

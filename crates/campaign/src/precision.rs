@@ -12,15 +12,68 @@
 use hadr_core::engine::time::SimDuration;
 use hadr_runner::record::Record;
 
-use super::compare::Comparison;
+use super::compare::{Comparison, Plan};
 use super::regression::{Criterion, judge, leans_worse};
-use super::summary::{Quantile, Rto, Share, Summary};
+use super::summary::{Quantile, Rto, Share, Summary, summarize};
 
 /// Replications between checks.
 pub const STEP: u64 = 20;
 
 /// An interval half-width that is always narrow enough.
 const NEGLIGIBLE: SimDuration = SimDuration::from_millis(500);
+
+/// Decides how many of a plan's replications to run.
+#[derive(Clone, Copy, Debug)]
+pub struct StoppingRule<'a> {
+    percent: Option<u64>,
+    criteria: &'a [Criterion],
+}
+
+/// The replications that ran under a [`StoppingRule`].
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Sample {
+    pub comparison: Comparison,
+    /// Whether the precision was reached. `None` if none was requested or the runs were stopped.
+    pub is_precise: Option<bool>,
+}
+
+impl<'a> StoppingRule<'a> {
+    /// Stops once [`is_reached`] and [`is_decided`] hold. Without `percent`, never stops early.
+    pub const fn new(percent: Option<u64>, criteria: &'a [Criterion]) -> StoppingRule<'a> {
+        StoppingRule { percent, criteria }
+    }
+
+    /// Calls `run` for consecutive seed ranges of `plan`. A result with fewer replications than
+    /// requested means that the campaign was interrupted, and ends it.
+    ///
+    /// # Errors
+    /// Returns the first error from `run`.
+    pub fn run<E>(
+        &self,
+        plan: &Plan,
+        mut run: impl FnMut(Plan) -> Result<Comparison, E>,
+    ) -> Result<Sample, E> {
+        let Some(percent) = self.percent else {
+            return Ok(Sample { comparison: run(plan.clone())?, is_precise: None });
+        };
+        let mut requested = STEP.min(plan.runs);
+        let mut comparison = run(Plan { runs: requested, ..plan.clone() })?;
+        while comparison.plan.runs == requested {
+            let summary = summarize(&comparison);
+            let is_precise = is_reached(&summary, percent);
+            if requested == plan.runs
+                || is_precise && is_decided(&comparison, &summary, self.criteria)
+            {
+                return Ok(Sample { comparison, is_precise: Some(is_precise) });
+            }
+            let (root, runs) = (plan.root + requested, STEP.min(plan.runs - requested));
+            comparison = comparison.followed_by(run(Plan { root, runs, ..plan.clone() })?);
+            requested += runs;
+        }
+        Ok(Sample { comparison, is_precise: None })
+    }
+}
 
 /// Whether each median RTO is known to ±`percent` per cent, and the probabilities of data loss and
 /// split brain to ±`percent` points.
@@ -66,7 +119,6 @@ mod tests {
 
     use super::*;
     use crate::sample;
-    use crate::summary::summarize;
 
     /// The sample has a p95 objective, which needs 59 runs. A p99 needs 299.
     #[test]

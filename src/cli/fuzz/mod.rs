@@ -1,9 +1,6 @@
 //! `hadr fuzz`: searches for fault schedules that violate a property and minimises them.
 
-mod design;
-pub mod library;
 mod score;
-mod store;
 
 use std::num::NonZeroUsize;
 use std::path::{Path, PathBuf};
@@ -25,14 +22,15 @@ use hadr_scenario::aliases::standard_name;
 use hadr_scenario::model::Finding;
 use hadr_scenario::{Scenario, serialize};
 
-use self::design::{BATCH_RUNS, Design, SearchOptions};
-use self::store::{ABORTED_DIR, Stored, UNSHRUNK_DIR};
 use super::campaign::interrupt_flag;
 use super::ci::CiArgs;
-use super::common::{Format, OutputArgs, SetArgs, print_stderr, program, quoted, replay_command};
+use super::common::{Format, OutputArgs, SetArgs, print_stderr};
 use super::deadline::Deadline;
 use super::sharding::{Campaign, ShardArgs};
 use super::{Failure, Outcome, locations};
+use crate::command_line::{program, quoted, replay_command};
+use crate::fuzz::design::{BATCH_RUNS, Design, DesignSpec, SearchOptions};
+use crate::fuzz::store::{ABORTED_DIR, Stored, UNSHRUNK_DIR};
 use crate::report;
 use crate::report::ci::TestResult;
 
@@ -47,7 +45,7 @@ use crate::report::ci::TestResult;
 /// includes your scenario by a relative path, so update its `include` line if you move it. Findings
 /// for builtin/ scenarios replay from any directory.
 ///
-/// The schedule of a run that panics is saved without minimizing. Runs aborted at the event limit
+/// If a run crashes hadr, its schedule is saved without minimizing. Runs aborted at the event limit
 /// are saved in given-up/ (the first 256 per batch); `hadr replay` runs them to completion.
 #[derive(Args)]
 #[command(after_long_help = super::EXIT_STATUS)]
@@ -111,8 +109,8 @@ pub(super) struct FuzzArgs {
 
     /// Continue after a finding until all runs are complete
     ///
-    /// One schedule per violated property is minimized. Unless a bug is injected, the first 32
-    /// violating runs of each batch and the first for each property are also saved in unshrunk/.
+    /// One schedule per violated property is minimized. Unless a bug is injected, a sample of the
+    /// violating runs is also saved, without minimizing, in unshrunk/.
     #[arg(long, help_heading = "Search")]
     keep_going: bool,
 
@@ -140,7 +138,7 @@ pub(super) struct FuzzArgs {
     roots: u64,
 
     /// Number of threads [default: all cores]
-    #[arg(long, value_name = "N", help_heading = "Search")]
+    #[arg(long, value_name = "N", help_heading = "Output")]
     jobs: Option<NonZeroUsize>,
 
     /// Directory for findings
@@ -157,10 +155,9 @@ pub(super) struct FuzzArgs {
 const FINDINGS: &str = "reports/out/findings";
 
 /// Printed after a finding that a known upstream bug explains.
-const KNOWN_BUG_NOTE: &str = "  This is probably a known upstream bug, not a configuration problem: the \
-                     violation disappears\n  when known bugs are disabled \
-                     (docs/upstream-bugs/README.md).\n  Use --skip-known-bugs to search for \
-                     other violations.";
+const KNOWN_BUG_NOTE: &str = "  This is probably a known upstream bug, not a configuration \
+    problem: the violation disappears\n  when known bugs are disabled \
+    (docs/upstream-bugs/README.md).\n  Use --skip-known-bugs to search for other violations.";
 
 /// How deep a sweep goes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -237,7 +234,9 @@ impl FuzzArgs {
         // them.
         let own = || self.parts.shard.map_or(Ok(Vec::new()), |part| self.part(part, design, pool));
         let batches = self.parts.gather(&campaign, own)?;
-        batches.map(|batches| design.search_with_batches(&batches, options, pool)).transpose()
+        Ok(batches
+            .map(|batches| design.search_with_batches(&batches, options, pool))
+            .transpose()?)
     }
 
     /// Runs a shard's batches. Findings are saved immediately, in case the shards are never merged.
@@ -348,8 +347,14 @@ fn parse_batch_size(text: &str) -> Result<u64, String> {
 }
 
 pub(super) fn run(args: &FuzzArgs, registry: Registry) -> Outcome {
-    let scenario = (args.scenario.as_str(), args.set.clone());
-    let mut design = Design::open(scenario, &args.plants, registry, (args.reproduce(), &args.out))?;
+    let spec = DesignSpec {
+        file: &args.scenario,
+        sets: &args.set.sets,
+        injected_bugs: &args.plants,
+        reproduce: args.reproduce(),
+        folder: &args.out,
+    };
+    let mut design = Design::open(spec, registry)?;
     if !design.read(&[])?.objectives.is_empty() && !args.output.style.quiet {
         print_stderr("note: `fuzz` checks only properties; use `hadr compare` to check objectives");
     }
@@ -399,6 +404,7 @@ pub(super) fn run(args: &FuzzArgs, registry: Registry) -> Outcome {
             }
             args.output.print(&report::fuzz::text::campaign(&searched, paint));
             for Stored { path, shrunk, is_known, coincidence, .. } in &stored {
+                let replay = replay_command(path);
                 let (path, faults) = (path.display(), shrunk.case.plan.len());
                 let (trials, noun) = (shrunk.trials, if faults == 1 { "fault" } else { "faults" });
                 args.output
@@ -409,6 +415,7 @@ pub(super) fn run(args: &FuzzArgs, registry: Registry) -> Outcome {
                 if let Some(both) = coincidence {
                     args.output.print(&format!("  {}", report::fuzz::text::coincidence(both)));
                 }
+                args.output.print(&format!("Replay with: {replay}"));
             }
         }
         Format::Json => {
@@ -450,8 +457,14 @@ pub(super) fn run(args: &FuzzArgs, registry: Registry) -> Outcome {
 }
 
 fn design_of(finding: &str, registry: &Registry) -> Result<Design, Failure> {
-    let output = (replay_command(Path::new(finding)), Path::new(FINDINGS));
-    Design::open((finding, SetArgs::default()), &[], registry.clone(), output)
+    let spec = DesignSpec {
+        file: finding,
+        sets: &[],
+        injected_bugs: &[],
+        reproduce: replay_command(Path::new(finding)),
+        folder: Path::new(FINDINGS),
+    };
+    Ok(Design::open(spec, registry.clone())?)
 }
 
 /// Whether the fuzzer aborts a finding's run at the event limit. Fails if the run panics.
@@ -460,7 +473,7 @@ pub(super) fn reaches_event_limit(
     finding: &Finding,
     registry: &Registry,
 ) -> Result<bool, Failure> {
-    design_of(file, registry)?.reaches_event_limit(finding.seed)
+    Ok(design_of(file, registry)?.reaches_event_limit(finding.seed)?)
 }
 
 /// The result of retrying a finding with other fault timings.
@@ -489,7 +502,7 @@ pub(super) fn vary_timings(
         serialize::standard_list(&design.full_schedule(plan)?, &design.vocabulary)
     );
     let mut argv = [program(), "run", file, "--seed", &seed.to_string()].map(String::from).to_vec();
-    for set in design.set.sets.into_iter().chain([faults]) {
+    for set in design.sets.into_iter().chain([faults]) {
         argv.extend(["--set".to_string(), set]);
     }
     Ok(RetimingResult::Violated { property: violation.property, reproduce: quoted(&argv) })

@@ -13,12 +13,12 @@ use hadr_scenario::FileReader;
 use serde_json::{Value, json};
 
 use super::super::Failure;
-use super::super::common::{print_stderr, write_file};
-use super::super::compare::models;
-use super::super::files::Disk;
-use super::design::{Design, SearchOptions};
+use super::super::common::print_stderr;
+use crate::files::{Disk, write_file};
+use crate::fuzz::design::{Design, SearchOptions};
 use crate::report::fuzz::scores::{CampaignResult, Row, table};
 use crate::report::fuzz::text::coincidence;
+use crate::versions::model_versions;
 
 /// Fuzzes each bug whose name starts with one of `prefixes` and whose difficulty is in `grades`
 /// (any, if empty).
@@ -39,7 +39,8 @@ pub(super) fn score(
     let file = design.folder.join("plants.json");
     let mut cache = read(&file);
     // Cached results are valid only for the same model and fuzzer versions.
-    let models: Vec<_> = models(&registry).into_iter().map(|(name, at)| name + &at).collect();
+    let models: Vec<_> =
+        model_versions(&registry).into_iter().map(|(name, at)| name + &at).collect();
     let models = format!("{},search{VERSION}", models.join(","));
     let mut campaigns: BTreeMap<&str, Vec<CampaignResult>> = BTreeMap::new();
     let is_selected =
@@ -48,13 +49,10 @@ pub(super) fn score(
         design.injected_bugs = vec![bug.name.to_string()];
         let hash = design.fault_free(&[])?.hash;
         for base_seed in (0..base_seeds).map(|nth| options.base_seed.wrapping_add(nth)) {
-            let key = format!(
-                "{} {:?} {hash:016x} {models}",
-                bug.name,
-                SearchOptions { base_seed, ..options }
-            );
+            let options = SearchOptions { base_seed, ..options };
+            let key = format!("{} {} {hash:016x} {models}", bug.name, options_key(options));
             if !cache.contains_key(&key) {
-                let result = run_campaign(design, SearchOptions { base_seed, ..options }, pool)?;
+                let result = run_campaign(design, options, pool)?;
                 if pool.stop.load(Ordering::Relaxed) {
                     let name = bug.name;
                     print_stderr(&format!(
@@ -77,6 +75,15 @@ pub(super) fn score(
         difficulty: bug.difficulty.name(),
     });
     Ok(table(&rows.collect::<Vec<_>>(), &campaigns))
+}
+
+/// The options as they appear in a cache key. Changing this text discards stored results.
+fn options_key(options: SearchOptions<'_>) -> String {
+    let SearchOptions { base_seed, runs, batch_runs, guided, first, sweep, also } = options;
+    format!(
+        "Manner {{ root: {base_seed}, runs: {runs}, leg_runs: {batch_runs}, guided: {guided}, \
+         first: {first}, sweep: {sweep:?}, also: {also:?} }}"
+    )
 }
 
 /// Reads the cached results of earlier campaigns.

@@ -10,7 +10,7 @@ static SCENARIOS: Dir<'_> = include_dir!("$CARGO_MANIFEST_DIR/scenarios");
 const PREFIX: &str = "builtin/";
 
 /// The family that gives a first result in about a minute.
-pub(super) const OVERVIEW_FAMILY: &str = "overview";
+pub(crate) const OVERVIEW_FAMILY: &str = "overview";
 /// The family that `hadr compare` runs without arguments.
 const DEFAULT_FAMILY: &str = "whole";
 
@@ -212,9 +212,9 @@ const STACK: Files = &[
 ];
 
 /// A named set of designs and disasters.
-pub(super) struct Family {
-    pub(super) name: &'static str,
-    pub(super) description: &'static str,
+pub(crate) struct Family {
+    pub(crate) name: &'static str,
+    pub(crate) description: &'static str,
     files: &'static [Files],
 }
 
@@ -224,7 +224,7 @@ impl Family {
     }
 }
 
-pub(super) const FAMILIES: &[Family] = &[
+pub(crate) const FAMILIES: &[Family] = &[
     Family {
         name: OVERVIEW_FAMILY,
         description: "Single-site HA and five DR designs under six disasters (about a minute)",
@@ -283,7 +283,7 @@ pub(super) const FAMILIES: &[Family] = &[
 ];
 
 /// Returns the content of a built-in file. The path may contain `..`, as includes do.
-pub(super) fn read(path: &str) -> Option<&'static str> {
+pub(crate) fn read(path: &str) -> Option<&'static str> {
     let mut parts: Vec<&str> = Vec::new();
     for part in path.split('/') {
         match part {
@@ -297,7 +297,7 @@ pub(super) fn read(path: &str) -> Option<&'static str> {
 /// Lists the members of all families, then the other scenarios in path order.
 ///
 /// Omits include-only files (`base.toml`) and the validation experiments.
-pub(super) fn all() -> Vec<String> {
+pub(crate) fn all() -> Vec<String> {
     let mut others = Vec::new();
     let mut folders = Vec::from_iter(SCENARIOS.dirs().filter(|dir| dir.path() != "fidelity"));
     while let Some(folder) = folders.pop() {
@@ -310,7 +310,7 @@ pub(super) fn all() -> Vec<String> {
 }
 
 /// Expands the family names among the arguments of `hadr compare` into paths.
-pub(super) fn expand_families(arguments: &[String]) -> Vec<String> {
+pub(crate) fn expand_families(arguments: &[String]) -> Vec<String> {
     let default = [DEFAULT_FAMILY.to_string()];
     let arguments = if arguments.is_empty() { &default } else { arguments };
     without_repeats(arguments.iter().flat_map(|argument| {

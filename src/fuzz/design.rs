@@ -21,43 +21,52 @@ use hadr_runner::{Session, Watch};
 use hadr_scenario::model::Finding;
 use hadr_scenario::{Scenario, Vocabulary};
 
-use super::super::common::{SetArgs, read_scenario};
-use super::super::run_spec::{check_bug_names, merge_bug_names};
-use super::super::{Failure, catch_panic};
+use crate::error::{Error, catch_panic};
+use crate::load::read_scenario;
+use crate::run_spec::{check_bug_names, merge_bug_names};
+
+/// The arguments of [`Design::open`], which become the fields of the same names.
+pub(crate) struct DesignSpec<'a> {
+    pub(crate) file: &'a str,
+    pub(crate) sets: &'a [String],
+    pub(crate) injected_bugs: &'a [String],
+    pub(crate) reproduce: String,
+    pub(crate) folder: &'a Path,
+}
 
 /// A scenario to fuzz.
 #[derive(Clone)]
-pub(super) struct Design {
-    pub(super) file: String,
-    pub(super) set: SetArgs,
-    pub(super) injected_bugs: Vec<String>,
-    pub(super) registry: Arc<Registry>,
-    pub(super) vocabulary: Vocabulary,
+pub(crate) struct Design {
+    pub(crate) file: String,
+    pub(crate) sets: Vec<String>,
+    pub(crate) injected_bugs: Vec<String>,
+    pub(crate) registry: Arc<Registry>,
+    pub(crate) vocabulary: Vocabulary,
     /// The command that reproduces the campaign.
-    pub(super) reproduce: String,
+    pub(crate) reproduce: String,
     /// Where its findings are written.
-    pub(super) folder: PathBuf,
+    pub(crate) folder: PathBuf,
 }
 
 #[derive(Clone, Copy, Debug)]
-pub(super) struct SearchOptions<'a> {
-    pub(super) base_seed: u64,
-    pub(super) runs: u64,
+pub(crate) struct SearchOptions<'a> {
+    pub(crate) base_seed: u64,
+    pub(crate) runs: u64,
     /// Runs per batch.
-    pub(super) batch_runs: u64,
-    pub(super) guided: bool,
-    pub(super) first: bool,
+    pub(crate) batch_runs: u64,
+    pub(crate) guided: bool,
+    pub(crate) first: bool,
     /// Enumerates faults systematically instead of sampling them.
-    pub(super) sweep: Option<Depth>,
+    pub(crate) sweep: Option<Depth>,
     /// Opt-in fault kinds, in any order.
-    pub(super) also: &'a [Rare],
+    pub(crate) also: &'a [Rare],
 }
 
 /// The default number of runs per independent batch.
-pub(super) const BATCH_RUNS: u64 = 65_536;
+pub(crate) const BATCH_RUNS: u64 = 65_536;
 
 impl SearchOptions<'_> {
-    pub(super) const fn batches(self) -> u64 {
+    pub(crate) const fn batches(self) -> u64 {
         match self.sweep {
             None => self.runs.div_ceil(self.batch_runs),
             Some(depth) => depth.batches(),
@@ -83,31 +92,30 @@ fn generated_faults(finding: &Scenario) -> Vec<Fault> {
 
 impl Design {
     /// Loads the design and raises its horizon to `HORIZON_MIN`, unless `--set` specifies one.
-    pub(super) fn open(
-        (file, set): (&str, SetArgs),
-        injected_bugs: &[String],
-        registry: Registry,
-        (reproduce, folder): (String, &Path),
-    ) -> Result<Design, Failure> {
-        check_bug_names(injected_bugs, &registry)?;
-        let (vocabulary, registry) = (Vocabulary::of(&registry), Arc::new(registry));
-        let (file, injected_bugs, folder) =
-            (file.to_string(), injected_bugs.to_vec(), folder.to_path_buf());
-        let mut design =
-            Design { file, set, injected_bugs, registry, vocabulary, reproduce, folder };
+    pub(crate) fn open(spec: DesignSpec<'_>, registry: Registry) -> Result<Design, Error> {
+        check_bug_names(spec.injected_bugs, &registry)?;
+        let mut design = Design {
+            file: spec.file.to_string(),
+            sets: spec.sets.to_vec(),
+            injected_bugs: spec.injected_bugs.to_vec(),
+            vocabulary: Vocabulary::of(&registry),
+            registry: Arc::new(registry),
+            reproduce: spec.reproduce,
+            folder: spec.folder.to_path_buf(),
+        };
         design.injected_bugs = merge_bug_names(&design.as_written()?.plants, &design.injected_bugs);
-        let is_set = design.set.sets.iter().any(|set| set.starts_with(HORIZON));
+        let is_set = design.sets.iter().any(|set| set.starts_with(HORIZON));
         if !is_set && design.read(&[])?.run.horizon < HORIZON_MIN {
-            design.set.sets.push(format!("{HORIZON}{}s", HORIZON_MIN.as_millis() / 1_000));
+            design.sets.push(format!("{HORIZON}{}s", HORIZON_MIN.as_millis() / 1_000));
         }
         Ok(design)
     }
 
     /// The reason, if any, why a campaign without findings is inconclusive.
-    pub(super) fn inconclusive_reason(
+    pub(crate) fn inconclusive_reason(
         &self,
         searched: &FuzzReport,
-    ) -> Result<Option<&'static str>, Failure> {
+    ) -> Result<Option<&'static str>, Error> {
         let scenario = self.read(&[])?;
         let fault_free = || self.warm(&[], 0);
         // Such a design reaches the event limit before a failure to recover can be detected.
@@ -142,45 +150,45 @@ impl Design {
     }
 
     /// Loads the scenario with additional overrides and `run.jitter` set to zero.
-    pub(super) fn read(&self, sets: &[String]) -> Result<Scenario, Failure> {
-        let mut all = self.set.clone();
-        all.sets.push("run.jitter=0s".to_string());
-        all.sets.extend(sets.iter().cloned());
+    pub(crate) fn read(&self, sets: &[String]) -> Result<Scenario, Error> {
+        let mut all = self.sets.clone();
+        all.push("run.jitter=0s".to_string());
+        all.extend(sets.iter().cloned());
         let scenario = read_scenario(&self.file, &all, &self.vocabulary)?;
         Ok(Scenario { plants: self.injected_bugs.clone(), ..(*scenario).clone() })
     }
 
     /// Loads the scenario with only the injected bugs that its file names.
-    pub(super) fn as_written(&self) -> Result<Arc<Scenario>, Failure> {
-        read_scenario(&self.file, &self.set, &self.vocabulary)
+    pub(crate) fn as_written(&self) -> Result<Arc<Scenario>, Error> {
+        read_scenario(&self.file, &self.sets, &self.vocabulary)
     }
 
     /// Adds overrides that patch the known upstream bugs.
-    pub(super) fn patch_known_bugs(&mut self) -> Result<(), Failure> {
+    pub(crate) fn patch_known_bugs(&mut self) -> Result<(), Error> {
         let patches = self.vocabulary.patched(&self.read(&[])?);
-        self.set.sets.extend(patches);
+        self.sets.extend(patches);
         Ok(())
     }
 
     /// Loads the scenario, keeping only the faults that set it up.
-    pub(super) fn fault_free(&self, sets: &[String]) -> Result<Arc<Scenario>, Failure> {
+    pub(crate) fn fault_free(&self, sets: &[String]) -> Result<Arc<Scenario>, Error> {
         let mut scenario = self.read(sets)?;
         scenario.faults.retain(Fault::is_setup);
         Ok(Arc::new(scenario))
     }
 
     /// Prepends the set-up steps and the supervisor to a generated schedule.
-    pub(super) fn full_schedule(&self, plan: &[Fault]) -> Result<Vec<Fault>, Failure> {
+    pub(crate) fn full_schedule(&self, plan: &[Fault]) -> Result<Vec<Fault>, Error> {
         Ok([&self.fault_free(&[])?.faults[..], &[final_supervision()], plan].concat())
     }
 
     /// Retries the finding with up to `runs` other fault timings, until one violates its property.
-    pub(super) fn vary_timings(
+    pub(crate) fn vary_timings(
         &self,
         finding: &Finding,
         runs: u64,
         pool: &Pool<'_>,
-    ) -> Result<NeighbourReport, Failure> {
+    ) -> Result<NeighbourReport, Error> {
         let (scenario, fault_free) = (self.read(&[])?, self.fault_free(&[])?);
         let warm = |seed| {
             Session::warm(fault_free.clone(), self.registry.clone(), seed)
@@ -201,7 +209,7 @@ impl Design {
 
     /// Whether the scenario's own faults reach the event limit when run as the fuzzer does, which
     /// fast-forwards more than a traced run.
-    pub(super) fn reaches_event_limit(&self, seed: u64) -> Result<bool, Failure> {
+    pub(crate) fn reaches_event_limit(&self, seed: u64) -> Result<bool, Error> {
         let case = Case { sets: Vec::new(), plan: generated_faults(&self.read(&[])?) };
         let warm = |sets: &[String]| self.warm(sets, seed);
         catch_panic(self.reproduce.clone(), || {
@@ -210,13 +218,13 @@ impl Design {
     }
 
     /// Returns a warmed-up session, or `None` if the overrides make the scenario invalid.
-    pub(super) fn warm(&self, sets: &[String], seed: u64) -> Option<Session> {
+    pub(crate) fn warm(&self, sets: &[String], seed: u64) -> Option<Session> {
         Session::warm(self.fault_free(sets).ok()?, self.registry.clone(), seed).ok()
     }
 
     /// The message kinds sent during a rolling restart. Frequent kinds are repeated so that they
     /// are sampled more often.
-    fn observed_message_kinds(&self, seed: u64) -> Result<Vec<String>, Failure> {
+    fn observed_message_kinds(&self, seed: u64) -> Result<Vec<String>, Error> {
         let restarts =
             "{kind=\"restart\",target=\"everything\",at=\"1s\",down=\"3s\",pause=\"12s\"}";
         let plan = self.read(&[format!("fault=[{restarts}]")])?.faults;
@@ -224,7 +232,7 @@ impl Design {
         Arc::make_mut(&mut scenario).faults.extend(plan.iter().cloned());
         let watch = Watch { census: true, ..Watch::default() };
         let session = Session::open(scenario, self.registry.clone(), seed, watch);
-        let bad = |reason| Failure::BadInput(format!("{}: {reason}", self.file));
+        let bad = |reason| Error::build(&self.file, reason);
         let session = session.map_err(bad)?;
         let message_counts =
             catch_unwind(AssertUnwindSafe(|| session.finish().census)).map_err(|cause| {
@@ -245,22 +253,22 @@ impl Design {
     }
 
     /// Searches for fault schedules that violate a property.
-    pub(super) fn search(
+    pub(crate) fn search(
         &self,
         options: SearchOptions<'_>,
         pool: &Pool<'_>,
-    ) -> Result<FuzzReport, Failure> {
+    ) -> Result<FuzzReport, Error> {
         self.search_with_batches(&[], options, pool)
     }
 
     /// Like `search`, but reuses batch results from shards. Only batches with new findings are
     /// rerun.
-    pub(super) fn search_with_batches(
+    pub(crate) fn search_with_batches(
         &self,
         batches: &[BatchSummary],
         options: SearchOptions<'_>,
         pool: &Pool<'_>,
-    ) -> Result<FuzzReport, Failure> {
+    ) -> Result<FuzzReport, Error> {
         let (mut searched, mut known) = (FuzzReport::default(), batches.iter());
         for nth in 0..options.batches() {
             let saved = known.next();
@@ -276,7 +284,7 @@ impl Design {
             }
             let is_stopped = pool.stop.load(Ordering::Relaxed);
             if !is_stopped && saved.is_some_and(|batch| batch.has_new_finding(&searched)) {
-                return Err(Failure::BadInput(format!(
+                return Err(Error::InvalidInput(format!(
                     "a finding in batch {nth} of the shards did not reproduce; use the same \
                      build of hadr and check that custom processes are deterministic"
                 )));
@@ -289,12 +297,12 @@ impl Design {
     }
 
     /// Runs one independent batch.
-    pub(super) fn batch(
+    pub(crate) fn batch(
         &self,
         nth: u64,
         options: SearchOptions<'_>,
         pool: &Pool<'_>,
-    ) -> Result<FuzzReport, Failure> {
+    ) -> Result<FuzzReport, Error> {
         let scenario = self.read(&[])?;
         let fault_free = self.fault_free(&[])?;
         let opened = Session::open(
@@ -303,8 +311,7 @@ impl Design {
             options.base_seed,
             Watch::default(),
         );
-        let opened =
-            opened.map_err(|reason| Failure::BadInput(format!("{}: {reason}", self.file)))?;
+        let opened = opened.map_err(|reason| Error::build(&self.file, reason))?;
         let mut fault_space = scenario.fault_space(&self.vocabulary);
         fault_space.commands.retain(|(command, arguments)| {
             opened.accepts_fault(&Kind::Admin {

@@ -1,23 +1,33 @@
 //! Runs the fuzzer from Rust tests, with custom systems alongside the built-in ones.
 //!
-//! ```no_run
-//! # const MINE: hadr::systems::System = hadr::systems::ALL[0];
-//! let design = hadr::fuzz::Fuzz::of("tests/my-cluster.toml").with(MINE);
-//! design.runs(500).check().unwrap_or_else(|finding| panic!("{finding}"));
 //! ```
+//! use hadr::fuzz::{Finding, Fuzz};
+//!
+//! # let folder = tempfile::tempdir()?;
+//! let fuzz = Fuzz::of("builtin/fuzz/zookeeper.toml").runs(16).findings_in(folder.path());
+//! match fuzz.check() {
+//!     Ok(()) => println!("no violations"),
+//!     Err(Finding::Broken { property, file, .. }) => println!("{property}: {}", file.display()),
+//!     Err(other) => return Err(other.into()),
+//! }
+//! # Ok::<(), Box<dyn std::error::Error>>(())
+//! ```
+#![warn(missing_docs)]
+
+pub(crate) mod design;
+pub(crate) mod store;
 
 use std::fmt;
 use std::path::PathBuf;
 
 use hadr_campaign::pool::Pool;
 use hadr_core::model::{Registry, System};
-use hadr_faults::draw::Rare;
+pub use hadr_faults::draw::Rare;
 
-use super::design::{BATCH_RUNS, Design, SearchOptions};
-use crate::cli::common::SetArgs;
-use crate::cli::{Failure, catch_panic};
+use self::design::{BATCH_RUNS, Design, DesignSpec, SearchOptions};
+use crate::error::{Error, catch_panic};
 
-/// A builder for a fuzzing campaign.
+/// A builder for a fuzzing campaign. The [module documentation](crate::fuzz) has an example.
 #[derive(Clone)]
 pub struct Fuzz {
     file: String,
@@ -118,11 +128,14 @@ impl Fuzz {
     /// # Panics
     /// Panics if a run panics. Its fault schedule is saved like a finding.
     pub fn check(&self) -> Result<(), Finding> {
-        let scenario = (self.file.as_str(), SetArgs { sets: self.sets.clone() });
-        let reproduce = format!("a test of {}, base seed {}", self.file, self.base_seed);
-        let output = (reproduce, self.folder.as_path());
-        let design = Design::open(scenario, &self.injected_bugs, self.registry.clone(), output)
-            .map_err(Finding::of)?;
+        let spec = DesignSpec {
+            file: &self.file,
+            sets: &self.sets,
+            injected_bugs: &self.injected_bugs,
+            reproduce: format!("a test of {}, base seed {}", self.file, self.base_seed),
+            folder: &self.folder,
+        };
+        let design = Design::open(spec, self.registry.clone()).map_err(Finding::of)?;
         let options = SearchOptions {
             base_seed: self.base_seed,
             runs: self.runs,
@@ -154,14 +167,15 @@ impl Fuzz {
 }
 
 impl Finding {
-    fn of(failure: Failure) -> Finding {
-        match failure {
-            Failure::BadInput(reason) => Finding::BadInput(reason),
-            Failure::Bug(reproduce) => panic!("a run panicked: {reproduce}"),
-            Failure::Status(status) => panic!("fuzzing ended with unexpected exit status {status}"),
+    fn of(error: Error) -> Finding {
+        if let Error::Panic { reproduce, .. } = error {
+            panic!("a run panicked: {reproduce}");
         }
+        Finding::BadInput(error.to_string())
     }
 }
+
+impl std::error::Error for Finding {}
 
 impl fmt::Display for Finding {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

@@ -17,39 +17,43 @@ use hadr_scenario::model::Finding;
 use hadr_scenario::serialize;
 use hadr_scenario::syntax::overlay::overlay;
 
-use super::super::ci::COMPLETION_PROPERTY;
-use super::super::common::{print_stderr, replay_command, write_file};
-use super::super::files::Disk;
-use super::super::run_spec::RunSpec;
-use super::super::{Failure, Outcome, builtin, compare};
 use super::design::Design;
+use crate::command_line::replay_command;
+use crate::files::{Disk, write_file};
 use crate::report::fuzz::text::with_caveat;
 use crate::report::run::json::hex;
+use crate::run_spec::RunSpec;
+use crate::stderr::print_stderr;
+use crate::versions::model_versions;
+use crate::{Error, builtin};
+
+/// The property violated when a run panics or its external program fails.
+pub(crate) const COMPLETION_PROPERTY: &str = "model/runs-to-its-end";
 
 /// The subdirectory for runs aborted at the event limit.
-pub(super) const ABORTED_DIR: &str = "given-up";
+pub(crate) const ABORTED_DIR: &str = "given-up";
 /// The subdirectory for violating runs before minimisation.
-pub(super) const UNSHRUNK_DIR: &str = "unshrunk";
+pub(crate) const UNSHRUNK_DIR: &str = "unshrunk";
 
-const REDUCED_TOPOLOGY_NOTE: &str = "\nMinimization removed some daemons. To test a fix that changes their \
-                       number or placement,\nremove `topology` from this file.";
+const REDUCED_TOPOLOGY_NOTE: &str = "\nMinimization removed some daemons. To test a fix that \
+    changes their number or placement,\nremove `topology` from this file.";
 
 /// Seeds tried with known bugs patched. Patching shifts event timing, so one passing run could be
 /// chance.
 const PATCHED_SEEDS: u64 = 8;
 
 /// A finding that was stored.
-pub(super) struct Stored {
-    pub(super) path: PathBuf,
-    pub(super) shrunk: Shrunk,
+pub(crate) struct Stored {
+    pub(crate) path: PathBuf,
+    pub(crate) shrunk: Shrunk,
     /// The violation message from running the saved file.
-    pub(super) message: String,
+    pub(crate) message: String,
     /// The result of running the saved file.
-    pub(super) record: Record,
+    pub(crate) record: Record,
     /// Whether the violation disappears when known upstream bugs are patched.
-    pub(super) is_known: bool,
+    pub(crate) is_known: bool,
     /// Evidence that the injected bugs are not the cause.
-    pub(super) coincidence: Option<Coincidence>,
+    pub(crate) coincidence: Option<Coincidence>,
 }
 
 /// A saved file and the result of running it.
@@ -61,7 +65,7 @@ struct Verified {
 
 impl Design {
     /// The smallest case that breaks the same property.
-    fn shrink(&self, found: &FailingRun, pool: &Pool<'_>) -> Result<Shrunk, Failure> {
+    fn shrink(&self, found: &FailingRun, pool: &Pool<'_>) -> Result<Shrunk, Error> {
         let warm = |sets: &[String]| self.warm(sets, found.seed);
         let without_bugs = Design { injected_bugs: Vec::new(), ..self.clone() };
         let reference = |sets: &[String]| without_bugs.warm(sets, found.seed);
@@ -77,7 +81,7 @@ impl Design {
         case: &Case,
         found: &FailingRun,
         pool: &Pool<'_>,
-    ) -> Result<Option<Coincidence>, Failure> {
+    ) -> Result<Option<Coincidence>, Error> {
         if self.injected_bugs.is_empty() {
             return Ok(None);
         }
@@ -102,8 +106,8 @@ impl Design {
         case: &Case,
         finding: &Finding,
         description: [&str; 2],
-    ) -> Result<PathBuf, Failure> {
-        let mut sets = self.set.sets.clone();
+    ) -> Result<PathBuf, Error> {
+        let mut sets = self.sets.clone();
         sets.push("run.jitter=\"0s\"".to_string());
         sets.extend(case.sets.iter().cloned());
         let faults = self.full_schedule(&case.plan)?;
@@ -131,8 +135,7 @@ impl Design {
         // Objectives apply to the design's own faults, not to generated ones.
         sets.extend((!design.objectives.is_empty()).then(|| "objectives=[]".to_string()));
         let include = include_path(&self.folder, Path::new(&self.file));
-        let head = overlay((&self.file, &include), &sets, &Disk)
-            .map_err(|diagnostic| Failure::BadInput(diagnostic.to_string()))?;
+        let head = overlay((&self.file, &include), &sets, &Disk)?;
         let page = serialize::FindingFile {
             about: &about,
             head: &head,
@@ -145,13 +148,13 @@ impl Design {
     }
 
     fn finding(&self, property: &str, seed: u64) -> Finding {
-        let (property, models) = (property.to_string(), compare::models(&self.registry));
+        let (property, models) = (property.to_string(), model_versions(&self.registry));
         Finding { property, seed, models, ..Finding::default() }
     }
 
     /// Saves the schedule of a run that panicked. It is not minimised, since each attempt would
     /// print a panic.
-    pub(super) fn store_aborted(&self, aborted: &AbortedRun) -> Failure {
+    pub(crate) fn store_aborted(&self, aborted: &AbortedRun) -> Error {
         let AbortedRun { seed, plan, is_unplanted, panicked, .. } = aborted;
         let bugs = if *is_unplanted { Vec::new() } else { self.injected_bugs.clone() };
         let design = Design { injected_bugs: bugs, ..self.clone() };
@@ -163,15 +166,15 @@ impl Design {
                 // Report the panic rather than the write error.
                 Err(_) => self.reproduce.clone(),
             };
-        Failure::from_panic(panicked, reproduce)
+        Error::from_panic(panicked, reproduce)
     }
 
     /// Saves the schedules of runs aborted at the event limit, and returns a message with their
     /// location.
-    pub(super) fn store_event_limit_runs(
+    pub(crate) fn store_event_limit_runs(
         &self,
         all: &[RunawayRun],
-    ) -> Result<Option<String>, Failure> {
+    ) -> Result<Option<String>, Error> {
         let Some(design) = self.in_subdirectory(ABORTED_DIR) else { return Ok(None) };
         let description = ["the fuzzer aborted this run at the event limit", "a run"];
         for RunawayRun { seed, plan } in all {
@@ -185,24 +188,24 @@ impl Design {
     }
 
     /// Saves unminimised violating schedules and verifies each from its file.
-    pub(super) fn store_violating_runs(
+    pub(crate) fn store_violating_runs(
         &self,
         all: &[FailingRun],
         pool: &Pool<'_>,
-    ) -> Result<Option<String>, Failure> {
+    ) -> Result<Option<String>, Error> {
         let Some(design) = self.in_subdirectory(UNSHRUNK_DIR) else { return Ok(None) };
         let store_nth = |nth: usize| {
             let (found, mut case) = (&all[nth], unminimised(&all[nth].plan));
             design.write_verified(&mut case, found, ("a run", None), Watch::default()).map(drop)
         };
         let written = pool.run(all.len(), store_nth).map_err(|panicked| self.failure(&panicked))?;
-        written.into_iter().collect::<Outcome>()?;
+        written.into_iter().collect::<Result<(), Error>>()?;
         Ok(design.saved_message("violating runs before minimization", all.len()))
     }
 
     /// Saves violating runs after a campaign has failed. Ignores errors so that they do not mask
     /// that failure.
-    pub(super) fn store_after_failure(&self, all: &[FailingRun], jobs: Option<NonZeroUsize>) {
+    pub(crate) fn store_after_failure(&self, all: &[FailingRun], jobs: Option<NonZeroUsize>) {
         if let Ok(Some(saved)) = self.store_violating_runs(all, &Pool::of(jobs)) {
             print_stderr(&saved);
         }
@@ -221,8 +224,8 @@ impl Design {
         (0 < saved).then(|| format!("{what}: {saved} saved; reproduce: {replay}"))
     }
 
-    fn failure(&self, panicked: &Panicked) -> Failure {
-        Failure::from_panic(panicked, self.reproduce.clone())
+    fn failure(&self, panicked: &Panicked) -> Error {
+        Error::from_panic(panicked, self.reproduce.clone())
     }
 
     /// A horizon override that ends the run when the fuzzer did.
@@ -241,10 +244,10 @@ impl Design {
         found: &FailingRun,
         (found_by, coincidence): (&str, Option<Coincidence>),
         watch: Watch,
-    ) -> Result<Verified, Failure> {
+    ) -> Result<Verified, Error> {
         let mut finding = self.finding(found.violation.property, found.seed);
         // Run the file itself, so that the result cannot depend on fuzzer state.
-        let run = |case: &Case| -> Result<_, Failure> {
+        let run = |case: &Case| -> Result<_, Error> {
             let path = self.write(case, &finding, [&found.violation.claim, found_by])?;
             let record = run_of(&path).simulate((*self.registry).clone(), watch)?.record;
             Ok((path, record))
@@ -274,14 +277,14 @@ impl Design {
     /// Saves a finding unminimised, in case the job is killed during minimisation. Skipped with
     /// injected bugs (see `in_subdirectory`). Write errors are reported for the minimised file
     /// instead.
-    pub(super) fn store_draft(&self, found: &FailingRun) -> Option<PathBuf> {
+    pub(crate) fn store_draft(&self, found: &FailingRun) -> Option<PathBuf> {
         let (mut case, found_by) = (unminimised(&found.plan), format!("run {}", found.run));
         let write = || self.write_verified(&mut case, found, (&found_by, None), Watch::default());
         Some(self.injected_bugs.is_empty().then(write)?.ok()?.path)
     }
 
     /// Shrinks a finding and writes it.
-    pub(super) fn store(&self, found: &FailingRun, pool: &Pool<'_>) -> Result<Stored, Failure> {
+    pub(crate) fn store(&self, found: &FailingRun, pool: &Pool<'_>) -> Result<Stored, Error> {
         let mut shrunk = self.shrink(found, pool)?;
         let coincidence = self.control(&shrunk.case, found, pool)?;
         let found_by = format!("run {}", found.run);
@@ -290,9 +293,9 @@ impl Design {
             self.write_verified(&mut shrunk.case, found, (&found_by, coincidence), watch)?;
         let violates = |record: &Record| matching_violation(found, record).is_some();
         let mut which = run_of(&path);
-        which.set.sets = self.vocabulary.patched(&*self.fault_free(&[])?);
+        which.sets = self.vocabulary.patched(&*self.fault_free(&[])?);
         let mut is_known =
-            violates(&record) && self.injected_bugs.is_empty() && !which.set.sets.is_empty();
+            violates(&record) && self.injected_bugs.is_empty() && !which.sets.is_empty();
         for nth in 0..PATCHED_SEEDS {
             which.seed = Some(found.seed.wrapping_add(nth));
             let patched = || which.simulate((*self.registry).clone(), Watch::default());

@@ -11,14 +11,14 @@ use std::sync::{Mutex, OnceLock, PoisonError};
 
 use hadr_campaign::shard::ShardIndex;
 use hadr_core::engine::digest::hash;
+use hadr_scenario::Scenario;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-use super::Failure;
-use super::common::print_stderr;
+use crate::Error;
 
 /// Runs by cell and seed.
-pub(super) struct Checkpoint<T> {
+pub(crate) struct Checkpoint<T> {
     path: PathBuf,
     header: String,
     finished: BTreeMap<(usize, u64), T>,
@@ -29,7 +29,7 @@ pub(super) struct Checkpoint<T> {
 
 impl<T: Clone + Serialize + DeserializeOwned> Checkpoint<T> {
     /// Loads the checkpoint in `folder` if the same campaign and executable wrote it.
-    pub(super) fn open(folder: &Path, part: ShardIndex, campaign: &str) -> Checkpoint<T> {
+    pub(crate) fn open(folder: &Path, part: ShardIndex, campaign: &str) -> Checkpoint<T> {
         let path = path(folder, part);
         let program = std::env::current_exe().and_then(std::fs::read).unwrap_or_default();
         let header = format!("[{},{}]\n", hash(campaign.as_bytes()), hash(&program));
@@ -41,33 +41,30 @@ impl<T: Clone + Serialize + DeserializeOwned> Checkpoint<T> {
         let lines = text[..valid_bytes].split(is_end).skip(1);
         let finished =
             BTreeMap::from_iter(lines.filter_map(|line| serde_json::from_slice(line).ok()));
-        if !finished.is_empty() {
-            print_stderr(&format!(
-                "resuming an interrupted campaign: {} runs already completed",
-                finished.len()
-            ));
-        }
         Checkpoint { path, header, finished, valid_bytes, file: OnceLock::new() }
     }
 
     /// Opens the file for writing. Called after validation, so that bad input leaves no files.
-    pub(super) fn begin(&self) -> Result<(), Failure> {
+    pub(crate) fn begin(&self) -> Result<(), Error> {
         if self.file.get().is_none() {
-            let file = self.append().map_err(|error| {
-                Failure::BadInput(format!("{}: cannot be written: {error}", self.path.display()))
-            })?;
+            let file = self.append().map_err(|error| Error::write(&self.path, error))?;
             self.file.get_or_init(|| Mutex::new(file));
         }
         Ok(())
     }
 
+    /// The number of runs that an earlier campaign saved.
+    pub(crate) fn resumed_runs(&self) -> usize {
+        self.finished.len()
+    }
+
     /// The run, if it was finished before.
-    pub(super) fn finished(&self, key: (usize, u64)) -> Option<T> {
+    pub(crate) fn finished(&self, key: (usize, u64)) -> Option<T> {
         self.finished.get(&key).cloned()
     }
 
     /// Appends a finished run.
-    pub(super) fn save(&self, key: (usize, u64), run: &T) {
+    pub(crate) fn save(&self, key: (usize, u64), run: &T) {
         if let (Some(file), Ok(line)) = (self.file.get(), serde_json::to_string(&(key, run))) {
             let mut file = file.lock().unwrap_or_else(PoisonError::into_inner);
             // After a failed write, resuming repeats the run.
@@ -86,6 +83,13 @@ impl<T: Clone + Serialize + DeserializeOwned> Checkpoint<T> {
     }
 }
 
+/// Hashes what a run's result depends on besides its seed. This includes objectives, which are
+/// evaluated per run.
+pub(crate) fn input_hash(scenario: &Scenario) -> u64 {
+    let objectives = Vec::from_iter(scenario.objectives.iter().map(|objective| &objective.text));
+    hash(format!("{} {objectives:?}", scenario.hash).as_bytes())
+}
+
 fn path(folder: &Path, part: ShardIndex) -> PathBuf {
     folder.join(match part {
         ShardIndex::WHOLE => "finished.jsonl".to_string(),
@@ -94,7 +98,7 @@ fn path(folder: &Path, part: ShardIndex) -> PathBuf {
 }
 
 /// Removes the checkpoint once the campaign's results are written.
-pub(super) fn remove(folder: &Path, part: ShardIndex) {
+pub(crate) fn remove(folder: &Path, part: ShardIndex) {
     let _ignored = std::fs::remove_file(path(folder, part));
 }
 

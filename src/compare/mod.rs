@@ -1,0 +1,234 @@
+//! Compares designs under disasters, as `hadr compare` does. Start with [`Compare`].
+#![warn(missing_docs)]
+
+pub(crate) mod availability;
+pub(crate) mod grid;
+pub(crate) mod replicate;
+pub(crate) mod spec;
+
+use std::num::NonZeroUsize;
+use std::path::PathBuf;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
+
+pub use hadr_campaign::compare::Comparison;
+pub use hadr_campaign::gate::{Gate, GateOutcome};
+use hadr_campaign::pool::Pool;
+use hadr_campaign::precision::Sample;
+pub use hadr_campaign::regression::{Criterion, Judgement};
+use hadr_campaign::shard::ShardIndex;
+pub use hadr_campaign::summary::{CellSummary, ServiceSummary, Summary};
+use hadr_core::model::{Registry, System};
+
+use self::availability::check_availability;
+use self::grid::Grid;
+use self::replicate::{RUNS_MAX, Replicator};
+use self::spec::{CompareSpec, DEFAULT_RUNS};
+use crate::checkpoint::{self, Checkpoint};
+use crate::error::{Error, catch_panic};
+
+/// A builder for a comparison, which runs each design under each disaster with the same seeds.
+///
+/// It prints nothing, and writes no files unless you call [`Compare::checkpoint_in`].
+///
+/// ```
+/// use hadr::compare::{Compare, Criterion, GateOutcome};
+///
+/// let files = ["builtin/architectures/tuned-qjm.toml", "builtin/disasters/process-kill.toml"];
+/// let report = Compare::of(files)
+///     .baseline("builtin/architectures/stock-qjm.toml")
+///     .fail_if_worse(Criterion::RtoP50)
+///     .runs(6)
+///     .run()?;
+/// for judgement in &report.gate.judgements {
+///     println!("{}", judgement.claim);
+/// }
+/// assert_eq!(report.gate.outcome, GateOutcome::Passed);
+/// # Ok::<(), hadr::Error>(())
+/// ```
+#[derive(Clone)]
+#[must_use]
+pub struct Compare {
+    spec: CompareSpec,
+    registry: Registry,
+    jobs: Option<NonZeroUsize>,
+    checkpoint_folder: Option<PathBuf>,
+    stop: Arc<AtomicBool>,
+    progress: Arc<dyn Fn(usize) + Send + Sync>,
+}
+
+/// The result of [`Compare::run`].
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct CompareReport {
+    /// RTO, RPO and split-brain statistics for each design and disaster, and recommendations.
+    pub summary: Summary,
+    /// Whether the designs meet their objectives and are no worse than the baseline.
+    pub gate: Gate,
+    /// The record of every run, without timelines, and their combined digest.
+    pub comparison: Comparison,
+    /// Whether [`Compare::precision`] was reached. `None` if it was not set or the runs were
+    /// stopped.
+    pub is_precise: Option<bool>,
+    /// The number of runs found in the checkpoint.
+    pub resumed_runs: usize,
+    /// Likely mistakes in the input, such as objectives without a disaster.
+    pub warnings: Vec<String>,
+    /// The equivalent command, which also writes the HTML report.
+    pub reproduce: String,
+}
+
+impl Compare {
+    /// Creates a comparison of design files, disaster files and built-in families, in any order.
+    pub fn of(files: impl IntoIterator<Item = impl Into<String>>) -> Compare {
+        let files = files.into_iter().map(Into::into).collect();
+        Compare {
+            spec: CompareSpec { files, runs: DEFAULT_RUNS, ..CompareSpec::default() },
+            registry: Registry::builtin(),
+            jobs: None,
+            checkpoint_folder: None,
+            stop: Arc::default(),
+            progress: Arc::new(|_| {}),
+        }
+    }
+
+    /// Registers a [custom system](crate::extend).
+    pub fn with(self, system: System) -> Compare {
+        Compare { registry: self.registry.with(system), ..self }
+    }
+
+    /// Adds an override in `PATH=VALUE` form. `fault` and `every` change the disasters, and other
+    /// keys change the designs except the baseline.
+    pub fn set(mut self, set: &str) -> Compare {
+        self.spec.sets.push(set.to_string());
+        self
+    }
+
+    /// Sets the number of runs per design and disaster. Defaults to 60, for every family.
+    pub fn runs(mut self, runs: u64) -> Compare {
+        self.spec.runs = runs;
+        self
+    }
+
+    /// Sets the seed of the first run; further runs use the following seeds. Defaults to 0.
+    pub fn base_seed(mut self, seed: u64) -> Compare {
+        self.spec.seed = seed;
+        self
+    }
+
+    /// Stops early once the gate is decided, each median RTO is known to ±`percent` per cent (or
+    /// ±0.5 s), and the rates of data loss and split brain to ±`percent` points.
+    pub fn precision(mut self, percent: u64) -> Compare {
+        self.spec.precision = Some(percent);
+        self
+    }
+
+    /// Sets the reference design, which is named `baseline` in the results.
+    pub fn baseline(mut self, file: &str) -> Compare {
+        self.spec.baseline = Some(file.to_string());
+        self
+    }
+
+    /// Adds a measure in which no design may be significantly worse than the baseline.
+    pub fn fail_if_worse(mut self, criterion: Criterion) -> Compare {
+        self.spec.fail_if_worse.push(criterion);
+        self
+    }
+
+    /// Replaces the built-in prices with a file in the format of `hadr list prices`.
+    pub fn prices(mut self, file: &str) -> Compare {
+        self.spec.prices = Some(file.to_string());
+        self
+    }
+
+    /// Sets the number of threads, which does not affect the result. Defaults to one per core.
+    pub fn jobs(self, jobs: NonZeroUsize) -> Compare {
+        Compare { jobs: Some(jobs), ..self }
+    }
+
+    /// Saves finished runs in `folder`, and reuses those that the same executable saved there for
+    /// the same scenarios. The checkpoint is removed when the comparison completes.
+    pub fn checkpoint_in(self, folder: impl Into<PathBuf>) -> Compare {
+        Compare { checkpoint_folder: Some(folder.into()), ..self }
+    }
+
+    /// Starts no further runs once `stop` is set. The report then covers the completed seeds, and
+    /// its gate does not pass.
+    pub fn stop_on(self, stop: Arc<AtomicBool>) -> Compare {
+        Compare { stop, ..self }
+    }
+
+    /// Calls `progress` from a worker thread after each run, with the number completed so far.
+    pub fn on_progress(self, progress: impl Fn(usize) + Send + Sync + 'static) -> Compare {
+        Compare { progress: Arc::new(progress), ..self }
+    }
+
+    /// Runs the comparison.
+    ///
+    /// # Errors
+    /// Fails if the input is invalid, the checkpoint cannot be created or a run aborts. A
+    /// regression or a missed objective is reported in [`CompareReport::gate`] instead.
+    pub fn run(&self) -> Result<CompareReport, Error> {
+        self.check_options()?;
+        catch_panic(self.spec.reproduce(), || self.simulate())
+    }
+
+    fn check_options(&self) -> Result<(), Error> {
+        let spec = &self.spec;
+        let lacks_baseline = !spec.fail_if_worse.is_empty() && spec.baseline.is_none();
+        let checks = [
+            (spec.files.is_empty(), "expected at least one file or built-in family to compare"),
+            (!(1..=RUNS_MAX).contains(&spec.runs), "`runs` must be between 1 and 2^40"),
+            (spec.seed >= 1 << 63, "`base_seed` must be less than 2^63"),
+            (spec.precision == Some(0), "`precision` must be at least 1"),
+            (lacks_baseline, "`fail_if_worse` needs a `baseline`"),
+        ];
+        let failed = checks.into_iter().find(|(is_invalid, _)| *is_invalid);
+        failed.map_or(Ok(()), |(_, message)| Err(Error::InvalidInput(message.to_string())))
+    }
+
+    fn simulate(&self) -> Result<CompareReport, Error> {
+        let Compare { spec, registry, .. } = self;
+        let prices = spec.load_prices(registry)?;
+        let grid = Grid::load(spec, registry)?;
+        grid.check_applicable()?;
+
+        let reproduce = spec.reproduce();
+        let folder = self.checkpoint_folder.as_deref();
+        let checkpoint = folder.map(|folder| grid.checkpoint(folder, ShardIndex::WHOLE));
+        let replicator = Replicator {
+            scenarios: &grid.scenarios,
+            registry,
+            shard: ShardIndex::WHOLE,
+            timelines: false,
+            checkpoint: checkpoint.as_ref(),
+            reproduce: &reproduce,
+        };
+        // The pool's own count restarts at each step of the stopping rule.
+        let completed = AtomicUsize::new(0);
+        let progress = |_| (self.progress)(completed.fetch_add(1, Ordering::Relaxed) + 1);
+        let pool = Pool { jobs: self.jobs, progress: &progress, stop: &self.stop };
+        let Sample { comparison, is_precise, .. } =
+            spec.stopping_rule().run(&grid.plan, |plan| replicator.run(plan, &pool))?;
+        let was_interrupted = self.stop.load(Ordering::Relaxed);
+        for design in &grid.designs {
+            check_availability(design, &comparison, registry, &reproduce)?;
+        }
+
+        let summary = grid.summarize(&comparison, &prices);
+        let designs = grid.designs.iter().map(|design| &design.scenario);
+        let gate = Gate::evaluate(&summary, designs, &spec.fail_if_worse, was_interrupted);
+        if let Some(folder) = folder.filter(|_| !was_interrupted) {
+            checkpoint::remove(folder, ShardIndex::WHOLE);
+        }
+        Ok(CompareReport {
+            summary,
+            gate,
+            comparison,
+            is_precise,
+            resumed_runs: checkpoint.as_ref().map_or(0, Checkpoint::resumed_runs),
+            warnings: Vec::from_iter(grid.warning),
+            reproduce,
+        })
+    }
+}

@@ -1,0 +1,73 @@
+//! The arguments that determine the result of a comparison.
+
+use hadr_campaign::precision::StoppingRule;
+use hadr_campaign::regression::Criterion;
+use hadr_core::model::Registry;
+use hadr_scenario::assumptions::prices::{PRICES, Prices};
+
+use crate::Error;
+use crate::command_line::{program, quoted};
+use crate::load::read_assumptions;
+
+/// The default number of runs per design and disaster.
+pub(crate) const DEFAULT_RUNS: u64 = 60;
+
+/// The fields correspond to the arguments of `hadr compare`.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct CompareSpec {
+    pub(crate) files: Vec<String>,
+    pub(crate) sets: Vec<String>,
+    pub(crate) baseline: Option<String>,
+    pub(crate) fail_if_worse: Vec<Criterion>,
+    pub(crate) runs: u64,
+    pub(crate) seed: u64,
+    pub(crate) precision: Option<u64>,
+    pub(crate) screen: Option<u64>,
+    pub(crate) prices: Option<String>,
+}
+
+impl CompareSpec {
+    pub(crate) fn stopping_rule(&self) -> StoppingRule<'_> {
+        StoppingRule::new(self.precision, &self.fail_if_worse)
+    }
+
+    /// Loads the price list, or the built-in one if there is none.
+    pub(crate) fn load_prices(&self, registry: &Registry) -> Result<Prices, Error> {
+        let prices = read_assumptions(self.prices.as_deref(), PRICES, Prices::read)?;
+        if let Some(role) = prices.roles().find(|role| registry.role(role).is_none()) {
+            let file = self.prices.as_deref().unwrap_or("built in");
+            let reason = format!("{file}: unknown role \"{role}\"; see `hadr list roles`");
+            return Err(Error::InvalidInput(reason));
+        }
+        Ok(prices)
+    }
+
+    /// The equivalent command line.
+    pub(crate) fn reproduce(&self) -> String {
+        let mut argv = vec![program().to_string(), "compare".to_string()];
+        argv.extend(self.files.iter().cloned());
+        if let Some(baseline) = &self.baseline {
+            argv.extend(["--baseline".to_string(), baseline.clone()]);
+        }
+        if !self.fail_if_worse.is_empty() {
+            let names: Vec<&str> =
+                self.fail_if_worse.iter().map(|criterion| criterion.name()).collect();
+            argv.extend(["--fail-if-worse".to_string(), names.join(",")]);
+        }
+        argv.extend(["--runs".to_string(), self.runs.to_string()]);
+        argv.extend(["--seed".to_string(), self.seed.to_string()]);
+        if let Some(percent) = self.precision {
+            argv.extend(["--precision".to_string(), percent.to_string()]);
+        }
+        if let Some(trajectories) = self.screen {
+            argv.extend(["--screen".to_string(), trajectories.to_string()]);
+        }
+        for set in &self.sets {
+            argv.extend(["--set".to_string(), set.clone()]);
+        }
+        if let Some(prices) = &self.prices {
+            argv.extend(["--prices".to_string(), prices.clone()]);
+        }
+        quoted(&argv)
+    }
+}

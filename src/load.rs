@@ -1,0 +1,79 @@
+//! Loads scenarios, disasters and assumptions, and decides which overrides apply to each file.
+
+use std::sync::Arc;
+
+use hadr_scenario::syntax::source::read_text;
+use hadr_scenario::{Document, Scenario, Vocabulary, load};
+
+use crate::Error;
+use crate::files::Disk;
+
+/// Reads one scenario or disaster.
+pub(crate) fn read(
+    path: &str,
+    sets: &[String],
+    vocabulary: &Vocabulary,
+) -> Result<Document, Error> {
+    Ok(load(path, sets, &Disk, vocabulary)?.document)
+}
+
+/// Reads one scenario.
+pub(crate) fn read_scenario(
+    path: &str,
+    sets: &[String],
+    vocabulary: &Vocabulary,
+) -> Result<Arc<Scenario>, Error> {
+    match read(path, sets, vocabulary)? {
+        Document::Scenario(scenario) => Ok(Arc::new(*scenario)),
+        Document::Disaster(_) => Err(Error::InvalidInput(format!(
+            "{path}: a disaster has no topology and cannot run by itself; apply it to a design \
+             with `hadr run DESIGN --under DISASTER` or `hadr compare`"
+        ))),
+    }
+}
+
+/// Whether a `--set` argument changes the faults or their frequency.
+pub(crate) fn is_disaster_override(set: &str) -> bool {
+    set.split(['.', '=']).next().is_some_and(|first| ["fault", "every"].contains(&first.trim()))
+}
+
+/// The overrides that apply to a design when a disaster supplies the faults.
+pub(crate) fn design_overrides(sets: &[String]) -> Vec<String> {
+    sets.iter().filter(|set| !is_disaster_override(set)).cloned().collect()
+}
+
+/// Whether the document has faults other than the design's set-up steps.
+pub(crate) fn has_faults(document: &Document) -> bool {
+    match document {
+        Document::Scenario(scenario) => !scenario.is_architecture(),
+        Document::Disaster(_) => true,
+    }
+}
+
+/// Reads a design or disaster with the `--set` arguments that apply to it: fault overrides if it
+/// has faults, and all others if it is a design.
+pub(crate) fn read_design_or_disaster(
+    path: &str,
+    sets: &[String],
+    vocabulary: &Vocabulary,
+) -> Result<Document, Error> {
+    let as_written = read(path, &[], vocabulary)?;
+    let (design, faults) = (matches!(as_written, Document::Scenario(_)), has_faults(&as_written));
+    let applies = |set: &&String| if is_disaster_override(set) { faults } else { design };
+    let sets: Vec<String> = sets.iter().filter(applies).cloned().collect();
+    if sets.is_empty() { Ok(as_written) } else { read(path, &sets, vocabulary) }
+}
+
+/// Parses a file of assumptions, or the built-in defaults if `path` is `None`.
+pub(crate) fn read_assumptions<T>(
+    path: Option<&str>,
+    defaults: &str,
+    read: fn(&str) -> Result<T, String>,
+) -> Result<T, Error> {
+    const BYTES_MAX: usize = 65_536;
+    let text =
+        path.map_or_else(|| Ok(defaults.to_string()), |path| read_text(path, &Disk, BYTES_MAX))?;
+    read(&text).map_err(|message| {
+        Error::InvalidInput(format!("{}: {message}", path.unwrap_or("built-in defaults")))
+    })
+}
