@@ -1,5 +1,8 @@
 //! The built-in systems, and the types for registering your own.
 
+use hadr_check::{CheckReport, Design, Family};
+use hadr_import::Importer;
+
 pub use crate::compat::systems::*;
 
 /// Every built-in system, in registration order. A new system goes at the end.
@@ -18,3 +21,20 @@ pub const ALL: &[System] = &[
 ];
 
 inventory::submit!(hadr_core::model::registry::BuiltinSystems(ALL));
+
+/// The rule families of each crate that has any. New ones go at the end, since SARIF output
+/// refers to rules by index.
+const CHECKS: &[&[Family]] = &[hadr_check::FAMILIES];
+
+/// Every importer, in running order. Its flags are added to `hadr import` and `hadr check`.
+pub const IMPORTERS: &[Importer] = &[hadr_import::IMPORTER];
+
+/// Every registered rule family, in documentation order.
+pub fn check_families() -> impl Iterator<Item = &'static Family> {
+    CHECKS.iter().copied().flatten()
+}
+
+/// Runs every registered check rule on a design.
+pub fn check(design: &Design<'_>) -> CheckReport {
+    hadr_check::check_with(design, check_families())
+}

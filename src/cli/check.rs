@@ -5,9 +5,9 @@ use std::sync::Arc;
 
 use clap::{Args, ValueEnum};
 use hadr_campaign::pool::Pool;
-use hadr_check::{CheckReport, Design, Finding, Origin, Severity, check};
+use hadr_check::{CheckReport, Design, Finding, Origin, Severity};
 use hadr_core::model::Registry;
-use hadr_import::{Files, Imported, fingerprint, import};
+use hadr_import::{Imported, Inputs, fingerprint, import_with};
 use hadr_runner::{Record, Session, Watch};
 use hadr_scenario::syntax::diagnostic::Diagnostic;
 use hadr_scenario::{Document, FileReader, Loaded, RawSetting, Scenario, Vocabulary, load};
@@ -19,6 +19,7 @@ use super::{Failure, Outcome, locations};
 use crate::report;
 use crate::report::check::{json as check_json, text as check_text};
 use crate::report::ci::{self, TestResult};
+use crate::systems::{IMPORTERS, check};
 
 /// In which form findings are printed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -32,21 +33,6 @@ enum CheckFormat {
     /// GitHub Actions annotations
     Github,
 }
-
-/// The arguments that can be given instead of a scenario.
-const FILES: [&str; 11] = [
-    "env_file",
-    "hdfs_site",
-    "hive_site",
-    "core_site",
-    "zoo_cfg",
-    "my_cnf",
-    "patroni_yml",
-    "orchestrator_conf",
-    "haproxy_cfg",
-    "keepalived_conf",
-    "impala_flags",
-];
 
 const EXIT_STATUS: &str = "\
 Exit status:
@@ -64,8 +50,7 @@ Exit status:
 #[command(after_long_help = EXIT_STATUS)]
 pub(super) struct CheckArgs {
     /// Scenario file; omit it to check configuration files instead
-    #[arg(required_unless_present_any = FILES, conflicts_with_all = FILES)]
-    #[arg(conflicts_with_all = ["hosts", "profile"])]
+    #[arg(conflicts_with_all = UpstreamArgs::ids())]
     scenario: Option<String>,
 
     #[command(flatten)]
@@ -90,7 +75,7 @@ pub(super) struct CheckArgs {
 struct Subject {
     path: String,
     title: String,
-    imported: Option<(Files, Imported)>,
+    imported: Option<(Inputs, Imported)>,
     sets: Vec<String>,
     vocabulary: Vocabulary,
 }
@@ -117,11 +102,14 @@ impl Subject {
             let (path, title) = (path.clone(), path.clone());
             return Ok(Subject { path, title, imported: None, sets, vocabulary });
         }
-        let files = args.upstream.files().unwrap_or_default();
-        let imported = import(&files, &Disk, &vocabulary)
+        let files = args.upstream.files().ok_or_else(|| {
+            let message = "nothing to check: give a scenario file, or configuration files with \
+                           flags such as --hdfs-site, --core-site and --zoo-cfg";
+            Failure::BadInput(message.to_string())
+        })?;
+        let imported = import_with(IMPORTERS, &files, &Disk, &vocabulary)
             .map_err(|error| import_failure(&error, &files, args.format))?;
-        let all = files.flags().into_iter().filter(|(flag, _)| *flag != "--hosts");
-        let title = all.map(|(_, path)| path).collect::<Vec<_>>().join(", ");
+        let title = files.files().map(|(_, path)| path).collect::<Vec<_>>().join(", ");
         let path = IMPORTED.to_string();
         Ok(Subject { path, title, imported: Some((files, imported)), sets, vocabulary })
     }
@@ -203,15 +191,15 @@ impl Subject {
 }
 
 /// Builds the arguments that run `command` on `files`.
-fn with_files(command: &str, files: &Files) -> Vec<String> {
+fn with_files(command: &str, files: &Inputs) -> Vec<String> {
     let profile = files.profile.iter().map(|profile| ("--profile", profile.as_str()));
-    let flags = files.flags().into_iter().chain(profile).flat_map(|(flag, path)| [flag, path]);
+    let flags = files.flags().chain(profile).flat_map(|(flag, path)| [flag, path]);
     Vec::from_iter([program(), command].into_iter().chain(flags).map(str::to_string))
 }
 
 /// Also reports an import error to CI with its line, since most such files would prevent a daemon
 /// from starting.
-fn import_failure(error: &Diagnostic, files: &Files, format: CheckFormat) -> Failure {
+fn import_failure(error: &Diagnostic, files: &Inputs, format: CheckFormat) -> Failure {
     let claim = Vec::from_iter([&*error.claim].into_iter().chain(error.hint.as_deref())).join("; ");
     let results = [TestResult {
         name: error.file.clone(),
@@ -233,7 +221,7 @@ fn import_failure(error: &Diagnostic, files: &Files, format: CheckFormat) -> Fai
 /// Returns critical findings that apply to the original files but not to the imported scenario,
 /// which therefore behaves as if they were fixed.
 pub(super) fn lost_by_import(
-    imported: (Files, Imported),
+    imported: (Inputs, Imported),
     vocabulary: Vocabulary,
 ) -> Result<Vec<Finding>, Failure> {
     let (path, title, sets) = (IMPORTED.to_string(), String::new(), Vec::new());

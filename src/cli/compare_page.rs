@@ -11,7 +11,7 @@ use hadr_campaign::layout::Layout;
 use hadr_campaign::pool::Pool;
 use hadr_campaign::summary::{CellSummary, ExampleSeeds, Summary};
 use hadr_check as check;
-use hadr_check::{CheckReport, Origin, check};
+use hadr_check::{CheckReport, Origin};
 use hadr_core::model::Registry;
 use hadr_runner::warm::WarmUps;
 use hadr_runner::{Record, Watch};
@@ -67,7 +67,8 @@ fn check_design(design: &Design, vocabulary: &Vocabulary) -> Result<CheckReport,
         )));
     };
     let origin = Origin::Scenario;
-    Ok(check(&check::Design { scenario: &scenario, said: &settings, words: vocabulary, origin }))
+    let design = check::Design { scenario: &scenario, said: &settings, words: vocabulary, origin };
+    Ok(crate::systems::check(&design))
 }
 
 /// The seeds to show: the median, longest and data-loss runs of the worst service, and runs with

@@ -2,92 +2,77 @@
 
 use std::path::PathBuf;
 
-use clap::Args;
+use clap::{Arg, ArgAction, ArgMatches, Args, Command, FromArgMatches};
 use hadr_core::model::Registry;
-use hadr_import::{Files, import};
+use hadr_import::{FileFlag, Inputs, import_with};
 use hadr_scenario::Vocabulary;
 
 use super::check::lost_by_import;
 use super::common::{print, print_stderr, write_files};
 use super::files::Disk;
 use super::{Failure, Outcome};
+use crate::systems::IMPORTERS;
 
-/// The operator's own files.
-#[derive(Args)]
-pub(super) struct UpstreamArgs {
-    /// hdfs-site.xml (repeatable; later files take precedence)
-    #[arg(long, value_name = "FILE", help_heading = "Configuration")]
-    hdfs_site: Vec<String>,
+/// The flags of all registered importers, followed by `--hosts` and `--profile`.
+pub(super) struct UpstreamArgs(Inputs);
 
-    /// core-site.xml (repeatable; later files take precedence)
-    #[arg(long, value_name = "FILE", help_heading = "Configuration")]
-    core_site: Vec<String>,
+fn file_flags() -> impl Iterator<Item = &'static FileFlag> {
+    IMPORTERS.iter().flat_map(|importer| importer.flags)
+}
 
-    /// hive-site.xml of the Hive Metastore (repeatable; later files take precedence)
-    #[arg(long, value_name = "FILE", help_heading = "Configuration")]
-    hive_site: Vec<String>,
-
-    /// Container environment variables (HDFS-SITE.XML_key=value) in an env file, or in a ConfigMap
-    /// or Compose file ending in .yaml or .yml (repeatable)
-    #[arg(long, value_name = "FILE", help_heading = "Configuration")]
-    env_file: Vec<String>,
-
-    /// my.cnf of the Metastore database (repeatable; files are read in order)
-    #[arg(long, value_name = "FILE", help_heading = "Configuration")]
-    my_cnf: Vec<String>,
-
-    /// patroni.yml (repeat for each PostgreSQL member)
-    #[arg(long, value_name = "FILE", help_heading = "Configuration")]
-    patroni_yml: Vec<String>,
-
-    /// orchestrator.conf.json for MySQL failover
-    #[arg(long, value_name = "FILE", help_heading = "Configuration")]
-    orchestrator_conf: Option<String>,
-
-    /// haproxy.cfg of the load balancer for Metastores, Impala daemons or databases
-    #[arg(long, value_name = "FILE", help_heading = "Configuration")]
-    haproxy_cfg: Option<String>,
-
-    /// keepalived.conf for the Metastore's virtual IP address or LVS load balancer
-    #[arg(long, value_name = "FILE", help_heading = "Configuration")]
-    keepalived_conf: Option<String>,
-
-    /// Flag file of impalad, statestored or catalogd (repeatable)
-    #[arg(long, value_name = "FILE", help_heading = "Configuration")]
-    impala_flags: Vec<String>,
-
-    /// zoo.cfg of the ZooKeeper ensemble
-    #[arg(long, value_name = "FILE", help_heading = "Configuration")]
-    zoo_cfg: Option<String>,
-
-    /// Hosts file, or a topology table (`host /site/rack`)
-    #[arg(long, value_name = "FILE", help_heading = "Configuration")]
-    hosts: Option<String>,
-
-    /// Hadoop version to model: hadoop-3.3 or hadoop-3.4
-    #[arg(long, value_name = "NAME", help_heading = "Configuration")]
-    profile: Option<String>,
+/// The long name of a flag, which is also its argument ID.
+fn long_name(flag: &FileFlag) -> &'static str {
+    flag.name.trim_start_matches('-')
 }
 
 impl UpstreamArgs {
+    /// The IDs of all these arguments.
+    pub(super) fn ids() -> impl Iterator<Item = &'static str> {
+        file_flags().map(long_name).chain(["hosts", "profile"])
+    }
+
     /// Returns `None` unless a configuration file other than `--hosts` was given.
-    pub(super) fn files(&self) -> Option<Files> {
-        let files = Files {
-            core_site: self.core_site.clone(),
-            hdfs_site: self.hdfs_site.clone(),
-            hive_site: self.hive_site.clone(),
-            env_file: self.env_file.clone(),
-            my_cnf: self.my_cnf.clone(),
-            patroni_yml: self.patroni_yml.clone(),
-            orchestrator_conf: self.orchestrator_conf.clone(),
-            haproxy_cfg: self.haproxy_cfg.clone(),
-            keepalived_conf: self.keepalived_conf.clone(),
-            impala_flags: self.impala_flags.clone(),
-            zoo_cfg: self.zoo_cfg.clone(),
-            hosts: self.hosts.clone(),
-            profile: self.profile.clone(),
+    pub(super) fn files(&self) -> Option<Inputs> {
+        self.0.files().next().map(|_| self.0.clone())
+    }
+}
+
+impl Args for UpstreamArgs {
+    fn augment_args(command: Command) -> Command {
+        let arg = |name: &'static str, help: &'static str| {
+            Arg::new(name).long(name).value_name("FILE").help(help).help_heading("Configuration")
         };
-        files.flags().iter().any(|(flag, _)| *flag != "--hosts").then_some(files)
+        let files = file_flags().map(|flag| {
+            let action = if flag.is_repeatable { ArgAction::Append } else { ArgAction::Set };
+            arg(long_name(flag), flag.help).action(action)
+        });
+        command.args(files).args([
+            arg("hosts", "Hosts file, or a topology table (`host /site/rack`)"),
+            arg("profile", "Hadoop version to model: hadoop-3.3 or hadoop-3.4").value_name("NAME"),
+        ])
+    }
+
+    fn augment_args_for_update(command: Command) -> Command {
+        Self::augment_args(command)
+    }
+}
+
+impl FromArgMatches for UpstreamArgs {
+    fn from_arg_matches(matches: &ArgMatches) -> Result<Self, clap::Error> {
+        let mut inputs = Inputs::default();
+        for flag in file_flags() {
+            for path in matches.get_many::<String>(long_name(flag)).into_iter().flatten() {
+                inputs.add(flag.name, path);
+            }
+        }
+        inputs.hosts = matches.get_one::<String>("hosts").cloned();
+        inputs.profile = matches.get_one::<String>("profile").cloned();
+        Ok(UpstreamArgs(inputs))
+    }
+
+    fn update_from_arg_matches(&mut self, matches: &ArgMatches) -> Result<(), clap::Error> {
+        *self = Self::from_arg_matches(matches)?;
+        Ok(())
     }
 }
 
@@ -113,12 +98,10 @@ pub(super) struct ImportArgs {
 
 pub(super) fn run(args: &ImportArgs, registry: &Registry) -> Outcome {
     let files = args.upstream.files().ok_or_else(|| {
-        let message = "nothing to import: give --hdfs-site, --core-site, --hive-site, --env-file, \
-                       --zoo-cfg, --my-cnf, --patroni-yml, --orchestrator-conf, --haproxy-cfg, \
-                       --keepalived-conf or --impala-flags";
-        Failure::BadInput(message.to_string())
+        let flags = Vec::from_iter(file_flags().map(|flag| flag.name)).join(", ");
+        Failure::BadInput(format!("nothing to import: give at least one of {flags}"))
     })?;
-    let imported = import(&files, &Disk, &Vocabulary::of(registry))
+    let imported = import_with(IMPORTERS, &files, &Disk, &Vocabulary::of(registry))
         .map_err(|diagnostic| Failure::BadInput(diagnostic.to_string()))?;
     if !args.quiet {
         for note in &imported.notes {

@@ -3,7 +3,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use clap::{Args, Command, CommandFactory, ValueEnum};
-use hadr_check::FAMILIES;
 use hadr_core::model::Registry;
 use hadr_oracle::PROPERTIES;
 use hadr_scenario::aliases::{ALIASES, standard_name};
@@ -224,8 +223,7 @@ impl Topic {
             }
             Topic::Checks => Table::new(
                 ["name", "severity", "description"],
-                FAMILIES
-                    .iter()
+                crate::systems::check_families()
                     .flat_map(|family| family.rules)
                     .map(|rule| [rule.id, label(rule.severity), rule.title]),
             ),

@@ -5,12 +5,15 @@
 
 use std::collections::BTreeSet;
 
-use hadr_scenario::model::{ProcessSpec, Topology};
+use hadr_scenario::model::Topology;
 
-use super::design::{Design, Nameservice, Origin};
-use super::failure_domains::{FailureDomain, failure_domains};
-use super::quorum::Quorum;
-use super::{fencing, voters};
+use crate::analysis::availability::{
+    all_met, any_one, election_quorums, lock_quorums, write_quorums,
+};
+use crate::analysis::failure_domains::{FailureDomain, failure_domains};
+use crate::analysis::fencing;
+use crate::analysis::quorum::Quorum;
+use crate::design::{Design, Origin};
 
 /// Larger sets are rarely lost together.
 const ORDER_MAX: usize = 3;
@@ -39,53 +42,6 @@ pub struct Cut {
     pub sites: Vec<String>,
     /// Failure domains, such as shared switches or power feeds, that contain a cut set.
     pub domains: Vec<String>,
-}
-
-fn majority(of: &[&ProcessSpec]) -> Quorum {
-    Quorum::majority(of.iter().map(|process| process.host))
-}
-
-fn any_one(of: &[&ProcessSpec]) -> Quorum {
-    Quorum::any_one(of.iter().map(|process| process.host))
-}
-
-/// The quorums required to write edits.
-pub(super) fn write_quorums(service: &Nameservice<'_>) -> Vec<Quorum> {
-    let log = service.filer.map_or_else(|| majority(&service.journals), |filer| any_one(&[filer]));
-    vec![log, any_one(&service.namenodes)]
-}
-
-/// The quorums required to elect a leader among `servers`.
-pub(super) fn election_quorums(design: &Design<'_>, servers: &[&ProcessSpec]) -> Vec<Quorum> {
-    if servers.is_empty() || voters::are_standalone(design) {
-        return Vec::new(); // There is no election.
-    }
-    let alone = voters::allowed_by_oracle(design, servers);
-    if !alone.is_empty() {
-        return vec![any_one(&alone)];
-    }
-    let host_of = |id: usize| {
-        let name = format!("zk{id}"); // The name that the importer assigns.
-        servers.iter().find(|server| server.name == name).map(|server| server.host)
-    };
-    let groups = voters::groups(design).into_iter().map(|group| {
-        group.into_iter().filter_map(|(id, votes)| Some((host_of(id)?, votes))).collect()
-    });
-    // `zoo.cfg` does not describe other ensembles.
-    let groups = Vec::from_iter(groups.filter(|group: &Vec<(usize, u64)>| !group.is_empty()));
-    vec![if groups.is_empty() { majority(servers) } else { Quorum::hierarchy(groups) }]
-}
-
-/// To acquire the lock, a ZKFC needs a leader and a live server in its connect string.
-pub(super) fn lock_quorums(design: &Design<'_>, service: &Nameservice<'_>) -> Vec<Quorum> {
-    let mut quorums = election_quorums(design, &service.servers);
-    quorums.extend(design.partial_connect_string(service).map(|named| any_one(&named)));
-    quorums
-}
-
-/// Whether all quorums survive the loss of `lost`.
-pub(super) fn all_met(quorums: &[Quorum], lost: &BTreeSet<usize>) -> bool {
-    quorums.iter().all(|quorum| quorum.is_met(lost))
 }
 
 /// Every minimal set of at most three hosts whose loss breaks a quorum.

@@ -47,7 +47,7 @@ pub struct Finding {
 
 impl Finding {
     /// A finding about an existing setting.
-    pub(super) fn about(rule: &'static Rule, setting: Option<&RawSetting>) -> Finding {
+    pub fn about(rule: &'static Rule, setting: Option<&RawSetting>) -> Finding {
         let wrote = setting.map(|setting| match (setting.family, setting.value.as_str()) {
             // A role written as a list has no scalar value.
             (None, "") => setting.name.clone(),
@@ -57,7 +57,7 @@ impl Finding {
     }
 
     /// A finding about a missing setting, located at `anchor`.
-    pub(super) fn missing(rule: &'static Rule, anchor: Option<&RawSetting>) -> Finding {
+    pub fn missing(rule: &'static Rule, anchor: Option<&RawSetting>) -> Finding {
         Finding {
             rule,
             at: anchor.map(|setting| setting.at.clone()),
@@ -70,11 +70,12 @@ impl Finding {
     }
 
     /// Sets the consequence and the suggested fix.
-    pub(super) fn explain(self, consequence: impl Into<String>, fix: impl Into<String>) -> Finding {
+    pub fn explain(self, consequence: impl Into<String>, fix: impl Into<String>) -> Finding {
         Finding { consequence: consequence.into(), instead: fix.into(), ..self }
     }
 
-    pub(super) fn with_reproduction(self, repro: Reproduction) -> Finding {
+    /// Attaches the scenario that `hadr check --prove` runs.
+    pub fn with_reproduction(self, repro: Reproduction) -> Finding {
         Finding { drill: Some(repro), ..self }
     }
 }

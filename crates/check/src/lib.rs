@@ -1,63 +1,31 @@
 //! Checks a cluster configuration for HA risks and suggests fixes.
 //!
 //! Families of rules inspect a design and produce findings. Most findings have a reproduction
-//! scenario, which is run on request.
+//! scenario, which is run on request. Another crate adds rules by defining a [`Family`], which is
+//! passed to [`check_with`].
 
-mod clients;
+mod analysis;
 mod compat;
 pub mod cut_sets;
-mod data;
-mod defaults;
 pub mod design;
-mod disks;
-mod failover;
-mod failure_domains;
-mod fencing;
+mod family;
 pub mod finding;
-mod keys;
-mod names;
+mod fixes;
 mod observed;
-mod placement;
-mod quorum;
 pub mod reproduction;
-mod statements;
-mod timeouts;
-mod voters;
+mod rules;
+mod scenarios;
 
 use std::collections::BTreeSet;
 
 pub use cut_sets::Goal;
 pub use design::{Design, Origin};
+pub use family::Family;
 pub use finding::{Finding, Rule, Severity};
 use hadr_scenario::Scenario;
 pub use hadr_scenario::SourceSpan;
 pub use reproduction::{Observation, Proof, Reproduction, Run};
-
-/// A group of related rules.
-pub struct Family {
-    /// The prefix of its rule IDs.
-    pub name: &'static str,
-    /// A description of what the rules cover.
-    pub about: &'static str,
-    pub rules: &'static [&'static Rule],
-    find: fn(&Design<'_>) -> Vec<Finding>,
-}
-
-/// All rule families, in documentation order.
-pub const FAMILIES: &[Family] = &[
-    fencing::FAMILY,
-    failover::FAMILY,
-    voters::FAMILY,
-    placement::FAMILY,
-    timeouts::FAMILY,
-    clients::FAMILY,
-    disks::FAMILY,
-    names::FAMILY,
-    data::FAMILY,
-    statements::FAMILY,
-    keys::FAMILY,
-    defaults::FAMILY,
-];
+pub use rules::FAMILIES;
 
 /// The result of checking a design.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -70,18 +38,19 @@ pub struct CheckReport {
     pub goals: Vec<Goal>,
 }
 
-/// Runs all rules on a design.
+/// Runs this crate's rules on a design.
 pub fn check(design: &Design<'_>) -> CheckReport {
+    check_with(design, FAMILIES)
+}
+
+/// Runs the rules of `families` on a design.
+pub fn check_with<'a>(
+    design: &Design<'_>,
+    families: impl IntoIterator<Item = &'a Family>,
+) -> CheckReport {
     let mut findings: Vec<Finding> =
-        FAMILIES.iter().flat_map(|family| (family.find)(design)).collect();
-    // An unparsable value invalidates all other findings about that setting.
-    let is_unparsable = |finding: &Finding| finding.rule == &keys::NOT_A_NUMBER;
-    let unparsable = findings
-        .iter()
-        .filter(|finding| is_unparsable(finding))
-        .map(|finding| finding.wrote.clone());
-    let unparsable: Vec<Option<String>> = unparsable.collect();
-    findings.retain(|finding| is_unparsable(finding) || !unparsable.contains(&finding.wrote));
+        families.into_iter().flat_map(|family| (family.find)(design)).collect();
+    rules::drop_invalidated_findings(&mut findings);
     findings.sort_by(|one, other| {
         let rank = |finding: &Finding| {
             (std::cmp::Reverse(finding.rule.severity), finding.at.is_none(), finding.at.clone())
@@ -101,18 +70,7 @@ pub fn check(design: &Design<'_>) -> CheckReport {
     if lacks_successor || clients.any(|client| is_named(&client.name)) {
         findings.iter_mut().for_each(|finding| finding.drill = None);
     }
-    // They also need exactly one active NameNode, with all its JournalNodes in sync.
-    let masks_others = |finding: &Finding| {
-        [&disks::FEW_DIRECTORIES, &disks::NO_QUEUE, &failover::TWO_LOCKS, &failover::OBSERVERS_ONLY]
-            .contains(&finding.rule)
-    };
-    if findings.iter().any(masks_others) {
-        findings
-            .iter_mut()
-            .filter(|finding| !masks_others(finding))
-            .for_each(|finding| finding.drill = None);
-    }
-    statements::drop_unpromotable_reproductions(design, &mut findings);
+    rules::drop_masked_reproductions(design, &mut findings);
     for repro in findings.iter_mut().filter_map(|finding| finding.drill.as_mut()) {
         adapt_reproduction(repro, design);
     }
@@ -131,10 +89,12 @@ pub fn check(design: &Design<'_>) -> CheckReport {
 
 /// Adapts a reproduction to the design's manual promotions, overrides and client timeouts.
 fn adapt_reproduction(repro: &mut Reproduction, design: &Design<'_>) {
-    failover::promotions(design).iter().for_each(|command| repro.prepend_fault(command));
+    scenarios::promotions(design).iter().for_each(|command| repro.prepend_fault(command));
     let Some(overrides) = &mut repro.advice else { return };
     *overrides = overrides.iter().flat_map(|set| design.with_overrides(set)).collect();
-    if repro.shows == reproduction::Symptom::Outage && defaults::clients_wait_for_tcp(design) {
+    if repro.shows == reproduction::Symptom::Outage
+        && analysis::clients::clients_wait_for_tcp(design)
+    {
         overrides.push("run.horizon=30m".to_string());
     }
 }

@@ -45,6 +45,8 @@ pub(super) struct Cluster {
     pub(super) is_mysql: bool,
     /// The Metastore uses an embedded Derby database.
     pub(super) derby: bool,
+    /// Further roles whose services get clients.
+    pub(super) workload_roles: BTreeSet<&'static str>,
     /// Notes to show the user.
     pub(super) notes: Vec<(SourcePos, String)>,
 }
@@ -134,14 +136,15 @@ const PROVIDERS: [&str; 3] = [
 /// Keys that identify the local NameNode. The topology replaces them.
 const LOCAL_ID_KEYS: [&str; 2] = ["dfs.nameservice.id", "dfs.ha.namenode.id"];
 
-/// Derives the cluster. `servers` are those of zoo.cfg, if there is one.
+/// Adds HDFS and ZooKeeper to `cluster`. `servers` are those of zoo.cfg, if there is one.
 pub(super) fn derive(
+    cluster: Cluster,
     keys: &mut Resources,
     servers: Option<Vec<Server>>,
     table: &HostTable,
 ) -> Result<Cluster, SpannedError> {
     check_list_lengths(keys, servers.as_deref().unwrap_or_default())?;
-    let mut builder = ClusterBuilder::new(Cluster::default(), keys, table);
+    let mut builder = ClusterBuilder::new(cluster, keys, table);
     // Importing only `zoo.cfg` yields a ZooKeeper-only cluster.
     let zookeeper_only = builder.keys.properties.is_empty() && servers.is_some();
     let automatic = !zookeeper_only && builder.nameservices()?;
@@ -321,8 +324,8 @@ impl ClusterBuilder<'_> {
             consistency::check_shared_edits_spelling(self.keys)?;
             let note = format!(
                 "{SHARED_EDITS} is not set, so this is treated as a client configuration; assuming \
-                 {PLACEHOLDER_COUNT} JournalNodes, {PLACEHOLDER_COUNT} ZooKeeper servers and fencing by \
-                 shell(/bin/true)"
+                 {PLACEHOLDER_COUNT} JournalNodes, {PLACEHOLDER_COUNT} ZooKeeper servers and \
+                 fencing by shell(/bin/true)"
             );
             self.note(place, &note);
             self.cluster.client_only = true;
@@ -394,8 +397,8 @@ impl ClusterBuilder<'_> {
         let Some((other, _)) = each.find(|(_, own)| differs(own)) else { return Ok(()) };
         let place = |id| self.keys.place(&format!("{SHARED_EDITS}.{group}.{id}"));
         let message = format!(
-            "{SHARED_EDITS}: {first} and {other} name different journals, so neither ever reads the \
-             other's edits"
+            "{SHARED_EDITS}: {first} and {other} name different journals, so neither ever reads \
+             the other's edits"
         );
         Err(SpannedError::at(place(other).or_else(|| place(first)).unwrap_or_default(), message)
             .hint("use the same JournalNodes and journal ID; declare host aliases with --hosts"))

@@ -1,4 +1,6 @@
-//! The input files of `hadr import` and their command-line flags.
+//! The input files of the built-in importer.
+
+use crate::inputs::Inputs;
 
 /// The files to import. Paths are passed to the reader unchanged.
 #[derive(Clone, Debug, Default)]
@@ -51,5 +53,17 @@ impl Files {
         let all =
             lists.into_iter().flat_map(|(flag, paths)| paths.iter().map(move |path| (flag, path)));
         all.map(|(flag, path)| (flag, path.as_str())).collect()
+    }
+}
+
+impl From<&Files> for Inputs {
+    fn from(files: &Files) -> Inputs {
+        let mut inputs = Inputs::default();
+        for (flag, path) in files.flags().into_iter().filter(|(flag, _)| *flag != "--hosts") {
+            inputs.add(flag, path);
+        }
+        inputs.hosts.clone_from(&files.hosts);
+        inputs.profile.clone_from(&files.profile);
+        inputs
     }
 }

@@ -2,10 +2,14 @@
 //!
 //! Every assumption is reported as a note. Precedence follows Hadoop's `Configuration` and
 //! ZooKeeper's `QuorumPeerConfig`.
+//!
+//! Another crate adds file formats by defining an [`Importer`], which is passed to [`import_with`].
 
 mod addresses;
+mod builtin;
 mod cluster;
 mod consistency;
+mod convert;
 mod directors;
 mod ensembles;
 mod environment;
@@ -14,6 +18,8 @@ mod fingerprint;
 mod haproxy;
 mod hive;
 mod hosts;
+mod importer;
+mod inputs;
 mod keepalived;
 mod keepalived_syntax;
 mod options;
@@ -26,69 +32,20 @@ mod xml;
 mod yaml;
 mod zoo_cfg;
 
-use cluster::{Cluster, derive};
-use environment::Environment;
+pub use builtin::IMPORTER;
+pub use convert::Imported;
 pub use files::Files;
 #[doc(hidden)]
 pub use fingerprint::fingerprint;
-use hadr_core::engine::config::{Key, Value};
-use hadr_hdfs::fencing::methods::{Line as Method, always_fails, lines as methods};
 use hadr_scenario::aliases::internal_name;
-use hadr_scenario::reader::raw_settings::RawSetting;
-use hadr_scenario::reader::settings::find;
-use hadr_scenario::syntax::diagnostic::{Diagnostic, SourcePos, Sources, SpannedError, shortened};
-use hadr_scenario::syntax::source::{FILE_BYTES_MAX, FileReader, read_text};
+use hadr_scenario::syntax::diagnostic::{Diagnostic, SourcePos, SpannedError};
+use hadr_scenario::syntax::source::FileReader;
 use hadr_scenario::vocabulary::Vocabulary;
 pub use hive::read_timeout;
-use hosts::HostTable;
-use options::{Line, is_mysql_only, parse_bool, read_flags, read_my_cnf, split_bool_prefix};
-use resources::{KeyIndex, ResolvedProperty, Resources};
-use secrets::{redact, redact_by_key};
-use stack::Stack;
-use write::{ImportedSection, ScenarioWriter};
-use xml::read_properties;
-use zoo_cfg::{read_lines, read_servers, scenario_value};
+pub use importer::{Draft, Importer, SourceFile};
+pub use inputs::{FileFlag, Inputs};
 
-/// The largest value of a duration option, in that option's unit.
-const NEVER: u64 = u32::MAX as u64;
-/// Durations that Hadoop allows to be negative, as (key, equivalent value, effect). See
-/// `EditLogTailer`, `ipc.Client.getRpcTimeout` and `ObserverReadProxyProvider`.
-const NEGATIVE: &[(&str, u64, &str)] = &[
-    (AUTO_MSYNC, NEVER, "clients call msync once"),
-    (
-        "dfs.client.failover.observer.probe.retry.period",
-        0,
-        "clients probe for an observer on every read",
-    ),
-    ("dfs.ha.log-roll.period", NEVER, "the standby never triggers an edit log roll"),
-    ("dfs.ha.tail-edits.period.backoff-max", 0, "backoff is disabled"),
-    ("ipc.client.rpc-timeout.ms", 0, "RPCs have no timeout"),
-];
-/// The scenario key for an `ha.zookeeper.quorum` that lists only part of the ensemble.
-const SERVERS: &str = "hadr.zkfc.servers";
-
-/// `ObserverReadProxyProvider` reads this key only with a nameservice suffix.
-const AUTO_MSYNC: &str = "dfs.client.failover.observer.auto-msync-period";
-
-/// Applies only to the NameNode whose host the files came from.
-const OBSERVER: &str = "dfs.namenode.observer.enabled";
-
-/// The result of an import.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Imported {
-    /// A scenario, in TOML.
-    pub toml: String,
-    /// `file:line: note` for each assumption or surprising interpretation.
-    pub notes: Vec<String>,
-    /// `file:line: key = value` for each key that no model reads.
-    pub unused: Vec<String>,
-    /// Every setting in the files, with its source location.
-    pub said: Vec<RawSetting>,
-    /// The files are a client configuration, so the servers are placeholders with default settings.
-    pub client_only: bool,
-}
-
-/// Imports configuration files as a scenario.
+/// Imports configuration files as a scenario, using this crate's [`IMPORTER`].
 ///
 /// # Errors
 /// Returns the first file or setting that cannot be parsed or that the real daemons would reject.
@@ -97,7 +54,40 @@ pub fn import(
     reader: &dyn FileReader,
     vocabulary: &Vocabulary,
 ) -> Result<Imported, Diagnostic> {
-    if let Some(profile) = &files.profile {
+    run(&[&IMPORTER], &files.into(), reader, vocabulary)
+}
+
+/// Runs each importer that has files in `inputs`, in order, and returns their combined scenario.
+///
+/// # Errors
+/// Fails like [`import`], and also if there are no files or no importer accepts one of them.
+pub fn import_with(
+    importers: &[Importer],
+    inputs: &Inputs,
+    reader: &dyn FileReader,
+    vocabulary: &Vocabulary,
+) -> Result<Imported, Diagnostic> {
+    let accepts = |importer: &Importer, name| importer.flags.iter().any(|flag| flag.name == name);
+    for (flag, path) in inputs.files() {
+        if !importers.iter().any(|importer| accepts(importer, flag)) {
+            return Err(Diagnostic::of_file(path, format!("no importer accepts {flag}")));
+        }
+    }
+    let has_files = |importer: &&Importer| inputs.files().any(|(flag, _)| accepts(importer, flag));
+    let needed = Vec::from_iter(importers.iter().filter(has_files));
+    if needed.is_empty() {
+        return Err(Diagnostic::of_file("import", "no configuration files were given"));
+    }
+    run(&needed, inputs, reader, vocabulary)
+}
+
+fn run(
+    importers: &[&Importer],
+    inputs: &Inputs,
+    reader: &dyn FileReader,
+    vocabulary: &Vocabulary,
+) -> Result<Imported, Diagnostic> {
+    if let Some(profile) = &inputs.profile {
         let known: Vec<&str> =
             vocabulary.profiles_of("hadoop").iter().map(|known| known.0).collect();
         if !known.contains(&internal_name("profiles", profile)) {
@@ -112,122 +102,11 @@ pub fn import(
             return Err(Diagnostic { hint, ..Diagnostic::of_file("--profile", message) });
         }
     }
-    let mut sources = Sources::default();
-    let mut environment = Environment::default();
-    for path in &files.env_file {
-        let text = read_text(path, reader, FILE_BYTES_MAX)?;
-        let source = sources.add_unquoted(path, &text);
-        environment.read(path, source, &text).map_err(|error| sources.diagnostic(error))?;
+    let mut draft = Draft::new(inputs, reader, vocabulary);
+    for importer in importers {
+        (importer.read)(&mut draft)?;
     }
-    let Environment { core_site, hdfs_site, hive_site, mut notes } = environment;
-    let has_hive = !(files.hive_site.is_empty() && hive_site.is_empty());
-    let mut remarks = Vec::new();
-    let mut read = |paths: &[String], variables: Vec<_>, into: &mut Vec<_>| {
-        paths.iter().try_for_each(|path| {
-            read_properties(path, reader, &mut sources, (into, &mut remarks))
-        })?;
-        into.extend(variables);
-        Ok::<(), Diagnostic>(())
-    };
-    let (mut properties, mut hive) = (Vec::new(), Vec::new());
-    read(&files.core_site, core_site, &mut properties)?;
-    notes.extend(resources::load_hdfs_default(&mut properties, &vocabulary.keys_of("hadoop")));
-    read(&files.hdfs_site, hdfs_site, &mut properties)?;
-    read(&files.hive_site, hive_site, &mut hive)?;
-    notes.append(&mut remarks);
-    let mut text = |path: &String| -> Result<(usize, String), Diagnostic> {
-        let text = read_text(path, reader, FILE_BYTES_MAX)?;
-        let source = sources.add(path, &text);
-        if text.trim().is_empty() {
-            notes.push((SourcePos { source, offset: 0 }, "this file is empty".to_string()));
-        }
-        Ok((source, text))
-    };
-    let mut texts = |paths: &[String]| paths.iter().map(&mut text).collect::<Result<Vec<_>, _>>();
-    let options = texts(&files.my_cnf)?;
-    let members = texts(&files.patroni_yml)?;
-    let manager = texts(files.orchestrator_conf.as_slice())?;
-    let balancers = texts(files.haproxy_cfg.as_slice())?;
-    let directors = texts(files.keepalived_conf.as_slice())?;
-    let flags = texts(&files.impala_flags)?;
-    let zoo = texts(files.zoo_cfg.as_slice())?;
-    let lines = zoo.first().map(|(source, text)| read_lines(*source, text));
-    let hosts = texts(files.hosts.as_slice())?.pop().unwrap_or_default();
-    let work = || -> Result<Imported, SpannedError> {
-        let mut table = HostTable::read(hosts.0, &hosts.1)?;
-        let mut keys = Resources::load(properties, &vocabulary.keys_of("hadoop"))?;
-        let mut importer = Importer { vocabulary, sources: &sources, notes };
-        let servers = lines.as_deref().map(read_servers).transpose()?;
-        // If the server list is in `dynamicConfigFile`, use the clients' connect string instead.
-        let dynamic_config = lines.iter().flatten().find(|line| line.key == "dynamicConfigFile");
-        let dynamic_config = dynamic_config.filter(|_| servers.as_ref().is_some_and(Vec::is_empty));
-        let note = "dynamicConfigFile is not read; append its server lines to this file";
-        importer.notes.extend(dynamic_config.map(|line| (line.place, note.to_string())));
-        let servers = servers.filter(|_| dynamic_config.is_none() || keys.properties.is_empty());
-        let mut stack = Stack {
-            // `MetastoreConf` prefers the newer key name regardless of order.
-            hive: has_hive.then(|| Resources::load(hive, &KeyIndex::new())).transpose()?,
-            my_cnf: read_all(&options, read_my_cnf)?,
-            patroni: read_all(&members, yaml::read)?,
-            manager: read_all(&manager, yaml::read)?,
-            haproxy: balancers.first().map(|(source, text)| haproxy::read(*source, text)),
-            keepalived: directors
-                .first()
-                .map(|(source, text)| keepalived::read(*source, text))
-                .transpose()?,
-            flags: read_all(&flags, read_flags)?,
-            derived: Vec::new(),
-        };
-        let mut cluster = match !stack.is_empty() && keys.properties.is_empty() && servers.is_none()
-        {
-            true => Cluster::default(),
-            false => derive(&mut keys, servers, &table)?,
-        };
-        if !stack.is_empty() {
-            cluster = stack.add(cluster, &table)?;
-        }
-        if let Some(line) = stack.my_cnf.iter().flatten().find(|line| is_mysql_only(&line.key)) {
-            cluster.is_mysql = true;
-            cluster.note(
-                line.place,
-                &format!(
-                    "{} is a MySQL option; using the defaults of MySQL 8.4",
-                    shortened(&line.key)
-                ),
-            );
-        }
-        let balanced = stack.settings(&mut cluster, &table, vocabulary)?;
-        let unread = stack.haproxy.map(|balancers| balancers.unread).unwrap_or_default();
-        let keepalived = stack.keepalived.map(|found| found.lines(&mut cluster));
-        let hosts: Vec<&str> = cluster.hosts.iter().map(|(host, _)| host.as_str()).collect();
-        importer.notes.extend(table.complete(&hosts));
-        let others = [
-            ("mysql", stack.my_cnf.unwrap_or_default()),
-            ("mysql", stack.manager.unwrap_or_default()),
-            ("postgresql", stack.patroni.map(patroni::settings).unwrap_or_default()),
-            ("haproxy", [balanced, unread].concat()),
-            ("keepalived", keepalived.unwrap_or_default()),
-            ("hive", stack.derived),
-            ("impala", stack.flags.unwrap_or_default()),
-            ("zookeeper", lines.unwrap_or_default()),
-        ];
-        let hive = stack.hive.unwrap_or_default();
-        importer.finish(files, cluster, [keys, hive], (&others, &table))
-    };
-    work().map_err(|error| match error.place == SourcePos::default() && sources.is_empty() {
-        true => Diagnostic::of_file("import", error.claim),
-        false => sources.diagnostic(error),
-    })
-}
-
-/// Parses and concatenates files. Returns `None` if there are no files.
-fn read_all(
-    texts: &[(usize, String)],
-    read: fn(usize, &str) -> Result<Vec<Line>, SpannedError>,
-) -> Result<Option<Vec<Line>>, SpannedError> {
-    let lines = texts.iter().map(|(source, text)| read(*source, text));
-    let lines = lines.collect::<Result<Vec<_>, _>>()?;
-    Ok((!lines.is_empty()).then(|| lines.concat()))
+    convert::convert(draft)
 }
 
 /// Splits `host:port` or `[address]:port` into the host and the optional port.
@@ -246,380 +125,4 @@ pub fn same_host(one: &str, other: &str) -> bool {
     };
     let (one, other) = (one.to_ascii_lowercase(), other.to_ascii_lowercase());
     short(&one, &other) || short(&other, &one)
-}
-
-struct Importer<'a> {
-    vocabulary: &'a Vocabulary,
-    sources: &'a Sources,
-    notes: Vec<(SourcePos, String)>,
-}
-
-impl Importer<'_> {
-    fn finish(
-        &mut self,
-        files: &Files,
-        mut cluster: Cluster,
-        [keys, hive]: [Resources; 2],
-        (others, table): (&[(&'static str, Vec<Line>)], &HostTable),
-    ) -> Result<Imported, SpannedError> {
-        self.notes.extend(cluster.notes.iter().cloned());
-        self.notes.extend(keys.notes.iter().chain(&hive.notes).cloned());
-        let mut written: Vec<ImportedSection> =
-            self.vocabulary.sections.iter().map(ImportedSection::new).collect();
-        let mut unused = Vec::new();
-        let settings = self.raw_settings([&keys, &hive], others, (&cluster, table));
-        let hadoop = keys
-            .properties
-            .into_iter()
-            .map(|(name, set)| ("hadoop", renamed(&name, &cluster), set));
-        let hive = hive.properties.into_iter().map(|(name, set)| ("hive", name, set));
-        for (family, name, set) in hadoop.chain(hive) {
-            let read = self.import_property((family, &name), &set, &mut written)?;
-            if !read && !set.used {
-                unused.push((set.place, name, set.value));
-            } else if set.value.contains("${") {
-                let value = shortened(&redact(&name, &set.value));
-                let note = format!("{name}: \"{value}\" refers to an undefined variable");
-                self.notes.push((set.place, note));
-            }
-        }
-        let lines =
-            others.iter().flat_map(|(family, lines)| lines.iter().map(|line| (*family, line)));
-        for (family, line) in lines {
-            let read = match family {
-                "zookeeper" => self.import_zoo_setting(line, &mut written)?,
-                _ => self.import_option(family, line, &mut written)? || line.used,
-            };
-            if !read {
-                unused.push((line.place, line.key.clone(), line.value.clone()));
-            }
-        }
-        if let Some(keys) = written.iter_mut().find(|keys| keys.rows.contains_key(SERVERS)) {
-            for (zkfc, (servers, place)) in cluster.zkfcs_with_partial_quorum() {
-                keys.add_for(zkfc, SERVERS.to_string(), servers.join(","), *place);
-            }
-        }
-        if let Some(keys) = written.iter_mut().find(|keys| keys.rows.contains_key(OBSERVER)) {
-            self.restrict_observer(keys, &mut cluster);
-        }
-        let hadoop = written.iter_mut().rfind(|keys| keys.family == "hadoop");
-        if let Some(keys) = hadoop.filter(|_| cluster.client_only) {
-            keys.assume("dfs.ha.automatic-failover.enabled", "true");
-            keys.assume("dfs.ha.fencing.methods", "shell(/bin/true)");
-        }
-        let balancer = written.iter_mut().find(|keys| keys.family == "haproxy");
-        if let Some(keys) = balancer.filter(|_| cluster.is_postgres) {
-            keys.assume("httpchk", "yes"); // Patroni's documentation recommends this.
-        }
-        let has_zoo = files.zoo_cfg.is_some();
-        for keys in written.iter_mut().filter(|keys| keys.family == "zookeeper" && has_zoo) {
-            // `DEFAULT_TICK_TIME`; the sample file has 2000.
-            keys.assume("tickTime", "3000");
-        }
-        let mysql = written.iter_mut().find(|keys| keys.family == "mysql");
-        if let Some(keys) = mysql.filter(|_| cluster.derby) {
-            keys.assume("hadr.database.single-process", "true");
-        }
-        unused.sort();
-        self.notes.sort();
-        let at = |place: SourcePos| {
-            let (line, _) = self.sources.line_and_column(place);
-            format!("{}:{line}", self.sources.name(place.source))
-        };
-        let row = |(place, key, value): &(SourcePos, String, String)| {
-            let value = redact(key, value).replace('\n', " ");
-            format!("{}: {} = {}", at(*place), shortened(key), shortened(&value))
-        };
-        let unused: Vec<String> = unused.iter().map(row).collect();
-        let note = |(place, note): &(SourcePos, String)| format!("{}: {note}", at(*place));
-        let notes: Vec<String> = self.notes.iter().map(note).collect();
-        let writer =
-            ScenarioWriter { vocabulary: self.vocabulary, cluster: &cluster, table, at: &at };
-        let toml = writer.toml(files, &written, (&notes, &unused));
-        if FILE_BYTES_MAX < toml.len() {
-            let message = format!("these files make a scenario of {} bytes", toml.len());
-            let hint = format!(
-                "the limit is {FILE_BYTES_MAX} bytes; remove the keys of unrelated systems"
-            );
-            return Err(SpannedError::at(SourcePos::default(), message).hint(hint));
-        }
-        Ok(Imported { toml, notes, unused, said: settings, client_only: cluster.client_only })
-    }
-
-    /// Limits the observer setting to one NameNode, since the others have their own files.
-    fn restrict_observer(&mut self, keys: &mut ImportedSection, cluster: &mut Cluster) {
-        let processes = cluster.hosts.iter().flat_map(|(_, processes)| processes);
-        let namenodes = processes.filter(|run| run.role == cluster::NAMENODE);
-        let mut all = namenodes.filter_map(|run| Some((run.name.as_ref()?, &run.group)));
-        let own = all.clone().find(|(name, _)| Some(*name) == cluster.local_namenode.as_ref());
-        let Some((name, group)) = own.or_else(|| all.clone().next_back()) else { return };
-        let Some(place) = keys.restrict_to(OBSERVER, name) else { return };
-        let note = format!("assuming {OBSERVER} applies only to {name}; see [override.{name}]");
-        self.notes.push((place, note));
-        if let Some(promoted) = cluster.manual_actives.iter_mut().find(|promoted| *promoted == name)
-            && let Some((other, _)) = all.find(|(other, of)| *other != name && *of == group)
-        {
-            promoted.clone_from(other);
-        }
-    }
-
-    /// Every setting in the files, in source order.
-    fn raw_settings(
-        &self,
-        files: [&Resources; 2],
-        others: &[(&'static str, Vec<Line>)],
-        (cluster, table): (&Cluster, &HostTable),
-    ) -> Vec<RawSetting> {
-        let [hadoop, hive] = ["hadoop", "hive"].map(|family| self.vocabulary.keys_of(family));
-        let rows: Vec<_> =
-            others.iter().map(|(family, _)| self.vocabulary.keys_of(family)).collect();
-        let families = [("hadoop", &hadoop), ("hive", &hive)];
-        let properties = families.into_iter().zip(files).flat_map(|(rows, keys)| {
-            let overridden = keys.overridden.iter();
-            let overridden = overridden
-                .map(|property| (&property.name, &property.value, property.place, false, None));
-            let effective =
-                keys.properties.values().map(|set| (&set.name, &set.value, set.place, true, None));
-            overridden.chain(effective).map(move |raw_settings| (rows, raw_settings))
-        });
-        let lines = rows.iter().zip(others).flat_map(|(rows, (family, lines))| {
-            let raw_settings =
-                lines.iter().map(|it| (&it.key, &it.value, it.place, true, it.only.clone()));
-            raw_settings.map(move |raw_settings| ((*family, rows), raw_settings))
-        });
-        let mut all: Vec<_> = properties.chain(lines).collect();
-        all.sort_by_key(|(_, raw_settings)| raw_settings.2);
-        let raw_settings =
-            all.into_iter().map(|((family, rows), (name, value, place, is_effective, only))| {
-                let newest = renamed(resources::canonical_name(name, rows), cluster);
-                let row = find(rows, &newest).map(|found| found.name);
-                let at = self.sources.source_span(place, name.chars().count());
-                let value = match is_effective && row.is_some() {
-                    true => redact_by_key(name, value).trim().to_string(),
-                    false => redact(name, value),
-                };
-                RawSetting {
-                    name: name.clone(),
-                    key: row.unwrap_or(newest),
-                    family: Some(family),
-                    only,
-                    aliases: table.aliases_in(&value),
-                    value,
-                    at,
-                    counts: is_effective,
-                }
-            });
-        raw_settings.collect()
-    }
-
-    /// Adds a property to the first section of `family` that defines its key. Returns whether one
-    /// does.
-    fn import_property(
-        &mut self,
-        (family, name): (&str, &str),
-        set: &ResolvedProperty,
-        written: &mut [ImportedSection],
-    ) -> Result<bool, SpannedError> {
-        for keys in written.iter_mut().filter(|keys| keys.family == family) {
-            let Some(found) = find(&keys.rows, name) else { continue };
-            if set.is_blank && (found.key.is_span() || found.key.expected() == u64::EXPECTED) {
-                let error = SpannedError::at(
-                    set.place,
-                    format!("{name}: expected a number, found only whitespace"),
-                );
-                return Err(error.hint("set a number, or leave the value empty to use the default"));
-            }
-            if set.value.is_empty() {
-                let note = format!("{name} is empty; using the default");
-                self.notes.push((set.place, note));
-                return Ok(true);
-            }
-            if found.name == AUTO_MSYNC {
-                let note = format!("{name} has no effect without a .NAMESERVICE suffix");
-                self.notes.push((set.place, note));
-                return Ok(true);
-            }
-            if found.key.name() == "dfs.ha.fencing.methods" {
-                self.note_scripts(set);
-            }
-            if found.key.name() == "dfs.datanode.socket.write.timeout" && set.value == "0" {
-                let note = format!(
-                    "{name} is 0: modelled as no timeout, but real Hadoop 3.4.1 clients with this \
-                     setting fail whenever they wait for an acknowledgement"
-                );
-                self.notes.push((set.place, note));
-            }
-            let value = match (family, found.key.is_span()) {
-                ("hive", true) => hive::normalize_duration(found.key.name(), &set.value),
-                (_, true) => set.value.to_lowercase(), // `getTimeDurationHelper`
-                (_, false) => set.value.clone(),
-            };
-            let value = self.replace_negative(found.key, set).unwrap_or(value);
-            // A suffixed key hides the unsuffixed one even if its value is invalid.
-            let default = || Some(found.key.stock_text(found.key.profiles().pop()?));
-            let hiding = || default().filter(|_| found.name != found.key.name());
-            if let Some(value) =
-                self.validate(found.key, name, (&value, set.place))?.or_else(hiding)
-            {
-                keys.add(found.name, value, set.place);
-            }
-            return Ok(true);
-        }
-        Ok(false)
-    }
-
-    /// The equivalent of a negative value, where upstream defines one.
-    fn replace_negative(&mut self, key: &dyn Key, set: &ResolvedProperty) -> Option<String> {
-        let (name, value, meaning) = NEGATIVE.iter().find(|row| row.0 == key.name())?;
-        key.check(set.value.strip_prefix('-')?).ok()?;
-        self.notes
-            .push((set.place, format!("{name} is negative, so {meaning}; imported as {value}")));
-        Some(value.to_string())
-    }
-
-    /// Notes that custom fencing methods are assumed to succeed, since their behaviour is unknown.
-    fn note_scripts(&mut self, set: &ResolvedProperty) {
-        for method in methods(&set.value).flatten() {
-            let script = match method {
-                Method::Shell("/bin/true" | "true") | Method::Ssh { .. } | Method::Powershell => {
-                    continue;
-                }
-                Method::Shell(command) if always_fails(command) => continue,
-                Method::Shell(command) => format!("shell({command})"),
-                Method::Class(class) => class.to_string(),
-            };
-            let note = format!(
-                "assuming the fencing method {} always succeeds; set hadr.fencing.shell.outcomes \
-                 to change this",
-                shortened(&script)
-            );
-            self.notes.push((set.place, note));
-        }
-    }
-
-    fn import_zoo_setting(
-        &mut self,
-        line: &Line,
-        written: &mut [ImportedSection],
-    ) -> Result<bool, SpannedError> {
-        let lower = line.key.to_lowercase();
-        if line.key.starts_with("server.") {
-            return Ok(true);
-        }
-        if lower.starts_with("server.") {
-            let note = "ZooKeeper ignores this line; write `server.` in lower case";
-            self.notes.push((line.place, note.to_string()));
-            return Ok(false);
-        }
-        let name = line.key.as_str();
-        if name == "snapshotSizeFactor" && line.value.starts_with('-') {
-            let note = "a negative snapshotSizeFactor is not modelled: the simulated leader still \
-                        syncs learners from its transaction log";
-            self.notes.push((line.place, note.to_string()));
-            return Ok(false);
-        }
-        for keys in written.iter_mut().filter(|keys| keys.family == "zookeeper") {
-            let Some(found) = find(&keys.rows, name) else { continue };
-            if let Some(value) = scenario_value(line)
-                && let Some(value) = self.validate(found.key, name, (value, line.place))?
-            {
-                keys.add(found.name, value, line.place);
-            }
-            return Ok(true);
-        }
-        Ok(false)
-    }
-
-    /// Adds an option or flag, normalising booleans. Returns whether it is modelled.
-    fn import_option(
-        &mut self,
-        family: &str,
-        line: &Line,
-        written: &mut [ImportedSection],
-    ) -> Result<bool, SpannedError> {
-        for keys in written.iter_mut().filter(|keys| keys.family == family) {
-            let switched = split_bool_prefix(family, &line.key)
-                .filter(|(name, _)| keys.rows.contains_key(&**name));
-            let name = switched.as_ref().map_or(&line.key, |(name, _)| name);
-            let Some(found) = find(&keys.rows, name) else { continue };
-            let (off, on) = found.key.sweep_text();
-            let is_switch = [("OFF", "ON"), ("false", "true")].contains(&(&*off, &*on));
-            let is_on = switched
-                .as_ref()
-                .map_or_else(|| parse_bool(family, &line.value), |(_, on)| Some(*on));
-            let value = match is_on.filter(|_| is_switch) {
-                Some(true) => on,
-                Some(false)
-                    if line.value.starts_with(['y', 'Y', 't', 'T']) && switched.is_none() =>
-                {
-                    let note = format!("{name} is off: only 1, on and true enable it");
-                    self.notes.push((line.place, note));
-                    off
-                }
-                Some(false) => off,
-                // A huge value means "never". The cap, 49 days in milliseconds, has the same
-                // effect.
-                None if found.key.is_span() && line.value.parse().is_ok_and(|n: u64| NEVER < n) => {
-                    self.notes.push((line.place, format!("{name} is capped at {NEVER}")));
-                    NEVER.to_string()
-                }
-                // Enumerated values are case-insensitive.
-                None => {
-                    let same = |word: &String| word.eq_ignore_ascii_case(&line.value);
-                    [off, on].into_iter().find(same).unwrap_or_else(|| line.value.clone())
-                }
-            };
-            if let Some(value) = self.validate(found.key, name, (&value, line.place))? {
-                if let Some(before) = keys.conflicting_position(&found.name, &value, line.place) {
-                    let other = self.sources.name(before.source);
-                    let note = format!(
-                        "{name} differs in {other}; using the last file's value for all servers"
-                    );
-                    self.notes.push((line.place, note));
-                }
-                keys.add_line(found.name, value, line);
-            }
-            return Ok(true);
-        }
-        Ok(false)
-    }
-
-    /// Validates a value. Returns `None` for an invalid boolean, which Hadoop treats as unset.
-    fn validate(
-        &mut self,
-        key: &dyn Key,
-        name: &str,
-        (value, place): (&str, SourcePos),
-    ) -> Result<Option<String>, SpannedError> {
-        match key.check(value) {
-            Ok(()) => Ok(Some(value.to_string())),
-            Err(_) if key.expected() == "true or false" => {
-                let note = format!("{name} is neither true nor false; using the default");
-                self.notes.push((place, note));
-                Ok(None)
-            }
-            Err(_) if value.contains("${") => {
-                let message = format!(
-                    "{}: the value refers to a variable that these files do not define",
-                    shortened(name)
-                );
-                let hint = "use a literal value; hadr does not substitute defaults or environment \
-                            variables";
-                Err(SpannedError::at(place, message).hint(hint))
-            }
-            Err(reason) => {
-                let message = format!("{}: {}", shortened(name), shortened(&reason));
-                Err(SpannedError::at(place, message).hint(key.meaning()))
-            }
-        }
-    }
-}
-
-/// Updates a key's suffix if it names a renamed NameNode.
-fn renamed(name: &str, cluster: &Cluster) -> String {
-    let new = cluster.renamed.iter().find_map(|((group, id), new)| {
-        let base = name.strip_suffix(&format!(".{group}.{id}"))?;
-        Some(format!("{base}.{group}.{new}"))
-    });
-    new.unwrap_or_else(|| name.to_string())
 }

@@ -10,10 +10,10 @@ use hadr_scenario::aliases::standard_name;
 use hadr_scenario::syntax::diagnostic::SourcePos;
 use hadr_scenario::vocabulary::{Section, Vocabulary};
 
-use super::Files;
 use super::cluster::{Cluster, ImportedProcess, NAMENODE, ZOOKEEPER, sanitize_name};
 use super::hive::DATABASE;
 use super::hosts::HostTable;
+use super::inputs::Inputs;
 use super::options::Line;
 use super::stack::{CATALOGD, IMPALAD};
 
@@ -111,12 +111,12 @@ pub(super) struct ScenarioWriter<'a> {
 impl ScenarioWriter<'_> {
     pub(super) fn toml(
         &self,
-        files: &Files,
+        inputs: &Inputs,
         keys: &[ImportedSection],
         (notes, unused): (&[String], &[String]),
     ) -> String {
         let mut out = String::new();
-        let paths: Vec<&str> = files.flags().into_iter().map(|(_, path)| path).collect();
+        let paths: Vec<&str> = inputs.flags().map(|(_, path)| path).collect();
         let _ = writeln!(out, "# Imported from {}.", comment_text(&paths.join(", ")));
         let _ = writeln!(
             out,
@@ -135,7 +135,7 @@ impl ScenarioWriter<'_> {
         let has_group = keys.iter().any(|keys| keys.found.contains_key(GROUP_NAME));
         for keys in keys {
             let profile = match keys.family {
-                "hadoop" => files.profile.as_deref().or(keys.profile),
+                "hadoop" => inputs.profile.as_deref().or(keys.profile),
                 // Otherwise omit the profile, so that a design using this configuration keeps its
                 // own.
                 "mysql" => (has_group || self.cluster.is_mysql).then_some("mysql-8.4"),
@@ -229,6 +229,11 @@ impl ScenarioWriter<'_> {
         }
         let others = [DATABASE, IMPALAD, CATALOGD].into_iter().filter(|role| has(role));
         needed.extend(others.map(|role| (role, None)));
+        for &role in &self.cluster.workload_roles {
+            if needed.iter().all(|(known, _)| *known != role) {
+                needed.push((role, None));
+            }
+        }
         for (needs, group) in needed {
             // SQL inserts need HDFS. Hive inserts take seconds each and block one another.
             let is_suitable = |name| match name {

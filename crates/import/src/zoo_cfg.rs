@@ -192,7 +192,8 @@ fn session_timeout_error(lines: &[Line]) -> Option<SpannedError> {
     let min_ms = min.map_or(tick.map(|tick| 2 * tick), number)?;
     let max_ms = max.map_or(tick.map(|tick| 20 * tick), number)?;
     let message = format!(
-        "minSessionTimeout ({min_ms}) exceeds maxSessionTimeout ({max_ms}), so ZooKeeper cannot start"
+        "minSessionTimeout ({min_ms}) exceeds maxSessionTimeout ({max_ms}), so ZooKeeper \
+         cannot start"
     );
     let error = SpannedError::at(min.or(max)?.place, message);
     (max_ms < min_ms).then(|| error.hint("their defaults are 2 and 20 times tickTime"))

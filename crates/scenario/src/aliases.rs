@@ -81,14 +81,9 @@ pub fn internal_name<'a>(topic: &str, name: &'a str) -> &'a str {
 
 #[cfg(test)]
 mod tests {
-    use hadr_core::model::Registry;
-
     use super::*;
-    use crate::Vocabulary;
     use crate::assumptions::hazards::{HAZARDS, Hazard};
     use crate::assumptions::prices::{PRICES, Prices};
-    use crate::definition::format::KINDS;
-    use crate::reader::bounds::MEASURES;
 
     #[test]
     fn both_spellings_convert_in_both_directions() {
@@ -98,24 +93,6 @@ mod tests {
             }
         }
         assert_eq!(standard_name("keys", "cut"), "cut");
-    }
-
-    #[test]
-    fn old_names_are_registered_and_new_names_hide_nothing() {
-        let vocabulary = Vocabulary::of(&Registry::builtin());
-        let keys = vocabulary.sections.iter().flat_map(|section| section.keys);
-        let profiles = vocabulary.sections.iter().flat_map(|section| section.profiles);
-        for (topic, names) in [
-            ("faults", KINDS.to_vec()),
-            ("measures", MEASURES.iter().map(|measure| measure.0).collect()),
-            ("commands", vocabulary.commands.iter().map(|command| command.name).collect()),
-            ("keys", keys.map(|key| key.name()).collect()),
-            ("profiles", profiles.map(|profile| profile.0).collect()),
-        ] {
-            for alias in in_topic(topic) {
-                assert!(names.contains(&alias.old) && !names.contains(&alias.new), "{alias:?}");
-            }
-        }
     }
 
     #[test]

@@ -74,6 +74,8 @@ impl Scenario {
                 "the disaster also destroys all clients; move their site to another region";
             return Err(reason.to_string());
         }
+        // Shard files store this hash, so the `Debug` output of `Fault` and of every type within it
+        // must not change. `tests/it/stored_hashes` pins it.
         let words: Vec<String> = disaster.faults.iter().map(|fault| format!("{fault:?}")).collect();
         let hash = hash(format!("{:016x} {}", self.hash, words.join(" ")).as_bytes());
         let faults = self.faults.iter().chain(&disaster.faults).cloned().collect();

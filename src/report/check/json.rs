@@ -1,12 +1,13 @@
 //! Machine-readable output of `hadr check`: `hadr.check/1` JSON, SARIF 2.1.0 and GitHub workflow
 //! commands.
 
-use hadr_check::{CheckReport, FAMILIES, Finding, Observation, Proof, Severity, SourceSpan};
+use hadr_check::{CheckReport, Finding, Observation, Proof, Severity, SourceSpan};
 use serde_json::{Value, json};
 
 use super::text::{proof_text, severity_id};
 use crate::report::machines;
 use crate::report::machines::{text, uri, value};
+use crate::systems::check_families;
 
 /// Renders `hadr.check/1`. `title` names the checked input.
 pub fn json(report: &CheckReport, title: &str) -> Value {
@@ -89,7 +90,7 @@ fn message(finding: &Finding) -> String {
 
 /// SARIF 2.1.0, for code scanning.
 pub fn sarif(report: &CheckReport) -> Value {
-    let rules: Vec<_> = FAMILIES.iter().flat_map(|family| family.rules).collect();
+    let rules: Vec<_> = check_families().flat_map(|family| family.rules).collect();
     let results = report.findings.iter().map(|finding| {
         let index = rules.iter().position(|rule| rule.id == finding.rule.id);
         let mut result = json!({
@@ -149,7 +150,7 @@ mod tests {
     fn message_includes_reproduction_result() {
         let as_written = Observation { seen: true, what: "not recovered".into(), sets: Vec::new() };
         let finding = Finding {
-            rule: FAMILIES[0].rules[0],
+            rule: hadr_check::FAMILIES[0].rules[0],
             at: None,
             wrote: None,
             consequence: "It ends.".into(),

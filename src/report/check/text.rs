@@ -63,6 +63,14 @@ fn paragraph(finding: &Finding, paint: Paint) -> String {
             Some(wrote) => {
                 text.push_str(&row("setting", &format!("{place}: {wrote}"), Lines::Verbatim));
             }
+            None if finding.instead.contains(" = ") => {
+                text.push_str(&row(
+                    "setting",
+                    &format!("not set; add near {place}"),
+                    Lines::Verbatim,
+                ));
+            }
+            // The fix is not a setting. For example, it moves a process.
             None => text.push_str(&row("near", &place, Lines::Verbatim)),
         }
     }
@@ -159,6 +167,7 @@ fn goal_label(goal: &Goal) -> &'static str {
     match goal.name {
         "writing" => "HDFS writes",
         "election" => "ZooKeeper quorum",
+        "failover" => "automatic failover",
         name => name,
     }
 }
@@ -179,20 +188,28 @@ fn goals(goals: &[Goal], paint: Paint) -> String {
     let Some(widest) = rows.iter().map(|(names, _)| names.chars().count()).max() else {
         return String::new();
     };
-    rows.sort_by(|one, other| one.0.cmp(&other.0));
-    let mut text = format!(
-        "\n{}\n",
-        paint.with(Ink::Strong, "Smallest sets of host failures that stop each function")
-    );
-    let mut before = String::new();
-    for (names, cut) in rows {
-        let mut label = if names == before { "" } else { names.as_str() };
-        let available = WIDTH.saturating_sub(widest + 4).max(40);
-        for line in wrapped(&format!("{}{}", hosts(cut), failure_domains(cut)), available) {
-            text.push_str(&format!("  {label:<widest$}  {line}\n"));
-            label = "";
+    rows.sort_by(|one, other| (one.1.any, &one.0).cmp(&(other.1.any, &other.0)));
+    let (cause, effect) = ("If these hosts fail", "This stops working");
+    let available = WIDTH.saturating_sub(widest.max(effect.len()) + 4).max(40);
+    let causes = Vec::from_iter(rows.iter().map(|(_, cut)| {
+        let mut lines = wrapped(&hosts(cut), available);
+        for remark in failure_domains(cut) {
+            lines.extend(wrapped(&remark, available - 2).iter().map(|line| format!("  {line}")));
         }
-        before = names;
+        lines
+    }));
+    let widths = causes.iter().flatten().map(|line| line.chars().count());
+    let width = widths.fold(cause.len(), usize::max).min(available);
+    let heading = format!("{cause:<width$}    {effect}");
+    let mut text = format!("\n{}\n", paint.with(Ink::Strong, &heading));
+    for ((names, _), causes) in rows.iter().zip(&causes) {
+        let effects = wrapped(names, WIDTH - width - 4);
+        for index in 0..causes.len().max(effects.len()) {
+            let [cause, effect] =
+                [causes, &effects].map(|lines| lines.get(index).map_or("", String::as_str));
+            text.push_str(format!("  {cause:<width$}  {effect}").trim_end());
+            text.push('\n');
+        }
     }
     text
 }
@@ -206,16 +223,11 @@ fn hosts(cut: &Cut) -> String {
 }
 
 /// Describes the racks, sites and domains whose loss alone breaks the goal.
-fn failure_domains(cut: &Cut) -> String {
-    let named = |kind: &str, names: &[String]| match names {
-        [] => String::new(),
-        names => format!("; losing {kind} {} is enough", names.join(" or ")),
-    };
-    if cut.any == 1 {
-        String::new()
-    } else {
-        named("rack", &cut.racks) + &named("site", &cut.sites) + &named("domain", &cut.domains)
-    }
+fn failure_domains(cut: &Cut) -> impl Iterator<Item = String> {
+    [("rack", &cut.racks), ("site", &cut.sites), ("domain", &cut.domains)]
+        .into_iter()
+        .filter(|(_, names)| cut.any != 1 && !names.is_empty())
+        .map(|(kind, names)| format!("(losing {kind} {} is enough)", names.join(" or ")))
 }
 
 fn totals(report: &CheckReport, paint: Paint) -> String {
@@ -272,8 +284,32 @@ mod tests {
     }
 
     #[test]
+    fn lists_smallest_cut_sets_first_with_what_they_stop() {
+        let names = |text: &str| text.split_whitespace().map(str::to_string).collect();
+        let cut = |any, of| Cut {
+            any,
+            of: names(of),
+            racks: names("a"),
+            sites: Vec::new(),
+            domains: Vec::new(),
+        };
+        let goal = |name, cuts| Goal { name, of: None, cuts };
+        let all = [
+            goal("writing", vec![cut(2, "jn1 jn2 jn3")]),
+            goal("failover", vec![cut(1, "nn1 nn2"), cut(2, "jn1 jn2 jn3")]),
+        ];
+        let expected = "
+If these hosts fail            This stops working
+  nn1 or nn2                   automatic failover
+  any 2 of jn1, jn2, jn3       HDFS writes, automatic failover
+    (losing rack a is enough)
+";
+        assert_eq!(goals(&all, Paint { colour: false }), expected);
+    }
+
+    #[test]
     fn every_heading_fits_on_one_line() {
-        for rule in hadr_check::FAMILIES.iter().flat_map(|family| family.rules) {
+        for rule in crate::systems::check_families().flat_map(|family| family.rules) {
             let heading = format!("{} ({})", rule.title, rule.id);
             assert!(INDENT + heading.len() <= WIDTH, "{heading}");
         }

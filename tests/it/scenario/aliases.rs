@@ -2,8 +2,11 @@
 
 use hadr_core::model::Registry;
 use hadr_import as import;
+use hadr_scenario::aliases::ALIASES;
 use hadr_scenario::assumptions::prices::{PRICES, Prices};
+use hadr_scenario::definition::format::KINDS;
 use hadr_scenario::definition::schema::schema;
+use hadr_scenario::reader::bounds::MEASURES;
 use hadr_scenario::syntax::overlay::overlay;
 use hadr_scenario::{Diagnostic, Document, Scenario, Vocabulary, load, serialize};
 use serde_json::{Value, json};
@@ -203,4 +206,22 @@ fn schema_marks_old_names_as_deprecated() {
     assert!(valid.contains(&json!("silence")) && valid.contains(&json!("isolate")));
     assert_eq!(kind["anyOf"][1]["const"], "silence");
     assert_eq!(kind["anyOf"][1]["deprecated"], true);
+}
+
+#[test]
+fn old_names_are_registered_and_new_names_hide_nothing() {
+    let vocabulary = Vocabulary::of(&Registry::builtin());
+    let keys = vocabulary.sections.iter().flat_map(|section| section.keys);
+    let profiles = vocabulary.sections.iter().flat_map(|section| section.profiles);
+    for (topic, names) in [
+        ("faults", KINDS.to_vec()),
+        ("measures", MEASURES.iter().map(|measure| measure.0).collect()),
+        ("commands", vocabulary.commands.iter().map(|command| command.name).collect()),
+        ("keys", keys.map(|key| key.name()).collect()),
+        ("profiles", profiles.map(|profile| profile.0).collect()),
+    ] {
+        for alias in ALIASES.iter().filter(|alias| alias.topic == topic) {
+            assert!(names.contains(&alias.old) && !names.contains(&alias.new), "{alias:?}");
+        }
+    }
 }

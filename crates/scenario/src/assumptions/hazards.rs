@@ -26,6 +26,7 @@ struct File {
 }
 
 /// A failure mode that applies to every host, rack, site or domain.
+// Shard files store a hash of the `Debug` output, which `tests/it/stored_hashes` pins.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Hazard {

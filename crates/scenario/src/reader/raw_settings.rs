@@ -42,8 +42,7 @@ pub struct RawSetting {
     /// The value after variable substitution.
     pub value: String,
     /// Canonical names of the hosts in the value, from the hosts table.
-    #[doc(hidden)]
-    pub aliases: BTreeMap<String, String>,
+    aliases: BTreeMap<String, String>,
     /// The location of the name.
     pub at: SourceSpan,
     /// False if another definition overrides this one.
@@ -51,6 +50,26 @@ pub struct RawSetting {
 }
 
 impl RawSetting {
+    /// A setting that is in effect for all processes and whose canonical key is `name`.
+    pub fn new(name: &str, value: String, at: SourceSpan) -> RawSetting {
+        RawSetting {
+            name: name.to_string(),
+            key: name.to_string(),
+            family: None,
+            only: None,
+            value,
+            aliases: BTreeMap::new(),
+            at,
+            counts: true,
+        }
+    }
+
+    /// Sets the canonical names that [`RawSetting::host`] returns, keyed by the name as written.
+    #[must_use]
+    pub fn with_host_aliases(self, aliases: BTreeMap<String, String>) -> RawSetting {
+        RawSetting { aliases, ..self }
+    }
+
     /// The canonical name of a host that appears in the value.
     pub fn host<'a>(&'a self, written: &'a str) -> &'a str {
         self.aliases.get(written).map_or(written, String::as_str)
@@ -80,17 +99,7 @@ pub(crate) fn collect_settings(
     let mut settings = Vec::new();
     let mut add = |name: &str, key: String, value: String, place: SourcePos, only| {
         let at = sources.source_span(place, name.chars().count());
-        let (name, aliases) = (name.to_string(), BTreeMap::new());
-        settings.push(RawSetting {
-            name,
-            key,
-            family: None,
-            only,
-            value,
-            aliases,
-            at,
-            counts: true,
-        });
+        settings.push(RawSetting { key, only, ..RawSetting::new(name, value, at) });
     };
     let tables = |name: &str| root.get(name).and_then(Node::table).into_iter().flatten();
     let overrides = tables("override").map(|table| (table, Some(table.0.clone())));

@@ -254,23 +254,7 @@ pub fn nearest<'a>(name: &str, known: &[&'a str]) -> Option<&'a str> {
 
 /// Returns the edit distance in characters, counting an adjacent transposition as one edit.
 pub fn distance(first: &str, second: &str) -> usize {
-    let (first, second): (Vec<char>, Vec<char>) =
-        (first.chars().collect(), second.chars().collect());
-    let mut before: Vec<usize> = Vec::new();
-    let mut above: Vec<usize> = (0..=second.len()).collect();
-    for i in 1..=first.len() {
-        let mut row = vec![i];
-        for j in 1..=second.len() {
-            let differs = usize::from(first[i - 1] != second[j - 1]);
-            let mut least = (above[j - 1] + differs).min(above[j] + 1).min(row[j - 1] + 1);
-            if i > 1 && j > 1 && first[i - 1] == second[j - 2] && first[i - 2] == second[j - 1] {
-                least = least.min(before[j - 2] + 1);
-            }
-            row.push(least);
-        }
-        before = std::mem::replace(&mut above, row);
-    }
-    above[second.len()]
+    strsim::osa_distance(first, second)
 }
 
 #[cfg(test)]
@@ -284,6 +268,8 @@ mod tests {
         assert_eq!(nearest("database", &known), None);
         assert_eq!(nearest("hfds", &["core", "hdfs"]), Some("hdfs"));
         assert_eq!((distance("kitten", "sitting"), distance("abc", "acb")), (3, 1));
+        // A transposed pair is not edited again, and a multi-byte character counts once.
+        assert_eq!((distance("ca", "abc"), distance("", "é")), (3, 1));
     }
 
     #[test]

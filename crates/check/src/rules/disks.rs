@@ -1,0 +1,388 @@
+//! Rules for the durability of acknowledged writes after a power failure or reboot.
+//!
+//! Based on ZooKeeper's `FileTxnLog.commit` and `FileTxnSnapLog`, and Hadoop's `JournalNode` and
+//! `NNStorageRetentionManager`.
+
+use std::collections::BTreeSet;
+
+use hadr_core::engine::time::SimDuration;
+use hadr_hdfs::namenode_roles::directories;
+use hadr_scenario::RawSetting;
+
+use crate::analysis::ensemble::groups;
+use crate::analysis::failover::can_fail_over;
+use crate::design::{Design, Nameservice, Origin};
+use crate::family::Family;
+use crate::finding::{Finding, Rule, Severity};
+use crate::reproduction::{Reproduction, Symptom, Workload, fault, hadoop, zookeeper};
+
+const NO_SYNC: Rule = Rule {
+    id: "disks/zookeeper-without-sync",
+    severity: Severity::Lethal,
+    title: "ZooKeeper acknowledges writes without fsync",
+    because: "with forceSync=no, a transaction is acknowledged while it is only in the page cache",
+};
+const TRUST_EMPTY: Rule = Rule {
+    id: "disks/zookeeper-trusts-empty",
+    severity: Severity::Warning,
+    title: "ZooKeeper starts even if its snapshots are missing",
+    because: "snapshot.trust.empty is meant for a single upgrade; if it stays on, a server with a \
+              transaction log but no snapshot starts and votes",
+};
+const TEMPORARY: Rule = Rule {
+    id: "disks/temporary-directory",
+    severity: Severity::Warning,
+    title: "persistent data is stored in a temporary directory",
+    because: "a reboot or clean-up job can empty /tmp and in-memory file systems; Hadoop's \
+              default directories are under /tmp",
+};
+const DIRECTORY: Rule = Rule {
+    id: "disks/shared-directory",
+    severity: Severity::Warning,
+    title: "shared edits use a directory instead of JournalNodes",
+    because: "Hadoop does not check that the path is the same mount on every NameNode host, and \
+              the NFS server is another component that can fail",
+};
+const ONE_REPLICA: Rule = Rule {
+    id: "disks/one-replica",
+    severity: Severity::Warning,
+    title: "the HDFS replication factor is 1",
+    because: "each block is stored on one disk of one DataNode and cannot be re-replicated if \
+              that disk fails",
+};
+const FEW_EDITS: Rule = Rule {
+    id: "disks/few-edits-kept",
+    severity: Severity::Warning,
+    title: "edits may be purged before a third NameNode reads them",
+    because: "a checkpoint keeps only dfs.namenode.num.extra.edits.retained older edits; a \
+              NameNode that was down finds a gap in the log and exits",
+};
+pub(super) const FEW_DIRECTORIES: Rule = Rule {
+    id: "disks/too-few-directories",
+    severity: Severity::Lethal,
+    title: "there are fewer edits directories than the minimum",
+    because: "the shared journal and required directories do not count towards \
+              dfs.namenode.edits.dir.minimum (NameNodeResourcePolicy)",
+};
+pub(super) const NO_QUEUE: Rule = Rule {
+    id: "disks/no-queue-for-journals",
+    severity: Severity::Warning,
+    title: "the JournalNode queue limit is effectively zero",
+    because: "the limit is converted to bytes in a 32-bit integer, so 2,048 to 4,096 MiB overflow \
+              to 0 or less (IPCLoggerChannel)",
+};
+
+pub(super) const FAMILY: Family = Family {
+    name: "disks",
+    about: "durability of acknowledged writes after a power failure or reboot",
+    rules: &[
+        &NO_SYNC,
+        &TRUST_EMPTY,
+        &TEMPORARY,
+        &DIRECTORY,
+        &ONE_REPLICA,
+        &FEW_EDITS,
+        &FEW_DIRECTORIES,
+        &NO_QUEUE,
+    ],
+    find,
+};
+
+const JOURNAL_DIR: &str = "dfs.journalnode.edits.dir";
+const NAME_DIR: &str = "dfs.namenode.name.dir";
+const RETAINED: &str = "dfs.namenode.num.extra.edits.retained";
+const TRUST: &str = "snapshot.trust.empty";
+/// Hadoop's default is 1,000,000.
+const RETAINED_MIN: u64 = 10_000;
+
+fn find(design: &Design<'_>) -> Vec<Finding> {
+    let mut found = Vec::new();
+    found.extend(no_sync(design));
+    found.extend(trust_empty(design));
+    if design.origin == Origin::Upstream {
+        found.extend(temporary(design));
+        found.extend(shared_directory(design));
+        found.extend(one_replica(design));
+    }
+    for rule in [few_edits, few_directories, no_queue] {
+        found.extend(design.nameservices().iter().filter_map(|service| rule(design, service)));
+    }
+    found
+}
+
+fn no_sync(design: &Design<'_>) -> Option<Finding> {
+    let server = design.of_role("zookeeper").next()?;
+    let effective = design.effective_value(server, "forceSync");
+    if effective.text != "no" {
+        return None;
+    }
+    let lost = [fault("power-loss", "zookeeper", "10s", "20s")];
+    let description = "all ZooKeeper servers lose power";
+    let repro = Reproduction::new(description, Workload::Ensemble, &lost, Symptom::Forgotten);
+    let finding = Finding::about(&NO_SYNC, design.source_of(&effective)).explain(
+        "If a majority of servers lose power at once, the latest acknowledged writes are lost, \
+         including locks, failover breadcrumbs and application data.",
+        "forceSync = yes\n(Also put dataLogDir on a dedicated disk. Move the existing transaction \
+         logs there first.)",
+    );
+    Some(finding.with_reproduction(repro.with_fix(vec![zookeeper("forceSync", "yes")])))
+}
+
+fn trust_empty(design: &Design<'_>) -> Option<Finding> {
+    let is_on =
+        |setting: &&RawSetting| setting.counts && setting.value.eq_ignore_ascii_case("true");
+    let mut setting = design.said.iter().filter(is_on);
+    let setting = setting.find(|setting| setting.name == TRUST)?;
+    let finding = Finding::about(&TRUST_EMPTY, Some(setting)).explain(
+        "A server that loses its snapshots restarts with incomplete data and still votes. If a \
+         second server is lost, the incomplete data becomes the ensemble's state.",
+        format!(
+            "{} = false\n(Change this after every server has written a snapshot.)",
+            setting.name
+        ),
+    );
+    Some(Finding { drill: snapshots_lost(design), ..finding })
+}
+
+/// Logs are not purged in this run, so the server first syncs from a snapshot to get a log without
+/// its beginning.
+fn snapshots_lost(design: &Design<'_>) -> Option<Reproduction> {
+    let [(None, servers)] = &design.groups("zookeeper")[..] else { return None };
+    // The other servers must keep a quorum without it.
+    let server = servers.get(2).filter(|_| groups(design).is_empty())?;
+    if design.effective_value(server, TRUST).text != "true" {
+        return None;
+    }
+    let name = &server.name;
+    let snapshots = format!(
+        "{{kind=\"disk-wipe\",target=\"{name}\",files=\"snapshot\",at=\"60s\",for=\"10s\"}}"
+    );
+    let faults = [fault("disk-wipe", name, "10s", "10s"), snapshots];
+    let description = format!("{name} gets a new disk, catches up, and later loses its snapshots");
+    let repro = Reproduction::new(&description, Workload::Ensemble, &faults, Symptom::Diverged);
+    Some(repro.with_fix(vec![zookeeper(TRUST, "false")]))
+}
+
+fn no_queue(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding> {
+    let effective =
+        design.effective_value(service.namenodes[0], "dfs.qjournal.queued-edits.limit.mb");
+    let bytes = effective.text.parse::<i32>().ok()?.wrapping_mul(1 << 20);
+    if 0 < bytes || service.filer.is_some() {
+        return None;
+    }
+    let finding = Finding::about(&NO_QUEUE, design.source_of(&effective)).explain(
+        "A JournalNode that falls briefly behind the quorum receives no edits until the next log \
+         roll. The quorum soon has no redundancy, and writes depend on every remaining \
+         JournalNode.",
+        format!("{} = 10", design.name_of(&effective)),
+    );
+    // Pause each in turn, since any of them may already be out of sync.
+    let turns = service.journals.iter().zip((10..).step_by(10));
+    let faults = Vec::from_iter(
+        turns.map(|(placed, at)| fault("pause", &placed.name, &format!("{at}s"), "3s")),
+    );
+    let description = "each JournalNode in turn pauses for 3 s";
+    let symptom = Symptom::Silence(SimDuration::from_secs(2));
+    let repro = Reproduction::new(description, Workload::Writers(service.name), &faults, symptom);
+    let repro = repro.with_fix(vec![hadoop(&effective.name, "10")]);
+    let is_reproducible = 2 < service.journals.len() && can_fail_over(design, service);
+    Some(Finding { drill: is_reproducible.then_some(repro), ..finding })
+}
+
+fn few_directories(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding> {
+    let effective = |key: &str| design.effective_value(service.namenodes[0], key);
+    let [edits, required, minimum] = ["", ".required", ".minimum"]
+        .map(|rest| effective(&format!("dfs.namenode.edits.dir{rest}")));
+    let edits = edits.text.replacen(&format!("${{{NAME_DIR}}}"), &effective(NAME_DIR).text, 1);
+    let required = BTreeSet::from_iter(directories(&required.text));
+    // The shared journal is always required, even if it is also listed as an edits directory.
+    let is_optional = |one: &&str| !required.contains(one) && !one.starts_with("qjournal://");
+    let optional = directories(&edits).into_iter().filter(is_optional).count();
+    let is_unknown = edits.split(',').any(|one| one.contains("${") && !one.contains('/'));
+    if is_unknown || !(1..minimum.text.parse().ok()?).contains(&optional) {
+        return None;
+    }
+    let finding = Finding::about(&FEW_DIRECTORIES, design.source_of(&minimum)).explain(
+        format!(
+            "The number of directories that count towards the minimum is only {optional}, so any \
+             NameNode that becomes active exits."
+        ),
+        format!("{} = 1", design.name_of(&minimum)),
+    );
+    let repro = Reproduction::new(
+        "all daemons start",
+        Workload::Writers(service.name),
+        &[],
+        Symptom::Outage,
+    );
+    let repro = repro.with_fix(vec![hadoop(&minimum.name, "1")]);
+    Some(Finding { drill: can_fail_over(design, service).then_some(repro), ..finding })
+}
+
+fn is_temporary(path: &str) -> bool {
+    let path = path.trim().trim_start_matches("file://").trim_start_matches("file:");
+    let below = ["/tmp", "/dev/shm", "/run", "/var/run"].map(|root| path.strip_prefix(root));
+    !path.starts_with("/run/media/")
+        && below.into_iter().flatten().any(|rest| rest.is_empty() || rest.starts_with('/'))
+}
+
+/// Reports JournalNode, NameNode and ZooKeeper directories that a reboot may empty.
+fn temporary(design: &Design<'_>) -> Vec<Finding> {
+    let mut found = Vec::new();
+    let services = design.namespaces();
+    // A variable that is still unexpanded was not set, so use its default.
+    let tmp =
+        design.first_of(&["hadoop.tmp.dir"]).map_or("/tmp/hadoop-${user.name}", |tmp| &tmp.value);
+    let resolved = |path: &str| path.replace("${hadoop.tmp.dir}", tmp);
+    let lost = |text: &str| text.split(',').all(|path| is_temporary(&resolved(path)));
+    let written = |key: &str| design.all_of(key).find(|setting| lost(&setting.value));
+    let consequence = |subject: &str| {
+        format!(
+            "{subject} that reboots may lose its data, and a power failure affects all of them at \
+             once. Stop them one at a time and move the data to a persistent directory."
+        )
+    };
+    let about = |setting: &RawSetting, subject: &str, suggested_path: &str| {
+        let fix = format!("{} = {suggested_path}", setting.name);
+        Finding::about(&TEMPORARY, Some(setting)).explain(consequence(subject), fix)
+    };
+    let directory = |key: &str, default: &str, (subject, suggested_path): (&str, &str)| {
+        if let Some(setting) = written(key) {
+            return Some(about(setting, subject, suggested_path));
+        }
+        // These are separate keys, not suffixed forms of the directory key.
+        let sets_directory =
+            |setting: &RawSetting| !matches!(&setting.key[key.len()..], ".restore" | ".perm");
+        if design.all_of(key).any(sets_directory) || !lost(default) {
+            return None;
+        }
+        let anchors = ["dfs.namenode.shared.edits.dir", "hadoop.tmp.dir", "fs.defaultFS"];
+        let reason = format!(
+            "{key} is not set and defaults to {}. {}",
+            resolved(default),
+            consequence(subject)
+        );
+        Some(
+            Finding::missing(&TEMPORARY, design.first_of(&anchors))
+                .explain(reason, format!("{key} = {suggested_path}")),
+        )
+    };
+    let on_journals = |nameservice: &&Nameservice<'_>| {
+        nameservice.filer.is_none() && !nameservice.journals.is_empty()
+    };
+    if let Some(service) = services.iter().find(on_journals) {
+        let default = "/tmp/hadoop/dfs/journalnode";
+        let finding = directory(JOURNAL_DIR, default, ("A JournalNode", "/data/journal"));
+        let wiped = [fault("disk-wipe", "journalnode", "10s", "30s")];
+        let description = "all JournalNodes reboot with empty data directories";
+        let repro = Reproduction::new(
+            description,
+            Workload::Writers(service.name),
+            &wiped,
+            Symptom::Outage,
+        );
+        found.extend(finding.map(|finding| finding.with_reproduction(repro)));
+    }
+    if let Some(service) = services.first() {
+        let default = "${hadoop.tmp.dir}/dfs/name";
+        let finding = directory(NAME_DIR, default, ("A NameNode", "/data/1/nn,/data/2/nn"));
+        let wiped = [fault("disk-wipe", "namenode", "10s", "30s")];
+        let description = "all NameNodes reboot with empty data directories";
+        let repro = Reproduction::new(
+            description,
+            Workload::Writers(service.name),
+            &wiped,
+            Symptom::Outage,
+        );
+        // No reproduction for a single NameNode, which finds its image elsewhere in the model.
+        let alone = service.namenodes.len() == 1;
+        found.extend(
+            finding.map(|finding| if alone { finding } else { finding.with_reproduction(repro) }),
+        );
+    }
+    if let Some(setting) = written("dataDir").or_else(|| written("dataLogDir")) {
+        let lost = [fault("disk-wipe", "zookeeper", "10s", "20s")];
+        let description = "all ZooKeeper servers reboot with empty data directories";
+        let repro = Reproduction::new(description, Workload::Ensemble, &lost, Symptom::Forgotten);
+        let finding = about(setting, "A ZooKeeper server", "/var/lib/zookeeper");
+        found.push(finding.with_reproduction(repro));
+    }
+    found
+}
+
+/// A `file:` path may be a shared mount or a separate local directory on each host.
+fn shared_directory(design: &Design<'_>) -> Option<Finding> {
+    let mut setting = design.all_of("dfs.namenode.shared.edits.dir");
+    let setting = setting
+        .find(|setting| !setting.value.contains("://") || setting.value.starts_with("file:"))?;
+    let finding = Finding::about(&DIRECTORY, Some(setting)).explain(
+        "hadr assumes that this is a shared mount. If it is a local directory on each host, the \
+         standby never receives edits, and a failover loses all changes since its last bootstrap. \
+         When moving to JournalNodes, run `hdfs namenode -initializeSharedEdits` before starting \
+         the NameNodes.",
+        format!("{} = qjournal://jn1:8485;jn2:8485;jn3:8485/ns", setting.name),
+    );
+    let services = design.namespaces();
+    let Some((service, filer)) =
+        services.iter().find_map(|nameservice| Some((nameservice.name, nameservice.filer?)))
+    else {
+        return Some(finding);
+    };
+    let lost = [fault("power-loss", &filer.name, "10s", "never")];
+    let description = "the NFS server loses power";
+    // Not `Outage`, because a retried call that finds its own unsynced edit succeeds.
+    let symptom = Symptom::Trouble(SimDuration::from_secs(280));
+    Some(finding.with_reproduction(Reproduction::new(
+        description,
+        Workload::Writers(service),
+        &lost,
+        symptom,
+    )))
+}
+
+fn one_replica(design: &Design<'_>) -> Option<Finding> {
+    const KEY: &str = "dfs.replication";
+    let setting = design.all_of(KEY).find(|setting| setting.key == KEY && setting.value == "1")?;
+    let finding = Finding::about(&ONE_REPLICA, Some(setting)).explain(
+        "Any DataNode disk failure loses files. NameNode HA does not protect against this.",
+        "dfs.replication = 3",
+    );
+    let Some(files) =
+        design.namespaces().first().map(|nameservice| Workload::Files(nameservice.name))
+    else {
+        return Some(finding);
+    };
+    let wiped = [fault("disk-wipe", "busiest-datanode", "10s", "10s")];
+    let mut repro = Reproduction::new("a DataNode loses its disk", files, &wiped, Symptom::Lost);
+    if design.of_role("datanode").next().is_none() {
+        // The imported files do not list DataNodes.
+        repro = repro.set("topology.roles.datanode=4".to_string());
+    }
+    Some(finding.with_reproduction(repro.with_fix(vec![hadoop("dfs.replication", "3")])))
+}
+
+fn few_edits(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding> {
+    let effective = design.effective_value(service.namenodes[0], RETAINED);
+    let retained: u64 = effective.text.parse().ok()?;
+    let all = [&service.namenodes[..], &service.observers].concat();
+    if RETAINED_MIN <= retained || all.len() < 3 || service.filer.is_some() {
+        return None;
+    }
+    let finding = Finding::about(&FEW_EDITS, design.source_of(&effective)).explain(
+        format!(
+            "A NameNode that misses more than {retained} edits while it is down cannot restart \
+             until an operator runs `hdfs namenode -bootstrapStandby`."
+        ),
+        format!("{RETAINED} = 1000000"),
+    );
+    let last = &all.last()?.name;
+    let down = [fault("kill", last, "10s", "600s")];
+    let description = format!("{last} is down for 10 minutes while checkpoints run frequently");
+    let repro =
+        Reproduction::new(&description, Workload::Writers(service.name), &down, Symptom::Exit);
+    let repro = repro
+        .set("run.horizon=\"20m\"".to_string())
+        .set(hadoop("dfs.namenode.checkpoint.period", "60"))
+        .set(hadoop("dfs.namenode.checkpoint.check.period", "10"));
+    Some(finding.with_reproduction(repro.with_fix(vec![hadoop(&effective.name, "1000000")])))
+}

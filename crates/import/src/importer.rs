@@ -1,0 +1,154 @@
+//! Importers, and the draft scenario to which each adds its processes and settings.
+
+use hadr_scenario::syntax::diagnostic::{Diagnostic, SourcePos, Sources, SpannedError};
+use hadr_scenario::syntax::source::{FILE_BYTES_MAX, FileReader, read_text};
+use hadr_scenario::vocabulary::Vocabulary;
+
+use crate::cluster::{Cluster, ImportedProcess};
+use crate::hosts::HostTable;
+use crate::inputs::{FileFlag, Inputs};
+use crate::options::{Line, lines};
+use crate::resources::Resources;
+
+/// Reads the configuration files of a system.
+#[derive(Clone, Copy, Debug)]
+pub struct Importer {
+    /// The kinds of file that it reads.
+    pub flags: &'static [FileFlag],
+    pub(crate) read: fn(&mut Draft<'_>) -> Result<(), Diagnostic>,
+}
+
+impl Importer {
+    /// Defines an importer. `read` is called if a file is given for any of `flags`.
+    pub const fn new(
+        flags: &'static [FileFlag],
+        read: fn(&mut Draft<'_>) -> Result<(), Diagnostic>,
+    ) -> Importer {
+        Importer { flags, read }
+    }
+}
+
+/// The contents of a configuration file.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct SourceFile {
+    /// The [`SourcePos::source`] of positions in this file.
+    pub source: usize,
+    pub text: String,
+}
+
+impl SourceFile {
+    /// The trimmed lines and their positions, without empty lines and comment lines.
+    pub fn lines<'a>(&'a self, comment_chars: &'a [char]) -> Vec<(&'a str, SourcePos)> {
+        lines(self.source, &self.text, comment_chars)
+    }
+}
+
+/// A scenario being imported. All importers share it, so their processes can share hosts.
+pub struct Draft<'a> {
+    pub(crate) inputs: &'a Inputs,
+    pub(crate) reader: &'a dyn FileReader,
+    pub(crate) vocabulary: &'a Vocabulary,
+    pub(crate) sources: Sources,
+    pub(crate) notes: Vec<(SourcePos, String)>,
+    pub(crate) cluster: Cluster,
+    /// Empty until [`Draft::read_hosts`] is called.
+    pub(crate) table: HostTable,
+    unread_hosts: Option<&'a str>,
+    /// The XML properties of Hadoop and of Hive.
+    pub(crate) properties: [Resources; 2],
+    /// All other settings, by key family.
+    pub(crate) settings: Vec<(&'static str, Vec<Line>)>,
+}
+
+impl<'a> Draft<'a> {
+    pub(crate) fn new(
+        inputs: &'a Inputs,
+        reader: &'a dyn FileReader,
+        vocabulary: &'a Vocabulary,
+    ) -> Draft<'a> {
+        Draft {
+            inputs,
+            reader,
+            vocabulary,
+            sources: Sources::default(),
+            notes: Vec::new(),
+            cluster: Cluster::default(),
+            table: HostTable::default(),
+            unread_hosts: inputs.hosts.as_deref(),
+            properties: Default::default(),
+            settings: Vec::new(),
+        }
+    }
+
+    /// Reads the files given for `flag`, in order.
+    ///
+    /// # Errors
+    /// A file cannot be read, is too large or is not text.
+    pub fn read_files(&mut self, flag: &FileFlag) -> Result<Vec<SourceFile>, Diagnostic> {
+        self.inputs.paths(flag).into_iter().map(|path| self.read_file(path)).collect()
+    }
+
+    /// Places a process on `host`, which may be an alias from the hosts file.
+    ///
+    /// # Errors
+    /// The host name or the hosts file is invalid.
+    pub fn add_process(
+        &mut self,
+        role: &'static str,
+        host: &str,
+        at: SourcePos,
+    ) -> Result<(), Diagnostic> {
+        self.read_hosts()?;
+        let host = self.table.host(host, at).map_err(|error| self.diagnostic(error))?;
+        self.cluster.run(&host, ImportedProcess::new(role));
+        Ok(())
+    }
+
+    /// Adds a setting, which is later validated against the registered keys of `family`. An unknown
+    /// key is reported as unused. Check rules see the setting in either case.
+    pub fn add_setting(&mut self, family: &'static str, key: &str, value: &str, at: SourcePos) {
+        let line = Line::new(key, value, at);
+        match self.settings.iter_mut().rfind(|(known, _)| *known == family) {
+            Some((_, lines)) => lines.push(line),
+            None => self.settings.push((family, vec![line])),
+        }
+    }
+
+    /// Adds clients for each service that needs `role`.
+    pub fn add_workload(&mut self, role: &'static str) {
+        self.cluster.workload_roles.insert(role);
+    }
+
+    /// Reports an assumption to the user.
+    pub fn note(&mut self, at: SourcePos, note: &str) {
+        self.notes.push((at, note.to_string()));
+    }
+
+    /// Resolves the position of an error to its file, line and column.
+    pub fn diagnostic(&self, error: SpannedError) -> Diagnostic {
+        match error.place == SourcePos::default() && self.sources.is_empty() {
+            true => Diagnostic::of_file("import", error.claim),
+            false => self.sources.diagnostic(error),
+        }
+    }
+
+    /// Reads the hosts file on the first call. It is not read first, because notes without a
+    /// position are attributed to the first file.
+    pub(crate) fn read_hosts(&mut self) -> Result<(), Diagnostic> {
+        if let Some(path) = self.unread_hosts.take() {
+            let SourceFile { source, text } = self.read_file(path)?;
+            self.table = HostTable::read(source, &text).map_err(|error| self.diagnostic(error))?;
+        }
+        Ok(())
+    }
+
+    fn read_file(&mut self, path: &str) -> Result<SourceFile, Diagnostic> {
+        let text = read_text(path, self.reader, FILE_BYTES_MAX)?;
+        let source = self.sources.add(path, &text);
+        if text.trim().is_empty() {
+            self.note(SourcePos { source, offset: 0 }, "this file is empty");
+        }
+        Ok(SourceFile { source, text })
+    }
+}
