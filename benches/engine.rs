@@ -8,7 +8,7 @@
     clippy::float_arithmetic,
     clippy::cast_possible_truncation,
     clippy::cast_precision_loss,
-    reason = "a bench reads a clock, and prints"
+    reason = "benchmarks read the clock and print results"
 )]
 
 #[path = "parts/cases.rs"]

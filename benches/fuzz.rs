@@ -4,7 +4,7 @@
     clippy::disallowed_types,
     clippy::float_arithmetic,
     clippy::cast_precision_loss,
-    reason = "a bench reads a clock, and prints"
+    reason = "benchmarks read the clock and print results"
 )]
 
 use std::num::NonZeroUsize;
@@ -18,7 +18,7 @@ use hadr_core::model::Registry;
 use hadr_runner::Session;
 use hadr_scenario::Vocabulary;
 
-#[expect(dead_code, reason = "scenarios are read here, and run in another way")]
+#[expect(dead_code, reason = "this benchmark uses only the scenario loader")]
 #[path = "parts/cases.rs"]
 mod cases;
 
@@ -32,7 +32,7 @@ fn bench_shrinking(name: &str, bug: &str, registry: &Arc<Registry>) {
         Session::warm(scenario, registry.clone(), seed).ok()
     };
     let bugs = format!("'{bug}'");
-    let buggy = |seed| warm(&bugs, &[], seed).expect("a committed scenario");
+    let buggy = |seed| warm(&bugs, &[], seed).expect("the built-in scenario is valid");
     let fault_space = buggy(0).scenario().fault_space(&Vocabulary::of(registry));
     let pool = Pool::of(NonZeroUsize::new(1));
     let (fault_space, runs, guided, first) = (&fault_space, RUNS, true, true);
@@ -47,7 +47,7 @@ fn bench_shrinking(name: &str, bug: &str, registry: &Arc<Registry>) {
         first,
     };
     let mut findings = (0..).flat_map(|root| search(root).run(&pool).expect("no run panics").found);
-    let found = findings.find(|found| found.plan.len() == 4).expect("roots have no end");
+    let found = findings.find(|found| found.plan.len() == 4).expect("base seeds are unbounded");
     let buggy = |sets: &[String]| warm(&bugs, sets, found.seed);
     let correct = |sets: &[String]| warm("", sets, found.seed);
     let (bench, correct) = (CaseRunner::new(&buggy), CaseRunner::new(&correct));
@@ -69,7 +69,7 @@ fn main() {
         let fault_space = scenario.fault_space(&vocabulary);
         let warm = |seed| {
             let session = Session::warm(scenario.clone(), registry.clone(), seed);
-            session.expect("a committed scenario")
+            session.expect("the built-in scenario is valid")
         };
         let (root, runs, guided, first) = (0, RUNS, true, false);
         let search = Search {

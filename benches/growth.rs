@@ -7,7 +7,7 @@
     clippy::disallowed_types,
     clippy::float_arithmetic,
     clippy::cast_precision_loss,
-    reason = "a bench reads a clock, prints and draws"
+    reason = "benchmarks read the clock, print results and draw plots"
 )]
 
 #[path = "parts/cases.rs"]

@@ -10,7 +10,7 @@
     clippy::disallowed_methods,
     clippy::float_arithmetic,
     clippy::cast_precision_loss,
-    reason = "a bench reads a clock, and prints"
+    reason = "benchmarks read the clock and print results"
 )]
 
 use std::sync::Arc;
@@ -49,7 +49,7 @@ fn full_run_ms(scenario: &Arc<Scenario>, registry: &Arc<Registry>) -> f64 {
     let start = Instant::now();
     for seed in 0..RUNS {
         let session = Session::open(scenario.clone(), registry.clone(), seed, Watch::default());
-        std::hint::black_box(session.expect("it can be built").finish());
+        std::hint::black_box(session.expect("the scenario is valid").finish());
     }
     start.elapsed().as_nanos() as f64 / 1e6 / RUNS as f64
 }
@@ -57,7 +57,7 @@ fn full_run_ms(scenario: &Arc<Scenario>, registry: &Arc<Registry>) -> f64 {
 /// Median microseconds to clone the world of a healthy cluster.
 fn fork(scenario: &Arc<Scenario>, registry: &Arc<Registry>) -> f64 {
     let session = Session::open(scenario.clone(), registry.clone(), 0, Watch::default());
-    let mut session = session.expect("it can be built");
+    let mut session = session.expect("the scenario is valid");
     session.advance(SimTime::START + SimDuration::from_secs(60));
     let clone = |_| {
         let start = Instant::now();
@@ -83,7 +83,7 @@ fn main() {
     let open = |name, watch| {
         let scenario = cases::scenario(name, &[], &registry);
         let session = Session::open(scenario, registry.clone(), 0, watch);
-        session.expect("it can be built")
+        session.expect("the scenario is valid")
     };
     let killed = cases::scenario("nn-process-kill", &[], &registry);
     println!("a whole run {:.1} ms", full_run_ms(&killed, &registry));
@@ -99,7 +99,7 @@ fn main() {
     let writers = cases::scenario("nn-process-kill", &[writers], &registry);
     measure("nn-process-kill, without readers", 600, || {
         let session = Session::open(writers.clone(), registry.clone(), 0, Watch::default());
-        session.expect("it can be built")
+        session.expect("the scenario is valid")
     });
     // Events should cost the same, however many requests wait for a silent host.
     for rate in [20, 200, 1_000] {
@@ -118,7 +118,7 @@ fn main() {
     let stack = cases::scenario("../architectures/full-stack", &[idle_workload], &registry);
     measure("the full stack at rest", 3_600, || {
         let session = Session::open(stack.clone(), registry.clone(), 0, Watch::default());
-        session.expect("it can be built")
+        session.expect("the scenario is valid")
     });
     for (name, seconds) in [
         ("data/five-thousand", 480),

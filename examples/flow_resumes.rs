@@ -45,26 +45,27 @@ pub(crate) fn run() -> Vec<(SimTime, &'static str)> {
     let mut world = World::new(7, LinkClasses::default());
     let site = world.add_site("lab");
     let rack = world.add_rack("r1", site);
-    let [here, there] = ["h1", "h2"].map(|name| world.add_host(name, rack, HostOptions::default()));
+    let [sender_host, receiver_host] =
+        ["h1", "h2"].map(|name| world.add_host(name, rack, HostOptions::default()));
     let options = ProcessOptions::default();
-    let receiver = world.add_process("receiver", there, options, Box::new(Sender(None)));
-    world.add_process("sender", here, options, Box::new(Sender(Some(receiver))));
+    let receiver = world.add_process("receiver", receiver_host, options, Box::new(Sender(None)));
+    world.add_process("sender", sender_host, options, Box::new(Sender(Some(receiver))));
     let at = |s| SimTime::START + SimDuration::from_secs(s);
     world.advance(at(5));
-    let cut = world.partition(&[here], &[there], true);
+    let partition = world.partition(&[sender_host], &[receiver_host], true);
     world.advance(at(12));
-    world.heal(cut);
+    world.heal(partition);
     world.advance(at(60));
-    let words = ["done", "stalled", "resumed", "failed"];
-    let told = |code| usize::try_from(code).ok().and_then(|code| words.get(code)).copied();
-    let notes: Vec<_> = world.drain_history().collect();
-    let notes = notes.iter();
-    notes.map(|stamped| (stamped.at, told(stamped.note.fields[0]).unwrap_or("?"))).collect()
+    let labels = ["done", "stalled", "resumed", "failed"];
+    let label = |code| usize::try_from(code).ok().and_then(|code| labels.get(code)).copied();
+    let events: Vec<_> = world.drain_history().collect();
+    let events = events.iter();
+    events.map(|stamped| (stamped.at, label(stamped.note.fields[0]).unwrap_or("?"))).collect()
 }
 
 #[expect(clippy::print_stdout, reason = "the example prints its result")]
 fn main() {
-    for (at, told) in run() {
-        println!("{at:>14} s  {told}");
+    for (at, label) in run() {
+        println!("{at:>14} s  {label}");
     }
 }

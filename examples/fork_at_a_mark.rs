@@ -5,7 +5,7 @@
 //!                                          └── branch 2 ──►
 //! ```
 //!
-//! Demonstrates indexed random samples, triggers on tracepoints (`Mark`), `fork` and digests.
+//! Demonstrates indexed random samples, triggers on tracepoints, `fork` and digests.
 
 use hadr::engine::digest::Digest;
 use hadr::engine::encoded_event::EncodedEvent;
@@ -22,16 +22,16 @@ const TENTH: Tracepoint = Tracepoint::named("walker/tenth-step");
 #[derive(Clone, Default)]
 struct Walker {
     steps: u64,
-    place: u64,
+    position: u64,
 }
 
 impl Process for Walker {
     fn step(&mut self, input: Input, ctx: &mut Ctx<'_>) {
         if matches!(input, Input::Timer(_)) {
             // The sample is indexed by step number, so other random samples cannot affect it.
-            self.place += below(ctx.random(STEP, self.steps).first(), 6);
+            self.position += below(ctx.random(STEP, self.steps).first(), 6);
             self.steps += 1;
-            ctx.record(EncodedEvent { kind: 99, fields: [self.place, 0, 0, 0, 0] });
+            ctx.record(EncodedEvent { kind: 99, fields: [self.position, 0, 0, 0, 0] });
             if self.steps == 10 {
                 ctx.tracepoint(TENTH);
             }
@@ -40,7 +40,7 @@ impl Process for Walker {
     }
 }
 
-fn at_the_mark() -> World {
+fn run_to_tracepoint() -> World {
     let mut world = World::new(7, LinkClasses::default());
     let site = world.add_site("lab");
     let rack = world.add_rack("r1", site);
@@ -62,15 +62,15 @@ fn finish(mut world: World) -> Digest {
 
 /// Returns the history digests of the unforked run, branch 1, branch 2 and a repeat of branch 1.
 pub(crate) fn run() -> [Digest; 4] {
-    let world = at_the_mark();
-    let again = at_the_mark().fork(1);
-    [finish(world.clone()), finish(world.fork(1)), finish(world.fork(2)), finish(again)]
+    let world = run_to_tracepoint();
+    let rerun = run_to_tracepoint().fork(1);
+    [finish(world.clone()), finish(world.fork(1)), finish(world.fork(2)), finish(rerun)]
 }
 
 #[expect(clippy::print_stdout, reason = "the example prints its result")]
 fn main() {
-    let [straight, one, two, again] = run();
+    let [unforked, one, two, rerun] = run();
     println!(
-        "not forked {straight}\nbranch 1   {one}\nbranch 2   {two}\nbranch 1   {again} (rerun)"
+        "not forked {unforked}\nbranch 1   {one}\nbranch 2   {two}\nbranch 1   {rerun} (rerun)"
     );
 }

@@ -19,9 +19,9 @@ use hadr::engine::{
     SimDuration, SimTime, Tag, Tracepoint, World,
 };
 
-pub(crate) struct MayI;
+pub(crate) struct ReadinessRpc;
 
-impl Interface for MayI {
+impl Interface for ReadinessRpc {
     const NAME: &'static str = "MayI";
     type Message = Option<bool>; // `None` is a request, `Some` a response
     fn kind(message: &Option<bool>) -> &'static str {
@@ -49,7 +49,7 @@ impl Process for Server {
     fn step(&mut self, input: Input, ctx: &mut Ctx<'_>) {
         match input {
             Input::Started => {
-                ctx.listen::<MayI>(PORT);
+                ctx.listen::<ReadinessRpc>(PORT);
                 ctx.arm(SimDuration::from_secs(5), Tag::new(0));
             }
             Input::Timer(_) => {
@@ -59,7 +59,7 @@ impl Process for Server {
             }
             Input::Connection(conn, ConnEvent::Message(slot)) => {
                 ctx.discard(slot);
-                ctx.send_gated::<MayI>(conn, Some(self.ready), READY);
+                ctx.send_gated::<ReadinessRpc>(conn, Some(self.ready), READY);
             }
             _ => {}
         }
@@ -76,14 +76,14 @@ struct Client {
 impl Process for Client {
     fn step(&mut self, input: Input, ctx: &mut Ctx<'_>) {
         match input {
-            Input::Started => self.conn = Some(ctx.connect::<MayI>(self.server, PORT)),
+            Input::Started => self.conn = Some(ctx.connect::<ReadinessRpc>(self.server, PORT)),
             Input::Connection(_, ConnEvent::Connected) | Input::Timer(_) => {
                 if let Some(conn) = self.conn {
-                    ctx.send::<MayI>(conn, None);
+                    ctx.send::<ReadinessRpc>(conn, None);
                 }
             }
             Input::Connection(_, ConnEvent::Message(slot)) => {
-                if ctx.take::<MayI>(slot) == Some(true) {
+                if ctx.take::<ReadinessRpc>(slot) == Some(true) {
                     ctx.record(EncodedEvent { kind: 99, fields: [0; 5] });
                 } else {
                     // 1, 2, 4 s
@@ -107,18 +107,18 @@ pub(crate) fn run() -> (Vec<(&'static str, SimDuration)>, &'static str) {
     let rack = world.add_rack("r1", site);
     let options = ProcessOptions::default();
     let mut host = |name| world.add_host(name, rack, HostOptions::default());
-    let (here, there) = (host("h1"), host("h2"));
-    let server = world.add_process("server", there, options, Box::new(Server::default()));
+    let (client_host, server_host) = (host("h1"), host("h2"));
+    let server = world.add_process("server", server_host, options, Box::new(Server::default()));
     let client = Client { server, conn: None, tries: 0 };
-    world.add_process("client", here, options, Box::new(client));
+    world.add_process("client", client_host, options, Box::new(client));
     world.record_causes();
     world.advance(SimTime::START + SimDuration::from_secs(20));
-    let end = world.drain_history().next().map_or(EventId(0), |note| note.event);
+    let end = world.drain_history().next().map_or(EventId(0), |entry| entry.event);
     let path = world.critical_path(end, SimTime::START);
-    let ends = |mark| (mark == STARTED_UP).then_some("start-up");
-    let blind = path.stretches.iter().find(|part| part.after_gate);
-    let name = blind.map_or("", |part| match part.what {
-        EventKind::Timer(tag) => world.tag_name(part.process, tag),
+    let ends = |tracepoint| (tracepoint == STARTED_UP).then_some("start-up");
+    let back_off = path.stretches.iter().find(|segment| segment.after_gate);
+    let name = back_off.map_or("", |segment| match segment.what {
+        EventKind::Timer(tag) => world.tag_name(segment.process, tag),
         _ => "",
     });
     let phases = path.phases(ends, "client retry");

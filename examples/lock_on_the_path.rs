@@ -24,7 +24,7 @@ pub(crate) struct StoreRpc;
 
 #[derive(Clone)]
 pub(crate) enum StoreMessage {
-    Call { takes: SimDuration },
+    Call { duration: SimDuration },
     Done,
 }
 
@@ -59,17 +59,17 @@ impl Process for Store {
                 ctx.listen::<StoreRpc>(PORT);
             }
             Input::Connection(conn, ConnEvent::Message(slot)) => {
-                if let (StoreMessage::Call { takes }, Some(lock)) =
+                if let (StoreMessage::Call { duration }, Some(lock)) =
                     (ctx.take::<StoreRpc>(slot), self.lock)
                 {
-                    self.calls.push((conn, takes));
+                    self.calls.push((conn, duration));
                     ctx.acquire(lock, Tag::with(0, self.calls.len() as u64 - 1));
                 }
             }
             Input::Granted(Tag { arg, .. }) => {
                 let call = usize::try_from(arg).ok().and_then(|at| self.calls.get(at));
-                if let (Some((conn, takes)), Some(lock)) = (call, self.lock) {
-                    ctx.work(*takes); // delays the following effects by this duration
+                if let (Some((conn, duration)), Some(lock)) = (call, self.lock) {
+                    ctx.work(*duration); // delays the following effects by this duration
                     ctx.send::<StoreRpc>(*conn, StoreMessage::Done);
                     ctx.release(lock);
                 }
@@ -84,10 +84,10 @@ impl Process for Store {
 pub(crate) struct Caller {
     pub(crate) store: ProcessId,
     pub(crate) after: SimDuration,
-    pub(crate) takes: SimDuration,
+    pub(crate) duration: SimDuration,
 }
 
-pub(crate) const ANSWERED: u16 = 99;
+pub(crate) const RESPONSE_RECEIVED: u16 = 99;
 
 impl Process for Caller {
     fn step(&mut self, input: Input, ctx: &mut Ctx<'_>) {
@@ -99,11 +99,11 @@ impl Process for Caller {
                 ctx.connect::<StoreRpc>(self.store, PORT);
             }
             Input::Connection(conn, ConnEvent::Connected) => {
-                ctx.send::<StoreRpc>(conn, StoreMessage::Call { takes: self.takes });
+                ctx.send::<StoreRpc>(conn, StoreMessage::Call { duration: self.duration });
             }
             Input::Connection(_, ConnEvent::Message(slot)) => {
                 ctx.discard(slot);
-                ctx.record(EncodedEvent { kind: ANSWERED, fields: [0; 5] });
+                ctx.record(EncodedEvent { kind: RESPONSE_RECEIVED, fields: [0; 5] });
             }
             _ => {}
         }
@@ -118,17 +118,17 @@ pub(crate) fn run() -> Vec<(String, SimDuration)> {
     let host = world.add_host("h1", rack, HostOptions::default());
     let options = ProcessOptions::default();
     let store = world.add_process("store", host, options, Box::new(Store::default()));
-    let caller = |after_ms, takes_ms| {
-        let (after, takes) =
-            (SimDuration::from_millis(after_ms), SimDuration::from_millis(takes_ms));
-        Box::new(Caller { store, after, takes })
+    let caller = |after_ms, duration_ms| {
+        let (after, duration) =
+            (SimDuration::from_millis(after_ms), SimDuration::from_millis(duration_ms));
+        Box::new(Caller { store, after, duration })
     };
     let _scanner = world.add_process("scanner", host, options, caller(0, 2_000));
     let reader = world.add_process("reader", host, options, caller(100, 1));
     world.record_causes();
     world.advance(SimTime::START + SimDuration::from_secs(10));
-    let answered: Vec<_> = world.drain_history().filter(|note| note.by == reader).collect();
-    let end = answered.first().map_or(EventId(0), |note| note.event);
+    let responses: Vec<_> = world.drain_history().filter(|entry| entry.by == reader).collect();
+    let end = responses.first().map_or(EventId(0), |entry| entry.event);
     let path = world.critical_path(end, SimTime::START);
     let label = |process, what: EventKind| match what {
         EventKind::Granted { resource, waited, .. } if !waited.is_zero() => {
@@ -141,7 +141,7 @@ pub(crate) fn run() -> Vec<(String, SimDuration)> {
         _ => format!("{} continued", world.process_name(process)),
     };
     let stretches = path.stretches.iter();
-    stretches.map(|part| (label(part.process, part.what), part.span())).collect()
+    stretches.map(|segment| (label(segment.process, segment.what), segment.span())).collect()
 }
 
 #[expect(clippy::print_stdout, reason = "the example prints its result")]

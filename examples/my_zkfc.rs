@@ -29,11 +29,11 @@ use hadr::systems::{
 };
 
 const NOT_MY_LOCK: &str = "not-my-lock";
-const LOOK: u32 = 0;
+const POLL: u32 = 0;
 const ZOOKEEPER: u32 = 0x100;
 const CALLS: u32 = 0x200;
-const PAUSE: SimDuration = SimDuration::from_secs(1);
-const PATIENCE: SimDuration = SimDuration::from_secs(5);
+const POLL_INTERVAL: SimDuration = SimDuration::from_secs(1);
+const TIMEOUT: SimDuration = SimDuration::from_secs(5);
 
 const TAKES_OVER: TracepointSpec = TracepointSpec {
     name: "my-zkfc/takes-over",
@@ -43,7 +43,7 @@ const TAKES_OVER: TracepointSpec = TracepointSpec {
 
 /// The request in flight. The controller sends one at a time.
 #[derive(Clone, Copy, PartialEq)]
-enum Waits {
+enum Pending {
     Lock(RequestId),
     Change(RequestId),
     Status(CallId),
@@ -61,42 +61,42 @@ enum Lock {
 
 #[derive(Clone)]
 struct MyZkfc {
-    mine: ConnectionKey,
+    local: ConnectionKey,
     others: Vec<ConnectionKey>,
     path: String,
     zookeeper: ZkClientLib,
     namenodes: IpcClient<HaService>,
     lock: Lock,
-    waits: Option<Waits>,
+    pending: Option<Pending>,
     /// Whether the controller recognizes its own lock after losing the response to `Create`. The
     /// injected bug disables this, so the lock is neither used nor released.
-    knows_its_lock: bool,
+    recognises_own_lock: bool,
 }
 
 impl MyZkfc {
-    fn look(&mut self, ctx: &mut Ctx<'_>) {
+    fn poll_lock(&mut self, ctx: &mut Ctx<'_>) {
         if !self.zookeeper.is_alive() {
             self.zookeeper.start(ctx);
         }
-        let question = ZkRequest::Exists { path: self.path.as_str().into(), watch: false };
-        self.waits = Some(Waits::Lock(self.zookeeper.request(question, ctx)));
+        let request = ZkRequest::Exists { path: self.path.as_str().into(), watch: false };
+        self.pending = Some(Pending::Lock(self.zookeeper.request(request, ctx)));
     }
 
-    fn ask(&mut self, whom: ConnectionKey, what: HaRequest, ctx: &mut Ctx<'_>) -> CallId {
-        self.namenodes.call(whom, what, ctx)
+    fn call(&mut self, target: ConnectionKey, request: HaRequest, ctx: &mut Ctx<'_>) -> CallId {
+        self.namenodes.call(target, request, ctx)
     }
 
-    fn command(&mut self, what: HaRequest, ctx: &mut Ctx<'_>) {
-        self.waits = Some(Waits::Command(self.ask(self.mine, what, ctx)));
+    fn command(&mut self, request: HaRequest, ctx: &mut Ctx<'_>) {
+        self.pending = Some(Pending::Command(self.call(self.local, request, ctx)));
     }
 
-    fn change(&mut self, what: ZkRequest, ctx: &mut Ctx<'_>) {
-        self.waits = Some(Waits::Change(self.zookeeper.request(what, ctx)));
+    fn change(&mut self, request: ZkRequest, ctx: &mut Ctx<'_>) {
+        self.pending = Some(Pending::Change(self.zookeeper.request(request, ctx)));
     }
 
-    fn rest(&mut self, ctx: &mut Ctx<'_>) {
-        self.waits = None;
-        ctx.arm(PAUSE, Tag::new(LOOK));
+    fn schedule_poll(&mut self, ctx: &mut Ctx<'_>) {
+        self.pending = None;
+        ctx.arm(POLL_INTERVAL, Tag::new(POLL));
     }
 
     /// Takes one step to bring the lock and the NameNode into agreement. The next poll continues.
@@ -118,7 +118,7 @@ impl MyZkfc {
             (Lock::Free | Lock::Taken, Some(ServiceState::Active)) => {
                 self.command(HaRequest::TransitionToStandby { source }, ctx);
             }
-            _ => self.rest(ctx),
+            _ => self.schedule_poll(ctx),
         }
     }
 
@@ -128,27 +128,27 @@ impl MyZkfc {
         let source = RequestSource::Zkfc;
         match self.others.get(nth).copied() {
             Some(other) => {
-                let call = self.ask(other, HaRequest::TransitionToStandby { source }, ctx);
-                self.waits = Some(Waits::Fencing(call, nth));
+                let call = self.call(other, HaRequest::TransitionToStandby { source }, ctx);
+                self.pending = Some(Pending::Fencing(call, nth));
             }
             None => self.command(HaRequest::TransitionToActive { source }, ctx),
         }
     }
 
-    fn heard_of_zookeeper(&mut self, event: ZkEvent, ctx: &mut Ctx<'_>) {
+    fn on_zookeeper_event(&mut self, event: ZkEvent, ctx: &mut Ctx<'_>) {
         let ZkEvent::Reply { id, result } = event else { return };
-        if self.waits == Some(Waits::Change(id)) {
+        if self.pending == Some(Pending::Change(id)) {
             if result.is_ok() {
                 self.lock = if self.lock == Lock::Free { Lock::Mine } else { Lock::Free };
             }
-            return self.rest(ctx);
+            return self.schedule_poll(ctx);
         }
-        if self.waits != Some(Waits::Lock(id)) {
+        if self.pending != Some(Pending::Lock(id)) {
             return;
         }
         self.lock = match result {
             Ok(ZkAnswer::Stat(stat)) if stat.ephemeral_owner == self.zookeeper.session() => {
-                if self.knows_its_lock || self.lock == Lock::Mine {
+                if self.recognises_own_lock || self.lock == Lock::Mine {
                     Lock::Mine
                 } else {
                     Lock::Taken
@@ -158,21 +158,28 @@ impl MyZkfc {
             Err(ZkError::ConnectionLoss) => self.lock, // the session may still be valid
             _ => Lock::Taken,
         };
-        let call = self.ask(self.mine, HaRequest::GetServiceStatus, ctx);
-        self.waits = Some(Waits::Status(call));
+        let call = self.call(self.local, HaRequest::GetServiceStatus, ctx);
+        self.pending = Some(Pending::Status(call));
     }
 
-    fn heard_of_namenode(&mut self, call: CallId, said: Option<HaResponse>, ctx: &mut Ctx<'_>) {
-        match (self.waits, said) {
-            (Some(Waits::Status(asked)), said) if asked == call => {
-                let state = match said {
+    fn on_namenode_response(
+        &mut self,
+        call: CallId,
+        response: Option<HaResponse>,
+        ctx: &mut Ctx<'_>,
+    ) {
+        match (self.pending, response) {
+            (Some(Pending::Status(expected)), response) if expected == call => {
+                let state = match response {
                     Some(HaResponse::Status(status)) => Some(status.state),
                     _ => None,
                 };
                 self.reconcile(state, ctx);
             }
-            (Some(Waits::Fencing(asked, nth)), _) if asked == call => self.fence(nth + 1, ctx),
-            (Some(Waits::Command(asked)), _) if asked == call => self.rest(ctx),
+            (Some(Pending::Fencing(expected, nth)), _) if expected == call => {
+                self.fence(nth + 1, ctx)
+            }
+            (Some(Pending::Command(expected)), _) if expected == call => self.schedule_poll(ctx),
             _ => {}
         }
     }
@@ -181,12 +188,12 @@ impl MyZkfc {
 impl Process for MyZkfc {
     fn step(&mut self, input: Input, ctx: &mut Ctx<'_>) {
         match input {
-            Input::Started => self.look(ctx),
+            Input::Started => self.poll_lock(ctx),
             Input::Connection(conn, event) => {
                 let _ = self.zookeeper.on_connection(conn, event, ctx)
                     || self.namenodes.on_connection(conn, event, ctx);
             }
-            Input::Timer(tag) if tag.kind == LOOK => self.look(ctx),
+            Input::Timer(tag) if tag.kind == POLL => self.poll_lock(ctx),
             Input::Timer(tag) => {
                 let _ = self.zookeeper.on_timer(tag, ctx) || self.namenodes.on_timer(tag, ctx);
             }
@@ -194,13 +201,13 @@ impl Process for MyZkfc {
         }
         loop {
             if let Some(event) = self.zookeeper.poll() {
-                self.heard_of_zookeeper(event, ctx);
+                self.on_zookeeper_event(event, ctx);
             } else if let Some(done) = self.namenodes.completed() {
-                let said = match done.outcome {
-                    CallOutcome::Reply(said) => Some(said),
+                let response = match done.outcome {
+                    CallOutcome::Reply(response) => Some(response),
                     _ => None,
                 };
-                self.heard_of_namenode(done.call, said, ctx);
+                self.on_namenode_response(done.call, response, ctx);
             } else {
                 return;
             }
@@ -208,35 +215,36 @@ impl Process for MyZkfc {
     }
 
     fn tag_name(&self, tag: Tag) -> &'static str {
-        let of_libraries = self.zookeeper.tag_name(tag).or_else(|| self.namenodes.tag_name(tag));
-        of_libraries.unwrap_or("poll interval")
+        let library_name = self.zookeeper.tag_name(tag).or_else(|| self.namenodes.tag_name(tag));
+        library_name.unwrap_or("poll interval")
     }
 }
 
 fn build(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, String> {
-    let policy = CallPolicy::generic(&placed.config).with_rpc_timeout(PATIENCE).with_retries(0, 0);
+    let policy = CallPolicy::generic(&placed.config).with_rpc_timeout(TIMEOUT).with_retries(0, 0);
     let key = |namenode: &Placed| {
         let server = ServerAddress { process: namenode.process, port: HA_PORT };
         ConnectionKey { server, user: 0, policy }
     };
     let group = placed.group.as_deref();
     let namenodes = build.population.of_group("namenode", group);
-    let (mine, others): (Vec<_>, Vec<_>) = namenodes.partition(|one| one.host == placed.host);
+    let (local, others): (Vec<_>, Vec<_>) =
+        namenodes.partition(|namenode| namenode.host == placed.host);
     let servers = build.population.of_role("zookeeper");
     Ok(Box::new(MyZkfc {
-        mine: mine.first().map(|one| key(one)).ok_or("its host has no NameNode")?,
+        local: local.first().map(|namenode| key(namenode)).ok_or("its host has no NameNode")?,
         others: others.into_iter().map(key).collect(),
         path: format!("/lock-of-{}", group.unwrap_or_default()),
         zookeeper: ZkClientLib::new(ZkOptions {
             servers: servers.map(|server| (server.process, CLIENT_PORT)).collect(),
-            session_timeout: PATIENCE,
+            session_timeout: TIMEOUT,
             silence_max: None,
             base_kind: ZOOKEEPER,
         }),
         namenodes: IpcClient::new(CALLS),
         lock: Lock::Taken,
-        waits: None,
-        knows_its_lock: !build.is_injected(NOT_MY_LOCK),
+        pending: None,
+        recognises_own_lock: !build.is_injected(NOT_MY_LOCK),
     }))
 }
 

@@ -110,10 +110,11 @@ pub(crate) fn run(seed: u64, cut_after: Option<Tracepoint>) -> Outcome {
     let mut world = World::new(seed, LinkClasses::default());
     let site = world.add_site("lab");
     let rack = world.add_rack("r1", site);
-    let [here, there] = ["h1", "h2"].map(|name| world.add_host(name, rack, HostOptions::default()));
+    let [client_host, store_host] =
+        ["h1", "h2"].map(|name| world.add_host(name, rack, HostOptions::default()));
     let options = ProcessOptions::default();
-    let store = world.add_process("store", there, options, Box::new(Store::default()));
-    world.add_process("client", here, options, Box::new(Client(store)));
+    let store = world.add_process("store", store_host, options, Box::new(Store::default()));
+    world.add_process("client", client_host, options, Box::new(Client(store)));
     let soon = SimTime::START + SimDuration::from_secs(1);
     if let Some(mark) = cut_after {
         // The host loses power before the step's next effect.
@@ -124,18 +125,18 @@ pub(crate) fn run(seed: u64, cut_after: Option<Tracepoint>) -> Outcome {
         }
     } else {
         world.advance(soon);
-        world.power_off(there);
+        world.power_off(store_host);
     }
     world.advance(soon + SimDuration::from_secs(10));
-    world.power_on(there, SimDuration::from_secs(30), false);
+    world.power_on(store_host, SimDuration::from_secs(30), false);
     world.advance(soon + SimDuration::from_secs(45));
     world.start(store);
     world.advance(soon + SimDuration::from_secs(60));
-    let notes: Vec<EncodedEvent> = world.drain_history().map(|stamped| stamped.note).collect();
-    let found = notes.iter().rev().find(|note| note.kind == FOUND);
+    let events: Vec<EncodedEvent> = world.drain_history().map(|stamped| stamped.note).collect();
+    let found = events.iter().rev().find(|event| event.kind == FOUND);
     Outcome {
-        acked: notes.iter().any(|note| note.kind == ACKED),
-        lines_found: found.map_or(0, |note| note.fields[0]),
+        acked: events.iter().any(|event| event.kind == ACKED),
+        lines_found: found.map_or(0, |event| event.fields[0]),
     }
 }
 

@@ -1,12 +1,10 @@
-//! Configuration of a cluster: no bytes make the importer panic, run away or swell, and what it
-//! accepts is a scenario.
+//! Checks that no configuration file makes the importer panic, hang or exhaust memory, and that
+//! every successful import loads as a scenario.
 //!
 //! `ASAN_OPTIONS=quarantine_size_mb=8 cargo +nightly fuzz run import -- \
 //!     -max_len=1048576 -timeout=1 -rss_limit_mb=256`
 //!
-//! Here: the example's files, one of them replaced by the input; its first byte says which.
-//! Never here: what is imported (tests/it/scenario/import.rs).
-//! Modelled on: libFuzzer.
+//! The input replaces one of the example's files. Its first byte selects the file.
 
 #![no_main]
 
@@ -23,7 +21,7 @@ macro_rules! example {
     };
 }
 
-/// The last ones stand for each other, and are read only when they are the input.
+/// The empty files are optional, and are imported only when the input replaces them.
 const EXAMPLE: [(&str, &[u8]); 13] = [
     example!("core-site.xml"),
     example!("hdfs-site.xml"),
@@ -45,12 +43,13 @@ struct Folder<'a>([(&'a str, &'a [u8]); EXAMPLE.len()]);
 impl FileReader for Folder<'_> {
     fn read(&self, path: &str) -> Result<Vec<u8>, String> {
         let found = self.0.iter().find(|(name, _)| *name == path);
-        found.map(|(_, bytes)| bytes.to_vec()).ok_or_else(|| "there is no such file".to_string())
+        found.map(|(_, bytes)| bytes.to_vec()).ok_or_else(|| "no such file".to_string())
     }
 }
 
 fuzz_target!(|bytes: &[u8]| {
-    static WORDS: LazyLock<Vocabulary> = LazyLock::new(|| Vocabulary::of(&Registry::builtin()));
+    static VOCABULARY: LazyLock<Vocabulary> =
+        LazyLock::new(|| Vocabulary::of(&Registry::builtin()));
     let Some((which, bytes)) = bytes.split_first() else { return };
     let mut folder = Folder(EXAMPLE);
     let replaced = &mut folder.0[usize::from(*which) % EXAMPLE.len()];
@@ -72,9 +71,9 @@ fuzz_target!(|bytes: &[u8]| {
         orchestrator_conf: if_input("orchestrator.conf.json"),
         profile: None,
     };
-    if let Ok(imported) = import(&files, &folder, &WORDS) {
+    if let Ok(imported) = import(&files, &folder, &VOCABULARY) {
         folder.0[0] = ("imported.toml", imported.toml.as_bytes());
-        let loaded = load("imported.toml", &[], &folder, &WORDS);
+        let loaded = load("imported.toml", &[], &folder, &VOCABULARY);
         assert!(loaded.is_ok(), "{}", imported.toml);
     }
 });

@@ -27,18 +27,18 @@ pub(crate) fn loaded(
     let path = format!("{}/scenarios/cases/{name}.toml", env!("CARGO_MANIFEST_DIR"));
     let loaded =
         load(&path, sets, &Disk, &Vocabulary::of(registry)).map_err(|error| error.to_string())?;
-    let Document::Scenario(scenario) = loaded.document else { panic!("a scenario") };
+    let Document::Scenario(scenario) = loaded.document else { panic!("expected a scenario") };
     Ok(Arc::new(*scenario))
 }
 
 /// Loads a scenario and panics on error.
 pub(crate) fn scenario(name: &str, sets: &[String], registry: &Registry) -> Arc<Scenario> {
-    loaded(name, sets, registry).expect("it loads")
+    loaded(name, sets, registry).expect("the scenario loads")
 }
 
 /// Opens a session with the default seed of `hadr run`.
 pub(crate) fn open(name: &str, sets: &[String]) -> Session {
     let registry = Arc::new(Registry::builtin());
     let scenario = scenario(name, sets, &registry);
-    Session::open(scenario, registry, 0, Watch::default()).expect("it can be built")
+    Session::open(scenario, registry, 0, Watch::default()).expect("the scenario is valid")
 }

@@ -154,7 +154,7 @@ pub(crate) fn w1<R: Overhead>(events: u64) -> u64 {
     }
     let mut last = 0;
     for _ in 0..events {
-        let entry = heap.pop().expect("always pending");
+        let entry = heap.pop().expect("the heap is not empty");
         last = entry.time;
         overhead.event(&entry);
         hop(&mut heap, &mut overhead, entry.time);
@@ -174,7 +174,7 @@ pub(crate) fn w2<R: Overhead>(events: u64) -> u64 {
         heap.push(below(overhead.draw()[0], 1_000_000_000), HEARTBEAT, node);
     }
     for _ in 0..events {
-        let entry = heap.pop().expect("always pending");
+        let entry = heap.pop().expect("the heap is not empty");
         overhead.event(&entry);
         match entry.kind {
             HEARTBEAT => {
@@ -209,7 +209,7 @@ pub(crate) fn w3<R: Overhead>(events: u64) -> u64 {
     let mut own = heap.arm(20_000_000_000, DEADLINE, 0);
     heap.push(overhead.latency(), TO_LEADER, 0);
     for _ in 0..events {
-        let entry = heap.pop().expect("always pending");
+        let entry = heap.pop().expect("the heap is not empty");
         let now = entry.time;
         overhead.event(&entry);
         match entry.kind {

@@ -9,15 +9,15 @@ use hadr::history::{HistoryEvent, OpId, Outcome, ServiceName};
 use hadr::systems::{Arrival, Build, Placed};
 
 use super::AUDIT_ENDED;
-use super::words::{PORT, Word, Words, content};
+use super::messages::{LeaseRpc, Message, PORT, content};
 
 const ARRIVAL: Purpose = Purpose::named("lease-client/arrival");
 const NEXT: u32 = 0;
-const AGAIN: u32 = 1;
-const LATE: u32 = 2;
+const RETRY: u32 = 1;
+const TIMEOUT: u32 = 2;
 const BACK_OFF: SimDuration = SimDuration::from_millis(200);
 const CALL_TIMEOUT: SimDuration = SimDuration::from_secs(1);
-const TRIES_MAX: u32 = 60;
+const ATTEMPTS_MAX: u32 = 60;
 
 #[derive(Clone)]
 struct Client {
@@ -26,12 +26,12 @@ struct Client {
     mean_gap: SimDuration,
     conns: Vec<Option<Conn>>,
     /// Index of the server that receives the next request.
-    at: usize,
+    current: usize,
     count: u64,
     stopped: bool,
     auditing: bool,
     /// For each operation in flight: the attempt count and the index of the last server tried.
-    under_way: BTreeMap<OpId, (u32, usize)>,
+    in_flight: BTreeMap<OpId, (u32, usize)>,
     acknowledged: Vec<OpId>,
 }
 
@@ -46,56 +46,61 @@ impl Client {
         let (service, op) = (self.service, OpId((u64::from(ctx.me().0) << 32) | self.count));
         let (write, bytes) = (true, 64);
         ctx.record(HistoryEvent::Invoked { service, op, write, bytes, content: content(op) });
-        self.under_way.insert(op, (0, self.at));
+        self.in_flight.insert(op, (0, self.current));
         self.call(op, ctx);
     }
 
     fn call(&mut self, op: OpId, ctx: &mut Ctx<'_>) {
-        let Some((tries, asked)) = self.under_way.get_mut(&op) else { return };
-        (*tries, *asked) = (*tries + 1, self.at);
-        if TRIES_MAX < *tries && self.auditing {
-            self.under_way.remove(&op); // the run reports an incomplete audit
+        let Some((attempts, last_server)) = self.in_flight.get_mut(&op) else { return };
+        (*attempts, *last_server) = (*attempts + 1, self.current);
+        if ATTEMPTS_MAX < *attempts && self.auditing {
+            self.in_flight.remove(&op); // the run reports an incomplete audit
             return self.end_audit(ctx);
         }
-        if TRIES_MAX < *tries {
-            return self.ended(op, Outcome::Unknown, ctx);
+        if ATTEMPTS_MAX < *attempts {
+            return self.finish(op, Outcome::Unknown, ctx);
         }
-        ctx.arm(CALL_TIMEOUT, Tag::with(LATE, op.0 | (u64::from(*tries) << 48)));
-        let server = self.servers[self.at];
-        let conn = *self.conns[self.at].get_or_insert_with(|| ctx.connect::<Words>(server, PORT));
-        ctx.send::<Words>(conn, if self.auditing { Word::Read { op } } else { Word::Write { op } });
+        ctx.arm(CALL_TIMEOUT, Tag::with(TIMEOUT, op.0 | (u64::from(*attempts) << 48)));
+        let server = self.servers[self.current];
+        let conn =
+            *self.conns[self.current].get_or_insert_with(|| ctx.connect::<LeaseRpc>(server, PORT));
+        ctx.send::<LeaseRpc>(
+            conn,
+            if self.auditing { Message::Read { op } } else { Message::Write { op } },
+        );
     }
 
     /// Retries on the next server after a back-off. Calls that fail together switch servers once.
-    fn again(&mut self, op: OpId, ctx: &mut Ctx<'_>) {
-        if self.under_way.get(&op).is_some_and(|(_, asked)| *asked == self.at) {
-            self.at = (self.at + 1) % self.servers.len();
+    fn retry(&mut self, op: OpId, ctx: &mut Ctx<'_>) {
+        if self.in_flight.get(&op).is_some_and(|(_, last_server)| *last_server == self.current) {
+            self.current = (self.current + 1) % self.servers.len();
         }
-        ctx.arm(BACK_OFF, Tag::with(AGAIN, op.0));
+        ctx.arm(BACK_OFF, Tag::with(RETRY, op.0));
     }
 
-    fn ended(&mut self, op: OpId, outcome: Outcome, ctx: &mut Ctx<'_>) {
-        self.under_way.remove(&op);
+    fn finish(&mut self, op: OpId, outcome: Outcome, ctx: &mut Ctx<'_>) {
+        self.in_flight.remove(&op);
         ctx.record(HistoryEvent::Ended { service: self.service, op, outcome });
         if outcome == Outcome::Served {
             self.acknowledged.push(op);
         }
     }
 
-    fn heard(&mut self, word: Word, ctx: &mut Ctx<'_>) {
-        match word {
-            Word::Done { op, .. } if !self.under_way.contains_key(&op) => {} // duplicate response
-            Word::Done { op, found } if self.auditing => {
-                self.under_way.remove(&op);
+    fn on_message(&mut self, message: Message, ctx: &mut Ctx<'_>) {
+        match message {
+            Message::Done { op, .. } if !self.in_flight.contains_key(&op) => {} // duplicate
+            Message::Done { op, found } if self.auditing => {
+                self.in_flight.remove(&op);
                 ctx.record(HistoryEvent::Audited { service: self.service, op, present: found });
                 self.end_audit(ctx);
             }
-            Word::Done { op, .. } => self.ended(op, Outcome::Served, ctx),
-            Word::NotMine { op } => self.again(op, ctx),
-            Word::StopLoad => self.stopped = true,
-            Word::Audit => {
+            Message::Done { op, .. } => self.finish(op, Outcome::Served, ctx),
+            Message::NotMine { op } => self.retry(op, ctx),
+            Message::StopLoad => self.stopped = true,
+            Message::Audit => {
                 self.auditing = true;
-                self.under_way = self.acknowledged.iter().map(|op| (*op, (0, self.at))).collect();
+                self.in_flight =
+                    self.acknowledged.iter().map(|op| (*op, (0, self.current))).collect();
                 for op in self.acknowledged.clone() {
                     self.call(op, ctx);
                 }
@@ -106,7 +111,7 @@ impl Client {
     }
 
     fn end_audit(&self, ctx: &mut Ctx<'_>) {
-        if self.under_way.is_empty() {
+        if self.in_flight.is_empty() {
             ctx.record(HistoryEvent::Noted { name: AUDIT_ENDED, fields: [self.count, 0, 0, 0] });
         }
     }
@@ -116,16 +121,17 @@ impl Process for Client {
     fn step(&mut self, input: Input, ctx: &mut Ctx<'_>) {
         match input {
             Input::Started | Input::Timer(Tag { kind: NEXT, .. }) => self.next(ctx),
-            Input::Timer(Tag { kind: AGAIN, arg }) => self.call(OpId(arg), ctx),
+            Input::Timer(Tag { kind: RETRY, arg }) => self.call(OpId(arg), ctx),
             Input::Timer(Tag { arg, .. }) => {
-                let (op, tries) = (OpId(arg & ((1 << 48) - 1)), arg >> 48);
-                if self.under_way.get(&op).is_some_and(|(now, _)| u64::from(*now) == tries) {
-                    self.again(op, ctx);
+                let (op, attempts) = (OpId(arg & ((1 << 48) - 1)), arg >> 48);
+                if self.in_flight.get(&op).is_some_and(|(latest, _)| u64::from(*latest) == attempts)
+                {
+                    self.retry(op, ctx);
                 }
             }
             Input::Connection(_, ConnEvent::Message(slot)) | Input::Admin(slot) => {
-                let word = ctx.take::<Words>(slot);
-                self.heard(word, ctx);
+                let message = ctx.take::<LeaseRpc>(slot);
+                self.on_message(message, ctx);
             }
             Input::Connection(_, ConnEvent::Connected) => {}
             Input::Connection(conn, _) => {
@@ -139,7 +145,7 @@ impl Process for Client {
     fn tag_name(&self, tag: Tag) -> &'static str {
         match tag.kind {
             NEXT => "client think time",
-            AGAIN => "client back-off",
+            RETRY => "client back-off",
             _ => "call timeout",
         }
     }
@@ -151,17 +157,18 @@ pub(crate) fn build(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Pr
     let Arrival::Open { mean_gap } = load.arrival else {
         return Err("a lease-client does not support `pace`; set `rate` instead".to_string());
     };
-    let servers: Vec<_> = build.population.of_role("lease-server").map(|one| one.process).collect();
+    let servers: Vec<_> =
+        build.population.of_role("lease-server").map(|peer| peer.process).collect();
     Ok(Box::new(Client {
         conns: vec![None; servers.len()],
         servers,
         service: build.service(&load.service),
         mean_gap: mean_gap.times(load.clients.into()),
-        at: 0,
+        current: 0,
         count: 0,
         stopped: false,
         auditing: false,
-        under_way: BTreeMap::new(),
+        in_flight: BTreeMap::new(),
         acknowledged: Vec::new(),
     }))
 }

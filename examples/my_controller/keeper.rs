@@ -10,8 +10,8 @@ use hadr::engine::{
 use hadr::history::{HistoryEvent, OpId, Position, ResourceName, Term};
 use hadr::systems::{Build, Placed};
 
-use super::words::{FREE, PORT, Word, Words, content};
-use super::{LEASE_SPAN, NO_FENCING};
+use super::messages::{FREE, LeaseRpc, Message, PORT, content};
+use super::{LEASE_DURATION, NO_FENCING};
 
 const TOKEN: FileName = FileName("token", 0);
 const LOG: FileName = FileName("log", 0);
@@ -35,7 +35,7 @@ type Admits = fn(token: u64, newest: u64) -> bool;
 #[derive(Clone)]
 struct Keeper {
     log: ResourceName,
-    span: SimDuration,
+    lease_duration: SimDuration,
     admits: Admits,
     token: u64,
     /// The lease holder and the lease's expiry time.
@@ -46,64 +46,64 @@ struct Keeper {
     /// Writes that are being synced: connection, fencing token and log position.
     syncing: BTreeMap<OpId, (Conn, u64, u64)>,
     /// The log position of each write, used to deduplicate retries.
-    known: BTreeMap<OpId, u64>,
+    positions: BTreeMap<OpId, u64>,
 }
 
 impl Keeper {
-    fn started(&mut self, ctx: &mut Ctx<'_>) {
-        ctx.listen::<Words>(PORT);
+    fn on_start(&mut self, ctx: &mut Ctx<'_>) {
+        ctx.listen::<LeaseRpc>(PORT);
         self.token = ctx.records::<Stored>(TOKEN).and_then(|log| log.last()).map_or(0, |t| t.0);
         if let Some(log) = ctx.records::<Stored>(LOG) {
-            self.known = log.iter().map(|entry| OpId(entry.0)).zip(0..).collect();
+            self.positions = log.iter().map(|entry| OpId(entry.0)).zip(0..).collect();
         }
         if self.token == 0 {
             return ctx.open_gate(FREE);
         }
         // A lease granted before the restart may still be valid, so wait until it expires.
-        self.holder = Some((ctx.me(), ctx.now().monotonic + self.span));
-        ctx.arm(self.span, Tag::new(LEASE_ENDS));
+        self.holder = Some((ctx.me(), ctx.now().monotonic + self.lease_duration));
+        ctx.arm(self.lease_duration, Tag::new(LEASE_ENDS));
     }
 
-    fn granted(&self, asked: u64) -> Word {
-        Word::Granted { asked, token: self.token, entries: self.known.len() as u64 }
+    fn grant_message(&self, asked: u64) -> Message {
+        Message::Granted { asked, token: self.token, entries: self.positions.len() as u64 }
     }
 
     fn is_free(&self, ctx: &Ctx<'_>) -> bool {
         self.holder.is_none_or(|(_, until)| until <= ctx.now().monotonic)
     }
 
-    fn lease(&mut self, conn: Conn, asked: u64, ctx: &mut Ctx<'_>) {
-        let Some(asks) = self.peers.get(&conn).copied() else { return }; // disconnected
+    fn on_lease_request(&mut self, conn: Conn, asked: u64, ctx: &mut Ctx<'_>) {
+        let Some(requester) = self.peers.get(&conn).copied() else { return }; // disconnected
         let now = ctx.now().monotonic;
         let renews = match self.holder {
             Some((holder, until)) if now < until => {
-                if holder != asks {
-                    return ctx.send_gated::<Words>(conn, Word::Held, FREE);
+                if holder != requester {
+                    return ctx.send_gated::<LeaseRpc>(conn, Message::Held, FREE);
                 }
                 true
             }
-            Some((holder, _)) => holder == asks,
+            Some((holder, _)) => holder == requester,
             None => false,
         };
         if self.granting.is_some() {
-            return ctx.send_gated::<Words>(conn, Word::Held, FREE);
+            return ctx.send_gated::<LeaseRpc>(conn, Message::Held, FREE);
         }
-        self.holder = Some((asks, now + self.span));
-        ctx.arm(self.span, Tag::new(LEASE_ENDS));
+        self.holder = Some((requester, now + self.lease_duration));
+        ctx.arm(self.lease_duration, Tag::new(LEASE_ENDS));
         if renews {
-            return ctx.send_gated::<Words>(conn, self.granted(asked), FREE);
+            return ctx.send_gated::<LeaseRpc>(conn, self.grant_message(asked), FREE);
         }
         self.granting = Some((conn, asked));
         self.token += 1;
         ctx.replace(TOKEN, Stored(self.token), Tag::new(GRANT));
     }
 
-    fn store(&mut self, conn: Conn, (token, op): (u64, OpId), ctx: &mut Ctx<'_>) {
+    fn on_store(&mut self, conn: Conn, (token, op): (u64, OpId), ctx: &mut Ctx<'_>) {
         if !(self.admits)(token, self.token) {
-            return ctx.send::<Words>(conn, Word::Fenced { op });
+            return ctx.send::<LeaseRpc>(conn, Message::Fenced { op });
         }
-        let next = self.known.len() as u64;
-        let at = *self.known.entry(op).or_insert(next);
+        let next = self.positions.len() as u64;
+        let at = *self.positions.entry(op).or_insert(next);
         if at == next {
             ctx.append(LOG, Stored(op.0));
         }
@@ -111,36 +111,39 @@ impl Keeper {
         ctx.sync(LOG, Tag::with(SYNCED, op.0));
     }
 
-    fn synced(&mut self, op: OpId, ctx: &mut Ctx<'_>) {
+    fn on_synced(&mut self, op: OpId, ctx: &mut Ctx<'_>) {
         let Some((conn, token, at)) = self.syncing.remove(&op) else { return };
         let (resource, term, position) = (self.log, Term(token), Position(at));
         ctx.record(HistoryEvent::Durable { resource, term, position, content: content(op) });
-        ctx.send::<Words>(conn, Word::Stored { op, at });
+        ctx.send::<LeaseRpc>(conn, Message::Stored { op, at });
     }
 }
 
 impl Process for Keeper {
     fn step(&mut self, input: Input, ctx: &mut Ctx<'_>) {
         match input {
-            Input::Started => self.started(ctx),
+            Input::Started => self.on_start(ctx),
             Input::Connection(conn, ConnEvent::Accepted { from, .. }) => {
                 self.peers.insert(conn, from);
             }
-            Input::Connection(conn, ConnEvent::Message(slot)) => match ctx.take::<Words>(slot) {
-                Word::Lease { asked } => self.lease(conn, asked, ctx),
-                Word::Store { token, op } => self.store(conn, (token, op), ctx),
-                Word::Read { op } => {
-                    ctx.send::<Words>(conn, Word::Done { op, found: self.known.contains_key(&op) });
+            Input::Connection(conn, ConnEvent::Message(slot)) => match ctx.take::<LeaseRpc>(slot) {
+                Message::Lease { asked } => self.on_lease_request(conn, asked, ctx),
+                Message::Store { token, op } => self.on_store(conn, (token, op), ctx),
+                Message::Read { op } => {
+                    ctx.send::<LeaseRpc>(
+                        conn,
+                        Message::Done { op, found: self.positions.contains_key(&op) },
+                    );
                 }
                 _ => {}
             },
             Input::Disk(Tag { kind: GRANT, .. }, DiskOutcome::Done) => {
                 if let Some((conn, asked)) = self.granting.take() {
-                    ctx.send_gated::<Words>(conn, self.granted(asked), FREE);
+                    ctx.send_gated::<LeaseRpc>(conn, self.grant_message(asked), FREE);
                 }
             }
             Input::Disk(Tag { kind: SYNCED, arg }, DiskOutcome::Done) => {
-                self.synced(OpId(arg), ctx)
+                self.on_synced(OpId(arg), ctx)
             }
             Input::Timer(_) if self.is_free(ctx) => ctx.open_gate(FREE),
             _ => {}
@@ -156,7 +159,7 @@ impl Process for Keeper {
 pub(crate) fn build(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, String> {
     Ok(Box::new(Keeper {
         log: build.resource("lease"),
-        span: placed.config.get(LEASE_SPAN),
+        lease_duration: placed.config.get(LEASE_DURATION),
         admits: if build.is_injected(NO_FENCING) {
             |_, _| true
         } else {
@@ -167,6 +170,6 @@ pub(crate) fn build(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Pr
         peers: BTreeMap::new(),
         granting: None,
         syncing: BTreeMap::new(),
-        known: BTreeMap::new(),
+        positions: BTreeMap::new(),
     }))
 }

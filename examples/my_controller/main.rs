@@ -21,8 +21,8 @@
 
 mod client;
 mod keeper;
+mod messages;
 mod server;
-mod words;
 
 use std::process::ExitCode;
 
@@ -33,13 +33,13 @@ use hadr::systems::{
     BugSpec, Builder, ClientSpec, Difficulty, EventSpec, InterfaceSpec, KeySection, Registry,
     RoleSpec, SelectionRule, SelectorSpec, ServiceSpec, System, TracepointSpec,
 };
-use words::{Word, Words};
+use messages::{LeaseRpc, Message};
 
 const AUDIT_ENDED: EventName = EventName::named("lease-client/audit-ended");
 const NO_FENCING: &str = "no-fencing";
 const RELEASE_1: Profile = Profile("lease-1");
 
-const LEASE_SPAN: &KeySpec<SimDuration> = &KeySpec {
+const LEASE_DURATION: &KeySpec<SimDuration> = &KeySpec {
     name: "lease.span.ms",
     deprecated: &[],
     suffix: Suffix::None,
@@ -79,8 +79,8 @@ pub(crate) const MINE: System = System {
         role("lease-server-py", "py", "lease-server in Python, with a bug", server::build_python),
         RoleSpec {
             client: Some(ClientSpec {
-                stop_load: |world: &mut World, me| world.command::<Words>(me, Word::StopLoad),
-                audit: |world: &mut World, me| world.command::<Words>(me, Word::Audit),
+                stop_load: |world: &mut World, me| world.command::<LeaseRpc>(me, Message::StopLoad),
+                audit: |world: &mut World, me| world.command::<LeaseRpc>(me, Message::Audit),
                 audit_ended: AUDIT_ENDED,
             }),
             ..role("lease-client", "client", "sends writes to the lease holder", client::build)
@@ -100,7 +100,7 @@ pub(crate) const MINE: System = System {
         family: "lease",
         profiles: &[RELEASE_1],
         mended: &[],
-        keys: &[LEASE_SPAN],
+        keys: &[LEASE_DURATION],
     }],
     services: &[&[ServiceSpec {
         name: "lease-write",

@@ -9,17 +9,17 @@ use hadr::systems::piped::{Piped, PipedOptions};
 use hadr::systems::{Build, Placed};
 use serde_json::json;
 
-use super::words::{ACTIVE, PORT, Word, Words, content};
-use super::{GRANTED, LEASE_SPAN};
+use super::messages::{ACTIVE, LeaseRpc, Message, PORT, content};
+use super::{GRANTED, LEASE_DURATION};
 
-const ASK: u32 = 0;
+const REQUEST_LEASE: u32 = 0;
 const EXPIRED: u32 = 1;
 
 #[derive(Clone)]
 struct Server {
     keeper: ProcessId,
     log: ResourceName,
-    span: SimDuration,
+    lease_duration: SimDuration,
     conn: Option<Conn>,
     token: Option<u64>,
     until: Monotonic,
@@ -29,21 +29,21 @@ struct Server {
 }
 
 impl Server {
-    fn ask(&mut self, ctx: &mut Ctx<'_>) {
-        ctx.arm(self.span.scaled(1, 3), Tag::new(ASK));
+    fn request_lease(&mut self, ctx: &mut Ctx<'_>) {
+        ctx.arm(self.lease_duration.scaled(1, 3), Tag::new(REQUEST_LEASE));
         match self.conn {
-            None => self.conn = Some(ctx.connect::<Words>(self.keeper, PORT)),
+            None => self.conn = Some(ctx.connect::<LeaseRpc>(self.keeper, PORT)),
             Some(conn) => {
                 let asked = ctx.now().monotonic.as_nanos();
-                ctx.send::<Words>(conn, Word::Lease { asked });
+                ctx.send::<LeaseRpc>(conn, Message::Lease { asked });
             }
         }
     }
 
-    fn granted(&mut self, asked: Monotonic, (token, entries): (u64, u64), ctx: &mut Ctx<'_>) {
+    fn on_granted(&mut self, asked: Monotonic, (token, entries): (u64, u64), ctx: &mut Ctx<'_>) {
         // Count from the time of the request, so the lease expires here no later than at the
         // keeper.
-        let until = asked + self.span;
+        let until = asked + self.lease_duration;
         if until <= ctx.now().monotonic {
             return; // the lease expired before the response arrived
         }
@@ -84,43 +84,43 @@ impl Server {
         });
     }
 
-    fn answer(&mut self, op: OpId, word: Word, ctx: &mut Ctx<'_>) {
+    fn respond(&mut self, op: OpId, message: Message, ctx: &mut Ctx<'_>) {
         if let Some((caller, _)) = self.callers.remove(&op) {
-            ctx.send_gated::<Words>(caller, word, ACTIVE);
+            ctx.send_gated::<LeaseRpc>(caller, message, ACTIVE);
         }
     }
 
-    fn heard(&mut self, conn: Conn, word: Word, ctx: &mut Ctx<'_>) {
-        match word {
-            Word::Granted { asked, token, entries } => {
-                self.granted(Monotonic::from_nanos(asked), (token, entries), ctx);
+    fn on_message(&mut self, conn: Conn, message: Message, ctx: &mut Ctx<'_>) {
+        match message {
+            Message::Granted { asked, token, entries } => {
+                self.on_granted(Monotonic::from_nanos(asked), (token, entries), ctx);
             }
-            Word::Write { op } | Word::Read { op } => {
+            Message::Write { op } | Message::Read { op } => {
                 let (Some(token), Some(keeper)) = (self.token, self.conn) else {
-                    return ctx.send_gated::<Words>(conn, Word::NotMine { op }, ACTIVE);
+                    return ctx.send_gated::<LeaseRpc>(conn, Message::NotMine { op }, ACTIVE);
                 };
                 self.callers.insert(op, (conn, token));
-                let writes = matches!(word, Word::Write { .. });
-                let asks = if writes { Word::Store { token, op } } else { word };
-                ctx.send::<Words>(keeper, asks);
+                let writes = matches!(message, Message::Write { .. });
+                let request = if writes { Message::Store { token, op } } else { message };
+                ctx.send::<LeaseRpc>(keeper, request);
             }
-            Word::Stored { op, at } => {
-                let asked_under = self.callers.get(&op).map(|(_, token)| *token);
+            Message::Stored { op, at } => {
+                let request_token = self.callers.get(&op).map(|(_, token)| *token);
                 // After a pause, this message can arrive before the expiry timer. Check the clock.
                 let holds = ctx.now().monotonic < self.until;
-                let Some(token) = asked_under.filter(|token| holds && self.token == Some(*token))
+                let Some(token) = request_token.filter(|token| holds && self.token == Some(*token))
                 else {
-                    return self.answer(op, Word::NotMine { op }, ctx);
+                    return self.respond(op, Message::NotMine { op }, ctx);
                 };
                 let (resource, position) = (self.log, Position(at));
                 let (term, content) = (Term(token), content(op));
                 ctx.record(HistoryEvent::Acknowledged { resource, term, position, content });
-                self.answer(op, Word::Done { op, found: true }, ctx);
+                self.respond(op, Message::Done { op, found: true }, ctx);
             }
-            Word::Done { op, .. } => self.answer(op, word, ctx),
-            Word::Fenced { op } => {
+            Message::Done { op, .. } => self.respond(op, message, ctx),
+            Message::Fenced { op } => {
                 self.step_down(ctx);
-                self.answer(op, Word::NotMine { op }, ctx);
+                self.respond(op, Message::NotMine { op }, ctx);
             }
             _ => {}
         }
@@ -131,15 +131,15 @@ impl Process for Server {
     fn step(&mut self, input: Input, ctx: &mut Ctx<'_>) {
         match input {
             Input::Started => {
-                ctx.listen::<Words>(PORT);
+                ctx.listen::<LeaseRpc>(PORT);
                 self.stand_by(ctx);
-                self.ask(ctx);
+                self.request_lease(ctx);
             }
-            Input::Timer(Tag { kind: ASK, .. }) => self.ask(ctx),
+            Input::Timer(Tag { kind: REQUEST_LEASE, .. }) => self.request_lease(ctx),
             Input::Timer(_) => self.step_down(ctx),
             Input::Connection(conn, ConnEvent::Message(slot)) => {
-                let word = ctx.take::<Words>(slot);
-                self.heard(conn, word, ctx);
+                let message = ctx.take::<LeaseRpc>(slot);
+                self.on_message(conn, message, ctx);
             }
             Input::Connection(_, ConnEvent::Accepted { .. } | ConnEvent::Connected) => {}
             Input::Connection(conn, _) if self.conn == Some(conn) => self.conn = None,
@@ -148,7 +148,7 @@ impl Process for Server {
     }
 
     fn tag_name(&self, tag: Tag) -> &'static str {
-        if tag.kind == ASK { "lease request interval" } else { "own lease" }
+        if tag.kind == REQUEST_LEASE { "lease request interval" } else { "own lease" }
     }
 }
 
@@ -158,7 +158,7 @@ pub(crate) fn build(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Pr
     Ok(Box::new(Server {
         keeper: keeper.process,
         log: build.resource("lease"),
-        span: placed.config.get(LEASE_SPAN),
+        lease_duration: placed.config.get(LEASE_DURATION),
         conn: None,
         token: None,
         until: Monotonic::from_nanos(0),
@@ -173,12 +173,17 @@ pub(crate) fn build_python(
     placed: &Placed,
 ) -> Result<Box<dyn Process>, String> {
     let keeper = build.population.of_role("lease-keeper").next().ok_or("add a lease-keeper")?;
-    let span_ms = placed.config.get(LEASE_SPAN).as_millis();
+    let span_ms = placed.config.get(LEASE_DURATION).as_millis();
     let program = concat!(env!("CARGO_MANIFEST_DIR"), "/examples/my_controller/server.py");
-    Ok(Box::new(Piped::<Words>::new(PipedOptions {
+    Ok(Box::new(Piped::<LeaseRpc>::new(PipedOptions {
         command: vec!["python3".to_string(), program.to_string()],
         about: json!({ "keeper": keeper.name, "span_ms": span_ms }),
-        peers: build.population.all().iter().map(|one| (one.name.clone(), one.process)).collect(),
+        peers: build
+            .population
+            .all()
+            .iter()
+            .map(|peer| (peer.name.clone(), peer.process))
+            .collect(),
         resources: [("lease".to_string(), build.resource("lease"))].into(),
     })))
 }

@@ -1,7 +1,7 @@
 //! Formats finished results as text, JSON, CSV, HTML and SVG.
 //!
 //! Reports neither recompute measurements nor access files.
-#![expect(clippy::float_arithmetic, reason = "report: places on a page, shares as percent")]
+#![expect(clippy::float_arithmetic, reason = "computes plot coordinates and percentages")]
 
 pub mod check;
 pub mod ci;

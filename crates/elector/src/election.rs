@@ -131,7 +131,7 @@ impl Election {
 
     /// Panics on a completion that does not match the current step, which is a bug in the caller.
     fn unexpected_completion(step: &Step, completion: &str) -> ! {
-        panic!("{completion} answers nothing that the elector asked for in {step:?}")
+        panic!("unexpected completion {completion} in {step:?}")
     }
 }
 

@@ -130,7 +130,7 @@ impl HealthMonitor {
                 Effect::GetServiceStatus
             }
             Input::Status(result) => {
-                assert!(step == Step::GettingStatus, "no status was asked for in {step:?}");
+                assert!(step == Step::GettingStatus, "unexpected status response in {step:?}");
                 match result {
                     Ok(status) => {
                         self.status = status;
@@ -143,7 +143,7 @@ impl HealthMonitor {
                 }
             }
             Input::Checked(result) => {
-                assert!(step == Step::Checking, "no check was asked for in {step:?}");
+                assert!(step == Step::Checking, "unexpected health response in {step:?}");
                 match result {
                     Ok(()) => {
                         self.step = Step::Reporting { healthy: true };

@@ -115,7 +115,7 @@ fn describe_impairment(by: &Impairment) -> String {
     }
 }
 
-fn describe_intercept((message, part): (&str, Part), more: u32, mishap: MessageFault) -> String {
+fn describe_intercept((message, part): (&str, Part), more: u32, fault: MessageFault) -> String {
     let message = if message == ANY_MESSAGE { "a message" } else { message };
     let description = match part {
         Part::Request => message.to_string(),
@@ -126,7 +126,7 @@ fn describe_intercept((message, part): (&str, Part), more: u32, mishap: MessageF
         1 => ", as was the next message".to_string(),
         _ => format!(", as were the next {more} messages"),
     };
-    match mishap {
+    match fault {
         MessageFault::Late(by) => format!("{description} was delayed by {by} s{suffix}"),
         MessageFault::Reset => format!("{description} was dropped by a connection reset{suffix}"),
     }

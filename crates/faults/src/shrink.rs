@@ -181,7 +181,7 @@ mod tests {
         while let Some(weaker) = fault.weaker().into_iter().next_back() {
             fault = weaker;
             steps += 1;
-            assert!(steps < 200, "it goes round in circles: {fault:?}");
+            assert!(steps < 200, "shrinking does not terminate: {fault:?}");
         }
         assert_eq!(fault.kind, Kind::Silence);
         assert_eq!(fault.when.trigger.count(), 1);

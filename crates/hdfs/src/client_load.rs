@@ -52,7 +52,7 @@ impl ClientLoad {
             }
             left -= u64::from(*weight);
         }
-        unreachable!("below the sum of the weights")
+        unreachable!("the sample is below the total weight")
     }
 }
 

@@ -322,7 +322,7 @@ fn haadmin_of(population: &Population, name: &str) -> Result<(ProcessId, usize),
     let tool = tool.ok_or_else(|| format!("the nameservice of {name} has no haadmin"))?;
     let mut nodes = population.of_group(NAMENODE, group);
     let node = nodes.position(|other| other.process == namenode.process);
-    Ok((tool.process, node.expect("it is in its own nameservice")))
+    Ok((tool.process, node.expect("the NameNode is in its nameservice")))
 }
 
 fn only_haadmin(population: &Population) -> Result<ProcessId, String> {
@@ -446,7 +446,7 @@ mod tests {
         ]);
         let mut error_for = |args: &[&str]| {
             let args: Vec<String> = args.iter().map(|arg| (*arg).to_string()).collect();
-            failover(&mut world, &population, &args).expect_err("it is wrong")
+            failover(&mut world, &population, &args).expect_err("the command is invalid")
         };
         assert!(
             error_for(&["-forceful"])

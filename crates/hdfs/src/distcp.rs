@@ -34,7 +34,7 @@ key_table! {
     HADR_DISTCP_SOURCE: &'static str {
         name: "hadr.distcp.source",
         unit: Plain,
-        stock: &[(HADOOP_3_4, "")],
+        default: &[(HADOOP_3_4, "")],
         sweep: ("", ""),
         mechanism: "hdfs/distcp",
     }
@@ -42,7 +42,7 @@ key_table! {
     HADR_DISTCP_INTERVAL: SimDuration {
         name: "hadr.distcp.interval",
         unit: Secs,
-        stock: &[(HADOOP_3_4, SimDuration::from_secs(900))],
+        default: &[(HADOOP_3_4, SimDuration::from_secs(900))],
         sweep: (SimDuration::from_secs(300), SimDuration::from_secs(86_400)),
         mechanism: "hdfs/distcp",
     }
@@ -51,7 +51,7 @@ key_table! {
     HADR_DISTCP_START_MIN: SimDuration {
         name: "hadr.distcp.start-min",
         unit: Secs,
-        stock: &[(HADOOP_3_4, SimDuration::from_secs(20))],
+        default: &[(HADOOP_3_4, SimDuration::from_secs(20))],
         sweep: (SimDuration::from_secs(0), SimDuration::from_secs(60)),
         mechanism: "hdfs/distcp",
     }
@@ -59,7 +59,7 @@ key_table! {
     HADR_DISTCP_START: SimDuration {
         name: "hadr.distcp.start",
         unit: Secs,
-        stock: &[(HADOOP_3_4, SimDuration::from_secs(60))],
+        default: &[(HADOOP_3_4, SimDuration::from_secs(60))],
         sweep: (SimDuration::from_secs(0), SimDuration::from_secs(600)),
         mechanism: "hdfs/distcp",
     }
@@ -67,7 +67,7 @@ key_table! {
     DISTCP_MAX_MAPS: u64 {
         name: "distcp.max.maps",
         unit: Plain,
-        stock: &[(HADOOP_3_4, 20)],
+        default: &[(HADOOP_3_4, 20)],
         sweep: (1, 100),
         mechanism: "hdfs/distcp",
     }
@@ -374,7 +374,8 @@ impl DistCp {
             })
         };
         let Some(index) = self.maps.iter().position(pending) else { return };
-        let map @ MapTask { path, new_status, step, .. } = self.maps[index].expect("it waits");
+        let map @ MapTask { path, new_status, step, .. } =
+            self.maps[index].expect("the map task is running");
         let is_check = matches!(step, Step::Checking(_));
         let excluded_dirs =
             if new_status.is_some() { &self.modified_dirs } else { &self.protected_dirs };
@@ -507,7 +508,11 @@ impl Process for DistCp {
             match ended {
                 Ended::Call(call, result) => self.on_response(call, &result, ctx),
                 Ended::Stream(key, found) => {
-                    self.on_stream(usize::try_from(key).expect("a map"), found, ctx);
+                    self.on_stream(
+                        usize::try_from(key).expect("the key is a map index"),
+                        found,
+                        ctx,
+                    );
                 }
             }
         }

@@ -27,7 +27,7 @@ key_table! {
     HADR_DUAL_INGEST_OTHER: &'static str {
         name: "hadr.dual-ingest.other",
         unit: Plain,
-        stock: &[(HADOOP_3_4, "")],
+        default: &[(HADOOP_3_4, "")],
         sweep: ("", ""),
         mechanism: "hdfs/dual-ingest",
     }
@@ -36,7 +36,7 @@ key_table! {
     HADR_DUAL_INGEST_CONFLICTS: &'static str {
         name: "hadr.dual-ingest.conflicts",
         unit: Plain,
-        stock: &[(HADOOP_3_4, "own-paths")],
+        default: &[(HADOOP_3_4, "own-paths")],
         sweep: ("own-paths", "last-writer-wins"),
         mechanism: "hdfs/dual-ingest",
     }
@@ -273,7 +273,7 @@ impl DualIngest {
         match (self.step, found) {
             (_, Found::Content) => self.done(hdfs, ctx),
             (Some(Step::Verifying), Found::Absent) => {
-                self.delete(first.expect("it was read"), hdfs, ctx);
+                self.delete(first.expect("the verified file is queued"), hdfs, ctx);
             }
             (_, Found::Absent) => self.check_remote(hdfs, ctx), // another writer created it first
             (_, Found::Unknown) => self.pause(ctx),

@@ -196,7 +196,7 @@ impl FileClient {
         let random = ctx.random(READ_TARGET, operation.op.0).first();
         let nth = usize::try_from(below(random, self.prepared.len().max(1) as u64));
         // Until a read target exists, this reads a missing file and fails.
-        let file = self.prepared.get(nth.expect("below a length")).copied();
+        let file = self.prepared.get(nth.expect("the index is in range")).copied();
         self.read(thread, (file.unwrap_or(operation.op), purpose), ctx);
     }
 
@@ -389,7 +389,7 @@ impl FileClient {
     fn on_timer(&mut self, tag: Tag, ctx: &mut Ctx<'_>) {
         match tag.kind {
             Operations::NEXT => {
-                let thread = usize::try_from(tag.arg).expect("a thread");
+                let thread = usize::try_from(tag.arg).expect("the tag holds a thread index");
                 if let Some((thread, operation)) = self.operations.next(thread, ctx) {
                     self.begin(thread, operation, ctx);
                 }
@@ -438,15 +438,15 @@ impl Process for FileClient {
         while let Some(ended) = self.hdfs.ended(ctx) {
             match ended {
                 Ended::Stream(DualIngest::STREAM, found) => {
-                    let dual = self.dual.as_mut().expect("the stream is its");
+                    let dual = self.dual.as_mut().expect("dual ingest is enabled");
                     dual.on_stream(found, &mut self.hdfs, ctx);
                 }
                 Ended::Stream(key @ Restore::STREAMS.., found) => {
-                    let restore = self.restore.as_mut().expect("the stream is its");
+                    let restore = self.restore.as_mut().expect("dual ingest is enabled");
                     restore.on_stream(key - Restore::STREAMS, found, &mut self.hdfs, ctx);
                 }
                 Ended::Stream(key, found) => {
-                    let index = usize::try_from(key).expect("a stream's place");
+                    let index = usize::try_from(key).expect("the key is a stream index");
                     let purpose = self.streams[index].take().expect("a stream has a purpose");
                     self.on_stream_finished(index, purpose, found, ctx);
                 }

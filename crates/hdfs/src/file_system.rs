@@ -180,7 +180,8 @@ fn startup_error(config: &Config) -> Option<&'static str> {
 fn shuffle(order: &mut [usize], random: impl Fn(u64) -> u64) {
     for (step, last) in (1..order.len()).rev().enumerate() {
         let bound = last as u64 + 1;
-        let with = usize::try_from(below(random(step as u64), bound)).expect("below a length");
+        let with =
+            usize::try_from(below(random(step as u64), bound)).expect("the index is in range");
         order.swap(last, with);
     }
 }

@@ -274,7 +274,7 @@ impl Bodies {
         }
         match progress {
             FlowProgress::Done => {
-                let body = self.in_flight.remove(&flow).expect("it is there");
+                let body = self.in_flight.remove(&flow).expect("the transfer is in flight");
                 if body.bytes_left == 0 {
                     ctx.send::<NnHttp>(body.conn, body.message);
                 } else {

@@ -1,4 +1,4 @@
-//! HDFS processes: NameNodes, JournalNodes, DataNodes, failover controllers and clients.
+//! HDFS: NameNodes, JournalNodes, DataNodes, failover controllers, clients and their protocols.
 //!
 //! Upstream: Hadoop 3.3.6 and 3.4.1. See docs/systems/README.md for fidelity notes on each daemon.
 

@@ -96,7 +96,7 @@ impl Restore {
             Some((_, Step::Reading(_) | Step::Writing)) | None => false,
         };
         let Some(thread) = self.in_flight.iter().position(pending) else { return false };
-        let (file, step) = self.in_flight[thread].expect("it waits");
+        let (file, step) = self.in_flight[thread].expect("the thread has a file");
         match (step, result) {
             (Step::Checking(_), Ok(ClientResponse::FileInfo(Some(_)))) => {
                 self.next(thread, hdfs, ctx)
@@ -138,8 +138,8 @@ impl Restore {
         hdfs: &mut DfsClient,
         ctx: &mut Ctx<'_>,
     ) {
-        let thread = usize::try_from(thread).expect("a thread");
-        let (file, step) = self.in_flight[thread].expect("its file is open");
+        let thread = usize::try_from(thread).expect("the index fits in usize");
+        let (file, step) = self.in_flight[thread].expect("the file is open");
         match (step, found) {
             (Step::Reading(_), Found::Content) => {
                 hdfs.write(Self::STREAMS + thread as u64, file, ctx);

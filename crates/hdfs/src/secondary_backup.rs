@@ -33,7 +33,7 @@ key_table! {
         name: "hadr.fsimage-backup.period",
         unit: Secs,
         zero: Refused,
-        stock: &[(HADOOP_3_4, SimDuration::from_secs(86_400))],
+        default: &[(HADOOP_3_4, SimDuration::from_secs(86_400))],
         sweep: (SimDuration::from_secs(600), SimDuration::from_secs(604_800)),
         mechanism: "hdfs/fsimage-backup",
     }
@@ -41,7 +41,7 @@ key_table! {
     HADR_FSIMAGE_BACKUP_EDITS_PERIOD: SimDuration {
         name: "hadr.fsimage-backup.edits-period",
         unit: Secs,
-        stock: &[(HADOOP_3_4, SimDuration::ZERO)],
+        default: &[(HADOOP_3_4, SimDuration::ZERO)],
         sweep: (SimDuration::from_secs(10), SimDuration::from_secs(3_600)),
         mechanism: "hdfs/fsimage-backup",
     }

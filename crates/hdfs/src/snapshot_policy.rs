@@ -21,7 +21,7 @@ key_table! {
     HADR_SNAPSHOT_POLICY_INTERVAL: SimDuration {
         name: "hadr.snapshot-policy.interval",
         unit: Secs,
-        stock: &[(HADOOP_3_4, SimDuration::from_secs(3_600))],
+        default: &[(HADOOP_3_4, SimDuration::from_secs(3_600))],
         sweep: (SimDuration::from_secs(300), SimDuration::from_secs(86_400)),
         mechanism: "hdfs/snapshot-policy",
     }
@@ -29,7 +29,7 @@ key_table! {
     HADR_SNAPSHOT_POLICY_KEPT: u64 {
         name: "hadr.snapshot-policy.kept",
         unit: Plain,
-        stock: &[(HADOOP_3_4, 24)],
+        default: &[(HADOOP_3_4, 24)],
         sweep: (1, 100),
         mechanism: "hdfs/snapshot-policy",
     }

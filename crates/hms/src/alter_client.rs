@@ -88,7 +88,7 @@ impl<C: TableCalls> Process for AlterClient<C> {
                 }
             }
             Input::Timer(Tag { kind: Operations::NEXT, arg }) => {
-                let thread = usize::try_from(arg).expect("a thread");
+                let thread = usize::try_from(arg).expect("the tag holds a thread index");
                 if let Some((thread, operation)) = self.operations.next(thread, ctx) {
                     self.alter(thread, operation, ctx);
                 }

@@ -134,7 +134,7 @@ pub struct TableClient<C> {
     has_new_session: bool,
 }
 
-#[expect(clippy::cast_possible_truncation, reason = "the halves of a number")]
+#[expect(clippy::cast_possible_truncation, reason = "splits a u64 into two halves")]
 const fn name_of(op: OpId) -> TableName {
     TableName { database: (op.0 >> COUNT_BITS) as u32, table: op.0 as u32 }
 }
@@ -397,7 +397,7 @@ impl<C: TableCalls> Process for TableClient<C> {
                 self.end_audit(ctx);
             }
             Input::Timer(Tag { kind: Operations::NEXT, arg }) => {
-                let thread = usize::try_from(arg).expect("a thread");
+                let thread = usize::try_from(arg).expect("the tag holds a thread index");
                 if let Some((thread, operation)) = self.operations.next(thread, ctx) {
                     self.begin(thread, operation, ctx);
                 }

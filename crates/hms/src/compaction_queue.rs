@@ -35,7 +35,7 @@ fn unassign(id: u64, state: u32) -> Next {
     )
 }
 
-#[expect(clippy::cast_possible_truncation, reason = "two halves of a word")]
+#[expect(clippy::cast_possible_truncation, reason = "splits a u64 into two halves")]
 pub(super) fn on_reply(request: CompactionRequest, reply: Reply) -> Next {
     let done = respond(HmsResponse::Done);
     if let Reply::Rows(timed_out) = reply {

@@ -71,7 +71,7 @@ impl Process for Compactor {
                     client: 0,
                     request,
                 });
-                let id = u32::try_from(request).expect("a compaction");
+                let id = u32::try_from(request).expect("the compaction id fits in u32");
                 self.call(CompactionRequest::MarkCompacted(id), ctx);
             }
             Input::Timer(tag) => {

@@ -182,7 +182,7 @@ fn table_and_event_are_created_atomically() {
 fn crash_without_transactions_loses_event() {
     for tables in [[1, 2], [1, 1]] {
         let anomalies = explore(tables, false, Rules::CORRECT);
-        assert!(0 < anomalies.partial, "the repeated call finds the table, and makes no event");
+        assert!(0 < anomalies.partial, "the retry finds the table and emits no event");
         assert_eq!(
             (anomalies.partial_without_crash, anomalies.duplicate_ids),
             (0, 0),

@@ -88,7 +88,7 @@ impl HmsOptions {
             base_kind,
             pool: PoolOptions {
                 servers: databases,
-                size: usize::try_from(size).expect("a pool is small"),
+                size: usize::try_from(size).expect("the pool size fits in usize"),
                 patience: connection_timeout,
                 attempt_work: config.get(keys::HADR_CALL_WORK),
                 lifetime: config.get(keys::CONNECTION_LIFETIME),
@@ -213,13 +213,13 @@ impl<W> Handler<W> {
 
     /// Starts or restarts a call.
     fn attempt(&mut self, ticket: Ticket, ctx: &mut Ctx<'_>) {
-        let worker = self.workers.get_mut(&ticket).expect("it is at work");
+        let worker = self.workers.get_mut(&ticket).expect("the worker exists");
         [worker.trips, _] = self.options.trips(worker.request).unwrap_or_default();
         self.borrow(ticket, ctx);
     }
 
     fn borrow(&mut self, ticket: Ticket, ctx: &mut Ctx<'_>) {
-        let worker = self.workers.get_mut(&ticket).expect("it is at work");
+        let worker = self.workers.get_mut(&ticket).expect("the worker exists");
         worker.pool = worker.trips.first().map_or(PRIMARY, |trip| trip.pool);
         let state = self.sessions.get(&worker.session).copied().unwrap_or_default();
         match state.is_stuck && self.options.trips(worker.request).is_some() {
@@ -279,7 +279,7 @@ impl<W> Handler<W> {
     }
 
     fn begin(&mut self, ticket: Ticket, conn: Conn, ctx: &mut Ctx<'_>) {
-        let worker = self.workers.get_mut(&ticket).expect("it has waited");
+        let worker = self.workers.get_mut(&ticket).expect("the worker exists");
         worker.database = Some(conn);
         self.sessions.entry(worker.session).or_default().last[worker.pool] = Some(conn);
         self.next_trip(ticket, ctx);
@@ -287,7 +287,7 @@ impl<W> Handler<W> {
 
     /// Starts the next round trip. After the last one, begins the transaction or ends the call.
     fn next_trip(&mut self, ticket: Ticket, ctx: &mut Ctx<'_>) {
-        let worker = self.workers.get_mut(&ticket).expect("it is at work");
+        let worker = self.workers.get_mut(&ticket).expect("the worker exists");
         if let [RoundTrip { statement: Statement::Set, .. }, rest @ ..] = worker.trips
             && !self.options.sends_resets
         {
@@ -295,7 +295,7 @@ impl<W> Handler<W> {
         }
         let next = match worker.trips.first() {
             Some(trip) if mutation!("hms/single-pool", trip.pool != worker.pool, false) => {
-                let database = worker.database.take().expect("it has just been answered");
+                let database = worker.database.take().expect("the worker holds a connection");
                 self.pools[worker.pool].release(database, ctx);
                 return self.borrow(ticket, ctx);
             }
@@ -318,7 +318,7 @@ impl<W> Handler<W> {
             return;
         };
         let Packet::Reply(reply) = ctx.take::<MySql>(slot) else { return };
-        let worker = self.workers.get_mut(&ticket).expect("it asked");
+        let worker = self.workers.get_mut(&ticket).expect("the worker exists");
         if let [_, rest @ ..] = worker.trips {
             (worker.trips, worker.lookup_retried) = (rest, false);
             return self.next_trip(ticket, ctx);
@@ -348,7 +348,7 @@ impl<W> Handler<W> {
     }
 
     fn advance(&mut self, ticket: Ticket, next: Next, ctx: &mut Ctx<'_>) {
-        let worker = self.workers.get_mut(&ticket).expect("it is at work");
+        let worker = self.workers.get_mut(&ticket).expect("the worker exists");
         let (statement, count) = match next {
             Next::Query(statement, count) => (statement, count),
             Next::Change(mut changes, then) => {
@@ -377,7 +377,7 @@ impl<W> Handler<W> {
     }
 
     fn on_transaction_ended(&mut self, ticket: Ticket, ctx: &mut Ctx<'_>) {
-        let worker = self.workers.get_mut(&ticket).expect("it is at work");
+        let worker = self.workers.get_mut(&ticket).expect("the worker exists");
         if let (Some(HmsResponse::Done), Some(number)) = (&worker.response, worker.event) {
             let resource = self.options.events;
             ctx.record(HistoryEvent::Issued { resource, among: 0, number });
@@ -391,7 +391,7 @@ impl<W> Handler<W> {
     }
 
     fn end(&mut self, ticket: Ticket, ctx: &mut Ctx<'_>) {
-        let worker = self.workers.remove(&ticket).expect("it was at work");
+        let worker = self.workers.remove(&ticket).expect("the worker exists");
         if let Some(database) = worker.database {
             self.pools[worker.pool].release(database, ctx);
         }
@@ -437,7 +437,7 @@ impl<W> Handler<W> {
     /// `RetryingHMSHandler`: retries the whole call on any connection, and finally returns
     /// `MetaException`.
     fn retry(&mut self, ticket: Ticket, ctx: &mut Ctx<'_>) {
-        let worker = self.workers.get_mut(&ticket).expect("it is at work");
+        let worker = self.workers.get_mut(&ticket).expect("the worker exists");
         worker.lookup_retried = false;
         worker.failures += 1;
         if mutation!("hms/no-handler-retry", worker.failures <= self.options.retry_attempts, false)

@@ -53,7 +53,7 @@ impl Inserter {
     }
 
     fn begin(&mut self, nth: usize, operation: Operation, ctx: &mut Ctx<'_>) {
-        let table = changed_table(u32::try_from(nth).expect("threads are few"));
+        let table = changed_table(u32::try_from(nth).expect("the index fits in u32"));
         self.threads[nth].in_flight = Some(operation);
         self.threads[nth].transactions.begin(table, ctx);
     }
@@ -93,13 +93,14 @@ impl Process for Inserter {
                 }
             }
             Input::Timer(Tag { kind: Operations::NEXT, arg }) => {
-                let thread = usize::try_from(arg).expect("a thread");
+                let thread = usize::try_from(arg).expect("the tag holds a thread index");
                 if let Some((thread, operation)) = self.operations.next(thread, ctx) {
                     self.begin(thread, operation, ctx);
                 }
             }
             Input::Timer(Tag { kind: JOB, arg }) => {
-                let thread = &mut self.threads[usize::try_from(arg).expect("a thread")];
+                let thread =
+                    &mut self.threads[usize::try_from(arg).expect("the tag holds a thread index")];
                 thread.job = None;
                 thread.transactions.commit(ctx);
             }

@@ -21,7 +21,7 @@ key_table! {
         name: "metastore.thrift.uri.selection",
         deprecated: &["hive.metastore.uri.selection"],
         unit: Plain,
-        stock: &[(HIVE_4_0, "RANDOM")],
+        default: &[(HIVE_4_0, "RANDOM")],
         sweep: ("RANDOM", "SEQUENTIAL"),
         mechanism: "hms/client",
     }
@@ -30,7 +30,7 @@ key_table! {
         name: "metastore.connect.retries",
         deprecated: &["hive.metastore.connect.retries"],
         unit: Plain,
-        stock: &[(HIVE_4_0, 3)],
+        default: &[(HIVE_4_0, 3)],
         sweep: (1, 20),
         mechanism: "hms/client",
     }
@@ -39,7 +39,7 @@ key_table! {
         name: "metastore.client.connect.retry.delay",
         deprecated: &["hive.metastore.client.connect.retry.delay"],
         unit: Secs,
-        stock: &[(HIVE_4_0, s(1))],
+        default: &[(HIVE_4_0, s(1))],
         sweep: (s(0), s(60)),
         mechanism: "hms/client",
     }
@@ -48,7 +48,7 @@ key_table! {
         name: "metastore.failure.retries",
         deprecated: &["hive.metastore.failure.retries"],
         unit: Plain,
-        stock: &[(HIVE_4_0, 1)],
+        default: &[(HIVE_4_0, 1)],
         sweep: (0, 10),
         mechanism: "hms/client",
     }
@@ -58,7 +58,7 @@ key_table! {
         deprecated: &["hive.metastore.client.socket.timeout"],
         unit: Secs,
         zero: Unlimited,
-        stock: &[(HIVE_4_0, s(600))],
+        default: &[(HIVE_4_0, s(600))],
         sweep: (s(5), s(3_600)),
         mechanism: "hms/client",
     }
@@ -67,7 +67,7 @@ key_table! {
         name: "metastore.client.socket.lifetime",
         deprecated: &["hive.metastore.client.socket.lifetime"],
         unit: Secs,
-        stock: &[(HIVE_4_0, s(0))],
+        default: &[(HIVE_4_0, s(0))],
         sweep: (s(10), s(3_600)),
         mechanism: "hms/client",
     }
@@ -77,7 +77,7 @@ key_table! {
         deprecated: &["hive.metastore.client.connection.timeout"],
         unit: Secs,
         zero: Unlimited,
-        stock: &[(HIVE_4_0, s(600))],
+        default: &[(HIVE_4_0, s(600))],
         sweep: (s(5), s(3_600)),
         mechanism: "hms/client",
     }
@@ -86,7 +86,7 @@ key_table! {
     ADDRESS_CACHE_TTL: &'static str {
         name: "networkaddress.cache.ttl",
         unit: Plain,
-        stock: &[(HIVE_4_0, "30")],
+        default: &[(HIVE_4_0, "30")],
         sweep: ("0", "-1"),
         mechanism: "hms/client",
     }
@@ -95,7 +95,7 @@ key_table! {
         name: "metastore.hmshandler.retry.attempts",
         deprecated: &["hive.hmshandler.retry.attempts"],
         unit: Plain,
-        stock: &[(HIVE_4_0, 10)],
+        default: &[(HIVE_4_0, 10)],
         sweep: (0, 100),
         mechanism: "hms/handler",
     }
@@ -104,7 +104,7 @@ key_table! {
         name: "metastore.hmshandler.retry.interval",
         deprecated: &["hive.hmshandler.retry.interval"],
         unit: Millis,
-        stock: &[(HIVE_4_0, s(2))],
+        default: &[(HIVE_4_0, s(2))],
         sweep: (s(0), s(60)),
         mechanism: "hms/handler",
     }
@@ -114,7 +114,7 @@ key_table! {
         name: "metastore.rawstore.impl",
         deprecated: &["hive.metastore.rawstore.impl"],
         unit: Plain,
-        stock: &[(HIVE_4_0, "org.apache.hadoop.hive.metastore.ObjectStore")],
+        default: &[(HIVE_4_0, "org.apache.hadoop.hive.metastore.ObjectStore")],
         sweep: (
             "org.apache.hadoop.hive.metastore.ObjectStore",
             "org.apache.hadoop.hive.metastore.hbase.HBaseStore",
@@ -127,7 +127,7 @@ key_table! {
     CONNECT_URL_KEY: &'static str {
         name: "javax.jdo.option.ConnectionURL",
         unit: Plain,
-        stock: &[(HIVE_4_0, "jdbc:derby:;databaseName=metastore_db;create=true")],
+        default: &[(HIVE_4_0, "jdbc:derby:;databaseName=metastore_db;create=true")],
         sweep: (
             "jdbc:mysql://database/hive?socketTimeout=5000",
             "jdbc:mysql://database/hive?socketTimeout=600000",
@@ -139,7 +139,7 @@ key_table! {
     HADR_DATABASES: &'static str {
         name: "hadr.metastore.databases",
         unit: Plain,
-        stock: &[(HIVE_4_0, "")],
+        default: &[(HIVE_4_0, "")],
         sweep: ("", ""),
         mechanism: "hms/pool",
     }
@@ -148,7 +148,7 @@ key_table! {
         name: "datanucleus.connectionPool.maxPoolSize",
         unit: Plain,
         zero: Refused,
-        stock: &[(HIVE_4_0, 10)],
+        default: &[(HIVE_4_0, 10)],
         sweep: (1, 200),
         mechanism: "hms/pool",
     }
@@ -157,7 +157,7 @@ key_table! {
         name: "hikaricp.connectionTimeout",
         unit: Millis,
         zero: Unlimited,
-        stock: &[(HIVE_4_0, s(30))],
+        default: &[(HIVE_4_0, s(30))],
         sweep: (SimDuration::from_millis(250), s(600)),
         mechanism: "hms/pool",
     }
@@ -165,7 +165,7 @@ key_table! {
     CONNECTION_LIFETIME: SimDuration {
         name: "hikaricp.maxLifetime",
         unit: Millis,
-        stock: &[(HIVE_4_0, s(1_800))],
+        default: &[(HIVE_4_0, s(1_800))],
         sweep: (s(30), s(7_200)),
         mechanism: "hms/pool",
     }
@@ -175,7 +175,7 @@ key_table! {
         name: "metastore.repl.event.db.listener.timetolive",
         deprecated: &["hive.repl.event.db.listener.timetolive"],
         unit: Secs,
-        stock: &[(HIVE_4_0, s(864_000))],
+        default: &[(HIVE_4_0, s(864_000))],
         sweep: (s(60), s(864_000)),
         mechanism: "hms/repl",
     }
@@ -186,7 +186,7 @@ key_table! {
         deprecated: &["hive.txn.timeout"],
         unit: Secs,
         zero: Refused,
-        stock: &[(HIVE_4_0, s(300))],
+        default: &[(HIVE_4_0, s(300))],
         sweep: (s(30), s(3_600)),
         mechanism: "hms/txns",
     }
@@ -195,7 +195,7 @@ key_table! {
         name: "metastore.housekeeping.threads.on",
         deprecated: &["hive.metastore.housekeeping.threads.on"],
         unit: Plain,
-        stock: &[(HIVE_4_0, false)],
+        default: &[(HIVE_4_0, false)],
         sweep: (false, true),
         mechanism: "hms/housekeeping",
     }
@@ -205,7 +205,7 @@ key_table! {
         deprecated: &["hive.metastore.acid.housekeeper.interval"],
         unit: Secs,
         zero: Refused,
-        stock: &[(HIVE_4_0, s(60))],
+        default: &[(HIVE_4_0, s(60))],
         sweep: (s(5), s(600)),
         mechanism: "hms/housekeeping",
     }
@@ -213,7 +213,7 @@ key_table! {
     HOUSEKEEPING_LEADER_ELECTION: &'static str {
         name: "metastore.housekeeping.leader.election",
         unit: Plain,
-        stock: &[(HIVE_4_0, "host")],
+        default: &[(HIVE_4_0, "host")],
         sweep: ("host", "lock"),
         mechanism: "hms/housekeeping",
     }
@@ -223,7 +223,7 @@ key_table! {
         name: "metastore.housekeeping.leader.hostname",
         deprecated: &["hive.metastore.housekeeping.leader.hostname"],
         unit: Plain,
-        stock: &[(HIVE_4_0, "")],
+        default: &[(HIVE_4_0, "")],
         sweep: ("", ""),
         mechanism: "hms/housekeeping",
     }
@@ -232,7 +232,7 @@ key_table! {
         name: "metastore.lock.numretries",
         deprecated: &["hive.lock.numretries"],
         unit: Plain,
-        stock: &[(HIVE_4_0, 100)],
+        default: &[(HIVE_4_0, 100)],
         sweep: (1, 1_000),
         mechanism: "hms/txns",
     }
@@ -241,7 +241,7 @@ key_table! {
         name: "metastore.lock.sleep.between.retries",
         deprecated: &["hive.lock.sleep.between.retries"],
         unit: Secs,
-        stock: &[(HIVE_4_0, s(60))],
+        default: &[(HIVE_4_0, s(60))],
         sweep: (s(1), s(600)),
         mechanism: "hms/txns",
     }
@@ -250,7 +250,7 @@ key_table! {
         name: "hive.compactor.check.interval",
         unit: Secs,
         zero: Refused,
-        stock: &[(HIVE_4_0, s(300))],
+        default: &[(HIVE_4_0, s(300))],
         sweep: (s(5), s(3_600)),
         mechanism: "hms/compactor",
     }
@@ -259,7 +259,7 @@ key_table! {
     COMPACTOR_WORKER_TIMEOUT: SimDuration {
         name: "hive.compactor.worker.timeout",
         unit: Secs,
-        stock: &[(HIVE_4_0, s(86_400))],
+        default: &[(HIVE_4_0, s(86_400))],
         sweep: (s(5), s(86_400)),
         mechanism: "hms/compactor",
     }
@@ -268,7 +268,7 @@ key_table! {
         name: "hive.compactor.worker.sleep.time",
         unit: Millis,
         zero: Refused,
-        stock: &[(HIVE_4_0, s(10))],
+        default: &[(HIVE_4_0, s(10))],
         sweep: (s(1), s(60)),
         mechanism: "hms/compactor",
     }
@@ -276,7 +276,7 @@ key_table! {
     HADR_HIVE_JOB: SimDuration {
         name: "hadr.hive.job",
         unit: Secs,
-        stock: &[(HIVE_4_0, s(10))],
+        default: &[(HIVE_4_0, s(10))],
         sweep: (s(1), s(600)),
         mechanism: "hms/txns",
     }
@@ -284,7 +284,7 @@ key_table! {
     HADR_HIVE_REPL_SOURCE: &'static str {
         name: "hadr.hive-repl.source",
         unit: Plain,
-        stock: &[(HIVE_4_0, "")],
+        default: &[(HIVE_4_0, "")],
         sweep: ("", ""),
         mechanism: "hms/repl",
     }
@@ -293,7 +293,7 @@ key_table! {
         name: "hadr.hive-repl.interval",
         unit: Secs,
         zero: Refused,
-        stock: &[(HIVE_4_0, s(900))],
+        default: &[(HIVE_4_0, s(900))],
         sweep: (s(60), s(86_400)),
         mechanism: "hms/repl",
     }
@@ -303,7 +303,7 @@ key_table! {
         name: "metastore.execute.setugi",
         deprecated: &["hive.metastore.execute.setugi"],
         unit: Plain,
-        stock: &[(HIVE_4_0, true)],
+        default: &[(HIVE_4_0, true)],
         sweep: (false, true),
         mechanism: "hms/warehouse",
     }
@@ -311,7 +311,7 @@ key_table! {
     HADR_HEDGES: bool {
         name: "hadr.metastore.hedges",
         unit: Plain,
-        stock: &[(HIVE_4_0, false)],
+        default: &[(HIVE_4_0, false)],
         sweep: (false, true),
         mechanism: "hms/warehouse",
     }
@@ -319,7 +319,7 @@ key_table! {
     HADR_START: SimDuration {
         name: "hadr.metastore.start",
         unit: Millis,
-        stock: &[(HIVE_4_0, s(6))],
+        default: &[(HIVE_4_0, s(6))],
         sweep: (s(0), s(120)),
         mechanism: "hms/start",
     }
@@ -327,7 +327,7 @@ key_table! {
     HADR_CALL_WORK: SimDuration {
         name: "hadr.metastore.call-work",
         unit: Millis,
-        stock: &[(HIVE_4_0, SimDuration::from_millis(4))],
+        default: &[(HIVE_4_0, SimDuration::from_millis(4))],
         sweep: (s(0), s(1)),
         mechanism: "hms/handler",
     }

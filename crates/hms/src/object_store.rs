@@ -112,7 +112,7 @@ mod tests {
             let lines = include_str!("../data/cut-statements.tsv").lines();
             let lines = lines.filter(|line| line.starts_with(call));
             let real = Vec::from_iter(lines.map(|line| line.split('\t').nth(4) != Some("ok")));
-            let [before, after] = trips(request).expect("it uses the store").map(|trips| {
+            let [before, after] = trips(request).expect("the call uses the store").map(|trips| {
                 let sticks =
                     |trip: &RoundTrip| vec![trip.loss == FailureMode::Sticks; trip.count.into()];
                 Vec::from_iter(trips.iter().flat_map(sticks))

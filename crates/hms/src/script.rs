@@ -57,7 +57,8 @@ pub(super) const fn inserted_event_id(executed: Statement) -> Option<u64> {
 }
 
 fn table_of(id: u64) -> TableName {
-    let half = |bits: u64| u32::try_from(bits & u64::from(u32::MAX)).expect("it is masked");
+    let half =
+        |bits: u64| u32::try_from(bits & u64::from(u32::MAX)).expect("the value fits in u32");
     TableName { database: half(id >> 32), table: half(id) }
 }
 

@@ -48,7 +48,7 @@ pub(super) const fn number_of(lock: u64) -> u64 {
 /// Scans the locks on the same table. The sequence number bounds how many can be older.
 fn check_lock(lock: u64) -> Next {
     let number = number_of(lock);
-    let limit = u32::try_from(number).expect("it is masked");
+    let limit = u32::try_from(number).expect("the value fits in u32");
     Next::Query(Statement::Scan(row(HIVE_LOCKS, lock - number), limit), 1)
 }
 
@@ -183,7 +183,7 @@ fn on_open(request: TxnRequest, (txn, lock): (u64, u64)) -> Next {
 
 #[cfg(test)]
 mod tests {
-    #![expect(clippy::wildcard_enum_match_arm, reason = "a test names what it is about")]
+    #![expect(clippy::wildcard_enum_match_arm, reason = "tests match only relevant variants")]
 
     use hadr_core::collections::{OrdMap, OrdSet};
 
@@ -324,7 +324,7 @@ mod tests {
         let mut rows = Rows::new();
         assert_eq!(call(&mut rows, TxnRequest::Open), HmsResponse::Txn(1));
         let HmsResponse::Lock(lease, true) = call(&mut rows, TxnRequest::Lock(TABLE, 0)) else {
-            panic!("nobody else has it")
+            panic!("expected the lock to be granted")
         };
         let heartbeats = [TxnRequest::Heartbeat(1, 0), TxnRequest::Heartbeat(0, lease)];
         assert_eq!(

@@ -41,6 +41,6 @@ impl<C> Warehouse<C> {
     /// Takes the next finished call, and whether its directory exists.
     pub(super) fn poll(&mut self, ctx: &mut Ctx<'_>) -> Option<(C, bool)> {
         let Ended::Call(id, result) = self.hdfs.ended(ctx)? else { unreachable!("no streams") };
-        Some((self.waiting.remove(&id).expect("it has asked"), result.is_ok()))
+        Some((self.waiting.remove(&id).expect("the call is pending"), result.is_ok()))
     }
 }

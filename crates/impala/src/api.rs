@@ -325,7 +325,7 @@ impl GossipMessage {
         }
     }
 
-    #[expect(clippy::unused_self, reason = "every message says whether it asks")]
+    #[expect(clippy::unused_self, reason = "all message types share this signature")]
     const fn turn(&self) -> Option<RpcRole> {
         None
     }
@@ -394,7 +394,10 @@ pub enum ControlMessage {
 
 impl ControlMessage {
     const fn turn(self) -> Option<RpcRole> {
-        #[expect(clippy::cast_possible_truncation, reason = "the rest tells the coordinator")]
+        #[expect(
+            clippy::cast_possible_truncation,
+            reason = "the high bits identify the coordinator"
+        )]
         const fn number(query: QueryId) -> u32 {
             query.0 as u32
         }
@@ -531,7 +534,7 @@ pub enum ImpalaCommand {
 }
 
 impl ImpalaCommand {
-    #[expect(clippy::unused_self, reason = "every message says whether it asks")]
+    #[expect(clippy::unused_self, reason = "all message types share this signature")]
     const fn turn(self) -> Option<RpcRole> {
         None
     }
@@ -555,7 +558,7 @@ pub enum SqlClientCommand {
 }
 
 impl SqlClientCommand {
-    #[expect(clippy::unused_self, reason = "every message says whether it asks")]
+    #[expect(clippy::unused_self, reason = "all message types share this signature")]
     const fn turn(self) -> Option<RpcRole> {
         None
     }

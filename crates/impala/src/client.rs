@@ -39,7 +39,9 @@ impl QueryTarget {
             QueryTarget::New => select(NEW, op.0),
             QueryTarget::Changed(tables) => {
                 let index = below(ctx.random(TABLE, op.0).first(), u64::from(tables));
-                Statement::Describe(changed_table(u32::try_from(index).expect("one of them")))
+                Statement::Describe(changed_table(
+                    u32::try_from(index).expect("the index is in range"),
+                ))
             }
         }
     }
@@ -119,7 +121,7 @@ impl Process for SqlClient {
                 }
             }
             Input::Timer(Tag { kind: Operations::NEXT, arg }) => {
-                let thread = usize::try_from(arg).expect("a thread");
+                let thread = usize::try_from(arg).expect("the tag holds a thread index");
                 if let Some((thread, operation)) = self.operations.next(thread, ctx) {
                     self.query(thread, operation, ctx);
                 }

@@ -201,7 +201,7 @@ impl Files {
         while let Some(ended) = self.hdfs.as_mut().and_then(|hdfs| hdfs.ended(ctx)) {
             match ended {
                 Ended::Stream(key, found) if ReadBack::owns(key) => {
-                    let hdfs = self.hdfs.as_mut().expect("the stream is its");
+                    let hdfs = self.hdfs.as_mut().expect("the HDFS client exists");
                     if let Some((reply_to, files)) =
                         self.read_back.on_stream((key, found), hdfs, ctx)
                     {
@@ -252,7 +252,7 @@ impl Files {
             }
             (Purpose::List(reply_to, database), Ok(ClientResponse::Listing { entries, more })) => {
                 let file = |(name, status): (u64, FileStatus)| {
-                    let table = u32::try_from(name).expect("an insert's number");
+                    let table = u32::try_from(name).expect("the insert id fits in u32");
                     (TableName { database, table }, status.content.0)
                 };
                 let files = entries.into_iter().filter(|(_, status)| !status.directory);

@@ -306,6 +306,6 @@ fn random_source<'a>(
     move |bound| {
         *rng_ordinal += 1;
         let random = ctx.random(RNG_PURPOSE, generation + *rng_ordinal).first();
-        usize::try_from(rng::below(random, bound as u64)).expect("below a usize")
+        usize::try_from(rng::below(random, bound as u64)).expect("the index fits in usize")
     }
 }

@@ -24,7 +24,7 @@ key_table! {
         name: "statestore_heartbeat_frequency_ms",
         unit: Millis,
         zero: Refused,
-        stock: &[(IMPALA_5_0, s(1))],
+        default: &[(IMPALA_5_0, s(1))],
         sweep: (ms(50), s(10)),
         mechanism: "impala/statestore",
     }
@@ -32,7 +32,7 @@ key_table! {
     MAX_MISSED_HEARTBEATS: u64 {
         name: "statestore_max_missed_heartbeats",
         unit: Plain,
-        stock: &[(IMPALA_5_0, 10)],
+        default: &[(IMPALA_5_0, 10)],
         sweep: (1, 60),
         mechanism: "impala/statestore",
     }
@@ -41,7 +41,7 @@ key_table! {
         name: "statestore_heartbeat_tcp_timeout_seconds",
         unit: Secs,
         zero: Unlimited,
-        stock: &[(IMPALA_5_0, s(3))],
+        default: &[(IMPALA_5_0, s(3))],
         sweep: (s(1), s(30)),
         mechanism: "impala/statestore",
     }
@@ -50,7 +50,7 @@ key_table! {
         name: "statestore_num_heartbeat_threads",
         unit: Plain,
         zero: Refused,
-        stock: &[(IMPALA_5_0, 10)],
+        default: &[(IMPALA_5_0, 10)],
         sweep: (1, 100),
         mechanism: "impala/statestore",
     }
@@ -59,7 +59,7 @@ key_table! {
         name: "statestore_priority_update_frequency_ms",
         unit: Millis,
         zero: Refused,
-        stock: &[(IMPALA_5_0, ms(100))],
+        default: &[(IMPALA_5_0, ms(100))],
         sweep: (ms(10), s(2)),
         mechanism: "impala/statestore",
     }
@@ -68,7 +68,7 @@ key_table! {
         name: "statestore_update_frequency_ms",
         unit: Millis,
         zero: Refused,
-        stock: &[(IMPALA_5_0, s(2))],
+        default: &[(IMPALA_5_0, s(2))],
         sweep: (ms(100), s(10)),
         mechanism: "impala/statestore",
     }
@@ -77,7 +77,7 @@ key_table! {
         name: "statestore_num_priority_update_threads",
         unit: Plain,
         zero: Refused,
-        stock: &[(IMPALA_5_0, 10)],
+        default: &[(IMPALA_5_0, 10)],
         sweep: (1, 100),
         mechanism: "impala/statestore",
     }
@@ -86,7 +86,7 @@ key_table! {
         name: "statestore_update_tcp_timeout_seconds",
         unit: Secs,
         zero: Unlimited,
-        stock: &[(IMPALA_5_0, s(300))],
+        default: &[(IMPALA_5_0, s(300))],
         sweep: (s(3), s(600)),
         mechanism: "impala/statestore",
     }
@@ -95,7 +95,7 @@ key_table! {
     PEER_TIMEOUT: SimDuration {
         name: "statestore_peer_timeout_seconds",
         unit: Secs,
-        stock: &[(IMPALA_5_0, s(30))],
+        default: &[(IMPALA_5_0, s(30))],
         sweep: (s(2), s(120)),
         mechanism: "impala/statestore-ha",
     }
@@ -104,7 +104,7 @@ key_table! {
     FORCE_ACTIVE: bool {
         name: "statestore_force_active",
         unit: Plain,
-        stock: &[(IMPALA_5_0, false)],
+        default: &[(IMPALA_5_0, false)],
         sweep: (false, true),
         mechanism: "impala/statestore-ha",
     }
@@ -112,7 +112,7 @@ key_table! {
     CATALOGD_HA_PREEMPTION_WAIT: SimDuration {
         name: "catalogd_ha_preemption_wait_period_ms",
         unit: Millis,
-        stock: &[(IMPALA_5_0, s(10))],
+        default: &[(IMPALA_5_0, s(10))],
         sweep: (s(0), s(60)),
         mechanism: "impala/catalogd",
     }
@@ -120,7 +120,7 @@ key_table! {
     HADR_RESET_PER_THOUSAND: SimDuration {
         name: "hadr.catalogd.reset-per-thousand-tables",
         unit: Millis,
-        stock: &[(IMPALA_5_0, ms(100))],
+        default: &[(IMPALA_5_0, ms(100))],
         sweep: (ms(1), s(10)),
         mechanism: "impala/catalogd",
     }
@@ -128,7 +128,7 @@ key_table! {
     HMS_EVENT_POLLING_INTERVAL: SimDuration {
         name: "hms_event_polling_interval_s",
         unit: Secs,
-        stock: &[(IMPALA_5_0, ms(500))],
+        default: &[(IMPALA_5_0, ms(500))],
         sweep: (s(1), s(60)),
         mechanism: "impala/events",
     }
@@ -136,7 +136,7 @@ key_table! {
     CATALOGD_HA_RESET_METADATA: bool {
         name: "catalogd_ha_reset_metadata_on_failover",
         unit: Plain,
-        stock: &[(IMPALA_5_0, true)],
+        default: &[(IMPALA_5_0, true)],
         sweep: (false, true),
         mechanism: "impala/catalogd",
     }
@@ -145,7 +145,7 @@ key_table! {
     CATALOGD_HA_CATCHUP_TIMEOUT: SimDuration {
         name: "catalogd_ha_failover_catchup_timeout_s",
         unit: Secs,
-        stock: &[(IMPALA_5_0, s(300))],
+        default: &[(IMPALA_5_0, s(300))],
         sweep: (s(1), s(3_600)),
         mechanism: "impala/catalogd",
     }
@@ -153,7 +153,7 @@ key_table! {
     NUM_METADATA_LOADING_THREADS: u64 {
         name: "num_metadata_loading_threads",
         unit: Plain,
-        stock: &[(IMPALA_5_0, 16)],
+        default: &[(IMPALA_5_0, 16)],
         sweep: (1, 64),
         mechanism: "impala/loading",
     }
@@ -161,7 +161,7 @@ key_table! {
     CATALOG_MAX_PARALLEL_PARTIAL_FETCH: u64 {
         name: "catalog_max_parallel_partial_fetch_rpc",
         unit: Plain,
-        stock: &[(IMPALA_5_0, 32)],
+        default: &[(IMPALA_5_0, 32)],
         sweep: (1, 256),
         mechanism: "impala/loading",
     }
@@ -169,7 +169,7 @@ key_table! {
     HADR_TABLE_FILES: SimDuration {
         name: "hadr.catalogd.table-files",
         unit: Millis,
-        stock: &[(IMPALA_5_0, ms(100))],
+        default: &[(IMPALA_5_0, ms(100))],
         sweep: (ms(1), s(60)),
         mechanism: "impala/loading",
     }
@@ -178,7 +178,7 @@ key_table! {
         name: "local_catalog_cache_expiration_s",
         unit: Secs,
         zero: Refused,
-        stock: &[(IMPALA_5_0, s(3_600))],
+        default: &[(IMPALA_5_0, s(3_600))],
         sweep: (s(1), s(7_200)),
         mechanism: "impala/local-catalog",
     }
@@ -186,7 +186,7 @@ key_table! {
     LOCAL_CATALOG_MAX_FETCH_RETRIES: u64 {
         name: "local_catalog_max_fetch_retries",
         unit: Plain,
-        stock: &[(IMPALA_5_0, 40)],
+        default: &[(IMPALA_5_0, 40)],
         sweep: (0, 100),
         mechanism: "impala/local-catalog",
     }
@@ -194,7 +194,7 @@ key_table! {
     CATALOG_CLIENT_RETRIES: u64 {
         name: "catalog_client_connection_num_retries",
         unit: Plain,
-        stock: &[(IMPALA_5_0, 10)],
+        default: &[(IMPALA_5_0, 10)],
         sweep: (1, 60),
         mechanism: "impala/coordinator",
     }
@@ -203,7 +203,7 @@ key_table! {
         name: "catalog_client_rpc_timeout_ms",
         unit: Millis,
         zero: Unlimited,
-        stock: &[(IMPALA_5_0, s(36_000))],
+        default: &[(IMPALA_5_0, s(36_000))],
         sweep: (s(5), s(36_000)),
         mechanism: "impala/coordinator",
     }
@@ -211,7 +211,7 @@ key_table! {
     CATALOG_CLIENT_RETRY_INTERVAL: SimDuration {
         name: "catalog_client_rpc_retry_interval_ms",
         unit: Millis,
-        stock: &[(IMPALA_5_0, s(3))],
+        default: &[(IMPALA_5_0, s(3))],
         sweep: (ms(100), s(30)),
         mechanism: "impala/coordinator",
     }
@@ -221,7 +221,7 @@ key_table! {
         name: "statestore_subscriber_timeout_seconds",
         unit: Secs,
         zero: Refused,
-        stock: &[(IMPALA_5_0, s(30))],
+        default: &[(IMPALA_5_0, s(30))],
         sweep: (s(2), s(120)),
         mechanism: "impala/subscriber",
     }
@@ -230,7 +230,7 @@ key_table! {
     USE_LOCAL_CATALOG: bool {
         name: "use_local_catalog",
         unit: Plain,
-        stock: &[(IMPALA_5_0, true)],
+        default: &[(IMPALA_5_0, true)],
         sweep: (false, true),
         mechanism: "impala/catalogd",
     }
@@ -239,7 +239,7 @@ key_table! {
     CATALOG_TOPIC_MODE: &'static str {
         name: "catalog_topic_mode",
         unit: Plain,
-        stock: &[(IMPALA_5_0, "minimal")],
+        default: &[(IMPALA_5_0, "minimal")],
         sweep: ("minimal", "mixed"),
         mechanism: "impala/catalogd",
     }
@@ -247,7 +247,7 @@ key_table! {
     SUBSCRIBER_CNXN_ATTEMPTS: u64 {
         name: "statestore_subscriber_cnxn_attempts",
         unit: Plain,
-        stock: &[(IMPALA_5_0, 10)],
+        default: &[(IMPALA_5_0, 10)],
         sweep: (1, 60),
         mechanism: "impala/subscriber",
     }
@@ -255,7 +255,7 @@ key_table! {
     SUBSCRIBER_CNXN_RETRY_INTERVAL: SimDuration {
         name: "statestore_subscriber_cnxn_retry_interval_ms",
         unit: Millis,
-        stock: &[(IMPALA_5_0, s(3))],
+        default: &[(IMPALA_5_0, s(3))],
         sweep: (ms(100), s(30)),
         mechanism: "impala/subscriber",
     }
@@ -264,7 +264,7 @@ key_table! {
     RECOVERY_GRACE_PERIOD: SimDuration {
         name: "statestore_subscriber_recovery_grace_period_ms",
         unit: Millis,
-        stock: &[(IMPALA_5_0, s(30))],
+        default: &[(IMPALA_5_0, s(30))],
         sweep: (s(0), s(120)),
         mechanism: "impala/subscriber",
     }
@@ -273,7 +273,7 @@ key_table! {
     HADR_MEMBERSHIP: &'static str {
         name: "hadr.membership",
         unit: Plain,
-        stock: &[(IMPALA_5_0, "statestore")],
+        default: &[(IMPALA_5_0, "statestore")],
         sweep: ("statestore", "swim"),
         mechanism: "impala/gossip",
     }
@@ -282,7 +282,7 @@ key_table! {
         name: "hadr.swim.probe-interval",
         unit: Millis,
         zero: Refused,
-        stock: &[(IMPALA_5_0, s(1))],
+        default: &[(IMPALA_5_0, s(1))],
         sweep: (ms(600), s(5)),
         mechanism: "impala/gossip",
     }
@@ -290,7 +290,7 @@ key_table! {
     HADR_SWIM_SUSPICION_MULT: u64 {
         name: "hadr.swim.suspicion-mult",
         unit: Plain,
-        stock: &[(IMPALA_5_0, 4)],
+        default: &[(IMPALA_5_0, 4)],
         sweep: (2, 10),
         mechanism: "impala/gossip",
     }
@@ -298,7 +298,7 @@ key_table! {
     HADR_PHI_CONVICT_THRESHOLD: u64 {
         name: "hadr.phi.convict-threshold",
         unit: Plain,
-        stock: &[(IMPALA_5_0, 8)],
+        default: &[(IMPALA_5_0, 8)],
         sweep: (5, 16),
         mechanism: "impala/gossip",
     }
@@ -306,7 +306,7 @@ key_table! {
     BLACKLISTING_ENABLED: bool {
         name: "blacklisting_enabled",
         unit: Plain,
-        stock: &[(IMPALA_5_0, true)],
+        default: &[(IMPALA_5_0, true)],
         sweep: (false, true),
         mechanism: "impala/blacklist",
     }
@@ -314,7 +314,7 @@ key_table! {
     DEFAULT_POOL_MAX_REQUESTS: &'static str {
         name: "default_pool_max_requests",
         unit: Plain,
-        stock: &[(IMPALA_5_0, "-1")],
+        default: &[(IMPALA_5_0, "-1")],
         sweep: ("1", "100"),
         mechanism: "impala/admission",
     }
@@ -322,7 +322,7 @@ key_table! {
     DEFAULT_POOL_MAX_QUEUED: u64 {
         name: "default_pool_max_queued",
         unit: Plain,
-        stock: &[(IMPALA_5_0, 200)],
+        default: &[(IMPALA_5_0, 200)],
         sweep: (1, 1_000),
         mechanism: "impala/admission",
     }
@@ -330,7 +330,7 @@ key_table! {
     QUEUE_WAIT_TIMEOUT: SimDuration {
         name: "queue_wait_timeout_ms",
         unit: Millis,
-        stock: &[(IMPALA_5_0, s(60))],
+        default: &[(IMPALA_5_0, s(60))],
         sweep: (s(1), s(600)),
         mechanism: "impala/admission",
     }
@@ -338,7 +338,7 @@ key_table! {
     SYNC_DDL: bool {
         name: "sync_ddl",
         unit: Plain,
-        stock: &[(IMPALA_5_0, false)],
+        default: &[(IMPALA_5_0, false)],
         sweep: (false, true),
         mechanism: "impala/catalogd",
     }
@@ -346,7 +346,7 @@ key_table! {
     RETRY_FAILED_QUERIES: bool {
         name: "retry_failed_queries",
         unit: Plain,
-        stock: &[(IMPALA_5_0, false)],
+        default: &[(IMPALA_5_0, false)],
         sweep: (false, true),
         mechanism: "impala/coordinator",
     }
@@ -356,7 +356,7 @@ key_table! {
         name: "status_report_max_retry_s",
         unit: Secs,
         zero: Refused,
-        stock: &[(IMPALA_5_0, s(600))],
+        default: &[(IMPALA_5_0, s(600))],
         sweep: (s(10), s(3_600)),
         mechanism: "impala/coordinator",
     }
@@ -365,7 +365,7 @@ key_table! {
         name: "backend_client_rpc_timeout_ms",
         unit: Millis,
         zero: Refused,
-        stock: &[(IMPALA_5_0, s(300))],
+        default: &[(IMPALA_5_0, s(300))],
         sweep: (s(10), s(600)),
         mechanism: "impala/coordinator",
     }
@@ -375,7 +375,7 @@ key_table! {
         name: "hadr.statestored.lease",
         unit: Millis,
         zero: Refused,
-        stock: &[(IMPALA_5_0, s(10))],
+        default: &[(IMPALA_5_0, s(10))],
         sweep: (s(4), s(40)),
         mechanism: "impala/statestore-shared",
     }
@@ -383,7 +383,7 @@ key_table! {
     HADR_STATESTORED_START: SimDuration {
         name: "hadr.statestored.start",
         unit: Millis,
-        stock: &[(IMPALA_5_0, s(1))],
+        default: &[(IMPALA_5_0, s(1))],
         sweep: (s(0), s(60)),
         mechanism: "impala/start",
     }
@@ -391,7 +391,7 @@ key_table! {
     HADR_CATALOGD_START: SimDuration {
         name: "hadr.catalogd.start",
         unit: Millis,
-        stock: &[(IMPALA_5_0, s(5))],
+        default: &[(IMPALA_5_0, s(5))],
         sweep: (s(0), s(120)),
         mechanism: "impala/start",
     }
@@ -399,7 +399,7 @@ key_table! {
     HADR_IMPALAD_START: SimDuration {
         name: "hadr.impalad.start",
         unit: Millis,
-        stock: &[(IMPALA_5_0, s(5))],
+        default: &[(IMPALA_5_0, s(5))],
         sweep: (s(0), s(120)),
         mechanism: "impala/start",
     }
@@ -407,7 +407,7 @@ key_table! {
     HADR_FRAGMENT_WORK: SimDuration {
         name: "hadr.impalad.fragment-work",
         unit: Millis,
-        stock: &[(IMPALA_5_0, ms(100))],
+        default: &[(IMPALA_5_0, ms(100))],
         sweep: (ms(1), s(60)),
         mechanism: "impala/executor",
     }

@@ -81,7 +81,7 @@ impl ReadBack {
         ctx: &mut Ctx<'_>,
     ) -> Option<(ReplyTo, Option<HmsResponse>)> {
         let number = (key - STREAMS) >> INDEX_BITS;
-        let index = usize::try_from(key % (1 << INDEX_BITS)).expect("a place on a page");
+        let index = usize::try_from(key % (1 << INDEX_BITS)).expect("the index fits in usize");
         let page = self.pages.get_mut(&number).expect("a page is kept until it is read");
         page.reading -= 1;
         match (found, &mut page.to_retry) {

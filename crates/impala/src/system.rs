@@ -363,7 +363,8 @@ fn catalogd(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, 
     // The catalogd reads the same `hive-site.xml` as the Metastores.
     let hive = build.population.of_role(METASTORE).next().map(|first| first.config.clone());
     let hive = hive.ok_or("it requires a Metastore; add one to the scenario")?;
-    let count = |key| usize::try_from(placed.config.get(key)).expect("threads are few").max(1);
+    let count =
+        |key| usize::try_from(placed.config.get(key)).expect("the count fits in usize").max(1);
     let options = catalogd::Options {
         resource: resource(CATALOGD, build, placed),
         start: placed.config.get(keys::HADR_CATALOGD_START),

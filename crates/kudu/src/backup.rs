@@ -186,7 +186,7 @@ impl Process for KuduBackup {
                 }
             }
             Input::Timer(Tag { kind: ROUND, .. }) => {
-                ctx.arm(self.interval.expect("it has a schedule"), Tag::new(ROUND));
+                ctx.arm(self.interval.expect("backups are scheduled"), Tag::new(ROUND));
                 self.begin(ctx);
             }
             Input::Timer(Tag { kind: STARTED, .. }) => {

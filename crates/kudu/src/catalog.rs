@@ -2,7 +2,7 @@
 //! replicas.
 //!
 //! Follows Kudu `master/catalog_manager.cc` (`ProcessTabletReport`) and `ts_manager.cc`. The
-//! placement policy is in `protocols::kudu`.
+//! placement policy is in `protocol::placement`.
 //!
 //! One table exists from the start. Client DDL is not modelled, nor is recreating a tablet whose
 //! initial replicas elect no leader in time.

@@ -1,6 +1,6 @@
 //! A client that upserts rows and audits them at the end of the run.
 //!
-//! Sessions flush every row (`AUTO_FLUSH_SYNC`). Timeouts and retries are in `clients::kudu`.
+//! Sessions flush every row (`AUTO_FLUSH_SYNC`). Timeouts and retries are in `client_lib`.
 
 use hadr_core::collections::{OrdMap, OrdSet};
 use hadr_core::engine::ctx::Ctx;
@@ -63,7 +63,7 @@ impl UpsertClient {
     /// The table is hash-partitioned by key.
     fn tablet_of(&self, op: OpId) -> Tablet {
         let bucket = hash(&op.0.to_le_bytes()) % u64::from(self.tablets);
-        1 + Tablet::try_from(bucket).expect("a tablet")
+        1 + Tablet::try_from(bucket).expect("the bucket is a tablet index")
     }
 
     fn write(&mut self, thread: usize, operation: Operation, ctx: &mut Ctx<'_>) {
@@ -167,7 +167,7 @@ impl Process for UpsertClient {
                 }
             }
             Input::Timer(Tag { kind: Operations::NEXT, arg }) => {
-                let thread = usize::try_from(arg).expect("a thread");
+                let thread = usize::try_from(arg).expect("the tag holds a thread index");
                 if let Some((thread, operation)) = self.operations.next(thread, ctx) {
                     self.write(thread, operation, ctx);
                 }

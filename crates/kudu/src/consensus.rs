@@ -1,6 +1,6 @@
 //! Hosts the Raft replicas of one server: executes their effects and handles RPCs to peers.
 //!
-//! All protocol decisions are in `protocols::raft`. Follows Kudu `consensus/log.cc`,
+//! All protocol decisions are in `hadr_raft`. Follows Kudu `consensus/log.cc`,
 //! `consensus_meta.cc` and `consensus_peers.cc`.
 
 use std::collections::VecDeque;
@@ -380,7 +380,7 @@ impl Consensus {
 
     /// Returns `false` if the timer belongs to another component.
     pub(super) fn on_timer(&mut self, tag: Tag, ctx: &mut Ctx<'_>) -> bool {
-        let low = u32::try_from(tag.arg & u64::from(u32::MAX)).expect("it is masked");
+        let low = u32::try_from(tag.arg & u64::from(u32::MAX)).expect("the value fits in u32");
         match tag.kind {
             FAILURE_DETECTOR => {
                 let is_writing = self.replicas.get(&low).is_some_and(HostedReplica::is_writing);
@@ -395,7 +395,7 @@ impl Consensus {
                 });
             }
             PEER_HEARTBEAT => {
-                let to = Server(u32::try_from(tag.arg >> 32).expect("half of it"));
+                let to = Server(u32::try_from(tag.arg >> 32).expect("the high half fits in u32"));
                 self.with_replica(low, None, ctx, |replica, now, out| {
                     replica.on_heartbeat_timer(to, now, out)
                 });
@@ -412,7 +412,7 @@ impl Consensus {
             // Kudu applies `CHECK_OK` to the status of a log write.
             return ctx.exit("could not write to the write-ahead log");
         }
-        let tablet = Tablet::try_from(tag.arg).expect("a tablet");
+        let tablet = Tablet::try_from(tag.arg).expect("the tag holds a tablet index");
         let Some(hosted) = self.replicas.get_mut(&tablet) else { return };
         match tag.kind {
             LOGGED => {

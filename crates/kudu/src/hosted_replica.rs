@@ -133,7 +133,9 @@ impl HostedReplica {
         {
             match record {
                 WalRecord::Replicate(entry) => {
-                    log.truncate(usize::try_from(entry.id.index - 1).expect("a log fits"));
+                    log.truncate(
+                        usize::try_from(entry.id.index - 1).expect("the index fits in usize"),
+                    );
                     log.push(entry.clone());
                 }
                 WalRecord::Commit(index) => committed = committed.max(*index),
@@ -141,7 +143,7 @@ impl HostedReplica {
         }
         // The metadata may be older than the log if neither was synced.
         state.term = state.term.max(log.last().map_or(0, |entry| entry.id.term));
-        let applied = log.iter().take(usize::try_from(committed).expect("a log fits"));
+        let applied = log.iter().take(usize::try_from(committed).expect("the index fits in usize"));
         let applied: Vec<Entry<Op>> = applied.cloned().collect();
         for entry in &applied {
             if let Content::Config(group) = &entry.content

@@ -24,7 +24,7 @@ key_table! {
         name: "raft_heartbeat_interval_ms",
         unit: Millis,
         zero: Refused,
-        stock: &[(KUDU_1_18, ms(500))],
+        default: &[(KUDU_1_18, ms(500))],
         sweep: (ms(50), s(5)),
         mechanism: "kudu/consensus",
     }
@@ -33,7 +33,7 @@ key_table! {
         name: "leader_failure_max_missed_heartbeat_periods",
         unit: Plain,
         zero: Refused,
-        stock: &[(KUDU_1_18, "3.0")],
+        default: &[(KUDU_1_18, "3.0")],
         sweep: ("1.5", "20"),
         mechanism: "kudu/consensus",
     }
@@ -41,7 +41,7 @@ key_table! {
     LEADER_FAILURE_EXP_BACKOFF_MAX_DELTA: SimDuration {
         name: "leader_failure_exp_backoff_max_delta_ms",
         unit: Millis,
-        stock: &[(KUDU_1_18, s(20))],
+        default: &[(KUDU_1_18, s(20))],
         sweep: (s(1), s(120)),
         mechanism: "kudu/consensus",
     }
@@ -49,7 +49,7 @@ key_table! {
     RAFT_ENABLE_PRE_ELECTION: bool {
         name: "raft_enable_pre_election",
         unit: Plain,
-        stock: &[(KUDU_1_18, true)],
+        default: &[(KUDU_1_18, true)],
         sweep: (false, true),
         mechanism: "kudu/consensus",
     }
@@ -58,7 +58,7 @@ key_table! {
         name: "follower_unavailable_considered_failed_sec",
         unit: Secs,
         zero: Refused,
-        stock: &[(KUDU_1_18, s(300))],
+        default: &[(KUDU_1_18, s(300))],
         sweep: (s(30), s(3_600)),
         mechanism: "kudu/replacement",
     }
@@ -67,7 +67,7 @@ key_table! {
         name: "consensus_rpc_timeout_ms",
         unit: Millis,
         zero: Refused,
-        stock: &[(KUDU_1_18, s(30))],
+        default: &[(KUDU_1_18, s(30))],
         sweep: (s(1), s(120)),
         mechanism: "kudu/consensus",
     }
@@ -75,7 +75,7 @@ key_table! {
     LOG_FORCE_FSYNC_ALL: bool {
         name: "log_force_fsync_all",
         unit: Plain,
-        stock: &[(KUDU_1_18, false)],
+        default: &[(KUDU_1_18, false)],
         sweep: (false, true),
         mechanism: "kudu/log",
     }
@@ -83,7 +83,7 @@ key_table! {
     CMETA_FORCE_FSYNC: bool {
         name: "cmeta_force_fsync",
         unit: Plain,
-        stock: &[(KUDU_1_18, false)],
+        default: &[(KUDU_1_18, false)],
         sweep: (false, true),
         mechanism: "kudu/log",
     }
@@ -92,7 +92,7 @@ key_table! {
         name: "default_num_replicas",
         unit: Plain,
         zero: Refused,
-        stock: &[(KUDU_1_18, 3)],
+        default: &[(KUDU_1_18, 3)],
         sweep: (1, 7),
         mechanism: "kudu/placement",
     }
@@ -101,7 +101,7 @@ key_table! {
     LOCATION_MAPPING_CMD: &'static str {
         name: "location_mapping_cmd",
         unit: Plain,
-        stock: &[(KUDU_1_18, "")],
+        default: &[(KUDU_1_18, "")],
         sweep: ("", "/etc/kudu/location.sh"),
         mechanism: "kudu/placement",
     }
@@ -110,7 +110,7 @@ key_table! {
         name: "heartbeat_interval_ms",
         unit: Millis,
         zero: Refused,
-        stock: &[(KUDU_1_18, s(1))],
+        default: &[(KUDU_1_18, s(1))],
         sweep: (ms(100), s(10)),
         mechanism: "kudu/heartbeats",
     }
@@ -119,7 +119,7 @@ key_table! {
         name: "heartbeat_rpc_timeout_ms",
         unit: Millis,
         zero: Refused,
-        stock: &[(KUDU_1_18, s(15))],
+        default: &[(KUDU_1_18, s(15))],
         sweep: (s(1), s(60)),
         mechanism: "kudu/heartbeats",
     }
@@ -129,7 +129,7 @@ key_table! {
         name: "tserver_unresponsive_timeout_ms",
         unit: Millis,
         zero: Refused,
-        stock: &[(KUDU_1_18, s(60))],
+        default: &[(KUDU_1_18, s(60))],
         sweep: (s(5), s(600)),
         mechanism: "kudu/placement",
     }
@@ -138,7 +138,7 @@ key_table! {
         name: "default_rpc_timeout",
         unit: Millis,
         zero: Refused,
-        stock: &[(KUDU_1_18, s(10))],
+        default: &[(KUDU_1_18, s(10))],
         sweep: (s(2), s(180)),
         mechanism: "kudu/client",
     }
@@ -147,7 +147,7 @@ key_table! {
     OPERATION_TIMEOUT: SimDuration {
         name: "kudu_operation_timeout_ms",
         unit: Millis,
-        stock: &[(KUDU_1_18, s(0))],
+        default: &[(KUDU_1_18, s(0))],
         sweep: (s(2), s(180)),
         mechanism: "kudu/client",
     }
@@ -155,7 +155,7 @@ key_table! {
     TABLE_LOCATIONS_TTL: SimDuration {
         name: "table_locations_ttl_ms",
         unit: Millis,
-        stock: &[(KUDU_1_18, s(300))],
+        default: &[(KUDU_1_18, s(300))],
         sweep: (s(5), s(3_600)),
         mechanism: "kudu/client",
     }
@@ -164,7 +164,7 @@ key_table! {
     HADR_KUDU_BACKUP_SOURCE: &'static str {
         name: "hadr.kudu-backup.source",
         unit: Plain,
-        stock: &[(KUDU_1_18, "")],
+        default: &[(KUDU_1_18, "")],
         sweep: ("", ""),
         mechanism: "kudu/backup",
     }
@@ -173,7 +173,7 @@ key_table! {
         name: "hadr.kudu-backup.interval",
         unit: Millis,
         zero: Refused,
-        stock: &[(KUDU_1_18, s(3_600))],
+        default: &[(KUDU_1_18, s(3_600))],
         sweep: (s(300), s(86_400)),
         mechanism: "kudu/backup",
     }
@@ -182,7 +182,7 @@ key_table! {
     HADR_KUDU_BACKUP_START: SimDuration {
         name: "hadr.kudu-backup.start",
         unit: Millis,
-        stock: &[(KUDU_1_18, s(60))],
+        default: &[(KUDU_1_18, s(60))],
         sweep: (s(0), s(600)),
         mechanism: "kudu/backup",
     }
@@ -190,7 +190,7 @@ key_table! {
     HADR_START: SimDuration {
         name: "hadr.kudu.start",
         unit: Millis,
-        stock: &[(KUDU_1_18, s(2))],
+        default: &[(KUDU_1_18, s(2))],
         sweep: (s(0), s(120)),
         mechanism: "kudu/start",
     }

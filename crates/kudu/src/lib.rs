@@ -1,7 +1,7 @@
 //! Kudu masters, tablet servers and clients.
 //!
-//! Follows Kudu 1.18 (22028a2); see docs/systems/kudu.md. Raft is in `protocols::raft` and leader
-//! lookup in `clients::kudu`.
+//! Follows Kudu 1.18 (22028a2); see docs/systems/kudu.md. Raft is in `hadr_raft` and leader
+//! lookup in `client_lib`.
 
 pub mod api;
 mod backup;

@@ -123,7 +123,7 @@ impl Node {
                 }
             }
             Input::Timer(Tag { kind: HEARTBEAT, arg }) => {
-                let master = ProcessId(u32::try_from(arg).expect("a process"));
+                let master = ProcessId(u32::try_from(arg).expect("the tag holds a process id"));
                 self.heartbeats.send(master, &mut self.consensus, ctx);
             }
             Input::Timer(tag) => {

@@ -7,7 +7,7 @@
 //! interval between two order statistics (the sign test; Hollander and Wolfe). If only one run of a
 //! pair recovered, the difference is treated as infinite. If neither did, it counts as the smallest
 //! difference for the lower bound and the largest for the upper bound.
-#![expect(clippy::float_arithmetic, reason = "measure: probabilities")]
+#![expect(clippy::float_arithmetic, reason = "computes probabilities")]
 
 use hadr_core::engine::random::floats;
 use statrs::distribution::{Beta, ContinuousCDF};

@@ -1,8 +1,7 @@
 //! Measures outages, data loss and split brain from a run's history, and provides statistics over
 //! runs.
 //!
-//! Each module defines its metric. None depends on protocol or system types. Floating-point
-//! arithmetic is confined to this module and `report`.
+//! Each module defines its metric. None depends on protocol or system types.
 
 pub mod agreement;
 mod client_gaps;

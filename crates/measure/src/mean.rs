@@ -2,7 +2,7 @@
 //!
 //! For skewed data the interval is too narrow until the sample includes the large values. This is
 //! the method of independent replications (Law, Simulation Modeling and Analysis).
-#![expect(clippy::float_arithmetic, reason = "measure: a mean")]
+#![expect(clippy::float_arithmetic, reason = "computes a mean")]
 
 use hadr_core::engine::random::floats;
 use statrs::distribution::{ContinuousCDF, StudentsT};

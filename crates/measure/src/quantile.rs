@@ -5,7 +5,7 @@
 //! is the narrowest pair of ranks l < u such that Binomial(n, q) is in l..u with probability at
 //! least 95 %. Without such a pair the quantile is not reported: p99 needs 299 runs and p99.9 needs
 //! 2,995. Only an ordering is needed, so censored values are included by sorting last.
-#![expect(clippy::float_arithmetic, reason = "measure: probabilities of ranks")]
+#![expect(clippy::float_arithmetic, reason = "computes rank probabilities")]
 
 use hadr_core::engine::random::floats;
 use statrs::distribution::{Binomial, DiscreteCDF};

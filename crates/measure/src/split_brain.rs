@@ -371,7 +371,7 @@ mod tests {
             (7, NN2, Reads),
         ];
         assert_eq!(measure(&script).stale_reads, 1);
-        assert_eq!(measure(&script[1..]).stale_reads, 2, "terms that each counts for itself");
+        assert_eq!(measure(&script[1..]).stale_reads, 2, "terms are counted independently");
     }
 
     #[test]
@@ -395,7 +395,7 @@ mod tests {
         assert_eq!(result.first_at(), Some(SimTime::from_nanos(4_000_000_000)));
         let again =
             measure(&[(1, NN1, Claims), (2, NN2, Claims), (3, NN1, Claims), (4, NN1, Reads)]);
-        assert_eq!(again.stale_reads, 0, "it claimed the role anew");
+        assert_eq!(again.stale_reads, 0, "the role was claimed again");
     }
 
     #[test]
@@ -458,8 +458,12 @@ mod tests {
         assert_eq!(after(vec![(5, NN2, Acks(6)), back(6), back(7)]), (3, 3, Some(t(6))));
         assert_eq!(after(vec![back(5), (6, NN2, Acks(6))]), (3, 3, Some(t(6))));
         assert_eq!(after(vec![(5, NN2, Acks(8)), (6, NN1, Returns(Role::Active, 1))]).1, 1);
-        assert_eq!(after(vec![(5, NN2, Acks(6))]).0, 0, "who stays away has lost them");
-        assert_eq!(after(vec![(5, NN2, Acks(9)), back(6)]).0, 0, "its successor has all");
+        assert_eq!(
+            after(vec![(5, NN2, Acks(6))]).0,
+            0,
+            "a node that never returns has lost the writes"
+        );
+        assert_eq!(after(vec![(5, NN2, Acks(9)), back(6)]).0, 0, "the successor has every write");
         assert_eq!(after(vec![(5, NN2, Acks(6)), (6, NN1, IsWiped), back(7)]).0, 0);
         let restarts = (7, NN2, Returns(Role::Active, 4));
         let restarted =
@@ -467,7 +471,7 @@ mod tests {
         assert_eq!(after(restarted), (3, 3, Some(t(9))));
         let gone_again =
             vec![(5, NN1, Returns(Role::Active, 1)), (6, NN1, Dies), (7, NN2, Acks(6))];
-        assert_eq!(after(gone_again).1, 0, "it was back, and is no more");
+        assert_eq!(after(gone_again).1, 0, "the node returned and failed again");
         let recloned = (6, NN1, Returns(Role::Standby, 0));
         assert_eq!(after(vec![(5, NN2, Acks(6)), recloned]).0, 0);
     }

@@ -4,7 +4,7 @@
 //! A censored run stays at risk for as long as it was observed. The 95 % interval uses Greenwood's
 //! variance on the ln(-ln S) scale, so it stays within 0 and 1, like R's `survfit` with `conf.type
 //! = "log-log"`.
-#![expect(clippy::float_arithmetic, reason = "measure: probabilities")]
+#![expect(clippy::float_arithmetic, reason = "computes probabilities")]
 
 use hadr_core::engine::random::floats::{exp, log, pow, sqrt};
 use hadr_core::engine::time::SimDuration;

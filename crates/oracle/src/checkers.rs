@@ -19,10 +19,10 @@ macro_rules! checkers {
 
         impl Checkers {
             #[inline(always)]
-            pub(super) fn observe(&mut self, entry: &Stamped, fact: &HistoryEvent, to: &mut Findings) {
+            pub(super) fn observe(&mut self, entry: &Stamped, event: &HistoryEvent, to: &mut Findings) {
                 let kind = 1 << entry.note.kind;
-                $(if const { bits(<$checker>::HEARS) } & kind != 0 {
-                    self.$name.observe(entry, fact, to);
+                $(if const { bits(<$checker>::OBSERVED_KINDS) } & kind != 0 {
+                    self.$name.observe(entry, event, to);
                 })*
             }
 
@@ -48,19 +48,19 @@ checkers! {
     monotone_terms: log::monotone_terms::MonotoneTerms,
     one_writer: log::one_writer::OneWriter,
     promises: log::promises::Promises,
-    patient: process::patient::FullTimeout,
+    full_timeout: process::patient::FullTimeout,
     rejoins: process::rejoins::Rejoins,
     restarts: process::restarts::Restarts,
     belief: role::belief::Belief,
-    calm: role::calm::NoFlapping,
-    led_again: role::led_again::EventualLeader,
+    no_flapping: role::calm::NoFlapping,
+    eventual_leader: role::led_again::EventualLeader,
     one_effect: role::one_effect::OneEffect,
-    outlives: role::outlives::StandbySurvives,
+    standby_survives: role::outlives::StandbySurvives,
     acked_writes: service::acked_writes::AckedWrites,
     linearizable: service::linearizable::Linearizable,
-    once: service::once::AtMostOnce,
-    returns: service::returns::Recovers,
-    whole: service::whole::Atomicity,
+    at_most_once: service::once::AtMostOnce,
+    recovers: service::returns::Recovers,
+    atomicity: service::whole::Atomicity,
     consistent_reads: session::consistent_reads::ConsistentReads,
     ephemerals: session::ephemerals::Ephemerals,
     monotone: session::monotone::Monotone,

@@ -17,7 +17,7 @@ pub const PROPERTY: Property = Property {
 pub(crate) struct ReplicasCounted;
 
 impl Checker for ReplicasCounted {
-    const HEARS: &[u16] = &[kind::RECOUNTED];
+    const OBSERVED_KINDS: &[u16] = &[kind::RECOUNTED];
 
     fn observe(&mut self, entry: &Stamped, decoded: &HistoryEvent, findings: &mut Findings) {
         let HistoryEvent::Recounted { holder, copies, counted, .. } = *decoded else { return };

@@ -197,7 +197,7 @@ struct Evidence {
 /// An online checker of one property. Checkers are plain values so that a run can be forked.
 trait Checker {
     /// The event kinds passed to `observe`.
-    const HEARS: &[u16];
+    const OBSERVED_KINDS: &[u16];
 
     /// Processes the next event, in time order.
     fn observe(&mut self, entry: &Stamped, decoded: &HistoryEvent, findings: &mut Findings);
@@ -282,7 +282,7 @@ fn run_checker<C: Checker>(
     for (event, (by, decoded)) in (1..).zip(events) {
         at = at + hadr_core::engine::time::SimDuration::from_secs(1);
         let entry = Stamped { at, by: *by, event: EventId(event), note: (*decoded).into() };
-        if C::HEARS.contains(&entry.note.kind) {
+        if C::OBSERVED_KINDS.contains(&entry.note.kind) {
             checker.observe(&entry, decoded, &mut findings);
         }
     }

@@ -26,7 +26,7 @@ pub(super) struct Member {
 /// Members by resource.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Members {
-    /// When all faults had healed.
+    /// When all temporary faults had ended.
     pub(super) healed: Option<SimTime>,
     pub(super) by_resource: OrdMap<ResourceName, OrdMap<ProcessId, Member>>,
 }

@@ -48,7 +48,7 @@ pub(crate) struct Converges {
 }
 
 impl Checker for Converges {
-    const HEARS: &[u16] = &[kind::STATE, kind::COPY_PROMOTED];
+    const OBSERVED_KINDS: &[u16] = &[kind::STATE, kind::COPY_PROMOTED];
 
     fn observe(&mut self, entry: &Stamped, decoded: &HistoryEvent, findings: &mut Findings) {
         if let HistoryEvent::CopyPromoted { resource, position } = *decoded {

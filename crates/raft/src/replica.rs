@@ -74,9 +74,10 @@ impl<C: Clone> Replica<C> {
     pub(super) fn id_at(&self, index: u64) -> Option<OpId> {
         match index.checked_sub(1) {
             None => Some(OpId::NONE),
-            Some(at) => {
-                self.log.get(usize::try_from(at).expect("a log fits")).map(|entry| entry.id)
-            }
+            Some(at) => self
+                .log
+                .get(usize::try_from(at).expect("the index fits in usize"))
+                .map(|entry| entry.id),
         }
     }
 
@@ -121,7 +122,7 @@ impl<C: Clone> Replica<C> {
     }
 
     pub(super) fn entries_from(&self, index: u64) -> &[Entry<C>] {
-        let at = usize::try_from(index.saturating_sub(1)).expect("a log fits");
+        let at = usize::try_from(index.saturating_sub(1)).expect("the index fits in usize");
         self.log.get(at..).unwrap_or_default()
     }
 
@@ -205,14 +206,14 @@ impl<C: Clone> Replica<C> {
 
     /// Drops the entries after index `keep`, which must be uncommitted.
     pub(super) fn truncate(&mut self, keep: u64, out: &mut Effects<C>) {
-        self.log.truncate(usize::try_from(keep).expect("a log fits"));
+        self.log.truncate(usize::try_from(keep).expect("the index fits in usize"));
         self.update_failure_detector(self.election_timeout(), out);
     }
 
     /// `AdvanceCommittedIndex`
     pub(super) fn commit(&mut self, index: u64, out: &mut Effects<C>) {
         while self.committed < index {
-            let at = usize::try_from(self.committed).expect("a log fits");
+            let at = usize::try_from(self.committed).expect("the index fits in usize");
             let Some(entry) = self.log.get(at).cloned() else { return };
             self.committed += 1;
             if let Content::Config(config) = &entry.content {

@@ -251,7 +251,8 @@ impl Archive {
         else {
             return ctx.send::<Backups>(conn, RestoreMessage::NoBackup);
         };
-        let base = bases.iter().find(|base| base.len() as u64 == from).expect("it was chosen");
+        let base =
+            bases.iter().find(|base| base.len() as u64 == from).expect("the base backup exists");
         let replayed = log.iter().filter(|event| from < event.position && event.position <= to);
         let log = base.iter().chain(replayed).cloned().collect();
         let flow = ctx.start_flow(ctx.peer(conn), self.options.size, Some(self.options.rate));

@@ -16,7 +16,7 @@ key_table! {
     STOP_NEVER: bool {
         name: "stop-never",
         unit: Plain,
-        stock: &[(MARIADB_10_11, false)],
+        default: &[(MARIADB_10_11, false)],
         sweep: (false, true),
         mechanism: "rdbms/backup",
     }
@@ -26,7 +26,7 @@ key_table! {
         name: "hadr.database-backup.log-interval",
         unit: Secs,
         zero: Refused,
-        stock: &[(MARIADB_10_11, s(300))],
+        default: &[(MARIADB_10_11, s(300))],
         sweep: (s(60), s(3_600)),
         mechanism: "rdbms/backup",
     }
@@ -35,7 +35,7 @@ key_table! {
         name: "hadr.database-backup.interval",
         unit: Secs,
         zero: Refused,
-        stock: &[(MARIADB_10_11, s(86_400))],
+        default: &[(MARIADB_10_11, s(86_400))],
         sweep: (s(3_600), s(604_800)),
         mechanism: "rdbms/backup",
     }
@@ -43,7 +43,7 @@ key_table! {
     HADR_BACKUPS_KEPT: u64 {
         name: "hadr.database-backup.kept",
         unit: Plain,
-        stock: &[(MARIADB_10_11, 7)],
+        default: &[(MARIADB_10_11, 7)],
         sweep: (1, 35),
         mechanism: "rdbms/backup",
     }
@@ -52,7 +52,7 @@ key_table! {
     HADR_BACKUP_RATE: u64 {
         name: "hadr.database-backup.rate",
         unit: Bytes,
-        stock: &[(MARIADB_10_11, 100_000_000)],
+        default: &[(MARIADB_10_11, 100_000_000)],
         sweep: (10_000_000, 1_000_000_000),
         mechanism: "rdbms/backup",
     }
@@ -60,7 +60,7 @@ key_table! {
     HADR_DATABASE_SIZE: u64 {
         name: "hadr.database.size",
         unit: Bytes,
-        stock: &[(MARIADB_10_11, 10_000_000_000)],
+        default: &[(MARIADB_10_11, 10_000_000_000)],
         sweep: (100_000_000, 1_000_000_000_000),
         mechanism: "rdbms/backup",
     }

@@ -103,7 +103,7 @@ pub(super) struct Group {
 
 impl Node {
     fn settings(&self) -> &GroupSettings {
-        self.options.group.as_ref().expect("it belongs to a group")
+        self.options.group.as_ref().expect("group replication is enabled")
     }
 
     /// `group_replication_start_on_boot`. The first server bootstraps the group.
@@ -112,7 +112,8 @@ impl Node {
         ctx.listen::<XCom>(XCOM_PORT);
         let settings = self.settings();
         let index = settings.servers.iter().position(|server| *server == ctx.me());
-        let server = u32::try_from(index.expect("it is one of them")).expect("they are few");
+        let server =
+            u32::try_from(index.expect("the server is a member")).expect("the index fits in u32");
         let name = MemberId { server, life: ctx.starts() << 8 };
         let info = MemberInfo { name, weight: settings.weight };
         let log = ctx.records::<Transaction>(BINLOG);
@@ -150,7 +151,7 @@ impl Node {
         let Some(group) = &mut self.group else { return };
         group.membership = Membership::Initial; // also leaves `offline_mode`
         let number = group.member.view().map_or(self.term, |view| view.number.into()) + 1;
-        let effects = group.member.bootstrap(u32::try_from(number).expect("views are few"));
+        let effects = group.member.bootstrap(u32::try_from(number).expect("the index fits in u32"));
         self.apply_group_effects(effects, ctx);
     }
 
@@ -315,7 +316,7 @@ impl Node {
             match effect {
                 Effect::Send(to, message) => self.send_to_member(to, message, ctx),
                 Effect::Deliver(Entry::Transaction(proposer, payload)) => {
-                    let group = self.group.as_mut().expect("it is told by its group");
+                    let group = self.group.as_mut().expect("group replication is enabled");
                     let is_own = proposer == group.member.name();
                     let committing = is_own.then(|| group.ordered.pop_front()).flatten();
                     self.deliver(committing, payload, ctx);

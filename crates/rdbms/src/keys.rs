@@ -22,7 +22,7 @@ key_table! {
         name: "rpl_semi_sync_master_enabled",
         deprecated: &["rpl_semi_sync_source_enabled"],
         unit: Plain,
-        stock: &[(MARIADB_10_11, "OFF")],
+        default: &[(MARIADB_10_11, "OFF")],
         sweep: ("OFF", "ON"),
         mechanism: "rdbms/semi-sync",
     }
@@ -33,7 +33,7 @@ key_table! {
         deprecated: &["rpl_semi_sync_source_timeout"],
         unit: Millis,
         read_as: Long,
-        stock: &[(MARIADB_10_11, s(10))],
+        default: &[(MARIADB_10_11, s(10))],
         sweep: (s(1), s(3_600)),
         mechanism: "rdbms/semi-sync",
     }
@@ -43,7 +43,7 @@ key_table! {
         name: "rpl_semi_sync_master_wait_point",
         deprecated: &["rpl_semi_sync_source_wait_point"],
         unit: Plain,
-        stock: &[(MYSQL_8_4, "AFTER_SYNC"), (MARIADB_10_11, "AFTER_COMMIT")],
+        default: &[(MYSQL_8_4, "AFTER_SYNC"), (MARIADB_10_11, "AFTER_COMMIT")],
         sweep: ("AFTER_COMMIT", "AFTER_SYNC"),
         mechanism: "rdbms/semi-sync",
     }
@@ -51,7 +51,7 @@ key_table! {
     READ_ONLY: &'static str {
         name: "read_only",
         unit: Plain,
-        stock: &[(MARIADB_10_11, "OFF")],
+        default: &[(MARIADB_10_11, "OFF")],
         sweep: ("OFF", "ON"),
         mechanism: "rdbms/primary",
     }
@@ -60,7 +60,7 @@ key_table! {
         name: "innodb_lock_wait_timeout",
         unit: Secs,
         read_as: Long,
-        stock: &[(MARIADB_10_11, s(50))],
+        default: &[(MARIADB_10_11, s(50))],
         sweep: (s(1), s(600)),
         mechanism: "rdbms/locks",
     }
@@ -71,7 +71,7 @@ key_table! {
         unit: Secs,
         read_as: Long,
         zero: Refused,
-        stock: &[(MARIADB_10_11, s(60))],
+        default: &[(MARIADB_10_11, s(60))],
         sweep: (s(4), s(3_600)),
         mechanism: "rdbms/replica",
     }
@@ -81,7 +81,7 @@ key_table! {
         name: "master_connect_retry",
         unit: Secs,
         read_as: Long,
-        stock: &[(MARIADB_10_11, s(60))],
+        default: &[(MARIADB_10_11, s(60))],
         sweep: (s(1), s(600)),
         mechanism: "rdbms/replica",
     }
@@ -90,7 +90,7 @@ key_table! {
     RETRY_COUNT: u64 {
         name: "master_retry_count",
         unit: Plain,
-        stock: &[(MYSQL_8_4, 10), (MARIADB_10_11, 100_000)],
+        default: &[(MYSQL_8_4, 10), (MARIADB_10_11, 100_000)],
         sweep: (1, 100_000),
         mechanism: "rdbms/replica",
     }
@@ -98,7 +98,7 @@ key_table! {
     MAX_BINLOG_SIZE: u64 {
         name: "max_binlog_size",
         unit: Bytes,
-        stock: &[(MARIADB_10_11, 1_073_741_824)],
+        default: &[(MARIADB_10_11, 1_073_741_824)],
         sweep: (4_096, 1_073_741_824),
         mechanism: "rdbms/backup",
     }
@@ -107,7 +107,7 @@ key_table! {
         name: "binlog_expire_logs_seconds",
         unit: Secs,
         read_as: Long,
-        stock: &[(MYSQL_8_4, s(2_592_000)), (MARIADB_10_11, s(0))],
+        default: &[(MYSQL_8_4, s(2_592_000)), (MARIADB_10_11, s(0))],
         sweep: (s(60), s(2_592_000)),
         mechanism: "rdbms/backup",
     }
@@ -115,7 +115,7 @@ key_table! {
     GROUP_NAME: &'static str {
         name: "group_replication_group_name",
         unit: Plain,
-        stock: &[(MYSQL_8_4, "")],
+        default: &[(MYSQL_8_4, "")],
         sweep: ("", "a1b2c3d4-0000-4000-8000-00000000cafe"),
         mechanism: "rdbms/group",
     }
@@ -124,7 +124,7 @@ key_table! {
         name: "group_replication_member_expel_timeout",
         unit: Secs,
         read_as: Long,
-        stock: &[(MYSQL_8_4, s(5))],
+        default: &[(MYSQL_8_4, s(5))],
         sweep: (s(0), s(3_600)),
         mechanism: "rdbms/group",
     }
@@ -134,7 +134,7 @@ key_table! {
         name: "group_replication_unreachable_majority_timeout",
         unit: Secs,
         read_as: Long,
-        stock: &[(MYSQL_8_4, s(0))],
+        default: &[(MYSQL_8_4, s(0))],
         sweep: (s(1), s(60)),
         mechanism: "rdbms/group",
     }
@@ -142,7 +142,7 @@ key_table! {
     AUTOREJOIN_TRIES: u64 {
         name: "group_replication_autorejoin_tries",
         unit: Plain,
-        stock: &[(MYSQL_8_4, 3)],
+        default: &[(MYSQL_8_4, 3)],
         sweep: (0, 2_016),
         mechanism: "rdbms/group",
     }
@@ -151,7 +151,7 @@ key_table! {
     EXIT_STATE_ACTION: &'static str {
         name: "group_replication_exit_state_action",
         unit: Plain,
-        stock: &[(MYSQL_8_4, "OFFLINE_MODE")],
+        default: &[(MYSQL_8_4, "OFFLINE_MODE")],
         sweep: ("READ_ONLY", "ABORT_SERVER"),
         mechanism: "rdbms/group",
     }
@@ -159,7 +159,7 @@ key_table! {
     MEMBER_WEIGHT: u64 {
         name: "group_replication_member_weight",
         unit: Plain,
-        stock: &[(MYSQL_8_4, 50)],
+        default: &[(MYSQL_8_4, 50)],
         sweep: (0, 100),
         mechanism: "rdbms/group",
     }
@@ -169,7 +169,7 @@ key_table! {
         unit: Secs,
         read_as: Long,
         zero: Refused,
-        stock: &[(MARIADB_10_11, s(5))],
+        default: &[(MARIADB_10_11, s(5))],
         sweep: (s(1), s(60)),
         mechanism: "rdbms/manager",
     }
@@ -178,7 +178,7 @@ key_table! {
         name: "RecoveryPeriodBlockSeconds",
         unit: Secs,
         read_as: Long,
-        stock: &[(MARIADB_10_11, s(3_600))],
+        default: &[(MARIADB_10_11, s(3_600))],
         sweep: (s(1), s(3_600)),
         mechanism: "rdbms/manager",
     }
@@ -186,7 +186,7 @@ key_table! {
     RECOVER_READ_ONLY: bool {
         name: "RecoverNonWriteableMaster",
         unit: Plain,
-        stock: &[(MARIADB_10_11, false)],
+        default: &[(MARIADB_10_11, false)],
         sweep: (false, true),
         mechanism: "rdbms/manager",
     }
@@ -195,7 +195,7 @@ key_table! {
     DELAY_PROMOTION: bool {
         name: "DelayMasterPromotionIfSQLThreadNotUpToDate",
         unit: Plain,
-        stock: &[(MARIADB_10_11, false)],
+        default: &[(MARIADB_10_11, false)],
         sweep: (false, true),
         mechanism: "rdbms/manager",
     }
@@ -204,7 +204,7 @@ key_table! {
     HADR_COPIED_EACH: SimDuration {
         name: "hadr.database.copied-each",
         unit: Secs,
-        stock: &[(MARIADB_10_11, s(0))],
+        default: &[(MARIADB_10_11, s(0))],
         sweep: (s(0), s(86_400)),
         mechanism: "rdbms/replica",
     }
@@ -213,7 +213,7 @@ key_table! {
     HADR_ADDRESS_MOVE: SimDuration {
         name: "hadr.database.address-move",
         unit: Millis,
-        stock: &[(MARIADB_10_11, s(0))],
+        default: &[(MARIADB_10_11, s(0))],
         sweep: (s(0), s(30)),
         mechanism: "rdbms/replica",
     }
@@ -221,7 +221,7 @@ key_table! {
     HADR_SINGLE_PROCESS: bool {
         name: "hadr.database.single-process",
         unit: Plain,
-        stock: &[(MARIADB_10_11, false)],
+        default: &[(MARIADB_10_11, false)],
         sweep: (false, true),
         mechanism: "rdbms/sessions",
     }
@@ -229,7 +229,7 @@ key_table! {
     HADR_START: SimDuration {
         name: "hadr.mysqld.start",
         unit: Millis,
-        stock: &[(MARIADB_10_11, SimDuration::from_millis(800))],
+        default: &[(MARIADB_10_11, SimDuration::from_millis(800))],
         sweep: (s(0), s(600)),
         mechanism: "rdbms/start",
     }
@@ -237,7 +237,7 @@ key_table! {
     HADR_STATEMENT_WORK: SimDuration {
         name: "hadr.mysqld.statement-work",
         unit: Millis,
-        stock: &[(MARIADB_10_11, SimDuration::from_micros(150))],
+        default: &[(MARIADB_10_11, SimDuration::from_micros(150))],
         sweep: (s(0), SimDuration::from_millis(100)),
         mechanism: "rdbms/statements",
     }
@@ -245,7 +245,7 @@ key_table! {
     HADR_APPLY_WORK: SimDuration {
         name: "hadr.mysqld.apply-work",
         unit: Millis,
-        stock: &[(MARIADB_10_11, SimDuration::from_millis(1))],
+        default: &[(MARIADB_10_11, SimDuration::from_millis(1))],
         sweep: (s(0), s(10)),
         mechanism: "rdbms/replica",
     }
@@ -254,7 +254,7 @@ key_table! {
     HADR_APPLY_WORK_VARIES: bool {
         name: "hadr.mysqld.apply-work-varies",
         unit: Plain,
-        stock: &[(MARIADB_10_11, false)],
+        default: &[(MARIADB_10_11, false)],
         sweep: (false, true),
         mechanism: "rdbms/replica",
     }

@@ -19,7 +19,7 @@ key_table! {
         unit: Secs,
         read_as: Long,
         zero: Refused,
-        stock: &[(MARIADB_10_11, s(3))],
+        default: &[(MARIADB_10_11, s(3))],
         sweep: (s(1), s(30)),
         mechanism: "rdbms/masterha",
     }
@@ -27,7 +27,7 @@ key_table! {
     PING_TYPE: &'static str {
         name: "ping_type",
         unit: Plain,
-        stock: &[(MARIADB_10_11, "SELECT")],
+        default: &[(MARIADB_10_11, "SELECT")],
         sweep: ("CONNECT", "INSERT"),
         mechanism: "rdbms/masterha",
     }
@@ -36,7 +36,7 @@ key_table! {
     SECONDARY_CHECK_SCRIPT: &'static str {
         name: "secondary_check_script",
         unit: Plain,
-        stock: &[(MARIADB_10_11, "")],
+        default: &[(MARIADB_10_11, "")],
         sweep: ("", "masterha_secondary_check -s db2"),
         mechanism: "rdbms/masterha",
     }
@@ -46,7 +46,7 @@ key_table! {
         unit: Secs,
         read_as: Long,
         zero: Refused,
-        stock: &[(MARIADB_10_11, s(5))],
+        default: &[(MARIADB_10_11, s(5))],
         sweep: (s(1), s(60)),
         mechanism: "rdbms/masterha",
     }
@@ -54,7 +54,7 @@ key_table! {
     MASTER_IP_FAILOVER_SCRIPT: &'static str {
         name: "master_ip_failover_script",
         unit: Plain,
-        stock: &[(MARIADB_10_11, "")],
+        default: &[(MARIADB_10_11, "")],
         sweep: ("", "master_ip_failover"),
         mechanism: "rdbms/masterha",
     }
@@ -63,7 +63,7 @@ key_table! {
     SHUTDOWN_SCRIPT: &'static str {
         name: "shutdown_script",
         unit: Plain,
-        stock: &[(MARIADB_10_11, "")],
+        default: &[(MARIADB_10_11, "")],
         sweep: ("", "power_manager"),
         mechanism: "rdbms/masterha",
     }
@@ -71,7 +71,7 @@ key_table! {
     LAST_FAILOVER_MINUTE: u64 {
         name: "last_failover_minute",
         unit: Plain,
-        stock: &[(MARIADB_10_11, 480)],
+        default: &[(MARIADB_10_11, 480)],
         sweep: (0, 1_440),
         mechanism: "rdbms/masterha",
     }
@@ -79,7 +79,7 @@ key_table! {
     CANDIDATE_MASTER: u64 {
         name: "candidate_master",
         unit: Plain,
-        stock: &[(MARIADB_10_11, 0)],
+        default: &[(MARIADB_10_11, 0)],
         sweep: (0, 1),
         mechanism: "rdbms/masterha",
     }
@@ -87,7 +87,7 @@ key_table! {
     NO_MASTER: u64 {
         name: "no_master",
         unit: Plain,
-        stock: &[(MARIADB_10_11, 0)],
+        default: &[(MARIADB_10_11, 0)],
         sweep: (0, 1),
         mechanism: "rdbms/masterha",
     }
@@ -95,7 +95,7 @@ key_table! {
     IGNORE_FAIL: u64 {
         name: "ignore_fail",
         unit: Plain,
-        stock: &[(MARIADB_10_11, 0)],
+        default: &[(MARIADB_10_11, 0)],
         sweep: (0, 1),
         mechanism: "rdbms/masterha",
     }
@@ -104,7 +104,7 @@ key_table! {
     HADR_POWER_OFF: SimDuration {
         name: "hadr.masterha.power-off",
         unit: Millis,
-        stock: &[(MARIADB_10_11, s(7))],
+        default: &[(MARIADB_10_11, s(7))],
         sweep: (s(1), s(60)),
         mechanism: "rdbms/masterha",
     }
@@ -112,7 +112,7 @@ key_table! {
     HADR_COMMAND_SPAN: SimDuration {
         name: "hadr.masterha.command-span",
         unit: Millis,
-        stock: &[(MARIADB_10_11, SimDuration::from_millis(200))],
+        default: &[(MARIADB_10_11, SimDuration::from_millis(200))],
         sweep: (s(0), s(10)),
         mechanism: "rdbms/masterha",
     }

@@ -278,7 +278,7 @@ impl Process for Orchestrator {
             }
             Input::Timer(Tag { kind: ANALYSIS, .. }) => self.analyse(ctx),
             Input::Timer(Tag { kind, arg }) => {
-                let at = usize::try_from(arg).expect("a server");
+                let at = usize::try_from(arg).expect("the tag holds a server index");
                 if kind == POLL {
                     self.poll_server(at, ctx);
                 } else if kind == LATE {

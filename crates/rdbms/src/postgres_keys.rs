@@ -17,7 +17,7 @@ key_table! {
     SYNCHRONOUS_COMMIT: &'static str {
         name: "synchronous_commit",
         unit: Plain,
-        stock: &[(POSTGRESQL_17, "on")],
+        default: &[(POSTGRESQL_17, "on")],
         sweep: ("off", "remote_apply"),
         mechanism: "rdbms/postgres",
     }
@@ -26,7 +26,7 @@ key_table! {
     SYNCHRONOUS_STANDBY_NAMES: &'static str {
         name: "synchronous_standby_names",
         unit: Plain,
-        stock: &[(POSTGRESQL_17, "")],
+        default: &[(POSTGRESQL_17, "")],
         sweep: ("", "*"),
         mechanism: "rdbms/postgres",
     }
@@ -35,7 +35,7 @@ key_table! {
         name: "wal_writer_delay",
         unit: Millis,
         zero: Refused,
-        stock: &[(POSTGRESQL_17, SimDuration::from_millis(200))],
+        default: &[(POSTGRESQL_17, SimDuration::from_millis(200))],
         sweep: (SimDuration::from_millis(1), s(10)),
         mechanism: "rdbms/postgres",
     }
@@ -43,7 +43,7 @@ key_table! {
     WAL_SENDER_TIMEOUT: SimDuration {
         name: "wal_sender_timeout",
         unit: Millis,
-        stock: &[(POSTGRESQL_17, s(60))],
+        default: &[(POSTGRESQL_17, s(60))],
         sweep: (s(11), s(600)),
         mechanism: "rdbms/postgres",
     }
@@ -53,7 +53,7 @@ key_table! {
         name: "wal_receiver_timeout",
         unit: Millis,
         zero: Unlimited,
-        stock: &[(POSTGRESQL_17, s(60))],
+        default: &[(POSTGRESQL_17, s(60))],
         sweep: (s(11), s(600)),
         mechanism: "rdbms/postgres",
     }
@@ -62,7 +62,7 @@ key_table! {
         name: "wal_retrieve_retry_interval",
         unit: Millis,
         zero: Refused,
-        stock: &[(POSTGRESQL_17, s(5))],
+        default: &[(POSTGRESQL_17, s(5))],
         sweep: (SimDuration::from_millis(100), s(60)),
         mechanism: "rdbms/postgres",
     }
@@ -71,7 +71,7 @@ key_table! {
     HADR_COLD_CACHE: SimDuration {
         name: "hadr.postgres.cold-cache",
         unit: Millis,
-        stock: &[(POSTGRESQL_17, s(60))],
+        default: &[(POSTGRESQL_17, s(60))],
         sweep: (s(0), s(600)),
         mechanism: "rdbms/postgres",
     }
@@ -88,7 +88,7 @@ pub mod patroni {
             unit: Secs,
             read_as: Long,
             zero: Refused,
-            stock: &[(POSTGRESQL_17, s(30))],
+            default: &[(POSTGRESQL_17, s(30))],
             sweep: (s(20), s(40)),
             mechanism: "rdbms/patroni",
         }
@@ -98,7 +98,7 @@ pub mod patroni {
             unit: Secs,
             read_as: Long,
             zero: Refused,
-            stock: &[(POSTGRESQL_17, s(10))],
+            default: &[(POSTGRESQL_17, s(10))],
             sweep: (s(1), s(20)),
             mechanism: "rdbms/patroni",
         }
@@ -108,7 +108,7 @@ pub mod patroni {
             unit: Secs,
             read_as: Long,
             zero: Refused,
-            stock: &[(POSTGRESQL_17, s(10))],
+            default: &[(POSTGRESQL_17, s(10))],
             sweep: (s(3), s(20)),
             mechanism: "rdbms/patroni",
         }
@@ -116,7 +116,7 @@ pub mod patroni {
         MAXIMUM_LAG_ON_FAILOVER: u64 {
             name: "maximum_lag_on_failover",
             unit: Bytes,
-            stock: &[(POSTGRESQL_17, 1_048_576)],
+            default: &[(POSTGRESQL_17, 1_048_576)],
             sweep: (0, 1_073_741_824),
             mechanism: "rdbms/patroni",
         }
@@ -124,7 +124,7 @@ pub mod patroni {
         SYNCHRONOUS_MODE: bool {
             name: "synchronous_mode",
             unit: Plain,
-            stock: &[(POSTGRESQL_17, false)],
+            default: &[(POSTGRESQL_17, false)],
             sweep: (false, true),
             mechanism: "rdbms/patroni",
         }
@@ -132,7 +132,7 @@ pub mod patroni {
         TAGS_NOFAILOVER: bool {
             name: "tags.nofailover",
             unit: Plain,
-            stock: &[(POSTGRESQL_17, false)],
+            default: &[(POSTGRESQL_17, false)],
             sweep: (false, true),
             mechanism: "rdbms/patroni",
         }
@@ -141,7 +141,7 @@ pub mod patroni {
         TAGS_FAILOVER_PRIORITY: u64 {
             name: "tags.failover_priority",
             unit: Plain,
-            stock: &[(POSTGRESQL_17, 1)],
+            default: &[(POSTGRESQL_17, 1)],
             sweep: (0, 2),
             mechanism: "rdbms/patroni",
         }
@@ -150,7 +150,7 @@ pub mod patroni {
         TAGS_NOSYNC: bool {
             name: "tags.nosync",
             unit: Plain,
-            stock: &[(POSTGRESQL_17, false)],
+            default: &[(POSTGRESQL_17, false)],
             sweep: (false, true),
             mechanism: "rdbms/patroni",
         }
@@ -159,7 +159,7 @@ pub mod patroni {
         WATCHDOG_MODE: &'static str {
             name: "watchdog.mode",
             unit: Plain,
-            stock: &[(POSTGRESQL_17, "automatic")],
+            default: &[(POSTGRESQL_17, "automatic")],
             sweep: ("off", "required"),
             mechanism: "rdbms/patroni",
         }
@@ -167,7 +167,7 @@ pub mod patroni {
         SYNCHRONOUS_MODE_STRICT: bool {
             name: "synchronous_mode_strict",
             unit: Plain,
-            stock: &[(POSTGRESQL_17, false)],
+            default: &[(POSTGRESQL_17, false)],
             sweep: (false, true),
             mechanism: "rdbms/patroni",
         }

@@ -197,7 +197,7 @@ impl Node {
                     self.reset_net_timeout(ctx);
                     self.replica.failures = 0;
                     (self.replica.connected, self.replica.was_connected) = (true, true);
-                    let source = self.replica.source.expect("it greets");
+                    let source = self.replica.source.expect("the replica has a source");
                     let after = self.received();
                     let term = self.term_received(ctx);
                     ctx.send::<MySql>(source, Packet::Dump { after, term });
@@ -216,7 +216,10 @@ impl Node {
                     (self.replica.source, self.replica.connected) = (None, false);
                     if self.postgres.is_some() {
                         // `pg_rewind`. The controller then restarts the server.
-                        ctx.truncate(BINLOG, usize::try_from(common).expect("a log fits"));
+                        ctx.truncate(
+                            BINLOG,
+                            usize::try_from(common).expect("the index fits in usize"),
+                        );
                         self.replica.rewound = true;
                     }
                 }
@@ -310,12 +313,12 @@ impl Node {
         if self.postgres.is_some() {
             return self.on_applied(ctx); // already logged
         }
-        let next = self.replica.relay.front().expect("one is applied at a time");
+        let next = self.replica.relay.front().expect("the relay log is not empty");
         write(std::slice::from_ref(next), APPLIED, ctx);
     }
 
     pub(super) fn on_applied(&mut self, ctx: &mut Ctx<'_>) {
-        let event = self.replica.relay.pop_front().expect("it was applied");
+        let event = self.replica.relay.pop_front().expect("the relay log is not empty");
         if !mutation!("rdbms/replica-never-applies") {
             self.store.apply(&event.changes);
         }

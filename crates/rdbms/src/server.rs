@@ -525,7 +525,7 @@ impl Node {
                 if mutation!("rdbms/no-row-locks", !self.store.lock(trx, row), false) =>
             {
                 let limit = ctx.arm(self.options.lock_wait, Tag::with(LOCK_WAIT, trx.0));
-                let session = self.sessions.get_mut(&conn).expect("it asked");
+                let session = self.sessions.get_mut(&conn).expect("the session exists");
                 session.blocked = Some((statement, limit));
                 return;
             }

@@ -1,6 +1,6 @@
 //! Tests of locking, promotion and divergence with a primary, a replica and scripted sessions.
 
-#![expect(clippy::wildcard_enum_match_arm, reason = "a test names what it is about")]
+#![expect(clippy::wildcard_enum_match_arm, reason = "tests match only relevant variants")]
 
 use hadr_core::engine::config::Config;
 use hadr_core::engine::ctx::Ctx;

@@ -72,7 +72,8 @@ pub(super) fn assemble(
         ..LinkClasses::default()
     };
     let mut world = World::new(seed, classes);
-    let linear = u8::try_from(network.tcp_syn_linear_timeouts).expect("the reader limits it");
+    let linear =
+        u8::try_from(network.tcp_syn_linear_timeouts).expect("the loader checks the range");
     world.repeat_syns_linearly(linear);
     let sites: Vec<_> =
         topology.sites.iter().map(|site| world.add_site_in(&site.name, &site.region)).collect();

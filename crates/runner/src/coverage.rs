@@ -163,7 +163,7 @@ impl Coverage {
         &self.injected_faults
     }
 
-    #[expect(clippy::cast_possible_truncation, reason = "a hash may be cut")]
+    #[expect(clippy::cast_possible_truncation, reason = "truncating a hash is intended")]
     fn feature(&mut self, (at, by): (SimTime, ProcessId), words: [u64; 4]) {
         let feature = Digest::default().with_words(words).0 as u16;
         let (word, bit) = (usize::from(feature) / 64, feature % 64);

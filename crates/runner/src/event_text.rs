@@ -164,13 +164,17 @@ impl EventFormatter<'_> {
                 format!("shipped a copy of {} up to {}", of(resource), at(resource, position))
             }
             HistoryEvent::CopyPromoted { resource, position } => {
-                format!("promoted a copy of {} at {}", of(resource), at(resource, position))
+                format!(
+                    "promoted a replica of {} to primary at {}",
+                    of(resource),
+                    at(resource, position)
+                )
             }
             HistoryEvent::Started { intact: true } => "started".to_string(),
             HistoryEvent::Started { intact: false } => "started with damaged storage".to_string(),
             HistoryEvent::Died { by_itself: true } => "exited".to_string(),
             HistoryEvent::Died { by_itself: false } => "killed".to_string(),
-            HistoryEvent::Healed => "all faults have healed".to_string(),
+            HistoryEvent::Healed => "all temporary faults have ended".to_string(),
             HistoryEvent::Noted { name, fields } => {
                 let process = |id: u64| {
                     self.process_name(ProcessId(u32::try_from(id).unwrap_or(u32::MAX))).to_string()

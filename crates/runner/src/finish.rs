@@ -319,8 +319,11 @@ fn service_lines(service: &ServiceRecord, faults: &[FaultRecord]) -> Vec<Timelin
                 Some(_) | None if outage.onset < outage.from => "run.measure_from",
                 Some(_) | None => "the outage started (no fault)",
             };
-            let ends = outage.failed_by.map_or("recovered", |_| "last request failed");
-            line(outage.to, format!("{ends} {after} after {what}"));
+            let text = match outage.failed_by {
+                Some(_) => format!("outage ended {after} after {what} (last failed request)"),
+                None => format!("recovered {after} after {what}"),
+            };
+            line(outage.to, text);
         }
     }
     lines

@@ -1,7 +1,7 @@
 //! Assembles and runs a single simulation.
 //!
-//! `Session` opens, advances, forks and finishes a run, much like madsim's runtime handle. This
-//! module does no I/O.
+//! `Session` opens, advances, forks and finishes a run, much like madsim's runtime handle. Only
+//! `piped`, which runs an external program as a process, does I/O.
 
 mod assemble;
 mod claims;

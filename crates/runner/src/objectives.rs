@@ -450,7 +450,7 @@ mod tests {
         };
         assert_eq!([10, 45, 60].map(median), [(0, 0), (0, 1), (0, 1)]);
         assert_eq!(under(Measure::Rpo, &run), (0, 0));
-        run.services[1].measure.loss.as_mut().expect("it writes").rpo_at_least = true;
+        run.services[1].measure.loss.as_mut().expect("the service writes").rpo_at_least = true;
         assert_eq!(under(Measure::Rpo, &run), (0, 1));
     }
 
@@ -458,7 +458,7 @@ mod tests {
     fn post_fault_loss_makes_rpo_bound_inconclusive() {
         let losing = |lost_ops| {
             let mut run = sample::record();
-            let loss = run.services[1].measure.loss.as_mut().expect("it writes");
+            let loss = run.services[1].measure.loss.as_mut().expect("the service writes");
             (loss.lost_ops, loss.rpo) = (lost_ops, Some(SimDuration::ZERO));
             run
         };
@@ -473,7 +473,7 @@ mod tests {
         assert_eq!([10, 60].map(median), [(0, 0), (0, 1)]);
         // One lost write predates the fault.
         let mut run = [losing(44)];
-        let loss = run[0].services[1].measure.loss.as_mut().expect("it writes");
+        let loss = run[0].services[1].measure.loss.as_mut().expect("the service writes");
         (loss.rpo, loss.later) = (Some(SimDuration::from_nanos(1)), SimDuration::from_nanos(5));
         let at_most = |ns| count_results(objective(Measure::Rpo, Statistic::Each, ns), &run);
         assert_eq!([2, 6].map(at_most), [(0, 1), (0, 0)]);
@@ -482,7 +482,7 @@ mod tests {
     #[test]
     fn unaudited_writes_make_loss_bound_inconclusive() {
         let mut run = sample::record();
-        let loss = run.services[1].measure.loss.as_mut().expect("it writes");
+        let loss = run.services[1].measure.loss.as_mut().expect("the service writes");
         (loss.lost_ops, loss.unaudited, loss.rpo) = (2, 400, None);
         let run = [run];
         let at_most =

@@ -116,9 +116,10 @@ impl Program {
             .spawn()
             .map_err(|error| format!("{name}: {error}"))?;
         let (to, from) = (child.stdin.take(), child.stdout.take());
-        let (to, from) = (to.expect("it is piped"), BufReader::new(from.expect("it is piped")));
+        let (to, from) =
+            (to.expect("stdio is piped"), BufReader::new(from.expect("stdio is piped")));
         let (lines, received) = mpsc::channel();
-        #[expect(clippy::disallowed_methods, reason = "a pipe cannot be read with a time-out")]
+        #[expect(clippy::disallowed_methods, reason = "pipe reads have no timeout")]
         std::thread::spawn(move || from.lines().try_for_each(|line| lines.send(line)));
         Ok(Program { child, stdin: to, stdout_lines: received })
     }
@@ -142,7 +143,7 @@ impl Program {
         }
         let sent = self.stdin.write_all(line.as_bytes()).and_then(|()| self.stdin.flush());
         sent.map_err(|error| format!("cannot write to its standard input: {error}"))?;
-        #[expect(clippy::disallowed_types, reason = "it ends a run, and changes none")]
+        #[expect(clippy::disallowed_types, reason = "can abort a run but not change its result")]
         let timeout = std::time::Duration::from_secs(RESPONSE_TIMEOUT_S);
         match self.stdout_lines.recv_timeout(timeout) {
             Ok(response) => response.map_err(|error| error.to_string()),
@@ -264,7 +265,7 @@ where
             }
             Input::Connection(conn, ConnEvent::Message(slot)) => {
                 let message = ctx.take::<I>(slot);
-                let message = serde_json::to_value(&message).expect("a message is data");
+                let message = serde_json::to_value(&message).expect("messages serialise to JSON");
                 json!({ "input": "message", "conn": self.name_of(conn)?, "message": message })
             }
             Input::Connection(_, ConnEvent::Drained) => return None,

@@ -149,10 +149,10 @@ pub fn record() -> Record {
         violations: vec![Violation {
             property: "audit/acked-writes-survive",
             at: at(400_000),
-            claim: "25 acknowledged writes of hdfs-meta-write are gone".into(),
+            claim: "25 acknowledged writes of hdfs-meta-write were lost".into(),
             evidence: vec![EventId(4_000), EventId(120_000)],
         }],
-        gaps: vec![Gap::FaultNeverStruck { index: 1, why: "its trigger never came".into() }],
+        gaps: vec![Gap::FaultNeverStruck { index: 1, why: "its trigger never fired".into() }],
         reproduce: "hadr run scenarios/cases/nn-process-kill.toml --seed 7".into(),
         timeline: vec![
             line(29_871, "fault 1", "kill nn1", Weight::Fault),
@@ -165,7 +165,7 @@ pub fn record() -> Record {
         led_to: vec![
             line(29_871, "nn1", "is killed", Weight::Fault),
             line(30_877, "nn2", "HAServiceProtocol.transitionToActive from zkfc2", Weight::Detail),
-            line(31_200, "nn2", "message of an old writer", Weight::Detail),
+            line(31_200, "nn2", "message from a stale writer", Weight::Detail),
         ],
         reached: Reached::default(),
         census: vec![MessageCountRow {

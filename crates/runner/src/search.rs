@@ -202,7 +202,7 @@ impl Session {
         self.injector.keep_open(false);
         self.advance_to_end();
         let ended_at = self.now();
-        let coverage = self.coverage.take().expect("a warm run watches it");
+        let coverage = self.coverage.take().expect("coverage is enabled after warm-up");
         let is_clean = !self.oracle.violated() && self.world.limit_hit().is_none();
         if is_clean {
             if !self.scenario.loads.is_empty() {

@@ -48,7 +48,7 @@ impl<'a> SharedPrefix<'a> {
         }
         let rest = variant.strip_prefix(&self.plan[..self.added]);
         let mut fork = self.run.clone();
-        fork.add_faults(rest.expect("futures are taken in the order in which they part"));
+        fork.add_faults(rest.expect("runs are forked in order of divergence"));
         fork
     }
 

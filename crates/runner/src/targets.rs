@@ -240,7 +240,7 @@ impl<'a> TargetResolver<'a> {
         let mut drawn = Vec::new();
         while !items.is_empty() {
             let at = below(rng.word(), items.len() as u64);
-            drawn.push(items.swap_remove(usize::try_from(at).expect("an index")));
+            drawn.push(items.swap_remove(usize::try_from(at).expect("the index fits in usize")));
         }
         drawn
     }

@@ -55,7 +55,7 @@ impl Session {
     /// Panics if a setup command follows a real fault.
     #[must_use]
     pub fn continue_with(mut self, scenario: Arc<Scenario>) -> Session {
-        let first = setup_count(&scenario).expect("it has the warm-up of its design");
+        let first = setup_count(&scenario).expect("the scenario shares the design's warm-up");
         self.injector.add(&scenario.faults[first..]);
         self.injector.keep_open(false);
         self.scenario = scenario;
@@ -113,13 +113,13 @@ impl<'a> WarmUps<'a> {
         let registry = self.registry.clone();
         let Some(design) = self.designs[index] else {
             let session = Session::open(scenario, registry, seed, self.watch);
-            return session.expect("it can be built").finish();
+            return session.expect("the scenario is valid").finish();
         };
         let cache = || self.cache.lock().unwrap_or_else(PoisonError::into_inner);
         let known = cache().get(&(seed, design)).cloned();
         let warm = known.unwrap_or_else(|| {
             let warm = Session::warm_up(self.shared[design].clone(), registry, (seed, self.watch));
-            let warm = warm.expect("it can be built");
+            let warm = warm.expect("the scenario is valid");
             let mut cache = cache();
             cache.retain(|(other, _), _| other.abs_diff(seed) < SEEDS_KEPT);
             cache.insert((seed, design), warm.clone());

@@ -45,7 +45,7 @@ impl DatabaseFailback {
         let instances =
             Instances::new(servers.iter().copied(), [CONNECT_TIMEOUT, READ_TIMEOUT], QUERY_TIMEOUT);
         DatabaseFailback {
-            home: servers.iter().position(|server| *server == home).expect("it is one of them"),
+            home: servers.iter().position(|server| *server == home).expect("the server is listed"),
             servers: instances,
             statuses: vec![None; servers.len()],
             stage: Stage::Idle,
@@ -154,7 +154,7 @@ impl DatabaseFailback {
 
     /// Returns whether the failback has completed or timed out.
     pub(super) fn on_timer(&mut self, tag: Tag, ctx: &mut Ctx<'_>) -> bool {
-        let index = usize::try_from(tag.arg).expect("a server");
+        let index = usize::try_from(tag.arg).expect("the tag holds a server index");
         if tag.kind == DEADLINE {
             if let Stage::Demoting(old_primary) = self.stage {
                 self.servers.send(old_primary, Statement::Promote, ctx);

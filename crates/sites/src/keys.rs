@@ -19,7 +19,7 @@ key_table! {
     NAMESERVICES: &'static str {
         name: "hadr.site-failover.nameservices",
         unit: Plain,
-        stock: &[(PLAIN, "")],
+        default: &[(PLAIN, "")],
         sweep: ("", ""),
         mechanism: "sites/failover",
     }
@@ -27,7 +27,7 @@ key_table! {
     DATABASES: &'static str {
         name: "hadr.site-failover.databases",
         unit: Plain,
-        stock: &[(PLAIN, "")],
+        default: &[(PLAIN, "")],
         sweep: ("", ""),
         mechanism: "sites/failover",
     }
@@ -36,7 +36,7 @@ key_table! {
         name: "hadr.site-failover.check-interval",
         unit: Secs,
         zero: Refused,
-        stock: &[(PLAIN, s(30))],
+        default: &[(PLAIN, s(30))],
         sweep: (s(5), s(300)),
         mechanism: "sites/watch",
     }
@@ -44,7 +44,7 @@ key_table! {
     THRESHOLD: u64 {
         name: "hadr.site-failover.threshold",
         unit: Plain,
-        stock: &[(PLAIN, 3)],
+        default: &[(PLAIN, 3)],
         sweep: (1, 10),
         mechanism: "sites/watch",
     }
@@ -52,7 +52,7 @@ key_table! {
     SECOND_OPINION: bool {
         name: "hadr.site-failover.second-opinion",
         unit: Plain,
-        stock: &[(PLAIN, false)],
+        default: &[(PLAIN, false)],
         sweep: (false, true),
         mechanism: "sites/watch",
     }
@@ -61,7 +61,7 @@ key_table! {
     PEOPLE: bool {
         name: "hadr.site-failover.people",
         unit: Plain,
-        stock: &[(PLAIN, true)],
+        default: &[(PLAIN, true)],
         sweep: (false, true),
         mechanism: "sites/people",
     }
@@ -69,7 +69,7 @@ key_table! {
     ANSWER: SimDuration {
         name: "hadr.site-failover.answer",
         unit: Secs,
-        stock: &[(PLAIN, s(300))],
+        default: &[(PLAIN, s(300))],
         sweep: (s(60), s(3_600)),
         mechanism: "sites/people",
     }
@@ -77,7 +77,7 @@ key_table! {
     DECISION: SimDuration {
         name: "hadr.site-failover.decision",
         unit: Secs,
-        stock: &[(PLAIN, s(1_800))],
+        default: &[(PLAIN, s(1_800))],
         sweep: (s(60), s(7_200)),
         mechanism: "sites/people",
     }
@@ -85,7 +85,7 @@ key_table! {
     STEP: SimDuration {
         name: "hadr.site-failover.step",
         unit: Secs,
-        stock: &[(PLAIN, s(300))],
+        default: &[(PLAIN, s(300))],
         sweep: (s(10), s(3_600)),
         mechanism: "sites/people",
     }
@@ -93,7 +93,7 @@ key_table! {
     PREPARATIONS: u64 {
         name: "hadr.site-failover.preparations",
         unit: Plain,
-        stock: &[(PLAIN, 0)],
+        default: &[(PLAIN, 0)],
         sweep: (0, 100),
         mechanism: "sites/people",
     }
@@ -101,7 +101,7 @@ key_table! {
     WRONG_STEPS: u64 {
         name: "hadr.site-failover.wrong-steps",
         unit: Plain,
-        stock: &[(PLAIN, 5)],
+        default: &[(PLAIN, 5)],
         sweep: (0, 50),
         mechanism: "sites/people",
     }
@@ -110,7 +110,7 @@ key_table! {
     NAME_TTL: SimDuration {
         name: "hadr.site-failover.name-ttl",
         unit: Secs,
-        stock: &[(PLAIN, s(90))],
+        default: &[(PLAIN, s(90))],
         sweep: (s(1), s(3_600)),
         mechanism: "sites/names",
     }
@@ -118,7 +118,7 @@ key_table! {
     STALE_HOSTS: u64 {
         name: "hadr.site-failover.stale-hosts",
         unit: Plain,
-        stock: &[(PLAIN, 0)],
+        default: &[(PLAIN, 0)],
         sweep: (0, 100),
         mechanism: "sites/names",
     }
@@ -126,7 +126,7 @@ key_table! {
     STALE_TTL: SimDuration {
         name: "hadr.site-failover.stale-ttl",
         unit: Secs,
-        stock: &[(PLAIN, s(1_800))],
+        default: &[(PLAIN, s(1_800))],
         sweep: (s(60), s(7_200)),
         mechanism: "sites/names",
     }
@@ -135,7 +135,7 @@ key_table! {
     MOVES_ADDRESSES: bool {
         name: "hadr.site-failover.moves-addresses",
         unit: Plain,
-        stock: &[(PLAIN, false)],
+        default: &[(PLAIN, false)],
         sweep: (false, true),
         mechanism: "sites/names",
     }

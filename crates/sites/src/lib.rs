@@ -1,7 +1,7 @@
 //! Detection of data centre outages, and site failover by runbook (manual or automatic) or GSLB.
 //!
 //! Based on Google's SRE book ("Being On-Call") and Route 53 ARC. Data replication is in
-//! `hdfs::distcp` and `rdbms`.
+//! `hadr_hdfs::distcp` and `hadr_rdbms`.
 
 mod failback;
 mod failover;

@@ -258,7 +258,7 @@ fn impala_operations(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn P
     let catalogds = build.population.serving(CATALOGD, placed.group.as_deref());
     let with_shell = |catalogd: &Placed| {
         let shell = build.population.named(&shell_of(&catalogd.name));
-        (catalogd.process, shell.expect("it comes with it").process)
+        (catalogd.process, shell.expect("each catalogd has a shell").process)
     };
     let catalogds: Vec<_> = catalogds.into_iter().map(with_shell).collect();
     if catalogds.is_empty() {

@@ -39,7 +39,7 @@ impl Process for Node {
                 ctx.arm(first, Tag::new(HEARTBEAT));
             }
             Input::Timer(Tag { kind: RETRY, arg }) => {
-                let peer = usize::try_from(arg).expect("a monitor");
+                let peer = usize::try_from(arg).expect("the tag holds a peer index");
                 self.conns[peer] = ctx.connect::<BenchmarkInterface>(self.monitors[peer], PORT);
             }
             Input::Timer(_) => {
@@ -51,7 +51,7 @@ impl Process for Node {
             }
             Input::Connection(conn, ConnEvent::Refused) => {
                 let peer = self.conns.iter().position(|known| *known == conn);
-                schedule_retry(ctx, peer.expect("a monitor"));
+                schedule_retry(ctx, peer.expect("the tag holds a peer index"));
             }
             Input::Connection(..)
             | Input::Disk(..)

@@ -93,7 +93,7 @@ impl Leader {
 
     fn follower(&mut self, conn: Conn) -> usize {
         let known = self.followers.iter().position(|follower| follower.conn == Some(conn));
-        known.expect("a follower")
+        known.expect("the connection belongs to a follower")
     }
 
     fn on_write(&mut self, round: u32, ctx: &mut Ctx<'_>) {
@@ -125,7 +125,10 @@ impl Leader {
         match input {
             Input::Started => (0..self.followers.len()).for_each(|peer| self.connect(peer, ctx)),
             Input::Timer(Tag { kind: RETRY, arg }) => {
-                self.connect(usize::try_from(arg).expect("a follower"), ctx);
+                self.connect(
+                    usize::try_from(arg).expect("the connection belongs to a follower"),
+                    ctx,
+                );
             }
             Input::Timer(_) => on_missed_deadline(ctx),
             Input::Connection(conn, ConnEvent::Refused) => {

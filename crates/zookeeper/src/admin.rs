@@ -73,7 +73,7 @@ impl Process for ZkCli {
             Input::Timer(tag) => _ = zk.on_timer(tag, ctx),
             Input::Admin(slot) => _ = zk.request(ctx.take::<CliInput>(slot), ctx),
             Input::Disk(..) | Input::Granted(_) | Input::Flow(..) => {
-                unreachable!("the tool asks for none of these: {input:?}")
+                unreachable!("unexpected input: {input:?}")
             }
         }
         while let Some(event) = zk.poll() {

@@ -33,7 +33,7 @@ key_table! {
         unit: Millis,
         read_as: Int,
         zero: Refused,
-        stock: &[(ZOOKEEPER_3_8, ms(2_000))],
+        default: &[(ZOOKEEPER_3_8, ms(2_000))],
         sweep: (ms(100), ms(10_000)),
         mechanism: "zookeeper/ticks",
     }
@@ -43,7 +43,7 @@ key_table! {
         name: "initLimit",
         unit: Plain,
         zero: Refused,
-        stock: &[(ZOOKEEPER_3_8, 10)],
+        default: &[(ZOOKEEPER_3_8, 10)],
         sweep: (1, 100),
         mechanism: "zookeeper/quorum",
     }
@@ -53,7 +53,7 @@ key_table! {
         name: "syncLimit",
         unit: Plain,
         zero: Refused,
-        stock: &[(ZOOKEEPER_3_8, 5)],
+        default: &[(ZOOKEEPER_3_8, 5)],
         sweep: (1, 50),
         mechanism: "zookeeper/quorum",
     }
@@ -61,7 +61,7 @@ key_table! {
     CONNECT_TO_LEARNER_MASTER_LIMIT: u64 {
         name: "connectToLearnerMasterLimit",
         unit: Plain,
-        stock: &[(ZOOKEEPER_3_8, 0)],
+        default: &[(ZOOKEEPER_3_8, 0)],
         sweep: (1, 100),
         mechanism: "zookeeper/quorum",
     }
@@ -71,7 +71,7 @@ key_table! {
         name: "minSessionTimeout",
         unit: Millis,
         read_as: Int,
-        stock: &[(ZOOKEEPER_3_8, ms(0))],
+        default: &[(ZOOKEEPER_3_8, ms(0))],
         sweep: (ms(1_000), ms(60_000)),
         mechanism: "zookeeper/sessions",
     }
@@ -81,7 +81,7 @@ key_table! {
         name: "maxSessionTimeout",
         unit: Millis,
         read_as: Int,
-        stock: &[(ZOOKEEPER_3_8, ms(0))],
+        default: &[(ZOOKEEPER_3_8, ms(0))],
         sweep: (ms(5_000), ms(600_000)),
         mechanism: "zookeeper/sessions",
     }
@@ -89,7 +89,7 @@ key_table! {
     MAX_CLIENT_CNXNS: u64 {
         name: "maxClientCnxns",
         unit: Plain,
-        stock: &[(ZOOKEEPER_3_8, 60)],
+        default: &[(ZOOKEEPER_3_8, 60)],
         sweep: (1, 1_000),
         mechanism: "zookeeper/client-port",
     }
@@ -97,7 +97,7 @@ key_table! {
     LEADER_SERVES: &'static str {
         name: "leaderServes",
         unit: Plain,
-        stock: &[(ZOOKEEPER_3_8, "yes")],
+        default: &[(ZOOKEEPER_3_8, "yes")],
         sweep: ("no", "yes"),
         mechanism: "zookeeper/client-port",
     }
@@ -106,7 +106,7 @@ key_table! {
         name: "cnxTimeout",
         unit: Millis,
         zero: Unlimited,
-        stock: &[(ZOOKEEPER_3_8, ms(5_000))],
+        default: &[(ZOOKEEPER_3_8, ms(5_000))],
         sweep: (ms(500), ms(60_000)),
         mechanism: "zookeeper/election-port",
     }
@@ -115,7 +115,7 @@ key_table! {
     QUORUM_CNXN_TIMEOUT_MS: SimDuration {
         name: "quorumCnxnTimeoutMs",
         unit: Millis,
-        stock: &[(ZOOKEEPER_3_8, ms(0))],
+        default: &[(ZOOKEEPER_3_8, ms(0))],
         sweep: (ms(1_000), ms(60_000)),
         mechanism: "zookeeper/election-port",
     }
@@ -124,7 +124,7 @@ key_table! {
     SNAP_COUNT: u64 {
         name: "snapCount",
         unit: Plain,
-        stock: &[(ZOOKEEPER_3_8, 100_000)],
+        default: &[(ZOOKEEPER_3_8, 100_000)],
         sweep: (100, 1_000_000),
         mechanism: "zookeeper/log",
     }
@@ -132,7 +132,7 @@ key_table! {
     COMMIT_LOG_COUNT: u64 {
         name: "commitLogCount",
         unit: Plain,
-        stock: &[(ZOOKEEPER_3_8, 500)],
+        default: &[(ZOOKEEPER_3_8, 500)],
         sweep: (500, 100_000),
         mechanism: "zookeeper/sync",
     }
@@ -141,7 +141,7 @@ key_table! {
     SNAPSHOT_SIZE_FACTOR: Millionths {
         name: "snapshotSizeFactor",
         unit: Plain,
-        stock: &[(ZOOKEEPER_3_8, Millionths(330_000))],
+        default: &[(ZOOKEEPER_3_8, Millionths(330_000))],
         sweep: (Millionths(0), Millionths(1_000_000)),
         mechanism: "zookeeper/sync",
     }
@@ -150,7 +150,7 @@ key_table! {
     DB_AUTOCREATE: bool {
         name: "db.autocreate",
         unit: Plain,
-        stock: &[(ZOOKEEPER_3_8, true)],
+        default: &[(ZOOKEEPER_3_8, true)],
         sweep: (false, true),
         mechanism: "zookeeper/election",
     }
@@ -159,7 +159,7 @@ key_table! {
     SNAPSHOT_TRUST_EMPTY: bool {
         name: "snapshot.trust.empty",
         unit: Plain,
-        stock: &[(ZOOKEEPER_3_8, false)],
+        default: &[(ZOOKEEPER_3_8, false)],
         sweep: (false, true),
         mechanism: "zookeeper/log",
     }
@@ -169,7 +169,7 @@ key_table! {
         name: "group",
         suffix: Nameservice,
         unit: Plain,
-        stock: &[(ZOOKEEPER_3_8, "")],
+        default: &[(ZOOKEEPER_3_8, "")],
         sweep: ("", ""),
         mechanism: "zookeeper/quorum",
     }
@@ -178,7 +178,7 @@ key_table! {
         name: "weight",
         suffix: Nameservice,
         unit: Plain,
-        stock: &[(ZOOKEEPER_3_8, 1)],
+        default: &[(ZOOKEEPER_3_8, 1)],
         sweep: (1, 10),
         mechanism: "zookeeper/quorum",
     }
@@ -187,7 +187,7 @@ key_table! {
     ORACLE_PATH: &'static str {
         name: "oraclePath",
         unit: Plain,
-        stock: &[(ZOOKEEPER_3_8, "")],
+        default: &[(ZOOKEEPER_3_8, "")],
         sweep: ("", ""),
         mechanism: "zookeeper/quorum",
     }
@@ -196,7 +196,7 @@ key_table! {
     SERVER_ORACLE_SAYS_YES: bool {
         name: "hadr.server.oracle-says-yes",
         unit: Plain,
-        stock: &[(ZOOKEEPER_3_8, false)],
+        default: &[(ZOOKEEPER_3_8, false)],
         sweep: (false, true),
         mechanism: "zookeeper/quorum",
     }
@@ -205,7 +205,7 @@ key_table! {
     SERVER_STANDS_ALONE: bool {
         name: "hadr.server.stands-alone",
         unit: Plain,
-        stock: &[(ZOOKEEPER_3_8, false)],
+        default: &[(ZOOKEEPER_3_8, false)],
         sweep: (false, true),
         mechanism: "zookeeper/quorum",
     }
@@ -213,7 +213,7 @@ key_table! {
     QUORUM_AUTH_ENABLE_SASL: bool {
         name: "quorum.auth.enableSasl",
         unit: Plain,
-        stock: &[(ZOOKEEPER_3_8, false)],
+        default: &[(ZOOKEEPER_3_8, false)],
         sweep: (false, true),
         mechanism: "zookeeper/quorum",
     }
@@ -221,7 +221,7 @@ key_table! {
     QUORUM_AUTH_LEARNER_REQUIRE_SASL: bool {
         name: "quorum.auth.learnerRequireSasl",
         unit: Plain,
-        stock: &[(ZOOKEEPER_3_8, false)],
+        default: &[(ZOOKEEPER_3_8, false)],
         sweep: (false, true),
         mechanism: "zookeeper/quorum",
     }
@@ -229,7 +229,7 @@ key_table! {
     QUORUM_AUTH_SERVER_REQUIRE_SASL: bool {
         name: "quorum.auth.serverRequireSasl",
         unit: Plain,
-        stock: &[(ZOOKEEPER_3_8, false)],
+        default: &[(ZOOKEEPER_3_8, false)],
         sweep: (false, true),
         mechanism: "zookeeper/quorum",
     }
@@ -238,7 +238,7 @@ key_table! {
     SERVER_PRINCIPAL: &'static str {
         name: "hadr.server.principal",
         unit: Plain,
-        stock: &[(ZOOKEEPER_3_8, "zookeeper/_HOST@EXAMPLE.COM")],
+        default: &[(ZOOKEEPER_3_8, "zookeeper/_HOST@EXAMPLE.COM")],
         sweep: ("zookeeper@EXAMPLE.COM", "zookeeper/_HOST@EXAMPLE.COM"),
         mechanism: "zookeeper/quorum",
     }
@@ -248,7 +248,7 @@ key_table! {
     SERVER_POSES_AS: &'static str {
         name: "hadr.server.poses-as",
         unit: Plain,
-        stock: &[(ZOOKEEPER_3_8, "")],
+        default: &[(ZOOKEEPER_3_8, "")],
         sweep: ("", ""),
         mechanism: "zookeeper/quorum",
     }
@@ -256,7 +256,7 @@ key_table! {
     RECONFIG_ENABLED: bool {
         name: "reconfigEnabled",
         unit: Plain,
-        stock: &[(ZOOKEEPER_3_8, false)],
+        default: &[(ZOOKEEPER_3_8, false)],
         sweep: (false, true),
         mechanism: "zookeeper/reconfig",
     }
@@ -265,7 +265,7 @@ key_table! {
     ENSEMBLE_JOINERS: &'static str {
         name: "hadr.ensemble.joiners",
         unit: Plain,
-        stock: &[(ZOOKEEPER_3_8, "")],
+        default: &[(ZOOKEEPER_3_8, "")],
         sweep: ("", ""),
         mechanism: "zookeeper/reconfig",
     }
@@ -274,7 +274,7 @@ key_table! {
     SERVER_LISTED_AGAIN: bool {
         name: "hadr.server.listed-again",
         unit: Plain,
-        stock: &[(ZOOKEEPER_3_8, false)],
+        default: &[(ZOOKEEPER_3_8, false)],
         sweep: (false, true),
         mechanism: "zookeeper/reconfig",
     }
@@ -282,7 +282,7 @@ key_table! {
     FORCE_SYNC: &'static str {
         name: "forceSync",
         unit: Plain,
-        stock: &[(ZOOKEEPER_3_8, "yes")],
+        default: &[(ZOOKEEPER_3_8, "yes")],
         sweep: ("no", "yes"),
         mechanism: "zookeeper/log",
     }
@@ -291,7 +291,7 @@ key_table! {
         name: "maxBatchSize",
         unit: Plain,
         zero: Unlimited,
-        stock: &[(ZOOKEEPER_3_8, 1_000)],
+        default: &[(ZOOKEEPER_3_8, 1_000)],
         sweep: (1, 10_000),
         mechanism: "zookeeper/log",
     }
@@ -299,7 +299,7 @@ key_table! {
     FLUSH_DELAY: SimDuration {
         name: "flushDelay",
         unit: Millis,
-        stock: &[(ZOOKEEPER_3_8, ms(0))],
+        default: &[(ZOOKEEPER_3_8, ms(0))],
         sweep: (ms(0), ms(100)),
         mechanism: "zookeeper/log",
     }
@@ -307,7 +307,7 @@ key_table! {
     GLOBAL_OUTSTANDING_LIMIT: u64 {
         name: "globalOutstandingLimit",
         unit: Plain,
-        stock: &[(ZOOKEEPER_3_8, 1_000)],
+        default: &[(ZOOKEEPER_3_8, 1_000)],
         sweep: (10, 100_000),
         mechanism: "zookeeper/requests",
     }
@@ -316,7 +316,7 @@ key_table! {
     LEADER_MAX_TIME_TO_WAIT_FOR_EPOCH: SimDuration {
         name: "leader.maxTimeToWaitForEpoch",
         unit: Millis,
-        stock: &[(ZOOKEEPER_3_8, ms(0))],
+        default: &[(ZOOKEEPER_3_8, ms(0))],
         sweep: (ms(1_000), ms(60_000)),
         mechanism: "zookeeper/quorum",
     }
@@ -325,7 +325,7 @@ key_table! {
         name: "fastleader.minNotificationInterval",
         unit: Millis,
         zero: Refused,
-        stock: &[(ZOOKEEPER_3_8, ms(200))],
+        default: &[(ZOOKEEPER_3_8, ms(200))],
         sweep: (ms(50), ms(5_000)),
         mechanism: "zookeeper/election",
     }
@@ -334,7 +334,7 @@ key_table! {
         name: "fastleader.maxNotificationInterval",
         unit: Millis,
         zero: Refused,
-        stock: &[(ZOOKEEPER_3_8, ms(60_000))],
+        default: &[(ZOOKEEPER_3_8, ms(60_000))],
         sweep: (ms(1_000), ms(60_000)),
         mechanism: "zookeeper/election",
     }
@@ -343,7 +343,7 @@ key_table! {
     LEADER_CONNECT_DELAY_DURING_RETRY_MS: SimDuration {
         name: "leaderConnectDelayDuringRetryMs",
         unit: Millis,
-        stock: &[(ZOOKEEPER_3_8, ms(100))],
+        default: &[(ZOOKEEPER_3_8, ms(100))],
         sweep: (ms(10), ms(5_000)),
         mechanism: "zookeeper/quorum",
     }
@@ -352,7 +352,7 @@ key_table! {
         name: "hadr.client.session-timeout",
         unit: Millis,
         zero: Refused,
-        stock: &[(ZOOKEEPER_3_8, ms(10_000))],
+        default: &[(ZOOKEEPER_3_8, ms(10_000))],
         sweep: (ms(4_000), ms(40_000)),
         mechanism: "zookeeper/sessions",
     }
@@ -361,7 +361,7 @@ key_table! {
     OWNER_PACE: SimDuration {
         name: "hadr.owner.pace",
         unit: Millis,
-        stock: &[(ZOOKEEPER_3_8, ms(0))],
+        default: &[(ZOOKEEPER_3_8, ms(0))],
         sweep: (ms(0), ms(1_000)),
         mechanism: "zookeeper/sessions",
     }
@@ -370,7 +370,7 @@ key_table! {
     ELECTION_PORT_BIND_RETRY: u64 {
         name: "electionPortBindRetry",
         unit: Plain,
-        stock: &[(ZOOKEEPER_3_8, 3)],
+        default: &[(ZOOKEEPER_3_8, 3)],
         sweep: (1, 99),
         mechanism: "zookeeper/election-port",
     }
@@ -378,7 +378,7 @@ key_table! {
     SERVER_START: RandomDuration {
         name: "hadr.server.start",
         unit: Millis,
-        stock: &[(ZOOKEEPER_3_8, RandomDuration::new(ms(700), ms(50)))],
+        default: &[(ZOOKEEPER_3_8, RandomDuration::new(ms(700), ms(50)))],
         sweep: fixed(ms(200), ms(10_000)),
         mechanism: "zookeeper/quorum",
     }
@@ -387,7 +387,7 @@ key_table! {
     SERVER_SHUTDOWN: RandomDuration {
         name: "hadr.server.shutdown",
         unit: Millis,
-        stock: &[(ZOOKEEPER_3_8, RandomDuration::new(ms(4), ms(8)))],
+        default: &[(ZOOKEEPER_3_8, RandomDuration::new(ms(4), ms(8)))],
         sweep: fixed(ms(1), ms(200)),
         mechanism: "zookeeper/quorum",
     }
@@ -395,7 +395,7 @@ key_table! {
     SERVER_SHUTDOWN_UNSERVED: RandomDuration {
         name: "hadr.server.shutdown-unserved",
         unit: Millis,
-        stock: &[(ZOOKEEPER_3_8, RandomDuration::new(ms(1), ms(2)))],
+        default: &[(ZOOKEEPER_3_8, RandomDuration::new(ms(1), ms(2)))],
         sweep: fixed(us(100), ms(50)),
         mechanism: "zookeeper/quorum",
     }
@@ -403,7 +403,7 @@ key_table! {
     SERVER_BIND: RandomDuration {
         name: "hadr.server.bind",
         unit: Millis,
-        stock: &[(ZOOKEEPER_3_8, RandomDuration::new(us(300), ms(2)))],
+        default: &[(ZOOKEEPER_3_8, RandomDuration::new(us(300), ms(2)))],
         sweep: fixed(us(100), ms(50)),
         mechanism: "zookeeper/quorum",
     }
@@ -412,7 +412,7 @@ key_table! {
     SERVER_CONNECT: RandomDuration {
         name: "hadr.server.connect",
         unit: Millis,
-        stock: &[(ZOOKEEPER_3_8, RandomDuration::new(us(300), us(1_200)))],
+        default: &[(ZOOKEEPER_3_8, RandomDuration::new(us(300), us(1_200)))],
         sweep: fixed(us(100), ms(50)),
         mechanism: "zookeeper/quorum",
     }
@@ -421,7 +421,7 @@ key_table! {
     SERVER_STARTUP: RandomDuration {
         name: "hadr.server.startup",
         unit: Millis,
-        stock: &[(ZOOKEEPER_3_8, RandomDuration::new(ms(1), ms(8)))],
+        default: &[(ZOOKEEPER_3_8, RandomDuration::new(ms(1), ms(8)))],
         sweep: fixed(ms(1), ms(200)),
         mechanism: "zookeeper/quorum",
     }
@@ -429,7 +429,7 @@ key_table! {
     SERVER_HOP: RandomDuration {
         name: "hadr.server.hop",
         unit: Millis,
-        stock: &[(ZOOKEEPER_3_8, RandomDuration::new(us(50), us(600)))],
+        default: &[(ZOOKEEPER_3_8, RandomDuration::new(us(50), us(600)))],
         sweep: fixed(us(10), ms(20)),
         mechanism: "zookeeper/election",
     }
@@ -437,7 +437,7 @@ key_table! {
     CLIENT_JVM_START: RandomDuration {
         name: "hadr.client.jvm-start",
         unit: Millis,
-        stock: &[(ZOOKEEPER_3_8, RandomDuration::fixed(ms(0)))],
+        default: &[(ZOOKEEPER_3_8, RandomDuration::fixed(ms(0)))],
         sweep: fixed(ms(0), ms(5_000)),
         mechanism: "zookeeper/sessions",
     }

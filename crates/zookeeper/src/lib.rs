@@ -1,5 +1,4 @@
-//! The ZooKeeper system: server and client processes, their interfaces, keys, services and role
-//! selectors.
+//! ZooKeeper: ZAB, the data tree, the client library, and the server and client processes.
 //!
 //! Follows ZooKeeper 3.8.4. See docs/systems/zookeeper-sessions.md for fidelity notes.
 

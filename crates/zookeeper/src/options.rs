@@ -81,7 +81,7 @@ impl Delays {
 
 /// Reads the ZAB settings from a configuration.
 pub fn settings(config: &Config, me: Sid, voters: Vec<Sid>) -> Settings {
-    let count = |text: u64| usize::try_from(text).expect("counts fit");
+    let count = |text: u64| usize::try_from(text).expect("the count fits in usize");
     let oracle = Oracle::new(config.get(keys::SERVER_ORACLE_SAYS_YES), voters.len());
     Settings {
         me,

@@ -99,7 +99,7 @@ mod tests {
 
     #[test]
     fn runs_csv_matches_snapshot() {
-        let text = runs(&sample::comparison(3)).expect("memory takes it");
+        let text = runs(&sample::comparison(3)).expect("writing to memory succeeds");
         expect_file!["../golden/runs.csv"].assert_eq(&text);
         assert_eq!(text.lines().count(), 1 + 5 * 3);
     }

@@ -12,7 +12,7 @@ pub(crate) fn render(template: &str, texts: &[(&str, &str)], parts: &[(&str, Str
     let texts = texts.iter().map(|(key, text)| (*key, Value::from(*text)));
     let parts = parts.iter().map(|(key, part)| (*key, Value::from_safe_string(part.clone())));
     let context: Value = texts.chain(parts).collect();
-    templates.render_str(template, context).expect("the shell is ours, and each place has its part")
+    templates.render_str(template, context).expect("the built-in template is valid")
 }
 
 /// Escapes JSON for embedding in a page, so that user-supplied names cannot inject markup.

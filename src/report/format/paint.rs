@@ -2,6 +2,8 @@
 //!
 //! The CLI decides whether colour is enabled (see <https://no-color.org>).
 
+use anstyle::{AnsiColor, Style};
+
 /// The semantic style of a piece of text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Ink {
@@ -33,14 +35,14 @@ impl Paint {
         if !self.colour || text.is_empty() {
             return text.to_owned();
         }
-        let code = match ink {
-            Ink::Strong => "1",
-            Ink::Faint => "2",
-            Ink::Bad => "1;31",
-            Ink::Good => "32",
-            Ink::Doubt => "33",
+        let style = match ink {
+            Ink::Strong => Style::new().bold(),
+            Ink::Faint => Style::new().dimmed(),
+            Ink::Bad => AnsiColor::Red.on_default().bold(),
+            Ink::Good => AnsiColor::Green.on_default(),
+            Ink::Doubt => AnsiColor::Yellow.on_default(),
         };
-        format!("\u{1b}[{code}m{text}\u{1b}[0m")
+        format!("{style}{text}{style:#}")
     }
 }
 

@@ -34,7 +34,11 @@ pub fn table(campaign: &FuzzReport) -> String {
     let kinds: BTreeSet<&str> =
         cells.keys().map(|(kind, _)| *kind).chain(campaign.missed.keys().copied()).collect();
     let width = kinds.iter().map(|kind| standard_name("faults", kind).len()).fold(12, usize::max);
-    let headings = Vec::from_iter(phases.iter().map(|phase| display_label(phase)));
+    let headings = Vec::from_iter(phases.iter().map(|phase| match *phase {
+        "first" => "first fault".into(),
+        "before any" => "before any phase".into(),
+        phase => display_label(phase),
+    }));
     let mut out = format!("{:<width$}", "fault");
     for heading in &headings {
         let _ = write!(out, "  {heading:>7}");
@@ -58,7 +62,7 @@ pub fn campaign(campaign: &FuzzReport, paint: Paint) -> String {
     let simulated = rounded(campaign.simulated);
     let _ = writeln!(
         out,
-        "{}, {simulated} s simulated, {} events, {} coverage features",
+        "{}, {simulated} s simulated, {} events, {} distinct behaviours",
         plural(campaign.runs, "run"),
         campaign.events,
         campaign.features
@@ -75,12 +79,11 @@ pub fn campaign(campaign: &FuzzReport, paint: Paint) -> String {
     }
     out.push('\n');
     out.push_str(
-        "Faults injected (the first of each run, then by the last completed recovery phase):\n",
+        "Faults injected, by timing (a phase name means after that phase of a recovery):\n",
     );
     out.push_str(&table(campaign));
-    out.push_str("\nRuns that reached each coverage goal:\n");
+    out.push_str("\nRuns in which each event of interest occurred:\n");
     for (goal, runs) in campaign.goals() {
-        let runs = if runs == 0 { "none".to_string() } else { runs.to_string() };
         let _ = writeln!(out, "{:<16}{runs:>7}", goal.trim_start_matches("sometimes/"));
     }
     out.push('\n');

@@ -77,7 +77,7 @@ impl Scale {
         (self.left, self.right)
     }
 
-    #[expect(clippy::cast_possible_truncation, reason = "pixels, within the ends")]
+    #[expect(clippy::cast_possible_truncation, reason = "pixel positions are within the axis")]
     pub(super) fn position(&self, span: SimDuration) -> i32 {
         let value = if self.linear { ns(span) } else { floats::log10(ns(span).max(1.0)) };
         let share = ((value - self.low) / (self.high - self.low)).clamp(0.0, 1.0);
@@ -120,7 +120,11 @@ impl Scale {
     }
 
     /// The index of the first multiple of `step` on the axis.
-    #[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "not negative")]
+    #[expect(
+        clippy::cast_possible_truncation,
+        clippy::cast_sign_loss,
+        reason = "the value is not negative"
+    )]
     fn first(&self, step: SimDuration) -> u64 {
         (self.low / ns(step)).ceil() as u64
     }

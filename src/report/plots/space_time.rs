@@ -1,6 +1,6 @@
 //! Draws part of a run as a Lamport space-time diagram, with the critical path and recovery phases.
 //!
-//! Each process has a lane, and time runs linearly to the right. `runner::trace` selects the
+//! Each process has a lane, and time runs linearly to the right. `hadr_runner::trace` selects the
 //! events.
 
 use hadr_core::engine::time::SimTime;
@@ -337,12 +337,15 @@ mod tests {
     fn draws_lanes_faults_and_phases_unless_empty() {
         let at = |ms| SimTime::START + SimDuration::from_millis(ms);
         let window = (at(29_500), at(32_900));
-        let svg = draw(&sample::record(), &sample::trace(), window).expect("a picture");
+        let svg = draw(&sample::record(), &sample::trace(), window).expect("the diagram is drawn");
         let drawn = |text: &str| svg.lines().any(|line| line == text);
         for text in ["client1", "nn1", "jn1", "active", "kill nn1", "client retry 1.100 s"] {
             assert!(drawn(text), "{text}");
         }
-        assert!(drawn("RTO 2.531 s") && !drawn("lock 0.003 s"), "what has no room is not written");
+        assert!(
+            drawn("RTO 2.531 s") && !drawn("lock 0.003 s"),
+            "labels that do not fit are omitted"
+        );
         assert_eq!(draw(&sample::record(), &Trace::default(), window), None);
         assert_eq!(draw(&sample::record(), &sample::trace(), (window.1, window.0)), None);
     }
@@ -355,7 +358,8 @@ mod tests {
         record.services[1].measure.rto = Rto::LongerThan(SimDuration::from_secs(9));
         let (claim, evidence) = (String::new(), Vec::new());
         record.violations = vec![Violation { property: "a/b", at: at(30_001), claim, evidence }];
-        let svg = draw(&record, &sample::trace(), (at(30_000), at(30_003))).expect("a picture");
+        let svg = draw(&record, &sample::trace(), (at(30_000), at(30_003)))
+            .expect("the diagram is drawn");
         for text in ["RTO &gt; 9.000 s", "a/b violated at 30.001 s (dashed)", "30.0005 s"] {
             assert!(svg.contains(text), "{text}");
         }

@@ -79,7 +79,7 @@ mod tests {
         let mut counts: BTreeMap<String, u64> = BTreeMap::new();
         let mut remote_entries = 0;
         for event in lines.chunks(2) {
-            let (host, clock) = event[1].split_once(' ').expect("who, and the clock");
+            let (host, clock) = event[1].split_once(' ').expect("a process name and a clock");
             let clock: BTreeMap<String, u64> = serde_json::from_str(clock).expect("JSON");
             *counts.entry(host.to_string()).or_default() += 1;
             assert_eq!(clock[host], counts[host], "{}", event[0]);

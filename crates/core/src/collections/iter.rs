@@ -90,7 +90,7 @@ where
     }
 }
 
-macro_rules! half {
+macro_rules! projection {
     ($(#[$doc:meta])* $name:ident, $item:ident, $field:tt) => {
         $(#[$doc])*
         #[derive(Clone, Debug)]
@@ -119,12 +119,12 @@ macro_rules! half {
     };
 }
 
-half! {
+projection! {
     /// An iterator over the keys of a map.
     Keys, K, 0
 }
 
-half! {
+projection! {
     /// An iterator over the values of a map.
     Values, V, 1
 }

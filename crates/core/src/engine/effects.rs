@@ -155,7 +155,7 @@ impl Core {
     fn apply_deferred_slow(&mut self, slot: u32) {
         let at = slot as usize;
         let Some(process) = self.deferred.batches[at].process.take() else {
-            assert!(self.deferred.batches[at].effects.is_empty(), "the dead ask for nothing");
+            assert!(self.deferred.batches[at].effects.is_empty(), "a dead process has no effects");
             return self.deferred.free.push(slot);
         };
         let (mut done, mut crash) = (0, None::<Crash>);
@@ -169,7 +169,7 @@ impl Core {
                 break;
             }
             let triggered = if let Effect::Action = effect {
-                batch.actions.pop_front().expect("one for each")(self, process)
+                batch.actions.pop_front().expect("each action effect has an action")(self, process)
             } else {
                 let effect = *effect;
                 self.apply(process, effect)
@@ -254,7 +254,7 @@ impl Core {
             Effect::Exit(reason) => {
                 self.end_process(process, super::core::Lifecycle::Exited(reason), false);
             }
-            Effect::Action => unreachable!("its batch has it"),
+            Effect::Action => unreachable!("actions are handled by the batch"),
         }
         None
     }

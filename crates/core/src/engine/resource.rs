@@ -96,7 +96,7 @@ impl ResourceState {
     #[inline]
     pub(super) fn release(&mut self, shared: bool) {
         let held = if shared { &mut self.shared } else { &mut self.exclusive };
-        *held = held.checked_sub(1).expect("released what is held");
+        *held = held.checked_sub(1).expect("only a held resource is released");
     }
 
     /// Grants the resource to the first waiter if possible. Call until it returns `None`.
@@ -283,7 +283,7 @@ mod tests {
             recorded(&mut world).pop() == Some(1)
         };
         assert!(takes(|_, _| {}));
-        assert!(!takes(|lock, ctx| assert!(ctx.acquire_at_once(lock))), "it is held");
+        assert!(!takes(|lock, ctx| assert!(ctx.acquire_at_once(lock))), "the resource is held");
         assert!(!takes(|_, ctx| ctx.work(SimDuration::from_millis(1))));
         assert!(
             !takes(|_, ctx| ctx.record(EncodedEvent::default())),

@@ -213,7 +213,7 @@ mod tests {
         world.advance(SimTime::START + SimDuration::from_secs(1));
         let hits = world.take_hits();
         assert!(hits.iter().all(|hit| (hit.trigger, hit.process) == (number, stepper)));
-        assert!(world.is_alive(other), "it is not aimed at");
+        assert!(world.is_alive(other), "the process is not targeted");
         let mine = world.drain_history().filter(|stamped| stamped.by == stepper);
         (mine.map(|stamped| stamped.note.fields[0]).collect(), !world.is_alive(stepper))
     }

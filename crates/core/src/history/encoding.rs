@@ -10,7 +10,7 @@ use crate::engine::time::{Monotonic, SimDuration};
 
 /// The type code of each `HistoryEvent` variant.
 pub mod kind {
-    #![expect(missing_docs, reason = "each is called after its fact")]
+    #![expect(missing_docs, reason = "each constant is named after its event")]
     pub const INVOKED: u16 = 1;
     pub const ENDED: u16 = 2;
     pub const AUDITED: u16 = 3;
@@ -175,7 +175,7 @@ impl From<HistoryEvent> for EncodedEvent {
 
 impl HistoryEvent {
     /// Decodes an event. Returns `None` for an unknown code or invalid field.
-    #[expect(clippy::cast_possible_truncation, reason = "fields hold what `from` put there")]
+    #[expect(clippy::cast_possible_truncation, reason = "decodes values that `from` encoded")]
     #[inline(always)]
     pub fn read(encoded: &EncodedEvent) -> Option<HistoryEvent> {
         let [a, b, c, d, e] = encoded.fields;

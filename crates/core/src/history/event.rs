@@ -64,7 +64,7 @@ impl std::fmt::Debug for EventName {
 
 impl EventName {
     pub const fn named(name: &str) -> EventName {
-        #[expect(clippy::cast_possible_truncation, reason = "a hash may be cut")]
+        #[expect(clippy::cast_possible_truncation, reason = "truncating a hash is intended")]
         EventName(name_hash(name) as u32)
     }
 }
@@ -334,7 +334,7 @@ pub enum HistoryEvent {
         /// `true` if the process exited, `false` if it was killed.
         by_itself: bool,
     },
-    /// The last fault of the run is over, and all have healed.
+    /// All temporary faults have ended, and the design should tolerate any permanent ones.
     Healed,
     /// A registered system-specific event, used by timelines and role selectors.
     Noted { name: EventName, fields: [u64; 4] },

@@ -162,7 +162,7 @@ fn intern(names: &mut Vec<String>, name: &str) -> u32 {
         names.push(name.to_string());
         names.len() - 1
     });
-    u32::try_from(index).expect("names are few")
+    u32::try_from(index).expect("the index fits in u32")
 }
 
 impl<'a> Build<'a> {

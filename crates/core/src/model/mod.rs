@@ -1,4 +1,5 @@
-//! The modelled systems, one module each.
+//! The interface between a modelled system and the simulator: how a system is registered, and how
+//! its processes are built and inspected.
 
 mod address;
 pub mod build;

@@ -107,7 +107,7 @@ impl Operations {
     /// before recording the invocation.
     pub fn record_thread(op: OpId, thread: usize, ctx: &mut Ctx<'_>) {
         if thread != 0 {
-            let thread = u32::try_from(thread).expect("threads are few");
+            let thread = u32::try_from(thread).expect("the index fits in u32");
             ctx.record(HistoryEvent::Threaded { op, thread });
         }
     }

@@ -1,4 +1,4 @@
-//! Pure state machines of the modelled systems, in the style of etcd/raft's `Ready`.
+//! Shared types for protocols: pure state machines in the style of etcd/raft's `Ready`.
 //!
 //! A protocol maps inputs to effects. It has no access to randomness, clocks, sockets or faults.
 

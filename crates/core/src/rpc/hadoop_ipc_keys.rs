@@ -22,7 +22,7 @@ key_table! {
         name: "ipc.client.connect.timeout",
         unit: Millis,
         read_as: Int,
-        stock: &[(HADOOP_3_4, ms(20_000))],
+        default: &[(HADOOP_3_4, ms(20_000))],
         sweep: (ms(1_000), ms(60_000)),
         mechanism: "hadoop-ipc/connect",
     }
@@ -30,7 +30,7 @@ key_table! {
     IPC_CLIENT_CONNECT_MAX_RETRIES: u64 {
         name: "ipc.client.connect.max.retries",
         unit: Plain,
-        stock: &[(HADOOP_3_4, 10)],
+        default: &[(HADOOP_3_4, 10)],
         sweep: (0, 100),
         mechanism: "hadoop-ipc/connect",
     }
@@ -39,7 +39,7 @@ key_table! {
         name: "ipc.client.connect.retry.interval",
         unit: Millis,
         read_as: Int,
-        stock: &[(HADOOP_3_4, ms(1_000))],
+        default: &[(HADOOP_3_4, ms(1_000))],
         sweep: (ms(100), ms(10_000)),
         mechanism: "hadoop-ipc/connect",
     }
@@ -47,7 +47,7 @@ key_table! {
     IPC_CLIENT_CONNECT_MAX_RETRIES_ON_TIMEOUTS: u64 {
         name: "ipc.client.connect.max.retries.on.timeouts",
         unit: Plain,
-        stock: &[(HADOOP_3_4, 45)],
+        default: &[(HADOOP_3_4, 45)],
         sweep: (0, 45),
         mechanism: "hadoop-ipc/connect",
     }
@@ -56,7 +56,7 @@ key_table! {
         name: "ipc.client.connection.maxidletime",
         unit: Millis,
         read_as: Int,
-        stock: &[(HADOOP_3_4, ms(10_000))],
+        default: &[(HADOOP_3_4, ms(10_000))],
         sweep: (ms(1_000), ms(120_000)),
         mechanism: "hadoop-ipc/idle",
     }
@@ -64,7 +64,7 @@ key_table! {
     IPC_CLIENT_PING: bool {
         name: "ipc.client.ping",
         unit: Plain,
-        stock: &[(HADOOP_3_4, true)],
+        default: &[(HADOOP_3_4, true)],
         sweep: (false, true),
         mechanism: "hadoop-ipc/call",
     }
@@ -73,7 +73,7 @@ key_table! {
         name: "ipc.ping.interval",
         unit: Millis,
         read_as: Int,
-        stock: &[(HADOOP_3_4, ms(60_000))],
+        default: &[(HADOOP_3_4, ms(60_000))],
         sweep: (ms(5_000), ms(120_000)),
         mechanism: "hadoop-ipc/call",
     }
@@ -83,7 +83,7 @@ key_table! {
         name: "ipc.client.rpc-timeout.ms",
         unit: Millis,
         read_as: Int,
-        stock: &[(HADOOP_3_3, ms(0)), (HADOOP_3_4, ms(120_000))],
+        default: &[(HADOOP_3_3, ms(0)), (HADOOP_3_4, ms(120_000))],
         sweep: (ms(5_000), ms(300_000)),
         mechanism: "hadoop-ipc/call",
     }
@@ -92,7 +92,7 @@ key_table! {
         name: "ipc.server.listen.queue.size",
         unit: Plain,
         zero: Refused,
-        stock: &[(HADOOP_3_4, 256)],
+        default: &[(HADOOP_3_4, 256)],
         sweep: (16, 4_096),
         mechanism: "hadoop-ipc/server",
     }
@@ -101,7 +101,7 @@ key_table! {
         name: "ipc.maximum.data.length",
         unit: Plain,
         zero: Refused,
-        stock: &[(HADOOP_3_4, 134_217_728)],
+        default: &[(HADOOP_3_4, 134_217_728)],
         sweep: (1_048_576, 268_435_456),
         mechanism: "hadoop-ipc/server",
     }

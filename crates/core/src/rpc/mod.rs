@@ -1,7 +1,8 @@
-//! Models of client libraries, embedded in the processes that use them.
+//! RPC building blocks that several systems share: Hadoop IPC, its retry and failover policies, and
+//! name resolution.
 //!
-//! Each adds exactly upstream's timeouts and retries on top of the simulated sockets: Hadoop
-//! `ipc.Client`, ZooKeeper `ClientCnxn`, HikariCP, `RetryingMetaStoreClient` and Kudu's client.
+//! Processes embed them. Each adds exactly upstream's timeouts and retries on top of the simulated
+//! sockets.
 
 pub mod hadoop_ipc;
 pub mod hadoop_ipc_keys;

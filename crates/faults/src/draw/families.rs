@@ -141,7 +141,8 @@ impl PlanGenerator<'_> {
                 return (Kind::Partition(self.pick(&shapes)), self.role());
             }
             Family::Loss => {
-                let ppm = 20_000 + u32::try_from(self.below(500_000)).expect("a share");
+                let ppm =
+                    20_000 + u32::try_from(self.below(500_000)).expect("the value fits in u32");
                 Kind::Impair { reach: self.reach(Direction::Both), by: Impairment::Loss { ppm } }
             }
             Family::Delay => {
@@ -150,10 +151,10 @@ impl PlanGenerator<'_> {
                 let by = Impairment::Delay { by, jitter };
                 Kind::Impair { reach: self.reach(Direction::Both), by }
             }
-            Family::MessageLost => return self.mishap(MessageFault::Reset),
+            Family::MessageLost => return self.message_fault(MessageFault::Reset),
             Family::MessageLate => {
                 let by = self.duration(ms(10), ms(30_000));
-                return self.mishap(MessageFault::Late(by));
+                return self.message_fault(MessageFault::Late(by));
             }
             Family::Admin => match self.space.commands.is_empty() {
                 true => Kind::Kill,
@@ -170,7 +171,7 @@ impl PlanGenerator<'_> {
             }
             Family::ClockJump => {
                 let by = self.duration(ms(100), ms(600_000)).as_nanos();
-                let by = i64::try_from(by).expect("ten minutes");
+                let by = i64::try_from(by).expect("the offset fits in i64");
                 Kind::ClockJump { by_ns: if self.below(2) == 0 { by } else { -by } }
             }
         };
@@ -179,7 +180,7 @@ impl PlanGenerator<'_> {
 
     /// Intercepts one of the next messages of a random kind, between any processes, since a random
     /// pair would rarely exchange that kind. Falls back to a partition if no kinds are known.
-    fn mishap(&mut self, mishap: MessageFault) -> (Kind, Group) {
+    fn message_fault(&mut self, fault: MessageFault) -> (Kind, Group) {
         if self.space.messages.is_empty() {
             return (Kind::Cut(self.reach(Direction::Both)), self.pick(&self.space.targets));
         }
@@ -188,13 +189,13 @@ impl PlanGenerator<'_> {
         let message = self.pick(&self.space.messages);
         let part = self.pick(&[Part::Request, Part::Reply]);
         let nth = Some(self.nth(16));
-        let more = self.extra_losses(mishap);
-        (Kind::Intercept { message, part, reach, nth, more, mishap }, Group::Everything)
+        let more = self.extra_losses(fault);
+        (Kind::Intercept { message, part, reach, nth, more, mishap: fault }, Group::Everything)
     }
 
     /// Samples how many following messages are also lost. A peer can often recover from one missed
     /// protocol step but not from two.
-    pub(super) fn extra_losses(&mut self, mishap: MessageFault) -> u32 {
-        if mishap == MessageFault::Reset { self.pick(&[0, 0, 1, 1, 2]) } else { 0 }
+    pub(super) fn extra_losses(&mut self, fault: MessageFault) -> u32 {
+        if fault == MessageFault::Reset { self.pick(&[0, 0, 1, 1, 2]) } else { 0 }
     }
 }

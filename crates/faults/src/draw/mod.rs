@@ -81,7 +81,7 @@ impl<'a> PlanGenerator<'a> {
     }
 
     fn index(&mut self, bound: usize) -> usize {
-        usize::try_from(self.below(bound as u64)).expect("below an index")
+        usize::try_from(self.below(bound as u64)).expect("the index fits in usize")
     }
 
     /// Returns a random element.
@@ -198,7 +198,7 @@ impl<'a> PlanGenerator<'a> {
                     false => plan[at] = fresh,
                 }
             }
-            _ => unreachable!("below five"),
+            _ => unreachable!("the sample is below five"),
         }
         plan
     }
@@ -231,7 +231,8 @@ impl<'a> PlanGenerator<'a> {
             }
             None => Some(*family),
         };
-        let mut family = families.iter().find_map(holds).expect("a ticket is somebody's");
+        let mut family =
+            families.iter().find_map(holds).expect("the sample is below the total weight");
         if family.damages_disk() && existing.iter().any(does_permanent_damage) {
             family = Family::Kill;
         }
@@ -346,7 +347,7 @@ impl<'a> PlanGenerator<'a> {
     fn small_number(&mut self, most: u64) -> u32 {
         let octave = self.below(u64::from(most.ilog2()) + 2);
         let low = (1u64 << octave) >> 1;
-        u32::try_from(low + self.below(low.max(1))).expect("it is small")
+        u32::try_from(low + self.below(low.max(1))).expect("the value is in range")
     }
 }
 
@@ -366,7 +367,7 @@ const fn has_actor(when: &When) -> bool {
 
 fn unique_name(name: &str, existing: &[Fault]) -> String {
     let free = |name: &String| existing.iter().all(|taken| taken.name != *name);
-    (1..).map(|nth| format!("{name} {nth}")).find(free).expect("some number is free")
+    (1..).map(|nth| format!("{name} {nth}")).find(free).expect("an unused name exists")
 }
 
 /// Returns the last fault of every generated plan, which restarts stopped daemons after all other
@@ -418,7 +419,7 @@ mod tests {
             // Allow for a background fault and a permanent failure.
             assert!((1..=FAULTS_MAX + 2).contains(&(plan.len() as u64)));
             let names: BTreeSet<_> = plan.iter().map(|fault| &fault.name).collect();
-            assert_eq!(names.len(), plan.len(), "draws are addressed by names");
+            assert_eq!(names.len(), plan.len(), "random values are addressed by name");
             for fault in &plan {
                 kinds.insert(fault.kind.name());
                 let When { trigger, window, after, .. } = &fault.when;

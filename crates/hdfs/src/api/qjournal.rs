@@ -1,4 +1,4 @@
-//! JournalNode RPCs, their sizes and ports. `protocols::qjm` implements the calls.
+//! JournalNode RPCs, their sizes and ports. `protocol::qjm` implements the calls.
 //!
 //! Upstream: Hadoop `qjournal/protocol/QJournalProtocol.java`, `InterQJournalProtocol.java`.
 

@@ -171,7 +171,7 @@ impl HdfsClient {
         if let Arrival::Open { mean_gap } = self.load.arrival {
             self.schedule_arrival(mean_gap, ctx);
         }
-        self.begin(u32::try_from(tag.arg).expect("a thread"), ctx);
+        self.begin(u32::try_from(tag.arg).expect("the tag holds a thread index"), ctx);
     }
 
     fn begin(&mut self, thread: u32, ctx: &mut Ctx<'_>) {
@@ -351,7 +351,7 @@ impl HdfsClient {
     }
 
     fn on_page(&mut self, response: Option<ClientResponse>, ctx: &mut Ctx<'_>) {
-        let mut audit = self.audit.take().expect("a page of an audit");
+        let mut audit = self.audit.take().expect("an audit is running");
         let Some(ClientResponse::Listing { entries, more }) = response else {
             return self.end_audit(&audit, ctx);
         };
@@ -414,7 +414,7 @@ impl Process for HdfsClient {
                 self.on_command(command, ctx);
             }
             Input::Disk(..) | Input::Granted(_) | Input::Flow(..) => {
-                unreachable!("a client asks for none of these: {input:?}")
+                unreachable!("unexpected input: {input:?}")
             }
         }
         self.drain(ctx);

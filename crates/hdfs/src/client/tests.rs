@@ -67,7 +67,7 @@ impl NameNode {
             | ClientRequest::Msync
             | ClientRequest::GetHaServiceState
             | ClientRequest::RenewLease => {
-                unreachable!("no load asks for it")
+                unreachable!("no workload sends this request")
             }
         };
         if !self.lost_names.contains(&path.name) {
@@ -207,7 +207,7 @@ impl Harness {
                     self.audit_ended = Some(fields);
                 }
                 Some(HistoryEvent::Threaded { thread, .. }) => assert_ne!(thread, 0),
-                other => panic!("a client notes no {other:?}"),
+                other => panic!("unexpected client event {other:?}"),
             }
         }
     }
@@ -335,7 +335,7 @@ fn a_call_gives_up_after_fifteen_failovers() {
     harness.advance(400);
     let ends = harness.interrupted();
     assert!(ends.iter().all(|end| (82_000..248_000).contains(end)), "{ends:?}");
-    assert!(0 < harness.count(Outcome::Failed), "those that were refused");
+    assert!(0 < harness.count(Outcome::Failed), "the refused requests");
     let began_after = |op: &&Op| FAULT_S * 1_000 + 100 < op.began_ms;
     let served = |op: &Op| op.outcome == Some(Outcome::Served);
     assert_eq!(harness.ops.values().filter(began_after).filter(|op| served(op)).count(), 0);
@@ -356,7 +356,7 @@ fn non_ha_client_retries_only_connect_timeouts() {
         let first =
             harness.ops.values().find(|op| FAULT_S * 1_000 < op.began_ms).expect("one a second");
         assert_eq!(first.outcome, Some(Outcome::Failed));
-        first.ended_ms.expect("it failed") - first.began_ms
+        first.ended_ms.expect("the request failed") - first.began_ms
     };
     assert!(first_failure_ms(|harness| assert!(harness.world.kill(harness.nn1))) < 10);
     let isolated = first_failure_ms(|harness| {
@@ -440,5 +440,8 @@ fn open_loop_arrivals_are_independent_of_faults() {
         fault_free.ops.len(),
         "reads find what was written"
     );
-    assert!(killed.count(Outcome::Served) < killed.ops.len(), "the other NameNode knows nothing");
+    assert!(
+        killed.count(Outcome::Served) < killed.ops.len(),
+        "the other NameNode has none of the writes"
+    );
 }

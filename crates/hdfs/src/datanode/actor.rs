@@ -184,11 +184,11 @@ impl Node {
                 )
             }
             Some(Task::CommitRecovery) => {
-                let block = actor.recovered.pop().expect("it was due");
+                let block = actor.recovered.pop().expect("a recovered block is pending");
                 (DatanodeRequest::CommitBlockSynchronization(block), PendingCall::CommitRecovery)
             }
             Some(Task::FullReport) => {
-                let all = self.replicas.report(u32::try_from(pool).expect("nameservices are few"));
+                let all = self.replicas.report(u32::try_from(pool).expect("the index fits in u32"));
                 let (lease, all) = (actor.lease, all.into());
                 actor.full_report_triggered &= lease != 0;
                 let pending =
@@ -209,9 +209,9 @@ impl Node {
                 Some((pool, actor_index))
             };
             let (pool, actor_index) =
-                self.services.iter().enumerate().find_map(pending).expect("it asked");
+                self.services.iter().enumerate().find_map(pending).expect("the call is pending");
             let actor = &mut self.services[pool].actors[actor_index];
-            let (_, pending) = actor.pending.take().expect("it asked");
+            let (_, pending) = actor.pending.take().expect("the call is pending");
             match done.outcome {
                 CallOutcome::Reply(response) => {
                     self.on_response((pool, actor_index), (pending, response), ctx)
@@ -291,7 +291,7 @@ impl Node {
     ) {
         let is_from_active = self.services[pool].is_active(actor_index);
         let block_of =
-            |block| PoolBlock { pool: u32::try_from(pool).expect("nameservices are few"), block };
+            |block| PoolBlock { pool: u32::try_from(pool).expect("the index fits in u32"), block };
         match command {
             DatanodeCommand::Register => self.services[pool].actors[actor_index].re_register(),
             DatanodeCommand::Transfer { block, to } if is_from_active => {
@@ -318,7 +318,7 @@ impl Node {
     }
 
     pub(super) fn on_actor_timer(&mut self, tag: Tag) {
-        let index = |number: u64| usize::try_from(number).expect("it was one");
+        let index = |number: u64| usize::try_from(number).expect("the tag holds an index");
         let (pool, actor_index) =
             (index(tag.arg >> ACTOR_BITS), index(tag.arg & ((1 << ACTOR_BITS) - 1)));
         let actor = &mut self.services[pool].actors[actor_index];

@@ -226,7 +226,8 @@ impl Node {
         let conn = *conn;
         match event {
             ConnEvent::Connected => {
-                let (_, targets) = receiver.write.targets.split_first().expect("there is a next");
+                let (_, targets) =
+                    receiver.write.targets.split_first().expect("a downstream node exists");
                 let write = WriteBlock { targets, ..receiver.write };
                 ctx.send::<DataTransfer>(next, Data::Write(write));
             }
@@ -263,7 +264,7 @@ impl Node {
 
     /// Reports the failed DataNode to the writer, which then closes the pipeline.
     fn on_mirror_failure(&mut self, conn: Conn, ctx: &mut Ctx<'_>) {
-        let receiver = self.receivers.get_mut(&conn).expect("it has one");
+        let receiver = self.receivers.get_mut(&conn).expect("the receiver exists");
         let Some(mirror) = &mut receiver.mirror else { return };
         ctx.cancel(mirror.timer);
         if let Some(next) = mirror.conn.take() {

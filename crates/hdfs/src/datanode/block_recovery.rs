@@ -61,7 +61,7 @@ impl Node {
         let first = nodes.iter().next().unwrap_or_default();
         match event {
             ConnEvent::Connected => {
-                let (_, targets) = nodes.split_first().expect("it is connected to one");
+                let (_, targets) = nodes.split_first().expect("the pipeline is not empty");
                 let (content, bytes, blocks) = (ContentHash::default(), 0, 1);
                 let (stage, needs_data) = (Stage::Close, true);
                 let write = WriteBlock {

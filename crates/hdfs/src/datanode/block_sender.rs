@@ -59,7 +59,7 @@ impl Node {
             self.remove(block, ctx);
         }
         let left = replica.map_or(0, |replica| replica.bytes.saturating_sub(offset));
-        let bytes = u32::try_from(left.min(WINDOW_BYTES)).expect("a window is small");
+        let bytes = u32::try_from(left.min(WINDOW_BYTES)).expect("the value fits in u32");
         let content = replica.map(|replica| replica.content);
         let has_flowed = PACKET_BYTES < bytes || (0 < bytes && !self.senders.is_empty());
         let end = Data::Content { content, bytes, more: WINDOW_BYTES < left, has_flowed };

@@ -92,13 +92,13 @@ mod tests {
             service.on_heartbeat_response(0, (true, 100))
                 && !service.on_heartbeat_response(1, (false, 90))
         );
-        assert!(service.on_heartbeat_response(1, (true, 120)), "it has taken over");
+        assert!(service.on_heartbeat_response(1, (true, 120)), "the new active has taken over");
         assert!(
             !service.on_heartbeat_response(0, (true, 110)) && service.is_active(1),
-            "the old one lags"
+            "the old active lags"
         );
         assert!(!service.on_heartbeat_response(1, (false, 130)) && !service.is_active(1));
-        assert!(!service.on_heartbeat_response(0, (true, 110)), "no older claim is believed later");
+        assert!(!service.on_heartbeat_response(0, (true, 110)), "a stale claim is ignored");
         assert!(service.on_heartbeat_response(0, (true, 131)));
     }
 }

@@ -1,5 +1,5 @@
 //! Fences the previous active NameNode for a ZKFC or `haadmin`, using the graceful RPC, SSH and
-//! shell commands. `protocols::elector::fencing` decides the order.
+//! shell commands. `hadr_elector::fencing` decides the order.
 //!
 //! Upstream: Hadoop `FailoverController.tryGracefulFence`, `NodeFencer`, `SshFenceByTcpPort`,
 //! `ShellCommandFencer`.
@@ -305,7 +305,9 @@ impl Fencer {
             run.fencing.step(input, &mut out);
             for effect in out.effects {
                 match effect {
-                    Effect::AskGracefully => unreachable!("asked once, at the start"),
+                    Effect::AskGracefully => {
+                        unreachable!("graceful fencing is requested only at the start")
+                    }
                     Effect::Try { method, side } => next = self.try_method(method, side, ctx),
                     Effect::Ended(fenced) => {
                         self.run = None;

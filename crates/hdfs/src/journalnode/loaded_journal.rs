@@ -1,5 +1,5 @@
 //! A loaded journal with its monitor, storage and syncer. Runs one call at a time through
-//! `protocols::qjm`.
+//! `protocol::qjm`.
 //!
 //! Upstream: Hadoop `qjournal/server/Journal.java` (3.4.1).
 
@@ -56,7 +56,7 @@ impl LoadedJournal {
         let journal = Journal::recovered(options.settings, storage.files.read(ctx), &mut out);
         let monitor = ctx.lock("Journal");
         for effect in out.effects {
-            assert!(storage.perform(effect, ctx).is_none(), "nobody called yet");
+            assert!(storage.perform(effect, ctx).is_none(), "no call is pending at start-up");
         }
         let latest = journal.segments().latest().filter(|_| options.settings.rules.syncs_at_start);
         if let Some(latest) = latest {
@@ -69,7 +69,7 @@ impl LoadedJournal {
 
     #[cold]
     pub(super) fn on_startup_synced(&mut self) {
-        self.journal.mark_synced(self.startup_segment.take().expect("a start syncs once"));
+        self.journal.mark_synced(self.startup_segment.take().expect("start-up syncs once"));
     }
 
     /// Starts a call that has acquired the monitor.

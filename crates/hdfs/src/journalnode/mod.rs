@@ -1,4 +1,4 @@
-//! The JournalNode process: RPC handlers, HTTP server and syncer around `protocols::qjm::journal`.
+//! The JournalNode process: RPC handlers, HTTP server and syncer around `protocol::qjm::journal`.
 //!
 //! Upstream: Hadoop `qjournal/server/JournalNode.java`, `JournalNodeRpcServer.java` (3.4.1). Not
 //! modelled: metrics, upgrade and rollback, access control. See docs/systems/hdfs-journal.md.
@@ -107,7 +107,7 @@ impl Process for JournalNode {
             (Input::Disk(Tag { kind: FORMATTED, .. }, _), _) => {}
             (Input::Admin(slot), _) => ctx.discard(slot), // it takes no commands
             (input, Some(node)) => node.step(input, ctx),
-            (_, None) => unreachable!("nothing was asked for before the ports are open"),
+            (_, None) => unreachable!("no input arrives before the ports are open"),
         }
     }
 
@@ -227,7 +227,7 @@ impl Node {
     fn on_monitor(&mut self, number: u64, ctx: &mut Ctx<'_>) {
         let incoming = self.calls.take(number).expect("a call waits for the monitor once");
         let id = incoming.request.journal;
-        let entry = self.journals.get_mut(&id).expect("its journal is loaded");
+        let entry = self.journals.get_mut(&id).expect("the journal is loaded");
         let call = (incoming.request.call, incoming.reply_to);
         entry.on_call(call, &self.server, ctx);
     }
@@ -295,7 +295,7 @@ impl Node {
     fn on_fetch_event(&mut self, conn: Conn, event: ConnEvent, ctx: &mut Ctx<'_>) {
         let ids: Vec<JournalId> = self.journals.keys().copied().collect();
         for id in ids {
-            let entry = self.journals.get_mut(&id).expect("it was just listed");
+            let entry = self.journals.get_mut(&id).expect("the journal is loaded");
             if let Some(fetch) = &mut entry.storage.fetch {
                 match fetch.on_connection(conn, event, ctx) {
                     FetchStep::NotMine => {}
@@ -335,7 +335,7 @@ impl Node {
             return;
         }
         let policy = self.options.policy;
-        let entry = self.journals.get_mut(&id).expect("its journal is loaded");
+        let entry = self.journals.get_mut(&id).expect("the journal is loaded");
         let peer = entry.journal.is_formatted().then(|| entry.syncer.next_peer()).flatten();
         let Some(process) = peer else { return self.end_sync_round(id, ctx) };
         let server = ServerAddress { process, port: JOURNAL_RPC_PORT };
@@ -347,9 +347,9 @@ impl Node {
 
     #[cold]
     fn end_sync_round(&mut self, id: JournalId, ctx: &mut Ctx<'_>) {
-        let entry = self.journals.get_mut(&id).expect("its journal is loaded");
+        let entry = self.journals.get_mut(&id).expect("the journal is loaded");
         entry.syncer.state = SyncState::Idle;
-        let interval = self.options.sync_interval.expect("only a syncer that is on has rounds");
+        let interval = self.options.sync_interval.expect("the syncer is enabled");
         ctx.arm(interval, Tag::with(SYNC_PERIOD, u64::from(id.0)));
     }
 
@@ -374,7 +374,7 @@ impl Node {
 
     #[cold]
     fn on_peer_manifest(&mut self, id: JournalId, manifest: &Manifest, ctx: &mut Ctx<'_>) {
-        let entry = self.journals.get_mut(&id).expect("its journal is loaded");
+        let entry = self.journals.get_mut(&id).expect("the journal is loaded");
         match entry.journal.segments().manifest(TxId(0), false, entry.journal.highest()) {
             Ok(own) => {
                 entry.syncer.find_missing(&own, manifest);
@@ -386,7 +386,7 @@ impl Node {
 
     fn fetch_next(&mut self, id: JournalId, ctx: &mut Ctx<'_>) {
         let timeouts = self.options.sync_timeouts;
-        let entry = self.journals.get_mut(&id).expect("its journal is loaded");
+        let entry = self.journals.get_mut(&id).expect("the journal is loaded");
         let segments = entry.journal.segments();
         entry.syncer.skip(|missing| segments.has_finalized(missing.start, missing.end));
         if !entry.syncer.fetch_next(id, timeouts, ctx) {
@@ -399,14 +399,14 @@ impl Node {
         if !ok {
             return self.end_sync_round(id, ctx);
         }
-        let entry = self.journals.get(&id).expect("its journal is loaded");
+        let entry = self.journals.get(&id).expect("the journal is loaded");
         ctx.acquire(entry.monitor, Tag::with(SYNC_MONITOR, u64::from(id.0)));
     }
 
     /// `moveTmpSegmentToCurrent`, under the journal's monitor.
     #[cold]
     fn on_sync_monitor(&mut self, id: JournalId, ctx: &mut Ctx<'_>) {
-        let entry = self.journals.get_mut(&id).expect("its journal is loaded");
+        let entry = self.journals.get_mut(&id).expect("the journal is loaded");
         let SyncState::Moving { segment } = entry.syncer.state else {
             return ctx.release(entry.monitor);
         };

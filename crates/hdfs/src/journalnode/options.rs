@@ -31,7 +31,7 @@ key_table! {
     HADR_JOURNALNODE_JVM_START: SimDuration {
         name: "hadr.journalnode.jvm-start",
         unit: Millis,
-        stock: &[(HADOOP_3_4, ms(1_500))],
+        default: &[(HADOOP_3_4, ms(1_500))],
         sweep: (ms(0), ms(20_000)),
         mechanism: "hdfs/journalnode-start",
     }
@@ -40,7 +40,7 @@ key_table! {
     HADR_JOURNALNODE_CALL_WORK: SimDuration {
         name: "hadr.journalnode.call-work",
         unit: Millis,
-        stock: &[(HADOOP_3_4, us(40))],
+        default: &[(HADOOP_3_4, us(40))],
         sweep: (us(1), ms(10)),
         mechanism: "hdfs/journalnode",
     }
@@ -49,7 +49,7 @@ key_table! {
     HADR_JOURNALNODE_RARE_CALL_WORK: SimDuration {
         name: "hadr.journalnode.rare-call-work",
         unit: Millis,
-        stock: &[(HADOOP_3_4, us(40))],
+        default: &[(HADOOP_3_4, us(40))],
         sweep: (us(1), ms(200)),
         mechanism: "hdfs/journalnode",
     }
@@ -58,7 +58,7 @@ key_table! {
     HADR_JOURNALNODE_SCAN_WORK: SimDuration {
         name: "hadr.journalnode.scan-work",
         unit: Millis,
-        stock: &[(HADOOP_3_4, us(2))],
+        default: &[(HADOOP_3_4, us(2))],
         sweep: (us(1), ms(1)),
         mechanism: "hdfs/journalnode",
     }
@@ -66,7 +66,7 @@ key_table! {
     HADR_JOURNALNODE_HEAP: u64 {
         name: "hadr.journalnode.heap",
         unit: Bytes,
-        stock: &[(HADOOP_3_4, 1_073_741_824)],
+        default: &[(HADOOP_3_4, 1_073_741_824)],
         sweep: (67_108_864, 17_179_869_184),
         mechanism: "hdfs/journalnode-cache",
     }
@@ -75,7 +75,7 @@ key_table! {
     HADR_JOURNALNODE_COPIES_VERSION: bool {
         name: "hadr.journalnode.copies-version",
         unit: Plain,
-        stock: &[(HADOOP_3_4, false)],
+        default: &[(HADOOP_3_4, false)],
         sweep: (false, true),
         mechanism: "hdfs/journalnode-start",
     }

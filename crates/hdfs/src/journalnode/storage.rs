@@ -112,7 +112,7 @@ impl Storage {
     /// Writes a downloaded segment to a temporary file and syncs it.
     pub(super) fn on_fetched(&mut self, edits: &[Edit], ctx: &mut Ctx<'_>) {
         self.fetch = None;
-        let (start, epoch) = self.download.expect("a download was asked for");
+        let (start, epoch) = self.download.expect("a download is pending");
         let file = self.files.download(start, epoch);
         ctx.remove(file);
         for edit in edits {
@@ -124,7 +124,7 @@ impl Storage {
     /// Returns the downloaded edit count, or deletes the temporary file on failure.
     pub(super) fn end_download(&mut self, succeeded: bool, ctx: &mut Ctx<'_>) -> Option<u64> {
         self.fetch = None;
-        let (start, epoch) = self.download.take().expect("a download was asked for");
+        let (start, epoch) = self.download.take().expect("a download is pending");
         let file = self.files.download(start, epoch);
         let edits = ctx.records::<Edit>(file).filter(|_| succeeded).map(|edits| edits.len() as u64);
         if edits.is_none() {

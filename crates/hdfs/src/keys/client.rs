@@ -17,7 +17,7 @@ key_table! {
         name: "dfs.client.failover.proxy.provider",
         suffix: Nameservice,
         unit: Plain,
-        stock: &[(HADOOP_3_4, "")],
+        default: &[(HADOOP_3_4, "")],
         sweep: ("", ""),
         mechanism: "hdfs/client",
     }
@@ -25,7 +25,7 @@ key_table! {
     DFS_CLIENT_RETRY_POLICY_ENABLED: bool {
         name: "dfs.client.retry.policy.enabled",
         unit: Plain,
-        stock: &[(HADOOP_3_4, false)],
+        default: &[(HADOOP_3_4, false)],
         sweep: (false, true),
         mechanism: "hdfs/client",
     }
@@ -33,7 +33,7 @@ key_table! {
     DFS_CLIENT_RETRY_POLICY_SPEC: &'static str {
         name: "dfs.client.retry.policy.spec",
         unit: Plain,
-        stock: &[(HADOOP_3_4, "10000,6,60000,10")],
+        default: &[(HADOOP_3_4, "10000,6,60000,10")],
         sweep: ("1000,1", "10000,6,60000,10"),
         mechanism: "hdfs/client",
     }
@@ -41,7 +41,7 @@ key_table! {
     DFS_CLIENT_FAILOVER_MAX_ATTEMPTS: u64 {
         name: "dfs.client.failover.max.attempts",
         unit: Plain,
-        stock: &[(HADOOP_3_4, 15)],
+        default: &[(HADOOP_3_4, 15)],
         sweep: (1, 100),
         mechanism: "hdfs/client",
     }
@@ -50,7 +50,7 @@ key_table! {
         name: "dfs.client.failover.sleep.base.millis",
         unit: Millis,
         read_as: Int,
-        stock: &[(HADOOP_3_4, ms(500))],
+        default: &[(HADOOP_3_4, ms(500))],
         sweep: (ms(10), ms(5_000)),
         mechanism: "hdfs/client",
     }
@@ -59,7 +59,7 @@ key_table! {
         name: "dfs.client.failover.sleep.max.millis",
         unit: Millis,
         read_as: Int,
-        stock: &[(HADOOP_3_4, ms(15_000))],
+        default: &[(HADOOP_3_4, ms(15_000))],
         sweep: (ms(500), ms(60_000)),
         mechanism: "hdfs/client",
     }
@@ -67,7 +67,7 @@ key_table! {
     DFS_CLIENT_FAILOVER_CONNECTION_RETRIES_ON_TIMEOUTS: u64 {
         name: "dfs.client.failover.connection.retries.on.timeouts",
         unit: Plain,
-        stock: &[(HADOOP_3_4, 0)],
+        default: &[(HADOOP_3_4, 0)],
         sweep: (0, 45),
         mechanism: "hdfs/client",
     }
@@ -75,7 +75,7 @@ key_table! {
     DFS_CLIENT_FAILOVER_CONNECTION_RETRIES: u64 {
         name: "dfs.client.failover.connection.retries",
         unit: Plain,
-        stock: &[(HADOOP_3_4, 0)],
+        default: &[(HADOOP_3_4, 0)],
         sweep: (0, 10),
         mechanism: "hdfs/client",
     }
@@ -84,7 +84,7 @@ key_table! {
         name: "dfs.client.failover.random.order",
         suffix: Nameservice,
         unit: Plain,
-        stock: &[(HADOOP_3_3, false), (HADOOP_3_4, true)],
+        default: &[(HADOOP_3_3, false), (HADOOP_3_4, true)],
         sweep: (false, true),
         mechanism: "hdfs/client",
     }
@@ -95,7 +95,7 @@ key_table! {
         name: "dfs.client.failover.observer.auto-msync-period",
         suffix: Nameservice,
         unit: Millis,
-        stock: &[(HADOOP_3_4, ms(u32::MAX as u64))],
+        default: &[(HADOOP_3_4, ms(u32::MAX as u64))],
         sweep: (ms(0), ms(60_000)),
         mechanism: "hdfs/observer",
     }
@@ -103,7 +103,7 @@ key_table! {
     DFS_CLIENT_FAILOVER_OBSERVER_PROBE_RETRY_PERIOD: SimDuration {
         name: "dfs.client.failover.observer.probe.retry.period",
         unit: Millis,
-        stock: &[(HADOOP_3_4, ms(600_000))],
+        default: &[(HADOOP_3_4, ms(600_000))],
         sweep: (ms(1_000), ms(600_000)),
         mechanism: "hdfs/observer",
     }
@@ -111,7 +111,7 @@ key_table! {
     DFS_CLIENT_RETRY_MAX_ATTEMPTS: u64 {
         name: "dfs.client.retry.max.attempts",
         unit: Plain,
-        stock: &[(HADOOP_3_4, 10)],
+        default: &[(HADOOP_3_4, 10)],
         sweep: (1, 50),
         mechanism: "hdfs/client",
     }
@@ -120,7 +120,7 @@ key_table! {
         name: "dfs.replication",
         unit: Plain,
         zero: Refused,
-        stock: &[(HADOOP_3_4, 3)],
+        default: &[(HADOOP_3_4, 3)],
         sweep: (1, 5),
         mechanism: "hdfs/placement",
     }
@@ -130,7 +130,7 @@ key_table! {
         deprecated: &["dfs.block.size"],
         unit: Bytes,
         zero: Refused,
-        stock: &[(HADOOP_3_4, 134_217_728)],
+        default: &[(HADOOP_3_4, 134_217_728)],
         sweep: (1_048_576, 1_073_741_824),
         mechanism: "hdfs/pipeline",
     }
@@ -142,7 +142,7 @@ key_table! {
         unit: Millis,
         read_as: Int,
         zero: Unlimited,
-        stock: &[(HADOOP_3_4, SimDuration::from_secs(60))],
+        default: &[(HADOOP_3_4, SimDuration::from_secs(60))],
         sweep: (SimDuration::from_secs(3), SimDuration::from_secs(600)),
         mechanism: "hdfs/pipeline",
     }
@@ -150,7 +150,7 @@ key_table! {
     DFS_CLIENT_BLOCK_WRITE_RETRIES: u64 {
         name: "dfs.client.block.write.retries",
         unit: Plain,
-        stock: &[(HADOOP_3_4, 3)],
+        default: &[(HADOOP_3_4, 3)],
         sweep: (0, 10),
         mechanism: "hdfs/pipeline",
     }
@@ -160,7 +160,7 @@ key_table! {
         name: "dfs.client.block.write.locateFollowingBlock.initial.delay.ms",
         unit: Millis,
         read_as: Int,
-        stock: &[(HADOOP_3_4, SimDuration::from_millis(400))],
+        default: &[(HADOOP_3_4, SimDuration::from_millis(400))],
         sweep: (SimDuration::from_millis(10), SimDuration::from_secs(10)),
         mechanism: "hdfs/pipeline",
     }
@@ -168,7 +168,7 @@ key_table! {
     DFS_CLIENT_LOCATE_FOLLOWING_BLOCK_RETRIES: u64 {
         name: "dfs.client.block.write.locateFollowingBlock.retries",
         unit: Plain,
-        stock: &[(HADOOP_3_4, 5)],
+        default: &[(HADOOP_3_4, 5)],
         sweep: (0, 20),
         mechanism: "hdfs/pipeline",
     }
@@ -177,7 +177,7 @@ key_table! {
     DFS_CLIENT_REPLACE_DATANODE_POLICY: &'static str {
         name: "dfs.client.block.write.replace-datanode-on-failure.policy",
         unit: Plain,
-        stock: &[(HADOOP_3_4, "DEFAULT")],
+        default: &[(HADOOP_3_4, "DEFAULT")],
         sweep: ("NEVER", "ALWAYS"),
         mechanism: "hdfs/pipeline",
     }
@@ -185,7 +185,7 @@ key_table! {
     DFS_CLIENT_REPLACE_DATANODE_BEST_EFFORT: bool {
         name: "dfs.client.block.write.replace-datanode-on-failure.best-effort",
         unit: Plain,
-        stock: &[(HADOOP_3_4, false)],
+        default: &[(HADOOP_3_4, false)],
         sweep: (false, true),
         mechanism: "hdfs/pipeline",
     }
@@ -193,7 +193,7 @@ key_table! {
     DFS_CLIENT_MAX_BLOCK_ACQUIRE_FAILURES: u64 {
         name: "dfs.client.max.block.acquire.failures",
         unit: Plain,
-        stock: &[(HADOOP_3_4, 3)],
+        default: &[(HADOOP_3_4, 3)],
         sweep: (0, 10),
         mechanism: "hdfs/reader",
     }
@@ -202,7 +202,7 @@ key_table! {
         name: "dfs.client.retry.window.base",
         unit: Millis,
         read_as: Int,
-        stock: &[(HADOOP_3_4, SimDuration::from_secs(3))],
+        default: &[(HADOOP_3_4, SimDuration::from_secs(3))],
         sweep: (SimDuration::from_millis(100), SimDuration::from_secs(30)),
         mechanism: "hdfs/reader",
     }
@@ -211,7 +211,7 @@ key_table! {
     HADR_CLIENT_NAMENODE: &'static str {
         name: "hadr.client.namenode",
         unit: Plain,
-        stock: &[(HADOOP_3_4, "")],
+        default: &[(HADOOP_3_4, "")],
         sweep: ("", ""),
         mechanism: "hdfs/client",
     }
@@ -220,7 +220,7 @@ key_table! {
     HADR_CLIENT_NEEDS_PROVIDER: bool {
         name: "hadr.client.needs-provider",
         unit: Plain,
-        stock: &[(HADOOP_3_4, false)],
+        default: &[(HADOOP_3_4, false)],
         sweep: (false, true),
         mechanism: "hdfs/client",
     }
@@ -228,7 +228,7 @@ key_table! {
     HADR_CLIENT_FILE_BYTES: u64 {
         name: "hadr.client.file-bytes",
         unit: Bytes,
-        stock: &[(HADOOP_3_4, 65_536)],
+        default: &[(HADOOP_3_4, 65_536)],
         sweep: (1, 134_217_728),
         mechanism: "hdfs/pipeline",
     }
@@ -236,7 +236,7 @@ key_table! {
     HADR_CLIENT_FILES_KEPT: u64 {
         name: "hadr.client.files-kept",
         unit: Plain,
-        stock: &[(HADOOP_3_4, 0)],
+        default: &[(HADOOP_3_4, 0)],
         sweep: (1, 10),
         mechanism: "hdfs/pipeline",
     }

@@ -20,7 +20,7 @@ key_table! {
         name: "dfs.heartbeat.interval",
         unit: Secs,
         zero: Refused,
-        stock: &[(HADOOP_3_4, s(3))],
+        default: &[(HADOOP_3_4, s(3))],
         sweep: (s(1), s(30)),
         mechanism: "hdfs/datanodes",
     }
@@ -31,7 +31,7 @@ key_table! {
         deprecated: &["heartbeat.recheck.interval"],
         unit: Millis,
         read_as: Int,
-        stock: &[(HADOOP_3_4, ms(300_000))],
+        default: &[(HADOOP_3_4, ms(300_000))],
         sweep: (ms(10_000), ms(600_000)),
         mechanism: "hdfs/datanodes",
     }
@@ -41,7 +41,7 @@ key_table! {
         unit: Millis,
         read_as: Long,
         zero: Refused,
-        stock: &[(HADOOP_3_4, ms(30_000))],
+        default: &[(HADOOP_3_4, ms(30_000))],
         sweep: (ms(9_000), ms(300_000)),
         mechanism: "hdfs/datanodes",
     }
@@ -49,7 +49,7 @@ key_table! {
     DFS_NAMENODE_AVOID_WRITE_STALE_DATANODE: bool {
         name: "dfs.namenode.avoid.write.stale.datanode",
         unit: Plain,
-        stock: &[(HADOOP_3_4, false)],
+        default: &[(HADOOP_3_4, false)],
         sweep: (false, true),
         mechanism: "hdfs/datanodes",
     }
@@ -57,7 +57,7 @@ key_table! {
     DFS_NAMENODE_AVOID_READ_STALE_DATANODE: bool {
         name: "dfs.namenode.avoid.read.stale.datanode",
         unit: Plain,
-        stock: &[(HADOOP_3_4, false)],
+        default: &[(HADOOP_3_4, false)],
         sweep: (false, true),
         mechanism: "hdfs/datanodes",
     }
@@ -66,7 +66,7 @@ key_table! {
         name: "dfs.namenode.lease-hard-limit-sec",
         unit: Secs,
         read_as: Long,
-        stock: &[(HADOOP_3_4, s(1_200))],
+        default: &[(HADOOP_3_4, s(1_200))],
         sweep: (s(60), s(3_600)),
         mechanism: "hdfs/leases",
     }
@@ -75,7 +75,7 @@ key_table! {
         name: "dfs.namenode.max.full.block.report.leases",
         unit: Plain,
         zero: Refused,
-        stock: &[(HADOOP_3_4, 6)],
+        default: &[(HADOOP_3_4, 6)],
         sweep: (1, 100),
         mechanism: "hdfs/block-reports",
     }
@@ -85,7 +85,7 @@ key_table! {
         unit: Millis,
         read_as: Long,
         zero: Refused,
-        stock: &[(HADOOP_3_4, ms(300_000))],
+        default: &[(HADOOP_3_4, ms(300_000))],
         sweep: (ms(1_000), ms(3_600_000)),
         mechanism: "hdfs/block-reports",
     }
@@ -95,7 +95,7 @@ key_table! {
         unit: Millis,
         read_as: Long,
         zero: Refused,
-        stock: &[(HADOOP_3_4, ms(21_600_000))],
+        default: &[(HADOOP_3_4, ms(21_600_000))],
         sweep: (ms(60_000), ms(86_400_000)),
         mechanism: "hdfs/block-reports",
     }
@@ -104,7 +104,7 @@ key_table! {
         name: "dfs.namenode.replication.work.multiplier.per.iteration",
         unit: Plain,
         zero: Refused,
-        stock: &[(HADOOP_3_4, 2)],
+        default: &[(HADOOP_3_4, 2)],
         sweep: (1, 100),
         mechanism: "hdfs/redundancy",
     }
@@ -113,7 +113,7 @@ key_table! {
         name: "dfs.namenode.replication.max-streams",
         deprecated: &["dfs.max-repl-streams"],
         unit: Plain,
-        stock: &[(HADOOP_3_4, 2)],
+        default: &[(HADOOP_3_4, 2)],
         sweep: (1, 100),
         mechanism: "hdfs/redundancy",
     }
@@ -121,7 +121,7 @@ key_table! {
     DFS_NAMENODE_REPLICATION_MAX_STREAMS_HARD_LIMIT: u64 {
         name: "dfs.namenode.replication.max-streams-hard-limit",
         unit: Plain,
-        stock: &[(HADOOP_3_4, 4)],
+        default: &[(HADOOP_3_4, 4)],
         sweep: (1, 200),
         mechanism: "hdfs/redundancy",
     }
@@ -131,7 +131,7 @@ key_table! {
         deprecated: &["dfs.namenode.replication.interval", "dfs.replication.interval"],
         unit: Secs,
         zero: Refused,
-        stock: &[(HADOOP_3_4, s(3))],
+        default: &[(HADOOP_3_4, s(3))],
         sweep: (s(1), s(60)),
         mechanism: "hdfs/redundancy",
     }
@@ -144,7 +144,7 @@ key_table! {
         ],
         unit: Secs,
         zero: Stock,
-        stock: &[(HADOOP_3_4, s(300))],
+        default: &[(HADOOP_3_4, s(300))],
         sweep: (s(10), s(3_600)),
         mechanism: "hdfs/redundancy",
     }
@@ -152,7 +152,7 @@ key_table! {
     DFS_BLOCK_INVALIDATE_LIMIT: u64 {
         name: "dfs.block.invalidate.limit",
         unit: Plain,
-        stock: &[(HADOOP_3_4, 1_000)],
+        default: &[(HADOOP_3_4, 1_000)],
         sweep: (1, 10_000),
         mechanism: "hdfs/redundancy",
     }
@@ -160,7 +160,7 @@ key_table! {
     DFS_DATANODE_SYNCONCLOSE: bool {
         name: "dfs.datanode.synconclose",
         unit: Plain,
-        stock: &[(HADOOP_3_4, false)],
+        default: &[(HADOOP_3_4, false)],
         sweep: (false, true),
         mechanism: "hdfs/pipeline",
     }
@@ -171,7 +171,7 @@ key_table! {
         unit: Millis,
         read_as: Int,
         zero: Unlimited,
-        stock: &[(HADOOP_3_4, ms(480_000))],
+        default: &[(HADOOP_3_4, ms(480_000))],
         sweep: (ms(10_000), ms(960_000)),
         mechanism: "hdfs/redundancy",
     }
@@ -180,7 +180,7 @@ key_table! {
         name: "net.topology.script.file.name",
         deprecated: &["topology.script.file.name"],
         unit: Plain,
-        stock: &[(HADOOP_3_4, "")],
+        default: &[(HADOOP_3_4, "")],
         sweep: ("", "/etc/hadoop/conf/topology.sh"),
         mechanism: "hdfs/placement",
     }
@@ -189,7 +189,7 @@ key_table! {
     HADR_TOPOLOGY_LEVEL: &'static str {
         name: "hadr.topology.level",
         unit: Plain,
-        stock: &[(HADOOP_3_4, "rack")],
+        default: &[(HADOOP_3_4, "rack")],
         sweep: ("rack", "region"),
         mechanism: "hdfs/placement",
     }
@@ -198,7 +198,7 @@ key_table! {
     HADR_DATANODE_STANDS_FOR: u64 {
         name: "hadr.datanode.stands-for",
         unit: Plain,
-        stock: &[(HADOOP_3_4, 1)],
+        default: &[(HADOOP_3_4, 1)],
         sweep: (1, 1_000),
         mechanism: "hdfs/datanodes",
     }
@@ -207,7 +207,7 @@ key_table! {
     HADR_DATANODE_START: SimDuration {
         name: "hadr.datanode.start",
         unit: Millis,
-        stock: &[(HADOOP_3_4, ms(2_000))],
+        default: &[(HADOOP_3_4, ms(2_000))],
         sweep: (ms(0), ms(600_000)),
         mechanism: "hdfs/datanodes",
     }
@@ -216,7 +216,7 @@ key_table! {
     HADR_DATANODE_REPORT_WAKE: SimDuration {
         name: "hadr.datanode.report-wake",
         unit: Millis,
-        stock: &[(HADOOP_3_4, SimDuration::from_micros(300))],
+        default: &[(HADOOP_3_4, SimDuration::from_micros(300))],
         sweep: (ms(0), ms(100)),
         mechanism: "hdfs/block-reports",
     }
@@ -225,7 +225,7 @@ key_table! {
     HADR_NAMENODE_REPORT_WORK: SimDuration {
         name: "hadr.namenode.report-work",
         unit: Millis,
-        stock: &[(HADOOP_3_4, SimDuration::from_micros(1))],
+        default: &[(HADOOP_3_4, SimDuration::from_micros(1))],
         sweep: (ms(0), ms(1)),
         mechanism: "hdfs/block-reports",
     }

@@ -17,7 +17,7 @@ key_table! {
         name: "dfs.ha.automatic-failover.enabled",
         suffix: Nameservice,
         unit: Plain,
-        stock: &[(HADOOP_3_4, false)],
+        default: &[(HADOOP_3_4, false)],
         sweep: (false, true),
         mechanism: "hdfs/zkfc",
     }
@@ -27,7 +27,7 @@ key_table! {
         name: "dfs.ha.fencing.methods",
         suffix: NameNode,
         unit: Plain,
-        stock: &[(HADOOP_3_4, "")],
+        default: &[(HADOOP_3_4, "")],
         sweep: ("", ""),
         mechanism: "hdfs/fencing",
     }
@@ -37,7 +37,7 @@ key_table! {
         unit: Millis,
         read_as: Int,
         zero: Unlimited,
-        stock: &[(HADOOP_3_4, ms(30_000))],
+        default: &[(HADOOP_3_4, ms(30_000))],
         sweep: (ms(1_000), ms(120_000)),
         mechanism: "hdfs/fencing",
     }
@@ -45,7 +45,7 @@ key_table! {
     DFS_HA_FENCING_SSH_PRIVATE_KEY_FILES: &'static str {
         name: "dfs.ha.fencing.ssh.private-key-files",
         unit: Plain,
-        stock: &[(HADOOP_3_4, "")],
+        default: &[(HADOOP_3_4, "")],
         sweep: ("", ""),
         mechanism: "hdfs/fencing",
     }
@@ -54,7 +54,7 @@ key_table! {
         name: "dfs.ha.zkfc.port",
         suffix: NameNode,
         unit: Plain,
-        stock: &[(HADOOP_3_4, 8_019)],
+        default: &[(HADOOP_3_4, 8_019)],
         sweep: (1_024, 65_535),
         mechanism: "hdfs/zkfc",
     }
@@ -64,7 +64,7 @@ key_table! {
         name: "dfs.ha.zkfc.nn.http.timeout.ms",
         unit: Millis,
         read_as: Int,
-        stock: &[(HADOOP_3_4, ms(20_000))],
+        default: &[(HADOOP_3_4, ms(20_000))],
         sweep: (ms(0), ms(60_000)),
         mechanism: "hdfs/health-monitor",
     }
@@ -76,7 +76,7 @@ key_table! {
         unit: Millis,
         read_as: Int,
         zero: Refused,
-        stock: &[(HADOOP_3_4, ms(10_000))],
+        default: &[(HADOOP_3_4, ms(10_000))],
         sweep: (ms(1_000), ms(60_000)),
         mechanism: "hdfs/elector",
     }
@@ -85,7 +85,7 @@ key_table! {
         name: "ha.zookeeper.parent-znode",
         suffix: NameNode,
         unit: Plain,
-        stock: &[(HADOOP_3_4, "/hadoop-ha")],
+        default: &[(HADOOP_3_4, "/hadoop-ha")],
         sweep: ("/hadoop-ha", "/hadoop-ha"),
         mechanism: "hdfs/elector",
     }
@@ -94,7 +94,7 @@ key_table! {
         name: "ha.health-monitor.connect-retry-interval.ms",
         unit: Millis,
         read_as: Long,
-        stock: &[(HADOOP_3_4, ms(1_000))],
+        default: &[(HADOOP_3_4, ms(1_000))],
         sweep: (ms(100), ms(10_000)),
         mechanism: "hdfs/health-monitor",
     }
@@ -104,7 +104,7 @@ key_table! {
         unit: Millis,
         read_as: Long,
         zero: Refused,
-        stock: &[(HADOOP_3_4, ms(1_000))],
+        default: &[(HADOOP_3_4, ms(1_000))],
         sweep: (ms(100), ms(10_000)),
         mechanism: "hdfs/health-monitor",
     }
@@ -113,7 +113,7 @@ key_table! {
         name: "ha.health-monitor.sleep-after-disconnect.ms",
         unit: Millis,
         read_as: Long,
-        stock: &[(HADOOP_3_4, ms(1_000))],
+        default: &[(HADOOP_3_4, ms(1_000))],
         sweep: (ms(100), ms(10_000)),
         mechanism: "hdfs/health-monitor",
     }
@@ -121,7 +121,7 @@ key_table! {
     HA_HEALTH_MONITOR_RPC_CONNECT_MAX_RETRIES: u64 {
         name: "ha.health-monitor.rpc.connect.max.retries",
         unit: Plain,
-        stock: &[(HADOOP_3_4, 1)],
+        default: &[(HADOOP_3_4, 1)],
         sweep: (0, 10),
         mechanism: "hdfs/health-monitor",
     }
@@ -130,7 +130,7 @@ key_table! {
         name: "ha.health-monitor.rpc-timeout.ms",
         unit: Millis,
         read_as: Int,
-        stock: &[(HADOOP_3_4, ms(45_000))],
+        default: &[(HADOOP_3_4, ms(45_000))],
         sweep: (ms(1_000), ms(120_000)),
         mechanism: "hdfs/health-monitor",
     }
@@ -139,7 +139,7 @@ key_table! {
         name: "ha.failover-controller.new-active.rpc-timeout.ms",
         unit: Millis,
         read_as: Int,
-        stock: &[(HADOOP_3_4, ms(60_000))],
+        default: &[(HADOOP_3_4, ms(60_000))],
         sweep: (ms(5_000), ms(600_000)),
         mechanism: "hdfs/zkfc",
     }
@@ -148,7 +148,7 @@ key_table! {
         name: "ha.failover-controller.graceful-fence.rpc-timeout.ms",
         unit: Millis,
         read_as: Int,
-        stock: &[(HADOOP_3_4, ms(5_000))],
+        default: &[(HADOOP_3_4, ms(5_000))],
         sweep: (ms(500), ms(60_000)),
         mechanism: "hdfs/fencing",
     }
@@ -157,7 +157,7 @@ key_table! {
     HA_FAILOVER_CONTROLLER_GRACEFUL_FENCE_CONNECTION_RETRIES: u64 {
         name: "ha.failover-controller.graceful-fence.connection.retries",
         unit: Plain,
-        stock: &[(HADOOP_3_4, 1)],
+        default: &[(HADOOP_3_4, 1)],
         sweep: (0, 10),
         mechanism: "hdfs/fencing",
     }
@@ -165,7 +165,7 @@ key_table! {
     HA_FAILOVER_CONTROLLER_ACTIVE_STANDBY_ELECTOR_ZK_OP_RETRIES: u64 {
         name: "ha.failover-controller.active-standby-elector.zk.op.retries",
         unit: Plain,
-        stock: &[(HADOOP_3_4, 3)],
+        default: &[(HADOOP_3_4, 3)],
         sweep: (0, 20),
         mechanism: "hdfs/elector",
     }
@@ -174,7 +174,7 @@ key_table! {
         name: "ha.failover-controller.cli-check.rpc-timeout.ms",
         unit: Millis,
         read_as: Int,
-        stock: &[(HADOOP_3_4, ms(20_000))],
+        default: &[(HADOOP_3_4, ms(20_000))],
         sweep: (ms(1_000), ms(120_000)),
         mechanism: "hdfs/haadmin",
     }
@@ -183,7 +183,7 @@ key_table! {
     HADR_FENCING_SHELL_OUTCOMES: &'static str {
         name: "hadr.fencing.shell.outcomes",
         unit: Plain,
-        stock: &[(HADOOP_3_4, "")],
+        default: &[(HADOOP_3_4, "")],
         sweep: ("", ""),
         mechanism: "hdfs/fencing",
     }
@@ -192,7 +192,7 @@ key_table! {
     HADR_FENCING_COMMAND_SPAN: SimDuration {
         name: "hadr.fencing.command.span.ms",
         unit: Millis,
-        stock: &[(HADOOP_3_4, ms(21))],
+        default: &[(HADOOP_3_4, ms(21))],
         sweep: (ms(5), ms(1_000)),
         mechanism: "hdfs/fencing",
     }
@@ -201,7 +201,7 @@ key_table! {
     HADR_HAADMIN_JVM_START: SimDuration {
         name: "hadr.haadmin.jvm-start",
         unit: Millis,
-        stock: &[(HADOOP_3_4, ms(700))],
+        default: &[(HADOOP_3_4, ms(700))],
         sweep: (ms(0), ms(10_000)),
         mechanism: "hdfs/haadmin",
     }
@@ -210,7 +210,7 @@ key_table! {
     HADR_ZKFC_SERVERS: &'static str {
         name: "hadr.zkfc.servers",
         unit: Plain,
-        stock: &[(HADOOP_3_4, "")],
+        default: &[(HADOOP_3_4, "")],
         sweep: ("", ""),
         mechanism: "hdfs/zkfc",
     }
@@ -219,7 +219,7 @@ key_table! {
     HADR_ZKFC_CALLBACK_WORK: SimDuration {
         name: "hadr.zkfc.callback-work",
         unit: Millis,
-        stock: &[(HADOOP_3_4, ms(0))],
+        default: &[(HADOOP_3_4, ms(0))],
         sweep: (ms(0), ms(1_000)),
         mechanism: "hdfs/zkfc",
     }

@@ -18,7 +18,7 @@ key_table! {
         unit: Millis,
         read_as: Int,
         zero: Refused,
-        stock: &[(HADOOP_3_4, ms(20_000))],
+        default: &[(HADOOP_3_4, ms(20_000))],
         sweep: (ms(1_000), ms(120_000)),
         mechanism: "hdfs/qjm",
     }
@@ -28,7 +28,7 @@ key_table! {
         unit: Millis,
         read_as: Int,
         zero: Refused,
-        stock: &[(HADOOP_3_4, ms(20_000))],
+        default: &[(HADOOP_3_4, ms(20_000))],
         sweep: (ms(1_000), ms(120_000)),
         mechanism: "hdfs/qjm",
     }
@@ -38,7 +38,7 @@ key_table! {
         unit: Millis,
         read_as: Int,
         zero: Refused,
-        stock: &[(HADOOP_3_4, ms(20_000))],
+        default: &[(HADOOP_3_4, ms(20_000))],
         sweep: (ms(1_000), ms(120_000)),
         mechanism: "hdfs/qjm",
     }
@@ -48,7 +48,7 @@ key_table! {
         unit: Millis,
         read_as: Int,
         zero: Refused,
-        stock: &[(HADOOP_3_4, ms(120_000))],
+        default: &[(HADOOP_3_4, ms(120_000))],
         sweep: (ms(1_000), ms(300_000)),
         mechanism: "hdfs/qjm",
     }
@@ -58,7 +58,7 @@ key_table! {
         unit: Millis,
         read_as: Int,
         zero: Refused,
-        stock: &[(HADOOP_3_4, ms(120_000))],
+        default: &[(HADOOP_3_4, ms(120_000))],
         sweep: (ms(1_000), ms(300_000)),
         mechanism: "hdfs/qjm",
     }
@@ -69,7 +69,7 @@ key_table! {
         unit: Millis,
         read_as: Int,
         zero: Refused,
-        stock: &[(HADOOP_3_4, ms(120_000))],
+        default: &[(HADOOP_3_4, ms(120_000))],
         sweep: (ms(1_000), ms(300_000)),
         mechanism: "hdfs/qjm",
     }
@@ -79,7 +79,7 @@ key_table! {
         unit: Millis,
         read_as: Int,
         zero: Refused,
-        stock: &[(HADOOP_3_4, ms(120_000))],
+        default: &[(HADOOP_3_4, ms(120_000))],
         sweep: (ms(1_000), ms(300_000)),
         mechanism: "hdfs/qjm",
     }
@@ -89,7 +89,7 @@ key_table! {
         unit: Millis,
         read_as: Int,
         zero: Refused,
-        stock: &[(HADOOP_3_4, ms(120_000))],
+        default: &[(HADOOP_3_4, ms(120_000))],
         sweep: (ms(1_000), ms(300_000)),
         mechanism: "hdfs/qjm",
     }
@@ -97,7 +97,7 @@ key_table! {
     DFS_QJOURNAL_QUEUED_EDITS_LIMIT_MB: u64 {
         name: "dfs.qjournal.queued-edits.limit.mb",
         unit: Mebibytes,
-        stock: &[(HADOOP_3_4, 10)],
+        default: &[(HADOOP_3_4, 10)],
         sweep: (1, 256),
         mechanism: "hdfs/qjm",
     }
@@ -107,7 +107,7 @@ key_table! {
         unit: Millis,
         read_as: Int,
         zero: Unlimited,
-        stock: &[(HADOOP_3_4, ms(60_000))],
+        default: &[(HADOOP_3_4, ms(60_000))],
         sweep: (ms(1_000), ms(120_000)),
         mechanism: "hdfs/edits-http",
     }
@@ -117,7 +117,7 @@ key_table! {
         unit: Millis,
         read_as: Int,
         zero: Unlimited,
-        stock: &[(HADOOP_3_4, ms(60_000))],
+        default: &[(HADOOP_3_4, ms(60_000))],
         sweep: (ms(1_000), ms(120_000)),
         mechanism: "hdfs/edits-http",
     }
@@ -125,7 +125,7 @@ key_table! {
     DFS_QJOURNAL_PARALLEL_READ_NUM_THREADS: u64 {
         name: "dfs.qjournal.parallel-read.num-threads",
         unit: Plain,
-        stock: &[(HADOOP_3_3, 1), (HADOOP_3_4, 5)],
+        default: &[(HADOOP_3_3, 1), (HADOOP_3_4, 5)],
         sweep: (1, 10),
         mechanism: "hdfs/qjm",
     }
@@ -133,7 +133,7 @@ key_table! {
     DFS_QJM_OPERATIONS_TIMEOUT: SimDuration {
         name: "dfs.qjm.operations.timeout",
         unit: Millis,
-        stock: &[(HADOOP_3_4, ms(60_000))],
+        default: &[(HADOOP_3_4, ms(60_000))],
         sweep: (ms(1_000), ms(300_000)),
         mechanism: "hdfs/qjm",
     }
@@ -142,7 +142,7 @@ key_table! {
         name: "dfs.ha.tail-edits.qjm.rpc.max-txns",
         unit: Plain,
         zero: Refused,
-        stock: &[(HADOOP_3_4, 5_000)],
+        default: &[(HADOOP_3_4, 5_000)],
         sweep: (100, 50_000),
         mechanism: "hdfs/qjm",
     }
@@ -150,7 +150,7 @@ key_table! {
     DFS_JOURNALNODE_ENABLE_SYNC: bool {
         name: "dfs.journalnode.enable.sync",
         unit: Plain,
-        stock: &[(HADOOP_3_4, true)],
+        default: &[(HADOOP_3_4, true)],
         sweep: (false, true),
         mechanism: "hdfs/journalnode-syncer",
     }
@@ -160,7 +160,7 @@ key_table! {
         unit: Millis,
         read_as: Long,
         zero: Refused,
-        stock: &[(HADOOP_3_4, ms(120_000))],
+        default: &[(HADOOP_3_4, ms(120_000))],
         sweep: (ms(10_000), ms(600_000)),
         mechanism: "hdfs/journalnode-syncer",
     }
@@ -169,7 +169,7 @@ key_table! {
     DFS_JOURNALNODE_EDIT_CACHE_SIZE_BYTES: u64 {
         name: "dfs.journalnode.edit-cache-size.bytes",
         unit: Bytes,
-        stock: &[(HADOOP_3_4, 1_048_576)],
+        default: &[(HADOOP_3_4, 1_048_576)],
         sweep: (0, 1_073_741_824),
         mechanism: "hdfs/journalnode-cache",
     }
@@ -177,7 +177,7 @@ key_table! {
     DFS_JOURNALNODE_EDIT_CACHE_SIZE_FRACTION: Millionths {
         name: "dfs.journalnode.edit-cache-size.fraction",
         unit: Plain,
-        stock: &[(HADOOP_3_4, Millionths(500_000))],
+        default: &[(HADOOP_3_4, Millionths(500_000))],
         sweep: (Millionths(10_000), Millionths(900_000)),
         mechanism: "hdfs/journalnode-cache",
     }
@@ -186,7 +186,7 @@ key_table! {
         name: "dfs.journalnode.handler.count",
         unit: Plain,
         zero: Stock,
-        stock: &[(HADOOP_3_4, 5)],
+        default: &[(HADOOP_3_4, 5)],
         sweep: (1, 64),
         mechanism: "hdfs/journalnode",
     }
@@ -196,7 +196,7 @@ key_table! {
         unit: Millis,
         read_as: Int,
         zero: Unlimited,
-        stock: &[(HADOOP_3_4, ms(30_000))],
+        default: &[(HADOOP_3_4, ms(30_000))],
         sweep: (ms(1_000), ms(120_000)),
         mechanism: "hdfs/journalnode-syncer",
     }

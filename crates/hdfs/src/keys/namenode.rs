@@ -24,7 +24,7 @@ key_table! {
     DFS_NAMENODE_EDITS_ASYNCLOGGING: bool {
         name: "dfs.namenode.edits.asynclogging",
         unit: Plain,
-        stock: &[(HADOOP_3_4, true)],
+        default: &[(HADOOP_3_4, true)],
         sweep: (false, true),
         mechanism: "hdfs/edit-log",
     }
@@ -33,7 +33,7 @@ key_table! {
         name: "dfs.namenode.edits.asynclogging.pending.queue.size",
         unit: Plain,
         zero: Refused,
-        stock: &[(HADOOP_3_4, 4_096)],
+        default: &[(HADOOP_3_4, 4_096)],
         sweep: (16, 65_536),
         mechanism: "hdfs/edit-log",
     }
@@ -43,7 +43,7 @@ key_table! {
         name: "hadr.namenode.edit-buffer",
         unit: Bytes,
         zero: Refused,
-        stock: &[(HADOOP_3_4, 524_288)],
+        default: &[(HADOOP_3_4, 524_288)],
         sweep: (256, 524_288),
         mechanism: "hdfs/edit-log",
     }
@@ -54,7 +54,7 @@ key_table! {
         deprecated: &["dfs.name.dir"],
         suffix: NameNode,
         unit: Plain,
-        stock: &[(HADOOP_3_4, "file://${hadoop.tmp.dir}/dfs/name")],
+        default: &[(HADOOP_3_4, "file://${hadoop.tmp.dir}/dfs/name")],
         sweep: ("file:///d1", "file:///d1,file:///d2"),
         mechanism: "hdfs/edit-log",
     }
@@ -63,7 +63,7 @@ key_table! {
         name: "dfs.namenode.edits.dir",
         suffix: NameNode,
         unit: Plain,
-        stock: &[(HADOOP_3_4, "${dfs.namenode.name.dir}")],
+        default: &[(HADOOP_3_4, "${dfs.namenode.name.dir}")],
         sweep: ("file:///d1", "file:///d1,file:///d2"),
         mechanism: "hdfs/edit-log",
     }
@@ -71,7 +71,7 @@ key_table! {
     DFS_NAMENODE_EDITS_DIR_MINIMUM: u64 {
         name: "dfs.namenode.edits.dir.minimum",
         unit: Plain,
-        stock: &[(HADOOP_3_4, 1)],
+        default: &[(HADOOP_3_4, 1)],
         sweep: (1, 4),
         mechanism: "hdfs/edit-log",
     }
@@ -80,7 +80,7 @@ key_table! {
     DFS_NAMENODE_EDITS_DIR_REQUIRED: &'static str {
         name: "dfs.namenode.edits.dir.required",
         unit: Plain,
-        stock: &[(HADOOP_3_4, "")],
+        default: &[(HADOOP_3_4, "")],
         sweep: ("", "file:///d1"),
         mechanism: "hdfs/edit-log",
     }
@@ -89,7 +89,7 @@ key_table! {
     DFS_NAMENODE_OBSERVER_ENABLED: bool {
         name: "dfs.namenode.observer.enabled",
         unit: Plain,
-        stock: &[(HADOOP_3_4, false)],
+        default: &[(HADOOP_3_4, false)],
         sweep: (false, true),
         mechanism: "hdfs/observer",
     }
@@ -98,7 +98,7 @@ key_table! {
     DFS_NAMENODE_STATE_CONTEXT_ENABLED: bool {
         name: "dfs.namenode.state.context.enabled",
         unit: Plain,
-        stock: &[(HADOOP_3_4, false)],
+        default: &[(HADOOP_3_4, false)],
         sweep: (false, true),
         mechanism: "hdfs/observer",
     }
@@ -106,7 +106,7 @@ key_table! {
     DFS_HA_LOG_ROLL_PERIOD: SimDuration {
         name: "dfs.ha.log-roll.period",
         unit: Secs,
-        stock: &[(HADOOP_3_4, s(120))],
+        default: &[(HADOOP_3_4, s(120))],
         sweep: (s(10), s(3_600)),
         mechanism: "hdfs/edit-log-tailer",
     }
@@ -115,7 +115,7 @@ key_table! {
         name: "dfs.ha.log-roll.rpc.timeout",
         unit: Millis,
         read_as: Int,
-        stock: &[(HADOOP_3_4, ms(20_000))],
+        default: &[(HADOOP_3_4, ms(20_000))],
         sweep: (ms(1_000), ms(120_000)),
         mechanism: "hdfs/edit-log-tailer",
     }
@@ -123,7 +123,7 @@ key_table! {
     DFS_HA_TAIL_EDITS_PERIOD: SimDuration {
         name: "dfs.ha.tail-edits.period",
         unit: Secs,
-        stock: &[(HADOOP_3_4, s(60))],
+        default: &[(HADOOP_3_4, s(60))],
         sweep: (s(1), s(600)),
         mechanism: "hdfs/edit-log-tailer",
     }
@@ -132,7 +132,7 @@ key_table! {
     DFS_HA_TAIL_EDITS_PERIOD_BACKOFF_MAX: SimDuration {
         name: "dfs.ha.tail-edits.period.backoff-max",
         unit: Secs,
-        stock: &[(HADOOP_3_4, s(0))],
+        default: &[(HADOOP_3_4, s(0))],
         sweep: (s(0), s(60)),
         mechanism: "hdfs/edit-log-tailer",
     }
@@ -140,7 +140,7 @@ key_table! {
     DFS_HA_TAIL_EDITS_IN_PROGRESS: bool {
         name: "dfs.ha.tail-edits.in-progress",
         unit: Plain,
-        stock: &[(HADOOP_3_4, false)],
+        default: &[(HADOOP_3_4, false)],
         sweep: (false, true),
         mechanism: "hdfs/edit-log-tailer",
     }
@@ -149,7 +149,7 @@ key_table! {
         name: "dfs.ha.tail-edits.namenode-retries",
         unit: Plain,
         zero: Stock,
-        stock: &[(HADOOP_3_4, 3)],
+        default: &[(HADOOP_3_4, 3)],
         sweep: (1, 10),
         mechanism: "hdfs/edit-log-tailer",
     }
@@ -157,7 +157,7 @@ key_table! {
     DFS_HA_TAIL_EDITS_ROLLEDITS_TIMEOUT: SimDuration {
         name: "dfs.ha.tail-edits.rolledits.timeout",
         unit: Secs,
-        stock: &[(HADOOP_3_4, s(60))],
+        default: &[(HADOOP_3_4, s(60))],
         sweep: (s(1), s(300)),
         mechanism: "hdfs/edit-log-tailer",
     }
@@ -166,7 +166,7 @@ key_table! {
         name: "dfs.ha.tail-edits.max-txns-per-lock",
         unit: Plain,
         zero: Refused,
-        stock: &[(HADOOP_3_4, LONG_MAX)],
+        default: &[(HADOOP_3_4, LONG_MAX)],
         sweep: (100, LONG_MAX),
         mechanism: "hdfs/edit-log-tailer",
     }
@@ -174,7 +174,7 @@ key_table! {
     DFS_NAMENODE_EDIT_LOG_AUTOROLL_MULTIPLIER_THRESHOLD: Millionths {
         name: "dfs.namenode.edit.log.autoroll.multiplier.threshold",
         unit: Plain,
-        stock: &[(HADOOP_3_4, Millionths(500_000))],
+        default: &[(HADOOP_3_4, Millionths(500_000))],
         sweep: (Millionths(100_000), Millionths(2_000_000)),
         mechanism: "hdfs/edit-log-roller",
     }
@@ -184,7 +184,7 @@ key_table! {
         unit: Millis,
         read_as: Int,
         zero: Refused,
-        stock: &[(HADOOP_3_4, ms(300_000))],
+        default: &[(HADOOP_3_4, ms(300_000))],
         sweep: (ms(10_000), ms(3_600_000)),
         mechanism: "hdfs/edit-log-roller",
     }
@@ -192,7 +192,7 @@ key_table! {
     DFS_HA_STANDBY_CHECKPOINTS: bool {
         name: "dfs.ha.standby.checkpoints",
         unit: Plain,
-        stock: &[(HADOOP_3_4, true)],
+        default: &[(HADOOP_3_4, true)],
         sweep: (false, true),
         mechanism: "hdfs/checkpointer",
     }
@@ -202,7 +202,7 @@ key_table! {
         deprecated: &["fs.checkpoint.period"],
         unit: Secs,
         zero: Refused,
-        stock: &[(HADOOP_3_4, s(3_600))],
+        default: &[(HADOOP_3_4, s(3_600))],
         sweep: (s(60), s(86_400)),
         mechanism: "hdfs/checkpointer",
     }
@@ -210,7 +210,7 @@ key_table! {
     DFS_NAMENODE_CHECKPOINT_TXNS: u64 {
         name: "dfs.namenode.checkpoint.txns",
         unit: Plain,
-        stock: &[(HADOOP_3_4, 1_000_000)],
+        default: &[(HADOOP_3_4, 1_000_000)],
         sweep: (10_000, 10_000_000),
         mechanism: "hdfs/checkpointer",
     }
@@ -219,7 +219,7 @@ key_table! {
         name: "dfs.namenode.checkpoint.check.period",
         unit: Secs,
         zero: Refused,
-        stock: &[(HADOOP_3_4, s(60))],
+        default: &[(HADOOP_3_4, s(60))],
         sweep: (s(5), s(600)),
         mechanism: "hdfs/checkpointer",
     }
@@ -228,7 +228,7 @@ key_table! {
     DFS_NAMENODE_CHECKPOINT_CHECK_QUIET_MULTIPLIER: Millionths {
         name: "dfs.namenode.checkpoint.check.quiet-multiplier",
         unit: Plain,
-        stock: &[(HADOOP_3_4, Millionths(1_500_000))],
+        default: &[(HADOOP_3_4, Millionths(1_500_000))],
         sweep: (Millionths(1_000_000), Millionths(3_000_000)),
         mechanism: "hdfs/checkpointer",
     }
@@ -236,7 +236,7 @@ key_table! {
     DFS_NAMENODE_CHECKPOINT_MAX_RETRIES: u64 {
         name: "dfs.namenode.checkpoint.max-retries",
         unit: Plain,
-        stock: &[(HADOOP_3_4, 3)],
+        default: &[(HADOOP_3_4, 3)],
         sweep: (1, 10),
         mechanism: "hdfs/secondary-namenode",
     }
@@ -245,7 +245,7 @@ key_table! {
         name: "dfs.namenode.num.checkpoints.retained",
         unit: Plain,
         zero: Refused,
-        stock: &[(HADOOP_3_4, 2)],
+        default: &[(HADOOP_3_4, 2)],
         sweep: (1, 10),
         mechanism: "hdfs/fsimage",
     }
@@ -253,7 +253,7 @@ key_table! {
     DFS_NAMENODE_NUM_EXTRA_EDITS_RETAINED: u64 {
         name: "dfs.namenode.num.extra.edits.retained",
         unit: Plain,
-        stock: &[(HADOOP_3_4, 1_000_000)],
+        default: &[(HADOOP_3_4, 1_000_000)],
         sweep: (0, 10_000_000),
         mechanism: "hdfs/fsimage",
     }
@@ -261,7 +261,7 @@ key_table! {
     DFS_NAMENODE_MAX_EXTRA_EDITS_SEGMENTS_RETAINED: u64 {
         name: "dfs.namenode.max.extra.edits.segments.retained",
         unit: Plain,
-        stock: &[(HADOOP_3_4, 10_000)],
+        default: &[(HADOOP_3_4, 10_000)],
         sweep: (1, 100_000),
         mechanism: "hdfs/fsimage",
     }
@@ -271,7 +271,7 @@ key_table! {
         unit: Millis,
         read_as: Int,
         zero: Unlimited,
-        stock: &[(HADOOP_3_4, ms(60_000))],
+        default: &[(HADOOP_3_4, ms(60_000))],
         sweep: (ms(1_000), ms(600_000)),
         mechanism: "hdfs/image-transfer",
     }
@@ -279,7 +279,7 @@ key_table! {
     DFS_IMAGE_TRANSFER_BANDWIDTH_PER_SEC: u64 {
         name: "dfs.image.transfer.bandwidthPerSec",
         unit: Bytes,
-        stock: &[(HADOOP_3_4, 52_428_800)],
+        default: &[(HADOOP_3_4, 52_428_800)],
         sweep: (1_048_576, 1_073_741_824),
         mechanism: "hdfs/image-transfer",
     }
@@ -287,7 +287,7 @@ key_table! {
     DFS_IMAGE_TRANSFER_BOOTSTRAP_STANDBY_RATE: u64 {
         name: "dfs.image.transfer-bootstrap-standby.bandwidthPerSec",
         unit: Bytes,
-        stock: &[(HADOOP_3_4, 0)],
+        default: &[(HADOOP_3_4, 0)],
         sweep: (1_048_576, 52_428_800),
         mechanism: "hdfs/image-transfer",
     }
@@ -296,7 +296,7 @@ key_table! {
         name: "dfs.namenode.safemode.threshold-pct",
         deprecated: &["dfs.safemode.threshold.pct"],
         unit: Plain,
-        stock: &[(HADOOP_3_4, Millionths(999_000))],
+        default: &[(HADOOP_3_4, Millionths(999_000))],
         sweep: (Millionths(0), Millionths(1_000_000)),
         mechanism: "hdfs/safe-mode",
     }
@@ -304,7 +304,7 @@ key_table! {
     DFS_NAMENODE_SAFEMODE_MIN_DATANODES: u64 {
         name: "dfs.namenode.safemode.min.datanodes",
         unit: Plain,
-        stock: &[(HADOOP_3_4, 0)],
+        default: &[(HADOOP_3_4, 0)],
         sweep: (0, 5_000),
         mechanism: "hdfs/safe-mode",
     }
@@ -313,7 +313,7 @@ key_table! {
         name: "dfs.namenode.safemode.extension",
         deprecated: &["dfs.safemode.extension"],
         unit: Millis,
-        stock: &[(HADOOP_3_4, ms(30_000))],
+        default: &[(HADOOP_3_4, ms(30_000))],
         sweep: (ms(0), ms(120_000)),
         mechanism: "hdfs/safe-mode",
     }
@@ -323,7 +323,7 @@ key_table! {
         deprecated: &["dfs.replication.min"],
         unit: Plain,
         zero: Refused,
-        stock: &[(HADOOP_3_4, 1)],
+        default: &[(HADOOP_3_4, 1)],
         sweep: (1, 3),
         mechanism: "hdfs/safe-mode",
     }
@@ -331,7 +331,7 @@ key_table! {
     DFS_HA_NN_NOT_BECOME_ACTIVE_IN_SAFEMODE: bool {
         name: "dfs.ha.nn.not-become-active-in-safemode",
         unit: Plain,
-        stock: &[(HADOOP_3_4, false)],
+        default: &[(HADOOP_3_4, false)],
         sweep: (false, true),
         mechanism: "hdfs/promotion",
     }
@@ -339,7 +339,7 @@ key_table! {
     DFS_NAMENODE_QUOTA_INIT_THREADS: u64 {
         name: "dfs.namenode.quota.init-threads",
         unit: Plain,
-        stock: &[(HADOOP_3_4, 12)],
+        default: &[(HADOOP_3_4, 12)],
         sweep: (1, 64),
         mechanism: "hdfs/promotion",
     }
@@ -347,7 +347,7 @@ key_table! {
     DFS_BLOCK_MISREPLICATION_PROCESSING_LIMIT: u64 {
         name: "dfs.block.misreplication.processing.limit",
         unit: Plain,
-        stock: &[(HADOOP_3_4, 10_000)],
+        default: &[(HADOOP_3_4, 10_000)],
         sweep: (100, 1_000_000),
         mechanism: "hdfs/promotion",
     }
@@ -356,7 +356,7 @@ key_table! {
         name: "dfs.namenode.handler.count",
         unit: Plain,
         zero: Refused,
-        stock: &[(HADOOP_3_4, 10)],
+        default: &[(HADOOP_3_4, 10)],
         sweep: (1, 512),
         mechanism: "hdfs/namenode-rpc",
     }
@@ -365,7 +365,7 @@ key_table! {
         name: "dfs.namenode.servicerpc-address",
         suffix: NameNode,
         unit: Plain,
-        stock: &[(HADOOP_3_4, "")],
+        default: &[(HADOOP_3_4, "")],
         sweep: ("", ""),
         mechanism: "hdfs/namenode-rpc",
     }
@@ -374,7 +374,7 @@ key_table! {
         name: "dfs.namenode.lifeline.rpc-address",
         suffix: NameNode,
         unit: Plain,
-        stock: &[(HADOOP_3_4, "")],
+        default: &[(HADOOP_3_4, "")],
         sweep: ("", ""),
         mechanism: "hdfs/namenode-rpc",
     }
@@ -383,7 +383,7 @@ key_table! {
         name: "dfs.namenode.http-bind-host",
         suffix: NameNode,
         unit: Plain,
-        stock: &[(HADOOP_3_4, "")],
+        default: &[(HADOOP_3_4, "")],
         sweep: ("", ""),
         mechanism: "hdfs/image-transfer",
     }
@@ -391,7 +391,7 @@ key_table! {
     HADR_NAMENODE_HTTP_ELSEWHERE: bool {
         name: "hadr.namenode.http-elsewhere",
         unit: Plain,
-        stock: &[(HADOOP_3_4, false)],
+        default: &[(HADOOP_3_4, false)],
         sweep: (false, true),
         mechanism: "hdfs/image-transfer",
     }
@@ -400,7 +400,7 @@ key_table! {
         name: "dfs.namenode.service.handler.count",
         unit: Plain,
         zero: Refused,
-        stock: &[(HADOOP_3_4, 10)],
+        default: &[(HADOOP_3_4, 10)],
         sweep: (1, 512),
         mechanism: "hdfs/namenode-rpc",
     }
@@ -410,7 +410,7 @@ key_table! {
         unit: Millis,
         read_as: Long,
         zero: Refused,
-        stock: &[(HADOOP_3_4, ms(5_000))],
+        default: &[(HADOOP_3_4, ms(5_000))],
         sweep: (ms(500), ms(60_000)),
         mechanism: "hdfs/resource-monitor",
     }
@@ -418,7 +418,7 @@ key_table! {
     DFS_NAMENODE_RESOURCE_DU_RESERVED: u64 {
         name: "dfs.namenode.resource.du.reserved",
         unit: Bytes,
-        stock: &[(HADOOP_3_4, 104_857_600)],
+        default: &[(HADOOP_3_4, 104_857_600)],
         sweep: (0, 10_737_418_240),
         mechanism: "hdfs/resource-monitor",
     }
@@ -429,7 +429,7 @@ key_table! {
         deprecated: &["dfs.access.time.precision"],
         unit: Millis,
         read_as: Long,
-        stock: &[(HADOOP_3_4, ms(3_600_000))],
+        default: &[(HADOOP_3_4, ms(3_600_000))],
         sweep: (ms(1_000), ms(86_400_000)),
         mechanism: "hdfs/edit-log",
     }
@@ -439,7 +439,7 @@ key_table! {
         unit: Millis,
         read_as: Long,
         zero: Refused,
-        stock: &[(HADOOP_3_4, ms(600_000))],
+        default: &[(HADOOP_3_4, ms(600_000))],
         sweep: (ms(10_000), ms(3_600_000)),
         mechanism: "hdfs/retry-cache",
     }
@@ -447,7 +447,7 @@ key_table! {
     DFS_NAMENODE_RETRYCACHE_HEAP_PERCENT: Millionths {
         name: "dfs.namenode.retrycache.heap.percent",
         unit: Plain,
-        stock: &[(HADOOP_3_4, Millionths(30_000))],
+        default: &[(HADOOP_3_4, Millionths(30_000))],
         sweep: (Millionths(1_000), Millionths(100_000)),
         mechanism: "hdfs/retry-cache",
     }
@@ -456,7 +456,7 @@ key_table! {
     FS_TRASH_INTERVAL: u64 {
         name: "fs.trash.interval",
         unit: Plain,
-        stock: &[(HADOOP_3_4, 0)],
+        default: &[(HADOOP_3_4, 0)],
         sweep: (0, 10_080),
         mechanism: "hdfs/trash",
     }
@@ -464,7 +464,7 @@ key_table! {
     FS_TRASH_CHECKPOINT_INTERVAL: u64 {
         name: "fs.trash.checkpoint.interval",
         unit: Plain,
-        stock: &[(HADOOP_3_4, 0)],
+        default: &[(HADOOP_3_4, 0)],
         sweep: (0, 1),
         mechanism: "hdfs/trash",
     }

@@ -61,7 +61,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
             (HaState::Active, _) | (_, None | Some(0)) => return false,
             (HaState::Observer | HaState::Standby | HaState::Initializing, Some(_)) => {
                 self.alignment.deferred.push(call.clone());
-                self.client_server.as_ref().expect("a call came in").free_handler(ctx);
+                self.client_server.as_ref().expect("the RPC server is running").free_handler(ctx);
                 return true;
             }
         };
@@ -82,7 +82,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
             return;
         }
         let applied = Some(self.last_applied);
-        let server = self.client_server.as_mut().expect("a call came in");
+        let server = self.client_server.as_mut().expect("the RPC server is running");
         for call in self.alignment.deferred.extract_if(.., |call| call.state_id <= applied) {
             server.enqueue(call, ctx);
         }
@@ -90,7 +90,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
 
     /// Responds under the HA monitor, as `getServiceStatus` does, so no transition is in progress.
     pub(super) fn on_state_monitor(&mut self, id: u64, ctx: &mut Ctx<'_>) {
-        let reply_to = self.alignment.probes.remove(&id).expect("it waits");
+        let reply_to = self.alignment.probes.remove(&id).expect("the call is pending");
         ctx.release(self.threads().ha_monitor);
         self.reply_now(reply_to, Ok(ClientResponse::State(self.service_status().state)), ctx);
     }

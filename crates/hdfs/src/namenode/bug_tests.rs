@@ -13,7 +13,7 @@ const NO_ANSWER: Option<u64> = Some(5);
 
 /// Runs a scenario first without and then with the bug.
 fn without_and_with_bug<T>(bug: &'static str, scenario: impl Fn(&'static str) -> T) -> [T; 2] {
-    assert!(BUGS.iter().any(|known| known.name == bug), "{bug} is no bug of this room");
+    assert!(BUGS.iter().any(|known| known.name == bug), "unknown bug {bug}");
     [scenario(""), scenario(bug)]
 }
 
@@ -123,7 +123,7 @@ fn standby_rejects_clients_promptly_during_checkpoint() {
         harness.advance(300);
         let waits = calls.into_iter().map(|(secs, call)| {
             assert_eq!(harness.outcome(call), STANDBY);
-            harness.timestamps(&format!("hears 2 to {call}"))[0] - secs * 1_000
+            harness.timestamps(&format!("got 2 for {call}"))[0] - secs * 1_000
         });
         waits.max().unwrap()
     });

@@ -194,7 +194,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         let (rate, idle_timeout) = (self.options.image_rate, self.options.image_timeout);
         for receiver in wanted {
             let peer = self.setup.peers[receiver];
-            let tag = Tag::with(tags::UPLOAD_SILENCE, receiver as u64);
+            let tag = Tag::with(tags::UPLOAD_TIMEOUT, receiver as u64);
             let payload = (Arc::clone(image), bytes);
             let upload = HttpPut::start(peer, payload, rate, (idle_timeout, tag), ctx);
             self.checkpointer.uploads.push((receiver, upload));

@@ -170,7 +170,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
 
     /// The retry cache decides whether the call is executed.
     fn check_retry_cache(&mut self, id: u64, ctx: &mut Ctx<'_>) {
-        let call = self.calls.get_mut(&id).expect("a parked call");
+        let call = self.calls.get_mut(&id).expect("the call is pending");
         let admission = match call.key {
             Some(key) => self.retry_cache.admit(key, ctx.now().monotonic),
             None => Admission::Execute,
@@ -186,7 +186,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
                 }
             }
             Admission::Answer { payload } => {
-                let call = self.calls.remove(&id).expect("a parked call");
+                let call = self.calls.remove(&id).expect("the call is pending");
                 self.reply_without_edit(call.reply_to, Ok(ClientResponse::Done(payload != 0)), ctx);
             }
             Admission::Wait => {}
@@ -196,7 +196,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
     /// Executes a call under the lock, rechecking the HA state because it may have changed during
     /// the wait.
     pub(super) fn on_call_locked(&mut self, id: u64, ctx: &mut Ctx<'_>) {
-        let call = self.calls.get(&id).expect("a parked call");
+        let call = self.calls.get(&id).expect("the call is pending");
         let write = call.request.is_write();
         if let Err(error) = self.check_request(&call.request)
             && self.options.rules.checks_role_again
@@ -305,7 +305,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
     fn execute(&mut self, id: u64, ctx: &mut Ctx<'_>) {
         ctx.work_on(self.options.costs.write);
         let ClientCall { reply_to, key, from, client, request, .. } =
-            *self.calls.get(&id).expect("it holds the lock");
+            *self.calls.get(&id).expect("the call is pending");
         match self.change(request, (from, client), ctx) {
             Ok(response) if self.scratch.is_empty() => self.end_call(id, Ok(response), ctx),
             Ok(_) if self.edit_log.is_none() => {
@@ -419,18 +419,18 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
             let waiter = (index + 1 == count).then(|| {
                 let (txid, content) = (edit.txid, edit.content());
                 let call = key.map(|key| (key, call_txid));
-                let response = response.take().expect("one edit is the last");
+                let response = response.take().expect("only the last edit responds");
                 Waiter::Client { reply_to, call, response, txid, content }
             });
             let queued = log.enqueue(edit.bytes(), waiter, |_| edit);
-            assert_ne!(queued, Err(QueueFull), "room was asked for");
+            assert_ne!(queued, Err(QueueFull), "queue capacity was checked");
         }
         self.last_applied = log.last();
     }
 
     /// Finishes a call that logged no edit, releasing the lock.
     fn end_call(&mut self, id: u64, response: CallResult, ctx: &mut Ctx<'_>) {
-        let call = self.calls.remove(&id).expect("it held the lock");
+        let call = self.calls.remove(&id).expect("the call is pending");
         if call.request.is_write() {
             ctx.release(self.threads().namesystem);
         } else {
@@ -475,7 +475,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
     }
 
     pub(super) fn reply_now(&mut self, to: ReplyTo, response: CallResult, ctx: &mut Ctx<'_>) {
-        let server = self.client_server.as_ref().expect("a call came in");
+        let server = self.client_server.as_ref().expect("the RPC server is running");
         server.reply_gated(to, (response, self.state_id()), ROLE_ACTIVE, ctx);
         server.free_handler(ctx);
     }
@@ -510,7 +510,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
                 self.notify_flush_waiters(ctx); // a barrier with nothing before it
                 continue;
             }
-            let log = self.edit_log.as_ref().expect("it gave a batch");
+            let log = self.edit_log.as_ref().expect("the edit log is open");
             let segment = log.segment_first().expect("edits go to an open segment");
             ctx.tracepoint(const { tracepoints::FLUSHING.tracepoint() });
             let work =
@@ -531,7 +531,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
     }
 
     fn notify_flush_waiters(&mut self, ctx: &mut Ctx<'_>) {
-        let waiters = self.edit_log.as_mut().expect("it was flushed").flushed();
+        let waiters = self.edit_log.as_mut().expect("the edit log is open").flushed();
         let (resource, term) = (self.setup.resource, self.log_term());
         for waiter in waiters {
             match waiter {
@@ -539,7 +539,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
                     let (position, content) = (Position(txid), ContentHash(content));
                     ctx.record(HistoryEvent::Acknowledged { resource, term, position, content });
                     self.record_executed(call, ctx);
-                    let server = self.client_server.as_ref().expect("a call came in");
+                    let server = self.client_server.as_ref().expect("the RPC server is running");
                     server.reply_gated(reply_to, (Ok(response), self.state_id()), ROLE_ACTIVE, ctx);
                     if !self.options.asynclogging {
                         server.free_handler(ctx); // the handler was blocked in `logSync`

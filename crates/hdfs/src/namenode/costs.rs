@@ -25,7 +25,7 @@ key_table! {
     HADR_NAMENODE_JVM_START: SimDuration {
         name: "hadr.namenode.jvm-start",
         unit: Millis,
-        stock: &[(HADOOP_3_4, ms(2_000))],
+        default: &[(HADOOP_3_4, ms(2_000))],
         sweep: (ms(0), ms(20_000)),
         mechanism: "hdfs/namenode-start",
     }
@@ -34,7 +34,7 @@ key_table! {
     HADR_NAMENODE_JVM_EXIT: SimDuration {
         name: "hadr.namenode.jvm-exit",
         unit: Millis,
-        stock: &[(HADOOP_3_4, ms(360))],
+        default: &[(HADOOP_3_4, ms(360))],
         sweep: (ms(0), ms(5_000)),
         mechanism: "hdfs/namenode-exit",
     }
@@ -43,7 +43,7 @@ key_table! {
     HADR_NAMENODE_KILL_TEARDOWN: SimDuration {
         name: "hadr.namenode.kill-teardown",
         unit: Millis,
-        stock: &[(HADOOP_3_4, ms(40))],
+        default: &[(HADOOP_3_4, ms(40))],
         sweep: (ms(0), ms(20_000)),
         mechanism: "hdfs/namenode-exit",
     }
@@ -52,7 +52,7 @@ key_table! {
     HADR_NAMENODE_CALL_WORK: SimDuration {
         name: "hadr.namenode.call-work",
         unit: Millis,
-        stock: &[(HADOOP_3_4, us(40))],
+        default: &[(HADOOP_3_4, us(40))],
         sweep: (us(1), ms(10)),
         mechanism: "hdfs/namenode-rpc",
     }
@@ -61,7 +61,7 @@ key_table! {
     HADR_NAMENODE_READ_WORK: SimDuration {
         name: "hadr.namenode.read-work",
         unit: Millis,
-        stock: &[(HADOOP_3_4, us(10))],
+        default: &[(HADOOP_3_4, us(10))],
         sweep: (us(1), ms(10)),
         mechanism: "hdfs/namesystem-lock",
     }
@@ -70,7 +70,7 @@ key_table! {
     HADR_NAMENODE_WRITE_WORK: SimDuration {
         name: "hadr.namenode.write-work",
         unit: Millis,
-        stock: &[(HADOOP_3_4, us(25))],
+        default: &[(HADOOP_3_4, us(25))],
         sweep: (us(1), ms(10)),
         mechanism: "hdfs/namesystem-lock",
     }
@@ -79,7 +79,7 @@ key_table! {
     HADR_NAMENODE_REPLAY_WORK: SimDuration {
         name: "hadr.namenode.replay-work",
         unit: Millis,
-        stock: &[(HADOOP_3_4, us(15))],
+        default: &[(HADOOP_3_4, us(15))],
         sweep: (us(1), ms(1)),
         mechanism: "hdfs/edit-log-loader",
     }
@@ -88,7 +88,7 @@ key_table! {
     HADR_NAMENODE_IMAGE_LOAD_WORK: SimDuration {
         name: "hadr.namenode.image-load-work",
         unit: Millis,
-        stock: &[(HADOOP_3_4, us(5))],
+        default: &[(HADOOP_3_4, us(5))],
         sweep: (us(1), us(50)),
         mechanism: "hdfs/namenode-start",
     }
@@ -96,7 +96,7 @@ key_table! {
     HADR_NAMENODE_IMAGE_INODE_BYTES: u64 {
         name: "hadr.namenode.image-inode-bytes",
         unit: Plain,
-        stock: &[(HADOOP_3_4, 150)],
+        default: &[(HADOOP_3_4, 150)],
         sweep: (50, 500),
         mechanism: "hdfs/fsimage",
     }
@@ -104,7 +104,7 @@ key_table! {
     HADR_NAMENODE_IMAGE_WRITE_RATE: u64 {
         name: "hadr.namenode.image-write-rate",
         unit: Bytes,
-        stock: &[(HADOOP_3_4, 52_428_800)],
+        default: &[(HADOOP_3_4, 52_428_800)],
         sweep: (1_048_576, 1_073_741_824),
         mechanism: "hdfs/checkpointer",
     }
@@ -113,7 +113,7 @@ key_table! {
     HADR_NAMENODE_QUOTA_WORK: SimDuration {
         name: "hadr.namenode.quota-work",
         unit: Millis,
-        stock: &[(HADOOP_3_4, ns(400))],
+        default: &[(HADOOP_3_4, ns(400))],
         sweep: (ns(10), us(10)),
         mechanism: "hdfs/promotion",
     }
@@ -122,7 +122,7 @@ key_table! {
     HADR_NAMENODE_QUOTA_FIXED: SimDuration {
         name: "hadr.namenode.quota-fixed",
         unit: Millis,
-        stock: &[(HADOOP_3_4, ms(9))],
+        default: &[(HADOOP_3_4, ms(9))],
         sweep: (ms(0), ms(1_000)),
         mechanism: "hdfs/promotion",
     }
@@ -130,7 +130,7 @@ key_table! {
     HADR_NAMENODE_STOP_STANDBY: SimDuration {
         name: "hadr.namenode.stop-standby",
         unit: Millis,
-        stock: &[(HADOOP_3_4, ms(1))],
+        default: &[(HADOOP_3_4, ms(1))],
         sweep: (ms(0), ms(1_000)),
         mechanism: "hdfs/promotion",
     }
@@ -139,7 +139,7 @@ key_table! {
     HADR_NAMENODE_INIT_JOURNALS: SimDuration {
         name: "hadr.namenode.init-journals",
         unit: Millis,
-        stock: &[(HADOOP_3_4, ms(20))],
+        default: &[(HADOOP_3_4, ms(20))],
         sweep: (ms(0), ms(1_000)),
         mechanism: "hdfs/promotion",
     }
@@ -147,7 +147,7 @@ key_table! {
     HADR_NAMENODE_CLEAR_QUEUES: SimDuration {
         name: "hadr.namenode.clear-queues",
         unit: Millis,
-        stock: &[(HADOOP_3_4, ms(1))],
+        default: &[(HADOOP_3_4, ms(1))],
         sweep: (ms(0), ms(1_000)),
         mechanism: "hdfs/promotion",
     }

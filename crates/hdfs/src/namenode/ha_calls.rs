@@ -57,7 +57,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
     }
 
     pub(super) fn on_lifeline_handler(&mut self, tag: Tag, ctx: &mut Ctx<'_>) {
-        let server = self.lifeline_server.as_mut().expect("the port is open");
+        let server = self.lifeline_server.as_mut().expect("the RPC server is running");
         if let Some(call) = server.on_granted(tag, ctx) {
             self.ha_calls.on_lifeline = Some(call.reply_to);
             self.on_ha_call(call, ctx);
@@ -66,7 +66,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
 
     /// Executes a call that has acquired the HA monitors.
     pub(super) fn on_ha_monitor(&mut self, id: u64, ctx: &mut Ctx<'_>) {
-        let (reply_to, request) = *self.ha_calls.waiting.get(&id).expect("it waits");
+        let (reply_to, request) = *self.ha_calls.waiting.get(&id).expect("the call is pending");
         if self.state == HaState::Initializing {
             self.ha_calls.waiting.remove(&id);
             return self.reply_ha(reply_to, Err(RemoteException::Retriable), ctx);
@@ -150,7 +150,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
     }
 
     fn finish_health_check(&mut self, id: u64, local_disks_ok: bool, ctx: &mut Ctx<'_>) {
-        let (reply_to, _) = self.ha_calls.waiting.remove(&id).expect("it held the monitors");
+        let (reply_to, _) = self.ha_calls.waiting.remove(&id).expect("the call is pending");
         let healthy = self.has_space(local_disks_ok) && !self.safe_mode_forbids();
         let result = if healthy { Ok(HaResponse::Done) } else { Err(HEALTH_CHECK_FAILED) };
         self.reply_ha(reply_to, result, ctx);
@@ -195,7 +195,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
             Some(_) => self.lifeline_server.as_deref(),
             None => self.ha_server.as_ref(),
         };
-        let server = server.expect("a call came in");
+        let server = server.expect("the RPC server is running");
         server.reply(to, result, ctx);
         server.free_handler(ctx);
     }
@@ -221,7 +221,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
                 Ok(NamenodeResponse::Manifest(wanted.collect()))
             }
         };
-        let server = self.namenode_server.as_ref().expect("a call came in");
+        let server = self.namenode_server.as_ref().expect("the RPC server is running");
         server.reply(call.reply_to, result, ctx);
         server.free_handler(ctx);
     }

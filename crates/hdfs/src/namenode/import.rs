@@ -29,7 +29,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         let Some(from) = self.setup.sources.get(source) else {
             return self.terminate("NameNode is not formatted.", ctx);
         };
-        let (peer, tag) = ((from.process, from.port), Tag::new(tags::IMPORT_SILENCE));
+        let (peer, tag) = ((from.process, from.port), Tag::new(tags::IMPORT_TIMEOUT));
         let idle_timeout = self.options.image_timeout;
         let request = NnHttpMessage::GetImage { bootstrap_standby: true };
         let get = HttpGet::start(peer, request, idle_timeout, tag, ctx);

@@ -1,4 +1,4 @@
-//! Performs the I/O for `protocols::namenode::journal_set` on the shared and local journals.
+//! Performs the I/O for `protocol::namenode::journal_set` on the shared and local journals.
 //!
 //! Upstream: Hadoop `JournalSet` (3.4.1).
 

@@ -129,7 +129,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
             Purpose::CheckStreams => (true, false),
         };
         let from = self.last_applied + 1;
-        let shared = self.journals.shared.as_mut().expect("streams are of the shared journal");
+        let shared = self.journals.shared.as_mut().expect("a shared journal exists");
         shared.select(Selection { from, in_progress_ok, only_durable }, ctx);
     }
 
@@ -149,7 +149,9 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
                 }
                 self.next_stream(ctx);
             }
-            Stage::Fetching | Stage::Applying(_) => unreachable!("they hold the lock"),
+            Stage::Fetching | Stage::Applying(_) => {
+                unreachable!("these stages already hold the lock")
+            }
         }
     }
 
@@ -201,7 +203,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         match load.streams.pop_front() {
             Some(stream) if load.applied < limit => {
                 load.stage = Stage::Fetching;
-                let shared = self.journals.shared.as_mut().expect("it gave the stream");
+                let shared = self.journals.shared.as_mut().expect("a shared journal exists");
                 shared.fetch(stream, ctx);
             }
             Some(_) | None => {
@@ -243,7 +245,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
             return;
         };
         let stage = std::mem::replace(&mut load.stage, Stage::Fetching);
-        let Stage::Applying(edits) = stage else { unreachable!("only a replay takes work") };
+        let Stage::Applying(edits) = stage else { unreachable!("only edit replay uses CPU time") };
         let (max_edits, is_truncated) = (limit.saturating_sub(load.applied), load.is_truncated);
         let before = self.last_applied;
         match self.replay(&edits, max_edits, ctx) {
@@ -321,7 +323,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
     }
 
     fn end_load(&mut self, end: LoadOutcome, ctx: &mut Ctx<'_>) {
-        let load = self.loader.load.take().expect("a load ends");
+        let load = self.loader.load.take().expect("a load is in progress");
         if load.locked {
             ctx.release(self.threads().namesystem);
         }
@@ -351,7 +353,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
     /// applied.
     pub(super) fn cancel_load(&mut self, ctx: &mut Ctx<'_>) {
         let Some(load) = self.loader.load.take() else { return };
-        assert!(!load.locked, "whoever interrupts holds the namesystem lock");
+        assert!(!load.locked, "the interrupting thread holds the namesystem lock");
         let tag = Tag::with(tags::LOAD_LOCK, self.loader.number);
         ctx.cancel_acquire(self.threads().namesystem, tag);
         if load.stage == Stage::Selecting

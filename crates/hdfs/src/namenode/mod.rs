@@ -1,4 +1,4 @@
-//! The NameNode process: RPC servers, locks, threads and files around `protocols::namenode`.
+//! The NameNode process: RPC servers, locks, threads and files around `protocol::namenode`.
 //!
 //! Upstream: Hadoop `NameNode`, `NameNodeRpcServer`, `FSNamesystem`, `FSImage` (3.4.1, 3.3.6). See
 //! docs/systems/hdfs-namenode.md for fidelity notes.
@@ -178,7 +178,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
     }
 
     fn threads(&self) -> Threads {
-        self.threads.expect("made at the start")
+        self.threads.expect("threads are created at start-up")
     }
 
     fn ha_enabled(&self) -> bool {
@@ -268,20 +268,20 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
     fn on_granted(&mut self, tag: Tag, ctx: &mut Ctx<'_>) {
         match tag.kind {
             tags::CLIENT_HANDLER => {
-                let server = self.client_server.as_mut().expect("the port is open");
+                let server = self.client_server.as_mut().expect("the RPC server is running");
                 if let Some(incoming) = server.on_granted(tag, ctx) {
                     self.on_client_call(incoming, ctx);
                 }
             }
             tags::HA_HANDLER => {
-                let server = self.ha_server.as_mut().expect("the port is open");
+                let server = self.ha_server.as_mut().expect("the RPC server is running");
                 if let Some(incoming) = server.on_granted(tag, ctx) {
                     self.on_ha_call(incoming, ctx);
                 }
             }
             tags::LIFELINE_HANDLER => self.on_lifeline_handler(tag, ctx),
             tags::NAMENODE_HANDLER => {
-                let server = self.namenode_server.as_mut().expect("the port is open");
+                let server = self.namenode_server.as_mut().expect("the RPC server is running");
                 if let Some(incoming) = server.on_granted(tag, ctx) {
                     self.on_namenode_call(incoming, ctx);
                 }
@@ -312,7 +312,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
             tags::SYNC_THREAD => self.on_sync_thread_awake(ctx),
             tags::ROLLER_PERIOD => self.on_roller_timer(tag.arg, ctx),
             tags::RESOURCE_PERIOD => self.on_resource_check(tag.arg, ctx),
-            tags::RESOURCES_TURNED => self.on_resources_changed(tag.arg),
+            tags::RESOURCES_CHANGED => self.on_resources_changed(tag.arg),
             tags::SAFE_MODE_POLL => self.poll_safe_mode(ctx),
             tags::HEARTBEAT_CHECK => self.on_heartbeat_check(ctx),
             tags::REDUNDANCY => self.on_redundancy(tag.arg, ctx),
@@ -320,8 +320,8 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
             tags::TRASH_PERIOD => self.on_trash_period(tag.arg, ctx),
             tags::JVM_START => self.on_jvm_started(ctx),
             tags::IMAGE_LOAD => self.on_image_loaded(ctx),
-            tags::IMPORT_SILENCE => self.on_import_timeout(ctx),
-            tags::UPLOAD_SILENCE => self.on_upload_timeout(tag, ctx),
+            tags::IMPORT_TIMEOUT => self.on_import_timeout(ctx),
+            tags::UPLOAD_TIMEOUT => self.on_upload_timeout(tag, ctx),
             _ => {
                 if self.tail.client.on_timer(tag, ctx) {
                     self.on_roll_responses(ctx);
@@ -341,7 +341,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
                 self.on_journals(journal_outcome, ctx);
             }
             tags::CHECKPOINT_DISK => self.on_image_synced(tag.arg, done, ctx),
-            tags::IMAGE_TAKEN => self.on_uploaded_image_stored(tag.arg, done, ctx),
+            tags::RECEIVED_IMAGE_SYNC => self.on_uploaded_image_stored(tag.arg, done, ctx),
             tags::HEALTH_DISK => self.on_health_checked(tag.arg, done, ctx),
             tags::RESOURCE_DISK => self.on_resources_checked(tag.arg, done, ctx),
             tags::FORMATTED => {}

@@ -93,7 +93,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
             !self.has_space(local_disks_ok) || (self.low_on_space && self.options.release_3_3);
         let (period, next) = (self.options.resource_period, Tag::with(tags::RESOURCE_PERIOD, term));
         if low != self.low_on_space {
-            ctx.arm(SimDuration::ZERO, Tag::with(tags::RESOURCES_TURNED, term));
+            ctx.arm(SimDuration::ZERO, Tag::with(tags::RESOURCES_CHANGED, term));
             ctx.arm_quietly(period, next);
         } else if self.probe_if_full(ctx) {
             ctx.arm(period, next);

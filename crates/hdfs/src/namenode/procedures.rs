@@ -1,5 +1,5 @@
 //! Executes the steps of HA transitions, log rolls and non-HA startup, in the order set by
-//! `protocols::namenode::transition`.
+//! `protocol::namenode::transition`.
 //!
 //! Upstream: Hadoop `FSNamesystem.startActiveServices/stopActiveServices/rollEditLog`,
 //! `FSEditLog.openForWrite/rollEditLog` (3.4.1).
@@ -140,7 +140,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
     }
 
     pub(super) fn finish_step(&mut self, id: ProcedureId, outcome: StepOutcome, ctx: &mut Ctx<'_>) {
-        let running = self.procedures.running.get_mut(&id).expect("it runs");
+        let running = self.procedures.running.get_mut(&id).expect("the procedure is running");
         match running.procedure.ended(outcome) {
             NextStep::Do(step) => self.do_step(id, step, ctx),
             NextStep::Exit(reason) => self.terminate(reason, ctx),
@@ -329,7 +329,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
     }
 
     fn procedure_finished(&mut self, id: ProcedureId, ctx: &mut Ctx<'_>) {
-        let running = self.procedures.running.remove(&id).expect("it ran");
+        let running = self.procedures.running.remove(&id).expect("the procedure is running");
         match running.kind {
             ProcedureKind::Promotion
             | ProcedureKind::Demotion
@@ -356,7 +356,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
     ) {
         match caller {
             Caller::Namenode(reply_to) => {
-                let server = self.namenode_server.as_ref().expect("a call came in");
+                let server = self.namenode_server.as_ref().expect("the RPC server is running");
                 server.reply(reply_to, result, ctx);
                 server.free_handler(ctx);
             }

@@ -237,7 +237,7 @@ fn deposed_active_serves_stale_reads_until_next_write() {
     assert_eq!(harness.outcome(refused), NO_RESPONSE, "{trace}");
     assert!(!harness.world.is_alive(harness.namenodes[0]), "{trace}");
     // The JVM ends 360 ms after `terminate`: then the client's connection is closed.
-    let [ended] = harness.timestamps(&format!("hears 5 to {refused}"))[..] else {
+    let [ended] = harness.timestamps(&format!("got 5 for {refused}"))[..] else {
         panic!("{trace}")
     };
     assert!((11_360..11_375).contains(&ended), "{trace}");
@@ -277,7 +277,7 @@ fn active_exits_after_qjm_write_timeout() {
     harness.advance(40);
     let trace = harness.trace();
     assert_eq!(harness.outcome(hangs), NO_RESPONSE, "{trace}");
-    let [ended] = harness.timestamps(&format!("hears 5 to {hangs}"))[..] else { panic!("{trace}") };
+    let [ended] = harness.timestamps(&format!("got 5 for {hangs}"))[..] else { panic!("{trace}") };
     assert!((35_360..35_380).contains(&ended), "{trace}");
 }
 
@@ -294,7 +294,7 @@ fn promotion_without_journal_quorum_exits() {
     assert_eq!(harness.outcome(up), NO_RESPONSE, "{trace}");
     // The tailer's connections closed at 12 s. New ones are refused and fail after 10 retries of 1
     // s.
-    let [ended] = harness.timestamps(&format!("hears 5 to {up}"))[..] else { panic!("{trace}") };
+    let [ended] = harness.timestamps(&format!("got 5 for {up}"))[..] else { panic!("{trace}") };
     assert!((40_360..40_450).contains(&ended), "{trace}");
 }
 
@@ -469,8 +469,8 @@ fn brief_journal_outage_fails_promotion_only_after_first_roll() {
         harness.advance(secs + 20);
         harness.world.is_alive(harness.namenodes[1])
     };
-    assert!(survives(65), "it tailed at 62 s");
-    assert!(!survives(125), "it tailed at 122 s and asked for a roll");
+    assert!(survives(65), "tailed at 62 s");
+    assert!(!survives(125), "tailed at 122 s and requested a roll");
 }
 
 /// `MultipleNameNodeProxy` moves to the next peer after any exception, for three rounds.

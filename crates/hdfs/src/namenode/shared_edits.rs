@@ -102,7 +102,8 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
             edits.partition_point(|edit| edit.txid <= image),
             edits.len()
         )..];
-        let SharedEditsInitializer { pending_ops, end, .. } = self.tool.as_mut().expect("it runs");
+        let SharedEditsInitializer { pending_ops, end, .. } =
+            self.tool.as_mut().expect("the command is running");
         pending_ops.push_back(JournalOp::Recover);
         for segment in edits.chunk_by(|_, next| next.op != EditOp::StartLogSegment) {
             let (first, last) = (segment[0].txid, segment[segment.len() - 1].txid);
@@ -118,7 +119,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
             pending_ops.push_back(JournalOp::Finalize { first, last });
         }
         *end = edits.last().map_or(image, |edit| edit.txid);
-        let shared = self.journals.shared.as_mut().expect("the command has looked");
+        let shared = self.journals.shared.as_mut().expect("a shared journal exists");
         shared.open_for_write(ctx);
         shared.format(ctx);
     }

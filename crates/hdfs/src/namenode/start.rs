@@ -86,7 +86,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
     }
 
     pub(super) fn on_image_loaded(&mut self, ctx: &mut Ctx<'_>) {
-        let image = storage::newest(ctx).expect("it was read");
+        let image = storage::newest(ctx).expect("the loaded image exists");
         if self.tool.is_some() {
             return self.format_journals(image.txid, ctx);
         }

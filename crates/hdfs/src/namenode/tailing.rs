@@ -1,5 +1,5 @@
 //! The standby's tailer thread, which triggers log rolls and loads new edits.
-//! `protocols::namenode::tailer` sets the timing.
+//! `protocol::namenode::tailer` sets the timing.
 //!
 //! Upstream: Hadoop `EditLogTailer`, `MultipleNameNodeProxy` (3.4.1).
 

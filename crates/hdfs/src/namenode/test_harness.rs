@@ -359,7 +359,7 @@ impl Harness {
                 }
                 Some(HistoryEvent::Noted { name: ANSWERED, fields: [line, code, ..] }) => {
                     self.codes.insert(line, code);
-                    format!("{millis} operator hears {code} to {line}")
+                    format!("{millis} operator got {code} for {line}")
                 }
                 Some(_) | None => continue,
             };

@@ -1,4 +1,4 @@
-//! The QJM client embedded in a NameNode. Connects the `protocols::qjm` writer and reader to RPC,
+//! The QJM client embedded in a NameNode. Connects the `protocol::qjm` writer and reader to RPC,
 //! HTTP and timers.
 //!
 //! Upstream: Hadoop `qjournal/client/QuorumJournalManager.java`, `IPCLoggerChannel.java` (3.4.1).
@@ -304,7 +304,7 @@ impl QuorumJournal {
     /// `RedundantEditLogInputStream`: falls back to the next source after a failure.
     fn on_fetched(&mut self, result: Result<Arc<[Edit]>, FetchFailure>, ctx: &mut Ctx<'_>) {
         let Fetching { start, end, mut fallbacks, mut prefix, fetch } =
-            self.fetching.take().expect("a fetch that ends was under way");
+            self.fetching.take().expect("a fetch is in flight");
         let wanted = self.wanted_from.0..=end.0;
         let within = |edits: &[Edit]| -> Arc<[Edit]> {
             edits.iter().filter(|edit| wanted.contains(&edit.txid)).copied().collect()

@@ -1,4 +1,4 @@
-//! Executes the effects of `protocols::qjm::writer`: RPCs, timers, tracepoints and history events.
+//! Executes the effects of `protocol::qjm::writer`: RPCs, timers, tracepoints and history events.
 //!
 //! Upstream: Hadoop `qjournal/client/QuorumJournalManager.java` (3.4.1).
 

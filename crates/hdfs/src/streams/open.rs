@@ -88,7 +88,7 @@ impl OpenStreams {
     /// Removes the finished stream with the lowest key.
     pub(super) fn take_finished(&mut self) -> Option<(u64, Found, Box<Stream>)> {
         let key = *self.finished.first()?;
-        let stream = self.remove(key).expect("it is open until it is taken");
-        Some((key, stream.outcome().expect("what is over stays so"), stream))
+        let stream = self.remove(key).expect("the stream is open");
+        Some((key, stream.outcome().expect("the stream has finished"), stream))
     }
 }

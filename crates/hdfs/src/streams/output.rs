@@ -243,7 +243,7 @@ impl OutputStream {
     /// The number of data packets. An empty final packet follows them.
     fn packets(&self) -> u32 {
         let packets = self.block_bytes().div_ceil(PACKET_BYTES.into()).clamp(1, PACKETS_MAX);
-        u32::try_from(packets).expect("it is clamped")
+        u32::try_from(packets).expect("the value fits in u32")
     }
 
     /// `createBlockOutputStream`.
@@ -283,7 +283,7 @@ impl OutputStream {
         let data = match self.state {
             State::Copying(to) => Data::Transfer { block, to },
             State::SettingUp(stage) => {
-                let (_, targets) = self.nodes.split_first().expect("it is not empty");
+                let (_, targets) = self.nodes.split_first().expect("the pipeline is not empty");
                 Data::Write(WriteBlock {
                     block,
                     generation: self.block.generation,
@@ -448,7 +448,7 @@ impl OutputStream {
     fn copy_to(&mut self, replacement: ProcessId, ctx: &mut Ctx<'_>) {
         self.state = State::Copying(replacement);
         let nth = self.replacements as usize % self.nodes.len();
-        let source = self.nodes.iter().nth(nth).expect("one is left");
+        let source = self.nodes.iter().nth(nth).expect("the pipeline is not empty");
         self.peer.connect(source, self.options.timeouts(2), ctx);
     }
 

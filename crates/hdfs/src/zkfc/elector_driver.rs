@@ -1,4 +1,4 @@
-//! Connects `protocols::elector::election` to the ZooKeeper client and models the client's event
+//! Connects `hadr_elector::election` to the ZooKeeper client and models the client's event
 //! thread.
 //!
 //! Upstream: `ActiveStandbyElector.connectToZooKeeper`, `WatcherWithClientRef`, `isStaleClient`.

@@ -226,7 +226,7 @@ impl ZkfcState {
             tags::ELECTOR_LOCK => self.on_elector_lock(Thread::from_code(tag.arg), ctx),
             tags::CONTROLLER_LOCK => self.on_controller_lock(Thread::from_code(tag.arg), ctx),
             tags::HANDLER => self.on_handler_free(tag, ctx),
-            other => unreachable!("nothing of kind {other} was asked for"),
+            other => unreachable!("unexpected grant of kind {other}"),
         }
     }
 

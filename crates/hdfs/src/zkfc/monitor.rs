@@ -133,7 +133,7 @@ impl ZkfcState {
             Some(MonitorJob::Recheck | MonitorJob::SetHealth(_)) => {
                 self.step_monitor(Input::Entered, ctx);
             }
-            None => unreachable!("the monitor gives the locks back after a job"),
+            None => unreachable!("the monitor releases its locks after a job"),
         }
     }
 

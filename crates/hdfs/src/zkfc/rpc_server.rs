@@ -143,7 +143,7 @@ impl ZkfcState {
             | Stage::CedingPeers { .. }
             | Stage::Waiting { .. }
             | Stage::Polling { .. }
-            | Stage::Releasing { .. } => unreachable!("this stage asks nothing of the elector"),
+            | Stage::Releasing { .. } => unreachable!("this stage does not call the elector"),
         }
     }
 
@@ -152,11 +152,11 @@ impl ZkfcState {
     }
 
     fn set_stage(&mut self, call: u64, stage: Stage) {
-        self.handlers.get_mut(&call).expect("a handler at work").stage = stage;
+        self.handlers.get_mut(&call).expect("the handler is running").stage = stage;
     }
 
     fn reply(&mut self, call: u64, result: Result<ZkfcDone, RemoteException>, ctx: &mut Ctx<'_>) {
-        let handler = self.handlers.remove(&call).expect("a handler at work");
+        let handler = self.handlers.remove(&call).expect("the handler is running");
         let server = self.server.as_ref().expect("handlers come with a server");
         server.reply(handler.reply_to, result, ctx);
         server.free_handler(ctx);
@@ -288,7 +288,7 @@ impl ZkfcState {
             | Stage::CheckingSelf
             | Stage::FindingActive { .. }
             | Stage::Waiting { .. }
-            | Stage::Polling { .. } => unreachable!("it waits for a peer"),
+            | Stage::Polling { .. } => unreachable!("this stage waits for a peer"),
         }
     }
 

@@ -49,7 +49,7 @@ impl ZkfcState {
             | MainStage::Formatting(_)
             | MainStage::CheckingParent
             | MainStage::Serving => {
-                unreachable!("the main thread takes the lock to start and to end")
+                unreachable!("the main thread locks only at start-up and shutdown")
             }
         }
     }
@@ -75,7 +75,7 @@ impl ZkfcState {
             | MainStage::Formatting(_)
             | MainStage::CheckingParent
             | MainStage::Serving => {
-                unreachable!("the main thread asks the elector to start and to end")
+                unreachable!("the main thread calls the elector only at start-up and shutdown")
             }
         }
     }

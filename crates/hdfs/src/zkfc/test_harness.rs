@@ -173,7 +173,7 @@ impl Ensemble {
             ZkMessage::Connected { .. }
             | ZkMessage::Pong
             | ZkMessage::Reply { .. }
-            | ZkMessage::Watch { .. } => panic!("a client does not say this"),
+            | ZkMessage::Watch { .. } => panic!("not a client message"),
         };
         ctx.send::<ZkClient>(conn, response);
     }
@@ -228,7 +228,7 @@ impl NameNode {
             }
             HaRequest::MonitorHealth if self.unhealthy => Err(HEALTH_CHECK_FAILED),
             HaRequest::MonitorHealth => Ok(HaResponse::Done),
-            HaRequest::TransitionToObserver { .. } => unreachable!("no controller asks for it"),
+            HaRequest::TransitionToObserver { .. } => unreachable!("the ZKFC never sends this"),
             HaRequest::TransitionToStandby { .. } => {
                 self.state = ServiceState::Standby;
                 Ok(HaResponse::Done)
@@ -427,7 +427,8 @@ impl Harness {
         for stamped in self.world.drain_history() {
             if let Some(HistoryEvent::Noted { name, fields }) = HistoryEvent::read(&stamped.note) {
                 let mut names = EVENTS.iter().chain(haadmin::EVENTS);
-                let spec = names.find(|spec| spec.event_name() == name).expect("a listed note");
+                let spec =
+                    names.find(|spec| spec.event_name() == name).expect("a registered event");
                 self.events.push((since(stamped.at), stamped.by, spec.name, fields));
             }
         }

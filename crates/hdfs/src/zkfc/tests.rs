@@ -217,7 +217,7 @@ fn startup_failures_have_upstream_exit_codes() {
     for (options, code) in rows {
         let mut harness = Harness::new(&options);
         let zkfc1 = harness.zkfc[0];
-        let (_, reason) = harness.until(30_000).exit(zkfc1).expect("it ends");
+        let (_, reason) = harness.until(30_000).exit(zkfc1).expect("the process exits");
         assert!(reason.starts_with(code), "{reason}, not {code}");
     }
 }

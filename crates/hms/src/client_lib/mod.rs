@@ -168,7 +168,7 @@ impl MetaStoreClient {
     fn random_index(&mut self, bound: u64, ctx: &Ctx<'_>) -> usize {
         self.shuffles += 1;
         let ordinal = u64::from(self.options.base_kind) << 32 | self.shuffles;
-        usize::try_from(below(ctx.random(ORDER, ordinal).first(), bound)).expect("an address")
+        usize::try_from(below(ctx.random(ORDER, ordinal).first(), bound)).expect("the index fits")
     }
 
     const fn tag(&self, kind: u32) -> Tag {

@@ -431,7 +431,9 @@ impl Catalogd {
             }
             LISTED => self.end_reset(ctx),
             POLL => self.poll(ctx),
-            LOADED => self.on_files(usize::try_from(tag.arg).expect("a thread"), ctx),
+            LOADED => {
+                self.on_files(usize::try_from(tag.arg).expect("the tag holds a thread index"), ctx)
+            }
             CATCH_UP_TIMEOUT => {
                 if tag.arg == self.terms && matches!(self.state, State::Preparing(_)) {
                     self.reset(ctx);

@@ -86,7 +86,7 @@ impl Threads {
         let index = free.unwrap_or(self.all.len());
         assert!(index < self.loaders + STATEMENTS_MAX + 3, "each kind of work has its threads");
         if free.is_none() {
-            let metastore = self.client(u32::try_from(index).expect("threads are few"));
+            let metastore = self.client(u32::try_from(index).expect("the index fits in u32"));
             self.all.push(Thread { metastore, work: None });
         }
         let thread = &mut self.all[index];

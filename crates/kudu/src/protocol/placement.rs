@@ -129,7 +129,7 @@ mod tests {
 
     fn spread(locations: &[u32], count: usize) -> Vec<usize> {
         let candidates = servers(locations);
-        let placed = place(&candidates, count, &mut |_| 0).expect("there are enough");
+        let placed = place(&candidates, count, &mut |_| 0).expect("enough servers exist");
         let of = |location| {
             let is_there = |server: &&Server| candidates[server.0 as usize].location == location;
             placed.iter().filter(is_there).count()

@@ -1,6 +1,6 @@
 //! Fisher's exact test for a 2×2 table (Fisher 1935). The two-sided p-value sums all tables that
 //! are no more likely than the observed one.
-#![expect(clippy::float_arithmetic, reason = "measure: probabilities")]
+#![expect(clippy::float_arithmetic, reason = "computes probabilities")]
 
 use hadr_core::engine::random::floats;
 use statrs::distribution::{Discrete, Hypergeometric};

@@ -10,7 +10,7 @@
 //! is tested as an outcome. With fewer than five runs on either side, agreement is inconclusive.
 //!
 //! See Holm 1979, and Law, Simulation Modeling and Analysis, on validation.
-#![expect(clippy::float_arithmetic, reason = "measure: probabilities")]
+#![expect(clippy::float_arithmetic, reason = "computes probabilities")]
 
 mod fisher;
 mod smirnov;

@@ -6,7 +6,7 @@
 //! simulated runs as the true distribution.
 //!
 //! See Smirnov 1939, Schröer and Trenkler 1995 (ties), and Marsaglia, Tsang and Wang 2003.
-#![expect(clippy::float_arithmetic, reason = "measure: probabilities")]
+#![expect(clippy::float_arithmetic, reason = "computes probabilities")]
 
 /// The test statistic and its p-value.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -35,7 +35,7 @@ pub fn smirnov<T: Ord>(first: &[T], second: &[T]) -> Option<Distance> {
             (Some(a), Some(b)) => a.min(b),
             (Some(a), None) => a,
             (None, Some(b)) => b,
-            (None, None) => unreachable!("one of them has values left"),
+            (None, None) => unreachable!("one sample has values left"),
         };
         i += first[i..].iter().take_while(|value| *value == next).count();
         j += second[j..].iter().take_while(|value| *value == next).count();

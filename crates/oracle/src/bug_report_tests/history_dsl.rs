@@ -25,7 +25,7 @@ pub(super) fn violated(history: &str) -> OrdSet<&'static str> {
     for statement in history.split(';') {
         at = at + SimDuration::from_secs(1);
         let tokens: Vec<&str> = statement.split_whitespace().collect();
-        let [actor, rest @ ..] = &tokens[..] else { panic!("nobody does anything: {history}") };
+        let [actor, rest @ ..] = &tokens[..] else { panic!("empty statement in {history}") };
         let by = actor
             .trim_start_matches(char::is_alphabetic)
             .parse()
@@ -121,16 +121,16 @@ fn parse_events(tokens: &[&str], term: &mut Term) -> Vec<HistoryEvent> {
             let (service, op) = (SERVICE, OpId(content(op).0));
             vec![HistoryEvent::Ended { service, op, outcome: Outcome::Failed }]
         }
-        _ => panic!("what is it to {tokens:?}?"),
+        _ => panic!("unknown action {tokens:?}"),
     }
 }
 
 /// Asserts that each history violates its property, and does not without its last statement.
 pub(super) fn assert_detected(reports: &[(&str, &str, &str)]) {
     for (bug, property, history) in reports {
-        let (before, _last) = history.rsplit_once(';').expect("several sentences");
+        let (before, _last) = history.rsplit_once(';').expect("several statements");
         assert!(!violated(before).contains(property), "{bug}: {property} fires too early");
         let violated = violated(history);
-        assert!(violated.contains(property), "{bug}: {property} is blind; {violated:?}");
+        assert!(violated.contains(property), "{bug}: {property} missed the bug; {violated:?}");
     }
 }

@@ -24,7 +24,7 @@ pub(crate) struct AppliedSurvives {
 }
 
 impl Checker for AppliedSurvives {
-    const HEARS: &[u16] = &[kind::ACKNOWLEDGED, kind::APPLIED];
+    const OBSERVED_KINDS: &[u16] = &[kind::ACKNOWLEDGED, kind::APPLIED];
 
     fn observe(&mut self, entry: &Stamped, decoded: &HistoryEvent, findings: &mut Findings) {
         let (HistoryEvent::Applied { resource, position, content, .. }

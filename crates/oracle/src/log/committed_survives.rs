@@ -45,7 +45,7 @@ pub(crate) struct CommittedSurvives {
 }
 
 impl Checker for CommittedSurvives {
-    const HEARS: &[u16] = &[
+    const OBSERVED_KINDS: &[u16] = &[
         kind::ACKNOWLEDGED,
         kind::DURABLE,
         kind::APPLIED,

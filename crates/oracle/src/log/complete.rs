@@ -59,7 +59,7 @@ pub(crate) struct Complete {
 }
 
 impl Checker for Complete {
-    const HEARS: &[u16] =
+    const OBSERVED_KINDS: &[u16] =
         &[kind::ACKNOWLEDGED, kind::APPLIED, kind::RESTORED, kind::ROLE_CLAIMED, kind::TRUNCATED];
 
     fn observe(&mut self, entry: &Stamped, decoded: &HistoryEvent, findings: &mut Findings) {

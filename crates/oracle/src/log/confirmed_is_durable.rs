@@ -22,7 +22,7 @@ pub(crate) struct ConfirmedIsDurable {
 }
 
 impl Checker for ConfirmedIsDurable {
-    const HEARS: &[u16] = &[kind::DURABLE, kind::CONFIRMED];
+    const OBSERVED_KINDS: &[u16] = &[kind::DURABLE, kind::CONFIRMED];
 
     fn observe(&mut self, entry: &Stamped, decoded: &HistoryEvent, findings: &mut Findings) {
         if let HistoryEvent::Durable { resource, term, position, .. } = *decoded {

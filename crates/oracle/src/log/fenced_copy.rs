@@ -24,7 +24,7 @@ pub(crate) struct FencedCopy {
 }
 
 impl Checker for FencedCopy {
-    const HEARS: &[u16] = &[kind::DURABLE];
+    const OBSERVED_KINDS: &[u16] = &[kind::DURABLE];
 
     fn observe(&mut self, entry: &Stamped, decoded: &HistoryEvent, findings: &mut Findings) {
         let HistoryEvent::Durable { resource, term, position, .. } = *decoded else { return };

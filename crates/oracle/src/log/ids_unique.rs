@@ -29,7 +29,7 @@ pub(crate) struct IdsUnique {
 }
 
 impl Checker for IdsUnique {
-    const HEARS: &[u16] = &[kind::ISSUED];
+    const OBSERVED_KINDS: &[u16] = &[kind::ISSUED];
 
     fn observe(&mut self, entry: &Stamped, decoded: &HistoryEvent, _findings: &mut Findings) {
         let HistoryEvent::Issued { resource, among: scope, number } = *decoded else { return };

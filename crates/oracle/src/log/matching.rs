@@ -31,7 +31,7 @@ pub(crate) struct LogMatching {
 }
 
 impl Checker for LogMatching {
-    const HEARS: &[u16] = &[kind::DURABLE, kind::APPLIED, kind::ACKNOWLEDGED];
+    const OBSERVED_KINDS: &[u16] = &[kind::DURABLE, kind::APPLIED, kind::ACKNOWLEDGED];
 
     fn observe(&mut self, entry: &Stamped, decoded: &HistoryEvent, findings: &mut Findings) {
         let (HistoryEvent::Durable { resource, term, position, content }

@@ -22,7 +22,7 @@ pub(crate) struct MonotoneTerms {
 }
 
 impl Checker for MonotoneTerms {
-    const HEARS: &[u16] = &[kind::TERM_BEGUN, kind::ROLE_CLAIMED];
+    const OBSERVED_KINDS: &[u16] = &[kind::TERM_BEGUN, kind::ROLE_CLAIMED];
 
     fn observe(&mut self, entry: &Stamped, decoded: &HistoryEvent, findings: &mut Findings) {
         let (HistoryEvent::TermBegun { resource, term }

@@ -25,7 +25,7 @@ pub(crate) struct OneWriter {
 }
 
 impl Checker for OneWriter {
-    const HEARS: &[u16] = &[kind::TERM_BEGUN];
+    const OBSERVED_KINDS: &[u16] = &[kind::TERM_BEGUN];
 
     fn observe(&mut self, entry: &Stamped, decoded: &HistoryEvent, findings: &mut Findings) {
         let HistoryEvent::TermBegun { resource, term } = *decoded else { return };

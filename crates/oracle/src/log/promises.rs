@@ -22,7 +22,7 @@ pub(crate) struct Promises {
 }
 
 impl Checker for Promises {
-    const HEARS: &[u16] = &[kind::PROMISED, kind::STARTED];
+    const OBSERVED_KINDS: &[u16] = &[kind::PROMISED, kind::STARTED];
 
     fn observe(&mut self, entry: &Stamped, decoded: &HistoryEvent, findings: &mut Findings) {
         if *decoded == (HistoryEvent::Started { intact: false }) {

@@ -22,7 +22,7 @@ pub const PROPERTY: Property = Property {
 pub(crate) struct FullTimeout(OrdMap<ProcessId, (Monotonic, EventId)>);
 
 impl Checker for FullTimeout {
-    const HEARS: &[u16] = &[kind::LISTENING, kind::GAVE_UP, kind::DIED];
+    const OBSERVED_KINDS: &[u16] = &[kind::LISTENING, kind::GAVE_UP, kind::DIED];
 
     fn observe(&mut self, entry: &Stamped, decoded: &HistoryEvent, findings: &mut Findings) {
         if let HistoryEvent::Listening { clock } = *decoded {

@@ -39,7 +39,7 @@ impl Rejoins {
 }
 
 impl Checker for Rejoins {
-    const HEARS: &[u16] = EVENT_KINDS;
+    const OBSERVED_KINDS: &[u16] = EVENT_KINDS;
 
     fn observe(&mut self, entry: &Stamped, decoded: &HistoryEvent, _findings: &mut Findings) {
         self.0.observe(entry, decoded);
@@ -91,7 +91,11 @@ mod tests {
             let (at, event) = (SimTime::START + GRACE, EventId(1));
             oracle.observe(&Stamped { at, by, event, note: decoded.into() }, &decoded);
         }
-        assert_eq!(oracle.clone().finish(SimTime::START), (vec![], vec![]), "it was in the audit");
+        assert_eq!(
+            oracle.clone().finish(SimTime::START),
+            (vec![], vec![]),
+            "happened during the audit"
+        );
         let (found, gaps) = oracle.finish(SimTime::START + GRACE.scaled(3, 2));
         assert_eq!(found, []);
         assert!(

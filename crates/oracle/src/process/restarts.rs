@@ -53,7 +53,7 @@ impl Restarts {
 }
 
 impl Checker for Restarts {
-    const HEARS: &[u16] = &[kind::STARTED, kind::DIED, kind::HEALED];
+    const OBSERVED_KINDS: &[u16] = &[kind::STARTED, kind::DIED, kind::HEALED];
 
     fn observe(&mut self, entry: &Stamped, decoded: &HistoryEvent, findings: &mut Findings) {
         let process = entry.by;

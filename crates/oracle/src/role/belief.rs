@@ -69,7 +69,7 @@ impl Belief {
 }
 
 impl Checker for Belief {
-    const HEARS: &[u16] =
+    const OBSERVED_KINDS: &[u16] =
         &[kind::ROLE_CLAIMED, kind::ROLE_LOST, kind::BELIEVED, kind::DIED, kind::HEALED];
 
     fn observe(&mut self, entry: &Stamped, decoded: &HistoryEvent, findings: &mut Findings) {

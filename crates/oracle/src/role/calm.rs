@@ -28,7 +28,7 @@ pub(crate) struct NoFlapping {
 }
 
 impl Checker for NoFlapping {
-    const HEARS: &[u16] = &[kind::HEALED, kind::ROLE_CLAIMED];
+    const OBSERVED_KINDS: &[u16] = &[kind::HEALED, kind::ROLE_CLAIMED];
 
     fn observe(&mut self, entry: &Stamped, decoded: &HistoryEvent, findings: &mut Findings) {
         if *decoded == HistoryEvent::Healed {

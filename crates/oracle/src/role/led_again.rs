@@ -36,7 +36,7 @@ impl EventualLeader {
 }
 
 impl Checker for EventualLeader {
-    const HEARS: &[u16] = EVENT_KINDS;
+    const OBSERVED_KINDS: &[u16] = EVENT_KINDS;
 
     fn observe(&mut self, entry: &Stamped, decoded: &HistoryEvent, _findings: &mut Findings) {
         self.members.observe(entry, decoded);

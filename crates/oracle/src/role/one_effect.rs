@@ -23,7 +23,7 @@ pub(crate) struct OneEffect {
 }
 
 impl Checker for OneEffect {
-    const HEARS: &[u16] = &[kind::ACKNOWLEDGED, kind::ROLE_CLAIMED, kind::ROLE_LOST];
+    const OBSERVED_KINDS: &[u16] = &[kind::ACKNOWLEDGED, kind::ROLE_CLAIMED, kind::ROLE_LOST];
 
     fn observe(&mut self, entry: &Stamped, decoded: &HistoryEvent, findings: &mut Findings) {
         if let HistoryEvent::RoleClaimed { resource, role: Role::Active | Role::Leader, .. } =

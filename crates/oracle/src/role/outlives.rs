@@ -23,7 +23,7 @@ pub(crate) struct StandbySurvives {
 }
 
 impl Checker for StandbySurvives {
-    const HEARS: &[u16] = &[kind::ROLE_CLAIMED, kind::ROLE_LOST, kind::DIED];
+    const OBSERVED_KINDS: &[u16] = &[kind::ROLE_CLAIMED, kind::ROLE_LOST, kind::DIED];
 
     fn observe(&mut self, entry: &Stamped, decoded: &HistoryEvent, findings: &mut Findings) {
         if let HistoryEvent::RoleClaimed { role: Role::Standby, .. } = *decoded {

@@ -1,7 +1,7 @@
 //! Checks that the audit finds every acknowledged write, like Jepsen's set checker.
 //!
 //! A later audit that finds the write clears an earlier miss. Writes with an unknown outcome are
-//! ignored. `measure::loss` quantifies the loss.
+//! ignored. `hadr_measure::loss` quantifies the loss.
 
 use hadr_core::collections::OrdMap;
 use hadr_core::engine::encoded_event::Stamped;
@@ -26,7 +26,7 @@ pub(crate) struct AckedWrites {
 }
 
 impl Checker for AckedWrites {
-    const HEARS: &[u16] = &[kind::INVOKED, kind::ENDED, kind::AUDITED];
+    const OBSERVED_KINDS: &[u16] = &[kind::INVOKED, kind::ENDED, kind::AUDITED];
 
     fn observe(&mut self, entry: &Stamped, decoded: &HistoryEvent, _findings: &mut Findings) {
         if let HistoryEvent::Invoked { service, op, write: true, .. } = *decoded {

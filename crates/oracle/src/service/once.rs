@@ -32,7 +32,7 @@ pub(crate) struct AtMostOnce {
 }
 
 impl Checker for AtMostOnce {
-    const HEARS: &[u16] = &[kind::EXECUTED];
+    const OBSERVED_KINDS: &[u16] = &[kind::EXECUTED];
 
     fn observe(&mut self, entry: &Stamped, decoded: &HistoryEvent, _findings: &mut Findings) {
         let HistoryEvent::Executed { resource, position, client, request } = *decoded else {

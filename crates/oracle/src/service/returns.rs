@@ -54,7 +54,8 @@ pub(crate) struct Recovers {
 }
 
 impl Checker for Recovers {
-    const HEARS: &[u16] = &[kind::INVOKED, kind::TOUCHED, kind::ENDED, kind::HEALED, kind::DIED];
+    const OBSERVED_KINDS: &[u16] =
+        &[kind::INVOKED, kind::TOUCHED, kind::ENDED, kind::HEALED, kind::DIED];
 
     fn observe(&mut self, entry: &Stamped, decoded: &HistoryEvent, findings: &mut Findings) {
         let group = findings.names.groups.get(entry.by.index()).copied().unwrap_or_default();
@@ -138,8 +139,8 @@ impl Checker for Recovers {
                 continue;
             }
             let claim = format!(
-                "{name} served {unserved} between {healed} s, when all faults had healed, and \
-                 {deadline} s"
+                "{name} served {unserved} between {healed} s, when all temporary faults had \
+                 ended, and {deadline} s"
             );
             findings.report(deadline, PROPERTY.name, Evidence { claim, events: vec![] });
         }

@@ -16,7 +16,7 @@ pub const PROPERTY: Property = Property {
 pub(crate) struct Atomicity;
 
 impl Checker for Atomicity {
-    const HEARS: &[u16] = &[kind::FOUND];
+    const OBSERVED_KINDS: &[u16] = &[kind::FOUND];
 
     fn observe(&mut self, entry: &Stamped, decoded: &HistoryEvent, findings: &mut Findings) {
         let HistoryEvent::Found { service, op, parts, of } = *decoded else { return };

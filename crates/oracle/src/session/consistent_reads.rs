@@ -48,7 +48,7 @@ fn describe(content: ContentHash) -> String {
 }
 
 impl Checker for ConsistentReads {
-    const HEARS: &[u16] = &[kind::TOUCHED, kind::ANSWERED, kind::ENDED];
+    const OBSERVED_KINDS: &[u16] = &[kind::TOUCHED, kind::ANSWERED, kind::ENDED];
 
     fn observe(&mut self, entry: &Stamped, decoded: &HistoryEvent, _findings: &mut Findings) {
         if let HistoryEvent::Touched { op, object, action, content } = *decoded {

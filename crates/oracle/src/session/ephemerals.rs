@@ -16,7 +16,7 @@ pub const PROPERTY: Property = Property {
 pub(crate) struct Ephemerals;
 
 impl Checker for Ephemerals {
-    const HEARS: &[u16] = &[kind::OWNED];
+    const OBSERVED_KINDS: &[u16] = &[kind::OWNED];
 
     fn observe(&mut self, entry: &Stamped, decoded: &HistoryEvent, findings: &mut Findings) {
         if let HistoryEvent::Owned { object, session, known: false, .. } = *decoded {

@@ -24,7 +24,7 @@ pub(crate) struct Monotone {
 }
 
 impl Checker for Monotone {
-    const HEARS: &[u16] = &[kind::ANSWERED];
+    const OBSERVED_KINDS: &[u16] = &[kind::ANSWERED];
 
     fn observe(&mut self, entry: &Stamped, decoded: &HistoryEvent, findings: &mut Findings) {
         let HistoryEvent::Answered { session, position, .. } = *decoded else { return };

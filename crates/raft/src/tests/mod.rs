@@ -62,7 +62,7 @@ fn search(servers: usize, settings: Settings, budget: Budget) -> Option<&'static
 }
 
 #[test]
-#[ignore = "long: `.ci/long` runs it"]
+#[ignore = "slow; run by `.ci/long`"]
 fn three_replicas_are_safe_under_reordering_and_crashes() {
     for budget in [FOUR_LEADERS, CRASH, CRASH_AND_DELAY, WRITE_AND_DELAY] {
         assert_eq!(search(3, SETTINGS, budget), None);
@@ -72,7 +72,7 @@ fn three_replicas_are_safe_under_reordering_and_crashes() {
 }
 
 #[test]
-#[ignore = "long: `.ci/long` runs it"]
+#[ignore = "slow; run by `.ci/long`"]
 fn membership_changes_preserve_safety() {
     let late = Budget { elections: 1, delays: 1, ..TWO_CHANGES };
     for budget in [TWO_CHANGES, late, Budget { elections: 3, changes: 1, ..EMPTY_BUDGET }] {
@@ -81,15 +81,15 @@ fn membership_changes_preserve_safety() {
 }
 
 #[test]
-#[ignore = "long: `.ci/long` runs it"]
+#[ignore = "slow; run by `.ci/long`"]
 fn search_finds_each_injected_raft_bug() {
     let with = |servers, rules, budget| search(servers, Settings { rules, ..SETTINGS }, budget);
     let rules = Rules { commits_own_term_alone: false, ..Rules::CORRECT };
     assert!(with(3, rules, FOUR_LEADERS).is_some());
     let rules = Rules { remembers_votes: false, ..Rules::CORRECT };
-    assert_eq!(with(3, rules, CRASH_AND_DELAY), Some("two lead one term"));
+    assert_eq!(with(3, rules, CRASH_AND_DELAY), Some("two leaders in one term"));
     let rules = Rules { compares_logs: false, ..Rules::CORRECT };
-    assert_eq!(with(3, rules, WRITE_AND_DELAY), Some("a leader lacks what was safe"));
+    assert_eq!(with(3, rules, WRITE_AND_DELAY), Some("a leader lacks a committed entry"));
     let rules = Rules { changes_one_by_one: false, ..Rules::CORRECT };
     assert!(with(4, rules, Budget { delays: 1, ..TWO_CHANGES }).is_some());
 }

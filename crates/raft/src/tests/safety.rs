@@ -25,14 +25,14 @@ impl Safety {
     pub(super) fn on_elected(&mut self, leader: Server, replica: &Replica<u8>) {
         let term = replica.term();
         if self.leaders.iter().any(|(led, by)| *led == term && *by != leader) {
-            self.fail("two lead one term");
+            self.fail("two leaders in one term");
         }
         self.leaders.push((term, leader));
         self.leaders.sort_unstable();
         let mut log = replica.log().iter();
         let mut before = self.committed.iter().filter(|(_, since)| *since < term);
         if !before.all(|(entry, _)| log.next() == Some(entry)) {
-            self.fail("a leader lacks what was safe");
+            self.fail("a leader lacks a committed entry");
         }
     }
 
@@ -40,7 +40,7 @@ impl Safety {
         let index = usize::try_from(entry.id.index - 1).expect("few");
         match self.committed.get(index) {
             Some((existing, _)) if *existing != entry => {
-                self.fail("two carry out different things")
+                self.fail("replicas apply different entries")
             }
             Some(_) => {}
             None => self.committed.push((entry, term)),

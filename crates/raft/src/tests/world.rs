@@ -220,7 +220,7 @@ impl World {
                 return 0;
             }
             Step::Deliver => {
-                let call = self.in_flight.pop_front().expect("one travels");
+                let call = self.in_flight.pop_front().expect("a message is in flight");
                 self.deliver(Arc::unwrap_or_clone(call), &mut current_call, &mut out)
             }
             Step::DeliverDelayed(call) => {

@@ -103,7 +103,7 @@ mod tests {
 
     /// The connect, greeting and read timeouts in seconds, or `None` if unlimited.
     fn timeouts_s(url: &str) -> [Option<u64>; 3] {
-        let driver = Driver::read(url, SimDuration::from_secs(30)).expect("it can be read");
+        let driver = Driver::read(url, SimDuration::from_secs(30)).expect("the URL is valid");
         [driver.connect_max, driver.greet_max, driver.read_max]
             .map(|timeout| (timeout != SimDuration::MAX).then(|| timeout.as_millis() / 1_000))
     }

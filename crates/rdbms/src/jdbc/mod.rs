@@ -261,7 +261,7 @@ impl Pool {
                     ctx.arm(VALIDATION, self.tag(VALIDATION_TIMER, self.waiting[next].ticket.0));
                 self.waiting[next].validation = Some((entry, timeout));
             } else {
-                let waiting = self.waiting.remove(next).expect("it was just there");
+                let waiting = self.waiting.remove(next).expect("the call is pending");
                 if is_broken {
                     ctx.cancel(waiting.timeout);
                     self.events.push_back(PoolEvent::Broken(waiting.ticket));
@@ -385,7 +385,7 @@ impl Pool {
             match event {
                 ConnEvent::Message(slot) => {
                     ctx.discard(slot);
-                    let waiting = self.waiting.remove(at).expect("it was just there");
+                    let waiting = self.waiting.remove(at).expect("the call is pending");
                     if let Some((entry, timeout)) = waiting.validation {
                         ctx.cancel(timeout);
                         self.lend(waiting, entry, ctx);
@@ -478,7 +478,7 @@ impl Pool {
             }
             BORROW_TIMER => {
                 if let Some(at) = self.waiting.iter().position(of_ticket) {
-                    let waiting = self.waiting.remove(at).expect("it was just there");
+                    let waiting = self.waiting.remove(at).expect("the call is pending");
                     if let Some((entry, timeout)) = waiting.validation {
                         ctx.cancel(timeout);
                         ctx.abort(entry.conn);

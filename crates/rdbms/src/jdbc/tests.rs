@@ -1,7 +1,7 @@
 //! Tests of how quickly a pool notices a database's failure and recovery. Based on the Metastore
 //! calibration, with outages of 10 and 45 s.
 
-#![expect(clippy::wildcard_enum_match_arm, reason = "a test names what it is about")]
+#![expect(clippy::wildcard_enum_match_arm, reason = "tests match only relevant variants")]
 
 use hadr_core::engine::encoded_event::EncodedEvent;
 use hadr_core::engine::network::net::LinkClasses;
@@ -108,7 +108,7 @@ fn served(database_back_s: u64) -> (bool, u64) {
     let began = world.now();
     world.advance(began + SimDuration::from_secs(60));
     let mut entries = world.drain_history();
-    let entry = entries.find(|entry| entry.note.kind == LENT).expect("it ends");
+    let entry = entries.find(|entry| entry.note.kind == LENT).expect("the borrow completes");
     (entry.note.fields[0] == 1, entry.at.since(began).as_millis() / 100)
 }
 
@@ -174,7 +174,7 @@ fn recently_used_connection_skips_validation() {
         world.kill(database);
         world.advance(began + SimDuration::from_secs(60));
         let mut entries = world.drain_history();
-        let entry = entries.find(|entry| entry.note.kind == LENT).expect("it ends");
+        let entry = entries.find(|entry| entry.note.kind == LENT).expect("the borrow completes");
         assert_eq!(entry.note.fields[0], is_broken);
     }
 }
@@ -201,7 +201,7 @@ impl Threads {
     fn get(&mut self, last: Option<Conn>, ctx: &mut Ctx<'_>) -> Conn {
         self.0.borrow(Ticket(1), last, ctx);
         let Some(PoolEvent::Connection(_, conn)) = self.0.next_event() else {
-            panic!("one is idle")
+            panic!("a connection is idle")
         };
         conn
     }

@@ -373,7 +373,7 @@ impl Process for Masterha {
             Input::Timer(Tag { kind, arg }) => match kind {
                 PING => self.ping(ctx),
                 QUERY_TIMEOUT => {
-                    let index = usize::try_from(arg).expect("a server");
+                    let index = usize::try_from(arg).expect("the tag holds a server index");
                     let result = self.instances.on_timeout(index, ctx);
                     result.into_iter().for_each(|result| self.on_reply(result, ctx));
                 }

@@ -204,7 +204,7 @@ mod tests {
 
     fn standby_names(text: &str) -> StandbyNames {
         let find = |name: &str| name.strip_prefix("db")?.parse().ok();
-        StandbyNames::read(text, find).expect("it can be read")
+        StandbyNames::read(text, find).expect("the names are valid")
     }
 
     /// Uses two standbys, with write, flush and apply positions 9, 8, 7 and 6, 5, 4.

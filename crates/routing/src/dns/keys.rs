@@ -17,7 +17,7 @@ key_table! {
     TTL: SimDuration {
         name: "TTL",
         unit: Secs,
-        stock: &[(ROUTE_53, s(60))],
+        default: &[(ROUTE_53, s(60))],
         sweep: (s(0), s(300)),
         mechanism: "dns/record",
     }
@@ -26,7 +26,7 @@ key_table! {
         name: "RequestInterval",
         unit: Secs,
         zero: Refused,
-        stock: &[(ROUTE_53, s(30))],
+        default: &[(ROUTE_53, s(30))],
         sweep: (s(10), s(30)),
         mechanism: "dns/checks",
     }
@@ -34,7 +34,7 @@ key_table! {
     FAILURE_THRESHOLD: u64 {
         name: "FailureThreshold",
         unit: Plain,
-        stock: &[(ROUTE_53, 3)],
+        default: &[(ROUTE_53, 3)],
         sweep: (1, 10),
         mechanism: "dns/checks",
     }

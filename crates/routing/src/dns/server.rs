@@ -1,4 +1,4 @@
-//! A name server with health checks, and the intermediate resolver's cache. `clients::resolver`
+//! A name server with health checks, and the intermediate resolver's cache. `rpc::resolver`
 //! models the JVM's cache.
 //!
 //! Follows Route 53 failover routing: a TCP check must connect within 10 s, and the first server is
@@ -132,7 +132,7 @@ impl<I: Interface + Clone + Send> Process for NameServer<I> {
             }
             Input::Connection(conn, event) => self.on_connection(conn, event, ctx),
             Input::Timer(Tag { kind, arg }) => {
-                let index = usize::try_from(arg).expect("a server");
+                let index = usize::try_from(arg).expect("the tag holds a server index");
                 if kind != CHECK {
                     return self.on_check_result(index, false, ctx);
                 }

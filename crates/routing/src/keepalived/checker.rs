@@ -98,7 +98,7 @@ mod tests {
         assert_eq!(
             (checker.on_result(false), checker.is_up()),
             (s(60), false),
-            "nobody hurries now"
+            "the normal interval applies again"
         );
         assert_eq!((checker.on_result(true), checker.is_up()), (s(60), true));
     }

@@ -160,7 +160,7 @@ impl<I: Interface + Clone + Send> Process for Director<I> {
         match input {
             Input::Started => self.start(ctx),
             Input::Timer(Tag { kind, arg }) if [CHECK, CHECK_TIMEOUT].contains(&kind) => {
-                let server = usize::try_from(arg).expect("a server");
+                let server = usize::try_from(arg).expect("the tag holds a server index");
                 return match kind {
                     CHECK => self.check(server, ctx),
                     _ => self.on_check_result(server, false, ctx),

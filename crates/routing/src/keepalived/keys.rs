@@ -20,7 +20,7 @@ key_table! {
         name: "advert_int",
         unit: Secs,
         zero: Refused,
-        stock: &[(KEEPALIVED_2_3, s(1))],
+        default: &[(KEEPALIVED_2_3, s(1))],
         sweep: (s(1), s(20)),
         mechanism: "keepalived/vrrp",
     }
@@ -29,7 +29,7 @@ key_table! {
     PRIORITY: u64 {
         name: "priority",
         unit: Plain,
-        stock: &[(KEEPALIVED_2_3, 100)],
+        default: &[(KEEPALIVED_2_3, 100)],
         sweep: (1, 254),
         mechanism: "keepalived/vrrp",
     }
@@ -37,7 +37,7 @@ key_table! {
     NOPREEMPT: bool {
         name: "nopreempt",
         unit: Plain,
-        stock: &[(KEEPALIVED_2_3, false)],
+        default: &[(KEEPALIVED_2_3, false)],
         sweep: (false, true),
         mechanism: "keepalived/vrrp",
     }
@@ -45,7 +45,7 @@ key_table! {
     PREEMPT_DELAY: SimDuration {
         name: "preempt_delay",
         unit: Secs,
-        stock: &[(KEEPALIVED_2_3, SimDuration::ZERO)],
+        default: &[(KEEPALIVED_2_3, SimDuration::ZERO)],
         sweep: (s(0), s(60)),
         mechanism: "keepalived/vrrp",
     }
@@ -54,7 +54,7 @@ key_table! {
         name: "vrrp_script interval",
         unit: Secs,
         zero: Refused,
-        stock: &[(KEEPALIVED_2_3, s(1))],
+        default: &[(KEEPALIVED_2_3, s(1))],
         sweep: (s(1), s(30)),
         mechanism: "keepalived/checks",
     }
@@ -62,7 +62,7 @@ key_table! {
     SCRIPT_FALL: u64 {
         name: "vrrp_script fall",
         unit: Plain,
-        stock: &[(KEEPALIVED_2_3, 1)],
+        default: &[(KEEPALIVED_2_3, 1)],
         sweep: (1, 10),
         mechanism: "keepalived/checks",
     }
@@ -71,7 +71,7 @@ key_table! {
     TRACK_SCRIPT: bool {
         name: "track_script",
         unit: Plain,
-        stock: &[(KEEPALIVED_2_3, true)],
+        default: &[(KEEPALIVED_2_3, true)],
         sweep: (false, true),
         mechanism: "keepalived/checks",
     }
@@ -79,7 +79,7 @@ key_table! {
     SCRIPT_RISE: u64 {
         name: "vrrp_script rise",
         unit: Plain,
-        stock: &[(KEEPALIVED_2_3, 1)],
+        default: &[(KEEPALIVED_2_3, 1)],
         sweep: (1, 10),
         mechanism: "keepalived/checks",
     }
@@ -87,7 +87,7 @@ key_table! {
     LB_ALGO: &'static str {
         name: "lb_algo",
         unit: Plain,
-        stock: &[(KEEPALIVED_2_3, "wlc")],
+        default: &[(KEEPALIVED_2_3, "wlc")],
         sweep: ("rr", "lc"),
         mechanism: "keepalived/lvs",
     }
@@ -97,7 +97,7 @@ key_table! {
         name: "delay_loop",
         unit: Secs,
         zero: Refused,
-        stock: &[(KEEPALIVED_2_3, s(60))],
+        default: &[(KEEPALIVED_2_3, s(60))],
         sweep: (s(1), s(60)),
         mechanism: "keepalived/lvs",
     }
@@ -106,7 +106,7 @@ key_table! {
         name: "connect_timeout",
         unit: Secs,
         zero: Refused,
-        stock: &[(KEEPALIVED_2_3, s(5))],
+        default: &[(KEEPALIVED_2_3, s(5))],
         sweep: (s(1), s(30)),
         mechanism: "keepalived/lvs",
     }
@@ -114,7 +114,7 @@ key_table! {
     RETRY: u64 {
         name: "retry",
         unit: Plain,
-        stock: &[(KEEPALIVED_2_3, 1)],
+        default: &[(KEEPALIVED_2_3, 1)],
         sweep: (0, 10),
         mechanism: "keepalived/lvs",
     }
@@ -122,7 +122,7 @@ key_table! {
     DELAY_BEFORE_RETRY: SimDuration {
         name: "delay_before_retry",
         unit: Secs,
-        stock: &[(KEEPALIVED_2_3, s(1))],
+        default: &[(KEEPALIVED_2_3, s(1))],
         sweep: (s(1), s(30)),
         mechanism: "keepalived/lvs",
     }
@@ -130,7 +130,7 @@ key_table! {
     ALPHA: bool {
         name: "alpha",
         unit: Plain,
-        stock: &[(KEEPALIVED_2_3, false)],
+        default: &[(KEEPALIVED_2_3, false)],
         sweep: (false, true),
         mechanism: "keepalived/lvs",
     }
@@ -139,7 +139,7 @@ key_table! {
     INHIBIT_ON_FAILURE: bool {
         name: "inhibit_on_failure",
         unit: Plain,
-        stock: &[(KEEPALIVED_2_3, false)],
+        default: &[(KEEPALIVED_2_3, false)],
         sweep: (false, true),
         mechanism: "keepalived/lvs",
     }
@@ -148,7 +148,7 @@ key_table! {
     SORRY_SERVER: &'static str {
         name: "sorry_server",
         unit: Plain,
-        stock: &[(KEEPALIVED_2_3, "none")],
+        default: &[(KEEPALIVED_2_3, "none")],
         sweep: ("none", "hms2"),
         mechanism: "keepalived/lvs",
     }
@@ -156,7 +156,7 @@ key_table! {
     QUORUM: u64 {
         name: "quorum",
         unit: Plain,
-        stock: &[(KEEPALIVED_2_3, 1)],
+        default: &[(KEEPALIVED_2_3, 1)],
         sweep: (1, 3),
         mechanism: "keepalived/lvs",
     }
@@ -165,7 +165,7 @@ key_table! {
     LVS_SYNC_DAEMON: bool {
         name: "lvs_sync_daemon",
         unit: Plain,
-        stock: &[(KEEPALIVED_2_3, false)],
+        default: &[(KEEPALIVED_2_3, false)],
         sweep: (false, true),
         mechanism: "keepalived/lvs",
     }
@@ -174,7 +174,7 @@ key_table! {
     EXPIRE_NODEST_CONN: u64 {
         name: "net.ipv4.vs.expire_nodest_conn",
         unit: Plain,
-        stock: &[(KEEPALIVED_2_3, 0)],
+        default: &[(KEEPALIVED_2_3, 0)],
         sweep: (0, 1),
         mechanism: "keepalived/lvs",
     }

@@ -202,7 +202,7 @@ mod tests {
     fn backup_takes_over_then_yields_to_higher_priority() {
         let (mut high, mut low) = (instance(200), instance(100));
         assert_eq!(low.step(Input::MasterDown), [Effect::Advertise(100), Effect::TakeAddress]);
-        assert_eq!(high.step(Input::Advert(100, false)), [], "it waits for its own timer");
+        assert_eq!(high.step(Input::Advert(100, false)), [], "waits for its own timer");
         assert_eq!(high.step(Input::MasterDown)[0], Effect::Advertise(200));
         assert_eq!(low.step(Input::Advert(200, true))[0], Effect::LeaveAddress);
         assert_eq!((high.state(), low.state()), (State::Master, State::Backup));
@@ -214,9 +214,9 @@ mod tests {
         let mut high = delayed(200, delay);
         let first = high.step(Input::Advert(100, false));
         assert_eq!(first[1..], [Effect::DelayPreemption(delay)]);
-        assert_eq!(high.step(Input::Advert(100, false)), first[..1], "it waits on");
+        assert_eq!(high.step(Input::Advert(100, false)), first[..1], "keeps waiting");
         assert_eq!(high.step(Input::PreemptionDue), []);
-        assert_eq!(high.step(Input::Advert(100, false)), [], "nothing puts its timer off now");
+        assert_eq!(high.step(Input::Advert(100, false)), [], "the timer is no longer reset");
     }
 
     #[test]
@@ -241,6 +241,6 @@ mod tests {
         );
         let skew = SimDuration::from_nanos(156 * 3_906_250);
         assert_eq!(two.step(Input::Advert(STOP, false)), [Effect::WaitForMaster(skew)]);
-        assert_eq!(one.step(Input::Advert(100, false)), [], "it takes no part");
+        assert_eq!(one.step(Input::Advert(100, false)), [], "does not participate");
     }
 }

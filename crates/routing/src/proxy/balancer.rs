@@ -315,7 +315,7 @@ impl<I: Interface> Balancer<I> {
             }
             return;
         };
-        let entry = self.sessions.get_mut(&session).expect("its connections end with it");
+        let entry = self.sessions.get_mut(&session).expect("a session outlives its connections");
         let is_client = entry.client == conn;
         match event {
             ConnEvent::Message(slot) => {
@@ -363,7 +363,7 @@ impl<I: Interface + Clone + Send> Process for Balancer<I> {
             }
             Input::Connection(conn, event) => self.on_connection(conn, event, ctx),
             Input::Timer(Tag { kind, arg }) => {
-                let server = usize::try_from(arg).expect("a server");
+                let server = usize::try_from(arg).expect("the tag holds a server index");
                 match kind {
                     CHECK => self.check(server, ctx),
                     CHECK_TIMEOUT => self.on_check_result(server, false, ctx),

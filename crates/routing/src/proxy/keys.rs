@@ -17,7 +17,7 @@ key_table! {
     CHECK: &'static str {
         name: "check",
         unit: Plain,
-        stock: &[(HAPROXY_2_6, "yes")],
+        default: &[(HAPROXY_2_6, "yes")],
         sweep: ("no", "yes"),
         mechanism: "proxy/checks",
     }
@@ -26,7 +26,7 @@ key_table! {
     HTTPCHK: &'static str {
         name: "httpchk",
         unit: Plain,
-        stock: &[(HAPROXY_2_6, "no")],
+        default: &[(HAPROXY_2_6, "no")],
         sweep: ("no", "yes"),
         mechanism: "proxy/checks",
     }
@@ -35,7 +35,7 @@ key_table! {
         name: "inter",
         unit: Millis,
         zero: Refused,
-        stock: &[(HAPROXY_2_6, s(2))],
+        default: &[(HAPROXY_2_6, s(2))],
         sweep: (SimDuration::from_millis(100), s(60)),
         mechanism: "proxy/checks",
     }
@@ -43,7 +43,7 @@ key_table! {
     FALL: u64 {
         name: "fall",
         unit: Plain,
-        stock: &[(HAPROXY_2_6, 3)],
+        default: &[(HAPROXY_2_6, 3)],
         sweep: (1, 20),
         mechanism: "proxy/checks",
     }
@@ -51,7 +51,7 @@ key_table! {
     RISE: u64 {
         name: "rise",
         unit: Plain,
-        stock: &[(HAPROXY_2_6, 2)],
+        default: &[(HAPROXY_2_6, 2)],
         sweep: (1, 20),
         mechanism: "proxy/checks",
     }
@@ -59,7 +59,7 @@ key_table! {
     RETRIES: u64 {
         name: "retries",
         unit: Plain,
-        stock: &[(HAPROXY_2_6, 3)],
+        default: &[(HAPROXY_2_6, 3)],
         sweep: (0, 20),
         mechanism: "proxy/sessions",
     }
@@ -68,7 +68,7 @@ key_table! {
         name: "timeout connect",
         unit: Millis,
         zero: Unlimited,
-        stock: &[(HAPROXY_2_6, s(5))],
+        default: &[(HAPROXY_2_6, s(5))],
         sweep: (SimDuration::from_millis(100), s(60)),
         mechanism: "proxy/sessions",
     }
@@ -76,7 +76,7 @@ key_table! {
     TIMEOUT_CLIENT: SimDuration {
         name: "timeout client",
         unit: Millis,
-        stock: &[(HAPROXY_2_6, SimDuration::ZERO)],
+        default: &[(HAPROXY_2_6, SimDuration::ZERO)],
         sweep: (s(10), s(3_600)),
         mechanism: "proxy/sessions",
     }
@@ -84,7 +84,7 @@ key_table! {
     TIMEOUT_SERVER: SimDuration {
         name: "timeout server",
         unit: Millis,
-        stock: &[(HAPROXY_2_6, SimDuration::ZERO)],
+        default: &[(HAPROXY_2_6, SimDuration::ZERO)],
         sweep: (s(10), s(3_600)),
         mechanism: "proxy/sessions",
     }
@@ -92,7 +92,7 @@ key_table! {
     REDISPATCH: &'static str {
         name: "redispatch",
         unit: Plain,
-        stock: &[(HAPROXY_2_6, "no")],
+        default: &[(HAPROXY_2_6, "no")],
         sweep: ("no", "yes"),
         mechanism: "proxy/sessions",
     }
@@ -101,7 +101,7 @@ key_table! {
     BACKUP: &'static str {
         name: "backup",
         unit: Plain,
-        stock: &[(HAPROXY_2_6, "")],
+        default: &[(HAPROXY_2_6, "")],
         sweep: ("", ""),
         mechanism: "proxy/sessions",
     }
@@ -109,7 +109,7 @@ key_table! {
     ON_MARKED_DOWN: &'static str {
         name: "on-marked-down",
         unit: Plain,
-        stock: &[(HAPROXY_2_6, "none")],
+        default: &[(HAPROXY_2_6, "none")],
         sweep: ("none", "shutdown-sessions"),
         mechanism: "proxy/sessions",
     }

@@ -172,7 +172,7 @@ impl FaultInjector {
             let by_the_clock = zero + self.trigger_delay(&fault.when) + self.start_offset;
             // At equal times, plan entries run first and in plan order, regardless of when they
             // were added.
-            let nth = 2 * u32::try_from(index).expect("plans are short");
+            let nth = 2 * u32::try_from(index).expect("the index fits in u32");
             if let Kind::Restore(Backup::Taken(at)) = fault.kind {
                 // A snapshot that is due at the same time as its restore is taken first.
                 self.schedule
@@ -461,7 +461,7 @@ impl FaultInjector {
         self.revert(index, &freed, world);
         if let Kind::Typo { .. } = self.states[index].fault.kind {
             let restored = self.restart_with(None, &victims.processes, (world, targets));
-            restored.expect("only a new line can be without effect");
+            restored.expect("restoring the original configuration succeeds");
         }
         let kind = &self.states[index].fault.kind;
         report.healed.push(now + actions::lingering_effect(kind));

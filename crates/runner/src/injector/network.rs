@@ -238,7 +238,7 @@ mod tests {
         }
         assert!(
             reachable(Shape::Ring, 3).iter().all(|reachable| reachable.len() == 3),
-            "three cannot"
+            "impossible with three hosts"
         );
     }
 }

@@ -113,7 +113,7 @@ impl Session {
         if watch.trace {
             world.trace();
         }
-        let count = |names: &[String]| u32::try_from(names.len()).expect("names are few");
+        let count = |names: &[String]| u32::try_from(names.len()).expect("the index fits in u32");
         let zero = SimTime::START + scenario.run.warm_up;
         let setup = Setup {
             stability: scenario.run.stability,

@@ -22,7 +22,7 @@ impl HostProvider {
         assert!(!servers.is_empty(), "a client knows at least one server");
         for index in (1..servers.len()).rev() {
             let other = below(word(index as u64), index as u64 + 1);
-            servers.swap(index, usize::try_from(other).expect("a place of the list"));
+            servers.swap(index, usize::try_from(other).expect("the index fits in usize"));
         }
         HostProvider { servers, current: None, last: None }
     }

@@ -284,7 +284,7 @@ impl ZkClientLib {
             | ConnEvent::Reset
             | ConnEvent::Closed => self.clean_up(ctx),
             ConnEvent::Drained => {}
-            ConnEvent::Accepted { .. } => unreachable!("a client listens nowhere"),
+            ConnEvent::Accepted { .. } => unreachable!("a client does not listen"),
         }
         true
     }

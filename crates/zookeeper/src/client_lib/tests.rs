@@ -71,7 +71,7 @@ impl Stub {
                 let result = if exists { Err(ZkError::NoNode) } else { Ok(ZkAnswer::Done) };
                 ZkMessage::Reply { xid, zxid: self.zxid, result }
             }
-            (_, other) => panic!("a client does not say {other:?}"),
+            (_, other) => panic!("unexpected client message {other:?}"),
         };
         ctx.send::<ZkClient>(conn, reply);
     }

@@ -566,7 +566,7 @@ impl Process for ZkWorkloadClient {
                 self.sessions.iter_mut().any(|session| session.zk.on_connection(conn, event, ctx));
             }
             Input::Timer(Tag { kind: NEXT, arg }) => {
-                self.on_next(usize::try_from(arg).expect("a session's number"), ctx);
+                self.on_next(usize::try_from(arg).expect("the tag holds a session index"), ctx);
             }
             Input::Timer(Tag { kind: JVM_UP, .. }) => self.on_jvm_up(ctx),
             Input::Timer(tag) => {
@@ -577,7 +577,7 @@ impl Process for ZkWorkloadClient {
                 self.on_command(command, ctx);
             }
             Input::Disk(..) | Input::Granted(_) | Input::Flow(..) => {
-                unreachable!("a client asks for none of these: {input:?}")
+                unreachable!("unexpected input: {input:?}")
             }
         }
         self.drain(ctx);

@@ -185,7 +185,7 @@ impl ZooKeeperServer {
 
     /// `cnxTimeout`.
     pub(super) fn on_dial_timeout(&mut self, to: u64, ctx: &mut Ctx<'_>) {
-        let to = Sid(u32::try_from(to).expect("a sid was put in"));
+        let to = Sid(u32::try_from(to).expect("the tag holds a server id"));
         if let Some((conn, _)) = self.election.dials.get(&to).copied() {
             self.election.forget(conn);
             ctx.abort(conn);

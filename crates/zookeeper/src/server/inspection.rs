@@ -89,7 +89,7 @@ impl ZooKeeperServer {
         match packet {
             ToLeader::AckEpoch { current_epoch: Some(_), .. } => {
                 // The learner itself may have ended in the same step.
-                let (accepted, _) = self.peer.as_ref().expect("it speaks for one").epochs();
+                let (accepted, _) = self.peer.as_ref().expect("the peer is running").epochs();
                 self.record_promise(accepted, ctx);
             }
             // Without `forceSync`, an ACK does not claim durability.

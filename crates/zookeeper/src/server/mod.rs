@@ -301,7 +301,7 @@ impl Process for ZooKeeperServer {
                         ELECTION_PORT => self.election.accepted(conn),
                         QUORUM_PORT => self.on_learner_accepted(conn, ctx),
                         CLIENT_PORT => self.on_client_accepted(conn, from, ctx),
-                        other => unreachable!("nobody listens on {other:?}"),
+                        other => unreachable!("no listener on {other:?}"),
                     }
                 } else if self.election.owns(conn) {
                     self.on_election_event(conn, event, ctx);

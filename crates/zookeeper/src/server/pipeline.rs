@@ -328,7 +328,7 @@ impl ZooKeeperServer {
                 self.reply(PendingRequest::Request(conn, xid, request), Err(code), ctx);
             }
             PendingRequest::CreateSession(_) | PendingRequest::Remote => {
-                unreachable!("it is a transaction")
+                unreachable!("the request is a transaction")
             }
         }
     }

@@ -55,7 +55,7 @@ impl ZooKeeperServer {
 
     pub(super) fn connect_to_leader(&mut self, to: u64, ctx: &mut Ctx<'_>) {
         self.quorum.dialled = true;
-        let to = Sid(u32::try_from(to).expect("a sid was put in"));
+        let to = Sid(u32::try_from(to).expect("the tag holds a server id"));
         let process = self.options.process(to).expect("a voter has a process");
         let conn = ctx.connect::<QuorumPort>(process, QUORUM_PORT);
         self.quorum.upstream = Some((conn, false));

@@ -77,7 +77,7 @@ impl Harness {
         let until = self.world.now() + duration;
         self.world.advance(until);
         for stamped in self.world.drain_history() {
-            let event = HistoryEvent::read(&stamped.note).expect("systems write facts");
+            let event = HistoryEvent::read(&stamped.note).expect("the event decodes");
             self.history.push((stamped, event));
         }
         let broken: Vec<_> = self.world.take_violations();
@@ -185,7 +185,7 @@ impl MovingClient {
     }
 
     fn send(&self, request: ZkRequest, ctx: &mut Ctx<'_>) {
-        let conn = self.conn.expect("it connected first");
+        let conn = self.conn.expect("the client connected first");
         ctx.send::<ZkClient>(conn, ZkMessage::Request { xid: 1, request });
     }
 
@@ -214,7 +214,7 @@ impl Process for MovingClient {
                 self.send(ZkRequest::Delete { path: "/none".into(), version: None }, ctx);
             }
             Input::Timer(MOVES) => {
-                ctx.close(self.conn.expect("it connected first"));
+                ctx.close(self.conn.expect("the client connected first"));
                 self.connect(1, ctx);
             }
             Input::Connection(conn, ConnEvent::Connected) => {
@@ -260,7 +260,7 @@ fn moved_session_waits_for_in_flight_write() {
 
 /// Measured: 0.27-0.9 s from killing the leader to the next BROADCAST.
 #[test]
-#[ignore = "long: `.ci/long` runs it"]
+#[ignore = "slow; run by `.ci/long`"]
 fn killed_leader_is_replaced_within_a_second() {
     let mut took = Vec::new();
     for seed in 0..30 {
@@ -313,7 +313,7 @@ fn a_leader_without_followers_steps_down_within_a_tick() {
     let lost = |_: &Stamped, event: &HistoryEvent| {
         matches!(event, HistoryEvent::RoleLost { role: Role::Leader, .. })
     };
-    let took = harness.first(fault_at, lost).expect("it steps down").since(fault_at);
+    let took = harness.first(fault_at, lost).expect("the leader steps down").since(fault_at);
     assert!(took <= ms(2_010), "{took}");
 }
 
@@ -323,7 +323,7 @@ fn session_expiry_deletes_ephemeral_node() {
     for seed in 0..12 {
         let own = Task::Own { owner: 1, busy: None };
         let mut harness = Harness::new(seed, 3, vec![own]);
-        let host = harness.world.host_named("host1").expect("it is there");
+        let host = harness.world.host_named("host1").expect("the host exists");
         let watch = ZkWorkload {
             servers: harness.servers.iter().map(|server| (*server, CLIENT_PORT)).collect(),
             session_timeout: SimDuration::from_secs(10),
@@ -347,8 +347,9 @@ fn session_expiry_deletes_ephemeral_node() {
         let gone =
             harness.recorded_at(fault_at, EPHEMERAL_GONE).expect("the watch fires").since(fault_at);
         assert!(ms(6_600) < gone && gone < ms(13_100), "seed {seed}: {gone}");
-        let expired =
-            harness.recorded_at(fault_at, tracepoints::EXPIRED.event_name()).expect("it expires");
+        let expired = harness
+            .recorded_at(fault_at, tracepoints::EXPIRED.event_name())
+            .expect("the session expires");
         assert!(gone.saturating_sub(expired.since(fault_at)) < ms(10), "seed {seed}");
     }
 }
@@ -384,14 +385,15 @@ fn partitioned_leader_steps_down_and_rejoins() {
         harness.world.heal(partition);
         let healed = harness.world.now();
         harness.run(ms(10_000));
-        let elected = harness.new_leader(fault_at).expect("the others elect");
+        let elected = harness.new_leader(fault_at).expect("the others elect a leader");
         assert!(ms(10_100) < elected && elected < ms(10_900), "seed {seed}: {elected}");
         let left = harness.role_change(server, fault_at, |event| {
             matches!(event, HistoryEvent::RoleLost { role: Role::Leader, .. })
         });
-        let left = left.expect("it steps down").since(fault_at);
+        let left = left.expect("the leader steps down").since(fault_at);
         assert!(ms(10_000) <= left && left < ms(12_100), "seed {seed}: {left}");
-        let rejoined = harness.role_change(server, healed, is_follower).expect("it rejoins");
+        let rejoined =
+            harness.role_change(server, healed, is_follower).expect("the server rejoins");
         let rejoined = rejoined.since(healed);
         assert!(ms(2_500) < rejoined && rejoined < ms(5_500), "seed {seed}: {rejoined}");
     }
@@ -410,7 +412,7 @@ fn paused_leader_steps_down_on_resume() {
     harness.world.resume(server);
     let resumed = harness.world.now();
     harness.run(SimDuration::from_secs(5));
-    let rejoined = harness.role_change(server, resumed, is_follower).expect("it follows");
+    let rejoined = harness.role_change(server, resumed, is_follower).expect("the server follows");
     assert!(rejoined.since(resumed) < ms(2_200), "{}", rejoined.since(resumed));
 }
 
@@ -439,7 +441,7 @@ fn quorum_recovers_a_second_after_restart() {
 }
 
 #[test]
-#[ignore = "long: `.ci/long` runs it"]
+#[ignore = "slow; run by `.ci/long`"]
 fn ensemble_recovers_from_random_faults() {
     for seed in 0..6_u64 {
         let mut harness = Harness::new(seed, 3, writers(2));

@@ -123,6 +123,10 @@ function runsToSee(cell, name) {
   });
 }
 
+/** A labelled confidence interval. Empty if both ends would only repeat the estimate. */
+const intervalText = ends =>
+  unique(ends).length > 1 ? say('interval', { ends: ends.join(' … ') }) : '';
+
 /** The difference from the first design, replication by replication. */
 function against(cell, name) {
   const pair = data.summary.paired.find(
@@ -134,9 +138,9 @@ function against(cell, name) {
     by === 'longer'
       ? say('not-back')
       : by === 'shorter'
-        ? say('first-not-back')
+        ? say('first-not-back', { first: called(pair.first) })
         : (by < 0 ? '−' : '+') + span(Math.abs(by));
-  const interval = unique((pair.rto_difference_interval_s ?? []).map(told)).join(' … ');
+  const interval = intervalText((pair.rto_difference_interval_s ?? []).map(told));
   return [
     say('against', { first: called(pair.first) }),
     told(pair.rto_difference_median_s),
@@ -161,7 +165,7 @@ function numbers(cell, name) {
       reached(one.lower_s, one.lower_censored),
       reached(one.upper_s, one.upper_censored),
     ];
-    return row(text, reached(one.s, one.censored), unique(ends).join(' … '), seed, one.censored);
+    return row(text, reached(one.s, one.censored), intervalText(ends), seed, one.censored);
   };
   const [split] = splits(cell, name);
   const others = torn(cell, name).filter(
@@ -169,7 +173,7 @@ function numbers(cell, name) {
   );
   const beside = against(cell, name);
   const atMost = say('exceeded', { share: percent(rto.max.exceeded_at_most) });
-  const between = share => `${percent(share.lower)} … ${percent(share.upper)}`;
+  const between = share => intervalText([percent(share.lower), percent(share.upper)]);
   const age = rpo.max && (service.rpo_censored
     ? say('not-audited')
     : service.lost.events && !rpo.max.s
@@ -189,6 +193,9 @@ function numbers(cell, name) {
       ),
       censored ? row(say('never-back'), `${censored}/${runs}`, '', seeds.max, true) : null,
       lost.of ? row(say('runs-lose'), outOf(lost), between(lost), seeds.lost, lost.events) : null,
+      rpo.p50 && lost.events && !service.rpo_censored
+        ? row(say('rpo-p50'), orMore(rpo.p50.s, service.rpo_at_least), '', null, rpo.p50.s)
+        : null,
       age
         ? row(
             say('rpo'),

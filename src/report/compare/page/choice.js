@@ -220,7 +220,7 @@ function bills() {
     money(one.cost),
     number(one.tonnes_co2),
   ];
-  const heads = ['design', 'away', 'writes-lost', 'split-brain', 'places', 'copies', 'servers'];
+  const heads = ['design', 'away', 'writes-lost', 'harmful-split', 'places', 'copies', 'servers'];
   const all = [...heads.map(key => say(key)), say('people'), say('cost'), say('co2')];
   return labelled(all, decision.choices.map(row), 'costs bills');
 }

@@ -6,7 +6,7 @@ function map({ sites, apart }) {
     make(
       'div',
       [
-        make('b', name),
+        make('b', say('site', { name })),
         make('small', say('hosts', { hosts })),
         make(
           'ul',
@@ -16,7 +16,10 @@ function map({ sites, apart }) {
       'site',
     );
   const region = name =>
-    make('figure', [make('figcaption', name), sites.filter(one => one.region === name).map(site)]);
+    make('figure', [
+      make('figcaption', say('region', { name })),
+      sites.filter(one => one.region === name).map(site),
+    ]);
   const way = ([one, other, s]) =>
     make('li', `${sites[one].name} – ${sites[other].name}: ${(s * 1e3).toFixed(1)} ms`);
   return [

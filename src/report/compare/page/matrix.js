@@ -194,6 +194,7 @@ function matrix() {
       'wide',
     ),
     make('p', say('matrix-note'), 'faint'),
+    alone || services.length < 2 ? '' : make('p', say('service-note'), 'faint'),
   );
 }
 

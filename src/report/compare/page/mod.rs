@@ -107,7 +107,7 @@ mod tests {
         for (key, text) in texts() {
             for language in Language::ALL {
                 let translation = text[language.code()].as_str().unwrap_or_default();
-                assert!(!translation.is_empty(), "{key} is not said in {language:?}");
+                assert!(!translation.is_empty(), "{key} has no {language:?} translation");
             }
             // All translations must use the same placeholders.
             let placeholders = |language: Language| {

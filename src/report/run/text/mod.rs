@@ -93,6 +93,9 @@ fn hanging(prefix: &str, text: &str) -> String {
     format!("{prefix}{}", lines.join(&format!("\n{:indent$}", "")))
 }
 
+/// Explains the signs in the timeline.
+const KEY: &str = "× fault, ! key event";
+
 fn timeline(page: &mut String, record: &Record, options: TextOptions) {
     let lines = if options.details { &record.timeline } else { &summary::summarize(record) };
     if lines.is_empty() {
@@ -101,7 +104,10 @@ fn timeline(page: &mut String, record: &Record, options: TextOptions) {
     page.push('\n');
     if lines.len() < record.timeline.len() {
         let (title, all) = (options.paint.with(Ink::Strong, "timeline"), record.timeline.len());
-        line(page, &format!("{title} (summary; `hadr run --details` shows all {all} lines)"));
+        line(
+            page,
+            &format!("{title} (summary; `hadr run --details` shows all {all} lines; {KEY})"),
+        );
     }
     write_timeline_rows(page, lines, options, record.first_fault_at());
 }
@@ -175,7 +181,7 @@ fn abbreviate_names(names: &str) -> String {
     let names: Vec<_> = names.split(' ').collect();
     let shortened = |kept: usize| match names.len() - kept {
         0 => names.join(" "),
-        rest => format!("{} +{rest}", names[..kept].join(" ")),
+        rest => format!("{} +{rest} more", names[..kept].join(" ")),
     };
     let mut candidates = (2..=names.len().min(3)).rev().map(shortened);
     candidates.find(|text| text.chars().count() <= MAX_COLUMNS).unwrap_or_else(|| shortened(1))
@@ -489,7 +495,7 @@ mod tests {
         let coloured = run(&sample::record(), options(true));
         let mut plain = String::new();
         for (n, part) in coloured.split('\u{1b}').enumerate() {
-            let from = if n == 0 { 0 } else { part.find('m').expect("an end") + 1 };
+            let from = if n == 0 { 0 } else { part.find('m').expect("the sequence ends") + 1 };
             plain.push_str(&part[from..]);
         }
         assert_eq!(plain, run(&sample::record(), options(false)));

@@ -189,7 +189,7 @@ impl<K, V> OrdMap<K, V> {
         let entries = self.chunk_mut(chunk);
         // `remove` calls `memmove` even when there is nothing to move.
         let entry = match nth + 1 == entries.len() {
-            true => entries.pop().expect("it has this one"),
+            true => entries.pop().expect("the entry exists"),
             false => entries.remove(nth),
         };
         if entries.is_empty() && !self.is_empty() {
@@ -432,7 +432,7 @@ impl<'a, K: Ord, V> Entry<'a, K, V> {
         let Entry { map, key } = self;
         match map.scan(&key) {
             Some(Some(nth)) => &mut map.top[nth].1,
-            None if map.is_last(&key) => &mut map.top.last_mut().expect("it is the last").1,
+            None if map.is_last(&key) => &mut map.top.last_mut().expect("the entry exists").1,
             Some(None) | None => map.find_or_insert(key, make),
         }
     }
@@ -504,7 +504,7 @@ impl<K: Ord + Borrow<Q>, Q: Ord + ?Sized, V> Index<&Q> for OrdMap<K, V> {
 
     #[track_caller]
     fn index(&self, key: &Q) -> &V {
-        self.get(key).expect("who indexes a map knows that it has the key")
+        self.get(key).expect("no entry found for key")
     }
 }
 

@@ -40,7 +40,7 @@ fn ord_map_matches_btree_map() {
         assert_eq!((map.len(), map.get(&key)), (tree.len(), tree.get(&key)));
         assert_eq!(map.get_mut(&key), tree.get_mut(&key));
         assert!(map.iter().eq(&tree) && map.values_mut().rev().eq(tree.values_mut().rev()));
-        assert_eq!(map, OrdMap::from_iter(tree.clone()), "however it is cut");
+        assert_eq!(map, OrdMap::from_iter(tree.clone()), "equality does not depend on chunking");
 
         let bound = |what, key| match draw(what, 3) {
             0 => Bound::Included(key),

@@ -304,7 +304,7 @@ macro_rules! key_table {
             unit: $unit:ident,
             $(read_as: $read_as:ident,)?
             $(zero: $zero:ident,)?
-            stock: $stock:expr,
+            default: $default:expr,
             sweep: $sweep:expr,
             mechanism: $mechanism:literal $(,)?
         }
@@ -328,7 +328,7 @@ macro_rules! key_table {
                         @or $crate::engine::config::Zero::Taken,
                         $($crate::engine::config::Zero::$zero)?
                     ),
-                    defaults: $stock,
+                    defaults: $default,
                     sweep: $sweep,
                     meaning: concat!($($meaning),+).trim_ascii(),
                     mechanism: $mechanism,
@@ -337,8 +337,8 @@ macro_rules! key_table {
         /// Every row of this table, in order.
         pub const ALL: &[&dyn $crate::engine::config::Key] = &[$($name),+];
     };
-    (@or $stock:expr,) => { $stock };
-    (@or $stock:expr, $given:expr) => { $given };
+    (@or $default:expr,) => { $default };
+    (@or $default:expr, $given:expr) => { $given };
 }
 
 /// A type-erased `KeySpec`, used by import, the schema, `list`, sweeps and the docs.
@@ -382,7 +382,7 @@ pub trait Key: Sync {
 impl<T: Value> KeySpec<T> {
     fn default_value(&self, profile: Profile) -> T {
         let row = self.defaults.iter().rev().find(|row| row.0 == profile);
-        row.or(self.defaults.last()).expect("a key has a stock value").1
+        row.or(self.defaults.last()).expect("every key has a default").1
     }
 }
 
@@ -512,7 +512,7 @@ impl Config {
             return key.default_value(self.profile).out();
         }
         if key.zero == Zero::Unlimited && T::is_zero(&value) {
-            return T::UNLIMITED.expect("only counts and spans are limits").out();
+            return T::UNLIMITED.expect("only counts and durations can be unlimited").out();
         }
         value
     }

@@ -422,7 +422,9 @@ impl<'a> Ctx<'a> {
     pub fn pool(&mut self, name: &'static str, permits: u32) -> Resource {
         let resources = &mut self.core.processes[self.me.index()].resources;
         resources.push(ResourceState::new(name, permits));
-        Resource(ResourceId(u32::try_from(resources.len() - 1).expect("resources are few")))
+        Resource(ResourceId(
+            u32::try_from(resources.len() - 1).expect("the resource index is in range"),
+        ))
     }
 
     /// Requests a resource. Grants arrive as inputs, in request order.

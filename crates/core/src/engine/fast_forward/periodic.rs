@@ -155,7 +155,7 @@ impl Core {
             });
             all.len() - 1
         });
-        let number = u32::try_from(at).expect("rounds are few");
+        let number = u32::try_from(at).expect("the timer index fits in u32");
         let participants = with.iter().chain([&owner]);
         if !participants.clone().eq(&self.periodic_tasks.all[at].processes) {
             self.periodic_tasks
@@ -229,7 +229,7 @@ impl Core {
         let task = &mut self.periodic_tasks.all[number];
         self.periodic_tasks.suspended -= 1;
         let suspension = task.suspended_since.take().zip(task.steady_period);
-        let (due, (period, _)) = suspension.expect("only a habit rests");
+        let (due, (period, _)) = suspension.expect("only periodic timers are suspended");
         let (period, suspended_ns) = (period.as_nanos(), at.since(due).as_nanos());
         let over = task.took.as_nanos() < suspended_ns % period;
         let skipped = suspended_ns / period + u64::from(over);

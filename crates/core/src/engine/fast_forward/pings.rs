@@ -114,7 +114,7 @@ impl Core {
         due: SimTime,
     ) -> Handle {
         let number = self.pinging.find(owner, tag).unwrap_or_else(|| {
-            let number = u32::try_from(self.pinging.all.len()).expect("connections are limited");
+            let number = u32::try_from(self.pinging.all.len()).expect("the count fits in u32");
             self.pinging.of_process[owner.index()].push(number);
             self.pinging.all.push(Pinger {
                 tag,

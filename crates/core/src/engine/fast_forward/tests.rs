@@ -70,7 +70,7 @@ impl Process for Node {
                 ctx.work(ms(300));
                 let old = YEAR_NS < ctx.now().wall.as_nanos();
                 let found = if old { HealthMessage::Old } else { HealthMessage::Healthy };
-                ctx.send::<HealthProtocol>(self.checker.expect("it checks"), found);
+                ctx.send::<HealthProtocol>(self.checker.expect("the checker is connected"), found);
             } else {
                 ctx.record(EncodedEvent { kind: 99, ..EncodedEvent::default() });
             }

@@ -170,7 +170,7 @@ impl Net {
 
     fn add_link(&mut self, options: LinkOptions) -> u16 {
         self.links.push(options);
-        u16::try_from(self.links.len() - 1).expect("link classes are few")
+        u16::try_from(self.links.len() - 1).expect("the link class index fits in u16")
     }
 
     pub(crate) fn connect_sites(&mut self, one: SiteId, other: SiteId, options: LinkOptions) {
@@ -287,7 +287,8 @@ impl Net {
 
     pub(crate) fn count_disturbances(&mut self) {
         let hosts = self.hosts.iter().map(HostNet::disturbances).sum::<u32>();
-        let links = u32::try_from(self.partitions.len() + self.impaired.len()).expect("few cuts");
+        let links =
+            u32::try_from(self.partitions.len() + self.impaired.len()).expect("the id is in range");
         self.disturbances = hosts + links;
     }
 

@@ -162,7 +162,7 @@ impl Event {
         tag: Tag,
         waited_us: u64,
     ) -> Event {
-        let resource = u16::try_from(resource.0).expect("resources of a process are few");
+        let resource = u16::try_from(resource.0).expect("the resource id fits in u16");
         let waited_us = u32::try_from(waited_us).unwrap_or(u32::MAX);
         Event::Granted { process, resource, waited_us, kind: tag.kind, arg: tag.arg }
     }

@@ -28,7 +28,7 @@ impl<I: Interface> Slab<I> {
     #[inline(always)]
     fn put(&mut self, message: I::Message) -> u32 {
         let entry = &mut self.entries[self.free as usize];
-        assert!(entry.message.is_none(), "it was free");
+        assert!(entry.message.is_none(), "a free slot is empty");
         entry.message.get_or_insert(message); // avoids drop code
         std::mem::replace(&mut self.free, entry.next)
     }
@@ -115,7 +115,7 @@ impl Slabs {
             self.slabs.push(Box::new(Slab::<I> { entries: Vec::new(), free: 0 }));
             self.types.len() - 1
         });
-        InterfaceId(u16::try_from(index).expect("interfaces are few"))
+        InterfaceId(u16::try_from(index).expect("the interface index fits in u16"))
     }
 
     #[inline]

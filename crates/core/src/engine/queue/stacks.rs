@@ -1,6 +1,6 @@
 //! Many stacks sharing one chunked store. The most recently freed chunk is reused first, while it
 //! is still in cache.
-#![expect(clippy::cast_possible_truncation, reason = "places are u32, as what lies in them")]
+#![expect(clippy::cast_possible_truncation, reason = "indices and values fit in u32")]
 
 use std::ops::Range;
 

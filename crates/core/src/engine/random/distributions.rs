@@ -7,7 +7,7 @@
     clippy::cast_possible_truncation,
     clippy::cast_sign_loss,
     clippy::cast_precision_loss,
-    reason = "+ - * / and the pinned libm, rounded at the end"
+    reason = "uses only basic arithmetic and the pinned libm, then rounds"
 )]
 
 use super::floats;

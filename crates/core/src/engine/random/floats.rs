@@ -2,7 +2,7 @@
 //!
 //! They come from an exactly pinned version of the libm crate, a translation of FDLIBM. `rough_log`
 //! follows Tang, "Table-driven implementation of the logarithm function" (TOMS 1990).
-#![expect(clippy::float_arithmetic, reason = "+ - * / round alike on every platform")]
+#![expect(clippy::float_arithmetic, reason = "basic arithmetic is the same on every platform")]
 
 pub use libm::{cos, exp, log, log10, pow, round, sqrt};
 

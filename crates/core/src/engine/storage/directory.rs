@@ -133,7 +133,7 @@ impl<F> Directory<F> {
     /// Changes each file, in the order of their names.
     pub(crate) fn for_each(&mut self, mut change: impl FnMut(&mut F)) {
         for inode in self.names.values() {
-            change(self.files[inode.0].as_mut().expect("a name has a file"));
+            change(self.files[inode.0].as_mut().expect("the inode exists"));
         }
     }
 
@@ -177,7 +177,7 @@ mod tests {
             let mut files = Vec::new();
             directory.for_each(|file| files.push(*file));
             assert!(files.iter().eq(reference.values().map(|(file, _)| file)));
-            assert!(directory.files.len() <= 5, "places are used again");
+            assert!(directory.files.len() <= 5, "slots are reused");
         }
     }
 }

@@ -176,7 +176,7 @@ impl Core {
     #[cold]
     fn add_operation_slot(&mut self) -> u32 {
         self.operations.push(None);
-        u32::try_from(self.operations.len() - 1).expect("operations are limited")
+        u32::try_from(self.operations.len() - 1).expect("the slot fits in u32")
     }
 
     fn run_operation(&mut self, slot: u32) {
@@ -217,7 +217,7 @@ impl Core {
                 self.processes[operation.process.index()].volume.end_sync(covered, ignores_fsync)
             }
             OperationKind::Replace { file } => {
-                let data = self.replacements.remove(&slot).expect("it was kept for this");
+                let data = self.replacements.remove(&slot).expect("the replacement is pending");
                 self.volume(operation.process).end_replace(
                     file,
                     (data, operation.bytes),

@@ -76,7 +76,7 @@ impl<R: Clone> Log<R> {
     /// Keeps the first `keep` records.
     pub fn truncate(&mut self, keep: usize) {
         while keep < self.chunks.len() * CHUNK {
-            let chunk = self.chunks.pop().expect("the loop's condition");
+            let chunk = self.chunks.pop().expect("a chunk remains");
             self.tail = chunk.to_vec();
         }
         self.tail.truncate(keep - self.chunks.len() * CHUNK);

@@ -179,7 +179,7 @@ impl Volume {
     pub(crate) fn append<R: Record>(&mut self, name: &FileName, record: R) {
         let slot = self.files.inode_of(name, AccessPattern::Appends);
         let slot = slot.unwrap_or_else(|| self.create::<R>(*name));
-        let file = self.files.at(slot).expect("a name has a file");
+        let file = self.files.at(slot).expect("the inode exists");
         self.appended = file.inode;
         if self.full || file.failure_unreported {
             (file.write_failed, file.failure_unreported) = (true, true);
@@ -326,7 +326,7 @@ impl Volume {
         let Some(slot) = self.files.inode_of(name, AccessPattern::Appends) else {
             return SyncExtent::default();
         };
-        let file = self.files.at(slot).expect("a name has a file");
+        let file = self.files.at(slot).expect("the inode exists");
         SyncExtent {
             slot,
             inode: file.inode,
@@ -368,7 +368,7 @@ impl Volume {
             }
             let unsynced = file.data.len() - file.synced.min(file.data.len());
             let kept = below(second, unsynced as u64 + 1);
-            let kept = usize::try_from(kept).expect("a count of records");
+            let kept = usize::try_from(kept).expect("the count fits in usize");
             file.data.truncate(file.synced + kept);
             file.synced = file.data.len();
             (file.durable, file.bytes_unsynced, file.dirty_since) = (None, 0, None);
@@ -458,7 +458,7 @@ mod tests {
         assert!(!volume.end_sync(later, false));
         volume.append(&EDITS, Batch(3));
         let next = volume.sync_extent(&EDITS);
-        assert!(volume.end_sync(next, false), "it is told once");
+        assert!(volume.end_sync(next, false), "reported only once");
         assert_eq!(contents(&volume), [3]);
     }
 

@@ -60,7 +60,7 @@ pub struct IpcClient<P: RpcInterface> {
     calls: u32,
     serials: u64,
     /// Sorted by serial. An outage can produce hundreds, of which the oldest end first.
-    #[expect(clippy::vec_box, reason = "those behind one that ends move up")]
+    #[expect(clippy::vec_box, reason = "boxes are cheap to shift on removal")]
     connections: Vec<Box<Connection<P>>>,
     completions: VecDeque<Completion<P>>,
     /// `connectionRetryPolicy`. If set, it replaces the fixed connect retries on all connections.

@@ -332,7 +332,7 @@ impl<P: RpcInterface> Connection<P> {
         ctx: &mut Ctx<'_>,
     ) {
         let Rpc::Response { call, state_id, result } = ctx.take::<P>(slot) else {
-            unreachable!("servers only answer")
+            unreachable!("servers send only responses")
         };
         let open = self.open.pop_front_if(|open| open.call == call).or_else(|| {
             std::hint::cold_path();
@@ -353,7 +353,9 @@ impl<P: RpcInterface> Connection<P> {
     #[inline(always)]
     fn continue_reading(&mut self, restart: bool, ctx: &mut Ctx<'_>) {
         let timeout = self.timeout();
-        let State::Open(reader) = &mut self.state else { unreachable!("it is not open") };
+        let State::Open(reader) = &mut self.state else {
+            unreachable!("the connection is not open")
+        };
         if restart {
             (reader.since, reader.waited) = (ctx.now().monotonic, SimDuration::ZERO);
         }

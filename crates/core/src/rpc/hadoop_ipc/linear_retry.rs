@@ -47,7 +47,7 @@ mod tests {
     /// Matches a real client: docs/findings/RetryingClient.java.
     #[test]
     fn first_retry_stage_has_extra_pause() {
-        let retry = LinearRetry::parse("200,3, 1000,2").expect("it is sound");
+        let retry = LinearRetry::parse("200,3, 1000,2").expect("the policy is valid");
         let shortest =
             (0..).map_while(|failures| retry.pause(failures, 0)).map(SimDuration::as_millis);
         assert_eq!(Vec::from_iter(shortest), [100, 100, 100, 100, 500, 500]);

@@ -106,7 +106,7 @@ mod tests {
         assert_eq!(no_pings.socket_timeout(), secs(120));
         assert!(no_pings.with_rpc_timeout(SimDuration::ZERO).socket_timeout().is_zero());
         let at_zero = CallPolicy { ping_interval: Some(SimDuration::ZERO), ..generic };
-        assert!(at_zero.socket_timeout().is_zero(), "no time-out is ever looked at");
+        assert!(at_zero.socket_timeout().is_zero(), "the timeout is never checked");
     }
 
     #[test]

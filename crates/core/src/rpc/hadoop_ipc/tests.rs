@@ -105,7 +105,7 @@ impl Process for Caller {
             }
             Input::Connection(conn, event) => {
                 if !self.ipc.on_connection(conn, event, ctx) {
-                    let ConnEvent::Message(slot) = event else { panic!("{event:?} of nobody") };
+                    let ConnEvent::Message(slot) = event else { panic!("unexpected {event:?}") };
                     ctx.discard(slot); // arrived on an abandoned connection
                 }
             }

@@ -213,7 +213,7 @@ impl ObserverRead {
             }
             (Step::Syncing | Step::Reading(_), _) => return false,
             (Step::Sync | Step::GetProxy | Step::ChangeProxy(_), _) => {
-                unreachable!("it asked nobody")
+                unreachable!("no call is in flight")
             }
         };
         self.reads.insert(call, read);
@@ -361,6 +361,6 @@ mod tests {
         assert_eq!((rpcs, client.next_waiter()), ([NextRpc::Msync, NextRpc::Wait], None));
         assert!(client.on_outcome::<Plain>(CallId(1), (&CallOutcome::Reply(false), Some(7)), now));
         assert_eq!(client.next_waiter(), Some(CallId(2)));
-        assert_eq!(client.next(CallId(2), now), NextRpc::State(0), "one msync does for both");
+        assert_eq!(client.next(CallId(2), now), NextRpc::State(0), "one msync covers both");
     }
 }

@@ -15,7 +15,7 @@ impl Servers {
     }
 
     fn all(count: usize) -> Servers {
-        assert!(0 < count && count <= Servers::MAX, "a nameservice of {count} servers");
+        assert!(0 < count && count <= Servers::MAX, "unsupported number of servers: {count}");
         Servers(u64::MAX >> (Servers::MAX - count))
     }
 
@@ -74,7 +74,7 @@ impl ConfiguredFailover {
 impl RequestHedging {
     /// A client that tries that many servers at once.
     pub fn new(servers: usize) -> RequestHedging {
-        assert!(0 < servers && servers <= Servers::MAX, "a nameservice of {servers} servers");
+        assert!(0 < servers && servers <= Servers::MAX, "unsupported number of servers: {servers}");
         RequestHedging { servers, current: None, ignored: None, failover_count: 0 }
     }
 }
@@ -167,7 +167,7 @@ mod tests {
         proxy.fail_over(proxy.failover_count());
         assert_eq!(targets(&proxy), [0]);
         proxy.used(1, 0);
-        assert_eq!(targets(&proxy), [0], "a thread that fails late leads nobody back");
+        assert_eq!(targets(&proxy), [0], "a late failure does not undo the failover");
         proxy.used(0, 1);
         proxy.fail_over(proxy.failover_count());
         assert_eq!(targets(&proxy), [1]);

@@ -126,7 +126,7 @@ impl Blocks {
             | ClientRequest::SetReplication { .. }
             | ClientRequest::Msync
             | ClientRequest::GetHaServiceState
-            | ClientRequest::RenewLease => unreachable!("no change of blocks"),
+            | ClientRequest::RenewLease => unreachable!("not a block operation"),
         };
         done.map(ClientResponse::Done).map_err(exception)
     }

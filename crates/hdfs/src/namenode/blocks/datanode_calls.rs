@@ -95,8 +95,8 @@ impl Blocks {
 
 impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
     pub(in super::super) fn on_datanode_handler(&mut self, tag: Tag, ctx: &mut Ctx<'_>) {
-        let blocks = self.blocks.as_mut().expect("the port is open");
-        let server = blocks.calls.server.as_mut().expect("the port is open");
+        let blocks = self.blocks.as_mut().expect("the block manager exists");
+        let server = blocks.calls.server.as_mut().expect("the block manager exists");
         let Some(Incoming { reply_to, from, request, .. }) = server.on_granted(tag, ctx) else {
             return;
         };
@@ -115,8 +115,8 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
 
     /// Executes a call that has acquired the namesystem lock.
     pub(in super::super) fn on_datanode_locked(&mut self, number: u64, ctx: &mut Ctx<'_>) {
-        let blocks = self.blocks.as_mut().expect("a call came in");
-        let call = blocks.calls.in_flight.remove(&number).expect("it waited");
+        let blocks = self.blocks.as_mut().expect("the block manager exists");
+        let call = blocks.calls.in_flight.remove(&number).expect("the call is pending");
         let DatanodeCall { reply_to, from, request } = call;
         let stored = self.namespace.blocks();
         let now = ctx.now().monotonic;
@@ -181,7 +181,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
 
     fn reply_to_datanode(&self, to: ReplyTo, result: CallResult, ctx: &mut Ctx<'_>) {
         let server = self.blocks.as_ref().and_then(|blocks| blocks.calls.server.as_ref());
-        let server = server.expect("a call came in");
+        let server = server.expect("the RPC server is running");
         server.reply(to, result, ctx);
         server.free_handler(ctx);
     }

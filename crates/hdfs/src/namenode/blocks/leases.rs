@@ -86,7 +86,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         }
         self.record_event(tracepoints::LEASE_EXPIRED, file.0, ctx);
         let stored = self.namespace.blocks();
-        let blocks = self.blocks.as_mut().expect("it has leases");
+        let blocks = self.blocks.as_mut().expect("the block manager exists");
         let is_open = |id: &_| {
             stored.get(*id).is_some_and(|block| !block.complete) || blocks.manager.is_committed(*id)
         };
@@ -136,7 +136,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
     /// leaving the file open until its lease expires again.
     fn close_recovered_file(&mut self, file: InodeId, entry: (InodeId, Name), ctx: &mut Ctx<'_>) {
         let (stored, blocks) =
-            (self.namespace.blocks(), self.blocks.as_ref().expect("it has leases"));
+            (self.namespace.blocks(), self.blocks.as_ref().expect("the block manager exists"));
         if stored.of(file).any(|id| blocks.manager.is_committed(id)) {
             return;
         }
@@ -157,10 +157,10 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         for change in changes {
             self.namespace.apply(*change);
             self.apply_block_change(*change, None, ctx.now().monotonic);
-            let log = self.edit_log.as_mut().expect("there is room in it");
+            let log = self.edit_log.as_mut().expect("the edit log is open");
             let edit = Edit::new(log.last() + 1, EditOp::Change(*change), None);
             let queued = log.enqueue(edit.bytes(), None, |_| edit);
-            assert_ne!(queued, Err(QueueFull), "room was asked for");
+            assert_ne!(queued, Err(QueueFull), "queue capacity was checked");
             self.last_applied = log.last();
         }
         self.wake_sync_thread(ctx);

@@ -247,7 +247,7 @@ mod tests {
         assert!(!checkpointer.sends_to(0, at(5_499)));
         assert!(checkpointer.sends_to(0, at(5_500)));
         checkpointer.sent(1, false, at(3_700));
-        assert!(checkpointer.sends_to(1, at(5_400)), "it never took one: since the boot");
+        assert!(checkpointer.sends_to(1, at(5_400)), "without a checkpoint, counts from start-up");
     }
 
     #[test]

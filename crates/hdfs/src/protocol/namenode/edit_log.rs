@@ -166,7 +166,7 @@ impl<E: Clone, W: Clone> EditLog<E, W> {
         let mut waiters = Vec::with_capacity(1);
         let edits = (0..count).map(|_| {
             let Some(Entry::Edit { edit, waiter, .. }) = self.queue.pop_front() else {
-                unreachable!("they were counted")
+                unreachable!("the queue holds the counted edits")
             };
             waiters.extend(waiter);
             edit
@@ -184,7 +184,7 @@ impl<E: Clone, W: Clone> EditLog<E, W> {
     /// Completes a flush that has reached every required journal. Returns its waiters in order.
     #[inline]
     pub fn flushed(&mut self) -> Vec<W> {
-        let (last, waiters) = self.flushing.take().expect("a flush was under way");
+        let (last, waiters) = self.flushing.take().expect("a flush is in progress");
         assert!(self.synced <= last);
         self.synced = last;
         waiters

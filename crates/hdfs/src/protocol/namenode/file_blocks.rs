@@ -182,7 +182,7 @@ impl Namespace {
             | Change::Rename { .. }
             | Change::ReassignLease { .. }
             | Change::CreateSnapshot(_)
-            | Change::DeleteSnapshot(_) => unreachable!("no change of blocks"),
+            | Change::DeleteSnapshot(_) => unreachable!("not a block operation"),
         }
     }
 }

@@ -68,7 +68,7 @@ impl JournalSet {
     /// Records the current journal's result and advances to the next journal.
     #[inline]
     pub fn on_result(&mut self, ok: bool) -> Next {
-        let (operation, at) = self.running.take().expect("a journal was asked");
+        let (operation, at) = self.running.take().expect("an operation is running");
         let journal = &mut self.journals[at];
         if mutation!("namenode/shared-journal-optional", !ok && journal.required, false) {
             return Next::Exit(match operation {

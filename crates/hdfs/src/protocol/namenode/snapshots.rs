@@ -242,7 +242,7 @@ mod tests {
         tree.create_snapshot(3, |_| ()).unwrap();
         let (new, unheld) = write(&mut tree, 2);
         assert_eq!(tree.delete(&new, false, |_| ()), Ok(true));
-        assert_eq!(tree.take_dropped(), [unheld], "no snapshot has it");
+        assert_eq!(tree.take_dropped(), [unheld], "not in any snapshot");
         assert_eq!(tree.delete(&old, false, |_| ()), Ok(true));
         tree.create_snapshot(9, |_| ()).unwrap(); // contains neither file
         assert_eq!((tree.take_dropped(), tree.lookup(&old)), (vec![], None));
@@ -252,7 +252,7 @@ mod tests {
         assert_eq!(tree.blocks().of(held[0].unwrap().id).collect::<Vec<_>>(), [block.block]);
 
         tree.delete_snapshot(7, |_| ()).unwrap();
-        assert_eq!(tree.take_dropped(), [], "another one has it");
+        assert_eq!(tree.take_dropped(), [], "still in another snapshot");
         tree.delete_snapshot(3, |_| ()).unwrap();
         assert_eq!(tree.take_dropped(), [block]);
     }

@@ -102,7 +102,7 @@ mod tests {
         };
         write(&mut tree, 7);
         assert_eq!(tree.move_to_trash(path, |_| ()), Ok(true));
-        assert_eq!(tree.move_to_trash(path, |_| ()), Ok(false), "it is not there any more");
+        assert_eq!(tree.move_to_trash(path, |_| ()), Ok(false), "already removed");
         write(&mut tree, 8);
         assert_eq!(tree.move_to_trash(path, |_| ()), Ok(true));
         assert_eq!(tree.trash_of(Name(6)), []);

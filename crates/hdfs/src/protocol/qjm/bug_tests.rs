@@ -20,7 +20,7 @@ use super::{Answer, Call, Epoch, LoggerId, Manifest, Reply, RequestInfo, Segment
 const START: Monotonic = Monotonic::from_nanos(0);
 
 fn correct_and_buggy(name: &str) -> [Rules; 2] {
-    assert!(BUGS.iter().any(|bug| bug.name == name), "{name} is no bug of this room");
+    assert!(BUGS.iter().any(|bug| bug.name == name), "unknown bug {name}");
     [Rules::CORRECT, with_injected_bugs(Rules::CORRECT, &BUGS, |bug| bug == name)]
 }
 
@@ -126,7 +126,11 @@ fn lagging_journal_does_not_hide_edits() {
     let [correct, buggy] = correct_and_buggy("HDFS-16659");
     let responses = |rules| [10, 30, 30].map(|last| edits_from_21(rules, last));
     let all = Selection::Edits((21..=30).collect());
-    assert_eq!(selected(correct, wanted, &responses(correct)[..2]), None, "it waits for the third");
+    assert_eq!(
+        selected(correct, wanted, &responses(correct)[..2]),
+        None,
+        "waits for the third journal"
+    );
     assert_eq!(selected(correct, wanted, &responses(correct)), Some(all));
     let nothing = Selection::Edits(Vec::new());
     assert_eq!(selected(buggy, wanted, &responses(buggy)[..2]), Some(nothing));

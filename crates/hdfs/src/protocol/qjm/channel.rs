@@ -253,7 +253,7 @@ impl<E> Channel<E> {
         now: Monotonic,
         mut emit: impl FnMut(Event<E>),
     ) {
-        let in_flight = self.in_flight.take().expect("a request that ends was under way");
+        let in_flight = self.in_flight.take().expect("a request is in flight");
         let (number, result) = match in_flight {
             InFlight::Edits { number, bytes } => {
                 self.queued_bytes -= bytes;
@@ -342,7 +342,7 @@ impl<E> Channel<E> {
 
     /// `createReqInfo`. Built at send time, so that it carries the latest committed txid.
     fn request_info(&mut self) -> RequestInfo {
-        assert!(self.epoch != Epoch::NONE, "a write before its epoch");
+        assert!(self.epoch != Epoch::NONE, "a write requires an epoch");
         let serial = self.serial_next;
         self.serial_next += 1;
         RequestInfo { epoch: self.epoch, serial, committed: self.committed }

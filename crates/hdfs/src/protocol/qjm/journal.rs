@@ -138,7 +138,7 @@ impl<E: Clone> Journal<E> {
                 self.on_downloaded(accepted, edits, out);
             }
             Input::Called(_) | Input::Stored { .. } | Input::Downloaded { .. } => {
-                unreachable!("the monitor lets one call in, until its answer")
+                unreachable!("the monitor admits one call at a time")
             }
         }
     }
@@ -302,7 +302,7 @@ impl<E: Clone> Journal<E> {
                 *self = Journal::recovered(self.settings, fresh, out);
                 answer(Answer::Done, out);
             }
-            Continuation::Downloading { .. } => unreachable!("a download is not the local disk's"),
+            Continuation::Downloading { .. } => unreachable!("a download is not a disk operation"),
         }
     }
 

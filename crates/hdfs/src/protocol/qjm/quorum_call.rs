@@ -79,7 +79,7 @@ impl<T, F> QuorumCall<T, F> {
         timeout: SimDuration,
         now: Monotonic,
     ) -> QuorumCall<T, F> {
-        assert!(0 < loggers, "a quorum of nobody");
+        assert!(0 < loggers, "a quorum needs at least one journal");
         QuorumCall {
             thresholds,
             timeout,
@@ -97,7 +97,7 @@ impl<T, F> QuorumCall<T, F> {
     #[inline(always)]
     pub fn answer(&mut self, from: LoggerId, answer: Result<T, F>) {
         let slot = &mut self.responses[from.index()];
-        assert!(slot.is_none(), "two answers of one journal to one call");
+        assert!(slot.is_none(), "a journal responded twice to one call");
         self.successes += usize::from(answer.is_ok());
         self.failures += usize::from(answer.is_err());
         slot.get_or_insert(answer);

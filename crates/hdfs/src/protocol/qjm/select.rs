@@ -221,7 +221,7 @@ impl<E: Clone + PartialEq> Selector<E> {
         if let Verdict::Wait(delay) = verdict {
             return out.emit(Effect::Arm(delay));
         }
-        let pending = self.pending.take().expect("it was there");
+        let pending = self.pending.take().expect("a selection is pending");
         out.emit(Effect::Disarm);
         if pending.over_rpc {
             out.emit(Effect::CancelCalls { number: pending.number });

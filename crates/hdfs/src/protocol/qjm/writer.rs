@@ -284,7 +284,7 @@ impl<E: Clone> Writer<E> {
     pub fn step(&mut self, input: Input<E>, now: Monotonic, out: &mut impl Sink<Effect<E>>) {
         match input {
             Input::Recover => {
-                assert!(self.epoch == Epoch::NONE, "an instance gets one epoch for life");
+                assert!(self.epoch == Epoch::NONE, "a writer acquires only one epoch");
                 out.ask(Effect::Step(Step::StateAsked));
                 self.begin(Stage::JournalStates, |_| Task::JournalState, now, out);
             }
@@ -437,7 +437,7 @@ impl<E: Clone> Writer<E> {
         if let Verdict::Wait(delay) = verdict {
             return out.ask(Effect::Arm(delay));
         }
-        let PendingCall { stage, quorum, .. } = self.pending.take().expect("it was there");
+        let PendingCall { stage, quorum, .. } = self.pending.take().expect("a call is pending");
         out.ask(Effect::Disarm);
         match verdict {
             Verdict::Reached => self.on_quorum(stage, &quorum, now, out),

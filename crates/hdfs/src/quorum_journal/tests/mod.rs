@@ -2,7 +2,7 @@
 //! recovery and reading.
 //!
 //! Upstream: Hadoop `TestQuorumJournalManager`, `TestJournalNodeSync`.
-#![expect(clippy::wildcard_enum_match_arm, reason = "a test names what it is about")]
+#![expect(clippy::wildcard_enum_match_arm, reason = "tests match only relevant variants")]
 
 use hadr_core::engine::config::Config;
 use hadr_core::engine::encoded_event::{EncodedEvent, Stamped};

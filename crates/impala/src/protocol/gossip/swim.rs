@@ -460,7 +460,7 @@ impl Swim {
             (State::Alive, _) => known.incarnation < incarnation,
             _ if incarnation < known.incarnation => false,
             (State::Suspect, State::Suspect) => {
-                let suspicion = known.suspicion.as_mut().expect("who is suspected");
+                let suspicion = known.suspicion.as_mut().expect("the member is suspected");
                 if suspicion.confirm(from) {
                     self.queue_broadcast(update);
                 }

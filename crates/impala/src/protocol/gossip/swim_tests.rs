@@ -61,7 +61,7 @@ fn first_probe(others: usize) -> (f64, f64) {
 /// The paper gives e / (e - 1) periods for synchronised probes; with random phases it is one
 /// period. Suspicion starts at the end of the probe's period.
 #[test]
-#[ignore = "long: `.ci/long` runs it"]
+#[ignore = "slow; run by `.ci/long`"]
 fn detection_time_is_independent_of_cluster_size() {
     for count in [5, 12] {
         let detection_time = |seed| {
@@ -98,7 +98,7 @@ fn false_suspicion_rate_matches_packet_loss() {
         incarnation += 1;
         for (at, target) in (0..5).flat_map(|at| (0..5).map(move |target| (at, ProcessId(target))))
         {
-            let member = net.members[at].as_mut().expect("all live");
+            let member = net.members[at].as_mut().expect("all members are alive");
             if member.state(target) == Some(State::Suspect) {
                 suspicions += 1;
                 let alive =
@@ -153,7 +153,7 @@ fn rounds(live: usize, others: usize, fanout: usize) -> (f64, f64) {
 }
 
 #[test]
-#[ignore = "long: `.ci/long` runs it"]
+#[ignore = "slow; run by `.ci/long`"]
 fn dissemination_takes_logarithmic_rounds() {
     // With one target per round, sampling without replacement makes no difference.
     let never = s(1_000_000);
@@ -176,7 +176,7 @@ fn dissemination_takes_logarithmic_rounds() {
             let (incarnation, from) = (1 << 32, ProcessId(0));
             let news = vec![MemberUpdate { member: victim, incarnation, state: State::Dead, from }];
             let packet = Packet { purpose: Purpose::Gossip, news };
-            let first = net.members[0].as_mut().expect("it lives");
+            let first = net.members[0].as_mut().expect("the member is alive");
             first.hear((from, packet), net.now, &mut Vec::new());
             let mut rounds = 0;
             while states(&net, victim).iter().any(|state| *state != Some(State::Dead)) {

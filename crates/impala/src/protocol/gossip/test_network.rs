@@ -67,7 +67,7 @@ impl Rng {
 
     pub(super) fn below(&mut self, bound: usize) -> usize {
         let high = (u128::from(self.next_u64()) * bound as u128) >> 64;
-        usize::try_from(high).expect("below a usize")
+        usize::try_from(high).expect("the index fits in usize")
     }
 }
 
@@ -122,7 +122,7 @@ impl<M: Member> Net<M> {
             let members = self.members.iter().enumerate();
             let due = members.filter_map(|(at, member)| Some((member.as_ref()?.due(), at))).min();
             let arrives = self.in_flight.first_key_value().map(|((at, _), _)| *at);
-            let (due, at) = due.expect("somebody lives");
+            let (due, at) = due.expect("at least one member is alive");
             if end < due.min(arrives.unwrap_or(due)) {
                 self.now = end;
                 return;
@@ -130,7 +130,7 @@ impl<M: Member> Net<M> {
             let mut out = Vec::new();
             if arrives.is_some_and(|arrives| arrives < due) {
                 let ((now, _), (from, to, message)) =
-                    self.in_flight.pop_first().expect("it arrives");
+                    self.in_flight.pop_first().expect("a message is in flight");
                 self.now = now;
                 if let Some(member) = &mut self.members[to.index()] {
                     member.hear((from, message), now, &mut out);
@@ -139,7 +139,7 @@ impl<M: Member> Net<M> {
             } else {
                 self.now = self.now.max(due);
                 let rng = &mut self.dice;
-                let member = self.members[at].as_mut().expect("it lives");
+                let member = self.members[at].as_mut().expect("the member is alive");
                 member.wake(self.now, &mut |bound| rng.below(bound), &mut out);
                 self.send(ProcessId(u32::try_from(at).expect("few")), out);
             }

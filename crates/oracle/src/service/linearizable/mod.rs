@@ -81,7 +81,7 @@ impl Linearizable {
 }
 
 impl Checker for Linearizable {
-    const HEARS: &[u16] =
+    const OBSERVED_KINDS: &[u16] =
         &[kind::TOUCHED, kind::ANSWERED, kind::ENDED, kind::ROLE_CLAIMED, kind::ROLE_LOST];
 
     fn observe(&mut self, entry: &Stamped, decoded: &HistoryEvent, _findings: &mut Findings) {
@@ -282,7 +282,7 @@ mod tests {
         assert_eq!(found(&[&two, &write, &audit]), 1);
         of_session[1].1 =
             HistoryEvent::Answered { op: OpId(2), session, position: Position(3), content };
-        assert_eq!(found(&[&two, &write, &of_session]), 1, "its server is of an ensemble");
+        assert_eq!(found(&[&two, &write, &of_session]), 1, "the server belongs to an ensemble");
     }
 
     #[test]

@@ -164,7 +164,7 @@ impl World {
     fn check(&self) {
         let longest = self.delivered.iter().max_by_key(|delivered| delivered.len()).expect("three");
         for delivered in &self.delivered {
-            assert_eq!(*delivered, longest[..delivered.len()], "two histories");
+            assert_eq!(*delivered, longest[..delivered.len()], "histories diverged");
         }
         let is_delivered = |value: &u8| {
             let mut values = longest.iter();
@@ -223,7 +223,7 @@ fn explore(start: World, seconds: u64) -> (usize, usize) {
 }
 
 #[test]
-#[ignore = "long: `.ci/long` runs it"]
+#[ignore = "slow; run by `.ci/long`"]
 fn commit_survives_member_failure_and_two_lost_messages() {
     let mut world = World::new();
     assert!(world.propose(0) && world.propose(0) && !world.propose(1));

@@ -240,7 +240,7 @@ impl TxnBuilder<'_> {
             }
         }
         for path in &paths {
-            let parent_path = path.parent().expect("the root is no ephemeral");
+            let parent_path = path.parent().expect("the root is not ephemeral");
             if let Ok(parent) = self.node(&parent_path) {
                 self.stage(parent_path, Some(parent));
             }

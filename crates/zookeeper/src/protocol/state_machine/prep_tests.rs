@@ -36,7 +36,7 @@ impl Harness {
 
     fn with_bug(bug: &str) -> Harness {
         let mut rules = SessionRules::UPSTREAM;
-        let bug = BUGS.iter().find(|known| known.name == bug).expect("it is there");
+        let bug = BUGS.iter().find(|known| known.name == bug).expect("the node exists");
         (bug.plant)(&mut rules);
         Harness::with_rules(rules)
     }
@@ -260,7 +260,7 @@ impl ReferenceTree {
                 self.alive.remove(&session)
             }
             Op::Create { path, mode, .. } => {
-                let parent = path.parent().expect("no root is drawn");
+                let parent = path.parent().expect("the root is never generated");
                 let parent_owner = match parent.as_str() {
                     "/" => Some(&None),
                     text => self.nodes.get(text),
@@ -286,7 +286,7 @@ impl ReferenceTree {
                 granted
             }
             Op::SetData { .. } | Op::Check { .. } | Op::Multi(_) | Op::Reconfig(_) => {
-                panic!("not drawn")
+                panic!("not generated")
             }
         }
     }

@@ -217,7 +217,7 @@ impl SessionTracker {
 
     fn leave_bucket(&mut self, session: SessionId, bucket_ms: Option<u64>) {
         let Some(due_ms) = bucket_ms else { return };
-        let bucket = self.buckets.get_mut(&due_ms).expect("a session's bucket is there");
+        let bucket = self.buckets.get_mut(&due_ms).expect("the session's bucket exists");
         bucket.remove(&session);
         if bucket.is_empty() {
             self.buckets.remove(&due_ms);
@@ -369,7 +369,7 @@ mod tests {
                     last_ms = now_ms;
                 }
             }
-            let expired_ms = expired_ms.expect("the last gap is longer than any life");
+            let expired_ms = expired_ms.expect("the last gap exceeds every session timeout");
             prop_assert!(last_ms + timeout_ms < expired_ms);
             prop_assert!(expired_ms <= last_ms + timeout_ms + tick_ms);
         }

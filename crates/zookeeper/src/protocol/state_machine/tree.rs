@@ -100,7 +100,7 @@ impl Node {
     }
 
     fn stat(&self) -> Stat {
-        let num_children = u32::try_from(self.children.len()).expect("children are few");
+        let num_children = u32::try_from(self.children.len()).expect("the child count fits in u32");
         Stat {
             czxid: self.czxid,
             mzxid: self.mzxid,
@@ -231,7 +231,7 @@ impl DataTree {
             version: node.version,
             creations: node.creations,
             owner: node.owner,
-            children: u32::try_from(node.children.len()).expect("children are few"),
+            children: u32::try_from(node.children.len()).expect("the child count fits in u32"),
         })
     }
 
@@ -328,7 +328,7 @@ impl DataTree {
         }
         self.digest ^= node.rehash(path);
         let replaced = nodes.insert(path.clone(), node);
-        assert!(replaced.is_none(), "a child is a node and a node is a child");
+        assert!(replaced.is_none(), "child lists and nodes are consistent");
         changes.push(Change { path: path.clone(), kind: ChangeKind::Created });
         changes.push(Change { path: parent_path, kind: ChangeKind::ChildrenChanged });
         Ok(Answer::Created(path.clone()))
@@ -508,7 +508,7 @@ mod tests {
         };
         let (mut db, entry) = (DataTree::new(), multi(create("/b", None, 2)));
         assert_eq!(db.midway(zxid, &multi(Txn::Error { code: Code::NoNode })), None);
-        let mut copy = db.midway(zxid, &entry).expect("it has two parts");
+        let mut copy = db.midway(zxid, &entry).expect("the multi has two operations");
         assert_eq!(["/a", "/b"].map(|path| copy.stat(&path.into()).is_some()), [true, false]);
         copy.apply(zxid, &entry);
         db.apply(zxid, &entry);

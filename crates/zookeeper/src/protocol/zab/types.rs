@@ -56,7 +56,7 @@ impl Zxid {
     }
 
     /// The position within the epoch. Zero marks the start of the epoch.
-    #[expect(clippy::cast_possible_truncation, reason = "the low half is meant")]
+    #[expect(clippy::cast_possible_truncation, reason = "extracts the low 32 bits")]
     pub const fn counter(self) -> u32 {
         self.0 as u32
     }

@@ -149,7 +149,7 @@ impl Core {
 }
 
 #[cfg(test)]
-#[expect(clippy::wildcard_enum_match_arm, reason = "a test names what it is about")]
+#[expect(clippy::wildcard_enum_match_arm, reason = "tests match only relevant variants")]
 mod tests {
     use crate::engine::encoded_event::EncodedEvent;
     use crate::engine::id::ProcessId;

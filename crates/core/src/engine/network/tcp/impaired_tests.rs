@@ -289,7 +289,10 @@ fn packet_loss_delays_but_delivers_all() {
     let last = answers[199].1;
     assert!((5_000..300_000).contains(&last), "{last}");
     let connected = filter_by(CONNECTED, &lossy)[0].1;
-    assert!([0, 1, 3, 7, 15].contains(&(connected / 1_000)), "as SYNs are: {connected}");
+    assert!(
+        [0, 1, 3, 7, 15].contains(&(connected / 1_000)),
+        "follows the SYN retransmission schedule: {connected}"
+    );
 }
 
 /// Retransmissions occur after 0.2, 0.4, 0.8, 1.7, 3.3 and 6.7 s.
@@ -355,9 +358,9 @@ fn unacknowledged_request_is_reset_after_reboot() {
     };
     let twice = || harness_with_latency(1, |server| Box::new(TwoRequestClient(server, None)));
     assert!(is_reset(twice(), 303, 35));
-    assert!(!is_reset(twice(), 303, 50), "it was acknowledged without an answer");
-    assert!(!is_reset(twice(), 310, 5), "it was answered");
-    assert!(!is_reset(harness(1), 1_003, 35), "a first question is acknowledged at once");
+    assert!(!is_reset(twice(), 303, 50), "acknowledged without a response");
+    assert!(!is_reset(twice(), 310, 5), "the response arrived");
+    assert!(!is_reset(harness(1), 1_003, 35), "the first request is acknowledged immediately");
 }
 
 /// A client whose request was acknowledged has nothing to retransmit, so it never times out.
@@ -427,7 +430,8 @@ fn unreachable_neighbour_stops_rto_doubling() {
         harness.until(silent_ms).set_isolated(host, true);
         harness.until(silent_ms + 115_000).set_isolated(host, false);
         let served = filter_by(SERVED, &harness.history());
-        let (_, at) = served.iter().find(|(_, at)| 100_000 < *at).expect("it is back");
+        let (_, at) =
+            served.iter().find(|(_, at)| 100_000 < *at).expect("the peer is reachable again");
         (at + 1_000 - silent_ms) / 1_000
     };
     let (soon, late): (Vec<_>, Vec<_>) =
@@ -505,7 +509,10 @@ fn bandwidth_limit_is_shared() {
     let history = narrow().history();
     let last = |outcome| filter_by(outcome, &history)[99].1;
     assert!((10_000..10_010).contains(&last(SERVED)), "{}", last(SERVED));
-    assert!((10_100..10_110).contains(&last(ANSWERED)), "its way back is free: {history:?}");
+    assert!(
+        (10_100..10_110).contains(&last(ANSWERED)),
+        "the return path is not blocked: {history:?}"
+    );
     let twice = narrow().impaired(Impairment::Duplication { ppm: 1_000_000 }).history();
     let last = filter_by(SERVED, &twice)[99].1;
     assert!((20_000..20_010).contains(&last), "{last}");

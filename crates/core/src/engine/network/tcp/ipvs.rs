@@ -316,6 +316,6 @@ impl Core {
 }
 
 #[cfg(test)]
-#[expect(clippy::wildcard_enum_match_arm, reason = "a test names what it is about")]
+#[expect(clippy::wildcard_enum_match_arm, reason = "tests match only relevant variants")]
 #[path = "ipvs_tests.rs"]
 mod tests;

@@ -3,7 +3,7 @@
 //! A radix-64 timing wheel over nanoseconds feeds a short sorted list, the bottom. Each slot tracks
 //! its entry's position, so cancellation removes it immediately. Based on hierarchical timing
 //! wheels (Varghese and Lauck) and ladder queues (Tang et al.).
-#![expect(clippy::cast_possible_truncation, reason = "levels and lists are few; digits are masked")]
+#![expect(clippy::cast_possible_truncation, reason = "indices are small and digits are masked")]
 
 use std::cmp::Reverse;
 use std::hint::select_unpredictable;
@@ -261,7 +261,7 @@ impl<E: Copy> EventList<E> {
     fn unlink(&mut self, slot: usize, Position { bucket, index }: Position) {
         match bucket {
             FRESH => {
-                let last = *self.fresh.last().expect("it lies there");
+                let last = *self.fresh.last().expect("the list is not empty");
                 self.fresh.swap_remove(index as usize);
                 self.nodes[last.slot()].position.index = index;
             }
@@ -275,7 +275,7 @@ impl<E: Copy> EventList<E> {
     fn take_from_list(&mut self, bucket: u32, slot: usize) {
         let entries = if bucket == BOTTOM { &mut self.bottom } else { &mut self.aside };
         let at = entries.iter().position(|entry| entry.slot() == slot);
-        entries.remove(at.expect("it lies there"));
+        entries.remove(at.expect("the list is not empty"));
     }
 
     /// Borrows the next event. Call `peek` first.
@@ -427,7 +427,7 @@ impl<E: Copy> EventList<E> {
     /// Swap-removes an entry from a bucket.
     #[inline(never)]
     fn take_from_bucket(&mut self, bucket: usize, index: u32) {
-        let top = self.entries.pop(&mut self.buckets[bucket]).expect("it lies there");
+        let top = self.entries.pop(&mut self.buckets[bucket]).expect("the list is not empty");
         if self.buckets[bucket].len == 0 {
             self.take_bucket(bucket);
         }

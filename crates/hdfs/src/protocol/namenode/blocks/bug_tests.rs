@@ -16,7 +16,7 @@ const ONE: DatanodeId = DatanodeId(0);
 
 /// Runs a scenario without the bug, then with it.
 fn without_and_with<T>(bug: &str, scenario: impl Fn(Rules) -> T) -> [T; 2] {
-    assert!(BUGS.iter().any(|known| known.name == bug), "{bug} is no bug of this room");
+    assert!(BUGS.iter().any(|known| known.name == bug), "unknown bug {bug}");
     let correct = Rules::CORRECT.patched();
     [scenario(correct), scenario(with_injected_bugs(correct, &BUGS, |name| name == bug))]
 }

@@ -52,7 +52,7 @@ struct Datanode {
 }
 
 fn id_of(index: usize) -> DatanodeId {
-    DatanodeId(u16::try_from(index).expect("a scenario is smaller"))
+    DatanodeId(u16::try_from(index).expect("the DataNode index fits in u16"))
 }
 
 /// All DataNodes of a nameservice.
@@ -88,7 +88,7 @@ impl Datanodes {
     }
 
     pub fn all(&self) -> impl Iterator<Item = DatanodeId> + use<> {
-        let count = u16::try_from(self.nodes.len()).expect("a scenario is smaller");
+        let count = u16::try_from(self.nodes.len()).expect("the DataNode index fits in u16");
         (0..count).map(DatanodeId)
     }
 
@@ -294,7 +294,7 @@ mod tests {
         let lease = all.lease(first, at(0));
         assert!(lease != 0 && all.lease(second, at(10)) != 0 && all.lease(third, at(20)) == 0);
         assert!(!all.use_lease(third, 7, at(20)));
-        assert!(all.lease(third, at(300)) != 0, "the first has had its five minutes");
+        assert!(all.lease(third, at(300)) != 0, "five minutes have passed for the first");
         assert!(!all.use_lease(first, lease, at(301)));
     }
 
@@ -304,7 +304,7 @@ mod tests {
         all.register(ONE, at(0));
         all.mark_stale();
         all.reported(ONE);
-        assert!(all.is_stale(ONE), "it may have been on its way before");
+        assert!(all.is_stale(ONE), "the message may predate the change");
         all.on_heartbeat(ONE, at(3));
         all.reported(ONE);
         assert!(!all.is_stale(ONE));

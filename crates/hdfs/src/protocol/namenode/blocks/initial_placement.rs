@@ -43,7 +43,7 @@ impl Spread {
         let mut draw = |bound: usize| {
             mixer.add(1);
             let drawn = u128::from(mixer.0) * bound as u128;
-            usize::try_from(drawn >> 64).expect("below a length")
+            usize::try_from(drawn >> 64).expect("the index is in range")
         };
         let first = draw(self.nodes.len());
         let (start, in_rack) = self.rack_of(first);
@@ -112,7 +112,7 @@ mod tests {
         assert!((0..500).all(|group| one_rack.of(group).len() == 3));
         assert_eq!(Spread::over(&sites(&[0, 1], 1)).of(7), [0, 1]);
         let aggregates = Spread::over(&sites(&[0, 1], 50));
-        assert_eq!(aggregates.of(7), [0, 1], "a crowd has one copy");
+        assert_eq!(aggregates.of(7), [0, 1], "a DataNode group holds one replica");
         let many = Spread::over(&sites(&[0, 0, 1, 1], 50));
         assert!((0..500).all(|group| many.of(group).len() == 3));
     }

@@ -125,8 +125,8 @@ mod tests {
             [(); 2].map(|()| (needed.next(), needed.advance(2, 10, 4))),
             [(Some((first, 2)), 4), (Some((first, 2)), 2),]
         );
-        assert_eq!(needed.next(), None, "all have been looked at");
-        assert_eq!(needed.next(), Some((urgent, HIGHEST_PRIORITY)), "and the next pass begins");
+        assert_eq!(needed.next(), None, "all blocks were scanned");
+        assert_eq!(needed.next(), Some((urgent, HIGHEST_PRIORITY)), "the next pass begins");
     }
 
     #[test]

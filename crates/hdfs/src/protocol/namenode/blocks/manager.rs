@@ -281,7 +281,10 @@ impl BlockManager {
         };
         // Check first, because mutation copies data shared between forked runs.
         if self.replicas.get(id).is_some_and(|all| all.iter().any(is_stale)) {
-            self.replicas.get_mut(id).expect("it has some").retain(|replica| !is_stale(replica));
+            self.replicas
+                .get_mut(id)
+                .expect("the block has replicas")
+                .retain(|replica| !is_stale(replica));
         }
     }
 

@@ -119,7 +119,7 @@ impl Choice<'_> {
             }
             left -= nodes;
         }
-        unreachable!("below the sum")
+        unreachable!("the sample is below the total weight")
     }
 }
 

@@ -106,8 +106,9 @@ impl Redundancy {
             if self.invalidated.is_empty() {
                 return;
             }
-            let nth = usize::try_from(draw(self.invalidated.len() as u64)).expect("below a length");
-            let at = *self.invalidated.keys().nth(nth).expect("below its length");
+            let nth = usize::try_from(draw(self.invalidated.len() as u64))
+                .expect("the index is in range");
+            let at = *self.invalidated.keys().nth(nth).expect("the index is in range");
             self.deletions[at.index()].extend(self.invalidated.remove(&at).unwrap_or_default());
         }
     }
@@ -221,7 +222,7 @@ impl BlockManager {
             let shares_rack = live.iter().any(|at| 1 < in_rack(at));
             let candidates = live.iter().filter(|at| !shares_rack || 1 < in_rack(at));
             let oldest = candidates.min_by_key(|at| self.datanodes.last_heartbeat(**at));
-            let excess = *oldest.expect("there are too many");
+            let excess = *oldest.expect("an excess replica exists");
             live.retain(|at| *at != excess);
             self.mark_excess(copy, excess);
         }
@@ -304,15 +305,15 @@ impl BlockManager {
         if sources == 0 {
             return false;
         }
-        let nth = usize::try_from(draw(sources as u64)).expect("below a length");
-        let source = self.live(id).filter(free).nth(nth).expect("one of them");
+        let nth = usize::try_from(draw(sources as u64)).expect("the index is in range");
+        let source = self.live(id).filter(free).nth(nth).expect("the index is in range");
         let pending = self.redundancy.pending(id);
         let holders = self.replicas.get(id).into_iter().flatten().map(|replica| replica.at.index());
         let holders: Vec<usize> = holders.collect();
         let writer = self.datanodes.sites[source.index()].place;
         let target = self.datanodes.choose((holders, 1, writer), pending, now, draw);
         let Some(target) = target.first().copied() else { return false };
-        debug_assert!(block.complete, "only those are looked at");
+        debug_assert!(block.complete, "only complete blocks are checked");
         self.redundancy.transfers[source.index()].push_back((id, target));
         let (targets, since) = self.redundancy.pending.entry(id).or_insert((Vec::new(), now));
         targets.push(target);

@@ -232,7 +232,7 @@ mod tests {
         assert_eq!(stored.total(), 12);
         stored.remove_file(FILE);
         assert_eq!((stored.total(), stored.take_dropped()), (10, vec![first, second]));
-        assert!(second.block < stored.next().0, "no number is used twice");
+        assert!(second.block < stored.next().0, "ids are not reused");
     }
 
     #[test]

@@ -141,7 +141,7 @@ fn new_active_postpones_deletion_until_reports() {
         manager.work(at(3), tree.blocks(), &mut |_| 0);
         manager.datanodes.all().flat_map(|node| manager.orders(node, 0)).collect()
     };
-    assert_eq!(orders(&mut manager), [], "four copies, but who knows");
+    assert_eq!(orders(&mut manager), [], "four replicas, but some may be stale");
     for node in manager.datanodes.all() {
         manager.datanodes.on_heartbeat(node, at(3));
         manager.report(node, &disks.report(node), tree.blocks());
@@ -253,7 +253,7 @@ proptest! {
                 }
                 _ => {}
             }
-            prop_assert!(0 < disks.holders(copy.block), "an order has removed the last copy");
+            prop_assert!(0 < disks.holders(copy.block), "a command removed the last replica");
         }
         late.into_iter().for_each(|order| execute(&mut disks, &mut manager, &tree, order));
         for _round in 0..8 {

@@ -1,8 +1,6 @@
-//! Ablations: each rule of the quorum journal, broken, breaks something; unbroken, nothing.
+//! Checks that disabling any one rule of the quorum journal causes a violation.
 //!
-//! Here: one row a rule, with the schedules that show what it is for.
-//! Never here: the rules themselves.
-//! Modelled on: the bugs of Hadoop's HDFS-3077 branch, each of which was a rule missing.
+//! Most rows reintroduce a bug from Hadoop's HDFS-3077 branch.
 
 use hadr_core::protocol::with_injected_bugs;
 
@@ -16,27 +14,27 @@ use super::{
     any_two_losses, late_for_recovery,
 };
 
-/// The rule, how it is broken, under which schedules, and one thing that must then go wrong.
+/// The rule, how to disable it, the schedules to explore and the expected violation.
 type Row = (&'static str, fn(&mut Rules), fn(&Cluster) -> Verdict, &'static str);
 
 const LOST: &str = "an acknowledged edit is lost";
-const TWO: &str = "two edits are acknowledged at one place";
-const NOBODY: &str = "a majority answers and nobody can write";
+const CONFLICT: &str = "two edits are acknowledged with one txid";
+const UNWRITABLE: &str = "writes fail although a majority responds";
 const DEPOSED: &str = "a deposed writer's edit is acknowledged";
 
-/// Bugs that need no crash (`bug_tests`), and two that need a wiped disk (`tests/it/planted.rs`).
-const ELSEWHERE: [&str; 6] =
+/// Bugs that need no crash (`bug_tests`) or need a wiped disk (`tests/it/injected_bugs.rs`).
+const TESTED_ELSEWHERE: [&str; 6] =
     ["HDFS-3725", "HDFS-3906", "HDFS-10659", "HDFS-13145", "HDFS-16659", "HDFS-16690"];
 
 #[test]
-#[ignore = "long: `.ci/long` runs it"]
+#[ignore = "slow; run by `.ci/long`"]
 fn each_rule_of_the_quorum_journal_is_needed() {
-    for bug in BUGS.iter().filter(|bug| !ELSEWHERE.contains(&bug.name)) {
+    for bug in BUGS.iter().filter(|bug| !TESTED_ELSEWHERE.contains(&bug.name)) {
         assert!(ROWS.iter().any(|row| row.0 == bug.name), "{} has no row", bug.name);
     }
     for (name, ablate, schedules, expected) in ROWS {
-        let spared = schedules(&Cluster::new(Rules::CORRECT));
-        assert!(spared.violations.is_empty(), "{name}: {spared:?}");
+        let baseline = schedules(&Cluster::new(Rules::CORRECT));
+        assert!(baseline.violations.is_empty(), "{name}: {baseline:?}");
         let mut rules = with_injected_bugs(Rules::CORRECT, &BUGS, |bug| bug == name);
         ablate(&mut rules);
         let verdict = schedules(&Cluster::new(rules));
@@ -45,9 +43,9 @@ fn each_rule_of_the_quorum_journal_is_needed() {
     }
 }
 
-/// A writer dies at any moment, and one journal leaves its successor between newEpoch and
+/// A writer crashes at any point, and its successor loses one journal between newEpoch and
 /// prepareRecovery.
-fn one_leaves_a_recovery(fresh: &Cluster) -> Verdict {
+fn journal_fails_during_recovery(fresh: &Cluster) -> Verdict {
     let leaves = |at| FaultPlan { lost: vec![(at, 2, Loss::Request)], absent: None };
     let leaves: Vec<FaultPlan> = (0..JOURNALS).map(leaves).collect();
     let left = Outcomes::of(fresh).then_crashing_writer(&WORK, &[FaultPlan::default()]);
@@ -55,8 +53,8 @@ fn one_leaves_a_recovery(fresh: &Cluster) -> Verdict {
 }
 
 /// A journal restarts from a copy of its disk that was made before the second segment; another
-/// missed a batch of that segment, but heard that it was committed; the third is away.
-fn an_old_disk_returns(fresh: &Cluster) -> Verdict {
+/// missed a batch of that segment, but learned that it was committed; the third is down.
+fn stale_disk_restored(fresh: &Cluster) -> Verdict {
     let (mut cluster, mut copy) = (fresh.clone(), None);
     let missed = FaultPlan { lost: vec![(2, 7, Loss::Request)], absent: None };
     let mut author = cluster.new_writer(&WORK, missed);
@@ -71,8 +69,8 @@ fn an_old_disk_returns(fresh: &Cluster) -> Verdict {
     Outcomes::of(&cluster).then_crashing_writer(&SHORT_WORK, &[away]).check()
 }
 
-/// An operator formats the journals of a log that is given up, and a new one begins.
-fn formatted_anew(fresh: &Cluster) -> Verdict {
+/// An operator reformats the journals of an abandoned log and starts a new one.
+fn reformatted(fresh: &Cluster) -> Verdict {
     let mut cluster = fresh.clone();
     cluster.new_writer(&WORK, FaultPlan::default()).finish(&mut cluster);
     for node in &mut cluster.nodes {
@@ -83,14 +81,14 @@ fn formatted_anew(fresh: &Cluster) -> Verdict {
 }
 
 const ROWS: [Row; 12] = [
-    ("HDFS-2824", |_| {}, |fresh| any_two_crashes(fresh, 0), NOBODY),
-    ("HDFS-3799", |_| {}, one_leaves_a_recovery, NOBODY),
-    ("HDFS-3863", |_| {}, an_old_disk_returns, TWO),
-    ("HDFS-3884", |_| {}, formatted_anew, NOBODY),
+    ("HDFS-2824", |_| {}, |fresh| any_two_crashes(fresh, 0), UNWRITABLE),
+    ("HDFS-3799", |_| {}, journal_fails_during_recovery, UNWRITABLE),
+    ("HDFS-3863", |_| {}, stale_disk_restored, CONFLICT),
+    ("HDFS-3884", |_| {}, reformatted, UNWRITABLE),
     ("HDFS-3726", |_| {}, any_two_losses, LOST),
-    ("HDFS-3797", |_| {}, any_two_losses, TWO),
-    ("HDFS-3845", |_| {}, |fresh| any_two_crashes(fresh, 0), TWO),
-    ("HDFS-3914", |_| {}, late_for_recovery, NOBODY),
+    ("HDFS-3797", |_| {}, any_two_losses, CONFLICT),
+    ("HDFS-3845", |_| {}, |fresh| any_two_crashes(fresh, 0), CONFLICT),
+    ("HDFS-3914", |_| {}, late_for_recovery, UNWRITABLE),
     (
         "an older writer is refused",
         |rules| {
@@ -102,13 +100,13 @@ const ROWS: [Row; 12] = [
         DEPOSED,
     ),
     (
-        "a newer writer is promised to whatever it asks",
+        "any request with a newer epoch updates the promise",
         |rules| rules.journals.fence = |_, _| Fence::Keep,
         late_for_recovery,
-        NOBODY,
+        UNWRITABLE,
     ),
     (
-        "an answer follows the sync",
+        "a response follows the sync",
         |rules| rules.journals.needs_sync = |_, _| false,
         |fresh| any_two_crashes(fresh, 0),
         LOST,

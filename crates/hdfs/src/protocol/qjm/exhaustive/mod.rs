@@ -2,7 +2,7 @@
 //!
 //! Extends Hadoop's `TestQJMWithFaults.testRecoverAfterDoubleFailures`, which fails two calls of
 //! one writer. Timeouts and disk failures are not covered.
-#![expect(clippy::wildcard_enum_match_arm, reason = "a test names the one call it needs")]
+#![expect(clippy::wildcard_enum_match_arm, reason = "tests match only relevant variants")]
 
 mod ablations;
 mod node;
@@ -79,7 +79,7 @@ impl Cluster {
 
     fn acknowledge(&mut self, at: u64, edit: u64) {
         if *self.acknowledged.entry(at).or_insert(edit) != edit {
-            self.violation = self.violation.or(Some("two edits are acknowledged at one place"));
+            self.violation = self.violation.or(Some("two edits are acknowledged with one txid"));
         }
     }
 }
@@ -135,7 +135,7 @@ impl Outcomes {
             let mut cluster = cluster.clone();
             if !cluster.new_writer(work, plan.clone()).finish(&mut cluster) {
                 cluster.violation =
-                    cluster.violation.or(Some("a majority answers and nobody can write"));
+                    cluster.violation.or(Some("writes fail although a majority responds"));
             }
             after.add(&cluster, *schedules);
         }

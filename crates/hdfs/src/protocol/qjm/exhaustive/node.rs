@@ -82,7 +82,7 @@ impl Disk {
                 self.in_progress.remove(&start);
             }
             Effect::Finalize { start, .. } => {
-                let log = self.in_progress.remove(&start).expect("it was open");
+                let log = self.in_progress.remove(&start).expect("the segment is open");
                 let before = self.finalized.insert(start, log.edits);
                 assert!(before.is_none(), "a finalized segment changed");
             }
@@ -91,7 +91,7 @@ impl Disk {
                 self.downloads.insert((segment.start, epoch), edits);
             }
             Effect::TakeDownload { start, epoch } => {
-                let edits = self.downloads.remove(&(start, epoch)).expect("it came");
+                let edits = self.downloads.remove(&(start, epoch)).expect("the download finished");
                 let synced = edits.len();
                 self.in_progress.insert(start, InProgressFile { edits, synced });
             }
@@ -103,7 +103,7 @@ impl Disk {
             }
             Effect::Format { .. } => *self = Disk::default(),
             Effect::Purge(_) | Effect::PurgeDownload { .. } | Effect::Exit => {
-                unreachable!("nobody purges here, and no disk fails")
+                unreachable!("these tests have no purges or disk failures")
             }
         }
         true

@@ -1,7 +1,7 @@
 //! Tests of each call on a single journal, based on Hadoop's `TestJournal.java`.
 //!
 //! Disk writes succeed unless a test fails them explicitly.
-#![expect(clippy::wildcard_enum_match_arm, reason = "a test names the asks that may end a step")]
+#![expect(clippy::wildcard_enum_match_arm, reason = "tests match only relevant variants")]
 
 use std::sync::Arc;
 
@@ -88,7 +88,7 @@ impl Harness {
             self.journal.step(input, &mut out);
             assert_eq!(out.broken, [""; 0]);
             self.effects.extend(out.effects.iter().filter_map(label));
-            input = match out.effects.pop().expect("a step asks for something") {
+            input = match out.effects.pop().expect("a step has an effect") {
                 Effect::Answer(reply) => return reply,
                 Effect::Download { .. } => Input::Downloaded { edits: self.download },
                 Effect::Promise(_)
@@ -97,7 +97,7 @@ impl Harness {
                 | Effect::Sync(_)
                 | Effect::Accept(_)
                 | Effect::Format { .. } => Input::Stored { ok: true },
-                other => panic!("a step ends with an answer or a wait, not {other:?}"),
+                other => panic!("a step ends with a response or a wait, not {other:?}"),
             };
         }
     }

@@ -23,9 +23,9 @@ const DURATIONS_S: [u64; 4] = [1, 12, 31, 60];
 type TimedFailure = (Failure, u64);
 
 const TWO_ACTIVE: &str = "two statestoreds are active";
-const TWO_CATALOGDS: &str = "two catalogds take themselves for active";
-const NO_ACTIVE: &str = "no statestored is active, for ever";
-const NOT_CONVERGED: &str = "subscribers listen to a standby, or to two catalogds, for ever";
+const TWO_CATALOGDS: &str = "two catalogds are active";
+const NO_ACTIVE: &str = "no statestored ever becomes active";
+const NOT_CONVERGED: &str = "subscribers permanently follow a standby or two catalogds";
 
 /// Runs a schedule and returns which anomalies occurred.
 fn run(settled: &Cluster, first: TimedFailure, second: TimedFailure, offset: u64) -> [bool; 4] {
@@ -98,7 +98,7 @@ fn pair_converges_after_any_two_crashes() {
 /// There is no quorum. A subscriber that re-registers with the statestored that then steps down
 /// keeps following it, because the other never changed role and sends no notification.
 #[test]
-#[ignore = "long: `.ci/long` runs it"]
+#[ignore = "slow; run by `.ci/long`"]
 fn partition_causes_dual_active_and_stranded_subscribers() {
     let seen = OrdMap::from([(TWO_ACTIVE, 9_176), (TWO_CATALOGDS, 8_673), (NOT_CONVERGED, 8_151)]);
     assert_eq!(run_all_pairs(&crashes(), &partitions(), 0), (23_552, seen));

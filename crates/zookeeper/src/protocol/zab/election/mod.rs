@@ -113,7 +113,7 @@ impl Election {
 
     /// Starts `lookForLeader`: begins a new round and votes for this server.
     pub fn enter(&mut self, own: Ballot, out: &mut Outbox<Effect>) {
-        assert_eq!(own.leader, self.me, "the first vote is for oneself");
+        assert_eq!(own.leader, self.me, "a server first votes for itself");
         // `getInitId`: a non-voter proposes no candidate.
         let votes = self.views.is_none_or(|views| views.committed.voters.contains(self.me));
         let own = if votes { own } else { Ballot { leader: Sid(0), ..own } };

@@ -109,7 +109,7 @@ impl<M: Machine> Leader<M> {
         }
         let first = self.outstanding.first_key_value().map(|(zxid, _)| *zxid);
         turn.out.invariant("model/zab-commit-in-order", first == Some(zxid));
-        let proposal = self.outstanding.remove(&zxid).expect("it was just there");
+        let proposal = self.outstanding.remove(&zxid).expect("the proposal is outstanding");
         self.last_committed = zxid;
         let logged = Logged { zxid, txn: proposal.txn };
         let designated = proposed_config::<M>(&logged)

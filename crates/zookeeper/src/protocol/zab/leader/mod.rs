@@ -350,7 +350,7 @@ impl<M: Machine> Leader<M> {
         self.send_leader_info(core, turn);
         let (epoch, zxid) = self.summary;
         let counted = self.count_epoch_ack(core.settings.me, Some(epoch), zxid, core);
-        assert!(counted, "no one is more recent than itself");
+        assert!(counted, "the leader's own acknowledgement counts");
         self.check_epoch_ack_quorum(core, turn);
     }
 

@@ -88,7 +88,7 @@ impl<M: Machine> Leader<M> {
     /// acknowledged the most outstanding proposals.
     fn designated_leader(&self, acks: &OrdSet<Sid>, [old, new]: [Voters; 2]) -> Sid {
         let mut candidates = Vec::from_iter(acks.iter().copied().filter(|sid| new.contains(*sid)));
-        let mut best = *candidates.first().expect("a quorum of them has acknowledged");
+        let mut best = *candidates.first().expect("a quorum has acknowledged");
         for proposal in self.outstanding.values() {
             candidates.retain(|sid| old.contains(*sid) && proposal.acks.contains(sid));
             best = candidates.first().copied().unwrap_or(best);

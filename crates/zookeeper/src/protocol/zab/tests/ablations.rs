@@ -1,40 +1,39 @@
-//! Ablations: each rule of ZAB, broken, goes wrong under a few blows; unbroken, it does not.
+//! Checks that disabling any one rule of ZAB causes a violation within a few faults.
 //!
-//! Here: one row a rule, with the blows that it takes.
-//! Never here: the rules themselves; rules that need a schedule of their own (`stories`).
-//! Modelled on: ZooKeeper's issues, each of which was one of these rules missing.
+//! Most rows reintroduce a ZooKeeper bug. Rules that need a specific schedule are tested
+//! separately.
 
 use super::super::bugs::BUGS;
 use super::super::rules::{CommitCase, Rules};
 use super::crashes::{FaultFactory, first_violation};
 use super::world::TestFault;
 
-/// The rule, how it is broken, what befalls the leader, and what so many others.
+/// The rule, how to disable it, the faults for the leader and for others, and the number of others.
 type Row = (&'static str, fn(&mut Rules), [FaultFactory; 2], u32);
 
 const KILL: [FaultFactory; 2] = [TestFault::Kill, TestFault::Kill];
 const POWER: [FaultFactory; 2] = [TestFault::PowerLoss, TestFault::PowerLoss];
-const CUT: [FaultFactory; 2] = [TestFault::Disconnect, TestFault::Disconnect];
+const DISCONNECT: [FaultFactory; 2] = [TestFault::Disconnect, TestFault::Disconnect];
 const FULL: [FaultFactory; 2] = [TestFault::DiskFull, TestFault::DiskFull];
 const FULL_POWER: [FaultFactory; 2] = [TestFault::DiskFull, TestFault::PowerLoss];
 
 #[test]
-#[ignore = "long: `.ci/long` runs it"]
+#[ignore = "slow; run by `.ci/long`"]
 fn each_rule_of_zab_is_needed() {
-    for (name, ablate, blows, count) in ROWS {
+    for (name, ablate, faults, count) in ROWS {
         let mut rules = Rules::V3_9;
-        rules.election.answers_worse = false; // elections go as in the releases that had the bugs
+        rules.election.answers_worse = false; // as in the releases that had these bugs
         if count == 1 {
-            // For two, see `crashes`.
-            assert_eq!(first_violation(rules, 5, blows, count), None, "{name}");
+            // `crashes` covers a count of two.
+            assert_eq!(first_violation(rules, 5, faults, count), None, "{name}");
         }
         ablate(&mut rules);
         for bug in BUGS.iter().filter(|bug| bug.name == name) {
             (bug.plant)(&mut rules);
         }
-        let wrong = first_violation(rules, 5, blows, count);
-        println!("{name}: {wrong:?}");
-        assert!(wrong.is_some(), "{name}");
+        let violation = first_violation(rules, 5, faults, count);
+        println!("{name}: {violation:?}");
+        assert!(violation.is_some(), "{name}");
     }
 }
 
@@ -50,12 +49,12 @@ const ROWS: [Row; 23] = [
     ("ZOOKEEPER-2247", |_| {}, FULL, 1),
     ("ZOOKEEPER-2845", |_| {}, KILL, 1),
     ("ZOOKEEPER-2872", |_| {}, POWER, 1),
-    ("ZOOKEEPER-3642", |_| {}, CUT, 1),
+    ("ZOOKEEPER-3642", |_| {}, DISCONNECT, 1),
     ("ZOOKEEPER-3911", |_| {}, KILL, 1),
     ("ZOOKEEPER-4643", |_| {}, FULL_POWER, 1),
     ("ZOOKEEPER-4646", |_| {}, FULL_POWER, 1),
     ("ZOOKEEPER-4685", |_| {}, KILL, 1),
-    ("ZOOKEEPER-4712", |_| {}, CUT, 1),
+    ("ZOOKEEPER-4712", |_| {}, DISCONNECT, 1),
     ("ZOOKEEPER-4837", |_| {}, FULL, 1),
     ("ZOOKEEPER-4882", |_| {}, FULL, 1),
     ("ZOOKEEPER-4925", |_| {}, KILL, 1),
@@ -70,7 +69,7 @@ const ROWS: [Row; 23] = [
         1,
     ),
     (
-        "whoever leads has the best history",
+        "the leader has the most recent history",
         |rules| {
             rules.election.better = |new, current| current.leader < new.leader;
             rules.leading.more_recent = |_, _| false;

@@ -18,11 +18,11 @@ pub(super) struct Verdict {
 }
 
 const LOST: &str = "a committed transaction is lost";
-const DIVERGED: &str = "somebody does not return, or not with what was committed";
+const DIVERGED: &str = "a server does not rejoin or lacks committed transactions";
 /// As upstream: the log is ahead of the epoch file, which was to be written next.
 const REFUSES: &str = "a server refuses to start";
 /// As upstream: the server receives TRUNC but has only a snapshot.
-const EXITS: &str = "a server ends and is started again";
+const EXITS: &str = "a server exits and is restarted";
 
 /// Builds the fault for a server index.
 pub(super) type FaultFactory = fn(usize) -> TestFault;
@@ -31,7 +31,7 @@ pub(super) type FaultFactory = fn(usize) -> TestFault;
 fn interrupted(rules: Rules, seed: u64, first: FaultFactory) -> World {
     let mut world = World::new(Options { transactions: 5, ..options(rules, seed, vec![]) });
     loop {
-        world.step().expect("it proposes long before its end");
+        world.step().expect("the leader proposes before the run ends");
         let (leader, proposals) = world.proposals();
         if proposals == 3 {
             world.inject(first(leader));
@@ -132,7 +132,7 @@ fn v3_9_survives_full_disk() {
 /// 3.8.4 is unsafe in three ways: the epoch is durable before its history, a follower may vote with
 /// a tree behind its log, and a dying log thread drops its queue.
 #[test]
-#[ignore = "long: `.ci/long` runs it"]
+#[ignore = "slow; run by `.ci/long`"]
 fn v3_8_4_loses_commits_on_election_crashes() {
     let [kill, power] = [TestFault::Kill as FaultFactory, TestFault::PowerLoss];
     crashes(Rules::V3_8_4, 20, 1, kill).assert_counts(1_675, &[(LOST, 3), (DIVERGED, 7)]);

@@ -21,7 +21,7 @@ use super::{Options, options};
 /// The 3.9 rules with the named bug injected.
 fn with_bug(name: &str) -> Rules {
     let mut rules = Rules::V3_9;
-    let bug = BUGS.iter().find(|bug| bug.name == name).expect("it is there");
+    let bug = BUGS.iter().find(|bug| bug.name == name).expect("the bug is registered");
     (bug.plant)(&mut rules);
     rules
 }

@@ -115,7 +115,7 @@ fn kills_lose_commits_under_older_rules() {
     let losses = |rules| (0..300).filter(|seed| loses(rules, *seed, false)).count();
     let consistent = consistent_tree_rules();
     let mut logs_late = consistent;
-    let bug = BUGS.iter().find(|bug| bug.name == "ZOOKEEPER-3911").expect("it is there");
+    let bug = BUGS.iter().find(|bug| bug.name == "ZOOKEEPER-3911").expect("the bug is registered");
     (bug.plant)(&mut logs_late);
     assert!(0 < losses(Rules::V3_8_4));
     assert_eq!(losses(consistent), 0);
@@ -138,7 +138,7 @@ fn reelection_takes_200_400_or_600_ms() {
         let baseline = World::run(options(Rules::V3_8_4, seed, vec![]));
         let faults = vec![(620, TestFault::Kill(baseline.leader_at_end))];
         let world = run_and_check(options(Rules::V3_8_4, seed, faults));
-        let took = world.elections.last().expect("somebody won").1 / 1_000_000;
+        let took = world.elections.last().expect("a leader was elected").1 / 1_000_000;
         let mode = modes.get_mut(usize::try_from(took / 200).expect("small") - 1);
         *mode.unwrap_or_else(|| panic!("{took} ms")) += 1;
         assert!(took % 200 < 60, "{took} ms");

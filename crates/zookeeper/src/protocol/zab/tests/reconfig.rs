@@ -104,7 +104,7 @@ fn proposes(harness: &mut Harness, counter: u32, voters: u64) -> Vec<String> {
 }
 
 fn voters(harness: &Harness) -> u64 {
-    harness.peer.views().expect("it is enabled").committed.voters.0
+    harness.peer.views().expect("reconfig is enabled").committed.voters.0
 }
 
 #[test]
@@ -202,7 +202,7 @@ fn v3_8_4_newleader_carries_uncommitted_config() {
         let (sid, accepted_epoch, version) = (Sid(2), Epoch(2), first().version);
         harness.learner_sends(9, ToLeader::FollowerInfo { sid, accepted_epoch, version });
         let promise = ToLeader::AckEpoch { current_epoch: None, last_zxid: z(2, 0) };
-        harness.learner_sends(9, promise).pop().expect("it is synced")
+        harness.learner_sends(9, promise).pop().expect("the learner is synced")
     };
     assert_eq!(named(Rules::V3_8_4), "9<NEWLEADER 2 11100");
     assert_eq!(named(Rules::V3_9), "9<NEWLEADER 2 111");

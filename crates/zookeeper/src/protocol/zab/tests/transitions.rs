@@ -59,7 +59,7 @@ impl Harness {
 
     /// Completes the oldest pending write.
     pub(super) fn complete_write(&mut self) -> Vec<String> {
-        let ticket = self.writes.pop_front().expect("a write is under way");
+        let ticket = self.writes.pop_front().expect("a write is in flight");
         self.input(Input::Written(ticket, true))
     }
 

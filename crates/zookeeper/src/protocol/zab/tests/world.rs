@@ -315,7 +315,7 @@ impl World {
         let learner = self.links[&link].0;
         let open = self.servers[index].port_open && self.links[&link].3;
         if !open {
-            self.links.get_mut(&link).expect("made by the dial").3 = false;
+            self.links.get_mut(&link).expect("created on connect").3 = false;
         }
         self.after(learner, MS / 10, Event::Connected(link, open));
         if open {
@@ -531,7 +531,7 @@ impl World {
         if leads && after {
             return self.committed.push(entry);
         }
-        self.violations.push(format!("{index} commits {entry:?}, which is no one's next"));
+        self.violations.push(format!("{index} commits {entry:?} out of order"));
     }
 
     fn history(&self, index: usize) -> Vec<(Zxid, u64)> {

@@ -13,7 +13,7 @@ pub(crate) const FREE: Gate = Gate::named("lease-keeper/free");
 /// A protocol message. Servers in other languages exchange its serde representation.
 #[derive(Clone, Copy, Debug, serde::Serialize, serde::Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub(crate) enum Word {
+pub(crate) enum Message {
     /// Requests the lease. `asked` is the server's clock in nanoseconds; the response echoes it.
     Lease {
         asked: u64,
@@ -53,27 +53,27 @@ pub(crate) enum Word {
     Audit,
 }
 
-pub(crate) struct Words;
+pub(crate) struct LeaseRpc;
 
-impl Interface for Words {
+impl Interface for LeaseRpc {
     const NAME: &'static str = "Lease";
-    type Message = Word;
-    fn kind(word: &Word) -> &'static str {
-        match word {
-            Word::Lease { .. } => "lease",
-            Word::Granted { .. } => "granted",
-            Word::Held => "held",
-            Word::Store { .. } => "store",
-            Word::Stored { .. } => "stored",
-            Word::Fenced { .. } => "fenced",
-            Word::Write { .. } => "write",
-            Word::Read { .. } => "read",
-            Word::Done { .. } => "done",
-            Word::NotMine { .. } => "not-mine",
-            Word::StopLoad | Word::Audit => "admin",
+    type Message = Message;
+    fn kind(message: &Message) -> &'static str {
+        match message {
+            Message::Lease { .. } => "lease",
+            Message::Granted { .. } => "granted",
+            Message::Held => "held",
+            Message::Store { .. } => "store",
+            Message::Stored { .. } => "stored",
+            Message::Fenced { .. } => "fenced",
+            Message::Write { .. } => "write",
+            Message::Read { .. } => "read",
+            Message::Done { .. } => "done",
+            Message::NotMine { .. } => "not-mine",
+            Message::StopLoad | Message::Audit => "admin",
         }
     }
-    fn bytes(_: &Word) -> u32 {
+    fn bytes(_: &Message) -> u32 {
         64
     }
 }
