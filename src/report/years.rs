@@ -112,7 +112,8 @@ pub fn json(design: &str, estimate: &Estimate<'_>, repeat: Repeat<'_>) -> Value 
         json!({
             "service": service.name,
             "available_ppm": { "mean": availability, "lower": lower, "upper": upper },
-            "away_s": { "mean": seconds(service.away), "give_or_take": seconds(service.give_or_take) },
+            "away_s":
+                { "mean": seconds(service.away), "give_or_take": seconds(service.give_or_take) },
             "never_back_runs": service.never_back,
             "losses_a_year": mean(service.losses),
             "unaudited_runs": service.unaudited,
@@ -131,7 +132,8 @@ pub fn json(design: &str, estimate: &Estimate<'_>, repeat: Repeat<'_>) -> Value 
         let (hazard, places) = (&exposure.hazard.name, exposure.places.len());
         json!({ "hazard": hazard, "places": places, "depth": depth, "year": tally(of) })
     });
-    let violations = estimate.whole.broken.iter().map(|ViolatedProperty { property, episodes, simplest }| {
+    let violations = estimate.whole.broken.iter().map(|violated| {
+        let ViolatedProperty { property, episodes, simplest } = violated;
         json!({ "property": property, "a_year": mean(*episodes), "reproduce": repeat(simplest) })
     });
     json!({

@@ -20,3 +20,9 @@ mod my_controller;
 mod my_zkfc;
 #[path = "examples/power_cut.rs"]
 mod power_cut;
+
+/// The list is supplied at link time, and this test calls no function of the root crate.
+#[test]
+fn builtin_registry_has_all_systems() {
+    assert_eq!(hadr::systems::Registry::builtin().systems().len(), hadr::systems::ALL.len());
+}

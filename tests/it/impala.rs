@@ -117,7 +117,8 @@ fn daemons_stay_subscribed_to_standby_after_partition() {
         let death = record.faults[1].at.expect("it struck");
         let late = death + SimDuration::from_secs(290);
         history.iter().filter(|entry| late < entry.at).any(|entry| {
-            matches!(HistoryEvent::read(&entry.note), Some(HistoryEvent::Noted { name, .. }) if name == blacklists)
+            matches!(HistoryEvent::read(&entry.note),
+                Some(HistoryEvent::Noted { name, .. }) if name == blacklists)
         })
     };
     assert!((0..4).any(|seed| misses_failure(&seed)));

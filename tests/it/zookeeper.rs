@@ -150,7 +150,8 @@ impl Harness {
         let ended = self.history.iter().filter(|(at, _, event)| {
             let served = Outcome::Served;
             since <= *at
-                && matches!(event, HistoryEvent::Ended { service: WRITE, outcome, .. } if *outcome == served)
+                && matches!(event,
+                    HistoryEvent::Ended { service: WRITE, outcome, .. } if *outcome == served)
         });
         ended.map(|(at, _, _)| at.since(since)).collect()
     }

@@ -59,7 +59,8 @@ const BEFORE_CREATE: [RoundTrip; 13] = [
     LOOKUP, LOOKUP_COMMIT, RESET,
     LOOKUP, LOOKUP_COMMIT, RESET,
     // The main transaction begins. Another connection cannot roll back to its savepoint.
-    RoundTrip { count: 3, ..LOOKUP }, RoundTrip { count: 4, loss: FailureMode::NoDatabase, ..LOOKUP },
+    RoundTrip { count: 3, ..LOOKUP },
+    RoundTrip { count: 4, loss: FailureMode::NoDatabase, ..LOOKUP },
 ];
 
 const AFTER_CREATE: [RoundTrip; 4] = [
@@ -74,7 +75,8 @@ const BEFORE_PARTITION: [RoundTrip; 5] = [
     LOOKUP, LOOKUP_COMMIT, RESET,
     // The main transaction: the table through JDO, then the database and all rows but one through
     // direct SQL.
-    RoundTrip { count: 19, loss: FailureMode::Retries, ..LOOKUP }, RoundTrip { count: 10, loss: FailureMode::Fails, ..LOOKUP },
+    RoundTrip { count: 19, loss: FailureMode::Retries, ..LOOKUP },
+    RoundTrip { count: 10, loss: FailureMode::Fails, ..LOOKUP },
 ];
 
 /// The round trips before and after a call's transaction, or `None` if it does not use

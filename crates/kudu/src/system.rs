@@ -195,7 +195,8 @@ fn master(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, St
     if catalog.tservers.len() < catalog.replicas {
         let (available, required) = (catalog.tservers.len(), catalog.replicas);
         return Err(format!(
-            "{available} tablet servers cannot hold {required} replicas of each tablet; add servers or \
+            "{available} tablet servers cannot hold {required} replicas of each tablet; \
+             add servers or \
                  change default_num_replicas"
         ));
     }

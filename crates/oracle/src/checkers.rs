@@ -19,7 +19,12 @@ macro_rules! checkers {
 
         impl Checkers {
             #[inline(always)]
-            pub(super) fn observe(&mut self, entry: &Stamped, event: &HistoryEvent, to: &mut Findings) {
+            pub(super) fn observe(
+                &mut self,
+                entry: &Stamped,
+                event: &HistoryEvent,
+                to: &mut Findings,
+            ) {
                 let kind = 1 << entry.note.kind;
                 $(if const { bits(<$checker>::OBSERVED_KINDS) } & kind != 0 {
                     self.$name.observe(entry, event, to);

@@ -173,7 +173,9 @@ impl Archive {
                 }
                 self.request_log(conn, ctx);
             }
-            Packet::Event(event) if mutation!("rdbms/no-log-archive", event.position == self.last.0 + 1, false) => {
+            Packet::Event(event)
+                if mutation!("rdbms/no-log-archive", event.position == self.last.0 + 1, false) =>
+            {
                 self.last = (event.position, event.term);
                 ctx.append(LOG, event);
             }

@@ -249,7 +249,8 @@ impl Coverage {
         } else if let Some(leaderless) = self.leaderless {
             if matches!(*event, HistoryEvent::Promised { resource, .. } if resource == leaderless) {
                 self.after = Some("election");
-            } else if matches!(*event, HistoryEvent::TermBegun { resource, .. } if resource == leaderless)
+            } else if matches!(*event,
+                HistoryEvent::TermBegun { resource, .. } if resource == leaderless)
             {
                 (self.leaderless, self.after) = (None, Some("sync"));
             }

@@ -172,7 +172,8 @@ fn cell(cell: &CellSummary) -> Value {
         "properties_broken": cell.broken.iter().map(|(property, (runs, seed))| json!({
             "property": property, "runs": runs, "shown_by_seed": seed,
         })).collect::<Vec<_>>(),
-        "objectives_missed": cell.missed.iter().map(|violation| &violation.claim).collect::<Vec<_>>(),
+        "objectives_missed":
+            cell.missed.iter().map(|violation| &violation.claim).collect::<Vec<_>>(),
         "objectives_open": cell.undecided.iter().map(ToString::to_string).collect::<Vec<_>>(),
         "unharmed_runs": cell.unharmed,
         "verdicts": {

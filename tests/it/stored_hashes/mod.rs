@@ -53,7 +53,7 @@ fn hazard_hashes_match_the_release() {
 fn every_fault_kind_is_pinned() {
     let mut missing = BTreeSet::from_iter(KINDS.iter().copied());
     for (name, _) in DISASTERS {
-        let text = std::fs::read_to_string(fixture(name)).unwrap();
+        let text = String::from_utf8(std::fs::read(fixture(name)).unwrap()).unwrap();
         let disaster: toml::Table = toml::from_str(&text).unwrap();
         for fault in disaster["fault"].as_array().unwrap() {
             missing.remove(fault["kind"].as_str().unwrap());

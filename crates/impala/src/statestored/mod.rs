@@ -410,7 +410,8 @@ impl Statestored {
         let random = ctx.random(HEARTBEAT_PHASE, id).first();
         let is_new = std::mem::replace(&mut subscriber.is_new, false);
         let pause = if is_new { uniform(SimDuration::ZERO, period, random) } else { period };
-        ctx.cancel(subscriber.heartbeat_timer); // a heartbeat from an earlier term may have armed it
+        // A heartbeat from an earlier term may have armed it.
+        ctx.cancel(subscriber.heartbeat_timer);
         subscriber.heartbeat_timer = ctx.arm(pause, Tag::with(HEARTBEAT, id));
     }
 

@@ -253,7 +253,8 @@ impl KuduClient {
     }
 
     fn on_tserver(&mut self, call: u32, ended: Ended<TabletResponse>, ctx: &mut Ctx<'_>) {
-        let is_match = |operation: &Operation| matches!(operation.waiting_for, WaitingFor::Server(pending, _) if pending == call);
+        let is_match =
+            |op: &Operation| matches!(op.waiting_for, WaitingFor::Server(id, _) if id == call);
         let Some((number, operation)) =
             self.operations.iter_mut().find(|(_, operation)| is_match(operation))
         else {

@@ -37,7 +37,8 @@ impl Checker for AppliedSurvives {
             Ok((existing, event, first)) if existing != content => {
                 let process = findings.process(entry.by);
                 let claim = format!(
-                    "{process} and {} applied different entries at {} of {} (hashes {:#x} and {:#x})",
+                    "{process} and {} applied different entries at {} of {} \
+                     (hashes {:#x} and {:#x})",
                     findings.process(first),
                     findings.position(resource, position),
                     findings.resource(resource),

@@ -361,7 +361,8 @@ impl Pool {
                     if packet == Packet::Handshake && self.options.driver.seeks_primary {
                         ctx.send::<MySql>(conn, Packet::Query(Statement::Status, 1));
                         *timeout = ctx.arm(self.options.driver.read_max, greeting);
-                    } else if matches!(packet, Packet::Reply(Reply::Status(status)) if !status.writable)
+                    } else if matches!(packet,
+                        Packet::Reply(Reply::Status(status)) if !status.writable)
                     {
                         ctx.close(conn);
                         self.on_connect_failed(ctx);

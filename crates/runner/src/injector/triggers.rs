@@ -134,7 +134,10 @@ impl FaultInjector {
         world: &mut World,
         context: &TargetContext<'_>,
     ) {
-        let is_intercept = |state: &FaultState| matches!(state.intercept, Some((armed, _)) if armed == hit.trigger);
+        let is_intercept = |state: &FaultState| {
+            matches!(state.intercept,
+            Some((armed, _)) if armed == hit.trigger)
+        };
         if let Some(index) = self.states.iter().position(is_intercept) {
             return self.enqueue(hit.at, Action::Intercepted(index, hit.process));
         }

@@ -90,7 +90,7 @@ impl ZooKeeperServer {
 
     fn on_client_message(&mut self, conn: Conn, message: ZkMessage, ctx: &mut Ctx<'_>) {
         let refuses = match self.serving {
-            Serving::NotServing => true,
+            Serving::Stopped => true,
             Serving::AsLeader(_) => !self.options.leader_serves,
             Serving::AsLearner(_) => false,
         };

@@ -108,7 +108,7 @@ impl ZooKeeperServer {
             peer: None,
             timers: OrdMap::new(),
             transition_timer: Timer::NONE,
-            serving: Serving::NotServing,
+            serving: Serving::Stopped,
             proposed: false,
             led_from: Zxid::default(),
             sample_count: 0,

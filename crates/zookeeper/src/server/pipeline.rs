@@ -79,7 +79,7 @@ impl ZooKeeperServer {
         ctx: &mut Ctx<'_>,
     ) {
         match self.serving {
-            Serving::NotServing => {}
+            Serving::Stopped => {}
             Serving::AsLeader(_) => {
                 let source = Source { session, cxid, owner: Owner::Leader };
                 match self.prepare(source, &request, ctx) {

@@ -19,7 +19,7 @@ use crate::tracepoints;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Serving {
     /// Client connections are closed as soon as they send anything.
-    NotServing,
+    Stopped,
     AsLeader(Epoch),
     AsLearner(Epoch),
 }
@@ -27,7 +27,7 @@ pub(super) enum Serving {
 impl Serving {
     const fn role(self) -> Option<(Role, Term)> {
         match self {
-            Serving::NotServing => None,
+            Serving::Stopped => None,
             Serving::AsLeader(epoch) => Some((Role::Leader, Term(epoch.0 as u64))),
             Serving::AsLearner(epoch) => Some((Role::Follower, Term(epoch.0 as u64))),
         }
@@ -192,7 +192,7 @@ impl ZooKeeperServer {
         if let Some((role, term)) = self.serving.role() {
             ctx.record(HistoryEvent::RoleLost { resource: self.options.log, role, term });
         }
-        self.serving = Serving::NotServing;
+        self.serving = Serving::Stopped;
         self.drop_clients(ctx);
         self.close_learners(ctx);
         let delays = self.options.spans;

@@ -72,9 +72,9 @@ fn screened(design: &Screened) -> Value {
             EffectDirection::Unknown => "unknown",
         };
         let range = [axis.values.first(), axis.values.last()];
-        Some(
-            json!({ "name": axis.name(), "range": range, "s": effect.mean.round(), "way": direction }),
-        )
+        Some(json!({
+            "name": axis.name(), "range": range, "s": effect.mean.round(), "way": direction
+        }))
     };
     let rankings = design.rankings.iter().map(|ranking| {
         let knobs: Vec<Value> =

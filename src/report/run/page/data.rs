@@ -36,7 +36,10 @@ pub(super) fn data(record: &Record, trace: &Trace) -> Value {
         "run": run_json::run(record),
         "labels": phase_labels(record),
         "fault_kinds": fault_kinds(record),
-        "harm": BTreeMap::from_iter(record.services.iter().map(|service| (&service.name, impact_notes(service)))),
+        "harm":
+            BTreeMap::from_iter(
+                record.services.iter().map(|service| (&service.name, impact_notes(service)))
+            ),
         "story": timeline_json(&record.timeline),
         "led_to": timeline_json(&record.led_to),
         "lanes": trace.lanes.iter().map(|lane| json!({

@@ -379,7 +379,7 @@ impl Causes {
                 tracepoint_hits.push(TracepointHit { at: cause.at, mark: *mark, beside });
             }
         }
-        tracepoint_hits.sort_by_key(|tracepoint_hits| tracepoint_hits.at); // stable: milestones stay first
+        tracepoint_hits.sort_by_key(|hit| hit.at); // stable: milestones stay first
         tracepoint_hits
     }
 }

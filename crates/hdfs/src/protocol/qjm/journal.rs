@@ -115,10 +115,10 @@ impl<E: Clone> Journal<E> {
             cache: settings.cache_bytes.map(Cache::new),
             waiting: None,
         };
-        if let Ok(Some(latest)) = journal.scan_for_latest(out) {
-            if !mutation!("journalnode/forget-highest-txid") {
-                journal.highest = latest.last().unwrap_or_default();
-            }
+        if let Ok(Some(latest)) = journal.scan_for_latest(out)
+            && !mutation!("journalnode/forget-highest-txid")
+        {
+            journal.highest = latest.last().unwrap_or_default();
         }
         let left_open = journal.segments.iter().filter(|file| file.in_progress);
         journal.unsynced = left_open.map(|file| file.start).collect();

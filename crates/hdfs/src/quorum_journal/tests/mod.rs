@@ -564,7 +564,7 @@ fn crash_between_accept_and_rename_rolls_forward() {
         by: None,
         crash: Some(crash),
     });
-    let outcomes = cluster.run_timed(1, Command::Recover, 50_000); // jn3: four calls of ten connects
+    let outcomes = cluster.run_timed(1, Command::Recover, 50_000); // jn3: 4 calls of 10 connects
     assert_eq!(outcomes[0].0, "failed");
     assert!(!cluster.world.is_alive(cluster.journals[1]));
     assert_eq!(cluster.durable(1), [1, 2, 3]);

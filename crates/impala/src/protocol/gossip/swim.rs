@@ -440,10 +440,8 @@ impl Swim {
                 State::Alive => self.incarnation < incarnation,
                 State::Suspect | State::Dead => self.incarnation <= incarnation,
             };
-            if must_refute {
-                if !mutation!("impala/no-refutation") {
-                    self.refute(incarnation);
-                }
+            if must_refute && !mutation!("impala/no-refutation") {
+                self.refute(incarnation);
             }
             return;
         }

@@ -314,7 +314,8 @@ proptest! {
     fn delayed_commits_match_sequential_execution(
         steps in prop::collection::vec(any_step(), 0..60),
     ) {
-        let (mut harness, mut plain) = (Harness::new(SessionRules::UPSTREAM), ReferenceTree::default());
+        let (mut harness, mut plain) =
+            (Harness::new(SessionRules::UPSTREAM), ReferenceTree::default());
         for session in 1..4 {
             let op = Op::CreateSession { timeout: TEN };
             plain.submit(session, &op);

@@ -129,7 +129,8 @@ impl Core {
                 continue;
             }
             if !self.conns[slot].established {
-                self.virtual_conns.push(VirtualConn { address, slot, generation }); // it may move again
+                // It may move again.
+                self.virtual_conns.push(VirtualConn { address, slot, generation });
             }
             let [requests, responses] = &self.conns[slot].streams;
             if self.awaits_acknowledgement(slot) && responses.last_arrival <= self.now {

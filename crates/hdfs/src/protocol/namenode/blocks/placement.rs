@@ -157,7 +157,8 @@ mod tests {
             let sites = sites(&[0, 0, 0, 1, 1, 1]);
             let racks = racks_of(sites.iter());
             let choice = Choice { sites: &sites, racks, fits: &|at| !down.contains(&at) };
-            let chosen = choice.choose_targets(Vec::new(), 3, Place::default(), &mut |bound| word % bound);
+            let chosen =
+                choice.choose_targets(Vec::new(), 3, Place::default(), &mut |bound| word % bound);
             let up = [0_usize..3, 3..6].map(|rack| rack.filter(|at| !down.contains(at)).count());
             prop_assert!(chosen.iter().all(|at| !down.contains(at)));
             prop_assert_eq!(chosen.len(), 3.min(up[0].min(2) + up[1].min(2)));

@@ -203,7 +203,8 @@ fn joiner_needs_quorum_including_leader() {
 #[test]
 fn settled_votes_must_match_in_epoch() {
     let mut harness = Harness::looking();
-    harness.receive(notification_from(3, ballot(3, 7, 2), 9, PeerState::Following)); // not yet synced
+    // Not yet synced.
+    harness.receive(notification_from(3, ballot(3, 7, 2), 9, PeerState::Following));
     let effects = harness.receive(notification_from(2, ballot(4, 0, 2), 9, PeerState::Leading));
     assert_eq!(elected(&effects), None);
 }
