@@ -528,7 +528,7 @@ fn validate_compares_measurements_with_scenario() {
     assert!(status == 2 && errors.contains("kill.jsonl:2:2: unknown field"), "{errors}");
 }
 
-/// The README's bank example includes a built-in design and works from any directory.
+/// The DR guide's bank example includes a built-in design and works from any directory.
 #[test]
 fn custom_sites_override_builtin_design() {
     let readme = include_str!("../../docs/guides/compare-dr-designs.md");
