@@ -2,10 +2,7 @@
 
 use std::process::ExitCode;
 
-/// Fuzzing constantly forks and drops small worlds, and takes about 8 % longer with glibc's
-/// allocator.
-#[global_allocator]
-static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
+use hadr_allocator as _;
 
 fn main() -> ExitCode {
     hadr::cli::run(hadr::systems::Registry::builtin())

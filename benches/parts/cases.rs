@@ -2,13 +2,10 @@
 
 use std::sync::Arc;
 
-use hadr_core::model::Registry;
+use hadr::systems::Registry;
+use hadr_allocator as _;
 use hadr_runner::{Session, Watch};
 use hadr_scenario::{Document, FileReader, Scenario, Vocabulary, load};
-
-/// The same allocator as the `hadr` binary.
-#[global_allocator]
-static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 struct Disk;
 

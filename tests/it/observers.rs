@@ -100,5 +100,5 @@ fn unpatched_msync_during_promotion_is_stale() {
 fn check_excludes_observers_from_failover() {
     let case = concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios/cases/observer/active-dies.toml");
     let (stdout, ..) = outcome(&["check", case]);
-    assert!(stdout.contains("nn1 and nn2\n"), "{stdout}");
+    assert!(stdout.contains("\n  nn1 and nn2  "), "{stdout}");
 }
