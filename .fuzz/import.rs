@@ -1,7 +1,7 @@
 //! Checks that no configuration file makes the importer panic, hang or exhaust memory, and that
 //! every successful import loads as a scenario.
 //!
-//! `ASAN_OPTIONS=quarantine_size_mb=8 cargo +nightly fuzz run import -- \
+//! `ASAN_OPTIONS=quarantine_size_mb=8 cargo +nightly fuzz run --fuzz-dir .fuzz import -- \
 //!     -max_len=1048576 -timeout=1 -rss_limit_mb=256`
 //!
 //! The input replaces one of the example's files. Its first byte selects the file.

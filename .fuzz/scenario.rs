@@ -1,6 +1,6 @@
 //! Checks that no scenario file makes the loader panic, hang or exhaust memory.
 //!
-//! `ASAN_OPTIONS=quarantine_size_mb=8 cargo +nightly fuzz run scenario -- \
+//! `ASAN_OPTIONS=quarantine_size_mb=8 cargo +nightly fuzz run --fuzz-dir .fuzz scenario -- \
 //!     -max_len=1048576 -timeout=1 -rss_limit_mb=256`
 //!
 //! The input is parsed as TOML and as JSON, with the limits of tests/it/scenario/malformed.rs.
