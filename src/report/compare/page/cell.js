@@ -41,19 +41,14 @@ function about(cell, name) {
   if (disaster?.about) head.push(make('p', disaster.about, 'faint'));
   if (!service) return [...head, make('p', lacks(cell.not_applicable ?? say('not-run')))];
   const steps = cell.survival[name];
-  const so_bad = severity(cell, service, name);
   const objectives = [
     ...cell.objectives_missed.map(claim => make('li', claim, 'bad')),
     ...cell.objectives_open.map(claim => make('li', claim, 'doubt')),
   ];
   return [
     ...head,
+    cellBreakdown(cell.at),
     others.length > 1 ? make('div', tabs, 'switches') : '',
-    make(
-      'p',
-      [make('i', '', 'is ' + so_bad), say('severity.' + so_bad)],
-      'key',
-    ),
     numbers(cell, name),
     cell.unharmed_runs ? make('p', say('unharmed', { runs: cell.unharmed_runs }), 'doubt') : '',
     ...(objectives.length ? [make('h3', say('objectives')), make('ul', objectives)] : []),
@@ -159,13 +154,15 @@ function numbers(cell, name) {
       make('td', seed === null || seed === undefined ? '' : seedButton(cell, seed)),
     ]);
   const { rto, shown_by_seed: seeds, lost, rpo, censored, runs } = service;
+  const resolution = resolutionOf(cell.at, name);
   const quantile = (text, one, seed) => {
     if (!one) return null;
     const ends = [
-      reached(one.lower_s, one.lower_censored),
-      reached(one.upper_s, one.upper_censored),
+      reached(one.lower_s, one.lower_censored, resolution),
+      reached(one.upper_s, one.upper_censored, resolution),
     ];
-    return row(text, reached(one.s, one.censored), intervalText(ends), seed, one.censored);
+    const value = reached(one.s, one.censored, resolution);
+    return row(text, value, intervalText(ends), seed, one.censored);
   };
   const [split] = splits(cell, name);
   const others = torn(cell, name).filter(
@@ -186,7 +183,7 @@ function numbers(cell, name) {
       quantile(say('rto-p95'), rto.p95, seeds.p95),
       row(
         say('rto-max'),
-        reached(rto.max.s, rto.max.censored),
+        reached(rto.max.s, rto.max.censored, resolution),
         atMost,
         seeds.max,
         rto.max.censored,

@@ -65,17 +65,13 @@ function costs(design) {
         make('td', `${say('not-applicable')}: ${why}`, 'lacking', { colspan: 7 }),
       ]);
     }
-    const value = one => (one ? reached(one.s, one.censored) : '–');
+    const value = one => (one ? reached(one.s, one.censored, resolutionOf(cell.at, name)) : '–');
     return make('tr', [
       make(
         'th',
         make('a', named('disaster.', cell.disaster), '', { href: `#c${cell.at}-${name}` }),
       ),
-      make(
-        'td',
-        [make('i', '', 'is ' + severity(cell, service)), named('service.', name)],
-        'whose',
-      ),
+      make('td', named('service.', name), 'whose'),
       make('td', value(service.rto.p50), '', { 'data-label': say('median') }),
       make('td', value(service.rto.max), '', { 'data-label': say('rto-max') }),
       make('td', [flags(service), flagsOfAll(cell)]),
@@ -124,6 +120,7 @@ function ranking({ measure, service, knobs, open }) {
 /** Which settings of a design matter under the disaster that costs it most, or how to learn it. */
 function screening(design) {
   const done = data.screened.find(one => one.architecture === design);
+  const { years } = data.summary;
   const mostly = done?.disaster ?? years.find(one => one.architecture === design)?.mostly;
   const own = cells.filter(cell => cell.architecture === design && !cell.not_applicable);
   const cell = own.find(one => one.disaster === mostly) ?? own[0];
@@ -149,13 +146,15 @@ function designSections() {
       [
         make('h2', called(name), '', { title: name }),
         about ? make('p', about, 'about') : '',
-        make('h3', say('map')),
-        map(layout),
-        make('h3', say('weak')),
-        weakPoints(weak),
-        make('h3', say('costs')),
-        costs(name),
-        screening(name),
+        designDiagram(layout),
+        make('details', [make('summary', say('map')), map(layout)]),
+        make('details', [make('summary', say('weak')), weakPoints(weak)]),
+        make('details', [
+          make('summary', say('simulated-runs')),
+          make('p', say('simulated-only'), 'faint'),
+          costs(name),
+          screening(name),
+        ]),
       ],
       '',
       { id: `d${at}` },

@@ -15,17 +15,28 @@ const TEMPLATE: &str = include_str!("page.html");
 const STYLES: [&str; 6] = [
     include_str!("page.css"),
     include_str!("matrix.css"),
-    include_str!("choice.css"),
     include_str!("cell.css"),
     include_str!("designs.css"),
+    include_str!("summary.css"),
     include_str!("media.css"),
 ];
 const TEXTS: &str = include_str!("texts.json");
-const SCRIPTS: [&str; 7] = [
+const SCRIPTS: [&str; 18] = [
     include_str!("words.js"),
     include_str!("matrix.js"),
     include_str!("curves.js"),
-    include_str!("choice.js"),
+    include_str!("assessment/format.js"),
+    include_str!("assessment/recommendation.js"),
+    include_str!("assessment/targets.js"),
+    include_str!("assessment/overview.js"),
+    include_str!("assessment/chart.js"),
+    include_str!("assessment/conclusion.js"),
+    include_str!("assessment/matrix.js"),
+    include_str!("assessment/reasons.js"),
+    include_str!("assessment/phases.js"),
+    include_str!("assessment/diagram.js"),
+    include_str!("assessment/annual.js"),
+    include_str!("assessment/assumptions.js"),
     include_str!("cell.js"),
     include_str!("designs.js"),
     include_str!("page.js"),

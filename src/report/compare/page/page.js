@@ -1,49 +1,5 @@
 // Page: what stands above and below the matrix; the switches.
 
-/** What may be said of a design. Colours go by 95 % of the runs; "every" and "all" go by all. */
-function fates({ worst, lasting, all_seen }) {
-  const grave = [worst === 'damage' && worst, lasting && 'lasting'];
-  if (grave.some(Boolean)) return grave;
-  return all_seen ? [worst] : ['unseen', worst === 'stale' && worst];
-}
-
-/** Designs by what the worst of the disasters does to them. */
-function answer() {
-  const groups = [
-    ['holds', ['unnoticed', 'seconds', 'minutes', 'long']],
-    ['reads-stale', ['stale']],
-    ['not-all-seen', ['unseen']],
-    ['stays-away', ['lasting']],
-    ['damages', ['damage']],
-  ];
-  const line = ([key, steps]) => {
-    const is = (one, step) => fates(one).includes(step);
-    const found = data.standings.filter(one => steps.some(step => is(one, step)));
-    if (!found.length) return null;
-    const worst = steps.findLast(step => found.some(one => is(one, step)));
-    const mark = worst === 'unseen' ? 'long' : worst;
-    const all = 2 < found.length && found.length === designs.length;
-    const names = all ? [say('every-design')] : found.map(one => called(one.architecture));
-    const list = names.flatMap((name, n) => [n ? say('comma') : null, make('b', name)]);
-    return make('li', [make('i', '', 'is ' + mark), make('span', [say(key), list])]);
-  };
-  return make('ul', [advised(), lethal(), groups.map(line)], 'answer');
-}
-
-/** What the choice further down comes to. */
-function advised() {
-  if (designs.length < 2) return null;
-  return (decision?.advice ?? []).map(({ why, architecture, lead }) => {
-    const name = make('a', make('b', called(architecture)), '', { href: '#choice' });
-    const doubt = lead?.may_be_chance ? make('span', say('by-chance'), 'doubt') : null;
-    const own = decision.choices.find(one => one.architecture === architecture);
-    const isBound = own.away_at_least || own.lost_at_least;
-    const bound = isBound ? make('span', ` · ${say('on-a-bound')}`, 'doubt') : null;
-    const text = make('span', [say('why.' + why), say('colon'), name, doubt, bound]);
-    return make('li', [make('i', '', 'is seconds'), text]);
-  });
-}
-
 /** What cannot work as it is configured, whatever strikes. */
 function lethal() {
   const found = data.designs.flatMap(({ name, weak }) =>
@@ -73,25 +29,9 @@ function head() {
   );
   const print = make('button', say('print'), '', { type: 'button' });
   print.onclick = () => window.print();
-  const { runs, seed } = data.summary;
-  const definition = term =>
-    make('span', [make('b', say('term.' + term)), say('colon'), say('short.' + term)]);
   $('head').replaceChildren(
     make('nav', [languages, print], 'switches'),
     make('h1', say(alone ? 'title-one' : 'title', { design: called(designs[0]) })),
-    make('p', ['rto', 'rpo', 'split'].map(definition), 'definitions'),
-    answer(),
-    make(
-      'p',
-      say('provenance', {
-        runs,
-        first: seed,
-        last: seed + runs - 1,
-        version: data.version,
-        digest: data.digest,
-      }),
-      'faint',
-    ),
   );
   document.title = $('head').querySelector('h1').textContent;
 }
@@ -106,11 +46,13 @@ function sure() {
     .map(cell =>
       make('li', [make('code', cell.scenario_hash), ` ${cell.architecture} · ${cell.disaster}`]),
     );
+  const { seed: first, runs: planned } = data.summary;
+  const { version, digest } = data;
   const facts = [
+    say('provenance', { runs: planned, first, last: first + planned - 1, version, digest }),
     say('sure-runs', { runs }),
     say(runs < 59 ? 'sure-few' : 'sure-enough'),
     say('sure-censored', { open, of }),
-    say('sure-models'),
   ];
   $('sure').replaceChildren(
     make('h2', say('sure')),
@@ -141,7 +83,8 @@ function terms() {
 
 function render() {
   document.documentElement.lang = state.language;
-  for (const part of [head, matrix, choice, sure, designSections, terms, openCell]) part();
+  for (const part of [head, renderTargets, renderVerdicts, designSections]) part();
+  for (const part of [renderAnnual, renderAssumptions, sure, terms, openCell]) part();
 }
 
 document.addEventListener('click', event => {
@@ -153,6 +96,12 @@ document.addEventListener('click', event => {
 });
 document.addEventListener('keydown', event => {
   if (event.key === 'Escape' && !$('cell').hidden) location.hash = '-';
+});
+window.addEventListener('beforeprint', () => {
+  const closed = document.querySelectorAll('#designs details:not([open])');
+  const setOpen = open => closed.forEach(details => (details.open = open));
+  setOpen(true);
+  window.addEventListener('afterprint', () => setOpen(false), { once: true });
 });
 window.addEventListener('hashchange', openCell);
 render();

@@ -36,12 +36,15 @@ function span(s) {
   if (s < 600 && Math.round(s) % 60)
     return say('min-s', { m: Math.floor(Math.round(s) / 60), s: Math.round(s) % 60 });
   if (m < 120) return say('min', { m });
-  return h < 48 ? say('h', { h }) : say('d', { d: Math.round(s / 86400) });
+  return h < 48 ? say('h', { h }) : say('d', { d: Math.round(s / 8640) / 10 });
 }
 
 /** One end of what was seen: a span, or that it was not seen to end. */
-const reached = (s, censored) =>
-  censored ? say('not-back') : s === 0 ? say('unnoticed') : span(s);
+const reached = (s, censored, resolution) =>
+  censored ? say('not-back') : s ? span(s) : resolution ? `<\u00a0${span(resolution)}` : '–';
+
+const orMore = (s, atLeast) =>
+  s ? `${atLeast ? '≥\u00a0' : ''}${span(s)}` : say(atLeast ? 'not-known' : 'none');
 
 const percent = share => `${(share * 100).toFixed(share && share < 0.0995 ? 1 : 0)} %`;
 const outOf = ({ events, of }) => `${events}/${of}`;

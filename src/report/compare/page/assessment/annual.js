@@ -1,0 +1,91 @@
+// Appendix tables: the parts of the annual cost, figures by service, and DR tiers.
+
+function costTable() {
+  const parts = Object.keys(designsByCost[0]?.cost_parts ?? {}).filter(part =>
+    designsByCost.some(design => design.cost_parts[part]),
+  );
+  const rows = designsByCost.map(({ architecture, annual_cost, cost_parts }) => {
+    const size = data.summary.decision?.choices.find(entry => entry.architecture === architecture);
+    const counts = [size?.data_centres, size?.servers, size?.people, size?.tonnes_co2];
+    return [
+      designLink(architecture),
+      make('b', formatNumber(annual_cost)),
+      ...parts.map(part => formatNumber(cost_parts[part])),
+      ...counts.map(count => (count === undefined ? '–' : formatNumber(count))),
+    ];
+  });
+  const headings = [
+    say('design'),
+    say('total'),
+    ...parts.map(part => named('cost.', part)),
+    ...['places', 'servers', 'people', 'co2'].map(key => say(key)),
+  ];
+  return dataTable(headings, rows, 'bills');
+}
+
+function latencySection() {
+  const names = unique(designsByCost.flatMap(design => design.write_latency.map(l => l.service)));
+  if (!names.length) return null;
+  const rows = designsByCost.map(({ architecture, write_latency: latencies }) => [
+    designLink(architecture),
+    ...names.map(name => latencyLabel(latencies.find(latency => latency.service === name))),
+  ]);
+  const headings = [say('design'), ...names.map(name => named('service.', name))];
+  return [
+    make('h2', say('latency')),
+    dataTable(headings, rows, ''),
+    make('p', say('latency-note'), 'faint'),
+  ];
+}
+
+function availabilitySection() {
+  const { years } = data.summary;
+  const names = unique(years.map(year => year.service));
+  if (!names.length) return null;
+  const rows = designsByCost.map(design => [
+    designLink(design.architecture),
+    availabilityLabel(design),
+    ...names.map(name => {
+      const own = years.filter(year => year.architecture === design.architecture);
+      const year = own.find(({ service }) => service === name);
+      return year ? formatAvailability(year.available_ppm, year.at_least) : '–';
+    }),
+  ]);
+  const headings = [say('design'), say('all-services'), ...names.map(n => named('service.', n))];
+  return [
+    make('h2', say('availability')),
+    dataTable(headings, rows, 'years'),
+    make('p', say('availability-note'), 'faint'),
+  ];
+}
+
+function tierSection() {
+  if (designsByCost.every(design => design.tier === null)) return null;
+  const { standard, superseded_by: successor, levels } = assessment.tier_scale;
+  const rows = designsByCost.map(({ architecture, tier }) => {
+    const level = levels.find(entry => entry.tier === tier);
+    const limits = MEASURES.map(measure => level?.[`${measure}_s`] ?? null);
+    return [
+      designLink(architecture),
+      tier === null ? '–' : tier || say('no-tier'),
+      ...limits.map(limit => (limit === null ? '–' : span(limit))),
+    ];
+  });
+  const headings = ['design', 'tier', 'tier-rto', 'tier-rpo'].map(key => say(key));
+  return [
+    make('h2', say('tier')),
+    dataTable(headings, rows, 'tiers'),
+    make('p', say('tier-note', { standard, successor }), 'faint'),
+  ];
+}
+
+function renderAnnual() {
+  fill('annual', [
+    make('h2', say('cost-a-year', { currency: assessment.currency })),
+    costTable(),
+    make('p', say('prices'), 'faint'),
+    availabilitySection(),
+    latencySection(),
+    tierSection(),
+  ]);
+}

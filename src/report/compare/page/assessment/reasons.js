@@ -1,0 +1,111 @@
+// What supports the conclusion: misses or trade-offs, split-brain risks and sensitive assumptions.
+
+/**
+ * One line per distinct text, after the failure classes that it applies to.
+ * @template {{ class: string }} Item
+ * @param {Item[]} items
+ * @param {(item: Item) => string} describe
+ */
+function linesByClass(items, describe) {
+  const lines = groupBy(items, item => item.class).map(group => ({
+    name: group[0].class,
+    text: unique(group.map(describe)).join(say('semicolon')),
+  }));
+  return groupBy(lines, line => line.text).map(group => {
+    const classes = formatClasses(group.map(line => line.name));
+    return make('div', [make('b', classes), say('colon'), group[0].text], 'sentence');
+  });
+}
+
+/** @param {Miss} miss */
+function describeMiss({ measure, value, by_s, text, undecided }) {
+  if (measure === 'untested') return say('not-run');
+  const subject = value ? `${measure.toUpperCase()} ${formatFigure(value)}` : String(text);
+  if (undecided) return say('miss-undecided', { subject });
+  return by_s ? say('miss-by', { subject, by: span(by_s) }) : subject;
+}
+
+/** @param {Change} change */
+const describeChange = ({ measure, from, to }) =>
+  `${measure.toUpperCase()} ${formatFigure(from)} → ${formatFigure(to)}`;
+
+/** @param {Recommendation} recommendation */
+function missesSection(recommendation) {
+  const rows = designsByCost.map(design => {
+    const { misses } = recommendation.designs[assessment.designs.indexOf(design)];
+    const met = make('span', say('verdict-meets'), 'good');
+    const name = designLink(design.architecture);
+    return [name, misses.length ? linesByClass(misses, describeMiss) : met];
+  });
+  return [make('h2', say('misses')), dataTable([say('design'), say('missed-targets')], rows, '')];
+}
+
+function tradeOffSection() {
+  const rows = assessment.trade_off.flatMap(({ architecture, over, extra_cost, gains, losses }) => {
+    if (over === null) return [];
+    const row = [
+      [designLink(architecture), make('small', say('compared-with', { design: called(over) }))],
+      `+${formatMoney(extra_cost)}`,
+      gains.length ? linesByClass(gains, describeChange) : say('no-gain'),
+      losses.length ? linesByClass(losses, describeChange) : '–',
+    ];
+    return [row];
+  });
+  const headings = ['design', 'extra-cost', 'better', 'worse'].map(key => say(key));
+  return rows.length ? [make('h2', say('trade-off')), dataTable(headings, rows, '')] : null;
+}
+
+/** Shows each design's worst trigger per mitigation. The matrix has the others. */
+function splitBrainSection() {
+  const rows = designsByCost.flatMap(design => {
+    const harmful = design.split_brain.filter(risk => risk.grade > 1);
+    const risks = harmful.length ? harmful : design.split_brain;
+    return groupBy(risks, risk => risk.mitigation).map(group => {
+      const [{ grade, runs, of, disaster, mitigation }] = group;
+      const count = unique(group.map(risk => risk.disaster)).length - 1;
+      return [
+        designLink(design.architecture),
+        [say('grade.' + grade), make('small', say('runs-of', { runs, of }))],
+        [named('disaster.', disaster), count ? make('small', say('and-more', { count })) : null],
+        named('mitigation.', mitigation),
+      ];
+    });
+  });
+  const headings = ['design', 'effect', 'trigger', 'mitigation'].map(key => say(key));
+  const { runs } = data.summary;
+  const percent = (100 * (1 - 0.05 ** (1 / runs))).toPrecision(2);
+  return [
+    make('h2', say('split-brain-risk'), '', { id: 'split-brain' }),
+    rows.length ? dataTable(headings, rows, '') : make('p', say('no-split-brain')),
+    make('p', say('split-brain-note', { runs, percent }), 'faint'),
+  ];
+}
+
+/** @param {Recommendation | null} recommendation */
+function sensitivitySection(recommendation) {
+  const heading = make('h2', say('sensitivity'));
+  if (targetsWereEdited()) return [heading, make('p', say('sensitivity-stale'), 'faint')];
+  /** @param {string | null} design */
+  const nameOf = design => (design === null ? say('no-design') : called(design));
+  const items = assessment.sensitivity.map(({ assumption, factor, class: scope, from, to }) => {
+    const step = from === null ? 'step-added' : to === null ? 'step-removed' : 'step-replaced';
+    const values = {
+      scope: scope === null ? say('all-classes') : say('class.' + scope),
+      from: nameOf(from),
+      to: nameOf(to),
+    };
+    const change = make('b', `${named('assumption.', assumption)} × ${formatNumber(factor)}`);
+    return make('li', [change, say('colon'), say(recommendation ? 'pick-changes' : step, values)]);
+  });
+  return [heading, items.length ? make('ul', items) : make('p', say('sensitivity-none'))];
+}
+
+/** @param {Recommendation | null} recommendation */
+function renderReasons(recommendation) {
+  $('reasons').hidden = !assessment.classes.length;
+  fill('reasons', [
+    recommendation ? missesSection(recommendation) : tradeOffSection(),
+    splitBrainSection(),
+    recommendation || designs.length > 1 ? sensitivitySection(recommendation) : null,
+  ]);
+}
