@@ -1,0 +1,1 @@
+../../../../../docs/distributed/spark.py
