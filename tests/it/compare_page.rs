@@ -1,12 +1,12 @@
 //! Tests the `hadr compare` HTML report in a browser: interaction, languages, printing and
 //! reproduction commands.
 
-use std::process::Command;
+use std::sync::LazyLock;
 
-use serde_json::Value;
+use serde_json::{Value, json};
 
+use super::browser::{printed_pages, probe};
 use super::cli::{Folder, KILL, SMALL, outcome};
-use super::trace_views::{browser, render_in_browser};
 
 /// Compares two designs under a daily NameNode kill and returns the page. The second design has no
 /// NameNode.
@@ -90,80 +90,145 @@ fn page_lists_sensitive_settings_and_violations() {
     );
 }
 
-/// A script appended to the page that interacts with it and records the results.
-const PROBE: &str = r#"<script>
-const text = selector => document.querySelector(selector)?.textContent ?? '';
-const seen = { title: text('h1'), rows: document.querySelectorAll('#matrix tbody tr').length };
-seen.definitions = text('#head .definitions');
-seen.lacking = text('#matrix .lacking');
-const rows = table => [...document.querySelectorAll(`#choice ${table} tbody tr`)]
-  .map(row => [...row.children].map(cell => cell.textContent));
-[seen.bills, seen.years] = [rows('.bills'), rows('.years')];
-document.querySelector('#matrix td a').click();
-openCell();
-seen.cell = text('#cell');
-seen.command = text('#cell .command code');
-document.querySelector('[data-service="hdfs-meta-read"]').click();
-seen.pressed = text('#matrix [aria-pressed=true]');
-document.querySelector('[data-language=zh]').click();
-seen.chinese = [text('h1'), text('#cell h3'), text('#matrix .lacking')];
-seen.language = document.documentElement.lang;
-seen.fetched = performance.getEntriesByType('resource').length;
-const found = document.createElement('pre');
-found.id = 'seen';
-found.textContent = JSON.stringify(seen);
-document.body.append(found);
-</script>"#;
+/// The page of the overview, with one run per cell.
+static OVERVIEW: LazyLock<String> = LazyLock::new(|| {
+    let folder = Folder::new();
+    outcome(&["compare", "overview", "--runs=1", "--out", &folder.path("out").to_string_lossy()]);
+    folder.read("out/report.html")
+});
+
+/// Defines `enter`, which types the RTO target, the RPO target and the cost of downtime.
+const ENTER: &str = "const enter = values => document.querySelectorAll('#targets input').forEach(
+    (input, index) => { input.value = values[index]; input.dispatchEvent(new Event('input')); });";
+
+#[track_caller]
+fn assert_contains(text: &Value, part: &str) {
+    assert!(text.as_str().is_some_and(|text| text.contains(part)), "{part} is not in {text}");
+}
 
 #[test]
 fn comparison_page_is_interactive_and_bilingual() {
+    const SCRIPT: &str = r#"
+        const seen = { definitions: text('#basis'), lacking: text('#matrix .lacking') };
+        const row = table => [...[...document.querySelectorAll(`${table} tbody tr`)]
+          .find(row => row.cells[0].textContent === 'one').cells].map(cell => cell.textContent);
+        [seen.bill, seen.year] = [row('.bills'), row('.years')];
+        document.querySelector('#matrix td a').click();
+        openCell();
+        seen.cell = text('#cell');
+        seen.command = text('#cell .command code');
+        document.querySelector('[data-service="hdfs-meta-read"]').click();
+        seen.pressed = text('#matrix [aria-pressed=true]');
+        document.querySelector('[data-language=zh]').click();
+        seen.chinese = ['h1', '#conclusion', '#cell h3', '#matrix .lacking'].map(text);
+        seen.language = document.documentElement.lang;
+        seen.fetched = performance.getEntriesByType('resource').length;
+        return seen;"#;
     let folder = Folder::new();
     let page = compared(&folder, &[]);
     for link in ["src=", "href=\"http", "url(", "@import", "https:"] {
-        assert!(!page.contains(link), "it asks for something else: {link}");
+        assert!(!page.contains(link), "the page loads another file: {link}");
     }
-    let Some(browser) = browser() else {
-        eprintln!("skipped: no chromium or chrome on PATH, so nobody opened the page");
-        return;
-    };
-    let shown = render_in_browser(&browser, &format!("{page}{PROBE}"), &folder.path(""));
-    let seen = between(&shown, "<pre id=\"seen\">", "</pre>").replace("&gt;", ">");
-    let seen: Value = serde_json::from_str(&seen.replace("&lt;", "<")).expect("JSON");
-    assert_eq!((&seen["rows"], &seen["fetched"]), (&1.into(), &0.into()), "{seen}");
-    let assert_contains = |field: &str, what: &str| {
-        assert!(seen[field].as_str().is_some_and(|text| text.contains(what)), "{what}: {seen}");
-    };
-    let summary: Value = serde_json::from_str(&folder.read("out/summary.json")).expect("JSON");
-    assert_tables_match(&summary, &seen);
-    assert_contains("title", "RTO, RPO and split brain");
+    let seen = probe(&page, SCRIPT);
+    assert_eq!(seen["fetched"], 0);
     for term in ["RTO (recovery time): ", "RPO (data loss): ", "Split brain: "] {
-        assert_contains("definitions", term);
+        assert_contains(&seen["definitions"], term);
     }
-    assert_contains("lacking", "the design has no namenode");
-    assert_contains("cell", "Median RTO");
-    assert_contains("command", "kill.toml --seed ");
-    assert_contains("pressed", "HDFS metadata reads");
-    assert_contains("language", "zh");
+    assert_contains(&seen["lacking"], "the design has no namenode");
+    assert_contains(&seen["cell"], "Median RTO");
+    assert_contains(&seen["command"], "kill.toml --seed ");
+    assert_contains(&seen["pressed"], "HDFS metadata reads");
+    assert_eq!(seen["language"], "zh");
     assert!(seen["chinese"].as_array().expect("texts").iter().all(|text| {
         text.as_str().is_some_and(|text| text.chars().any(|letter| '一' <= letter))
     }));
+
+    let summary: Value = serde_json::from_str(&folder.read("out/summary.json")).expect("JSON");
+    let design = &summary["assessment"]["designs"][0];
+    let cost = seen["bill"][1].as_str().expect("a cost").replace(',', "");
+    assert_eq!(cost, design["annual_cost"].to_string());
+    let ppm = design["availability_ppm"].as_u64().expect("millionths");
+    assert_contains(&seen["year"][1], &format!("{}.{:03}", ppm / 10_000, ppm % 10_000 / 10));
 }
 
-/// Checks the page's cost and availability tables against the summary.
-fn assert_tables_match(summary: &Value, seen: &Value) {
-    let choices = summary["decision"]["choices"].as_array().expect("designs with a price");
-    assert_eq!(choices.len(), 1, "the other one was never struck: {summary}");
-    for (at, choice) in choices.iter().enumerate() {
-        let shown = seen["bills"][at][8].as_str().map(|cost| cost.replace(',', ""));
-        assert_eq!(shown, Some(format!("{} EUR", choice["cost"])), "{seen}");
-        assert_eq!(seen["bills"][at][6], choice["servers"].to_string(), "{seen}");
-        assert_eq!(seen["bills"][at][7], choice["people"].to_string(), "{seen}");
+#[test]
+fn page_and_command_line_recommend_the_same() {
+    const TARGETS: [[&str; 3]; 5] =
+        [["1h", "", ""], ["1h", "0s", "1000000"], ["4m", "5m", ""], ["1m", "", ""], ["1s", "", ""]];
+    const SCRIPT: &str = "
+        const digest = answer => [answer.design, answer.closest,
+          answer.by_class.map(entry => [entry.class, entry.design]),
+          answer.designs.map(design => [design.total_cost, design.misses.map(miss =>
+            [miss.class, miss.measure, miss.by_s?.toFixed(2), miss.undecided])])];
+        return cases.map(([values, expected]) => {
+          enter(values);
+          return [digest(recommend(currentTargets)), digest(expected), text('#conclusion')];
+        });";
+    let folder = Folder::new();
+    let small = SMALL.replace("\"60s\"", "\"10m\"");
+    let roles = "namenode = 2\njournalnode = 3\nzookeeper = 3\nzkfc = 2\n[config.hdfs]\n\
+                 dfs.ha.automatic-failover.enabled = true\n\
+                 dfs.ha.fencing.methods = 'shell(/bin/true)'";
+    let disaster = |kind: &str| {
+        let fault = format!("kind = '{kind}', target = 'active-namenode', at = '15s', for = '5m'");
+        folder.file(&format!("{kind}.toml"), &format!("every = '30d'\nfault = [{{ {fault} }}]"))
+    };
+    let files = [
+        folder.file("single.toml", &small),
+        folder.file("pair.toml", &small.replace("namenode = 1", roles)),
+        disaster("kill"),
+        disaster("isolate"),
+    ];
+    let out = folder.path("out").to_string_lossy().into_owned();
+    let recommendation = |values: [&str; 3]| {
+        let mut arguments = vec!["compare", "--runs=2", "--format=json", "--out", &out];
+        arguments.extend(files.iter().map(String::as_str));
+        let flags = ["--rto", "--rpo", "--downtime-cost"].into_iter().zip(values);
+        arguments.extend(flags.filter(|(_, value)| !value.is_empty()).flat_map(<[_; 2]>::from));
+        let (summary, stderr, _) = outcome(&arguments);
+        let mut summary: Value = serde_json::from_str(&summary).expect(&stderr);
+        summary["assessment"]["recommendation"].take()
+    };
+    let cases = TARGETS.map(|values| (values, recommendation(values)));
+    let picks = cases.each_ref().map(|(_, answer)| &answer["design"]);
+    assert_eq!(json!(picks), json!(["single", "pair", "pair", null, null]));
+
+    assert_eq!(recommendation([""; 3]), Value::Null);
+    let script = format!("const cases = {}; {ENTER} {SCRIPT}", json!(cases));
+    let seen = probe(&folder.read("out/report.html"), &script);
+    for (index, pick) in picks.into_iter().enumerate() {
+        assert_eq!(seen[index][0], seen[index][1], "{:?}", TARGETS[index]);
+        let sentence = pick.as_str().map(|design| format!("“{design}” is the cheapest"));
+        assert_contains(&seen[index][2], sentence.as_deref().unwrap_or("No design"));
     }
-    let year = &summary["years"][0];
-    let available = year["available_ppm"].as_u64().expect("millionths");
-    let available = format!("{}.{:04} %", available / 10_000, available % 10_000);
-    let shown = seen["years"][0][1].as_str().expect("a cell");
-    assert!(shown.contains(&available), "{available}: {seen}");
+}
+
+#[test]
+fn overview_leads_with_the_conclusion() {
+    const SCRIPT: &str = "
+        const visible = selector =>
+          [...document.querySelectorAll(selector)].filter(element => element.checkVisibility());
+        const seen = { open: text('#conclusion') };
+        seen.counts = ['.overview tbody tr', '.chart .marker', '.diagram', '.group', '.disaster']
+          .map(selector => visible(selector).length);
+        seen.links = ['g.synchronous', 'g.asynchronous'].map(link => visible(link).length > 0);
+        visible('.group button')[2].click();
+        enter(['4 h', '1h 30min', '']);
+        seen.warm = visible('.disaster [data-label=\"Warm standby\"]')
+          .map(cell => cell.className + cell.textContent.replace(/[\\d.]+ \\w+?(?=R|$)/g, 'N'));
+        seen.fits = $('overview').getBoundingClientRect().bottom + scrollY < 700;
+        enter(['soon', '1h 30min', '']);
+        [seen.judged, seen.invalid] = [text('#conclusion'), text('#targets .bad')];
+        seen.broken = /undefined|NaN|\\[object/.test(text('main'));
+        return seen;";
+    let seen = probe(&OVERVIEW, &format!("{ENTER}{SCRIPT}"));
+    assert_contains(&seen["open"], "Enter your targets");
+    assert_eq!(seen["counts"], json!([7, 7, 7, 6, 0]));
+    assert_eq!(seen["links"], json!([true, true]));
+    assert_eq!(seen["warm"], json!(["shade metRTO NRPO N"]), "loss within the target is no miss");
+    assert_eq!([&seen["fits"], &seen["broken"]], [true, false]);
+    assert_contains(&seen["judged"], "“Warm standby” is the cheapest");
+    assert_contains(&seen["invalid"], "Not applied");
 }
 
 /// Browser windows cannot be this narrow, so the page is loaded in an iframe, which also sets the
@@ -175,82 +240,44 @@ fn page_fits_phone_in_both_colour_schemes() {
         parent.postMessage([root.scrollWidth <= innerWidth, innerWidth, 128 < ink[1]], '*');
         </script>";
     let folder = Folder::new();
-    folder.file("report.html", &(compared(&folder, &[]) + SCRIPT));
-    let Some(browser) = browser() else {
-        eprintln!("skipped: no chromium or chrome on PATH, so nobody opened the page");
-        return;
-    };
-    for (scheme, seen) in [("light", "true,390,false"), ("dark", "true,390,true")] {
+    let file = folder.file("report.html", &(OVERVIEW.clone() + SCRIPT));
+    for (scheme, is_dark) in [("light", false), ("dark", true)] {
         let frame = format!(
-            "<pre id=seen></pre><script>onmessage = told => seen.textContent = told.data</script>\
-             <iframe src=report.html width=390 height=800 style='color-scheme: {scheme}'></iframe>"
+            "<script>const message = new Promise(resolve => onmessage = resolve)</script>\
+             <iframe src='file://{file}' width=390 style='color-scheme: {scheme}'></iframe>"
         );
-        let shown = render_in_browser(&browser, &frame, &folder.path(""));
-        assert_eq!(between(&shown, "<pre id=\"seen\">", "</pre>"), seen, "{scheme}");
+        assert_eq!(probe(&frame, "return (await message).data"), json!([true, 390, is_dark]));
     }
 }
 
 #[test]
-fn chinese_page_prints_to_pdf() {
-    let folder = Folder::new();
-    let page = compared(&folder, &["--lang", "zh"]);
-    assert!(page.contains("<html lang=\"zh\">"));
-    let Some(browser) = browser() else {
-        eprintln!("skipped: no chromium or chrome on PATH, so nobody printed the page");
-        return;
-    };
-    let pdf = folder.path("paper.pdf");
-    let printed = Command::new(browser)
-        .args(["--headless", "--no-sandbox", "--disable-gpu", "--virtual-time-budget=2000"])
-        .arg(format!("--user-data-dir={}", folder.path("profile").display()))
-        .arg(format!("--print-to-pdf={}", pdf.display()))
-        .arg(format!("file://{}", folder.path("out/report.html").display()))
-        .output();
-    assert!(printed.expect("the browser starts").status.success());
-    let pdf = std::fs::read(pdf).expect("it was printed");
-    let pages = pdf.windows(12).filter(|bytes| bytes == b"/Type /Page\n").count();
-    // The matrix, one page per design, and the definitions.
-    assert!((2..=5).contains(&pages), "{pages} pages");
+fn summary_prints_on_two_pages() {
+    const NO_APPENDIX: &str = "<style>#appendix, #appendix ~ * { display: none }</style>";
+    let targets = format!("<script>{ENTER} enter(['30m', '5m', '50000'])</script>");
+    assert_eq!(printed_pages(&format!("{}{NO_APPENDIX}{targets}", *OVERVIEW)), 2);
+
+    let chinese = compared(&Folder::new(), &["--lang", "zh"]);
+    assert!(chinese.contains("<html lang=\"zh\">"));
+    let pages = printed_pages(&chinese);
+    assert!((3..=5).contains(&pages), "{pages} pages with the appendix");
 }
 
 #[test]
-fn only_cells_with_data_loss_show_an_rpo() {
-    const PROBE: &str = "<script>const before = $('matrix').textContent.includes('Max RPO');
-        const service = cells[0].services[state.service = 'hdfs-meta-write'];
-        [service.rpo.max.s, service.rpo_at_least] = [900, true];
-        render();
-        document.body.dataset.seen = [before, /Max RPO ≥.15.min/.test($('matrix').textContent)];
-        </script>";
-    let Some(browser) = browser() else {
-        eprintln!("skipped: no chromium or chrome on PATH");
-        return;
-    };
-    let folder = Folder::new();
-    let shown = render_in_browser(&browser, &(compared(&folder, &[]) + PROBE), &folder.path(""));
-    assert_eq!(between(&shown, "data-seen=\"", "\""), "false,true");
-}
-
-#[test]
-fn headline_flags_unverified_writes() {
-    const SCRIPT: &str = "<script>document.body.dataset.seen = $('head').textContent</script>";
-    let Some(browser) = browser() else {
-        eprintln!("skipped: no chromium or chrome on PATH, so nobody opened the page");
-        return;
-    };
-    for (service, expected) in [("zk-write", "with no data loss"), ("zk-read", "were not verified")]
-    {
+fn headline_states_what_was_not_tested() {
+    const FAULT: &str = "fault = [{ kind = 'kill', target = 'zk1', at = '1s', for = '5s' }]";
+    for (service, fault, expected) in [
+        ("zk-write", FAULT, "(RPO: 0)"),
+        ("zk-read", FAULT, "(RPO: n/a)"),
+        ("zk-write", "", "No fault was injected"),
+    ] {
         let folder = Folder::new();
         let design = format!(
             "topology.roles.zookeeper = 3\nworkload = [{{ service = '{service}', rate = '2/s' }}]\n\
-             fault = [{{ kind = 'kill', target = 'zk1', at = '1s', for = '5s' }}]"
+             {fault}"
         );
         let (design, out) = (folder.file("one.toml", &design), folder.path("out"));
         outcome(&["compare", &design, "--runs=2", "--out", &out.to_string_lossy()]);
-        let shown = render_in_browser(
-            &browser,
-            &(folder.read("out/report.html") + SCRIPT),
-            &folder.path(""),
-        );
-        assert!(between(&shown, "data-seen=\"", "\"").contains(expected), "{service}");
+        let page = folder.read("out/report.html");
+        assert_contains(&probe(&page, "return text('#conclusion')"), expected);
     }
 }

@@ -2,6 +2,7 @@
 
 mod allocations;
 mod annual_cost;
+mod browser;
 mod campaign_smoke;
 mod cases;
 mod check;

@@ -1,9 +1,10 @@
 //! Tests the `hadr run --html` page in a browser, and the filters and exports of `hadr trace`.
 
-use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use serde_json::Value;
+
+use super::browser;
 
 const CASE: &str = "scenarios/cases/nn-process-kill.toml";
 
@@ -15,15 +16,8 @@ fn hadr(arguments: &[&str]) -> (String, String, i32) {
     (text(output.stdout), text(output.stderr), output.status.code().expect("it was not killed"))
 }
 
-pub(super) fn browser() -> Option<PathBuf> {
-    let names = ["chromium", "chromium-browser", "google-chrome", "chrome"];
-    let folders: Vec<PathBuf> = std::env::split_paths(&std::env::var_os("PATH")?).collect();
-    let places = names.iter().flat_map(|name| folders.iter().map(move |folder| folder.join(name)));
-    places.into_iter().find(|place| place.is_file())
-}
-
 /// A script appended to the page that hovers, zooms, enables messages and records the results.
-const PROBE: &str = r#"<script>
+const PROBE: &str = r#"
 const canvas = document.getElementById('lanes');
 const seen = { lanes: order.length, from: view.from, to: view.to };
 const fault = faults[0], place = canvas.getBoundingClientRect();
@@ -38,24 +32,8 @@ document.getElementById('messages').click();
 seen.window = document.getElementById('window').textContent;
 seen.story = document.querySelectorAll('#story tbody tr').length;
 seen.fetched = performance.getEntriesByType('resource').length;
-const found = document.createElement('pre');
-found.id = 'seen';
-found.textContent = JSON.stringify(seen);
-document.body.append(found);
-</script>"#;
-
-pub(super) fn render_in_browser(browser: &Path, page: &str, folder: &Path) -> String {
-    let file = folder.join("page.html");
-    std::fs::write(&file, page).expect("it can be written");
-    let output = Command::new(browser)
-        .args(["--headless", "--no-sandbox", "--disable-gpu", "--window-size=1400,900"])
-        .args(["--host-resolver-rules=MAP * ~NOTFOUND", "--virtual-time-budget=2000"])
-        .arg(format!("--user-data-dir={}", folder.join("profile").display()))
-        .arg("--dump-dom")
-        .arg(format!("file://{}", file.display()))
-        .output();
-    String::from_utf8(output.expect("the browser starts").stdout).expect("UTF-8")
-}
+return seen;
+"#;
 
 #[test]
 fn run_page_is_self_contained_and_interactive() {
@@ -71,14 +49,7 @@ fn run_page_is_self_contained_and_interactive() {
         assert!(!page.contains(link), "it asks for something else: {link}");
     }
 
-    let Some(browser) = browser() else {
-        eprintln!("skipped: no chromium or chrome on PATH, so nobody opened the page");
-        return;
-    };
-    let shown = render_in_browser(&browser, &format!("{page}{PROBE}"), folder.path());
-    let seen = shown.split("<pre id=\"seen\">").nth(1).and_then(|rest| rest.split("</pre>").next());
-    let seen = seen.expect("every script ran to its end").replace("&gt;", ">");
-    let seen: Value = serde_json::from_str(&seen).expect("JSON");
+    let seen = browser::probe(&page, PROBE);
     // Three ZooKeepers, three JournalNodes, two NameNodes with controllers, six clients.
     assert_eq!(seen["lanes"], 16);
     assert_eq!(seen["fetched"], 0);

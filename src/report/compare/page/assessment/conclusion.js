@@ -28,7 +28,7 @@ function tradeOffText() {
   const points = recoveryPoints().sort((left, right) => right.seconds - left.seconds);
   const survivors = points.filter(({ outcome }) => outcome.rpo.kind !== 'permanent');
   const range = survivors.length ? survivors : points;
-  if (!range.length) return [say('enter-targets')];
+  if (!range.length) return assessment.classes.length ? [say('enter-targets')] : [];
   const [slowest, fastest] = [range[0], range[range.length - 1]];
   const costs = range.map(({ design }) => design.annual_cost);
   const values = {

@@ -35,7 +35,7 @@ interface AssessedCell {
   rpo_phases: Phase[];
   resynchronisation_s: number | null;
   split_brain_grade: number;
-  services: Record<string, Outcome & { resolution_s: number }>;
+  services: Record<string, Outcome & { resolution_s: number | null }>;
 }
 
 interface SplitBrainRisk {
@@ -160,6 +160,13 @@ declare const data: {
     runs: number;
     assessment: Assessment;
     warnings?: { architecture: string; message: string }[];
+    destroyed_data?: {
+      architecture: string;
+      disaster: string;
+      runs: number;
+      of: number;
+      worst: { store: string; unit: string; lost: number; total: number };
+    }[];
     years: { architecture: string; service: string; available_ppm: number; at_least: boolean }[];
     decision: {
       choices: {

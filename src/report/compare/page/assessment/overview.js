@@ -76,7 +76,7 @@ function latencyLabel(latency) {
 /** @param {Design} design @param {number} index @param {Recommendation | null} recommendation */
 function overviewRow(design, index, recommendation) {
   const outcome = headlineOutcome(design);
-  const percent = formatEstimate(100 * (design.permanent_loss_probability ?? 0));
+  const percent = Number((100 * (design.permanent_loss_probability ?? 0)).toPrecision(2));
   const isLost = outcome?.rpo.kind === 'permanent';
   const total = formatEstimate(totalCost(design, currentTargets));
   return [
@@ -96,7 +96,7 @@ function overviewRow(design, index, recommendation) {
     availabilityLabel(design),
     latencyLabel(design.write_latency[0]),
     [
-      make('b', formatEstimate(design.annual_cost)),
+      make('b', design.annual_cost ? formatEstimate(design.annual_cost) : '–'),
       currentTargets.downtime_cost ? make('small', say('with-downtime', { total })) : null,
     ],
   ];
@@ -118,6 +118,9 @@ function renderOverview(recommendation) {
   /** @param {'stored_tb' | 'changed_tb_per_day'} key */
   const volume = key => unique(designsByCost.map(design => formatNumber(design[key]))).join(' / ');
   const { runs } = data.summary;
+  const timed = designsByCost.flatMap(({ write_latency: [first] }) =>
+    first ? named('service.', first.service) : [],
+  );
   fill('basis', [
     ['rto', 'rpo', 'split'].map(term => [
       make('b', say('term.' + term)),
@@ -125,7 +128,10 @@ function renderOverview(recommendation) {
     ]),
     say(runs < 20 ? 'basis-worst' : 'basis-p95', { runs }),
     ' ',
-    say('basis-data', { stored: volume('stored_tb'), changed: volume('changed_tb_per_day') }),
+    timed.length ? say('basis-latency', { services: unique(timed).join(' / ') }) + ' ' : '',
+    designsByCost.some(design => design.stored_tb)
+      ? say('basis-data', { stored: volume('stored_tb'), changed: volume('changed_tb_per_day') })
+      : '',
     ' ',
     make('a', say('see-assumptions'), '', { href: '#assumptions' }),
   ]);

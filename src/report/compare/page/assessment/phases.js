@@ -8,6 +8,15 @@ const phaseRow = ({ name, s, computed }) =>
     make('td', span(s)),
   ]);
 
+/** @param {AssessedCell} cell */
+const destroyedData = cell =>
+  (data.summary.destroyed_data ?? [])
+    .filter(loss => loss.architecture === cell.architecture && loss.disaster === cell.disaster)
+    .map(({ runs, of, worst }) => {
+      const [lost, total] = [worst.lost, worst.total].map(formatNumber);
+      return make('p', say('destroyed', { ...worst, lost, total, runs, of }), 'bad');
+    });
+
 /** @param {number} index The cell's position in the summary. */
 function cellBreakdown(index) {
   const cell = assessment.cells[index];
@@ -23,6 +32,7 @@ function cellBreakdown(index) {
   const time = cell.resynchronisation_s;
   return make('div', [
     make('table', rows, 'numbers breakdown'),
+    destroyedData(cell),
     time ? make('p', say('resynchronisation', { time: span(time) }), 'faint') : null,
     make('h3', say('simulated-runs')),
     make('p', say('simulated-only'), 'faint'),

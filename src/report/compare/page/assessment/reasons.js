@@ -40,14 +40,25 @@ function missesSection(recommendation) {
   return [make('h2', say('misses')), dataTable([say('design'), say('missed-targets')], rows, '')];
 }
 
+/** Reports a write latency over a quarter higher. @param {string} base @param {string} step */
+function latencyPenalty(base, step) {
+  const [before, after] = [base, step].map(
+    name => assessment.designs.find(design => design.architecture === name)?.write_latency[0],
+  );
+  if (!before || before.service !== after?.service || after.p50_s <= 1.25 * before.p50_s) return [];
+  const [from, to] = [before, after].map(latency => formatEstimate(1000 * latency.p50_s));
+  return [make('div', [make('b', say('latency')), say('colon'), `${from} → ${to}\u00a0ms`])];
+}
+
 function tradeOffSection() {
   const rows = assessment.trade_off.flatMap(({ architecture, over, extra_cost, gains, losses }) => {
     if (over === null) return [];
+    const worse = [...linesByClass(losses, describeChange), ...latencyPenalty(over, architecture)];
     const row = [
       [designLink(architecture), make('small', say('compared-with', { design: called(over) }))],
       `+${formatMoney(extra_cost)}`,
       gains.length ? linesByClass(gains, describeChange) : say('no-gain'),
-      losses.length ? linesByClass(losses, describeChange) : '–',
+      worse.length ? worse : '–',
     ];
     return [row];
   });
@@ -87,14 +98,21 @@ function sensitivitySection(recommendation) {
   if (targetsWereEdited()) return [heading, make('p', say('sensitivity-stale'), 'faint')];
   /** @param {string | null} design */
   const nameOf = design => (design === null ? say('no-design') : called(design));
-  const items = assessment.sensitivity.map(({ assumption, factor, class: scope, from, to }) => {
+  const effects = groupBy(assessment.sensitivity, entry =>
+    JSON.stringify([entry.class, entry.from, entry.to]),
+  );
+  const items = effects.map(causes => {
+    const [{ class: scope, from, to }] = causes;
     const step = from === null ? 'step-added' : to === null ? 'step-removed' : 'step-replaced';
     const values = {
       scope: scope === null ? say('all-classes') : say('class.' + scope),
       from: nameOf(from),
       to: nameOf(to),
     };
-    const change = make('b', `${named('assumption.', assumption)} × ${formatNumber(factor)}`);
+    const change = causes.map(({ assumption, factor }, index) => [
+      index ? say('or') : '',
+      make('b', `${named('assumption.', assumption)} × ${formatNumber(factor)}`),
+    ]);
     return make('li', [change, say('colon'), say(recommendation ? 'pick-changes' : step, values)]);
   });
   return [heading, items.length ? make('ul', items) : make('p', say('sensitivity-none'))];
