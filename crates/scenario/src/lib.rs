@@ -12,6 +12,7 @@ mod disaster;
 mod fault_space;
 pub mod model;
 pub mod reader;
+pub mod recovery;
 pub mod serialize;
 mod shrink;
 pub mod syntax;

@@ -5,6 +5,7 @@
 
 use super::fault_format::FAULT;
 pub use super::fault_format::KINDS;
+use super::recovery_format::{DATA, RECOVERY};
 use super::shape::{Field, Keys, Names, Shape};
 
 pub(crate) const NAME: Shape = Shape::Text("a name");
@@ -57,6 +58,12 @@ pub const ROOT: &[Field] = &[
         Shape::Map(Keys::Of(Names::Size), &Shape::Count),
         "data sizes used by the models; see `hadr list sizes`",
     ),
+    Field::optional(
+        "data",
+        Shape::Table(DATA),
+        "data volumes and bandwidths for cost and recovery",
+    ),
+    Field::optional("recovery", Shape::Table(RECOVERY), "times to replace, rebuild and provision"),
     Field::optional("workload", Shape::List(&Shape::Table(LOAD)), "client workloads"),
     Field::optional("fault", Shape::List(&Shape::Table(FAULT)), "faults to inject"),
     Field::optional("every", Shape::Span, "disasters only: mean time between occurrences"),

@@ -2,5 +2,6 @@
 
 pub(super) mod fault_format;
 pub mod format;
+mod recovery_format;
 pub mod schema;
 pub mod shape;

@@ -6,6 +6,7 @@ pub(super) mod fields;
 pub(super) mod plan;
 pub mod raw_settings;
 pub mod read;
+mod recovery;
 #[doc(hidden)]
 pub mod settings;
 pub(super) mod suffix;

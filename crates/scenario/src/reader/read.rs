@@ -13,6 +13,7 @@ use super::bounds::{read_bound, read_measure, read_objective};
 use super::fields::Fields;
 use super::plan::PlanReader;
 use super::raw_settings::{RawSetting, collect_settings};
+use super::recovery::read_recovery;
 use super::settings::{UnusedKey, read_settings};
 use super::topology::TopologyBuilder;
 use crate::aliases::standard_name;
@@ -166,12 +167,14 @@ fn read_root(
         .table("expect")
         .map_or(Ok(Expect::default()), |fields| read_expect(fields, &topology, vocabulary))?;
     let bugs = fields.items("plants").iter().filter_map(Node::text).map(str::to_string);
+    let mut sizes = read_sizes(fields, vocabulary);
+    sizes.extend(read_recovery(fields, &topology)?);
     let scenario = Scenario {
         name,
         about,
         hash: tree_hash(root),
         settings,
-        sizes: read_sizes(fields, vocabulary),
+        sizes,
         loads,
         faults,
         objectives,

@@ -1,0 +1,55 @@
+//! The schema of the tables that describe disaster recovery.
+
+use super::shape::{Field, Shape};
+
+const NUMBER: Shape = Shape::Amount("a number such as 50 or 2.5");
+
+pub(super) const DATA: &[Field] = &[
+    Field::optional(
+        "stored_tb",
+        NUMBER,
+        "terabytes in one cluster, before replication; default: from the prices file",
+    ),
+    Field::optional(
+        "written_tb_per_day",
+        NUMBER,
+        "terabytes of new and changed data per day; default: from the prices file",
+    ),
+    Field::optional(
+        "replication_gbit_s",
+        NUMBER,
+        "Gbit/s between regions for replication and resynchronisation",
+    ),
+    Field::optional("restore_gbit_s", NUMBER, "Gbit/s from the backup store into a new cluster"),
+];
+
+pub(super) const RECOVERY: &[Field] = &[
+    Field::optional(
+        "restart_process",
+        Shape::Span,
+        "time until an operator restarts a failed process; default: 30m",
+    ),
+    Field::optional("replace_host", Shape::Span, "time to replace a failed host; default: 4h"),
+    Field::optional("replace_rack", Shape::Span, "time to replace a failed rack; default: 24h"),
+    Field::optional(
+        "restore_namenode",
+        Shape::Span,
+        "time to restore a NameNode from its checkpoint, once it has a host; default: 1h",
+    ),
+    Field::optional("rebuild_site", Shape::Span, "time to rebuild a destroyed site; default: 30d"),
+    Field::optional(
+        "provision",
+        Shape::Span,
+        "time to obtain the servers of a cold standby; default: 24h",
+    ),
+    Field::optional(
+        "cold_standby",
+        Shape::Either(&[Shape::Flag, Shape::Text("the name of a site")]),
+        "the site that holds only backups; true selects the second cluster's; default: false",
+    ),
+    Field::optional(
+        "backup_storage",
+        Shape::OneOf(&["object", "cluster"]),
+        "where a cold standby keeps backups: object storage or its DataNodes; default: object",
+    ),
+];
