@@ -4,9 +4,13 @@
 mod address;
 pub mod build;
 pub mod copy_job;
+#[doc(hidden)]
+pub mod decorator;
 pub mod inspection;
 pub mod operations;
 pub mod registry;
+#[doc(hidden)]
+pub mod runbook;
 
 pub use address::Address;
 pub use build::{Arrival, Build, Load, Names, Placed, Population};
