@@ -10,6 +10,7 @@ use hadr_core::engine::random::rng::{
 use hadr_core::engine::storage::disk::DiskOptions;
 use hadr_core::engine::time::SimDuration;
 use hadr_core::engine::world::{Contention, HostOptions, ProcessOptions, World};
+use hadr_core::model::decorator::decorate;
 use hadr_core::model::{Build, Names, Placed, Population, Registry};
 use hadr_faults::Kind;
 use hadr_scenario::model::{Cpu, Restart};
@@ -215,7 +216,9 @@ pub(super) fn blueprint(
     let role =
         role.ok_or_else(|| format!("unknown role {}; see `hadr list roles`", placed.built_by))?;
     build.system = registry.system_of(role.name).map_or("", |system| system.name);
-    (role.build)(build, placed).map_err(|error| format!("cannot set up {}: {error}", placed.name))
+    (role.build)(build, placed)
+        .map(|process| decorate(process, placed, build.population))
+        .map_err(|error| format!("cannot set up {}: {error}", placed.name))
 }
 
 /// Whether the design lacks the system that `bug` belongs to, in which case fuzzing would pass
