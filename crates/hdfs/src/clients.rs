@@ -345,7 +345,9 @@ fn dual_ingest(
         format!("{key} must be own-paths, last-writer-wins or reject")
     })?;
     let options = ClientOptions::new(&placed.config.clone().scoped(Some(other), None), namenodes);
-    Ok((options, DualIngest::new(conflicts, service, build.resource(NAMES))))
+    let dual = DualIngest::new(conflicts, service, build.resource(NAMES));
+    let sync_timeout = placed.config.get(dual_ingest::HADR_DUAL_INGEST_SYNC_TIMEOUT);
+    Ok((options, dual.with_sync_timeout(sync_timeout)))
 }
 
 fn client(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, String> {

@@ -12,7 +12,7 @@ use hadr_core::engine::ctx::Ctx;
 use hadr_core::engine::process::Tag;
 use hadr_core::engine::time::SimDuration;
 use hadr_core::history::{ContentHash, HistoryEvent, OpId, Position, ResourceName, ServiceName};
-use hadr_core::model::EventSpec;
+use hadr_core::model::{EventSpec, Operation};
 use hadr_core::rpc::hadoop_ipc::CallId;
 use hadr_core::rpc::retry::Failure;
 use hadr_core::{key_table, mutation};
@@ -38,6 +38,15 @@ key_table! {
         unit: Plain,
         default: &[(HADOOP_3_4, "own-paths")],
         sweep: ("own-paths", "last-writer-wins"),
+        mechanism: "hdfs/dual-ingest",
+    }
+    /// How long a write waits for its second copy (seconds). After a timeout, writes do not wait
+    /// until the second nameservice has caught up. 0 means asynchronous.
+    HADR_DUAL_INGEST_SYNC_TIMEOUT: SimDuration {
+        name: "hadr.dual-ingest.sync-timeout",
+        unit: Secs,
+        default: &[(HADOOP_3_4, SimDuration::ZERO)],
+        sweep: (SimDuration::ZERO, SimDuration::from_secs(60)),
         mechanism: "hdfs/dual-ingest",
     }
 }
@@ -117,6 +126,11 @@ pub struct DualIngest {
     queue: VecDeque<(OpId, File)>,
     step: Option<Step>,
     checks: u32,
+    sync_timeout: SimDuration,
+    /// Writes that wait for their second copy, with their threads.
+    held: VecDeque<(usize, Operation)>,
+    /// A write timed out, and the queue has not been empty since.
+    is_degraded: bool,
 }
 
 impl DualIngest {
@@ -124,6 +138,8 @@ impl DualIngest {
     pub(super) const STREAM: u64 = 1 << 17;
     /// Timer kind.
     pub(super) const RETRY: u32 = 3;
+    /// Timer kind. The argument is the operation.
+    pub(super) const SYNC_TIMEOUT: u32 = 7;
 
     pub const fn new(
         conflicts: Conflicts,
@@ -139,7 +155,39 @@ impl DualIngest {
             queue: VecDeque::new(),
             step: None,
             checks: 0,
+            sync_timeout: SimDuration::ZERO,
+            held: VecDeque::new(),
+            is_degraded: false,
         }
+    }
+
+    pub(super) fn with_sync_timeout(self, sync_timeout: SimDuration) -> DualIngest {
+        DualIngest { sync_timeout, ..self }
+    }
+
+    pub(super) fn is_asynchronous(&self) -> bool {
+        self.sync_timeout.is_zero()
+    }
+
+    /// Holds back the acknowledgement of a queued write. Returns `false` if it need not wait.
+    pub(super) fn hold(&mut self, thread: usize, operation: Operation, ctx: &mut Ctx<'_>) -> bool {
+        let waits = !self.is_asynchronous() && !self.is_degraded;
+        if waits {
+            self.held.push_back((thread, operation));
+            ctx.arm(self.sync_timeout, Tag::with(Self::SYNC_TIMEOUT, operation.op.0));
+        }
+        waits
+    }
+
+    pub(super) fn on_sync_timeout(&mut self, op: OpId) {
+        self.is_degraded |= self.held.iter().any(|(_, held)| held.op == op);
+    }
+
+    /// Returns the next held write that may be acknowledged.
+    pub(super) fn release(&mut self) -> Option<(usize, Operation)> {
+        let (_, oldest) = self.held.front()?;
+        let is_copied = self.queue.iter().all(|(op, _)| *op != oldest.op);
+        if is_copied || self.is_degraded { self.held.pop_front() } else { None }
     }
 
     /// Whether files get sequential names, which can conflict.
@@ -184,6 +232,7 @@ impl DualIngest {
     fn done(&mut self, hdfs: &mut DfsClient, ctx: &mut Ctx<'_>) {
         self.queue.pop_front();
         self.checks = 0;
+        self.is_degraded &= !self.queue.is_empty();
         self.check_remote(hdfs, ctx);
     }
 

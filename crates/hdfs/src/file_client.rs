@@ -235,9 +235,11 @@ impl FileClient {
                     let file = (operation.op, self.file_of(operation.op));
                     if let Some(dual) = &mut self.dual {
                         dual.enqueue(file, &mut self.hdfs, ctx);
+                        if dual.hold(index, operation, ctx) {
+                            return;
+                        }
                     }
-                    self.acknowledged.push_back(operation.op);
-                    self.retire(ctx);
+                    return self.acknowledge(index, operation, ctx);
                 }
                 if let Some(next) = self.operations.ended(index, operation, outcome, ctx) {
                     self.begin(index, next, ctx);
@@ -255,7 +257,7 @@ impl FileClient {
                 }
                 self.retire(ctx);
             }
-            Purpose::Audit(op) if found != Found::Content && self.dual.is_some() => {
+            Purpose::Audit(op) if found != Found::Content && self.audits_both_sites() => {
                 self.hdfs.read_source(index as u64, None, self.file_of(op), ctx);
                 self.streams[index] = Some(Purpose::AuditOther(op, found));
             }
@@ -266,6 +268,19 @@ impl FileClient {
                 self.on_audited(index, (op, found), ctx)
             }
         }
+    }
+
+    fn acknowledge(&mut self, thread: usize, write: Operation, ctx: &mut Ctx<'_>) {
+        self.acknowledged.push_back(write.op);
+        self.retire(ctx);
+        if let Some(next) = self.operations.ended(thread, write, Outcome::Served, ctx) {
+            self.begin(thread, next, ctx);
+        }
+    }
+
+    /// A synchronous copy is a standby, so it counts only once the client has been routed to it.
+    fn audits_both_sites(&self) -> bool {
+        self.dual.as_ref().is_some_and(DualIngest::is_asynchronous)
     }
 
     /// Starts retiring the oldest file if there are too many.
@@ -354,7 +369,7 @@ impl FileClient {
     fn on_command(&mut self, command: ClientCommand, ctx: &mut Ctx<'_>) {
         match command {
             ClientCommand::StopLoad => self.operations.stop(),
-            ClientCommand::Audit if self.dual.is_some() => {
+            ClientCommand::Audit if self.audits_both_sites() => {
                 ctx.arm(AUDIT_DELAY, Tag::new(AUDIT));
             }
             ClientCommand::Audit => self.begin_audit(ctx),
@@ -403,6 +418,9 @@ impl FileClient {
                 self.repair_tracker.iter_mut().for_each(|tracker| tracker.poll(&mut self.hdfs, ctx))
             }
             AUDIT | RETRY_AUDIT => self.begin_audit(ctx),
+            DualIngest::SYNC_TIMEOUT => {
+                self.dual.iter_mut().for_each(|dual| dual.on_sync_timeout(OpId(tag.arg)));
+            }
             DualIngest::RETRY => {
                 self.dual.iter_mut().for_each(|dual| dual.check_remote(&mut self.hdfs, ctx));
             }
@@ -473,6 +491,9 @@ impl Process for FileClient {
                 }
             }
         }
+        while let Some((thread, write)) = self.dual.as_mut().and_then(DualIngest::release) {
+            self.acknowledge(thread, write, ctx);
+        }
         if let Some(restore) = self.restore.take_if(|restore| restore.is_finished())
             && let Some(repair_tracker) = &mut self.repair_tracker
         {
@@ -488,6 +509,8 @@ impl Process for FileClient {
     fn tag_name(&self, tag: Tag) -> &'static str {
         let own = if tag.kind == RepairTracker::POLL {
             "waiting for files"
+        } else if tag.kind == DualIngest::SYNC_TIMEOUT {
+            "synchronous copy timeout"
         } else {
             Operations::THINK_TIME
         };

@@ -64,7 +64,10 @@ const KEYS_BY_CASE: &[(&str, &[&str])] = &[
             "dfs.namenode.checkpoint.period",
         ],
     ),
-    ("dual-ingest", &["hadr.dual-ingest.conflicts", "hadr.dual-ingest.other"]),
+    (
+        "dual-ingest",
+        &["hadr.dual-ingest.conflicts", "hadr.dual-ingest.other", "hadr.dual-ingest.sync-timeout"],
+    ),
     (
         "files-removed",
         &[
