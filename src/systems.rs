@@ -21,6 +21,7 @@ pub const ALL: &[System] = &[
 ];
 
 inventory::submit!(hadr_core::model::registry::BuiltinSystems(ALL));
+inventory::submit!(hadr_core::model::decorator::BuiltinDecorators(&[hadr_sites::add_firewall]));
 
 /// The rule families of each crate that has any. New ones go at the end, since SARIF output
 /// refers to rules by index.

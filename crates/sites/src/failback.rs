@@ -61,6 +61,14 @@ impl DatabaseFailback {
             .for_each(|index| self.servers.query(index, Statement::Status, ctx));
     }
 
+    /// Stops the failback and undoes a demotion. Returns whether it was in progress.
+    pub(super) fn cancel(&mut self, ctx: &mut Ctx<'_>) -> bool {
+        if let Stage::Demoting(old_primary) = self.stage {
+            self.servers.send(old_primary, Statement::Promote, ctx);
+        }
+        std::mem::replace(&mut self.stage, Stage::Idle) != Stage::Idle
+    }
+
     /// Advances after a response from server `answered`. The status of other servers may predate
     /// the last command sent to them.
     fn advance(&mut self, answered: usize, ctx: &mut Ctx<'_>) {
@@ -156,10 +164,7 @@ impl DatabaseFailback {
     pub(super) fn on_timer(&mut self, tag: Tag, ctx: &mut Ctx<'_>) -> bool {
         let index = usize::try_from(tag.arg).expect("the tag holds a server index");
         if tag.kind == DEADLINE {
-            if let Stage::Demoting(old_primary) = self.stage {
-                self.servers.send(old_primary, Statement::Promote, ctx);
-            }
-            return std::mem::replace(&mut self.stage, Stage::Idle) != Stage::Idle;
+            return self.cancel(ctx);
         }
         if tag.kind == QUERY_TIMEOUT {
             let response = self.servers.on_timeout(index, ctx);

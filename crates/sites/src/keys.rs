@@ -56,8 +56,8 @@ key_table! {
         sweep: (false, true),
         mechanism: "sites/watch",
     }
-    /// Whether operators respond, decide and run the failover. If false, failover is automatic and
-    /// immediate.
+    /// Whether operators respond, decide and run the failover. If false, failover is automatic,
+    /// and a step takes only its own `duration`.
     PEOPLE: bool {
         name: "hadr.site-failover.people",
         unit: Plain,
@@ -81,7 +81,7 @@ key_table! {
         sweep: (s(60), s(7_200)),
         mechanism: "sites/people",
     }
-    /// Median duration of one runbook step (seconds).
+    /// Median duration of a manual runbook step that sets no `duration` (seconds).
     STEP: SimDuration {
         name: "hadr.site-failover.step",
         unit: Secs,
@@ -89,7 +89,8 @@ key_table! {
         sweep: (s(10), s(3_600)),
         mechanism: "sites/people",
     }
-    /// Number of manual steps before the switch, to install, restore and start the standby site.
+    /// Number of `prepare` steps in a failover, to install, restore and start the standby site. If
+    /// set, it overrides their number in `[runbook]`.
     PREPARATIONS: u64 {
         name: "hadr.site-failover.preparations",
         unit: Plain,

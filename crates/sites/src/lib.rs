@@ -5,13 +5,20 @@
 
 mod failback;
 mod failover;
+mod fencer;
+mod firewall;
+mod firewall_placement;
 mod gslb;
 mod impala_operations;
 pub mod keys;
 mod monitor;
 mod operator;
+mod runbook;
 mod runbook_commands;
 mod second_opinion;
 mod switch;
 pub mod system;
 mod systemctl;
+
+#[doc(hidden)]
+pub use firewall_placement::add_firewall;

@@ -26,6 +26,8 @@ pub(super) struct SiteMonitor {
     sessions: Vec<(Conn, ProcessId)>,
     /// Databases that responded in the current and in the previous round.
     answered: [Vec<ProcessId>; 2],
+    /// The writable databases of the current round, with their terms and sessions.
+    primaries: Vec<(u64, ProcessId, Conn)>,
     /// Whether a NameNode is active, and whether a database is writable.
     seen: [bool; 2],
     expected: [bool; 2],
@@ -43,6 +45,7 @@ impl SiteMonitor {
             calls: IpcClient::new(CALLS + nth * TAG_KINDS),
             sessions: Vec::new(),
             answered: [Vec::new(), Vec::new()],
+            primaries: Vec::new(),
             seen: [false; 2],
             expected: [false; 2],
             had_primary: false,
@@ -65,7 +68,8 @@ impl SiteMonitor {
         self.expected = [false; 2];
     }
 
-    fn is_healthy(&self) -> bool {
+    /// Whether the current round has passed so far.
+    pub(super) fn is_healthy(&self) -> bool {
         self.seen.iter().zip(self.expected).all(|(seen, expected)| *seen || !expected)
     }
 
@@ -84,6 +88,7 @@ impl SiteMonitor {
         let is_healthy = self.is_healthy() || !self.is_armed;
         self.calls.stop(ctx);
         self.sessions.drain(..).for_each(|(conn, _)| ctx.abort(conn));
+        self.primaries.clear();
         self.answered.swap(0, 1);
         self.answered[0].clear();
         self.expected = [!namenodes.is_empty(), !databases.is_empty()];
@@ -106,6 +111,21 @@ impl SiteMonitor {
     /// Whether a database server has accepted writes in this round or the one before.
     pub(super) const fn has_primary(&self) -> bool {
         self.seen[1] || self.had_primary
+    }
+
+    /// If two databases are writable, makes the one that was promoted earlier read-only and returns
+    /// it. Of two in the same term, `preferred` remains the primary.
+    pub(super) fn demote_superseded(
+        &mut self,
+        preferred: Option<ProcessId>,
+        ctx: &mut Ctx<'_>,
+    ) -> Option<ProcessId> {
+        let rank = |(term, server, _): &(u64, ProcessId, Conn)| (*term, Some(*server) == preferred);
+        let newest = self.primaries.iter().map(rank).max()?;
+        let superseded = self.primaries.iter().position(|primary| rank(primary) < newest)?;
+        let (_, server, conn) = self.primaries.remove(superseded);
+        ctx.send::<MySql>(conn, Packet::Query(Statement::StandDown, 1));
+        Some(server)
     }
 
     /// Returns `false` for an unrelated connection.
@@ -133,6 +153,7 @@ impl SiteMonitor {
                 Packet::Reply(Reply::Status(status)) => {
                     self.record_result(1, status.writable);
                     self.answered[0].push(server);
+                    self.primaries.extend(status.writable.then_some((status.term, server, conn)));
                 }
                 Packet::Reply(_)
                 | Packet::Query(..)

@@ -51,13 +51,26 @@ impl OperatorModel {
 
     /// Samples the duration of a task, including failed attempts.
     pub(super) fn sample_duration(&mut self, task: Task, ctx: &Ctx<'_>) -> SimDuration {
-        self.tasks += 1;
-        let ordinal = u64::from(ctx.starts()) << 32 | self.tasks << 8;
         let median = match task {
             Task::Respond => self.response,
             Task::Decide => self.decision,
             Task::Step => self.step,
         };
+        self.sample(task, median, ctx)
+    }
+
+    /// Samples the duration of a step that may have its own median.
+    pub(super) fn sample_step(
+        &mut self,
+        median: Option<SimDuration>,
+        ctx: &Ctx<'_>,
+    ) -> SimDuration {
+        self.sample(Task::Step, median.unwrap_or(self.step), ctx)
+    }
+
+    fn sample(&mut self, task: Task, median: SimDuration, ctx: &Ctx<'_>) -> SimDuration {
+        self.tasks += 1;
+        let ordinal = u64::from(ctx.starts()) << 32 | self.tasks << 8;
         let fails = |nth: &u64| {
             let random = ctx.random(ERROR, ordinal | nth).first();
             task == Task::Step && below(random, 100) < self.step_error_percent

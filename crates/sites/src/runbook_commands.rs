@@ -44,6 +44,12 @@ impl PendingCommands {
         self.0.iter().all(|(_, pending)| matches!(pending, PendingCommand::Balancer(_)))
     }
 
+    /// Stops waiting for copy jobs. They keep running.
+    pub(super) fn abandon_copies(&mut self, ctx: &mut Ctx<'_>) {
+        let copies = self.0.extract_if(.., |(_, it)| !matches!(it, PendingCommand::Balancer(_)));
+        copies.for_each(|(conn, _)| ctx.abort(conn));
+    }
+
     /// Polls running jobs, because a job whose host lost power reports nothing.
     pub(super) fn poll(&self, ctx: &mut Ctx<'_>) {
         for (conn, _) in self.0.iter().filter(|(_, pending)| *pending == PendingCommand::Copying) {

@@ -24,8 +24,20 @@ pub(super) struct Site {
     pub(super) balancers: Vec<ProcessId>,
     /// Whether other clients use this as their primary site.
     pub(super) has_own_users: bool,
-    /// Jobs that copy data from another site to this one.
-    pub(super) copy_jobs: Vec<ProcessId>,
+    /// Jobs that copy data from another site to this one, each with that site's index if known.
+    pub(super) copy_jobs: Vec<(ProcessId, Option<usize>)>,
+    /// The servers to close when the site is fenced.
+    pub(super) firewalls: Vec<ProcessId>,
+    /// Whether the applications use this site as their second one for dual ingest.
+    pub(super) is_mirror: bool,
+}
+
+impl Site {
+    /// The jobs that copy data from site `source` to this one.
+    pub(super) fn jobs_from(&self, source: usize) -> Vec<ProcessId> {
+        let jobs = self.copy_jobs.iter().filter(|(_, from)| from.is_none_or(|it| it == source));
+        jobs.map(|(job, _)| *job).collect()
+    }
 }
 
 /// Routes the clients of one group to a site.
@@ -49,6 +61,11 @@ impl Switch {
             kept_for: config.get(keys::STALE_TTL),
         };
         Ok(Switch { resource, lifetime: (!config.get(keys::MOVES_ADDRESSES)).then_some(lifetime) })
+    }
+
+    /// How long a host that respects the TTL may still use the previous site.
+    pub(super) fn cache_lifetime(&self) -> SimDuration {
+        self.lifetime.map_or(SimDuration::ZERO, |lifetime| lifetime.ttl)
     }
 
     pub(super) fn route_to(&self, site: &Site, ctx: &mut Ctx<'_>) {

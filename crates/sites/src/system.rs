@@ -9,19 +9,23 @@ use hadr_core::model::{
 use hadr_core::rpc::hadoop_ipc::{CallPolicy, ServerAddress};
 use hadr_hdfs::api::namenode_protocol::HA_PORT;
 use hadr_hdfs::api::site_tracker::site_of;
+use hadr_hdfs::distcp::HADR_DISTCP_SOURCE;
+use hadr_hdfs::dual_ingest::HADR_DUAL_INGEST_OTHER;
 use hadr_impala::api::CATALOG_SERVICE_PORT;
 
 use super::failover::{Plan, SiteFailover};
+use super::firewall_placement::firewalls;
 use super::gslb::Gslb;
 use super::impala_operations::{self, ImpalaOperations};
 use super::keys::{self, PLAIN};
 use super::operator::OperatorModel;
+use super::runbook::Runbook;
 use super::switch::{Site, Switch};
 use super::systemctl::Systemctl;
 
-const ROLE: &str = "site-failover";
+pub(super) const ROLE: &str = "site-failover";
 const GSLB: &str = "gslb";
-const NAMENODE: &str = "namenode";
+pub(super) const NAMENODE: &str = "namenode";
 const DATABASE: &str = "database";
 
 /// Roles of the names that applications use, each with its possible target roles. The first role
@@ -170,6 +174,34 @@ pub const FAILBACK_COMPLETED: EventSpec = EventSpec {
     headline: true,
 };
 
+/// Applications were routed to another site by a `[runbook]`.
+pub(super) const SWITCHED: EventSpec = EventSpec {
+    name: "sites/switched",
+    phrase: "switched applications to site {0}",
+    headline: true,
+};
+/// Every running server of a site rejects the applications.
+pub(super) const FENCED: EventSpec =
+    EventSpec { name: "sites/fenced", phrase: "closed site {0} to applications", headline: true };
+/// Some servers did not confirm a fence in time.
+pub(super) const FENCE_FAILED: EventSpec = EventSpec {
+    name: "sites/fence-failed",
+    phrase: "could not fence the site: {0} servers are unreachable and may still accept writes",
+    headline: true,
+};
+/// A superseded database primary was told to reject writes.
+pub(super) const DEMOTED: EventSpec = EventSpec {
+    name: "sites/demoted",
+    phrase: "made the superseded primary {0p} read-only",
+    headline: true,
+};
+/// A copy or verification did not succeed in time.
+pub(super) const STEP_FAILED: EventSpec =
+    EventSpec { name: "sites/step-failed", phrase: "runbook step {0} timed out", headline: true };
+/// A runbook ended early.
+pub(super) const RUNBOOK_ABORTED: EventSpec =
+    EventSpec { name: "sites/aborted", phrase: "aborted the runbook at step {0}", headline: true };
+
 /// Admin interface of the site failover process. Its only command starts failback.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct SitesAdmin;
@@ -204,7 +236,7 @@ const FAILBACK: CommandSpec = CommandSpec {
 /// The registry entry for site failover.
 pub const SYSTEM: System = System {
     name: "sites",
-    model_version: 6,
+    model_version: 7,
     roles: &[&ROLES],
     interfaces: &[&[
         InterfaceSpec {
@@ -221,6 +253,11 @@ pub const SYSTEM: System = System {
             name: "Shell",
             kinds: &["restart"],
             meaning: "between an operator and a host's shell",
+        },
+        InterfaceSpec {
+            name: "FirewallAdmin",
+            kinds: &["rule"],
+            meaning: "between a site failover process and a server's firewall",
         },
     ]],
     sections: &[KeySection {
@@ -241,6 +278,12 @@ pub const SYSTEM: System = System {
         FAILBACK_STARTED,
         FAILBACK_COMPLETED,
         RESTARTS,
+        SWITCHED,
+        FENCED,
+        FENCE_FAILED,
+        DEMOTED,
+        STEP_FAILED,
+        RUNBOOK_ABORTED,
     ]],
     milestones: &[],
     waits: &[],
@@ -278,7 +321,7 @@ fn systemctl(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>,
     Ok(Box::new(Systemctl::new((own.process, CATALOG_SERVICE_PORT))))
 }
 
-fn parse_list(text: &str) -> Vec<String> {
+pub(super) fn parse_list(text: &str) -> Vec<String> {
     let names = text.split(',').map(str::trim).filter(|name| !name.is_empty());
     names.map(str::to_string).collect()
 }
@@ -287,9 +330,10 @@ fn parse_list(text: &str) -> Vec<String> {
 fn routing(build: &mut Build<'_>, placed: &Placed) -> Result<(Switch, Vec<Site>), String> {
     let (population, config) = (build.population, &placed.config);
     let mut sites = Vec::new();
-    for nameservice in parse_list(&config.get(keys::NAMESERVICES)) {
+    let nameservices = parse_list(&config.get(keys::NAMESERVICES));
+    for nameservice in &nameservices {
         let of_role =
-            |role| population.of_group(role, Some(&nameservice)).map(|placed| placed.process);
+            |role| population.of_group(role, Some(nameservice)).map(|placed| placed.process);
         let address = |process| ServerAddress { process, port: HA_PORT };
         let namenodes: Vec<ServerAddress> = of_role(NAMENODE).map(address).collect();
         if namenodes.is_empty() {
@@ -302,16 +346,28 @@ fn routing(build: &mut Build<'_>, placed: &Placed) -> Result<(Switch, Vec<Site>)
             let targets = targets.into_iter().flat_map(|role| of_role(role)).collect::<Vec<_>>();
             names.map(|name| name.process).zip(targets.into_iter().cycle()).collect::<Vec<_>>()
         });
-        let (balancers, copy_jobs) = (
-            of_role(BALANCER).collect(),
-            of_role("distcp").chain(of_role("kudu-backup")).collect(),
-        );
+        let with_source = |job: &Placed| {
+            let source = job.config.get(HADR_DISTCP_SOURCE);
+            (job.process, nameservices.iter().position(|listed| *listed == source))
+        };
+        let distcp = population.of_group("distcp", Some(nameservice)).map(with_source);
+        let is_mirror = population
+            .of_group("hdfs-client", placed.group.as_deref())
+            .any(|client| client.config.get(HADR_DUAL_INGEST_OTHER) == *nameservice);
         let controllers = population.of_role(ROLE).chain(population.of_role(GSLB));
         let mut others = controllers.filter(|other| other.group != placed.group);
         let primary_site =
             |other: &Placed| parse_list(&other.config.get(keys::NAMESERVICES)).into_iter().next();
-        let has_own_users = others.any(|other| primary_site(other).as_ref() == Some(&nameservice));
-        sites.push(Site { names: names.collect(), balancers, has_own_users, copy_jobs, namenodes });
+        let has_own_users = others.any(|other| primary_site(other).as_ref() == Some(nameservice));
+        sites.push(Site {
+            names: names.collect(),
+            balancers: of_role(BALANCER).collect(),
+            has_own_users,
+            copy_jobs: distcp.chain(of_role("kudu-backup").map(|job| (job, None))).collect(),
+            namenodes,
+            firewalls: firewalls(population, placed, nameservice),
+            is_mirror,
+        });
     }
     let switch = Switch::read(config, site_of(build, placed.group.as_deref()))?;
     Ok((switch, sites))
@@ -363,7 +419,7 @@ fn failover(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, 
         candidates,
         interval: config.get(keys::CHECK_INTERVAL),
         threshold: config.get(keys::THRESHOLD).max(1),
-        preparations: config.get(keys::PREPARATIONS),
+        runbook: Runbook::read(config),
         policy: policy(build)?,
     };
     Ok(Box::new(SiteFailover::new(plan, OperatorModel::read(config))))

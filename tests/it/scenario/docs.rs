@@ -7,6 +7,7 @@ use super::{CLUSTER, read, scenario};
 
 const PAGES: &str = concat!(
     include_str!("../../../docs/reference/scenarios.md"),
+    include_str!("../../../docs/reference/runbooks.md"),
     include_str!("../../../docs/reference/faults.md"),
     include_str!("../../../docs/reference/operator-commands.md"),
     include_str!("../../../docs/reference/configuration.md"),

@@ -5,7 +5,7 @@
 
 use super::fault_format::FAULT;
 pub use super::fault_format::KINDS;
-use super::recovery_format::{DATA, RECOVERY};
+use super::recovery_format::{DATA, RECOVERY, RUNBOOK};
 use super::shape::{Field, Keys, Names, Shape};
 
 pub(crate) const NAME: Shape = Shape::Text("a name");
@@ -64,6 +64,7 @@ pub const ROOT: &[Field] = &[
         "data volumes and bandwidths for cost and recovery",
     ),
     Field::optional("recovery", Shape::Table(RECOVERY), "times to replace, rebuild and provision"),
+    Field::optional("runbook", Shape::Table(RUNBOOK), "steps of a site failover and failback"),
     Field::optional("workload", Shape::List(&Shape::Table(LOAD)), "client workloads"),
     Field::optional("fault", Shape::List(&Shape::Table(FAULT)), "faults to inject"),
     Field::optional("every", Shape::Span, "disasters only: mean time between occurrences"),

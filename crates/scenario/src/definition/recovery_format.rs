@@ -53,3 +53,50 @@ pub(super) const RECOVERY: &[Field] = &[
         "where a cold standby keeps backups: object storage or its DataNodes; default: object",
     ),
 ];
+
+pub(super) const RUNBOOK: &[Field] = &[
+    Field::optional(
+        "failover",
+        Shape::List(&Shape::Table(&step(&["prepare", "fence", "promote", "verify", "redirect"]))),
+        "steps after the decision to leave a site, in order",
+    ),
+    Field::optional(
+        "failback",
+        Shape::List(&Shape::Table(&step(&[
+            "prepare",
+            "catch-up",
+            "promote",
+            "stop-writers",
+            "verify",
+            "redirect",
+        ]))),
+        "steps of the `site-failback` command, in order",
+    ),
+    Field::optional(
+        "cancel_on_recovery",
+        Shape::Flag,
+        "cancel a failover if the site recovers before `promote` or `redirect`; default: true",
+    ),
+    Field::optional(
+        "keep_read_only",
+        Shape::Flag,
+        "fence a site when it returns, and demote a superseded database primary; default: true",
+    ),
+];
+
+const fn step(actions: &'static [&'static str]) -> [Field; 4] {
+    [
+        Field::required("action", Shape::OneOf(actions), "what the step does"),
+        Field::optional(
+            "duration",
+            Shape::Span,
+            "time before the action; default: hadr.site-failover.step, or 0s if automatic",
+        ),
+        Field::optional("timeout", Shape::Span, "time after which the action has failed"),
+        Field::optional(
+            "on_failure",
+            Shape::OneOf(&["abort", "continue"]),
+            "what follows a timeout; default: continue for `fence`, otherwise abort",
+        ),
+    ]
+}

@@ -7,6 +7,7 @@ pub(super) mod plan;
 pub mod raw_settings;
 pub mod read;
 mod recovery;
+mod runbook;
 #[doc(hidden)]
 pub mod settings;
 pub(super) mod suffix;

@@ -14,6 +14,7 @@ use super::fields::Fields;
 use super::plan::PlanReader;
 use super::raw_settings::{RawSetting, collect_settings};
 use super::recovery::read_recovery;
+use super::runbook::read_runbook;
 use super::settings::{UnusedKey, read_settings};
 use super::topology::TopologyBuilder;
 use crate::aliases::standard_name;
@@ -155,7 +156,8 @@ fn read_root(
         ));
     }
     check_loads(fields, &loads, &topology, vocabulary)?;
-    let (settings, unused) = read_settings(root, &topology.processes, vocabulary)?;
+    let (mut settings, unused) = read_settings(root, &topology.processes, vocabulary)?;
+    read_runbook(fields, &mut settings)?;
     let faults =
         PlanReader { vocabulary, topology: Some(&topology) }.read(fields.items("fault"))?;
     let objectives = fields

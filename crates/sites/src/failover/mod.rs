@@ -1,7 +1,8 @@
 //! Runbook-driven failover of applications to the next site.
 //!
-//! Failed health checks lead to a page, a decision and the runbook steps: promote the database
-//! replica, then redirect the names. Writers that remain at the old site are not fenced.
+//! Failed health checks lead to a page and a decision. `steps` then executes the runbook.
+
+mod steps;
 
 use std::sync::Arc;
 
@@ -14,17 +15,19 @@ use hadr_core::history::HistoryEvent;
 use hadr_core::mutation;
 use hadr_core::rpc::hadoop_ipc::CallPolicy;
 use hadr_rdbms::api::{MYSQL_PORT, MySql, Packet, Statement};
-use hadr_routing::proxy::api::StatsCommand;
+use steps::{Direction, Execution};
 
 use super::failback::DatabaseFailback;
+use super::fencer::{Change, FENCE_RETRY, Fencer};
 use super::monitor::SiteMonitor;
 use super::operator::{OperatorModel, Task};
+use super::runbook::Runbook;
 use super::runbook_commands::PendingCommands;
 use super::second_opinion::Opinions;
 use super::switch::{Site, Switch};
 use super::system::{
-    ANSWERED, DECIDED, FAILBACK_COMPLETED, FAILBACK_STARTED, FAILOVER_CANCELLED, MOVED,
-    OUTAGE_DETECTED, PAGED, SWITCH_STARTED, SitesAdmin,
+    ANSWERED, DECIDED, DEMOTED, FAILBACK_STARTED, FAILOVER_CANCELLED, OUTAGE_DETECTED, PAGED,
+    SWITCH_STARTED, SitesAdmin,
 };
 
 const CHECK: u32 = 1;
@@ -33,15 +36,13 @@ const PAGE_RESPONSE: u32 = 3;
 const DECISION: u32 = 4;
 const RUNBOOK_STEP: u32 = 5;
 const STARTUP_POLL: u32 = 6;
+const STEP_TIMEOUT: u32 = 7;
+const REOPEN_MIRRORS: u32 = 8;
 
 /// Polling interval until the site first serves, regardless of the check interval.
 const STARTUP_POLL_INTERVAL: SimDuration = SimDuration::from_secs(5);
 /// Limits startup polling to half an hour.
 const STARTUP_POLLS_MAX: u64 = 360;
-
-/// Copy passes before failback: one while clients keep writing, and one for the writes made during
-/// the first.
-const FAILBACK_COPY_PASSES: u64 = 2;
 
 /// Stores the active site and whether a failback is in progress.
 const ACTIVE_SITE_FILE: FileName = FileName("site", 0);
@@ -70,7 +71,7 @@ pub(super) struct Plan {
     pub(super) candidates: Vec<ProcessId>,
     pub(super) interval: SimDuration,
     pub(super) threshold: u64,
-    pub(super) preparations: u64,
+    pub(super) runbook: Runbook,
     pub(super) policy: CallPolicy,
 }
 
@@ -81,8 +82,8 @@ enum Stage {
     Paged,
     /// The operator is assessing the outage.
     Deciding,
-    /// Holds the number of remaining runbook steps.
-    Executing(u64),
+    /// The failover runbook is in progress.
+    Executing,
 }
 
 /// The operator or script that performs site failover.
@@ -101,10 +102,17 @@ pub(super) struct SiteFailover {
     commands: PendingCommands,
     /// `None` if there is no initial primary to restore.
     failback: Option<DatabaseFailback>,
-    /// Remaining copy passes. Zero unless a failback is in progress.
-    copies_left: u64,
-    /// Whether a copy job failed in this pass.
-    pass_failed: bool,
+    /// The server that this process promoted last.
+    promoted: Option<ProcessId>,
+    execution: Option<Execution>,
+    step_timer: Timer,
+    step_deadline: Timer,
+    /// Health checks of each site, used within steps.
+    probes: Vec<SiteMonitor>,
+    fencer: Fencer,
+    /// A site whose fence failed and is still being retried.
+    unfenced_site: Option<usize>,
+    mirror_timer: Timer,
 }
 
 impl SiteFailover {
@@ -115,6 +123,10 @@ impl SiteFailover {
             failback: plan
                 .initial_primary
                 .map(|initial_primary| DatabaseFailback::new(&plan.databases, initial_primary)),
+            probes: (1..)
+                .zip(&plan.sites)
+                .map(|(nth, _)| SiteMonitor::new(plan.policy, nth))
+                .collect(),
             plan: Arc::new(plan),
             operator,
             site: 0,
@@ -123,8 +135,13 @@ impl SiteFailover {
             task_timer: Timer::NONE,
             promoting: None,
             commands: PendingCommands::default(),
-            copies_left: 0,
-            pass_failed: false,
+            promoted: None,
+            execution: None,
+            step_timer: Timer::NONE,
+            step_deadline: Timer::NONE,
+            fencer: Fencer::new(),
+            unfenced_site: None,
+            mirror_timer: Timer::NONE,
         }
     }
 
@@ -160,6 +177,8 @@ impl SiteFailover {
                 ctx.cancel(self.task_timer);
                 self.stage = Stage::Watching;
                 Self::record(FAILOVER_CANCELLED, 0, ctx);
+            } else if self.can_cancel() {
+                self.cancel_failover(ctx);
             }
             return;
         }
@@ -217,7 +236,7 @@ impl SiteFailover {
 
     fn advance(&mut self, ctx: &mut Ctx<'_>) {
         match self.stage {
-            Stage::Watching => {}
+            Stage::Watching | Stage::Executing => {}
             Stage::Paged => {
                 ctx.tracepoint(const { ANSWERED.tracepoint() });
                 self.stage = Stage::Deciding;
@@ -226,30 +245,9 @@ impl SiteFailover {
             Stage::Deciding => {
                 ctx.tracepoint(const { DECIDED.tracepoint() });
                 Self::record(SWITCH_STARTED, self.site as u64 + 2, ctx);
-                let has_names = self.site + 1 < self.plan.sites.len();
-                let steps = u64::from(self.to_promote().is_some()) + u64::from(has_names);
-                self.stage = Stage::Executing(self.plan.preparations + steps);
-                self.await_operator(Task::Step, ctx);
-            }
-            Stage::Executing(left) => {
-                let has_names = self.site + 1 < self.plan.sites.len();
-                if let Some(server) = self.to_promote()
-                    && left == 1 + u64::from(has_names)
-                {
-                    self.promote(server, ctx);
-                }
-                if left <= 1 {
-                    if self.site + 1 < self.plan.sites.len() {
-                        if !mutation!("sites/no-dns-switch") {
-                            self.redirect_names(self.site + 1, ctx);
-                        }
-                        self.switch_balancers(self.site + 1, ctx);
-                    }
-                    ctx.tracepoint(const { MOVED.tracepoint() });
-                    return self.set_active_site(self.site + 1, ctx);
-                }
-                self.stage = Stage::Executing(left - 1);
-                self.await_operator(Task::Step, ctx);
+                self.abort_runbook(ctx); // A failover takes precedence over a failback.
+                self.stage = Stage::Executing;
+                self.begin_runbook(Direction::Failover, ctx);
             }
         }
     }
@@ -266,73 +264,68 @@ impl SiteFailover {
         }
     }
 
-    /// Enables the new site's load balancers and disables the old site's, because connected clients
-    /// would otherwise keep waiting there. They stay enabled if the old site has its own users.
-    fn switch_balancers(&mut self, to: usize, ctx: &mut Ctx<'_>) {
-        let sites = &self.plan.sites;
-        if !sites[self.site].has_own_users {
-            self.commands.send_to_balancers(
-                &sites[self.site].balancers,
-                StatsCommand::Maintenance,
-                ctx,
-            );
-        }
-        self.commands.send_to_balancers(&sites[to].balancers, StatsCommand::Ready, ctx);
-    }
-
     /// Starts failback to the first site at an operator's request.
     fn begin_failback(&mut self, ctx: &mut Ctx<'_>) {
-        if self.site != 0 && self.copies_left == 0 && self.site < self.plan.sites.len() {
+        if self.site != 0 && self.execution.is_none() && self.site < self.plan.sites.len() {
             Self::record(FAILBACK_STARTED, 0, ctx);
-            self.copies_left = FAILBACK_COPY_PASSES;
             ctx.replace(ACTIVE_SITE_FILE, ActiveSite(self.site, true), Tag::new(SAVED));
-            match &mut self.failback {
-                Some(databases) => databases.begin(ctx),
-                None => self.copy_back(ctx),
-            }
+            self.begin_runbook(Direction::Failback, ctx);
         }
     }
 
-    fn copy_back(&mut self, ctx: &mut Ctx<'_>) {
-        let plan = Arc::clone(&self.plan);
-        self.commands.copy(&plan.sites[0].copy_jobs, ctx);
-        if self.commands.copies_finished() {
-            self.end_failback(ctx); // The first site has no copy jobs.
+    /// Dual ingest needs its second cluster even after applications have left it. That cluster is
+    /// reopened once no cached name leads there.
+    fn schedule_mirrors(&mut self, ctx: &mut Ctx<'_>) {
+        if self.plan.sites.iter().any(|site| site.is_mirror && !site.firewalls.is_empty()) {
+            let delay = self.plan.switch.cache_lifetime().saturating_add(self.plan.interval);
+            ctx.rearm(&mut self.mirror_timer, delay, Tag::new(REOPEN_MIRRORS));
         }
     }
 
-    fn on_copied(&mut self, succeeded: bool, ctx: &mut Ctx<'_>) {
-        self.pass_failed |= !succeeded && self.copies_left != 0;
-        if self.copies_left == 0 || !self.commands.copies_finished() {
-            return;
+    fn reopen_mirrors(&mut self, ctx: &mut Ctx<'_>) {
+        if self.execution.is_none() {
+            let mirrors = self.plan.sites.iter().filter(|site| site.is_mirror);
+            let namenodes = mirrors.flat_map(|site| &site.namenodes).map(|server| server.process);
+            self.fencer.change(&Vec::from_iter(namenodes), Change::Withdraw, ctx);
         }
-        self.copies_left -= u64::from(!std::mem::take(&mut self.pass_failed));
-        if self.copies_left == 0 { self.end_failback(ctx) } else { self.copy_back(ctx) }
     }
 
-    fn end_failback(&mut self, ctx: &mut Ctx<'_>) {
-        self.copies_left = 0;
-        self.redirect_names(0, ctx);
-        self.switch_balancers(0, ctx);
-        let plan = Arc::clone(&self.plan);
-        // Resume copying in the original direction.
-        self.commands.copy(&plan.sites[self.site].copy_jobs, ctx);
-        Self::record(FAILBACK_COMPLETED, 0, ctx);
-        self.set_active_site(0, ctx);
+    fn on_started(&mut self, ctx: &mut Ctx<'_>) {
+        Opinions::listen(ctx);
+        self.fencer.start(ctx);
+        let stored = ctx.records::<ActiveSite>(ACTIVE_SITE_FILE).and_then(|file| file.last());
+        let stored = stored.copied();
+        match stored {
+            Some(ActiveSite(site, _)) => self.site = site,
+            None => self.redirect_names(0, ctx),
+        }
+        if 1 < ctx.starts() {
+            // An interrupted runbook may have closed the site to which the names lead.
+            let change = if stored.is_some() { Change::Withdraw } else { Change::Open };
+            self.change_firewalls(self.site, change, ctx);
+            self.schedule_mirrors(ctx);
+        } else if self.plan.runbook.uses_firewalls() {
+            self.save(ctx); // A restart must not undo another controller's failover.
+        }
+        if let Some(ActiveSite(_, true)) = stored {
+            self.begin_failback(ctx);
+        }
+        self.check(ctx);
+        match ctx.starts() {
+            1 => _ = ctx.arm(STARTUP_POLL_INTERVAL, Tag::with(STARTUP_POLL, 1)),
+            _ => self.monitor.arm(),
+        }
     }
 
     fn promote(&mut self, server: ProcessId, ctx: &mut Ctx<'_>) {
         if let Some((_, conn)) = self.promoting.take() {
             ctx.abort(conn);
         }
+        self.promoted = Some(server);
         self.promoting = Some((server, ctx.connect::<MySql>(server, MYSQL_PORT)));
     }
 
-    fn set_active_site(&mut self, site: usize, ctx: &mut Ctx<'_>) {
-        // Only the database may have moved.
-        self.site = site.min(self.plan.sites.len().saturating_sub(1));
-        (self.stage, self.failed_checks) = (Stage::Watching, 0);
-        self.monitor.ignore_round();
+    fn save(&self, ctx: &mut Ctx<'_>) {
         ctx.replace(ACTIVE_SITE_FILE, ActiveSite(self.site, false), Tag::new(SAVED));
     }
 
@@ -345,7 +338,18 @@ impl SiteFailover {
             return;
         }
         if self.monitor.on_connection(conn, event, ctx) {
+            if self.plan.runbook.keep_read_only
+                && let Some(server) = self.monitor.demote_superseded(self.promoted, ctx)
+            {
+                Self::record(DEMOTED, u64::from(server.0), ctx);
+            }
             return;
+        }
+        if self.probes.iter_mut().any(|probe| probe.on_connection(conn, event, ctx)) {
+            return;
+        }
+        if self.fencer.on_connection(conn, event, ctx) {
+            return self.on_firewall_response(ctx);
         }
         if let Some(copied) = self.commands.on_connection(conn, event, ctx) {
             return copied.into_iter().for_each(|succeeded| self.on_copied(succeeded, ctx));
@@ -353,7 +357,7 @@ impl SiteFailover {
         if self.promoting.is_none_or(|(_, promoting)| promoting != conn) {
             if let Some(databases) = &mut self.failback {
                 if databases.on_connection(conn, event, ctx) {
-                    self.copy_back(ctx);
+                    self.on_database_returned(ctx);
                 }
             } else if let ConnEvent::Message(slot) = event {
                 ctx.discard(slot);
@@ -373,36 +377,23 @@ impl SiteFailover {
 impl Process for SiteFailover {
     fn step(&mut self, input: Input, ctx: &mut Ctx<'_>) {
         match input {
-            Input::Started => {
-                Opinions::listen(ctx);
-                let stored =
-                    ctx.records::<ActiveSite>(ACTIVE_SITE_FILE).and_then(|file| file.last());
-                match stored.copied() {
-                    Some(ActiveSite(site, is_failing_back)) => {
-                        self.site = site;
-                        if is_failing_back {
-                            self.begin_failback(ctx);
-                        }
-                    }
-                    None => self.redirect_names(0, ctx),
-                }
-                self.check(ctx);
-                match ctx.starts() {
-                    1 => _ = ctx.arm(STARTUP_POLL_INTERVAL, Tag::with(STARTUP_POLL, 1)),
-                    _ => self.monitor.arm(),
-                }
-            }
+            Input::Started => self.on_started(ctx),
             Input::Timer(Tag { kind: STARTUP_POLL, arg }) => self.wait_for_service(arg, ctx),
             Input::Timer(Tag { kind: CHECK, .. }) => self.check(ctx),
-            Input::Timer(Tag { kind: PAGE_RESPONSE | DECISION | RUNBOOK_STEP, .. }) => {
-                self.advance(ctx)
-            }
+            Input::Timer(Tag { kind: PAGE_RESPONSE | DECISION, .. }) => self.advance(ctx),
+            Input::Timer(Tag { kind: RUNBOOK_STEP, .. }) => self.on_step_timer(ctx),
+            Input::Timer(Tag { kind: STEP_TIMEOUT, .. }) => self.on_step_timeout(ctx),
+            Input::Timer(Tag { kind: FENCE_RETRY, .. }) => self.fencer.deliver(ctx),
+            Input::Timer(Tag { kind: REOPEN_MIRRORS, .. }) => self.reopen_mirrors(ctx),
             Input::Timer(tag) if DatabaseFailback::tag_name(tag).is_some() => {
                 if self.failback.as_mut().is_some_and(|databases| databases.on_timer(tag, ctx)) {
-                    self.copy_back(ctx);
+                    self.on_database_returned(ctx);
                 }
             }
-            Input::Timer(tag) => self.monitor.on_timer(tag, ctx),
+            Input::Timer(tag) => {
+                self.monitor.on_timer(tag, ctx);
+                self.probes.iter_mut().for_each(|probe| probe.on_timer(tag, ctx));
+            }
             Input::Connection(conn, event) => self.on_connection(conn, event, ctx),
             Input::Admin(slot) => {
                 ctx.take::<SitesAdmin>(slot);
@@ -413,7 +404,7 @@ impl Process for SiteFailover {
     }
 
     fn is_on_errand(&self) -> bool {
-        self.copies_left != 0
+        self.execution.is_some_and(|execution| execution.direction == Direction::Failback)
     }
 
     fn tag_name(&self, tag: Tag) -> &'static str {
@@ -422,8 +413,12 @@ impl Process for SiteFailover {
             PAGE_RESPONSE => "the way to work",
             DECISION => "decision",
             RUNBOOK_STEP => "step of the runbook",
+            STEP_TIMEOUT => "runbook step timeout",
+            FENCE_RETRY => "fence retry",
+            REOPEN_MIRRORS => "DNS cache expiry",
             _ => DatabaseFailback::tag_name(tag)
                 .or_else(|| self.monitor.tag_name(tag))
+                .or_else(|| self.probes.iter().find_map(|probe| probe.tag_name(tag)))
                 .unwrap_or("timer"),
         }
     }

@@ -1,0 +1,81 @@
+//! Reads the `[runbook]` table into the settings of the site failover processes.
+
+use hadr_core::model::runbook::{
+    Action, CANCEL_ON_RECOVERY, FAILBACK, FAILOVER, KEEP_READ_ONLY, Step, decode, encode,
+};
+
+use super::fields::Fields;
+use crate::model::{Scenario, Settings};
+use crate::syntax::diagnostic::SpannedError;
+use crate::syntax::tree::Node;
+
+const FAMILY: &str = "sites";
+const STEPS_MAX: usize = 100;
+
+impl Scenario {
+    /// Whether the `[runbook]` table has a step with this action, such as `fence`.
+    pub fn runbook_has(&self, action: &str) -> bool {
+        let steps = |key: &str| decode(self.settings.families.get(FAMILY)?.keys.get(key)?);
+        let mut steps = [FAILOVER, FAILBACK].into_iter().filter_map(steps).flatten();
+        steps.any(|step| step.action.name() == action)
+    }
+}
+
+pub(super) fn read_runbook(root: Fields<'_>, settings: &mut Settings) -> Result<(), SpannedError> {
+    let Some(runbook) = root.table("runbook") else { return Ok(()) };
+    let keys = &mut settings.families.entry(FAMILY.to_string()).or_default().keys;
+    for (field, key) in [("failover", FAILOVER), ("failback", FAILBACK)] {
+        if let Some(list) = runbook.node(field) {
+            keys.insert(key.to_string(), encode(&read_steps(field, list)?));
+        }
+    }
+    for (field, key) in
+        [("cancel_on_recovery", CANCEL_ON_RECOVERY), ("keep_read_only", KEEP_READ_ONLY)]
+    {
+        let is_on = runbook.node(field).is_none() || runbook.flag(field);
+        keys.insert(key.to_string(), is_on.to_string());
+    }
+    Ok(())
+}
+
+fn read_steps(field: &str, list: &Node) -> Result<Vec<Step>, SpannedError> {
+    let nodes = list.list().unwrap_or_default();
+    if let Some(extra) = nodes.get(STEPS_MAX) {
+        let message = format!("`{field}` has more than {STEPS_MAX} steps");
+        return Err(SpannedError::at(extra.place, message).hint("combine `prepare` steps"));
+    }
+    let steps = nodes.iter().map(|node| read_step(Fields(node))).collect::<Result<Vec<_>, _>>()?;
+    let mut redirects =
+        nodes.iter().zip(&steps).filter(|(_, step)| step.action == Action::Redirect);
+    if redirects.next().is_none() {
+        return Err(SpannedError::at(
+            list.place,
+            format!("`{field}` never moves the applications"),
+        )
+        .hint("add the step { action = \"redirect\" }"));
+    }
+    if let Some((second, _)) = redirects.next() {
+        let message = format!("`{field}` has more than one `redirect` step");
+        return Err(SpannedError::at(second.place, message).hint("remove this one"));
+    }
+    Ok(steps)
+}
+
+fn read_step(fields: Fields<'_>) -> Result<Step, SpannedError> {
+    let action = fields.text("action").and_then(Action::named).expect("the shape checks actions");
+    let default = Step::new(action);
+    let timeout = fields.duration("timeout").or(default.timeout);
+    if let Some(node) = fields.node("timeout").or(fields.node("on_failure")) {
+        if matches!(action, Action::Prepare | Action::Promote | Action::Redirect) {
+            let message = format!("a `{}` step has no `timeout` or `on_failure`", action.name());
+            return Err(SpannedError::at(node.place, message)
+                .hint("remove it; `duration` sets how long the step takes"));
+        }
+        if timeout.is_none_or(|timeout| timeout.is_zero()) {
+            return Err(SpannedError::at(node.place, "this step needs a `timeout` above zero")
+                .hint("for example, timeout = \"10m\""));
+        }
+    }
+    let is_required = fields.text("on_failure").map_or(default.is_required, |text| text == "abort");
+    Ok(Step { action, duration: fields.duration("duration"), timeout, is_required })
+}

@@ -1,0 +1,352 @@
+//! Executes the steps of a failover or failback, one at a time.
+//!
+//! A step first takes its duration. Its action then runs until it succeeds or times out.
+
+use std::sync::Arc;
+
+use hadr_core::engine::ctx::Ctx;
+use hadr_core::engine::process::Tag;
+use hadr_core::engine::time::SimDuration;
+use hadr_core::model::runbook::{Action, Step};
+use hadr_core::mutation;
+use hadr_routing::proxy::api::StatsCommand;
+
+use super::{RUNBOOK_STEP, STEP_TIMEOUT, SiteFailover, Stage};
+use crate::fencer::Change;
+use crate::system::{
+    FAILBACK_COMPLETED, FAILOVER_CANCELLED, FENCE_FAILED, FENCED, MOVED, RUNBOOK_ABORTED,
+    STEP_FAILED, SWITCHED,
+};
+
+/// Time allowed for the responses to a health check within a step.
+const PROBE_TIME: SimDuration = SimDuration::from_secs(2);
+/// Pause before a failed copy or verification is repeated.
+const RETRY_DELAY: SimDuration = SimDuration::from_secs(10);
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Direction {
+    Failover,
+    Failback,
+}
+
+/// What the current step is waiting for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Wait {
+    /// The step's duration.
+    Duration,
+    Probes,
+    Firewalls,
+    Database,
+    /// Holds whether a job has failed in this pass.
+    Copies(bool),
+    Retry,
+}
+
+/// A runbook in progress.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Execution {
+    pub(super) direction: Direction,
+    /// The site that the applications leave.
+    from: usize,
+    step: usize,
+    wait: Wait,
+    /// Whether a promotion or redirection has made cancelling unsafe.
+    is_committed: bool,
+}
+
+impl SiteFailover {
+    pub(super) fn begin_runbook(&mut self, direction: Direction, ctx: &mut Ctx<'_>) {
+        let (from, wait) = (self.site, Wait::Duration);
+        self.execution = Some(Execution { direction, from, step: 0, wait, is_committed: false });
+        self.begin_step(ctx);
+    }
+
+    fn current(&self) -> Option<(Execution, Step)> {
+        let execution = self.execution?;
+        let steps = match execution.direction {
+            Direction::Failover => &self.plan.runbook.failover,
+            Direction::Failback => &self.plan.runbook.failback,
+        };
+        Some((execution, *steps.get(execution.step)?))
+    }
+
+    fn progress(&mut self) -> &mut Execution {
+        self.execution.as_mut().expect("a runbook is in progress")
+    }
+
+    fn pause(&mut self, wait: Wait, duration: SimDuration, ctx: &mut Ctx<'_>) {
+        self.progress().wait = wait;
+        self.step_timer = ctx.arm(duration, Tag::new(RUNBOOK_STEP));
+    }
+
+    /// Whether an action has anything to do. At the last site, only the database can fail over.
+    fn is_needed(&self, execution: Execution, action: Action) -> bool {
+        match (execution.direction, action) {
+            (Direction::Failover, Action::Promote) => self.to_promote().is_some(),
+            (Direction::Failback, Action::Promote) => self.failback.is_some(),
+            (_, Action::Prepare) | (Direction::Failback, _) => true,
+            (Direction::Failover, _) => execution.from + 1 < self.plan.sites.len(),
+        }
+    }
+
+    /// Starts the next step that has something to do, or completes the runbook.
+    fn begin_step(&mut self, ctx: &mut Ctx<'_>) {
+        while let Some((execution, step)) = self.current() {
+            if self.is_needed(execution, step.action) {
+                let duration = match (&mut self.operator, step.duration) {
+                    (Some(operator), median) if median != Some(SimDuration::ZERO) => {
+                        Some(operator.sample_step(median, ctx))
+                    }
+                    (_, duration) => duration.filter(|duration| !duration.is_zero()),
+                };
+                if let Some(duration) = duration {
+                    return self.pause(Wait::Duration, duration, ctx);
+                }
+                if step.action != Action::Prepare {
+                    return self.begin_action(step, ctx);
+                }
+            }
+            self.progress().step += 1;
+        }
+        if self.progress().from == self.site {
+            ctx.tracepoint(const { MOVED.tracepoint() }); // Only the database moved.
+        }
+        self.end_runbook(ctx);
+    }
+
+    fn end_step(&mut self, ctx: &mut Ctx<'_>) {
+        self.stop_waiting(ctx);
+        self.progress().step += 1;
+        self.begin_step(ctx);
+    }
+
+    fn stop_waiting(&mut self, ctx: &mut Ctx<'_>) {
+        ctx.cancel(self.step_timer);
+        ctx.cancel(self.step_deadline);
+        if matches!(std::mem::replace(&mut self.progress().wait, Wait::Duration), Wait::Copies(_)) {
+            self.commands.abandon_copies(ctx);
+        }
+    }
+
+    fn end_runbook(&mut self, ctx: &mut Ctx<'_>) {
+        self.execution = None;
+        ctx.cancel(self.task_timer);
+        (self.stage, self.failed_checks) = (Stage::Watching, 0);
+        self.monitor.ignore_round();
+        self.save(ctx);
+        self.schedule_mirrors(ctx);
+    }
+
+    /// Ends the runbook early, and reopens the site to which the applications are routed.
+    fn roll_back(&mut self, ctx: &mut Ctx<'_>) {
+        self.stop_waiting(ctx);
+        if let Some(databases) = &mut self.failback {
+            databases.cancel(ctx);
+        }
+        self.change_firewalls(self.site, Change::Withdraw, ctx);
+        self.end_runbook(ctx);
+    }
+
+    pub(super) fn abort_runbook(&mut self, ctx: &mut Ctx<'_>) {
+        if let Some(execution) = self.execution {
+            Self::record(RUNBOOK_ABORTED, execution.step as u64 + 1, ctx);
+            self.roll_back(ctx);
+        }
+    }
+
+    pub(super) fn can_cancel(&self) -> bool {
+        let is_open = |it: Execution| it.direction == Direction::Failover && !it.is_committed;
+        self.plan.runbook.cancel_on_recovery && self.execution.is_some_and(is_open)
+    }
+
+    pub(super) fn cancel_failover(&mut self, ctx: &mut Ctx<'_>) {
+        Self::record(FAILOVER_CANCELLED, 0, ctx);
+        self.roll_back(ctx);
+    }
+
+    pub(super) fn on_step_timer(&mut self, ctx: &mut Ctx<'_>) {
+        let Some((execution, step)) = self.current() else { return };
+        match execution.wait {
+            Wait::Duration => self.begin_action(step, ctx),
+            Wait::Retry => self.attempt(step.action, ctx),
+            Wait::Probes if self.can_cancel() && self.monitor.is_healthy() => {
+                self.cancel_failover(ctx);
+            }
+            Wait::Probes => self.complete(step.action, ctx),
+            Wait::Firewalls | Wait::Database | Wait::Copies(_) => {}
+        }
+    }
+
+    pub(super) fn on_step_timeout(&mut self, ctx: &mut Ctx<'_>) {
+        let Some((execution, step)) = self.current() else { return };
+        if execution.wait == Wait::Firewalls {
+            let unreachable = self.fencer.unreachable(&self.plan.sites[execution.from].firewalls);
+            Self::record(FENCE_FAILED, unreachable.len() as u64, ctx);
+            if !self.plan.runbook.keep_read_only {
+                self.fencer.change(&unreachable, Change::Withdraw, ctx);
+            } else if !step.is_required {
+                self.unfenced_site = Some(execution.from);
+            }
+        } else {
+            Self::record(STEP_FAILED, execution.step as u64 + 1, ctx);
+        }
+        if step.is_required { self.abort_runbook(ctx) } else { self.end_step(ctx) }
+    }
+
+    fn begin_action(&mut self, step: Step, ctx: &mut Ctx<'_>) {
+        if let Some(timeout) = step.timeout {
+            self.step_deadline = ctx.arm(timeout, Tag::new(STEP_TIMEOUT));
+        }
+        self.attempt(step.action, ctx);
+    }
+
+    fn attempt(&mut self, action: Action, ctx: &mut Ctx<'_>) {
+        let Execution { direction, from, .. } = *self.progress();
+        let has_choice = self.plan.runbook.is_explicit && from + 2 < self.plan.sites.len();
+        match (direction, action) {
+            (_, Action::Fence | Action::StopWriters) => {
+                self.progress().wait = Wait::Firewalls;
+                self.change_firewalls(from, Change::Close, ctx);
+                self.on_firewall_response(ctx);
+            }
+            // A requested run compares both clusters in full, so it also serves to verify.
+            (_, Action::CatchUp) | (Direction::Failback, Action::Verify) => {
+                self.progress().wait = Wait::Copies(false);
+                self.commands.copy(&self.plan.sites[0].jobs_from(from), ctx);
+                self.on_copied(true, ctx); // There may be no jobs.
+            }
+            (Direction::Failback, Action::Promote) => {
+                self.progress().wait = Wait::Database;
+                self.failback.as_mut().expect("the step is needed").begin(ctx);
+            }
+            (Direction::Failover, Action::Verify) => self.probe(ctx),
+            (Direction::Failover, Action::Redirect) if has_choice => self.probe(ctx),
+            // The last scheduled check may predate the site's recovery.
+            (_, Action::Promote | Action::Redirect) if self.can_cancel() => self.probe(ctx),
+            (_, Action::Prepare | Action::Promote | Action::Redirect) => self.complete(action, ctx),
+        }
+    }
+
+    /// Checks the health of every site.
+    fn probe(&mut self, ctx: &mut Ctx<'_>) {
+        if self.can_cancel() {
+            self.next_round(ctx);
+        }
+        for (probe, site) in self.probes.iter_mut().zip(&self.plan.sites) {
+            probe.check(&site.namenodes, &[], ctx);
+        }
+        self.pause(Wait::Probes, PROBE_TIME, ctx);
+    }
+
+    /// The first later site that passed the last probe, or else the next one.
+    fn destination(&self, execution: Execution) -> usize {
+        let next = execution.from + 1;
+        match execution.direction {
+            Direction::Failback => 0,
+            Direction::Failover => (next..self.probes.len())
+                .find(|site| self.probes[*site].is_healthy())
+                .unwrap_or(next),
+        }
+    }
+
+    /// Performs the part of an action that follows its checks.
+    fn complete(&mut self, action: Action, ctx: &mut Ctx<'_>) {
+        let execution = *self.progress();
+        let to = self.destination(execution);
+        match action {
+            Action::Verify if !self.probes[to].is_healthy() => {
+                return self.pause(Wait::Retry, RETRY_DELAY, ctx);
+            }
+            Action::Promote => {
+                if let Some(server) = self.to_promote() {
+                    self.progress().is_committed = true;
+                    self.promote(server, ctx);
+                }
+            }
+            Action::Redirect => self.redirect(to, ctx),
+            Action::Prepare
+            | Action::Fence
+            | Action::StopWriters
+            | Action::CatchUp
+            | Action::Verify => {}
+        }
+        self.end_step(ctx);
+    }
+
+    fn redirect(&mut self, to: usize, ctx: &mut Ctx<'_>) {
+        let (plan, from) = (Arc::clone(&self.plan), self.site);
+        self.change_firewalls(to, Change::Open, ctx);
+        if !mutation!("sites/no-dns-switch") {
+            self.redirect_names(to, ctx);
+        }
+        // Connected clients would otherwise keep waiting at the old site's load balancers.
+        if !plan.sites[from].has_own_users {
+            let balancers = &plan.sites[from].balancers;
+            self.commands.send_to_balancers(balancers, StatsCommand::Maintenance, ctx);
+        }
+        self.commands.send_to_balancers(&plan.sites[to].balancers, StatsCommand::Ready, ctx);
+        self.site = to;
+        self.progress().is_committed = true;
+        let steps = match self.progress().direction {
+            Direction::Failover => {
+                ctx.tracepoint(const { MOVED.tracepoint() });
+                if plan.runbook.is_explicit {
+                    Self::record(SWITCHED, to as u64 + 1, ctx);
+                }
+                &plan.runbook.failover
+            }
+            Direction::Failback => {
+                // Resume copying in the original direction.
+                self.commands.copy(&plan.sites[from].jobs_from(to), ctx);
+                Self::record(FAILBACK_COMPLETED, 0, ctx);
+                &plan.runbook.failback
+            }
+        };
+        if self.progress().step + 1 < steps.len() {
+            self.save(ctx);
+        }
+    }
+
+    pub(super) fn change_firewalls(&mut self, site: usize, change: Change, ctx: &mut Ctx<'_>) {
+        self.unfenced_site.take_if(|unfenced| *unfenced == site);
+        if let Some(site) = self.plan.sites.get(site) {
+            self.fencer.change(&site.firewalls, change, ctx);
+        }
+    }
+
+    pub(super) fn on_firewall_response(&mut self, ctx: &mut Ctx<'_>) {
+        let is_closed =
+            |site: usize| self.fencer.unreachable(&self.plan.sites[site].firewalls).is_empty();
+        if let Some(site) = self.unfenced_site.take_if(|site| is_closed(*site)) {
+            Self::record(FENCED, site as u64 + 1, ctx);
+        }
+        if let Some(Execution { wait: Wait::Firewalls, from, .. }) = self.execution
+            && is_closed(from)
+        {
+            Self::record(FENCED, from as u64 + 1, ctx);
+            self.end_step(ctx);
+        }
+    }
+
+    pub(super) fn on_database_returned(&mut self, ctx: &mut Ctx<'_>) {
+        if self.execution.is_some_and(|execution| execution.wait == Wait::Database) {
+            self.end_step(ctx);
+        }
+    }
+
+    pub(super) fn on_copied(&mut self, succeeded: bool, ctx: &mut Ctx<'_>) {
+        let Some((Execution { wait: Wait::Copies(had_failed), .. }, step)) = self.current() else {
+            return;
+        };
+        let has_failed = had_failed || !succeeded;
+        if !self.commands.copies_finished() {
+            self.progress().wait = Wait::Copies(has_failed);
+        } else if has_failed {
+            self.pause(Wait::Retry, RETRY_DELAY, ctx);
+        } else if step.action == Action::Verify {
+            self.probe(ctx);
+        } else {
+            self.end_step(ctx);
+        }
+    }
+}

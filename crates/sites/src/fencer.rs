@@ -1,0 +1,124 @@
+//! Delivers a controller's firewall rules to servers, retrying until each confirms.
+
+use hadr_core::collections::OrdMap;
+use hadr_core::engine::ctx::Ctx;
+use hadr_core::engine::id::ProcessId;
+use hadr_core::engine::process::{Conn, ConnEvent, Tag, Timer};
+use hadr_core::engine::time::SimDuration;
+
+use super::firewall::{FIREWALL_PORT, FirewallAdmin, Rule, Rules};
+
+pub(super) const FENCE_RETRY: u32 = 0x40;
+/// A site that returns can accept writes for up to this long.
+const RETRY_INTERVAL: SimDuration = SimDuration::from_secs(5);
+
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Change {
+    Close,
+    /// Takes back this controller's `Close`, but not that of another.
+    Withdraw,
+    /// Overrides every earlier `Close`.
+    Open,
+}
+
+#[derive(Clone, Copy, Debug, Default)]
+struct Delivery {
+    conn: Option<Conn>,
+    /// The host refused the connection, so the server is not running.
+    is_stopped: bool,
+}
+
+#[derive(Clone)]
+pub(super) struct Fencer {
+    rules: Rules,
+    unconfirmed: OrdMap<ProcessId, Delivery>,
+    retry: Timer,
+}
+
+impl Fencer {
+    pub(super) fn new() -> Fencer {
+        Fencer { rules: Rules::default(), unconfirmed: OrdMap::new(), retry: Timer::NONE }
+    }
+
+    /// Resends the stored rules, because a restart loses their confirmations.
+    pub(super) fn start(&mut self, ctx: &mut Ctx<'_>) {
+        self.rules = Rules::load(ctx);
+        self.unconfirmed = self.rules.0.keys().map(|to| (*to, Delivery::default())).collect();
+        self.deliver(ctx);
+    }
+
+    pub(super) fn change(&mut self, servers: &[ProcessId], change: Change, ctx: &mut Ctx<'_>) {
+        let mut is_changed = false;
+        for server in servers {
+            let old = self.rules.0.get(server).copied().unwrap_or_default();
+            // The wall clock may have jumped back.
+            let now_ns = ctx.now().wall.as_nanos().max(old.opened_ns.max(old.closed_ns) + 1);
+            let new = match change {
+                Change::Close => Rule { closed_ns: now_ns, ..old },
+                Change::Withdraw => Rule { closed_ns: 0, ..old },
+                Change::Open => Rule { opened_ns: now_ns, closed_ns: 0 },
+            };
+            if new != old {
+                is_changed = true;
+                self.rules.0.insert(*server, new);
+                self.unconfirmed.entry(*server).or_default().is_stopped = false;
+            }
+        }
+        if is_changed {
+            self.rules.save(ctx);
+            self.deliver(ctx);
+        }
+    }
+
+    /// Those of `servers` that may be running without their latest rule.
+    pub(super) fn unreachable(&self, servers: &[ProcessId]) -> Vec<ProcessId> {
+        let is_unreachable = |server: &ProcessId| {
+            self.unconfirmed.get(server).is_some_and(|delivery| !delivery.is_stopped)
+        };
+        servers.iter().copied().filter(is_unreachable).collect()
+    }
+
+    /// Starts a new attempt for every unconfirmed rule.
+    pub(super) fn deliver(&mut self, ctx: &mut Ctx<'_>) {
+        for (server, delivery) in self.unconfirmed.iter_mut() {
+            if let Some(conn) = delivery.conn {
+                ctx.abort(conn);
+            }
+            delivery.conn = Some(ctx.connect::<FirewallAdmin>(*server, FIREWALL_PORT));
+        }
+        if !self.unconfirmed.is_empty() {
+            ctx.rearm(&mut self.retry, RETRY_INTERVAL, Tag::new(FENCE_RETRY));
+        }
+    }
+
+    /// Returns `false` for an unrelated connection.
+    pub(super) fn on_connection(
+        &mut self,
+        conn: Conn,
+        event: ConnEvent,
+        ctx: &mut Ctx<'_>,
+    ) -> bool {
+        let found = self.unconfirmed.iter_mut().find(|(_, delivery)| delivery.conn == Some(conn));
+        let Some((&server, delivery)) = found else { return false };
+        match event {
+            ConnEvent::Connected => {
+                let rule = self.rules.0.get(&server).expect("each delivery has a rule");
+                ctx.send::<FirewallAdmin>(conn, *rule);
+            }
+            ConnEvent::Message(slot) => {
+                ctx.discard(slot);
+                ctx.close(conn);
+                self.unconfirmed.remove(&server);
+            }
+            ConnEvent::Refused
+            | ConnEvent::Unreachable
+            | ConnEvent::TimedOut
+            | ConnEvent::Reset
+            | ConnEvent::Closed => {
+                *delivery = Delivery { conn: None, is_stopped: event == ConnEvent::Refused };
+            }
+            ConnEvent::Accepted { .. } | ConnEvent::Drained => {}
+        }
+        true
+    }
+}

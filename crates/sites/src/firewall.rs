@@ -1,0 +1,163 @@
+//! A host firewall in front of a server, which a runbook uses to close a site to applications.
+//!
+//! Like a saved `iptables -j REJECT --reject-with tcp-reset` rule, it resets an application's
+//! connection at the next request and survives a restart. Replication jobs, monitors and the
+//! server's peers are unaffected. Rules arrive over the network, so a partition delays them.
+
+use std::sync::Arc;
+
+use hadr_core::collections::{OrdMap, OrdSet};
+use hadr_core::engine::ctx::Ctx;
+use hadr_core::engine::id::ProcessId;
+use hadr_core::engine::process::{Conn, ConnEvent, Input, Interface, Port, Process, Tag};
+use hadr_core::engine::storage::volume::{FileName, Record};
+use hadr_core::engine::time::SimDuration;
+use hadr_core::mutation;
+
+pub(super) const FIREWALL_PORT: Port = Port(2222);
+
+const RULES_FILE: FileName = FileName("firewall-rules", 0);
+/// Outside the range of any server's own tags.
+const SAVED: u32 = 0x00ff_f000;
+
+/// When one controller last opened and closed a server, in wall-clock nanoseconds, or 0 for never.
+///
+/// A group may have several controllers, and a rule may arrive late, so the latest time decides.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) struct Rule {
+    pub(super) opened_ns: u64,
+    pub(super) closed_ns: u64,
+}
+
+/// A controller sends its rule, and the firewall echoes it once it is in force.
+pub(super) struct FirewallAdmin;
+
+impl Interface for FirewallAdmin {
+    const NAME: &'static str = "FirewallAdmin";
+    type Message = Rule;
+
+    fn kind(_: &Rule) -> &'static str {
+        "rule"
+    }
+
+    fn bytes(_: &Rule) -> u32 {
+        3_000
+    }
+}
+
+/// Rules by controller (at a firewall) or by server (at a controller).
+#[derive(Clone, Debug, Default)]
+pub(super) struct Rules(pub(super) OrdMap<ProcessId, Rule>);
+
+impl Record for Rules {
+    fn bytes(&self) -> u32 {
+        1_000
+    }
+}
+
+impl Rules {
+    pub(super) fn load(ctx: &Ctx<'_>) -> Rules {
+        ctx.records::<Rules>(RULES_FILE).and_then(|file| file.last()).cloned().unwrap_or_default()
+    }
+
+    pub(super) fn save(&self, ctx: &mut Ctx<'_>) {
+        ctx.replace(RULES_FILE, self.clone(), Tag::new(SAVED));
+    }
+}
+
+/// Applications that move between sites together, and the controllers that move them.
+#[derive(Debug)]
+pub(super) struct ApplicationGroup {
+    pub(super) members: Vec<ProcessId>,
+    pub(super) controllers: Vec<ProcessId>,
+}
+
+/// A server behind its firewall.
+#[derive(Clone)]
+pub(super) struct Firewall {
+    server: Box<dyn Process>,
+    groups: Arc<[ApplicationGroup]>,
+    rules: Rules,
+    rejected: OrdSet<ProcessId>,
+    /// Connections from controllers.
+    sessions: Vec<Conn>,
+}
+
+impl Firewall {
+    pub(super) fn new(server: Box<dyn Process>, groups: Vec<ApplicationGroup>) -> Firewall {
+        Firewall {
+            server,
+            groups: groups.into(),
+            rules: Rules::default(),
+            rejected: OrdSet::new(),
+            sessions: Vec::new(),
+        }
+    }
+
+    fn apply_rules(&mut self) {
+        let is_closed = |group: &&ApplicationGroup| {
+            let rules = || group.controllers.iter().filter_map(|by| self.rules.0.get(by));
+            rules().map(|rule| rule.opened_ns).max() < rules().map(|rule| rule.closed_ns).max()
+        };
+        let closed = self.groups.iter().filter(is_closed);
+        self.rejected = closed.flat_map(|group| group.members.iter().copied()).collect();
+    }
+
+    fn on_session(&mut self, conn: Conn, event: ConnEvent, ctx: &mut Ctx<'_>) {
+        self.sessions.retain(|session| *session != conn);
+        let ConnEvent::Message(slot) = event else { return };
+        let rule = ctx.take::<FirewallAdmin>(slot);
+        self.rules.0.insert(ctx.peer(conn), rule);
+        self.rules.save(ctx);
+        if !mutation!("sites/ignore-fence") {
+            self.apply_rules();
+        }
+        ctx.send::<FirewallAdmin>(conn, rule);
+        ctx.close(conn);
+    }
+}
+
+impl Process for Firewall {
+    fn step(&mut self, input: Input, ctx: &mut Ctx<'_>) {
+        match input {
+            Input::Started => {
+                ctx.listen::<FirewallAdmin>(FIREWALL_PORT);
+                self.rules = Rules::load(ctx);
+                self.apply_rules();
+                self.server.step(input, ctx);
+            }
+            Input::Disk(Tag { kind: SAVED, .. }, _) => {}
+            Input::Connection(conn, ConnEvent::Accepted { port: FIREWALL_PORT, .. }) => {
+                self.sessions.push(conn);
+            }
+            Input::Connection(conn, event) if self.sessions.contains(&conn) => {
+                self.on_session(conn, event, ctx);
+            }
+            Input::Connection(conn, ConnEvent::Message(slot))
+                if !self.rejected.is_empty() && self.rejected.contains(&ctx.peer(conn)) =>
+            {
+                ctx.discard(slot);
+                ctx.abort(conn);
+                self.server.step(Input::Connection(conn, ConnEvent::Reset), ctx);
+            }
+            Input::Connection(..)
+            | Input::Timer(_)
+            | Input::Disk(..)
+            | Input::Granted(_)
+            | Input::Flow(..)
+            | Input::Admin(_) => self.server.step(input, ctx),
+        }
+    }
+
+    fn teardown(&self) -> SimDuration {
+        self.server.teardown()
+    }
+
+    fn is_on_errand(&self) -> bool {
+        self.server.is_on_errand()
+    }
+
+    fn tag_name(&self, tag: Tag) -> &'static str {
+        if tag.kind == SAVED { "firewall rules" } else { self.server.tag_name(tag) }
+    }
+}
