@@ -24,6 +24,7 @@ const OVERVIEW: Files = &[
     "architectures/sites/active-active.toml",
     "architectures/sites/metro-active-active-remote-warm.toml",
     "architectures/sites/three-city-five-centre.toml",
+    "architectures/sites/three-city-five-cluster.toml",
     "disasters/sites/namenode-host.toml",
     "disasters/sites/rack-loss.toml",
     "disasters/sites/site-loss.toml",
@@ -55,6 +56,7 @@ const SITES: Files = &[
     "architectures/sites/active-active.toml",
     "architectures/sites/metro-active-active-remote-warm.toml",
     "architectures/sites/three-city-five-centre.toml",
+    "architectures/sites/three-city-five-cluster.toml",
 ];
 
 const WHOLE: Files = &[
@@ -65,6 +67,7 @@ const WHOLE: Files = &[
     "architectures/whole/active-active.toml",
     "architectures/whole/metro-active-active-remote-warm.toml",
     "architectures/whole/three-city-five-centre.toml",
+    "architectures/whole/three-city-five-cluster.toml",
 ];
 
 const DISASTERS: Files = &[
@@ -132,6 +135,20 @@ const INGEST: Files = &[
     "disasters/sites/site-returns.toml",
     "disasters/sites/main-isolated.toml",
     "disasters/sites/watchers-cut.toml",
+];
+
+const RUNBOOKS: Files = &[
+    "architectures/sites/cold-standby.toml",
+    "architectures/careless/cold-standby-careless.toml",
+    "architectures/sites/warm-standby.toml",
+    "architectures/careless/warm-standby-careless.toml",
+    "architectures/sites/active-active.toml",
+    "architectures/careless/active-active-careless.toml",
+    "architectures/sites/metro-active-active-remote-warm.toml",
+    "architectures/careless/metro-active-active-remote-warm-careless.toml",
+    "disasters/sites/site-outage.toml",
+    "disasters/sites/site-returns.toml",
+    "disasters/sites/main-isolated.toml",
 ];
 
 const SWITCHING: Files = &[
@@ -227,7 +244,7 @@ impl Family {
 pub(crate) const FAMILIES: &[Family] = &[
     Family {
         name: OVERVIEW_FAMILY,
-        description: "Single-site HA and five DR designs under six disasters (about a minute)",
+        description: "Single-site HA and six DR designs under six disasters (about a minute)",
         files: &[OVERVIEW],
     },
     Family {
@@ -239,6 +256,11 @@ pub(crate) const FAMILIES: &[Family] = &[
         name: "sites",
         description: "All DR designs, without Impala and single-daemon failures",
         files: &[SITES, DISASTERS],
+    },
+    Family {
+        name: "runbooks",
+        description: "DR designs with and without fencing and a careful failback",
+        files: &[RUNBOOKS],
     },
     Family {
         name: "ingest",
