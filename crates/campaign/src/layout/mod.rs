@@ -1,9 +1,12 @@
 //! Summarises a design's sites, roles and inter-site latencies for a site diagram.
 
+mod links;
+
 use std::collections::BTreeMap;
 
 use hadr_core::engine::time::SimDuration;
 use hadr_scenario::Scenario;
+pub use links::{ReplicationLink, replication_links};
 
 /// The sites of a design.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
