@@ -377,7 +377,7 @@ fn compare_defaults_to_builtin_designs() {
     let sets = fewer.map(|set| ["--set", set]).concat();
     let compare = ["compare", "--runs", "1", "--out", &out];
     let (text, stderr, status) = outcome(&[&compare[..], &sets].concat());
-    let notice = "Comparing 7 designs under 41 disasters: 260 runs.\n\
+    let notice = "Comparing 8 designs under 41 disasters: 301 runs.\n\
                   For a result in about a minute, use `hadr compare overview`.\n";
     assert_eq!((stderr.as_str(), status), (notice, 0), "{text}");
     let summary: Value = serde_json::from_str(&folder.read("out/summary.json")).expect("JSON");

@@ -62,6 +62,6 @@ fn bare_compare_announces_its_size_before_it_runs() {
     let notice: String = lines.take(2).map(Result::unwrap).collect();
     child.kill().unwrap();
     child.wait().unwrap();
-    assert!(notice.starts_with("Comparing 7 designs under 41 disasters: 15600 runs."), "{notice}");
+    assert!(notice.starts_with("Comparing 8 designs under 41 disasters: 18060 runs."), "{notice}");
     assert!(notice.contains("`hadr compare overview`"), "{notice}");
 }
