@@ -383,7 +383,7 @@ fn compare_defaults_to_builtin_designs() {
     let summary: Value = serde_json::from_str(&folder.read("out/summary.json")).expect("JSON");
     let cells = summary["cells"].as_array().expect("cells");
     let lacking = cells.iter().filter(|cell| !cell["not_applicable"].is_null()).count();
-    assert_eq!((cells.len(), lacking), (7 * 41, 27), "{text}");
+    assert_eq!((cells.len(), lacking), (8 * 41, 27), "{text}");
     assert_eq!(cells[0]["services"].as_object().expect("services").len(), 6);
 }
 
