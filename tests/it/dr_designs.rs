@@ -73,7 +73,7 @@ fn derives_replication_links() {
         (
             "three-city-five-cluster",
             "HDFS",
-            "main=metro main>metro/900 main>remote/900 metro>remote-metro/900 remote>witness/900",
+            "main=metro main>metro/900 main>remote/900 metro>remote-metro/900 main>witness/900",
         ),
     ] {
         assert_eq!(links(name, store, &[]), expected, "{name}");

@@ -167,5 +167,6 @@ fn synchronous_copy_delays_writes_only_until_its_timeout() {
     };
     assert_eq!(downtime_s(0), 0);
     let waited_s = downtime_s(20);
-    assert!((19..=23).contains(&waited_s), "{waited_s}");
+    // Downtime begins once a write has exceeded the outage threshold of 5 s.
+    assert!((15..=17).contains(&waited_s), "{waited_s}");
 }
