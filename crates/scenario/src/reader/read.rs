@@ -13,6 +13,8 @@ use super::bounds::{read_bound, read_measure, read_objective};
 use super::fields::Fields;
 use super::plan::PlanReader;
 use super::raw_settings::{RawSetting, collect_settings};
+use super::recovery::read_recovery;
+use super::runbook::read_runbook;
 use super::settings::{UnusedKey, read_settings};
 use super::topology::TopologyBuilder;
 use crate::aliases::standard_name;
@@ -154,7 +156,8 @@ fn read_root(
         ));
     }
     check_loads(fields, &loads, &topology, vocabulary)?;
-    let (settings, unused) = read_settings(root, &topology.processes, vocabulary)?;
+    let (mut settings, unused) = read_settings(root, &topology.processes, vocabulary)?;
+    read_runbook(fields, &mut settings)?;
     let faults =
         PlanReader { vocabulary, topology: Some(&topology) }.read(fields.items("fault"))?;
     let objectives = fields
@@ -166,12 +169,14 @@ fn read_root(
         .table("expect")
         .map_or(Ok(Expect::default()), |fields| read_expect(fields, &topology, vocabulary))?;
     let bugs = fields.items("plants").iter().filter_map(Node::text).map(str::to_string);
+    let mut sizes = read_sizes(fields, vocabulary);
+    sizes.extend(read_recovery(fields, &topology)?);
     let scenario = Scenario {
         name,
         about,
         hash: tree_hash(root),
         settings,
-        sizes: read_sizes(fields, vocabulary),
+        sizes,
         loads,
         faults,
         objectives,
