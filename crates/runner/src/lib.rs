@@ -25,6 +25,7 @@ mod targets;
 mod timeline;
 pub mod trace;
 pub mod warm;
+pub mod write_latency;
 
 pub use assemble::check_commands;
 pub use finish::Watched;

@@ -37,7 +37,9 @@ impl Objectives {
     /// Reads a scenario's objectives. The default service is that of its first load.
     pub fn by(scenario: &Scenario) -> Objectives {
         let service = scenario.loads.first().map_or("", |load| load.service.as_str());
-        Objectives { objectives: scenario.objectives.clone(), service: service.to_owned() }
+        // Write latency is measured in a run of its own.
+        let of_runs = scenario.objectives.iter().filter(|one| !one.is_write_latency());
+        Objectives { objectives: of_runs.cloned().collect(), service: service.to_owned() }
     }
 
     /// Checks the per-run bounds. Returns the missed and the inconclusive ones.

@@ -83,7 +83,7 @@ impl Scenario {
     }
 
     /// The hosts in a location. Empty if `place` is not a location.
-    pub(super) fn hosts_in(&self, place: &Group) -> Vec<usize> {
+    pub fn hosts_in(&self, place: &Group) -> Vec<usize> {
         let Topology { sites, racks, hosts, domains, .. } = &self.topology;
         let rack = |host: &Host| &racks[host.rack];
         let site = |host: &Host| &sites[rack(host).site];

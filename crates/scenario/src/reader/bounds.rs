@@ -42,7 +42,21 @@ pub(crate) fn read_objective(
         )
         .hint("for example, \"rto_p99 < 60s\" or \"lost_acked = 0\"")
     })?;
-    read_measure((place, text[..at].trim()), (place, text[at..].trim()), vocabulary)
+    let (name, bound) = (text[..at].trim(), (place, text[at..].trim()));
+    // `Measure` cannot gain a variant, so write latency is stored as another duration.
+    let stored = name.replacen(WRITE_LATENCY, "ack_gap", 1);
+    let mut objective = read_measure((place, &stored), bound, vocabulary)?;
+    objective.text = objective.text.replacen(&stored, name, 1);
+    Ok(objective)
+}
+
+const WRITE_LATENCY: &str = "write_latency";
+
+impl Objective {
+    /// Whether this limits the latency of writes without faults. If so, `measure` does not apply.
+    pub fn is_write_latency(&self) -> bool {
+        self.text.contains(WRITE_LATENCY)
+    }
 }
 
 /// Reads a measure's name and its bound.
