@@ -1,11 +1,17 @@
 //! The annual total cost of ownership of a design: servers, staff, sites, links and energy, without
 //! taxes or discounts.
+#![expect(clippy::float_arithmetic, reason = "prices are decimal inputs")]
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use hadr_scenario::Scenario;
-use hadr_scenario::assumptions::prices::{Prices, Server};
+use hadr_scenario::assumptions::price_list::{PriceList, Server};
+use hadr_scenario::assumptions::prices::Prices;
 use hadr_scenario::model::ProcessSpec;
+use serde::Serialize;
+
+use crate::volumes::{Volumes, whole};
+use crate::year::float;
 
 /// The resources and annual cost of one design.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -31,120 +37,225 @@ pub struct AnnualCost {
     pub line_carries_percent: Option<u64>,
 }
 
-const HOURS_PER_YEAR: u64 = 8_766;
-/// Above any real link, and low enough to prevent overflow.
-const MBIT_S_MAX: u64 = 100_000_000;
+/// The items that add up to the annual cost.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+pub struct CostParts {
+    pub servers: u64,
+    pub staff: u64,
+    pub facilities: u64,
+    pub network: u64,
+    pub energy: u64,
+    /// The backups of a cold standby.
+    pub object_storage: u64,
+    /// Standby servers that are reserved, or rented while they run.
+    pub on_demand: u64,
+}
 
-/// The explicitly configured bandwidth between these sites' regions, in Mbit/s.
-fn configured_links<'a>(design: &'a Scenario, sites: &[usize]) -> BTreeMap<[&'a str; 2], u64> {
-    let topology = &design.topology;
-    let mut links: BTreeMap<[&str; 2], u64> = BTreeMap::new();
-    let pairs = sites.iter().flat_map(|one| sites.iter().map(move |two| (*one, *two)));
-    for (one, two) in pairs {
-        let regions = [one, two].map(|site| topology.sites[site].region.as_str());
-        let link = topology.network.between((one.min(two), one.max(two)));
-        if regions[0] < regions[1] && link.bandwidth_is_named && link.bandwidth_bytes_s != 0 {
-            let fastest = links.entry(regions).or_default();
-            *fastest = link.bandwidth_bytes_s.div_ceil(125_000).min(MBIT_S_MAX).max(*fastest);
+const HOURS_PER_YEAR: f64 = 8_766.0;
+
+/// The sites of each cluster, by group.
+type Clusters<'a> = BTreeMap<Option<&'a str>, BTreeSet<usize>>;
+
+fn site(design: &Scenario, host: usize) -> usize {
+    design.topology.racks[design.topology.hosts[host].rack].site
+}
+
+fn processes<'a>(design: &'a Scenario, server: &Server) -> Vec<&'a ProcessSpec> {
+    design.topology.processes.iter().filter(|one| server.roles.contains(&one.role)).collect()
+}
+
+fn sites_with(design: &Scenario, roles: &[&str]) -> BTreeSet<usize> {
+    let processes = design.topology.processes.iter().filter(|one| roles.contains(&&*one.role));
+    processes.map(|process| site(design, process.host)).collect()
+}
+
+fn clusters<'a>(design: &'a Scenario, prices: &PriceList) -> Clusters<'a> {
+    let mut clusters = Clusters::new();
+    for process in processes(design, &prices.storage_server) {
+        clusters.entry(process.group.as_deref()).or_default().insert(site(design, process.host));
+    }
+    // A design that simulates only the NameNodes still has to store its data.
+    let namenodes = sites_with(design, &["namenode"]);
+    if clusters.is_empty() && !namenodes.is_empty() {
+        clusters.insert(None, namenodes);
+    }
+    clusters
+}
+
+/// The sites that store data, including backups. Every design has at least one.
+pub(crate) fn data_sites(design: &Scenario, prices: &PriceList) -> BTreeSet<usize> {
+    let mut bulk = BTreeSet::from_iter(clusters(design, prices).into_values().flatten());
+    bulk.extend(processes(design, &prices.tablet_server).iter().map(|one| site(design, one.host)));
+    let databases = sites_with(design, &["database", "postgresql"]);
+    let mut candidates = [bulk, databases, sites_with(design, &["zookeeper"])].into_iter();
+    candidates.find(|sites| !sites.is_empty()).unwrap_or_else(|| BTreeSet::from([0]))
+}
+
+/// The clusters that serve users only after a site failover.
+fn standby_groups(design: &Scenario) -> BTreeSet<String> {
+    let (mut first, mut later) = (BTreeSet::new(), BTreeSet::new());
+    for process in design.topology.processes.iter().filter(|one| one.role == "site-failover") {
+        let config = design.settings.config_of(process);
+        let order = config.written("hadr.site-failover.nameservices").unwrap_or_default();
+        let mut names = order.split(',').map(|name| name.trim().to_owned());
+        first.extend(names.next());
+        later.extend(names);
+    }
+    &later - &first
+}
+
+pub(crate) fn object_storage_per_tb(prices: &PriceList) -> f64 {
+    let server = &prices.storage_server;
+    let derived = 2.0 * server.annual_cost / server.capacity_tb.unwrap_or(1.0);
+    prices.standby.object_storage_per_tb.unwrap_or(derived)
+}
+
+/// When a server runs.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Duty {
+    Active,
+    Warm,
+    Cold,
+}
+
+/// Running totals over servers.
+#[derive(Default)]
+struct Fleet {
+    count: f64,
+    cost: f64,
+    on_demand: f64,
+    watts: f64,
+}
+
+impl Fleet {
+    fn add(&mut self, count: f64, server: &Server, duty: Duty, prices: &PriceList) {
+        let (running, reserved) = match duty {
+            Duty::Active => (1.0, 0.0),
+            Duty::Warm => (prices.standby.warm_percent / 100.0, 0.0),
+            Duty::Cold => (0.0, prices.standby.cold_percent / 100.0),
+        };
+        let rented = (1.0 - running - reserved) * prices.standby.running_hours / HOURS_PER_YEAR;
+        self.count += if duty == Duty::Cold { 0.0 } else { count };
+        self.cost += count * running * server.annual_cost;
+        self.on_demand += count * (reserved + rented) * server.annual_cost;
+        self.watts += count * (running + rented) * server.watts;
+    }
+}
+
+fn network_cost(design: &Scenario, prices: &PriceList, volumes: &Volumes) -> f64 {
+    let regions = |sites: &BTreeSet<usize>| -> BTreeSet<&String> {
+        sites.iter().map(|site| &design.topology.sites[*site].region).collect()
+    };
+    let mut links: BTreeMap<[&String; 2], f64> = BTreeMap::new();
+    for link in volumes.links.iter().filter(|link| link.regions[0] != link.regions[1]) {
+        if let Some(gbit_s) = link.gbit_s {
+            let fastest = links.entry(link.regions.each_ref()).or_default();
+            *fastest = fastest.max((gbit_s * 1e3).ceil() / 1e3);
         }
     }
-    links
+    // Any region of a cluster may fail, so every pair needs a link.
+    for own in clusters(design, prices).values().map(regions) {
+        let pairs = own.iter().flat_map(|one| own.iter().map(move |two| [*one, *two]));
+        for pair in pairs.filter(|[one, two]| one < two) {
+            links.entry(pair).or_insert(volumes.wan_gbit_s);
+        }
+    }
+    let sites = data_sites(design, prices);
+    let regions = regions(&sites).len();
+    let unlinked = count(regions.saturating_sub(1 + links.len()));
+    let gbit_s = links.values().sum::<f64>() + unlinked * volumes.wan_gbit_s;
+    count(sites.len() - regions) * prices.facilities.metro_link
+        + gbit_s * prices.facilities.wan_per_gbit_s
+}
+
+fn count(items: usize) -> f64 {
+    float(items as u64)
 }
 
 /// Computes the annual cost of a design.
 pub fn annual_cost(design: &Scenario, prices: &Prices) -> AnnualCost {
-    let topology = &design.topology;
-    let site = |process: &ProcessSpec| topology.racks[topology.hosts[process.host].rack].site;
-    let processes_on = |server: &Server| {
-        let roles = server.roles.clone();
-        topology.processes.iter().filter(move |process| roles.contains(&process.role))
-    };
-    let (data, place) = (&prices.data, &prices.place);
-    // Size each cluster by its data volume, not by the number of simulated DataNodes.
-    let mut clusters: BTreeMap<Option<&str>, Vec<usize>> = BTreeMap::new();
-    for process in processes_on(&prices.storage_server) {
-        clusters.entry(process.group.as_deref()).or_default().push(site(process));
-    }
-    let mut families = design.settings.families.values();
-    let replication =
-        families.find_map(|family| family.keys.get(&data.replicas_key)?.parse::<u16>().ok());
-    let copies =
-        clusters.len() as u64 * replication.map_or(u64::from(data.replicas), u64::from).max(1);
-    let stored = copies * u64::from(data.stored_tb);
-    let storage = stored.div_ceil(u64::from(prices.storage_server.holds_tb.max(1)));
-    // Kudu's data volume is unknown, so count its hosts as they are.
-    let hosts = |server| processes_on(server).map(|process| process.host).collect::<BTreeSet<_>>();
-    let tablet_servers =
-        (&hosts(&prices.tablet_server) - &hosts(&prices.storage_server)).len() as u64;
-    let mut masters: BTreeMap<usize, BTreeMap<&str, u64>> = BTreeMap::new();
-    for process in processes_on(&prices.master_server) {
-        *masters.entry(site(process)).or_default().entry(&process.role).or_default() += 1;
-    }
-    let masters_in = |roles: &BTreeMap<&str, u64>| roles.values().copied().max().unwrap_or(0);
-    let master_servers: u64 = masters.values().map(masters_in).sum();
+    let prices = PriceList::from(prices);
+    itemized_cost(design, &prices, &Volumes::of(design, &prices)).0
+}
 
-    let mut data_sites: Vec<usize> = clusters.values().flatten().copied().collect();
-    data_sites.extend(processes_on(&prices.tablet_server).map(site));
-    data_sites.sort_unstable();
-    data_sites.dedup();
-    // A site with clients exists anyway, so a witness there adds no facility cost.
-    let clients = topology.processes.iter().filter(|process| process.load.is_some());
-    let paid: BTreeSet<usize> = clients.map(site).chain(data_sites.iter().copied()).collect();
-    let witnesses = masters.keys().filter(|site| !paid.contains(site)).count() as u64;
-    let data_centres = data_sites.len() as u64;
-    let people = data_centres * u64::from(prices.people.for_a_data_centre)
-        + clusters.len() as u64 * u64::from(prices.people.for_a_cluster);
-    let mut regions: Vec<&str> =
-        data_sites.iter().map(|site| topology.sites[*site].region.as_str()).collect();
-    regions.sort_unstable();
-    regions.dedup();
-    // By default, size a link to carry a day's writes in eight hours.
-    let needed = u64::from(data.written_tb_a_day) * 8_000_000 * 3 / 86_400;
-    let mut wan_links = configured_links(design, &data_sites);
-    // Any region of a cluster may fail, so every pair needs a link.
-    for sites in clusters.values() {
-        let own = BTreeSet::from_iter(sites.iter().map(|site| &*topology.sites[*site].region));
-        let pairs = own.iter().flat_map(|one| own.iter().map(move |two| [*one, *two]));
-        for pair in pairs.filter(|[one, two]| one < two) {
-            wan_links.entry(pair).or_insert(needed);
+pub(crate) fn itemized_cost(
+    design: &Scenario,
+    prices: &PriceList,
+    volumes: &Volumes,
+) -> (AnnualCost, CostParts) {
+    let (cold, standbys) = (design.recovery().cold_standby, standby_groups(design));
+    let is_cold = |site: &usize| cold.is_some_and(|cold| cold.site == *site);
+    let has_object_store = cold.is_some_and(|cold| cold.object_storage);
+    let duty = |is_cold: bool, group: Option<&str>| match is_cold {
+        true => Duty::Cold,
+        false if group.is_some_and(|group| standbys.contains(group)) => Duty::Warm,
+        false => Duty::Active,
+    };
+    let mut families = design.settings.families.values();
+    let replicas = families.find_map(|one| one.keys.get(&prices.data.replicas_key)?.parse().ok());
+    let replicas = replicas.map_or(prices.data.replicas, |set: u16| set.into()).max(1.0);
+
+    // Size each cluster by its data volume, not by the number of simulated DataNodes.
+    let (mut fleet, mut copies, mut staffed) = (Fleet::default(), 0.0, 0);
+    let capacity_tb = prices.storage_server.capacity_tb.unwrap_or(1.0);
+    let per_cluster = (replicas * volumes.stored_tb / capacity_tb).max(replicas).ceil();
+    for (group, sites) in clusters(design, prices) {
+        let duty = duty(has_object_store && sites.iter().all(is_cold), group);
+        fleet.add(per_cluster, &prices.storage_server, duty, prices);
+        copies += if duty == Duty::Cold { 1.0 } else { replicas };
+        staffed += usize::from(!sites.iter().all(is_cold));
+    }
+    // Kudu's data volume is unknown, so count its hosts as they are.
+    let storage = processes(design, &prices.storage_server);
+    let mut counted = BTreeSet::from_iter(storage.iter().map(|process| process.host));
+    for process in processes(design, &prices.tablet_server) {
+        if counted.insert(process.host) {
+            let duty = duty(is_cold(&site(design, process.host)), process.group.as_deref());
+            fleet.add(1.0, &prices.tablet_server, duty, prices);
         }
     }
-    let unlinked = regions.len().saturating_sub(1 + wan_links.len()) as u64;
-    let mbit_s = wan_links.values().sum::<u64>() + unlinked * needed;
-    let link_cost = data_centres.saturating_sub(regions.len() as u64) * u64::from(place.metro_line)
-        + mbit_s * u64::from(place.gbit_s) / 1_000;
-
-    let network = &topology.network;
-    let pairs = data_sites.iter().flat_map(|one| data_sites.iter().map(move |two| (*one, *two)));
-    let links = pairs.filter(|(one, two)| one < two).map(|pair| network.between(pair));
-    let written = u64::from(data.written_tb_a_day).saturating_mul(1_000_000_000_000);
-    let limits = links.map(|link| link.bandwidth_bytes_s).filter(|limit| *limit != 0);
-    let carried = limits.min().map(|bytes_s| bytes_s.saturating_mul(86_400));
-    let too_little = carried.filter(|carried| *carried < written);
-
-    let sum_over_servers = |price: fn(&Server) -> u32| {
-        storage * u64::from(price(&prices.storage_server))
-            + tablet_servers * u64::from(price(&prices.tablet_server))
-            + master_servers * u64::from(price(&prices.master_server))
-    };
-    let energy = &prices.energy;
-    let kwh = sum_over_servers(|server| server.watts) * HOURS_PER_YEAR / 1_000
-        * u64::from(100 + energy.overhead_percent)
-        / 100;
-    AnnualCost {
-        data_centres,
-        witnesses,
-        servers: storage + tablet_servers + master_servers,
-        people,
-        copies,
-        a_year: sum_over_servers(|server| server.a_year)
-            + people * u64::from(prices.people.a_year)
-            + data_centres * u64::from(place.data_centre)
-            + witnesses * u64::from(place.witness)
-            + link_cost
-            + kwh * u64::from(energy.mwh) / 1_000,
-        mwh: kwh / 1_000,
-        tonnes_co2: kwh * u64::from(energy.g_co2_a_kwh) / 1_000_000,
-        line_carries_percent: too_little.map(|carried| carried / (written / 100)),
+    let mut masters: BTreeMap<usize, BTreeMap<&str, usize>> = BTreeMap::new();
+    for ProcessSpec { host, role, .. } in processes(design, &prices.master_server) {
+        *masters.entry(site(design, *host)).or_default().entry(role).or_default() += 1;
     }
+    for (site, roles) in &masters {
+        let servers = count(roles.values().copied().max().unwrap_or(0));
+        fleet.add(servers, &prices.master_server, duty(is_cold(site), None), prices);
+    }
+
+    let mut sites = data_sites(design, prices);
+    let data_centres = sites.iter().filter(|site| !(has_object_store && is_cold(site))).count();
+    let staffed_sites = sites.iter().filter(|site| !is_cold(site)).count();
+    // A site with clients exists anyway, so a witness there adds no facility cost.
+    let clients = design.topology.processes.iter().filter(|process| process.load.is_some());
+    sites.extend(clients.map(|client| site(design, client.host)));
+    let witnesses = masters.keys().filter(|site| !sites.contains(site)).count();
+    let PriceList { staff, facilities, energy, .. } = prices;
+    let people =
+        count(staffed_sites) * staff.per_data_centre + count(staffed.max(1)) * staff.per_cluster;
+    let mwh = fleet.watts * HOURS_PER_YEAR / 1e6 * (1.0 + energy.overhead_percent / 100.0);
+    let items = [
+        fleet.cost,
+        people * staff.annual_cost,
+        count(data_centres) * facilities.data_centre + count(witnesses) * facilities.witness,
+        network_cost(design, prices, volumes),
+        (mwh * energy.price_per_mwh).floor(),
+        if has_object_store { volumes.stored_tb * object_storage_per_tb(prices) } else { 0.0 },
+        fleet.on_demand,
+    ]
+    .map(whole);
+    let cost = AnnualCost {
+        data_centres: data_centres as u64,
+        witnesses: witnesses as u64,
+        servers: whole(fleet.count),
+        people: whole(people.ceil()),
+        copies: whole(copies),
+        a_year: items.into_iter().fold(0, u64::saturating_add),
+        mwh: whole(mwh.floor()),
+        tonnes_co2: whole((mwh * energy.g_co2_per_kwh / 1e3).floor()),
+        line_carries_percent: volumes.link_carries_percent(),
+    };
+    let [servers, staff, facilities, network, energy, object_storage, on_demand] = items;
+    (cost, CostParts { servers, staff, facilities, network, energy, object_storage, on_demand })
 }

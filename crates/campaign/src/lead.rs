@@ -11,6 +11,7 @@ use hadr_measure::{Loss, ServiceMeasure};
 use hadr_runner::record::Record;
 
 use super::compare::{Comparison, counted_runs};
+use super::downtime::any_service_down;
 use super::year::{annual_rate, float, half_width_of_sum};
 
 /// How much less annual downtime and data loss one design has than another.
@@ -31,12 +32,18 @@ impl Lead {
     }
 }
 
-/// Extracts one service's impact from a run.
-pub(super) type Impact = fn(&ServiceMeasure) -> SimDuration;
-pub(super) const DOWNTIME: Impact = |measure| measure.unavailable;
-/// The time window of lost writes.
-pub(super) const DATA_LOSS: Impact = |measure| measure.loss.map(Loss::span).unwrap_or_default();
-pub(super) const TOTAL_IMPACT: Impact = |measure| DOWNTIME(measure) + DATA_LOSS(measure);
+/// Extracts the impact of a run from the measurements of its services.
+pub(super) type Impact = fn(&[&ServiceMeasure]) -> SimDuration;
+pub(super) const DOWNTIME: Impact = |services| any_service_down(services.iter().copied());
+/// The longest time window of lost writes.
+pub(super) const DATA_LOSS: Impact =
+    |services| services.iter().filter_map(|one| one.loss).map(Loss::span).max().unwrap_or_default();
+pub(super) const TOTAL_IMPACT: Impact = |services| DOWNTIME(services) + DATA_LOSS(services);
+
+pub(super) fn impact(record: &Record, services: &[&str], metric: Impact) -> SimDuration {
+    let included = record.services.iter().filter(|one| services.contains(&one.name.as_str()));
+    metric(&Vec::from_iter(included.map(|service| &service.measure)))
+}
 
 /// The interval half-width of the annual difference between two designs, over `services`.
 pub(super) fn half_width(
@@ -44,11 +51,7 @@ pub(super) fn half_width(
     designs: [&str; 2],
     (services, metric): (&[&str], Impact),
 ) -> Option<SimDuration> {
-    let impact = |record: &Record| {
-        let included =
-            record.services.iter().filter(|service| services.contains(&service.name.as_str()));
-        included.map(|service| float(metric(&service.measure).as_nanos())).sum::<f64>()
-    };
+    let impact = |record: &Record| float(impact(record, services, metric).as_nanos());
     let cells = comparison.plan.cells.iter().zip(&comparison.records);
     let terms = cells.filter_map(|(cell, records)| {
         let side = designs.iter().position(|design| *design == cell.architecture)?;

@@ -1,7 +1,6 @@
-//! Maps a design's worst RTO and RPO to a disaster recovery level of GB/T 20988-2007, annex A.
+//! Rates the RTO and RPO of a single cell from 1 to 6, as release 0.1.0 did.
 //!
-//! Only times are checked, not the standard's requirements for equipment, staff and drills. The
-//! times for levels 3 to 6 come from general knowledge (docs/systems/site-failover.md).
+//! The limits are hadr's own. Reports instead give one tier per design: see [`crate::assessment`].
 
 use hadr_core::engine::time::SimDuration;
 

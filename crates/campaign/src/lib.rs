@@ -2,12 +2,14 @@
 //!
 //! Runs execute in parallel, but each run is single-threaded.
 
+pub mod assessment;
 mod bad_year;
 pub mod compare;
 mod compat;
 pub mod control;
 pub mod cost;
 pub mod decision;
+mod downtime;
 pub mod drill;
 pub mod expect;
 pub mod finding;
@@ -19,6 +21,7 @@ pub mod level;
 pub mod long_horizon;
 pub mod pool;
 pub mod precision;
+pub mod recovery;
 pub mod regression;
 #[cfg(any(test, feature = "test-support"))]
 pub mod sample;
@@ -29,4 +32,5 @@ pub mod shrink;
 pub mod summary;
 pub mod sweep;
 pub mod validate;
+mod volumes;
 pub mod year;

@@ -64,7 +64,8 @@ impl ServiceSummary {
         self.rto.p50.as_ref().map(|p50| p50.at)
     }
 
-    fn by_time(&self) -> Severity {
+    /// The severity of the outage alone.
+    pub fn by_time(&self) -> Severity {
         let reached = self.rto.p95.as_ref().map(|p95| p95.at).or(self.rto.max);
         reached.map_or(Severity::Unnoticed, Severity::from_rto)
     }

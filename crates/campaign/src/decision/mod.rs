@@ -9,15 +9,16 @@ use hadr_runner::record::{Record, ServiceRecord};
 
 use super::compare::{Cell, Comparison, counted_runs};
 use super::cost::AnnualCost;
+use super::downtime::annual_by_disaster;
 use super::lead::{DATA_LOSS, DOWNTIME, Lead, TOTAL_IMPACT, half_width};
 use super::year::{Split, Year, split_brains, years};
 
-/// A design's expected annual figures, summed over the services that all designs offer.
+/// A design's expected annual figures, over the services that all designs offer.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Choice {
     /// The design's name.
     pub architecture: String,
-    /// Annual downtime.
+    /// Annual time in which any service is down.
     pub away: SimDuration,
     /// Whether `away` is only a lower bound.
     pub away_at_least: bool,
@@ -42,7 +43,7 @@ pub struct Choice {
     parts: BTreeMap<String, SimDuration>,
 }
 
-/// The reason for a recommendation. Designs with a split brain are never recommended.
+/// The reason for a recommendation. `hadr compare` gives only `Cheapest`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RecommendationReason {
     /// The least downtime plus data loss.
@@ -193,7 +194,8 @@ impl Choice {
 }
 
 /// Evaluates the candidate designs. `commands` holds the command that reruns each cell, and
-/// `baseline` names the current design.
+/// `baseline` names the current design. This ranks the runs as they are and skips designs with a
+/// split brain; [`crate::assessment`] has the rule that `hadr compare` uses.
 ///
 /// Returns `None` if no disaster has a rate or the designs share no service.
 pub fn decide(
@@ -202,6 +204,26 @@ pub fn decide(
     (candidates, baseline): (&[PricedDesign<'_>], Option<&str>),
     currency: &str,
 ) -> Option<Decision> {
+    weigh(comparison, commands, candidates, Pick::Ranked { baseline }, currency)
+}
+
+/// How the recommended designs are chosen.
+#[derive(Clone, Copy)]
+pub(crate) enum Pick<'a> {
+    /// One for each [`RecommendationReason`].
+    Ranked { baseline: Option<&'a str> },
+    /// The cheapest design that meets the targets, which the assessment has found.
+    Given(Option<&'a str>),
+}
+
+pub(crate) fn weigh(
+    comparison: &Comparison,
+    commands: &[String],
+    candidates: &[PricedDesign<'_>],
+    pick: Pick<'_>,
+    currency: &str,
+) -> Option<Decision> {
+    let baseline = if let Pick::Ranked { baseline } = pick { baseline } else { None };
     let years = years(comparison);
     let of = |name: &str| years.iter().filter(|year| year.architecture == name).collect::<Vec<_>>();
     let has = |name: &str, service: &str| of(name).iter().any(|year| year.service == service);
@@ -220,9 +242,6 @@ pub fn decide(
     let is_shared = |year: &&&Year| {
         candidates.iter().all(|candidate| has(candidate.architecture, &year.service))
     };
-    let sum = |years: &[&&Year], of: fn(&Year) -> SimDuration| {
-        years.iter().fold(SimDuration::ZERO, |sum, year| sum + of(year))
-    };
     if candidates.is_empty() {
         return None;
     }
@@ -233,16 +252,16 @@ pub fn decide(
         if shared.is_empty() {
             return None;
         }
-        let mut parts: BTreeMap<String, SimDuration> = BTreeMap::new();
-        for (disaster, part, _) in shared.iter().flat_map(|year| &year.parts) {
-            *parts.entry(disaster.clone()).or_default() += *part;
-        }
+        let services = Vec::from_iter(shared.iter().map(|year| year.service.as_str()));
+        let annual = |of| annual_by_disaster(comparison, candidate.architecture, &services, of);
+        let sum = |of| annual(of).fold(SimDuration::ZERO, |sum, (_, part)| sum + part);
+        let parts = annual(TOTAL_IMPACT).collect();
         let (split_brains, split) = split_brains(comparison, candidate.architecture);
         choices.push(Choice {
             architecture: candidate.architecture.to_owned(),
-            away: sum(&shared, |year| year.away),
+            away: sum(DOWNTIME),
             away_at_least: shared.iter().any(|year| year.at_least),
-            lost: sum(&shared, |year| year.lost),
+            lost: sum(DATA_LOSS),
             lost_at_least: shared.iter().any(|year| year.lost_at_least),
             is_audited: shared.iter().any(|year| year.is_audited),
             split_brains,
@@ -315,7 +334,7 @@ pub fn decide(
         current.is_some_and(|current| choice.impact() < current.impact() && is_significant(current))
     };
     let eligible = || choices.iter().filter(|choice| choice.split.is_none());
-    let found = [
+    let ranked = [
         (
             RecommendationReason::Best,
             eligible().min_by_key(|choice| (choice.impact(), choice.bill.a_year)),
@@ -329,6 +348,13 @@ pub fn decide(
         ),
         (RecommendationReason::SmallestStep, eligible().filter(better).min_by_key(step)),
     ];
+    let found = match pick {
+        Pick::Ranked { .. } => ranked.to_vec(),
+        Pick::Given(name) => {
+            let choice = choices.iter().find(|choice| Some(&*choice.architecture) == name);
+            vec![(RecommendationReason::Cheapest, choice)]
+        }
+    };
     let advice = found.into_iter().filter_map(|(reason, choice)| {
         let (choice, architecture) = (choice?, choice?.architecture.clone());
         let mostly = of(&architecture).iter().max_by_key(|year| year.away)?.mostly.clone();

@@ -2,4 +2,5 @@
 
 pub mod cities;
 pub mod hazards;
+pub mod price_list;
 pub mod prices;

@@ -1,17 +1,14 @@
-//! Cost assumptions for servers, staff, facilities, network links and energy.
-//!
-//! `prices.toml` holds the defaults and explains each field.
+//! The default prices, and the whole-number view of a [`PriceList`] that release 0.1.0 offers.
 
 use serde::Deserialize;
 
-use crate::syntax::spelling::serde_error;
+use super::price_list::{self, PriceList};
 
 /// The default prices, as TOML.
 pub const PRICES: &str = include_str!("prices.toml");
 
 /// Cost assumptions, documented in `prices.toml`.
 #[derive(Clone, Debug, Deserialize)]
-#[serde(deny_unknown_fields)]
 pub struct Prices {
     /// The currency of all amounts.
     pub currency: String,
@@ -34,7 +31,6 @@ pub struct Prices {
 
 /// Data volume and write rate.
 #[derive(Clone, Debug, Deserialize)]
-#[serde(deny_unknown_fields)]
 pub struct Data {
     /// Terabytes per cluster, before replication.
     pub stored_tb: u32,
@@ -114,32 +110,48 @@ const fn one() -> u32 {
 }
 
 impl Prices {
-    /// Parses a prices file.
+    /// Parses a prices file, and rounds its decimals.
     ///
     /// # Errors
     /// Returns a message if the TOML is invalid or a value is out of range.
     pub fn read(text: &str) -> Result<Prices, String> {
-        let prices: Prices = toml::from_str(text).map_err(|error| serde_error("prices", &error))?;
-        let Prices { data, place, energy, .. } = &prices;
-        // These limits keep the cost totals from overflowing.
-        let mut bounded = vec![
-            ("stored_tb", data.stored_tb, 1..=1_000_000),
-            ("replicas", data.replicas, 1..=16),
-            ("written_tb_per_day", data.written_tb_a_day, 0..=100_000),
-            ("capacity_tb", prices.storage_server.holds_tb, 1..=1_000_000),
-            ("wan_per_gbit_s", place.gbit_s, 0..=1_000_000_000),
-            ("price_per_mwh", energy.mwh, 0..=1_000_000),
-            ("overhead_percent", energy.overhead_percent, 0..=500),
-            ("g_co2_per_kwh", energy.g_co2_a_kwh, 0..=10_000),
-        ];
-        bounded.extend(prices.servers().map(|server| ("watts", server.watts, 0..=10_000)));
-        match bounded.into_iter().find(|(_, value, range)| !range.contains(value)) {
-            Some((name, value, range)) => {
-                let (min, max) = range.into_inner();
-                Err(format!("{name} = {value}: expected {min} to {max}"))
-            }
-            None => Ok(prices),
-        }
+        let list = PriceList::read(text)?;
+        let PriceList { data, staff, facilities, energy, .. } = list;
+        let server = |server: price_list::Server| Server {
+            roles: server.roles,
+            holds_tb: server.capacity_tb.map_or(1, rounded).max(1),
+            a_year: rounded(server.annual_cost),
+            watts: rounded(server.watts),
+        };
+        let people = |count| u16::try_from(rounded(count)).unwrap_or(u16::MAX);
+        Ok(Prices {
+            currency: list.currency,
+            data: Data {
+                stored_tb: rounded(data.stored_tb),
+                replicas: rounded(data.replicas),
+                replicas_key: data.replicas_key,
+                written_tb_a_day: rounded(data.written_tb_per_day),
+            },
+            storage_server: server(list.storage_server),
+            tablet_server: server(list.tablet_server),
+            master_server: server(list.master_server),
+            people: Staff {
+                a_year: rounded(staff.annual_cost),
+                for_a_data_centre: people(staff.per_data_centre),
+                for_a_cluster: people(staff.per_cluster),
+            },
+            place: Facilities {
+                data_centre: rounded(facilities.data_centre),
+                witness: rounded(facilities.witness),
+                metro_line: rounded(facilities.metro_link),
+                gbit_s: rounded(facilities.wan_per_gbit_s),
+            },
+            energy: Energy {
+                mwh: rounded(energy.price_per_mwh),
+                overhead_percent: rounded(energy.overhead_percent),
+                g_co2_a_kwh: rounded(energy.g_co2_per_kwh),
+            },
+        })
     }
 
     fn servers(&self) -> impl Iterator<Item = &Server> {
@@ -149,5 +161,53 @@ impl Prices {
     /// Every role that has a price.
     pub fn roles(&self) -> impl Iterator<Item = &str> {
         self.servers().flat_map(|server| &server.roles).map(String::as_str)
+    }
+}
+
+#[expect(clippy::cast_possible_truncation, reason = "the reader limits every value to 32 bits")]
+fn rounded(value: f64) -> u32 {
+    value.round() as u32
+}
+
+impl From<&Prices> for PriceList {
+    fn from(prices: &Prices) -> PriceList {
+        let Prices { data, people, place, energy, .. } = prices;
+        let server = |server: &Server| price_list::Server {
+            roles: server.roles.clone(),
+            capacity_tb: Some(server.holds_tb.max(1).into()),
+            annual_cost: server.a_year.into(),
+            watts: server.watts.into(),
+        };
+        PriceList {
+            currency: prices.currency.clone(),
+            data: price_list::Data {
+                stored_tb: data.stored_tb.into(),
+                replicas: data.replicas.into(),
+                replicas_key: data.replicas_key.clone(),
+                written_tb_per_day: data.written_tb_a_day.into(),
+                replication_gbit_s: None,
+                restore_gbit_s: None,
+            },
+            storage_server: server(&prices.storage_server),
+            tablet_server: server(&prices.tablet_server),
+            master_server: server(&prices.master_server),
+            staff: price_list::Staff {
+                annual_cost: people.a_year.into(),
+                per_data_centre: people.for_a_data_centre.into(),
+                per_cluster: people.for_a_cluster.into(),
+            },
+            facilities: price_list::Facilities {
+                data_centre: place.data_centre.into(),
+                witness: place.witness.into(),
+                metro_link: place.metro_line.into(),
+                wan_per_gbit_s: place.gbit_s.into(),
+            },
+            standby: price_list::Standby::default(),
+            energy: price_list::Energy {
+                price_per_mwh: energy.mwh.into(),
+                overhead_percent: energy.overhead_percent.into(),
+                g_co2_per_kwh: energy.g_co2_a_kwh.into(),
+            },
+        }
     }
 }

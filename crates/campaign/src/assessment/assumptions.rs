@@ -1,0 +1,124 @@
+//! Lists the inputs of an assessment, each marked as measured, published or assumed.
+
+use hadr_core::engine::time::SimDuration;
+use serde::Serialize;
+
+use super::evaluate::{Inputs, Study};
+use super::{Assessment, CellAssessment};
+use crate::cost::object_storage_per_tb;
+use crate::recovery::{FailureClass, OPERATOR_PHASES};
+use crate::volumes::seconds;
+use crate::year::annual_rate;
+
+/// One input of the assessment.
+#[derive(Clone, Debug, PartialEq, Serialize)]
+#[non_exhaustive]
+pub struct Assumption {
+    pub name: &'static str,
+    /// A design or disaster, or `None` for all designs.
+    pub subject: Option<String>,
+    pub value: Option<f64>,
+    pub unit: Option<&'static str>,
+    /// `measured`, `published` or `assumed`.
+    pub basis: &'static str,
+    pub source: Option<&'static str>,
+}
+
+impl Assumption {
+    const fn named(name: &'static str) -> Assumption {
+        Assumption { name, subject: None, value: None, unit: None, basis: "assumed", source: None }
+    }
+
+    fn of(name: &'static str, value: f64, unit: &'static str) -> Assumption {
+        Assumption { value: Some(value), unit: Some(unit), ..Assumption::named(name) }
+    }
+
+    /// Credits `source` unless the user has replaced its value.
+    fn published_as(self, value: Option<f64>, source: &'static str) -> Assumption {
+        match self.value == value {
+            true => Assumption { basis: "published", source: Some(source), ..self },
+            false => self,
+        }
+    }
+}
+
+fn frequency(cell: &CellAssessment) -> Option<Assumption> {
+    let published = [(FailureClass::Host, 1_300), (FailureClass::Rack, 3_700)];
+    let days = published.into_iter().find(|(class, _)| Some(*class) == cell.class);
+    let rate = days.map(|(_, days)| annual_rate(SimDuration::from_secs(days * 86_400)));
+    let assumption = Assumption::of("frequency", cell.per_year?, "per-year");
+    let assumption = assumption.published_as(rate, "Ford et al., OSDI 2010");
+    Some(Assumption { subject: Some(cell.disaster.clone()), ..assumption })
+}
+
+fn of_design(study: &Study<'_>, inputs: &Inputs, found: &Assessment, at: usize) -> Vec<Assumption> {
+    let (design, volumes) = (study.designs[at], &inputs.volumes[at]);
+    let cells = found.cells.iter().zip(&inputs.models);
+    let cells = cells.filter(|(cell, _)| cell.architecture == design.name);
+    let operators = cells.clone().filter_map(|(cell, _)| {
+        let phases = cell.rto_phases.iter().filter(|one| OPERATOR_PHASES.contains(&&*one.name));
+        phases.map(|phase| phase.s.0).reduce(SimDuration::saturating_add)
+    });
+    let copies = cells.flat_map(|(_, model)| model).flat_map(|model| model.copies.values());
+    let times = design.recovery();
+    let durations = [
+        ("runbook", operators.max()),
+        ("copy-interval", copies.filter_map(|copies| copies.remote.or(copies.snapshot)).max()),
+        ("provisioning", times.cold_standby.map(|_| times.provision)),
+        ("manual-restart", Some(times.restart_process)),
+        ("host-replacement", Some(times.replace_host)),
+        ("rack-replacement", Some(times.replace_rack)),
+        ("checkpoint-restore", Some(times.restore_namenode)),
+        ("site-rebuild", Some(times.rebuild_site)),
+    ];
+    let mut all = vec![
+        Assumption::of("stored-data", volumes.stored_tb, "tb"),
+        Assumption::of("daily-change", volumes.changed_tb_per_day, "tb-per-day"),
+        Assumption::of(
+            "link-bandwidth",
+            volumes.link_gbit_s().unwrap_or(volumes.wan_gbit_s),
+            "gbit-s",
+        ),
+        Assumption::of("restore-bandwidth", volumes.restore_gbit_s, "gbit-s"),
+    ];
+    for (name, duration) in durations {
+        all.extend(duration.map(|duration| Assumption::of(name, seconds(duration), "s")));
+    }
+    all
+}
+
+pub(super) fn list(study: &Study<'_>, inputs: &Inputs, found: &Assessment) -> Vec<Assumption> {
+    let by_design =
+        Vec::from_iter((0..study.designs.len()).map(|at| of_design(study, inputs, found, at)));
+    let is_shared = |one: &&Assumption| by_design.iter().all(|own| own.contains(one));
+    let mut all = Vec::from_iter(by_design.iter().take(1).flatten().filter(is_shared).cloned());
+    for (design, own) in study.designs.iter().zip(&by_design) {
+        let own = own.iter().filter(|one| !is_shared(one));
+        all.extend(own.map(|one| Assumption { subject: Some(design.name.clone()), ..*one }));
+    }
+    all.extend(found.cells.iter().filter_map(frequency));
+    all.dedup();
+    let prices = &inputs.prices;
+    all.extend([
+        Assumption::of("server-price", prices.storage_server.annual_cost, "money"),
+        Assumption::of("staff-price", prices.staff.annual_cost, "money"),
+        Assumption::of("facility-price", prices.facilities.data_centre, "money"),
+        Assumption::of("network-price", prices.facilities.wan_per_gbit_s, "money"),
+        Assumption::of("object-storage-price", object_storage_per_tb(prices), "money"),
+        Assumption::of("energy-price", prices.energy.price_per_mwh, "money"),
+        Assumption::of("energy-overhead", prices.energy.overhead_percent, "percent")
+            .published_as(Some(56.0), "Uptime Institute survey, 2024"),
+        Assumption::of("carbon-intensity", prices.energy.g_co2_per_kwh, "g-per-kwh")
+            .published_as(Some(480.0), "Ember, world average in 2023"),
+        Assumption {
+            basis: "measured",
+            source: Some("HDFS, ZooKeeper and Metastore on a testbed (docs/validation)"),
+            ..Assumption::named("failover-timing")
+        },
+        Assumption::named("software-defaults")
+            .published_as(None, "upstream releases (hadr list keys)"),
+        Assumption::named("multi-site-behaviour"),
+        Assumption::named("tier-thresholds"),
+    ]);
+    all
+}

@@ -1,0 +1,287 @@
+//! Turns the runs of a comparison into statistics and an assessment that agree with each other.
+
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use hadr_core::model::Registry;
+use hadr_faults::Fault;
+use hadr_runner::objectives::Objectives;
+use hadr_runner::record::{Gap, Record, Violation};
+use hadr_runner::write_latency::WriteLatencies;
+use hadr_scenario::assumptions::price_list::PriceList;
+use hadr_scenario::{Disaster, Scenario};
+
+use super::{
+    Assessment, DesignAssessment, Targets, UnmetObjective, WriteLatency, assumptions, cell,
+    recommend, sensitivity, split_brain, tier, trade_off,
+};
+use crate::compare::{Cell, Comparison};
+use crate::cost::{data_sites, itemized_cost};
+use crate::decision::{Pick, PricedDesign, weigh};
+use crate::pool::{Panicked, Pool};
+use crate::recovery::{RecoveryModel, Seconds};
+use crate::summary::{Summary, summarize};
+use crate::volumes::Volumes;
+use crate::year::years;
+
+/// The properties that fail whenever service resumes from an older copy.
+const LOSS_PROPERTIES: [&str; 5] = [
+    "audit/acked-writes-survive",
+    "log/applied-survives",
+    "log/committed-survives",
+    "log/complete",
+    "log/ids-unique",
+];
+
+/// A finished comparison and what it was made from.
+pub struct Study<'a> {
+    pub comparison: &'a Comparison,
+    /// By cell. A cell whose runs were stored by another version may have none.
+    pub scenarios: &'a [Option<Arc<Scenario>>],
+    /// By cell, the command that reproduces a run.
+    pub commands: &'a [String],
+    pub designs: Vec<&'a Scenario>,
+    pub disasters: &'a [Disaster],
+    pub prices: &'a PriceList,
+    pub targets: Targets,
+    pub registry: Arc<Registry>,
+}
+
+/// The result of [`Study::evaluate`].
+#[non_exhaustive]
+pub struct Evaluation {
+    /// The runs, with provisioning, restore and transfer times added.
+    pub comparison: Comparison,
+    pub summary: Summary,
+    pub assessment: Assessment,
+}
+
+/// The assumptions that sensitivity analysis varies.
+#[derive(Clone)]
+pub(super) struct Inputs {
+    pub(super) prices: PriceList,
+    /// By design.
+    pub(super) volumes: Vec<Volumes>,
+    /// By cell; `None` without faults.
+    pub(super) models: Vec<Option<RecoveryModel>>,
+    pub(super) frequency_factor: f64,
+}
+
+/// The missed and the undecided objectives.
+type Unmet = (Vec<Violation>, Vec<Gap>);
+
+/// Objectives must hold in the runs, and also at the worst moment of the copy cycle. An assumed
+/// repair does not meet an objective that the runs miss.
+fn check(objectives: &Objectives, extended: &[Record], completed: &[Record]) -> Unmet {
+    match objectives.of_design(extended) {
+        _ if extended.is_empty() => Unmet::default(),
+        unmet if unmet == Unmet::default() => (objectives.of_design(completed).0, Vec::new()),
+        unmet => unmet,
+    }
+}
+
+fn describe((missed, undecided): Unmet) -> impl Iterator<Item = UnmetObjective> {
+    let missed = missed.into_iter().map(|violation| (violation.claim, false));
+    let all = missed.chain(undecided.into_iter().map(|gap| (gap.to_string(), true)));
+    all.map(|(text, undecided)| UnmetObjective { class: None, disaster: None, text, undecided })
+}
+
+impl Study<'_> {
+    /// Runs each design once without faults, repeats runs that were cut short, and assesses them.
+    ///
+    /// # Errors
+    /// Returns the panic of one of those runs.
+    pub fn evaluate(&self, pool: &Pool<'_>) -> Result<Evaluation, Panicked> {
+        let plan = &self.comparison.plan;
+        let mut inputs = self.inputs();
+        let runs = self.prolonged_runs(&mut inputs, pool)?;
+        let latencies = pool.run(self.designs.len(), |at| {
+            WriteLatencies::measure(self.designs[at], self.registry.clone(), plan.root)
+        })?;
+        let mut extended = self.comparison.clone();
+        let mut completed = Comparison { plan: plan.clone(), records: runs.clone() };
+        for (at, (cell, model)) in plan.cells.iter().zip(&inputs.models).enumerate() {
+            let Some(model) = model else { continue };
+            extended.records[at].iter_mut().for_each(|run| model.extend(run, &cell.asked));
+            completed.records[at].iter_mut().for_each(|run| model.complete(run));
+        }
+        let check_cell = |at: usize, objectives: &Objectives| {
+            check(objectives, &extended.records[at], &completed.records[at])
+        };
+        let observed = self.designs.iter().zip(&latencies);
+        let observed = Vec::from_iter(
+            observed.map(|(one, latency)| self.observe(one, latency, &inputs, &runs, check_cell)),
+        );
+        let assess = |inputs: &Inputs| self.assess(inputs, &runs, &observed);
+        let mut assessment = assess(&inputs);
+        assessment.sensitivity = sensitivity::analyse(&assessment, &inputs, assess);
+        assessment.assumptions = assumptions::list(self, &inputs, &assessment);
+
+        for (cell, records) in assessment.cells.iter().zip(&mut extended.records) {
+            for record in records.iter_mut().filter(|_| cell.loss_within_target) {
+                record.violations.retain(|one| !LOSS_PROPERTIES.contains(&one.property));
+            }
+        }
+        let mut summary = Summary { years: years(&completed), ..summarize(&extended) };
+        for (at, cell) in summary.cells.iter_mut().enumerate() {
+            (cell.missed, cell.undecided) =
+                check(&plan.cells[at].asked, &extended.records[at], &completed.records[at]);
+        }
+        for (design, latency) in self.designs.iter().zip(&latencies) {
+            // Latency does not depend on the disaster, so only the first cell reports it.
+            let mut cells = summary.cells.iter_mut().filter(|cell| cell.not_applicable.is_none());
+            if let Some(cell) = cells.find(|cell| cell.architecture == design.name) {
+                let (missed, undecided) = latency.check(&design.objectives);
+                cell.missed.extend(missed);
+                cell.undecided.extend(undecided);
+            }
+        }
+        let priced = self.designs.iter().zip(&inputs.volumes).map(|(design, volumes)| {
+            let (bill, _) = itemized_cost(design, self.prices, volumes);
+            PricedDesign { architecture: &design.name, bill }
+        });
+        let answer = assessment.recommendation.as_ref();
+        let pick = Pick::Given(answer.and_then(|answer| answer.design.as_deref()));
+        let priced = Vec::from_iter(priced);
+        summary.decision = weigh(&completed, self.commands, &priced, pick, &self.prices.currency);
+        if let Some(decision) = &mut summary.decision {
+            decision.no_objectives = answer.is_none();
+        }
+        Ok(Evaluation { comparison: extended, summary, assessment })
+    }
+
+    fn inputs(&self) -> Inputs {
+        let cells = &self.comparison.plan.cells;
+        let model = |cell: &Cell| {
+            let design = self.designs.iter().find(|design| design.name == cell.architecture)?;
+            let disaster = self.disasters.iter().find(|disaster| disaster.name == cell.disaster);
+            let faults = disaster.map_or(&design.faults, |disaster| &disaster.faults);
+            let has_faults = !faults.iter().all(Fault::is_setup);
+            has_faults.then(|| RecoveryModel::new(design, faults, self.prices, &self.registry))
+        };
+        let mut models = Vec::from_iter(cells.iter().map(model));
+        // A disaster has one class: the narrowest among the designs to which it applies.
+        let mut classes = BTreeMap::new();
+        for (cell, model) in cells.iter().zip(&models).filter(|(cell, _)| cell.scenario.is_ok()) {
+            let is_shared = self.disasters.iter().any(|disaster| disaster.name == cell.disaster);
+            if let Some(model) = model.as_ref().filter(|_| is_shared) {
+                let class = classes.entry(&cell.disaster).or_insert(model.failure.class);
+                *class = model.failure.class.min(*class);
+            }
+        }
+        for (cell, model) in cells.iter().zip(&mut models) {
+            if let (Some(model), Some(class)) = (model, classes.get(&cell.disaster)) {
+                model.failure.class = *class;
+            }
+        }
+        let volumes = self.designs.iter().map(|design| Volumes::of(design, self.prices)).collect();
+        Inputs { prices: self.prices.clone(), volumes, models, frequency_factor: 1.0 }
+    }
+
+    fn prolonged_runs(
+        &self,
+        inputs: &mut Inputs,
+        pool: &Pool<'_>,
+    ) -> Result<Vec<Vec<Record>>, Panicked> {
+        let records = &self.comparison.records;
+        let cells =
+            pool.run(records.len(), |at| match (&inputs.models[at], self.scenarios.get(at)) {
+                (Some(model), Some(Some(one))) => model.prolong(one, &records[at], &self.registry),
+                _ => (records[at].clone(), false),
+            })?;
+        for (model, (_, is_cut_short)) in inputs.models.iter_mut().zip(&cells) {
+            model.iter_mut().for_each(|model| model.is_cut_short = *is_cut_short);
+        }
+        Ok(cells.into_iter().map(|(runs, _)| runs).collect())
+    }
+
+    /// The parts of a design's assessment that sensitivity analysis leaves unchanged.
+    fn observe(
+        &self,
+        design: &Scenario,
+        latencies: &WriteLatencies,
+        inputs: &Inputs,
+        runs: &[Vec<Record>],
+        check_cell: impl Fn(usize, &Objectives) -> Unmet,
+    ) -> DesignAssessment {
+        // A design without objectives, such as the baseline, is held to those of another.
+        let mut sources = [design].into_iter().chain(self.designs.iter().copied());
+        let source = sources.find(|source| !source.objectives.is_empty()).unwrap_or(design);
+        let mut objectives = Vec::from_iter(describe(latencies.check(&source.objectives)));
+        let mut split_brain = Vec::new();
+        let cells = self.comparison.plan.cells.iter().enumerate();
+        for (at, cell) in cells.filter(|(_, cell)| cell.architecture == design.name) {
+            let Some(model) = &inputs.models[at] else { continue };
+            split_brain.extend(split_brain::risk(&cell.disaster, model, &runs[at]));
+            let unmet = describe(check_cell(at, &Objectives::by(source)));
+            objectives.extend(unmet.map(|objective| UnmetObjective {
+                class: Some(model.failure.class),
+                disaster: Some(cell.disaster.clone()),
+                ..objective
+            }));
+        }
+        split_brain.sort_by_key(|risk| Reverse((risk.grade, risk.runs)));
+        let write_latency = latencies.percentiles().map(|(service, percentiles, samples)| {
+            let [p50_s, p99_s] = percentiles.map(Seconds);
+            WriteLatency { service: service.to_owned(), p50_s, p99_s, samples }
+        });
+        DesignAssessment {
+            architecture: design.name.clone(),
+            split_brain,
+            write_latency: write_latency.collect(),
+            objectives,
+            ..DesignAssessment::default()
+        }
+    }
+
+    #[expect(clippy::float_arithmetic, reason = "frequencies are scaled by a factor")]
+    fn assess(
+        &self,
+        inputs: &Inputs,
+        runs: &[Vec<Record>],
+        observed: &[DesignAssessment],
+    ) -> Assessment {
+        let cells = self.comparison.plan.cells.iter().zip(&inputs.models).zip(runs);
+        let cells = Vec::from_iter(cells.map(|((cell, model), records)| {
+            let mut cell = cell::assess(cell, model.as_ref(), records, &self.targets);
+            cell.per_year = cell.per_year.map(|rate| rate * inputs.frequency_factor);
+            cell
+        }));
+        let designs = self.designs.iter().zip(observed).zip(&inputs.volumes);
+        let designs = Vec::from_iter(designs.map(|((design, observed), volumes)| {
+            let cost = itemized_cost(design, &inputs.prices, volumes);
+            let mut found = observed.clone().with_figures(&cells, volumes, cost);
+            // Waiting for a site to return is not disaster recovery.
+            let mut own = cells
+                .iter()
+                .zip(&inputs.models)
+                .filter(|(cell, _)| cell.architecture == design.name && cell.rto.is_some());
+            if data_sites(design, self.prices).len() < 2 {
+                found.tier = found.site_loss.as_ref().map(|_| 0);
+            } else if !own.any(|(_, model)| model.as_ref().is_some_and(RecoveryModel::loses_site)) {
+                found.tier = None;
+            }
+            found
+        }));
+        let classes = designs.iter().flat_map(|design| &design.classes).map(|one| one.class);
+        let classes = Vec::from_iter(BTreeSet::from_iter(classes));
+        let has_objectives = self.designs.iter().any(|design| !design.objectives.is_empty());
+        let is_asked = !classes.is_empty() && (has_objectives || self.targets.are_set());
+        Assessment {
+            no_fault_injected: classes.is_empty(),
+            inject_command: None,
+            currency: self.prices.currency.clone(),
+            targets: self.targets,
+            has_objectives,
+            tier_scale: tier::SCALE,
+            recommendation: is_asked.then(|| recommend::answer(&designs, &classes, &self.targets)),
+            trade_off: trade_off::steps(&designs),
+            sensitivity: Vec::new(),
+            assumptions: Vec::new(),
+            classes,
+            cells,
+            designs,
+        }
+    }
+}

@@ -1,0 +1,105 @@
+//! Draws the conclusions of a comparison: RTO and RPO by failure class, risks, cost and the
+//! recommendation.
+//!
+//! [`Assessment`] is serialised as `assessment` in summary.json, and
+//! docs/reference/comparison-output.md describes its fields.
+
+mod assumptions;
+mod cell;
+mod design;
+mod evaluate;
+mod from_summary;
+mod recommend;
+mod sensitivity;
+mod split_brain;
+mod tier;
+mod trade_off;
+
+use hadr_core::engine::time::SimDuration;
+use serde::Serialize;
+
+pub use self::assumptions::Assumption;
+pub use self::cell::{CellAssessment, CellStatus, ServiceFigures};
+pub use self::design::{ClassFigures, DesignAssessment, UnmetObjective, WriteLatency};
+pub use self::evaluate::{Evaluation, Study};
+pub use self::recommend::{Answer, ClassAnswer, DesignVerdict, Miss};
+pub use self::sensitivity::Sensitivity;
+pub use self::split_brain::{Mitigation, SplitBrainRisk};
+pub use self::tier::TierScale;
+pub use self::trade_off::{Change, CostStep};
+use crate::gate::{Gate, GateOutcome};
+use crate::recovery::{FailureClass, Seconds};
+
+/// What a design must achieve in every failure class.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Serialize)]
+#[non_exhaustive]
+pub struct Targets {
+    pub rto_s: Option<Seconds>,
+    pub rpo_s: Option<Seconds>,
+    /// The cost of one hour of downtime, in the currency of the prices.
+    pub downtime_cost: Option<f64>,
+}
+
+impl Targets {
+    pub fn new(
+        rto: Option<SimDuration>,
+        rpo: Option<SimDuration>,
+        downtime_cost: Option<f64>,
+    ) -> Targets {
+        Targets { rto_s: rto.map(Seconds), rpo_s: rpo.map(Seconds), downtime_cost }
+    }
+
+    /// Whether there is an RTO or RPO target.
+    pub const fn are_set(&self) -> bool {
+        self.rto_s.is_some() || self.rpo_s.is_some()
+    }
+}
+
+/// The conclusions of a comparison.
+#[derive(Clone, Debug, Serialize)]
+#[non_exhaustive]
+pub struct Assessment {
+    pub no_fault_injected: bool,
+    /// A command that injects faults, if the comparison has no disaster.
+    pub inject_command: Option<String>,
+    pub currency: String,
+    pub targets: Targets,
+    pub has_objectives: bool,
+    /// The classes that were injected into at least one design.
+    pub classes: Vec<FailureClass>,
+    /// In the plan's order.
+    pub cells: Vec<CellAssessment>,
+    pub designs: Vec<DesignAssessment>,
+    pub tier_scale: TierScale,
+    /// `None` without targets and objectives.
+    pub recommendation: Option<Answer>,
+    /// The designs in order of cost.
+    pub trade_off: Vec<CostStep>,
+    pub sensitivity: Vec<Sensitivity>,
+    pub assumptions: Vec<Assumption>,
+}
+
+impl Assessment {
+    /// Whether some design meets the targets: `None` if the runs cannot tell, and `Some(true)` if
+    /// there are no targets.
+    pub fn meets_targets(&self) -> Option<bool> {
+        match self.targets.are_set() {
+            true => self.recommendation.as_ref()?.is_met(None),
+            false => Some(true),
+        }
+    }
+}
+
+impl Gate {
+    /// Also requires that some design meets the RTO and RPO targets.
+    #[must_use]
+    pub fn with_targets(mut self, assessment: &Assessment) -> Gate {
+        self.outcome = match (assessment.meets_targets(), self.outcome) {
+            (_, kept @ (GateOutcome::Regressed | GateOutcome::Interrupted)) => kept,
+            (Some(false), _) => GateOutcome::ObjectiveMissed,
+            (None, GateOutcome::Passed) => GateOutcome::ObjectiveUndecided,
+            (_, kept) => kept,
+        };
+        self
+    }
+}

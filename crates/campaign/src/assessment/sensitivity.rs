@@ -1,0 +1,126 @@
+//! Varies one assumption at a time to find those that change the answer. Nothing is simulated
+//! again, so objectives in design files keep their results.
+#![expect(clippy::float_arithmetic, reason = "assumptions are scaled by factors")]
+
+use hadr_core::engine::time::SimDuration;
+use hadr_scenario::recovery::Recovery;
+use serde::Serialize;
+
+use super::Assessment;
+use super::evaluate::Inputs;
+use crate::recovery::{FailureClass, RecoveryModel};
+use crate::volumes::{Volumes, times};
+
+/// The smallest change in an assumption that changes the answer.
+#[derive(Clone, Debug, Serialize)]
+#[non_exhaustive]
+pub struct Sensitivity {
+    pub assumption: &'static str,
+    pub factor: f64,
+    /// The class whose answer changes, or `None` for the overall answer or the trade-off.
+    pub class: Option<FailureClass>,
+    pub from: Option<String>,
+    pub to: Option<String>,
+}
+
+/// In order of distance from 1.
+const FACTORS: [f64; 10] = [1.25, 0.8, 1.5, 0.67, 2.0, 0.5, 4.0, 0.25, 10.0, 0.1];
+
+type Scale = fn(&mut Inputs, f64);
+
+const ASSUMPTIONS: [(&str, Scale); 19] = [
+    ("stored-data", |all, by| all.volumes().for_each(|one| one.stored_tb *= by)),
+    ("daily-change", |all, by| all.volumes().for_each(|one| one.changed_tb_per_day *= by)),
+    ("link-bandwidth", |all, by| {
+        for volumes in all.volumes() {
+            volumes.wan_gbit_s *= by;
+            volumes.links.iter_mut().flat_map(|link| &mut link.gbit_s).for_each(|rate| *rate *= by);
+        }
+    }),
+    ("restore-bandwidth", |all, by| all.volumes().for_each(|one| one.restore_gbit_s *= by)),
+    ("copy-interval", |all, by| all.models().for_each(|model| model.interval_factor = by)),
+    ("runbook", |all, by| all.models().for_each(|model| model.operator_factor = by)),
+    ("provisioning", |all, by| all.scale_time(by, |times| &mut times.provision)),
+    ("manual-restart", |all, by| all.scale_time(by, |times| &mut times.restart_process)),
+    ("host-replacement", |all, by| all.scale_time(by, |times| &mut times.replace_host)),
+    ("rack-replacement", |all, by| all.scale_time(by, |times| &mut times.replace_rack)),
+    ("checkpoint-restore", |all, by| all.scale_time(by, |times| &mut times.restore_namenode)),
+    ("site-rebuild", |all, by| all.scale_time(by, |times| &mut times.rebuild_site)),
+    ("frequency", |all, by| all.frequency_factor = by),
+    ("server-price", |Inputs { prices, .. }, by| {
+        prices.storage_server.annual_cost *= by;
+        prices.tablet_server.annual_cost *= by;
+        prices.master_server.annual_cost *= by;
+    }),
+    ("staff-price", |all, by| all.prices.staff.annual_cost *= by),
+    ("facility-price", |all, by| {
+        all.prices.facilities.data_centre *= by;
+        all.prices.facilities.witness *= by;
+    }),
+    ("network-price", |all, by| {
+        all.prices.facilities.metro_link *= by;
+        all.prices.facilities.wan_per_gbit_s *= by;
+    }),
+    ("object-storage-price", |Inputs { prices, .. }, by| {
+        prices.standby.object_storage_per_tb =
+            Some(by * crate::cost::object_storage_per_tb(prices));
+    }),
+    ("energy-price", |all, by| all.prices.energy.price_per_mwh *= by),
+];
+
+impl Inputs {
+    fn models(&mut self) -> impl Iterator<Item = &mut RecoveryModel> {
+        self.models.iter_mut().flatten()
+    }
+
+    fn volumes(&mut self) -> impl Iterator<Item = &mut Volumes> {
+        self.models.iter_mut().flatten().map(|model| &mut model.volumes).chain(&mut self.volumes)
+    }
+
+    fn scale_time(&mut self, factor: f64, field: fn(&mut Recovery) -> &mut SimDuration) {
+        for time in self.models().map(|model| field(&mut model.times)) {
+            *time = times(*time, factor);
+        }
+    }
+}
+
+/// The picks overall and by class or, without a recommendation, the steps that buy something.
+fn picks(assessment: &Assessment) -> Vec<(Option<FailureClass>, Option<String>)> {
+    let Some(answer) = &assessment.recommendation else {
+        let steps = assessment.trade_off.iter().filter(|step| step.buys_something());
+        let names = steps.map(|step| Some(step.architecture.clone())).chain([None]);
+        return names.map(|name| (None, name)).collect();
+    };
+    let by_class = answer.by_class.iter().map(|one| (Some(one.class), one.design.clone()));
+    [(None, answer.design.clone())].into_iter().chain(by_class).collect()
+}
+
+/// Changes to the overall answer come first, and then the smallest factors.
+pub(super) fn analyse(
+    base: &Assessment,
+    inputs: &Inputs,
+    assess: impl Fn(&Inputs) -> Assessment,
+) -> Vec<Sensitivity> {
+    if base.recommendation.is_none() && base.trade_off.len() < 2 {
+        return Vec::new();
+    }
+    let rank = |found: &Sensitivity| {
+        (found.class.is_some(), FACTORS.iter().position(|factor| *factor == found.factor))
+    };
+    let mut found = Vec::new();
+    for (assumption, scale) in ASSUMPTIONS {
+        let change = |factor| {
+            let mut inputs = inputs.clone();
+            scale(&mut inputs, factor);
+            let mut pairs = picks(base).into_iter().zip(picks(&assess(&inputs)));
+            let ((class, from), (_, to)) = pairs.find(|(before, after)| before != after)?;
+            Some(Sensitivity { assumption, factor, class, from, to })
+        };
+        // Most assumptions change nothing even at the extremes.
+        if FACTORS.iter().rev().take(2).any(|factor| change(*factor).is_some()) {
+            found.extend(FACTORS.into_iter().filter_map(change).min_by_key(rank));
+        }
+    }
+    found.sort_by_key(rank);
+    found
+}

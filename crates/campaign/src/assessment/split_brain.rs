@@ -1,0 +1,77 @@
+//! Describes an observed split brain as a risk, with its trigger and a mitigation.
+
+use hadr_runner::Record;
+use serde::Serialize;
+
+use crate::compare::counted_runs;
+use crate::recovery::{FailureClass, RecoveryModel, switched_at};
+
+/// What prevents a split brain from harming clients.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum Mitigation {
+    NoneNeeded,
+    FenceNode,
+    FenceSite,
+    ReadOnlyReturn,
+    StopWriters,
+}
+
+impl Mitigation {
+    /// The advice in English.
+    pub const fn text(self) -> &'static str {
+        match self {
+            Self::NoneNeeded => "none needed, as the old active served no client",
+            Self::FenceNode => "fence the old active, by power or storage, before promotion",
+            Self::FenceSite => "fence the old site by a path that survives the partition",
+            Self::ReadOnlyReturn => "keep a returning site read-only",
+            Self::StopWriters => "keep the returning site read-only and stop writers to fail back",
+        }
+    }
+}
+
+/// The worst split brain of one design under one disaster.
+#[derive(Clone, Debug, Serialize)]
+#[non_exhaustive]
+pub struct SplitBrainRisk {
+    /// The trigger.
+    pub disaster: String,
+    pub class: FailureClass,
+    /// 1 for dual active, 2 for stale reads and 3 for divergence.
+    pub grade: u8,
+    pub resource: String,
+    /// The runs that reached this grade, out of `of`.
+    pub runs: usize,
+    pub of: usize,
+    pub mitigation: Mitigation,
+}
+
+pub(super) fn risk(
+    disaster: &str,
+    model: &RecoveryModel,
+    records: &[Record],
+) -> Option<SplitBrainRisk> {
+    let resources = records.iter().flat_map(|record| &record.split_brain);
+    let worst = resources.max_by_key(|resource| resource.found.grade())?;
+    let (grade, class) = (worst.found.grade(), model.failure.class);
+    let affected =
+        records.iter().filter(|run| run.split_brain.iter().any(|one| one.found.grade() == grade));
+    let mitigation = match grade {
+        0 => return None,
+        1 => Mitigation::NoneNeeded,
+        _ if affected.clone().all(|run| switched_at(run).is_none()) => Mitigation::FenceNode,
+        _ if model.failure.has_failback => Mitigation::StopWriters,
+        _ if class.is_site_level() => Mitigation::ReadOnlyReturn,
+        _ => Mitigation::FenceSite,
+    };
+    Some(SplitBrainRisk {
+        disaster: disaster.to_owned(),
+        class,
+        grade,
+        resource: worst.resource.clone(),
+        runs: affected.count(),
+        of: counted_runs(records).count(),
+        mitigation,
+    })
+}

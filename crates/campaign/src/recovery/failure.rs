@@ -1,0 +1,196 @@
+//! Derives a disaster's failure class, and what it leaves to repair, from its faults.
+
+use std::collections::BTreeSet;
+
+use hadr_core::engine::time::SimDuration;
+use hadr_faults::{End, Fault, Group, Kind};
+use hadr_scenario::Scenario;
+use serde::Serialize;
+
+/// The kinds of disaster for which targets are checked separately.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum FailureClass {
+    /// Processes or hosts.
+    Host,
+    /// Racks, or another failure domain smaller than a site.
+    Rack,
+    Site,
+    /// A region, or several sites.
+    Region,
+    /// A network partition or a degraded network.
+    Partition,
+    /// Deleted or damaged data, or a misconfiguration.
+    Logical,
+}
+
+impl FailureClass {
+    /// The name used in reports.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Host => "host",
+            Self::Rack => "rack",
+            Self::Site => "site",
+            Self::Region => "region",
+            Self::Partition => "partition",
+            Self::Logical => "logical",
+        }
+    }
+
+    /// Whether at least one whole site fails.
+    pub const fn is_site_level(self) -> bool {
+        matches!(self, Self::Site | Self::Region)
+    }
+}
+
+const DESTRUCTIVE_COMMANDS: [&str; 4] =
+    ["hdfs-delete-written", "hdfs-dfs-rm-written", "database-damage", "database-restore"];
+
+/// One disaster in one design.
+#[derive(Clone, Debug)]
+pub(crate) struct Failure {
+    pub(crate) class: FailureClass,
+    /// The extent of the hardware that never returns.
+    pub(super) lost: Option<FailureClass>,
+    /// The hosts of the failed locations.
+    pub(super) affected: BTreeSet<usize>,
+    /// The hosts whose data is gone. A host or rack that loses power keeps its disks.
+    pub(super) destroyed: BTreeSet<usize>,
+    /// Whether a fault erases data on hosts that may return.
+    pub(super) erases: bool,
+    pub(crate) has_failback: bool,
+    /// The scenario time at which the last timed fault starts or ends.
+    pub(crate) schedule_end: SimDuration,
+}
+
+fn runs_command(fault: &Fault, commands: &[&str]) -> bool {
+    matches!(&fault.kind, Kind::Admin { command, .. } if commands.contains(&command.as_str()))
+}
+
+const fn is_network(kind: &Kind) -> bool {
+    matches!(
+        kind,
+        Kind::Cut(_)
+            | Kind::Flap { .. }
+            | Kind::Swizzle { .. }
+            | Kind::Partition(_)
+            | Kind::Impair { .. }
+            | Kind::Intercept { .. }
+    )
+}
+
+const fn stops_work(kind: &Kind) -> bool {
+    matches!(
+        kind,
+        Kind::Kill
+            | Kind::Stop
+            | Kind::Freeze
+            | Kind::PowerLoss
+            | Kind::DiskStall
+            | Kind::DiskFull
+            | Kind::DiskWipe { .. }
+            | Kind::DiskCorrupt { .. }
+    )
+}
+
+/// The target without a `servers@` prefix.
+fn location(fault: &Fault) -> &Group {
+    if let Group::Beside { role, whom } = &fault.target.of
+        && role == Group::SERVERS
+    {
+        return whom;
+    }
+    &fault.target.of
+}
+
+fn hosts(design: &Scenario, faults: &[&Fault]) -> BTreeSet<usize> {
+    let of = |group: &Group| match matches!(group, Group::Servers | Group::Everything) {
+        true => (0..design.topology.hosts.len()).collect(),
+        false => design.hosts_in(group),
+    };
+    faults.iter().flat_map(|fault| of(location(fault))).collect()
+}
+
+/// The largest kind of location that the faults name, or cover together.
+fn extent(design: &Scenario, faults: &[&Fault]) -> Option<FailureClass> {
+    let targets = BTreeSet::from_iter(faults.iter().map(|fault| location(fault)));
+    let named = targets.iter().map(|target| match target {
+        Group::Region(_) | Group::RegionOf(_) => FailureClass::Region,
+        Group::Site(_) | Group::Servers | Group::Everything => FailureClass::Site,
+        Group::Rack(_) | Group::Domain(_) => FailureClass::Rack,
+        Group::Selector(_)
+        | Group::Role(_)
+        | Group::Process(_)
+        | Group::Host(_)
+        | Group::Beside { .. }
+        | Group::Actor => FailureClass::Host,
+    });
+    let named = named.max()?;
+    // A simulated site may consist of one rack or host, which stands for many.
+    if targets.len() == 1 && matches!(targets.first()?, Group::Rack(_) | Group::Host(_)) {
+        return Some(named);
+    }
+    let (topology, hosts) = (&design.topology, hosts(design, faults));
+    let sites = |has_failed: bool| -> BTreeSet<usize> {
+        let daemons = topology.processes.iter().filter(|process| process.load.is_none());
+        let matching = daemons.filter(|process| hosts.contains(&process.host) == has_failed);
+        matching.map(|process| topology.racks[topology.hosts[process.host].rack].site).collect()
+    };
+    Some(named.max(match sites(true).difference(&sites(false)).count() {
+        0 => FailureClass::Host,
+        1 => FailureClass::Site,
+        _ => FailureClass::Region,
+    }))
+}
+
+impl Failure {
+    pub(crate) fn of(design: &Scenario, faults: &[Fault]) -> Failure {
+        let select = |matches: fn(&Fault) -> bool| {
+            Vec::from_iter(faults.iter().filter(|fault| !fault.is_setup() && matches(fault)))
+        };
+        let has = |matches| !select(matches).is_empty();
+        let deletes = has(|fault| runs_command(fault, &DESTRUCTIVE_COMMANDS));
+        let stopped = extent(design, &select(|fault| stops_work(&fault.kind)));
+        let isolated = extent(design, &select(|fault| fault.kind == Kind::Silence));
+        let is_partition = Some(FailureClass::Host) < isolated
+            || has(|fault| is_network(&fault.kind) && !fault.is_background())
+            || stopped.is_none() && has(|fault| is_network(&fault.kind));
+        let class = match stopped {
+            _ if deletes => FailureClass::Logical,
+            Some(class) if class != FailureClass::Host => class,
+            _ if has(|fault| matches!(fault.kind, Kind::Typo { .. })) => FailureClass::Logical,
+            _ if is_partition => FailureClass::Partition,
+            None if has(|fault| matches!(fault.kind, Kind::Restore(_))) => FailureClass::Logical,
+            _ => FailureClass::Host,
+        };
+        let permanent = select(|fault| {
+            matches!(fault.until, End::Never | End::Tolerated)
+                && matches!(fault.kind, Kind::PowerLoss | Kind::DiskWipe { .. })
+        });
+        let lost = extent(design, &permanent);
+        let mut destroyed =
+            hosts(design, &select(|fault| fault.kind == Kind::DiskWipe { files: None }));
+        if lost.is_some_and(FailureClass::is_site_level) {
+            destroyed.extend(hosts(design, &permanent));
+        }
+        let ends = faults.iter().map(|fault| {
+            let start = fault.when.after + fault.when.within;
+            match &fault.until {
+                End::After(duration) => start + *duration,
+                End::On(when) => start.max(when.after),
+                End::Never | End::Tolerated | End::Act => start,
+            }
+        });
+        let failing = select(|fault| stops_work(&fault.kind) || is_network(&fault.kind));
+        Failure {
+            class,
+            lost,
+            affected: hosts(design, &failing),
+            destroyed,
+            erases: deletes || has(|fault| matches!(fault.kind, Kind::DiskWipe { .. })),
+            has_failback: has(|fault| runs_command(fault, &["sites-return", "site-failback"])),
+            schedule_end: ends.max().unwrap_or_default(),
+        }
+    }
+}

@@ -1,0 +1,117 @@
+//! The data volumes and bandwidths of a design, from which both its cost and its recovery follow.
+#![expect(clippy::float_arithmetic, reason = "volumes and bandwidths are decimal inputs")]
+
+use hadr_core::engine::time::SimDuration;
+use hadr_scenario::Scenario;
+use hadr_scenario::assumptions::price_list::PriceList;
+
+use crate::year::{YEAR, float, span};
+
+const GBIT_PER_TB: f64 = 8_000.0;
+const DAY_S: f64 = 86_400.0;
+/// For prices files that do not set it.
+const RESTORE_GBIT_S: f64 = 20.0;
+
+/// A design's `[data]`, completed from its network links and then from the prices file.
+#[derive(Clone, Debug)]
+pub(crate) struct Volumes {
+    pub(crate) stored_tb: f64,
+    pub(crate) changed_tb_per_day: f64,
+    pub(crate) restore_gbit_s: f64,
+    /// The bandwidth between regions whose link has none of its own.
+    pub(crate) wan_gbit_s: f64,
+    /// The links between all sites that store data.
+    pub(crate) links: Vec<DataLink>,
+}
+
+#[derive(Clone, Debug)]
+pub(crate) struct DataLink {
+    /// Sorted. They are equal for a metro link.
+    pub(crate) regions: [String; 2],
+    /// The bandwidth that the design's `[network]` sets.
+    pub(crate) gbit_s: Option<f64>,
+}
+
+impl Volumes {
+    pub(crate) fn of(design: &Scenario, prices: &PriceList) -> Volumes {
+        let (own, fallback, topology) = (design.data_volumes(), &prices.data, &design.topology);
+        let tb = |bytes| float(bytes) / 1e12;
+        let gbit_s = |bytes_s| float(bytes_s) / 125e6;
+        let changed_tb_per_day = own.written_bytes_per_day.map_or(fallback.written_tb_per_day, tb);
+        let in_eight_hours = (3e3 * changed_tb_per_day * GBIT_PER_TB / DAY_S).floor() / 1e3;
+        let replication = own.replication_bytes_s.map(gbit_s);
+        let sites = crate::cost::data_sites(design, prices);
+        let pairs = sites.iter().flat_map(|one| sites.range(one + 1..).map(|two| (*one, *two)));
+        let links = pairs.map(|pair| {
+            let mut regions = [pair.0, pair.1].map(|site| topology.sites[site].region.clone());
+            regions.sort();
+            let link = topology.network.between(pair);
+            let is_set = link.bandwidth_is_named && link.bandwidth_bytes_s != 0;
+            let limit = replication.filter(|_| regions[0] != regions[1]).unwrap_or(f64::MAX);
+            DataLink { regions, gbit_s: is_set.then(|| gbit_s(link.bandwidth_bytes_s).min(limit)) }
+        });
+        let restore = own.restore_bytes_s.map(gbit_s).or(fallback.restore_gbit_s);
+        let wan = replication.or(fallback.replication_gbit_s);
+        Volumes {
+            stored_tb: own.stored_bytes.map_or(fallback.stored_tb, tb),
+            changed_tb_per_day,
+            restore_gbit_s: restore.unwrap_or(RESTORE_GBIT_S),
+            wan_gbit_s: wan.unwrap_or(in_eight_hours.max(0.1)),
+            links: links.collect(),
+        }
+    }
+
+    /// The slowest link that carries data. Metro links are unlimited unless the design limits them.
+    pub(crate) fn link_gbit_s(&self) -> Option<f64> {
+        let default = |[one, two]: &[String; 2]| (one != two).then_some(self.wan_gbit_s);
+        let rates = self.links.iter().filter_map(|link| link.gbit_s.or(default(&link.regions)));
+        rates.reduce(f64::min)
+    }
+
+    /// The share of the slowest link that the daily change occupies.
+    fn utilisation(&self) -> f64 {
+        self.link_gbit_s().map_or(0.0, |rate| self.changed_tb_per_day * GBIT_PER_TB / DAY_S / rate)
+    }
+
+    /// The percentage of the daily change that the slowest link carries, or `None` if it is all.
+    pub(crate) fn link_carries_percent(&self) -> Option<u64> {
+        (1.0 < self.utilisation()).then(|| whole((100.0 / self.utilisation()).floor()))
+    }
+
+    /// The time to transfer the changes of one copy interval. `None` if the backlog only grows.
+    pub(crate) fn lag(&self, interval: SimDuration) -> Option<SimDuration> {
+        (self.utilisation() <= 1.0).then(|| times(interval, self.utilisation()))
+    }
+
+    /// The time to load all data into an empty cluster.
+    pub(crate) fn restore(&self) -> SimDuration {
+        span(1e9 * self.stored_tb * GBIT_PER_TB / self.restore_gbit_s)
+    }
+
+    /// The time to copy the changes of `absence` back to a site, or all data for `None`. New
+    /// changes share the link, so there is no result if they fill it.
+    pub(crate) fn resynchronisation(&self, absence: Option<SimDuration>) -> Option<SimDuration> {
+        let changed = |time: SimDuration| self.changed_tb_per_day * seconds(time) / DAY_S;
+        let tb = absence.map_or(self.stored_tb, changed).min(self.stored_tb);
+        let spare = self.link_gbit_s().unwrap_or(self.restore_gbit_s) * (1.0 - self.utilisation());
+        (0.0 < spare).then(|| span(1e9 * tb * GBIT_PER_TB / spare))
+    }
+
+    /// How long the stored data took to write, which is the window that a total loss covers.
+    pub(crate) fn history(&self) -> SimDuration {
+        span(1e9 * DAY_S * self.stored_tb / self.changed_tb_per_day).min(YEAR.times(10))
+    }
+}
+
+pub(crate) fn seconds(duration: SimDuration) -> f64 {
+    float(duration.as_nanos()) / 1e9
+}
+
+pub(crate) fn times(duration: SimDuration, factor: f64) -> SimDuration {
+    span(float(duration.as_nanos()) * factor)
+}
+
+#[expect(clippy::cast_possible_truncation, reason = "the value is rounded, and the cast saturates")]
+pub(crate) fn whole(value: f64) -> u64 {
+    value.round() as u64
+}

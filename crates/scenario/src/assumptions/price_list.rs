@@ -1,0 +1,176 @@
+//! Reads a prices file. `prices.toml` holds the defaults and explains each field.
+
+use serde::de::Error;
+use serde::{Deserialize, Deserializer};
+
+use crate::syntax::spelling::serde_error;
+
+/// Prices for a public cloud, as TOML.
+pub const CLOUD_PRICES: &str = include_str!("cloud-prices.toml");
+
+const MONEY_MAX: u32 = u32::MAX;
+
+/// Cost assumptions. Amounts are annual unless their name says otherwise.
+#[derive(Clone, Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+#[non_exhaustive]
+pub struct PriceList {
+    pub currency: String,
+    pub data: Data,
+    /// Data servers, sized by the stored volume.
+    pub storage_server: Server,
+    /// Data servers that are counted from the topology.
+    #[serde(default)]
+    pub tablet_server: Server,
+    /// Servers that store no data.
+    pub master_server: Server,
+    #[serde(default, alias = "people")]
+    pub staff: Staff,
+    #[serde(alias = "place")]
+    pub facilities: Facilities,
+    #[serde(default)]
+    pub standby: Standby,
+    pub energy: Energy,
+}
+
+/// The volumes and bandwidths of designs that do not set their own.
+#[derive(Clone, Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+#[non_exhaustive]
+pub struct Data {
+    #[serde(deserialize_with = "positive")]
+    pub stored_tb: f64,
+    #[serde(deserialize_with = "within::<_, 1, 16>")]
+    pub replicas: f64,
+    #[serde(default)]
+    pub replicas_key: String,
+    #[serde(alias = "written_tb_a_day", deserialize_with = "within::<_, 0, 100_000>")]
+    pub written_tb_per_day: f64,
+    #[serde(default, deserialize_with = "positive")]
+    pub replication_gbit_s: Option<f64>,
+    #[serde(default, deserialize_with = "positive")]
+    pub restore_gbit_s: Option<f64>,
+}
+
+/// One class of server.
+#[derive(Clone, Debug, Default, Deserialize)]
+#[serde(deny_unknown_fields)]
+#[non_exhaustive]
+pub struct Server {
+    pub roles: Vec<String>,
+    #[serde(default, alias = "holds_tb", deserialize_with = "positive")]
+    pub capacity_tb: Option<f64>,
+    #[serde(alias = "a_year", deserialize_with = "within::<_, 0, MONEY_MAX>")]
+    pub annual_cost: f64,
+    #[serde(deserialize_with = "within::<_, 0, 10_000>")]
+    pub watts: f64,
+}
+
+/// Operations staff, in full-time equivalents.
+#[derive(Clone, Debug, Default, Deserialize)]
+#[serde(deny_unknown_fields)]
+#[non_exhaustive]
+pub struct Staff {
+    #[serde(alias = "a_year", deserialize_with = "within::<_, 0, MONEY_MAX>")]
+    pub annual_cost: f64,
+    #[serde(alias = "for_a_data_centre", deserialize_with = "within::<_, 0, 65_535>")]
+    pub per_data_centre: f64,
+    #[serde(alias = "for_a_cluster", deserialize_with = "within::<_, 0, 65_535>")]
+    pub per_cluster: f64,
+}
+
+/// Sites and network links.
+#[derive(Clone, Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+#[non_exhaustive]
+pub struct Facilities {
+    #[serde(deserialize_with = "within::<_, 0, MONEY_MAX>")]
+    pub data_centre: f64,
+    #[serde(deserialize_with = "within::<_, 0, MONEY_MAX>")]
+    pub witness: f64,
+    #[serde(alias = "metro_line", deserialize_with = "within::<_, 0, MONEY_MAX>")]
+    pub metro_link: f64,
+    #[serde(alias = "gbit_s", deserialize_with = "within::<_, 0, 1_000_000_000>")]
+    pub wan_per_gbit_s: f64,
+}
+
+/// What a standby costs while it waits.
+#[derive(Clone, Debug, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+#[non_exhaustive]
+pub struct Standby {
+    /// `None` derives the price from that of storage servers, which holds in any currency.
+    #[serde(deserialize_with = "optional_money")]
+    pub object_storage_per_tb: Option<f64>,
+    #[serde(deserialize_with = "within::<_, 0, 100>")]
+    pub cold_percent: f64,
+    #[serde(deserialize_with = "within::<_, 0, 100>")]
+    pub warm_percent: f64,
+    #[serde(deserialize_with = "within::<_, 0, 8_766>")]
+    pub running_hours: f64,
+}
+
+impl Default for Standby {
+    fn default() -> Standby {
+        Standby {
+            object_storage_per_tb: None,
+            cold_percent: 15.0,
+            warm_percent: 100.0,
+            running_hours: 0.0,
+        }
+    }
+}
+
+/// Electricity price and emissions.
+#[derive(Clone, Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+#[non_exhaustive]
+pub struct Energy {
+    #[serde(alias = "mwh", deserialize_with = "within::<_, 0, 1_000_000>")]
+    pub price_per_mwh: f64,
+    #[serde(deserialize_with = "within::<_, 0, 500>")]
+    pub overhead_percent: f64,
+    #[serde(alias = "g_co2_a_kwh", deserialize_with = "within::<_, 0, 10_000>")]
+    pub g_co2_per_kwh: f64,
+}
+
+fn number<'de, D: Deserializer<'de>>(from: D, min: f64, max: f64) -> Result<f64, D::Error> {
+    let value = f64::deserialize(from).ok().filter(|value| (min..=max).contains(value));
+    value.ok_or_else(|| Error::custom(format!("expected a number from {min} to {max}")))
+}
+
+fn within<'de, D: Deserializer<'de>, const MIN: u32, const MAX: u32>(
+    from: D,
+) -> Result<f64, D::Error> {
+    number(from, MIN.into(), MAX.into())
+}
+
+fn positive<'de, D: Deserializer<'de>, T: From<f64>>(from: D) -> Result<T, D::Error> {
+    number(from, 0.001, 1e6).map(T::from)
+}
+
+fn optional_money<'de, D: Deserializer<'de>>(from: D) -> Result<Option<f64>, D::Error> {
+    within::<D, 0, MONEY_MAX>(from).map(Some)
+}
+
+impl PriceList {
+    /// Parses a prices file.
+    ///
+    /// # Errors
+    /// Returns a message with the line if the TOML is invalid or a value is out of range.
+    pub fn read(text: &str) -> Result<PriceList, String> {
+        toml::from_str(text).map_err(|error| serde_error("prices", &error))
+    }
+
+    /// Every role that has a price.
+    pub fn roles(&self) -> impl Iterator<Item = &str> {
+        let servers = [&self.storage_server, &self.tablet_server, &self.master_server];
+        servers.into_iter().flat_map(|server| &server.roles).map(String::as_str)
+    }
+}
+
+impl Default for PriceList {
+    fn default() -> PriceList {
+        PriceList::read(super::prices::PRICES).expect("the built-in prices are valid")
+    }
+}
