@@ -4,6 +4,7 @@ use std::fmt::Write;
 use std::path::PathBuf;
 
 use clap::Args;
+use hadr_campaign::recovery::RecoveryModel;
 use hadr_core::engine::encoded_event::Stamped;
 use hadr_core::history::HistoryEvent;
 use hadr_core::model::Registry;
@@ -15,6 +16,8 @@ use super::common::{Format, OutputArgs, warn_about_keys};
 use super::run_args::RunSpecArgs;
 use crate::files::write_together;
 use crate::report;
+use crate::report::run_recovery::RunRecovery;
+use crate::run_spec::RunSpec;
 
 /// Simulate one scenario once and print its timeline, RTO, RPO and verdict
 #[derive(Args)]
@@ -57,15 +60,24 @@ pub(super) fn run(args: &RunArgs, registry: Registry) -> Outcome {
         trace: args.html.is_some(),
         audit: false,
     };
-    let Watched { record, history, trace } = args.which.spec().simulate(registry, watch)?;
-    let json = report::pretty(&report::run::json::run(&record));
+    let spec = RunSpec { is_one_of_many: true, ..args.which.spec() };
+    let scenario = spec.load(&registry)?;
+    let Watched { record: simulated, history, trace } =
+        spec.simulate_loaded(&scenario, registry.clone(), watch)?;
+    let model = RecoveryModel::of_run(&scenario, &simulated, &registry);
+    let recovery = (!scenario.is_architecture()).then(|| RunRecovery::of(&model, &simulated));
+    let record = model.conclude(&scenario, &simulated, &registry);
+    let mut json = report::run::json::run(&record);
+    json["recovery"] = serde_json::json!(recovery);
+    let json = report::pretty(&json);
     match args.output.format {
         Format::Text => {
             let options = report::run::text::TextOptions {
                 paint: args.output.paint(),
                 details: args.details,
             };
-            args.output.print(&report::run::text::run(&record, options));
+            let phases = recovery.as_ref().map(RunRecovery::text).unwrap_or_default();
+            args.output.print(&report::run::text::run_with(&record, &phases, options));
         }
         Format::Json => args.output.print(&json),
     }
@@ -75,6 +87,8 @@ pub(super) fn run(args: &RunArgs, registry: Registry) -> Outcome {
         files.push((folder.join("history.jsonl"), history_lines(&history)));
     }
     if let (Some(path), Some(trace)) = (&args.html, &trace) {
+        // The page plots simulated time, which has no computed phases.
+        let record = hadr_runner::Record { services: simulated.services, ..record.clone() };
         files.push((path.clone(), report::run::page::page(&record, trace)));
     }
     write_together(&files)?;

@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use clap::Args;
 use hadr_campaign::compare::{Cell, Comparison, Plan};
+use hadr_campaign::recovery::RecoveryModel;
 use hadr_campaign::screen::{rankings, trajectory};
 use hadr_campaign::shard::ShardIndex;
 use hadr_campaign::summary::summarize;
@@ -177,7 +178,13 @@ impl SweepArgs {
             checkpoint: Some(checkpoint),
             reproduce,
         };
-        replicate(plan, &all, registry, &options).map(Comparison::into_replications)
+        let mut comparison = replicate(plan, &all, registry, &options)?;
+        for (scenario, records) in all.iter().flatten().zip(&mut comparison.records) {
+            let model =
+                RecoveryModel::new(scenario, &scenario.faults, &Default::default(), registry);
+            records.iter_mut().for_each(|record| model.extend(record, &Objectives::by(scenario)));
+        }
+        Ok(comparison.into_replications())
     }
 
     fn run_grid(&self, registry: &Registry, vocabulary: &Vocabulary) -> Outcome {

@@ -11,6 +11,7 @@ pub mod fuzz;
 mod machines;
 pub mod plots;
 pub mod run;
+pub(crate) mod run_recovery;
 pub mod shard;
 pub mod sweep;
 pub mod trace;

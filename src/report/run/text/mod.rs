@@ -34,6 +34,11 @@ pub struct TextOptions {
 
 /// Renders the full report.
 pub fn run(record: &Record, options: TextOptions) -> String {
+    run_with(record, "", options)
+}
+
+/// Like [`run`], with `computed_phases` below the result table.
+pub(crate) fn run_with(record: &Record, computed_phases: &str, options: TextOptions) -> String {
     let mut page = String::new();
     let paint = options.paint;
     let title = paint.with(Ink::Strong, &record.scenario);
@@ -62,6 +67,7 @@ pub fn run(record: &Record, options: TextOptions) -> String {
     line(&mut page, &format!("\n{}", paint.with(Ink::Faint, &digests)));
     line(&mut page, &format!("reproduce: {}\n", record.reproduce));
     results::write(&mut page, &record.services, paint);
+    page.push_str(computed_phases);
     split_brain(&mut page, &record.split_brain, options);
     verdict(&mut page, record, options);
     page

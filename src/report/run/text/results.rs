@@ -1,5 +1,6 @@
 //! The result table of a run: RTO, RPO and downtime for each service.
 
+use hadr_campaign::recovery::resolution;
 use hadr_runner::record::{Loss, Rto, ServiceMeasure, ServiceRecord};
 
 use super::{hanging, line, loss_text, merged_outage_note, plural};
@@ -30,7 +31,7 @@ pub(super) fn write(page: &mut String, services: &[ServiceRecord], paint: Paint)
 
 fn rto(measure: &ServiceMeasure) -> String {
     match (measure.worst, measure.rto) {
-        (None, _) => "no outage".to_owned(),
+        (None, _) => format!("< {} s (no outage seen)", resolution(measure)),
         (_, Rto::Lasted(span)) => duration_text(span),
         (_, Rto::LongerThan(span)) => format!("not recovered (> {})", duration_text(span)),
     }

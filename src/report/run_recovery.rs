@@ -1,0 +1,49 @@
+//! The computed phases of a single run, for the text and JSON output of `hadr run`.
+
+use hadr_campaign::recovery::{Estimate, Figure, RecoveryModel, Seconds};
+use hadr_runner::Record;
+use serde::Serialize;
+
+use super::compare::figures::{paragraph, sum, time};
+
+/// `recovery` in run.json.
+#[derive(Serialize)]
+pub(crate) struct RunRecovery {
+    stored_tb: f64,
+    changed_tb_per_day: f64,
+    services: Vec<Estimate>,
+    resynchronisation_s: Option<Seconds>,
+}
+
+impl RunRecovery {
+    /// `record` is the run as it was simulated.
+    pub(crate) fn of(model: &RecoveryModel, record: &Record) -> RunRecovery {
+        let (stored_tb, changed_tb_per_day) = model.volumes_tb();
+        let (services, resynchronisation_s) =
+            (model.estimates(record), model.resynchronisation(record));
+        RunRecovery { stored_tb, changed_tb_per_day, services, resynchronisation_s }
+    }
+
+    /// The figures of the worst service. Empty if nothing is computed.
+    pub(crate) fn text(&self) -> String {
+        let slowest = self.services.iter().max_by_key(|estimate| estimate.rto);
+        let rto = slowest.and_then(|estimate| sum(estimate.rto, &estimate.rto_phases));
+        let rpo = self.services.iter().max_by_key(|one| one.rpo).and_then(|one| match one.rpo {
+            Figure::PERMANENT => Some("permanent loss: no copy survives".to_owned()),
+            Figure::UNBOUNDED => Some("unbounded: a link cannot carry the daily change".to_owned()),
+            rpo => sum(rpo, &one.rpo_phases),
+        });
+        let resynchronisation =
+            self.resynchronisation_s.map(|s| format!("{}, while users are served", time(s)));
+        let rows = [("RTO", rto), ("RPO at worst", rpo), ("resynchronisation", resynchronisation)];
+        let rows = rows.map(|(label, text)| Some(paragraph(&format!("  {label:19}"), &text?)));
+        let rows = String::from_iter(rows.into_iter().flatten());
+        if rows.is_empty() {
+            return rows;
+        }
+        format!(
+            "computed phases ({} TB, changing by {} TB a day; set [data] and [recovery])\n{rows}\n",
+            self.stored_tb, self.changed_tb_per_day
+        )
+    }
+}
