@@ -5,17 +5,20 @@ use std::num::NonZeroUsize;
 use std::path::PathBuf;
 
 use clap::{Args, value_parser};
+use hadr_campaign::assessment::{Assessment, Evaluation};
 use hadr_campaign::compare::Comparison;
 use hadr_campaign::precision::Sample;
 use hadr_campaign::regression::Criterion;
+use hadr_campaign::summary::Summary;
 use hadr_core::model::Registry;
 use hadr_runner::Record;
 use hadr_scenario::Vocabulary;
-use hadr_scenario::assumptions::prices::Prices;
+use hadr_scenario::assumptions::price_list::PriceList;
 
 use super::campaign::{CampaignOptions, announce_resume, replicate};
 use super::ci::CiArgs;
 use super::common::{Format, OutputArgs, SetArgs, print_stderr, warn_about_keys};
+use super::compare_targets::TargetArgs;
 use super::sharding::{Campaign, ShardArgs};
 use super::{Failure, Outcome, compare_gate, compare_page};
 use crate::builtin;
@@ -28,6 +31,7 @@ use crate::compare::spec::{CompareSpec, DEFAULT_RUNS};
 use crate::files::write_files;
 use crate::report;
 use crate::report::compare::page::Language;
+use crate::report::compare::text;
 use crate::report::run::text::TextOptions;
 use crate::versions::model_versions;
 
@@ -77,6 +81,9 @@ pub(super) struct CompareArgs {
 
     #[command(flatten)]
     pub(super) parts: ShardArgs,
+
+    #[command(flatten)]
+    pub(super) targets: TargetArgs,
 
     /// Reference design to compare the others with, such as your current configuration
     #[arg(long, value_name = "FILE", help_heading = "Evaluation")]
@@ -135,7 +142,7 @@ pub(super) struct FolderArgs {
           help_heading = "Output")]
     pub(super) lang: Language,
 
-    /// Your prices for servers, staff, sites, links and energy (template: `hadr list prices`)
+    /// Your prices (template: `hadr list prices`), or `cloud` for the built-in cloud prices
     #[arg(long, value_name = "FILE", help_heading = "Evaluation")]
     pub(super) prices: Option<String>,
 }
@@ -167,7 +174,18 @@ impl CompareArgs {
             precision: self.precision,
             screen: self.screen,
             prices: self.folder.prices.clone(),
+            targets: self.targets.targets(),
         }
+    }
+
+    /// Whether to print only the conclusions: for a choice among DR designs, or without faults.
+    fn is_brief(&self, summary: &Summary, assessment: &Assessment) -> bool {
+        let is_choice = assessment.targets.are_set()
+            || 1 < assessment.designs.len()
+                && assessment.classes.iter().any(|class| class.is_site_level());
+        let is_uneventful = assessment.inject_command.is_some()
+            && summary.cells.iter().all(|cell| cell.passed == summary.runs);
+        !self.details && self.fail_if_worse.is_empty() && (is_choice || is_uneventful)
     }
 
     pub(super) fn reproduce(&self) -> String {
@@ -272,26 +290,26 @@ fn report_results(
     args: &CompareArgs,
     grid: &Grid,
     comparison: &Comparison,
-    prices: &Prices,
+    prices: &PriceList,
     registry: Registry,
 ) -> Outcome {
-    let summary = grid.summarize(comparison, prices);
-    if summary.decision.is_none() && !summary.years.is_empty() && !args.output.style.quiet {
-        print_stderr(
-            "note: costs and recommendations are omitted, because the designs have no service in \
-             common or no fault was injected",
-        );
-    }
-    if summary.decision.is_some() && !summary.cells.iter().any(|cell| cell.is_audited()) {
+    let evaluation = grid.evaluate(comparison, &args.spec(), prices, &registry, args.jobs)?;
+    let Evaluation { ref comparison, summary, assessment, .. } = evaluation;
+    if assessment.recommendation.is_some() && !summary.cells.iter().any(|cell| cell.is_audited()) {
         print_stderr(
             "note: no workload verifies its writes, so the recommendation ignores data loss",
         );
     }
+    let is_text_shown = args.output.format == Format::Text && !args.output.style.quiet;
+    if let Some(command) = assessment.inject_command.as_ref().filter(|_| !is_text_shown) {
+        print_stderr(&format!("warning: no fault was injected; to inject some: {command}"));
+    }
+    let document = report::compare::json::document(&summary, &assessment);
     let (digest, reproduce) = (comparison.digest_of_digests(), args.reproduce());
     let plots = report::plots::plots(&summary);
     let csv = report::compare::runs_csv::runs(comparison);
     let csv = csv.map_err(|error| Failure::BadInput(format!("runs.csv: {error}")))?;
-    let json = report::pretty(&report::compare::json::summary(&summary));
+    let json = report::pretty(&document);
     let manifest =
         report::compare::json::manifest(comparison, &model_versions(&registry), &reproduce);
     let found = (&summary, &manifest, comparison);
@@ -313,17 +331,19 @@ fn report_results(
     match args.output.format {
         Format::Text => {
             let options = TextOptions { paint: args.output.paint(), details: args.details };
-            let is_overview = args.files.iter().any(|file| file == builtin::OVERVIEW_FAMILY);
-            args.output.print(&if is_overview && !args.details {
-                report::compare::brief::render(&summary, options.paint, &reproduce)
+            let is_brief = args.is_brief(&summary, &assessment);
+            args.output.print(&if is_brief {
+                text::one_screen(&summary, &assessment, options, &reproduce)
             } else {
-                report::compare::text::compare((&summary, &designs), options, digest, &reproduce)
+                text::full((&summary, &designs), Some(&assessment), options, digest, &reproduce)
             });
             let folder = args.folder.out.display();
-            args.output
-                .print(&format!("report: {folder}/report.html (data: summary.json, runs.csv)"));
+            let more = if is_brief { "; all tables: --details" } else { "" };
+            args.output.print(&format!(
+                "report: {folder}/report.html (data: summary.json, runs.csv{more})"
+            ));
         }
         Format::Json => args.output.print(&json),
     }
-    compare_gate::report(args, &summary, &grid.designs, &vocabulary)
+    compare_gate::report(args, &summary, &assessment, &grid.designs, &vocabulary)
 }

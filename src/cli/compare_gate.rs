@@ -1,5 +1,6 @@
 //! Reports the gate of a comparison as messages, CI results and an exit status.
 
+use hadr_campaign::assessment::Assessment;
 use hadr_campaign::gate::{Gate, GateOutcome};
 use hadr_campaign::regression::Judgement;
 use hadr_campaign::summary::Summary;
@@ -12,21 +13,26 @@ use super::compare::CompareArgs;
 use super::{Failure, Outcome, locations};
 use crate::compare::grid::{BASELINE, Design};
 use crate::report::ci::TestResult;
+use crate::report::compare::figures;
 use crate::report::run::json::hex;
 
 const STOPPED: &str = "inconclusive: the comparison was interrupted";
 
-/// Fails if a design misses an objective or regresses, or if the comparison is inconclusive.
+/// Fails if a design misses an objective or regresses, if none meets the targets, or if the
+/// comparison is inconclusive.
 pub(super) fn report(
     args: &CompareArgs,
     summary: &Summary,
+    assessment: &Assessment,
     designs: &[Design],
     vocabulary: &Vocabulary,
 ) -> Outcome {
     let scenarios = designs.iter().map(|design| &design.scenario);
-    let gate = Gate::evaluate(summary, scenarios, &args.fail_if_worse, was_interrupted());
+    let gate = Gate::evaluate(summary, scenarios, &args.fail_if_worse, was_interrupted())
+        .with_targets(assessment);
     let comparisons = &gate.judgements;
     let mut all = objectives(summary, designs);
+    all.extend(targets(assessment, &designs[0].file));
     for entry in all.iter().filter(|entry| args.output.style.quiet && entry.property.is_some()) {
         print_stderr(&format!("{}: {}", entry.name, entry.claim));
     }
@@ -103,6 +109,41 @@ fn baseline_result(
         claim: comparison.claim.clone(),
         ..TestResult::default()
     }
+}
+
+/// With `--rto` or `--rpo`, one result for each failure class and one for all of them.
+fn targets(assessment: &Assessment, file: &str) -> Vec<TestResult> {
+    if !assessment.targets.are_set() {
+        return Vec::new();
+    }
+    let goal = figures::targets(&assessment.targets);
+    let result = |scope: &str, is_met: Option<bool>, claim| TestResult {
+        name: format!("targets: {scope}"),
+        file: file.to_owned(),
+        line: 1,
+        property: match is_met {
+            Some(is_met) => (!is_met).then(|| "target".to_owned()),
+            None => Some(TestResult::INCONCLUSIVE.to_owned()),
+        },
+        claim,
+        ..TestResult::default()
+    };
+    const ALL: &str = "all failure classes";
+    let Some(answer) = &assessment.recommendation else {
+        return vec![result(ALL, None, "inconclusive: no fault was injected".to_owned())];
+    };
+    let picks = answer.by_class.iter().map(|pick| (Some(pick.class), &pick.design));
+    let results = picks.chain([(None, &answer.design)]).map(|(class, pick)| {
+        let misses = answer.designs.iter().map(|design| {
+            format!("{} ({})", design.architecture, figures::misses(design.misses_in(class)))
+        });
+        let claim = match pick {
+            Some(design) => format!("{design} is the cheapest design that meets {goal}"),
+            None => format!("no design meets {goal}: {}", Vec::from_iter(misses).join(", ")),
+        };
+        result(class.map_or(ALL, |class| class.name()), answer.is_met(class), claim)
+    });
+    results.collect()
 }
 
 /// One result for each cell that has objectives.

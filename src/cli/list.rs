@@ -8,6 +8,7 @@ use hadr_oracle::PROPERTIES;
 use hadr_scenario::aliases::{ALIASES, standard_name};
 use hadr_scenario::assumptions::cities::round_trips;
 use hadr_scenario::assumptions::hazards::HAZARDS;
+use hadr_scenario::assumptions::price_list::CLOUD_PRICES;
 use hadr_scenario::assumptions::prices::PRICES;
 use hadr_scenario::{Document, Vocabulary};
 use serde_json::{Value, json};
@@ -74,6 +75,8 @@ enum Topic {
     Cities,
     /// Default prices, as a template for `hadr compare --prices`
     Prices,
+    /// Prices for a public cloud, which `hadr compare --prices cloud` uses
+    CloudPrices,
     /// Default failure rates, as a template for `hadr years --hazards`
     Hazards,
     /// Older names that still work, and their current names
@@ -239,6 +242,7 @@ impl Topic {
                 round_trips().map(|(from, to, time)| [from.into(), to.into(), time.to_string()]),
             ),
             Topic::Prices => Table::new(["toml"], [[PRICES]]),
+            Topic::CloudPrices => Table::new(["toml"], [[CLOUD_PRICES]]),
             Topic::Hazards => Table::new(["toml"], [[HAZARDS]]),
             Topic::Aliases => aliases(),
         })

@@ -7,6 +7,7 @@ mod common;
 mod compare;
 mod compare_gate;
 mod compare_page;
+mod compare_targets;
 mod corpus;
 mod deadline;
 mod diff;
@@ -65,7 +66,7 @@ Exit status:
 const EXIT_STATUS_OF_DISASTERS: &str = "\
 Exit status:
   0    completed; property violations are reported but do not fail the command
-  1    an objective or --fail-if-worse failed
+  1    an objective or --fail-if-worse failed, or no design meets --rto and --rpo
   2    invalid arguments or input
   3    inconclusive: too few runs; in a sweep, a fault was not injected or a checker hit its limit
   101  internal error (a bug in hadr)";

@@ -3,17 +3,13 @@
 use std::path::Path;
 use std::sync::Arc;
 
-use hadr_campaign::compare::{Cell, Comparison, Plan};
-use hadr_campaign::cost::annual_cost;
-use hadr_campaign::decision::{PricedDesign, decide};
+use hadr_campaign::compare::{Cell, Plan};
 use hadr_campaign::regression::Criterion;
 use hadr_campaign::shard::ShardIndex;
-use hadr_campaign::summary::{Summary, summarize};
 use hadr_core::engine::time::SimDuration;
 use hadr_core::model::Registry;
 use hadr_runner::objectives::Objectives;
 use hadr_runner::{Record, check_commands};
-use hadr_scenario::assumptions::prices::Prices;
 use hadr_scenario::{Disaster, Document, Scenario, Vocabulary};
 
 use super::spec::CompareSpec;
@@ -40,7 +36,6 @@ pub(crate) struct Grid {
     pub(crate) disasters: Vec<Disaster>,
     /// A likely mistake in the input that does not prevent the comparison.
     pub(crate) warning: Option<String>,
-    has_baseline: bool,
 }
 
 /// A design with its source file and overrides.
@@ -152,8 +147,7 @@ impl Grid {
         }
         let disasters = disasters.into_iter().map(|(disaster, _)| disaster).collect();
         let plan = Plan { cells, root: spec.seed, runs: spec.runs };
-        let has_baseline = spec.baseline.is_some();
-        Ok(Grid { plan, scenarios, commands, designs, disasters, warning, has_baseline })
+        Ok(Grid { plan, scenarios, commands, designs, disasters, warning })
     }
 
     /// Fails if there is nothing to run.
@@ -173,16 +167,6 @@ impl Grid {
         let inputs =
             Vec::from_iter(self.scenarios.iter().map(|one| one.as_deref().map(input_hash)));
         Checkpoint::open(folder, shard, &format!("{inputs:?}"))
-    }
-
-    /// Computes the statistics, costs and recommendations.
-    pub(crate) fn summarize(&self, comparison: &Comparison, prices: &Prices) -> Summary {
-        let priced = Vec::from_iter(self.designs.iter().map(|Design { scenario, .. }| {
-            PricedDesign { architecture: &scenario.name, bill: annual_cost(scenario, prices) }
-        }));
-        let baseline = self.has_baseline.then_some(BASELINE);
-        let decision = decide(comparison, &self.commands, (&priced, baseline), &prices.currency);
-        Summary { decision, ..summarize(comparison) }
     }
 }
 

@@ -2,6 +2,7 @@
 #![warn(missing_docs)]
 
 pub(crate) mod availability;
+mod evaluate;
 pub(crate) mod grid;
 pub(crate) mod replicate;
 pub(crate) mod spec;
@@ -11,10 +12,13 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 
+use hadr_campaign::assessment::Evaluation;
+pub use hadr_campaign::assessment::{Assessment, Targets};
 pub use hadr_campaign::compare::Comparison;
 pub use hadr_campaign::gate::{Gate, GateOutcome};
 use hadr_campaign::pool::Pool;
 use hadr_campaign::precision::Sample;
+pub use hadr_campaign::recovery::{FailureClass, Figure, FigureKind};
 pub use hadr_campaign::regression::{Criterion, Judgement};
 use hadr_campaign::shard::ShardIndex;
 pub use hadr_campaign::summary::{CellSummary, ServiceSummary, Summary};
@@ -63,6 +67,8 @@ pub struct Compare {
 pub struct CompareReport {
     /// RTO, RPO and split-brain statistics for each design and disaster, and recommendations.
     pub summary: Summary,
+    /// RTO and RPO by failure class, risks, costs and the recommended design.
+    pub assessment: Assessment,
     /// Whether the designs meet their objectives and are no worse than the baseline.
     pub gate: Gate,
     /// The record of every run, without timelines, and their combined digest.
@@ -141,6 +147,12 @@ impl Compare {
         self
     }
 
+    /// Sets the RTO and RPO that the recommended design must meet.
+    pub fn targets(mut self, targets: Targets) -> Compare {
+        self.spec.targets = targets;
+        self
+    }
+
     /// Sets the number of threads, which does not affect the result. Defaults to one per core.
     pub fn jobs(self, jobs: NonZeroUsize) -> Compare {
         Compare { jobs: Some(jobs), ..self }
@@ -215,14 +227,17 @@ impl Compare {
             check_availability(design, &comparison, registry, &reproduce)?;
         }
 
-        let summary = grid.summarize(&comparison, &prices);
+        let Evaluation { comparison, summary, assessment, .. } =
+            grid.evaluate(&comparison, spec, &prices, registry, self.jobs)?;
         let designs = grid.designs.iter().map(|design| &design.scenario);
-        let gate = Gate::evaluate(&summary, designs, &spec.fail_if_worse, was_interrupted);
+        let gate = Gate::evaluate(&summary, designs, &spec.fail_if_worse, was_interrupted)
+            .with_targets(&assessment);
         if let Some(folder) = folder.filter(|_| !was_interrupted) {
             checkpoint::remove(folder, ShardIndex::WHOLE);
         }
         Ok(CompareReport {
             summary,
+            assessment,
             gate,
             comparison,
             is_precise,

@@ -1,9 +1,11 @@
 //! The arguments that determine the result of a comparison.
 
+use hadr_campaign::assessment::Targets;
 use hadr_campaign::precision::StoppingRule;
 use hadr_campaign::regression::Criterion;
 use hadr_core::model::Registry;
-use hadr_scenario::assumptions::prices::{PRICES, Prices};
+use hadr_scenario::assumptions::price_list::{CLOUD_PRICES, PriceList};
+use hadr_scenario::assumptions::prices::PRICES;
 
 use crate::Error;
 use crate::command_line::{program, quoted};
@@ -24,6 +26,7 @@ pub(crate) struct CompareSpec {
     pub(crate) precision: Option<u64>,
     pub(crate) screen: Option<u64>,
     pub(crate) prices: Option<String>,
+    pub(crate) targets: Targets,
 }
 
 impl CompareSpec {
@@ -32,8 +35,11 @@ impl CompareSpec {
     }
 
     /// Loads the price list, or the built-in one if there is none.
-    pub(crate) fn load_prices(&self, registry: &Registry) -> Result<Prices, Error> {
-        let prices = read_assumptions(self.prices.as_deref(), PRICES, Prices::read)?;
+    pub(crate) fn load_prices(&self, registry: &Registry) -> Result<PriceList, Error> {
+        let prices = match self.prices.as_deref() {
+            Some("cloud") => read_assumptions(None, CLOUD_PRICES, PriceList::read)?,
+            file => read_assumptions(file, PRICES, PriceList::read)?,
+        };
         if let Some(role) = prices.roles().find(|role| registry.role(role).is_none()) {
             let file = self.prices.as_deref().unwrap_or("built in");
             let reason = format!("{file}: unknown role \"{role}\"; see `hadr list roles`");
@@ -67,6 +73,12 @@ impl CompareSpec {
         }
         if let Some(prices) = &self.prices {
             argv.extend(["--prices".to_string(), prices.clone()]);
+        }
+        for (flag, target) in [("--rto", self.targets.rto_s), ("--rpo", self.targets.rpo_s)] {
+            argv.extend(target.iter().flat_map(|one| [flag.to_string(), format!("{}s", one.0)]));
+        }
+        if let Some(cost) = self.targets.downtime_cost {
+            argv.extend(["--downtime-cost".to_string(), cost.to_string()]);
         }
         quoted(&argv)
     }

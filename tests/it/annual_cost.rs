@@ -36,9 +36,16 @@ fn design(site_count: usize, more: &str) -> Scenario {
     }
 }
 
+/// The default prices, for 1,000 TB that change by 10 TB a day.
+fn prices() -> Prices {
+    let mut prices = Prices::read(PRICES).expect("ours");
+    (prices.data.stored_tb, prices.data.written_tb_a_day) = (1_000, 10);
+    prices
+}
+
 #[test]
 fn annual_cost_sums_all_components() {
-    let prices = Prices::read(PRICES).expect("ours");
+    let prices = prices();
     let cost = annual_cost(&design(1, ""), &prices);
     // 3,000 TB at 120 TB per server, plus three masters for the JournalNodes and one for the
     // witness.
@@ -53,7 +60,7 @@ fn annual_cost_sums_all_components() {
 
 #[test]
 fn reports_undersized_replication_link() {
-    let prices = Prices::read(PRICES).expect("ours");
+    let prices = prices();
     let carries = |site_count, bandwidth: &str| {
         let wan = format!("[network.wan]\nbandwidth = \"{bandwidth}\"");
         annual_cost(&design(site_count, &wan), &prices).line_carries_percent
@@ -66,7 +73,7 @@ fn reports_undersized_replication_link() {
 
 #[test]
 fn wan_cost_follows_configured_bandwidth() {
-    let prices = Prices::read(PRICES).expect("ours");
+    let prices = prices();
     let cost = |wan: &str| {
         let far = format!("kudu-tserver={{count=1,on='site:w'}}\n{wan}");
         annual_cost(&design(1, &far), &prices).a_year
@@ -79,7 +86,7 @@ fn wan_cost_follows_configured_bandwidth() {
 
 #[test]
 fn three_regions_need_three_links() {
-    let prices = Prices::read(PRICES).expect("ours");
+    let prices = prices();
     let cost = |regions: [&str; 3]| {
         let mut design = design(3, "");
         let sites = design.topology.sites.iter_mut().zip(regions);
@@ -92,14 +99,14 @@ fn three_regions_need_three_links() {
 
 #[test]
 fn storage_scales_with_replication_factor() {
-    let prices = Prices::read(PRICES).expect("ours");
+    let prices = prices();
     let two = annual_cost(&design(1, "[config.hdfs]\ndfs.replication = 2"), &prices);
     assert_eq!((two.copies, two.servers), (2, 17 + 4));
 }
 
 #[test]
 fn counts_kudu_hosts_as_servers() {
-    let prices = Prices::read(PRICES).expect("ours");
+    let prices = prices();
     let with = |role: &str, count: u32, on: &str| {
         annual_cost(&design(1, &format!("{role}={{count={count},on='{on}'}}")), &prices)
     };
@@ -135,5 +142,6 @@ fn rejects_invalid_prices() {
     assert!(error.contains("kwh") && error.contains("line"), "{error}");
     let error =
         Prices::read(&PRICES.replace("capacity_tb = 120", "capacity_tb = 0")).expect_err("none");
-    assert_eq!(error, "capacity_tb = 0: expected 1 to 1000000");
+    assert!(error.contains("line") && error.contains("capacity_tb = 0"), "{error}");
+    assert!(error.ends_with("expected a number from 0.001 to 1000000"), "{error}");
 }

@@ -36,13 +36,13 @@ fn gate_evaluates_new_design_and_rejects_unfair_setups() {
 }
 
 #[test]
-fn single_run_gives_no_recommendation() {
+fn single_run_is_marked_unreliable() {
     let folder = Folder::new();
     let design = folder.file("one.toml", SMALL);
     let kill = folder.file("kill.toml", &format!("every = \"365d\"\n{KILL}"));
     let (text, _) = compared(&folder, &[&design, &kill, "--runs", "1"]);
-    assert!(text.contains("no recommendation: one run") && text.contains("± ?"), "{text}");
-    assert!(!text.contains("recommended for lowest downtime"), "{text}");
+    assert!(text.contains("1 run (too few to rely on)") && text.contains("± ?"), "{text}");
+    assert!(!text.contains("Recommended"), "{text}");
 }
 
 #[test]
@@ -55,7 +55,7 @@ fn baseline_can_be_recommended() {
     let objectives = "objectives=[\"rto < 1m\"]";
     let (text, _) =
         compared(&folder, &["--baseline", &old, &new, &kill, "--set", objectives, "--runs", "3"]);
-    assert!(text.contains("baseline: cheapest design that meets"), "{text}");
+    assert!(text.contains("Recommended: baseline,"), "{text}");
 }
 
 #[test]
@@ -65,8 +65,8 @@ fn slow_starting_design_does_not_block_recommendation() {
     let late =
         folder.file("late.toml", &format!("config.hdfs.hadr.namenode.jvm-start = 20000\n{SMALL}"));
     let kill = folder.file("kill.toml", &format!("every = \"365d\"\n{KILL}"));
-    let (text, _) = compared(&folder, &[&up, &late, &kill, "--runs", "2"]);
-    assert!(text.contains("up: recommended for lowest downtime"), "{text}");
+    let (text, _) = compared(&folder, &[&late, &up, &kill, "--runs", "2", "--rto", "1m"]);
+    assert!(text.contains("Recommended: up,"), "{text}");
 }
 
 #[test]
@@ -78,7 +78,7 @@ fn longer_horizon_is_not_a_regression() {
     let kill = folder.file("kill.toml", &format!("every = \"365d\"\n{permanent}"));
     let gate = ["--baseline", &old, &new, &kill, "--fail-if-worse", "rto_p50", "--runs", "8"];
     let (text, status) = compared(&folder, &gate);
-    assert!(status == 0 && text.contains("its totals are lower bounds"), "{text}");
+    assert!(status == 0 && text.contains("halves no RTO or RPO"), "{text}");
 }
 
 #[test]

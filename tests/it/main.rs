@@ -2,6 +2,7 @@
 
 mod allocations;
 mod annual_cost;
+mod assessment;
 mod campaign_smoke;
 mod cases;
 mod check;

@@ -1,192 +1,135 @@
-//! The one-screen summary of `hadr compare overview`: a column per design.
+//! The one-screen summary of a comparison: the answer, a row per design, and the reasons.
 
-use hadr_campaign::summary::{CellSummary, Rpo, Rto, Summary};
-use hadr_core::engine::time::SimDuration;
+use hadr_campaign::assessment::{Assessment, DesignAssessment};
+use hadr_campaign::recovery::Figure;
 
+use super::conclusion::{GRADES, headline, reasons, section};
 use super::decision::grouped;
-use super::table::{duration_text, worst_grade};
-use super::text::{objectives, wrap_heading, write_line};
+use super::figures::{figure, paragraph, sum, time};
+use super::text::write_line;
 use crate::report::format::paint::{Ink, Paint};
 use crate::report::run::text::{TextOptions, plural};
 
-const HEADING_COLUMNS: usize = 11;
+/// Two heading lines and each design's entry.
+type Column<'a> = ([&'a str; 2], &'a dyn Fn(&DesignAssessment) -> Option<String>);
 
-const LEGEND: &str = "\
-RTO: time until all clients are served again. RPO: time span of the acknowledged writes lost.
-* Some runs were worse than this median: they lost data or did not recover.
-unknown: the data could not be read back, for example because its only site was destroyed.
-dual active: two nodes held the active role. divergence: both accepted conflicting writes.
-Prices and operator response times are assumptions. Add --details for all tables.
-";
+pub(super) fn render(assessment: &Assessment, runs: u64, options: TextOptions) -> String {
+    let mut page = headline(assessment, options.paint);
+    page.push_str(&designs(assessment, options.paint));
+    if assessment.targets.downtime_cost.is_some() {
+        let total = |design: &DesignAssessment| grouped(design.total_cost(&assessment.targets));
+        let columns: [Column<'_>; 2] = [
+            (["annual", "downtime"], &|design| design.annual_downtime_s.map(time)),
+            (["annual cost", "with downtime"], &|design| Some(total(design))),
+        ];
+        page.push_str(&table(assessment, &columns, options.paint));
+    }
+    if !assessment.no_fault_injected {
+        page.push_str(&reasons(assessment, options));
+        page.push_str(&format!("\n{}", paragraph("", &legend(assessment, runs))));
+    }
+    page
+}
 
-type Entry = (String, Option<Ink>);
+/// Omits the columns without entries.
+fn table(assessment: &Assessment, columns: &[Column<'_>], paint: Paint) -> String {
+    let designs = &assessment.designs;
+    let columns =
+        columns.iter().filter(|(_, entry)| designs.iter().any(|one| entry(one).is_some()));
+    let columns = Vec::from_iter(columns.map(|(heading, entry)| {
+        let entries = designs.iter().map(|design| entry(design).unwrap_or("–".to_owned()));
+        Vec::from_iter(heading.map(str::to_owned).into_iter().chain(entries))
+    }));
+    let names = designs.iter().map(|design| design.architecture.clone());
+    let names = Vec::from_iter(["", "design"].map(str::to_owned).into_iter().chain(names));
+    let widest =
+        |texts: &Vec<String>| texts.iter().map(|one| one.chars().count()).fold(0, Ord::max);
+    let (width, widths) = (widest(&names), Vec::from_iter(columns.iter().map(widest)));
+    let mut page = "\n".to_owned();
+    for (row, name) in names.iter().enumerate() {
+        let cells = columns.iter().map(|one| (one[row].clone(), (row < 2).then_some(Ink::Faint)));
+        write_line(&mut page, &format!("{name:width$}"), cells.zip(&widths), paint);
+    }
+    page
+}
 
-/// A label and an entry per design, or a section title without entries.
-type Row = (String, Vec<Entry>);
-
-pub(crate) fn render(summary: &Summary, paint: Paint, reproduce: &str) -> String {
-    let cells = || summary.cells.iter();
-    let designs = distinct(cells().map(|cell| &*cell.architecture));
-    let disasters = distinct(cells().map(|cell| &*cell.disaster));
-    let services = distinct(cells().flat_map(|cell| &cell.services).map(|service| &*service.name));
-    let row = |disaster: &str, entry: fn(&CellSummary) -> Entry| -> Row {
-        let entries = designs.iter().map(|design| {
-            let cell =
-                cells().find(|cell| cell.architecture == *design && cell.disaster == disaster);
-            match cell.filter(|cell| !cell.services.is_empty()) {
-                None => ("n/a".to_string(), Some(Ink::Faint)),
-                Some(cell) if cell.has_no_injection() => {
-                    ("not injected".to_string(), Some(Ink::Doubt))
-                }
-                Some(cell) => entry(cell),
-            }
-        });
-        (format!("  {disaster}"), entries.collect())
+fn designs(assessment: &Assessment, paint: Paint) -> String {
+    let class = assessment.classes.iter().copied().find(|class| class.is_site_level());
+    let worst = |design: &DesignAssessment, measure: usize| {
+        let shown = design.classes.iter().filter(|one| class.is_none_or(|of| of == one.class));
+        shown.map(|figures| [figures.rto, figures.rpo][measure]).max().map(figure)
     };
-    let title = |text: &str| (text.to_string(), Vec::new());
+    let scope = class.map_or("worst", |class| class.name());
+    let columns: [Column<'_>; 7] = [
+        ([scope, "RTO"], &|design| worst(design, 0)),
+        ([scope, "RPO"], &|design| worst(design, 1)),
+        (["split", "brain"], &|design| {
+            let grade = design.split_brain.first().map_or(0, |risk| risk.grade);
+            design.classes.first().map(|_| GRADES[usize::from(grade)].to_owned())
+        }),
+        (["uptime", "%"], &|design| {
+            let bound = if design.downtime_at_least { "<" } else { "" };
+            let ppm = design.availability_ppm?.min(999_999);
+            Some(format!("{bound}{}.{:04}", ppm / 10_000, ppm % 10_000))
+        }),
+        (["write ms", "p50/p99"], &|design| {
+            let latency = design.write_latency.first()?;
+            let ms = [latency.p50_s, latency.p99_s].map(|one| match one.0.as_nanos() / 100_000 {
+                tenths @ 0..100 => format!("{}.{}", tenths / 10, tenths % 10),
+                tenths => ((tenths + 5) / 10).to_string(),
+            });
+            Some(ms.join("/"))
+        }),
+        ([&assessment.currency, "a year"], &|design| Some(grouped(design.annual_cost))),
+        (["DR", "tier"], &|design| {
+            design.tier.map(|tier| if tier == 0 { "none".to_owned() } else { tier.to_string() })
+        }),
+    ];
+    table(assessment, &columns, paint)
+}
 
-    let mut rows = heading(&designs);
-    rows.push(title("Median RTO"));
-    rows.extend(disasters.iter().map(|disaster| row(disaster, rto)));
-    rows.push(title("Median RPO"));
-    rows.extend(disasters.iter().map(|disaster| row(disaster, rpo)));
-    let is_split = |cell: &&CellSummary| worst_grade(cell, None).is_some_and(|seen| seen.grade > 0);
-    let split = distinct(cells().filter(is_split).map(|cell| &*cell.disaster));
-    rows.push(title(if split.is_empty() { "Split brain: none observed" } else { "Split brain" }));
-    for disaster in split {
-        rows.push(row(disaster, split_brain));
-        rows.push((String::new(), row(disaster, split_brain_runs).1));
-    }
-    if let Some(decision) = &summary.decision {
-        let cost = |design: &&str| {
-            let choice = decision.choices.iter().find(|choice| choice.architecture == *design);
-            (choice.map_or("n/a".to_string(), |choice| grouped(choice.bill.a_year)), None)
-        };
-        rows.push(title("Annual cost"));
-        rows.push((format!("  {}", decision.currency), designs.iter().map(cost).collect()));
-    }
-
-    let mut page = format!(
-        "{} under {}, {} each.\nEach RTO and RPO is the highest median among the services {}.\n\n",
-        plural(designs.len(), "design"),
-        plural(disasters.len(), "disaster"),
-        plural(usize::try_from(summary.runs).unwrap_or(usize::MAX), "run"),
-        services.join(", ")
+fn legend(assessment: &Assessment, runs: u64) -> String {
+    let designs = || assessment.designs.iter();
+    let mut volumes = Vec::from_iter(designs().map(|one| (one.stored_tb, one.changed_tb_per_day)));
+    volumes.dedup();
+    let volumes = match volumes[..] {
+        [(stored, changed)] => format!("{stored} TB, changing by {changed} TB a day"),
+        _ => "each design's own data volume".to_owned(),
+    };
+    let statistic = if runs < 20 { "RTO and RPO are" } else { "RTO is the p95 and RPO" };
+    let mut text = format!(
+        "{statistic} the worst of {}{}, with restore and repair times computed for {volumes}.",
+        plural(runs, "run"),
+        if runs < 10 { " (too few to rely on)" } else { "" }
     );
-    write_table(&mut page, rows, paint);
-    objectives(&mut page, summary, TextOptions { paint, details: false });
-    format!("{page}\n{LEGEND}\nreproduce: {reproduce}\n")
-}
-
-/// Removes repeats and keeps the order.
-fn distinct<'a>(names: impl Iterator<Item = &'a str>) -> Vec<&'a str> {
-    let mut seen = std::collections::BTreeSet::new();
-    names.filter(|name| seen.insert(*name)).collect()
-}
-
-/// The design names, wrapped at hyphens and aligned at the bottom.
-fn heading(designs: &[&str]) -> Vec<Row> {
-    let names = Vec::from_iter(designs.iter().map(|name| wrap_heading(name, HEADING_COLUMNS)));
-    let height = names.iter().map(Vec::len).max().unwrap_or(0);
-    let row = |from_bottom| {
-        let parts = names.iter().map(|lines| lines.iter().nth_back(from_bottom).cloned());
-        (String::new(), parts.map(|part| (part.unwrap_or_default(), Some(Ink::Strong))).collect())
-    };
-    (0..height).rev().map(row).collect()
-}
-
-fn write_table(page: &mut String, rows: Vec<Row>, paint: Paint) {
-    let (mut label_width, mut widths) = (0, Vec::new());
-    for (label, entries) in rows.iter().filter(|(_, entries)| !entries.is_empty()) {
-        label_width = label.chars().count().max(label_width);
-        widths.resize(entries.len(), 0);
-        for (width, (text, _)) in widths.iter_mut().zip(entries) {
-            *width = text.chars().count().max(*width);
-        }
+    if designs().any(|design| design.split_brain.first().is_some_and(|risk| risk.grade == 1)) {
+        text.push_str(" Dual active: the old active served no client.");
     }
-    for (label, entries) in rows {
-        let label = match entries.is_empty() {
-            true => paint.with(Ink::Strong, &label),
-            false => format!("{label:label_width$}"),
-        };
-        write_line(page, &label, entries.into_iter().zip(&widths), paint);
+    if designs().any(|design| design.tier.is_some()) {
+        text.push_str(
+            " Tiers are numbered as in GB/T 20988-2007 (replaced by GB/T 20988-2025), with hadr's \
+             own thresholds.",
+        );
     }
+    text
 }
 
-/// The sample median. Unlike `Spread::p50`, it exists with too few runs for a confidence interval.
-fn median<T: Copy>(sorted: &[T]) -> Option<T> {
-    sorted.get(sorted.len().checked_sub(1)? / 2).copied()
-}
-
-/// Adds the legend's `*` to a median that hides a worse outcome.
-fn starred(text: String, hides_worse: bool) -> Entry {
-    if hides_worse { (text + "*", Some(Ink::Doubt)) } else { (text, None) }
-}
-
-fn rto(cell: &CellSummary) -> Entry {
-    let text = match cell.services.iter().filter_map(|service| median(&service.rto.sorted)).max() {
-        None => "n/a".to_string(),
-        Some(Rto::LongerThan(_)) => return ("not recovered".to_string(), Some(Ink::Bad)),
-        Some(Rto::Lasted(SimDuration::ZERO)) => "no outage".to_string(),
-        Some(Rto::Lasted(duration)) => duration_text(duration),
-    };
-    starred(text, cell.services.iter().any(|service| service.censored > 0))
-}
-
-fn rpo(cell: &CellSummary) -> Entry {
-    let services = || cell.services.iter();
-    match services().filter_map(|service| median(&service.rpo.sorted)).max() {
-        None | Some(Rpo::NotAudited) => ("unknown".to_string(), Some(Ink::Doubt)),
-        Some(Rpo::Lost(SimDuration::ZERO)) => {
-            starred("0".to_string(), services().any(|service| service.lost.events > 0))
-        }
-        Some(Rpo::Lost(duration)) => {
-            let bound = if services().any(|service| service.rpo_at_least) { "≥ " } else { "" };
-            (format!("{bound}{}", duration_text(duration)), Some(Ink::Bad))
-        }
-    }
-}
-
-fn split_brain(cell: &CellSummary) -> Entry {
-    let ink = [None, Some(Ink::Doubt), Some(Ink::Bad), Some(Ink::Bad)];
-    let seen = worst_grade(cell, None);
-    seen.map_or(("none".to_string(), None), |seen| (seen.name.to_string(), ink[seen.grade]))
-}
-
-fn split_brain_runs(cell: &CellSummary) -> Entry {
-    let share = worst_grade(cell, None).filter(|seen| seen.grade > 0).map(|seen| seen.share);
-    (share.map_or(String::new(), |share| format!("{}/{} runs", share.events, share.of)), None)
-}
-
-#[cfg(test)]
-mod tests {
-    use hadr_campaign::sample;
-    use hadr_campaign::summary::summarize;
-
-    use super::*;
-
-    #[test]
-    fn shows_unrecovered_runs_data_loss_and_missed_objectives() {
-        let page = render(&summarize(&sample::comparison(10)), Paint::PLAIN, "hadr compare");
-        expect_test::expect_file!["../golden/compare-brief.txt"].assert_eq(&page);
-    }
-
-    #[test]
-    fn median_agrees_with_the_detailed_tables() {
-        for runs in [9, 10, 60] {
-            let rto = &summarize(&sample::comparison(runs)).cells[1].services[0].rto;
-            assert_eq!(median(&rto.sorted), rto.p50.as_ref().map(|p50| p50.at));
-        }
-    }
-
-    #[test]
-    fn stars_a_median_that_hides_one_bad_run() {
-        let mut comparison = sample::comparison(10);
-        assert_eq!(rpo(&summarize(&comparison).cells[1]).0, "0");
-        comparison.records[1][0] = comparison.records[2][0].clone();
-        comparison.records[1][1] = comparison.records[0][1].clone();
-        let cell = &summarize(&comparison).cells[1];
-        assert_eq!(rpo(cell).0, "0*");
-        assert!(rto(cell).0.ends_with(" s*"));
-    }
+/// The RTO and RPO of each cell that has computed phases or permanent loss.
+pub(super) fn computed_phases(assessment: &Assessment, paint: Paint) -> String {
+    let sections = assessment.designs.iter().map(|design| {
+        let cells = assessment.cells.iter().filter(|cell| cell.architecture == design.architecture);
+        let rows = cells.flat_map(|cell| {
+            let rto = cell.rto.and_then(|rto| sum(rto, &cell.rto_phases));
+            let rpo = cell.rpo.and_then(|rpo| match rpo {
+                Figure::PERMANENT | Figure::UNBOUNDED => Some(figure(rpo)),
+                _ => sum(rpo, &cell.rpo_phases),
+            });
+            let resynchronisation = cell.resynchronisation_s.map(time);
+            let texts = [("RTO", rto), ("RPO", rpo), ("resynchronisation", resynchronisation)];
+            texts.map(|(label, text)| Some((&*cell.disaster, format!("{label} {}", text?))))
+        });
+        let title = format!("Computed phases of {}", design.architecture);
+        section(&title, &Vec::from_iter(rows.flatten()), paint)
+    });
+    sections.collect()
 }

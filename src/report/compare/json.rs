@@ -4,9 +4,9 @@
 
 use std::collections::BTreeMap;
 
+use hadr_campaign::assessment::Assessment;
 use hadr_campaign::compare::Comparison;
 use hadr_campaign::decision::Decision;
-use hadr_campaign::level::level;
 use hadr_campaign::summary::{
     CellSummary, Difference, PairSummary, Quantile, Rpo, Rto, ServiceSummary, Share, Spread,
     Summary,
@@ -18,7 +18,20 @@ use serde_json::{Map, Value, json};
 use crate::report::format::decimal::{maybe, ratio, seconds, signed};
 use crate::report::run::json::hex;
 
-/// `summary.json`.
+/// `summary.json`: the statistics and their assessment.
+pub fn document(statistics: &Summary, assessment: &Assessment) -> Value {
+    let mut document = summary(statistics);
+    for (at, (cell, assessed)) in statistics.cells.iter().zip(&assessment.cells).enumerate() {
+        for service in cell.services.iter().filter(|_| assessed.loss_within_target) {
+            let severity = service.by_time().name().into();
+            document["cells"][at]["services"][&service.name]["severity"] = severity;
+        }
+    }
+    document["assessment"] = json!(assessment);
+    document
+}
+
+/// `summary.json` without its `assessment`.
 pub fn summary(summary: &Summary) -> Value {
     json!({
         "schema": "hadr.compare/1",
@@ -166,7 +179,7 @@ fn cell(cell: &CellSummary) -> Value {
         "architecture": cell.architecture,
         "disaster": cell.disaster,
         "not_applicable": cell.not_applicable,
-        "level": level(cell),
+        "level": null,
         "services": services,
         "split_brain": split_brain,
         "properties_broken": cell.broken.iter().map(|(property, (runs, seed))| json!({

@@ -1,8 +1,11 @@
 //! Output of `hadr compare`.
 
+mod annotate;
 pub(super) mod annual;
-pub(crate) mod brief;
+mod brief;
+mod conclusion;
 pub(super) mod decision;
+pub(crate) mod figures;
 pub mod json;
 pub mod overview;
 pub mod page;

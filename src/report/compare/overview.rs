@@ -142,7 +142,8 @@ pub fn overviews(summary: &Summary) -> Vec<Overview> {
     services.iter().map(service_table).collect()
 }
 
-/// The table of GB/T 20988-2007 levels. `None` unless the disasters have rates.
+/// The [`level`] of each cell, which reports no longer show.
+/// `None` unless the disasters have rates.
 pub fn levels(summary: &Summary) -> Option<Overview> {
     let services = overviews(summary);
     let Overview { columns, rows, .. } =
@@ -170,7 +171,7 @@ pub fn levels(summary: &Summary) -> Option<Overview> {
         (design.clone(), disasters.map(|disaster| overview_cell(design, disaster)).collect())
     };
     Some(Overview {
-        title: "Disaster recovery level (GB/T 20988-2007) by RTO and RPO of the worst run"
+        title: "Rating from 1 to 6 by RTO and RPO of the worst run (hadr's own thresholds)"
             .to_owned(),
         corner: "design",
         columns: columns.iter().cloned().chain(["lowest level".to_owned()]).collect(),

@@ -138,7 +138,11 @@ pub(crate) fn duration_text(duration: SimDuration) -> String {
         _ if duration.is_zero() => "0 s".to_owned(),
         0..600 => format!("{} s", brief(duration)),
         600..7_200 => format!("{} min", (seconds + 30) / 60),
-        7_200.. => {
+        172_800.. => {
+            let tenths = (seconds + 4_320) / 8_640;
+            format!("{}.{} d", tenths / 10, tenths % 10)
+        }
+        7_200..172_800 => {
             let tenths = (seconds + 180) / 360;
             format!("{}.{} h", tenths / 10, tenths % 10)
         }

@@ -1,5 +1,6 @@
 //! Renders a comparison as aligned terminal tables.
 
+use hadr_campaign::assessment::Assessment;
 use hadr_campaign::layout::Layout;
 use hadr_campaign::summary::{CellSummary, Summary};
 use hadr_check::CheckReport;
@@ -7,9 +8,10 @@ use hadr_runner::Record;
 
 use super::annual::years;
 use super::decision::decision;
-use super::overview::{NO_OUTAGE, Overview, OverviewCell, levels, not_applicable, overviews};
+use super::overview::{NO_OUTAGE, Overview, OverviewCell, not_applicable, overviews};
 use super::risks::critical_risks;
 use super::table::{Entry, Row, Table, duration_text, tables};
+use super::{annotate, brief, conclusion};
 use crate::report::format::labels::display_label;
 use crate::report::format::paint::{Ink, Paint, bar};
 use crate::report::run::json::hex;
@@ -27,24 +29,46 @@ under max RTO, the share of runs that may exceed it. \"RTO vs first\" is the med
 the first design; it reads shorter, longer or unknown if one or both designs did not recover.
 ";
 
-const LEVELS_LEGEND: &str =
-    "  6 is the highest. none: not recovered, full data loss unknown, or no valid injection.\n";
-
-/// The highest disaster recovery level in GB/T 20988-2007.
-const HIGHEST_LEVEL: &str = "6";
-
 /// Above this count, tables are shown only with `--details`.
 const DEFAULT_TABLES_MAX: usize = 12;
 
 /// Renders the full report. `digest` is the combined digest and `reproduce` the command that
 /// repeats the comparison.
 pub fn compare(
+    results: (&Summary, &[(Layout, CheckReport)]),
+    options: TextOptions,
+    digest: u64,
+    reproduce: &str,
+) -> String {
+    full(results, None, options, digest, reproduce)
+}
+
+/// Renders only the conclusions.
+pub(crate) fn one_screen(
+    summary: &Summary,
+    assessment: &Assessment,
+    options: TextOptions,
+    reproduce: &str,
+) -> String {
+    let mut page = brief::render(assessment, summary.runs, options);
+    if assessment.recommendation.is_none() {
+        objectives(&mut page, summary, options);
+    }
+    format!("{page}\nreproduce: {reproduce}\n")
+}
+
+/// Renders all tables. The conclusions come last, so that they are on screen at the end.
+pub(crate) fn full(
     (summary, designs): (&Summary, &[(Layout, CheckReport)]),
+    assessment: Option<&Assessment>,
     TextOptions { paint, details }: TextOptions,
     digest: u64,
     reproduce: &str,
 ) -> String {
     let mut page = String::new();
+    if let Some(assessment) = assessment.filter(|assessment| assessment.inject_command.is_some()) {
+        page.push_str(&conclusion::headline(assessment, paint));
+    }
     let (runs, root) = (summary.runs, summary.root);
     let last = (root + runs).saturating_sub(1);
     page.push_str(&match runs {
@@ -53,7 +77,10 @@ pub fn compare(
     });
     page.push_str(OVERVIEW_LEGEND);
     page.push_str(&critical_risks(designs, paint));
-    for overview in overviews(summary) {
+    for mut overview in overviews(summary) {
+        if let Some(assessment) = assessment {
+            annotate::overview(&mut overview, assessment);
+        }
         write_overview(&mut page, overview, NO_OUTAGE, paint);
     }
     for (nth, (reason, disasters)) in not_applicable(summary).iter().enumerate() {
@@ -63,7 +90,10 @@ pub fn compare(
     let tables = tables(summary);
     if details || tables.len() <= DEFAULT_TABLES_MAX {
         page.push_str(DETAILS_LEGEND);
-        for table in tables {
+        for mut table in tables {
+            if let Some(assessment) = assessment {
+                annotate::table(&mut table, assessment);
+            }
             write_table(&mut page, &table, paint);
             write_phases(&mut page, summary, &table, paint);
         }
@@ -72,13 +102,13 @@ pub fn compare(
         page.push_str(&format!("\n{}\n", paint.with(Ink::Faint, hint)));
     }
     page.push_str(&years(&summary.years, runs, paint));
-    if let Some(levels) = levels(summary) {
-        write_overview(&mut page, levels, HIGHEST_LEVEL, paint);
-        page.push_str(LEVELS_LEGEND);
-    }
     page.push_str(&summary.decision.as_ref().map_or(String::new(), |one| decision(one, paint)));
     objectives(&mut page, summary, TextOptions { paint, details });
     verdicts(&mut page, summary, paint);
+    if let Some(assessment) = assessment {
+        let conclusions = brief::render(assessment, runs, TextOptions { paint, details });
+        page.push_str(&format!("{}\n{conclusions}\n", brief::computed_phases(assessment, paint)));
+    }
     page.push_str(&paint.with(Ink::Faint, &format!("combined digest {}", hex(digest))));
     page.push_str(&format!("\nreproduce: {reproduce}\n"));
     page
@@ -239,11 +269,7 @@ fn write_phases(page: &mut String, summary: &Summary, table: &Table, paint: Pain
 /// A cell, whether the objective was missed (otherwise it is undecided), and the reason.
 type UnmetObjective<'a> = (&'a CellSummary, bool, String);
 
-pub(crate) fn objectives(
-    page: &mut String,
-    summary: &Summary,
-    TextOptions { paint, details }: TextOptions,
-) {
+fn objectives(page: &mut String, summary: &Summary, TextOptions { paint, details }: TextOptions) {
     let mut unmet: Vec<UnmetObjective<'_>> = Vec::new();
     for cell in &summary.cells {
         unmet.extend(cell.missed.iter().map(|violation| (cell, true, violation.claim.clone())));

@@ -1,0 +1,108 @@
+//! Formats the figures of an assessment as text.
+
+use hadr_campaign::assessment::{Miss, Targets};
+use hadr_campaign::recovery::{Figure, FigureKind, LabelledPhase, Seconds};
+
+use super::table::duration_text;
+
+/// Columns of a terminal screen.
+const WIDTH: usize = 100;
+
+/// A duration with two or three significant digits.
+pub(crate) fn time(Seconds(duration): Seconds) -> String {
+    let tenths = |count: u64, unit| format!("{}.{} {unit}", count / 10, count % 10);
+    let text = match duration.as_millis() {
+        _ if duration.is_zero() => "0".to_owned(),
+        0..10 => tenths(duration.as_nanos().div_ceil(100_000), "ms"),
+        ms @ 10..1_000 => format!("{ms} ms"),
+        ms @ 1_000..10_000 => tenths((ms + 50) / 100, "s"),
+        ms @ 10_000..120_000 => format!("{} s", (ms + 500) / 1_000),
+        ms @ 120_000..600_000 => tenths((ms + 3_000) / 6_000, "min"),
+        600_000.. => duration_text(duration),
+    };
+    text.replace(".0 ", " ")
+}
+
+pub(crate) fn figure(figure: Figure) -> String {
+    match figure {
+        Figure::NO_WRITES => "n/a".to_owned(),
+        Figure::PERMANENT => "all data".to_owned(),
+        Figure::UNBOUNDED => "unbounded".to_owned(),
+        Figure { kind: FigureKind::Below, s: Some(bound), .. } => format!("< {}", time(bound)),
+        Figure { s, .. } => s.map_or("unknown".to_owned(), time),
+    }
+}
+
+/// For example `3.4 d = simulated 3 h + provisioning 24 h + restore 2.3 d`. `None` unless a phase
+/// is computed.
+pub(crate) fn sum(total: Figure, phases: &[LabelledPhase]) -> Option<String> {
+    let (computed, simulated): (Vec<_>, Vec<_>) = phases.iter().partition(|phase| phase.computed);
+    let simulated = simulated.iter().map(|phase| phase.s.0).reduce(|sum, next| sum + next);
+    let mut terms =
+        Vec::from_iter(simulated.map(|sum| format!("simulated {}", time(Seconds(sum)))));
+    for phase in &computed {
+        let name = phase.name.replace("copy-interval", "rest of copy interval").replace('-', " ");
+        terms.push(format!("{name} {}", time(phase.s)));
+    }
+    (!computed.is_empty()).then(|| format!("{} = {}", figure(total), terms.join(" + ")))
+}
+
+/// For example `RTO 30 min and RPO 5 min`.
+pub(crate) fn targets(targets: &Targets) -> String {
+    let both = [("RTO", targets.rto_s), ("RPO", targets.rpo_s)].into_iter();
+    let set = both.filter_map(|(name, target)| Some(format!("{name} {}", time(target?))));
+    Vec::from_iter(set).join(" and ")
+}
+
+/// Joins labelled texts, and lists the labels of equal texts together: `site, region: text`.
+pub(super) fn grouped_by_text<'a>(items: impl Iterator<Item = (&'a str, String)>) -> String {
+    let mut groups: Vec<(Vec<&str>, String)> = Vec::new();
+    for (label, text) in items {
+        match groups.iter_mut().find(|(_, known)| *known == text) {
+            Some((labels, _)) => labels.push(label),
+            None => groups.push((vec![label], text)),
+        }
+    }
+    let groups = groups.iter().map(|(labels, text)| format!("{}: {text}", labels.join(", ")));
+    Vec::from_iter(groups).join("; ")
+}
+
+fn miss(miss: &Miss) -> String {
+    let measure = miss.measure.to_uppercase();
+    match (miss.value, miss.by_s, &miss.text) {
+        (_, Some(by), _) => format!("{measure} +{}", time(by)),
+        (Some(Figure::PERMANENT), ..) => "permanent loss".to_owned(),
+        (Some(value), ..) => format!("{measure} {}", figure(value)),
+        (.., Some(text)) => text.clone(),
+        (None, None, None) => "not tested".to_owned(),
+    }
+}
+
+/// What a design misses in each class, and by how much.
+pub(crate) fn misses<'a>(misses: impl Iterator<Item = &'a Miss>) -> String {
+    let misses = Vec::from_iter(misses);
+    grouped_by_text(misses.chunk_by(|one, next| one.class == next.class).map(|class| {
+        let mut texts = Vec::from_iter(class.iter().map(|one| miss(one)));
+        // An objective may be missed under many disasters of a class.
+        let mut seen = std::collections::BTreeSet::new();
+        texts.retain(|text| seen.insert(text.split(": ").next().map(str::to_owned)));
+        (class[0].class.name(), texts.join(", "))
+    }))
+}
+
+/// Wraps `text` after `prefix`, with a hanging indent. A number stays with its unit.
+pub(crate) fn paragraph(prefix: &str, text: &str) -> String {
+    let indent = prefix.chars().count();
+    let mut lines: Vec<String> = Vec::new();
+    let words = Vec::from_iter(text.split(' '));
+    for words in words.chunk_by(|word, _| word.ends_with(|last: char| last.is_ascii_digit())) {
+        let word = words.join(" ");
+        match lines.last_mut() {
+            Some(line) if indent + line.chars().count() + word.chars().count() < WIDTH => {
+                line.extend([" ", &word]);
+            }
+            _ => lines.push(word),
+        }
+    }
+    format!("{prefix}{}\n", lines.join(&format!("\n{:indent$}", "")))
+}
