@@ -71,8 +71,8 @@ fn run_page(path: &Path) -> Vec<String> {
 #[test]
 fn readme_commands_work_and_the_first_fits_one_screen() {
     let overview = &run_page(Path::new("README.md"))[0];
-    assert!(overview.starts_with("6 designs under 6 disasters"), "{overview}");
-    for part in ["Median RTO", "Median RPO", "Split brain", "Annual cost", "report.html"] {
+    assert!(overview.starts_with("No targets are set"), "{overview}");
+    for part in ["RTO", "RPO", "brain", "a year", "each step up", "report.html"] {
         assert!(overview.contains(part), "{part} is missing:\n{overview}");
     }
     assert!(overview.lines().count() <= 40, "{overview}");
