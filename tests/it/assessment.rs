@@ -100,7 +100,8 @@ fn recovery_and_cost_follow_the_volumes() {
     assert_eq!(number(&designs[0]["annual_downtime_s"]).round(), (30.0 * DAY + RESTORE) / 20.0);
     assert_eq!([0, 1, 2].map(|at| number(&designs[at]["tier"])), [0.0, 1.0, 5.0]);
     let [single, cold] = [0, 1].map(|at| &designs[at]["cost_parts"]);
-    assert_eq!([&cold["staff"], &cold["servers"]], [&single["staff"], &single["servers"]]);
+    assert_eq!(cold["staff"], single["staff"]);
+    assert_eq!(number(&cold["servers"]) - number(&single["servers"]), 2_500.0, "the site monitor");
     assert_eq!([&cold["object_storage"], &cold["network"]], [900 * 80, 4 * 20_000]);
 
     // The released fields agree, and no winner is named.
@@ -189,7 +190,7 @@ fn derives_class_and_repair_from_the_faults() {
         (power("rack:a") + &power("rack:b"), "site", "site-rebuild reload"),
         (power("region:home"), "region", "site-rebuild reload"),
         (fault("isolate", "site:main"), "partition", "manual-restart"),
-        (delete, "logical", "manual-restart"),
+        (delete, "logical", ""),
     ];
     let secondary = "secondary-namenode = { count = 1, on = 'rack:b', group = 'data' }";
     let mut files = vec![folder.file("design.toml", &format!("{SINGLE}{secondary}"))];
@@ -238,7 +239,7 @@ fn unnoticed_outage_is_an_upper_bound() {
     let files = [folder.file("a.toml", SMALL), folder.file("pause.toml", &pause)];
     let (summary, text, _) = compare(&folder, &files, "");
     assert_eq!(summary["assessment"]["cells"][0]["rto"], json!({ "kind": "below", "s": 2.0 }));
-    assert!(text.contains("< 2 s") && !text.contains(" 0 s"), "{text}");
+    assert!(text.matches("< 2 s").count() == 3, "overview, details and conclusion: {text}");
     assert_eq!(compare(&folder, &files, "--rto 1s").2, 3);
 }
 

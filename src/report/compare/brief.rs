@@ -102,6 +102,12 @@ fn legend(assessment: &Assessment, runs: u64) -> String {
         plural(runs, "run"),
         if runs < 10 { " (too few to rely on)" } else { "" }
     );
+    let mut probes = designs().filter_map(|design| design.write_latency.first());
+    if let Some(first) = probes.next()
+        && probes.any(|other| other.service != first.service)
+    {
+        text.push_str(" The write latencies are of different services.");
+    }
     if designs().any(|design| design.split_brain.first().is_some_and(|risk| risk.grade == 1)) {
         text.push_str(" Dual active: the old active served no client.");
     }

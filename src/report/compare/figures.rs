@@ -26,7 +26,7 @@ pub(crate) fn time(Seconds(duration): Seconds) -> String {
 pub(crate) fn figure(figure: Figure) -> String {
     match figure {
         Figure::NO_WRITES => "n/a".to_owned(),
-        Figure::PERMANENT => "all data".to_owned(),
+        Figure::PERMANENT => "permanent".to_owned(),
         Figure::UNBOUNDED => "unbounded".to_owned(),
         Figure { kind: FigureKind::Below, s: Some(bound), .. } => format!("< {}", time(bound)),
         Figure { s, .. } => s.map_or("unknown".to_owned(), time),

@@ -11,7 +11,7 @@ use hadr_scenario::Scenario;
 use super::{FailureClass, RecoveryModel, elapsed, switched_at};
 
 /// The time that automatic recovery gets after the last fault or site failover.
-const AUTOMATIC: SimDuration = SimDuration::from_secs(20 * 60);
+pub(super) const AUTOMATIC: SimDuration = SimDuration::from_secs(20 * 60);
 /// The time that operators get to fail over a site.
 const MANUAL: SimDuration = SimDuration::from_secs(24 * 3_600);
 /// A run is not repeated if that is expected to take more events.

@@ -126,7 +126,12 @@ impl RecoveryModel {
     /// The model for a single run with the built-in prices.
     pub fn of_run(scenario: &Scenario, record: &Record, registry: &Registry) -> RecoveryModel {
         let model = RecoveryModel::new(scenario, &scenario.faults, &PriceList::default(), registry);
-        RecoveryModel { is_cut_short: model.longer_horizon(scenario, record).is_some(), ..model }
+        // A single run is not repeated, so it gets by with half the time for automatic recovery.
+        let enough = scenario.run.horizon + horizon::AUTOMATIC.scaled(1, 2);
+        RecoveryModel {
+            is_cut_short: Some(enough) < model.longer_horizon(scenario, record),
+            ..model
+        }
     }
 
     /// Whether the disaster destroys a site.
