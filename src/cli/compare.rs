@@ -175,6 +175,7 @@ impl CompareArgs {
             screen: self.screen,
             prices: self.folder.prices.clone(),
             targets: self.targets.targets(),
+            is_from_other_release: false,
         }
     }
 

@@ -46,6 +46,7 @@ impl Grid {
             disasters: &self.disasters,
             prices,
             targets: spec.targets,
+            may_simulate: !spec.is_from_other_release,
             registry: Arc::new(registry.clone()),
         };
         let evaluation = study.evaluate(&Pool::of(jobs));

@@ -27,6 +27,8 @@ pub(crate) struct CompareSpec {
     pub(crate) screen: Option<u64>,
     pub(crate) prices: Option<String>,
     pub(crate) targets: Targets,
+    /// Whether the runs come from shards that another release wrote.
+    pub(crate) is_from_other_release: bool,
 }
 
 impl CompareSpec {

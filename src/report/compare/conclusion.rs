@@ -23,7 +23,7 @@ pub(super) fn headline(assessment: &Assessment, paint: Paint) -> String {
         return format!("{}\n{next}\n", paint.with(Ink::Bad, warning));
     }
     let Some(answer) = &assessment.recommendation else {
-        return "No targets are set, so no design is recommended. Set them with --rto 30m --rpo 5m.\n"
+        return "No targets are set, so no design is recommended. Set them with --rto and --rpo.\n"
             .to_owned();
     };
     let goal = match (figures::targets(&assessment.targets), assessment.has_objectives) {

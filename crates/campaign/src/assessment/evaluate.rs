@@ -37,7 +37,7 @@ const LOSS_PROPERTIES: [&str; 5] = [
 /// A finished comparison and what it was made from.
 pub struct Study<'a> {
     pub comparison: &'a Comparison,
-    /// By cell. A cell whose runs were stored by another version may have none.
+    /// By cell.
     pub scenarios: &'a [Option<Arc<Scenario>>],
     /// By cell, the command that reproduces a run.
     pub commands: &'a [String],
@@ -45,6 +45,8 @@ pub struct Study<'a> {
     pub disasters: &'a [Disaster],
     pub prices: &'a PriceList,
     pub targets: Targets,
+    /// False if another release made the runs. Nothing is then repeated, and latency is unknown.
+    pub may_simulate: bool,
     pub registry: Arc<Registry>,
 }
 
@@ -97,7 +99,9 @@ impl Study<'_> {
         let mut inputs = self.inputs();
         let runs = self.prolonged_runs(&mut inputs, pool)?;
         let latencies = pool.run(self.designs.len(), |at| {
-            WriteLatencies::measure(self.designs[at], self.registry.clone(), plan.root)
+            let measure =
+                || WriteLatencies::measure(self.designs[at], self.registry.clone(), plan.root);
+            if self.may_simulate { measure() } else { WriteLatencies::default() }
         })?;
         let mut extended = self.comparison.clone();
         let mut completed = Comparison { plan: plan.clone(), records: runs.clone() };
@@ -187,7 +191,9 @@ impl Study<'_> {
         let records = &self.comparison.records;
         let cells =
             pool.run(records.len(), |at| match (&inputs.models[at], self.scenarios.get(at)) {
-                (Some(model), Some(Some(one))) => model.prolong(one, &records[at], &self.registry),
+                (Some(model), Some(Some(one))) if self.may_simulate => {
+                    model.prolong(one, &records[at], &self.registry)
+                }
                 _ => (records[at].clone(), false),
             })?;
         for (model, (_, is_cut_short)) in inputs.models.iter_mut().zip(&cells) {
