@@ -128,7 +128,9 @@ fn shorter_horizon_is_not_an_improvement() {
         "--out",
         &out,
     ]);
-    assert!(text.contains("\"best\"") && !text.contains("smallest-step"), "{stderr}");
+    let summary: serde_json::Value = serde_json::from_str(&text).expect(&stderr);
+    let [old, new] = [0, 1].map(|at| &summary["decision"]["choices"][at]["away_s"]);
+    assert!(old.is_number() && old == new, "{old} and {new}");
 }
 
 /// The frozen primary had a transaction in flight, but no client uses it any more.

@@ -1,6 +1,6 @@
 //! The one-screen summary of a comparison: the answer, a row per design, and the reasons.
 
-use hadr_campaign::assessment::{Assessment, DesignAssessment};
+use hadr_campaign::assessment::{Assessment, CellStatus, DesignAssessment};
 use hadr_campaign::recovery::Figure;
 
 use super::conclusion::{GRADES, headline, reasons, section};
@@ -16,7 +16,12 @@ type Column<'a> = ([&'a str; 2], &'a dyn Fn(&DesignAssessment) -> Option<String>
 pub(super) fn render(assessment: &Assessment, runs: u64, options: TextOptions) -> String {
     let mut page = headline(assessment, options.paint);
     page.push_str(&designs(assessment, options.paint));
-    if assessment.targets.downtime_cost.is_some() {
+    let is_rated = assessment.designs.iter().any(|design| design.annual_downtime_s.is_some());
+    if assessment.targets.downtime_cost.is_some() && !is_rated {
+        page.push_str(
+            "\n--downtime-cost has no effect, as no disaster has a frequency (`every`).\n",
+        );
+    } else if assessment.targets.downtime_cost.is_some() {
         let total = |design: &DesignAssessment| grouped(design.total_cost(&assessment.targets));
         let columns: [Column<'_>; 2] = [
             (["annual", "downtime"], &|design| design.annual_downtime_s.map(time)),
@@ -102,6 +107,12 @@ fn legend(assessment: &Assessment, runs: u64) -> String {
         plural(runs, "run"),
         if runs < 10 { " (too few to rely on)" } else { "" }
     );
+    let cells = &assessment.cells;
+    if let untested @ 1.. = cells.iter().filter(|cell| cell.status != CellStatus::Assessed).count()
+    {
+        let all = cells.len();
+        text.push_str(&format!(" Not applicable or not injected: {untested} of {all} cases."));
+    }
     let mut probes = designs().filter_map(|design| design.write_latency.first());
     if let Some(first) = probes.next()
         && probes.any(|other| other.service != first.service)
