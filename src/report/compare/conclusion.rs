@@ -89,6 +89,10 @@ fn changes(changes: &[Change]) -> String {
 
 fn trade_off(assessment: &Assessment, paint: Paint) -> String {
     let steps = &assessment.trade_off;
+    let p50 = |name: &String| {
+        let design = assessment.designs.iter().find(|design| design.architecture == *name)?;
+        Some(design.write_latency.first()?.p50_s)
+    };
     let rows = steps.iter().zip(steps.iter().skip(1)).map(|(previous, step)| {
         let mut text = format!("+{}", grouped(step.extra_cost));
         if let Some(over) = step.over.as_ref().filter(|over| **over != previous.architecture) {
@@ -100,6 +104,12 @@ fn trade_off(assessment: &Assessment, paint: Paint) -> String {
         });
         if !step.losses.is_empty() {
             text.push_str(&format!(". Worse for {}", changes(&step.losses)));
+        }
+        if let Some((from, to)) = step.over.as_ref().and_then(p50).zip(p50(&step.architecture))
+            && from.0.scaled(5, 4) < to.0
+        {
+            let [from, to] = [from, to].map(figures::time);
+            text.push_str(&format!(". Writes take {to} instead of {from}"));
         }
         (step.architecture.as_str(), text)
     });
