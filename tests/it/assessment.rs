@@ -256,6 +256,17 @@ fn comparison_without_faults_says_so() {
 }
 
 #[test]
+fn synchronous_links_are_priced_for_the_peak() {
+    let folder = Folder::new();
+    let stretched =
+        SINGLE.replace("count = 1, on = \"rack:b\"", "count = 2, on = ['rack:b', 'rack:d']");
+    let files = [folder.file("stretched.toml", &stretched)];
+    let (summary, ..) = compare(&folder, &files, "--set data.written_tb_per_day=36");
+    // 36 TB in eight hours is 10 Gbit/s.
+    assert_eq!(summary["assessment"]["designs"][0]["cost_parts"]["network"], 10 * 20_000);
+}
+
+#[test]
 fn prices_take_decimals() {
     let folder = Folder::new();
     let prices = outcome(&["list", "prices"]).0.replace("per_cluster = 1", "per_cluster = 0.25");

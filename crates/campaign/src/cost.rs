@@ -10,7 +10,7 @@ use hadr_scenario::assumptions::prices::Prices;
 use hadr_scenario::model::ProcessSpec;
 use serde::Serialize;
 
-use crate::volumes::{Volumes, whole};
+use crate::volumes::{Volumes, peak_gbit_s, whole};
 use crate::year::float;
 
 /// The resources and annual cost of one design.
@@ -154,11 +154,13 @@ fn network_cost(design: &Scenario, prices: &PriceList, volumes: &Volumes) -> f64
             *fastest = fastest.max((gbit_s * 1e3).ceil() / 1e3);
         }
     }
-    // Any region of a cluster may fail, so every pair needs a link.
+    // Any region of a cluster may fail, so every pair needs a link. Synchronous replication cannot
+    // defer a peak.
+    let synchronous = volumes.wan_gbit_s.max(peak_gbit_s(volumes.changed_tb_per_day));
     for own in clusters(design, prices).values().map(regions) {
         let pairs = own.iter().flat_map(|one| own.iter().map(move |two| [*one, *two]));
         for pair in pairs.filter(|[one, two]| one < two) {
-            links.entry(pair).or_insert(volumes.wan_gbit_s);
+            links.entry(pair).or_insert(synchronous);
         }
     }
     let sites = data_sites(design, prices);

@@ -38,7 +38,6 @@ impl Volumes {
         let tb = |bytes| float(bytes) / 1e12;
         let gbit_s = |bytes_s| float(bytes_s) / 125e6;
         let changed_tb_per_day = own.written_bytes_per_day.map_or(fallback.written_tb_per_day, tb);
-        let in_eight_hours = (3e3 * changed_tb_per_day * GBIT_PER_TB / DAY_S).floor() / 1e3;
         let replication = own.replication_bytes_s.map(gbit_s);
         let sites = crate::cost::data_sites(design, prices);
         let pairs = sites.iter().flat_map(|one| sites.range(one + 1..).map(|two| (*one, *two)));
@@ -56,7 +55,7 @@ impl Volumes {
             stored_tb: own.stored_bytes.map_or(fallback.stored_tb, tb),
             changed_tb_per_day,
             restore_gbit_s: restore.unwrap_or(RESTORE_GBIT_S),
-            wan_gbit_s: wan.unwrap_or(in_eight_hours.max(0.1)),
+            wan_gbit_s: wan.unwrap_or(peak_gbit_s(changed_tb_per_day).max(0.1)),
             links: links.collect(),
         }
     }
@@ -101,6 +100,11 @@ impl Volumes {
     pub(crate) fn history(&self) -> SimDuration {
         span(1e9 * DAY_S * self.stored_tb / self.changed_tb_per_day).min(YEAR.times(10))
     }
+}
+
+/// The rate if a day's writes arrive within eight hours, in whole Mbit/s.
+pub(crate) fn peak_gbit_s(tb_per_day: f64) -> f64 {
+    (3e3 * tb_per_day * GBIT_PER_TB / DAY_S).floor() / 1e3
 }
 
 pub(crate) fn seconds(duration: SimDuration) -> f64 {

@@ -106,7 +106,7 @@ fn trade_off(assessment: &Assessment, paint: Paint) -> String {
             text.push_str(&format!(". Worse for {}", changes(&step.losses)));
         }
         if let Some((from, to)) = step.over.as_ref().and_then(p50).zip(p50(&step.architecture))
-            && from.0.scaled(5, 4) < to.0
+            && from.min(to).0.scaled(5, 4) < from.max(to).0
         {
             let [from, to] = [from, to].map(figures::time);
             text.push_str(&format!(". Writes take {to} instead of {from}"));
