@@ -74,7 +74,8 @@ impl Copies {
             remote: job.and_then(interval),
             is_bulk: job != Some(DATABASE_DUMP),
             snapshot: interval(SNAPSHOT).filter(|_| is_hdfs),
-            checkpoint: interval(CHECKPOINT).filter(|_| is_hdfs),
+            // Hive tables have their directories in HDFS.
+            checkpoint: interval(CHECKPOINT).filter(|_| is_hdfs || job == Some(DATABASE_DUMP)),
         }
     }
 }
