@@ -3,6 +3,7 @@
 mod allocations;
 mod annual_cost;
 mod browser;
+mod assessment;
 mod campaign_smoke;
 mod cases;
 mod check;
