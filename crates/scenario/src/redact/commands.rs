@@ -1,6 +1,6 @@
 //! Removes the arguments of fencing commands and scripts.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use hadr_core::engine::config::parse_duration;
 
@@ -14,6 +14,9 @@ use super::REDACTED;
 pub struct Redactor {
     /// The number of each command, by program.
     pub(super) commands: BTreeMap<String, BTreeMap<String, usize>>,
+    /// Programs for which an override's outcome was already redacted. Loading binds that outcome to
+    /// the file's command, so both must get the same number.
+    pub(super) unbound: BTreeSet<String>,
 }
 
 impl Redactor {
@@ -26,7 +29,8 @@ impl Redactor {
         let class = command.split_once('(').map(|(class, _)| class).filter(|name| is_class(name));
         let program = class.unwrap_or_else(|| program(command));
         let known = self.commands.entry(program.to_string()).or_default();
-        let next = known.len() + 1;
+        let is_bound = !is_redacted(command) && self.unbound.remove(program);
+        let next = if is_bound { 1 } else { known.len() + 1 };
         let arguments = match *known.entry(command.to_string()).or_insert(next) {
             1 => REDACTED.to_string(),
             number => format!("[redacted {number}]"),
@@ -101,6 +105,10 @@ pub(super) fn secondary_check(script: &str) -> String {
         true => script.to_string(),
         false => format!("{} {REDACTED}", kept.join(" ")),
     }
+}
+
+pub(super) fn is_redacted(command: &str) -> bool {
+    command.contains("[redacted")
 }
 
 fn is_outcome(text: &str) -> bool {

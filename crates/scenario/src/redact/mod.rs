@@ -4,9 +4,14 @@
 //! again changes nothing.
 
 mod commands;
+mod document;
+mod excerpt;
 mod jdbc;
 
 pub use commands::Redactor;
+pub(crate) use document::bind_outcomes;
+pub(crate) use excerpt::quotable;
+use hadr_faults::Kind;
 pub use jdbc::redact_jdbc_url;
 
 /// Replaces the removed text.
@@ -30,6 +35,12 @@ pub fn redact_unused<'a>(key: &str, value: &'a str) -> &'a str {
     let is_flag = ["", "true", "false", "yes", "no", "on", "off"].contains(&word.as_str());
     let is_number = word.parse::<f64>().is_ok() && !mentions_secret(key);
     if is_flag || is_number { value } else { REDACTED }
+}
+
+/// Redacts the value of a `misconfigure` fault.
+pub fn redact_fault(kind: &Kind) -> Kind {
+    let Kind::Typo { key, value } = kind else { return kind.clone() };
+    Kind::Typo { key: key.clone(), value: redact_setting(key, value) }
 }
 
 fn mentions_secret(text: &str) -> bool {

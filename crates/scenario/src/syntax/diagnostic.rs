@@ -3,7 +3,9 @@
 
 use std::fmt;
 
+use super::plain_text::printable;
 use crate::aliases::standard_name;
+use crate::redact::quotable;
 
 /// A position in a source file.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -184,10 +186,12 @@ impl Sources {
     /// Resolves an error's position into a printable diagnostic.
     pub fn diagnostic(&self, error: SpannedError) -> Diagnostic {
         let (line, column, rest) = self.locate(error.place);
-        let excerpt = rest.lines().next().unwrap_or_default();
+        let text = self.files.get(error.place.source).map_or("", |source| &source.text);
+        let before = &text[..text.len() - rest.len()];
+        let excerpt = quotable(before, rest.lines().next().unwrap_or_default());
         let file = self.name(error.place.source).to_string();
         let SpannedError { claim, hint, .. } = error;
-        Diagnostic { file, line, column, claim, hint, excerpt: shortened(excerpt) }
+        Diagnostic { file, line, column, claim, hint, excerpt: shortened(&excerpt) }
     }
 
     /// Line, column, and the text from that line on if it may be quoted.
@@ -212,16 +216,17 @@ impl std::error::Error for Diagnostic {}
 
 impl fmt::Display for Diagnostic {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let (file, claim) = (printable(&self.file), printable(&self.claim));
         match self.line {
-            0 => write!(f, "{}: {}", self.file, self.claim)?,
-            line => write!(f, "{}:{line}:{}: {}", self.file, self.column, self.claim)?,
+            0 => write!(f, "{file}: {claim}")?,
+            line => write!(f, "{file}:{line}:{}: {claim}", self.column)?,
         }
         if let Some(hint) = &self.hint {
             write!(f, "; {hint}")?;
         }
         if !self.excerpt.trim().is_empty() {
             let pad = " ".repeat(self.column.saturating_sub(1).min(self.excerpt.chars().count()));
-            let tabs_as_spaces = self.excerpt.replace('\t', " ");
+            let tabs_as_spaces = printable(&self.excerpt.replace('\t', " "));
             write!(f, "\n    {tabs_as_spaces}\n    {pad}^")?;
         }
         Ok(())

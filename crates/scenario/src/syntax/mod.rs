@@ -3,6 +3,10 @@
 pub mod diagnostic;
 pub mod json;
 pub mod overlay;
+#[doc(hidden)]
+pub mod plain_text;
+#[doc(hidden)]
+pub mod resolve;
 pub mod source;
 pub(super) mod spelling;
 pub mod tree;

@@ -8,7 +8,9 @@ use super::diagnostic::{Diagnostic, Sources};
 use super::source::{FileReader, read_tree};
 use super::spelling::Spelling;
 use super::tree::{Node, Table, Value};
+use crate::redact::Redactor;
 use crate::serialize::text;
+use crate::vocabulary::Vocabulary;
 
 /// Tables that the generated file defines itself.
 const EXCLUDED: [&str; 3] = ["fault", "expect", "finding"];
@@ -27,24 +29,53 @@ pub fn overlay(
     sets: &[String],
     reader: &dyn FileReader,
 ) -> Result<String, Diagnostic> {
-    let read = |sets| {
-        let mut sources = Sources::default();
-        let root = read_tree(file, sets, reader, &mut sources)?;
-        let root = Spelling::Standard.tree(root, &[]).map_err(|error| sources.diagnostic(error))?;
+    Ok(render(include, &read(file, &[], reader)?, &read(file, sets, reader)?))
+}
+
+/// Like [`overlay`], but without secrets.
+///
+/// # Errors
+/// Returns the first error in the file or the overrides.
+#[doc(hidden)]
+pub fn redacted_overlay(
+    (file, include): (&str, &str),
+    sets: &[String],
+    reader: &dyn FileReader,
+    vocabulary: &Vocabulary,
+) -> Result<String, Diagnostic> {
+    let (base, modified) = (read(file, &[], reader)?, read(file, sets, reader)?);
+    let redact = |mut root: Node| {
+        Redactor::default().document(&mut root, vocabulary);
+        root
+    };
+    let (plain, redacted) = (render(include, &base, &modified), redact(modified));
+    // Secrets that stay in the included file are not overridden, so that a fix there takes effect.
+    // If one is written, all are replaced, because they may refer to each other.
+    let writes_secret = plain != render(include, &redact(base.clone()), &redacted);
+    Ok(if writes_secret { render(include, &base, &redacted) } else { plain })
+}
+
+fn read(file: &str, sets: &[String], reader: &dyn FileReader) -> Result<Node, Diagnostic> {
+    let mut sources = Sources::default();
+    let root = read_tree(file, sets, reader, &mut sources)?;
+    Spelling::Standard.tree(root, &[]).map_err(|error| sources.diagnostic(error))
+}
+
+fn render(include: &str, base: &Node, modified: &Node) -> String {
+    let [mut base, modified] = [base, modified].map(|root| {
         let mut table = root.table().cloned().unwrap_or_default();
         table.retain(|name, _| !EXCLUDED.contains(&name.as_str()));
-        Ok::<_, Diagnostic>(table)
-    };
-    let (mut base, modified) = (read(&[])?, read(sets)?);
+        table
+    });
     base.retain(|name, _| name != ALWAYS_WRITTEN);
-    Ok(match keeps_all(&base, &modified) {
+    match keeps_all(&base, &modified) {
         true => format!("include = {}\n{}", text(include), changes("", &base, &modified)),
         false => {
             let header =
                 "# --set removed part of the design, so this is a full copy. Make any fixes here.";
             format!("{header}\n{}", changes("", &Table::new(), &modified))
         }
-    })
+    }
 }
 
 fn keeps_all(base: &Table, modified: &Table) -> bool {
@@ -84,7 +115,7 @@ fn key(name: &str) -> String {
     }
 }
 
-fn inline(node: &Node) -> String {
+pub(crate) fn inline(node: &Node) -> String {
     match &node.value {
         Value::Text(string) => text(string),
         Value::Number(number) => number.clone(),

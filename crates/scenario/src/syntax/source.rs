@@ -5,9 +5,11 @@
 
 use super::diagnostic::{Diagnostic, SourcePos, Sources, SpannedError};
 use super::json::read_json;
+use super::plain_text::check_text;
 use super::spelling::Spelling;
 use super::tree::{Entry, Node, Table, Value, read_set_value, read_toml};
 use crate::reader::suffix::strip_nameservice_suffixes;
+use crate::redact::bind_outcomes;
 
 /// The source name of command-line overrides.
 pub(crate) const SET_SOURCE: &str = "--set";
@@ -19,6 +21,12 @@ pub trait FileReader {
     /// # Errors
     /// Returns the reason why it cannot be read.
     fn read(&self, path: &str) -> Result<Vec<u8>, String>;
+
+    /// Whether the file was merged from its includes, and so may be as large as all of them.
+    #[doc(hidden)]
+    fn is_resolved(&self, _path: &str) -> bool {
+        false
+    }
 }
 
 /// Size limit for scenario and imported files. The largest known real export is half as large.
@@ -50,6 +58,7 @@ pub fn read_tree(
             }
         }
     }
+    check_text(&root).and(bind_outcomes(&mut root)).map_err(|error| sources.diagnostic(error))?;
     Ok(root)
 }
 
@@ -84,7 +93,8 @@ fn read_file(
     sources: &mut Sources,
     depth: usize,
 ) -> Result<Node, Diagnostic> {
-    let text = read_text(path, reader, FILE_BYTES_MAX)?;
+    let files = if reader.is_resolved(path) { FILES_MAX } else { 1 };
+    let text = read_text(path, reader, files * FILE_BYTES_MAX)?;
     let source = sources.add(path, &text);
     let is_json = path.ends_with(".json") || text.trim_start().starts_with('{');
     let read = if is_json { read_json } else { read_toml };
@@ -103,10 +113,10 @@ fn read_file(
         let too_many = depth >= INCLUDE_DEPTH_MAX || sources.len() >= FILES_MAX;
         let error = match name.text() {
             None => Some(format!("expected the name of a file, found {}", name.kind())),
-            Some(_) if too_many => Some(
-                "too many files or nested includes; check whether a file includes itself"
-                    .to_string(),
-            ),
+            Some(_) if too_many => Some(format!(
+                "too many files or nested includes (the limits are {FILES_MAX} and \
+                 {INCLUDE_DEPTH_MAX}); check whether a file includes itself"
+            )),
             Some(_) => None,
         };
         if let Some(message) = error {
@@ -261,7 +271,7 @@ fn merge_table(
 }
 
 /// Splits at the first `=` outside double quotes.
-fn split_set(set: &str) -> Option<(&str, &str)> {
+pub(crate) fn split_set(set: &str) -> Option<(&str, &str)> {
     let mut quoted = false;
     let at = set.char_indices().find_map(|(at, c)| {
         quoted ^= c == '"';
@@ -273,7 +283,7 @@ fn split_set(set: &str) -> Option<(&str, &str)> {
 
 /// Splits a dotted path. Everything after `config.<section>` or `override.<name>` is one upstream
 /// key.
-fn steps(path: &str) -> Vec<String> {
+pub(crate) fn steps(path: &str) -> Vec<String> {
     let mut steps = vec![String::new()];
     let mut quoted = false;
     for c in path.trim().chars() {
