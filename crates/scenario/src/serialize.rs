@@ -201,7 +201,8 @@ fn kind_fields(kind: &Kind, vocabulary: &Vocabulary, spelling: Spelling) -> Fiel
             ]
         }
         Kind::Typo { key, value } => {
-            vec![("key", text(spelling.name("keys", key))), ("value", text(value))]
+            let value = crate::redact::redact_setting(key, value);
+            vec![("key", text(spelling.name("keys", key))), ("value", text(&value))]
         }
         Kind::Restore(Backup::Of(from)) => vec![("from", group(from, vocabulary))],
         Kind::Restore(Backup::Taken(at)) => vec![("taken", duration(*at))],

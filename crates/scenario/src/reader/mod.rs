@@ -3,6 +3,7 @@
 pub mod bounds;
 pub(super) mod fault_kinds;
 pub(super) mod fields;
+mod limits;
 pub(super) mod plan;
 pub mod raw_settings;
 pub mod read;

@@ -22,6 +22,7 @@ use crate::model::{
     Arrival, Disaster, Expect, ExpectedVerdict, Finding, Load, Objective, ProcessSpec, RunTiming,
     Scenario, Topology,
 };
+use crate::redact::Redactor;
 use crate::syntax::diagnostic::{Diagnostic, SourcePos, Sources, SpannedError, shortened};
 use crate::syntax::source::{FileReader, SET_SOURCE, read_tree};
 use crate::syntax::spelling::Spelling;
@@ -146,6 +147,7 @@ fn read_root(
     let mut builder = TopologyBuilder::new(root, vocabulary)?;
     let run = read_run(fields.table("run"))?;
     let loads = read_loads(fields, run.warm_up, vocabulary, &mut builder)?;
+    super::limits::check(fields, &loads, run)?;
     let topology = builder.finish()?;
     if topology.processes.is_empty() {
         let place = fields.node("topology").map_or(root.place, |node| node.place);
@@ -169,7 +171,7 @@ fn read_root(
     let scenario = Scenario {
         name,
         about,
-        hash: tree_hash(root),
+        hash: redacted_hash(root, vocabulary),
         settings,
         sizes: read_sizes(fields, vocabulary),
         loads,
@@ -184,8 +186,16 @@ fn read_root(
     Ok((Document::Scenario(Box::new(scenario)), unused))
 }
 
+/// Omits secrets, so that a stored scenario keeps its hash and the hash cannot confirm a guess.
+fn redacted_hash(root: &Node, vocabulary: &Vocabulary) -> u64 {
+    let mut root = root.clone();
+    Redactor::default().document(&mut root, vocabulary);
+    tree_hash(&root)
+}
+
 /// Hashes everything that can affect a run, which excludes names, comments and expectations.
-fn tree_hash(root: &Node) -> u64 {
+#[doc(hidden)]
+pub fn tree_hash(root: &Node) -> u64 {
     let mut root = root.clone();
     if let Value::Table(table) = &mut root.value {
         let ignored = ["name", "about", "objectives", "expect", "finding", "every"];
