@@ -198,9 +198,9 @@ impl Shells {
 }
 
 fn parse_row(line: &str, default_duration: SimDuration) -> Result<(String, Shell), String> {
-    let syntax_error = || {
-        format!("expected \"command => success|failure|hang [after DURATION]\", found \"{line}\"")
-    };
+    // The line is not quoted, because the command's arguments may include a password.
+    let syntax_error =
+        || "expected \"command => success|failure|hang [after DURATION]\" on each line".to_string();
     let (command, outcome) = line.rsplit_once("=>").ok_or_else(syntax_error)?;
     let (end, after) = match outcome.split_once(" after ") {
         Some((end, text)) => (end, hadr_core::engine::config::parse_duration(text, None)?),

@@ -48,7 +48,11 @@ impl Driver {
             };
             let count: u32 = text.parse().map_err(|_| {
                 let unit = if is_postgres { "seconds" } else { "milliseconds" };
-                format!("{name}: expected a number of {unit}, found \"{text}\"")
+                // After a wrong separator, the rest may be a password.
+                let text = text.split(|c: char| !c.is_alphanumeric() && c != '-').next();
+                let text = text.filter(|text| text.parse::<u32>().is_err());
+                let found = text.map_or("other text after it".into(), |text| format!("\"{text}\""));
+                format!("{name}: expected a number of {unit}, found {found}")
             })?;
             let timeout = unit.times(u64::from(count));
             Ok(Some(if timeout.is_zero() { SimDuration::MAX } else { timeout }))

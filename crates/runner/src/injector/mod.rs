@@ -400,7 +400,8 @@ impl FaultInjector {
             (state.fault.kind.name(), state.fault.is_background()),
             affected,
         ));
-        let phrase = state.fault.kind.phrase(&state.fault.until);
+        let phrase =
+            hadr_scenario::redact::redact_fault(&state.fault.kind).phrase(&state.fault.until);
         report.lines.push((now, (victims.phrase(world), phrase)));
         state.injected = Some((now, victims));
     }
