@@ -14,8 +14,9 @@ use hadr_faults::Fault;
 use hadr_oracle::Violation;
 use hadr_runner::{Record, Watch};
 use hadr_scenario::model::Finding;
+use hadr_scenario::redact::Redactor;
 use hadr_scenario::serialize;
-use hadr_scenario::syntax::overlay::overlay;
+use hadr_scenario::syntax::overlay::redacted_overlay;
 
 use super::design::Design;
 use crate::command_line::replay_command;
@@ -115,7 +116,9 @@ impl Design {
         let (Finding { property, seed, .. }, [message, run]) = (finding, description);
         // Different schedules or designs get different files for the same property.
         let plan = serialize::list(&faults, &self.vocabulary);
-        let identity = format!("{} {:?} {seed} {sets:?} {plan}", self.file, self.injected_bugs);
+        let mut redactor = Redactor::default();
+        let shown = Vec::from_iter(sets.iter().map(|set| redactor.set(set)));
+        let identity = format!("{} {:?} {seed} {shown:?} {plan}", self.file, self.injected_bugs);
         // Keep 40 bits, since a directory may hold thousands of findings.
         let identity = hash(identity.as_bytes()) >> 24;
         let path = self.folder.join(format!("{}-{identity:010x}.toml", property.replace('/', "-")));
@@ -135,7 +138,7 @@ impl Design {
         // Objectives apply to the design's own faults, not to generated ones.
         sets.extend((!design.objectives.is_empty()).then(|| "objectives=[]".to_string()));
         let include = include_path(&self.folder, Path::new(&self.file));
-        let head = overlay((&self.file, &include), &sets, &Disk)?;
+        let head = redacted_overlay((&self.file, &include), &sets, &Disk, &self.vocabulary)?;
         let page = serialize::FindingFile {
             about: &about,
             head: &head,
