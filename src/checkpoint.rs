@@ -1,13 +1,14 @@
 //! Saves finished runs so that an interrupted campaign can resume.
 //!
-//! The checkpoint is an append-only file with one line per run. A torn last line is discarded, and
-//! the file is removed when the campaign completes.
+//! The checkpoint is an append-only file with one line per run; torn lines are ignored. Its name
+//! identifies the campaign and the executable, so campaigns can share a folder. It is locked while
+//! in use and removed when its campaign completes.
 
-use std::collections::BTreeMap;
-use std::fs::{File, OpenOptions};
-use std::io::{self, Write};
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs::{File, OpenOptions, TryLockError};
+use std::io::{self, BufRead, BufReader, Read, Write};
 use std::path::{Path, PathBuf};
-use std::sync::{Mutex, OnceLock, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 
 use hadr_campaign::shard::ShardIndex;
 use hadr_core::engine::digest::hash;
@@ -19,36 +20,40 @@ use crate::Error;
 
 /// Runs by cell and seed.
 pub(crate) struct Checkpoint<T> {
-    path: PathBuf,
-    header: String,
     finished: BTreeMap<(usize, u64), T>,
-    /// The length of the file's valid prefix.
-    valid_bytes: usize,
-    file: OnceLock<Mutex<File>>,
+    pub(crate) file: Arc<CheckpointFile>,
+}
+
+/// Holds the lock until the campaign's results are written.
+pub(crate) struct CheckpointFile {
+    path: PathBuf,
+    writer: OnceLock<Mutex<File>>,
+    /// Saved runs that this campaign has not requested.
+    unused: Mutex<BTreeSet<(usize, u64)>>,
 }
 
 impl<T: Clone + Serialize + DeserializeOwned> Checkpoint<T> {
-    /// Loads the checkpoint in `folder` if the same campaign and executable wrote it.
+    /// Loads the checkpoint that the same campaign and executable wrote in `folder`, if any.
     pub(crate) fn open(folder: &Path, part: ShardIndex, campaign: &str) -> Checkpoint<T> {
-        let path = path(folder, part);
-        let program = std::env::current_exe().and_then(std::fs::read).unwrap_or_default();
-        let header = format!("[{},{}]\n", hash(campaign.as_bytes()), hash(&program));
-        let text = std::fs::read(&path).unwrap_or_default();
-        let is_end = |byte: &u8| *byte == b'\n';
-        let last_end =
-            text.iter().rposition(is_end).filter(|_| text.starts_with(header.as_bytes()));
-        let valid_bytes = last_end.map_or(0, |at| at + 1);
-        let lines = text[..valid_bytes].split(is_end).skip(1);
-        let finished =
-            BTreeMap::from_iter(lines.filter_map(|line| serde_json::from_slice(line).ok()));
-        Checkpoint { path, header, finished, valid_bytes, file: OnceLock::new() }
+        let campaign = hash(format!("{campaign} {}/{}", part.nth, part.of).as_bytes());
+        let program = program_hash().unwrap_or_default() >> 32;
+        let path = folder.join(format!("finished-{campaign:016x}-{program:08x}.jsonl"));
+        let lines =
+            File::open(&path).into_iter().flat_map(|file| BufReader::new(file).split(b'\n'));
+        let runs =
+            lines.map_while(Result::ok).filter_map(|line| serde_json::from_slice(&line).ok());
+        let finished = BTreeMap::from_iter(runs);
+        let unused = Mutex::new(finished.keys().copied().collect());
+        let file = Arc::new(CheckpointFile { path, writer: OnceLock::new(), unused });
+        Checkpoint { finished, file }
     }
 
     /// Opens the file for writing. Called after validation, so that bad input leaves no files.
     pub(crate) fn begin(&self) -> Result<(), Error> {
-        if self.file.get().is_none() {
-            let file = self.append().map_err(|error| Error::write(&self.path, error))?;
-            self.file.get_or_init(|| Mutex::new(file));
+        let CheckpointFile { path, writer, .. } = &*self.file;
+        if writer.get().is_none() {
+            let file = append(path).map_err(|error| Error::write(path, error))?;
+            writer.get_or_init(|| Mutex::new(file));
         }
         Ok(())
     }
@@ -60,27 +65,65 @@ impl<T: Clone + Serialize + DeserializeOwned> Checkpoint<T> {
 
     /// The run, if it was finished before.
     pub(crate) fn finished(&self, key: (usize, u64)) -> Option<T> {
+        lock(&self.file.unused).remove(&key);
         self.finished.get(&key).cloned()
     }
 
     /// Appends a finished run.
     pub(crate) fn save(&self, key: (usize, u64), run: &T) {
-        if let (Some(file), Ok(line)) = (self.file.get(), serde_json::to_string(&(key, run))) {
-            let mut file = file.lock().unwrap_or_else(PoisonError::into_inner);
+        if let (Some(file), Ok(line)) = (self.file.writer.get(), serde_json::to_string(&(key, run)))
+        {
             // After a failed write, resuming repeats the run.
-            let _ignored = file.write_all((line + "\n").as_bytes());
+            let _ignored = lock(file).write_all((line + "\n").as_bytes());
+        }
+    }
+}
+
+impl CheckpointFile {
+    /// Removes the file, unless it also holds runs of a comparison with more or other seeds.
+    pub(crate) fn remove(&self) {
+        if lock(&self.unused).is_empty() {
+            let _ignored = std::fs::remove_file(&self.path);
         }
     }
 
-    fn append(&self) -> io::Result<File> {
-        self.path.parent().map(std::fs::create_dir_all).transpose()?;
-        let mut file = OpenOptions::new().create(true).append(true).open(&self.path)?;
-        file.set_len(self.valid_bytes as u64)?;
-        if self.valid_bytes == 0 {
-            file.write_all(self.header.as_bytes())?;
-        }
-        Ok(file)
+    /// A checkpoint that another executable wrote for this campaign, or one of release 0.1.0.
+    pub(crate) fn of_other_build(&self) -> Option<PathBuf> {
+        let (campaign, _) = self.path.file_name()?.to_str()?.rsplit_once('-')?;
+        let entries = self.path.parent()?.read_dir().ok()?.flatten().filter(|entry| {
+            let name = entry.file_name();
+            name == "finished.jsonl" || name.to_string_lossy().starts_with(campaign)
+        });
+        entries.map(|entry| entry.path()).filter(|path| *path != self.path).min()
     }
+}
+
+fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+fn append(path: &Path) -> io::Result<File> {
+    path.parent().map(std::fs::create_dir_all).transpose()?;
+    let mut file = OpenOptions::new().create(true).read(true).append(true).open(path)?;
+    // A file system without locks is safe too: both processes would save identical runs.
+    if let Err(TryLockError::WouldBlock) = file.try_lock() {
+        let reason = "another process is running this campaign; wait for it or use another folder";
+        return Err(io::Error::new(io::ErrorKind::ResourceBusy, reason));
+    }
+    // Ends a line that an interruption has torn.
+    file.write_all(b"\n")?;
+    Ok(file)
+}
+
+/// Hashes the executable in pieces, because it is larger than a typical campaign's memory.
+fn program_hash() -> io::Result<u64> {
+    let (file, mut piece) = (File::open(std::env::current_exe()?)?, Vec::new());
+    while 0 < (&file).take(1 << 20).read_to_end(&mut piece)? {
+        let so_far = hash(&piece).to_le_bytes();
+        piece.clear();
+        piece.extend(so_far);
+    }
+    Ok(hash(&piece))
 }
 
 /// Hashes what a run's result depends on besides its seed. This includes objectives, which are
@@ -88,18 +131,6 @@ impl<T: Clone + Serialize + DeserializeOwned> Checkpoint<T> {
 pub(crate) fn input_hash(scenario: &Scenario) -> u64 {
     let objectives = Vec::from_iter(scenario.objectives.iter().map(|objective| &objective.text));
     hash(format!("{} {objectives:?}", scenario.hash).as_bytes())
-}
-
-fn path(folder: &Path, part: ShardIndex) -> PathBuf {
-    folder.join(match part {
-        ShardIndex::WHOLE => "finished.jsonl".to_string(),
-        ShardIndex { nth, of } => format!("finished-{}-of-{of}.jsonl", nth + 1),
-    })
-}
-
-/// Removes the checkpoint once the campaign's results are written.
-pub(crate) fn remove(folder: &Path, part: ShardIndex) {
-    let _ignored = std::fs::remove_file(path(folder, part));
 }
 
 #[cfg(test)]
@@ -113,7 +144,8 @@ mod tests {
         let first = open(ShardIndex::WHOLE, "one");
         assert!(first.begin().is_ok());
         first.save((0, 1), &7);
-        OpenOptions::new().append(true).open(first.path).unwrap().write_all(b"[[0,2],").unwrap();
+        lock(first.file.writer.get().unwrap()).write_all(b"[[0,2],").unwrap();
+        drop(first);
         let second = open(ShardIndex::WHOLE, "one");
         assert!(second.begin().is_ok());
         second.save((0, 3), &9);

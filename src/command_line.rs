@@ -3,6 +3,8 @@
 use std::path::Path;
 use std::sync::OnceLock;
 
+use hadr_scenario::redact::Redactor;
+
 /// The name of a custom binary. Printed commands must use it, because only it has the user's
 /// systems.
 pub(crate) static CUSTOM_PROGRAM: OnceLock<String> = OnceLock::new();
@@ -17,8 +19,9 @@ pub(crate) fn replay_command(path: &Path) -> String {
     quoted(&[program().into(), "replay".into(), path.display().to_string()])
 }
 
-/// Joins arguments into a shell-quoted command line.
+/// Joins arguments into a shell-quoted command line, without secrets.
 pub(crate) fn quoted(words: &[String]) -> String {
+    let words = redacted(words);
     let words = words.iter().map(|word| match shlex::try_quote(word) {
         Ok(quoted) => quoted.into_owned(),
         Err(_) => format!("{word:?}"),
@@ -29,4 +32,45 @@ pub(crate) fn quoted(words: &[String]) -> String {
 /// Splits a command line using shell rules.
 pub(crate) fn unquoted(line: &str) -> Option<Vec<String>> {
     shlex::split(line)
+}
+
+/// The values of a flag in a command that [`quoted`] built.
+pub(crate) fn flag_values(command: &str, flag: &str) -> Vec<String> {
+    let words = unquoted(command).unwrap_or_default();
+    words.windows(2).filter(|pair| pair[0] == flag).map(|pair| pair[1].clone()).collect()
+}
+
+/// Redacts every argument that has the form of an override, even if its flag is missing.
+fn redacted(words: &[String]) -> Vec<String> {
+    let (mut redactor, mut previous, mut all) = (Redactor::default(), "", Vec::new());
+    for word in words {
+        let (flag, value) = split_flag(word);
+        let value = match value.split_once('=') {
+            Some((path, list)) if previous == "--over" || flag == "--over=" => {
+                let values = list.split(',').map(|value| redact_value(&mut redactor, path, value));
+                format!("{path}={}", Vec::from_iter(values).join(","))
+            }
+            Some(_) | None => redactor.set(value),
+        };
+        all.push(format!("{flag}{value}"));
+        previous = word;
+    }
+    all
+}
+
+/// Splits `--flag=value` after the equals sign. Any other word has an empty flag.
+fn split_flag(word: &str) -> (&str, &str) {
+    word.split_at(word.find('=').filter(|_| word.starts_with("--")).map_or(0, |at| at + 1))
+}
+
+/// Redacts one value of the `--set` path `path`.
+pub(crate) fn redact_value(redactor: &mut Redactor, path: &str, value: &str) -> String {
+    redactor.set(&format!("{path}={value}")).split_off(path.len() + 1)
+}
+
+/// Redacts the arguments that an error message quotes.
+pub(crate) fn without_secrets(message: &str, words: &[String]) -> String {
+    words.iter().zip(redacted(words)).fold(message.to_string(), |message, (word, redacted)| {
+        message.replace(split_flag(word).1, split_flag(&redacted).1)
+    })
 }

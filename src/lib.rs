@@ -39,6 +39,7 @@ pub mod report;
 mod run_spec;
 mod simulation;
 mod stderr;
+mod stored;
 pub mod systems;
 mod versions;
 

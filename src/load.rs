@@ -2,11 +2,19 @@
 
 use std::sync::Arc;
 
-use hadr_scenario::syntax::source::read_text;
+use hadr_scenario::reader::read::tree_hash;
+use hadr_scenario::syntax::diagnostic::Sources;
+use hadr_scenario::syntax::plain_text::check_text;
+use hadr_scenario::syntax::source::{read_text, read_tree};
+use hadr_scenario::syntax::tree::read_toml;
 use hadr_scenario::{Document, Scenario, Vocabulary, load};
 
 use crate::Error;
 use crate::files::Disk;
+use crate::stored::snapshot::Snapshot;
+
+/// The size limit for a file of prices or hazards.
+pub(crate) const ASSUMPTIONS_BYTES_MAX: usize = 65_536;
 
 /// Reads one scenario or disaster.
 pub(crate) fn read(
@@ -14,7 +22,14 @@ pub(crate) fn read(
     sets: &[String],
     vocabulary: &Vocabulary,
 ) -> Result<Document, Error> {
-    Ok(load(path, sets, &Disk, vocabulary)?.document)
+    let mut document = load(path, sets, &Disk, vocabulary)?.document;
+    if let Document::Scenario(scenario) = &mut document
+        && Snapshot::applied().is_first_release()
+    {
+        // That release hashed the scenario with its secrets.
+        scenario.hash = tree_hash(&read_tree(path, sets, &Disk, &mut Sources::default())?);
+    }
+    Ok(document)
 }
 
 /// Reads one scenario.
@@ -70,9 +85,14 @@ pub(crate) fn read_assumptions<T>(
     defaults: &str,
     read: fn(&str) -> Result<T, String>,
 ) -> Result<T, Error> {
-    const BYTES_MAX: usize = 65_536;
-    let text =
-        path.map_or_else(|| Ok(defaults.to_string()), |path| read_text(path, &Disk, BYTES_MAX))?;
+    let text = path.map_or_else(
+        || Ok(defaults.to_string()),
+        |path| read_text(path, &Disk, ASSUMPTIONS_BYTES_MAX),
+    )?;
+    let mut sources = Sources::default();
+    if let Ok(root) = read_toml(sources.add(path.unwrap_or_default(), &text), &text) {
+        check_text(&root).map_err(|error| sources.diagnostic(error))?;
+    }
     read(&text).map_err(|message| {
         Error::InvalidInput(format!("{}: {message}", path.unwrap_or("built-in defaults")))
     })

@@ -11,6 +11,7 @@ use hadr_scenario::{Document, Scenario, Vocabulary};
 use crate::command_line::{program, quoted};
 use crate::error::{Error, catch_panic};
 use crate::load::{read_design_or_disaster, read_scenario};
+use crate::stored::snapshot::Snapshot;
 
 /// A run's identity.
 #[derive(Clone, Debug, Default)]
@@ -26,6 +27,8 @@ pub(crate) struct RunSpec {
     pub(crate) lineage: Option<Lineage>,
     /// Skips statistical objectives, because the caller evaluates them over all of its runs.
     pub(crate) is_one_of_many: bool,
+    /// The files of a stored run, which replace those on disk.
+    pub(crate) snapshot: Snapshot,
 }
 
 impl RunSpec {
@@ -37,6 +40,16 @@ impl RunSpec {
 
     /// Loads the scenario and applies the disaster, if any.
     pub(crate) fn read(&self, vocabulary: &Vocabulary) -> Result<Arc<Scenario>, Error> {
+        self.snapshot.apply(|| self.read_files(vocabulary))
+    }
+
+    /// Copies the run's input files.
+    pub(crate) fn capture(&self, vocabulary: &Vocabulary) -> Snapshot {
+        let files = [&self.scenario].into_iter().chain(&self.under);
+        Snapshot::capture(&self.reproduce(0), files, &self.sets, vocabulary)
+    }
+
+    fn read_files(&self, vocabulary: &Vocabulary) -> Result<Arc<Scenario>, Error> {
         let Some(under) = &self.under else {
             return read_scenario(&self.scenario, &self.sets, vocabulary);
         };

@@ -6,22 +6,23 @@ use std::path::PathBuf;
 
 use clap::Args;
 
-use super::common::print_stderr;
+use super::outputs::{Kind, prepare_file};
 use super::{Failure, Outcome};
 use crate::files::write_together;
 use crate::fuzz::store::COMPLETION_PROPERTY;
 use crate::report::ci::{TestResult, annotations, junit, sarif, summary};
 use crate::report::pretty;
+use crate::stderr::print_unescaped;
 
 /// Flags of commands that judge something in a pull request. In a job of GitHub Actions findings
 /// also become annotations and a part of the job's summary.
 #[derive(Args, Default)]
 pub(super) struct CiArgs {
-    /// Write the results as JUnit XML, removing any existing file first
+    /// Write the results as JUnit XML, removing an earlier report first
     #[arg(long, value_name = "FILE", help_heading = "Output")]
     junit: Option<PathBuf>,
 
-    /// Write the findings as SARIF for code scanning, removing any existing file first
+    /// Write the findings as SARIF for code scanning, removing an earlier report first
     #[arg(long, value_name = "FILE", help_heading = "Output")]
     sarif: Option<PathBuf>,
 }
@@ -56,15 +57,24 @@ impl CiArgs {
         done.or_else(|failure| self.report(&[aborted(&failure, file, reproduce)]).and(Err(failure)))
     }
 
-    /// Removes earlier reports, which would be mistaken for this job's if it fails early or is
-    /// killed.
-    pub(super) fn remove_stale_reports(&self) {
+    /// Checks the paths. Removes earlier reports, which would be mistaken for this job's if it
+    /// fails early or is killed.
+    pub(super) fn prepare(&self) -> Outcome {
+        prepare_file(self.junit.as_ref(), Kind::Junit)?;
+        prepare_file(self.sarif.as_ref(), Kind::Sarif)?;
+        if let Some(path) = self.junit.as_ref().filter(|path| !path.starts_with("/dev"))
+            && self.junit == self.sarif
+        {
+            let message = "two outputs use this path; choose a different file for each";
+            return Err(Failure::BadInput(format!("{}: {message}", path.display())));
+        }
         for path in self.junit.iter().chain(&self.sarif) {
             if path.symlink_metadata().is_ok_and(|found| found.is_file()) {
                 // If removal fails, the later write fails too and reports the error.
                 let _ignored = std::fs::remove_file(path);
             }
         }
+        Ok(())
     }
 
     /// Whether a report file was requested.
@@ -79,7 +89,7 @@ impl CiArgs {
         write_together(&junit.chain(sarif).collect::<Vec<_>>())?;
         if std::env::var_os("GITHUB_ACTIONS").is_some() {
             // GitHub reads both streams. Use stderr, because stdout may be JSON.
-            annotations(results).lines().for_each(print_stderr);
+            annotations(results).lines().for_each(print_unescaped);
         }
         if let Some(path) = std::env::var_os("GITHUB_STEP_SUMMARY") {
             let file = std::fs::OpenOptions::new().append(true).create(true).open(path);

@@ -12,6 +12,7 @@ use super::common::print;
 use super::{Failure, Outcome, replay};
 use crate::report::run::json::hex;
 use crate::run_spec::RunSpec;
+use crate::stored::snapshot::Snapshot;
 
 /// The number of identical events shown before the first difference.
 const CONTEXT_EVENTS: usize = 5;
@@ -63,7 +64,12 @@ pub(super) fn first_difference(first: &RunSpec, other: &str, registry: Registry)
     let is_fault_free = other
         .read(&Vocabulary::of(&registry))
         .is_ok_and(|it| it.is_architecture() && it.finding.is_none());
-    let other = RunSpec { under: first.under.clone().filter(|_| is_fault_free), ..other };
+    let under = first.under.clone().filter(|_| is_fault_free);
+    // A saved run shares its disaster, but the other design is read from disk.
+    let mut snapshot = Snapshot::default();
+    snapshot.files.clone_from(&first.snapshot.files);
+    snapshot.files.retain(|path, _| Some(path) == under.as_ref());
+    let other = RunSpec { under, snapshot, ..other };
     let other = resolve(other, first.seed.unwrap_or_default(), &registry)?;
     let (left, right) = (lines(&first, &registry)?, lines(&other, &registry)?);
     // Compare by name, because process ids depend on the rest of the topology.

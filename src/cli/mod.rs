@@ -17,6 +17,7 @@ mod import;
 mod list;
 mod locations;
 mod merge;
+mod outputs;
 mod replay;
 mod run;
 mod run_args;
@@ -34,7 +35,7 @@ use clap::{FromArgMatches, Parser, Subcommand};
 use hadr_campaign::pool::Panicked;
 use hadr_core::model::Registry;
 
-use crate::command_line::{CUSTOM_PROGRAM, quoted};
+use crate::command_line::{CUSTOM_PROGRAM, quoted, without_secrets};
 use crate::error::catch_panic;
 use crate::{Error, files};
 
@@ -119,10 +120,20 @@ type Outcome = Result<(), Failure>;
 
 /// Runs the CLI with the systems in `registry`, which may include custom ones.
 pub fn run(registry: Registry) -> ExitCode {
-    let matches = help::command().get_matches();
-    let cli = Cli::from_arg_matches(&matches).unwrap_or_else(|error| error.exit());
     let argv = std::env::args_os().map(|word| word.to_string_lossy().into_owned());
     let argv = Vec::from_iter(argv);
+    let parsed = help::command().try_get_matches().and_then(|found| Cli::from_arg_matches(&found));
+    let cli = match parsed {
+        Ok(cli) => cli,
+        Err(error) => {
+            let message = without_secrets(&error.to_string(), &argv);
+            if message == error.to_string() {
+                error.exit();
+            }
+            common::print_stderr(message.trim_end());
+            return ExitCode::from(2);
+        }
+    };
     let line = quoted(&argv);
     let is_custom_build = crate::systems::ALL.len() < registry.systems().len();
     if is_custom_build && let Some(name) = argv.first().and_then(|path| Path::new(path).file_name())
@@ -137,7 +148,7 @@ pub fn run(registry: Registry) -> ExitCode {
         Ok(()) => ExitCode::SUCCESS,
         Err(Failure::Status(status)) => ExitCode::from(status),
         Err(Failure::BadInput(message)) => {
-            common::print_stderr(&format!("error: {message}"));
+            common::print_stderr(&format!("error: {}", without_secrets(&message, &argv)));
             ExitCode::from(2)
         }
         Err(Failure::Bug(reproduce)) => {
@@ -148,14 +159,16 @@ pub fn run(registry: Registry) -> ExitCode {
     }
 }
 
-fn dispatch(command: Command, registry: Registry) -> Outcome {
+fn dispatch(mut command: Command, registry: Registry) -> Outcome {
     if let Command::Compare(compare::CompareArgs { ci, .. })
     | Command::Merge(merge::MergeArgs { ci, .. })
     | Command::Fuzz(fuzz::FuzzArgs { ci, .. })
     | Command::Replay(replay::ReplayArgs { ci, .. }) = &command
     {
-        ci.remove_stale_reports();
+        ci.prepare()?;
     }
+    outputs::prepare(&command)?;
+    sharding::capture_sources(&mut command, &registry);
     match command {
         Command::Run(args) => run::run(&args, registry),
         Command::Compare(args) => compare::run(&args, registry),

@@ -15,6 +15,7 @@ use super::common::{Format, OutputArgs, warn_about_keys};
 use super::run_args::RunSpecArgs;
 use crate::files::write_together;
 use crate::report;
+use crate::versions::Versions;
 
 /// Simulate one scenario once and print its timeline, RTO, RPO and verdict
 #[derive(Args)]
@@ -33,11 +34,11 @@ pub(super) struct RunArgs {
 
     /// Write an interactive HTML timeline of roles, faults, requests and messages to FILE
     #[arg(long, value_name = "FILE", help_heading = "Output")]
-    html: Option<PathBuf>,
+    pub(super) html: Option<PathBuf>,
 
     /// Write run.json and history.jsonl to DIR
     #[arg(long, value_name = "DIR", help_heading = "Output")]
-    out: Option<PathBuf>,
+    pub(super) out: Option<PathBuf>,
 
     #[command(flatten)]
     output: OutputArgs,
@@ -57,8 +58,17 @@ pub(super) fn run(args: &RunArgs, registry: Registry) -> Outcome {
         trace: args.html.is_some(),
         audit: false,
     };
-    let Watched { record, history, trace } = args.which.spec().simulate(registry, watch)?;
-    let json = report::pretty(&report::run::json::run(&record));
+    let spec = args.which.spec();
+    let scenario = spec.load(&registry)?;
+    let is_stored = args.out.is_some() || args.output.format == Format::Json;
+    let sources = is_stored.then(|| spec.capture(&Vocabulary::of(&registry)).to_json());
+    let versions = Versions::current(&registry);
+    let Watched { record, history, trace } = spec.simulate_loaded(&scenario, registry, watch)?;
+    let mut json = report::run::json::run(&record);
+    versions.write_to(&mut json);
+    json["scenario_hash"] = report::run::json::hex(scenario.hash).into();
+    json["sources"] = sources.into();
+    let json = report::pretty(&json);
     match args.output.format {
         Format::Text => {
             let options = report::run::text::TextOptions {

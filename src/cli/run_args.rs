@@ -47,7 +47,7 @@ impl RunSpecArgs {
             injected_bugs: self.plants.clone(),
             seed: self.seed,
             lineage: self.lineage.clone(),
-            is_one_of_many: false,
+            ..RunSpec::default()
         }
     }
 }

@@ -86,7 +86,8 @@ pub(super) fn screen_designs(
     registry: &Registry,
 ) -> Result<Vec<Screened>, Failure> {
     let mut screened = Vec::new();
-    for design in grid.designs.iter().filter(|_| args.screen.is_some()) {
+    let is_enabled = args.screen.is_some() && args.parts.other_release.is_none();
+    for design in grid.designs.iter().filter(|_| is_enabled) {
         let name = &design.scenario.name;
         let years = summary.years.iter().filter(|year| year.architecture == *name);
         let dominant = years.max_by_key(|year| year.away).map(|year| &year.mostly);

@@ -2,21 +2,27 @@
 //! shards.
 
 use std::path::Path;
+use std::slice::from_ref;
+use std::sync::{Arc, OnceLock};
 
 use clap::Args;
+use hadr_campaign::compare::Comparison;
 use hadr_campaign::shard::{ShardIndex, interleave};
 use hadr_core::model::Registry;
+use hadr_scenario::Vocabulary;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
-use serde_json::json;
+use serde_json::{Value, json};
 
-use super::Failure;
 use super::campaign::{announce_resume, was_interrupted};
-use super::common::OutputStyle;
-use crate::checkpoint::{Checkpoint, remove};
+use super::common::{OutputStyle, print_stderr};
+use super::{Command, Failure};
+use crate::checkpoint::{Checkpoint, CheckpointFile};
 use crate::files::write_file;
+use crate::report::compare::runs_csv;
 use crate::report::shard::{self, Shard};
-use crate::versions::model_versions;
+use crate::stored::snapshot::Snapshot;
+use crate::versions::{Versions, model_versions};
 
 /// Flags of every campaign that can be cut.
 #[derive(Args, Default)]
@@ -28,6 +34,36 @@ pub(super) struct ShardArgs {
     /// Under `hadr merge`: all parts in their order, each with its path.
     #[arg(skip)]
     pub(super) merged: Vec<(String, Shard)>,
+
+    /// Under `hadr merge`: the release that ran the shards, unless it is this one. Their runs
+    /// cannot be simulated again.
+    #[arg(skip)]
+    pub(super) other_release: Option<Versions>,
+
+    #[arg(skip)]
+    sources: Snapshot,
+
+    #[arg(skip)]
+    checkpoint: OnceLock<Arc<CheckpointFile>>,
+}
+
+/// Copies a campaign's input files before it starts, since they may be edited while it runs.
+pub(super) fn capture_sources(command: &mut Command, registry: &Registry) {
+    let capture = |command: String, files: &[String], sets: &[String]| {
+        Snapshot::capture(&command, files, sets, &Vocabulary::of(registry))
+    };
+    if let Command::Compare(args) = command {
+        let compared = Snapshot::applied().expand_families(&args.files);
+        let files = [args.baseline.as_slice(), &compared].concat();
+        args.parts.sources = capture(args.reproduce(), &files, &args.set.sets);
+        args.parts.sources.compared = compared;
+    } else if let Command::Sweep(args) = command {
+        args.parts.sources = capture(args.reproduce(), &args.files, &args.all_overrides());
+    } else if let Command::Years(args) = command {
+        args.parts.sources = capture(args.reproduce(), from_ref(&args.design), &args.set.sets);
+    } else if let Command::Fuzz(args) = command {
+        args.parts.sources = capture(args.reproduce(), from_ref(&args.scenario), &args.set.sets);
+    }
 }
 
 /// Parses `K/N`, such as `3/8`.
@@ -72,16 +108,68 @@ impl ShardArgs {
             let Campaign { command, inputs, out: (folder, _), .. } = campaign;
             let checkpoint =
                 Checkpoint::open(folder, self.part(), &format!("{command} {inputs:?}"));
-            announce_resume(checkpoint.resumed_runs());
+            self.adopt(&checkpoint);
             run(&checkpoint)
         })
     }
 
-    /// Removes the checkpoint after results are written, unless the campaign was interrupted.
-    pub(super) fn clear_checkpoint(&self, folder: &Path) {
-        if self.merged.is_empty() && !was_interrupted() {
-            remove(folder, self.part());
+    /// Reports what a checkpoint contains, and keeps it locked until the command ends.
+    pub(super) fn adopt<K: Clone + Serialize + DeserializeOwned>(
+        &self,
+        checkpoint: &Checkpoint<K>,
+    ) {
+        announce_resume(checkpoint.resumed_runs());
+        if let Some(path) = checkpoint.file.of_other_build() {
+            print_stderr(&format!(
+                "note: {} is from another build of hadr; resume it with that build, or delete it",
+                path.display()
+            ));
         }
+        self.checkpoint.get_or_init(|| checkpoint.file.clone());
+    }
+
+    /// Removes the checkpoint after results are written, unless the campaign was interrupted.
+    pub(super) fn clear_checkpoint(&self) {
+        if let Some(file) = self.checkpoint.get().filter(|_| !was_interrupted()) {
+            file.remove();
+        }
+    }
+
+    /// Adds `simulated_by` to a result of another release.
+    pub(super) fn labelled(&self, mut result: Value) -> Value {
+        if let Some(release) = &self.other_release {
+            release.write_to(&mut result["simulated_by"]);
+        }
+        result
+    }
+
+    /// Renders runs.csv, with the column `simulated_by` for runs of another release.
+    pub(super) fn runs_csv(&self, comparison: &Comparison) -> Result<String, Failure> {
+        let release = self.other_release.as_ref().map(|release| &*release.version);
+        runs_csv::labelled_runs(comparison, release)
+            .map_err(|error| Failure::BadInput(format!("runs.csv: {error}")))
+    }
+
+    /// Adds the input files to a manifest, and the versions that ran any merged shards.
+    pub(super) fn self_contained(&self, mut manifest: Value) -> Value {
+        manifest["sources"] = self.sources.to_json();
+        if let Some(release) = &self.other_release {
+            release.write_to(&mut manifest);
+        }
+        manifest
+    }
+
+    /// The `count` replications or batches of the merged shards, in campaign order.
+    pub(super) fn merged_pieces<T: DeserializeOwned>(&self, count: u64) -> Result<Vec<T>, Failure> {
+        let read = |(path, shard): &(String, Shard)| {
+            let pieces = shard.pieces().map_err(|reason| format!("{path}: {reason}"))?;
+            match pieces.len() as u64 == shard.part.size(count) {
+                true => Ok(pieces),
+                false => Err(format!("{path}: the shard has too few or too many runs; rerun it")),
+            }
+        };
+        let parts = self.merged.iter().map(read).collect::<Result<_, _>>();
+        Ok(interleave(parts.map_err(Failure::BadInput)?, count).expect("the sizes were checked"))
     }
 
     /// Returns all results, from merged shards or by calling `run`. With `--shard`, writes the
@@ -97,22 +185,19 @@ impl ShardArgs {
             "models": model_versions(campaign.registry),
             "command": campaign.command,
             "inputs": campaign.inputs,
+            "pieces": campaign.pieces,
+            "sources": self.sources.to_json(),
         });
-        if let Some((_, first)) = self.merged.first() {
-            // The command is not compared: it comes from the shards, and `merge` may override its
-            // prices.
-            if ["version", "models", "inputs"].iter().any(|key| first.asked[key] != header[key]) {
-                return Err(bad(
-                    "the scenarios or hadr have changed since the shards were run; use the \
-                     original files and version, or rerun all shards",
-                ));
+        if let Some((path, first)) = self.merged.first() {
+            // Stored files are the originals, even if this version hashes them differently.
+            let is_stored = !Snapshot::applied().files.is_empty();
+            if !is_stored && first.asked["inputs"] != header["inputs"] {
+                return Err(bad(&format!(
+                    "{path}: the input files have changed since the shards were run; restore \
+                     them, or rerun all shards"
+                )));
             }
-            let read = |(path, shard): &(String, Shard)| {
-                shard.pieces().map_err(|reason| bad(&format!("{path}: {reason}")))
-            };
-            let parts = self.merged.iter().map(read).collect::<Result<_, _>>()?;
-            let whole = interleave(parts, campaign.pieces);
-            return whole.map(Some).ok_or_else(|| bad("a shard is missing some runs; rerun it"));
+            return self.merged_pieces(campaign.pieces).map(Some);
         }
         let pieces = run()?;
         let Some(part) = self.shard else { return Ok(Some(pieces)) };
@@ -123,7 +208,7 @@ impl ShardArgs {
         let (folder, style) = campaign.out;
         let path = folder.join(format!("shard-{}-of-{}.jsonl", part.nth + 1, part.of));
         write_file(&path, text.map_err(|error| bad(&format!("cannot encode shard: {error}")))?)?;
-        self.clear_checkpoint(folder);
+        self.clear_checkpoint();
         style.print(&path.display().to_string());
         Ok(None)
     }

@@ -14,6 +14,8 @@ use hadr_core::model::Registry;
 use hadr_oracle::Gap;
 use hadr_runner::objectives::Objectives;
 use hadr_runner::record::Record;
+use hadr_scenario::redact::Redactor;
+use hadr_scenario::syntax::plain_text::printable;
 use hadr_scenario::{Document, Scenario, Vocabulary};
 
 use super::campaign::{CampaignOptions, replicate, was_interrupted};
@@ -21,7 +23,7 @@ use super::common::{OutputStyle, SetArgs, print_stderr, warn_about_keys};
 use super::sharding::{Campaign, ShardArgs};
 use super::{Failure, Outcome, screening};
 use crate::checkpoint::{Checkpoint, input_hash};
-use crate::command_line::{program, quoted};
+use crate::command_line::{program, quoted, redact_value};
 use crate::compare::replicate::RUNS_MAX;
 use crate::files::write_files;
 use crate::load::{is_disaster_override, read};
@@ -39,7 +41,7 @@ use crate::report;
 pub(super) struct SweepArgs {
     /// A design file and a disaster file, or one scenario file that defines its own faults
     #[arg(required = true, num_args = 1..=2)]
-    files: Vec<String>,
+    pub(super) files: Vec<String>,
 
     /// Parameter to vary (repeatable): PATH=1,2,3 for a list, or PATH=5s..300s for both ends of a
     /// range and the round numbers between them
@@ -49,7 +51,7 @@ pub(super) struct SweepArgs {
 
     /// Rank the design's numeric settings by their effect on RTO and RPO
     #[arg(long)]
-    screen: bool,
+    pub(super) screen: bool,
 
     #[command(flatten)]
     set: SetArgs,
@@ -57,12 +59,12 @@ pub(super) struct SweepArgs {
     /// Runs per parameter combination; with --screen, the number of Morris trajectories
     #[arg(long, value_name = "N", default_value_t = 20, help_heading = "Reproduction",
           value_parser = clap::value_parser!(u64).range(1..=RUNS_MAX))]
-    runs: u64,
+    pub(super) runs: u64,
 
     /// Seed of the first run; later runs use consecutive seeds
     #[arg(long, value_name = "N", default_value_t = 0, help_heading = "Reproduction",
           value_parser = clap::value_parser!(u64).range(..1 << 63))]
-    seed: u64,
+    pub(super) seed: u64,
 
     #[command(flatten)]
     pub(super) parts: ShardArgs,
@@ -80,7 +82,7 @@ pub(super) struct SweepArgs {
 }
 
 impl SweepArgs {
-    fn reproduce(&self) -> String {
+    pub(super) fn reproduce(&self) -> String {
         let mut argv = vec![program().to_string(), "sweep".to_string()];
         argv.extend(self.files.iter().cloned());
         for axis in &self.over {
@@ -94,6 +96,25 @@ impl SweepArgs {
             argv.extend(["--set".to_string(), set.clone()]);
         }
         quoted(&argv)
+    }
+
+    /// Every value of `--over` and `--set` as an override, in the order of [`Self::reproduce`].
+    pub(super) fn all_overrides(&self) -> Vec<String> {
+        let varied = self.over.iter().flat_map(|Axis { path, values }| {
+            values.iter().map(move |value| format!("{path}={value}"))
+        });
+        varied.chain(self.set.sets.iter().cloned()).collect()
+    }
+
+    /// The axes for tables and plots, without secrets.
+    pub(super) fn shown_axes(&self) -> Vec<Axis> {
+        let (mut axes, mut redactor) = (self.over.clone(), Redactor::default());
+        for Axis { path, values } in &mut axes {
+            for value in values {
+                *value = printable(&redact_value(&mut redactor, path, value));
+            }
+        }
+        axes
     }
 
     /// Loads the design with these overrides and applies the disaster.
@@ -180,7 +201,8 @@ impl SweepArgs {
         replicate(plan, &all, registry, &options).map(Comparison::into_replications)
     }
 
-    fn run_grid(&self, registry: &Registry, vocabulary: &Vocabulary) -> Outcome {
+    /// The label and scenario of each parameter combination.
+    pub(super) fn grid(&self, vocabulary: &Vocabulary) -> Result<Vec<(String, Scenario)>, Failure> {
         let points = points(&self.over).map_err(Failure::BadInput)?;
         let is_set = |axis: &&Axis| {
             let mut paths = self.set.sets.iter().filter_map(|set| set.split('=').next());
@@ -191,12 +213,17 @@ impl SweepArgs {
             return Err(Failure::BadInput(reason));
         }
         let mut scenarios = Vec::new();
-        for (point, name) in points.iter().zip(Axis::joint(&self.over).values) {
+        for (point, name) in points.iter().zip(Axis::joint(&self.shown_axes()).values) {
             let chosen = self.over.iter().zip(point);
             let sets: Vec<String> =
                 chosen.map(|(axis, at)| format!("{}={}", axis.path, axis.values[*at])).collect();
             scenarios.push((name, self.scenario(&sets, vocabulary)?));
         }
+        Ok(scenarios)
+    }
+
+    fn run_grid(&self, registry: &Registry, vocabulary: &Vocabulary) -> Outcome {
+        let scenarios = self.grid(vocabulary)?;
         let campaign = self.campaign(
             scenarios.iter().map(|(_, scenario)| input_hash(scenario)).collect(),
             registry,
@@ -209,14 +236,13 @@ impl SweepArgs {
         plan.check_prefix(&replications).map_err(Failure::BadInput)?;
         let comparison = Comparison::of(plan, replications);
         let summary = summarize(&comparison);
-        let csv = report::compare::runs_csv::runs(&comparison);
-        let csv = csv.map_err(|error| Failure::BadInput(format!("runs.csv: {error}")))?;
+        let csv = self.parts.runs_csv(&comparison)?;
         let mut files = vec![("runs.csv".to_string(), csv.into_bytes())];
-        for (name, svg) in report::plots::sweep(&summary, &self.over) {
+        for (name, svg) in report::plots::sweep(&summary, &self.shown_axes()) {
             files.push((format!("{name}.svg"), svg.into_bytes()));
         }
         write_files(&self.out, &files)?;
-        self.parts.clear_checkpoint(&self.out);
+        self.parts.clear_checkpoint();
         warn_about_stale_plots(&self.out, &files);
         if files.len() == 1 && !self.style.quiet {
             print_stderr(
@@ -293,7 +319,7 @@ impl SweepArgs {
         }
         self.print_violations("all combinations", trajectories.iter().flatten());
         self.style.print(&format!("reproduce: {}", self.reproduce()));
-        self.parts.clear_checkpoint(&self.out);
+        self.parts.clear_checkpoint();
         check_conclusive(trajectories.iter().flatten())
     }
 }
@@ -345,7 +371,7 @@ pub(super) fn run(args: &SweepArgs, registry: &Registry) -> Outcome {
     }
 }
 
-/// Warns about plots left by earlier sweeps, which could be mistaken for current results.
+/// Warns about other plots in the folder, which could be mistaken for current results.
 fn warn_about_stale_plots(folder: &Path, written: &[(String, Vec<u8>)]) {
     let entries = std::fs::read_dir(folder).into_iter().flatten().flatten();
     let mut older =

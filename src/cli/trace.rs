@@ -2,7 +2,7 @@
 //!
 //! Traces are not saved. They are rebuilt by running the same seed again.
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use clap::{Args, ValueEnum};
 use hadr_core::engine::config::{Unit, parse_duration};
@@ -88,7 +88,7 @@ pub(super) struct TraceArgs {
 
     /// Write to a file instead of standard output
     #[arg(short, value_name = "FILE", help_heading = "Output")]
-    output: Option<PathBuf>,
+    pub(super) output: Option<PathBuf>,
 }
 
 fn parse_time(text: &str) -> Result<SimTime, String> {
@@ -158,12 +158,6 @@ pub(super) fn run(args: &TraceArgs, registry: Registry) -> Outcome {
                        or settings";
         return Err(Failure::BadInput(format!("{file}: {message}")));
     }
-    let real = |path: &Path| path.canonicalize().ok();
-    if args.output.as_deref().and_then(real).is_some_and(|to| real(Path::new(file)) == Some(to)) {
-        return Err(Failure::BadInput(format!(
-            "{file}: -o would overwrite the input; choose another path"
-        )));
-    }
     let is_edn = matches!(args.format, TraceFormat::Edn);
     if is_edn && args.audit {
         return Err(Failure::BadInput(
@@ -190,7 +184,7 @@ pub(super) fn run(args: &TraceArgs, registry: Registry) -> Outcome {
     {
         print_stderr(&format!(
             "{file}: this trace differs from the saved run because the scenario or a model has \
-             changed"
+             changed; `hadr replay` names the change"
         ));
     }
     let (from, to) = window(args, &record, &trace);

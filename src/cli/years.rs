@@ -26,6 +26,9 @@ use crate::files::write_files;
 use crate::load::{read_assumptions, read_scenario};
 use crate::report;
 
+/// The episodes of all seeds stay in memory.
+const RUNS_MAX: u64 = 10_000_000;
+
 /// Estimate the annual availability of a design under random host, rack and site failures
 ///
 /// Simulates only failure episodes. An episode lasts from one failure until everything is repaired,
@@ -36,19 +39,19 @@ use crate::report;
 #[command(after_long_help = super::EXIT_STATUS_OF_DISASTERS)]
 pub(super) struct YearsArgs {
     /// Design file: a scenario with a workload and no faults
-    design: String,
+    pub(super) design: String,
 
     /// File of failure rates and repair times; `hadr list hazards` prints the defaults
     #[arg(long, value_name = "FILE", help_heading = "Scenario")]
     hazards: Option<String>,
 
     #[command(flatten)]
-    set: SetArgs,
+    pub(super) set: SetArgs,
 
     /// Number of seeds; each samples episodes for every failure type and number of overlapping
     /// failures
     #[arg(long, value_name = "N", default_value_t = 60, help_heading = "Reproduction",
-          value_parser = value_parser!(u64).range(2..))]
+          value_parser = value_parser!(u64).range(2..=RUNS_MAX))]
     runs: u64,
 
     /// First seed; the others follow consecutively
@@ -78,7 +81,7 @@ impl YearsArgs {
         quoted(&argv)
     }
 
-    fn reproduce(&self) -> String {
+    pub(super) fn reproduce(&self) -> String {
         let mut flags = vec![("--runs", self.runs.to_string()), ("--seed", self.seed.to_string())];
         flags.extend(self.hazards.clone().map(|file| ("--hazards", file)));
         self.command("years", &flags)
@@ -132,10 +135,11 @@ impl YearsArgs {
         let worst = tallies.flat_map(|tally| &tally.services).filter_map(|service| service.worst);
         let simplest = estimate.whole.broken.iter().map(|broken| broken.simplest);
         let mut files: Vec<_> = worst.chain(simplest).map(disaster).collect();
-        let json = report::pretty(&report::years::json(&design.name, &estimate, &repeat));
+        let json = report::years::json(&design.name, &estimate, &repeat);
+        let json = report::pretty(&self.parts.labelled(json));
         files.push(("summary.json".to_string(), json.clone().into_bytes()));
         write_files(&self.out, &files)?;
-        self.parts.clear_checkpoint(&self.out);
+        self.parts.clear_checkpoint();
         match self.output.format {
             Format::Text => {
                 let page =
@@ -167,14 +171,16 @@ pub(super) fn run(args: &YearsArgs, registry: Registry) -> Outcome {
         ));
     }
     // Time between episodes counts as available, so the design must work without faults.
-    FaultFreeCheck {
-        design: &design,
-        file: &args.design,
-        seed: args.seed,
-        inspect_command: &args.command("run", &[]),
-        reproduce: &args.reproduce(),
+    if args.parts.other_release.is_none() {
+        FaultFreeCheck {
+            design: &design,
+            file: &args.design,
+            seed: args.seed,
+            inspect_command: &args.command("run", &[]),
+            reproduce: &args.reproduce(),
+        }
+        .run(&registry)?;
     }
-    .run(&registry)?;
     if !design.objectives.is_empty() && !args.output.style.quiet {
         print_stderr("note: `years` ignores objectives; use `hadr compare` to check them");
     }

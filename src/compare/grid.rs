@@ -17,10 +17,11 @@ use hadr_scenario::assumptions::prices::Prices;
 use hadr_scenario::{Disaster, Document, Scenario, Vocabulary};
 
 use super::spec::CompareSpec;
+use crate::Error;
 use crate::checkpoint::{Checkpoint, input_hash};
 use crate::command_line::{program, quoted};
 use crate::load::{has_faults, read, read_design_or_disaster, read_scenario};
-use crate::{Error, builtin};
+use crate::stored::snapshot::Snapshot;
 
 /// The name given to the `--baseline` design.
 pub(crate) const BASELINE: &str = "baseline";
@@ -63,7 +64,7 @@ impl Design {
 impl Grid {
     pub(crate) fn load(spec: &CompareSpec, registry: &Registry) -> Result<Grid, Error> {
         let vocabulary = Vocabulary::of(registry);
-        let files = builtin::expand_families(&spec.files);
+        let files = Snapshot::applied().expand_families(&spec.files);
         let (mut designs, mut disasters) = (Vec::new(), Vec::new());
         if let Some(file) = &spec.baseline {
             // The baseline is renamed because the new design may have the same name.
@@ -170,8 +171,8 @@ impl Grid {
 
     /// Opens the checkpoint in `folder`. Saved runs are reused only if no scenario has changed.
     pub(crate) fn checkpoint(&self, folder: &Path, shard: ShardIndex) -> Checkpoint<Record> {
-        let inputs =
-            Vec::from_iter(self.scenarios.iter().map(|one| one.as_deref().map(input_hash)));
+        let identity = |scenario: &Scenario| (scenario.name.clone(), input_hash(scenario));
+        let inputs = Vec::from_iter(self.scenarios.iter().map(|one| one.as_deref().map(identity)));
         Checkpoint::open(folder, shard, &format!("{inputs:?}"))
     }
 

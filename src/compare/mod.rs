@@ -24,7 +24,7 @@ use self::availability::check_availability;
 use self::grid::Grid;
 use self::replicate::{RUNS_MAX, Replicator};
 use self::spec::{CompareSpec, DEFAULT_RUNS};
-use crate::checkpoint::{self, Checkpoint};
+use crate::checkpoint::Checkpoint;
 use crate::error::{Error, catch_panic};
 
 /// A builder for a comparison, which runs each design under each disaster with the same seeds.
@@ -218,8 +218,8 @@ impl Compare {
         let summary = grid.summarize(&comparison, &prices);
         let designs = grid.designs.iter().map(|design| &design.scenario);
         let gate = Gate::evaluate(&summary, designs, &spec.fail_if_worse, was_interrupted);
-        if let Some(folder) = folder.filter(|_| !was_interrupted) {
-            checkpoint::remove(folder, ShardIndex::WHOLE);
+        if let Some(checkpoint) = checkpoint.as_ref().filter(|_| !was_interrupted) {
+            checkpoint.file.remove();
         }
         Ok(CompareReport {
             summary,

@@ -3,8 +3,10 @@
 
 use std::fmt::Write;
 
+use hadr_oracle::PROPERTIES;
 use serde_json::{Value, json};
 
+use super::format::markdown;
 use super::machines::{self, text, uri, value};
 
 /// The result of one check, as reported to CI.
@@ -77,7 +79,7 @@ pub fn sarif(all: &[TestResult]) -> Value {
     let failures = || all.iter().filter_map(|result| Some((result, result.property.as_deref()?)));
     let rules: std::collections::BTreeSet<&str> =
         failures().map(|(_, property)| property).collect();
-    let rules: Vec<Value> = rules.into_iter().map(|rule| json!({ "id": rule })).collect();
+    let rules: Vec<Value> = rules.into_iter().map(sarif_rule).collect();
     let results = failures().map(|(result, property)| {
         json!({
             "ruleId": property,
@@ -91,6 +93,27 @@ pub fn sarif(all: &[TestResult]) -> Value {
         })
     });
     machines::sarif(&rules, &results.collect::<Vec<_>>())
+}
+
+/// Describes a rule with the fields that GitHub code scanning requires.
+fn sarif_rule(id: &str) -> Value {
+    let description = match (PROPERTIES.iter().find(|known| known.name == id), id.split_once('/')) {
+        (Some(property), _) => format!("This property must hold: {}", property.meaning),
+        (None, Some(("baseline", measure))) => {
+            format!("The design must be no worse than the baseline in {measure}")
+        }
+        (None, Some(("import", _))) => "The configuration files must be valid".to_string(),
+        _ if id == TestResult::INCONCLUSIVE => "The runs must be sufficient for a verdict".into(),
+        _ => "Each run must complete and meet the scenario's objectives and expectations".into(),
+    };
+    let help = "Run the reproduce command in the message to see the details. For a single run, \
+                `hadr trace` shows the events that led to the result.";
+    json!({
+        "id": id,
+        "shortDescription": { "text": format!("hadr: {id}") },
+        "fullDescription": { "text": description },
+        "help": { "text": help },
+    })
 }
 
 /// Renders GitHub annotation commands for the first few failures. The job summary lists all of
@@ -116,11 +139,10 @@ pub fn annotations(all: &[TestResult]) -> String {
 pub fn summary(all: &[TestResult]) -> String {
     let mut out = String::from("| name | property | result | reproduce |\n|---|---|---|---|\n");
     for result in all {
-        let cell = |text: &str| text.replace('|', "\\|").replace('\n', " ");
-        let (property, claim) =
-            (result.property.as_deref().unwrap_or("passed"), cell(&result.claim));
-        let (name, reproduce) = (cell(&result.name), cell(&result.reproduce));
-        let _ = writeln!(out, "| {name} | {property} | {claim} | `{reproduce}` |");
+        let property = result.property.as_deref().unwrap_or("passed");
+        let [name, property, claim] = [&result.name, property, &result.claim].map(markdown::text);
+        let reproduce = markdown::code(&result.reproduce);
+        let _ = writeln!(out, "| {name} | {property} | {claim} | {reproduce} |");
     }
     out
 }

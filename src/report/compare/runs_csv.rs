@@ -39,17 +39,33 @@ const HEADER: [&str; 25] = [
 /// # Errors
 /// Propagates CSV writer errors, which are not expected for an in-memory buffer.
 pub fn runs(comparison: &Comparison) -> Result<String, csv::Error> {
+    labelled_runs(comparison, None)
+}
+
+/// Like [`runs`], with a further column for the `release` that simulated the runs, if given.
+pub(crate) fn labelled_runs(
+    comparison: &Comparison,
+    release: Option<&str>,
+) -> Result<String, csv::Error> {
     let mut lines = csv::Writer::from_writer(Vec::new());
-    lines.write_record(HEADER)?;
+    lines.write_record(HEADER.into_iter().chain(release.map(|_| "simulated_by")))?;
     for (cell, records) in comparison.plan.cells.iter().zip(&comparison.records) {
         for record in records {
             for service in &record.services {
-                lines.write_record(line(cell, record, service))?;
+                let fields = line(cell, record, service);
+                lines.write_record(fields.into_iter().chain(release.map(as_text)))?;
             }
         }
     }
     let bytes = lines.into_inner().map_err(|error| error.into_error())?;
     Ok(String::from_utf8_lossy(&bytes).into_owned())
+}
+
+/// Prefixes an apostrophe to a name that a spreadsheet would evaluate as a formula (CWE-1236).
+fn as_text(name: &str) -> String {
+    let is_formula = name.trim_start().starts_with(['=', '+', '-', '@']);
+    // A sweep's values may be negative numbers.
+    if is_formula && name.parse::<f64>().is_err() { format!("'{name}") } else { name.to_string() }
 }
 
 fn line(cell: &Cell, record: &Record, service: &ServiceRecord) -> [String; 25] {
@@ -59,10 +75,10 @@ fn line(cell: &Cell, record: &Record, service: &ServiceRecord) -> [String; 25] {
     let found = || record.split_brain.iter().map(|resource| &resource.found);
     let dual = found().fold(SimDuration::ZERO, |sum, brain| sum + brain.dual_belief);
     [
-        cell.architecture.clone(),
-        cell.disaster.clone(),
+        as_text(&cell.architecture),
+        as_text(&cell.disaster),
         record.seed.to_string(),
-        service.name.clone(),
+        as_text(&service.name),
         match measure.rto {
             Rto::Lasted(span) => span.to_string(),
             Rto::LongerThan(_) => String::new(),

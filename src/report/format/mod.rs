@@ -4,4 +4,5 @@ pub mod columns;
 pub mod decimal;
 pub(super) mod html;
 pub(crate) mod labels;
+pub(crate) mod markdown;
 pub mod paint;

@@ -11,6 +11,7 @@ mod validation;
 use hadr_campaign::summary::{CellSummary, ServiceSummary, Summary, merge_phase_order};
 use hadr_campaign::sweep::Axis;
 use hadr_campaign::validate::Experiment;
+use hadr_core::engine::digest::hash;
 
 use super::compare::table::{Table, tables};
 
@@ -112,13 +113,18 @@ fn table_plots(summary: &Summary, table: &Table, names: &[&str]) -> Vec<Plot> {
 }
 
 /// Escapes free text for use in a file name. Only a space and a hyphen map to the same output.
-fn file_stem(name: &str) -> String {
+/// A long name is cut and ends with its hash, because most file systems allow 255 bytes.
+pub(crate) fn file_stem(name: &str) -> String {
     let safe = |letter: char| match letter {
         ' ' => "-".to_string(),
         letter if letter.is_alphanumeric() || ".-_".contains(letter) => letter.to_string(),
         other => format!("+{:x}+", u32::from(other)),
     };
-    name.chars().map(safe).collect()
+    let stem: String = name.chars().map(safe).collect();
+    if stem.len() <= 240 {
+        return stem;
+    }
+    format!("{}-{:016x}", &stem[..stem.floor_char_boundary(120)], hash(name.as_bytes()))
 }
 
 /// One architecture's line in a plot.

@@ -2,6 +2,8 @@
 //!
 //! The saved command line is parsed again, so a replay takes the same code path as the original.
 
+mod changes;
+
 use std::num::NonZeroUsize;
 use std::path::Path;
 use std::sync::Arc;
@@ -10,7 +12,7 @@ use clap::{Args, Parser};
 use hadr_campaign::pool::Pool;
 use hadr_core::model::Registry;
 use hadr_runner::{Session, Watch, Watched};
-use hadr_scenario::{FileReader, Vocabulary};
+use hadr_scenario::FileReader;
 use serde_json::Value;
 
 use super::ci::CiArgs;
@@ -21,11 +23,12 @@ use crate::command_line::unquoted;
 use crate::files::{Disk, read_json};
 use crate::report::run::json::hex;
 use crate::run_spec::RunSpec;
-use crate::versions::model_versions;
+use crate::stored::snapshot::Snapshot;
 
 /// Rerun a saved run, comparison or fuzzing finding and check the result
 ///
-/// A run.json or manifest.json passes if the new history has the same digest as the saved one. A
+/// A run.json or manifest.json passes if the new history has the same digest as the saved one. It
+/// contains its input files, so it replays from any directory and ignores later edits to them. A
 /// scenario with an `[expect]` table passes if it meets those expectations.
 ///
 /// A finding from `hadr fuzz` fails while its property is still violated, unless the file expects
@@ -68,17 +71,18 @@ fn command(file: &str, stored: &Value) -> Result<Command, Failure> {
     Cli::try_parse_from(words).map(|cli| cli.command).map_err(|error| bad(&error.to_string()))
 }
 
-fn stored_as(stored: &Value, which: RunSpec) -> Stored {
+fn stored_as(file: &str, stored: &Value, which: RunSpec) -> Result<Stored, Failure> {
+    let which = RunSpec { snapshot: Snapshot::of(file, stored)?, ..which };
     let [digest, history_digest] =
         ["digest", "history_digest"].map(|field| stored[field].as_str().unwrap_or("").to_string());
-    Stored { which, digest, history_digest }
+    Ok(Stored { which, digest, history_digest })
 }
 
 /// Reads a run saved by `hadr run --out`. Returns `None` for other JSON, such as a scenario.
 pub(super) fn stored_run(file: &str) -> Result<Option<Stored>, Failure> {
     let stored = read_json(file)?;
     match (stored["schema"].as_str() == Some("hadr.run/1")).then(|| command(file, &stored)) {
-        Some(Ok(Command::Run(saved))) => Ok(Some(stored_as(&stored, saved.which.spec()))),
+        Some(Ok(Command::Run(saved))) => stored_as(file, &stored, saved.which.spec()).map(Some),
         Some(Err(failure)) => Err(failure),
         Some(Ok(_)) | None => Ok(None),
     }
@@ -106,13 +110,15 @@ fn repeat(file: &str, args: &ReplayArgs, registry: Registry) -> Outcome {
         return Err(Failure::BadInput(format!("{file}: {reason}")));
     }
     let stored = read_json(file)?;
+    let snapshot = Snapshot::of(file, &stored)?;
+    changes::note_edited_files(&snapshot, &registry);
     match (stored["schema"].as_str(), command(file, &stored)?) {
         (Some("hadr.run/1"), Command::Run(saved)) => {
-            replay_run(file, &stored_as(&stored, saved.which.spec()), registry)
+            replay_run(file, &stored, saved.which.spec(), registry)
         }
         (Some("hadr.manifest/1"), Command::Compare(mut saved)) => {
             saved.jobs = args.jobs;
-            replay_campaign(&stored, saved, registry)
+            snapshot.apply(|| replay_campaign(&stored, saved, registry))
         }
         (schema, _) => {
             let found = schema.unwrap_or("none");
@@ -122,8 +128,8 @@ fn repeat(file: &str, args: &ReplayArgs, registry: Registry) -> Outcome {
     }
 }
 
-fn replay_run(file: &str, stored: &Stored, registry: Registry) -> Outcome {
-    let Stored { which: saved, digest, history_digest } = stored;
+fn replay_run(file: &str, stored: &Value, spec: RunSpec, registry: Registry) -> Outcome {
+    let Stored { which: saved, digest, history_digest } = &stored_as(file, stored, spec)?;
     let watch = Watch { history: true, ..Watch::default() };
     let Watched { record, history, .. } = saved.simulate(registry.clone(), watch)?;
     let found = [record.digest, record.history_digest].map(hex);
@@ -141,6 +147,9 @@ fn replay_run(file: &str, stored: &Stored, registry: Registry) -> Outcome {
     if let Some(difference) = history_difference(file, &history_lines(&history)) {
         print_stderr(&difference);
     }
+    let scenario = saved.load(&registry)?;
+    let changed = changes::of_scenario(&scenario.name, stored, Some(scenario.hash));
+    changes::print_causes(stored, changed, &registry);
     check_determinism(saved, registry)?;
     Err(Failure::Status(1))
 }
@@ -170,10 +179,9 @@ fn history_difference(file: &str, now: &str) -> Option<String> {
 }
 
 /// Runs the scenario twice in lockstep. Reports the first divergent event if it is not
-/// deterministic, and otherwise that the scenario or a model has changed.
+/// deterministic.
 fn check_determinism(saved: &RunSpec, registry: Registry) -> Outcome {
-    let vocabulary = Vocabulary::of(&registry);
-    let scenario = saved.read(&vocabulary)?;
+    let scenario = saved.load(&registry)?;
     let registry = Arc::new(registry);
     let seed = saved.seed_of(&scenario);
     let open = || {
@@ -195,17 +203,12 @@ fn check_determinism(saved: &RunSpec, registry: Registry) -> Outcome {
             break;
         }
     }
-    print_stderr(
-        "this version is deterministic, so the scenario or a model has changed since the run was \
-         saved",
-    );
     Ok(())
 }
 
 fn replay_campaign(stored: &Value, mut saved: compare::CompareArgs, registry: Registry) -> Outcome {
     // An interrupted campaign has fewer runs than its command requests.
     saved.runs = saved.runs.min(stored["runs"].as_u64().unwrap_or(u64::MAX));
-    let models = model_versions(&registry);
     let comparison = saved.simulate(&saved.grid(&registry)?, &registry, None)?;
     let found = hex(comparison.digest_of_digests());
     let wanted = stored["digest_of_digests"].as_str().unwrap_or("");
@@ -222,13 +225,12 @@ fn replay_campaign(stored: &Value, mut saved: compare::CompareArgs, registry: Re
         return Ok(());
     }
     print_stderr(&format!("combined digest: stored {wanted}, now {found}"));
-    for (name, version) in &models {
-        let before = stored["models"][name].as_str().unwrap_or("none");
-        if before != version {
-            print_stderr(&format!("model {name}: stored version {before}, now {version}"));
-        }
-    }
     let cells = stored["cells"].as_array().map(Vec::as_slice).unwrap_or_default();
+    let changed = comparison.plan.cells.iter().zip(cells).filter_map(|(cell, before)| {
+        let name = format!("{} under {}", cell.architecture, cell.disaster);
+        changes::of_scenario(&name, before, cell.scenario.clone().ok())
+    });
+    changes::print_causes(stored, changed, &registry);
     let pairs = comparison.plan.cells.iter().zip(&comparison.records).zip(cells);
     for ((cell, records), before) in pairs {
         let before = before["runs"].as_array().map(Vec::as_slice).unwrap_or_default();

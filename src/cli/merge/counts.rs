@@ -1,0 +1,105 @@
+//! Merges the fuzzing shards of another release.
+//!
+//! A shard holds only counts. This version cannot repeat a batch to recover a finding's schedule,
+//! so it reports the violated properties and refers to the findings that the shards saved.
+
+use hadr_campaign::fuzz::FuzzReport;
+use hadr_campaign::fuzz::batch::BatchSummary;
+use hadr_core::engine::digest::hash;
+use hadr_core::model::Registry;
+use hadr_scenario::syntax::plain_text::printable;
+use serde_json::{Value, json};
+
+use crate::cli::common::{Format, print_stderr};
+use crate::cli::fuzz::FuzzArgs;
+use crate::cli::{Failure, Outcome};
+use crate::command_line::{flag_values, unquoted};
+use crate::fuzz::design::{Design, DesignSpec};
+use crate::report;
+use crate::report::ci::TestResult;
+use crate::report::run::json::hex;
+use crate::report::run::text::plural;
+
+pub(super) fn run(args: &FuzzArgs, header: &Value, registry: Registry) -> Outcome {
+    let reproduce = args.reproduce();
+    let words = unquoted(&reproduce).unwrap_or_default();
+    let file = args.scenario.clone();
+    let count = header["pieces"].as_u64().unwrap_or_else(|| first_release_batches(&reproduce));
+    let batches = args.parts.merged_pieces::<BatchSummary>(count);
+    let mut total = FuzzReport::default();
+    for batch in args.ci.report_on_error(batches, &file, reproduce.clone())? {
+        total.add(&batch, Vec::new());
+        if !total.violating.is_empty() && !words.iter().any(|word| word == "--keep-going") {
+            break;
+        }
+    }
+    let result = |property: Option<&str>, claim| TestResult {
+        name: property.unwrap_or(&reproduce).to_string(),
+        file: file.clone(),
+        line: 1,
+        property: property.map(str::to_string),
+        claim,
+        reproduce: reproduce.clone(),
+        fingerprint: hex(hash(format!("{file} {property:?}").as_bytes())),
+    };
+    let mut results = Vec::from_iter(total.violating.iter().map(|(property, runs)| {
+        let runs = plural(*runs, "run");
+        let claim = format!("{property}: violated in {runs}; see the findings next to the shards");
+        result(Some(property), printable(&claim))
+    }));
+    let (mut status, mut inconclusive) = (1, None);
+    if results.is_empty() {
+        inconclusive = inconclusive_reason(args, &total, registry);
+        status = inconclusive.map_or(0, |_| 3);
+        let but = inconclusive.map_or(String::new(), |reason| format!(", but {reason}"));
+        let claim = format!("no violations found in {} runs{but}", total.runs);
+        results.push(result(inconclusive.map(|_| TestResult::INCONCLUSIVE), claim));
+    }
+    let claims = Vec::from_iter(results.iter().map(|result| &*result.claim)).join("\n");
+    args.output.print(&match args.output.format {
+        Format::Text => {
+            let FuzzReport { runs, events, given_up, .. } = total;
+            let table = report::fuzz::text::table(&total);
+            let aborted = format!("{given_up} aborted at the event limit");
+            format!("{runs} runs ({aborted}), {events} events\n\n{table}\n{claims}")
+        }
+        Format::Json => {
+            let mut json = report::fuzz::json::campaign(&total, &[], inconclusive);
+            let findings = total.violating.iter().zip(&results).map(|((property, runs), of)| {
+                json!({
+                    "property": property, "violating_runs": runs, "claim": of.claim,
+                    "file": null, "run": null, "seed": null, "faults": null, "coincidence": null,
+                })
+            });
+            json["findings"] = findings.collect();
+            report::pretty(&args.parts.labelled(json))
+        }
+    });
+    if status != 0 && args.output.style.quiet {
+        print_stderr(&claims);
+    }
+    args.ci.report(&results)?;
+    if status == 0 { Ok(()) } else { Err(Failure::Status(status)) }
+}
+
+/// The number of batches in release 0.1.0, whose shards do not record it.
+fn first_release_batches(command: &str) -> u64 {
+    let number = |flag| flag_values(command, flag).pop().and_then(|text| text.parse::<u64>().ok());
+    match flag_values(command, "--sweep").pop().as_deref() {
+        Some("single") => 1,
+        Some("pairs") => 17,
+        Some(_) => 145,
+        None => number("--runs").unwrap_or(1).div_ceil(number("--batch-size").unwrap_or(65_536)),
+    }
+}
+
+fn inconclusive_reason(
+    args: &FuzzArgs,
+    total: &FuzzReport,
+    registry: Registry,
+) -> Option<&'static str> {
+    let (file, sets, reproduce) = (&args.scenario, &args.set.sets, args.reproduce());
+    let spec = DesignSpec { file, sets, injected_bugs: &[], reproduce, folder: &args.out };
+    let reason = Design::open(spec, registry).and_then(|design| design.inconclusive_reason(total));
+    reason.unwrap_or(Some("the scenario cannot be read to check its workload and horizon"))
+}

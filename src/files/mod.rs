@@ -1,0 +1,159 @@
+//! Reads input files from disk or from the built-in scenarios, and writes files atomically.
+
+pub(crate) mod guard;
+mod stale_plots;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs::File;
+use std::io::Read;
+use std::path::{Path, PathBuf};
+use std::sync::{Mutex, PoisonError};
+
+use hadr_core::engine::digest::hash;
+use hadr_scenario::FileReader;
+use hadr_scenario::syntax::plain_text::is_plain;
+use serde_json::Value;
+
+use crate::stored::snapshot::Snapshot;
+use crate::{Error, builtin};
+
+/// The size limit for input files (256 MiB).
+const FILE_BYTES_MAX: u64 = 256 << 20;
+
+/// Reads from disk, except for `builtin/` paths and the files of an applied [`Snapshot`].
+pub(crate) struct Disk;
+
+impl Disk {
+    /// Whether the path names a built-in file or a regular file.
+    pub(crate) fn has_file(path: &str) -> bool {
+        builtin::read(path).is_some() || Path::new(path).is_file()
+    }
+}
+
+impl FileReader for Disk {
+    fn read(&self, path: &str) -> Result<Vec<u8>, String> {
+        // Paths appear in reports, and file names are the default names of scenarios.
+        if !path.split('/').all(is_plain) {
+            return Err("the path contains a control character or a CI command; rename it".into());
+        }
+        let snapshot = Snapshot::applied();
+        if let Some(content) = snapshot.read(path).or_else(|| builtin::read(path).map(Into::into)) {
+            return Ok(content.into_bytes());
+        }
+        let place = snapshot.locate(path);
+        let found = place.metadata().map_err(|error| explain_missing(path, &error))?;
+        if found.is_dir() {
+            return Err("expected a file, but this is a folder".to_string());
+        }
+        if FILE_BYTES_MAX < found.len() {
+            return Err(format!(
+                "the file has {} bytes; the limit is {FILE_BYTES_MAX}",
+                found.len()
+            ));
+        }
+        guard::check_read(&place)?;
+        if found.is_file() {
+            return std::fs::read(place).map_err(|error| error.to_string());
+        }
+        read_stream(&place)
+    }
+
+    fn is_resolved(&self, path: &str) -> bool {
+        Snapshot::applied().files.contains_key(path)
+    }
+}
+
+/// Reads a pipe or device. Commands read an input several times, so the content is remembered.
+fn read_stream(path: &Path) -> Result<Vec<u8>, String> {
+    static STREAMS: Mutex<BTreeMap<PathBuf, Vec<u8>>> = Mutex::new(BTreeMap::new());
+    let mut streams = STREAMS.lock().unwrap_or_else(PoisonError::into_inner);
+    let bytes = streams.entry(path.to_path_buf()).or_default();
+    if bytes.is_empty() {
+        File::open(path)
+            .and_then(|file| file.take(FILE_BYTES_MAX + 1).read_to_end(bytes))
+            .map_err(|error| error.to_string())?;
+    }
+    match FILE_BYTES_MAX < bytes.len() as u64 {
+        true => Err(format!("the input is too long; the limit is {FILE_BYTES_MAX} bytes")),
+        false => Ok(bytes.clone()),
+    }
+}
+
+fn explain_missing(path: &str, error: &std::io::Error) -> String {
+    let similar = format!("builtin/{}", path.rsplit("scenarios/").next().unwrap_or(path));
+    if path.starts_with("builtin/") {
+        "no such built-in file; see `hadr list scenarios`".to_string()
+    } else if builtin::read(&similar).is_some() {
+        format!("{error}; did you mean {similar}?")
+    } else {
+        error.to_string()
+    }
+}
+
+pub(crate) fn read_json(file: &str) -> Result<Value, Error> {
+    let bad = |reason: &str| Error::InvalidInput(format!("{file}: {reason}"));
+    let bytes = Disk.read(file).map_err(|reason| bad(&reason))?;
+    serde_json::from_slice(&bytes).map_err(|error| bad(&error.to_string()))
+}
+
+pub(crate) fn make_folder(path: &Path) -> Result<(), Error> {
+    std::fs::create_dir_all(path).map_err(|error| Error::write(path, error))
+}
+
+/// Writes a file atomically.
+pub(crate) fn write_file(path: &Path, content: impl AsRef<[u8]>) -> Result<(), Error> {
+    write_together(&[(path.to_path_buf(), content)])
+}
+
+/// Writes all files or none, as far as the file system allows, by renaming them only once all are
+/// complete.
+pub(crate) fn write_together(files: &[(PathBuf, impl AsRef<[u8]>)]) -> Result<(), Error> {
+    files.iter().try_for_each(|(path, _)| guard::check_write(path)).map_err(Error::InvalidInput)?;
+    // Symbolic links, devices and pipes are written to rather than replaced.
+    let (special, plain): (Vec<_>, Vec<_>) = files
+        .iter()
+        .partition(|(path, _)| path.symlink_metadata().is_ok_and(|metadata| !metadata.is_file()));
+    let temp_path = |path: &Path| {
+        // The name itself may already be as long as the file system allows.
+        let name = hash(path.file_name().unwrap_or_default().as_encoded_bytes());
+        path.with_file_name(format!("{name:016x}.{}.part", std::process::id()))
+    };
+    let write = || {
+        let mut seen = BTreeSet::new();
+        for (path, content) in &plain {
+            path.parent().map_or(Ok(()), make_folder)?;
+            std::fs::write(temp_path(path), content).map_err(|error| Error::write(path, error))?;
+            if !seen.insert(temp_path(path).canonicalize().unwrap_or_else(|_| path.clone())) {
+                let message = "two outputs use this path; choose a different file for each";
+                return Err(Error::InvalidInput(format!("{}: {message}", path.display())));
+            }
+        }
+        for (path, content) in &special {
+            std::fs::write(path, content).map_err(|error| Error::write(path, error))?;
+        }
+        plain.iter().try_for_each(|(path, _)| {
+            std::fs::rename(temp_path(path), path).map_err(|error| Error::write(path, error))
+        })
+    };
+    write().inspect_err(|_| {
+        for (path, _) in &plain {
+            let _ignored = std::fs::remove_file(temp_path(path));
+        }
+    })
+}
+
+/// Writes a result into a folder, and removes the plots of the result that it replaces.
+pub(crate) fn write_files(folder: &Path, files: &[(String, Vec<u8>)]) -> Result<(), Error> {
+    make_folder(folder)?;
+    // Two campaigns that finish together must not mix their files. The folder itself is not
+    // locked, because the user may hold that lock with flock(1).
+    let lock_path = folder.join(".hadr.lock");
+    let _lock = File::create(&lock_path).inspect(|file| drop(file.lock()));
+    let stale = stale_plots::find(folder, files);
+    let files = BTreeMap::from_iter(files.iter().map(|(name, text)| (folder.join(name), text)));
+    let written = write_together(&Vec::from_iter(files));
+    for path in stale.iter().filter(|_| written.is_ok()).chain([&lock_path]) {
+        let _ignored = std::fs::remove_file(path);
+    }
+    written
+}
