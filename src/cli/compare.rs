@@ -13,7 +13,7 @@ use hadr_runner::Record;
 use hadr_scenario::Vocabulary;
 use hadr_scenario::assumptions::prices::Prices;
 
-use super::campaign::{CampaignOptions, announce_resume, replicate};
+use super::campaign::{CampaignOptions, replicate};
 use super::ci::CiArgs;
 use super::common::{Format, OutputArgs, SetArgs, print_stderr, warn_about_keys};
 use super::sharding::{Campaign, ShardArgs};
@@ -185,7 +185,7 @@ impl CompareArgs {
     /// Runs the grid, reusing runs that an interrupted campaign saved in the output directory.
     fn resume(&self, grid: &Grid, registry: &Registry) -> Result<Comparison, Failure> {
         let checkpoint = grid.checkpoint(&self.folder.out, self.parts.part());
-        announce_resume(checkpoint.resumed_runs());
+        self.parts.adopt(&checkpoint);
         self.simulate(grid, registry, Some(&checkpoint))
     }
 
@@ -243,7 +243,7 @@ pub(super) fn run(args: &CompareArgs, registry: Registry) -> Outcome {
     let Some(replications) = gathered else { return Ok(()) };
     grid.plan.check_prefix(&replications).map_err(Failure::BadInput)?;
     let comparison = Comparison::of(grid.plan.clone(), replications);
-    for design in &grid.designs {
+    for design in grid.designs.iter().filter(|_| args.parts.other_release.is_none()) {
         let checked = check_availability(design, &comparison, &registry, &args.reproduce());
         args.ci.report_on_error(
             checked.map_err(Failure::from),
@@ -289,11 +289,11 @@ fn report_results(
     }
     let (digest, reproduce) = (comparison.digest_of_digests(), args.reproduce());
     let plots = report::plots::plots(&summary);
-    let csv = report::compare::runs_csv::runs(comparison);
-    let csv = csv.map_err(|error| Failure::BadInput(format!("runs.csv: {error}")))?;
-    let json = report::pretty(&report::compare::json::summary(&summary));
+    let csv = args.parts.runs_csv(comparison)?;
+    let json = report::pretty(&args.parts.labelled(report::compare::json::summary(&summary)));
     let manifest =
         report::compare::json::manifest(comparison, &model_versions(&registry), &reproduce);
+    let manifest = args.parts.self_contained(manifest);
     let found = (&summary, &manifest, comparison);
     let vocabulary = Vocabulary::of(&registry);
     let designs = compare_page::designs(grid, &registry)?;
@@ -309,7 +309,7 @@ fn report_results(
         files.push((format!("plots/{}.svg", plot.name), plot.svg.clone().into_bytes()));
     }
     write_files(&args.folder.out, &files)?;
-    args.parts.clear_checkpoint(&args.folder.out);
+    args.parts.clear_checkpoint();
     match args.output.format {
         Format::Text => {
             let options = TextOptions { paint: args.output.paint(), details: args.details };

@@ -87,7 +87,7 @@ fn timelines(
     (summary, comparison): (&Summary, &Comparison),
     registry: Registry,
 ) -> Result<Vec<Vec<Record>>, Failure> {
-    let cells = summary.cells.iter().enumerate();
+    let cells = summary.cells.iter().enumerate().filter(|_| args.parts.other_release.is_none());
     let mut runs: Vec<(u64, usize)> = cells
         .flat_map(|(at, cell)| representative_seeds(cell).into_iter().map(move |seed| (seed, at)))
         .collect();

@@ -89,7 +89,7 @@ pub(super) struct ImportArgs {
 
     /// Write the scenario to this file instead of standard output
     #[arg(short, long, value_name = "FILE")]
-    output: Option<PathBuf>,
+    pub(super) output: Option<PathBuf>,
 
     /// Do not list notes and unused keys on standard error
     #[arg(long)]

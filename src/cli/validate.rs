@@ -67,7 +67,7 @@ pub(super) struct ValidateArgs {
         default_value = "reports/out/validate",
         help_heading = "Output"
     )]
-    out: PathBuf,
+    pub(super) out: PathBuf,
 
     #[command(flatten)]
     output: OutputArgs,

@@ -52,10 +52,10 @@ use crate::report::ci::TestResult;
 #[command(mut_arg("shard", |shard| shard.conflicts_with_all(["time", "score", "junit", "sarif"])))]
 pub(super) struct FuzzArgs {
     /// Scenario file, or a builtin/ path from `hadr list scenarios`
-    scenario: String,
+    pub(super) scenario: String,
 
     #[command(flatten)]
-    set: SetArgs,
+    pub(super) set: SetArgs,
 
     /// Reintroduce a known bug from `hadr list bugs` (repeatable)
     #[arg(long = "inject-bug", alias = "plant", value_name = "NAME", help_heading = "Scenario")]

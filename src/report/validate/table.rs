@@ -6,6 +6,7 @@ use hadr_campaign::validate::{
 use hadr_runner::Record;
 
 use crate::report::format::decimal::rounded;
+use crate::report::format::markdown;
 use crate::report::format::paint::{Ink, Paint};
 use crate::report::plots::validation_stem;
 
@@ -69,6 +70,7 @@ fn overview(table: &[Experiment]) -> String {
         });
         let outcome = outcome.into_iter().flatten().collect::<Vec<_>>().join(", ");
         let Experiment { name, measured: runs, .. } = experiment;
+        let name = markdown::text(name);
         page.push_str(&format!(
             "| [{name}](#{name}) | {runs} | {measured} | {simulated} | {p} | {outcome} |\n"
         ));
@@ -82,6 +84,7 @@ pub fn markdown(table: &[Experiment], plots: &str) -> String {
     page.push('\n');
     for experiment in table {
         let Experiment { name, about, measured, simulated, .. } = experiment;
+        let (name, about) = (markdown::text(name), markdown::text(about));
         page.push_str(&format!("### {name}\n\n{about} "));
         let injection_note = injection_note(experiment);
         page.push_str(&format!(
@@ -92,7 +95,7 @@ pub fn markdown(table: &[Experiment], plots: &str) -> String {
             page.push_str(&format!("| {} |\n", cells.join(" | ")));
         }
         if !experiment.spans.is_empty() {
-            let file = validation_stem(name);
+            let file = validation_stem(&experiment.name);
             page.push_str(&format!(
                 "\n![Measured and simulated distributions, {name}]({plots}/{file}.svg)\n"
             ));
