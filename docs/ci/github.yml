@@ -19,6 +19,7 @@ env:
   HADR_GIT: ""                          # Git URL of hadr; empty only in hadr's own repository
 
 permissions:
+  actions: read   # upload-sarif needs this in a private repository
   contents: read
   security-events: write
 
