@@ -50,6 +50,31 @@ impl Folder {
         path.to_string_lossy().into_owned()
     }
 
+    /// Runs `hadr` in this folder with shell-quoted arguments. Returns its status and both streams.
+    pub(super) fn run(&self, line: &str) -> (i32, String) {
+        let mut command = hadr(&[]);
+        command.args(shlex::split(line).expect("valid quoting")).current_dir(self.path(""));
+        let output = command.output().expect("the program starts");
+        let text = String::from_utf8([output.stdout, output.stderr].concat()).expect("UTF-8");
+        (output.status.code().expect("it was not killed"), text)
+    }
+
+    /// Asserts a command's exit status and a part of its output.
+    #[track_caller]
+    pub(super) fn expect(&self, line: &str, status: i32, part: &str) {
+        let (found, text) = self.run(line);
+        assert!(found == status && text.contains(part), "{line}: status {found}: {text}");
+    }
+
+    /// The content of each checkpoint in `out`.
+    pub(super) fn checkpoints(&self) -> Vec<Vec<u8>> {
+        let entries = std::fs::read_dir(self.path("out")).into_iter().flatten().flatten();
+        entries
+            .filter(|entry| entry.file_name().to_string_lossy().starts_with("finished"))
+            .map(|entry| std::fs::read(entry.path()).unwrap_or_default())
+            .collect()
+    }
+
     pub(super) fn read(&self, name: &str) -> String {
         let path = self.path(name);
         let bytes = std::fs::read(&path);

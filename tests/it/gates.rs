@@ -65,7 +65,7 @@ fn interrupted_fuzzing_is_inconclusive() {
 fn rejected_job_removes_stale_report() {
     let folder = Folder::new();
     for command in ["fuzz", "replay", "compare"] {
-        let junit = folder.file("junit.xml", "all passed");
+        let junit = folder.file("junit.xml", "<testsuite failures='0'/>");
         assert_eq!(outcome(&[command, "nowhere.toml", "--junit", &junit]).2, 2);
         assert!(!std::path::Path::new(&junit).exists(), "{command}");
     }
@@ -73,14 +73,14 @@ fn rejected_job_removes_stale_report() {
 }
 
 #[test]
-fn unwritable_finding_is_still_reported() {
+fn unwritable_folder_is_reported_before_the_search() {
     let folder = Folder::new();
     let design = format!("{}/scenarios/fuzz/zookeeper.toml", env!("CARGO_MANIFEST_DIR"));
     let (no_folder, junit) = (folder.file("out", ""), folder.file("junit.xml", ""));
     let search = ["fuzz", &design, "--plant", "ZOOKEEPER-1208", "--runs", "16"];
     let (_, stderr, status) =
         outcome(&[&search[..], &["--out", &no_folder, "--junit", &junit]].concat());
-    assert!(status == 2 && stderr.contains("could not save a minimized schedule for "), "{stderr}");
+    assert!(status == 2 && stderr.starts_with(&format!("error: {no_folder}: ")), "{stderr}");
     assert!(folder.read("junit.xml").contains("<failure"));
 }
 

@@ -106,7 +106,7 @@ fn stopped_comparison_resumes() {
     let resumed = compare.run().unwrap();
     assert_eq!((resumed.resumed_runs, resumed.gate.outcome), (2, GateOutcome::Passed));
     assert_eq!(resumed.comparison.digest_of_digests(), expected);
-    assert!(!folder.path("out/finished.jsonl").exists());
+    assert!(folder.checkpoints().is_empty());
 }
 
 #[test]

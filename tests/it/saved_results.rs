@@ -30,7 +30,7 @@ fn findings_of_different_designs_do_not_collide() {
 }
 
 #[test]
-fn diff_rejects_outdated_saved_run() {
+fn diff_compares_stored_scenarios_and_rejects_outdated_run() {
     let folder = Folder::new();
     let [old, new] = ["1s", "2s"].map(|span| {
         let file = folder.file("a.toml", &format!("{ENSEMBLE}{WRITER}{KILL}for = '{span}'"));
@@ -39,6 +39,8 @@ fn diff_rejects_outdated_saved_run() {
         format!("{out}/run.json")
     });
     assert_eq!(outcome(&["trace", &new, "--diff", &new]).2, 0);
+    assert_eq!(outcome(&["trace", &old, "--diff", &new]).2, 1);
+    folder.file(&old, &folder.read(&old).replace("\"1s\"", "\"3s\""));
     let (_, message, status) = outcome(&["trace", &old, "--diff", &new]);
     assert!(status == 2 && message.contains("has changed since"), "{message}");
 }

@@ -179,10 +179,11 @@ fn shards_generate_opt_in_fault_kinds() {
 
 /// Starts a campaign that writes to `out` and waits until it has finished two runs.
 fn start_campaign(folder: &Folder, words: &[&str]) -> Child {
+    let earlier = folder.checkpoints().len();
     let mut campaign = Command::new(env!("CARGO_BIN_EXE_hadr"));
     let mut campaign = campaign.args(words).stdout(Stdio::null()).spawn().expect("it starts");
-    let lines = |text: Vec<u8>| text.iter().filter(|byte| **byte == b'\n').count();
-    while std::fs::read(folder.path("out/finished.jsonl")).map_or(0, lines) < 3 {
+    let lines = |text: &[u8]| text.iter().filter(|byte| **byte == b'\n').count();
+    while folder.checkpoints().iter().filter(|text| 3 <= lines(text)).count() <= earlier {
         assert!(campaign.try_wait().expect("it is ours").is_none(), "{words:?} was too fast");
     }
     campaign
@@ -244,13 +245,37 @@ fn killed_campaign_resumes() {
     ] {
         let command = format!("{command} --jobs 1 --out {}", folder.path("out").display());
         let words: Vec<&str> = command.split(' ').collect();
-        let (mut first, saved) =
-            (start_campaign(&folder, &words), folder.path("out/finished.jsonl"));
+        let mut first = start_campaign(&folder, &words);
         first.kill().and_then(|()| first.wait()).expect("it is ours");
 
         assert!(outcome(&words).1.contains("resuming an interrupted campaign"), "{command}");
         let resumed = folder.read(file);
-        assert!(!saved.exists() && !outcome(&words).1.contains("interrupted"));
+        assert!(folder.checkpoints().is_empty() && !outcome(&words).1.contains("interrupted"));
         assert_eq!(resumed, folder.read(file));
+    }
+}
+
+#[test]
+fn campaigns_in_one_folder_keep_their_own_runs() {
+    let folder = Folder::new();
+    let kill = folder.file("kill.toml", &format!("{SMALL}{KILL}"));
+    let stop = folder.file("stop.toml", &format!("{SMALL}{}", KILL.replace("kill", "stop")));
+    let out = folder.path("out").display().to_string();
+    let running = [&kill, &stop].map(|file| {
+        start_campaign(&folder, &["compare", file, "--runs=100000", "--jobs=1", "--out", &out])
+    });
+    let (status, refusal) = folder.run("compare kill.toml --runs 2 --out out");
+    for mut campaign in running {
+        campaign.kill().and_then(|()| campaign.wait()).expect("it is ours");
+    }
+    assert!(status == 2 && refusal.contains("another process is running"), "{refusal}");
+
+    // Neither another scenario nor other seeds of the same one remove a checkpoint.
+    folder.expect("compare kill.toml --runs 1 --set fault.0.for=2s --out out", 0, "");
+    folder.expect("compare kill.toml --runs 1 --seed 999999 --out out", 0, "");
+    for file in ["kill.toml", "stop.toml"] {
+        folder.expect(&format!("compare {file} --runs 9 --out out"), 0, "resuming");
+        folder.expect(&format!("compare {file} --runs 9 --out fresh"), 0, "");
+        assert_eq!(folder.read("out/runs.csv"), folder.read("fresh/runs.csv"));
     }
 }
