@@ -144,6 +144,11 @@ pub(crate) fn write_together(files: &[(PathBuf, impl AsRef<[u8]>)]) -> Result<()
 
 /// Writes a result into a folder, and removes the plots of the result that it replaces.
 pub(crate) fn write_files(folder: &Path, files: &[(String, Vec<u8>)]) -> Result<(), Error> {
+    if let [(name, content)] = files
+        && stale_plots::find(folder, files).is_empty()
+    {
+        return write_file(&folder.join(name), content);
+    }
     make_folder(folder)?;
     // Two campaigns that finish together must not mix their files. The folder itself is not
     // locked, because the user may hold that lock with flock(1).

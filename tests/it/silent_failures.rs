@@ -147,6 +147,7 @@ fn outputs_are_all_or_nothing() {
     let folder = Folder::new();
     let file = folder.file("a.toml", &format!("{SMALL}{KILL}[expect]\nseeds = 1"));
     let out = folder.path("out").display().to_string();
+    std::fs::create_dir(&out).expect("it can be made");
     let (one, same) = (format!("{out}/told"), format!("{out}/../out/told"));
     for (command, expected) in [
         (["run", &file, "--out", &out, "--html", &format!("{file}/page")], "cannot be written"),
