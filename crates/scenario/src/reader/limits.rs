@@ -1,22 +1,36 @@
-//! Refuses sizes and workloads that would overflow a model's arithmetic or exhaust memory.
+//! Refuses sizes, settings and workloads that would overflow in a model or exhaust memory.
 
+use hadr_core::engine::config::parse_bytes;
 use hadr_core::engine::limits::EVENTS_PER_RUN_MAX;
 use hadr_core::engine::time::SimDuration;
 
 use super::fields::Fields;
+use crate::aliases::standard_name;
 use crate::model::{Arrival, Load, RunTiming};
+use crate::redact::each_setting;
 use crate::syntax::diagnostic::SpannedError;
 use crate::syntax::tree::Node;
 
 /// Each is far above the largest real cluster.
 const SIZES_MAX: [(&str, u64); 6] = [
     ("namespace-inodes", 100_000_000_000),
-    ("namespace-blocks", 100_000_000_000),
+    ("namespace-blocks", 10_000_000_000),
     ("catalog-tables", 1_000_000_000),
     ("kudu-tablet-bytes", 1_000_000_000_000_000),
     ("zk-commit-log", 1_000_000_000),
     ("phold-events", 3_000_000),
 ];
+/// Settings that a model multiplies or allocates by.
+const SETTINGS_MAX: [(&str, u64); 5] = [
+    ("dfs.namenode.replication.work.multiplier.per.iteration", i32::MAX as u64),
+    ("hadr.datanode.nodes-per-process", 100_000),
+    ("hadr.namenode.image-inode-bytes", 1_000_000),
+    ("datanucleus.connectionPool.maxPoolSize", 100_000),
+    ("leader_failure_max_missed_heartbeat_periods", 1_000_000),
+];
+const BLOCK_BYTES_MAX: u64 = 1 << 40;
+/// `namespace-blocks` times `dfs.blocksize`.
+const STORED_BYTES_MAX: u64 = 1 << 62;
 /// Requests during the warm-up and one stability window. Each takes up to 1 kB of memory.
 const REQUESTS_MAX: u64 = 20_000_000;
 /// Client threads of all workloads.
@@ -30,6 +44,7 @@ pub(super) fn check(root: Fields<'_>, loads: &[Load], run: RunTiming) -> Result<
             return Err(SpannedError::at(node.place, message).hint("use a smaller size"));
         }
     }
+    check_settings(root)?;
     let workloads = || loads.iter().zip(root.items("workload"));
     let mut threads = 0;
     for (load, node) in workloads() {
@@ -45,6 +60,27 @@ pub(super) fn check(root: Fields<'_>, loads: &[Load], run: RunTiming) -> Result<
     [(run.stability, REQUESTS_MAX), (last_fault, EVENTS_PER_RUN_MAX)].into_iter().try_for_each(
         |(until, limit)| check_requests(workloads(), run.warm_up + until.min(run.horizon), limit),
     )
+}
+
+fn check_settings(root: Fields<'_>) -> Result<(), SpannedError> {
+    let blocks = root.node("sizes").and_then(|sizes| sizes.get("namespace-blocks")?.scalar());
+    let blocks = blocks.and_then(|text| text.parse::<u64>().ok()).unwrap_or_default();
+    let block_bytes = BLOCK_BYTES_MAX.min(STORED_BYTES_MAX / blocks.max(1));
+    let block_limits = [("dfs.blocksize", block_bytes), ("dfs.block.size", block_bytes)];
+    let mut result = Ok(());
+    each_setting(&mut root.0.clone(), &[], &mut |key, node| {
+        let key = standard_name("keys", key);
+        let mut limits = SETTINGS_MAX.into_iter().chain(block_limits);
+        let Some((_, limit)) = limits.find(|(name, _)| *name == key) else { return };
+        let text = node.scalar().unwrap_or_default();
+        if parse_bytes(&text).is_ok_and(|value| limit < value)
+            || text.trim().parse::<f64>().is_ok_and(|value| (limit as f64) < value)
+        {
+            let message = format!("{key} is too large: the limit is {limit}");
+            result = Err(SpannedError::at(node.place, message).hint("use a smaller value"));
+        }
+    });
+    result
 }
 
 /// Limits the expected number of open-loop requests within `span`.

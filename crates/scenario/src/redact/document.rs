@@ -13,7 +13,7 @@ use crate::vocabulary::Vocabulary;
 
 /// Calls `visit` with the key and value of each setting in `node`, which is at `path`. The values
 /// of `misconfigure` faults count as settings.
-fn each_setting(node: &mut Node, path: &[&str], visit: &mut dyn FnMut(&str, &mut Node)) {
+pub(crate) fn each_setting(node: &mut Node, path: &[&str], visit: &mut dyn FnMut(&str, &mut Node)) {
     let fault_key = node.get("key").and_then(Node::scalar);
     match (&mut node.value, path) {
         (Value::Table(fault), ["fault", _]) => {

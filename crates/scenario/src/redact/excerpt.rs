@@ -11,7 +11,7 @@ pub(crate) fn quotable(before: &str, line: &str) -> String {
         let is_plain = |c: char| c.is_alphanumeric() || "._-\"'".contains(c);
         !name.trim().starts_with('-') && name.trim().chars().all(is_plain)
     });
-    let may_continue = name.is_none() && !line.trim_start().starts_with('[');
+    let may_continue = name.is_none() && !line.trim_start().starts_with(['[', '<']);
     if is_in_string || may_continue && before.lines().rev().take(3).any(is_sensitive) {
         return String::new();
     }

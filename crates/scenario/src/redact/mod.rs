@@ -9,7 +9,7 @@ mod excerpt;
 mod jdbc;
 
 pub use commands::Redactor;
-pub(crate) use document::bind_outcomes;
+pub(crate) use document::{bind_outcomes, each_setting};
 pub(crate) use excerpt::quotable;
 use hadr_faults::Kind;
 pub use jdbc::redact_jdbc_url;
