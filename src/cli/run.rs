@@ -18,6 +18,7 @@ use crate::files::write_together;
 use crate::report;
 use crate::report::run_recovery::RunRecovery;
 use crate::run_spec::RunSpec;
+use crate::versions::Versions;
 
 /// Simulate one scenario once and print its timeline, RTO, RPO and verdict
 #[derive(Args)]
@@ -36,11 +37,11 @@ pub(super) struct RunArgs {
 
     /// Write an interactive HTML timeline of roles, faults, requests and messages to FILE
     #[arg(long, value_name = "FILE", help_heading = "Output")]
-    html: Option<PathBuf>,
+    pub(super) html: Option<PathBuf>,
 
     /// Write run.json and history.jsonl to DIR
     #[arg(long, value_name = "DIR", help_heading = "Output")]
-    out: Option<PathBuf>,
+    pub(super) out: Option<PathBuf>,
 
     #[command(flatten)]
     output: OutputArgs,
@@ -62,6 +63,9 @@ pub(super) fn run(args: &RunArgs, registry: Registry) -> Outcome {
     };
     let spec = RunSpec { is_one_of_many: true, ..args.which.spec() };
     let scenario = spec.load(&registry)?;
+    let is_stored = args.out.is_some() || args.output.format == Format::Json;
+    let sources = is_stored.then(|| spec.capture(&Vocabulary::of(&registry)).to_json());
+    let versions = Versions::current(&registry);
     let Watched { record: simulated, history, trace } =
         spec.simulate_loaded(&scenario, registry.clone(), watch)?;
     let model = RecoveryModel::of_run(&scenario, &simulated, &registry);
@@ -69,6 +73,9 @@ pub(super) fn run(args: &RunArgs, registry: Registry) -> Outcome {
     let record = model.conclude(&scenario, &simulated, &registry);
     let mut json = report::run::json::run(&record);
     json["recovery"] = serde_json::json!(recovery);
+    versions.write_to(&mut json);
+    json["scenario_hash"] = report::run::json::hex(scenario.hash).into();
+    json["sources"] = sources.into();
     let json = report::pretty(&json);
     match args.output.format {
         Format::Text => {

@@ -13,6 +13,8 @@ mod fault_space;
 pub mod model;
 pub mod reader;
 pub mod recovery;
+#[doc(hidden)]
+pub mod redact;
 pub mod serialize;
 mod shrink;
 pub mod syntax;
