@@ -13,8 +13,9 @@
 //!
 //! Three other cases are divergence. Two stores without roles acknowledge different writes at one
 //! position. Two clusters both acknowledge writes after a name was redirected from one to the other
-//! (both being up is not dual active, since neither claims exclusivity). A former holder returns in
-//! its old term with *errant* writes, at positions that a successor has reused.
+//! (both being up is not dual active, since neither claims exclusivity). A former holder is still
+//! active, or returns in its old term, with *errant* writes at positions that a successor has
+//! reused.
 
 use hadr_core::collections::{OrdMap, OrdSet};
 use hadr_core::engine::encoded_event::Stamped;
@@ -250,11 +251,11 @@ impl Tracker {
         self.count_errant(entry);
     }
 
-    /// Counts the errant writes of returned holders, once each, as soon as a successor has written.
+    /// Counts the errant writes of live former holders, once each, when a successor has written.
     fn count_errant(&mut self, entry: &Stamped) {
         for at in 0..self.claims.len() {
-            let Claim { returned: Some(returned), wrote_last: Some(last), .. } = self.claims[at]
-            else {
+            let Claim { returned, held, event, wrote_last, .. } = self.claims[at];
+            let Some((alive, last)) = returned.or(held.then_some(event)).zip(wrote_last) else {
                 continue;
             };
             let successor = self.claims[at + 1..].iter().find_map(|claim| claim.acknowledged_first);
@@ -263,7 +264,7 @@ impl Tracker {
             };
             self.claims[at].wrote_last = None;
             self.result.conflicting_writes += last.0 - first.0 + 1;
-            self.record_grade(3, entry.at, [wrote.min(returned), wrote.max(returned)]);
+            self.record_grade(3, entry.at, [wrote.min(alive), wrote.max(alive)]);
         }
     }
 
@@ -474,6 +475,21 @@ mod tests {
         assert_eq!(after(gone_again).1, 0, "the node returned and failed again");
         let recloned = (6, NN1, Returns(Role::Standby, 0));
         assert_eq!(after(vec![(5, NN2, Acks(6)), recloned]).0, 0);
+    }
+
+    #[test]
+    fn live_primary_with_unreplicated_writes_diverges() {
+        use Step::{Acks, Claims};
+        let successor_writes = |position| {
+            let result = measure(&[
+                (1, NN1, Claims),
+                (2, NN1, Acks(8)),
+                (3, NN2, Claims),
+                (4, NN2, Acks(position)),
+            ]);
+            (result.grade(), result.conflicting_writes)
+        };
+        assert_eq!([6, 9].map(successor_writes), [(3, 3), (1, 0)]);
     }
 
     /// Kudu replicas do not sync, so all of them can lose the same log tail.
