@@ -36,13 +36,14 @@ pub(super) fn float(n: u64) -> f64 {
     n as f64
 }
 
-/// Returns the Clopper-Pearson interval, or uses the rule of three if `events` is 0 or `of`.
+/// Returns the Clopper-Pearson interval. If `events` is 0 or `of`, uses the rule of three where
+/// that is narrower, which is from nine trials.
 pub fn rare(events: u64, of: u64) -> Share {
     let (k, n) = (float(events), float(of));
     let tail = (1.0 - COVERAGE) / 2.0;
     let beta =
         |a: f64, b: f64, p: f64| Beta::new(a, b).map_or(f64::NAN, |beta| beta.inverse_cdf(p));
-    let three = if of == 0 { 1.0 } else { (3.0 / n).min(1.0) };
+    let three = if of == 0 { 1.0 } else { (3.0 / n).min(beta(1.0, n, 1.0 - tail)) };
     let (lower, upper) = match (events, of - events) {
         (0, _) => (0.0, three),
         (_, 0) => (1.0 - three, 1.0),
@@ -162,6 +163,14 @@ mod tests {
 
     fn assert_close(found: f64, known: f64) {
         assert!((found - known).abs() < 5e-5, "{found} is not {known}");
+    }
+
+    /// The lower bound solves p³ = 0.025.
+    #[test]
+    fn three_of_three_excludes_zero() {
+        assert!((rare(3, 3).lower - 0.292_402).abs() < 1e-4);
+        assert!((rare(0, 3).upper - 0.707_598).abs() < 1e-4);
+        assert!((1..40).all(|n| rare(n - 1, n).lower < rare(n, n).lower));
     }
 
     #[test]
