@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use clap::Args;
 use hadr_campaign::compare::{Cell, Plan};
-use hadr_campaign::drill::load_drill;
+use hadr_campaign::drill::load_drill_with_notes;
 use hadr_campaign::shard::ShardIndex;
 use hadr_campaign::validate::{Match, can_show, same_clients, validate, verdict};
 use hadr_core::model::Registry;
@@ -14,7 +14,7 @@ use hadr_runner::objectives::Objectives;
 use hadr_scenario::{Scenario, Vocabulary};
 
 use super::campaign::{CampaignOptions, replicate};
-use super::common::{Format, OutputArgs, SetArgs};
+use super::common::{Format, OutputArgs, SetArgs, print_stderr};
 use super::{Failure, Outcome};
 use crate::command_line::{program, quoted};
 use crate::compare::replicate::RUNS_MAX;
@@ -24,22 +24,23 @@ use crate::report;
 
 /// Compare measurements from a real cluster with the simulation
 ///
-/// A measurement file has one JSON object per line, one for each run of a failover drill:
+/// A measurement file has one CSV row or JSON object for each run of a failover drill:
 ///
 /// {"outage_s": 2.34, "moments": {"elector/won": 0.13}, "outcomes": {"recovered": true}}
 ///
 /// Durations are compared with the Kolmogorov-Smirnov test (5% significance over the whole table,
 /// with Holm's correction), and outcomes with Fisher's exact test (1%). A measured outcome that
-/// occurs in no simulated run is at best inconclusive; increase --runs to decide it.
+/// occurs in no simulated run is at best inconclusive; increase --runs to decide it. Durations far
+/// outside the simulated range disagree, however few they are.
 #[derive(Args)]
 #[command(after_long_help = format!("{FIELDS}\n\n{EXIT_STATUS}"))]
 pub(super) struct ValidateArgs {
-    /// Measurement files in JSON Lines format
+    /// Measurement files in CSV, JSON or JSON Lines format
     #[arg(required = true)]
     measurements: Vec<String>,
 
     /// Scenario that models the drill; for several measurement files, a directory with NAME.toml
-    /// for each NAME.jsonl
+    /// for each NAME.csv or NAME.jsonl
     #[arg(long, value_name = "FILE")]
     scenario: String,
 
@@ -83,7 +84,10 @@ const FIELDS: &str = r#"Measurement fields (each optional; measured times are se
                 changed), `lost` (data loss) and `exited/ROLE`
   resolution_s  Outages shorter than this were not recorded
   watched_s     Observation time: "never" on this line means "longer than this".
-                Outcomes are still evaluated at the scenario's run.horizon."#;
+                Outcomes are still evaluated at the scenario's run.horizon.
+
+CSV columns are named outage_s, resolution_s, watched_s, an outcome, an event or
+clients_s.SERVICE (one for each client). Other columns are skipped."#;
 
 const EXIT_STATUS: &str = "\
 Exit status:
@@ -125,8 +129,12 @@ pub(super) fn run(args: &ValidateArgs, registry: Registry) -> Outcome {
     let vocabulary = Vocabulary::of(&registry);
     let (mut drills, mut scenarios): (Vec<_>, Vec<Arc<Scenario>>) = (Vec::new(), Vec::new());
     for file in &args.measurements {
-        let drill = load_drill(file, &Disk, &vocabulary);
-        let drill = drill.map_err(|diagnostic| Failure::BadInput(diagnostic.to_string()))?;
+        let drill = load_drill_with_notes(file, &Disk, &vocabulary);
+        let (drill, notes) =
+            drill.map_err(|diagnostic| Failure::BadInput(diagnostic.to_string()))?;
+        for note in notes.iter().filter(|_| !args.output.style.quiet) {
+            print_stderr(&format!("note: {file}: {note}"));
+        }
         let scenario = read_scenario(&args.scenario_of(file)?, &args.set.sets, &vocabulary)?;
         same_clients(&drill, &scenario)
             .and_then(|()| can_show(&drill, &scenario))

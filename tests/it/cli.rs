@@ -544,15 +544,17 @@ fn custom_sites_override_builtin_design() {
 }
 
 #[test]
-fn validate_accepts_dotted_names_and_reports_utf16() {
+fn validate_accepts_dotted_names_and_utf16() {
     let folder = Folder::new();
     let [here, out] = ["", "out"].map(|name| folder.path(name).to_string_lossy().into_owned());
     folder.file("kill.3.4.toml", &scenario_with(""));
     let measured = folder.file("kill.3.4.jsonl", "{\"outage_s\": 5e0}\n");
     let validate = ["validate", &measured, "--scenario", &here, "--runs", "5", "--out", &out];
     assert_eq!(outcome(&validate).1, "");
-    std::fs::write(&measured, b"\xff\xfe{\0").expect("it can be written");
-    assert!(outcome(&validate).1.contains("UTF-16"));
+    let utf8 = outcome(&validate);
+    let utf16 = "\u{feff}{\"outage_s\": 5}".encode_utf16().flat_map(u16::to_le_bytes);
+    std::fs::write(&measured, Vec::from_iter(utf16)).expect("it can be written");
+    assert_eq!(outcome(&validate), utf8);
 }
 
 #[test]

@@ -1,4 +1,4 @@
-//! Reads measurements from drills on a real cluster, as JSON Lines with one run per line.
+//! Reads measurements from drills on a real cluster, as CSV or JSON with one run per line.
 //!
 //! ```text
 //! {"outage_s": 2.34, "moments": {"elector/won": 0.13}, "outcomes": {"recovered": true}}
@@ -26,19 +26,20 @@
 //!
 //! `note` is ignored.
 
+mod cells;
+mod spreadsheet;
+mod text;
+
 use std::collections::BTreeMap;
 
 use hadr_core::engine::time::SimDuration;
 use hadr_measure::agreement::Observation;
 use hadr_runner::record::NTH_MAX;
-use hadr_scenario::syntax::diagnostic::{Diagnostic, Sources, SpannedError};
+use hadr_scenario::syntax::diagnostic::{Diagnostic, Sources, SpannedError, shortened};
 use hadr_scenario::syntax::json::read_json_lines;
-use hadr_scenario::syntax::source::{FileReader, read_text};
-use hadr_scenario::syntax::tree::{Node, Table, Value};
+use hadr_scenario::syntax::source::FileReader;
+use hadr_scenario::syntax::tree::{Entry, Node, Value};
 use hadr_scenario::vocabulary::Vocabulary;
-
-/// Enough for a year of drills.
-const FILE_BYTES_MAX: usize = 64 << 20;
 
 /// One run of a drill.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -78,14 +79,32 @@ pub fn load_drill(
     reader: &dyn FileReader,
     vocabulary: &Vocabulary,
 ) -> Result<Drill, Diagnostic> {
-    let text = read_text(path, reader, FILE_BYTES_MAX)?;
+    load_drill_with_notes(path, reader, vocabulary).map(|(drill, _)| drill)
+}
+
+/// Like [`load_drill`], but also describes the columns and rows that were skipped.
+///
+/// # Errors
+/// Returns the first error in the file.
+pub fn load_drill_with_notes(
+    path: &str,
+    reader: &dyn FileReader,
+    vocabulary: &Vocabulary,
+) -> Result<(Drill, Vec<String>), Diagnostic> {
+    let text = reader.read(path).and_then(|bytes| text::decode(&bytes));
+    let text = text.map_err(|reason| Diagnostic::of_file(path, reason))?;
     let mut sources = Sources::default();
     let source = sources.add(path, &text);
-    let lines = read_json_lines(source, &text).map_err(|error| sources.diagnostic(error))?;
+    let mut notes = Vec::new();
+    let lines = match text.trim_start().chars().next() {
+        None | Some('{' | '[') => read_json_lines(source, &text::as_json_lines(&text)),
+        Some(_) => spreadsheet::read_rows(source, &text, vocabulary, &mut notes),
+    };
+    let lines = lines.map_err(|error| sources.diagnostic(error))?;
     if lines.is_empty() {
         return Err(Diagnostic::of_file(
             path,
-            "no runs found: expected a line such as {\"outage_s\": 2.5}",
+            "no runs found: expected rows below a CSV header, or lines such as {\"outage_s\": 2.5}",
         ));
     }
     let mut drill = Drill::default();
@@ -100,7 +119,7 @@ pub fn load_drill(
             *gap = recorded(*gap, resolution);
         }
     }
-    Ok(drill)
+    Ok((drill, notes))
 }
 
 /// Splits `name#N` into the event name and the occurrence, which defaults to 1. Returns `None` if
@@ -122,7 +141,7 @@ fn run(
     resolution: &mut SimDuration,
 ) -> Result<Measured, SpannedError> {
     let mut run = Measured::default();
-    for (name, entry) in line.table().into_iter().flatten() {
+    for (name, entry) in table(line)? {
         match name.as_str() {
             "outage_s" => run.outage = Some(parse_time(&entry.node)?),
             "resolution_s" => *resolution = seconds(&entry.node)?.max(*resolution),
@@ -190,8 +209,10 @@ fn check_outcome(name: &str, vocabulary: &Vocabulary) -> Result<(), Vec<String>>
     if known.iter().any(|word| word == name) { Ok(()) } else { Err(known) }
 }
 
-fn table(node: &Node) -> Result<&Table, SpannedError> {
-    node.table().ok_or_else(|| expected("a JSON object", node))
+/// Returns the entries of an object, except the empty ones, which were not measured.
+fn table(node: &Node) -> Result<impl Iterator<Item = (&String, &Entry)>, SpannedError> {
+    let table = node.table().ok_or_else(|| expected("a JSON object", node))?;
+    Ok(table.iter().filter(|(_, entry)| entry.node.text() != Some("")))
 }
 
 fn parse_time(node: &Node) -> Result<Observation, SpannedError> {
@@ -209,11 +230,18 @@ fn parse_times(node: &Node) -> Result<Vec<Observation>, SpannedError> {
 }
 
 fn seconds(node: &Node) -> Result<SimDuration, SpannedError> {
-    node.seconds().ok_or_else(|| expected("seconds, such as 2.5, or \"never\"", node))
+    let is_number = |text: &&str| text.parse::<f64>().is_ok();
+    let unquoted = |text: &str| Node { place: node.place, value: Value::Number(text.to_string()) };
+    let quoted = node.text().filter(is_number).map(unquoted);
+    quoted
+        .as_ref()
+        .unwrap_or(node)
+        .seconds()
+        .ok_or_else(|| expected("seconds, such as 2.5, or \"never\"", node))
 }
 
 fn expected(what: &str, node: &Node) -> SpannedError {
-    let quoted = node.text().map(|text| format!("{text:?}"));
+    let quoted = node.text().map(|text| format!("{:?}", shortened(text)));
     let found = quoted.or_else(|| node.scalar()).unwrap_or_else(|| node.kind().to_string());
     SpannedError::at(node.place, format!("expected {what}, found {found}"))
 }
@@ -297,7 +325,7 @@ mod tests {
             ("{\"clients_s\": {\"zk-read\": 1}}", "d.jsonl:1:27: expected a list of seconds"),
             ("{\"outcomes\": {\"exited/nn\": true}}", "d.jsonl:1:15: unknown outcome"),
             ("{\"outcomes\": {\"lost\": 0}}", "d.jsonl:1:23: expected true or false, found 0"),
-            ("{\"outage_s\": null}", "d.jsonl:1:14: null is not supported"),
+            ("{\"outage_s\": null}", "d.jsonl:1:1: nothing measured"),
             (
                 "{\"outcomes\": {\"lost\": \"0\"}}",
                 "d.jsonl:1:23: expected true or false, found \"0\"",
