@@ -22,6 +22,14 @@ pub const ALL: &[System] = &[
 
 inventory::submit!(hadr_core::model::registry::BuiltinSystems(ALL));
 
+inventory::submit!(hadr_core::model::existing_data::DataAuditors(&[
+    hadr_zookeeper::existing_data::audit,
+    hadr_hdfs::existing_data::audit,
+    hadr_rdbms::existing_data::audit,
+    hadr_hms::existing_data::audit,
+    hadr_kudu::existing_data::audit,
+]));
+
 /// The rule families of each crate that has any. New ones go at the end, since SARIF output
 /// refers to rules by index.
 const CHECKS: &[&[Family]] = &[hadr_check::FAMILIES];

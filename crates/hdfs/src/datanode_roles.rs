@@ -22,9 +22,9 @@ use crate::protocol::namenode::blocks::placement::{Place, Site};
 use crate::protocol::namenode::blocks::rules::Rules;
 use crate::protocol::namenode::blocks::stored::base_groups;
 
-const DATANODE: &str = "datanode";
-const NAMENODE: &str = "namenode";
-const BLOCKS: &str = "namespace-blocks";
+pub(super) const DATANODE: &str = "datanode";
+pub(super) const NAMENODE: &str = "namenode";
+pub(super) const BLOCKS: &str = "namespace-blocks";
 
 pub const ROLES: [RoleSpec; 1] = [RoleSpec {
     name: DATANODE,
@@ -74,7 +74,11 @@ fn location_of(placed: &Placed, config: &Config) -> Place {
 }
 
 /// The DataNodes that serve a nameservice: those in its group and those without a group.
-fn sites(population: &Population, group: Option<&str>, config: &Config) -> Vec<(ProcessId, Site)> {
+pub(super) fn sites(
+    population: &Population,
+    group: Option<&str>,
+    config: &Config,
+) -> Vec<(ProcessId, Site)> {
     let site = |datanode: &Placed| {
         let nodes = datanode.config.get(keys::HADR_DATANODE_STANDS_FOR).max(1);
         let nodes = u32::try_from(nodes).unwrap_or(u32::MAX);
@@ -113,7 +117,7 @@ pub(super) fn blocks_setup(
 }
 
 /// The block pool id of a nameservice.
-fn pool_of(population: &Population, group: Option<&str>) -> u32 {
+pub(super) fn pool_of(population: &Population, group: Option<&str>) -> u32 {
     let index = nameservices(population).iter().position(|known| *known == group);
     index.and_then(|index| u32::try_from(index).ok()).unwrap_or(0)
 }

@@ -13,6 +13,8 @@ pub mod datanode_roles;
 pub mod distcp;
 pub mod dual_ingest;
 pub mod edit_files;
+#[doc(hidden)]
+pub mod existing_data;
 pub mod fencing;
 pub mod file_client;
 pub mod file_system;

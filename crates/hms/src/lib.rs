@@ -12,6 +12,8 @@ mod compactor;
 mod compat;
 #[cfg(test)]
 mod exhaustive;
+#[doc(hidden)]
+pub mod existing_data;
 mod handler;
 mod housekeeping;
 mod inserts;

@@ -12,6 +12,8 @@ mod clients;
 mod compat;
 mod consensus;
 mod consensus_api;
+#[doc(hidden)]
+pub mod existing_data;
 mod heartbeats;
 mod hosted_replica;
 pub mod keys;

@@ -26,8 +26,8 @@ use super::recovery::{BACKUP_PORT, Backups, RestoreMessage};
 use super::system::{ARCHIVE_CUT, ARCHIVE_GAP, ARCHIVED, BACKED_UP, BACKUP_FAILED};
 use crate::protocol::archive::recovery_range;
 
-const LOG: FileName = FileName("archived-binlog", 0);
-const BASE: &str = "base-backup";
+pub(super) const LOG: FileName = FileName("archived-binlog", 0);
+pub(super) const BASE: &str = "base-backup";
 
 const BACK_UP: u32 = 1;
 const RECEIVE: u32 = 2;
@@ -42,7 +42,7 @@ const RESPAWN_DELAY: SimDuration = SimDuration::from_secs(10);
 
 /// A base backup, represented by the transactions that it contains.
 #[derive(Clone, Debug)]
-struct BaseBackup(Arc<[Transaction]>);
+pub(super) struct BaseBackup(pub(super) Arc<[Transaction]>);
 
 impl Record for BaseBackup {
     fn bytes(&self) -> u32 {

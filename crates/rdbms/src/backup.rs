@@ -19,7 +19,7 @@ use super::system::DAMAGED;
 use crate::protocol::store::Trx;
 
 /// Marks the next start as a restore.
-const RESTORE: FileName = FileName("restore", 0);
+pub(super) const RESTORE: FileName = FileName("restore", 0);
 
 #[derive(Clone, Copy, Debug)]
 struct Restore(SimDuration);
@@ -43,7 +43,7 @@ pub(super) fn restore_duration(ctx: &Ctx<'_>) -> SimDuration {
 /// A row that only the damaging transaction touches, which identifies it in the log.
 const DAMAGE_MARKER: Row = Row { table: u16::MAX, id: 0 };
 
-fn is_damage(transaction: &Transaction) -> bool {
+pub(super) fn is_damage(transaction: &Transaction) -> bool {
     transaction.changes.last().is_some_and(|(row, _)| *row == DAMAGE_MARKER)
 }
 

@@ -11,6 +11,8 @@ mod binlog;
 mod commands;
 mod commit;
 mod compat;
+#[doc(hidden)]
+pub mod existing_data;
 mod group;
 mod instances;
 pub mod jdbc;

@@ -9,6 +9,8 @@ pub mod client_lib;
 pub mod client_process;
 pub mod clients;
 mod compat;
+#[doc(hidden)]
+pub mod existing_data;
 pub mod keys;
 pub mod options;
 pub mod protocol;

@@ -21,6 +21,18 @@ use super::world::World;
 #[derive(Clone)]
 pub struct DiskImage(Volume);
 
+impl DiskImage {
+    /// Lists the files of one kind.
+    pub fn files(&self, kind: &'static str) -> Vec<FileName> {
+        self.0.names(kind)
+    }
+
+    /// Returns the records of a file, or none if it does not exist.
+    pub fn records<R: Record>(&self, file: FileName) -> impl Iterator<Item = &R> {
+        self.0.records(file).into_iter().flat_map(|log| log.iter())
+    }
+}
+
 impl std::fmt::Debug for DiskImage {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.debug_struct("DiskImage").finish_non_exhaustive()

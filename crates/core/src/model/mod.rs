@@ -4,6 +4,8 @@
 mod address;
 pub mod build;
 pub mod copy_job;
+#[doc(hidden)]
+pub mod existing_data;
 pub mod inspection;
 pub mod operations;
 pub mod registry;

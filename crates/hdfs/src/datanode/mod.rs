@@ -9,7 +9,7 @@ mod block_recovery;
 mod block_sender;
 mod block_transfer;
 mod options;
-mod replicas;
+pub(crate) mod replicas;
 mod service;
 pub(super) mod tags;
 

@@ -4,6 +4,7 @@
 //! restart (RWR) is not modelled, so recovery cannot use it.
 
 use hadr_core::collections::{OrdMap, OrdSet};
+use hadr_core::engine::control::DiskImage;
 use hadr_core::engine::ctx::Ctx;
 use hadr_core::engine::process::Tag;
 use hadr_core::engine::storage::volume::{FileName, Record};
@@ -54,6 +55,19 @@ impl Record for Entry {
             ReplicaChange::Finalized(_) | ReplicaChange::Created(_) | ReplicaChange::Removed => 0,
         }
     }
+}
+
+/// Returns the blocks that have a finalized replica on a DataNode's disk.
+pub(crate) fn finalized_on(disk: &DiskImage) -> OrdSet<PoolBlock> {
+    let mut blocks = OrdSet::new();
+    for entry in disk.records::<Entry>(FILE) {
+        match entry.change {
+            ReplicaChange::Finalized(_) => _ = blocks.insert(entry.block),
+            ReplicaChange::Removed => _ = blocks.remove(&entry.block),
+            ReplicaChange::Created(_) => {}
+        }
+    }
+    blocks
 }
 
 /// All replicas. Each finalized one is stored with the index of its disk record.

@@ -11,7 +11,7 @@ use crate::protocol::namenode::checkpoint::Retention;
 use crate::protocol::namenode::image::Image;
 
 /// `fsimage_<txid>`.
-const FSIMAGE: &str = "fsimage";
+pub(crate) const FSIMAGE: &str = "fsimage";
 
 /// A stored image. The caller accounts for the time to write its contents.
 #[derive(Clone, Debug)]
