@@ -42,6 +42,10 @@ pub fn unmet_expectations(scenario: &Scenario, records: &[Record]) -> Vec<String
                 ));
                 continue;
             }
+            if phases.is_some_and(|service| service.lacks_phases()) {
+                report(format!("phase {phase} was not measured: the outage is too long to trace"));
+                continue;
+            }
             let spans = phases.into_iter().flat_map(|service| &service.phases);
             let span = spans
                 .filter(|found| found.name == *phase)

@@ -51,6 +51,7 @@ impl Session {
         let pending_command = self.injector.unfinished_command(&self.world);
         let has_failed =
             self.event_times.commands_failed == Some(true) && self.scenario.finding.is_none();
+        let destroyed = self.audit_disks();
         let before_audit = (self.watch.trace && !self.watch.audit).then(|| self.clone());
         if !self.scenario.loads.is_empty() && self.world.limit_hit().is_none() {
             self.audit();
@@ -58,6 +59,13 @@ impl Session {
         self.inspect();
         let mut record = self.record(end, before);
         record.active_at_end = active_at_end;
+        for (data, roles) in &destroyed {
+            self.report_destroyed(data, roles, &mut record);
+        }
+        // A finding tests one property, and the fuzzer may have left a service down permanently.
+        if self.scenario.finding.is_none() {
+            record.gaps.extend(record.services.iter().filter_map(unfinished_outage));
+        }
         record.gaps.extend(pending_command.map(|what| Gap::Unseen { what }));
         if has_failed
             && !record.faults.iter().any(FaultRecord::is_disruptive)
@@ -288,6 +296,17 @@ impl Session {
         }
         records
     }
+}
+
+/// A run cannot pass while a service is down, whether or not it has writes to read back.
+fn unfinished_outage(service: &ServiceRecord) -> Option<Gap> {
+    service.measure.rto.censored().then(|| Gap::Unseen {
+        what: format!(
+            "{} had not recovered when the run ended; increase run.horizon, or set an rto \
+             objective to make this a violation",
+            service.name
+        ),
+    })
 }
 
 fn service_lines(service: &ServiceRecord, faults: &[FaultRecord]) -> Vec<TimelineLine> {

@@ -8,6 +8,8 @@ mod claims;
 mod compat;
 pub mod coverage;
 mod critical_path;
+mod destroyed;
+mod disk_audit;
 mod event_text;
 mod event_times;
 mod finish;

@@ -5,7 +5,8 @@
 //! a fixed sample, such as one run or a test, the sample statistic is used directly.
 //!
 //! A missing measurement is inconclusive, as is a loss count from an incomplete audit. A censored
-//! duration or RPO exceeds every bound.
+//! duration or RPO exceeds every bound. Destroyed pre-existing data exceeds every RPO bound, and a
+//! bound that allows no lost writes.
 
 use std::cmp::Ordering;
 
@@ -77,14 +78,10 @@ impl Objectives {
         for objective in objectives {
             match evaluate(objective, &self.service, records, scope) {
                 Evaluation::Met => {}
-                Evaluation::Missed { value, at } => violations.push(Violation {
+                Evaluation::Missed { measured, at } => violations.push(Violation {
                     property: PROPERTY,
                     at,
-                    claim: format!(
-                        "{}: measured {}",
-                        objective.text,
-                        format_value(objective.measure, value)
-                    ),
+                    claim: format!("{}: measured {measured}", objective.text),
                     evidence: vec![],
                 }),
                 Evaluation::Inconclusive(reason) => {
@@ -105,7 +102,7 @@ enum Scope {
 
 enum Evaluation {
     Met,
-    Missed { value: Option<u64>, at: SimTime },
+    Missed { measured: String, at: SimTime },
     Inconclusive(&'static str),
 }
 
@@ -160,7 +157,11 @@ fn evaluate(
     };
     match bound.holds(value) {
         _ if scope == Scope::Design && !is_conclusive => Evaluation::Inconclusive("too few runs"),
-        false => Evaluation::Missed { value, at: record.ended_at },
+        false if value.is_none() && is_missed_by_old_data(objective, longest.1) => {
+            let measured = "a loss of data that existed before the run".to_owned();
+            Evaluation::Missed { measured, at: record.ended_at }
+        }
+        false => Evaluation::Missed { measured: format_value(measure, value), at: record.ended_at },
         true if is_loss && bound.high.is_some() && losses.any(unaudited) => {
             Evaluation::Inconclusive("some acknowledged writes could not be read back")
         }
@@ -189,6 +190,14 @@ fn evaluate(
         }
         true => Evaluation::Met,
     }
+}
+
+/// Pre-existing data has no known age or number of writes.
+fn is_missed_by_old_data(objective: &Objective, record: &Record) -> bool {
+    let is_count = matches!(objective.measure, Measure::LostAcked | Measure::LostBytes);
+    let mut services = record.services.iter().filter(|service| applies_to(objective, service));
+    (objective.measure == Measure::Rpo || is_count && objective.bound.high == Some(0))
+        && services.any(|service| record.lost_old_data(service))
 }
 
 fn applies_to(objective: &Objective, service: &ServiceRecord) -> bool {
@@ -275,6 +284,9 @@ fn value(record: &Record, objective: &Objective, first: &str) -> Option<Option<u
     let service = record.services.iter().find(named).map(|service| &service.measure);
     if objective.service.is_some() && service.is_none() {
         return None;
+    }
+    if is_missed_by_old_data(objective, record) {
+        return Some(None);
     }
     let about = record.services.iter().filter(|service| applies_to(objective, service));
     let losses = about.filter_map(|service| service.measure.loss);

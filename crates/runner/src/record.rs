@@ -7,6 +7,7 @@ pub use hadr_measure::{Loss, Occurrence, Outage, Rto, ServiceMeasure, SplitBrain
 use hadr_oracle::sometimes::Reached;
 pub use hadr_oracle::{Gap, Verdict, Violation};
 
+pub use super::destroyed::DestroyedData;
 pub use super::event_times::NTH_MAX;
 
 /// A finished run.
@@ -120,6 +121,7 @@ impl Record {
                 && measure.loss.is_none_or(|loss| loss.lost_ops == 0)
         };
         self.services.iter().all(is_unaffected)
+            && self.destroyed_data().is_empty()
             && self.split_brain.iter().all(|resource| resource.found.grade() == 0)
     }
 
@@ -156,9 +158,19 @@ pub struct ServiceRecord {
     pub name: String,
     /// The measurements as seen by clients.
     pub measure: ServiceMeasure,
-    /// The breakdown of the RTO along the critical path. Empty if there was no outage or it did not
-    /// end.
+    /// The breakdown of the RTO along the critical path. Empty if there was no outage, it did not
+    /// end, or it was [too long to trace](Self::lacks_phases).
     pub phases: Vec<Phase>,
+}
+
+impl ServiceRecord {
+    /// Whether the worst outage ended, but its critical path was not recorded.
+    pub fn lacks_phases(&self) -> bool {
+        let ServiceMeasure { worst, outages, rto, .. } = &self.measure;
+        let worst = worst.and_then(|worst| outages.get(worst));
+        let has_ended = worst.is_some_and(|worst| worst.ended_by.is_some()) && !rto.censored();
+        has_ended && !rto.span().is_zero() && self.phases.is_empty()
+    }
 }
 
 /// A recovery phase on the critical path.

@@ -21,6 +21,7 @@ use hadr_scenario::Scenario;
 use super::assemble::{Assembled, assemble};
 use super::claims::Claims;
 use super::coverage::Coverage;
+use super::disk_audit::DiskChanges;
 use super::event_times::EventTimes;
 use super::injector::FaultInjector;
 use super::lineage::Lineage;
@@ -62,6 +63,7 @@ pub struct Session {
     pub(super) injector: FaultInjector,
     pub(super) timeline: Timeline,
     pub(super) transitions: Vec<LifecycleEvent>,
+    pub(super) disks: DiskChanges,
     pub(super) event_times: EventTimes,
     pub(super) history: Vec<Stamped>,
     /// Reusable buffer for the world's new history entries.
@@ -160,6 +162,7 @@ impl Session {
             claims: Claims::default(),
             injector,
             transitions: Vec::new(),
+            disks: DiskChanges::default(),
             event_times: EventTimes::default(),
             history: Vec::new(),
             event_buffer: Vec::new(),
@@ -339,8 +342,12 @@ impl Session {
 
     /// Executes the fault actions that are due.
     fn run_due_faults(&mut self) {
+        let disks = self.disks_before_faults();
         let Session { injector, world, population, registry, claims, .. } = self;
         let report = injector.run_due(world, &(&**population, &**registry, &*claims));
+        if let Some(before) = disks {
+            self.record_disk_changes(before);
+        }
         // Commands before time zero are cluster setup.
         let zero = SimTime::START + self.scenario.run.warm_up;
         for (at, line) in report.lines {
