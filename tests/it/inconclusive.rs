@@ -22,6 +22,7 @@ fn validation_needs_observed_results() {
     let (late, dead) = ("fault.0.at=1h", "fault.0.for=1h");
     for (line, set, status, expected) in [
         (r#"{"outcomes": {"recovered": true}}"#, late, 3, "in 6 of them faults were skipped"),
+        (r#"{"outcomes": {"recovered": true}}"#, "run.stability=1h", 3, "0 of 0 runs"),
         (r#"{"outcomes": {"lost": false}}"#, dead, 3, "0 of 0 runs"),
         (r#"{"outcomes": {"lost": false}}"#, "workload.0.service=hdfs-meta-read", 3, "0 of 0 runs"),
         (r#"{"clients_s": {"hdfs-meta-write": ["never"]}}"#, dead, 0, "agrees"),

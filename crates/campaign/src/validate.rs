@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use hadr_core::engine::time::{SimDuration, SimTime};
 pub use hadr_measure::agreement::{Count, DurationSamples, Match, Observation};
 use hadr_measure::agreement::{compare_durations, compare_outcome};
-use hadr_runner::record::{Record, ServiceMeasure, ServiceRecord};
+use hadr_runner::record::{Record, ServiceRecord};
 use hadr_scenario::Scenario;
 use hadr_scenario::model::{Arrival, Load};
 
@@ -207,7 +207,7 @@ fn clients<'a>(drill: &'a Drill, records: &'a [Record]) -> impl Iterator<Item = 
         let simulated = records.iter().filter_map(|record| {
             let service = record.services.iter().find(|found| found.name == *service)?;
             let ack_gap = service.measure.silences.get(rank)?;
-            Some(recorded(client_outage(&service.measure, *ack_gap), drill.resolution))
+            Some(recorded(client_outage(*ack_gap), drill.resolution))
         });
         row(&format!("{service}, client {} of {of}", rank + 1), drill, &real, simulated.collect())
     })
@@ -243,6 +243,16 @@ fn recovered(scenario: &Scenario, record: &Record) -> bool {
     measure.is_some_and(|measure| measure.outages.iter().all(|outage| !outage.rto.censored()))
 }
 
+/// Whether requests succeed again, but the run is too short for any recovery to be confirmed.
+fn is_unconfirmed(scenario: &Scenario, record: &Record) -> bool {
+    let last = service(scenario, record).and_then(|service| service.measure.outages.last());
+    last.is_some_and(|outage| {
+        outage.rto.censored()
+            && outage.ended_by.is_some()
+            && record.ended_at < outage.onset + scenario.run.stability
+    })
+}
+
 /// The longest gap over all clients together. It can be finite even if one client never recovers.
 fn ack_gap(scenario: &Scenario, record: &Record) -> Observation {
     let measure = service(scenario, record).map(|service| &service.measure);
@@ -250,10 +260,8 @@ fn ack_gap(scenario: &Scenario, record: &Record) -> Observation {
     ended.and_then(|measure| measure.ack_gap).map_or(Observation::Never, Observation::After)
 }
 
-/// A client whose gap covers the whole of a censored outage never recovered.
-fn client_outage(measure: &ServiceMeasure, ack_gap: SimDuration) -> Observation {
-    let is_open = measure.rto.censored() && measure.rto.span() <= ack_gap + measure.noticeable;
-    if is_open { Observation::Never } else { Observation::After(ack_gap) }
+fn client_outage(ack_gap: SimDuration) -> Observation {
+    if ack_gap == SimDuration::MAX { Observation::Never } else { Observation::After(ack_gap) }
 }
 
 /// When the first fault was injected, ignoring start-up commands during warm-up.
@@ -273,11 +281,13 @@ fn moment(record: &Record, onset: Option<SimTime>, name: &str) -> Observation {
 /// `None` if the run cannot decide it, for example when no writes were made or read back.
 fn outcome(scenario: &Scenario, record: &Record, name: &str) -> Option<bool> {
     match name {
+        "recovered" if is_unconfirmed(scenario, record) => None,
         "recovered" => Some(recovered(scenario, record)),
         "moved" => Some(moved(record, onset(scenario, record))),
         "lost" => {
             let losses = || record.services.iter().filter_map(|service| service.measure.loss);
-            let is_lost = losses().any(|loss| 0 < loss.lost_ops);
+            let is_lost =
+                losses().any(|loss| 0 < loss.lost_ops) || !record.destroyed_data().is_empty();
             let unaudited = losses().map(|loss| loss.unaudited).max();
             (is_lost || unaudited == Some(0)).then_some(is_lost)
         }

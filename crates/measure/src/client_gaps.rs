@@ -2,11 +2,14 @@
 //! gaps in calibration data.
 //!
 //! Each thread of a closed loop is a separate client. A gap counts if it ends after the first
-//! fault, or after the warm-up if there is no fault. Open gaps end when the load stops.
+//! fault, or after the warm-up if there is no fault. Open gaps end when the load stops, unless the
+//! client is stuck in an outage that has not ended.
 
 use hadr_core::collections::OrdMap;
 use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::time::{SimDuration, SimTime};
+
+use super::ServiceMeasure;
 
 /// A process and a thread index.
 pub(super) type Caller = (ProcessId, u32);
@@ -15,14 +18,10 @@ pub(super) type Caller = (ProcessId, u32);
 struct Client {
     /// Its last acknowledgement, or its first call.
     last_ack: SimTime,
+    /// Its first call since its last acknowledgement.
+    waiting_since: Option<SimTime>,
+    /// The longest gap that has ended.
     longest: SimDuration,
-}
-
-impl Client {
-    fn close_gap(&mut self, at: SimTime) {
-        self.longest = self.longest.max(at.since(self.last_ack));
-        self.last_ack = at;
-    }
 }
 
 /// One service's clients.
@@ -30,20 +29,21 @@ impl Client {
 pub(super) struct Tracker {
     clients: OrdMap<Caller, Client>,
     fault_seen: bool,
-    stopped: bool,
+    stopped: Option<SimTime>,
 }
 
 impl Tracker {
     pub(super) fn on_invoked(&mut self, at: SimTime, by: Caller) {
-        if !self.stopped {
-            let new = Client { last_ack: at, longest: SimDuration::ZERO };
-            self.clients.entry(by).or_insert(new);
+        if self.stopped.is_none() {
+            let new = Client { last_ack: at, waiting_since: None, longest: SimDuration::ZERO };
+            self.clients.entry(by).or_insert(new).waiting_since.get_or_insert(at);
         }
     }
 
     pub(super) fn on_served(&mut self, at: SimTime, by: Caller) {
-        if let Some(client) = self.clients.get_mut(&by).filter(|_| !self.stopped) {
-            client.close_gap(at);
+        if let Some(client) = self.clients.get_mut(&by).filter(|_| self.stopped.is_none()) {
+            client.longest = client.longest.max(at.since(client.last_ack));
+            (client.last_ack, client.waiting_since) = (at, None);
         }
     }
 
@@ -54,17 +54,31 @@ impl Tracker {
         self.fault_seen = true;
     }
 
-    pub(super) fn load_stopped(&mut self, at: SimTime) {
-        self.clients.values_mut().for_each(|client| client.close_gap(at));
-        self.stopped = true;
+    pub(super) const fn load_stopped(&mut self, at: SimTime) {
+        self.stopped = Some(at);
     }
 
-    /// Returns the longest gap of each client, in ascending order.
-    pub(super) fn finish(mut self, end: SimTime) -> Vec<SimDuration> {
-        if !self.stopped {
-            self.load_stopped(end);
-        }
-        let mut longest: Vec<_> = self.clients.into_values().map(|client| client.longest).collect();
+    /// Returns [`ServiceMeasure::silences`].
+    pub(super) fn finish(
+        self,
+        end: SimTime,
+        service: &ServiceMeasure,
+        stability: SimDuration,
+    ) -> Vec<SimDuration> {
+        let end = self.stopped.unwrap_or(end);
+        let longest = |client: Client| {
+            let open = end.since(client.last_ack);
+            let is_late = client.waiting_since.is_some_and(|at| at + service.noticeable < end);
+            // A client that is only slow has had such gaps before.
+            let is_stuck = is_late && client.longest.min(stability) < open;
+            let covers_outage = service.rto.span() <= open + service.noticeable;
+            if service.rto.censored() && (is_stuck || covers_outage) {
+                SimDuration::MAX
+            } else {
+                client.longest.max(open)
+            }
+        };
+        let mut longest: Vec<_> = self.clients.into_values().map(longest).collect();
         longest.sort_unstable();
         longest
     }

@@ -95,7 +95,7 @@ pub struct ServiceMeasure {
     /// The longest gap between acknowledgements around the onset.
     pub ack_gap: Option<SimDuration>,
     /// The longest time that each client went without an acknowledgement, ascending; each thread of
-    /// a closed loop is one.
+    /// a closed loop is one. `SimDuration::MAX` for a client that was never served again.
     pub silences: Vec<SimDuration>,
     /// The longest time for which a value that was read had already been overwritten. `None` if no
     /// client reads another's writes.
@@ -383,10 +383,11 @@ impl Measures {
         let services = self.services.into_iter().zip(self.losses).zip(self.silences);
         let measure = |(name, ((outages, loss), silences)): (_, ((outage::Tracker, _), _))| {
             let silences: client_gaps::Tracker = silences;
+            let measure = outages.finish(end, loss);
             ServiceMeasure {
-                silences: silences.finish(end),
+                silences: silences.finish(end, &measure, self.stability),
                 staleness: self.staleness.worst(name),
-                ..outages.finish(end, loss)
+                ..measure
             }
         };
         Measured {

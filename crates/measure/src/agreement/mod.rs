@@ -9,6 +9,10 @@
 //! Smirnov test is insensitive to tails, so taking more than twice as long as every simulated run
 //! is tested as an outcome. With fewer than five runs on either side, agreement is inconclusive.
 //!
+//! A few measurements cannot make either test significant. They still disagree if one is *far
+//! outside* the simulated range: by a factor of two and a further second, in either direction. Of
+//! five or more measurements, half must be that far outside.
+//!
 //! See Holm 1979, and Law, Simulation Modeling and Analysis, on validation.
 #![expect(clippy::float_arithmetic, reason = "computes probabilities")]
 
@@ -27,6 +31,8 @@ const ALPHA_DURATIONS: f64 = 0.05;
 const ALPHA_OUTCOMES: f64 = 0.01;
 /// Fewer runs can refute, but not confirm.
 const RUNS_MIN: usize = 5;
+/// Fewer simulated runs do not show a range.
+const RANGE_RUNS_MIN: usize = 3;
 /// Differences up to this size are of no practical importance.
 const TOLERANCE: SimDuration = SimDuration::from_millis(150);
 /// The relative tolerance is the measured median divided by this (5 %).
@@ -96,6 +102,22 @@ impl DurationSamples {
             || self.simulated.last() < self.measured.first()
     }
 
+    /// Whether enough measurements are far outside the simulated range to refute it without a test.
+    fn is_far_outside(&self) -> bool {
+        let is_far_below = |low: Observation, high: Observation| match low {
+            Observation::After(low) => {
+                Observation::After(low.times(2).saturating_add(TAIL_MARGIN)) < high
+            }
+            Observation::Never => false,
+        };
+        let [min, .., max] = self.simulated_at();
+        let is_far = |real: &&Observation| is_far_below(**real, min) || is_far_below(max, **real);
+        let runs = self.measured.len();
+        let needed = if runs < RUNS_MIN { 1 } else { runs.div_ceil(2) };
+        RANGE_RUNS_MIN <= self.simulated.len()
+            && needed <= self.measured.iter().filter(is_far).count()
+    }
+
     /// Tests measurements far above every finite simulated value. Returns `None` if censored
     /// simulated runs can account for them.
     fn tail(&self) -> Option<Match> {
@@ -158,6 +180,7 @@ pub fn compare_durations(table: &[&DurationSamples]) -> Vec<Match> {
     let rejected = holm(&probabilities, ALPHA_DURATIONS);
     let verdict = |(spans, rejected): (&&DurationSamples, bool)| match () {
         () if rejected && !spans.is_within_tolerance() => Match::Disagrees,
+        () if spans.is_far_outside() => Match::Disagrees,
         () if let Some(verdict) = spans.tail() => verdict,
         () if spans.measured.len().min(spans.simulated.len()) < RUNS_MIN => Match::Open,
         // With many rows and small samples, even disjoint ranges are not significant.
@@ -225,6 +248,13 @@ mod tests {
         let apart = spans(&measured, 1_400..1_405);
         assert_eq!(compare_durations(&[&apart]), [Match::Disagrees]);
         assert_eq!(compare_durations(&[&apart; 20]), [Match::Open; 20]);
+    }
+
+    #[test]
+    fn single_measurement_far_outside_the_range_disagrees() {
+        let verdict = |real, from| compare_durations(&[&spans(&[real], from..from + 5)])[0];
+        assert_eq!([verdict(5_000, 70_000), verdict(70_000, 5_000)], [Match::Disagrees; 2]);
+        assert_eq!([verdict(60_000, 70_000), verdict(100, 900)], [Match::Open; 2]);
     }
 
     #[test]
