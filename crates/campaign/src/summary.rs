@@ -117,7 +117,7 @@ pub struct ServiceSummary {
     pub rpo_at_least: bool,
     /// Runs whose audit was not complete.
     pub rpo_censored: u64,
-    /// Runs that lost acknowledged writes, among those with a known result.
+    /// Runs that lost acknowledged writes or older data, among those with a known result.
     pub lost: Share,
     /// Most acknowledged operations lost in one run.
     pub lost_most: u64,
@@ -333,8 +333,14 @@ fn service(records: &[Record], name: &str) -> ServiceSummary {
     };
     let runs = all.len() as u64;
     let losses = || all.iter().filter_map(|service| service.measure.loss.as_ref());
-    let lost = losses().filter(|loss| 0 < loss.lost_ops).count() as u64;
-    let is_known = |loss: &&Loss| 0 < loss.lost_ops || loss.rpo.is_some();
+    // The seed of each run whose loss is known, and whether it lost data.
+    let known = Vec::from_iter(counted_runs(records).filter_map(|record| {
+        let service = record.services.iter().find(|service| service.name == name)?;
+        let is_audited = service.measure.loss.is_some_and(|loss| loss.rpo.is_some());
+        let has_lost = record.lost_data(service);
+        (has_lost || is_audited).then_some((record.seed, has_lost))
+    }));
+    let lossy = || known.iter().filter(|(_, has_lost)| *has_lost).map(|(seed, _)| *seed);
     let lost_most = losses().map(|loss| loss.lost_ops).max().unwrap_or(0);
     let rtos: Vec<Rto> = all.iter().map(|service| service.measure.rto).collect();
     let mut rto = Spread::of(rtos.iter().copied());
@@ -364,14 +370,14 @@ fn service(records: &[Record], name: &str) -> ServiceSummary {
             p50: lasted(rto.sorted.get((rto.sorted.len().max(1) - 1) / 2).copied()),
             p95: lasted(rto.p95.as_ref().map(|p95| p95.at)),
             max: lasted(rto.sorted.last().copied()),
-            lost: first(&has_max_loss).filter(|_| 0 < lost_most),
+            lost: first(&has_max_loss).filter(|_| 0 < lost_most).or(lossy().next()),
         },
         rto,
         rpo: Spread::of(losses().map(Rpo::of)),
         lost_span: Spread::of(losses().map(Rpo::with_later)),
         rpo_at_least: losses().any(|loss| loss.rpo_at_least),
         rpo_censored: losses().filter(|loss| loss.rpo.is_none()).count() as u64,
-        lost: interval::rare(lost, losses().filter(is_known).count() as u64),
+        lost: interval::rare(lossy().count() as u64, known.len() as u64),
         lost_most,
         span_most: losses().map(|loss| loss.span()).max().unwrap_or_default(),
         halved: losses().filter(|loss| 0 < loss.halves).count() as u64,

@@ -98,7 +98,7 @@ pub fn run_episode(warm: &Session, exposures: &[Exposure], episode: &Episode) ->
         let cost = Cost {
             away: measure.unavailable,
             at_least: measure.rto.censored(),
-            loses: measure.loss.is_some_and(|loss| 0 < loss.lost_ops),
+            loses: measure.loss.is_some_and(|loss| 0 < loss.lost_ops || loss.rpo_at_least),
             unaudited: measure.loss.is_some_and(|loss| loss.rpo.is_none()),
             splits: resources.any(|resource| 2 <= resource.found.grade()),
         };
