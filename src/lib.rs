@@ -41,6 +41,7 @@ mod simulation;
 mod stderr;
 pub mod systems;
 mod versions;
+mod warnings;
 
 pub use compare::Compare;
 #[doc(hidden)]

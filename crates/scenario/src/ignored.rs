@@ -20,7 +20,7 @@ const RELATED: &str = "failover failure failed fenc quorum election elect. leade
     recover restore redundancy placement topology blockreport .lease hedged sync flush durab \
     wsrep galera gtid binlog relay slave semi .wal. ^wal. archive rewind slots watchdog failsafe \
     promot primary master .lag read.only raft consensus statestore discovery callqueue \
-    connectionurl";
+    connectionurl timeline log.bin ^pause$ callbacks detect";
 /// Every setting of these families concerns availability, except the routine ones.
 const AVAILABILITY_FAMILIES: [&str; 3] = ["zookeeper", "haproxy", "keepalived"];
 /// Parts of the names of routine settings in those families.
@@ -30,7 +30,7 @@ const ROUTINE: &str = "dir$ port$ address$ autopurge 4lw admin. metrics audit ^l
 /// Parts of the names of credentials and of settings of other systems.
 const UNRELATED: &str = "passw .pass$ secret token credential keytab principal keystore \
     truststore .acl .auth$ ^yarn. ^mapred ^hbase. ^spark. ^tez. ^fs.s3 ^fs.azure ^hive.server2. \
-    ^hive.llap.";
+    ^hive.llap. username";
 
 /// Whether an unmodelled key of a configuration family may affect a failover, judging by its name.
 pub fn is_failover_related(family: &str, key: &str) -> bool {

@@ -4,13 +4,19 @@
 //! reproducible.
 
 use hadr_core::engine::time::SimTime;
-use hadr_runner::record::{Occurrence, Record, ResourceRecord, Rto, ServiceRecord};
+use hadr_runner::record::{DestroyedData, Occurrence, Record, ResourceRecord, Rto, ServiceRecord};
 use serde_json::{Map, Value, json};
 
 use crate::report::format::decimal::{maybe, moment, seconds};
+use crate::warnings::Warning;
 
 /// Serialises the record without its timeline.
 pub fn run(record: &Record) -> Value {
+    run_with_warnings(record, &[])
+}
+
+/// Like [`run`], with the warnings of the run's scenario.
+pub(crate) fn run_with_warnings(record: &Record, warnings: &[Warning]) -> Value {
     let services: Map<_, _> =
         record.services.iter().map(|one| (one.name.clone(), service(one))).collect();
     let split_brain: Map<_, _> =
@@ -52,6 +58,8 @@ pub fn run(record: &Record) -> Value {
             "evidence": violation.evidence.iter().map(|event| event.0).collect::<Vec<_>>(),
         })).collect::<Vec<_>>(),
         "gaps": record.gaps.iter().map(ToString::to_string).collect::<Vec<_>>(),
+        "destroyed_data": record.destroyed_data().iter().map(destroyed).collect::<Vec<_>>(),
+        "warnings": warnings,
         "reproduce": record.reproduce,
     });
     if !record.census.is_empty() {
@@ -70,6 +78,17 @@ pub fn run(record: &Record) -> Value {
             .collect();
     }
     value
+}
+
+pub(crate) fn destroyed(data: &DestroyedData) -> Value {
+    json!({
+        "store": data.store,
+        "unit": data.unit,
+        "lost": data.lost,
+        "total": data.total,
+        "estimated": data.is_estimate,
+        "message": data.to_string(),
+    })
 }
 
 /// Formats a digest as 16 hexadecimal digits.

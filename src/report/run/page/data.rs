@@ -83,9 +83,11 @@ fn fault_kinds(record: &Record) -> BTreeMap<&str, &str> {
 
 /// Describes impact that the RTO does not show, as worded in the text report.
 fn impact_notes(service: &ServiceRecord) -> Vec<String> {
-    let loss = service.measure.loss.filter(|loss| 0 < loss.lost_ops);
+    let loss = service.measure.loss.filter(|loss| 0 < loss.lost_ops || loss.rpo_at_least);
     let rpo = loss.map(|loss| format!("RPO: {}", run_text::loss_text(&loss).1));
-    run_text::merged_outage_note(service).into_iter().chain(rpo).collect()
+    let notes =
+        [run_text::merged_outage_note(service), rpo, run_text::missing_phases_note(service)];
+    notes.into_iter().flatten().collect()
 }
 
 /// Encodes each line as its time, subject, text and weight.

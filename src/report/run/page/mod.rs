@@ -6,6 +6,7 @@ pub(crate) use data::{timeline_json, us};
 use hadr_runner::{Record, Trace};
 
 use crate::report::format::html;
+use crate::warnings::Warning;
 
 const TEMPLATE: &str = include_str!("page.html");
 const STYLE: &str = include_str!("page.css");
@@ -14,9 +15,16 @@ const SCRIPTS: [&str; 3] =
 
 /// Renders the complete HTML file.
 pub fn page(record: &Record, trace: &Trace) -> String {
+    page_with_warnings(record, &[], trace)
+}
+
+/// Like [`page`], with the warnings of the run's scenario.
+pub(crate) fn page_with_warnings(record: &Record, warnings: &[Warning], trace: &Trace) -> String {
+    let mut data = data::data(record, trace);
+    data["run"]["warnings"] = serde_json::json!(warnings);
     let parts = [
         ("style", STYLE.to_string()),
-        ("data", html::embed_json(&data::data(record, trace))),
+        ("data", html::embed_json(&data)),
         ("script", SCRIPTS.concat()),
     ];
     html::render(TEMPLATE, &[("title", &record.scenario)], &parts)

@@ -23,6 +23,7 @@ function head() {
     ),
     ...violations(),
     ...run.gaps.map(gap => make('div', `incomplete: ${gap}`, 'inconclusive')),
+    ...run.warnings.map(({ message }) => make('div', `warning: ${message}`, 'inconclusive')),
     make('div', ['reproduce: ', make('code', run.reproduce)]),
   );
 }
@@ -71,7 +72,7 @@ function measures() {
       `${service.failed} failed`,
       `${service.unknown} with unknown outcome`,
       service.half_there ? `${service.half_there} partially written` : null,
-      service.lost_acked ? null : lost,
+      service.lost_acked || run.destroyed_data.length ? null : lost,
     ];
     $('measures').append(
       make('article', [

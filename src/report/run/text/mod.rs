@@ -19,6 +19,7 @@ use crate::report::compare::table::duration_text;
 use crate::report::format::decimal::{rounded, thousandths};
 use crate::report::format::labels::display_label;
 use crate::report::format::paint::{Ink, Paint, bar};
+use crate::warnings::Warning;
 
 /// Long messages wrap at this column.
 const WIDTH: usize = 100;
@@ -34,6 +35,15 @@ pub struct TextOptions {
 
 /// Renders the full report.
 pub fn run(record: &Record, options: TextOptions) -> String {
+    run_with_warnings(record, &[], options)
+}
+
+/// Like [`run`], with the warnings of the run's scenario just above the verdict.
+pub(crate) fn run_with_warnings(
+    record: &Record,
+    warnings: &[Warning],
+    options: TextOptions,
+) -> String {
     let mut page = String::new();
     let paint = options.paint;
     let title = paint.with(Ink::Strong, &record.scenario);
@@ -61,8 +71,11 @@ pub fn run(record: &Record, options: TextOptions) -> String {
     let digests = format!("digest {}, history {}", hex(record.digest), hex(record.history_digest));
     line(&mut page, &format!("\n{}", paint.with(Ink::Faint, &digests)));
     line(&mut page, &format!("reproduce: {}\n", record.reproduce));
-    results::write(&mut page, &record.services, paint);
+    results::write(&mut page, record, paint);
     split_brain(&mut page, &record.split_brain, options);
+    for warning in warnings {
+        line(&mut page, &paint.with(Ink::Doubt, &hanging("warning  ", &warning.message)));
+    }
     verdict(&mut page, record, options);
     page
 }
@@ -87,7 +100,7 @@ fn wrap(text: &str, width: usize) -> Vec<String> {
 }
 
 /// Returns `text` after `prefix`, wrapped with a hanging indent.
-fn hanging(prefix: &str, text: &str) -> String {
+pub(crate) fn hanging(prefix: &str, text: &str) -> String {
     let indent = prefix.chars().count();
     let lines = wrap(text, WIDTH.saturating_sub(indent).max(WIDTH / 3));
     format!("{prefix}{}", lines.join(&format!("\n{:indent$}", "")))
@@ -259,12 +272,19 @@ pub(crate) fn merged_outage_note(service: &ServiceRecord) -> Option<String> {
     ))
 }
 
+/// Explains why a completed outage has no phases.
+pub(crate) fn missing_phases_note(service: &ServiceRecord) -> Option<String> {
+    let note = "RTO is not divided into phases, because its critical path was not fully recorded";
+    service.lacks_phases().then(|| note.to_owned())
+}
+
 /// Describes the RPO and the lost writes.
 pub(crate) fn loss_text(loss: &Loss) -> (Ink, String) {
     let bytes =
         if loss.lost_bytes == 0 { String::new() } else { format!(", {} bytes", loss.lost_bytes) };
     let sum = format!("lost {}{bytes}", plural(loss.lost_ops, "acknowledged write"));
     match (loss.rpo, loss.lost_ops) {
+        (_, 0) if loss.rpo_at_least => (Ink::Bad, "data from before the run was lost".to_owned()),
         (Some(_), 0) => (Ink::Good, "no data loss".to_owned()),
         (Some(SimDuration::ZERO), _) => {
             (Ink::Bad, format!("0 s, but {sum}, all written after the fault"))

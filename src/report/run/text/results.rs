@@ -1,20 +1,29 @@
 //! The result table of a run: RTO, RPO and downtime for each service.
 
-use hadr_runner::record::{Loss, Rto, ServiceMeasure, ServiceRecord};
+use hadr_runner::record::{Loss, Record, Rto, ServiceMeasure, ServiceRecord};
 
-use super::{hanging, line, loss_text, merged_outage_note, plural};
+use super::{hanging, line, loss_text, merged_outage_note, missing_phases_note, plural};
 use crate::report::compare::table::duration_text;
 use crate::report::format::columns;
 use crate::report::format::paint::{Ink, Paint};
 
 /// Writes the table, then a note for each result that its cell cannot fully describe.
-pub(super) fn write(page: &mut String, services: &[ServiceRecord], paint: Paint) {
+pub(super) fn write(page: &mut String, record: &Record, paint: Paint) {
+    let destroyed = record.destroyed_data();
+    let no_loss = if destroyed.is_empty() { "no data loss" } else { "no new writes lost" };
+    write_table(page, &record.services, no_loss, paint);
+    for data in destroyed {
+        line(page, &paint.with(Ink::Bad, &hanging("data loss  ", &data.to_string())));
+    }
+}
+
+fn write_table(page: &mut String, services: &[ServiceRecord], no_loss: &str, paint: Paint) {
     if services.is_empty() {
         return;
     }
     let mut rows = vec![["service", "RTO", "RPO", "downtime"].map(String::from).to_vec()];
     for ServiceRecord { name, measure, .. } in services {
-        let rpo = measure.loss.as_ref().map_or("-".to_owned(), rpo);
+        let rpo = measure.loss.as_ref().map_or("-".to_owned(), |loss| rpo(loss, no_loss));
         rows.push(vec![name.clone(), rto(measure), rpo, downtime(measure)]);
     }
     let table = columns::table(&rows);
@@ -36,10 +45,11 @@ fn rto(measure: &ServiceMeasure) -> String {
     }
 }
 
-fn rpo(loss: &Loss) -> String {
+fn rpo(loss: &Loss, no_loss: &str) -> String {
     let writes = plural(loss.lost_ops, "write");
     match (loss.rpo, loss.lost_ops) {
-        (Some(_), 0) => "no data loss".to_owned(),
+        (_, 0) if loss.rpo_at_least => "older data lost".to_owned(),
+        (Some(_), 0) => no_loss.to_owned(),
         (None, 0) => "unknown".to_owned(),
         (None, _) => format!("unknown (≥ {writes} lost)"),
         (Some(age), _) => {
@@ -60,6 +70,7 @@ fn downtime(measure: &ServiceMeasure) -> String {
 fn notes(service: &ServiceRecord) -> Vec<String> {
     let measure = &service.measure;
     let mut notes = Vec::from_iter(merged_outage_note(service));
+    notes.extend(missing_phases_note(service));
     if measure.rto.censored() && measure.served_at_end {
         let has_ended =
             measure.worst.is_some_and(|worst| measure.outages[worst].ended_by.is_some());
@@ -94,6 +105,7 @@ mod tests {
 
     #[test]
     fn rpo_distinguishes_none_unknown_and_lower_bounds() {
+        let rpo = |loss: &Loss| rpo(loss, "no data loss");
         let loss = sample::record().services[1].measure.loss.expect("the sample loses writes");
         assert_eq!(rpo(&Loss { lost_ops: 0, ..loss }), "no data loss");
         assert_eq!(rpo(&Loss { lost_ops: 0, rpo: None, ..loss }), "unknown");

@@ -1,0 +1,98 @@
+//! What a comparison's per-service tables do not show: warnings and destroyed data.
+
+use std::collections::BTreeMap;
+
+use hadr_campaign::compare::{Cell, Comparison};
+use hadr_runner::record::DestroyedData;
+use serde_json::{Value, json};
+
+use super::format::paint::{Ink, Paint};
+use super::run::json::destroyed;
+use super::run::text::hanging;
+use crate::compare::grid::Grid;
+use crate::warnings::{Warning, warnings};
+
+/// The loss of one kind of pre-existing data in one cell.
+struct CellLoss<'a> {
+    cell: &'a Cell,
+    /// The largest loss, and the first seed that has it.
+    worst: (DestroyedData, u64),
+    runs: usize,
+    of: usize,
+}
+
+pub(crate) struct Caveats<'a> {
+    /// Each with the name of its design.
+    warnings: Vec<(&'a str, Warning)>,
+    losses: Vec<CellLoss<'a>>,
+}
+
+impl<'a> Caveats<'a> {
+    pub(crate) fn of(grid: &'a Grid, comparison: &'a Comparison) -> Caveats<'a> {
+        let mut caveats = Caveats { warnings: Vec::new(), losses: Vec::new() };
+        // A warning may depend on the disaster, so each cell is examined.
+        for (cell, scenario) in grid.plan.cells.iter().zip(&grid.scenarios) {
+            for warning in scenario.iter().flat_map(|scenario| warnings(scenario)) {
+                let entry = (cell.architecture.as_str(), warning);
+                if !caveats.warnings.contains(&entry) {
+                    caveats.warnings.push(entry);
+                }
+            }
+        }
+        for (cell, records) in comparison.plan.cells.iter().zip(&comparison.records) {
+            let mut by_store = BTreeMap::new();
+            for record in records {
+                for data in record.destroyed_data() {
+                    let worst = (data.clone(), record.seed);
+                    let first = CellLoss { cell, worst: worst.clone(), runs: 0, of: records.len() };
+                    let loss = by_store.entry((data.store, data.unit)).or_insert(first);
+                    loss.runs += 1;
+                    if loss.worst.0.lost < data.lost {
+                        loss.worst = worst;
+                    }
+                }
+            }
+            caveats.losses.extend(by_store.into_values());
+        }
+        caveats
+    }
+
+    /// Adds `warnings` and `destroyed_data` to a `hadr.compare/1` object.
+    pub(crate) fn add_to(&self, mut summary: Value) -> Value {
+        let warnings = self.warnings.iter().map(|(design, Warning { kind, message })| {
+            json!({ "architecture": design, "kind": kind, "message": message })
+        });
+        let losses = self.losses.iter().map(|loss| {
+            json!({
+                "architecture": loss.cell.architecture,
+                "disaster": loss.cell.disaster,
+                "runs": loss.runs,
+                "of": loss.of,
+                "worst": destroyed(&loss.worst.0),
+                "seed": loss.worst.1,
+            })
+        });
+        summary["warnings"] = warnings.collect();
+        summary["destroyed_data"] = losses.collect();
+        summary
+    }
+
+    /// Returns a paragraph for each loss and for each distinct warning.
+    pub(crate) fn paragraphs(&self, paint: Paint) -> Vec<String> {
+        let losses = self.losses.iter().map(|CellLoss { cell, worst: (worst, _), runs, of }| {
+            let Cell { architecture, disaster, .. } = cell;
+            let text =
+                format!("{architecture} ({disaster}), {runs} of {of} runs; at worst, {worst}");
+            paint.with(Ink::Bad, &hanging("data loss: ", &text))
+        });
+        let mut designs: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
+        for (design, warning) in &self.warnings {
+            designs.entry(&warning.message).or_default().push(design);
+        }
+        let warnings = designs.into_iter().map(|(message, designs)| {
+            let text = format!("{}: {message}", designs.join(", "));
+            paint.with(Ink::Doubt, &hanging("warning: ", &text))
+        });
+        losses.chain(warnings).collect()
+    }
+}
