@@ -291,7 +291,8 @@ fn report_results(
     let plots = report::plots::plots(&summary);
     let csv = report::compare::runs_csv::runs(comparison);
     let csv = csv.map_err(|error| Failure::BadInput(format!("runs.csv: {error}")))?;
-    let json = report::pretty(&report::compare::json::summary(&summary));
+    let caveats = report::caveats::Caveats::of(grid, comparison);
+    let json = report::pretty(&caveats.add_to(report::compare::json::summary(&summary)));
     let manifest =
         report::compare::json::manifest(comparison, &model_versions(&registry), &reproduce);
     let found = (&summary, &manifest, comparison);
@@ -319,6 +320,7 @@ fn report_results(
             } else {
                 report::compare::text::compare((&summary, &designs), options, digest, &reproduce)
             });
+            caveats.paragraphs(options.paint).iter().for_each(|text| args.output.print(text));
             let folder = args.folder.out.display();
             args.output
                 .print(&format!("report: {folder}/report.html (data: summary.json, runs.csv)"));

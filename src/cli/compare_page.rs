@@ -43,7 +43,8 @@ pub(super) fn page(
         designs,
         disasters: &descriptions.collect::<Vec<_>>(),
     };
-    Ok(compare_page::page(summary, &source, args.folder.lang))
+    let caveats = crate::report::caveats::Caveats::of(grid, comparison);
+    Ok(compare_page::page_with(summary, &source, args.folder.lang, |json| caveats.add_to(json)))
 }
 
 /// The site layout and static check findings of each design.

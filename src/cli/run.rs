@@ -57,15 +57,18 @@ pub(super) fn run(args: &RunArgs, registry: Registry) -> Outcome {
         trace: args.html.is_some(),
         audit: false,
     };
-    let Watched { record, history, trace } = args.which.spec().simulate(registry, watch)?;
-    let json = report::pretty(&report::run::json::run(&record));
+    let spec = args.which.spec();
+    let scenario = spec.load(&registry)?;
+    let warnings = crate::warnings::warnings(&scenario);
+    let Watched { record, history, trace } = spec.simulate_loaded(&scenario, registry, watch)?;
+    let json = report::pretty(&report::run::json::run_with_warnings(&record, &warnings));
     match args.output.format {
         Format::Text => {
             let options = report::run::text::TextOptions {
                 paint: args.output.paint(),
                 details: args.details,
             };
-            args.output.print(&report::run::text::run(&record, options));
+            args.output.print(&report::run::text::run_with_warnings(&record, &warnings, options));
         }
         Format::Json => args.output.print(&json),
     }
@@ -75,7 +78,8 @@ pub(super) fn run(args: &RunArgs, registry: Registry) -> Outcome {
         files.push((folder.join("history.jsonl"), history_lines(&history)));
     }
     if let (Some(path), Some(trace)) = (&args.html, &trace) {
-        files.push((path.clone(), report::run::page::page(&record, trace)));
+        files
+            .push((path.clone(), report::run::page::page_with_warnings(&record, &warnings, trace)));
     }
     write_together(&files)?;
     args.output.style.end_with(&record.verdict(), &record.reproduce)

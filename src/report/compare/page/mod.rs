@@ -81,10 +81,22 @@ pub struct Source<'a> {
 
 /// Renders the complete HTML file.
 pub fn page(summary: &Summary, source: &Source<'_>, language: Language) -> String {
+    page_with(summary, source, language, |json| json)
+}
+
+/// Like [`page`], after `extend` has added fields to the embedded `summary.json`.
+pub(crate) fn page_with(
+    summary: &Summary,
+    source: &Source<'_>,
+    language: Language,
+    extend: impl FnOnce(Value) -> Value,
+) -> String {
+    let mut data = data::data(summary, source);
+    data["summary"] = extend(data["summary"].take());
     let parts = [
         ("style", STYLES.concat()),
         ("texts", TEXTS.replace('<', "\\u003c")),
-        ("data", html::embed_json(&data::data(summary, source))),
+        ("data", html::embed_json(&data)),
         ("script", SCRIPTS.concat()),
     ];
     html::render(TEMPLATE, &[("language", language.code())], &parts)
