@@ -103,6 +103,8 @@ mod tests {
         tracker.on_served(at(1_250), first);
         tracker.load_stopped(at(1_400));
         tracker.on_served(at(9_000), second); // An audit request.
-        assert_eq!(tracker.finish(at(9_000)), [ms(300), ms(450)]);
+        let setup = crate::Setup::new(1, 0);
+        let healthy = &crate::Measures::new(&setup).finish(at(9_000)).services[0];
+        assert_eq!(tracker.finish(at(9_000), healthy, setup.stability), [ms(300), ms(450)]);
     }
 }

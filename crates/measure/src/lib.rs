@@ -238,6 +238,10 @@ impl Measures {
             if let Some(tracker) = self.resource(resource) {
                 tracker.on_truncated(entry.by, position);
             }
+        } else if let HistoryEvent::CopyPromoted { resource, position } = *decoded {
+            if let Some(tracker) = self.resource(resource) {
+                tracker.on_promoted(entry.by, position);
+            }
         } else if let HistoryEvent::Promised { resource, term } = *decoded {
             if let Some(tracker) = self.resource(resource) {
                 tracker.on_promised(term);

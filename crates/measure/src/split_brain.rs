@@ -9,7 +9,8 @@
 //!
 //! Grade 3, *divergence*: a deposed process acknowledges a write at or beyond the first position
 //! that its successor acknowledged. A late acknowledgement below that position is valid, because
-//! the successor recovered the write.
+//! the successor recovered the write. If a promoted replica has not written yet, its position at
+//! the promotion is used instead.
 //!
 //! Three other cases are divergence. Two stores without roles acknowledge different writes at one
 //! position. Two clusters both acknowledge writes after a name was redirected from one to the other
@@ -90,6 +91,8 @@ pub(super) struct Tracker {
     /// The highest term promised by a replica. Without promises, terms of different processes are
     /// not comparable.
     promised: Option<Term>,
+    /// The latest replica to be promoted, and its last position at that time.
+    promoted: Option<(ProcessId, Position)>,
     dual_since: Option<SimTime>,
     undecided: OrdMap<Position, (EventId, u64)>,
     /// Positions with conflicting writes.
@@ -128,6 +131,10 @@ impl Tracker {
         for claim in self.claims.iter_mut().filter(|claim| claim.by == by) {
             claim.wrote_last = None;
         }
+    }
+
+    pub(super) const fn on_promoted(&mut self, by: ProcessId, position: Position) {
+        self.promoted = Some((by, position));
     }
 
     pub(super) fn on_promised(&mut self, term: Term) {
@@ -214,6 +221,17 @@ impl Tracker {
     pub(super) fn on_local_write(&mut self, entry: &Stamped, position: Position) {
         if let Some(claim) = self.claims.last_mut().filter(|claim| claim.by == entry.by) {
             claim.wrote_last = claim.wrote_last.max(Some(position));
+        }
+        // A promoted replica no longer replicates, so the logs have forked even if it is idle.
+        if let Some(((_, successor), (promoted, last))) = self.deposed(entry.by).zip(self.promoted)
+            && successor.by == promoted
+            && successor.held
+            && successor.acknowledged_first.is_none()
+            && last < position
+        {
+            let evidence = [successor.event, entry.event];
+            self.result.conflicting_writes += 1;
+            return self.record_grade(3, entry.at, evidence);
         }
         self.on_acknowledged(entry, position);
     }
@@ -317,6 +335,7 @@ mod tests {
         AcksForAQuorum(u64),
         Collides(u64),
         Keeps(u64),
+        IsPromotedAt(u64),
         IsRoutedTo,
         Promises(u64),
     }
@@ -339,6 +358,7 @@ mod tests {
                 }
                 Step::Collides(position) => tracker.on_collision(&entry, Position(*position)),
                 Step::Keeps(position) => tracker.on_truncated(*by, Position(*position)),
+                Step::IsPromotedAt(position) => tracker.on_promoted(*by, Position(*position)),
                 Step::Promises(term) => tracker.on_promised(Term(*term)),
                 Step::IsRoutedTo => tracker.on_routed(&entry),
             }
@@ -490,6 +510,21 @@ mod tests {
             (result.grade(), result.conflicting_writes)
         };
         assert_eq!([6, 9].map(successor_writes), [(3, 3), (1, 0)]);
+    }
+
+    #[test]
+    fn write_beyond_an_idle_promoted_replica_diverges() {
+        use Step::{Acks, Claims, IsPromotedAt};
+        let grade = |position| {
+            measure(&[
+                (1, NN1, Claims),
+                (2, NN2, IsPromotedAt(5)),
+                (2, NN2, Claims),
+                (3, NN1, Acks(position)),
+            ])
+            .grade()
+        };
+        assert_eq!([5, 6].map(grade), [1, 3]);
     }
 
     /// Kudu replicas do not sync, so all of them can lose the same log tail.
