@@ -272,8 +272,9 @@ impl Tracker {
     /// Counts the errant writes of live former holders, once each, when a successor has written.
     fn count_errant(&mut self, entry: &Stamped) {
         for at in 0..self.claims.len() {
-            let Claim { returned, held, event, wrote_last, .. } = self.claims[at];
-            let Some((alive, last)) = returned.or(held.then_some(event)).zip(wrote_last) else {
+            let Claim { returned, held, event, wrote_last, term, .. } = self.claims[at];
+            let Some((alive, last)) = returned.or(term.and(held.then_some(event))).zip(wrote_last)
+            else {
                 continue;
             };
             let successor = self.claims[at + 1..].iter().find_map(|claim| claim.acknowledged_first);
