@@ -348,7 +348,7 @@ mod tests {
         assert!(worse(later_by(0, 40)).iter().all(|worse| *worse == Some(false)));
         assert!(worse(later_by(600_000, 2)).contains(&None));
         assert!(
-            !has_enough_runs(&rare(0, 6), &rare(0, 6)) && has_enough_runs(&rare(0, 7), &rare(0, 7))
+            !has_enough_runs(&rare(0, 5), &rare(0, 5)) && has_enough_runs(&rare(0, 6), &rare(0, 6))
         );
     }
 
