@@ -42,6 +42,7 @@ mod stderr;
 mod stored;
 pub mod systems;
 mod versions;
+mod warnings;
 
 pub use compare::Compare;
 #[doc(hidden)]

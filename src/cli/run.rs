@@ -71,7 +71,8 @@ pub(super) fn run(args: &RunArgs, registry: Registry) -> Outcome {
     let model = RecoveryModel::of_run(&scenario, &simulated, &registry);
     let recovery = (!scenario.is_architecture()).then(|| RunRecovery::of(&model, &simulated));
     let record = model.conclude(&scenario, &simulated, &registry);
-    let mut json = report::run::json::run(&record);
+    let warnings = crate::warnings::warnings(&scenario);
+    let mut json = report::run::json::run_with_warnings(&record, &warnings);
     json["recovery"] = serde_json::json!(recovery);
     versions.write_to(&mut json);
     json["scenario_hash"] = report::run::json::hex(scenario.hash).into();
@@ -84,7 +85,7 @@ pub(super) fn run(args: &RunArgs, registry: Registry) -> Outcome {
                 details: args.details,
             };
             let phases = recovery.as_ref().map(RunRecovery::text).unwrap_or_default();
-            args.output.print(&report::run::text::run_with(&record, &phases, options));
+            args.output.print(&report::run::text::run_with(&record, &phases, &warnings, options));
         }
         Format::Json => args.output.print(&json),
     }
@@ -96,7 +97,8 @@ pub(super) fn run(args: &RunArgs, registry: Registry) -> Outcome {
     if let (Some(path), Some(trace)) = (&args.html, &trace) {
         // The page plots simulated time, which has no computed phases.
         let record = hadr_runner::Record { services: simulated.services, ..record.clone() };
-        files.push((path.clone(), report::run::page::page(&record, trace)));
+        files
+            .push((path.clone(), report::run::page::page_with_warnings(&record, &warnings, trace)));
     }
     write_together(&files)?;
     args.output.style.end_with(&record.verdict(), &record.reproduce)

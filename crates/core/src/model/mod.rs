@@ -6,6 +6,8 @@ pub mod build;
 pub mod copy_job;
 #[doc(hidden)]
 pub mod decorator;
+#[doc(hidden)]
+pub mod existing_data;
 pub mod inspection;
 pub mod operations;
 pub mod registry;
