@@ -12,6 +12,8 @@ mod disaster;
 mod fault_space;
 pub mod model;
 pub mod reader;
+#[doc(hidden)]
+pub mod redact;
 pub mod serialize;
 mod shrink;
 pub mod syntax;
