@@ -144,6 +144,8 @@ impl Converter<'_> {
         if let Some(keys) = mysql.filter(|_| cluster.derby) {
             keys.assume("hadr.database.single-process", "true");
         }
+        let places = unused.iter().map(|(place, ..)| *place);
+        crate::ignored::list_ignored(&mut written, &settings, places, &self.notes, self.sources);
         unused.sort();
         self.notes.sort();
         let at = |place: SourcePos| {

@@ -18,6 +18,7 @@ mod fingerprint;
 mod haproxy;
 mod hive;
 mod hosts;
+mod ignored;
 mod importer;
 mod inputs;
 mod keepalived;

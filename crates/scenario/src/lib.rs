@@ -10,6 +10,8 @@ mod compat;
 pub mod definition;
 mod disaster;
 mod fault_space;
+#[doc(hidden)]
+pub mod ignored;
 pub mod model;
 pub mod reader;
 #[doc(hidden)]

@@ -133,6 +133,10 @@ impl Reader<'_> {
                 layer.profile = Some(self.profile(family, &entry.node, &text)?);
                 continue;
             }
+            if name == crate::ignored::LIST_KEY {
+                text.split(',').for_each(|name| self.settings.ignore(name));
+                continue;
+            }
             let Some(found) = find(&rows, name) else {
                 let near = rows.keys().copied().filter(|_| name.len() <= 200);
                 let near = near.flat_map(|known| [known, standard_name("keys", known)]);
@@ -142,6 +146,7 @@ impl Reader<'_> {
                     return Err(SpannedError::at(entry.place, format!("unknown key \"{name}\""))
                         .hint(format!("did you mean \"{near}\"?")));
                 }
+                self.settings.ignore(name);
                 self.unused.push(UnusedKey {
                     key: name.clone(),
                     place: entry.place,

@@ -1,0 +1,42 @@
+//! Lists the unmodelled, failover-related settings in the imported scenario, by name.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use hadr_scenario::ignored::{LIST_KEY, is_failover_related};
+use hadr_scenario::reader::raw_settings::RawSetting;
+use hadr_scenario::syntax::diagnostic::{SourcePos, Sources, shortened};
+
+use crate::write::ImportedSection;
+
+/// Marks a note about a setting that is read, but whose value is not fully simulated.
+const NOT_MODELLED: &str = "not modelled";
+
+/// Adds [`LIST_KEY`] to each family that needs it. `unused` yields the positions of unused keys.
+pub(crate) fn list_ignored(
+    sections: &mut [ImportedSection],
+    settings: &[RawSetting],
+    unused: impl Iterator<Item = SourcePos>,
+    notes: &[(SourcePos, String)],
+    sources: &Sources,
+) {
+    let position = |place: SourcePos| (sources.name(place.source), sources.line_and_column(place));
+    let unused = BTreeSet::from_iter(unused.map(position));
+    let noted = notes.iter().filter(|(_, note)| note.contains(NOT_MODELLED));
+    let noted = BTreeSet::from_iter(noted.map(|(place, _)| position(*place)));
+    let mut by_family: BTreeMap<&str, BTreeSet<String>> = BTreeMap::new();
+    for RawSetting { name, family, at, .. } in settings {
+        let Some(family) = *family else { continue };
+        let at = (at.file.as_str(), (at.line, at.column));
+        let suffix = match () {
+            () if unused.contains(&at) && is_failover_related(family, name) => "",
+            () if noted.contains(&at) => " (in part)",
+            () => continue,
+        };
+        by_family.entry(family).or_default().insert(shortened(name).replace(',', " ") + suffix);
+    }
+    for (family, names) in by_family {
+        if let Some(section) = sections.iter_mut().rfind(|section| section.family == family) {
+            section.assume(LIST_KEY, &Vec::from_iter(names).join(", "));
+        }
+    }
+}

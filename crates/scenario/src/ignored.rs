@@ -1,0 +1,57 @@
+//! Keeps the names of settings that no model reads, so that results can report them.
+//!
+//! Their values are never kept, because they may be secrets.
+
+use crate::model::Settings;
+
+/// A key of any `config` section. Its value lists, separated by commas, settings of the real
+/// cluster that the scenario leaves out.
+pub const LIST_KEY: &str = "hadr.ignored-settings";
+
+/// The entry of `Settings::families` that holds the names. No process reads it.
+const LAYER: &str = "ignored";
+/// Distinguishes the names from upstream keys.
+const PREFIX: &str = "hadr.ignored.";
+
+/// Parts of names that concern failure detection, failover, replication or durability.
+const RELATED: &str = "failover failure failed fenc quorum election elect. leader standby observer \
+    .ha. .ha$ ^ha. zkfc zookeeper .zk. journal edit checkpoint safemode heartbeat health liveness \
+    lifeline timeout retry retries backoff keepalive keep.alive .ping stale dead replica replace \
+    recover restore redundancy placement topology blockreport .lease hedged sync flush durab \
+    wsrep galera gtid binlog relay slave semi .wal. ^wal. archive rewind slots watchdog failsafe \
+    promot primary master .lag read.only raft consensus statestore discovery callqueue \
+    connectionurl";
+/// Every setting of these families concerns availability, except the routine ones.
+const AVAILABILITY_FAMILIES: [&str; 3] = ["zookeeper", "haproxy", "keepalived"];
+/// Parts of the names of routine settings in those families.
+const ROUTINE: &str = "dir$ port$ address$ autopurge 4lw admin. metrics audit ^log$ .log$ \
+    tcplog httplog dontlog stats chroot daemon pidfile user$ .group$ .mode$ ^mode$ errorfile \
+    email smtp";
+/// Parts of the names of credentials and of settings of other systems.
+const UNRELATED: &str = "passw .pass$ secret token credential keytab principal keystore \
+    truststore .acl .auth$ ^yarn. ^mapred ^hbase. ^spark. ^tez. ^fs.s3 ^fs.azure ^hive.server2. \
+    ^hive.llap.";
+
+/// Whether an unmodelled key of a configuration family may affect a failover, judging by its name.
+pub fn is_failover_related(family: &str, key: &str) -> bool {
+    let name = format!("^{}$", key.to_lowercase().replace(['_', '-', ' ', '/'], "."));
+    let has = |parts: &str| parts.split_whitespace().any(|part| name.contains(part));
+    !has(UNRELATED) && (has(RELATED) || AVAILABILITY_FAMILIES.contains(&family) && !has(ROUTINE))
+}
+
+impl Settings {
+    /// Returns the sorted names of settings that were given, but that no system registers.
+    pub fn ignored(&self) -> impl Iterator<Item = &str> {
+        let keys = self.families.get(LAYER).into_iter().flat_map(|layer| layer.keys.keys());
+        keys.filter_map(|key| key.strip_prefix(PREFIX))
+    }
+
+    pub(crate) fn ignore(&mut self, name: &str) {
+        // A mistyped line can make the value part of the key.
+        let name = name.split('=').next().unwrap_or_default().trim();
+        if !name.is_empty() {
+            let layer = self.families.entry(LAYER.to_string()).or_default();
+            layer.keys.insert(format!("{PREFIX}{name}"), String::new());
+        }
+    }
+}
