@@ -39,6 +39,8 @@ pub(super) struct Cluster {
     pub(super) local_namenode: Option<String>,
     /// The files are a client configuration, so the servers are placeholders with default settings.
     pub(super) client_only: bool,
+    /// The files include ZooKeeper's own settings.
+    pub(super) has_zoo_cfg: bool,
     /// The databases are PostgreSQL servers under Patroni.
     pub(super) is_postgres: bool,
     /// The database configuration has options that MariaDB does not support.
@@ -146,7 +148,7 @@ pub(super) fn derive(
     check_list_lengths(keys, servers.as_deref().unwrap_or_default())?;
     let mut builder = ClusterBuilder::new(cluster, keys, table);
     // Importing only `zoo.cfg` yields a ZooKeeper-only cluster.
-    let zookeeper_only = builder.keys.properties.is_empty() && servers.is_some();
+    let zookeeper_only = builder.keys.properties.is_empty() && builder.cluster.has_zoo_cfg;
     let automatic = !zookeeper_only && builder.nameservices()?;
     builder.zookeeper(servers, automatic)?;
     let [group, id] = LOCAL_ID_KEYS.map(|key| builder.keys.take(key));
@@ -255,7 +257,9 @@ impl ClusterBuilder<'_> {
         for (group, ids) in &ids {
             automatic |= self.nameservice(group, ids)?;
         }
-        self.default_filesystem(&ids.iter().map(|(group, _)| group.as_str()).collect::<Vec<_>>());
+        let groups = Vec::from_iter(ids.iter().map(|(group, _)| group.as_str()));
+        self.keys.take("fs.defaultFS");
+        self.cluster.notes.extend(consistency::default_filesystem_note(self.keys, &groups));
         Ok(automatic)
     }
 
@@ -339,9 +343,9 @@ impl ClusterBuilder<'_> {
         Ok(local)
     }
 
-    /// An unsuffixed shared edits key is inherited by every nameservice but belongs to one. If the
-    /// owner can be identified, returns the others that inherit it.
-    fn non_owners_of_journal(&self, ids: &[(String, Vec<String>)]) -> BTreeSet<String> {
+    /// An unsuffixed shared edits key is inherited by every nameservice but belongs to one. Returns
+    /// the others that inherit it.
+    fn non_owners_of_journal(&mut self, ids: &[(String, Vec<String>)]) -> BTreeSet<String> {
         let value_of = |key: &str| self.keys.properties.get(key).map(|set| set.value.as_str());
         let inherits = |(group, ids): &&(String, Vec<String>)| {
             let own = ids.iter().map(|id| format!("{SHARED_EDITS}.{group}.{id}"));
@@ -354,9 +358,24 @@ impl ClusterBuilder<'_> {
             value_of(SHARED_EDITS).and_then(|journal| journal.rsplit('/').next()),
             value_of("fs.defaultFS").and_then(|default| default.split('/').nth(2)),
         ];
+        // Each host may define the variable differently, or mount another directory at the path.
+        let is_one_journal = |uri: &str| uri.starts_with("qjournal:") && !uri.contains("${");
+        let is_contested =
+            1 < inheritors.len() && value_of(SHARED_EDITS).is_some_and(is_one_journal);
         let is_open = value_of("dfs.internal.nameservices").is_none();
-        let has_owner = is_open && names.into_iter().flatten().any(|name| inheritors.remove(name));
-        if has_owner { inheritors } else { BTreeSet::new() }
+        let owner = names.into_iter().flatten().find_map(|name| inheritors.take(name));
+        if is_open && owner.is_some() {
+            return inheritors;
+        }
+        let Some(owner) = owner.or_else(|| inheritors.pop_first()).filter(|_| is_contested) else {
+            return BTreeSet::new();
+        };
+        let note = format!(
+            "several nameservices share this journal, but only one can use it; importing only \
+             {owner} (set {SHARED_EDITS}.NAMESERVICE with a journal ID for each)"
+        );
+        self.note(self.place(SHARED_EDITS), &note);
+        inheritors
     }
 
     fn shared_edits_uri(&mut self, group: &str, ids: &[String]) -> Option<String> {
@@ -473,7 +492,10 @@ impl ClusterBuilder<'_> {
         let (key, place) = (SHARED_EDITS, self.place(SHARED_EDITS));
         let Some(rest) = shared.strip_prefix("qjournal://") else {
             if shared.contains("://") && !shared.starts_with("file:") {
-                let message = format!("{key}: unsupported journal URI \"{}\"", shortened(shared));
+                let message = format!(
+                    "{key}: unsupported journal URI \"{}\"",
+                    shortened(&redact(key, shared))
+                );
                 return Err(SpannedError::at(place, message)
                     .hint("expected qjournal://jn1:8485;…/id or file:///dir"));
             }
@@ -583,8 +605,10 @@ impl ClusterBuilder<'_> {
             rest.split('/').next().filter(|authority| !authority.is_empty())
         };
         let Some(address) = address.as_deref().or_else(from_default) else {
-            return Err(SpannedError::at(SourcePos::default(), "no NameNode in these files")
-                .hint("looked for dfs.nameservices, dfs.namenode.rpc-address and fs.defaultFS"));
+            return Err(SpannedError::at(SourcePos::default(), "no NameNode in these files").hint(
+                "looked for dfs.nameservices, dfs.namenode.rpc-address and fs.defaultFS; pass \
+                 hdfs-site.xml and core-site.xml",
+            ));
         };
         consistency::check_not_nameservice(self.keys, host_and_port(address).0)?;
         let host = self.host_of(address, "fs.defaultFS")?;
@@ -596,21 +620,6 @@ impl ClusterBuilder<'_> {
         self.run(&host, ImportedProcess::new(SECONDARY));
         self.cluster.groups.push(None);
         Ok(())
-    }
-
-    fn default_filesystem(&mut self, groups: &[&str]) {
-        let Some(default) = self.keys.take("fs.defaultFS") else { return };
-        let authority = default.strip_prefix("hdfs://").unwrap_or_default();
-        let authority = authority.split('/').next().unwrap_or_default();
-        if !groups.contains(&host_and_port(authority).0) {
-            let note = format!(
-                "fs.defaultFS = \"{}\" is not one of the nameservices ({}), so clients that use \
-                 the default file system will not fail over",
-                shortened(&redact("fs.defaultFS", &default)),
-                groups.join(", ")
-            );
-            self.note(self.place("fs.defaultFS"), &note);
-        }
     }
 
     /// The canonical host name in `host:port`.

@@ -6,10 +6,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use hadr_scenario::syntax::diagnostic::{SourcePos, SpannedError, distance, shortened};
 
-use super::cluster::{RPC, SHARED_EDITS};
+use super::cluster::{RPC, SHARED_EDITS, list};
 use super::ensembles::QUORUM;
 use super::host_and_port;
 use super::resources::Resources;
+use super::secrets::redact;
 
 /// DataNodes exit with "Unknown nameservice" if an internal nameservice is not listed.
 pub(super) fn check_internal_nameservices(
@@ -147,4 +148,59 @@ pub(super) fn check_distinct_addresses(
         }
     }
     Ok(())
+}
+
+/// Without `hdfs-site.xml`, a nameservice in `fs.defaultFS` would pass for a host. Returns a note
+/// if the name is assumed to be a host.
+pub(super) fn check_core_site_suffices(
+    keys: &Resources,
+) -> Result<Option<(SourcePos, String)>, SpannedError> {
+    let names_namenodes = keys.properties.keys().any(|key| key.starts_with(RPC));
+    let Some(set) = keys.scoped("fs.defaultFS", &[]).filter(|_| !names_namenodes) else {
+        return Ok(None);
+    };
+    let Some((name, port)) = hdfs_authority(&set.value) else { return Ok(None) };
+    let is_host = port.is_some() || name.contains('.') || name == "localhost";
+    if is_host && keys.scoped(QUORUM, &[]).is_none() {
+        let note = "assuming fs.defaultFS names the only NameNode; pass hdfs-site.xml to confirm";
+        return Ok(Some((set.place, note.to_string())));
+    }
+    let message = format!("{}: \"{}\" may be a nameservice", set.name, shortened(name));
+    Err(SpannedError::at(set.place, message).hint("pass hdfs-site.xml, which lists its NameNodes"))
+}
+
+fn hdfs_authority(uri: &str) -> Option<(&str, Option<&str>)> {
+    uri.strip_prefix("hdfs://")?.split('/').next().map(host_and_port)
+}
+
+/// Notes a default file system, or the first mount point of a ViewFs, that bypasses failover.
+pub(super) fn default_filesystem_note(
+    keys: &Resources,
+    groups: &[&str],
+) -> Option<(SourcePos, String)> {
+    let default = keys.scoped("fs.defaultFS", &[])?;
+    let (key, set) = match default.value.strip_prefix("viewfs://") {
+        Some(rest) => {
+            let table = rest.split('/').next().filter(|name| !name.is_empty()).unwrap_or("default");
+            let prefix = format!("fs.viewfs.mounttable.{table}.link");
+            let listed = list(&keys.scoped("dfs.nameservices", &[])?.value);
+            let is_direct = |uri| {
+                hdfs_authority(uri).is_some_and(|(name, _)| listed.iter().all(|it| it != name))
+            };
+            let mut links = keys.properties.values().filter(|set| set.name.starts_with(&prefix));
+            links.find(|set| is_direct(&set.value)).map(|set| (set.name.as_str(), set))?
+        }
+        None if hdfs_authority(&default.value).is_some_and(|(name, _)| groups.contains(&name)) => {
+            return None;
+        }
+        None => ("fs.defaultFS", default),
+    };
+    let note = format!(
+        "{} = \"{}\" is not one of the nameservices ({}), so clients that use the default file \
+         system will not fail over",
+        shortened(key),
+        shortened(&redact(key, &set.value)),
+        groups.join(", ")
+    );
+    Some((set.place, note))
 }

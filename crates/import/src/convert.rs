@@ -6,21 +6,24 @@ use hadr_core::engine::config::{Key, Value};
 use hadr_hdfs::fencing::methods::{Line as Method, always_fails, lines as methods};
 use hadr_scenario::reader::raw_settings::RawSetting;
 use hadr_scenario::reader::settings::find;
+use hadr_scenario::redact::Redactor;
 use hadr_scenario::syntax::diagnostic::{Diagnostic, SourcePos, Sources, SpannedError, shortened};
 use hadr_scenario::syntax::source::FILE_BYTES_MAX;
 use hadr_scenario::vocabulary::Vocabulary;
 
-use crate::builtin::ZOO_CFG;
 use crate::cluster::{Cluster, NAMENODE};
+use crate::datanodes::{TOPOLOGY_SCRIPT, has_mapping_class};
+use crate::display::one_line;
+use crate::hive;
 use crate::hosts::HostTable;
 use crate::importer::Draft;
 use crate::inputs::Inputs;
 use crate::options::{Line, parse_bool, split_bool_prefix};
+use crate::raw_settings;
 use crate::resources::{ResolvedProperty, Resources};
-use crate::secrets::{redact, redact_by_key};
+use crate::secrets::{REDACTED, printable_value, unused_value};
 use crate::write::{ImportedSection, ScenarioWriter};
 use crate::zoo_cfg::scenario_value;
-use crate::{hive, resources};
 
 /// The largest value of a duration option, in that option's unit.
 const NEVER: u64 = u32::MAX as u64;
@@ -53,7 +56,8 @@ pub struct Imported {
     pub toml: String,
     /// `file:line: note` for each assumption or surprising interpretation.
     pub notes: Vec<String>,
-    /// `file:line: key = value` for each key that no model reads.
+    /// `file:line: key = value` for each key that no model reads. Only numbers and booleans are
+    /// shown.
     pub unused: Vec<String>,
     /// Every setting in the files, with its source location.
     pub said: Vec<RawSetting>,
@@ -62,11 +66,11 @@ pub struct Imported {
 }
 
 pub(crate) fn convert(mut draft: Draft<'_>) -> Result<Imported, Diagnostic> {
-    draft.read_hosts()?;
+    let said = raw_settings::collect(&draft);
     let (cluster, mut notes) = (take(&mut draft.cluster), take(&mut draft.notes));
     let hosts: Vec<&str> = cluster.hosts.iter().map(|(host, _)| host.as_str()).collect();
     notes.extend(draft.table.complete(&hosts));
-    Converter { vocabulary: draft.vocabulary, sources: &draft.sources, notes }
+    Converter { vocabulary: draft.vocabulary, sources: &draft.sources, notes, said }
         .finish(draft.inputs, cluster, take(&mut draft.properties), &draft.settings, &draft.table)
         .map_err(|error| draft.diagnostic(error))
 }
@@ -75,6 +79,7 @@ struct Converter<'a> {
     vocabulary: &'a Vocabulary,
     sources: &'a Sources,
     notes: Vec<(SourcePos, String)>,
+    said: Vec<RawSetting>,
 }
 
 impl Converter<'_> {
@@ -91,7 +96,9 @@ impl Converter<'_> {
         let mut written: Vec<ImportedSection> =
             self.vocabulary.sections.iter().map(ImportedSection::new).collect();
         let mut unused = Vec::new();
-        let settings = self.raw_settings([&keys, &hive], others, (&cluster, table));
+        let settings = take(&mut self.said);
+        let is_rack_aware = has_mapping_class(&keys);
+        let secrets = &keys.secrets | &hive.secrets;
         let hadoop = keys
             .properties
             .into_iter()
@@ -102,7 +109,7 @@ impl Converter<'_> {
             if !read && !set.used {
                 unused.push((set.place, name, set.value));
             } else if set.value.contains("${") {
-                let value = shortened(&redact(&name, &set.value));
+                let value = shortened(&printable_value(&name, &set.value));
                 let note = format!("{name}: \"{value}\" refers to an undefined variable");
                 self.notes.push((set.place, note));
             }
@@ -135,7 +142,11 @@ impl Converter<'_> {
         if let Some(keys) = balancer.filter(|_| cluster.is_postgres) {
             keys.assume("httpchk", "yes"); // Patroni's documentation recommends this.
         }
-        let has_zoo = !inputs.paths(&ZOO_CFG).is_empty();
+        let topology = written.iter_mut().find(|keys| keys.rows.contains_key(TOPOLOGY_SCRIPT));
+        if let Some(keys) = topology.filter(|_| is_rack_aware) {
+            keys.assume(TOPOLOGY_SCRIPT, "mapping-class");
+        }
+        let has_zoo = cluster.has_zoo_cfg;
         for keys in written.iter_mut().filter(|keys| keys.family == "zookeeper" && has_zoo) {
             // `DEFAULT_TICK_TIME`; the sample file has 2000.
             keys.assume("tickTime", "3000");
@@ -144,21 +155,23 @@ impl Converter<'_> {
         if let Some(keys) = mysql.filter(|_| cluster.derby) {
             keys.assume("hadr.database.single-process", "true");
         }
-        let places = unused.iter().map(|(place, ..)| *place);
+        let places = unused.iter().map(|(place, key, _)| (*place, key.as_str()));
         crate::ignored::list_ignored(&mut written, &settings, places, &self.notes, self.sources);
         unused.sort();
         self.notes.sort();
+        self.notes.dedup();
         let at = |place: SourcePos| {
             let (line, _) = self.sources.line_and_column(place);
             format!("{}:{line}", self.sources.name(place.source))
         };
         let row = |(place, key, value): &(SourcePos, String, String)| {
-            let value = redact(key, value).replace('\n', " ");
-            format!("{}: {} = {}", at(*place), shortened(key), shortened(&value))
+            let value = if secrets.contains(key) { REDACTED } else { unused_value(key, value) };
+            one_line(&format!("{}: {} = {}", at(*place), shortened(key), shortened(value)))
         };
         let unused: Vec<String> = unused.iter().map(row).collect();
         let note = |(place, note): &(SourcePos, String)| format!("{}: {note}", at(*place));
-        let notes: Vec<String> = self.notes.iter().map(note).collect();
+        let notes = inputs.notes.iter().cloned().chain(self.notes.iter().map(note));
+        let notes = Vec::from_iter(notes.map(|note| one_line(&note)));
         let writer =
             ScenarioWriter { vocabulary: self.vocabulary, cluster: &cluster, table, at: &at };
         let toml = writer.toml(inputs, &written, (&notes, &unused));
@@ -187,52 +200,6 @@ impl Converter<'_> {
         {
             promoted.clone_from(other);
         }
-    }
-
-    /// Every setting in the files, in source order.
-    fn raw_settings(
-        &self,
-        files: [&Resources; 2],
-        others: &[(&'static str, Vec<Line>)],
-        (cluster, table): (&Cluster, &HostTable),
-    ) -> Vec<RawSetting> {
-        let [hadoop, hive] = ["hadoop", "hive"].map(|family| self.vocabulary.keys_of(family));
-        let rows: Vec<_> =
-            others.iter().map(|(family, _)| self.vocabulary.keys_of(family)).collect();
-        let families = [("hadoop", &hadoop), ("hive", &hive)];
-        let properties = families.into_iter().zip(files).flat_map(|(rows, keys)| {
-            let overridden = keys.overridden.iter();
-            let overridden = overridden
-                .map(|property| (&property.name, &property.value, property.place, false, None));
-            let effective =
-                keys.properties.values().map(|set| (&set.name, &set.value, set.place, true, None));
-            overridden.chain(effective).map(move |raw_settings| (rows, raw_settings))
-        });
-        let lines = rows.iter().zip(others).flat_map(|(rows, (family, lines))| {
-            let raw_settings =
-                lines.iter().map(|it| (&it.key, &it.value, it.place, true, it.only.clone()));
-            raw_settings.map(move |raw_settings| ((*family, rows), raw_settings))
-        });
-        let mut all: Vec<_> = properties.chain(lines).collect();
-        all.sort_by_key(|(_, raw_settings)| raw_settings.2);
-        let raw_settings =
-            all.into_iter().map(|((family, rows), (name, value, place, is_effective, only))| {
-                let newest = renamed(resources::canonical_name(name, rows), cluster);
-                let row = find(rows, &newest).map(|found| found.name);
-                let at = self.sources.source_span(place, name.chars().count());
-                let value = match is_effective && row.is_some() {
-                    true => redact_by_key(name, value).trim().to_string(),
-                    false => redact(name, value),
-                };
-                let aliases = table.aliases_in(&value);
-                let mut setting = RawSetting::new(name, value, at).with_host_aliases(aliases);
-                setting.key = row.unwrap_or(newest);
-                setting.family = Some(family);
-                setting.only = only;
-                setting.counts = is_effective;
-                setting
-            });
-        raw_settings.collect()
     }
 
     /// Adds a property to the first section of `family` that defines its key. Returns whether one
@@ -264,6 +231,12 @@ impl Converter<'_> {
             }
             if found.key.name() == "dfs.ha.fencing.methods" {
                 self.note_scripts(set);
+            }
+            let is_unusable = set.value.contains("ed25519") || set.value.ends_with(".pub");
+            if found.key.name() == "dfs.ha.fencing.ssh.private-key-files" && is_unusable {
+                let note = "sshfence cannot use a public or Ed25519 key; this is not modelled, so \
+                            the simulated login succeeds";
+                self.notes.push((set.place, note.to_string()));
             }
             if found.key.name() == "dfs.datanode.socket.write.timeout" && set.value == "0" {
                 let note = format!(
@@ -302,14 +275,15 @@ impl Converter<'_> {
 
     /// Notes that custom fencing methods are assumed to succeed, since their behaviour is unknown.
     fn note_scripts(&mut self, set: &ResolvedProperty) {
+        let mut redactor = Redactor::default();
         for method in methods(&set.value).flatten() {
             let script = match method {
                 Method::Shell("/bin/true" | "true") | Method::Ssh { .. } | Method::Powershell => {
                     continue;
                 }
                 Method::Shell(command) if always_fails(command) => continue,
-                Method::Shell(command) => format!("shell({command})"),
-                Method::Class(class) => class.to_string(),
+                Method::Shell(command) => format!("shell({})", redactor.command(command)),
+                Method::Class(class) => redactor.command(class),
             };
             let note = format!(
                 "assuming the fencing method {} always succeeds; set hadr.fencing.shell.outcomes \
@@ -431,6 +405,10 @@ impl Converter<'_> {
                 Err(SpannedError::at(place, message).hint(hint))
             }
             Err(reason) => {
+                // Another setting, possibly a password, may have run into this one.
+                let is_mixed =
+                    value.contains(['=', ':', '\n']) || crate::secrets::mentions_secret(value);
+                let reason = if is_mixed { format!("expected {}", key.expected()) } else { reason };
                 let message = format!("{}: {}", shortened(name), shortened(&reason));
                 Err(SpannedError::at(place, message).hint(key.meaning()))
             }
@@ -439,7 +417,7 @@ impl Converter<'_> {
 }
 
 /// Updates a key's suffix if it names a renamed NameNode.
-fn renamed(name: &str, cluster: &Cluster) -> String {
+pub(crate) fn renamed(name: &str, cluster: &Cluster) -> String {
     let new = cluster.renamed.iter().find_map(|((group, id), new)| {
         let base = name.strip_suffix(&format!(".{group}.{id}"))?;
         Some(format!("{base}.{group}.{new}"))

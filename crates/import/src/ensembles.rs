@@ -7,8 +7,9 @@ use std::collections::BTreeSet;
 use hadr_scenario::syntax::diagnostic::{SourcePos, SpannedError};
 
 use super::cluster::{ClusterBuilder, ImportedProcess, PLACEHOLDER_COUNT, ZOOKEEPER};
-use super::same_host;
+use super::display::name_list;
 use super::zoo_cfg::Server;
+use super::{host_and_port, same_host};
 
 pub(super) const QUORUM: &str = "ha.zookeeper.quorum";
 
@@ -44,7 +45,7 @@ impl ClusterBuilder<'_> {
         let described = lists.iter().position(|list| list.overlaps(&listed));
         let unset = || ConnectString { key: QUORUM.to_string(), ..ConnectString::default() };
         let common = if lists.is_empty() { unset() } else { lists.remove(described.unwrap_or(0)) };
-        let has_zoo = servers.is_some();
+        let has_zoo = self.cluster.has_zoo_cfg;
         let voters = self.common_ensemble(&common, servers, automatic)?;
         for list in lists.iter().chain([&common]) {
             // A name that was only inferred to be the `0.0.0.0` server may be an alias for the
@@ -148,8 +149,11 @@ impl ClusterBuilder<'_> {
         }
         let addresses = quorum.split('/').next().unwrap_or_default();
         let addresses = addresses.split(|c: char| c == ',' || is_bad_separator(c));
+        let mut seen = BTreeSet::new();
         for address in addresses.filter(|address| !address.is_empty()) {
-            list.hosts.push(self.host_of(address, &list.key)?);
+            let host = self.host_of(address, &list.key)?;
+            let port = host_and_port(address).1.unwrap_or("2181");
+            list.hosts.extend(seen.insert((host.clone(), port)).then_some(host));
         }
         Ok(Some(list))
     }
@@ -163,18 +167,19 @@ impl ClusterBuilder<'_> {
     ) -> Result<Vec<(String, String)>, SpannedError> {
         const AUTOMATIC: &str = "dfs.ha.automatic-failover.enabled";
         let (place, named) = (self.place(&list.key), &list.hosts);
-        if automatic && named.is_empty() && !list.is_unresolved && servers.is_some() {
+        if automatic && named.is_empty() && !list.is_unresolved && self.cluster.has_zoo_cfg {
             let note = format!(
                 "{QUORUM} is not set, and ZKFCs cannot start without it; assuming the servers in \
                  zoo.cfg"
             );
             self.note(self.place(AUTOMATIC), &note);
         }
+        let is_unknown = self.cluster.client_only || self.cluster.has_zoo_cfg && servers.is_none();
         let voters = match servers {
             Some(servers) => self.voters(servers, named, place)?,
             None => (1..).map(|n: u32| format!("zk{n}")).zip(named.iter().cloned()).collect(),
         };
-        if (self.cluster.client_only || list.is_unresolved) && voters.is_empty() {
+        if (is_unknown || list.is_unresolved) && voters.is_empty() {
             if list.is_unresolved {
                 self.note(
                     place,
@@ -254,7 +259,7 @@ impl ClusterBuilder<'_> {
             let note = format!(
                 "ha.zookeeper.quorum lists {}, not among the voters in zoo.cfg; assuming ZKFCs \
                  reach all voters, as through a load balancer (declare host aliases with --hosts)",
-                non_voters.join(", ")
+                name_list(&non_voters, 120)
             );
             self.note(quorum, &note);
         }

@@ -39,7 +39,7 @@ impl Environment {
                 continue;
             };
             let place = place_of(name, place, text);
-            let property = Property { name: name.to_string(), value, is_final: false, place };
+            let property = Property::new(name, value, place);
             [&mut self.core_site, &mut self.hdfs_site, &mut self.hive_site][file].push(property);
         }
         if others.len() == count {

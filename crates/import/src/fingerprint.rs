@@ -65,7 +65,7 @@ const REWORDED: &[(&str, &str)] = &[
     ),
     ("{}: {} already uses this address", "{}: {} has this address already"),
     ("includes are nested too deeply", "includes of includes without end"),
-    ("unsupported entity &{};", "entity &{};"),
+    ("{}: more than 19 substitutions in one value", "{}: more than 20 substitutions in one value"),
     ("the line has {} bytes; the limit is {}", "a line of {} bytes; {} are read"),
     ("settings are nested deeper than {} levels", "more than {} settings deep"),
     ("YAML aliases (`*`) are not supported", "a value that stands elsewhere (`*`)"),

@@ -8,6 +8,7 @@ use hadr_hms::api::driver::{Driver, is_modelled, options};
 use hadr_scenario::syntax::diagnostic::{SourcePos, SpannedError, shortened};
 
 use super::cluster::{Cluster, ClusterBuilder, ImportedProcess, list};
+use super::display::name_list;
 use super::host_and_port;
 use super::hosts::HostTable;
 use super::resources::{ResolvedProperty, Resources};
@@ -61,7 +62,8 @@ pub(super) fn add(
         builder.note(builder.place(key), note);
         uris = vec!["metastore1".to_string(), "metastore2".to_string()];
     }
-    for uri in uris {
+    let mut seen = std::collections::BTreeSet::new();
+    for uri in uris.iter().filter(|uri| seen.insert(uri.to_lowercase())) {
         let address = uri.split_once("://").map_or(uri.as_str(), |(_, address)| address);
         let host = builder.host_of(address, key)?;
         let is_server = backends.is_server(&host, address);
@@ -162,8 +164,9 @@ impl ClusterBuilder<'_> {
         let others = options(url).filter(|option| !is_modelled(option)).map(|(name, _)| name);
         let others: Vec<&str> = others.collect();
         if !others.is_empty() {
-            let note = format!("{CONNECTION_URL}: options not modelled: {}", others.join(", "));
-            self.note(place, &shortened(&note));
+            let note =
+                format!("{CONNECTION_URL}: options not modelled: {}", name_list(&others, 70));
+            self.note(place, &note);
         }
         if let Some(set) = self.keys.properties.get_mut(CONNECTION_URL) {
             set.value = sanitize_jdbc_url(url);

@@ -1,8 +1,11 @@
-//! Host aliases and rack locations, in the formats of hosts(5) and Hadoop's `TableMapping`.
+//! Host aliases and rack locations.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use hadr_scenario::syntax::diagnostic::{SourcePos, SpannedError, shortened};
+
+use crate::display::name_list;
+use crate::host_files::{HostRow, is_address, is_loopback};
 
 /// Limit on the names in one list, since they are compared pairwise.
 pub(super) const NAMES_MAX: usize = 1_024;
@@ -15,6 +18,8 @@ const NAME_BYTES_MAX: usize = 253;
 pub(super) struct HostTable {
     /// Maps each alias or address to the canonical name.
     names: BTreeMap<String, String>,
+    /// The line that defines each canonical name.
+    definitions: BTreeMap<String, SourcePos>,
     /// Site and rack by any name.
     locations: BTreeMap<String, (String, String)>,
     /// The start of the source file.
@@ -22,54 +27,31 @@ pub(super) struct HostTable {
 }
 
 impl HostTable {
-    pub(super) fn read(source: usize, text: &str) -> Result<HostTable, SpannedError> {
-        let mut table =
-            HostTable { start: SourcePos { source, offset: 0 }, ..HostTable::default() };
-        let mut offset = 0;
-        for line in text.split_inclusive('\n') {
-            let place = SourcePos { source, offset };
-            offset += line.len();
-            let words: Vec<&str> =
-                line.split('#').next().unwrap_or_default().split_whitespace().collect();
-            match words.as_slice() {
-                [] => {}
-                [host, path] if path.starts_with('/') => {
-                    let steps = Vec::from_iter(path.split('/').filter(|step| !step.is_empty()));
-                    let at = match steps.as_slice() {
-                        [] => {
-                            return Err(SpannedError::at(
-                                place,
-                                "the rack path is empty; expected /site/rack",
-                            ));
-                        }
-                        [rack] => ("site1".to_string(), (*rack).to_string()),
-                        [site, rack @ ..] => ((*site).to_string(), rack.join("-")),
-                    };
-                    table.locations.insert(host.to_ascii_lowercase(), at);
-                }
-                [_, name, ..] if NAME_BYTES_MAX < name.len() => {
-                    let error = SpannedError::at(
-                        place,
-                        format!("invalid host name \"{}\"", shortened(name)),
-                    );
-                    return Err(error.hint(format!("expected at most {NAME_BYTES_MAX} bytes")));
-                }
-                [address, name, others @ ..] => {
-                    // Lines with the same address describe one host, unless the address is
-                    // loopback.
-                    let is_loopback = address.starts_with("127.") || *address == "::1";
-                    let known = table.names.get(&address.to_ascii_lowercase()).cloned();
-                    let canonical =
-                        known.filter(|_| !is_loopback).unwrap_or(name.to_ascii_lowercase());
-                    for alias in [address, name].into_iter().chain(others) {
-                        table.names.insert(alias.to_ascii_lowercase(), canonical.clone());
-                    }
-                }
-                [word] => {
-                    let message = format!("incomplete host entry \"{}\"", shortened(word));
-                    let hint = "expected \"address name\" or \"host /site/rack\"";
-                    return Err(SpannedError::at(place, message).hint(hint));
-                }
+    pub(super) fn new(rows: &[HostRow]) -> Result<HostTable, SpannedError> {
+        let first = rows.iter().find(|row| row.rack.is_some()).or(rows.first());
+        let start = SourcePos { source: first.map_or(0, |row| row.place.source), offset: 0 };
+        let mut table = HostTable { start, ..HostTable::default() };
+        // Cluster managers put all hosts in a default rack until an operator assigns racks.
+        let mut racks = rows.iter().filter_map(|row| row.rack.as_deref());
+        let has_racks = racks.any(|rack| !["/default", "/default-rack"].contains(&rack));
+        for HostRow { names, rack, place } in rows {
+            if let Some(name) = names.iter().find(|name| NAME_BYTES_MAX < name.len()) {
+                let error =
+                    SpannedError::at(*place, format!("invalid host name \"{}\"", shortened(name)));
+                return Err(error.hint(format!("expected at most {NAME_BYTES_MAX} bytes")));
+            }
+            if let Some(path) = rack.as_ref().filter(|_| has_racks) {
+                let location = site_and_rack(path).ok_or_else(|| {
+                    SpannedError::at(*place, "the rack path is empty; expected /site/rack")
+                })?;
+                table.locations.extend(names.iter().map(|name| (name.clone(), location.clone())));
+            }
+            if let [address, name, ..] = &names[..] {
+                // Lines with the same address describe one host, unless the address is loopback.
+                let known = table.names.get(address).filter(|_| !is_loopback(address));
+                let canonical = known.unwrap_or(name).clone();
+                table.definitions.entry(canonical.clone()).or_insert(*place);
+                table.names.extend(names.iter().map(|alias| (alias.clone(), canonical.clone())));
             }
         }
         for (alias, name) in &table.names {
@@ -101,9 +83,13 @@ impl HostTable {
         let is_token = host.starts_with("__") && host.ends_with("__");
         if host.is_empty() || NAME_BYTES_MAX < host.len() || is_token || !host.chars().all(is_valid)
         {
+            let defined = self.definitions.get_key_value(&self.name(written.trim()));
+            let (written, place) = defined.map_or((written, place), |(name, at)| (name, *at));
+            // After a wrong separator, the rest may be a password.
+            let shown = written.trim().split_inclusive(['=', '&', '?']).next().unwrap_or_default();
             return Err(SpannedError::at(
                 place,
-                format!("invalid host name \"{}\"", shortened(written.trim())),
+                format!("invalid host name \"{}\"", shortened(shown)),
             )
             .hint("if the file is a template, render it first"));
         }
@@ -132,6 +118,19 @@ impl HostTable {
         self.locations.get(host)
     }
 
+    /// Notes hosts with several IPv4 addresses, since their name may really be that of a rack.
+    fn merged_addresses(&self, hosts: &BTreeSet<&str>) -> Option<String> {
+        let is_ipv4 = |alias: &str| is_address(alias) && !is_loopback(alias) && alias.contains('.');
+        let names = self.names.iter().filter(|(alias, _)| is_ipv4(alias)).map(|(_, name)| &**name);
+        let mut seen = BTreeSet::new();
+        let merged =
+            BTreeSet::from_iter(names.filter(|it| hosts.contains(it) && !seen.insert(*it)));
+        let list = name_list(&Vec::from_iter(merged), 60);
+        (!list.is_empty()).then(|| {
+            format!("{list}: assuming one host with several addresses; a rack must start with /")
+        })
+    }
+
     /// Fills in missing locations and returns notes about the assumptions.
     ///
     /// If the table has racks, an unlisted host gets its own rack, and its own site if there are
@@ -146,6 +145,7 @@ impl HostTable {
             ))
         });
         let mut notes: Vec<String> = possible_duplicates.collect();
+        notes.extend(self.merged_addresses(&known));
         let (placed, unplaced): (Vec<&str>, Vec<&str>) =
             hosts.iter().partition(|host| self.place(host).is_some());
         let sites = placed.iter().filter_map(|host| self.place(host));
@@ -167,9 +167,20 @@ impl HostTable {
                 self.locations.insert((*host).to_string(), place);
             }
             let what = if sites.len() == 1 { "rack" } else { "site" };
-            let unplaced = shortened(&unplaced.join(", "));
+            let unplaced = name_list(&unplaced, 120);
             notes.push(format!("no rack for {unplaced}; assuming a separate {what} for each"));
         }
         notes.into_iter().map(|note| (self.start, note)).collect()
+    }
+}
+
+/// Splits `/site/rack`. Scenario names are ASCII, so other characters become their code points.
+fn site_and_rack(path: &str) -> Option<(String, String)> {
+    let ascii = |c: char| if c.is_ascii() { c.to_string() } else { format!("u{:x}", u32::from(c)) };
+    let path = String::from_iter(path.chars().map(ascii));
+    match Vec::from_iter(path.split('/').filter(|step| !step.is_empty()))[..] {
+        [] => None,
+        [rack] => Some(("site1".to_string(), rack.to_string())),
+        [site, ref rack @ ..] => Some((site.to_string(), rack.join("-"))),
     }
 }

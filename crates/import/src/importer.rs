@@ -1,14 +1,17 @@
 //! Importers, and the draft scenario to which each adds its processes and settings.
 
 use hadr_scenario::syntax::diagnostic::{Diagnostic, SourcePos, Sources, SpannedError};
-use hadr_scenario::syntax::source::{FILE_BYTES_MAX, FileReader, read_text};
+use hadr_scenario::syntax::source::FileReader;
 use hadr_scenario::vocabulary::Vocabulary;
 
 use crate::cluster::{Cluster, ImportedProcess};
+use crate::flags::HOSTS;
+use crate::host_files::{HostRow, read_rows};
 use crate::hosts::HostTable;
 use crate::inputs::{FileFlag, Inputs};
 use crate::options::{Line, lines};
 use crate::resources::Resources;
+use crate::{templates, text};
 
 /// Reads the configuration files of a system.
 #[derive(Clone, Copy, Debug)]
@@ -54,7 +57,13 @@ pub struct Draft<'a> {
     pub(crate) cluster: Cluster,
     /// Empty until [`Draft::read_hosts`] is called.
     pub(crate) table: HostTable,
-    unread_hosts: Option<&'a str>,
+    has_read_hosts: bool,
+    /// Racks from an export, which the hosts files may override.
+    pub(crate) racks: Vec<HostRow>,
+    /// Where site files have a second root element, which Hadoop rejects.
+    pub(crate) rootless_files: Vec<SourcePos>,
+    /// Lines that a later line replaces, with their key family.
+    pub(crate) overridden: Vec<(&'static str, Line)>,
     /// The XML properties of Hadoop and of Hive.
     pub(crate) properties: [Resources; 2],
     /// All other settings, by key family.
@@ -75,7 +84,10 @@ impl<'a> Draft<'a> {
             notes: Vec::new(),
             cluster: Cluster::default(),
             table: HostTable::default(),
-            unread_hosts: inputs.hosts.as_deref(),
+            has_read_hosts: false,
+            racks: Vec::new(),
+            rootless_files: Vec::new(),
+            overridden: Vec::new(),
             properties: Default::default(),
             settings: Vec::new(),
         }
@@ -133,19 +145,33 @@ impl<'a> Draft<'a> {
         }
     }
 
-    /// Reads the hosts file on the first call. It is not read first, because notes without a
+    /// Reads the hosts files on the first call. They are not read first, because notes without a
     /// position are attributed to the first file.
     pub(crate) fn read_hosts(&mut self) -> Result<(), Diagnostic> {
-        if let Some(path) = self.unread_hosts.take() {
-            let SourceFile { source, text } = self.read_file(path)?;
-            self.table = HostTable::read(source, &text).map_err(|error| self.diagnostic(error))?;
+        if std::mem::replace(&mut self.has_read_hosts, true) {
+            return Ok(());
         }
+        let mut rows = std::mem::take(&mut self.racks);
+        for SourceFile { source, text } in self.read_files(&HOSTS)? {
+            let read =
+                templates::reject_lines(source, &text).and_then(|()| read_rows(source, &text));
+            rows.extend(read.map_err(|error| self.diagnostic(error))?);
+        }
+        self.table = HostTable::new(&rows).map_err(|error| self.diagnostic(error))?;
         Ok(())
     }
 
-    fn read_file(&mut self, path: &str) -> Result<SourceFile, Diagnostic> {
-        let text = read_text(path, self.reader, FILE_BYTES_MAX)?;
-        let source = self.sources.add(path, &text);
+    /// The distinct paths of the files read so far.
+    pub(crate) fn paths(&self) -> Vec<String> {
+        let mut seen = std::collections::BTreeSet::new();
+        let names = (0..self.sources.len()).map(|source| self.sources.name(source));
+        names.filter(|name| seen.insert(*name)).map(str::to_string).collect()
+    }
+
+    pub(crate) fn read_file(&mut self, path: &str) -> Result<SourceFile, Diagnostic> {
+        let text = text::read(path, self.reader)?;
+        // Any line may hold a password.
+        let source = self.sources.add_unquoted(path, &text);
         if text.trim().is_empty() {
             self.note(SourcePos { source, offset: 0 }, "this file is empty");
         }

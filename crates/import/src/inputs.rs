@@ -1,5 +1,7 @@
 //! The input of an import: files, identified by their command-line flags, and common options.
 
+use crate::flags::HOSTS;
+
 /// A kind of configuration file, and its flag in `hadr import` and `hadr check`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
@@ -32,6 +34,10 @@ pub struct Inputs {
     pub hosts: Option<String>,
     /// The Hadoop release, such as `hadoop-3.3`. Defaults to the vocabulary's first profile.
     pub profile: Option<String>,
+    /// The cluster to import from a Cloudera Manager deployment that has several.
+    pub cluster: Option<String>,
+    /// Notes on how the files were chosen.
+    pub(crate) notes: Vec<String>,
 }
 
 impl Inputs {
@@ -42,16 +48,21 @@ impl Inputs {
 
     /// The paths given for `flag`, in order.
     pub fn paths(&self, flag: &FileFlag) -> Vec<&str> {
-        self.files().filter(|(name, _)| *name == flag.name).map(|(_, path)| path).collect()
+        self.flags().filter(|(name, _)| *name == flag.name).map(|(_, path)| path).collect()
     }
 
     /// The (flag, path) pairs of the configuration files, in the order in which they were added.
     pub fn files(&self) -> impl Iterator<Item = (&'static str, &str)> {
-        self.files.iter().map(|(flag, path)| (*flag, path.as_str()))
+        self.flags().filter(|(flag, _)| *flag != HOSTS.name)
     }
 
-    /// The pairs of [`Inputs::files`], followed by that of the hosts file.
+    /// The pairs of [`Inputs::files`], and those of the hosts files.
     pub fn flags(&self) -> impl Iterator<Item = (&'static str, &str)> {
-        self.files().chain(self.hosts.as_deref().map(|path| ("--hosts", path)))
+        let files = self.files.iter().map(|(flag, path)| (*flag, path.as_str()));
+        files.chain(self.hosts.as_deref().map(|path| (HOSTS.name, path)))
+    }
+
+    pub(crate) fn without_files(&self) -> Inputs {
+        Inputs { files: Vec::new(), hosts: None, ..self.clone() }
     }
 }

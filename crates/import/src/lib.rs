@@ -8,26 +8,42 @@
 mod addresses;
 mod builtin;
 mod cluster;
+mod conf_page;
 mod consistency;
 mod convert;
+mod datanodes;
 mod directors;
+mod discover;
+mod display;
 mod ensembles;
 mod environment;
+mod exports;
 mod files;
 mod fingerprint;
+mod flags;
+mod gather;
 mod haproxy;
 mod hive;
+mod host_files;
 mod hosts;
 mod ignored;
+mod impala_defaults;
 mod importer;
 mod inputs;
+mod json;
 mod keepalived;
 mod keepalived_syntax;
 mod options;
 mod patroni;
+mod raw_settings;
 mod resources;
 mod secrets;
+mod signatures;
+mod site_file;
 mod stack;
+mod templates;
+mod text;
+mod well_formed;
 mod write;
 mod xml;
 mod yaml;
@@ -35,9 +51,16 @@ mod zoo_cfg;
 
 pub use builtin::IMPORTER;
 pub use convert::Imported;
+pub use discover::{
+    ARCHIVE_SEPARATOR, ENTRIES_MAX, FolderReader, PathImport, SkippedFile, import_paths,
+    is_scenario,
+};
+#[doc(hidden)]
+pub use display::name_list;
 pub use files::Files;
 #[doc(hidden)]
 pub use fingerprint::fingerprint;
+pub use flags::HOSTS;
 use hadr_scenario::aliases::internal_name;
 use hadr_scenario::syntax::diagnostic::{Diagnostic, SourcePos, SpannedError};
 use hadr_scenario::syntax::source::FileReader;
@@ -45,6 +68,8 @@ use hadr_scenario::vocabulary::Vocabulary;
 pub use hive::read_timeout;
 pub use importer::{Draft, Importer, SourceFile};
 pub use inputs::{FileFlag, Inputs};
+pub use raw_settings::MISSING_ROOT;
+pub use secrets::printable_value;
 
 /// Imports configuration files as a scenario, using this crate's [`IMPORTER`].
 ///
@@ -55,7 +80,7 @@ pub fn import(
     reader: &dyn FileReader,
     vocabulary: &Vocabulary,
 ) -> Result<Imported, Diagnostic> {
-    run(&[&IMPORTER], &files.into(), reader, vocabulary)
+    run(&[&IMPORTER], &files.into(), reader, vocabulary).map(|(imported, _)| imported)
 }
 
 /// Runs each importer that has files in `inputs`, in order, and returns their combined scenario.
@@ -68,6 +93,16 @@ pub fn import_with(
     reader: &dyn FileReader,
     vocabulary: &Vocabulary,
 ) -> Result<Imported, Diagnostic> {
+    import_listing_files(importers, inputs, reader, vocabulary).map(|(imported, _)| imported)
+}
+
+/// Like [`import_with`], and also returns the paths of all files that were read.
+fn import_listing_files(
+    importers: &[Importer],
+    inputs: &Inputs,
+    reader: &dyn FileReader,
+    vocabulary: &Vocabulary,
+) -> Result<(Imported, Vec<String>), Diagnostic> {
     let accepts = |importer: &Importer, name| importer.flags.iter().any(|flag| flag.name == name);
     for (flag, path) in inputs.files() {
         if !importers.iter().any(|importer| accepts(importer, flag)) {
@@ -87,7 +122,7 @@ fn run(
     inputs: &Inputs,
     reader: &dyn FileReader,
     vocabulary: &Vocabulary,
-) -> Result<Imported, Diagnostic> {
+) -> Result<(Imported, Vec<String>), Diagnostic> {
     if let Some(profile) = &inputs.profile {
         let known: Vec<&str> =
             vocabulary.profiles_of("hadoop").iter().map(|known| known.0).collect();
@@ -107,7 +142,9 @@ fn run(
     for importer in importers {
         (importer.read)(&mut draft)?;
     }
-    convert::convert(draft)
+    draft.read_hosts()?;
+    let paths = draft.paths();
+    Ok((convert::convert(draft)?, paths))
 }
 
 /// Splits `host:port` or `[address]:port` into the host and the optional port.

@@ -34,7 +34,8 @@ impl Line {
 
 /// Option groups that the server reads. Of versioned groups such as `mysqld-8.0`, only the newest
 /// in the file is read.
-const GROUPS: [&str; 6] = ["mysqld", "server", "client-server", "mariadb", "mariadbd", "galera"];
+pub(super) const GROUPS: [&str; 6] =
+    ["mysqld", "server", "client-server", "mariadb", "mariadbd", "galera"];
 /// The names matched against a program list in a flag file.
 const DAEMONS: [&str; 3] = ["impalad", "statestored", "catalogd"];
 
@@ -85,7 +86,7 @@ pub(super) fn read_my_cnf(source: usize, text: &str) -> Result<Vec<Line>, Spanne
                 .hint("the server cannot start with this file; add [mysqld] above the option"));
         };
         let (name, value) = line.split_once('=').unwrap_or((line, ""));
-        let name = name.split('#').next().unwrap_or_default().trim().replace('-', "_");
+        let name = option_name(name.split('#').next().unwrap_or_default());
         let name = name.strip_prefix("loose_").unwrap_or(&name);
         let value = unquoted(value);
         // `super_read_only` can enable `read_only` but never disables it.
@@ -102,6 +103,12 @@ pub(super) fn read_my_cnf(source: usize, text: &str) -> Result<Vec<Line>, Spanne
         });
     }
     Ok(found)
+}
+
+/// Normalises the text before `=`. Hides the value that follows if the `=` was forgotten.
+fn option_name(text: &str) -> String {
+    let name = text.trim().replace('-', "_");
+    name.split_once([' ', '\t', ':']).map(|(first, _)| format!("{first} …")).unwrap_or(name)
 }
 
 /// Splits a name such as `mysqld-8.0` into group and version.
@@ -134,9 +141,10 @@ pub(super) fn read_flags(source: usize, text: &str) -> Result<Vec<Line>, Spanned
         };
         let flag = flag.strip_prefix('-').unwrap_or(flag);
         let (name, value) = flag.split_once('=').unwrap_or((flag, ""));
-        let name = name.trim().replace('-', "_");
+        let name = option_name(name);
         if ["flagfile", "fromenv", "tryfromenv"].contains(&name.as_str()) {
-            return Err(unsupported_include(line, "--impala-flags", place));
+            let directive = line.split_whitespace().next().unwrap_or_default();
+            return Err(unsupported_include(directive, "--impala-flags", place));
         }
         let name = if applies { name } else { format!("(another program's) {name}") };
         if name == "default_query_options" {

@@ -8,11 +8,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use hadr_core::engine::config::Key;
 use hadr_scenario::syntax::diagnostic::{SourcePos, SpannedError, shortened};
 
-use super::secrets;
+use super::text::{is_invisible, java_trim, without_plus};
 use super::xml::Property;
+use super::{secrets, templates};
 
-/// Substitutions in one value, as in `Configuration.MAX_SUBST`.
-const SUBSTITUTIONS_MAX: usize = 20;
+/// Substitutions in one value. `Configuration.MAX_SUBST` is 20, but counts the final search too.
+const SUBSTITUTIONS_MAX: usize = 19;
 /// Limit on the total bytes produced by substitution, against malicious input.
 const SUBSTITUTED_BYTES_MAX: usize = 16 << 20;
 
@@ -69,6 +70,8 @@ pub(super) struct Resources {
     pub(super) notes: Vec<(SourcePos, String)>,
     /// Overridden properties, as written.
     pub(super) overridden: Vec<Property>,
+    /// Properties whose value is never printed, because a secret may refer to it.
+    pub(super) secrets: BTreeSet<String>,
 }
 
 impl Resources {
@@ -84,6 +87,11 @@ impl Resources {
         // Caches the display form of final values, since a long one may override thousands of
         // lines.
         let mut final_values: BTreeMap<String, String> = BTreeMap::new();
+        let secrets = secrets::referenced_secrets(&properties);
+        let short = |property: &Property| match secrets.contains(&property.name) {
+            true => secrets::REDACTED.to_string(),
+            false => shortened(&secrets::printable_value(&property.name, &property.value)),
+        };
         for property in properties {
             let name = canonical_name(&property.name, rows).to_string();
             if let Some(before) = raw.get_mut(&name) {
@@ -128,8 +136,9 @@ impl Resources {
             let value = substitute(&property.value, &value_of, &mut budget).map_err(|reason| {
                 SpannedError::at(property.place, format!("{}: {reason}", shortened(name)))
             })?;
+            check_text(property, &value, rows)?;
             let is_blank = !value.is_empty() && value.trim().is_empty();
-            let value = value.trim().to_string();
+            let value = without_plus(java_trim(&value)).to_string();
             let written = property.name.clone();
             let found = ResolvedProperty {
                 name: written,
@@ -140,7 +149,7 @@ impl Resources {
             };
             set.insert(name.clone(), found);
         }
-        Ok(Resources { properties: set, notes, overridden })
+        Ok(Resources { properties: set, notes, overridden, secrets })
     }
 
     /// Returns a non-empty value and marks the key as used.
@@ -171,8 +180,28 @@ fn longest_first(name: &str, suffixes: &[&str]) -> impl Iterator<Item = String> 
     (0..=suffixes.len()).rev().map(move |n| [&[name], &suffixes[..n]].concat().join("."))
 }
 
-fn short(property: &Property) -> String {
-    shortened(&secrets::redact(&property.name, &property.value))
+/// Rejects templates and invisible characters in the settings that describe the cluster.
+fn check_text(property: &Property, value: &str, rows: &KeyIndex) -> Result<(), SpannedError> {
+    let name = property.name.replace(is_invisible, "");
+    let name = name.trim();
+    if !secrets::is_cluster_setting(name) && !rows.contains_key(name) {
+        return Ok(());
+    }
+    if templates::find(value).is_some_and(|start| !secrets::mentions_secret(&value[..start])) {
+        return Err(templates::error(property.place));
+    }
+    let items = value.split([',', ';', ':', '\n']).map(java_trim);
+    let mut edges =
+        items.flat_map(|item| [item.chars().next(), item.chars().next_back()]).flatten();
+    let in_name = property.name.chars().find(|c| is_invisible(*c));
+    let (character, part, effect) = match (in_name, edges.find(|c| is_invisible(*c))) {
+        (Some(character), _) => (character, "name", "Hadoop ignores the setting"),
+        (None, Some(character)) => (character, "value", "Hadoop misreads or rejects it"),
+        (None, None) => return Ok(()),
+    };
+    let (name, code) = (shortened(name), u32::from(character));
+    let message = format!("{name}: the {part} contains the invisible character U+{code:04X}");
+    Err(SpannedError::at(property.place, message).hint(format!("{effect}; retype the {part}")))
 }
 
 /// The current name of a possibly deprecated key.
@@ -181,7 +210,7 @@ pub(super) fn canonical_name<'a>(name: &'a str, rows: &KeyIndex) -> &'a str {
     older.or_else(|| rows.get(name).map(|row| row.name())).unwrap_or(name)
 }
 
-/// Expands `${name}`, innermost first, at most 20 times. Undefined and cyclic references are left
+/// Expands `${name}`, innermost first, at most 19 times. Undefined and cyclic references are left
 /// unchanged. `budget` is the number of bytes that may still be written.
 fn substitute(
     written: &str,
@@ -234,6 +263,7 @@ mod tests {
             value: (*value).to_string(),
             is_final: value.ends_with('!'),
             place: SourcePos::default(),
+            resource: String::new(),
         };
         let loaded = Resources::load(properties.iter().map(property).collect(), &KeyIndex::new())?;
         Ok(loaded.properties.into_iter().map(|(name, set)| (name, set.value)).collect())
@@ -253,6 +283,7 @@ mod tests {
             value: value.to_string(),
             is_final,
             place: SourcePos::default(),
+            resource: String::new(),
         };
         let lines = [("1", false), ("", true), ("2", false)].map(property);
         assert_eq!(
@@ -269,6 +300,7 @@ mod tests {
                 value: (*value).to_string(),
                 is_final: false,
                 place: SourcePos::default(),
+                resource: String::new(),
             };
             let loaded =
                 Resources::load(values.iter().map(property).collect(), &KeyIndex::new()).unwrap();
@@ -297,7 +329,7 @@ mod tests {
         let chain: Vec<(&str, &str)> =
             chain.iter().map(|(a, b)| (a.as_str(), b.as_str())).collect();
         let last = [&chain[..], &[("k30", "end")]].concat();
-        assert!(load(&last).unwrap_err().claim.contains("more than 20 substitutions"));
+        assert!(load(&last).unwrap_err().claim.contains("more than 19 substitutions"));
         let wide = "x".repeat(600_000);
         let names: Vec<String> = (0..30).map(|n| format!("k{n}")).collect();
         let many = names.iter().map(|name| (name.as_str(), "${a}")).chain([("a", wide.as_str())]);

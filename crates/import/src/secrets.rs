@@ -1,10 +1,46 @@
 //! Redacts secrets before values appear in a scenario or finding.
 //!
-//! Follows Hadoop's `ConfigRedactor` and `hadoop.security.sensitive-config-keys`.
+//! No list of sensitive keys is complete, so text is printed only for keys known to be harmless.
+
+use std::collections::BTreeSet;
 
 use hadr_hms::api::driver::{is_modelled, options};
+use hadr_scenario::redact::{redact_setting, redact_unused};
 
-const REDACTED: &str = "(not shown)";
+use crate::xml::Property;
+
+/// Prefixes of the keys that hold a cluster's addresses, directories and timers.
+const CLUSTER_SETTINGS: [&str; 27] = [
+    "dfs.nameservice",
+    "dfs.internal.",
+    "dfs.ha.",
+    "dfs.namenode.",
+    "dfs.journalnode.",
+    "dfs.qjournal.",
+    "dfs.datanode.data.",
+    "dfs.client.failover.",
+    "fs.default",
+    "ha.zookeeper.quorum",
+    "ha.zookeeper.session",
+    "ha.zookeeper.parent",
+    "ha.health-monitor.",
+    "ha.failover-controller.",
+    "ipc.client.",
+    "hadoop.tmp.",
+    "hive.metastore.uris",
+    "hive.metastore.client.",
+    "metastore.thrift.",
+    "metastore.client.",
+    "javax.jdo.option.ConnectionURL",
+    "hbase.rootdir",
+    "yarn.resourcemanager.ha.",
+    "yarn.resourcemanager.hostname",
+    "dataDir",
+    "dataLogDir",
+    "server.",
+];
+
+pub(crate) const REDACTED: &str = "(not shown)";
 /// Substrings that mark a key as sensitive.
 const KEYS: [&str; 10] = [
     "password",
@@ -22,6 +58,42 @@ const KEYS: [&str; 10] = [
 const PASSWORD_PARAMETERS: [&str; 3] = ["password=", "passwd=", "pwd="];
 /// Substrings that mark a value as sensitive.
 const VALUES: [&str; 4] = ["password", "passwd", "pwd=", "auth "];
+
+pub(crate) fn is_cluster_setting(key: &str) -> bool {
+    CLUSTER_SETTINGS.iter().any(|prefix| key.starts_with(prefix)) && !mentions_secret(key)
+}
+
+pub(crate) fn mentions_secret(text: &str) -> bool {
+    let text = text.to_lowercase();
+    KEYS.iter().chain(&["pass", "auth"]).any(|word| text.contains(word))
+}
+
+/// The value of an unused key if it is a number or a boolean.
+pub(crate) fn unused_value<'a>(key: &str, value: &'a str) -> &'a str {
+    let value = redact_by_key(key, value).trim();
+    if redact_unused(key, value) == value { value } else { REDACTED }
+}
+
+/// The value of any key in a form that is safe to print.
+pub fn printable_value(key: &str, value: &str) -> String {
+    const METHODS: &str = "dfs.ha.fencing.methods";
+    if !is_cluster_setting(key) {
+        unused_value(key, value).to_string()
+    } else if key.starts_with("dfs.ha.fencing.method") || value.contains("shell(") {
+        redact_setting(METHODS, value.trim())
+    } else if value.split(',').any(|item| item.trim().contains(char::is_whitespace)) {
+        REDACTED.to_string() // Probably a command line.
+    } else {
+        redact(key, value)
+    }
+}
+
+/// The names in `${name}` that may stand for a secret.
+pub(crate) fn referenced_secrets(properties: &[Property]) -> BTreeSet<String> {
+    let references = properties.iter().flat_map(|property| property.value.split("${").skip(1));
+    let names = references.filter_map(|rest| Some(rest.split_once('}')?.0));
+    names.filter(|name| !is_cluster_setting(name)).map(str::to_string).collect()
+}
 
 /// Redacts the value only if its key is sensitive. Used for modelled settings.
 pub(super) fn redact_by_key<'a>(key: &str, value: &'a str) -> &'a str {

@@ -11,6 +11,7 @@ use hadr_scenario::vocabulary::Vocabulary;
 use super::cluster::{Cluster, ImportedProcess};
 use super::haproxy::{BACKUP, HaproxyConfig, Section};
 use super::hive::{self, Backends, DATABASE, DATABASE_PROXY, METASTORE, METASTORE_PROXY};
+use super::host_files::is_loopback;
 use super::hosts::HostTable;
 use super::keepalived::Keepalived;
 use super::options::{Line, parse_bool};
@@ -19,7 +20,7 @@ use super::resources::Resources;
 
 pub(super) const IMPALAD: &str = "impalad";
 pub(super) const CATALOGD: &str = "catalogd";
-const STATESTORED: &str = "statestored";
+pub(super) const STATESTORED: &str = "statestored";
 const IMPALA_PROXY: &str = "impala-proxy";
 
 const MANAGER: &str = "database-manager";
@@ -327,6 +328,14 @@ fn backups(
     Ok(backups().next().map(|first| Line::new(BACKUP, names.join(","), first.place)))
 }
 
+/// Whether HAProxy balances any modelled service.
+pub(super) fn has_known_backends(config: &HaproxyConfig) -> bool {
+    config
+        .sections
+        .iter()
+        .any(|section| BALANCED.iter().any(|(ports, ..)| has_backend_on(section, ports)))
+}
+
 fn has_backend_on(section: &Section, ports: &[&str]) -> bool {
     section.servers.iter().any(|server| ports.contains(&server.port.as_str()))
 }
@@ -405,8 +414,11 @@ fn add_impala_daemons(
     let daemons =
         [(STATESTORED, statestoreds, two_statestoreds), (CATALOGD, catalogds, two_catalogds)];
     for (role, named, is_ha) in daemons {
+        if cluster.count(role) != 0 {
+            continue; // An export has placed them.
+        }
         let named = named.iter().map(|(host, place)| (host.as_str(), *place));
-        let mut hosts = table.hosts(named.filter(|(host, _)| *host != "localhost"))?;
+        let mut hosts = table.hosts(named.filter(|(host, _)| !is_loopback(host)))?;
         let count = 1 + usize::from(is_ha);
         if count < hosts.len() {
             cluster.note(

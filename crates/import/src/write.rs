@@ -5,12 +5,14 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
 
-use hadr_core::engine::config::Key;
+use hadr_core::engine::config::{Key, Unit, parse_duration};
 use hadr_scenario::aliases::standard_name;
 use hadr_scenario::syntax::diagnostic::SourcePos;
 use hadr_scenario::vocabulary::{Section, Vocabulary};
 
 use super::cluster::{Cluster, ImportedProcess, NAMENODE, ZOOKEEPER, sanitize_name};
+use super::datanodes::DATANODE;
+use super::display::one_line;
 use super::hive::DATABASE;
 use super::hosts::HostTable;
 use super::inputs::Inputs;
@@ -117,14 +119,15 @@ impl ScenarioWriter<'_> {
     ) -> String {
         let mut out = String::new();
         let paths: Vec<&str> = inputs.flags().map(|(_, path)| path).collect();
-        let _ = writeln!(out, "# Imported from {}.", comment_text(&paths.join(", ")));
+        let _ = writeln!(out, "# Imported from {}.", one_line(&paths.join(", ")));
         let _ = writeln!(
             out,
             "# Add [[fault]] entries, or pass this design to `hadr compare` with disasters."
         );
         for note in notes {
-            let _ = writeln!(out, "# NOTE {}", comment_text(note));
+            let _ = writeln!(out, "# NOTE {}", one_line(note));
         }
+        self.warm_up(&mut out, keys);
         self.sites(&mut out);
         self.hosts(&mut out);
         if self.cluster.is_postgres {
@@ -154,9 +157,20 @@ impl ScenarioWriter<'_> {
             let _ = writeln!(out, "\n# Keys that the simulation does not use ({}):", unused.len());
         }
         for row in unused {
-            let _ = writeln!(out, "#   {}", comment_text(row));
+            let _ = writeln!(out, "#   {}", one_line(row));
         }
         out
+    }
+
+    /// With DataNodes, the NameNodes start in safe mode, which outlasts the default warm-up.
+    fn warm_up(&self, out: &mut String, keys: &[ImportedSection]) {
+        if self.cluster.count(DATANODE) == 0 {
+            return;
+        }
+        let set = keys.iter().find_map(|keys| keys.found.get("dfs.namenode.safemode.extension"));
+        let extension = set.and_then(|(value, _)| parse_duration(value, Some(Unit::Millis)).ok());
+        let seconds = 30 + extension.map_or(0, |it| it.as_millis() / 1_000).clamp(30, 3_600);
+        let _ = writeln!(out, "\n[run]\nwarm_up = \"{seconds}s\" # includes safe mode");
     }
 
     fn sites(&self, out: &mut String) {
@@ -203,7 +217,7 @@ impl ScenarioWriter<'_> {
     fn values(&self, out: &mut String, values: &Values) {
         for (name, (value, place)) in values {
             let name = standard_name("keys", name);
-            let at = place.map_or_else(|| "assumed".to_string(), |at| comment_text(&(self.at)(at)));
+            let at = place.map_or_else(|| "assumed".to_string(), |at| one_line(&(self.at)(at)));
             let _ = writeln!(out, "{} = {} # {at}", quoted(name), bare_or_quoted(value));
         }
     }
@@ -224,6 +238,9 @@ impl ScenarioWriter<'_> {
             |role| self.cluster.hosts.iter().flat_map(|(_, runs)| runs).any(|run| run.role == role);
         let mut needed: Vec<(&str, Option<&String>)> =
             groups.iter().map(|group| (NAMENODE, group.as_ref())).collect();
+        needed.extend(
+            groups.iter().filter(|_| has(DATANODE)).map(|group| (DATANODE, group.as_ref())),
+        );
         if groups.is_empty() && has(ZOOKEEPER) {
             needed.push((ZOOKEEPER, None));
         }
@@ -245,7 +262,9 @@ impl ScenarioWriter<'_> {
             let services = services.filter(|service| is_suitable(service.name));
             for service in services {
                 let _ = writeln!(out, "\n[[workload]]\nservice = {}", quoted(service.name));
-                let _ = writeln!(out, "clients = 4\nrate = \"20/s\"");
+                // A file costs far more events than a metadata operation.
+                let load = if needs == DATANODE { "pace = \"1s\"" } else { "rate = \"20/s\"" };
+                let _ = writeln!(out, "clients = 4\n{load}");
                 if let Some(group) = group {
                     let _ = writeln!(out, "group = {}", quoted(group));
                 }
@@ -277,9 +296,4 @@ fn quoted(text: &str) -> String {
 fn bare_or_quoted(text: &str) -> String {
     let is_count = text.parse::<i64>().is_ok_and(|number| number.to_string() == text);
     if is_count || text == "true" || text == "false" { text.to_string() } else { quoted(text) }
-}
-
-/// Replaces control characters so that the text fits in a one-line comment.
-fn comment_text(text: &str) -> String {
-    text.chars().map(|c| if c.is_control() { ' ' } else { c }).collect()
 }

@@ -1,20 +1,17 @@
-//! Parses Hadoop configuration XML, including XInclude, and records source positions.
+//! Parses Hadoop configuration XML and records source positions.
 //!
 //! Follows Hadoop 3.4.1 `Configuration.Parser` (StAX). Entity declarations and excessive nesting
 //! are rejected.
 
-use hadr_scenario::syntax::diagnostic::{Diagnostic, SourcePos, Sources, SpannedError};
-use hadr_scenario::syntax::source::{FILE_BYTES_MAX, FileReader, read_text, resolve_path};
+use hadr_scenario::syntax::diagnostic::{SourcePos, SpannedError, shortened};
 use quick_xml::Reader;
 use quick_xml::events::{BytesStart, Event};
 
+use crate::text::java_trim;
+use crate::{templates, well_formed};
+
 /// Hadoop's format needs only four levels.
 const DEPTH_MAX: usize = 32;
-const INCLUDE_DEPTH_MAX: usize = 8;
-/// Limit across all files of an import.
-const PROPERTIES_MAX: usize = 100_000;
-
-const NOTES_MAX: usize = 100;
 
 /// One `<property>`.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -27,87 +24,30 @@ pub(super) struct Property {
     pub(super) is_final: bool,
     /// The position of the name.
     pub(super) place: SourcePos,
+    /// The file that it came from according to a `/conf` page, or else empty.
+    pub(super) resource: String,
 }
 
-/// Properties, and notes on elements that Hadoop silently ignores.
-type Output<'a> = (&'a mut Vec<Property>, &'a mut Vec<(SourcePos, String)>);
-
-/// Reads one file and what it includes.
-pub(super) fn read_properties(
-    path: &str,
-    reader: &dyn FileReader,
-    sources: &mut Sources,
-    into: Output<'_>,
-) -> Result<(), Diagnostic> {
-    read_file(path, reader, sources, into, 0)
-}
-
-fn read_file(
-    path: &str,
-    reader: &dyn FileReader,
-    sources: &mut Sources,
-    into: Output<'_>,
-    depth: usize,
-) -> Result<(), Diagnostic> {
-    let text = read_text(path, reader, FILE_BYTES_MAX)?;
-    let source = sources.add(path, &text);
-    let steps = parse(source, &text, 0 < depth).map_err(|error| sources.diagnostic(error))?;
-    apply_steps((path, steps), reader, sources, into, depth)
-}
-
-fn apply_steps(
-    (path, steps): (&str, Vec<Step>),
-    reader: &dyn FileReader,
-    sources: &mut Sources,
-    (into, notes): Output<'_>,
-    depth: usize,
-) -> Result<(), Diagnostic> {
-    let note = |notes: &mut Vec<_>, note| notes.extend((notes.len() < NOTES_MAX).then_some(note));
-    for step in steps {
-        match step {
-            Step::Ignored(place, reason) => note(notes, (place, reason)),
-            Step::Property(property) if into.len() < PROPERTIES_MAX => into.push(property),
-            Step::Property(property) => {
-                let message = format!("more than {PROPERTIES_MAX} properties");
-                return Err(sources.diagnostic(SpannedError::at(property.place, message)));
-            }
-            Step::Include(Include { href, place, fallback }) => {
-                if depth == INCLUDE_DEPTH_MAX {
-                    let error = SpannedError::at(place, "includes are nested too deeply");
-                    return Err(
-                        sources.diagnostic(error.hint("check whether a file includes itself"))
-                    );
-                }
-                let other = resolve_path(path, without_scheme(&href));
-                match (reader.read(&other), fallback) {
-                    (Ok(_), _) => read_file(&other, reader, sources, (into, notes), depth + 1)?,
-                    (Err(_), Some(steps)) => {
-                        note(notes, (place, FALLBACK_NOTE.to_string()));
-                        apply_steps((path, steps), reader, sources, (into, notes), depth)?;
-                    }
-                    (Err(reason), None) => {
-                        let message = format!("included {other}: {reason}");
-                        return Err(sources.diagnostic(SpannedError::at(place, message)));
-                    }
-                }
-            }
-        }
+impl Property {
+    pub(super) fn new(name: &str, value: impl Into<String>, place: SourcePos) -> Property {
+        let (name, value) = (name.to_string(), value.into());
+        Property { name, value, is_final: false, place, resource: String::new() }
     }
-    Ok(())
 }
 
-const FALLBACK_NOTE: &str =
-    "cannot read the included file, so its fallback is used; the file may exist on the cluster";
-
-/// `file:/etc/x` and `file:///etc/x` are `/etc/x`.
-fn without_scheme(href: &str) -> &str {
-    href.strip_prefix("file://").or_else(|| href.strip_prefix("file:")).unwrap_or(href)
-}
-
-enum Step {
+pub(super) enum Step {
     Property(Property),
     Include(Include),
+    /// An element that Hadoop silently ignores, and a note about it.
     Ignored(SourcePos, String),
+    /// The file is a list of bare properties.
+    SecondRoot(SourcePos),
+}
+
+/// The properties among `steps`, without those of included files.
+pub(super) fn properties(steps: Vec<Step>) -> Vec<Property> {
+    let property = |step| if let Step::Property(property) = step { Some(property) } else { None };
+    steps.into_iter().filter_map(property).collect()
 }
 
 #[derive(Default)]
@@ -119,27 +59,32 @@ struct ParserState {
     /// A stack, because a fallback may include another file.
     includes: Vec<Include>,
     roots: usize,
-    /// An included file may have a single `<property>` as its root.
-    is_included: bool,
+    /// The name of the first root element. Hadoop accepts any.
+    root: String,
 }
 
-struct Include {
-    href: String,
-    place: SourcePos,
-    fallback: Option<Vec<Step>>,
+pub(super) struct Include {
+    pub(super) href: String,
+    pub(super) place: SourcePos,
+    pub(super) fallback: Option<Vec<Step>>,
 }
 
-fn parse(source: usize, text: &str, is_included: bool) -> Result<Vec<Step>, SpannedError> {
+pub(super) fn parse(source: usize, text: &str) -> Result<Vec<Step>, SpannedError> {
+    well_formed::check_characters(source, text)?;
     let mut reader = Reader::from_str(text);
     reader.config_mut().check_comments = true; // Hadoop rejects `--` inside a comment.
-    let mut state = ParserState { is_included, ..ParserState::default() };
+    let (mut state, mut checker) = (ParserState::default(), well_formed::Checker::default());
     loop {
         let offset = usize::try_from(reader.buffer_position()).unwrap_or(usize::MAX);
         let place = SourcePos { source, offset };
+        if text.get(offset..).is_some_and(|rest| rest.starts_with("<%") && rest.contains("%>")) {
+            return Err(templates::error(place));
+        }
         let event = reader.read_event().map_err(|error| {
             let offset = usize::try_from(reader.error_position()).unwrap_or(offset);
-            SpannedError::at(SourcePos { source, offset }, format!("not well-formed XML: {error}"))
+            well_formed::describe(error, SourcePos { source, offset })
         })?;
+        checker.check(&event, place)?;
         match event {
             Event::Start(tag) => state.on_start(&tag, place)?,
             Event::Empty(tag) => {
@@ -151,7 +96,7 @@ fn parse(source: usize, text: &str, is_included: bool) -> Result<Vec<Step>, Span
             Event::CData(text) => state.on_text(&text, place)?,
             Event::GeneralRef(name) => {
                 let text = reference(&name).ok_or_else(|| {
-                    SpannedError::at(place, format!("unsupported entity &{};", shortened(&name)))
+                    SpannedError::at(place, "unsupported entity")
                         .hint("use &amp; &lt; &gt; &quot; &apos; or a numeric character reference")
                 })?;
                 state.on_text(&text, place)?;
@@ -165,15 +110,19 @@ fn parse(source: usize, text: &str, is_included: bool) -> Result<Vec<Step>, Span
         }
     }
     let end = SourcePos { source, offset: text.len() };
-    match (state.open.last(), state.roots) {
-        (Some(open), _) => {
-            Err(SpannedError::at(end, format!("the file ends inside <{}>", shortened(open))))
-        }
-        (None, 0) => {
+    match (
+        state.open.last(),
+        state.root == "configuration" || !state.steps.is_empty() && text.contains("property"),
+    ) {
+        (Some(open), _) => Err(SpannedError::at(
+            end,
+            format!("the file ends inside <{}>", well_formed::shown(open)),
+        )),
+        (None, false) => {
             Err(SpannedError::at(SourcePos { source, offset: 0 }, "no <configuration> element")
                 .hint("is this a Hadoop configuration file?"))
         }
-        (None, _) => Ok(state.steps),
+        (None, true) => Ok(state.steps),
     }
 }
 
@@ -191,13 +140,9 @@ fn reference(name: &str) -> Option<String> {
                 Some(hex) => u32::from_str_radix(hex, 16).ok()?,
                 None => digits.parse().ok()?,
             };
-            char::from_u32(code).map(String::from)
+            char::from_u32(code).filter(|c| well_formed::is_allowed(*c)).map(String::from)
         }
     }
-}
-
-fn shortened(text: &str) -> String {
-    hadr_scenario::syntax::diagnostic::shortened(text)
 }
 
 /// Strips the namespace prefix: `xi:include` becomes `include`.
@@ -213,25 +158,22 @@ impl ParserState {
         }
         if self.open.is_empty() {
             self.roots += 1;
-            if self.roots > 1
-                || !(name == "configuration" || self.is_included && name == "property")
-            {
-                let message = format!("expected one <configuration>, found <{}>", shortened(&name));
+            if self.roots == 1 {
+                self.root.clone_from(&name);
+            } else if self.root == "property" && name == "property" {
+                self.steps.extend((self.roots == 2).then_some(Step::SecondRoot(place)));
+            } else {
+                let message =
+                    format!("expected one <configuration>, found <{}>", well_formed::shown(&name));
                 let hint =
                     "Hadoop also rejects this file; put all properties in one <configuration>";
                 return Err(SpannedError::at(place, message).hint(hint));
             }
         }
         self.text.clear();
-        let attribute = |name: &str| -> Result<Option<String>, SpannedError> {
-            let found = tag.try_get_attribute(name);
-            let malformed =
-                |error| SpannedError::at(place, format!("not well-formed XML: {error}"));
-            let Some(found) = found.map_err(|error| malformed(error.to_string()))? else {
-                return Ok(None);
-            };
-            let value = found.normalized_value(quick_xml::XmlVersion::default());
-            Ok(Some(value.map_err(|error| malformed(error.to_string()))?.into_owned()))
+        let attribute = |name: &str| {
+            let found = tag.try_get_attribute(name).ok()??;
+            Some(found.normalized_value(quick_xml::XmlVersion::default()).ok()?.into_owned())
         };
         match name.as_str() {
             "name" if self.property.is_none() => {
@@ -242,14 +184,15 @@ impl ParserState {
                     self.ignore(&outer, "another <property> is nested in it");
                 }
                 self.property = Some(Property {
-                    name: attribute("name")?.unwrap_or_default(),
-                    value: attribute("value")?.unwrap_or_else(|| ABSENT.to_string()),
-                    is_final: attribute("final")?.is_some_and(|text| text == "true"),
+                    name: attribute("name").unwrap_or_default(),
+                    value: attribute("value").unwrap_or_else(|| ABSENT.to_string()),
+                    is_final: attribute("final").is_some_and(|text| text == "true"),
                     place,
+                    resource: String::new(),
                 });
             }
             "include" => {
-                let href = attribute("href")?.ok_or_else(|| {
+                let href = attribute("href").ok_or_else(|| {
                     SpannedError::at(place, "an include without href")
                         .hint("add an href attribute or remove the element")
                 })?;
@@ -267,8 +210,14 @@ impl ParserState {
     }
 
     fn on_text(&mut self, text: &str, place: SourcePos) -> Result<(), SpannedError> {
-        if self.open.is_empty() && !text.trim().is_empty() {
-            return Err(SpannedError::at(place, "text outside <configuration>"));
+        // Values are checked later, because YARN has its own `{{VARIABLE}}` syntax.
+        let is_free_text = self.open.iter().any(|tag| tag == "value" || tag == "description");
+        if let Some(start) = templates::find(text).filter(|_| !is_free_text) {
+            return Err(templates::error(SourcePos { offset: place.offset + start, ..place }));
+        }
+        if self.open.is_empty() && !java_trim(text).is_empty() {
+            return Err(SpannedError::at(place, "text outside <configuration>")
+                .hint("Hadoop cannot load this file; remove the text"));
         }
         let starts_name = self.open.last().is_some_and(|tag| tag == "name") && self.text.is_empty();
         if let Some(property) = self.property.as_mut().filter(|_| starts_name) {
@@ -282,8 +231,18 @@ impl ParserState {
     fn on_end(&mut self) {
         let Some(name) = self.open.pop() else { return };
         let text = std::mem::take(&mut self.text);
+        if let Some(property) = self
+            .property
+            .as_ref()
+            .filter(|it| name == "value" && it.value != ABSENT && !text.is_empty())
+        {
+            let note =
+                format!("{} has several values; Hadoop uses the last", shortened(&property.name));
+            self.push(Step::Ignored(property.place, note));
+        }
         match (name.as_str(), &mut self.property) {
-            ("name", Some(property)) => property.name = text.trim().to_string(),
+            ("name", Some(property)) => property.name = java_trim(&text).to_string(),
+            ("source", Some(property)) if property.resource.is_empty() => property.resource = text,
             ("value", Some(property)) if !text.is_empty() || property.value == ABSENT => {
                 property.value = text
             }

@@ -9,6 +9,10 @@ use hadr_scenario::syntax::diagnostic::{SourcePos, SpannedError, shortened};
 use super::addresses::{is_port, is_template};
 use super::host_and_port;
 use super::options::Line;
+use super::signatures::is_zookeeper_server;
+use super::text::{is_invisible, java_trim, without_plus};
+
+pub(super) const DYNAMIC_FILE: &str = "dynamicConfigFile";
 
 /// A member of the ensemble.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -24,15 +28,36 @@ pub(super) struct Server {
 /// Parses Java properties: `key=value`, `key: value` or `key value`. `#` and `!` start comments, a
 /// trailing backslash continues the line, and the last duplicate wins.
 pub(super) fn read_lines(source: usize, text: &str) -> Vec<Line> {
-    let mut found: BTreeMap<String, Line> = BTreeMap::new();
+    split_duplicates(read_with_duplicates(source, text)).0
+}
+
+/// Returns the effective lines, and those that a different value overrides.
+pub(super) fn split_duplicates(lines: Vec<Line>) -> (Vec<Line>, Vec<Line>) {
+    let last = BTreeMap::from_iter(lines.iter().map(|line| (line.key.clone(), line.clone())));
+    let overridden = lines.into_iter().filter(|line| last[&line.key].value != line.value).collect();
+    let mut effective = Vec::from_iter(last.into_values());
+    effective.sort_by_key(|line| line.place);
+    (effective, overridden)
+}
+
+/// Whether a file without a server list runs one server. Otherwise the list is elsewhere: in the
+/// dynamic file or, for a fragment, in Hadoop's connect string.
+pub(super) fn is_standalone(lines: &[Line], has_hadoop: bool) -> bool {
+    let is_complete = |line: &Line| line.key == "dataDir" || is_zookeeper_server(&line.key);
+    lines.iter().all(|line| line.key != DYNAMIC_FILE)
+        && lines.iter().any(|line| !has_hadoop || is_complete(line))
+}
+
+pub(super) fn read_with_duplicates(source: usize, text: &str) -> Vec<Line> {
+    let mut found = Vec::new();
     let mut offset = 0;
     let mut rest = text.split_inclusive('\n');
     while let Some(line) = rest.next() {
         let indent = line.len() - line.trim_start().len();
         let place = SourcePos { source, offset: offset + indent };
         offset += line.len();
-        let mut logical = line.trim().to_string();
-        if logical.is_empty() || logical.starts_with(['#', '!']) {
+        let mut logical = java_trim(line).to_string();
+        if logical.trim().is_empty() || logical.trim_start().starts_with(['#', '!']) {
             continue;
         }
         while logical.ends_with('\\') && !logical.ends_with("\\\\") {
@@ -41,22 +66,26 @@ pub(super) fn read_lines(source: usize, text: &str) -> Vec<Line> {
             offset += line.len();
             logical.push_str(line.trim());
         }
-        let end = logical.find(|c: char| "=:".contains(c) || c.is_whitespace());
+        let end = logical.find(|c: char| "=:".contains(c) || c.is_ascii_whitespace());
         let (key, value) = logical.split_at(end.unwrap_or(logical.len()));
-        let value = value.trim_start();
-        let value = value.strip_prefix(['=', ':']).unwrap_or(value).trim();
+        let value = java_trim(value);
+        let value = without_plus(java_trim(value.strip_prefix(['=', ':']).unwrap_or(value)));
         // Undo the escapes that `Properties.store` writes.
         let (key, value) = (key.to_string(), value.replace("\\:", ":").replace("\\=", "="));
-        found.insert(key.clone(), Line::new(key, value, place));
+        found.push(Line::new(key, value, place));
     }
-    let mut lines: Vec<Line> = found.into_values().collect();
-    lines.sort_by_key(|line| line.place);
-    lines
+    found
 }
 
 /// Validates the file and returns its servers. A file without `dataDir` is treated as a fragment
 /// and may omit required keys.
 pub(super) fn read_servers(lines: &[Line]) -> Result<Vec<Server>, SpannedError> {
+    if let Some(line) =
+        lines.iter().find(|it| it.key.contains(is_invisible) || it.value.contains(is_invisible))
+    {
+        return Err(SpannedError::at(line.place, "the line contains an invisible character")
+            .hint("ZooKeeper does not treat it as a space; retype the line"));
+    }
     let servers = lines.iter().filter_map(read_server).collect::<Result<Vec<_>, _>>()?;
     let has = |key: &str| lines.iter().any(|line| line.key == key);
     if let Some((line, expected)) =

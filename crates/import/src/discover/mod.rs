@@ -1,0 +1,230 @@
+//! Finds the configuration files among folders, archives and files, and imports them.
+
+mod archive;
+mod recognise;
+mod select;
+
+use std::collections::BTreeMap;
+
+use hadr_scenario::syntax::diagnostic::Diagnostic;
+use hadr_scenario::syntax::source::FileReader;
+use hadr_scenario::vocabulary::Vocabulary;
+pub use recognise::is_scenario;
+use select::Candidate;
+
+use crate::display::{file_name, name_list, one_line};
+use crate::flags::HOSTS;
+use crate::{Imported, Importer, Inputs, text};
+
+/// Separates an archive's path from an entry's, as in `conf.zip!/hdfs-site.xml`.
+pub const ARCHIVE_SEPARATOR: &str = "!/";
+/// The limit on the entries of a folder tree or an archive.
+pub const ENTRIES_MAX: usize = 10_000;
+/// The limit on the bytes read from a folder tree or unpacked from an archive.
+const BYTES_MAX: usize = 64 << 20;
+
+/// A [`FileReader`] that can also list folders.
+pub trait FolderReader: FileReader {
+    /// The path and size in bytes of every file below `path`, or `None` if it is not a folder.
+    ///
+    /// # Errors
+    /// Returns the reason why the folder cannot be listed.
+    fn files_below(&self, path: &str) -> Result<Option<Vec<(String, u64)>>, String>;
+}
+
+/// A file that was found but not imported.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct SkippedFile {
+    pub path: String,
+    pub reason: String,
+}
+
+/// The result of [`import_paths`].
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct PathImport {
+    pub imported: Imported,
+    /// Every file that was imported, including those that other files refer to.
+    pub used: Vec<String>,
+    pub skipped: Vec<SkippedFile>,
+}
+
+/// Imports the files that are recognised in `paths`, followed by those in `flagged`.
+///
+/// Archives are unpacked in memory only.
+///
+/// # Errors
+/// Fails like [`crate::import_with`], and also if a path is unreadable or exceeds a limit, or if
+/// the paths describe no cluster or several.
+pub fn import_paths(
+    importers: &[Importer],
+    paths: &[String],
+    flagged: &Inputs,
+    reader: &dyn FolderReader,
+    vocabulary: &Vocabulary,
+) -> Result<PathImport, Diagnostic> {
+    let (mut discovery, mut candidates) = (Discovery::default(), Vec::new());
+    for path in paths {
+        candidates.extend(discovery.search(path, reader)?);
+    }
+    let mut inputs = flagged.without_files();
+    for flag in importers.iter().flat_map(|importer| importer.flags).chain([&HOSTS]) {
+        for path in discovery.select(*flag, &candidates, &flagged.paths(flag))? {
+            inputs.add(flag.name, path);
+        }
+    }
+    if let Some(path) = paths.first().filter(|_| inputs.files().next().is_none()) {
+        return Err(discovery.nothing_found(path));
+    }
+    let Discovery { contents, mut skipped, notes } = discovery;
+    inputs.notes = notes;
+    let (imported, used) =
+        crate::import_listing_files(importers, &inputs, &Found { contents, reader }, vocabulary)?;
+    skipped.retain(|file| !used.contains(&file.path));
+    // The files that might have mattered come first.
+    skipped.sort_by_key(|file| file.reason == recognise::UNRELATED);
+    Ok(PathImport { imported, used, skipped })
+}
+
+#[derive(Default)]
+struct Discovery {
+    /// Archive entries, and the files that were named, which may be pipes.
+    contents: BTreeMap<String, Vec<u8>>,
+    skipped: Vec<SkippedFile>,
+    notes: Vec<String>,
+}
+
+impl Discovery {
+    fn search(
+        &mut self,
+        path: &str,
+        reader: &dyn FolderReader,
+    ) -> Result<Vec<Candidate>, Diagnostic> {
+        let error = |reason| Diagnostic::of_file(path, reason);
+        if let Some(files) = reader.files_below(path).map_err(error)? {
+            return self.search_folder(path, files, reader);
+        }
+        let bytes = reader.read(path).map_err(error)?;
+        if !archive::is_archive(&bytes) {
+            let found = self.examine(path, Ok(&bytes), true)?;
+            self.contents.insert(path.to_string(), bytes);
+            return Ok(Vec::from_iter(found));
+        }
+        let entries = archive::unpack(path, &bytes).map_err(|cause| Diagnostic {
+            hint: Some("unpack it and pass the configuration folder".to_string()),
+            ..error(format!("cannot read the archive: {cause}"))
+        })?;
+        let mut found = Vec::new();
+        for (name, bytes) in entries {
+            let entry = format!("{path}{ARCHIVE_SEPARATOR}{name}");
+            if !name.split('/').any(|step| step.starts_with('.')) {
+                found.extend(self.examine(&entry, bytes.as_deref(), false)?);
+            }
+            self.contents.extend(bytes.ok().map(|bytes| (entry, bytes)));
+        }
+        Ok(found)
+    }
+
+    fn search_folder(
+        &mut self,
+        folder: &str,
+        mut files: Vec<(String, u64)>,
+        reader: &dyn FileReader,
+    ) -> Result<Vec<Candidate>, Diagnostic> {
+        files.sort();
+        let (mut found, mut total_bytes) = (Vec::new(), 0);
+        for (path, size) in files {
+            let bytes = if recognise::has_other_extension(&path) {
+                Err(recognise::UNRELATED.to_string())
+            } else if path.contains(char::is_control) {
+                Err("the path contains a control character".to_string())
+            } else if (text::JSON_BYTES_MAX as u64) < size {
+                Err(format!("larger than {} MiB", text::JSON_BYTES_MAX >> 20))
+            } else {
+                reader.read(&path)
+            };
+            total_bytes += bytes.as_ref().map_or(0, Vec::len);
+            if BYTES_MAX < total_bytes {
+                let limit = BYTES_MAX >> 20;
+                let message =
+                    format!("more than {limit} MiB of files; pass only the configuration folder");
+                return Err(Diagnostic::of_file(folder, message));
+            }
+            found.extend(self.examine(&one_line(&path), bytes.as_deref(), false)?);
+        }
+        Ok(found)
+    }
+
+    /// Recognises a file or records why it is skipped.
+    fn examine(
+        &mut self,
+        path: &str,
+        bytes: Result<&[u8], &String>,
+        is_given: bool,
+    ) -> Result<Option<Candidate>, Diagnostic> {
+        let is_needed = recognise::by_name(path).is_some();
+        let reason = match bytes {
+            Err(reason) if is_needed => return Err(Diagnostic::of_file(path, reason)),
+            Err(reason) => reason.clone(),
+            Ok(_) if !is_given && recognise::has_other_extension(path) => {
+                recognise::UNRELATED.into()
+            }
+            Ok(bytes) if is_given && is_scenario(path, bytes) => "a scenario".into(),
+            Ok(bytes) if archive::is_archive(bytes) => "an archive; pass it as a path".into(),
+            Ok(bytes) => match text::check_size(path, bytes) {
+                Err(error) if is_needed || is_given => return Err(error),
+                Err(error) => error.claim,
+                Ok(()) => {
+                    let text = text::lossy(bytes);
+                    match recognise::kind(path, &text, is_given) {
+                        Ok(flag) => {
+                            return Ok(Some(Candidate { path: path.into(), flag, text, is_given }));
+                        }
+                        Err(reason) => reason.into(),
+                    }
+                }
+            },
+        };
+        self.skip(path, &reason);
+        Ok(None)
+    }
+
+    fn skip(&mut self, path: &str, reason: &str) {
+        self.skipped.push(SkippedFile { path: path.to_string(), reason: reason.to_string() });
+    }
+
+    fn nothing_found(&self, path: &str) -> Diagnostic {
+        let mut hint = "expected files such as hdfs-site.xml and zoo.cfg, a saved /conf page, an \
+                        Ambari blueprint or a Cloudera Manager deployment"
+            .to_string();
+        let notable = self.skipped.iter().filter(|file| file.reason != recognise::UNRELATED);
+        let notable =
+            Vec::from_iter(notable.map(|it| format!("{} ({})", file_name(&it.path), it.reason)));
+        if !notable.is_empty() {
+            hint = format!("skipped {}; {hint}", name_list(&notable, 120));
+        }
+        Diagnostic {
+            hint: Some(hint),
+            ..Diagnostic::of_file(path, "no cluster configuration found")
+        }
+    }
+}
+
+/// Serves archive entries from memory.
+struct Found<'a> {
+    contents: BTreeMap<String, Vec<u8>>,
+    reader: &'a dyn FileReader,
+}
+
+impl FileReader for Found<'_> {
+    fn read(&self, path: &str) -> Result<Vec<u8>, String> {
+        let key = match path.rsplit_once(ARCHIVE_SEPARATOR) {
+            Some((file, entry)) => {
+                format!("{file}{ARCHIVE_SEPARATOR}{}", archive::normalise(entry))
+            }
+            None => path.to_string(),
+        };
+        self.contents.get(&key).cloned().map_or_else(|| self.reader.read(path), Ok)
+    }
+}

@@ -1,0 +1,249 @@
+//! Decides which kind of configuration a file holds.
+//!
+//! A file with a standard name has that kind whatever it contains, because the daemons would load
+//! it. A list of workers also needs a telling name, since other host lists look the same.
+
+use std::collections::BTreeSet;
+
+use hadr_scenario::syntax::diagnostic::SourcePos;
+
+use crate::cluster::RPC;
+use crate::display::file_name;
+use crate::flags::{
+    CLUSTER_EXPORT, CORE_SITE, ENV_FILE, HAPROXY_CFG, HBASE_SITE, HDFS_SITE, HIVE_SITE, HOSTS,
+    IMPALA_FLAGS, KEEPALIVED_CONF, MY_CNF, ORCHESTRATOR_CONF, PATRONI_YML, WORKERS, YARN_SITE,
+    ZOO_CFG,
+};
+use crate::inputs::FileFlag;
+use crate::xml::{self, Property};
+use crate::{
+    conf_page, exports, haproxy, host_files, impala_defaults, json, signatures, stack, text,
+    zoo_cfg,
+};
+
+const STANDARD_NAMES: [(&str, FileFlag); 16] = [
+    ("core-site.xml", CORE_SITE),
+    ("hdfs-site.xml", HDFS_SITE),
+    ("hive-site.xml", HIVE_SITE),
+    ("hivemetastore-site.xml", HIVE_SITE),
+    ("metastore-site.xml", HIVE_SITE),
+    ("yarn-site.xml", YARN_SITE),
+    ("hbase-site.xml", HBASE_SITE),
+    ("zoo.cfg", ZOO_CFG),
+    ("workers", WORKERS),
+    ("slaves", WORKERS),
+    ("my.cnf", MY_CNF),
+    ("patroni.yml", PATRONI_YML),
+    ("orchestrator.conf.json", ORCHESTRATOR_CONF),
+    ("haproxy.cfg", HAPROXY_CFG),
+    ("keepalived.conf", KEEPALIVED_CONF),
+    ("topology.map", HOSTS),
+];
+
+/// Key prefixes that identify a site file, the most telling first.
+const SITE_KEYS: [(&[&str], FileFlag); 7] = [
+    (&["dfs.nameservices", "dfs.ha.", RPC], HDFS_SITE),
+    (&["hive.metastore.", "metastore.", "javax.jdo."], HIVE_SITE),
+    (&["hbase.rootdir", "hbase.wal.dir"], HBASE_SITE),
+    (&["dfs.namenode.", "dfs.journalnode.", "dfs.qjournal.", "dfs.datanode."], HDFS_SITE),
+    (&["dfs.client.", "dfs.replication", "dfs.image.", "dfs.block", "dfs.heartbeat"], HDFS_SITE),
+    (&["fs.default", "fs.viewfs.", "fs.trash.", "ha.", "ipc.", "net.topology."], CORE_SITE),
+    (&["yarn.resourcemanager."], YARN_SITE),
+];
+
+/// Documents, programs, logs and key stores, which are not opened when found in a folder.
+const OTHER_EXTENSIONS: [&str; 22] = [
+    "md", "rst", "adoc", "html", "pdf", "png", "svg", "jar", "class", "so", "java", "py", "cmd",
+    "log", "out", "keytab", "jks", "jceks", "pem", "key", "p12", "toml",
+];
+
+pub(super) const UNRELATED: &str = "not a file that hadr reads";
+
+pub(super) fn by_name(path: &str) -> Option<FileFlag> {
+    STANDARD_NAMES.iter().find(|(name, _)| *name == file_name(path)).map(|(_, flag)| *flag)
+}
+
+pub(super) fn has_other_extension(path: &str) -> bool {
+    path.rsplit_once('.').is_some_and(|(_, extension)| OTHER_EXTENSIONS.contains(&extension))
+}
+
+/// Whether a word in the file's name is one of `words`, or its plural.
+fn is_named(path: &str, words: &[&str]) -> bool {
+    let name = file_name(path).to_lowercase();
+    let mut own = name.split(|c: char| !c.is_ascii_alphabetic());
+    own.any(|word| words.contains(&word.strip_suffix('s').unwrap_or(word)))
+}
+
+/// Why the name suggests that the file is not in use, if it does.
+pub(super) fn inactive_reason(path: &str) -> Option<&'static str> {
+    let ends = |ends: &[&str]| ends.iter().any(|end| path.ends_with(end));
+    let backups = ["bak", "backup", "old", "orig", "rpmnew", "rpmsave", "dpkg"];
+    if ends(&[".j2", ".jinja", ".jinja2", ".erb", ".template", ".tmpl", ".tpl"]) {
+        Some("an unrendered template")
+    } else if ends(&["~", "-default.xml", ".example", ".sample", "_sample.cfg"])
+        || is_named(path, &backups)
+    {
+        Some("a backup or sample")
+    } else {
+        file_name(path).contains(".cfg.dynamic").then_some("not named by dynamicConfigFile")
+    }
+}
+
+/// Whether the file is a scenario of hadr's own.
+pub fn is_scenario(path: &str, bytes: &[u8]) -> bool {
+    const KEYS: [&str; 3] = ["topology", "include", "fault"];
+    if path.ends_with(".toml") || text::JSON_BYTES_MAX < bytes.len() {
+        return path.ends_with(".toml");
+    }
+    let text = text::lossy(bytes);
+    match text::is_json(&text) {
+        true => {
+            json::read(0, &text).is_ok_and(|root| KEYS.iter().any(|key| root.get(key).is_some()))
+        }
+        false => text
+            .parse::<toml::Table>()
+            .is_ok_and(|root| KEYS.iter().any(|key| root.contains_key(*key))),
+    }
+}
+
+/// The file's kind, or the reason to skip it. `is_given` means that the user named this file.
+pub(super) fn kind(path: &str, text: &str, is_given: bool) -> Result<FileFlag, &'static str> {
+    let is_idle = |flag| match flag {
+        HIVE_SITE | YARN_SITE | HBASE_SITE => {
+            xml::parse(0, text).is_ok_and(|steps| steps.is_empty())
+        }
+        HAPROXY_CFG => !is_given && !stack::has_known_backends(&haproxy::read(0, text)),
+        MY_CNF => !is_given && !signatures::mysql(text),
+        _ => false,
+    };
+    match by_name(path) {
+        Some(flag) if is_idle(flag) => Err("no settings that hadr reads"),
+        Some(flag) => Ok(flag),
+        None if text.trim().is_empty() => Err("empty"),
+        None if text.contains('\0') => Err(UNRELATED),
+        None if text::is_json(text) || path.ends_with(".json") => {
+            json_kind(path, text, is_given).ok_or(UNRELATED)
+        }
+        None if text::is_xml(text) && text.contains("<topology>") && text.contains("<node") => {
+            Ok(HOSTS)
+        }
+        None if text::is_xml(text) || is_given && text.contains("<property>") => {
+            site_kind(path, text).ok_or(UNRELATED)
+        }
+        None => line_kind(path, text, is_given).ok_or(UNRELATED),
+    }
+}
+
+fn json_kind(path: &str, text: &str, is_given: bool) -> Option<FileFlag> {
+    let Ok(root) = json::read(0, text) else {
+        // Let the reader report the syntax error.
+        let is_known =
+            ["\"host_groups\"", "\"hostRef\"", "\"isFinal\""].iter().any(|it| text.contains(it));
+        return (is_given || is_known).then_some(CLUSTER_EXPORT);
+    };
+    let export = exports::is_export(&root).then_some(CLUSTER_EXPORT);
+    export
+        .or_else(|| site_kind(path, text))
+        .or(signatures::orchestrator(text).then_some(ORCHESTRATOR_CONF))
+}
+
+/// The settings in a site file. For a malformed file, only their names.
+fn properties(text: &str) -> Vec<Property> {
+    let parsed = match text::is_json(text) {
+        true => Ok(conf_page::read_json(0, text).unwrap_or_default()),
+        false => xml::parse(0, text).map(xml::properties),
+    };
+    let mut properties = parsed.unwrap_or_else(|_| {
+        let names = text.split("<name>").skip(1).filter_map(|rest| rest.split('<').next());
+        names.map(|name| Property::new(name.trim(), "", SourcePos::default())).collect()
+    });
+    if conf_page::is_page(&properties) {
+        conf_page::keep_site_settings(&mut properties);
+    }
+    properties
+}
+
+fn site_kind(path: &str, text: &str) -> Option<FileFlag> {
+    let properties = properties(text);
+    let has = |prefix: &&str| properties.iter().any(|property| property.name.starts_with(prefix));
+    let by_keys = SITE_KEYS.iter().find(|(prefixes, _)| prefixes.iter().any(has));
+    let is_other_service =
+        is_named(path, &["mapred", "tez", "httpf", "km", "rbf", "ranger", "oozie"]);
+    by_keys.map(|(_, flag)| *flag).filter(|_| !is_other_service)
+}
+
+fn line_kind(path: &str, text: &str, is_given: bool) -> Option<FileFlag> {
+    if impala_defaults::is_defaults_file(text) {
+        return Some(IMPALA_FLAGS);
+    }
+    // Scripts often contain the files that they generate.
+    if text.starts_with("#!") || path.ends_with(".sh") {
+        return None;
+    }
+    let has = |words: &[&str]| words.iter().any(|word| text.contains(word));
+    let is_yaml = path.ends_with(".yml") || path.ends_with(".yaml");
+    let names_impala = is_named(path, &["impala", "impalad", "catalogd", "statestored"])
+        || signatures::flags(text).any(|flag| {
+            ["state_store", "statestore", "catalog"].iter().any(|it| flag.contains(it))
+        });
+    let kinds = [
+        (has(&["CORE-SITE.XML_", "HDFS-SITE.XML_", "HIVE-SITE.XML_"]), ENV_FILE),
+        (signatures::patroni(text), PATRONI_YML),
+        (
+            signatures::mysql(text)
+                && (has(&["[mysqld", "[mariadb", "[galera"]) || path.ends_with(".cnf")),
+            MY_CNF,
+        ),
+        (signatures::keepalived(text), KEEPALIVED_CONF),
+        (
+            signatures::haproxy(text) && stack::has_known_backends(&haproxy::read(0, text)),
+            HAPROXY_CFG,
+        ),
+        (signatures::zookeeper(text), ZOO_CFG),
+        (signatures::impala(text) && names_impala, IMPALA_FLAGS),
+        (is_worker_list(path, text), WORKERS),
+        (is_host_table(path, text, is_given), HOSTS),
+    ];
+    let fits = |flag: &FileFlag| !is_yaml || [ENV_FILE, PATRONI_YML].contains(flag);
+    kinds.into_iter().find(|(matches, flag)| *matches && fits(flag)).map(|(_, flag)| flag)
+}
+
+fn is_host(name: &str) -> bool {
+    name.chars().all(|c| c.is_ascii_alphanumeric() || "-.:%".contains(c))
+}
+
+fn is_worker_list(path: &str, text: &str) -> bool {
+    is_named(path, &["worker", "slave", "datanode"])
+        && !is_named(path, &["exclude", "pid", "decommission"])
+        && host_files::read_workers(0, text).iter().all(|(host, _)| is_host(host))
+}
+
+/// A file that is named like a rack table counts even if it is invalid, so that this is reported.
+fn is_host_table(path: &str, text: &str, is_given: bool) -> bool {
+    let rows = || host_files::read_rows(0, text).unwrap_or_default();
+    is_named(path, &["topology", "rack"])
+        || text.contains("[network_topology]")
+        || is_given && file_name(path) == "hosts"
+        || !text.lines().any(|line| line.split('#').next().is_some_and(|it| it.contains('=')))
+            && rows().first().is_some_and(|row| is_host(&row.names[0]))
+}
+
+/// The values that all copies of this file in one cluster have in common. Empty if unknown.
+pub(super) fn cluster_identity(flag: FileFlag, text: &str) -> BTreeSet<String> {
+    let prefix = match flag {
+        HDFS_SITE => RPC,
+        CORE_SITE => "fs.default",
+        HIVE_SITE => "hive.metastore.uris",
+        ZOO_CFG => {
+            let servers =
+                zoo_cfg::read_lines(0, text).into_iter().filter(|it| it.key.starts_with("server."));
+            return servers
+                .map(|line| line.value)
+                .filter(|it| !it.starts_with("0.0.0.0"))
+                .collect();
+        }
+        _ => return BTreeSet::new(),
+    };
+    let own = properties(text).into_iter().filter(|property| property.name.starts_with(prefix));
+    own.map(|property| property.value.trim().trim_end_matches('/').to_string()).collect()
+}

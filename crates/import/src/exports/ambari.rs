@@ -1,0 +1,246 @@
+//! Reads an Ambari blueprint and the cluster creation template that assigns hosts to its groups.
+
+use std::collections::BTreeMap;
+
+use hadr_scenario::syntax::diagnostic::{SourcePos, SpannedError, shortened};
+use hadr_scenario::syntax::source::FILE_BYTES_MAX;
+use hadr_scenario::syntax::tree::Node;
+
+use super::{Export, Settings, addresses};
+use crate::cluster::{RPC, list, sanitize_name};
+use crate::datanodes::{DATANODES_MAX, too_many};
+use crate::display::name_list;
+use crate::ensembles::QUORUM;
+use crate::host_files::HostRow;
+use crate::json::{items, text};
+use crate::{host_and_port, templates};
+
+const TOKEN: &str = "%HOSTGROUP::";
+/// The imported configuration types, each with the component that must exist for it to apply.
+const TYPES: [(&str, &str); 6] = [
+    ("core-site", "NAMENODE"),
+    ("hdfs-site", "NAMENODE"),
+    ("hive-site", "HIVE_METASTORE"),
+    ("yarn-site", "RESOURCEMANAGER"),
+    ("hbase-site", "HBASE_MASTER"),
+    ("zoo.cfg", "ZOOKEEPER_SERVER"),
+];
+
+struct HostGroup<'a> {
+    node: &'a Node,
+    /// The group's entry in the cluster creation template.
+    assignment: Option<&'a Node>,
+    hosts: Vec<String>,
+}
+
+impl HostGroup<'_> {
+    fn component(&self, name: &str) -> Option<&Node> {
+        items(self.node, "components").iter().find(|component| text(component, "name") == name)
+    }
+}
+
+pub(super) fn is_creation_template(root: &Node) -> bool {
+    let groups = items(root, "host_groups");
+    !groups.is_empty() && groups.iter().all(|group| group.get("components").is_none())
+}
+
+pub(super) fn read(blueprint: &Node, template: Option<&Node>) -> Result<Export, SpannedError> {
+    let mut export = Export::default();
+    let groups = host_groups(blueprint, template, &mut export)?;
+    let Export { core_site, hdfs_site, hive_site, yarn_site, hbase_site, zoo_cfg, notes, .. } =
+        &mut export;
+    let files = [core_site, hdfs_site, hive_site, yarn_site, hbase_site, zoo_cfg];
+    for (settings, (name, component)) in files.into_iter().zip(TYPES) {
+        let runs = |group: &HostGroup<'_>| group.component(component).is_some();
+        if !groups.iter().any(runs) {
+            continue;
+        }
+        for scope in [blueprint].into_iter().chain(template) {
+            settings.0.extend(configuration(scope, name).0);
+        }
+        for group in &groups {
+            for scope in [group.node].into_iter().chain(group.assignment) {
+                let own = configuration(scope, name).0;
+                let action = if runs(group) { "applied to all hosts" } else { "skipped" };
+                let note = format!("the {name} settings of this host group are {action}");
+                notes.extend(own.values().next().map(|(_, place)| (*place, note)));
+                settings.0.extend(own.into_iter().filter(|_| runs(group)));
+            }
+        }
+        // Ambari's agents fill these in from the stack's scripts.
+        let computed = settings.0.extract_if(.., |_, (value, _)| templates::find(value).is_some());
+        let (keys, places): (Vec<_>, Vec<_>) = computed.map(|(key, (_, at))| (key, at)).unzip();
+        let note = format!("skipping values that Ambari computes: {}", name_list(&keys, 60));
+        notes.extend(places.first().map(|place| (*place, note)));
+        expand_tokens(settings, &groups)?;
+    }
+    add_components(&groups, &mut export)?;
+    Ok(export)
+}
+
+/// The properties of one configuration type. The `properties` level is optional.
+fn configuration(scope: &Node, name: &str) -> Settings {
+    let mut settings = Settings::default();
+    for found in items(scope, "configurations").iter().filter_map(|entry| entry.get(name)) {
+        for (key, entry) in found.get("properties").unwrap_or(found).table().into_iter().flatten() {
+            if let Some(value) = entry.node.scalar() {
+                settings.set(key, &value, entry.place);
+            }
+        }
+    }
+    settings
+}
+
+fn host_groups<'a>(
+    blueprint: &'a Node,
+    template: Option<&'a Node>,
+    export: &mut Export,
+) -> Result<Vec<HostGroup<'a>>, SpannedError> {
+    let (mut groups, mut assumed, mut total) = (Vec::new(), Vec::new(), 0_usize);
+    for node in items(blueprint, "host_groups") {
+        let name = text(node, "name");
+        let assignments = template.map_or(&[][..], |template| items(template, "host_groups"));
+        let assignment = assignments.iter().find(|group| text(group, "name") == name);
+        let mut hosts = Vec::new();
+        for host in items(assignment.unwrap_or(node), "hosts") {
+            let (name, rack) = (text(host, "fqdn"), text(host, "rack_info"));
+            export
+                .racks
+                .extend((!rack.is_empty()).then(|| HostRow::in_rack(name, rack, host.place)));
+            hosts.push(name.to_string());
+        }
+        let count = if hosts.is_empty() { host_count(node, assignment) } else { hosts.len() };
+        total = total.saturating_add(count.max(1));
+        if DATANODES_MAX < total {
+            return Err(too_many(node.place));
+        }
+        if hosts.is_empty() {
+            // Hadoop rejects underscores in host names.
+            let name = sanitize_name(name).replace(['_', '.'], "-");
+            let numbered = |n| if count == 1 { name.clone() } else { format!("{name}-host{n}") };
+            hosts.extend((1..=count).map(numbered));
+            assumed.push(format!("{count} in {name}"));
+        }
+        if !hosts.is_empty() {
+            groups.push(HostGroup { node, assignment, hosts });
+        }
+    }
+    if !assumed.is_empty() {
+        let note = format!(
+            "assuming these numbers of hosts: {}; pass the cluster creation template for their \
+             names and racks",
+            name_list(&assumed, 60)
+        );
+        export.notes.push((blueprint.place, note));
+    }
+    Ok(groups)
+}
+
+/// The smallest number of hosts that a cardinality such as `3`, `1+` or `1-2` allows.
+fn host_count(group: &Node, assignment: Option<&Node>) -> usize {
+    let count = assignment.and_then(|it| it.get("host_count")).or_else(|| group.get("cardinality"));
+    let count = count.and_then(Node::scalar).unwrap_or_default();
+    let minimum = || count.split(['+', '-']).next()?.parse().ok().filter(|count| 0 < *count);
+    count.parse().ok().or_else(minimum).unwrap_or(1)
+}
+
+/// Replaces `%HOSTGROUP::name%` with the group's hosts.
+fn expand_tokens(settings: &mut Settings, groups: &[HostGroup<'_>]) -> Result<(), SpannedError> {
+    // Keys that differ only in their last suffix, such as `.nn1`, take a group's hosts in turn.
+    let mut turns: BTreeMap<(&str, String), usize> = BTreeMap::new();
+    let mut total_bytes = 0;
+    for (key, (value, place)) in &mut settings.0 {
+        let mut parts = value.split(TOKEN);
+        let mut expanded = parts.next().unwrap_or_default().to_string();
+        for part in parts {
+            let (name, rest) = part.split_once('%').unwrap_or(("", part));
+            let Some(group) = groups.iter().find(|group| text(group.node, "name") == name) else {
+                let message = format!("{}: unknown or empty host group", shortened(key));
+                return Err(
+                    SpannedError::at(*place, message).hint("expected a name from host_groups")
+                );
+            };
+            let port = rest.split([',', ';', '/']).next().unwrap_or_default();
+            let port = if port.len() <= ":65535".len() { port } else { "" };
+            let is_repeated = 1 < value.matches(&format!("{TOKEN}{name}%")).take(2).count();
+            let hosts = match list_separator(key, value).filter(|_| !is_repeated) {
+                Some(separator) => group.hosts.join(&format!("{port}{separator}")),
+                None => {
+                    let stem = key.rsplit_once('.').map_or(&**key, |(stem, _)| stem);
+                    let turn = turns.entry((stem, name.to_string())).or_default();
+                    *turn += 1;
+                    group.hosts[(*turn - 1) % group.hosts.len()].clone()
+                }
+            };
+            total_bytes += hosts.len() + value.len();
+            if FILE_BYTES_MAX < total_bytes {
+                return Err(SpannedError::at(
+                    *place,
+                    "the value is too large after variable substitution",
+                ));
+            }
+            expanded.extend([&hosts, rest]);
+        }
+        *value = expanded;
+    }
+    Ok(())
+}
+
+/// The text between two addresses, if the key lists several.
+fn list_separator(key: &str, value: &str) -> Option<&'static str> {
+    match value.split_once("://") {
+        Some(("qjournal", _)) => Some(";"),
+        Some(("thrift", _)) => Some(",thrift://"),
+        _ => ["quorum", "zk-address", "zk.address"]
+            .iter()
+            .any(|end| key.ends_with(end))
+            .then_some(","),
+    }
+}
+
+/// Adds the addresses that Ambari derives from the placement of components.
+fn add_components(groups: &[HostGroup<'_>], export: &mut Export) -> Result<(), SpannedError> {
+    let hosts_of = |name: &str| -> Vec<(String, SourcePos)> {
+        let placed = groups.iter().filter_map(|group| Some((group, group.component(name)?.place)));
+        placed.flat_map(|(group, at)| group.hosts.iter().map(move |it| (it.clone(), at))).collect()
+    };
+    // The stacks' defaults name localhost.
+    let derive =
+        |settings: &mut Settings, key, hosts: &[(String, SourcePos)], scheme, port: &str| {
+            if !hosts.is_empty()
+                && settings.get(key).is_none_or(|value| value.contains("localhost"))
+            {
+                settings.set(key, &addresses(hosts, scheme, port), hosts[0].1);
+            }
+        };
+    export.workers = hosts_of("DATANODE");
+    let (namenodes, mut servers) = (hosts_of("NAMENODE"), hosts_of("ZOOKEEPER_SERVER"));
+    if export.hdfs_site.get("dfs.nameservices").is_some() {
+        let port = export.zoo_cfg.get("clientPort").unwrap_or("2181");
+        derive(&mut export.core_site, QUORUM, &servers, "", &shortened(port));
+    } else if let Some((_, place)) = namenodes.get(1) {
+        return Err(SpannedError::at(*place, "there are several NameNodes, but no nameservice")
+            .hint("add dfs.nameservices and the other HA settings to hdfs-site"));
+    } else {
+        derive(&mut export.hdfs_site, RPC, &namenodes, "", "8020");
+        let key = "dfs.namenode.secondary.http-address";
+        derive(&mut export.hdfs_site, key, &hosts_of("SECONDARY_NAMENODE"), "", "50090");
+    }
+    derive(
+        &mut export.hive_site,
+        "hive.metastore.uris",
+        &hosts_of("HIVE_METASTORE"),
+        "thrift://",
+        "9083",
+    );
+    // A blueprint may use real host names, which cannot be matched to its groups.
+    let quorum = export.hdfs_site.get(QUORUM).or(export.core_site.get(QUORUM)).unwrap_or_default();
+    let named = Vec::from_iter(list(quorum).iter().map(|it| host_and_port(it).0.to_string()));
+    if groups.iter().flat_map(|group| &group.hosts).all(|host| !named.contains(host)) {
+        servers.iter_mut().zip(named).for_each(|(server, name)| server.0 = name);
+    }
+    for (id, (host, place)) in (1_u32..).zip(&servers) {
+        export.zoo_cfg.set_default(&format!("server.{id}"), &format!("{host}:2888:3888"), *place);
+    }
+    Ok(())
+}

@@ -1,0 +1,344 @@
+//! Generates site settings from a Cloudera Manager deployment (`/api/VERSION/cm/deployment`).
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use hadr_scenario::syntax::diagnostic::{SourcePos, SpannedError, shortened};
+use hadr_scenario::syntax::tree::Node;
+use hadr_scenario::vocabulary::Vocabulary;
+
+use super::cloudera_roles::{Role, Service};
+use super::{Export, Settings};
+use crate::cluster::{RPC, SHARED_EDITS};
+use crate::display::name_list;
+use crate::ensembles::QUORUM;
+use crate::host_files::HostRow;
+use crate::json::{items, text};
+use crate::options::{Line, read_flags};
+use crate::stack::{CATALOGD, IMPALAD, STATESTORED};
+use crate::{xml, zoo_cfg};
+
+/// Most parameters are a modelled key with `_` for its punctuation. These are the other ones that
+/// the models or the check rules need.
+const PARAMETERS: [(&str, &str); 9] = [
+    ("dfs_name_dir_list", "dfs.namenode.name.dir"),
+    ("dfs_data_dir_list", "dfs.datanode.data.dir"),
+    ("dfs_namenode_edits_dir", "dfs.namenode.edits.dir"),
+    ("dfs_journalnode_edits_dir", "dfs.journalnode.edits.dir"),
+    ("dfs_block_size", "dfs.blocksize"),
+    ("fs_checkpoint_txns", "dfs.namenode.checkpoint.txns"),
+    ("dataDir", "dataDir"),
+    ("dataLogDir", "dataLogDir"),
+    ("clientPort", "clientPort"),
+];
+const NAMESERVICE: &str = "dfs_federation_namenode_nameservice";
+const JOURNAL: &str = "dfs_namenode_quorum_journal_name";
+const AUTOMATIC: &str = "autofailover_enabled";
+const SERVICE_PORT: &str = "dfs_namenode_servicerpc_address";
+const DATABASE_HOST: &str = "hive_metastore_database_host";
+/// Parameters that are used to derive the topology.
+const PLACEMENT: [&str; 8] = [
+    NAMESERVICE,
+    JOURNAL,
+    AUTOMATIC,
+    SERVICE_PORT,
+    DATABASE_HOST,
+    "namenode_id",
+    "serverId",
+    "zookeeper_service",
+];
+const FENCING: &str = "dfs.ha.fencing.methods";
+const PROVIDER: &str = "org.apache.hadoop.hdfs.server.namenode.ha.ConfiguredFailoverProxyProvider";
+
+pub(super) fn read(
+    root: &Node,
+    name: Option<&str>,
+    vocabulary: &Vocabulary,
+) -> Result<Export, SpannedError> {
+    let mut generator = Generator { export: Export::default(), vocabulary };
+    let mut hosts = BTreeMap::new();
+    for host in items(root, "hosts") {
+        let (name, rack) = (text(host, "hostname"), text(host, "rackId"));
+        hosts.insert(text(host, "hostId"), name);
+        generator
+            .export
+            .racks
+            .extend((!rack.is_empty()).then(|| HostRow::in_rack(name, rack, host.place)));
+    }
+    let cluster = select_cluster(root, name)?;
+    let mut left = Vec::from_iter(items(cluster, "services"));
+    let mut take = |kind: &str, name: Option<Line>| {
+        let is_named = |node| name.as_ref().is_none_or(|name| text(node, "name") == name.value);
+        let index = left.iter().position(|node| text(node, "type") == kind && is_named(*node))?;
+        Some(Service { node: left.remove(index), hosts: &hosts })
+    };
+    let hdfs = take("HDFS", None);
+    let reference = hdfs.as_ref().and_then(|service| service.client().get("zookeeper_service"));
+    let ensemble = take("ZOOKEEPER", reference.clone());
+    if let Some(line) = reference.filter(|_| ensemble.is_none()) {
+        return Err(SpannedError::at(
+            line.place,
+            "zookeeper_service names no service of this cluster",
+        )
+        .hint("export the whole deployment again"));
+    }
+    let servers = ensemble.map(|service| service.roles("SERVER")).transpose()?.unwrap_or_default();
+    generator.zookeeper(&servers)?;
+    hdfs.map_or(Ok(()), |service| generator.hdfs(&service, &servers))?;
+    take("HIVE", None).map_or(Ok(()), |service| generator.hive(&service))?;
+    take("IMPALA", None).map_or(Ok(()), |service| generator.impala(&service))?;
+    if let Some(first) = left.first() {
+        let kinds = Vec::from_iter(left.iter().map(|service| text(service, "type")));
+        let note = format!("services that are not imported or checked: {}", name_list(&kinds, 80));
+        generator.export.notes.push((first.place, note));
+    }
+    Ok(generator.export)
+}
+
+fn select_cluster<'a>(root: &'a Node, name: Option<&str>) -> Result<&'a Node, SpannedError> {
+    let clusters = items(root, "clusters");
+    let matches = |cluster: &&Node| {
+        name.is_none_or(|name| {
+            [text(cluster, "name"), text(cluster, "displayName")].contains(&name)
+        })
+    };
+    let message = match Vec::from_iter(clusters.iter().filter(matches))[..] {
+        [cluster] => return Ok(cluster),
+        [] if name.is_none() => {
+            return Err(SpannedError::at(root.place, "the deployment has no cluster"));
+        }
+        [] => "the deployment has no cluster with this name",
+        _ => "the deployment has several clusters",
+    };
+    let names = Vec::from_iter(clusters.iter().map(|cluster| text(cluster, "name")));
+    Err(SpannedError::at(root.place, message)
+        .hint(format!("select one with --cluster: {}", name_list(&names, 200))))
+}
+
+struct Generator<'a> {
+    export: Export,
+    vocabulary: &'a Vocabulary,
+}
+
+impl Generator<'_> {
+    /// Merges the roles' parameters into one file. Safety valves take precedence, then later roles.
+    fn settings<'r>(
+        &mut self,
+        family: &str,
+        roles: impl IntoIterator<Item = &'r Role<'r>>,
+    ) -> Result<Settings, SpannedError> {
+        let keys = self.vocabulary.keys_of(family).into_iter();
+        let mut keys = BTreeMap::from_iter(
+            keys.map(|(name, key)| (name.replace(['.', '-'], "_"), key.name())),
+        );
+        keys.extend(PARAMETERS.map(|(parameter, key)| (parameter.to_string(), key)));
+        let (mut plain, mut valves, mut seen) = (Vec::new(), Vec::new(), BTreeSet::new());
+        for role in roles {
+            let all = Vec::from_iter(role.parameters());
+            let effective = BTreeMap::from_iter(all.iter().map(|line| (&line.key, line.place)));
+            for line in
+                all.iter().filter(|it| effective[&it.key] == it.place && seen.insert(it.place))
+            {
+                let error = |error| SpannedError { place: line.place, ..error };
+                if PLACEMENT.contains(&&*line.key) {
+                    continue;
+                } else if let Some(key) = keys.get(&line.key) {
+                    plain.push(Line::new(*key, &line.value, line.place));
+                } else if let Some(lines) = safety_valve(family, line).map_err(error)? {
+                    valves.extend(lines.into_iter().map(|it| Line { place: line.place, ..it }));
+                } else {
+                    // The value is dropped here, because many of these are passwords.
+                    self.export.others.set(&line.key, crate::secrets::REDACTED, line.place);
+                }
+            }
+        }
+        let mut settings = Settings::default();
+        for Line { key, value, place, .. } in plain.into_iter().chain(valves) {
+            if settings.get(&key).is_some_and(|earlier| earlier != value) && !key.ends_with("dir") {
+                let note =
+                    format!("{} has several values; using this one for all roles", shortened(&key));
+                self.export.notes.push((place, note));
+            }
+            settings.set(&key, &value, place);
+        }
+        Ok(settings)
+    }
+
+    fn zookeeper(&mut self, servers: &[Role<'_>]) -> Result<(), SpannedError> {
+        self.export.zoo_cfg = self.settings("zookeeper", servers)?;
+        let ids =
+            BTreeSet::from_iter(servers.iter().filter_map(|it| Some(it.get("serverId")?.value)));
+        for (number, server) in (1_u32..).zip(servers) {
+            let id = server.get("serverId").filter(|_| ids.len() == servers.len());
+            let key = format!("server.{}", id.map_or(number.to_string(), |id| id.value));
+            let election = server.value_or("electionPort", "4181");
+            let address = format!("{}:{election}", server.address("quorumPort", 3181));
+            self.export.zoo_cfg.set_default(&key, &address, server.place);
+        }
+        Ok(())
+    }
+
+    fn hdfs(&mut self, service: &Service<'_>, servers: &[Role<'_>]) -> Result<(), SpannedError> {
+        let (namenodes, journals) = (service.roles("NAMENODE")?, service.roles("JOURNALNODE")?);
+        let (datanodes, controllers) =
+            (service.roles("DATANODE")?, service.roles("FAILOVERCONTROLLER")?);
+        let client = [service.client()];
+        let roles = [&client[..], &datanodes, &journals, &namenodes, &controllers];
+        let mut site = self.settings("hadoop", roles.into_iter().flatten())?;
+        self.export.workers = datanodes.iter().map(|it| (it.host.to_string(), it.place)).collect();
+        if let [namenode] = &namenodes[..] {
+            site.set_default(RPC, &namenode.address("namenode_port", 8020), namenode.place);
+            for role in service.roles("SECONDARYNAMENODE")? {
+                let address = role.address("dfs_secondary_http_port", 9868);
+                site.set_default("dfs.namenode.secondary.http-address", &address, role.place);
+            }
+        } else if let Some(first) = namenodes.first() {
+            let mut nameservices: BTreeMap<String, Vec<&Role<'_>>> = BTreeMap::new();
+            for namenode in &namenodes {
+                let name = namenode.value_or(NAMESERVICE, "nameservice1");
+                nameservices.entry(name).or_default().push(namenode);
+            }
+            for (name, members) in &nameservices {
+                add_nameservice(&mut site, name, members, &journals)?;
+                self.automatic_failover(&mut site, name, members, &controllers);
+            }
+            let names = Vec::from_iter(nameservices.into_keys());
+            site.set_default("dfs.nameservices", &names.join(","), first.place);
+            site.set_default("fs.defaultFS", &format!("hdfs://{}", names[0]), first.place);
+            if let Some(server) = servers.first() {
+                let quorum =
+                    Vec::from_iter(servers.iter().map(|it| it.address("clientPort", 2181)));
+                site.set_default(QUORUM, &quorum.join(","), server.place);
+            }
+            if site.get(FENCING).is_none() {
+                site.set(FENCING, "shell(true)", service.node.place);
+                self.note(
+                    service.node.place,
+                    "no fencing method is exported; assuming shell(true)",
+                );
+            }
+        }
+        self.export.hdfs_site = site;
+        Ok(())
+    }
+
+    fn automatic_failover(
+        &mut self,
+        site: &mut Settings,
+        name: &str,
+        namenodes: &[&Role<'_>],
+        controllers: &[Role<'_>],
+    ) {
+        let key = format!("dfs.ha.automatic-failover.enabled.{name}");
+        let flags = Vec::from_iter(namenodes.iter().filter_map(|namenode| namenode.get(AUTOMATIC)));
+        let Some(flag) = flags.iter().min_by_key(|flag| flag.value == "true") else { return };
+        let alone = namenodes.iter().find(|role| controllers.iter().all(|it| it.host != role.host));
+        if let Some(namenode) = alone.filter(|_| flag.value == "true") {
+            self.note(
+                namenode.place,
+                "this NameNode has no failover controller, so failover is manual",
+            );
+            site.set(&key, "false", namenode.place);
+        }
+        site.set_default(&key, &flag.value, flag.place);
+    }
+
+    fn hive(&mut self, service: &Service<'_>) -> Result<(), SpannedError> {
+        let metastores = service.roles("HIVEMETASTORE")?;
+        let Some(first) = metastores.first() else { return Ok(()) };
+        let mut site = self.settings("hive", [&service.client()].into_iter().chain(&metastores))?;
+        let uri =
+            |role: &Role<'_>| format!("thrift://{}", role.address("hive_metastore_port", 9083));
+        let uris = Vec::from_iter(metastores.iter().map(uri)).join(",");
+        site.set_default("hive.metastore.uris", &uris, first.place);
+        if let Some(host) = first.get(DATABASE_HOST) {
+            let product = first.value_or("hive_metastore_database_type", "mysql");
+            let name = if host.value == "localhost" { first.host } else { &host.value };
+            let url = format!("jdbc:{product}://{name}/metastore");
+            site.set_default("javax.jdo.option.ConnectionURL", &url, host.place);
+        }
+        self.export.hive_site = site;
+        Ok(())
+    }
+
+    fn impala(&mut self, service: &Service<'_>) -> Result<(), SpannedError> {
+        for (kind, role) in
+            [("IMPALAD", IMPALAD), ("CATALOGSERVER", CATALOGD), ("STATESTORE", STATESTORED)]
+        {
+            let daemons = service.roles(kind)?;
+            let mut flags = self.settings("impala", &daemons)?;
+            if let Some(second) = daemons.get(1).filter(|_| role != IMPALAD) {
+                flags.set_default(&format!("enable_{role}_ha"), "true", second.place);
+            }
+            self.export.impala_flags.0.extend(flags.0);
+            self.export
+                .impala_daemons
+                .extend(daemons.iter().map(|it| (role, it.host.to_string(), it.place)));
+        }
+        Ok(())
+    }
+
+    fn note(&mut self, place: SourcePos, note: &str) {
+        self.export.notes.push((place, note.to_string()));
+    }
+}
+
+fn add_nameservice(
+    site: &mut Settings,
+    name: &str,
+    namenodes: &[&Role<'_>],
+    journals: &[Role<'_>],
+) -> Result<(), SpannedError> {
+    let (first, mut ids) = (namenodes[0], Vec::new());
+    for (number, namenode) in (1_u32..).zip(namenodes) {
+        let id = format!("namenode{}", namenode.value_or("namenode_id", &number.to_string()));
+        let address = namenode.address("namenode_port", 8020);
+        site.set_default(&format!("{RPC}.{name}.{id}"), &address, namenode.place);
+        if let Some(port) = namenode.get(SERVICE_PORT) {
+            let key = format!("dfs.namenode.servicerpc-address.{name}.{id}");
+            site.set_default(&key, &namenode.address(SERVICE_PORT, 8022), port.place);
+        }
+        ids.push(id);
+    }
+    if ids.len() == 1 {
+        return Ok(()); // The cluster builder reports a federated nameservice without HA.
+    }
+    site.set_default(&format!("dfs.ha.namenodes.{name}"), &ids.join(","), first.place);
+    site.set_default(&format!("dfs.client.failover.proxy.provider.{name}"), PROVIDER, first.place);
+    let key = format!("{SHARED_EDITS}.{name}");
+    if let Some(journal) = journals.first() {
+        let all =
+            Vec::from_iter(journals.iter().map(|it| it.address("dfs_journalnode_rpc_port", 8485)));
+        let uri = format!("qjournal://{}/{}", all.join(";"), first.value_or(JOURNAL, name));
+        site.set_default(&key, &uri, journal.place);
+    } else if let Some(directory) = first.get("dfs_namenode_shared_edits_dir") {
+        site.set_default(&key, &directory.value, directory.place);
+    } else {
+        return Err(SpannedError::at(first.place, "these NameNodes have no JournalNodes")
+            .hint("export the whole deployment after enabling high availability"));
+    }
+    Ok(())
+}
+
+/// The settings in an advanced configuration snippet, if it is for the family's main file.
+fn safety_valve(
+    family: &str,
+    Line { key, value, place, .. }: &Line,
+) -> Result<Option<Vec<Line>>, SpannedError> {
+    let Some(name) = key.strip_suffix("_safety_valve") else { return Ok(None) };
+    let is_site = name.ends_with("_config") && !name.contains("policy") || name == "core_site";
+    Ok(match family {
+        "zookeeper" if is_site => Some(zoo_cfg::read_lines(place.source, value)),
+        "impala" if name.ends_with("_cmd_args") => Some(read_flags(place.source, value)?),
+        "hadoop" | "hive" if is_site && value.contains("<property") => {
+            let steps =
+                xml::parse(place.source, &format!("<configuration>{value}</configuration>"))?;
+            Some(
+                xml::properties(steps)
+                    .into_iter()
+                    .map(|it| Line::new(it.name, it.value, *place))
+                    .collect(),
+            )
+        }
+        _ => None,
+    })
+}
