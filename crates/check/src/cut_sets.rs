@@ -98,7 +98,7 @@ pub(super) fn goals(design: &Design<'_>) -> Vec<Goal> {
     let several = 1 < ensembles.len();
     for (name, servers) in ensembles {
         let elect = election_quorums(design, &servers);
-        if used && !elect.is_empty() {
+        if used && !design.lacks_server_list() && !elect.is_empty() {
             let of = name.filter(|_| several).map(str::to_string);
             goals.push(goal("election", of, &elect, topology));
         }

@@ -93,17 +93,29 @@ impl<'a> Design<'a> {
             ("filer", "NFS server"),
             ("zookeeper", "ZooKeeper server"),
             ("zkfc", "failover controller"),
+            ("datanode", "DataNode"),
             ("metastore", "Metastore"),
             ("database", "database"),
             ("statestored", "statestored"),
             ("catalogd", "catalogd"),
             ("impalad", "Impala daemon"),
         ];
-        let counted = roles.iter().map(|(role, name)| (self.of_role(role).count(), name));
-        let some = counted.filter(|(count, _)| 0 < *count);
-        let parts = some
-            .map(|(count, name)| format!("{count} {name}{}", if count == 1 { "" } else { "s" }));
+        let parts = roles.into_iter().filter_map(|(role, name)| match self.of_role(role).count() {
+            0 => None,
+            _ if role == "zookeeper" && self.lacks_server_list() => {
+                Some(format!("an unknown number of {name}s"))
+            }
+            1 => Some(format!("1 {name}")),
+            count => Some(format!("{count} {name}s")),
+        });
         parts.collect::<Vec<_>>().join(", ")
+    }
+
+    /// Whether ZooKeeper's servers are listed in a dynamic configuration file that was not found.
+    pub(crate) fn lacks_server_list(&self) -> bool {
+        self.origin != Origin::Scenario
+            && self.first_of(&["dynamicConfigFile"]).is_some()
+            && self.first_of(&["server"]).is_none()
     }
 
     /// The HA nameservices. Empty for a client configuration.

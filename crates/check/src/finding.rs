@@ -2,6 +2,7 @@
 
 use hadr_scenario::{RawSetting, SourceSpan};
 
+use super::analysis::fencing::printable;
 use super::reproduction::{Proof, Reproduction};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -46,12 +47,12 @@ pub struct Finding {
 }
 
 impl Finding {
-    /// A finding about an existing setting.
+    /// A finding about an existing setting. Commands are shown without their arguments.
     pub fn about(rule: &'static Rule, setting: Option<&RawSetting>) -> Finding {
         let wrote = setting.map(|setting| match (setting.family, setting.value.as_str()) {
             // A role written as a list has no scalar value.
             (None, "") => setting.name.clone(),
-            (_, value) => format!("{} = {value}", setting.name),
+            (_, value) => format!("{} = {}", setting.name, printable(&setting.key, value)),
         });
         Finding { wrote, ..Finding::missing(rule, setting) }
     }

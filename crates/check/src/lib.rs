@@ -74,6 +74,12 @@ pub fn check_with<'a>(
     for repro in findings.iter_mut().filter_map(|finding| finding.drill.as_mut()) {
         adapt_reproduction(repro, design);
     }
+    // The user's values must not control the terminal.
+    for Finding { wrote, consequence, instead, .. } in &mut findings {
+        for text in wrote.iter_mut().chain([consequence, instead]) {
+            *text = text.replace(|c: char| c.is_control() && !"\n\t".contains(c), " ");
+        }
+    }
     // Nameservices that share a setting produce duplicate findings.
     let mut seen = BTreeSet::new();
     findings.retain(|finding| {

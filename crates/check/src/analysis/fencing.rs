@@ -5,6 +5,7 @@
 use hadr_hdfs::fencing::methods::{Line, always_fails, lines};
 use hadr_scenario::model::ProcessSpec;
 use hadr_scenario::reader::raw_settings::EffectiveValue;
+use hadr_scenario::redact::redact_setting;
 
 use crate::design::{Design, Nameservice};
 
@@ -24,6 +25,18 @@ pub(crate) enum Method {
     /// A custom Java class.
     Class,
     Invalid(String),
+}
+
+/// Redacts a modelled setting. A list of standard methods is kept even if it is invalid, so that
+/// the user can see the mistake.
+pub(crate) fn printable(key: &str, value: &str) -> String {
+    let mut words = value.split(|c: char| c.is_whitespace() || "(),;".contains(c));
+    match words
+        .all(|word| ["", "sshfence", "shell"].contains(&word) || NO_OP_COMMANDS.contains(&word))
+    {
+        true => value.to_string(),
+        false => redact_setting(key, value),
+    }
 }
 
 fn methods(text: &str) -> Vec<Method> {
@@ -80,9 +93,14 @@ pub(crate) fn succeeds(design: &Design<'_>, service: &Nameservice<'_>) -> bool {
         })
 }
 
-/// Whether the key is missing or is a public key.
+/// Whether the key is missing or unusable.
 pub(crate) fn lacks_key(files: &EffectiveValue) -> bool {
-    files.text.trim().is_empty() || names_public_key(files)
+    files.text.trim().is_empty() || names_public_key(files) || names_ed25519_key(files)
+}
+
+/// One such key is enough, because `sshfence` loads all keys before it connects.
+pub(crate) fn names_ed25519_key(files: &EffectiveValue) -> bool {
+    files.text.to_ascii_lowercase().contains("ed25519")
 }
 
 pub(crate) fn names_public_key(files: &EffectiveValue) -> bool {
@@ -96,11 +114,17 @@ pub(crate) struct Fencing<'a> {
     /// The NameNodes that it applies to. `None` means all.
     pub(crate) namenodes: Option<String>,
     pub(crate) text: EffectiveValue,
+    /// Commands have no arguments here, since those may be passwords.
     pub(crate) methods: Vec<Method>,
     pub(crate) keys: EffectiveValue,
 }
 
 impl Fencing<'_> {
+    /// The method list without the arguments of its commands.
+    pub(crate) fn redacted(&self) -> String {
+        printable(METHODS, self.text.text.trim())
+    }
+
     /// Whether `method` is present and no other method can succeed.
     pub(crate) fn only(&self, method: &Method) -> bool {
         let is_alike = |one| one == method || one == &Method::Fails;
@@ -132,7 +156,7 @@ pub(crate) fn configurations<'a>(
         design,
         service,
         namenodes: (!is_uniform).then(|| names.join(" or ")),
-        methods: methods(&text.text),
+        methods: methods(&printable(METHODS, &text.text)),
         text,
         keys: design.zkfc_value(service.namenodes[0], KEY_FILES),
     });

@@ -6,6 +6,7 @@ use hadr_core::engine::time::SimDuration;
 use hadr_hdfs::file_system::linear_retry;
 use hadr_import::{host_and_port, same_host};
 use hadr_scenario::RawSetting;
+use hadr_scenario::model::ProcessSpec;
 use hadr_scenario::syntax::diagnostic::{distance, nearest};
 
 use crate::analysis::clients::{ATTEMPTS, RetryShortfall, retry_shortfall};
@@ -47,6 +48,23 @@ const ONE_NAMENODE: Rule = Rule {
     because: "unqualified paths use fs.defaultFS; if it names a host, clients contact that \
               NameNode even when it is not active",
 };
+const PINNED_PATH: Rule = Rule {
+    id: "clients/path-to-one-namenode",
+    severity: Severity::Warning,
+    title: "a service's HDFS path points to a single NameNode",
+    because: "only a URI that names a nameservice gets a failover proxy (NameNodeProxiesClient)",
+};
+/// Keys that hold an HDFS URI, and what depends on it.
+const PATHS: [(&str, &str); 8] = [
+    ("hbase.rootdir", "HBase"),
+    ("hbase.wal.dir", "HBase"),
+    ("hive.metastore.warehouse", "Hive"),
+    ("metastore.warehouse", "Hive"),
+    ("hive.exec.scratchdir", "Hive"),
+    ("yarn.nodemanager.remote-app-log-dir", "YARN log aggregation"),
+    ("yarn.resourcemanager.fs.state-store.uri", "The ResourceManager"),
+    ("fs.viewfs.mounttable", "This mount point"),
+];
 const TOO_FEW_RETRIES: Rule = Rule {
     id: "clients/impatient",
     severity: Severity::Warning,
@@ -76,6 +94,7 @@ pub(super) const FAMILY: Family = Family {
     rules: &[
         &NO_PROVIDER,
         &ONE_NAMENODE,
+        &PINNED_PATH,
         &TOO_FEW_RETRIES,
         &RETRIES_DEAD_NAMENODE,
         &STALE_OBSERVER,
@@ -95,6 +114,11 @@ fn find(design: &Design<'_>) -> Vec<Finding> {
     }
     found.extend(design.namespaces().iter().filter_map(|service| stale_observer(design, service)));
     found.extend(one_namenode(design, &services));
+    for (key, user) in PATHS {
+        found.extend(
+            design.all_of(key).filter_map(|path| pinned_path(design, &services, path, user)),
+        );
+    }
     found.extend(misspelt(design));
     found
 }
@@ -278,16 +302,40 @@ fn misspelt(design: &Design<'_>) -> Option<Finding> {
     ))
 }
 
-fn one_namenode(design: &Design<'_>, services: &[Nameservice<'_>]) -> Option<Finding> {
-    let (setting, host) = default_fs(design)?;
-    let mut namenodes = services
-        .iter()
-        .flat_map(|service| service.namenodes.iter().map(move |namenode| (service, *namenode)));
-    let (service, namenode) =
-        namenodes.find(|(_, namenode)| same_host(design.host(namenode), setting.host(host)))?;
+/// The NameNode that a URI names instead of its nameservice.
+fn pinned_namenode<'a>(
+    design: &Design<'_>,
+    services: &'a [Nameservice<'a>],
+    setting: &RawSetting,
+) -> Option<(&'a Nameservice<'a>, &'a ProcessSpec)> {
+    let host = host_and_port(setting.value.strip_prefix("hdfs://")?.split('/').next()?).0;
     if services.iter().any(|service| service.name == Some(host)) {
         return None;
     }
+    let mut namenodes = services
+        .iter()
+        .flat_map(|service| service.namenodes.iter().map(move |namenode| (service, *namenode)));
+    namenodes.find(|(_, namenode)| same_host(design.host(namenode), setting.host(host)))
+}
+
+fn pinned_path(
+    design: &Design<'_>,
+    services: &[Nameservice<'_>],
+    setting: &RawSetting,
+    user: &str,
+) -> Option<Finding> {
+    let (service, namenode) = pinned_namenode(design, services, setting)?;
+    let path = setting.value.splitn(4, '/').nth(3).unwrap_or_default();
+    let finding = Finding::about(&PINNED_PATH, Some(setting)).explain(
+        format!("{user} uses only {}, and stops working at the first failover.", namenode.name),
+        format!("{} = hdfs://{}/{path}", setting.name, service.name.unwrap_or_default()),
+    );
+    Some(Finding { drill: pinned_reproduction(design, service, namenode), ..finding })
+}
+
+fn one_namenode(design: &Design<'_>, services: &[Nameservice<'_>]) -> Option<Finding> {
+    let setting = design.first_of(&[DEFAULT_FS])?;
+    let (service, namenode) = pinned_namenode(design, services, setting)?;
     let name = service.name.unwrap_or_default();
     let finding = Finding::about(&ONE_NAMENODE, Some(setting)).explain(
         format!(
@@ -297,9 +345,17 @@ fn one_namenode(design: &Design<'_>, services: &[Nameservice<'_>]) -> Option<Fin
         ),
         format!("{DEFAULT_FS} = hdfs://{name}"),
     );
-    // Without working failover the fix would not help, so there is no reproduction.
+    Some(Finding { drill: pinned_reproduction(design, service, namenode), ..finding })
+}
+
+fn pinned_reproduction(
+    design: &Design<'_>,
+    service: &Nameservice<'_>,
+    namenode: &ProcessSpec,
+) -> Option<Reproduction> {
+    // Without working failover the fix would not help.
     if !can_fail_over(design, service) {
-        return Some(finding);
+        return None;
     }
     let killed = [fault("kill", &namenode.name, "10s", "60s")];
     let description =
@@ -307,7 +363,7 @@ fn one_namenode(design: &Design<'_>, services: &[Nameservice<'_>]) -> Option<Fin
     let repro =
         Reproduction::new(&description, Workload::Writers(service.name), &killed, Symptom::Outage);
     let repro = repro.set(hadoop(PINNED_NAMENODE, &namenode.name));
-    Some(finding.with_reproduction(repro.with_fix(vec![hadoop(PINNED_NAMENODE, "")])))
+    Some(repro.with_fix(vec![hadoop(PINNED_NAMENODE, "")]))
 }
 
 fn too_few_retries(design: &Design<'_>, service: &Nameservice<'_>) -> Option<Finding> {

@@ -2,11 +2,14 @@
 //!
 //! Based on Hadoop's `BlockPlacementPolicyDefault`, `DataStreamer` and `DNConf`.
 
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 
 use hadr_core::engine::time::SimDuration;
+use hadr_scenario::model::ProcessSpec;
 
-use crate::design::Design;
+use crate::analysis::availability::serves_without;
+use crate::analysis::datanodes::{have_own_hosts, have_spare};
+use crate::design::{Design, Origin};
 use crate::family::Family;
 use crate::finding::{Finding, Rule, Severity};
 use crate::reproduction::{Reproduction, Symptom, Workload, fault, hadoop, seconds};
@@ -48,32 +51,17 @@ const AVOID_STALE: &str = "dfs.namenode.avoid.write.stale.datanode";
 const TIMEOUT_MAX: SimDuration = SimDuration::from_secs(30);
 
 fn find(design: &Design<'_>) -> Vec<Finding> {
+    if design.origin == Origin::Client {
+        return Vec::new();
+    }
     let (Some(datanode), Some(namenode)) =
         (design.of_role("datanode").next(), design.of_role("namenode").next())
     else {
         return Vec::new();
     };
-    let topology = &design.scenario.topology;
-    let racks: BTreeSet<usize> =
-        design.of_role("datanode").map(|datanode| topology.hosts[datanode.host].rack).collect();
-    let (mut found, files) = (Vec::new(), Workload::Files(namenode.group.as_deref()));
-    let script = design.effective_value(namenode, SCRIPT);
-    if let (Some(last), true) = (racks.last(), 1 < racks.len() && script.text.is_empty()) {
-        let rack = &topology.racks[*last].name;
-        let faults = [fault("power-loss", &format!("rack:{rack}"), "10s", "never")];
-        let description = format!("rack {rack} loses power");
-        let elsewhere = &topology.racks[*racks.first().expect("there are two")].name;
-        let load = (files, Some(elsewhere.as_str()));
-        let repro = Reproduction::from_rack(&description, load, &faults, Symptom::Lost);
-        let repro = repro.set("run.warm_up=\"5m\"".to_string());
-        let finding = Finding::about(&ONE_RACK, design.source_of(&script)).explain(
-            "All replicas of a block may be in one rack. If that rack loses its switch or power, \
-             some files become unreadable.",
-            format!("{SCRIPT} = /etc/hadoop/conf/topology.sh"),
-        );
-        let overrides = vec![format!("config.core.{SCRIPT}=\"/etc/hadoop/conf/topology.sh\"")];
-        found.push(finding.with_reproduction(repro.with_fix(overrides)));
-    }
+    let replicas = design.effective_value(namenode, "dfs.replication").text.parse().unwrap_or(3);
+    let files = Workload::Files(namenode.group.as_deref());
+    let mut found = Vec::from_iter(racks_unknown(design, namenode, replicas));
     let syncs = design.effective_value(datanode, SYNC_ON_CLOSE);
     if syncs.text == "false" {
         // Cut the power twice, because one cut may come just after a page cache flush.
@@ -86,7 +74,8 @@ fn find(design: &Design<'_>) -> Vec<Finding> {
              if they were closed.",
             format!("{SYNC_ON_CLOSE} = true\n(Recommended if the site has a single power supply.)"),
         );
-        found.push(finding.with_reproduction(repro.with_fix(vec![hadoop(SYNC_ON_CLOSE, "true")])));
+        let repro = repro.with_fix(vec![hadoop(SYNC_ON_CLOSE, "true")]);
+        found.push(Finding { drill: have_own_hosts(design).then_some(repro), ..finding });
     }
     let (timeout, avoid_stale) =
         (design.effective_value(namenode, TIMEOUT), design.effective_value(namenode, AVOID_STALE));
@@ -108,7 +97,41 @@ fn find(design: &Design<'_>) -> Vec<Finding> {
             format!("{TIMEOUT} = 10000\n{AVOID_STALE} = true"),
         );
         let overrides = vec![hadoop(TIMEOUT, "10000"), hadoop(AVOID_STALE, "true")];
-        found.push(finding.with_reproduction(repro.with_fix(overrides)));
+        let survives = 1 < replicas && have_spare(design, replicas);
+        found.push(Finding { drill: survives.then(|| repro.with_fix(overrides)), ..finding });
     }
     found
+}
+
+fn racks_unknown(design: &Design<'_>, namenode: &ProcessSpec, replicas: usize) -> Option<Finding> {
+    let topology = &design.scenario.topology;
+    let mut counts: BTreeMap<usize, usize> = BTreeMap::new();
+    for datanode in design.of_role("datanode") {
+        *counts.entry(topology.hosts[datanode.host].rack).or_default() += 1;
+    }
+    let (&largest, &size) = counts.iter().max_by_key(|(_, count)| **count)?;
+    let elsewhere = &topology.racks[*counts.keys().find(|rack| **rack != largest)?].name;
+    let script = Some(design.effective_value(namenode, SCRIPT)).filter(|it| it.text.is_empty())?;
+    let finding = Finding::about(&ONE_RACK, design.source_of(&script)).explain(
+        "All replicas of a block may be in one rack. If that rack loses its switch or power, \
+             some files become unreadable.",
+        format!("{SCRIPT} = /etc/hadoop/conf/topology.sh"),
+    );
+    // The reproduction needs about one block in a hundred to lie entirely in the failed rack.
+    let total: usize = counts.values().sum();
+    let per_million = || (0..replicas).fold(1_000_000, |share, n| share * (size - n) / (total - n));
+    let lost =
+        (0..topology.hosts.len()).filter(|host| topology.hosts[*host].rack == largest).collect();
+    let serves = design.namespaces().iter().all(|service| serves_without(design, service, &lost));
+    if !(2..=size.min(total - size)).contains(&replicas) || per_million() < 10_000 || !serves {
+        return Some(finding);
+    }
+    let rack = &topology.racks[largest].name;
+    let faults = [fault("power-loss", &format!("rack:{rack}"), "10s", "never")];
+    let description = format!("rack {rack} loses power");
+    let load = (Workload::Files(namenode.group.as_deref()), Some(elsewhere.as_str()));
+    let repro = Reproduction::from_rack(&description, load, &faults, Symptom::Lost);
+    let repro = repro.set("run.warm_up=\"5m\"".to_string());
+    let overrides = vec![format!("config.core.{SCRIPT}=\"/etc/hadoop/conf/topology.sh\"")];
+    Some(finding.with_reproduction(repro.with_fix(overrides)))
 }

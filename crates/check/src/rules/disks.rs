@@ -9,6 +9,7 @@ use hadr_core::engine::time::SimDuration;
 use hadr_hdfs::namenode_roles::directories;
 use hadr_scenario::RawSetting;
 
+use crate::analysis::datanodes::have_spare;
 use crate::analysis::ensemble::groups;
 use crate::analysis::failover::can_fail_over;
 use crate::design::{Design, Nameservice, Origin};
@@ -357,6 +358,8 @@ fn one_replica(design: &Design<'_>) -> Option<Finding> {
     if design.of_role("datanode").next().is_none() {
         // The imported files do not list DataNodes.
         repro = repro.set("topology.roles.datanode=4".to_string());
+    } else if !have_spare(design, 3) {
+        return Some(finding);
     }
     Some(finding.with_reproduction(repro.with_fix(vec![hadoop("dfs.replication", "3")])))
 }

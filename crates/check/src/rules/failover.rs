@@ -375,7 +375,8 @@ fn waits_for_safe_mode(design: &Design<'_>, service: &Nameservice<'_>) -> Option
     let description = "all NameNodes start, and no DataNode has reported yet";
     let repro =
         Reproduction::new(description, Workload::Readers(service.name), &[], Symptom::Outage);
-    let repro = repro.set(hadoop("dfs.namenode.safemode.min.datanodes", "1"));
+    let too_many = (design.of_role("datanode").count() + 1).to_string();
+    let repro = repro.set(hadoop("dfs.namenode.safemode.min.datanodes", &too_many));
     let finding = Finding::about(&SAFEMODE, design.source_of(&effective)).explain(
         "After all NameNodes restart, for example after a power failure or an upgrade, none \
          becomes active and reads fail until one leaves safe mode. If blocks are missing, none \

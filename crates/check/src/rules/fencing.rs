@@ -8,7 +8,7 @@ use hadr_scenario::RawSetting;
 
 use crate::analysis::fencing::{
     Fencing, KEY_FILES, Method, configurations, is_valid, lacks_key, minimal_method,
-    names_public_key,
+    names_ed25519_key, names_public_key,
 };
 use crate::analysis::timeouts::replaces_within;
 use crate::design::Design;
@@ -52,6 +52,12 @@ const SSH_WITHOUT_KEY: Rule = Rule {
     because: "sshfence does not support passwords; it needs a private key in \
               dfs.ha.fencing.ssh.private-key-files",
 };
+const SSH_KEY_TYPE: Rule = Rule {
+    id: "fencing/ssh-key-type",
+    severity: Severity::Warning,
+    title: "sshfence cannot use an Ed25519 key",
+    because: "the SSH library of Hadoop 3.4.1 (JSch) rejects the key with \"invalid privatekey\"",
+};
 const UNFENCED_DIRECTORY: Rule = Rule {
     id: "fencing/shared-directory-unfenced",
     severity: Severity::Lethal,
@@ -83,6 +89,7 @@ pub(super) const FAMILY: Family = Family {
         &ALWAYS_FAILS,
         &SSH_ALONE,
         &SSH_WITHOUT_KEY,
+        &SSH_KEY_TYPE,
         &UNFENCED_DIRECTORY,
         &NO_OP_FENCING,
         &SCRIPT,
@@ -96,6 +103,7 @@ fn find(design: &Design<'_>) -> Vec<Finding> {
         Fencing::unreadable,
         Fencing::always_fails,
         Fencing::ssh_without_key,
+        Fencing::ssh_key_type,
         Fencing::ssh_alone,
         Fencing::unfenced_directory,
         Fencing::no_op_fencing,
@@ -113,6 +121,7 @@ fn find(design: &Design<'_>) -> Vec<Finding> {
 
 /// The private key path used in suggested fixes.
 const KEY_FILE: &str = "/home/hdfs/.ssh/id_rsa";
+const ED25519: &str = "The file name indicates an Ed25519 key, which Hadoop rejects";
 const SSH_THEN_TRUE: &str = "sshfence\nshell(/bin/true)";
 const POWER_SWITCH: &str = "sshfence\nshell(/path/to/power-off $target_host)";
 const POWER_LOSS: &str = "the active NameNode's host loses power";
@@ -229,6 +238,9 @@ impl Fencing<'_> {
             said @ Some(_) if names_public_key(&self.keys) => {
                 (Finding::about(&SSH_WITHOUT_KEY, said), "This is a public key, not a private key")
             }
+            said @ Some(_) if names_ed25519_key(&self.keys) => {
+                (Finding::about(&SSH_WITHOUT_KEY, said), ED25519)
+            }
             Some(_) | None => {
                 (Finding::missing(&SSH_WITHOUT_KEY, self.said()), "No private key is configured")
             }
@@ -248,6 +260,17 @@ impl Fencing<'_> {
         self.attach_reproduction(finding, repro.with_fix(vec![hadoop(KEY_FILES, KEY_FILE)]))
     }
 
+    /// Without a fallback method, `ssh_without_key` reports the key.
+    fn ssh_key_type(&self) -> Option<Finding> {
+        let has_fallback = self.methods.contains(&Method::Ssh) && !self.only(&Method::Ssh);
+        (has_fallback && names_ed25519_key(&self.keys)).then(|| {
+            Finding::about(&SSH_KEY_TYPE, self.design.source_of(&self.keys)).explain(
+                format!("{ED25519}, so sshfence never stops the old active NameNode."),
+                format!("{KEY_FILES} = {KEY_FILE}\n(Create it with ssh-keygen -t rsa -m PEM.)"),
+            )
+        })
+    }
+
     fn ssh_alone(&self) -> Option<Finding> {
         if !self.only(&Method::Ssh) {
             return None;
@@ -263,8 +286,7 @@ impl Fencing<'_> {
         if self.has_epochs() {
             let reason = "A fallback that always succeeds cannot corrupt the edit log, because the \
                        JournalNodes reject writes from the old active NameNode.";
-            let (fix, overrides) =
-                self.fix_for(&format!("{}\nshell(/bin/true)", self.text.text.trim()));
+            let (fix, overrides) = self.fix_for(&format!("{}\nshell(/bin/true)", self.redacted()));
             return self.attach_reproduction(
                 finding.explain(format!("{consequence} {reason}"), fix),
                 repro.with_fix(overrides),
@@ -313,7 +335,7 @@ impl Fencing<'_> {
             return None;
         }
         let reason = match self.methods.contains(&Method::Ssh) {
-            true => "sshfence has no private key to log in with. ",
+            true => "sshfence has no private key that it can use. ",
             false => "",
         };
         let (fix, overrides) = self.fix_for(SSH_THEN_TRUE);
@@ -335,6 +357,10 @@ impl Fencing<'_> {
         let description = "the active NameNode pauses for 100 s while its clients wait";
         let repro = Reproduction::new(description, readers, &paused, Symptom::StaleReads);
         let mut repro = repro.set("override.hdfs-client.ipc.client.rpc-timeout.ms=120000".into());
+        // The model accepts any key file.
+        if no_key && !self.keys.text.is_empty() {
+            repro = repro.set(hadoop(KEY_FILES, ""));
+        }
         // Observer reads would bypass the old active.
         if !self.service.observers.is_empty() {
             repro = repro.set(provider(self.service, CONFIGURED));
@@ -361,7 +387,12 @@ impl Fencing<'_> {
         );
         let lost = [fault("power-loss", "active-namenode", "10s", "never")];
         let description = format!("{POWER_LOSS}, and the script {verb}");
-        let repro = Reproduction::new(&description, self.writers(), &lost, Symptom::Outage);
+        let mut repro = Reproduction::new(&description, self.writers(), &lost, Symptom::Outage);
+        // The outcome must name the command exactly, but the overrides are printed.
+        if self.redacted() != self.text.text.trim() {
+            let sets = self.design.with_overrides(&hadoop(&self.text.name, &self.redacted()));
+            repro = sets.into_iter().fold(repro, Reproduction::set);
+        }
         let outcome_override =
             hadoop("hadr.fencing.shell.outcomes", &format!("{command} => {outcome}"));
         self.attach_reproduction(finding, repro.set(outcome_override))

@@ -6,6 +6,7 @@ use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
 use hadr_core::engine::time::SimDuration;
+use hadr_import::{MISSING_ROOT, printable_value};
 use hadr_scenario::RawSetting;
 use hadr_scenario::syntax::diagnostic::distance;
 
@@ -45,11 +46,18 @@ const OVERRIDDEN: Rule = Rule {
     because: "when a key is set twice, the later value applies unless the earlier one is marked \
               final",
 };
+const NO_ROOT: Rule = Rule {
+    id: "keys/no-root-element",
+    severity: Severity::Lethal,
+    title: "a site file has no root element",
+    because: "an XML document has exactly one root element, so Configuration fails on a list of \
+              bare properties",
+};
 
 pub(super) const FAMILY: Family = Family {
     name: "keys",
     about: "settings that are ignored or cannot be parsed",
-    rules: &[&MISSPELT, &NOT_A_NUMBER, &OTHER_RELEASE, &OVERRIDDEN],
+    rules: &[&MISSPELT, &NOT_A_NUMBER, &OTHER_RELEASE, &OVERRIDDEN, &NO_ROOT],
     find,
 };
 
@@ -91,6 +99,7 @@ fn find(design: &Design<'_>) -> Vec<Finding> {
     let mut found = if design.origin == Origin::Scenario { Vec::new() } else { unparsable(design) };
     let services = design.nameservices();
     let service = services.iter().find(|service| survives_host_loss(design, service));
+    found.extend(design.all_of(MISSING_ROOT).map(no_root));
     let mut unknown = 0;
     for setting in design.said {
         let name = setting.name.as_str();
@@ -252,6 +261,20 @@ fn near(known: &Known, name: &str) -> Option<String> {
     nearest.map(|near| (*near).to_string()).or_else(suffixed)
 }
 
+fn no_root(marker: &RawSetting) -> Finding {
+    Finding::missing(&NO_ROOT, Some(marker)).explain(
+        "No daemon or client can load this file.",
+        "Put <configuration> and </configuration> around the properties. If the file is only a \
+         snippet, give it a name that does not end in -site.xml.",
+    )
+}
+
+/// A finding about a setting that is meant for `key`. It may be any key, including a secret one.
+fn about_any(rule: &'static Rule, setting: &RawSetting, key: &str) -> Finding {
+    let wrote = Some(format!("{} = {}", setting.name, printable_value(key, &setting.value)));
+    Finding { wrote, ..Finding::missing(rule, Some(setting)) }
+}
+
 fn misspelt(setting: &RawSetting, near: &str) -> Finding {
     let consequence = match near {
         "fs.defaultFS" => {
@@ -259,12 +282,12 @@ fn misspelt(setting: &RawSetting, near: &str) -> Finding {
         }
         _ => "This key is ignored, so the default value applies.",
     };
-    Finding::about(&MISSPELT, Some(setting))
-        .explain(consequence, format!("{near} = {}", setting.value))
+    about_any(&MISSPELT, setting, near)
+        .explain(consequence, format!("{near} = {}", printable_value(near, &setting.value)))
 }
 
 fn other_release(setting: &RawSetting, only: &str) -> Finding {
-    Finding::about(&OTHER_RELEASE, Some(setting)).explain(
+    about_any(&OTHER_RELEASE, setting, &setting.key).explain(
         format!("Only Hadoop {only} reads this key. It has no effect in the selected release."),
         "Remove this setting, or select your release with --profile.",
     )
@@ -284,8 +307,8 @@ fn other_release_reproduction(
 }
 
 fn overridden(setting: &RawSetting, winner: &RawSetting) -> Finding {
-    let (value, at) = (&winner.value, &winner.at);
-    Finding::about(&OVERRIDDEN, Some(setting)).explain(
+    let (value, at) = (printable_value(&winner.key, &winner.value), &winner.at);
+    about_any(&OVERRIDDEN, setting, &setting.key).explain(
         format!(
             "This value is ignored. The key is also set at {}:{}, and that value (\"{value}\") \
              applies.",

@@ -15,6 +15,7 @@ mod placement;
 mod statements;
 mod timeouts;
 mod voters;
+mod yarn;
 
 use crate::design::Design;
 use crate::family::Family;
@@ -34,6 +35,7 @@ pub const FAMILIES: &[Family] = &[
     statements::FAMILY,
     keys::FAMILY,
     defaults::FAMILY,
+    yarn::FAMILY,
 ];
 
 /// Removes all other findings about a setting whose value cannot be parsed.

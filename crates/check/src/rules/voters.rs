@@ -6,6 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use hadr_import::host_and_port;
+use hadr_scenario::RawSetting;
 use hadr_scenario::model::ProcessSpec;
 
 use crate::analysis::ensemble::{
@@ -68,6 +69,12 @@ const ORACLE: Rule = Rule {
     because: "a server consults its oracle file when its peer is unreachable; if both files allow \
               it, both sides of a network partition have a leader",
 };
+const LISTED_TWICE: Rule = Rule {
+    id: "voters/listed-twice",
+    severity: Severity::Warning,
+    title: "a server is listed twice",
+    because: "a repeated address adds no redundancy, and usually stands in place of another server",
+};
 
 pub(super) const FAMILY: Family = Family {
     name: "voters",
@@ -80,11 +87,19 @@ pub(super) const FAMILY: Family = Family {
         &SERVERS_IGNORED,
         &WEIGHTS,
         &ORACLE,
+        &LISTED_TWICE,
     ],
     find,
 };
 
 const SHARED: &str = "dfs.namenode.shared.edits.dir";
+/// Keys that list redundant servers, with their default ports.
+const ADDRESS_LISTS: [(&str, &str); 4] = [
+    ("ha.zookeeper.quorum", "2181"),
+    (SHARED, "8485"),
+    ("hive.metastore.uris", "9083"),
+    ("metastore.thrift.uris", "9083"),
+];
 const JOURNALNODE: &str = "journalnode";
 const ZOOKEEPER: &str = "zookeeper";
 /// The scenario equivalent of an ignored server list.
@@ -97,11 +112,31 @@ fn find(design: &Design<'_>) -> Vec<Finding> {
     let list_finding = ignored(design).or_else(|| weights(design));
     let is_simple_majority = list_finding.is_none() && groups(design).is_empty();
     found.extend(list_finding);
-    let ensembles = design.groups(ZOOKEEPER).into_iter();
+    for (key, port) in ADDRESS_LISTS {
+        found.extend(design.all_of(key).filter_map(|list| listed_twice(list, port)));
+    }
+    let ensembles = design.groups(ZOOKEEPER).into_iter().filter(|_| !design.lacks_server_list());
     let counted =
         ensembles.filter(|(_, all)| is_simple_majority || is_in_separate_ensemble(all[0]));
     found.extend(counted.filter_map(|(_, all)| servers(design, &services, &all)));
     found
+}
+
+fn listed_twice(list: &RawSetting, default_port: &str) -> Option<Finding> {
+    let items = list
+        .value
+        .split([',', ';'])
+        .filter_map(|item| item.rsplit("://").next()?.split('/').next());
+    let addresses = items.map(host_and_port).filter(|(host, _)| !host.is_empty());
+    let mut addresses = addresses.map(|(host, port)| {
+        format!("{}:{}", list.host(host).to_lowercase(), port.unwrap_or(default_port))
+    });
+    let mut seen = BTreeSet::new();
+    let address = addresses.find(|address| !seen.insert(address.clone()))?;
+    Some(Finding::about(&LISTED_TWICE, Some(list)).explain(
+        format!("{address} appears more than once, so the list has fewer servers than entries."),
+        "Replace the repeated address with that of the missing server.",
+    ))
 }
 
 fn oracle(design: &Design<'_>, servers: &[&ProcessSpec]) -> Finding {

@@ -282,7 +282,10 @@ fn active_not_cached(design: &Design<'_>) -> Option<Finding> {
                 first.group.as_deref().unwrap_or("NAMESERVICE")
             ),
         );
-        finding.with_reproduction(repro.with_fix(vec![format!("config.hive.{HEDGES}=true")]))
+        // Isolating the host must not also stop a Metastore or its database.
+        let mut others = design.of_role("metastore").chain(design.of_role("database"));
+        let repro = repro.with_fix(vec![format!("config.hive.{HEDGES}=true")]);
+        Finding { drill: others.all(|it| it.host != first.host).then_some(repro), ..finding }
     })
 }
 

@@ -142,6 +142,7 @@ pub(super) const FAMILY: Family = Family {
         &HEALTH_DISABLED,
         &HEALTH_RARE,
         &waits::HEALTH_LONG,
+        &waits::HEALTH_SLOW,
         &waits::GRACEFUL_UNLIMITED,
         &waits::PING_ZERO,
         &waits::GRACEFUL_LONG,

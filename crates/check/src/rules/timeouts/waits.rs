@@ -24,6 +24,13 @@ pub(super) const HEALTH_LONG: Rule = Rule {
     because: "the TCP connection to a hung NameNode stays open, so its failover controller keeps \
               the lock until the check times out (HealthMonitor)",
 };
+pub(super) const HEALTH_SLOW: Rule = Rule {
+    id: "timeouts/health-check-slow",
+    severity: Severity::Note,
+    title: "a hung NameNode stays active for over a minute",
+    because: "a health check timeout that tolerates long GC pauses delays failover from a hung \
+              NameNode by the same time (HealthMonitor)",
+};
 pub(super) const GRACEFUL_UNLIMITED: Rule = Rule {
     id: "timeouts/graceful-fence-endless",
     severity: Severity::Lethal,
@@ -69,15 +76,21 @@ const SYNC_MAX: SimDuration = secs(60);
 impl TimeoutChecker<'_> {
     pub(super) fn health_long(&self) -> Option<Finding> {
         let effective = self.design.zkfc_value(self.service.namenodes[0], HEALTH);
-        let duration = seconds(effective.span.filter(|duration| HEALTH_MAX < *duration)?);
-        let consequence =
-            format!("If the active NameNode hangs, failover does not start for {duration} s.");
-        Some(self.hang_finding(
-            &HEALTH_LONG,
-            (&effective, "45000"),
-            consequence,
-            Symptom::NoFailover,
-        ))
+        let duration = effective.span.filter(|duration| secs(60) < *duration)?;
+        let consequence = format!(
+            "If the active NameNode hangs, failover does not start for {} s.",
+            seconds(duration)
+        );
+        let rule = if HEALTH_MAX < duration { &HEALTH_LONG } else { &HEALTH_SLOW };
+        let mut finding =
+            self.hang_finding(rule, (&effective, "45000"), consequence, Symptom::NoFailover);
+        if rule == &HEALTH_SLOW {
+            // The run ends before this timeout, so a failover with the fix must fit into it.
+            let horizon = format!("run.horizon={}ms", duration.as_millis());
+            finding.drill =
+                finding.drill.filter(|_| secs(150) <= duration).map(|repro| repro.set(horizon));
+        }
+        Some(finding)
     }
 
     pub(super) fn ping_zero(&self) -> Option<Finding> {
@@ -156,7 +169,7 @@ impl TimeoutChecker<'_> {
             .explain(consequence, format!("{} = {recommended}", self.design.name_of(effective)));
         let hangs = fault("stop", "active-namenode", "10s", "never");
         let mut repro = self.repro("the active NameNode hangs", hangs, symptom);
-        if rule != &HEALTH_LONG {
+        if ![&HEALTH_LONG, &HEALTH_SLOW].contains(&rule) {
             // The health check must time out first.
             repro = repro.set("run.horizon=10m".to_string());
         }

@@ -1,0 +1,130 @@
+//! Rules for ResourceManager HA. YARN is not simulated, so the findings have no reproduction.
+//!
+//! Based on `HAUtil` and `YarnConfiguration` in Hadoop YARN.
+
+use hadr_scenario::RawSetting;
+
+use crate::analysis::names::listed;
+use crate::design::Design;
+use crate::family::Family;
+use crate::finding::{Finding, Rule, Severity};
+
+const DISABLED: Rule = Rule {
+    id: "yarn/ha-disabled",
+    severity: Severity::Warning,
+    title: "ResourceManager HA is not enabled",
+    because: "HA is off by default, and yarn.resourcemanager.ha.rm-ids is ignored without it",
+};
+const INCOMPLETE: Rule = Rule {
+    id: "yarn/ha-incomplete",
+    severity: Severity::Warning,
+    title: "a setting that ResourceManager HA needs is missing",
+    because: "a ResourceManager needs two IDs with a host each and, for automatic failover, a \
+              cluster ID and ZooKeeper",
+};
+const NO_RECOVERY: Rule = Rule {
+    id: "yarn/no-recovery",
+    severity: Severity::Warning,
+    title: "a ResourceManager failover loses running applications",
+    because: "application state is stored only if recovery is enabled, and the standby must be \
+              able to read the store",
+};
+const FIXED_ID: Rule = Rule {
+    id: "yarn/fixed-id",
+    severity: Severity::Note,
+    title: "the file is valid for only one ResourceManager",
+    because: "yarn.resourcemanager.ha.id replaces the lookup of the ID by local address",
+};
+
+pub(super) const FAMILY: Family = Family {
+    name: "yarn",
+    about: "ResourceManager HA settings (not simulated)",
+    rules: &[&DISABLED, &INCOMPLETE, &NO_RECOVERY, &FIXED_ID],
+    find,
+};
+
+const PREFIX: &str = "yarn.resourcemanager";
+
+fn get<'a>(design: &Design<'a>, name: &str) -> Option<&'a RawSetting> {
+    let key = format!("{PREFIX}.{name}");
+    design.all_of(&key).filter(|setting| setting.key == key && !setting.value.is_empty()).last()
+}
+
+fn has_value(setting: Option<&RawSetting>, value: &str) -> bool {
+    setting.is_some_and(|setting| setting.value.eq_ignore_ascii_case(value))
+}
+
+fn find(design: &Design<'_>) -> Vec<Finding> {
+    let enabled = get(design, "ha.enabled");
+    if !has_value(enabled, "true") {
+        return Vec::from_iter(disabled(design, enabled));
+    }
+    let mut found = Vec::new();
+    if let Some(id) = get(design, "ha.id") {
+        found.push(Finding::about(&FIXED_ID, Some(id)).explain(
+            "If another ResourceManager uses this file, it binds to the wrong address and exits.",
+            "Remove this setting, or give each ResourceManager its own value.",
+        ));
+    }
+    // Client configurations omit the remaining settings.
+    if design.origin != crate::Origin::Client {
+        found.extend(incomplete(design, enabled));
+        found.extend(no_recovery(design, enabled));
+    }
+    found
+}
+
+fn disabled(design: &Design<'_>, enabled: Option<&RawSetting>) -> Option<Finding> {
+    let ids = get(design, "ha.rm-ids");
+    let anchor = ids.or_else(|| get(design, "hostname")).or_else(|| get(design, "address"))?;
+    let finding = match enabled {
+        Some(_) => Finding::about(&DISABLED, enabled),
+        None => Finding::missing(&DISABLED, Some(anchor)),
+    };
+    let (cause, remark) = match ids {
+        Some(_) => ("The listed ResourceManagers do not form an HA pair.", ""),
+        None => ("There is one ResourceManager.", "\n(Add a second ResourceManager first.)"),
+    };
+    Some(finding.explain(
+        format!("{cause} While the one in use is down, no application can start."),
+        format!("{PREFIX}.ha.enabled = true{remark}"),
+    ))
+}
+
+fn incomplete(design: &Design<'_>, anchor: Option<&RawSetting>) -> Option<Finding> {
+    let lacks = |name: &str| get(design, name).is_none();
+    let ids = get(design, "ha.rm-ids").map(listed).unwrap_or_default();
+    let has_no_host =
+        |id: &&String| lacks(&format!("hostname.{id}")) && lacks(&format!("address.{id}"));
+    let mut missing = Vec::from_iter(
+        ids.iter().find(has_no_host).map(|id| format!("{PREFIX}.hostname.{id} = HOST")),
+    );
+    missing.extend((ids.len() < 2).then(|| format!("{PREFIX}.ha.rm-ids = rm1,rm2")));
+    if !has_value(get(design, "ha.automatic-failover.enabled"), "false") {
+        missing.extend(lacks("cluster-id").then(|| format!("{PREFIX}.cluster-id = NAME")));
+        if lacks("zk-address") && design.first_of(&["hadoop.zk.address"]).is_none() {
+            missing.push("hadoop.zk.address = HOST:2181,HOST:2181,HOST:2181".to_string());
+        }
+    }
+    let consequence =
+        "Unless another file supplies the setting, the ResourceManagers cannot start.";
+    (!missing.is_empty())
+        .then(|| Finding::missing(&INCOMPLETE, anchor).explain(consequence, missing.join("\n")))
+}
+
+fn no_recovery(design: &Design<'_>, anchor: Option<&RawSetting>) -> Option<Finding> {
+    const STORE: &str = "org.apache.hadoop.yarn.server.resourcemanager.recovery.ZKRMStateStore";
+    let (recovery, store) = (get(design, "recovery.enabled"), get(design, "store.class"));
+    let is_local = |store: &&RawSetting| {
+        ["Leveldb", "Memory", "Null"].iter().any(|it| store.value.contains(it))
+    };
+    let finding = match recovery {
+        None => Finding::missing(&NO_RECOVERY, anchor),
+        Some(_) if !has_value(recovery, "true") => Finding::about(&NO_RECOVERY, recovery),
+        Some(_) => Finding::about(&NO_RECOVERY, Some(store.filter(is_local)?)),
+    };
+    Some(finding.explain(
+        "The new active ResourceManager knows no applications, so all must be submitted again.",
+        format!("{PREFIX}.recovery.enabled = true\n{PREFIX}.store.class = {STORE}"),
+    ))
+}
