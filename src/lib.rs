@@ -32,7 +32,9 @@ mod compat;
 mod error;
 pub mod extend;
 mod files;
+mod folders;
 pub mod fuzz;
+mod inspection;
 mod load;
 #[doc(hidden)]
 pub mod report;

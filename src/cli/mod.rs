@@ -34,9 +34,9 @@ use clap::{FromArgMatches, Parser, Subcommand};
 use hadr_campaign::pool::Panicked;
 use hadr_core::model::Registry;
 
+use crate::Error;
 use crate::command_line::{CUSTOM_PROGRAM, quoted};
 use crate::error::catch_panic;
-use crate::{Error, files};
 
 /// Simulate high availability (HA) and disaster recovery (DR) for the Hadoop stack
 ///

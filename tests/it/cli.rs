@@ -324,7 +324,8 @@ fn imports_runs_and_compares_example_config() {
         ["core-site.xml", "hdfs-site.xml", "zoo.cfg", "hosts"].map(shipped);
     let design = folder.path("example.toml").to_string_lossy().into_owned();
     let files = ["--core-site", &core, "--hdfs-site", &hdfs, "--zoo-cfg", &zoo, "--hosts", &hosts];
-    let (_, notes, status) = outcome(&[&["import"], &files[..], &["-o", &design]].concat());
+    let (_, notes, status) =
+        outcome(&[&["import", "--verbose"], &files[..], &["-o", &design]].concat());
     assert_eq!(status, 0, "{notes}");
     assert!(notes.contains("unused: ") && notes.contains("dfs.journalnode.edits.dir"), "{notes}");
     assert_eq!(outcome(&["run", &design]).2, 0);
