@@ -5,21 +5,20 @@ use std::sync::Arc;
 
 use clap::{Args, ValueEnum};
 use hadr_campaign::pool::Pool;
-use hadr_check::{CheckReport, Design, Finding, Origin, Severity};
+use hadr_check::{CheckReport, Finding, Severity};
 use hadr_core::model::Registry;
-use hadr_import::{Imported, Inputs, fingerprint, import_with};
+use hadr_import::{ARCHIVE_SEPARATOR, fingerprint};
 use hadr_runner::{Record, Session, Watch};
 use hadr_scenario::syntax::diagnostic::Diagnostic;
-use hadr_scenario::{Document, FileReader, Loaded, RawSetting, Scenario, Vocabulary, load};
+use hadr_scenario::{SourceSpan, Vocabulary};
 
 use super::common::{OutputStyle, SetArgs, print, print_stderr, program, quoted};
-use super::files::Disk;
 use super::import::UpstreamArgs;
 use super::{Failure, Outcome, locations};
+use crate::inspection::{ClusterInput, Inspection, InspectionError, Source, inspect};
 use crate::report;
-use crate::report::check::{json as check_json, text as check_text};
+use crate::report::check::{import_summary, json as check_json, text as check_text};
 use crate::report::ci::{self, TestResult};
-use crate::systems::{IMPORTERS, check};
 
 /// In which form findings are printed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -49,9 +48,9 @@ Exit status:
 #[derive(Args)]
 #[command(after_long_help = EXIT_STATUS)]
 pub(super) struct CheckArgs {
-    /// Scenario file; omit it to check configuration files instead
-    #[arg(conflicts_with_all = UpstreamArgs::ids())]
-    scenario: Option<String>,
+    /// A scenario file, or configuration folders, archives (zip, tar, tar.gz) or files
+    #[arg(value_name = "PATH")]
+    paths: Vec<String>,
 
     #[command(flatten)]
     upstream: UpstreamArgs,
@@ -71,98 +70,37 @@ pub(super) struct CheckArgs {
     style: OutputStyle,
 }
 
-/// The scenario being checked, with the inputs needed to reload it with overrides.
+/// The cluster being checked.
 struct Subject {
-    path: String,
-    title: String,
-    imported: Option<(Inputs, Imported)>,
-    sets: Vec<String>,
-    vocabulary: Vocabulary,
-}
-
-/// Serves the imported scenario from memory and all other files from disk.
-struct WithImported<'a>(Option<&'a str>);
-
-const IMPORTED: &str = "imported.toml";
-
-impl FileReader for WithImported<'_> {
-    fn read(&self, path: &str) -> Result<Vec<u8>, String> {
-        match self.0 {
-            Some(text) if path == IMPORTED => Ok(text.as_bytes().to_vec()),
-            Some(_) | None => Disk.read(path),
-        }
-    }
+    input: ClusterInput,
+    source: Source,
 }
 
 impl Subject {
-    fn of(args: &CheckArgs, registry: &Registry) -> Result<Subject, Failure> {
-        let vocabulary = Vocabulary::of(registry);
-        let sets = args.set.sets.clone();
-        if let Some(path) = &args.scenario {
-            let (path, title) = (path.clone(), path.clone());
-            return Ok(Subject { path, title, imported: None, sets, vocabulary });
-        }
-        let files = args.upstream.files().ok_or_else(|| {
-            let message = "nothing to check: give a scenario file, or configuration files with \
-                           flags such as --hdfs-site, --core-site and --zoo-cfg";
-            Failure::BadInput(message.to_string())
-        })?;
-        let imported = import_with(IMPORTERS, &files, &Disk, &vocabulary)
-            .map_err(|error| import_failure(&error, &files, args.format))?;
-        let title = files.files().map(|(_, path)| path).collect::<Vec<_>>().join(", ");
-        let path = IMPORTED.to_string();
-        Ok(Subject { path, title, imported: Some((files, imported)), sets, vocabulary })
-    }
-
-    /// Loads the scenario with additional overrides, and returns it with its raw settings.
-    fn read(&self, more: &[String]) -> Result<(Scenario, Vec<RawSetting>), String> {
-        let sets = [&self.sets[..], more].concat();
-        let reader =
-            WithImported(self.imported.as_ref().map(|(_, imported)| imported.toml.as_str()));
-        let loaded = load(&self.path, &sets, &reader, &self.vocabulary);
-        match loaded.map_err(|diagnostic| diagnostic.to_string())? {
-            Loaded { document: Document::Scenario(scenario), said: settings, .. } => {
-                Ok((*scenario, settings))
-            }
-            Loaded { document: Document::Disaster(_), .. } => Err(format!(
-                "{}: a disaster has no topology to check; pass a design instead",
-                self.path
-            )),
-        }
-    }
-
-    fn check(&self) -> Result<CheckReport, Failure> {
-        let (scenario, settings) = self.read(&[]).map_err(Failure::BadInput)?;
-        let (settings, origin) = match &self.imported {
-            None => (settings, Origin::Scenario),
-            Some((_, imported)) => {
-                // A cluster-wide `--set` replaces the imported value of the same key.
-                let mut set: Vec<RawSetting> =
-                    settings.into_iter().filter(RawSetting::is_from_cli).collect();
-                let mut settings = imported.said.clone();
-                let overrides = || scenario.settings.overrides.values();
-                let is_for_all =
-                    |set: &&RawSetting| overrides().all(|own| !own.keys.contains_key(&set.key));
-                settings.retain(|written| {
-                    set.iter().filter(is_for_all).all(|set| set.key != written.key)
-                });
-                settings.append(&mut set);
-                (settings, if imported.client_only { Origin::Client } else { Origin::Upstream })
-            }
-        };
-        Ok(check(&Design { scenario: &scenario, said: &settings, words: &self.vocabulary, origin }))
+    /// Moves a location to a file on disk, since only those can be annotated. GitHub rejects SARIF
+    /// with a result that has no location, so the fallback there is the top of the first input.
+    fn annotated(&self, at: Option<SourceSpan>, format: CheckFormat) -> Option<SourceSpan> {
+        let first = self.source.import.as_ref().and_then(|import| import.used.first());
+        let first = outer_file(first.unwrap_or(&self.source.path));
+        let top = |file: &str| SourceSpan { file: file.to_string(), line: 1, column: 1, width: 1 };
+        let at = at
+            .map(|at| if outer_file(&at.file) == at.file { at } else { top(outer_file(&at.file)) });
+        let on_disk = at.and_then(|at| locations::on_disk(at, first));
+        on_disk.or_else(|| (format == CheckFormat::Sarif).then(|| top(first)))
     }
 
     /// The command that reproduces a run.
     fn reproduce(&self, sets: &[String]) -> String {
         let word = |word: &str| word.to_string();
-        let mut run = vec![word(program()), word("run"), self.path.clone()];
-        for set in self.sets.iter().chain(sets) {
+        let mut run = vec![word(program()), word("run"), self.source.path.clone()];
+        for set in self.source.sets.iter().chain(sets) {
             run.extend([word("--set"), set.clone()]);
         }
-        let Some((files, _)) = &self.imported else { return quoted(&run) };
-        let mut import = with_files("import", files);
-        import.extend([word("-o"), self.path.clone()]);
+        if self.source.import.is_none() {
+            return quoted(&run);
+        }
+        let mut import = self.input.command("import");
+        import.extend([word("-o"), self.source.path.clone()]);
         format!("{} && {}", quoted(&import), quoted(&run))
     }
 
@@ -175,7 +113,7 @@ impl Subject {
     /// Runs the reproduction scenarios of all findings on all cores.
     fn prove(&self, checked: &mut CheckReport, registry: &Arc<Registry>) -> Outcome {
         let run = |sets: &[String]| -> Result<Record, String> {
-            let (scenario, _) = self.read(sets)?;
+            let (scenario, _) = self.source.load(sets).map_err(|error| error.to_string())?;
             let watch = Watch { story: true, ..Watch::default() };
             let session = Session::open(Arc::new(scenario), registry.clone(), 0, watch)?;
             Ok(session.finish())
@@ -190,25 +128,24 @@ impl Subject {
     }
 }
 
-/// Builds the arguments that run `command` on `files`.
-fn with_files(command: &str, files: &Inputs) -> Vec<String> {
-    let profile = files.profile.iter().map(|profile| ("--profile", profile.as_str()));
-    let flags = files.flags().chain(profile).flat_map(|(flag, path)| [flag, path]);
-    Vec::from_iter([program(), command].into_iter().chain(flags).map(str::to_string))
+/// The archive that contains `path`, or else `path` itself.
+fn outer_file(path: &str) -> &str {
+    path.split_once(ARCHIVE_SEPARATOR).map_or(path, |(archive, _)| archive)
 }
 
 /// Also reports an import error to CI with its line, since most such files would prevent a daemon
 /// from starting.
-fn import_failure(error: &Diagnostic, files: &Inputs, format: CheckFormat) -> Failure {
+fn import_failure(error: &Diagnostic, input: &ClusterInput, format: CheckFormat) -> Failure {
     let claim = Vec::from_iter([&*error.claim].into_iter().chain(error.hint.as_deref())).join("; ");
+    let file = outer_file(&error.file);
     let results = [TestResult {
         name: error.file.clone(),
-        file: error.file.clone(),
-        line: error.line.max(1),
+        file: file.to_string(),
+        line: if file == error.file { error.line.max(1) } else { 1 },
         property: Some("import/refused".to_string()),
         fingerprint: fingerprint(&error.claim),
         claim,
-        reproduce: quoted(&with_files("check", files)),
+        reproduce: quoted(&input.command("check")),
     }];
     match format {
         CheckFormat::Sarif => print(&report::pretty(&ci::sarif(&results))),
@@ -218,46 +155,41 @@ fn import_failure(error: &Diagnostic, files: &Inputs, format: CheckFormat) -> Fa
     Failure::BadInput(error.to_string())
 }
 
-/// Returns critical findings that apply to the original files but not to the imported scenario,
-/// which therefore behaves as if they were fixed.
-pub(super) fn lost_by_import(
-    imported: (Inputs, Imported),
-    vocabulary: Vocabulary,
-) -> Result<Vec<Finding>, Failure> {
-    let (path, title, sets) = (IMPORTED.to_string(), String::new(), Vec::new());
-    let subject = Subject { path, title, imported: Some(imported), sets, vocabulary };
-    let (scenario, settings) = &subject.read(&[]).map_err(Failure::BadInput)?;
-    let kept = check(&Design {
-        scenario,
-        said: settings,
-        words: &subject.vocabulary,
-        origin: Origin::Scenario,
-    });
-    let mut lost = subject.check()?.findings;
-    lost.retain(|finding| finding.rule.severity == Severity::Lethal);
-    lost.retain(|finding| kept.findings.iter().all(|kept| kept.rule.id != finding.rule.id));
-    Ok(lost)
-}
-
 pub(super) fn run(args: &CheckArgs, registry: Registry) -> Outcome {
     let registry = Arc::new(registry);
-    let subject = Subject::of(args, &registry)?;
-    // Findings depend on the importer's assumptions, so print them.
-    let notes = subject.imported.iter().flat_map(|(_, imported)| &imported.notes);
-    notes.filter(|_| !args.style.quiet).for_each(|note| print_stderr(&format!("note: {note}")));
-    let mut checked = subject.check()?;
+    let input = args.upstream.with_paths(&args.paths);
+    if input.is_empty() {
+        let message = "nothing to check: give a scenario file, or configuration files, an archive \
+                       or a folder such as /etc/hadoop/conf";
+        return Err(Failure::BadInput(message.to_string()));
+    }
+    let Inspection { source, scenario, report: mut checked } =
+        inspect(&input, &args.set.sets, Vocabulary::of(&registry)).map_err(
+            |error| match error {
+                InspectionError::Import(error) => import_failure(&error, &input, args.format),
+                InspectionError::Load(error) => Failure::BadInput(error.to_string()),
+            },
+        )?;
+    // Findings depend on the importer's choices and assumptions, so print them.
+    if let Some(import) = source.import.as_ref().filter(|_| !args.style.quiet) {
+        if !input.paths.is_empty() {
+            print_stderr(&import_summary::files(import));
+        }
+        import.imported.notes.iter().for_each(|note| print_stderr(&format!("note: {note}")));
+    }
+    let (title, subject) = (input.title(), Subject { input, source });
     if args.prove {
         subject.prove(&mut checked, &registry)?;
     }
     let paint = args.style.paint();
     if matches!(args.format, CheckFormat::Sarif | CheckFormat::Github) {
         for finding in &mut checked.findings {
-            finding.at = finding.at.take().and_then(|at| locations::on_disk(at, &subject.path));
+            finding.at = subject.annotated(finding.at.take(), args.format);
         }
     }
     match args.format {
-        CheckFormat::Text => args.style.print(&check_text::check(&checked, &subject.title, paint)),
-        CheckFormat::Json => print(&report::pretty(&check_json::json(&checked, &subject.title))),
+        CheckFormat::Text => args.style.print(&check_text::check(&checked, &title, paint)),
+        CheckFormat::Json => print(&report::pretty(&check_json::json(&checked, &title))),
         CheckFormat::Sarif => print(&report::pretty(&check_json::sarif(&checked))),
         CheckFormat::Github => print(&check_json::github(&checked)),
     }
@@ -273,7 +205,6 @@ pub(super) fn run(args: &CheckArgs, registry: Registry) -> Outcome {
     }
     // A configuration that a model rejects usually fails on real daemons too, even if no rule
     // covers it.
-    let (scenario, _) = subject.read(&[]).map_err(Failure::BadInput)?;
     if let Err(error) = Session::open(Arc::new(scenario), registry, 0, Watch::default()) {
         print_stderr(&format!("inconclusive: {error}"));
         return Err(Failure::Status(3));

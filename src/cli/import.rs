@@ -4,20 +4,21 @@ use std::path::PathBuf;
 
 use clap::{Arg, ArgAction, ArgMatches, Args, Command, FromArgMatches};
 use hadr_core::model::Registry;
-use hadr_import::{FileFlag, Inputs, import_with};
+use hadr_import::{FileFlag, HOSTS, Inputs};
 use hadr_scenario::Vocabulary;
 
-use super::check::lost_by_import;
 use super::common::{print, print_stderr, write_files};
-use super::files::Disk;
 use super::{Failure, Outcome};
+use crate::Error;
+use crate::inspection::{ClusterInput, inspect};
+use crate::report::check::import_summary::summary;
 use crate::systems::IMPORTERS;
 
-/// The flags of all registered importers, followed by `--hosts` and `--profile`.
+/// The flags of all registered importers, followed by the options that they share.
 pub(super) struct UpstreamArgs(Inputs);
 
 fn file_flags() -> impl Iterator<Item = &'static FileFlag> {
-    IMPORTERS.iter().flat_map(|importer| importer.flags)
+    IMPORTERS.iter().flat_map(|importer| importer.flags).chain([&HOSTS])
 }
 
 /// The long name of a flag, which is also its argument ID.
@@ -26,14 +27,8 @@ fn long_name(flag: &FileFlag) -> &'static str {
 }
 
 impl UpstreamArgs {
-    /// The IDs of all these arguments.
-    pub(super) fn ids() -> impl Iterator<Item = &'static str> {
-        file_flags().map(long_name).chain(["hosts", "profile"])
-    }
-
-    /// Returns `None` unless a configuration file other than `--hosts` was given.
-    pub(super) fn files(&self) -> Option<Inputs> {
-        self.0.files().next().map(|_| self.0.clone())
+    pub(super) fn with_paths(&self, paths: &[String]) -> ClusterInput {
+        ClusterInput { paths: paths.to_vec(), flagged: self.0.clone() }
     }
 }
 
@@ -47,7 +42,7 @@ impl Args for UpstreamArgs {
             arg(long_name(flag), flag.help).action(action)
         });
         command.args(files).args([
-            arg("hosts", "Hosts file, or a topology table (`host /site/rack`)"),
+            arg("cluster", "Cluster to read from a Cloudera Manager deployment").value_name("NAME"),
             arg("profile", "Hadoop version to model: hadoop-3.3 or hadoop-3.4").value_name("NAME"),
         ])
     }
@@ -65,7 +60,7 @@ impl FromArgMatches for UpstreamArgs {
                 inputs.add(flag.name, path);
             }
         }
-        inputs.hosts = matches.get_one::<String>("hosts").cloned();
+        inputs.cluster = matches.get_one::<String>("cluster").cloned();
         inputs.profile = matches.get_one::<String>("profile").cloned();
         Ok(UpstreamArgs(inputs))
     }
@@ -78,39 +73,49 @@ impl FromArgMatches for UpstreamArgs {
 
 /// Convert a cluster's configuration files into a scenario
 ///
-/// Reads hdfs-site.xml, core-site.xml, hive-site.xml, zoo.cfg, my.cnf, patroni.yml,
-/// orchestrator.conf.json, haproxy.cfg, keepalived.conf, Impala flag files and container
-/// environment variables. Assumptions and unused keys are listed on standard error.
+/// Reads the files of HDFS, ZooKeeper, Hive, Impala and their databases and load balancers, a saved
+/// /conf page, an Ambari blueprint or a Cloudera Manager export. Each is recognised by its content;
+/// use a flag to state a file's kind yourself. A summary is printed on standard error.
 #[derive(Args)]
 #[command(after_long_help = super::EXIT_STATUS)]
 pub(super) struct ImportArgs {
+    /// Configuration folders, archives (zip, tar, tar.gz) or files
+    #[arg(value_name = "PATH")]
+    paths: Vec<String>,
+
     #[command(flatten)]
     upstream: UpstreamArgs,
 
     /// Write the scenario to this file instead of standard output
     #[arg(short, long, value_name = "FILE")]
-    output: Option<PathBuf>,
+    pub(super) output: Option<PathBuf>,
 
-    /// Do not list notes and unused keys on standard error
+    /// Do not print the summary
     #[arg(long)]
     quiet: bool,
+
+    /// List every file, note and unused key in the summary
+    #[arg(long, conflicts_with = "quiet")]
+    verbose: bool,
 }
 
 pub(super) fn run(args: &ImportArgs, registry: &Registry) -> Outcome {
-    let files = args.upstream.files().ok_or_else(|| {
-        let flags = Vec::from_iter(file_flags().map(|flag| flag.name)).join(", ");
-        Failure::BadInput(format!("nothing to import: give at least one of {flags}"))
-    })?;
-    let imported = import_with(IMPORTERS, &files, &Disk, &Vocabulary::of(registry))
-        .map_err(|diagnostic| Failure::BadInput(diagnostic.to_string()))?;
+    let input = args.upstream.with_paths(&args.paths);
+    if input.is_empty() {
+        let message = "nothing to import: give a folder such as /etc/hadoop/conf, an archive, or \
+                       files with or without flags such as --hdfs-site";
+        return Err(Failure::BadInput(message.to_string()));
+    }
+    let inspection = inspect(&input, &[], Vocabulary::of(registry))
+        .map_err(|error| Failure::BadInput(error.to_string()))?;
+    let Some(import) = &inspection.source.import else {
+        let message = "this is already a scenario; pass it to `hadr check` or `hadr compare`";
+        return Err(Failure::BadInput(format!("{}: {message}", input.title())));
+    };
+    let imported = &import.imported;
     if !args.quiet {
-        for note in &imported.notes {
-            print_stderr(&format!("note: {note}"));
-        }
-        for unused in &imported.unused {
-            print_stderr(&format!("unused: {unused}"));
-        }
-        for lost in lost_by_import((files, imported.clone()), Vocabulary::of(registry))? {
+        print_stderr(&summary(&inspection, import, args.verbose));
+        for lost in inspection.lost_by_import().map_err(Error::from)? {
             let (id, title) = (lost.rule.id, lost.rule.title);
             print_stderr(&format!(
                 "critical: {title} ({id}); the scenario behaves as if this were fixed; run `hadr \
@@ -126,7 +131,7 @@ pub(super) fn run(args: &ImportArgs, registry: &Registry) -> Outcome {
                 Failure::BadInput(format!("{}: --output needs a file name", path.display()))
             })?;
             let folder = path.parent().unwrap_or(std::path::Path::new("."));
-            write_files(folder, &[(name, imported.toml.into_bytes())])?;
+            write_files(folder, &[(name, imported.toml.clone().into_bytes())])?;
         }
     }
     Ok(())

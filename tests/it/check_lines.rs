@@ -507,8 +507,8 @@ fn reports_shared_journal_and_disjoint_quorums() {
 #[test]
 fn imports_single_property_include() {
     let files = Files::of(&[
-        ("a.xml", "<configuration><xi:include href='b.xml'/></configuration>"),
-        ("b.xml", "<property name='fs.defaultFS' value='hdfs://far'/>"),
+        ("a.xml", "<configuration><include href='b.xml'/></configuration>"),
+        ("b.xml", "<property name='fs.defaultFS' value='hdfs://far:8020'/>"),
     ]);
     let paths = Paths { core_site: vec!["a.xml".to_string()], ..Paths::default() };
     let imported = import(&paths, &files, &Vocabulary::of(&Registry::builtin()));

@@ -81,7 +81,7 @@ fn load_and_check(imported: &Imported) -> (Scenario, CheckReport) {
 #[test]
 fn importer_produces_a_runnable_scenario() {
     let imported = import("lease.span.ms=5000\ncolour=blue", Inputs::default()).unwrap();
-    assert_eq!(imported.unused, ["lease.conf:5: colour = blue"]);
+    assert_eq!(imported.unused, ["lease.conf:5: colour = (not shown)"]);
     let (scenario, report) = load_and_check(&imported);
     assert_eq!(report.findings, []);
     assert!(scenario.topology.processes.iter().any(|process| process.role == "lease-client"));

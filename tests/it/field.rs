@@ -129,7 +129,7 @@ const REFUSED: &[(&str, &str)] = &[
         "45-three-on-one-port",
         "zoo.cfg:7:1: server.2: another server on 192.168.5.10 already uses this port",
     ),
-    ("47-no-root-element", "core-site.xml:1:1: expected one <configuration>, found <property>"),
+    ("47-no-root-element", "-site.xml also needs <configuration> around its properties"),
 ];
 
 fn folder(name: &str) -> std::path::PathBuf {

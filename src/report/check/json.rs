@@ -1,7 +1,7 @@
 //! Machine-readable output of `hadr check`: `hadr.check/1` JSON, SARIF 2.1.0 and GitHub workflow
 //! commands.
 
-use hadr_check::{CheckReport, Finding, Observation, Proof, Severity, SourceSpan};
+use hadr_check::{CheckReport, Finding, Observation, Proof, Rule, Severity, SourceSpan};
 use serde_json::{Value, json};
 
 use super::text::{proof_text, severity_id};
@@ -88,6 +88,10 @@ fn message(finding: &Finding) -> String {
     format!("{consequence}\nFix: {fix}{}", evidence.unwrap_or_default())
 }
 
+fn help(rule: &Rule) -> String {
+    format!("Problem: {}. Reason: {}. Each alert gives its fix.", rule.title, rule.because)
+}
+
 /// SARIF 2.1.0, for code scanning.
 pub fn sarif(report: &CheckReport) -> Value {
     let rules: Vec<_> = check_families().flat_map(|family| family.rules).collect();
@@ -117,6 +121,7 @@ pub fn sarif(report: &CheckReport) -> Value {
             "id": rule.id,
             "shortDescription": { "text": rule.title },
             "fullDescription": { "text": rule.because },
+            "help": { "text": help(rule) },
             "defaultConfiguration": { "level": sarif_level(rule.severity) },
         })
     });

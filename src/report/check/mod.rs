@@ -1,4 +1,5 @@
 //! Output of `hadr check`.
 
+pub(crate) mod import_summary;
 pub mod json;
 pub mod text;

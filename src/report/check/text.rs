@@ -8,7 +8,7 @@ use crate::report::format::paint::{Ink, Paint};
 use crate::report::run::text::plural;
 
 /// The maximum line width, except for the user's own values.
-const WIDTH: usize = 100;
+pub(super) const WIDTH: usize = 100;
 /// The column at which text starts after a label.
 const INDENT: usize = 11;
 
@@ -145,7 +145,7 @@ fn row(label: &str, text: &str, lines: Lines) -> String {
 }
 
 /// Wraps text to `width` characters without splitting words.
-fn wrapped(text: &str, width: usize) -> Vec<String> {
+pub(super) fn wrapped(text: &str, width: usize) -> Vec<String> {
     let mut lines: Vec<String> = Vec::new();
     let words = Vec::from_iter(text.split_whitespace());
     // A unit stays on the same line as its number.

@@ -41,7 +41,22 @@ const TRANSACTIONS: &str = "<configuration>\
 pub(super) const INSERTS: &str = "workload=[{service=\"hive-insert\",clients=2,pace=\"30s\"}]";
 pub(super) const KEY: &str = "config.hdfs.dfs.ha.fencing.ssh.private-key-files=/k";
 
-/// At least one design per rule.
+const YARN_HA: &str = "yarn.resourcemanager.ha.enabled = true";
+const BARE_PROPERTIES: &str = "<property name='hive.metastore.uris' value='thrift://m:9083'/>\
+                               <property name='a' value='1'/>";
+
+/// A design for each rule that has no reproduction.
+pub(super) const UNSIMULATED: &[(&str, Case)] = &[
+    ("fencing/ssh-key-type", Lines(&["dfs.ha.fencing.ssh.private-key-files = /id_ed25519"])),
+    ("keys/no-root-element", Stack(&[("hive-site.xml", BARE_PROPERTIES)])),
+    ("voters/listed-twice", Lines(&["ha.zookeeper.quorum = z1:2181,z2:2181,z2:2181"])),
+    ("yarn/ha-disabled", Lines(&["yarn.resourcemanager.ha.rm-ids = a,b"])),
+    ("yarn/ha-incomplete", Lines(&[YARN_HA])),
+    ("yarn/no-recovery", Lines(&[YARN_HA])),
+    ("yarn/fixed-id", Lines(&[YARN_HA, "yarn.resourcemanager.ha.id = a"])),
+];
+
+/// At least one design for each other rule.
 pub(super) const CASES: &[(&str, Case)] = &[
     ("fencing/missing", Set(BASE, &["config.hdfs.dfs.ha.fencing.methods=\"\""])),
     (
@@ -54,6 +69,13 @@ pub(super) const CASES: &[(&str, Case)] = &[
     ("fencing/shared-directory-unfenced", Set(NFS, &[])),
     ("fencing/nobody-fenced", Set(BASE, &[])),
     ("fencing/nobody-fenced", Set("scenarios/cases/observer/base.toml", &[])),
+    ("fencing/nobody-fenced", Lines(&["dfs.ha.fencing.ssh.private-key-files = /id_ed25519"])),
+    ("fencing/script-unknown", Set(BASE, &["config.hdfs.dfs.ha.fencing.methods=shell(off -P x)"])),
+    ("clients/path-to-one-namenode", Lines(&["hbase.rootdir = hdfs://h1:8020/hbase"])),
+    (
+        "timeouts/health-check-slow",
+        Set(BASE, &["config.hdfs.ha.health-monitor.rpc-timeout.ms=150000"]),
+    ),
     // Two nameservices with different fencing methods, each with an active NameNode.
     ("fencing/ssh-alone", Lines(&["NS2", "dfs.ha.fencing.methods.ns2 = sshfence"])),
     ("fencing/nobody-fenced", Lines(&["NS2", "dfs.ha.fencing.methods.ns1 = shell(/bin/true)"])),

@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use cases::Case::{self, Field, Lines, Set, Stack};
-use cases::{BALANCED, BASE, CASES, INSERTS, KEY, LONG_CLIENT_TIMEOUT, METASTORES};
+use cases::{BALANCED, BASE, CASES, INSERTS, KEY, LONG_CLIENT_TIMEOUT, METASTORES, UNSIMULATED};
 use expect_test::expect_file;
 use hadr::report::check::text::severity_id;
 use hadr::systems::{check, check_families};
@@ -205,8 +205,12 @@ A finding cannot be simulated in these cases:
 
 - The files lack a component that the scenario needs. For example, `zoo.cfg` alone defines no
   NameNode.
+- The rule is `fencing/ssh-key-type`, `keys/no-root-element`, `voters/listed-twice` or about YARN.
+- The rule is `timeouts/health-check-slow`, and the timeout is below 150 s.
+- The scenario fails DataNodes, and they are too few or share hosts with the NameNodes or quorums.
 - The design refers to one of its clients by name, or its only other NameNode is an observer.
-- The scenario creates tables, and the JDBC URL omits some database servers.
+- The scenario creates tables, and the JDBC URL omits some database servers, or the isolated
+  NameNode shares its host with a Metastore or database.
 - The key is misspelt or overridden, and is not a timer that affects every failover. Those timers
   are the session timeout, health check interval, edit tailing period and connect timeout.
 - The key has an undefined suffix and is not a service RPC address.
@@ -246,7 +250,9 @@ const LIMITS: &str = "
 - Configuration files do not show operating procedures, such as forced promotions in a runbook or
   restarting all JournalNodes at once. `builtin/cases/jn-rolling-restart.toml` simulates
   JournalNode restarts.
-- Only [modelled systems](../systems/README.md) are checked.
+- Only [modelled systems](../systems/README.md) are checked, apart from ResourceManager HA and
+  HBase's HDFS paths.
+- The type of an SSH key is inferred from its file name.
 - Each rack is assumed to have its own switch. Declare equipment that racks share as a
   `[[topology.domain]]`.
 - Placement is inferred from addresses. Virtual machines on one physical host count as independent
@@ -262,10 +268,22 @@ fn check_reference_is_current() {
 fn every_rule_has_a_test_design() {
     let rules = check_families().flat_map(|family| family.rules);
     let shown: BTreeSet<&str> = rules.map(|rule| rule.id).collect();
-    assert_eq!(shown, CASES.iter().map(|case| case.0).collect());
+    assert_eq!(shown, CASES.iter().chain(UNSIMULATED).map(|case| case.0).collect());
     for family in check_families() {
         let own = |id: &str| id.strip_prefix(family.name).is_some_and(|id| id.starts_with('/'));
         assert!(family.rules.iter().all(|rule| own(rule.id)), "{}", family.name);
+    }
+}
+
+#[test]
+fn finds_rules_without_a_reproduction() {
+    let registry = Arc::new(Registry::builtin());
+    let vocabulary = Vocabulary::of(&registry);
+    for (id, case) in UNSIMULATED {
+        assert_eq!(
+            proof_failure(id, case, &registry, &vocabulary),
+            Some(format!("{id}: no proof"))
+        );
     }
 }
 

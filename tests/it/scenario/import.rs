@@ -258,6 +258,7 @@ fn example_import_records_value_sources() {
         "dfs.replication" = 3 # hdfs-site.xml:75
         "fs.trash.interval" = 1440 # core-site.xml:31
         "ha.zookeeper.session-timeout.ms" = 10000 # core-site.xml:14
+        "hadr.ignored-settings" = "dfs.journalnode.edits.dir" # assumed
 
         [config.zookeeper]
         profile = "zookeeper-3.8" # provides the defaults
@@ -273,11 +274,11 @@ fn example_import_records_value_sources() {
         group = "warehouse"
 
         # Keys that the simulation does not use (8):
-        #   core-site.xml:18: hadoop.tmp.dir = /data/tmp/${user.name}
+        #   core-site.xml:18: hadoop.tmp.dir = (not shown)
         #   core-site.xml:22: io.file.buffer.size = 131072
-        #   hdfs-site.xml:33: dfs.journalnode.edits.dir = /data/jn
-        #   zoo.cfg:5: dataDir = /data/zookeeper
-        #   zoo.cfg:6: dataLogDir = /log/zookeeper
+        #   hdfs-site.xml:33: dfs.journalnode.edits.dir = (not shown)
+        #   zoo.cfg:5: dataDir = (not shown)
+        #   zoo.cfg:6: dataLogDir = (not shown)
         #   zoo.cfg:7: clientPort = 2181
         #   zoo.cfg:9: autopurge.snapRetainCount = 5
         #   zoo.cfg:10: autopurge.purgeInterval = 24
@@ -412,13 +413,13 @@ fn notes_reinterpreted_settings() {
         hdfs-site.xml:8: dfs.ha.nn.not-become-active-in-safemode is neither true nor false; using the default
         hdfs-site.xml:8: dfs.ha.nn.not-become-active-in-safemode is set more than once; using the later value "yes"
         hdfs-site.xml:10: dfs.namenode.name.dir: "/data/${user.name}" refers to an undefined variable
-        hdfs-site.xml:11: assuming the fencing method org.example.Pdu(7) always succeeds; set hadr.fencing.shell.outcomes to change this
+        hdfs-site.xml:11: assuming the fencing method org.example.Pdu([redacted]) always succeeds; set hadr.fencing.shell.outcomes to change this
         hdfs-site.xml:11: assuming the fencing method shell(/opt/fence.sh $target_host) always succeeds; set hadr.fencing.shell.outcomes to change this
         zoo.cfg:2: ZooKeeper ignores this line; write `server.` in lower case
         zoo.cfg:6: skipping server.2: it is an observer and does not vote"#]].assert_eq(&imported.notes.join("\n"));
     expect![[r#"
-        core-site.xml:2: fs.defaultFs = hdfs://ns
-        zoo.cfg:2: Server.1 = z1:2888:3888"#]]
+        core-site.xml:2: fs.defaultFs = (not shown)
+        zoo.cfg:2: Server.1 = (not shown)"#]]
     .assert_eq(&imported.unused.join("\n"));
 }
 
@@ -462,7 +463,7 @@ fn missing_tick_time_uses_server_default() {
 
 #[track_caller]
 fn assert_rejected(files: &[(&str, &str)], expected: Expect) {
-    expected.assert_eq(&import_files(files).expect_err("it is wrong"));
+    expected.assert_eq(&(import_files(files).expect_err("it is wrong") + "\n"));
 }
 
 #[test]
@@ -476,104 +477,91 @@ fn import_errors_have_locations() {
     };
     assert_error(
         "",
-        expect![
-            "hdfs-site.xml:1:1: no <configuration> element; is this a Hadoop configuration file?"
-        ],
+        expect![[r#"
+            hdfs-site.xml:1:1: no <configuration> element; is this a Hadoop configuration file?
+        "#]],
     );
     assert_error(
         "<property><name>a</name></property>\n<property/>",
         expect![[r#"
-            hdfs-site.xml:1:1: expected one <configuration>, found <property>; Hadoop also rejects this file; put all properties in one <configuration>
-                <property><name>a</name></property>
-                ^"#]],
+            hdfs-site.xml:1:1: no NameNode in these files; looked for dfs.nameservices, dfs.namenode.rpc-address and fs.defaultFS; pass hdfs-site.xml and core-site.xml; hdfs-site.xml also needs <configuration> around its properties
+        "#]],
     );
     assert_error(
         "<configuration>\n<property>\n</configuration>",
         expect![[r#"
-        hdfs-site.xml:3:1: not well-formed XML: ill-formed document: expected `</property>`, but `</configuration>` was found
-            </configuration>
-            ^"#]],
+            hdfs-site.xml:3:1: not well-formed XML: ill-formed document: expected `</property>`, but `</configuration>` was found; check the tags, and write < as &lt; and & as &amp; in a value
+        "#]],
     );
     assert_error(
         "<configuration>\n<property><name>a &b; c</name>",
         expect![[r#"
-            hdfs-site.xml:2:19: unsupported entity &b;; use &amp; &lt; &gt; &quot; &apos; or a numeric character reference
-                <property><name>a &b; c</name>
-                                  ^"#]],
+            hdfs-site.xml:2:19: unsupported entity; use &amp; &lt; &gt; &quot; &apos; or a numeric character reference
+        "#]],
     );
     let bomb = "<!DOCTYPE x [\n<!ENTITY a \"aaaa\">\n<!ENTITY b \"&a;&a;\">\n]>\n<configuration/>";
     assert_error(
         bomb,
         expect![[r#"
             hdfs-site.xml:1:1: the document declares entities; entity expansion is disabled for safety; use literal values
-                <!DOCTYPE x [
-                ^"#]],
+        "#]],
     );
     assert_error(
         &format!("<configuration>{}", "<a>".repeat(100_000)),
         expect![[r#"
-        hdfs-site.xml:1:109: nested deeper than 32
-            <configuration><a><a><a><a><a><a><a><a><a><a><a><a><a><a><a><a><a><a><a><a><a><a><a><a><a><a><a><a><a><a><a><a><a><a><a>…
-                                                                                                                        ^"#]],
+            hdfs-site.xml:1:109: nested deeper than 32
+        "#]],
     );
     assert_error(
         &properties(&[&PAIR[..3], &PAIR[4..]].concat()),
         expect![[r#"
             hdfs-site.xml:3:17: dfs.namenode.rpc-address.ns.b is not set; add it to give the host of b
-                <property><name>dfs.ha.namenodes.ns</name><value>a,b</value></property>
-                                ^"#]],
+        "#]],
     );
     assert_error(
         &pair_and(&[("dfs.ha.tail-edits.period", "soon")]),
         expect![[r#"
             hdfs-site.xml:7:17: dfs.ha.tail-edits.period: unknown unit "soon" in "soon"; use ns, us, ms, s, m, h or d; Interval at which the standby tails the edit log (seconds).
-                <property><name>dfs.ha.tail-edits.period</name><value>soon</value></property>
-                                ^"#]],
+        "#]],
     );
     assert_error(
         &pair_and(&[("dfs.namenode.rpc-address.ns.b", "{{ nn2 }}:8020")]),
         expect![[r#"
-            hdfs-site.xml:7:17: invalid host name "{{ nn2 }}"; if the file is a template, render it first
-                <property><name>dfs.namenode.rpc-address.ns.b</name><value>{{ nn2 }}:8020</value></property>
-                                ^"#]],
+            hdfs-site.xml:7:17: this file is an unrendered template; render it first, or copy the deployed file from a host
+        "#]],
     );
     assert_error(
         &pair_and(&[("dfs.namenode.rpc-address.ns.b", "__NN2__:8020")]),
         expect![[r#"
             hdfs-site.xml:7:17: invalid host name "__NN2__"; if the file is a template, render it first
-                <property><name>dfs.namenode.rpc-address.ns.b</name><value>__NN2__:8020</value></property>
-                                ^"#]],
+        "#]],
     );
     assert_error(
         &pair_and(&[("dfs.ha.automatic-failover.enabled", "true")]),
         expect![[r#"
             hdfs-site.xml:7:17: automatic failover is enabled, but no ZooKeeper servers are configured; pass a core-site.xml that sets ha.zookeeper.quorum, or a zoo.cfg
-                <property><name>dfs.ha.automatic-failover.enabled</name><value>true</value></property>
-                                ^"#]],
+        "#]],
     );
     let include = "<configuration>\n<include href=\"hdfs-site.xml\"/>\n</configuration>";
     assert_error(
         include,
         expect![[r#"
             hdfs-site.xml:2:1: includes are nested too deeply; check whether a file includes itself
-                <include href="hdfs-site.xml"/>
-                ^"#]],
+        "#]],
     );
     let ok = pair_and(&[]);
     assert_rejected(
         &[("hdfs-site.xml", &ok), ("zoo.cfg", "server.1=z1\n")],
         expect![[r#"
             zoo.cfg:1:1: invalid address in server.1 = "z1"; expected host:2888:3888, optionally followed by :observer and ;2181
-                server.1=z1
-                ^"#]],
+        "#]],
     );
     let same = "server.1=z:2888:3888\nserver.2=z:2889:3888\n";
     assert_rejected(
         &[("hdfs-site.xml", &ok), ("zoo.cfg", same)],
         expect![[r#"
             zoo.cfg:2:1: server.2: another server on z already uses this port; give each server its own host or ports
-                server.2=z:2889:3888
-                ^"#]],
+        "#]],
     );
 }
 
@@ -584,12 +572,13 @@ fn rejects_binary_and_oversized_imports() {
         let files = Files([("h.xml".to_string(), bytes)].into());
         import(&paths, &files, &test_vocabulary()).unwrap_err().to_string()
     };
-    expect!["h.xml: not UTF-8: line 2, byte 16 of the file"]
+    expect![[r#"h.xml: not UTF-8: line 2, byte 16 of the file; declare the file's encoding, as in <?xml version="1.0" encoding="GBK"?>"#]]
         .assert_eq(&of(b"<configuration>\n\xff\xfe".to_vec()));
     let oversized = vec![b' '; (1 << 20) + 1];
     expect!["h.xml: the file has 1048577 bytes; the limit is 1048576"].assert_eq(&of(oversized));
     let unused: String = (0..70_000).map(|n| format!("k{n}=1\n")).collect();
-    let message = import_files(&[("zoo.cfg", &unused)]).expect_err("nobody could read it");
+    let message = import_files(&[("zoo.cfg", &(unused + "tickTime=2000"))])
+        .expect_err("nobody could read it");
     assert!(message.contains("these files make a scenario of"), "{message}");
 }
 

@@ -62,6 +62,7 @@ fn rejects_configs_that_prevent_start_up() {
         (("ipc.maximum.data.length", "500000"), "", "NameNodes cannot start"),
         (("ha.health-monitor.check-interval.ms", "-1"), "", "non-negative duration, found \"-1\""),
     ] {
+        let zoo = if zoo.is_empty() { SERVERS } else { zoo };
         let refused = import_files(&[("hdfs-site.xml", &pair_and(&[key])), ("zoo.cfg", zoo)]);
         assert!(
             refused.as_ref().is_err_and(|error| error.contains(message)),
@@ -331,13 +332,15 @@ fn unusual_xml_elements_follow_hadoop() {
     let include = |href: &str, or: &str| {
         format!("<xi:include href='{href}'><xi:fallback>{or}</xi:fallback></xi:include>")
     };
-    let file = |body: &str| format!("<configuration>{body}</configuration>");
+    let namespace = "xmlns:xi='http://www.w3.org/2001/XInclude'";
+    let file = |body: &str| format!("<configuration {namespace}>{body}</configuration>");
     let (sealed, other) = (with("<final>true</final>"), file(&is(8000)));
     for (body, read, note) in [
         (sealed.clone() + &is(7000), None, Some("is final")),
         (is(6000) + &sealed + &is(7000), Some(6000), Some("is final")),
         (with("<value>6000</value><final> true </final>") + &is(7000), Some(7000), None),
         (with("<value>6000</value><value/>"), Some(6000), None),
+        (with("<value>6000</value><value>7000</value>"), Some(7000), Some("several values")),
         (with("<vaule>6000</vaule>"), None, Some("has no <value>")),
         (with("<value>6000</value><property name='a' value='b'/>"), None, Some("nested in it")),
         (is(6000).replace("property", "proprety"), None, Some("outside <property>")),

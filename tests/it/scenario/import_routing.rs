@@ -137,7 +137,7 @@ fn import_reports_every_adjustment() {
         (&[MEMBERS[0], ("haproxy.cfg", "listen pg\nserver a pg1:5432")], "no `option httpchk`"),
         (&[("orchestrator.conf.json", sample)], "never promotes a replica"),
         (&[("my.cnf", "[mysqld]\nrpl_semi_sync_master_enabled=1")], "none acknowledges"),
-        (&[("keepalived.conf", lvs)], "sorry_server = 10.0.0.3"),
+        (&[("keepalived.conf", lvs)], "sorry_server = (not shown)"),
     ] {
         let (_, toml) = imported(files);
         assert!(toml.contains(expected), "{expected}: {toml}");

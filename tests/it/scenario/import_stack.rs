@@ -107,8 +107,8 @@ fn imports_all_stack_files() {
     // Settings that are not used are still listed.
     let unused = |row: &str| assert!(imported.unused.iter().any(|one| one == row), "{row}");
     unused("my.cnf:3: [client] port = 3306");
-    unused("haproxy.cfg:14: balance = leastconn");
-    unused("impala.flags:7: mem_limit = 80%");
+    unused("haproxy.cfg:14: balance = (not shown)");
+    unused("impala.flags:7: mem_limit = (not shown)");
 }
 
 #[test]

@@ -10,6 +10,7 @@ mod import_routing;
 pub(crate) mod import_stack;
 mod malformed;
 mod overlays;
+mod readers;
 mod schema;
 mod semantics;
 
