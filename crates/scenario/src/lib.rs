@@ -17,6 +17,8 @@ pub mod reader;
 pub mod recovery;
 #[doc(hidden)]
 pub mod redact;
+#[doc(hidden)]
+pub mod redact;
 pub mod serialize;
 mod shrink;
 pub mod syntax;
