@@ -191,7 +191,7 @@ pub(super) struct Core {
     pub(super) names: Dns,
     pub(super) ipvs: Ipvs,
     pub(super) stalled: Vec<u32>,
-    /// Neighbour cache entries for unresponsive hosts.
+    /// ARP entries, by owner and neighbour.
     pub(super) neighbours: OrdMap<(HostId, HostId), Neighbour>,
     pub(super) slabs: Slabs,
     pub(super) deferred: DeferredEffects,
@@ -540,6 +540,7 @@ impl Core {
 
     /// Brings a host up and restarts the processes that were running.
     pub(super) fn boot(&mut self, host: HostId) {
+        self.neighbours.retain(|(owner, _), _| *owner != host);
         self.net.set_host_flag(host, |net| &mut net.up, true);
         for process in std::mem::take(&mut self.hosts[host.index()].was_running) {
             self.schedule(self.now, Event::Start { process });

@@ -176,6 +176,11 @@ impl Connection {
         stream.last_arrival
     }
 
+    /// When the last segment in either direction arrives.
+    pub(super) fn last_arrival(&self) -> SimTime {
+        self.streams[0].last_arrival.max(self.streams[1].last_arrival)
+    }
+
     /// The sequence numbers used so far by one end.
     pub(crate) fn sent_count(&self, conn: Conn) -> u32 {
         if self.generation == conn.generation { self.streams[conn.side()].sent } else { 0 }

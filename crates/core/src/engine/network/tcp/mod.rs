@@ -9,6 +9,8 @@ pub(crate) mod dns;
 mod impaired;
 pub(crate) mod ipvs;
 mod neighbour;
+#[cfg(test)]
+mod neighbour_tests;
 mod probe;
 mod retransmit;
 mod segments;
@@ -154,6 +156,7 @@ impl Core {
                 attempt => self.retry_syn(at, attempt),
             };
         }
+        self.confirm_neighbours(at, self.now);
         let state = &self.processes[process.index()];
         match self.listener(process, port).filter(|_| state.alive) {
             None => self.transmit((at, 1), SegmentKind::Refused, u32::MAX, EventId(0)),
@@ -425,6 +428,9 @@ impl Core {
         // A freed slot is never open, so its generation only needs to change on reuse.
         if !std::mem::replace(&mut self.conns[slot].freed, true) {
             self.conns_free.push(slot as u32);
+            if self.conns[slot].established {
+                self.confirm_neighbours(slot, self.conns[slot].last_arrival());
+            }
         }
     }
 

@@ -1,10 +1,11 @@
 //! Detection of unreachable hosts on the same segment, following Linux `net/core/neighbour.c`.
 //!
 //! An ARP entry stays reachable for 15 to 45 s after the last response (`base_reachable_time`).
-//! Later traffic triggers three probes after 5 s. The address is then resolved again, and if that
-//! fails, connecting sockets get "host unreachable". Unlike in Linux, retransmissions on
-//! established connections do not advance an entry.
+//! Later traffic, including a retransmission, triggers three probes after 5 s. If they fail, or if
+//! there is no entry, the next SYN resolves the address, and its socket gets "host unreachable".
+//! See `docs/findings/neighbour_states.py`.
 
+use super::{end_of, split};
 use crate::engine::core::Core;
 use crate::engine::id::HostId;
 use crate::engine::queue::event::Event;
@@ -17,14 +18,32 @@ const REACHABLE_SPREAD: SimDuration = SimDuration::from_secs(30);
 /// `delay_first_probe_time` and three probes, a second apart.
 const PROBE_DURATION: SimDuration = SimDuration::from_secs(8);
 
-/// The ARP entry of a host that has not responded since `confirmed_at`.
-#[derive(Clone, Copy)]
+/// One host's ARP entry for another. Kept only on links with `unreachable_after`.
+#[derive(Clone, Copy, Default)]
 pub(crate) struct Neighbour {
-    confirmed_at: SimTime,
-    /// When the probes time out.
-    failed_at: SimTime,
+    /// The last response, or `None` if the address was never resolved.
+    confirmed_at: Option<SimTime>,
+    /// When the probes time out, once traffic has triggered them.
+    failed_at: Option<SimTime>,
     /// When the current ARP request times out.
     resolve_deadline: SimTime,
+}
+
+impl Neighbour {
+    fn confirm(&mut self, at: SimTime) {
+        if self.confirmed_at < Some(at) {
+            *self = Neighbour { confirmed_at: Some(at), ..Neighbour::default() };
+        }
+    }
+
+    /// Handles a packet that was sent at `at`, when the entry was stale.
+    fn probe(&mut self, at: SimTime) {
+        self.failed_at = Some(self.failed_at.unwrap_or(SimTime::NEVER).min(at + PROBE_DURATION));
+    }
+
+    fn is_unresolved(&self, now: SimTime) -> bool {
+        self.confirmed_at.is_none() || self.failed_at.is_some_and(|at| at <= now)
+    }
 }
 
 impl Core {
@@ -32,28 +51,18 @@ impl Core {
     /// fail.
     pub(super) fn probe_neighbour(&mut self, slot: usize) {
         let [client, server] = self.conns[slot].processes;
-        let link = self.net.link(self.conns[slot].streams[0].link);
-        let Some(timeout) = link.unreachable_after else { return };
+        let Some(timeout) = self.resolve_timeout(slot) else { return };
         if self.has_path(slot) {
             return; // the server's backlog is full
         }
         let [from, to] = [client, server].map(|end| self.processes[end.index()].host);
         // the director sends the ARP request
         let from = self.director_of(slot).unwrap_or(from);
-        let confirmed_at = self.last_confirmed(from, to);
-        let now = self.now;
-        let known =
-            self.neighbours.get(&(from, to)).filter(|entry| entry.confirmed_at == confirmed_at);
-        let mut entry = match known {
-            Some(entry) => *entry,
-            None if now < confirmed_at + self.reachable_time(from, to, confirmed_at) => return,
-            None => Neighbour {
-                confirmed_at,
-                failed_at: now + PROBE_DURATION,
-                resolve_deadline: SimTime::START,
-            },
-        };
-        if entry.failed_at <= now {
+        let (mut entry, now) = (self.current_neighbour(from, to), self.now);
+        if self.stale_from(from, to, &entry) <= now {
+            entry.probe(now);
+        }
+        if entry.is_unresolved(now) {
             if entry.resolve_deadline <= now {
                 entry.resolve_deadline = now + timeout;
             }
@@ -63,14 +72,56 @@ impl Core {
         self.neighbours.insert((from, to), entry);
     }
 
-    /// The time of the last data or acknowledgement between two hosts.
-    fn last_confirmed(&self, by: HostId, of: HostId) -> SimTime {
-        let between = self.conns.iter().filter(|connection| {
-            let hosts = connection.processes.map(|end| self.processes[end.index()].host);
-            connection.established && (hosts == [by, of] || hosts == [of, by])
-        });
-        let arrivals = between.flat_map(|connection| &connection.streams);
-        arrivals.map(|stream| stream.last_arrival).max().unwrap_or(SimTime::START)
+    fn resolve_timeout(&self, slot: usize) -> Option<SimDuration> {
+        self.net.link(self.conns[slot].streams[0].link).unreachable_after
+    }
+
+    /// Records that a connection's hosts exchanged packets at `at`.
+    pub(super) fn confirm_neighbours(&mut self, slot: usize, at: SimTime) {
+        if self.resolve_timeout(slot).is_some() {
+            let [client, server] = self.path_of(slot, 0);
+            for pair in [(client, server), (server, client)] {
+                self.neighbours.entry(pair).or_insert_with(Neighbour::default).confirm(at);
+            }
+        }
+    }
+
+    /// Records the effect of a stalled stream's retransmissions before the stream is dropped.
+    pub(super) fn record_retransmissions(&mut self, slot: usize, side: usize) {
+        if self.resolve_timeout(slot).is_some() && self.stalled.contains(&end_of(slot, side)) {
+            let [from, to] = self.path_of(slot, side);
+            let entry = self.current_neighbour(from, to);
+            self.neighbours.insert((from, to), entry);
+        }
+    }
+
+    /// Returns the stored entry, updated with the traffic of current connections. Retransmissions
+    /// into a broken path are not events, so their times are computed here.
+    fn current_neighbour(&self, by: HostId, of: HostId) -> Neighbour {
+        let mut entry = self.neighbours.get(&(by, of)).copied().unwrap_or_default();
+        for (slot, connection) in self.conns.iter().enumerate() {
+            let is_between = [[by, of], [of, by]].contains(&self.path_of(slot, 0));
+            if is_between && connection.established && !connection.freed {
+                entry.confirm(connection.last_arrival());
+            }
+        }
+        let stale_from = self.stale_from(by, of, &entry);
+        let stalled = self.stalled.iter().copied().map(split);
+        for (slot, side) in stalled.filter(|(slot, side)| self.path_of(*slot, *side) == [by, of]) {
+            let Some(waiting) = &self.conns[slot].streams[side].waiting else { continue };
+            let sent = match stale_from <= waiting.since {
+                true => waiting.since,
+                false => self.backoff((slot, side), waiting.since).first_from(stale_from),
+            };
+            if sent <= self.now {
+                entry.probe(sent);
+            }
+        }
+        entry
+    }
+
+    fn stale_from(&self, by: HostId, of: HostId, entry: &Neighbour) -> SimTime {
+        entry.confirmed_at.map_or(SimTime::START, |at| at + self.reachable_time(by, of, at))
     }
 
     /// Samples how long an ARP entry stays reachable.
@@ -84,79 +135,5 @@ impl Core {
         let rng = CounterRng::of(self.address(&format!("host:{by}")), REACHABLE, entity(of));
         let word = rng.at(confirmed_at.as_nanos()).first();
         REACHABLE_MIN + SimDuration::from_nanos(below(word, REACHABLE_SPREAD.as_nanos()))
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::engine::Ctx;
-    use crate::engine::encoded_event::EncodedEvent;
-    use crate::engine::id::ProcessId;
-    use crate::engine::network::net::LinkClasses;
-    use crate::engine::process::{ConnEvent, Input, Interface, Port, Process, Tag};
-    use crate::engine::world::{HostOptions, ProcessOptions, World};
-
-    struct Silence;
-
-    impl Interface for Silence {
-        const NAME: &'static str = "Silence";
-        type Message = ();
-        fn kind((): &()) -> &'static str {
-            "silence"
-        }
-        fn bytes((): &()) -> u32 {
-            8
-        }
-    }
-
-    /// Connects after a minute and one second after each failure. Records how long each attempt
-    /// took.
-    #[derive(Clone)]
-    struct Caller(ProcessId, SimTime);
-
-    impl Process for Caller {
-        fn step(&mut self, input: Input, ctx: &mut Ctx<'_>) {
-            let now = SimTime::from_nanos(ctx.now().monotonic.as_nanos());
-            match input {
-                Input::Started => _ = ctx.arm(SimDuration::from_secs(60), Tag::new(0)),
-                Input::Timer(_) => {
-                    self.1 = now;
-                    ctx.connect::<Silence>(self.0, Port(1));
-                }
-                Input::Connection(_, event) => {
-                    assert_eq!(event, ConnEvent::Unreachable);
-                    let seconds = now.since(self.1).as_nanos() / 1_000_000_000;
-                    ctx.record(EncodedEvent { kind: 99, fields: [seconds, 0, 0, 0, 0] });
-                    ctx.arm(SimDuration::from_secs(1), Tag::new(0));
-                }
-                Input::Disk(..) | Input::Granted(_) | Input::Flow(..) | Input::Admin(_) => {}
-            }
-        }
-    }
-
-    /// Returns the seconds taken by successive attempts to connect to a powered-off host.
-    fn attempts(linear: u8) -> Vec<u64> {
-        let mut classes = LinkClasses::default();
-        classes.rack.unreachable_after = Some(SimDuration::from_secs(3));
-        let mut world = World::new(7, classes);
-        world.repeat_syns_linearly(linear);
-        let site = world.add_site("dc1");
-        let rack = world.add_rack("a", site);
-        let hosts = ["h1", "h2"].map(|name| world.add_host(name, rack, HostOptions::default()));
-        let gone = world.reserve("gone", hosts[0], ProcessOptions::default());
-        let caller = Box::new(Caller(gone, SimTime::START));
-        world.add_process("caller", hosts[1], ProcessOptions::default(), caller);
-        world.power_off(hosts[0]);
-        world.advance(SimTime::START + SimDuration::from_secs(90));
-        world.drain_history().map(|entry| entry.note.fields[0]).collect()
-    }
-
-    /// Matches Linux 6.18, where a controller gave up on a powered-off host after 18.3 s: two
-    /// attempts, one second apart.
-    #[test]
-    fn cached_arp_entry_delays_unreachable() {
-        assert_eq!(attempts(4)[..3], [14, 3, 3]);
-        assert_eq!(attempts(0)[..3], [18, 3, 3]);
     }
 }

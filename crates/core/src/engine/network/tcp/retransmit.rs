@@ -182,6 +182,7 @@ impl Core {
     }
 
     pub(super) fn drop_stalled(&mut self, slot: usize, side: usize) {
+        self.record_retransmissions(slot, side);
         self.unstall(slot, side);
         let interface = self.conns[slot].interface;
         let waiting = self.conns[slot].streams[side].take_stalled();
