@@ -193,6 +193,9 @@ pub(super) struct Core {
     pub(super) stalled: Vec<u32>,
     /// ARP entries, by owner and neighbour.
     pub(super) neighbours: OrdMap<(HostId, HostId), Neighbour>,
+    pub(super) longest_lease: SimDuration,
+    /// The pending expiry of the watchdog device that guards each process.
+    pub(super) watchdog_devices: OrdMap<ProcessId, Handle>,
     pub(super) slabs: Slabs,
     pub(super) deferred: DeferredEffects,
     /// Uncontended grants to deliver at the end of the current step.
@@ -258,6 +261,8 @@ impl Core {
             ipvs: Ipvs::default(),
             stalled: Vec::new(),
             neighbours: OrdMap::new(),
+            longest_lease: SimDuration::ZERO,
+            watchdog_devices: OrdMap::new(),
             slabs: Slabs::default(),
             deferred: DeferredEffects::default(),
             granted: Vec::new(),

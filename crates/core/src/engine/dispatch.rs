@@ -152,6 +152,9 @@ impl World {
             Event::Flow => self.core.on_flow(),
             Event::Boot { host } => self.core.with_cause(cause, |core| core.boot(host)),
             Event::Start { process } => self.start_now(process, provenance),
+            Event::Watchdog { process, timeout } => {
+                self.core.with_cause(cause, |core| core.on_watchdog(process, timeout))
+            }
             Event::Freed { process } => self.core.on_freed(process, cause),
             Event::Exit { process, reason } => {
                 self.core.with_cause(cause, |core| {

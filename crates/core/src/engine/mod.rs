@@ -28,6 +28,7 @@ mod termination;
 pub mod time;
 pub mod trace;
 pub mod trigger;
+mod watchdog;
 pub mod world;
 
 pub use ctx::Ctx;

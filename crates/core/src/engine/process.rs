@@ -22,6 +22,18 @@ pub trait Process: CloneBox + Send {
         SimDuration::ZERO
     }
 
+    /// How long a lock of this process can outlive a fault that clients do not notice. A run
+    /// continues for that long after its last fault, so that it includes the lock's expiry.
+    fn lease(&self) -> SimDuration {
+        SimDuration::ZERO
+    }
+
+    /// The processes that this one contacted during installation. Its host starts the run with ARP
+    /// entries for theirs.
+    fn setup_peers(&self) -> &[ProcessId] {
+        &[]
+    }
+
     /// Whether an operator command is in progress. A run waits for it to finish.
     fn is_on_errand(&self) -> bool {
         false

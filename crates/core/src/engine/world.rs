@@ -176,7 +176,16 @@ impl World {
 
     /// Sets a reserved process's initial value, which is cloned at every start.
     pub fn install(&mut self, process: ProcessId, blueprint: Box<dyn Process>) {
+        self.core.longest_lease = self.core.longest_lease.max(blueprint.lease());
+        for peer in blueprint.setup_peers() {
+            self.core.add_neighbour(process, *peer);
+        }
         self.blueprints[process.index()] = Some(blueprint);
+    }
+
+    /// The longest [`Process::lease`] of any installed process.
+    pub const fn longest_lease(&self) -> SimDuration {
+        self.core.longest_lease
     }
 
     /// Reserves and installs.

@@ -554,6 +554,12 @@ impl<'a> Ctx<'a> {
         }
     }
 
+    /// For invariants only, since a real process cannot know it: whether a connection's other end
+    /// is open, reachable and in a running process.
+    pub fn is_peer_running(&self, conn: Conn) -> bool {
+        self.core.is_peer_running(conn)
+    }
+
     #[cold]
     fn record_violation(&mut self, name: &'static str) {
         self.emit(Effect::Invariant(name));

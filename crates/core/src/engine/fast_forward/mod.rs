@@ -142,7 +142,7 @@ impl Core {
         } else if let Event::Start { process } = *event {
             Some(process)
         } else {
-            event.owner().filter(|_| !matches!(event, Event::Exit { .. }))
+            event.owner().filter(|_| !matches!(event, Event::Exit { .. } | Event::Watchdog { .. }))
         }
     }
 

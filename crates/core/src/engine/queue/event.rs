@@ -2,6 +2,7 @@
 
 use crate::engine::id::{EventId, HostId, ProcessId, ResourceId};
 use crate::engine::process::Tag;
+use crate::engine::time::SimDuration;
 
 /// The type of a TCP segment.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -114,6 +115,11 @@ pub(crate) enum Event {
         process: ProcessId,
         reason: &'static str,
     },
+    /// The watchdog device that guards a process expires.
+    Watchdog {
+        process: ProcessId,
+        timeout: SimDuration,
+    },
     /// A killed process's memory has been freed.
     Freed {
         process: ProcessId,
@@ -133,6 +139,7 @@ impl Event {
             | Event::Granted { process, .. }
             | Event::Unpark { process }
             | Event::Exit { process, .. }
+            | Event::Watchdog { process, .. }
             | Event::Freed { process } => Some(*process),
             Event::Segment { .. }
             | Event::Syn { .. }

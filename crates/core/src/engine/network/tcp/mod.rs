@@ -237,6 +237,17 @@ impl Core {
             && self.can_deliver(slot, 1)
     }
 
+    /// Whether a connection's other end is open, reachable and in a running process.
+    pub(crate) fn is_peer_running(&self, conn: Conn) -> bool {
+        let (slot, peer) = (conn.slot(), other(conn.side()));
+        self.conns.get(slot).is_some_and(|connection| {
+            connection.generation == conn.generation
+                && connection.open[peer]
+                && self.has_path(slot)
+                && self.is_running(connection.processes[peer])
+        })
+    }
+
     /// Cuts off a host's remote connections after its address changes.
     pub(crate) fn strand_connections(&mut self, host: HostId) {
         for connection in &mut self.conns {

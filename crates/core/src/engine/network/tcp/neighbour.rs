@@ -7,7 +7,7 @@
 
 use super::{end_of, split};
 use crate::engine::core::Core;
-use crate::engine::id::HostId;
+use crate::engine::id::{HostId, ProcessId};
 use crate::engine::queue::event::Event;
 use crate::engine::random::rng::{CounterRng, Purpose, below, entity};
 use crate::engine::time::{SimDuration, SimTime};
@@ -18,7 +18,7 @@ const REACHABLE_SPREAD: SimDuration = SimDuration::from_secs(30);
 /// `delay_first_probe_time` and three probes, a second apart.
 const PROBE_DURATION: SimDuration = SimDuration::from_secs(8);
 
-/// One host's ARP entry for another. Kept only on links with `unreachable_after`.
+/// One host's ARP entry for another. Used only on links with `unreachable_after`.
 #[derive(Clone, Copy, Default)]
 pub(crate) struct Neighbour {
     /// The last response, or `None` if the address was never resolved.
@@ -76,12 +76,18 @@ impl Core {
         self.net.link(self.conns[slot].streams[0].link).unreachable_after
     }
 
+    /// Gives a process's host an entry for a peer's host that dates from before the run.
+    pub(crate) fn add_neighbour(&mut self, process: ProcessId, peer: ProcessId) {
+        let [by, of] = [process, peer].map(|id| self.processes[id.index()].host);
+        self.neighbours.entry((by, of)).or_default().confirm(SimTime::START);
+    }
+
     /// Records that a connection's hosts exchanged packets at `at`.
     pub(super) fn confirm_neighbours(&mut self, slot: usize, at: SimTime) {
         if self.resolve_timeout(slot).is_some() {
             let [client, server] = self.path_of(slot, 0);
             for pair in [(client, server), (server, client)] {
-                self.neighbours.entry(pair).or_insert_with(Neighbour::default).confirm(at);
+                self.neighbours.entry(pair).or_default().confirm(at);
             }
         }
     }
