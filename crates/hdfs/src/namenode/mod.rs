@@ -38,6 +38,7 @@ use std::sync::Arc;
 pub use blocks::BlocksSetup;
 use hadr_core::collections::OrdMap;
 use hadr_core::engine::ctx::Ctx;
+use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::process::{ConnEvent, Gate, Input, Process, Resource, Tag};
 use hadr_core::engine::time::SimDuration;
 use hadr_core::history::{ContentHash, HistoryEvent, Position, Role, Term};
@@ -440,6 +441,11 @@ impl<S: SharedJournal + Clone + Send + 'static> Process for NameNode<S> {
             ctx.arm(SimDuration::ZERO, tag);
         }
         self.work.clear();
+    }
+
+    /// `hdfs namenode -bootstrapStandby` copies the first image from another NameNode.
+    fn setup_peers(&self) -> &[ProcessId] {
+        &self.setup.peers
     }
 
     fn teardown(&self) -> SimDuration {
