@@ -240,6 +240,12 @@ impl Session {
         // Applies even without faults.
         let earliest_end = SimTime::START + run.warm_up + run.stability;
         let now = self.world.now();
+        // A fault can stay invisible to clients until a lease expires.
+        let lease_ns = self.world.longest_lease().as_nanos();
+        let lease_ago = SimTime::from_nanos(now.as_nanos().saturating_sub(lease_ns));
+        if lease_ns != 0 && !self.measures.may_settle_by(lease_ago) {
+            return false;
+        }
         let good_enough = || self.ends_when_violated && self.measures.is_steady(now, DEGRADED_MAX);
         let is_healthy = || self.measures.settled(now) && self.idle_services().next().is_none();
         let settled = earliest_end <= now && (is_healthy() || good_enough());
