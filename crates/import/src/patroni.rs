@@ -16,14 +16,19 @@ use super::options::{Line, parse_bool};
 const PREFIXES: [&str; 4] =
     ["bootstrap.dcs.postgresql.parameters.", "postgresql.parameters.", "bootstrap.dcs.", ""];
 /// Settings that Patroni reads only from the distributed configuration store (DCS).
-const DYNAMIC: [&str; 6] = [
+const DYNAMIC: [&str; 9] = [
     "ttl",
     "loop_wait",
     "retry_timeout",
     "maximum_lag_on_failover",
     MODE,
     "synchronous_mode_strict",
+    "failsafe_mode",
+    START_TIMEOUT,
+    OLD_START_TIMEOUT,
 ];
+const START_TIMEOUT: &str = "primary_start_timeout";
+const OLD_START_TIMEOUT: &str = "master_start_timeout";
 const ADDRESS: &str = "postgresql.connect_address";
 const MODE: &str = "synchronous_mode";
 const PRIORITY: &str = "tags.failover_priority";
@@ -185,6 +190,9 @@ pub(super) fn settings(lines: Vec<Line>) -> Vec<Line> {
         (prefix, Line { key, ..line })
     };
     let mut short: Vec<(usize, Line)> = lines.into_iter().filter(applies).map(short).collect();
+    if short.iter().any(|(_, line)| line.key == START_TIMEOUT) {
+        short.retain(|(_, line)| line.key != OLD_START_TIMEOUT);
+    }
     short.sort_by_key(|(prefix, _)| *prefix);
     short.into_iter().map(|(_, line)| line).collect()
 }

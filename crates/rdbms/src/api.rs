@@ -11,6 +11,7 @@ pub use super::instances::{Instances, QueryResult};
 pub use crate::jdbc::wire::{
     Backup, MySql, Packet, Reply, Row, SqlError, Statement, Status, SyncStandbys, Transaction,
 };
+pub use crate::patroni::wire::{PATRONI_PORT, PatroniApi, RestMessage};
 
 /// `port`
 pub const MYSQL_PORT: Port = Port(3306);

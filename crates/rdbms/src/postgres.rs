@@ -31,6 +31,9 @@ pub(super) struct PostgresSettings {
     writer_delay: SimDuration,
     sender_timeout: SimDuration,
     cold_cache: SimDuration,
+    /// Whether a primary can commit after its promoted standby has left.
+    pub(super) commits_alone: bool,
+    pub(super) crash_recovery: SimDuration,
     pub(super) rules: Rules,
 }
 
@@ -40,12 +43,17 @@ impl PostgresSettings {
         find: impl Fn(&str) -> Option<Standby>,
         rules: Rules,
     ) -> Result<PostgresSettings, String> {
+        let level = Level::read(&config.get(keys::SYNCHRONOUS_COMMIT))?;
+        let has_sync_standby = config.get(keys::patroni::SYNCHRONOUS_MODE)
+            || !config.get(keys::SYNCHRONOUS_STANDBY_NAMES).is_empty();
         Ok(PostgresSettings {
-            level: Level::read(&config.get(keys::SYNCHRONOUS_COMMIT))?,
+            level,
+            commits_alone: !has_sync_standby || matches!(level, Level::Off | Level::Local),
             standby_names: StandbyNames::read(&config.get(keys::SYNCHRONOUS_STANDBY_NAMES), find)?,
             writer_delay: config.get(keys::WAL_WRITER_DELAY),
             sender_timeout: config.get(keys::WAL_SENDER_TIMEOUT),
             cold_cache: config.get(keys::HADR_COLD_CACHE),
+            crash_recovery: config.get(keys::HADR_CRASH_RECOVERY),
             rules,
         })
     }
@@ -136,12 +144,6 @@ impl Node {
         ctx.append(BINLOG, event.clone());
         ctx.sync(BINLOG, Tag::with(RECEIVED, event.position));
         self.report(event.position, ctx);
-    }
-
-    /// After a disk-full error, drops unflushed WAL so that it is fetched again.
-    pub(super) fn drop_received(&mut self, ctx: &mut Ctx<'_>) {
-        let flushed = self.postgres.as_ref().map_or(0, |postgres| postgres.flushed);
-        self.truncate_relay(flushed, ctx);
     }
 
     pub(super) fn on_received(&mut self, position: u64, ctx: &mut Ctx<'_>) {

@@ -75,6 +75,14 @@ key_table! {
         sweep: (s(0), s(600)),
         mechanism: "rdbms/postgres",
     }
+    /// Time that crash recovery adds to every restart of a server (milliseconds).
+    HADR_CRASH_RECOVERY: SimDuration {
+        name: "hadr.postgres.crash-recovery",
+        unit: Millis,
+        default: &[(POSTGRESQL_17, s(0))],
+        sweep: (s(0), s(600)),
+        mechanism: "rdbms/postgres",
+    }
 }
 
 /// Patroni's configuration keys.
@@ -154,13 +162,32 @@ pub mod patroni {
             sweep: (false, true),
             mechanism: "rdbms/patroni",
         }
-        /// With `required`, a watchdog kills a leader whose server hangs. With `automatic`, the
-        /// model assumes that there is no watchdog device.
+        /// With `required`, a watchdog kills a primary that hangs or whose Patroni stops running.
+        /// With `automatic`, the model assumes that there is no watchdog device.
         WATCHDOG_MODE: &'static str {
             name: "watchdog.mode",
             unit: Plain,
             default: &[(POSTGRESQL_17, "automatic")],
             sweep: ("off", "required"),
+            mechanism: "rdbms/patroni",
+        }
+        /// Whether a primary keeps running without ZooKeeper while it can reach all other members.
+        FAILSAFE_MODE: bool {
+            name: "failsafe_mode",
+            unit: Plain,
+            default: &[(POSTGRESQL_17, false)],
+            sweep: (false, true),
+            mechanism: "rdbms/patroni",
+        }
+        /// Time that a crashed primary gets to start before Patroni fails over (seconds). With 0,
+        /// Patroni fails over as soon as it detects the crash.
+        PRIMARY_START_TIMEOUT: SimDuration {
+            name: "primary_start_timeout",
+            deprecated: &["master_start_timeout"],
+            unit: Secs,
+            read_as: Long,
+            default: &[(POSTGRESQL_17, s(300))],
+            sweep: (s(0), s(600)),
             mechanism: "rdbms/patroni",
         }
         /// Whether commits block when no synchronous standby is available.

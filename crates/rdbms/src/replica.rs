@@ -35,6 +35,8 @@ pub(super) struct Replica {
     /// The source has completed the handshake.
     connected: bool,
     was_connected: bool,
+    /// The last connection on which a source sent transactions.
+    streamed_on: Option<Conn>,
     /// Failed connection attempts since the last success.
     failures: u64,
     /// The first periodic copy has completed.
@@ -55,6 +57,7 @@ impl Replica {
             source: None,
             connected: false,
             was_connected: false,
+            streamed_on: None,
             failures: 0,
             copied_once: false,
             source_timer: Timer::NONE,
@@ -142,13 +145,6 @@ impl Node {
 
     pub(super) const fn is_rewound(&self) -> bool {
         self.replica.rewound
-    }
-
-    /// Discards the relay log after `position` and reconnects later.
-    pub(super) fn truncate_relay(&mut self, position: u64, ctx: &mut Ctx<'_>) {
-        self.replica.relay.retain(|event| event.position <= position);
-        self.drop_source(ctx);
-        self.replica.source_timer = ctx.arm(self.options.connect_retry, Tag::new(SOURCE));
     }
 
     fn reset_net_timeout(&mut self, ctx: &mut Ctx<'_>) {
@@ -261,6 +257,7 @@ impl Node {
 
     fn on_event(&mut self, event: Transaction, ctx: &mut Ctx<'_>) {
         self.reset_net_timeout(ctx);
+        self.replica.streamed_on = self.replica.source;
         if event.position != self.received() + 1 {
             return; // duplicate: sent by the dump and again when written
         }
@@ -334,6 +331,12 @@ impl Node {
     pub(super) fn promote(&mut self, ctx: &mut Ctx<'_>) {
         if self.writable || self.replica.promoted {
             return;
+        }
+        if self.options.postgres.as_ref().is_some_and(|postgres| postgres.commits_alone) {
+            // Only a primary streams, and it stays one until its process ends.
+            let has_primary =
+                self.replica.streamed_on.is_some_and(|conn| ctx.is_peer_running(conn));
+            ctx.invariant("model/patroni-one-primary", !has_primary);
         }
         (self.replica.promoted, self.replica.connected) = (true, false);
         self.role_state.is_demoted = false;

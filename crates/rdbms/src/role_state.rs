@@ -85,7 +85,7 @@ impl Node {
         ctx.record(HistoryEvent::RoleClaimed { resource, role: Role::Standby, term });
     }
 
-    /// Records the loss of the role, so that a planned stop is not treated as a failure.
+    /// Records the loss of the role, so that an exit by design does not violate a property.
     pub(super) fn record_planned_stop(&self, ctx: &mut Ctx<'_>) {
         let role = if self.writable { Role::Active } else { Role::Standby };
         let (resource, term) = (self.options.resource, Term(self.term));

@@ -222,7 +222,9 @@ impl Process for Database {
                 if self.recovery.is_some() {
                     return;
                 }
-                ctx.arm(self.options.start + backup::restore_duration(ctx), Tag::new(START));
+                let restarted = self.options.postgres.as_ref().filter(|_| 1 < ctx.starts());
+                let redo = restarted.map_or(SimDuration::ZERO, |postgres| postgres.crash_recovery);
+                ctx.arm(self.options.start + redo + backup::restore_duration(ctx), Tag::new(START));
             }
             (input, Some(node)) => node.step(input, ctx),
             (input, None) => self.prepare(input, ctx),
@@ -333,11 +335,17 @@ impl Node {
                 STANDBY_TIMEOUT => self.on_standby_timeout(tag.arg, ctx),
                 _ => {}
             },
+            // `XLogWrite` and `XLogWalRcvWrite` do not retry.
+            Input::Disk(Tag { kind: FLUSHED | RECEIVED, .. }, DiskOutcome::Failed)
+                if self.postgres.is_some() =>
+            {
+                self.record_planned_stop(ctx);
+                return ctx.exit("PANIC: could not write to WAL: No space left on device");
+            }
             Input::Disk(Tag { kind: kind @ (FLUSHED | APPLIED), .. }, DiskOutcome::Failed) => {
                 let retry = if kind == FLUSHED { DISK_FULL_RETRY } else { APPLY };
                 ctx.arm(FULL_DISK_PAUSE, Tag::new(retry));
             }
-            Input::Disk(Tag { kind: RECEIVED, .. }, DiskOutcome::Failed) => self.drop_received(ctx),
             Input::Disk(Tag { kind: FLUSHED, .. }, _) => self.on_flushed(ctx),
             Input::Disk(Tag { kind: RECEIVED, arg }, _) => self.on_received(arg, ctx),
             Input::Disk(Tag { kind: APPLIED, .. }, _) => self.on_applied(ctx),

@@ -1,16 +1,18 @@
 //! Registers the database's roles, keys, events and commands, and builds its processes.
 
 use hadr_core::collections::OrdSet;
+use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::process::Process;
 use hadr_core::engine::time::SimDuration;
 use hadr_core::history::Role;
 use hadr_core::model::{
-    Address, BugSpec, Build, Companion, EventSpec, InterfaceSpec, KeySection, Placed, RoleSpec,
-    SelectionRule, SelectorSpec, System, TracepointSpec,
+    Address, BugSpec, Build, Companion, EventSpec, InterfaceSpec, KeySection, Placed, Population,
+    RoleSpec, SelectionRule, SelectorSpec, System, TracepointSpec,
 };
 use hadr_core::protocol::with_injected_bugs;
 use hadr_zookeeper::api::CLIENT_PORT;
 
+use super::api::RestMessage;
 use super::archive::{Archive, ArchiveOptions};
 use super::commands::COMMANDS;
 use super::group::GroupSettings;
@@ -206,6 +208,18 @@ pub const DEMOTES: EventSpec = EventSpec {
     phrase: "began restarting {0p} as a replica",
     headline: true,
 };
+/// `failsafe_mode` prevented a demotion.
+pub(crate) const KEEPS_PRIMARY: EventSpec = EventSpec {
+    name: "patroni/failsafe",
+    phrase: "kept {0p} as primary without ZooKeeper: all members responded (failsafe_mode)",
+    headline: false,
+};
+/// A leader gave up waiting for its crashed server.
+pub(crate) const START_TIMED_OUT: EventSpec = EventSpec {
+    name: "patroni/start-timeout",
+    phrase: "released the leader lock: {0p} was not running after primary_start_timeout",
+    headline: true,
+};
 /// A member left its replication group.
 pub const EXPELLED: EventSpec = EventSpec {
     name: "db/expelled",
@@ -253,7 +267,7 @@ const PLANTS: [BugSpec; BUGS.len()] = BugSpec::of(&BUGS);
 /// The database's registry entry.
 pub const SYSTEM: System = System {
     name: "rdbms",
-    model_version: 11,
+    model_version: 12,
     roles: &[&ROLES],
     interfaces: &[&[
         InterfaceSpec {
@@ -288,6 +302,11 @@ pub const SYSTEM: System = System {
             name: "XCom",
             kinds: &xcom::KINDS,
             meaning: "between members of a replication group",
+        },
+        InterfaceSpec {
+            name: "PatroniApi",
+            kinds: RestMessage::KINDS,
+            meaning: "between Patroni's REST API and other members or a load balancer",
         },
     ]],
     sections: &[
@@ -349,6 +368,8 @@ pub const SYSTEM: System = System {
         GIVES_UP,
         DEAD_PRIMARY,
         PROMOTES,
+        KEEPS_PRIMARY,
+        START_TIMED_OUT,
     ]],
     milestones: &[(DEAD_PRIMARY.event_name(), "detection"), (RESTORED.event_name(), "restore")],
     waits: &super::server::WAITS,
@@ -398,6 +419,12 @@ fn controllers(placed: &[Placed]) -> Vec<Companion> {
         group: None,
     };
     servers.map(beside).collect()
+}
+
+/// The Patroni process that manages a database server, if any.
+pub fn patroni_of(population: &Population, server: &Placed) -> Option<ProcessId> {
+    let named = population.named(&format!("patroni-{}", server.name));
+    named.filter(|placed| placed.role == PATRONI).map(|placed| placed.process)
 }
 
 fn manager(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, String> {
@@ -456,8 +483,10 @@ fn patroni(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, S
     let own = own
         .ok_or_else(|| format!("{} must run on the same host as a PostgreSQL server", placed.name))?
         .process;
-    let servers = Vec::from_iter(servers());
-    let options = PatroniOptions::read(&placed.config, own, &servers, zookeeper, rules(build));
+    let servers = Vec::from_iter(
+        servers().filter_map(|server| Some((server, patroni_of(build.population, server)?))),
+    );
+    let options = PatroniOptions::read(&placed.config, own, &servers, zookeeper, rules(build))?;
     Ok(Box::new(Patroni::new(options)))
 }
 

@@ -143,3 +143,18 @@ fn import_reports_every_adjustment() {
         assert!(toml.contains(expected), "{expected}: {toml}");
     }
 }
+
+#[test]
+fn reads_failsafe_mode_and_start_timeout_from_the_dcs_section() {
+    let settings = |yaml: &str| {
+        let text = format!("{}\n{yaml}", MEMBERS[0].1);
+        let (_, scenario) = import_files(&[("1.yml", &text), MEMBERS[1]]).expect("it is imported");
+        let layer = scenario.settings.families.get("postgresql");
+        ["failsafe_mode", "primary_start_timeout"]
+            .map(|key| layer.and_then(|layer| layer.keys.get(key)).cloned().unwrap_or_default())
+    };
+    let dcs = |keys| settings(&format!("bootstrap:\n  dcs: {{ {keys} }}"));
+    assert_eq!(dcs("failsafe_mode: on, master_start_timeout: 7"), ["true", "7"]);
+    assert_eq!(dcs("primary_start_timeout: 0, master_start_timeout: 7"), ["", "0"]);
+    assert_eq!(settings("failsafe_mode: true\nprimary_start_timeout: 0"), ["", ""]);
+}

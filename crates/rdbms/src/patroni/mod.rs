@@ -1,29 +1,39 @@
 //! The Patroni controller of a PostgreSQL server, with ZooKeeper as its DCS.
 //!
 //! Follows Patroni 4 `ha.py` (`run_cycle`, `_process_multisync_replication`) and
-//! `dcs/zookeeper.py`, with `use_pg_rewind` and one synchronous node. `primary_start_timeout` and
-//! the REST API are not modelled; servers are queried directly. The watchdog kills the server and
-//! releases the lock, whereas upstream resets the host and lets the session expire.
+//! `dcs/zookeeper.py`, with `use_pg_rewind` and one synchronous node. The watchdog kills the
+//! server, whereas upstream resets the host.
 
+mod dcs;
+mod failsafe;
 mod options;
+mod rest_client;
+mod rest_server;
+pub(crate) mod wire;
 
 use std::sync::Arc;
 
-use hadr_core::collections::{OrdMap, OrdSet};
 use hadr_core::engine::ctx::Ctx;
 use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::process::{Conn, ConnEvent, Input, Process, Tag, Timer};
 use hadr_core::engine::time::{Monotonic, SimDuration};
 use hadr_core::history::HistoryEvent;
 use hadr_zookeeper::client_lib::wire::{
-    WatchKind, ZkAnswer, ZkError, ZkResult, ZnodeData, ZnodeMode, ZnodePath,
+    WatchKind, ZkAnswer, ZkError, ZkResult, ZnodeMode, ZnodePath,
 };
 use hadr_zookeeper::client_lib::{RequestId, ZkClientLib, ZkEvent};
 
+use self::dcs::{FAILSAFE, LEADER, PARENTS, STATUS, SYNC, data, decode_sync, encode_sync};
+use self::failsafe::FailsafeList;
 pub(super) use self::options::PatroniOptions;
+use self::rest_client::RestClient;
+use self::rest_server::{LocalRole, RestServer};
+use self::wire::RestMessage;
 use super::api::{MYSQL_PORT, MySql, Packet, Reply, Statement, SyncStandbys};
-use super::system::{DEMOTES, LOCKED};
-use crate::protocol::patroni::{Action, ClusterState, Server, SyncState, decide, pick_standby};
+use super::system::{DEMOTES, KEEPS_PRIMARY, LOCKED, START_TIMED_OUT};
+use crate::protocol::patroni::{
+    Action, ClusterState, Server, SyncState, decide, is_failover_possible, pick_standby,
+};
 use crate::protocol::standbys::Standby;
 
 const CYCLE: u32 = 1;
@@ -32,6 +42,7 @@ const DCS_TIMEOUT: u32 = 3;
 const STATUS_EXPIRED: u32 = 4;
 const SYNC_CHECK: u32 = 5;
 const UNHEALTHY: u32 = 6;
+const REST_QUERY: u32 = 7;
 const ZOOKEEPER: u32 = 0x10;
 
 /// `KazooRetry`: from 0.1 to 1 s.
@@ -41,18 +52,16 @@ const STATUS_TIMEOUT: SimDuration = SimDuration::from_secs(2);
 /// How long a standby gets to become synchronous before the key names it.
 const SYNC_PAUSE: SimDuration = SimDuration::from_secs(2);
 
-/// `scope`: the parent paths of the cluster's keys.
-const PARENTS: [&str; 2] = ["/service", "/service/database"];
-const LEADER: &str = "/service/database/leader";
-const SYNC: &str = "/service/database/sync";
-const STATUS: &str = "/service/database/status";
-
 /// The request that the current cycle is waiting for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Pending {
     Nothing,
     Key(&'static str, RequestId),
     Servers,
+    /// The other members' status, because the leader's server did not start in time.
+    Candidates,
+    /// The other members' responses to `POST /failsafe`.
+    Failsafe,
     Lock(RequestId),
     /// Clearing the standby in the sync key, which must finish before the server stops waiting for
     /// that standby.
@@ -71,10 +80,17 @@ pub(super) struct Patroni {
     woken: bool,
     /// When the local server last responded or was found not running.
     last_response: Monotonic,
-    /// Server connections, and whether each has completed its handshake.
-    links: OrdMap<ProcessId, (Conn, bool)>,
-    awaited: OrdSet<ProcessId>,
-    servers: OrdMap<ProcessId, Server>,
+    /// The connection to the local server, and whether it has completed its handshake.
+    link: Option<(Conn, bool)>,
+    awaits_own: bool,
+    own: Option<Server>,
+    /// When the local server was first found not running.
+    down_since: Option<Monotonic>,
+    /// When this member last released the lock because its server did not start.
+    released_at: Option<Monotonic>,
+    rest_server: RestServer,
+    rest_client: RestClient,
+    failsafe: FailsafeList,
     /// The source from which the local server is streaming.
     source: Option<ProcessId>,
     streaming: Vec<Standby>,
@@ -89,37 +105,26 @@ pub(super) struct Patroni {
     is_checking_sync: bool,
 }
 
-fn encode_sync(sync: SyncState) -> u64 {
-    let part = |standby: Option<Standby>| match standby {
-        Some(standby) => u64::from(standby) + 1,
-        None => 0,
-    };
-    part(sync.leader) << 32 | part(sync.standby)
-}
-
-fn decode_sync(word: u64) -> SyncState {
-    let part = |part: u64| u32::try_from(part & u64::from(u32::MAX)).ok()?.checked_sub(1);
-    SyncState { leader: part(word >> 32), standby: part(word) }
-}
-
-const fn data(word: u64) -> ZnodeData {
-    ZnodeData { word, bytes: 100 }
-}
-
 impl Patroni {
     pub(super) fn new(options: PatroniOptions) -> Patroni {
+        let options = Arc::new(options);
         Patroni {
             zk: ZkClientLib::new(options.zookeeper.clone()),
-            options: Arc::new(options),
+            rest_server: RestServer::new(Arc::clone(&options)),
+            options,
             pending: Pending::Nothing,
             cycle_started: Monotonic::default(),
             next: Timer::NONE,
             timeout: Timer::NONE,
             woken: false,
             last_response: Monotonic::default(),
-            links: OrdMap::new(),
-            awaited: OrdSet::new(),
-            servers: OrdMap::new(),
+            link: None,
+            awaits_own: false,
+            own: None,
+            down_since: None,
+            released_at: None,
+            rest_client: RestClient::default(),
+            failsafe: FailsafeList::default(),
             source: None,
             streaming: Vec::new(),
             leader: None,
@@ -135,6 +140,11 @@ impl Patroni {
         self.options.own.0
     }
 
+    fn role(&self) -> LocalRole {
+        let is_primary = self.own.is_some_and(|own| own.writable);
+        LocalRole { has_lock: self.leader == Some(self.me()), is_primary }
+    }
+
     fn run_cycle(&mut self, ctx: &mut Ctx<'_>) {
         if self.pending != Pending::Nothing {
             self.woken = true;
@@ -142,10 +152,8 @@ impl Patroni {
         }
         ctx.cancel(self.next);
         (self.cycle_started, self.woken) = (ctx.now().monotonic, false);
-        for &(server, _) in &self.options.servers {
-            let dial = || (ctx.connect::<MySql>(server, MYSQL_PORT), false);
-            self.links.entry(server).or_insert_with(dial);
-        }
+        self.link
+            .get_or_insert_with(|| (ctx.connect::<MySql>(self.options.own, MYSQL_PORT), false));
         self.timeout = ctx.arm(self.options.retry_timeout, Tag::new(DCS_TIMEOUT));
         self.read(LEADER, ctx);
     }
@@ -187,6 +195,8 @@ impl Patroni {
         };
         let word = found.map_or(0, |(word, _)| word);
         if key == LEADER {
+            // Patroni finishes starting only once it has reached the DCS.
+            self.rest_server.listen(ctx);
             self.leader = found.and_then(|(word, _)| u32::try_from(word).ok());
             self.former = self.leader.or(self.former);
             let is_mine = self.leader == Some(self.me());
@@ -195,59 +205,91 @@ impl Patroni {
                 self.zk.delete(&ZnodePath::from(LEADER), None, ctx);
                 self.leader = None;
             }
-            if self.options.sync.is_some() || self.leader.is_none() {
-                return self.read(SYNC, ctx);
-            }
+            self.leader = self.leader.or(self.rest_server.failsafe_leader(ctx.now().monotonic));
+        } else if key == FAILSAFE {
+            self.failsafe.on_read(word, &mut self.zk, ctx);
         } else if key == SYNC {
             self.sync = decode_sync(word);
-            if self.leader.is_none() {
-                return self.read(STATUS, ctx);
-            }
         } else {
             self.last = word;
         }
-        self.query_servers(ctx);
+        let needed = [
+            (LEADER, true),
+            (FAILSAFE, self.options.failsafe),
+            (SYNC, self.options.sync.is_some() || self.leader.is_none()),
+            (STATUS, self.leader.is_none()),
+        ];
+        let mut later = needed.into_iter().skip_while(|(other, _)| *other != key).skip(1);
+        match later.find(|(_, is_needed)| *is_needed) {
+            Some((next, _)) => self.read(next, ctx),
+            None => self.query_servers(ctx),
+        }
     }
 
     fn query_servers(&mut self, ctx: &mut Ctx<'_>) {
-        ctx.rearm(&mut self.timeout, STATUS_TIMEOUT, Tag::new(STATUS_EXPIRED));
-        self.pending = Pending::Servers;
-        self.servers.clear();
-        let is_queried =
-            |server: &&ProcessId| self.leader.is_none() || **server == self.options.own;
-        let links = self.links.iter().filter(|(server, _)| is_queried(server));
-        self.awaited = links.clone().map(|(server, _)| *server).collect();
-        for (_, (conn, _)) in links.filter(|(_, (_, ready))| *ready) {
-            ctx.send::<MySql>(*conn, Packet::Query(Statement::Status, 3));
+        (self.own, self.awaits_own) = (None, self.link.is_some());
+        if let Some((conn, true)) = self.link {
+            ctx.send::<MySql>(conn, Packet::Query(Statement::Status, 3));
+        }
+        if self.leader.is_none() {
+            self.rest_client.send(self.options.others(), RestMessage::GetPatroni, ctx);
         }
         if let Some(health_max) = self.options.rules.health_max {
             ctx.arm(health_max, Tag::new(UNHEALTHY));
         }
+        self.await_responses(Pending::Servers, ctx);
+    }
+
+    fn await_responses(&mut self, pending: Pending, ctx: &mut Ctx<'_>) {
+        ctx.rearm(&mut self.timeout, STATUS_TIMEOUT, Tag::new(STATUS_EXPIRED));
+        self.pending = pending;
         self.act_if_answered(ctx);
     }
 
     fn act_if_answered(&mut self, ctx: &mut Ctx<'_>) {
-        if self.pending == Pending::Servers && self.awaited.is_empty() {
-            self.act(ctx);
+        if self.rest_client.is_done() && !(self.pending == Pending::Servers && self.awaits_own) {
+            self.on_responses(ctx);
+        }
+    }
+
+    /// Continues the cycle with the responses that have arrived.
+    fn on_responses(&mut self, ctx: &mut Ctx<'_>) {
+        match self.pending {
+            Pending::Servers => self.act(ctx),
+            Pending::Candidates => self.on_candidates(ctx),
+            Pending::Failsafe => self.on_failsafe_responses(ctx),
+            Pending::Nothing | Pending::Key(..) | Pending::Lock(_) | Pending::ClearSync(..) => {}
+        }
+    }
+
+    fn collect_cluster_state(&mut self, ctx: &mut Ctx<'_>) -> ClusterState {
+        let others = self.rest_client.finish(ctx).into_iter().filter_map(|(member, response)| {
+            let RestMessage::Status(server) = response else { return None };
+            Some((member, server))
+        });
+        let is_sync = self.options.sync.is_some() && self.options.rules.asks_who_has_all;
+        ClusterState {
+            me: self.me(),
+            leader: self.leader,
+            own: self.own,
+            others: others.collect(),
+            former: self.former,
+            last: self.last,
+            sync: is_sync.then_some(self.sync),
         }
     }
 
     fn act(&mut self, ctx: &mut Ctx<'_>) {
-        let (own, rules) = (self.options.own, self.options.rules);
-        let others = self.servers.iter().filter(|(server, _)| **server != own);
-        let sync = self.options.sync.filter(|_| rules.asks_who_has_all).map(|_| self.sync);
-        let cluster = ClusterState {
-            me: self.me(),
-            leader: self.leader,
-            own: self.servers.get(&own).copied(),
-            others: others.map(|(process, server)| (process.0, *server)).collect(),
-            former: self.former,
-            last: self.last,
-            sync,
-        };
+        let cluster = self.collect_cluster_state(ctx);
         let now = ctx.now().monotonic;
-        if cluster.own.is_some() || !self.links.contains_key(&own) {
+        if cluster.own.is_some() || self.link.is_none() {
             self.last_response = now;
+        }
+        self.down_since = self.link.is_none().then(|| self.down_since.unwrap_or(now));
+        if self.role().has_lock {
+            self.feed_watchdog(ctx);
+        } else if cluster.own.is_some_and(|own| !own.writable) {
+            ctx.disable_watchdog(self.options.own);
         }
         let hangs = |max| max <= now.since(self.last_response);
         if self.leader == Some(self.me()) && self.options.watchdog_timeout.is_some_and(hangs) {
@@ -257,12 +299,11 @@ impl Patroni {
         }
         let has_no_data = cluster.own.is_some_and(|own| own.received == 0);
         match decide(&cluster, self.options.lag_max) {
-            Action::Start => {
-                // `recover`: the lock holder starts its server as primary without waiting for
-                // `loop_wait`.
-                self.woken |= self.leader == Some(self.me()) && !self.links.contains_key(&own);
-                ctx.start_process(own);
+            Action::Start if self.role().has_lock && self.has_start_timed_out(now) => {
+                self.rest_client.send(self.options.others(), RestMessage::GetPatroni, ctx);
+                return self.await_responses(Pending::Candidates, ctx);
             }
+            Action::Start => self.start_server(ctx),
             Action::Demote => self.demote(ctx),
             Action::Follow(leader) if self.source != Some(ProcessId(leader)) => {
                 self.send(Statement::Follow(ProcessId(leader)), ctx);
@@ -271,6 +312,7 @@ impl Patroni {
             Action::Release => self.release_lock(ctx),
             // A member without data needs a leader to clone from.
             Action::Race if has_no_data && !self.options.bootstraps() => {}
+            Action::Race if !self.may_race(now) => {}
             Action::Race => {
                 let (path, mode) = (ZnodePath::from(LEADER), ZnodeMode::EPHEMERAL);
                 let id = self.zk.create(&path, data(self.me().into()), mode, ctx);
@@ -279,7 +321,8 @@ impl Patroni {
                 return;
             }
             Action::Rest if self.leader == Some(self.me()) => {
-                self.write(STATUS, cluster.own.map_or(0, |own| own.received), ctx);
+                self.last = cluster.own.map_or(0, |own| own.received);
+                self.write(STATUS, self.last, ctx);
                 if self.options.sync.is_some() {
                     return self.update_sync_standby(ctx);
                 }
@@ -289,14 +332,50 @@ impl Patroni {
         self.end_cycle(ctx);
     }
 
+    /// A member that released the lock leaves it to the others for one `ttl`.
+    fn may_race(&self, now: Monotonic) -> bool {
+        self.released_at.is_none_or(|at| self.options.ttl <= now.since(at))
+            && (self.role().is_primary || self.failsafe.may_race(self.options.me()))
+    }
+
+    fn has_start_timed_out(&self, now: Monotonic) -> bool {
+        self.down_since.is_some_and(|since| self.options.start_timeout <= now.since(since))
+    }
+
+    /// `recover`: the lock holder starts its server as primary without waiting for `loop_wait`.
+    fn start_server(&mut self, ctx: &mut Ctx<'_>) {
+        self.woken |= self.role().has_lock && self.link.is_none();
+        ctx.start_process(self.options.own);
+    }
+
+    /// After `primary_start_timeout`, releases the lock if another member can take over.
+    fn on_candidates(&mut self, ctx: &mut Ctx<'_>) {
+        if is_failover_possible(&self.collect_cluster_state(ctx), self.options.lag_max) {
+            let fields = [self.me().into(), 0, 0, 0];
+            ctx.record(HistoryEvent::Noted { name: START_TIMED_OUT.event_name(), fields });
+            self.released_at = Some(ctx.now().monotonic);
+            self.release_lock(ctx);
+        } else {
+            self.start_server(ctx);
+        }
+        self.end_cycle(ctx);
+    }
+
+    fn feed_watchdog(&self, ctx: &mut Ctx<'_>) {
+        if let Some(timeout) = self.options.watchdog_timeout {
+            ctx.feed_watchdog(self.options.own, timeout);
+        }
+    }
+
     fn send(&self, statement: Statement, ctx: &mut Ctx<'_>) {
-        if let Some((conn, true)) = self.links.get(&self.options.own) {
-            ctx.send::<MySql>(*conn, Packet::Query(statement, 1));
+        if let Some((conn, true)) = self.link {
+            ctx.send::<MySql>(conn, Packet::Query(statement, 1));
         }
     }
 
     fn release_lock(&mut self, ctx: &mut Ctx<'_>) {
         self.leader = None;
+        ctx.disable_watchdog(self.options.own);
         self.zk.delete(&ZnodePath::from(LEADER), None, ctx);
     }
 
@@ -322,8 +401,9 @@ impl Patroni {
 
     /// Marks the server writable at once, so that a DCS timeout from now on demotes it.
     fn promote_server(&mut self, ctx: &mut Ctx<'_>) {
+        self.feed_watchdog(ctx);
         self.send(Statement::Promote, ctx);
-        self.servers.entry(self.options.own).and_modify(|own| own.writable = true);
+        self.own = self.own.map(|own| Server { writable: true, ..own });
     }
 
     fn clear_sync_key(&mut self, next: Option<Standby>, ctx: &mut Ctx<'_>) {
@@ -392,8 +472,13 @@ impl Patroni {
                 Pending::Nothing
                 | Pending::Key(..)
                 | Pending::Servers
+                | Pending::Candidates
+                | Pending::Failsafe
                 | Pending::Lock(_)
-                | Pending::ClearSync(..) => {}
+                | Pending::ClearSync(..) => {
+                    let (me, has_lock) = (self.options.me(), self.role().has_lock);
+                    self.failsafe.on_reply((id, &result), me, has_lock, &mut self.zk, ctx);
+                }
             },
             ZkEvent::Watch { kind: WatchKind::Deleted, .. } => self.run_cycle(ctx),
             ZkEvent::Expired => self.zk.start(ctx),
@@ -404,42 +489,47 @@ impl Patroni {
         }
     }
 
-    /// A leader that cannot reach the DCS may have lost the lock, so it demotes its server.
+    /// A leader that cannot reach the DCS may have lost the lock, so it demotes its server. In
+    /// `failsafe_mode`, it first asks the other members.
     fn on_dcs_timeout(&mut self, ctx: &mut Ctx<'_>) {
-        let own = self.servers.get(&self.options.own);
-        if self.options.rules.fences_itself && own.is_some_and(|own| own.writable) {
-            self.servers.clear();
+        if self.options.rules.fences_itself && self.role().is_primary {
+            if self.link.is_some() && self.failsafe.contains(self.options.me()) {
+                let listed = self.options.others().filter(|other| self.failsafe.contains(other));
+                self.rest_client.send(listed, RestMessage::PostFailsafe(self.me()), ctx);
+                return self.await_responses(Pending::Failsafe, ctx);
+            }
+            self.own = None;
+            self.demote(ctx);
+        }
+        self.end_cycle(ctx);
+    }
+
+    fn on_failsafe_responses(&mut self, ctx: &mut Ctx<'_>) {
+        if self.rest_client.finish(ctx).values().all(|response| *response == RestMessage::Ok) {
+            let fields = [self.me().into(), 0, 0, 0];
+            ctx.record(HistoryEvent::Noted { name: KEEPS_PRIMARY.event_name(), fields });
+            self.feed_watchdog(ctx);
+        } else {
+            self.own = None;
             self.demote(ctx);
         }
         self.end_cycle(ctx);
     }
 
     fn on_server(&mut self, conn: Conn, event: ConnEvent, ctx: &mut Ctx<'_>) {
-        let known = self.links.iter().find(|(_, (link, _))| *link == conn);
-        let Some(server) = known.map(|(server, _)| *server) else {
-            if let ConnEvent::Message(slot) = event {
-                ctx.discard(slot);
-            }
-            return;
-        };
         match event {
             ConnEvent::Message(slot) => match ctx.take::<MySql>(slot) {
                 Packet::Handshake => {
-                    self.links.insert(server, (conn, true));
-                    if self.awaited.contains(&server) {
+                    self.link = Some((conn, true));
+                    if self.awaits_own {
                         ctx.send::<MySql>(conn, Packet::Query(Statement::Status, 3));
                     }
                 }
                 Packet::Reply(Reply::Status(status)) => {
-                    if server == self.options.own {
-                        self.source = status.source.filter(|_| status.hears_source);
-                        self.streaming = status.standbys;
-                        self.publish_sync_standby(&status.ready, ctx);
-                    }
-                    let (writable, received) = (status.writable, status.received);
-                    let (diverged, tags) = (status.diverged, self.options.tags_of(server));
-                    self.servers.insert(server, Server { writable, received, diverged, tags });
-                    self.awaited.remove(&server);
+                    (self.own, self.awaits_own) = (Some(self.options.own_server(&status)), false);
+                    self.source = status.source.filter(|_| status.hears_source);
+                    self.streaming = status.standbys;
+                    self.publish_sync_standby(&status.ready, ctx);
                     self.act_if_answered(ctx);
                 }
                 Packet::Reply(_)
@@ -456,8 +546,7 @@ impl Patroni {
             | ConnEvent::TimedOut
             | ConnEvent::Reset
             | ConnEvent::Closed => {
-                self.links.remove(&server);
-                self.awaited.remove(&server);
+                (self.link, self.awaits_own) = (None, false);
                 self.act_if_answered(ctx);
             }
             ConnEvent::Connected | ConnEvent::Accepted { .. } | ConnEvent::Drained => {}
@@ -469,7 +558,8 @@ impl Patroni {
             (CYCLE, _) => self.run_cycle(ctx),
             (RETRY, Pending::Key(key, _)) => self.read(key, ctx),
             (DCS_TIMEOUT, _) => self.on_dcs_timeout(ctx),
-            (STATUS_EXPIRED, Pending::Servers) => self.act(ctx),
+            (STATUS_EXPIRED, _) => self.on_responses(ctx),
+            (REST_QUERY, _) => self.rest_server.on_timeout(self.role(), ctx),
             (UNHEALTHY, Pending::Servers) if self.leader == Some(self.me()) => {
                 self.release_lock(ctx);
                 self.demote(ctx);
@@ -492,8 +582,12 @@ impl Process for Patroni {
                 self.run_cycle(ctx);
             }
             Input::Connection(conn, event) => {
-                if !self.zk.on_connection(conn, event, ctx) {
+                if self.link.is_some_and(|(link, _)| link == conn) {
                     self.on_server(conn, event, ctx);
+                } else if self.rest_client.on_connection(conn, event, ctx) {
+                    self.act_if_answered(ctx);
+                } else if !self.zk.on_connection(conn, event, ctx) {
+                    self.rest_server.on_connection(conn, event, self.role(), ctx);
                 }
             }
             Input::Timer(tag) => {
@@ -509,12 +603,16 @@ impl Process for Patroni {
         }
     }
 
+    fn lease(&self) -> SimDuration {
+        self.options.ttl
+    }
+
     fn tag_name(&self, tag: Tag) -> &'static str {
         match tag.kind {
             CYCLE => "patroni loop_wait",
             RETRY => "patroni retry",
             DCS_TIMEOUT => "patroni retry_timeout",
-            STATUS_EXPIRED => "patroni status time-out",
+            STATUS_EXPIRED | REST_QUERY => "patroni status time-out",
             SYNC_CHECK => "patroni synchronous standby",
             _ => self.zk.tag_name(tag).unwrap_or("timer"),
         }

@@ -1,7 +1,7 @@
 //! Patroni's configuration, following Patroni 4 `config.py` and `tags.py`.
 //!
-//! Member keys in the DCS are not modelled: each controller knows the tags with which the others
-//! were set up.
+//! Member keys in the DCS have no content: each controller knows the addresses and tags with which
+//! the others were set up.
 
 use hadr_core::engine::config::Config;
 use hadr_core::engine::id::ProcessId;
@@ -11,8 +11,9 @@ use hadr_core::model::Placed;
 use hadr_zookeeper::client_lib::ZkOptions;
 
 use super::ZOOKEEPER;
+use crate::api::Status;
 use crate::postgres_keys::patroni as keys;
-use crate::protocol::patroni::Tags;
+use crate::protocol::patroni::{Server, Tags};
 use crate::protocol::rules::Rules;
 
 /// `_kazoo_connect`: the ZooKeeper read timeout is `loop_wait` minus this margin.
@@ -22,37 +23,64 @@ const SAFETY_MARGIN: SimDuration = SimDuration::from_secs(5);
 /// WAL size of a transaction, used to convert a lag in bytes.
 const TRANSACTION_BYTES: u64 = 1_000;
 
+/// A server and its Patroni process.
+#[derive(Clone, Debug)]
+pub(super) struct Member {
+    pub(super) server: ProcessId,
+    pub(super) controller: ProcessId,
+    /// Identifies the member in the failsafe key.
+    pub(super) bit: u64,
+    tags: Tags,
+}
+
 #[derive(Clone, Debug)]
 pub(crate) struct PatroniOptions {
     pub(super) own: ProcessId,
-    pub(super) servers: Vec<(ProcessId, Tags)>,
+    members: Vec<Member>,
+    pub(super) ttl: SimDuration,
+    pub(super) failsafe: bool,
+    pub(super) start_timeout: SimDuration,
     pub(super) zookeeper: ZkOptions,
     pub(super) loop_wait: SimDuration,
     pub(super) retry_timeout: SimDuration,
     pub(super) lag_max: u64,
     /// `synchronous_mode`, and whether it is strict.
     pub(super) sync: Option<bool>,
-    /// How long the leader's server may hang. `None` means no limit.
+    /// How long the leader's server or controller may hang. `None` means no limit.
     pub(super) watchdog_timeout: Option<SimDuration>,
     pub(super) rules: Rules,
 }
 
 impl PatroniOptions {
+    /// `servers` pairs each server with its controller.
     pub(crate) fn read(
         config: &Config,
         own: ProcessId,
-        servers: &[&Placed],
+        servers: &[(&Placed, ProcessId)],
         zookeeper: Vec<(ProcessId, Port)>,
         rules: Rules,
-    ) -> PatroniOptions {
+    ) -> Result<PatroniOptions, String> {
+        let failsafe = config.get(keys::FAILSAFE_MODE);
+        if failsafe && 64 < servers.len() {
+            return Err("failsafe_mode is modelled for at most 64 members; use fewer".to_owned());
+        }
         let [ttl, loop_wait, retry_timeout] =
             adjusted([keys::TTL, keys::LOOP_WAIT, keys::RETRY_TIMEOUT].map(|key| config.get(key)));
         let strict = config.get(keys::SYNCHRONOUS_MODE_STRICT);
         let tagged =
             |member: &Placed| tags(if member.process == own { config } else { &member.config });
-        PatroniOptions {
+        let members = (0..).zip(servers).map(|(index, &(server, controller))| Member {
+            server: server.process,
+            controller,
+            bit: 1_u64.rotate_left(index),
+            tags: tagged(server),
+        });
+        Ok(PatroniOptions {
             own,
-            servers: servers.iter().map(|server| (server.process, tagged(server))).collect(),
+            members: members.collect(),
+            ttl,
+            failsafe,
+            start_timeout: config.get(keys::PRIMARY_START_TIMEOUT),
             zookeeper: ZkOptions {
                 servers: zookeeper,
                 session_timeout: ttl,
@@ -68,21 +96,33 @@ impl PatroniOptions {
             watchdog_timeout: (config.get(keys::WATCHDOG_MODE) == "required")
                 .then(|| ttl.saturating_sub(SAFETY_MARGIN)),
             rules,
-        }
+        })
+    }
+
+    pub(super) fn me(&self) -> &Member {
+        self.members.iter().find(|member| member.server == self.own).expect("it is a member")
+    }
+
+    pub(super) fn others(&self) -> impl Iterator<Item = &Member> {
+        self.members.iter().filter(|member| member.server != self.own)
     }
 
     pub(super) fn tags_of(&self, server: ProcessId) -> Tags {
-        self.servers
-            .iter()
-            .find(|(member, _)| *member == server)
-            .map_or(Tags::NONE, |(_, tags)| *tags)
+        let member = self.members.iter().find(|member| member.server == server);
+        member.map_or(Tags::NONE, |member| member.tags)
+    }
+
+    /// Combines the local server's status with its tags.
+    pub(super) fn own_server(&self, status: &Status) -> Server {
+        let Status { writable, received, diverged, .. } = *status;
+        Server { writable, received, diverged, tags: self.me().tags }
     }
 
     /// Whether the local server initialises the cluster. If all members are `nofailover`, the tags
     /// are assumed to have been set after bootstrap.
     pub(super) fn bootstraps(&self) -> bool {
-        let first = self.servers.iter().min_by_key(|(_, tags)| tags.nofailover);
-        first.is_some_and(|(server, _)| *server == self.own)
+        let first = self.members.iter().min_by_key(|member| member.tags.nofailover);
+        first.is_some_and(|member| member.server == self.own)
     }
 }
 

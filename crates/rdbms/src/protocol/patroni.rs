@@ -4,8 +4,8 @@
 //! free, the healthiest replica tries to acquire it.
 //!
 //! Follows Patroni 4 `ha.py` (`process_healthy_cluster`, `process_unhealthy_cluster`,
-//! `_is_healthiest_node`) and `postgresql/sync.py` (`current_state`). Pause, quorum commit,
-//! fail-safe mode and the watchdog are not modelled.
+//! `_is_healthiest_node`) and `postgresql/sync.py` (`current_state`). Pause and quorum commit
+//! are not modelled.
 
 use hadr_core::mutation;
 
@@ -126,6 +126,16 @@ fn is_healthiest(cluster: &ClusterState, own: Server, lag_max: u64) -> bool {
     let is_eligible = is_sync_member(cluster.me) && (!own.tags.nofailover || own.received == 0);
     let lags = lag_max < cluster.last.saturating_sub(own.received);
     is_eligible && !lags && !cluster.others.iter().any(defers_to)
+}
+
+/// Whether a member that responded could be promoted if the leader released the lock.
+pub(crate) fn is_failover_possible(cluster: &ClusterState, lag_max: u64) -> bool {
+    let sync = cluster.sync.filter(|sync| sync.leader.is_some());
+    cluster.others.iter().any(|(name, other)| {
+        sync.is_none_or(|sync| sync.standby == Some(*name))
+            && !other.tags.nofailover
+            && cluster.last.saturating_sub(other.received) <= lag_max
+    })
 }
 
 /// Picks the synchronous standby among streaming replicas. Prefers promotable replicas, then the

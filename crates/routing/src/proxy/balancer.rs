@@ -11,6 +11,7 @@ use hadr_core::engine::process::{Conn, ConnEvent, Input, Interface, Port, Proces
 use hadr_core::engine::time::SimDuration;
 use hadr_core::history::HistoryEvent;
 use hadr_core::mutation;
+use hadr_rdbms::api::{PATRONI_PORT, PatroniApi, RestMessage};
 
 use super::api::{HaproxyStats, STATS_PORT, StatsCommand};
 use super::keys;
@@ -103,6 +104,8 @@ struct Session<I: Interface> {
 pub(super) struct Balancer<I: Interface> {
     options: Options,
     probe: Option<HealthProbe<I>>,
+    /// For each server, the Patroni process whose REST API answers its health checks, if any.
+    patroni: Vec<Option<ProcessId>>,
     servers: Vec<Server>,
     sessions: OrdMap<u64, Session<I>>,
     /// Session ID by client or server connection.
@@ -115,7 +118,11 @@ pub(super) struct Balancer<I: Interface> {
 }
 
 impl<I: Interface> Balancer<I> {
-    pub(super) fn new(options: Options, probe: Option<HealthProbe<I>>) -> Balancer<I> {
+    pub(super) fn new(
+        options: Options,
+        probe: Option<HealthProbe<I>>,
+        patroni: Vec<Option<ProcessId>>,
+    ) -> Balancer<I> {
         // `srv->check.health = rise`: at first one failed check is enough.
         let server =
             Server { up: true, contrary_checks: options.fall.saturating_sub(1), check: None };
@@ -123,6 +130,7 @@ impl<I: Interface> Balancer<I> {
         Balancer {
             options,
             probe,
+            patroni,
             servers,
             sessions: OrdMap::new(),
             by_conn: OrdMap::new(),
@@ -154,7 +162,14 @@ impl<I: Interface> Balancer<I> {
     }
 
     fn check(&mut self, server: usize, ctx: &mut Ctx<'_>) {
-        let conn = ctx.connect::<I>(self.options.servers[server], self.options.port);
+        let conn = match self.patroni[server] {
+            Some(patroni) => {
+                let conn = ctx.connect::<PatroniApi>(patroni, PATRONI_PORT);
+                ctx.send::<PatroniApi>(conn, RestMessage::GetPrimary);
+                conn
+            }
+            None => ctx.connect::<I>(self.options.servers[server], self.options.port),
+        };
         let timeout = ctx.arm(self.options.inter, Tag::with(CHECK_TIMEOUT, server as u64));
         self.servers[server].check = Some((conn, timeout));
     }
@@ -278,6 +293,10 @@ impl<I: Interface> Balancer<I> {
         let is_check = |server: &Server| server.check.is_some_and(|(check, _)| check == conn);
         if let Some(server) = self.servers.iter().position(is_check) {
             return match event {
+                ConnEvent::Message(slot) if self.patroni[server].is_some() => {
+                    let passed = ctx.take::<PatroniApi>(slot) == RestMessage::Ok;
+                    self.on_check_result(server, passed, ctx);
+                }
                 ConnEvent::Message(slot) => {
                     let response = ctx.take::<I>(slot);
                     self.on_check_response(server, &response, ctx);

@@ -6,6 +6,7 @@ use hadr_core::mutation;
 use hadr_hms::api::{HMS_PORT, ThriftHiveMetastore};
 use hadr_impala::api::{HS2_PORT, ImpalaHiveServer2};
 use hadr_rdbms::api::{MYSQL_PORT, MySql, Packet, Reply, Statement};
+use hadr_rdbms::system::patroni_of;
 
 use super::balancer::{Balancer, HealthProbe, Options};
 use super::keys::{self, HAPROXY_2_6};
@@ -68,7 +69,7 @@ pub const UP: EventSpec =
 /// The registry entry for HAProxy.
 pub const SYSTEM: System = System {
     name: "proxy",
-    model_version: 4,
+    model_version: 5,
     roles: &[&ROLES],
     interfaces: &[&[InterfaceSpec {
         name: "HaproxyStats",
@@ -129,6 +130,8 @@ fn build_balancer<I: Interface + Clone + Send>(
         };
         servers.extend(population.of_role(role).filter(has_no_balancer));
     }
+    let patroni =
+        servers.iter().map(|server| probe.as_ref().and(patroni_of(population, server))).collect();
     let servers: Vec<_> = servers.into_iter().map(|server| server.process).collect();
     if servers.is_empty() {
         return Err(format!("it has no backend; add at least one {role} to the scenario"));
@@ -140,5 +143,5 @@ fn build_balancer<I: Interface + Clone + Send>(
     });
     let options =
         Options::read(&placed.config, port, (servers, backups.collect::<Result<_, _>>()?));
-    Ok(Box::new(Balancer::<I>::new(options, probe)))
+    Ok(Box::new(Balancer::<I>::new(options, probe, patroni)))
 }
