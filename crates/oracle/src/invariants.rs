@@ -14,6 +14,7 @@ pub(super) fn violation_message(invariant: &str, process: &str) -> String {
         "promotion-needs-no-datanode" => "could not become active because a DataNode was dead",
         "elector-joins-once" => "requested the election lock again while active",
         "elector-outlives-its-session" => "failed when its ZooKeeper session expired",
+        "patroni-one-primary" => "was promoted while the old primary still accepted writes",
         "catalogd-serves-while-active" => "executed a request while it was standby",
         "statestoreds-do-not-both-give-way" => "and its peer both yielded the active role",
         "zab-commit-in-order" => "committed a proposal out of order",
