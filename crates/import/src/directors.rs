@@ -9,7 +9,7 @@ use super::cluster::{Cluster, ImportedProcess};
 use super::haproxy::Server;
 use super::hive::{METASTORE, METASTORE_PROXY};
 use super::hosts::HostTable;
-use super::keepalived::Keepalived;
+use super::keepalived::{Keepalived, OWNER_PRIORITY};
 use super::options::Line;
 use super::stack::METASTORE_PORTS;
 
@@ -96,6 +96,20 @@ impl Keepalived {
     /// Returns the settings to import and adds notes about skipped sections.
     pub(super) fn lines(self, cluster: &mut Cluster) -> Vec<Line> {
         let mut lines: Vec<Line> = self.settings.into_values().chain(self.unread).collect();
+        self.notes.iter().for_each(|(place, note)| cluster.note(*place, note));
+        // Only one host can own the address.
+        let first = [(DAEMON, "keepalived1"), (DIRECTOR, "lvs1")];
+        let first = first.into_iter().find(|(role, _)| cluster.count(role) != 0);
+        let owner =
+            lines.iter_mut().find(|line| line.key == "priority" && line.value == OWNER_PRIORITY);
+        if let Some((line, (_, name))) = owner.zip(first) {
+            line.only = Some(name.to_string());
+            let note = format!(
+                "assuming that {name} is the address owner (priority {OWNER_PRIORITY}) and that \
+                 the other hosts have the default priority"
+            );
+            cluster.note(line.place, &note);
+        }
         for place in self.unchecked {
             let note = "this server has no health check, so keepalived never removes it; the \
                         simulation does check it";

@@ -8,6 +8,7 @@ use hadr_scenario::syntax::diagnostic::{SourcePos, SpannedError};
 
 use super::haproxy::{Section, Server};
 use super::keepalived_syntax::{self, Statement};
+use super::keepalived_tracking;
 use super::options::Line;
 
 /// A `vrrp_instance`.
@@ -29,14 +30,17 @@ pub(super) struct Keepalived {
     pub(super) unread: Vec<Line>,
     /// Real servers without a check.
     pub(super) unchecked: Vec<SourcePos>,
+    /// Assumptions to report.
+    pub(super) notes: Vec<(SourcePos, &'static str)>,
 }
 
 /// Modelled keywords that take a value. A check overrides its real server, which overrides the
 /// virtual server.
 const VIRTUAL_SERVER: [&str; 6] =
     ["lb_algo", "delay_loop", "connect_timeout", "retry", "delay_before_retry", "quorum"];
-/// Modelled keywords without a value.
+/// Modelled keywords that need no value.
 const SWITCHES: [&str; 3] = ["alpha", "inhibit_on_failure", "nopreempt"];
+pub(super) const OWNER_PRIORITY: &str = "255";
 const TRACK_SCRIPT: &str = "track_script";
 /// Keywords skipped without a note: identifiers, notification settings and restated defaults.
 const IGNORED: [&str; 14] = [
@@ -61,24 +65,37 @@ pub(super) fn read(source: usize, text: &str) -> Result<Keepalived, SpannedError
     let mut found = Keepalived::default();
     let blocks = keepalived_syntax::read(source, text)?;
     let instance = blocks.iter().find(|block| block.key() == "vrrp_instance");
-    let inside = || instance.iter().flat_map(|instance| &instance.children);
-    let scripts = inside()
-        .filter(|statement| statement.key() == TRACK_SCRIPT)
-        .flat_map(|statement| &statement.children);
-    let tracked: Vec<&str> = scripts.map(Statement::key).collect();
+    let tracked = instance.map_or(Vec::new(), |block| keepalived_tracking::tracked(&blocks, block));
+    let modelled = tracked.first();
     for block in &blocks {
         match block.key() {
             "global_defs" => found.global(block),
-            "vrrp_script" if tracked.contains(&block.rest().as_str()) => found.script(block),
+            _ if modelled.is_some_and(|check| check.definition == block) => found.script(block),
             "vrrp_instance" if found.instance.is_none() => found.instance(block),
             "virtual_server" => found.virtual_server(block),
             _ => found.unread(block.words.join(" "), "", block.place),
         }
     }
-    let has_tracking =
-        inside().any(|statement| [TRACK_SCRIPT, "track_process"].contains(&statement.key()));
-    if let Some(instance) = instance.filter(|_| !has_tracking && found.virtual_servers.is_empty()) {
-        found.set(TRACK_SCRIPT, "false", instance.place);
+    let Some(instance) = instance else { return Ok(found) };
+    let weight = modelled.and_then(|check| check.weight.clone());
+    if !found.virtual_servers.is_empty() {
+        found.unread.extend(weight); // Directors run no script.
+        return Ok(found);
+    }
+    if let Some(weight) = weight {
+        found.set(&weight.key, &weight.value, weight.place);
+        let note = "with a weight, failover depends on the other hosts' priorities, which this \
+                    file does not give; set `priority` in each keepalived's [override] table";
+        found.notes.push((weight.place, note));
+    }
+    match &tracked[..] {
+        [] => found.set(TRACK_SCRIPT, "false", instance.place),
+        [_] => {}
+        [first, ..] => {
+            let note = "several checks are tracked; assuming that this one tests the Metastore \
+                        and that the others always pass";
+            found.notes.push((first.definition.place, note));
+        }
     }
     Ok(found)
 }
@@ -117,6 +134,7 @@ impl Keepalived {
                 key @ ("interval" | "fall" | "rise") => {
                     self.set(&format!("vrrp_script {key}"), &statement.rest(), statement.place);
                 }
+                "weight" => {}
                 _ => self.skip(statement),
             }
         }
@@ -154,6 +172,9 @@ impl Keepalived {
                 _ => self.skip(statement),
             }
         }
+        if is_master {
+            self.set("priority", OWNER_PRIORITY, block.place); // unless it has one
+        }
         self.instance = Some(instance);
     }
 
@@ -162,7 +183,12 @@ impl Keepalived {
             Section { title: block.words.join(" "), place: block.place, ..Section::default() };
         let (servers, own): (Vec<&Statement>, Vec<&Statement>) =
             block.children.iter().partition(|statement| statement.key() == "real_server");
-        own.into_iter().for_each(|statement| self.keyword(&mut section, statement, true));
+        for mut statement in own.into_iter().cloned() {
+            if SWITCHES.contains(&statement.key()) {
+                statement.words.truncate(1); // Only real servers and checks take a boolean.
+            }
+            self.keyword(&mut section, &statement, true);
+        }
         for server in servers {
             let word = |at: usize| server.words.get(at).cloned().unwrap_or_default();
             let applies_to_all = section.servers.is_empty();
@@ -192,7 +218,11 @@ impl Keepalived {
         let key = if statement.key() == "lvs_sched" { "lb_algo" } else { statement.key() };
         let is_switch = SWITCHES.contains(&key);
         let value = match (key, statement.rest()) {
-            _ if is_switch => "true".to_string(),
+            (_, value) if is_switch => match value.as_str() {
+                "" | "true" | "on" | "yes" => "true".to_string(),
+                "false" | "off" | "no" => "false".to_string(),
+                _ => return self.skip(statement),
+            },
             // Weights are reported as not modelled, and `wrr` with equal weights is `rr`.
             ("lb_algo", name) if name == "wrr" => "rr".to_string(),
             (_, value) => value,

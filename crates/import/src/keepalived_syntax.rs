@@ -24,6 +24,16 @@ impl Statement {
         self.words.first().map_or("", String::as_str)
     }
 
+    /// The last statement in the block with this keyword.
+    pub(super) fn child(&self, key: &str) -> Option<&Statement> {
+        self.children.iter().rfind(|child| child.key() == key)
+    }
+
+    /// The contents of the nested blocks with this keyword.
+    pub(super) fn entries(&self, key: &'static str) -> impl Iterator<Item = &Statement> {
+        self.children.iter().filter(move |child| child.key() == key).flat_map(|list| &list.children)
+    }
+
     /// The arguments after the keyword, joined with spaces.
     pub(super) fn rest(&self) -> String {
         self.words.get(1..).unwrap_or_default().join(" ")

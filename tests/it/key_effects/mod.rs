@@ -319,6 +319,10 @@ const KEYS_BY_CASE: &[(&str, &[&str])] = &[
             "ttl",
         ],
     ),
+    (
+        "postgres-crashes",
+        &["failsafe_mode", "hadr.postgres.crash-recovery", "primary_start_timeout"],
+    ),
     ("orchestrated", &["InstancePollSeconds", "hadr.mysqld.apply-work", "slave_net_timeout"]),
     ("lagging", &["DelayMasterPromotionIfSQLThreadNotUpToDate", "hadr.mysqld.apply-work-varies"]),
     (
@@ -354,6 +358,7 @@ const KEYS_BY_CASE: &[(&str, &[&str])] = &[
             "vrrp_script fall",
             "vrrp_script interval",
             "vrrp_script rise",
+            "vrrp_script weight",
         ],
     ),
     ("directed", &["alpha", "delay_before_retry", "delay_loop", "quorum", "retry", "sorry_server"]),

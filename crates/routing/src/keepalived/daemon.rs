@@ -12,7 +12,9 @@ use hadr_core::mutation;
 
 use super::api::{Advertisement, VRRP_PORT, Vrrp};
 use super::keys;
-use super::system::{BACKUP, MASTER, TAKEN};
+use super::settings::VrrpSettings;
+use super::system::{BACKUP, MASTER, PRIORITY_CHANGED, TAKEN};
+use super::weight::Weight;
 use crate::keepalived::vrrp;
 use crate::keepalived::vrrp::{Effect, Instance, State};
 
@@ -51,19 +53,14 @@ pub(super) struct Keepalived<I> {
 
 impl<I: Interface> Keepalived<I> {
     pub(super) fn new(config: &Config, endpoints: Endpoints) -> Keepalived<I> {
-        let advert = config.get(keys::ADVERT_INT);
-        let options = vrrp::Options {
-            priority: u8::try_from(config.get(keys::PRIORITY)).unwrap_or(u8::MAX - 1).max(1),
-            advert,
-            preempts: !config.get(keys::NOPREEMPT),
-            preempt_delay: config.get(keys::PREEMPT_DELAY),
-            rise: if endpoints.tracked.is_some() { config.get(keys::SCRIPT_RISE) } else { 1 },
-            fall: config.get(keys::SCRIPT_FALL),
-        };
+        let settings = VrrpSettings::with_script(config, endpoints.tracked.is_some());
         Keepalived {
             endpoints,
-            instance: Instance::new(options),
-            advert,
+            instance: Instance::weighted(
+                settings.options,
+                settings.script.unwrap_or(Weight::of(0)),
+            ),
+            advert: settings.options.advert,
             interval: config.get(keys::SCRIPT_INTERVAL),
             timer: Timer::NONE,
             preemption: Timer::NONE,
@@ -74,7 +71,7 @@ impl<I: Interface> Keepalived<I> {
     }
 
     fn step_vrrp(&mut self, input: vrrp::Input, ctx: &mut Ctx<'_>) {
-        let before = self.instance.state();
+        let (before, priority) = (self.instance.state(), self.instance.priority());
         for effect in self.instance.step(input) {
             match effect {
                 Effect::Advertise(priority) => self.advertise(priority, ctx),
@@ -90,6 +87,10 @@ impl<I: Interface> Keepalived<I> {
                     ctx.rearm(&mut self.preemption, delay, Tag::new(PREEMPTION));
                 }
             }
+        }
+        if priority != self.instance.priority() {
+            let fields = [priority.into(), self.instance.priority().into(), 0, 0];
+            ctx.record(HistoryEvent::Noted { name: PRIORITY_CHANGED.event_name(), fields });
         }
         let after = self.instance.state();
         if before != after && [before, after].contains(&State::Master) {

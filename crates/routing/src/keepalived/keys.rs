@@ -7,6 +7,8 @@ use hadr_core::engine::config::Profile;
 use hadr_core::engine::time::SimDuration;
 use hadr_core::key_table;
 
+use super::weight::Weight;
+
 /// Defaults of keepalived 2.3.
 pub const KEEPALIVED_2_3: Profile = Profile("keepalived-2.3");
 
@@ -24,8 +26,8 @@ key_table! {
         sweep: (s(1), s(20)),
         mechanism: "keepalived/vrrp",
     }
-    /// VRRP priority, from 1 to 254. A returning host with a higher priority takes the virtual IP
-    /// back.
+    /// VRRP priority, from 1 to 255. A returning host with a higher priority takes the virtual IP
+    /// back. 255 marks the address owner, which always preempts and ignores script weights.
     PRIORITY: u64 {
         name: "priority",
         unit: Plain,
@@ -81,6 +83,15 @@ key_table! {
         unit: Plain,
         default: &[(KEEPALIVED_2_3, 1)],
         sweep: (1, 10),
+        mechanism: "keepalived/checks",
+    }
+    /// Added to the priority while the check fails (if negative) or passes (if positive). Only with
+    /// 0 does a failed check release the virtual IP.
+    SCRIPT_WEIGHT: Weight {
+        name: "vrrp_script weight",
+        unit: Plain,
+        default: &[(KEEPALIVED_2_3, Weight::of(0))],
+        sweep: (Weight::of(-50), Weight::of(50)),
         mechanism: "keepalived/checks",
     }
     /// Load balancing algorithm: round robin (`rr`) or least connections (`lc`, `wlc`).

@@ -6,5 +6,7 @@ mod checker;
 mod daemon;
 mod director;
 pub mod keys;
+pub mod settings;
 pub mod system;
 pub mod vrrp;
+pub mod weight;

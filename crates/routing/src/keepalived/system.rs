@@ -63,6 +63,12 @@ pub const MASTER: EventSpec =
 /// A host released the virtual address.
 pub const BACKUP: EventSpec =
     EventSpec { name: "vrrp/backup", phrase: "released the virtual IP", headline: true };
+/// A weighted script changed a host's priority.
+pub(super) const PRIORITY_CHANGED: EventSpec = EventSpec {
+    name: "vrrp/priority",
+    phrase: "changed its VRRP priority from {0} to {1} (track script)",
+    headline: true,
+};
 /// A real server was marked down.
 pub const REAL_SERVER_DOWN: EventSpec = EventSpec {
     name: "lvs/down",
@@ -76,7 +82,7 @@ pub const REAL_SERVER_UP: EventSpec =
 /// The registry entry for keepalived.
 pub const SYSTEM: System = System {
     name: "keepalived",
-    model_version: 3,
+    model_version: 4,
     roles: &[&ROLES],
     interfaces: &[&[InterfaceSpec {
         name: "VRRP",
@@ -94,7 +100,7 @@ pub const SYSTEM: System = System {
     rests_on: &[],
     sizes: &[],
     marks: &[&[TAKEN]],
-    notes: &[&[MASTER, BACKUP, REAL_SERVER_DOWN, REAL_SERVER_UP]],
+    notes: &[&[MASTER, BACKUP, REAL_SERVER_DOWN, REAL_SERVER_UP, PRIORITY_CHANGED]],
     milestones: &[],
     waits: &[],
     selectors: &[],

@@ -4,14 +4,17 @@
 //! advertisements plus a skew. There is no quorum, so each side of a partition has its own master.
 //!
 //! Follows keepalived 2.3 (`vrrp_state_backup`, `vrrp_state_master_rx`, `vrrp_state_leave_master`)
-//! with its default, VRRP version 2. Sync groups, script weights and address owners (priority 255)
-//! are not modelled.
+//! with its default, VRRP version 2. Sync groups are not modelled.
 
 use hadr_core::engine::time::SimDuration;
 use hadr_core::mutation;
 
+use super::weight::Weight;
+
 /// `VRRP_PRIO_STOP`: advertised by a master that releases the address.
 pub const STOP: u8 = 0;
+/// `VRRP_PRIO_OWNER`: the priority of the host that owns the address.
+pub const OWNER: u8 = 255;
 /// `vrrp_down_timer_adverts`
 const ADVERTS_MISSED: u64 = 3;
 
@@ -87,14 +90,34 @@ pub struct Instance {
     options: Options,
     state: State,
     preemption: Preemption,
-    /// Consecutive check results that contradict the current state.
+    weight: Weight,
+    /// The configured priority, adjusted by the script's weight.
+    priority: u8,
+    script_passes: bool,
+    /// Consecutive check results that contradict `script_passes`.
     streak: u64,
 }
 
 impl Instance {
     /// Creates an instance in the fault state.
     pub const fn new(options: Options) -> Instance {
-        Instance { options, state: State::Fault, preemption: Preemption::None, streak: 0 }
+        Instance::weighted(options, Weight::of(0))
+    }
+
+    pub(super) const fn weighted(options: Options, weight: Weight) -> Instance {
+        Instance {
+            options,
+            state: State::Fault,
+            preemption: Preemption::None,
+            weight,
+            priority: options.priority,
+            script_passes: false,
+            streak: 0,
+        }
+    }
+
+    pub(super) const fn priority(&self) -> u8 {
+        self.priority
     }
 
     pub const fn state(&self) -> State {
@@ -103,7 +126,7 @@ impl Instance {
 
     /// Lower priorities wait longer, so that backups do not take over simultaneously.
     const fn skew(&self) -> SimDuration {
-        SimDuration::from_nanos((256 - self.options.priority as u64) * 1_000_000_000 / 256)
+        SimDuration::from_nanos((256 - self.priority as u64) * 1_000_000_000 / 256)
     }
 
     fn master_down(&self) -> SimDuration {
@@ -112,7 +135,7 @@ impl Instance {
 
     /// Handles an input and returns its effects.
     pub fn step(&mut self, input: Input) -> Vec<Effect> {
-        let mine = self.options.priority;
+        let mine = self.priority;
         match (self.state, input) {
             (_, Input::Checked(passed)) => self.on_check_result(passed),
             (State::Backup, Input::MasterDown) => {
@@ -146,7 +169,7 @@ impl Instance {
 
     /// Handles an advertisement while in the backup state.
     fn on_advert(&mut self, theirs: u8) -> Vec<Effect> {
-        let Options { priority: mine, preempts, preempt_delay, .. } = self.options;
+        let (mine, Options { preempts, preempt_delay, .. }) = (self.priority, self.options);
         let can_preempt = mutation!("keepalived/no-preemption", theirs < mine && preempts, false);
         let starts = can_preempt && !preempt_delay.is_zero() && self.preemption == Preemption::None;
         if starts {
@@ -161,17 +184,21 @@ impl Instance {
     }
 
     fn on_check_result(&mut self, passed: bool) -> Vec<Effect> {
-        let is_up = self.state != State::Fault;
-        self.streak = if passed == is_up { 0 } else { self.streak + 1 };
-        let threshold = if is_up { self.options.fall } else { self.options.rise };
-        if self.streak < threshold.max(1) {
-            return Vec::new();
+        self.streak = if passed == self.script_passes { 0 } else { self.streak + 1 };
+        let threshold = if self.script_passes { self.options.fall } else { self.options.rise };
+        if threshold.max(1) <= self.streak {
+            (self.script_passes, self.streak) = (passed, 0);
         }
-        (self.streak, self.preemption) = (0, Preemption::None);
-        if passed {
+        if let Some(priority) = self.weight.priority(self.options.priority, self.script_passes) {
+            self.priority = priority;
+            if self.state != State::Fault {
+                return Vec::new();
+            }
             self.state = State::Backup;
-            return vec![Effect::WaitForMaster(self.master_down())];
+            let wait = if priority == OWNER { SimDuration::ZERO } else { self.master_down() };
+            return vec![Effect::WaitForMaster(wait)];
         }
+        self.preemption = Preemption::None;
         match std::mem::replace(&mut self.state, State::Fault) {
             State::Master => vec![Effect::Advertise(STOP), Effect::LeaveAddress],
             State::Backup | State::Fault => Vec::new(),

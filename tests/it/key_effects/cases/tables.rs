@@ -164,6 +164,25 @@ for = "60s"
 "#,
     },
     SmallCase {
+        name: "postgres-crashes",
+        horizon: "4m",
+        roles: POSTGRES,
+        config: &[],
+        load: DDL,
+        faults: r#"
+[[fault]]
+kind = "kill"
+target = "db1"
+at = "30s"
+until = "never"
+[[fault]]
+kind = "kill"
+target = "zookeeper"
+at = "60s"
+for = "40s"
+"#,
+    },
+    SmallCase {
         name: "postgres-dark",
         horizon: "4m",
         roles: POSTGRES,
