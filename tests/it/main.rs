@@ -28,6 +28,7 @@ mod help;
 mod impala;
 mod inconclusive;
 mod injected_bugs;
+mod keepalived;
 mod key_effects;
 mod keys;
 mod library;

@@ -22,6 +22,7 @@ mod importer;
 mod inputs;
 mod keepalived;
 mod keepalived_syntax;
+mod keepalived_tracking;
 mod options;
 mod patroni;
 mod resources;
