@@ -251,6 +251,17 @@ pub(super) const CASES: &[(&str, Case)] = &[
         Lines(&["dfs.image.transfer-bootstrap-standby.bandwidthPerSec = 1048576"]),
     ),
     ("timeouts/image-slow", Lines(&["dfs.image.transfer.bandwidthPerSec = 1048576"])),
+    (
+        "statements/vip-does-not-move",
+        Set(
+            METASTORES,
+            &[
+                "topology.roles.metastore-address=1",
+                "topology.roles.metastore-keepalived=2",
+                "config.keepalived={ nopreempt = true, 'vrrp_script weight' = -20 }",
+            ],
+        ),
+    ),
     ("statements/rare-checks", Set(METASTORES, &["topology.roles.metastore-lvs=1"])),
     (
         "statements/rare-checks",

@@ -50,7 +50,7 @@ pub(super) const DROPPED: Rule = Rule {
 const DELAY_LOOP_MAX: SimDuration = SimDuration::from_secs(20);
 
 /// The endpoint with `role`, if it is the one that clients use: the first in order of preference.
-fn endpoint<'a>(design: &Design<'a>, role: &str) -> Option<&'a ProcessSpec> {
+pub(super) fn endpoint<'a>(design: &Design<'a>, role: &str) -> Option<&'a ProcessSpec> {
     let roles = ["metastore-proxy", "metastore-lvs", "metastore-address", "metastore-name"];
     roles
         .iter()

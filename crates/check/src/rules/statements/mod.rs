@@ -7,6 +7,7 @@ mod endpoints;
 mod keys;
 mod promotable;
 mod replication;
+mod virtual_ip;
 
 use hadr_core::engine::time::SimDuration;
 use hadr_scenario::RawSetting;
@@ -94,6 +95,7 @@ pub(super) const FAMILY: Family = Family {
         &databases::BROKEN_SESSIONS,
         &promotable::NONE_PROMOTABLE,
         &promotable::MISSING_FROM_URL,
+        &virtual_ip::NO_FAILOVER,
     ],
     find,
 };
@@ -160,6 +162,7 @@ fn find(design: &Design<'_>) -> Vec<Finding> {
     found.extend(endpoints::no_redispatch(design));
     found.extend(endpoints::unchecked(design));
     found.extend(endpoints::directors(design));
+    found.extend(virtual_ip::no_failover(design));
     found.extend(endpoints::dns_cached_forever(design));
     found.extend(databases::no_read_timeout(design));
     found.extend(databases::no_backup(design));
