@@ -37,6 +37,7 @@ mod load;
 #[doc(hidden)]
 pub mod report;
 mod run_spec;
+mod simplifications;
 mod simulation;
 mod stderr;
 pub mod systems;

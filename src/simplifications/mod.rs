@@ -1,0 +1,27 @@
+//! Warns when a scenario meets a simplification that can hide a split brain or a failed failover.
+//!
+//! `docs/systems/README.md` lists these simplifications. A rule looks at the planned faults, so its
+//! warning applies to every run of the scenario.
+
+mod databases;
+mod hadoop;
+mod plan;
+mod routing;
+#[cfg(test)]
+mod tests;
+
+use hadr_scenario::model::Scenario;
+
+use self::plan::Plan;
+
+struct Rule {
+    applies: fn(&Plan<'_>) -> bool,
+    warning: &'static str,
+}
+
+/// Returns one warning for each simplification that the scenario meets.
+pub(crate) fn warnings(scenario: &Scenario) -> Vec<String> {
+    let plan = Plan::of(scenario);
+    let rules = [hadoop::RULES, databases::RULES, routing::RULES].into_iter().flatten();
+    rules.filter(|rule| (rule.applies)(&plan)).map(|rule| rule.warning.to_string()).collect()
+}

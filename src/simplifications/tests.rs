@@ -1,0 +1,197 @@
+use hadr_core::model::Registry;
+use hadr_scenario::Vocabulary;
+
+use crate::load::read_scenario;
+
+/// A built-in scenario with overrides and faults.
+#[derive(Clone, Debug)]
+struct Case {
+    file: &'static str,
+    sets: Vec<String>,
+    faults: Vec<String>,
+}
+
+const fn case(file: &'static str) -> Case {
+    Case { file, sets: Vec::new(), faults: Vec::new() }
+}
+
+impl Case {
+    fn set(&self, set: &str) -> Case {
+        Case { sets: [&self.sets[..], &[set.to_string()]].concat(), ..self.clone() }
+    }
+
+    fn with(&self, fields: &str) -> Case {
+        let fault = format!("{{ at = '10s', {fields} }}");
+        Case { faults: [&self.faults[..], &[fault]].concat(), ..self.clone() }
+    }
+
+    fn fault(&self, kind: &str, target: &str, duration: &str) -> Case {
+        let end = if duration == "never" { "until" } else { "for" };
+        self.with(&format!("kind = '{kind}', target = '{target}', {end} = '{duration}'"))
+    }
+
+    fn warnings(&self) -> Vec<String> {
+        let sets = self.set(&format!("fault=[{}]", self.faults.join(", "))).sets;
+        let vocabulary = Vocabulary::of(&Registry::builtin());
+        let scenario = read_scenario(&format!("builtin/{}.toml", self.file), &sets, &vocabulary);
+        super::warnings(&scenario.unwrap_or_else(|error| panic!("{error}")))
+    }
+
+    /// Asserts that this case has the warning and that the similar cases do not.
+    #[track_caller]
+    fn warns(&self, text: &str, unlike: &[Case]) {
+        let warns = |case: &Case| case.warnings().iter().any(|warning| warning.contains(text));
+        assert!(warns(self), "{self:?}");
+        unlike.iter().for_each(|other| assert!(!warns(other), "{other:?}"));
+    }
+}
+
+const HDFS: Case = case("architectures/stock-qjm");
+const STACK: Case = case("architectures/full-stack");
+const MYSQL: Case = case("cases/metastore/base");
+const POSTGRESQL: Case = case("cases/postgresql/base");
+const PRIMARY: &str = "primary-database";
+
+#[test]
+fn ordinary_failures_have_no_warning() {
+    for (design, target) in [
+        (HDFS, "active-namenode"),
+        (STACK, "active-namenode"),
+        (STACK, "active-catalogd"),
+        (STACK, PRIMARY),
+        (POSTGRESQL, PRIMARY),
+        (case("architectures/database/mysql-semisync"), PRIMARY),
+        (case("architectures/hms/hms-active-standby-vip"), "busiest-metastore"),
+        (case("architectures/sites/warm-standby"), "active-namenode"),
+        (case("cases/kudu/base"), "tablet-leader"),
+    ] {
+        for kind in ["kill", "power-loss", "stop"] {
+            let failure = design.fault(kind, target, "5m");
+            assert_eq!(failure.warnings(), [""; 0], "{failure:?}");
+        }
+    }
+}
+
+#[test]
+fn fencing_script_without_an_outcome() {
+    let design = HDFS.set("config.hdfs.dfs.ha.fencing.methods='shell(/opt/pdu)'");
+    let killed = design.fault("kill", "active-namenode", "1m");
+    let listed = killed.set("config.hdfs.hadr.fencing.shell.outcomes='/opt/pdu => success'");
+    killed.warns("fencing script", &[listed, design.fault("kill", "standby-namenode", "1m")]);
+}
+
+#[test]
+fn custom_proxy_provider() {
+    let design = HDFS.set("config.hdfs.dfs.client.failover.proxy.provider=com.example.Provider");
+    design.fault("kill", "nn1", "1m").warns("proxy provider", &[design.fault("kill", "zk1", "1m")]);
+}
+
+#[test]
+fn namenode_restored_without_journals() {
+    let restored = STACK.with("kind = 'restore', target = 'nn1', taken = '1s'");
+    restored.fault("disk-wipe", "journalnode", "1s").warns("safe mode", &[restored]);
+}
+
+#[test]
+fn power_cycle_of_a_quorum() {
+    let design = case("cases/zookeeper/base");
+    let one = design.fault("power-loss", "zk-leader", "1m");
+    design.fault("power-loss", "zk-majority", "1m").warns("torn", &[one]);
+    let kudu = case("cases/kudu/base").fault("power-loss", "servers", "1m");
+    kudu.warns("Kudu metadata", &[kudu.set("config.kudu.cmeta_force_fsync=true")]);
+}
+
+#[test]
+fn removal_of_several_voters() {
+    let design = case("cases/zookeeper/base").set("topology.roles.zk-admin=1");
+    let removes = |servers| {
+        let command = "kind = 'admin', command = 'zk-reconfig'";
+        design.with(&format!("{command}, arguments = ['-remove', '{servers}']"))
+    };
+    removes("zk1,zk2").warns("removed servers", &[removes("zk1")]);
+}
+
+#[test]
+fn impala_waits() {
+    let outage = |time| STACK.fault("kill", "catalogd", "5s").fault("kill", "metastore", time);
+    outage("5m").warns("catalogd exits", &[outage("1m")]);
+    let shared = case("architectures/membership/statestore-shared-storage");
+    let pause = |time| shared.fault("freeze", "active-statestored", time);
+    pause("1m").warns("fencing token", &[pause("1s")]);
+}
+
+#[test]
+fn restart_of_a_reachable_replica() {
+    let direct = MYSQL.set("topology.roles.database-address=0");
+    let killed = direct.fault("kill", "replica-database", "5s");
+    let others = [
+        killed.set("config.mysql.read_only=ON"),
+        direct.fault("kill", PRIMARY, "5s"),
+        direct.fault("kill", "db2", "never"),
+        MYSQL.fault("kill", "db2", "5s"),
+    ];
+    killed.warns("read_only", &others);
+}
+
+#[test]
+fn mysql_promotions() {
+    let two = MYSQL.set("topology.roles.database-manager=1").fault("kill", PRIMARY, "never");
+    let semi_sync = two.set("config.mysql.rpl_semi_sync_master_enabled=ON");
+    semi_sync.set("config.mysql.rpl_semi_sync_master_timeout=1h").warns("can block", &[semi_sync]);
+    let three = two
+        .set("topology.roles.database.count=3")
+        .set("config.mysql.DelayMasterPromotionIfSQLThreadNotUpToDate=true");
+    three.set("config.mysql.hadr.mysqld.apply-work=1s").warns("lagging", &[three]);
+}
+
+#[test]
+fn group_member_restarts_before_expulsion() {
+    let down =
+        |time| case("architectures/database/mysql-group-replication").fault("kill", PRIMARY, time);
+    down("5s").warns("Group Replication", &[down("1m")]);
+}
+
+#[test]
+fn old_primary_keeps_its_clients() {
+    let design = MYSQL.set("topology.roles.database-manager=1");
+    let cut = design.with("kind = 'cut', target = 'rack:a', from = ['rack:b'], for = '2m'");
+    cut.warns("former primary", &[design.fault("silence", PRIMARY, "2m")]);
+    let killed = POSTGRESQL.fault("kill", "patroni@primary-database", "never");
+    killed.warns("former primary", &[killed.set("config.patroni.watchdog.mode=required")]);
+}
+
+#[test]
+fn watchdog_on_a_shared_host() {
+    let alone =
+        POSTGRESQL.set("config.patroni.watchdog.mode=required").fault("stop", PRIMARY, "2m");
+    let shared =
+        alone.set("topology.host=[{ name = 'h', rack = 'a', runs = ['database', 'metastore'] }]");
+    shared.warns("watchdog", &[alone]);
+}
+
+#[test]
+fn weighted_script_with_one_priority() {
+    let killed = case("cases/metastore/address-moves-after-kill")
+        .set("config.keepalived={ 'vrrp_script weight' = -20 }")
+        .fault("kill", "busiest-metastore", "never");
+    killed.warns("same priority", &[killed.set("override.keepalived1.priority=110")]);
+}
+
+#[test]
+fn site_failover_from_a_live_site() {
+    for (file, text) in [
+        ("architectures/switching/names", "follow DNS"),
+        ("architectures/switching/addresses", "isolated site"),
+    ] {
+        let cut = case(file)
+            .with("kind = 'cut', target = 'site-failover', from = ['site:main'], for = '1h'");
+        cut.warns(text, &[case(file).fault("power-loss", "site:main", "never")]);
+    }
+}
+
+#[test]
+fn kudu_site_failover() {
+    let lost =
+        |target| case("architectures/sites/warm-standby").fault("power-loss", target, "never");
+    lost("site:main").warns("Kudu clients", &[lost("leading-kudu-master")]);
+}
