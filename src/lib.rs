@@ -39,6 +39,7 @@ mod load;
 #[doc(hidden)]
 pub mod report;
 mod run_spec;
+mod simplifications;
 mod simulation;
 mod stderr;
 mod stored;

@@ -34,6 +34,7 @@ mod impala;
 mod inconclusive;
 mod injected_bugs;
 mod input_limits;
+mod keepalived;
 mod key_effects;
 mod keys;
 mod library;

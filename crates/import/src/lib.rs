@@ -34,6 +34,7 @@ mod inputs;
 mod json;
 mod keepalived;
 mod keepalived_syntax;
+mod keepalived_tracking;
 mod options;
 mod patroni;
 mod raw_settings;

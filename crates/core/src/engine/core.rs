@@ -191,8 +191,11 @@ pub(super) struct Core {
     pub(super) names: Dns,
     pub(super) ipvs: Ipvs,
     pub(super) stalled: Vec<u32>,
-    /// Neighbour cache entries for unresponsive hosts.
+    /// ARP entries, by owner and neighbour.
     pub(super) neighbours: OrdMap<(HostId, HostId), Neighbour>,
+    pub(super) longest_lease: SimDuration,
+    /// The pending expiry of the watchdog device that guards each process.
+    pub(super) watchdog_devices: OrdMap<ProcessId, Handle>,
     pub(super) slabs: Slabs,
     pub(super) deferred: DeferredEffects,
     /// Uncontended grants to deliver at the end of the current step.
@@ -258,6 +261,8 @@ impl Core {
             ipvs: Ipvs::default(),
             stalled: Vec::new(),
             neighbours: OrdMap::new(),
+            longest_lease: SimDuration::ZERO,
+            watchdog_devices: OrdMap::new(),
             slabs: Slabs::default(),
             deferred: DeferredEffects::default(),
             granted: Vec::new(),
@@ -540,6 +545,7 @@ impl Core {
 
     /// Brings a host up and restarts the processes that were running.
     pub(super) fn boot(&mut self, host: HostId) {
+        self.neighbours.retain(|(owner, _), _| *owner != host);
         self.net.set_host_flag(host, |net| &mut net.up, true);
         for process in std::mem::take(&mut self.hosts[host.index()].was_running) {
             self.schedule(self.now, Event::Start { process });
