@@ -6,7 +6,7 @@ use std::mem::offset_of;
 use crate::engine::id::{InterfaceId, ProcessId};
 use crate::engine::network::net::LinkOptions;
 use crate::engine::process::{Conn, Port};
-use crate::engine::queue::event::Segment;
+use crate::engine::queue::event::{Segment, SegmentKind};
 use crate::engine::queue::event_list::Handle;
 use crate::engine::random::distributions::Latency;
 use crate::engine::random::rng::{CounterRng, RandomSource};
@@ -44,6 +44,8 @@ pub(super) struct Waiting {
     /// Stalled here or unread at the peer.
     pub(super) buffered_bytes: u64,
     pub(super) full: bool,
+    /// The sequence number of the first data that will never be retransmitted.
+    gap: Option<u32>,
 }
 
 impl Stream {
@@ -133,6 +135,19 @@ impl Stream {
             .unwrap_or_default()
     }
 
+    /// Records that the sender has discarded a data segment that was never delivered.
+    pub(super) fn abandon(&mut self, segment: &Segment) {
+        let gap = self.waiting().gap.get_or_insert(segment.sequence);
+        *gap = segment.sequence.min(*gap);
+    }
+
+    /// Whether a segment follows abandoned data. The receiver's kernel then never passes it on.
+    pub(super) fn is_beyond_gap(&self, segment: &Segment) -> bool {
+        let gap = self.waiting.as_ref().and_then(|waiting| waiting.gap);
+        gap.is_some_and(|gap| gap < segment.sequence)
+            && matches!(segment.kind, SegmentKind::Data | SegmentKind::Fin)
+    }
+
     /// Frees `waiting` once it is unused.
     pub(super) fn release_if_idle(&mut self) {
         if self.waiting.as_ref().is_some_and(|waiting| {
@@ -140,6 +155,7 @@ impl Stream {
                 && waiting.buffered_bytes == 0
                 && waiting.retransmit.is_none()
                 && waiting.give_up.is_none()
+                && waiting.gap.is_none()
         }) {
             (self.waiting, self.may_wait) = (None, false);
         }

@@ -21,6 +21,7 @@ impl Core {
     pub(super) fn stall(&mut self, slot: usize, from: usize, segment: Segment) {
         if self.conns[slot].streams[from].sender_lost {
             if segment.kind == SegmentKind::Data {
+                self.conns[slot].streams[from].abandon(&segment);
                 let interface = self.conns[slot].interface;
                 self.slabs.discard(Slot { interface, index: segment.index });
             }
@@ -187,6 +188,7 @@ impl Core {
         let waiting = self.conns[slot].streams[side].take_stalled();
         for segment in waiting {
             if segment.kind == SegmentKind::Data {
+                self.conns[slot].streams[side].abandon(&segment);
                 self.slabs.discard(Slot { interface, index: segment.index });
             }
         }

@@ -287,6 +287,14 @@ impl Core {
             return None;
         }
         let (conn, interface) = (Conn { end, generation: *generation }, *interface);
+        if connection.open[side]
+            && mutation!("engine/deliver-beyond-gap", stream.is_beyond_gap(&segment), false)
+        {
+            if segment.kind == SegmentKind::Data {
+                self.slabs.discard(Slot { interface, index: segment.index });
+            }
+            return None;
+        }
         let is_read = segment.kind == SegmentKind::Data && connection.open[side];
         if segment.kind == SegmentKind::Data
             && mutation!("engine/send-without-acks", !self.has_path(slot), false)
