@@ -2,6 +2,8 @@
 //!
 //! A protocol maps inputs to effects. It has no access to randomness, clocks, sockets or faults.
 
+#[doc(hidden)]
+pub mod action_check;
 mod bug;
 
 pub use bug::{Bug, Difficulty};

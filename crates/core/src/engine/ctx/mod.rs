@@ -554,6 +554,15 @@ impl<'a> Ctx<'a> {
         }
     }
 
+    /// Records the violation that an action check has found, if any.
+    #[doc(hidden)]
+    #[inline]
+    pub fn check(&mut self, checked: Result<(), &'static str>) {
+        if let Err(name) = checked {
+            self.record_violation(name);
+        }
+    }
+
     #[cold]
     fn record_violation(&mut self, name: &'static str) {
         self.emit(Effect::Invariant(name));
