@@ -154,7 +154,8 @@ pub const COMMANDS: [CommandSpec; 5] = [
         meaning: "REPLICAS: sets the replication factor of all data files that clients have \
                   written",
         aimed: false,
-        tried: (DATANODE, &["1", "2"]),
+        // With one replica, losing a DataNode would lose data in any design.
+        tried: (DATANODE, &["3", "2"]),
         give: setrep,
     },
     CommandSpec {
