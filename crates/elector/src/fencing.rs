@@ -93,7 +93,9 @@ impl Fencing {
     pub fn step(&mut self, input: Input, out: &mut Outbox<Effect>) {
         match input {
             Input::Start => out.emit(Effect::AskGracefully),
-            Input::Graceful(true) if !self.options.force => {
+            Input::Graceful(is_standby)
+                if mutation!("actions/assume-fenced", is_standby, true) && !self.options.force =>
+            {
                 out.emit(Effect::Ended(Fenced::Gracefully));
             }
             Input::Graceful(_) if self.options.methods == 0 => {

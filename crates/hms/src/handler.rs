@@ -19,6 +19,7 @@ use hadr_rdbms::jdbc::driver::Driver;
 use hadr_rdbms::jdbc::wire::{MySql, Packet, Reply, Statement};
 use hadr_rdbms::jdbc::{Pool, PoolEvent, PoolOptions, Ticket, driver};
 
+use super::action_checks::CallChecks;
 use super::api::{HmsRequest, HmsResponse};
 use super::bugs::Rules;
 use super::keys;
@@ -127,6 +128,7 @@ struct Worker<W> {
     event: Option<u64>,
     /// The response to send when the transaction ends.
     response: Option<HmsResponse>,
+    checks: CallChecks,
 }
 
 /// Handler threads. `W` identifies a caller.
@@ -201,6 +203,7 @@ impl<W> Handler<W> {
             written: None,
             event: None,
             response: None,
+            checks: CallChecks::default(),
         };
         self.workers.insert(ticket, worker);
         self.attempt(ticket, ctx);
@@ -214,6 +217,7 @@ impl<W> Handler<W> {
     /// Starts or restarts a call.
     fn attempt(&mut self, ticket: Ticket, ctx: &mut Ctx<'_>) {
         let worker = self.workers.get_mut(&ticket).expect("the worker exists");
+        worker.checks = CallChecks::default();
         [worker.trips, _] = self.options.trips(worker.request).unwrap_or_default();
         self.borrow(ticket, ctx);
     }
@@ -323,6 +327,7 @@ impl<W> Handler<W> {
             (worker.trips, worker.lookup_retried) = (rest, false);
             return self.next_trip(ticket, ctx);
         }
+        worker.checks.on_reply(worker.last_statement, &reply);
         if worker.response.is_some() {
             return match matches!(reply, Reply::Failed(_)) {
                 true => self.advance(ticket, Next::Fail, ctx),
@@ -369,6 +374,7 @@ impl<W> Handler<W> {
                 return self.on_failure(ticket, ctx);
             }
         };
+        ctx.check(worker.checks.on_statement(statement));
         worker.last_statement = statement;
         worker.event = script::inserted_event_id(statement).or(worker.event);
         if let Some(database) = worker.database {
@@ -396,6 +402,7 @@ impl<W> Handler<W> {
             self.pools[worker.pool].release(database, ctx);
         }
         let response = worker.response.unwrap_or(HmsResponse::MetaException);
+        ctx.check(worker.checks.on_response(worker.request, &response));
         self.responses.push_back((worker.caller, response));
     }
 

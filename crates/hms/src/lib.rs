@@ -1,6 +1,7 @@
 //! The Hive Metastore: stateless servers in front of a database, and their workloads. Follows Hive
 //! 4.0.1 standalone-metastore.
 
+mod action_checks;
 mod alter_client;
 pub mod api;
 pub mod bugs;

@@ -14,9 +14,9 @@ use super::bugs::Rules;
 use super::{compaction_queue, txns};
 use crate::client_lib::wire::PAGE;
 
-const TBLS: u16 = 1;
+pub(super) const TBLS: u16 = 1;
 const NOTIFICATION_SEQUENCE: u16 = 2;
-const NOTIFICATION_LOG: u16 = 3;
+pub(super) const NOTIFICATION_LOG: u16 = 3;
 
 /// Rows of `DBS` and `SKEWED_COL_NAMES`, which are only read.
 pub(super) const DATABASE: Row = Row { table: 20, id: 0 };

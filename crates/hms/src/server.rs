@@ -12,9 +12,10 @@ use hadr_core::engine::time::SimDuration;
 use hadr_core::mutation;
 use hadr_hdfs::api::DfsClient;
 
+use super::action_checks::LeaderCheck;
 use super::api::{HMS_PORT, HmsRequest, HmsResponse, ThriftHiveMetastore, TxnRequest};
 use super::handler::{Handler, HmsOptions};
-use super::housekeeping::{Housekeeping, HousekeepingOptions, Task};
+use super::housekeeping::{Election, Housekeeping, HousekeepingOptions, Task};
 use super::warehouse::Warehouse;
 use crate::client_lib::wire::HmsMessage;
 
@@ -46,6 +47,7 @@ pub(super) struct Metastore {
     options: Arc<HmsOptions>,
     start: SimDuration,
     housekeeping: Option<Housekeeping>,
+    leader_check: LeaderCheck,
     handler: Option<Handler<Caller>>,
     /// Failed attempts to reach the database during start-up.
     failures: u64,
@@ -62,10 +64,12 @@ impl Metastore {
         warehouse: Option<Warehouse<Waiting>>,
         start: SimDuration,
     ) -> Metastore {
+        let election = housekeeping.map(|options| options.election);
         Metastore {
             options: Arc::new(options),
             start,
             housekeeping: housekeeping.map(Housekeeping::new),
+            leader_check: LeaderCheck(election == Some(Election::Host(true))),
             handler: None,
             failures: 0,
             is_open: false,
@@ -141,6 +145,7 @@ impl Metastore {
     /// Submits a housekeeping call to the handler.
     fn call(&mut self, call: Option<(Task, TxnRequest)>, ctx: &mut Ctx<'_>) {
         if let (Some((task, request)), Some(handler)) = (call, &mut self.handler) {
+            ctx.check(self.leader_check.on_task(task));
             handler.call(Caller::Internal(task), None, HmsRequest::Txn(request), ctx);
         }
     }
@@ -153,6 +158,7 @@ impl Metastore {
                     ctx.send::<ThriftHiveMetastore>(conn, HmsMessage::Reply(number, response));
                 }
                 Some((Caller::Internal(task), response)) => {
+                    self.leader_check.on_response(&response);
                     let housekeeping = self.housekeeping.as_mut();
                     let call = housekeeping
                         .and_then(|housekeeping| housekeeping.on_response(task, &response, ctx));

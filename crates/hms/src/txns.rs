@@ -19,17 +19,17 @@ const NEXT_TXN_ID: Row = Row { table: 4, id: 0 };
 const NEXT_LOCK_ID: Row = Row { table: 5, id: 0 };
 /// Each transaction's state: [`OPEN`], [`ABORTED`], [`COMMITTED`], or the ID of its lock while
 /// open.
-const TXNS: u16 = 6;
+pub(super) const TXNS: u16 = 6;
 /// The transaction that owns each lock, or 0 for none.
-const HIVE_LOCKS: u16 = 7;
+pub(super) const HIVE_LOCKS: u16 = 7;
 /// Heartbeat columns are modelled as separate tables.
 const TXN_LAST_HEARTBEAT: u16 = 8;
 /// For locks without a transaction. Other locks expire with their transaction.
 const HL_LAST_HEARTBEAT: u16 = 9;
 
 const OPEN: u64 = 0;
-const ABORTED: u64 = u64::MAX;
-const COMMITTED: u64 = u64::MAX - 1;
+pub(super) const ABORTED: u64 = u64::MAX;
+pub(super) const COMMITTED: u64 = u64::MAX - 1;
 
 const fn row(table: u16, id: u64) -> Row {
     Row { table, id }

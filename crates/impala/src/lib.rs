@@ -1,5 +1,6 @@
 //! Apache Impala (at `b21595276c`): statestoreds, catalogds, impalads and their clients.
 
+mod action_checks;
 mod admission;
 pub mod api;
 mod call;

@@ -17,6 +17,7 @@ use hadr_core::engine::time::{Monotonic, SimDuration};
 use hadr_core::history::HistoryEvent;
 use hadr_core::mutation;
 
+use super::action_checks::SubscriberChecks;
 use super::api::{
     ActiveCatalogd, Delta, Load, Registration, STATESTORE_PORT, SUBSCRIBER_PORT, StatestoreMessage,
     StatestoreService, StatestoreSubscriber, SubscriberMessage,
@@ -115,6 +116,7 @@ pub(super) struct Subscriber {
     update_conn: Option<(Conn, bool)>,
     /// Heartbeats that ask about a statestored whose lock is held.
     waiting: Vec<(usize, Conn)>,
+    checks: SubscriberChecks,
 }
 
 impl Subscriber {
@@ -148,6 +150,7 @@ impl Subscriber {
             inbound: OrdSet::new(),
             update_conn: None,
             waiting: Vec::new(),
+            checks: SubscriberChecks::default(),
         }
     }
 
@@ -179,6 +182,7 @@ impl Subscriber {
     fn register(&mut self, index: usize, ctx: &mut Ctx<'_>) {
         let stub = &mut self.stubs[index];
         (stub.is_locked, stub.attempts, stub.registration) = (true, 0, None);
+        self.checks.on_registering(index);
         stub.caller.call(
             StatestoreMessage::Register { is_catalogd: self.is_catalogd },
             REGISTER_RPC_TIMEOUT,
@@ -201,6 +205,7 @@ impl Subscriber {
         }) = result
         {
             (stub.registration, stub.last_heartbeat) = (Some(*registration), Some(now));
+            self.checks.on_registered(index, *registration, *is_active);
             stub.is_registered = true;
             stub.grace_end = stub.was_lost.then(|| now + self.options.grace);
             if self.active == Some(index) {
@@ -330,6 +335,7 @@ impl Subscriber {
             }
             SubscriberMessage::UpdateState { registration, members, loads, is_delta } => {
                 if self.accepts_from(registration) {
+                    ctx.check(self.checks.on_update_applied(registration));
                     self.update_conn = Some((conn, false));
                     return Some(Update { conn, members, loads, is_delta });
                 }
@@ -342,6 +348,7 @@ impl Subscriber {
                 delta,
             } => {
                 if self.accepts_from(registration) {
+                    ctx.check(self.checks.on_update_applied(registration));
                     self.everywhere = min_version;
                     let (published, delta) = if self.is_catalogd {
                         self.outbox.on_poll(version, &self.topic).unwrap_or_default()
@@ -359,11 +366,17 @@ impl Subscriber {
                 let is_accepted = self.accepts_from(registration);
                 let version = self.catalogd.map_or(0, |(_, version)| version);
                 if is_accepted && version < catalogd.1 {
+                    ctx.check(self.checks.on_catalogd_change(
+                        registration,
+                        self.catalogd,
+                        catalogd,
+                    ));
                     self.catalogd = Some(catalogd);
                 }
                 SubscriberMessage::updated(!is_accepted)
             }
             SubscriberMessage::UpdateStatestoredRole(registration, catalogd) => {
+                self.checks.on_role_update(registration);
                 if let Some(index) = self.stub_of(registration) {
                     self.follow(index, catalogd, ctx);
                 }

@@ -24,11 +24,19 @@ pub(super) struct Threads {
     timeout_kind: u32,
     clients: OrdMap<u64, RpcClient<StatestoreSubscriber>>,
     due: VecDeque<u64>,
+    pub(super) calls_started: u64,
 }
 
 impl Threads {
     pub(super) const fn new(count: usize, timeout: SimDuration, timeout_kind: u32) -> Threads {
-        Threads { count, timeout, timeout_kind, clients: OrdMap::new(), due: VecDeque::new() }
+        Threads {
+            count,
+            timeout,
+            timeout_kind,
+            clients: OrdMap::new(),
+            due: VecDeque::new(),
+            calls_started: 0,
+        }
     }
 
     /// Queues a call unless one is already queued.
@@ -68,6 +76,7 @@ impl Threads {
         let tag = Tag::with(self.timeout_kind, registration);
         let client = self.clients.entry(registration);
         let client = client.or_insert_with(|| RpcClient::new(to, SUBSCRIBER_PORT, tag));
+        self.calls_started += 1;
         client.call(message, self.timeout, ctx);
     }
 

@@ -11,11 +11,13 @@ use hadr_core::engine::random::distributions::uniform;
 use hadr_core::engine::random::rng;
 use hadr_core::engine::time::SimDuration;
 use hadr_core::history::HistoryEvent;
+use hadr_core::mutation;
 use hadr_core::rpc::hadoop_ipc::{
     CallId, CallOutcome, CallPolicy, ConnectionKey, RemoteException, ServerAddress,
 };
 
-use super::{Node, tags};
+use super::action_checks::CommandEffect;
+use super::{Node, OfferService, tags};
 use crate::api::data_transfer::{Allocated, PoolBlock};
 use crate::api::datanode_protocol::{
     DATANODE_PORT, DatanodeCommand, DatanodeRequest, DatanodeResponse, Event, INVALID_LEASE,
@@ -201,7 +203,7 @@ impl Node {
 
     fn drain_completed(&mut self, ctx: &mut Ctx<'_>) {
         while let Some(done) = self.ipc.completed() {
-            let pending = |(pool, service): (usize, &super::OfferService)| {
+            let pending = |(pool, service): (usize, &OfferService)| {
                 let is_match = |(call, _): &(CallId, PendingCall)| *call == done.call;
                 let mut actors = service.actors.iter();
                 let actor_index =
@@ -223,7 +225,9 @@ impl Node {
                     }
                     let pause =
                         if actor.registered { RETRY_DELAY } else { REGISTRATION_RETRY_DELAY };
-                    if let PendingCall::IncrementalReport(events) = pending {
+                    if let PendingCall::IncrementalReport(events) = pending
+                        && !mutation!("actions/drop-failed-report")
+                    {
                         actor.requeue_events(events);
                     }
                     (actor.is_sleeping, actor.last_task) = (true, None);
@@ -239,9 +243,12 @@ impl Node {
         response: (PendingCall, DatanodeResponse),
         ctx: &mut Ctx<'_>,
     ) {
-        let actor = &mut self.services[pool].actors[actor_index];
+        let OfferService { actors, checks, .. } = &mut self.services[pool];
+        let actor = &mut actors[actor_index];
         match response {
+            (PendingCall::IncrementalReport(events), _) => checks.on_reported(actor_index, &events),
             (PendingCall::Register, _) => {
+                checks.on_registered(actor_index);
                 (actor.registered, actor.lease, actor.report_due) = (true, 0, true);
             }
             (PendingCall::FullReport, _) => {
@@ -256,13 +263,12 @@ impl Node {
                 ctx.rearm(&mut actor.report_timer, pause, Tag::with(tags::REPORT, number));
             }
             (
-                PendingCall::IncrementalReport(_)
-                | PendingCall::CommitRecovery
-                | PendingCall::Heartbeat
-                | PendingCall::TriggeredReport,
+                PendingCall::CommitRecovery | PendingCall::Heartbeat | PendingCall::TriggeredReport,
                 DatanodeResponse::Done,
             ) => {}
             (_, DatanodeResponse::Heartbeat { active, lease, commands }) => {
+                checks.on_heartbeat_response(actor_index, active);
+                ctx.check(checks.check_queue(actor_index, actor.events.len()));
                 actor.is_active = active.0;
                 actor.incremental_report_due |= !actor.events.is_empty();
                 actor.lease = if lease == 0 { actor.lease } else { lease };
@@ -276,9 +282,33 @@ impl Node {
                 }
                 commands
                     .into_iter()
-                    .for_each(|command| self.process_command((pool, actor_index), command, ctx));
+                    .for_each(|command| self.process_and_check((pool, actor_index), command, ctx));
             }
         }
+    }
+
+    fn process_and_check(
+        &mut self,
+        from: (usize, usize),
+        command: DatanodeCommand,
+        ctx: &mut Ctx<'_>,
+    ) {
+        let pool = u32::try_from(from.0).expect("the index fits in u32");
+        let is_stored = |copy: &&Allocated| {
+            let stored = self.replicas.state_of(PoolBlock { pool, block: copy.block });
+            stored.is_some_and(|(generation, _)| generation == copy.generation)
+        };
+        let named = if let DatanodeCommand::Invalidate(replicas) = &command {
+            replicas.iter().filter(is_stored).count()
+        } else {
+            0
+        };
+        let work = |node: &Node| node.transfers.len() + node.recoveries.len();
+        let (work_before, stored_before) = (work(self), self.replicas.finalized_count());
+        self.process_command(from, command, ctx);
+        let deleted = stored_before.saturating_sub(self.replicas.finalized_count());
+        let effect = CommandEffect { started_work: work_before < work(self), deleted, named };
+        ctx.check(self.services[from.0].checks.on_command(effect));
     }
 
     /// `processCommandFromActor`: accepts `Register` from any NameNode, and other commands only

@@ -3,6 +3,7 @@
 //! Upstream: Hadoop `DataNode`, `BlockPoolManager` (3.4.1). Not modelled: processing time, volumes,
 //! the block and directory scanners, `du`. See docs/systems/hdfs-datanode.md for fidelity notes.
 
+mod action_checks;
 mod actor;
 mod block_receiver;
 mod block_recovery;
@@ -197,6 +198,7 @@ impl Node {
         let copy = Allocated { block: block.block, generation };
         let event = Event::Has(Reported { copy, state: ReplicaState::Finalized });
         let service = &mut self.services[block.pool as usize];
+        service.checks.on_replica_received(block.block);
         service.queue_event(event);
         for index in 0..service.actors.len() {
             self.last_id += 1;

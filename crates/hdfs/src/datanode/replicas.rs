@@ -114,6 +114,11 @@ impl Replicas {
         Replicas { finalized, open: OrdMap::new(), left_open }
     }
 
+    /// The number of finalized replicas.
+    pub(super) fn finalized_count(&self) -> usize {
+        self.finalized.len()
+    }
+
     pub(super) fn get(&self, block: PoolBlock) -> Option<Replica> {
         self.finalized.get(&block).map(|(replica, _)| *replica)
     }

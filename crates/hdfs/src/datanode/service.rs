@@ -5,6 +5,7 @@
 use hadr_core::mutation;
 use hadr_core::rpc::hadoop_ipc::CallPolicy;
 
+use super::action_checks::ActionChecks;
 use super::actor::Actor;
 use super::options::ServedNameservice;
 use crate::api::datanode_protocol::{Event, Recovered};
@@ -13,6 +14,7 @@ use crate::api::datanode_protocol::{Event, Recovered};
 pub(super) struct OfferService {
     /// One for each NameNode.
     pub(super) actors: Vec<Actor>,
+    pub(super) checks: ActionChecks,
     /// `bpServiceToActive`
     active: Option<usize>,
     /// `lastActiveClaimTxId`. `None` corresponds to upstream's -1.
@@ -22,7 +24,8 @@ pub(super) struct OfferService {
 impl OfferService {
     pub(super) fn new(nameservice: &ServedNameservice, policy: CallPolicy) -> OfferService {
         let actors = nameservice.namenodes.iter().map(|namenode| Actor::new(*namenode, policy));
-        OfferService { actors: actors.collect(), active: None, last_claim: None }
+        let checks = ActionChecks::new(nameservice.namenodes.len());
+        OfferService { actors: actors.collect(), checks, active: None, last_claim: None }
     }
 
     /// Queues an incremental block report entry for every NameNode.

@@ -94,6 +94,8 @@ pub struct Fencer {
     request_source: RequestSource,
     run: Option<Run>,
     ended: Option<Fenced>,
+    /// The NameNode on which the latest request or method succeeded.
+    succeeded_on: Option<ProcessId>,
 }
 
 #[derive(Clone)]
@@ -147,7 +149,7 @@ impl Fencer {
         request_source: RequestSource,
         tag_base: u32,
     ) -> Fencer {
-        Fencer { settings, tag_base, request_source, run: None, ended: None }
+        Fencer { settings, tag_base, request_source, run: None, ended: None, succeeded_on: None }
     }
 
     /// Begins to fence `source`.
@@ -175,6 +177,11 @@ impl Fencer {
             target: manual.target.copied(),
             pending: Pending::Graceful(call),
         });
+    }
+
+    /// Whether the last step against `node` succeeded, regardless of the reported result.
+    pub(crate) fn has_fenced(&self, node: &HaTarget) -> bool {
+        self.succeeded_on == Some(node.namenode.process)
     }
 
     /// Takes the result, if fencing has finished.
@@ -302,6 +309,8 @@ impl Fencer {
         while let Some(input) = next.take() {
             let Some(run) = &mut self.run else { return };
             let mut out = Outbox::default();
+            let succeeded = matches!(input, Input::Graceful(true) | Input::Tried(true));
+            self.succeeded_on = succeeded.then_some(run.source.namenode.process);
             run.fencing.step(input, &mut out);
             for effect in out.effects {
                 match effect {

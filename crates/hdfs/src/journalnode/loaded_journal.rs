@@ -12,6 +12,7 @@ use hadr_core::mutation;
 use hadr_core::protocol::{Outbox, Sink};
 use hadr_core::rpc::hadoop_ipc::server::{IpcServer, ReplyTo};
 
+use super::action_checks::ActionChecks;
 use super::options::{JournalSetup, Options};
 use super::storage::Storage;
 use super::syncer::Syncer;
@@ -38,6 +39,7 @@ pub(super) struct LoadedJournal {
     pub(super) journal: Journal<Edit>,
     pub(super) storage: Storage,
     pub(super) syncer: Syncer,
+    checks: ActionChecks,
     caller: Option<CurrentCall>,
     /// The first txid of the segment being synced at startup.
     startup_segment: Option<TxId>,
@@ -53,7 +55,9 @@ impl LoadedJournal {
     ) -> LoadedJournal {
         let mut storage = Storage::new(setup, Arc::clone(options));
         let mut out = Outbox::default();
-        let journal = Journal::recovered(options.settings, storage.files.read(ctx), &mut out);
+        let stored = storage.files.read(ctx);
+        let checks = ActionChecks::new(&stored);
+        let journal = Journal::recovered(options.settings, stored, &mut out);
         let monitor = ctx.lock("Journal");
         for effect in out.effects {
             assert!(storage.perform(effect, ctx).is_none(), "no call is pending at start-up");
@@ -64,7 +68,7 @@ impl LoadedJournal {
         }
         let (syncer, startup_segment) =
             (Syncer::new(setup.peers.clone()), latest.map(|file| file.start));
-        LoadedJournal { monitor, journal, storage, syncer, caller: None, startup_segment }
+        LoadedJournal { monitor, journal, storage, syncer, checks, caller: None, startup_segment }
     }
 
     #[cold]
@@ -114,7 +118,9 @@ impl LoadedJournal {
     #[inline(always)]
     fn advance(&mut self, input: Input<Edit>, server: &Server, ctx: &mut Ctx<'_>) {
         let LoadedJournal { monitor, ref mut journal, ref mut storage, ref mut caller, .. } = *self;
-        journal.step(input, &mut EffectSink { monitor, caller, storage, server, ctx });
+        let checks = &mut self.checks;
+        checks.on_input(&input);
+        journal.step(input, &mut EffectSink { monitor, checks, caller, storage, server, ctx });
     }
 
     /// Installs the syncer's download as a finalized segment. Returns false if the journal rejects
@@ -133,6 +139,7 @@ impl LoadedJournal {
 /// Executes the journal's effects during one step.
 struct EffectSink<'a, 'c> {
     monitor: Resource,
+    checks: &'a mut ActionChecks,
     caller: &'a mut Option<CurrentCall>,
     storage: &'a mut Storage,
     server: &'a Server,
@@ -164,6 +171,7 @@ impl EffectSink<'_, '_> {
 impl Sink<Effect<Edit>> for EffectSink<'_, '_> {
     #[inline(always)]
     fn ask(&mut self, ask: Effect<Edit>) {
+        self.ctx.check(self.checks.on_effect(&ask));
         if let Some(reply) = self.storage.perform(ask, self.ctx) {
             self.respond(reply);
         }

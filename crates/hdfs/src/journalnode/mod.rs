@@ -28,6 +28,7 @@ use crate::protocol::namenode::edit::Edit;
 use crate::protocol::qjm::{Answer, Call, Manifest, Refusal, TxId};
 use crate::segment_fetch::FetchStep;
 
+mod action_checks;
 mod disk;
 mod http;
 mod loaded_journal;

@@ -19,7 +19,7 @@ use super::journals::JournalOp;
 use super::options::EDITS_PER_CALL_MAX;
 use super::procedures::ProcedureId;
 use super::shared_journal::{FlushBatch, SharedJournal};
-use super::{NameNode, ROLE_ACTIVE, tags, tracepoints};
+use super::{NameNode, ROLE_ACTIVE, action_checks, tags, tracepoints};
 use crate::api::client_namenode::{
     ClientNamenode, ClientRequest, ClientResponse, FILE_ALREADY_EXISTS, FILE_NOT_FOUND, FilePath,
     FileStatus, LISTING_LIMIT, LocatedBlock, NO_DATANODE, SAFE_MODE,
@@ -314,6 +314,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
             }
             Ok(response) => {
                 let payload = payload(&response);
+                ctx.check(action_checks::write(self.state, self.safe_mode.is_on()));
                 self.log_changes(reply_to, key, response, ctx.now().monotonic);
                 self.calls.remove(&id);
                 self.update_retry_cache(key, payload, ctx);

@@ -12,6 +12,7 @@ use hadr_core::engine::network::flow::FlowProgress;
 use hadr_core::engine::process::{Conn, ConnEvent, Tag};
 use hadr_core::engine::time::Monotonic;
 
+use super::action_checks::{self, Purge};
 use super::shared_journal::SharedJournal;
 use super::storage::{self, ImageRecord};
 use super::{NameNode, local_journal, tags, tracepoints};
@@ -157,7 +158,11 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         self.checkpoint = self.checkpoint.max(txid);
         self.record_event(tracepoints::IMAGE_EVENT, txid, ctx);
         self.http.checkpoint_at = ctx.now().monotonic;
-        let retention = self.options.retention;
+        let mut retention = self.options.retention;
+        if !self.options.rules.keeps_extra_edits {
+            retention.extra_edits = 0;
+        }
+        let images = storage::txids(ctx);
         let Some(oldest) = storage::purge_images(&retention, ctx) else { return };
         if self.state != HaState::Active {
             return;
@@ -165,6 +170,8 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         let segments: Vec<u64> =
             local_journal::finalized(0, ctx).into_iter().map(|(first, _)| first).collect();
         let min = retention.oldest_edit_kept(oldest, &segments);
+        let purge = Purge { by: self.state, first_kept: min, images: &images, segments: &segments };
+        ctx.check(action_checks::purge(&purge, &self.options.retention));
         if let Some(shared) = &mut self.journals.shared {
             shared.purge(min, ctx);
         }

@@ -3,6 +3,7 @@
 //! Upstream: Hadoop `NameNode`, `NameNodeRpcServer`, `FSNamesystem`, `FSImage` (3.4.1, 3.3.6). See
 //! docs/systems/hdfs-namenode.md for fidelity notes.
 
+mod action_checks;
 mod alignment;
 mod blocks;
 #[cfg(test)]
@@ -212,6 +213,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
 
     /// Records that a read was served as the active NameNode.
     fn record_served(&self, ctx: &mut Ctx<'_>) {
+        ctx.check(action_checks::read(self.state));
         if self.state != HaState::Observer {
             let (resource, position) = (self.setup.resource, Position(self.last_applied));
             ctx.record(HistoryEvent::RoleServed { resource, term: self.term, position });
@@ -433,6 +435,7 @@ impl<S: SharedJournal + Clone + Send + 'static> Process for NameNode<S> {
                 self.record_state(ctx);
             }
         }
+        self.check_deletions(ctx);
         self.drain_shared(ctx);
         self.requeue_deferred(ctx);
         for &(duration, tag) in &self.work {

@@ -229,10 +229,7 @@ impl Options {
             },
             retention: Retention {
                 images: count(keys::DFS_NAMENODE_NUM_CHECKPOINTS_RETAINED),
-                extra_edits: match rules.keeps_extra_edits {
-                    true => config.get(keys::DFS_NAMENODE_NUM_EXTRA_EDITS_RETAINED),
-                    false => 0,
-                },
+                extra_edits: config.get(keys::DFS_NAMENODE_NUM_EXTRA_EDITS_RETAINED),
                 extra_segments_max: count(keys::DFS_NAMENODE_MAX_EXTRA_EDITS_SEGMENTS_RETAINED),
             },
             image_rate: Some(config.get(keys::DFS_IMAGE_TRANSFER_BANDWIDTH_PER_SEC))

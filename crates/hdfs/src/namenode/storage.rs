@@ -34,9 +34,14 @@ pub(crate) fn newest(ctx: &Ctx<'_>) -> Option<Arc<Image>> {
     Some(Arc::clone(&ctx.records::<ImageRecord>(name)?.last()?.0))
 }
 
+/// The txids of all images, oldest first.
+pub(super) fn txids(ctx: &Ctx<'_>) -> Vec<u64> {
+    ctx.files(FSIMAGE).into_iter().map(|name| name.1).collect()
+}
+
 /// Deletes images beyond the retention limit. Returns the oldest remaining txid.
 pub(crate) fn purge_images(retention: &Retention, ctx: &mut Ctx<'_>) -> Option<u64> {
-    let images: Vec<u64> = ctx.files(FSIMAGE).into_iter().map(|name| name.1).collect();
+    let images = txids(ctx);
     let oldest = retention.oldest_image_kept(images.clone())?;
     for txid in images.into_iter().filter(|txid| *txid < oldest) {
         ctx.remove(file(txid));

@@ -13,6 +13,7 @@ use hadr_core::mutation;
 use hadr_core::protocol::Outbox;
 use hadr_core::rpc::hadoop_ipc::client::TAG_KINDS;
 
+use self::action_checks::ActionChecks;
 use self::loggers::{CallOrigin, Loggers};
 use self::options::Options;
 pub use self::options::QuorumJournalSetup;
@@ -24,6 +25,7 @@ use crate::protocol::qjm::writer::{Outcome, QuorumFailure, Writer};
 use crate::protocol::qjm::{Epoch, LoggerId, TxId, select, writer};
 use crate::segment_fetch::{FetchFailure, FetchStep, SegmentFetch};
 
+mod action_checks;
 mod loggers;
 mod options;
 #[cfg(test)]
@@ -91,6 +93,7 @@ pub struct QuorumJournal {
     tag_base: u32,
     loggers: Loggers,
     writer: Option<Writer<Edit>>,
+    checks: ActionChecks,
     /// Incremented for each new writer.
     writer_id: u64,
     /// Closed writers that still have queued calls.
@@ -114,6 +117,7 @@ impl QuorumJournal {
             tag_base,
             loggers: Loggers::new(&setup, options.policy, tag_base),
             writer: None,
+            checks: ActionChecks::default(),
             writer_id: 0,
             closed: OrdMap::new(),
             writer_timer: Timer::NONE,
@@ -151,6 +155,7 @@ impl QuorumJournal {
     pub fn open_for_write(&mut self, ctx: &mut Ctx<'_>) {
         self.close_writer(ctx);
         self.writer_id += 1;
+        self.checks = ActionChecks::new(self.setup.journal_nodes.len());
         self.writer = Some(Writer::new(self.options.writer.clone()));
     }
 
@@ -239,7 +244,9 @@ impl QuorumJournal {
     fn step_writer(&mut self, input: writer::Input<Edit>, ctx: &mut Ctx<'_>) {
         let Some(writer) = &mut self.writer else { return };
         let now = ctx.now().monotonic;
+        self.checks.on_input(&input);
         let mut writing = WriterSink {
+            checks: &mut self.checks,
             writer: self.writer_id,
             resource: self.setup.resource,
             loggers: &mut self.loggers,

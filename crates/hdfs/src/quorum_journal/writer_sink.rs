@@ -9,6 +9,7 @@ use hadr_core::engine::process::{Tag, Timer};
 use hadr_core::history::{HistoryEvent, ResourceName, Term};
 use hadr_core::protocol::Sink;
 
+use super::action_checks::ActionChecks;
 use super::loggers::{CallOrigin, Loggers};
 use super::{QuorumEvent, tracepoints};
 use crate::protocol::namenode::edit::Edit;
@@ -17,6 +18,7 @@ use crate::protocol::qjm::writer::{Effect, Outcome, QuorumFailure, Step};
 
 /// The effect sink for one step of the writer.
 pub(super) struct WriterSink<'a, 'c> {
+    pub(super) checks: &'a mut ActionChecks,
     pub(super) writer: u64,
     pub(super) resource: ResourceName,
     pub(super) loggers: &'a mut Loggers,
@@ -29,6 +31,7 @@ impl Sink<Effect<Edit>> for WriterSink<'_, '_> {
     #[inline(always)]
     fn ask(&mut self, ask: Effect<Edit>) {
         let WriterSink { writer, resource, ref mut ctx, .. } = *self;
+        ctx.check(self.checks.on_effect(&ask));
         match ask {
             Effect::Call { logger, call } => {
                 self.loggers.call(CallOrigin::Writer { writer, logger }, call, ctx);

@@ -49,6 +49,7 @@ impl ZkfcState {
         match callback {
             Callback::Fence(data) => self.fence(data, ctx),
             Callback::BecomeActive => {
+                ctx.check(self.checks.on_promotion());
                 ctx.tracepoint(record::PROMOTING);
                 let request = HaRequest::TransitionToActive { source };
                 let call = self.ha.call(key(local, self.settings.promotion), request, ctx);
@@ -74,6 +75,10 @@ impl ZkfcState {
     }
 
     pub(super) fn on_fenced(&mut self, fenced: Fenced, ctx: &mut Ctx<'_>) {
+        let old_active = self.checks.unfenced().and_then(|node| self.settings.target(node));
+        if old_active.is_some_and(|node| self.fencer.has_fenced(node)) {
+            self.checks.on_fenced();
+        }
         let method_code = match fenced {
             Fenced::Gracefully => 0,
             Fenced::ByMethod(method) => (method as u64 + 1).min(3),

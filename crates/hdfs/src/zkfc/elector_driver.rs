@@ -57,11 +57,13 @@ impl ZkfcState {
     /// Steps the elector and executes its effects. Requires the elector's lock.
     pub(super) fn step_elector(&mut self, input: Input, ctx: &mut Ctx<'_>) {
         let mut out = Outbox::default();
+        self.checks.on_input(input, self.own_contents());
         self.election.step(input, &mut out);
         for name in out.broken {
             ctx.invariant(name, false);
         }
         for effect in out.effects {
+            ctx.check(self.checks.on_effect(effect));
             self.execute_effect(effect, ctx);
         }
     }
@@ -148,6 +150,9 @@ impl ZkfcState {
     }
 
     pub(super) fn on_zookeeper(&mut self, event: ZkEvent, ctx: &mut Ctx<'_>) {
+        if self.grants_lock(&event) {
+            self.checks.on_lock_granted();
+        }
         match event {
             ZkEvent::SyncConnected => self.on_session(SessionEvent::SyncConnected, ctx),
             ZkEvent::Disconnected => self.on_session(SessionEvent::Disconnected, ctx),
@@ -179,6 +184,15 @@ impl ZkfcState {
                 None => {}
             },
         }
+    }
+
+    /// Whether an event shows that the current session owns the lock. Only the checks use it.
+    fn grants_lock(&self, event: &ZkEvent) -> bool {
+        let ZkEvent::Reply { id, result: Ok(response) } = event else { return false };
+        let answers = |kind| self.requests.get(id) == Some(&(self.handle, kind));
+        let session = self.zookeeper.session();
+        let is_own = matches!(response, ZkAnswer::Stat(stat) if stat.ephemeral_owner == session);
+        answers(RequestKind::CreateLock) || answers(RequestKind::WatchLock) && is_own
     }
 
     fn on_session(&mut self, event: SessionEvent, ctx: &mut Ctx<'_>) {

@@ -5,6 +5,7 @@
 //! Upstream: Hadoop 3.4.1 `ZKFailoverController`, `DFSZKFailoverController`. See
 //! docs/systems/hdfs-zkfc.md.
 
+mod action_checks;
 #[cfg(test)]
 mod bug_tests;
 mod callbacks;
@@ -33,6 +34,7 @@ use hadr_elector::{Controller, Election, Health, HealthMonitor, ServiceState};
 use hadr_zookeeper::client_lib::{RequestId, ZkClientLib};
 pub use record::{EVENTS, MILESTONES, TRACEPOINTS};
 
+use self::action_checks::ActionChecks;
 use self::callbacks::Callback;
 use self::dump::Dump;
 use self::elector_driver::{Event, RequestKind};
@@ -102,6 +104,7 @@ struct ZkfcState {
     /// The pending `transitionToStandby` of a `cedeActive` handler.
     cede_call: Option<CallId>,
 
+    checks: ActionChecks,
     claim: Option<Claim>,
     /// The controller's view of its NameNode's state, as last recorded in the history.
     recorded_state: ServiceState,
@@ -183,6 +186,7 @@ impl ZkfcState {
             callback: None,
             callback_call: None,
             cede_call: None,
+            checks: ActionChecks::default(),
             claim: None,
             recorded_state: ServiceState::Initializing,
             settings: settings.clone(),

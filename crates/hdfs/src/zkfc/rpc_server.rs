@@ -173,6 +173,9 @@ impl ZkfcState {
         }
         self.cede_call = None;
         let Stage::Ceding { duration } = self.stage(call) else { return };
+        if let CallOutcome::Reply(_) = done.outcome {
+            self.checks.on_demoted();
+        }
         let demoted = match done.outcome {
             CallOutcome::Reply(_) => true,
             CallOutcome::Remote(_) | CallOutcome::Failed(_) => false,

@@ -21,6 +21,7 @@ impl Catalogd {
             && self.loading.values().map(Vec::len).sum::<usize>() < self.options.fetches
             && let Some((conn, message)) = self.fetches.pop_front()
         {
+            self.check_serving(ctx);
             let reset = self.subscriber.topic.reset();
             let response = match message {
                 CatalogMessage::GetTables(database) => {

@@ -296,6 +296,13 @@ impl Catalogd {
         }
     }
 
+    /// Checks that the statestored has chosen this catalogd, and that its catalog is ready.
+    fn check_serving(&self, ctx: &mut Ctx<'_>) {
+        let is_chosen = self.options.is_alone || self.subscriber.catalogd() == Some(ctx.me());
+        let is_ready = matches!(self.state, State::Serving(_)) && self.metadata.synced.is_some();
+        ctx.invariant("model/catalogd-serves-while-active", is_chosen && is_ready);
+    }
+
     fn serve(&mut self, ctx: &mut Ctx<'_>) {
         if !self.update_readiness(ctx) {
             return;
@@ -303,7 +310,7 @@ impl Catalogd {
         while let Some((conn, message)) =
             self.waiting.pop_front_if(|_| self.threads.can_start_statement())
         {
-            ctx.invariant("model/catalogd-serves-while-active", self.state != State::Standby);
+            self.check_serving(ctx);
             if let CatalogMessage::ExecDdl(request, sync_ddl) = message {
                 self.threads.begin(Work::Statement(conn, request, sync_ddl), request, ctx);
             } else {

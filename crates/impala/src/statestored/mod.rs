@@ -24,6 +24,7 @@ pub(super) use options::{HaMode, Options, ZOOKEEPER_TIMER_BASE};
 use pair::Peer;
 use shared::{LeaseEvent, Shared, State, StoredSubscriber};
 
+use super::action_checks::StatestoredChecks;
 use super::api::{
     CATALOGD_HUNG_UP, Load, Registration, STATESTORE_HA_PORT, STATESTORE_PORT, StatestoreHaService,
     StatestoreMessage, StatestoreService, StatestoreSubscriber, SubscriberMessage,
@@ -132,6 +133,7 @@ pub(super) struct Statestored {
     topics: Threads,
     /// The local port and peer of each inbound connection.
     inbound: OrdMap<Conn, (Port, ProcessId)>,
+    checks: StatestoredChecks,
 }
 
 impl Statestored {
@@ -155,6 +157,7 @@ impl Statestored {
             catalog: Topic::default(),
             topics: options.topics.clone(),
             inbound: OrdMap::new(),
+            checks: StatestoredChecks::default(),
             options,
         }
     }
@@ -327,7 +330,7 @@ impl Statestored {
         }
         while let Some(subscriber_id) = self.updates.next() {
             let Some(subscriber) = self.subscribers.get_mut(&subscriber_id) else { continue };
-            if !is_active {
+            if mutation!("actions/standby-publishes", !is_active, false) {
                 continue;
             }
             subscriber.sent_version = self.version;
@@ -379,6 +382,7 @@ impl Statestored {
         let Some(subscriber) = self.subscribers.get_mut(&id) else {
             return self.heartbeats.remove(id, ctx);
         };
+        self.checks.on_heartbeat(id, matches!(result, CallResult::Response(_)));
         if let CallResult::Response(SubscriberMessage::Alive { misses_other }) = result {
             subscriber.missed = 0;
             subscriber.lost_active = *misses_other && self.active_since.is_none();
@@ -392,6 +396,7 @@ impl Statestored {
                 self.options.missed_max <= subscriber.missed,
                 true
             ) {
+                ctx.check(self.checks.on_eviction(id, self.options.missed_max));
                 let process = subscriber.process;
                 let fields = [u64::from(process.0), 0, 0, 0];
                 ctx.record(HistoryEvent::Noted { name: GONE.event_name(), fields });
@@ -584,6 +589,9 @@ impl Process for Statestored {
             self.on_lease_event(event, ctx);
         }
         self.dispatch_calls(ctx);
+        let publishers = [&self.updates, &self.topics, &self.roles, &self.catalogd];
+        let sent = publishers.iter().map(|threads| threads.calls_started).sum();
+        ctx.check(self.checks.after_step(sent, self.active_since.is_some()));
     }
 
     fn tag_name(&self, tag: Tag) -> &'static str {

@@ -169,6 +169,9 @@ impl ZooKeeperServer {
             position: Position(logged.zxid.0),
             content: ContentHash(logged.txn.content()),
         });
+        if !self.options.force_sync {
+            self.checks.on_logged(self.options.zab.me, logged.zxid);
+        }
         ctx.append(file, LogRecord(logged));
     }
 
@@ -245,6 +248,7 @@ impl ZooKeeperServer {
         if done {
             let resource = self.options.log;
             for Stored { term, position, content } in write.stored {
+                self.checks.on_logged(self.options.zab.me, Zxid(position.0));
                 ctx.record(HistoryEvent::Durable { resource, term, position, content });
             }
         }

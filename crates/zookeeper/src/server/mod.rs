@@ -4,9 +4,11 @@
 //! Follows ZooKeeper 3.8.4 `QuorumPeerMain` and `QuorumPeer`. All threads are merged into one,
 //! except that the log's fsync is asynchronous.
 
+mod action_checks;
 mod clients;
 mod disk;
 mod election_port;
+mod expiry_check;
 mod files;
 mod inspection;
 mod pipeline;
@@ -16,9 +18,11 @@ mod roles;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
+use action_checks::ActionChecks;
 use clients::Clients;
 use disk::DiskState;
 use election_port::ElectionPortState;
+use expiry_check::ExpiryCheck;
 use files::Files;
 use hadr_core::collections::OrdMap;
 use hadr_core::engine::Pings;
@@ -89,6 +93,8 @@ pub struct ZooKeeperServer {
     quorum: QuorumPortState,
     disk: DiskState,
     clients: Clients,
+    checks: ActionChecks,
+    expiry_check: ExpiryCheck,
     /// The number of random samples taken by this incarnation.
     sample_count: u64,
     /// Protocol inputs to deliver after the current one.
@@ -105,6 +111,8 @@ impl ZooKeeperServer {
             quorum: QuorumPortState::default(),
             disk: DiskState::default(),
             clients: Clients::default(),
+            checks: ActionChecks::default(),
+            expiry_check: ExpiryCheck::default(),
             peer: None,
             timers: OrdMap::new(),
             transition_timer: Timer::NONE,
@@ -169,6 +177,7 @@ impl ZooKeeperServer {
         self.clients.next_session = SessionId::first(server, boot_ms);
         peer.set_roll_after(self.roll_after(ctx));
         ctx.listen::<ElectionPort>(ELECTION_PORT);
+        self.checks = ActionChecks::new(peer.epochs());
         peer.start(&mut self.outbox);
         self.peer = Some(Box::new(peer));
         self.record_memory_state(ctx);
@@ -188,6 +197,10 @@ impl ZooKeeperServer {
         self.disk.set_term(self.term()); // before a role may end in this step
         let Some(peer) = &mut self.peer else { return };
         let files = Files { ctx, snapshot_size_factor: self.options.snapshot_size_factor };
+        self.checks.before_step(&input, peer);
+        if let zab::Input::Propose(txn) = &input {
+            self.expiry_check.on_proposal(txn, files.ctx.now().monotonic);
+        }
         peer.begin(files.ctx.now().monotonic, input, &files, &mut self.outbox);
         self.perform(ctx);
         while self.advance(ctx) {}

@@ -10,7 +10,9 @@ use hadr_core::engine::ctx::Ctx;
 use hadr_core::engine::process::{Conn, Tag};
 use hadr_core::engine::time::SimDuration;
 use hadr_core::history::{ContentHash, HistoryEvent, Position, Term};
+use hadr_core::mutation;
 
+use super::expiry_check::ExpiryCheck;
 use super::roles::Serving;
 use super::{ZooKeeperServer, kind};
 use crate::api::{ZkClient, ZkMessage};
@@ -50,6 +52,7 @@ impl ZooKeeperServer {
         let (session, timeout) = (client.session?, client.timeout);
         match &mut self.clients.tracker {
             Some(tracker) => {
+                self.expiry_check.on_contact(session, timeout, ctx.now().monotonic);
                 tracker.touch(session, timeout, ctx.now().monotonic).then_some(session)
             }
             None => {
@@ -182,7 +185,10 @@ impl ZooKeeperServer {
     pub(super) fn on_touch_report(&mut self, sessions: &[(SessionId, SimDuration)], ctx: &Ctx<'_>) {
         if let Some(tracker) = &mut self.clients.tracker {
             for (session, timeout) in sessions {
-                tracker.touch(*session, *timeout, ctx.now().monotonic);
+                self.expiry_check.on_contact(*session, *timeout, ctx.now().monotonic);
+                if !mutation!("actions/ignore-touch-report") {
+                    tracker.touch(*session, *timeout, ctx.now().monotonic);
+                }
             }
         }
     }
@@ -197,6 +203,7 @@ impl ZooKeeperServer {
         ctx: &Ctx<'_>,
     ) -> bool {
         let Some(tracker) = &mut self.clients.tracker else { return false };
+        self.expiry_check.on_contact(session, timeout, ctx.now().monotonic);
         let valid = tracker.touch(session, timeout, ctx.now().monotonic);
         if valid {
             tracker.set_owner(session, owner);
@@ -369,6 +376,7 @@ impl ZooKeeperServer {
         let sessions: Vec<_> = peer.database().tree().sessions().collect();
         let now = ctx.now().monotonic;
         let (rules, tick) = (self.options.sessions, self.options.zab.tick);
+        self.expiry_check = ExpiryCheck::new(&sessions, now);
         let tracker = SessionTracker::new(rules, tick, now, sessions);
         let delay = tracker.until_sweep(now);
         self.clients.tracker = Some(tracker);
@@ -393,6 +401,7 @@ impl ZooKeeperServer {
 
     fn expire(&mut self, session: SessionId, ctx: &mut Ctx<'_>) {
         ctx.tracepoint(tracepoints::SESSION_EXPIRED.tracepoint());
+        ctx.check(self.expiry_check.on_expiry(session, ctx.now().monotonic));
         let SessionId(id) = session;
         let fields = [id >> 56, id >> 16 & 0xff_ffff_ffff, id & 0xffff, 0];
         ctx.record(HistoryEvent::Noted { name: tracepoints::EXPIRED.event_name(), fields });

@@ -60,6 +60,7 @@ impl ZooKeeperServer {
         self.outbox.finish_step(|broken| ctx.invariant(broken, false));
         let mut effects = std::mem::take(&mut self.outbox.effects);
         while let Some(effect) = effects.pop() {
+            ctx.check(self.checks.on_effect(&effect, &self.options.zab));
             self.perform_effect(effect, ctx);
         }
         self.outbox.effects = effects;

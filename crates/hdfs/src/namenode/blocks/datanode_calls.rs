@@ -12,17 +12,18 @@ use hadr_core::history::HistoryEvent;
 use hadr_core::rpc::hadoop_ipc::RemoteException;
 use hadr_core::rpc::hadoop_ipc::server::{Incoming, IpcServer, ReplyTo};
 
-use super::Blocks;
+use super::{Blocks, action_checks};
 use crate::api::data_transfer::Allocated;
 use crate::api::datanode_protocol::{
     DATANODE_PORT, DatanodeCommand, DatanodeProtocol, DatanodeRequest, DatanodeResponse,
-    INVALID_LEASE, UNREGISTERED,
+    INVALID_LEASE, Reported, UNREGISTERED,
 };
 use crate::namenode::shared_journal::SharedJournal;
 use crate::namenode::{NameNode, Threads, tags};
 use crate::protocol::namenode::blocks::datanodes::DatanodeId;
 use crate::protocol::namenode::blocks::manager::Recount;
 use crate::protocol::namenode::blocks::redundancy::Order;
+use crate::protocol::namenode::blocks::stored::StoredBlocks;
 use crate::protocol::namenode::transition::HaState;
 
 #[derive(Clone, Debug)]
@@ -121,11 +122,12 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         let stored = self.namespace.blocks();
         let now = ctx.now().monotonic;
         let is_known = blocks.manager.datanodes.is_alive(from);
-        let result: CallResult = match request {
+        let result: CallResult = match request.clone() {
             DatanodeRequest::SendHeartbeat { copies, wants_lease } => {
                 let active = (self.state == HaState::Active, self.last_applied);
                 let state = (active, self.safe_mode.is_on());
                 let result = blocks.heartbeat(from, (copies, wants_lease), state, ctx);
+                ctx.check(action_checks::heartbeat(&result, self.state, self.safe_mode.is_on()));
                 ctx.release_shared(self.threads().namesystem);
                 return self.reply_to_datanode(reply_to, Ok(result), ctx);
             }
@@ -154,11 +156,13 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
                 ctx.work_on(blocks.report_cost(copies.sum::<usize>() / share));
                 // A triggered report (lease 0) is never the first.
                 let is_first = lease != 0 && !blocks.manager.datanodes.has_reported(from);
-                let recount = blocks.manager.report(from, &all, stored);
+                let is_checked =
+                    !is_first && self.state == HaState::Active && !self.safe_mode.is_on();
+                let recount = is_checked.then(|| blocks.recount(from, &all, stored));
+                blocks.manager.report(from, &all, stored);
                 blocks.manager.complete_reported(blocks.options.replication_min);
-                if !is_first && self.state == HaState::Active && !self.safe_mode.is_on() {
+                if let Some(Recount { copies, counted }) = recount {
                     let (resource, holder) = (self.setup.resource, blocks.process_of(from));
-                    let Recount { copies, counted } = recount;
                     ctx.record(HistoryEvent::Recounted { resource, holder, copies, counted });
                 }
                 Ok(DatanodeResponse::Done)
@@ -174,6 +178,13 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
                 Ok(DatanodeResponse::Done)
             }
         };
+        if let (Some(Blocks { checks, .. }), Ok(_)) = (&mut self.blocks, &result) {
+            if let DatanodeRequest::BlockReport { all, .. } = request {
+                checks.on_full_report(from, all);
+            } else if let DatanodeRequest::BlockReceivedAndDeleted(events) = request {
+                checks.on_incremental_report(from, &events);
+            }
+        }
         ctx.release(self.threads().namesystem);
         self.reply_to_datanode(reply_to, result, ctx);
         self.count_safe_blocks(ctx);
@@ -188,6 +199,16 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
 }
 
 impl Blocks {
+    /// Compares a full report with what is known, except for replicas that it is the first to list.
+    fn recount(&self, from: DatanodeId, all: &[Reported], stored: &StoredBlocks) -> Recount {
+        let is_new = |replica: &Reported| {
+            let Recount { copies, counted } = self.manager.recount(from, &[*replica], stored);
+            counted < copies && !self.checks.was_reported(from, *replica)
+        };
+        let repeated = Vec::from_iter(all.iter().copied().filter(|replica| !is_new(replica)));
+        self.manager.recount(from, &repeated, stored)
+    }
+
     fn report_cost(&self, replicas: usize) -> SimDuration {
         self.options.report_work.times(replicas as u64)
     }

@@ -3,6 +3,7 @@
 //!
 //! Upstream: Hadoop `FSNamesystem`, `HeartbeatManager.Monitor`, `RedundancyMonitor` (3.4.1).
 
+mod action_checks;
 mod client_blocks;
 mod datanode_calls;
 mod leases;
@@ -16,6 +17,7 @@ use hadr_core::engine::random::rng::below;
 use hadr_core::engine::time::{Monotonic, SimDuration};
 use hadr_core::history::HistoryEvent;
 
+use self::action_checks::ActionChecks;
 use self::datanode_calls::DatanodeCalls;
 pub(in super::super) use self::options::BlocksOptions;
 pub use self::options::BlocksSetup;
@@ -42,6 +44,7 @@ pub(super) struct Blocks {
     options: BlocksOptions,
     manager: BlockManager,
     calls: DatanodeCalls,
+    checks: ActionChecks,
     pub(super) leases: Leases,
     /// Indexed by process id.
     ids: Vec<Option<DatanodeId>>,
@@ -63,6 +66,7 @@ impl Blocks {
         Blocks {
             manager: BlockManager::new(datanodes, options.redundancy, setup.rules),
             calls: DatanodeCalls::default(),
+            checks: ActionChecks::new(setup.datanodes.len()),
             leases: Leases::new(options.lease_hard_limit),
             ids,
             sample_count: 0,
@@ -140,6 +144,16 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         }
     }
 
+    /// Checks the deletions that the block manager has decided in this step.
+    #[inline]
+    pub(super) fn check_deletions(&mut self, ctx: &mut Ctx<'_>) {
+        let Some(Blocks { manager, checks, .. }) = &mut self.blocks else { return };
+        for (at, copy) in manager.take_new_deletions() {
+            let (block, live) = (self.namespace.blocks().get(copy.block), manager.live(copy.block));
+            ctx.check(checks.on_deletion(self.state, (at, copy), block, live));
+        }
+    }
+
     /// Whether a promotion would mark a finalized replica corrupt because of an outdated queued
     /// report.
     pub(super) fn has_outdated_pending_report(&self) -> bool {
@@ -151,10 +165,11 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
 
     /// Activates the block manager during a promotion, after catch-up.
     pub(super) fn activate_block_manager(&mut self) -> StepOutcome {
-        if let Some(blocks) = self.blocks.as_mut().filter(|blocks| !blocks.manager.is_active())
-            && blocks.manager.become_active(self.namespace.blocks()) == Err(Unregistered)
-        {
-            return StepOutcome::Failed("corrupt block reported for an unregistered DataNode");
+        if let Some(blocks) = self.blocks.as_mut().filter(|blocks| !blocks.manager.is_active()) {
+            blocks.checks.on_promotion();
+            if blocks.manager.become_active(self.namespace.blocks()) == Err(Unregistered) {
+                return StepOutcome::Failed("corrupt block reported for an unregistered DataNode");
+            }
         }
         self.init_replication_queues();
         StepOutcome::Done
@@ -214,6 +229,8 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
                 fields,
             });
         }
+        // A deletion decided when one DataNode expired may have counted the next to expire.
+        blocks.manager.take_new_deletions();
     }
 
     fn start_redundancy(&mut self, ctx: &mut Ctx<'_>) {

@@ -18,7 +18,7 @@ impl<E: Clone> Journal<E> {
     pub(super) fn on_purge(&mut self, min: TxId, out: &mut impl Sink<Effect<E>>) {
         let files: Vec<LogFile> = self.segments.iter().collect();
         for file in files {
-            let is_old = match file.in_progress {
+            let is_old = match file.in_progress || mutation!("actions/purge-by-first-txid") {
                 true => file.start < min,
                 false => file.last().is_none_or(|last| last < min),
             };

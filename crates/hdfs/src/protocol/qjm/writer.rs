@@ -8,6 +8,7 @@ use std::sync::Arc;
 
 use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::time::{Monotonic, SimDuration};
+use hadr_core::mutation;
 use hadr_core::protocol::Sink;
 
 use super::channel::{Channel, Event, Failure, Task};
@@ -354,7 +355,10 @@ impl<E: Clone> Writer<E> {
             | Stage::FinalizeRecovered { .. }
             | Stage::Start
             | Stage::Flush { .. }
-            | Stage::Finalize => (self.settings.rules.write_quorum)(loggers),
+            | Stage::Finalize => {
+                let voters = mutation!("actions/write-to-two-journals", loggers, 3);
+                (self.settings.rules.write_quorum)(voters)
+            }
         };
         let quorum = QuorumCall::new(loggers, thresholds, self.timeout_of(&stage), now);
         self.pending = Some(PendingCall { number, stage, quorum });

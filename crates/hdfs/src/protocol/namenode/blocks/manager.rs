@@ -221,7 +221,12 @@ impl BlockManager {
     }
 
     /// Compares a full report with what is known already.
-    fn recount(&self, at: DatanodeId, all: &[Reported], stored: &StoredBlocks) -> Recount {
+    pub(crate) fn recount(
+        &self,
+        at: DatanodeId,
+        all: &[Reported],
+        stored: &StoredBlocks,
+    ) -> Recount {
         let mut recount = Recount::default();
         for Reported { copy, state } in all {
             let block = stored.get(copy.block).filter(|block| block.complete);

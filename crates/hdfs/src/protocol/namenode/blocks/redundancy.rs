@@ -70,6 +70,8 @@ pub(super) struct Redundancy {
     recoveries: OrdMap<DatanodeId, Vec<Order>>,
     /// Work that earlier iterations did beyond their budget, because a block group is copied whole.
     overdrawn: u64,
+    /// Deletions decided since `take_new_deletions`.
+    new_deletions: Vec<(DatanodeId, Allocated)>,
 }
 
 impl Redundancy {
@@ -85,6 +87,7 @@ impl Redundancy {
             deletions: vec![OrdMap::new(); datanodes],
             recoveries: OrdMap::new(),
             overdrawn: 0,
+            new_deletions: Vec::new(),
         }
     }
 
@@ -94,7 +97,8 @@ impl Redundancy {
     }
 
     pub(super) fn delete(&mut self, at: DatanodeId, copy: Allocated) {
-        if self.is_populating_queues {
+        if mutation!("actions/standby-deletes-blocks", self.is_populating_queues, true) {
+            self.new_deletions.push((at, copy));
             self.invalidated.entry(at).or_default().insert(copy.block, copy.generation);
         }
     }
@@ -156,6 +160,11 @@ impl BlockManager {
     pub fn initialize_queues(&mut self, stored: &StoredBlocks) {
         self.redundancy.is_populating_queues = true;
         stored.all().for_each(|(id, _)| self.check_redundancy(id, stored));
+    }
+
+    /// Takes the deletions decided since the last call, so that they can be checked.
+    pub(crate) fn take_new_deletions(&mut self) -> Vec<(DatanodeId, Allocated)> {
+        std::mem::take(&mut self.redundancy.new_deletions)
     }
 
     /// Whether the replication queues are being maintained.

@@ -316,6 +316,7 @@ impl Election {
             return counts.all(|(votes, total)| (self.rules.quorum)(votes, total));
         }
         let (votes, total) = self.groups.votes(&agreeing, self.voters.len());
+        let total = mutation!("actions/elect-with-two-votes", total, 3);
         (self.rules.quorum)(votes, total) || self.oracle.is_some_and(Oracle::grants_quorum)
     }
 

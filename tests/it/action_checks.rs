@@ -1,0 +1,51 @@
+//! Runs that exercise the action checks. Injected bugs and the `actions/` mutations violate them
+//! before any data is lost.
+
+use std::collections::BTreeSet;
+
+use crate::test_support::Case;
+
+const KILL_ACTIVE: &str = "fault=[{kind='kill',target='active-namenode',at='1s',for='30s'}]";
+const KILL_LEADER: &str = "fault=[{kind='kill',target='zk-leader',at='1s',for='30s'}]";
+const CHECKPOINTS: &str = "run.warm_up=200s";
+
+fn violated(design: &str, sets: &[&str]) -> Vec<&'static str> {
+    let sets = [&["run.jitter=0s"], sets].concat();
+    let case = Case::load(&format!("../fuzz/{design}"), &sets).expect("a committed scenario");
+    let violations = case.run(0).violations;
+    Vec::from_iter(BTreeSet::from_iter(violations.iter().map(|violation| violation.property)))
+}
+
+#[test]
+fn correct_models_pass_action_checks() {
+    let lost_report = "fault=[{kind='message-lost',target='everything',at='1s',\
+                       message='DatanodeProtocol.blockReceivedAndDeleted'}]";
+    let minority = "fault=[{kind='kill',target='zk-majority',at='1s',for='20s'}]";
+    let few_extra = "config.hdfs.dfs.namenode.num.extra.edits.retained=10";
+    let runs: [(&str, &[&str]); 5] = [
+        ("zookeeper-five", &["run.warm_up=40s", minority]),
+        ("hdfs-ha-five", &[CHECKPOINTS, few_extra, KILL_ACTIVE]),
+        ("hdfs-data", &[lost_report]),
+        ("hms-housekeeping", &[]),
+        ("impala-pairs", &[]),
+    ];
+    for (design, sets) in runs {
+        assert_eq!(violated(design, sets), [""; 0], "{design}");
+    }
+}
+
+#[test]
+fn wrong_action_is_reported_without_harm() {
+    let setrep = "fault=[{kind='kill',target='active-namenode',at='1s',for='30s'},
+                  {kind='admin',command='hdfs-dfs-setrep',arguments=['2'],at='20s'}]";
+    let one_writer = "workload=[{service='hms-ddl',clients=1,pace='5s'}]";
+    for (bug, design, set, invariant) in [
+        ("ZOOKEEPER-1282", "zookeeper", KILL_LEADER, "model/zab-epoch-is-durable"),
+        ("HDFS-2794", "hdfs-ha-busy", CHECKPOINTS, "model/namenode-keeps-needed-edits"),
+        ("HDFS-1972", "hdfs-data", setrep, "model/namenode-deletes-spare-replicas"),
+        ("HIVE-16886", "hms", one_writer, "model/metastore-locks-before-update"),
+    ] {
+        assert_eq!(violated(design, &[set]), [""; 0], "without {bug}");
+        assert_eq!(violated(design, &[set, &format!("inject_bugs=['{bug}']")]), [invariant]);
+    }
+}
