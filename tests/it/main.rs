@@ -1,5 +1,6 @@
 //! All integration tests, built as one binary.
 
+mod action_checks;
 mod allocations;
 mod annual_cost;
 mod campaign_smoke;
@@ -23,6 +24,7 @@ mod field;
 mod first_steps;
 mod full_disks;
 mod fuzz;
+mod fuzz_designs;
 mod gates;
 mod help;
 mod impala;
