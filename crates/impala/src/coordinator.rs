@@ -343,6 +343,7 @@ impl Coordinator {
 }
 
 fn fail((client, number): ReplyTo, ctx: &mut Ctx<'_>) {
+    ctx.log_error("an executor was unavailable or its fragment failed");
     ctx.send::<ImpalaHiveServer2>(client, Sql::Failed(number));
 }
 

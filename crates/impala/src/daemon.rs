@@ -303,6 +303,7 @@ impl Impalad {
         ctx: &mut Ctx<'_>,
     ) {
         let Some(CatalogMessage::Done(reset, response)) = reply else {
+            ctx.log_error("the DDL request to catalogd failed");
             return ctx.send::<ImpalaHiveServer2>(client, Sql::Failed(number));
         };
         if let Some(catalog) = &mut self.catalog {
@@ -325,7 +326,14 @@ impl Impalad {
             (_, Ok(Some(_))) => {
                 return self.coordinator.execute(reply_to, None, &mut self.peers, ctx);
             }
-            (_, Ok(None) | Err(())) => Sql::Failed(reply_to.1),
+            (_, Ok(None)) => {
+                ctx.log_error("AnalysisException: Could not resolve table reference");
+                Sql::Failed(reply_to.1)
+            }
+            (_, Err(())) => {
+                ctx.log_error("AnalysisException: Failed to load metadata for table");
+                Sql::Failed(reply_to.1)
+            }
         };
         ctx.send::<ImpalaHiveServer2>(reply_to.0, reply);
     }

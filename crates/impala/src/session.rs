@@ -99,9 +99,17 @@ impl Session {
                 self.send(ctx);
             }
             ConnEvent::Message(slot) => match ctx.take::<ImpalaHiveServer2>(slot) {
-                Sql::Done(_, response) => self.end(Ok(response), ctx),
+                Sql::Done(_, response) => {
+                    if let Some(exception) = response.as_ref().and_then(HmsResponse::exception) {
+                        ctx.log_call_error(self.server, exception);
+                    }
+                    self.end(Ok(response), ctx);
+                }
                 Sql::Running => self.poll_later(ctx),
-                Sql::Failed(_) | Sql::Execute(..) | Sql::Poll => self.end(Err(()), ctx),
+                Sql::Failed(_) | Sql::Execute(..) | Sql::Poll => {
+                    ctx.log_error("the statement was aborted");
+                    self.end(Err(()), ctx);
+                }
             },
             ConnEvent::Accepted { .. } | ConnEvent::Drained => {}
             ConnEvent::Refused
@@ -109,6 +117,10 @@ impl Session {
             | ConnEvent::TimedOut
             | ConnEvent::Reset
             | ConnEvent::Closed => {
+                if self.pending.is_some() {
+                    let error = format_args!("TTransportException: {}", event.error_message());
+                    ctx.log_call_error(self.server, error);
+                }
                 (self.conn, self.is_open) = (None, false);
                 self.end(Err(()), ctx);
             }

@@ -77,6 +77,12 @@ impl UpsertClient {
         let Some((thread, operation)) = self.in_flight.remove(&number) else {
             return self.on_page(done, ctx);
         };
+        match &done {
+            Done::Answered(TabletResponse::Written | TabletResponse::Rows(_)) => {}
+            Done::Answered(TabletResponse::NotLeader) => ctx.log_error("Illegal state: not leader"),
+            Done::Answered(TabletResponse::NotFound) => ctx.log_error("TABLET_NOT_FOUND"),
+            Done::TimedOut(_) => ctx.log_error("Timed out: the write missed its deadline"),
+        }
         let outcome = match done {
             Done::Answered(TabletResponse::Written) => Outcome::Served,
             Done::Answered(_) | Done::TimedOut(false) => Outcome::Failed,

@@ -225,6 +225,7 @@ pub(super) struct Core {
     pub(super) message_counts: Option<MessageCounts>,
     /// Every message sent, if the run is traced.
     pub(super) message_trace: Option<Log<TracedMessage>>,
+    pub(super) errors: Vec<super::error_log::LoggedError>,
     /// Whether interception, counting or tracing is on. Cached because every send checks it.
     pub(super) watches_messages: bool,
     pub(super) limit_hit: Option<&'static str>,
@@ -283,6 +284,7 @@ impl Core {
             interceptions: Interceptions::default(),
             message_counts: None,
             message_trace: None,
+            errors: Vec::new(),
             watches_messages: false,
             limit_hit: None,
             events_max: super::limits::EVENTS_PER_RUN_MAX,

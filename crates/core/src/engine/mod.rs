@@ -14,6 +14,7 @@ pub mod digest;
 mod dispatch;
 mod effects;
 pub mod encoded_event;
+pub mod error_log;
 mod fast_forward;
 mod host;
 pub mod id;

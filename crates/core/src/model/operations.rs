@@ -165,6 +165,7 @@ impl Operations {
         if self.waiting.len() < WAITING_MAX {
             self.waiting.push_back(operation);
         } else {
+            ctx.log_error("the client's request queue is full");
             ctx.record(HistoryEvent::Ended { service, op, outcome: Outcome::Failed });
         }
         None

@@ -189,6 +189,7 @@ impl HdfsClient {
             content: content_of(target),
         });
         if self.in_flight.len() >= MAX_IN_FLIGHT {
+            ctx.log_error("the client's request queue is full");
             ctx.record(HistoryEvent::Ended { service, op, outcome: Outcome::Failed });
             return;
         }
@@ -296,6 +297,13 @@ impl HdfsClient {
             (false, false) if shared && refused => Outcome::Refused,
             (false, false) => Outcome::Failed,
         };
+        if finished.result.is_ok() && matches!(outcome, Outcome::Failed | Outcome::Unknown) {
+            ctx.log_error(if refused {
+                "the call returned false"
+            } else {
+                "FileNotFoundException"
+            });
+        }
         ctx.record(HistoryEvent::Ended { service, op, outcome });
         if served && writes {
             self.acknowledged.insert(op);

@@ -171,7 +171,10 @@ impl InputStream {
                 self.blocks.clone_from(blocks);
                 self.read(cache, ctx);
             }
-            Ok(ClientResponse::Locations(_)) => self.end(Found::Absent, ctx),
+            Ok(ClientResponse::Locations(_)) => {
+                ctx.log_error("FileNotFoundException: the file is missing or incomplete");
+                self.end(Found::Absent, ctx);
+            }
             Ok(_) | Err(_) => self.end(Found::Unknown, ctx),
         }
     }
@@ -185,7 +188,8 @@ impl InputStream {
         }
         if self.options.acquire_failures_max <= self.failures || (self.is_audit && nodes.is_empty())
         {
-            return self.end(Found::Absent, ctx); // BlockMissingException
+            ctx.log_error("BlockMissingException: Could not obtain block");
+            return self.end(Found::Absent, ctx);
         }
         let window = self.options.retry_window;
         let ordinal = self.key << 32 | u64::from(self.target.path.name.to_le_bytes()[0]);
@@ -266,6 +270,7 @@ impl InputStream {
         (self.block_index, self.offset, self.failures) = (self.block_index + 1, 0, 0);
         let is_last = self.block_index == self.blocks.len();
         if content != content_of_block(self.target.content, is_last) {
+            ctx.log_error("the block does not contain the data that was written");
             self.end(Found::Absent, ctx);
         } else if is_last {
             self.end(Found::Content, ctx);

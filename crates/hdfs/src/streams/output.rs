@@ -199,7 +199,7 @@ impl OutputStream {
                     None if self.options.best_effort => {
                         self.request_generation_stamp(namenodes, ctx)
                     }
-                    None => self.end(false, ctx),
+                    None => self.fail("IOException: Failed to replace a bad datanode", ctx),
                 }
             }
             (State::RequestingGenerationStamp, ClientResponse::GenerationStamp(generation)) => {
@@ -214,14 +214,19 @@ impl OutputStream {
             },
             (State::Completing, ClientResponse::Done(true)) => self.end(true, ctx),
             (State::Completing, _) => self.backoff(ctx),
-            _ => self.end(false, ctx),
+            _ => self.fail("IOException: the NameNode rejected the write", ctx),
         }
+    }
+
+    fn fail(&mut self, error: &str, ctx: &mut Ctx<'_>) {
+        ctx.log_error(error);
+        self.end(false, ctx);
     }
 
     /// Backs off in `completeFile` or `addBlock` while the last block has too few replicas.
     fn backoff(&mut self, ctx: &mut Ctx<'_>) {
         if self.options.close_retries <= self.backoffs {
-            return self.end(false, ctx);
+            return self.fail("IOException: the last block does not have enough replicas", ctx);
         }
         let backoff = self.options.close_delay.times(1 << self.backoffs.min(16)).min(MAX_BACKOFF);
         self.backoffs += 1;
@@ -391,7 +396,7 @@ impl OutputStream {
                 self.failed = self.failed.with(bad.unwrap_or(first));
                 self.tries += 1;
                 if self.options.write_retries < self.tries {
-                    return self.end(false, ctx);
+                    return self.fail("IOException: Unable to create new block", ctx);
                 }
                 let request =
                     ClientRequest::AbandonBlock { path: self.path, block: self.block.block };
@@ -405,7 +410,7 @@ impl OutputStream {
                 } else if self.options.best_effort {
                     self.request_generation_stamp(namenodes, ctx);
                 } else {
-                    self.end(false, ctx);
+                    self.fail("IOException: Failed to replace a bad datanode", ctx);
                 }
             }
             // The streamer thread is blocked in the RPC, so it sees the failure only afterwards.
@@ -428,7 +433,7 @@ impl OutputStream {
         self.failed = self.failed.with(bad);
         self.recoveries += 1;
         if self.nodes.is_empty() || RECOVERIES_MAX < self.recoveries {
-            return self.end(false, ctx);
+            return self.fail("IOException: pipeline recovery failed", ctx);
         }
         self.replacements = 0;
         if self.options.should_replace_datanode(self.nodes.len()) {

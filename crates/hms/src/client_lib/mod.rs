@@ -154,6 +154,7 @@ impl MetaStoreClient {
             return self.send(ctx);
         }
         if self.opened.is_some() {
+            ctx.log_error("TTransportException: the socket is closed");
             return self.on_transport_error(ctx); // the first attempt hits the closed socket
         }
         if self.shuffles == 0 && self.options.random {
@@ -232,6 +233,14 @@ impl MetaStoreClient {
         self.phase = Phase::Connecting { conn, at, round, timer };
     }
 
+    fn log_connect_error(&self, at: usize, error: &str, ctx: &mut Ctx<'_>) {
+        let error = format_args!("TTransportException: {error}");
+        match self.resolver {
+            None => ctx.log_call_error(self.options.uris[self.order[at]].0, error),
+            Some(_) => ctx.log_error(error),
+        }
+    }
+
     /// A `TTransportException`: reconnects and calls again, or gives up.
     fn on_transport_error(&mut self, ctx: &mut Ctx<'_>) {
         if let Some(conn) = self.conn.take() {
@@ -264,7 +273,10 @@ impl MetaStoreClient {
                     let (_, port) = self.options.uris[self.order[at]];
                     self.open((process, port), (at, round), ctx);
                 }
-                None => self.connect(at + 1, round, ctx), // `UnknownHostException`
+                None => {
+                    ctx.log_error("UnknownHostException");
+                    self.connect(at + 1, round, ctx);
+                }
             }
             return true;
         }
@@ -284,6 +296,7 @@ impl MetaStoreClient {
                 | ConnEvent::Reset
                 | ConnEvent::Closed => {
                     ctx.cancel(timer);
+                    self.log_connect_error(at, event.error_message(), ctx);
                     self.connect(at + 1, round, ctx);
                 }
                 ConnEvent::Accepted { .. } | ConnEvent::Message(_) | ConnEvent::Drained => {}
@@ -307,6 +320,9 @@ impl MetaStoreClient {
                         if number == self.number =>
                     {
                         ctx.cancel(timer);
+                        if let Some(exception) = reply.exception() {
+                            ctx.log_error(exception);
+                        }
                         self.end(Some(reply));
                     }
                     // `BAD_SEQUENCE_ID`: a late reply to an abandoned call has desynchronised the
@@ -315,6 +331,7 @@ impl MetaStoreClient {
                         self.conn = None;
                         ctx.close(conn);
                         if let Phase::Calling { timer } = phase {
+                            ctx.log_error("TApplicationException: out of sequence response");
                             ctx.cancel(timer);
                             self.end(None);
                         }
@@ -328,6 +345,7 @@ impl MetaStoreClient {
             | ConnEvent::Unreachable => {
                 self.conn = None;
                 if let Phase::Calling { timer } | Phase::SettingUgi { timer } = self.phase {
+                    ctx.log_error(format_args!("TTransportException: {}", event.error_message()));
                     ctx.cancel(timer);
                     self.on_transport_error(ctx);
                 }
@@ -340,13 +358,18 @@ impl MetaStoreClient {
     /// Handles a timer. Returns `false` if it is not this client's.
     pub fn on_timer(&mut self, tag: Tag, ctx: &mut Ctx<'_>) -> bool {
         let Some(kind) = tag.kind.checked_sub(self.options.base_kind) else { return false };
+        if let (SOCKET, Phase::Calling { .. } | Phase::SettingUgi { .. }) = (kind, self.phase) {
+            ctx.log_error("TTransportException: Read timed out");
+        }
         match (kind, self.phase) {
             (CONNECT, Phase::Connecting { conn, at, round, .. }) => {
                 ctx.abort(conn);
+                self.log_connect_error(at, "connect timeout", ctx);
                 self.connect(at + 1, round, ctx);
             }
             (CONNECT, Phase::Resolving { at, round }) => {
                 if self.resolver.as_mut().is_none_or(|resolver| resolver.on_timer(ctx)) {
+                    ctx.log_error("UnknownHostException");
                     self.connect(at + 1, round, ctx);
                 }
             }

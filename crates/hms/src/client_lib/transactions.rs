@@ -185,7 +185,10 @@ impl TxnManager {
                 let longest = self.options.lock_pause.max(BACKOFF_MAX_MIN);
                 self.sleep(lock, (slept.times(2).min(longest), times + 1), ctx);
             }
-            (Phase::Locking | Phase::CheckingLock(..), _) => self.roll_back(ctx),
+            (Phase::Locking | Phase::CheckingLock(..), _) => {
+                ctx.log_error("LockException: the lock could not be acquired");
+                self.roll_back(ctx);
+            }
             (Phase::Committing, Some(HmsResponse::Done)) => self.finish(TxnEvent::Committed),
             (Phase::Committing, Some(HmsResponse::TxnAborted)) => {
                 self.finish(TxnEvent::Failed { maybe_committed: false });

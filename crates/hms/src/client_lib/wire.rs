@@ -136,6 +136,29 @@ pub enum HmsMessage {
     Reply(u32, HmsResponse),
 }
 
+impl HmsResponse {
+    /// The Thrift exception that this response stands for, if any.
+    pub const fn exception(&self) -> Option<&'static str> {
+        match self {
+            HmsResponse::NoSuchTxn => Some("NoSuchTxnException"),
+            HmsResponse::TxnAborted => Some("TxnAbortedException"),
+            HmsResponse::NoSuchLock => Some("NoSuchLockException"),
+            HmsResponse::AlreadyExists => Some("AlreadyExistsException"),
+            HmsResponse::NoSuchObject => Some("NoSuchObjectException"),
+            HmsResponse::InvalidObject => Some("InvalidObjectException"),
+            HmsResponse::MetaException => Some("MetaException"),
+            HmsResponse::Done
+            | HmsResponse::Table(..)
+            | HmsResponse::Tables(..)
+            | HmsResponse::EventId(..)
+            | HmsResponse::Events(..)
+            | HmsResponse::Txn(..)
+            | HmsResponse::Lock(..)
+            | HmsResponse::Compaction(..) => None,
+        }
+    }
+}
+
 impl Interface for ThriftHiveMetastore {
     const NAME: &'static str = "ThriftHiveMetastore";
     const PINGPONG: bool = true;

@@ -341,6 +341,7 @@ impl ZkWorkloadClient {
         }
         ctx.record(HistoryEvent::Invoked { service, op, write, bytes, content: content_of(op) });
         if MAX_IN_FLIGHT <= session.in_flight.len() + session.waiting.len() {
+            ctx.log_error("the client's request queue is full");
             ctx.record(HistoryEvent::Ended { service, op, outcome: Outcome::Failed });
             return;
         }
@@ -419,7 +420,10 @@ impl ZkWorkloadClient {
                 self.on_shared_synced(n, call, result, ctx)
             }
             (RequestPurpose::Shared(call), result) => self.on_shared_ended(n, &call, &result, ctx),
-            (RequestPurpose::ShortSession, result) => session.on_short_session_reply(&result),
+            (RequestPurpose::ShortSession, result) => {
+                log_failure(&result, ctx);
+                session.on_short_session_reply(&result);
+            }
             (RequestPurpose::Claim, Ok(_)) => {
                 session.ready = true;
                 if let Task::Own { owner, .. } = session.task {
@@ -476,6 +480,7 @@ impl ZkWorkloadClient {
         if result.is_ok() {
             session.record_response(op, ContentHash::default(), ctx);
         }
+        log_failure(&result, ctx);
         // the node was lost, so recreate it
         session.ready &= !matches!(result, Err(ZkError::NoNode));
         let service = if write { self.write } else { self.read };
@@ -556,6 +561,13 @@ fn record_event(name: EventName, fields: [u64; 4], ctx: &mut Ctx<'_>) {
 fn arrival(mean: SimDuration, session: usize, count: u64, ctx: &Ctx<'_>) -> SimDuration {
     let word = ctx.random(ARRIVAL, (session as u64) << COUNT_BITS | count).first();
     exponential(ctx.think_time(mean), word)
+}
+
+fn log_failure(result: &ZkResult, ctx: &mut Ctx<'_>) {
+    if let Err(error) = result {
+        // The variants have the names of upstream's error codes.
+        ctx.log_error(format_args!("KeeperErrorCode = {error:?}"));
+    }
 }
 
 impl Process for ZkWorkloadClient {

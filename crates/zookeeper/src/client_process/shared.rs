@@ -104,6 +104,8 @@ impl ZkWorkloadClient {
         let session = &self.sessions[n];
         if outcome == Outcome::Served {
             session.record_response(op, content, ctx);
+        } else if outcome != Outcome::Refused {
+            super::log_failure(result, ctx);
         }
         ctx.record(HistoryEvent::Ended { service: self.shared, op, outcome });
         session.think(n, call.started_at, ctx);

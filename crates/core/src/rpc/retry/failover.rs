@@ -25,6 +25,30 @@ pub enum Failure {
     Remote(RemoteException),
 }
 
+impl Failure {
+    /// The exception that a Hadoop client logs.
+    pub(super) const fn exception(self) -> &'static str {
+        match self {
+            Failure::Local(local) => match local {
+                LocalFailure::ConnectRefused => "ConnectException: Connection refused",
+                LocalFailure::ConnectTimedOut => "ConnectTimeoutException: connect timeout",
+                LocalFailure::NoRoute => "NoRouteToHostException: No route to host",
+                LocalFailure::Eof => "EOFException: the server closed the connection",
+                LocalFailure::Reset => "SocketException: Connection reset",
+                LocalFailure::SocketTimeout => "SocketTimeoutException: RPC timeout",
+                LocalFailure::ConnectionTimedOut => "IOException: Connection timed out",
+            },
+            Failure::Remote(remote) => match remote {
+                RemoteException::Standby => "StandbyException",
+                RemoteException::ObserverRetryOnActive => "ObserverRetryOnActiveException",
+                RemoteException::Retriable => "RetriableException",
+                RemoteException::AccessControl => "AccessControlException",
+                RemoteException::Other(name) => name,
+            },
+        }
+    }
+}
+
 /// A retry decision. Ordered as upstream: the greatest of several wins.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum RetryAction {

@@ -222,6 +222,7 @@ impl<P: Observed> RetryInvocationHandler<P> {
         invocation.awaited = targets.len();
         if targets.is_empty() {
             let failure = Failure::Remote(RemoteException::Other("No valid proxies left"));
+            ctx.log_error(failure.exception());
             return self.finish(call, Err(failure), 0);
         }
         let attempt = Attempt { call, retry: invocation.counters.retries };
@@ -290,6 +291,7 @@ impl<P: Observed> RetryInvocationHandler<P> {
                 Failure::Local(local)
             }
         };
+        ctx.log_call_error(server, failure.exception());
         invocation.failures.push(failure);
         if invocation.awaited > 0 {
             return;
