@@ -29,12 +29,15 @@ pub fn history(record: &Record, trace: &Trace) -> String {
         let request = &trace.requests[op];
         let service = record.services.get(request.service).map_or("?", |service| &service.name);
         let (time, node) = (at.as_nanos(), &trace.lanes[request.lane].name);
+        let error = trace.error_of(request, record).filter(|_| kind != "invoke");
+        let error = error.map(|error| format!(", :error {}", serde_json::Value::from(error)));
+        let error = error.unwrap_or_default();
         // A Jepsen process has one request in flight at a time and a client has many, so each
         // request gets its own process number.
         let _ = writeln!(
             out,
             "{{:index {index}, :time {time}, :process {op}, :node \"{node}\", :type :{kind}, \
-             :f :{service}, :value {op}}}"
+             :f :{service}{error}, :value {op}}}"
         );
     }
     out

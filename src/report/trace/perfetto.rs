@@ -114,13 +114,17 @@ pub fn trace(record: &Record, trace: &Trace, window: Window) -> Value {
             RequestResult::Nothing => " unanswered",
         };
         let name = format!("{}{suffix}", record.services[request.service].name);
+        let mut args = json!({ "client": trace.lanes[request.lane].name });
+        if let Some(error) = trace.error_of(request, record) {
+            args["error"] = error.into();
+        }
         let ends = [("b", request.invoked.max(window.0)), ("e", request.ended.min(window.1))];
         for (phase, at) in ends {
             let (pid, tid) = track(request.lane);
             events.push(json!({
                 "ph": phase, "cat": "request", "id": id, "name": name,
                 "pid": pid, "tid": tid, "ts": ts(at),
-                "args": { "client": trace.lanes[request.lane].name },
+                "args": args,
             }));
         }
     }

@@ -2,8 +2,10 @@
 //! messages.
 
 mod causes;
+mod decisive;
 mod filter;
 mod gather;
+mod request_errors;
 mod wait_labels;
 
 pub use filter::TraceFilter;

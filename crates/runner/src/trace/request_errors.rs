@@ -1,0 +1,101 @@
+//! Adds logged errors to a traced run's timeline, and attributes them to failed requests.
+
+use hadr_core::collections::{OrdMap, OrdSet};
+use hadr_core::engine::encoded_event::Stamped;
+use hadr_core::engine::error_log::LoggedError;
+use hadr_core::engine::time::SimTime;
+use hadr_core::history::{HistoryEvent, Outcome};
+
+use super::{Request, RequestResult, Trace};
+use crate::record::{Record, TimelineLine, Weight};
+use crate::session::Session;
+
+/// Separates the service from the error in the line of a failed request.
+const FAILED: &str = " request failed: ";
+/// Starts the line of any other error, such as an attempt that is retried.
+const ERROR: &str = "error: ";
+/// How far to follow a response back to the server's own error. Allows for a load balancer.
+const HOPS_MAX: usize = 4;
+
+/// The error that a timeline line reports, if any.
+pub(super) fn error_in(line: &TimelineLine) -> Option<&str> {
+    line.what.strip_prefix(ERROR).or_else(|| Some(line.what.split_once(FAILED)?.1))
+}
+
+impl Trace {
+    /// The error with which a request failed. `record` must be from the same run.
+    pub fn error_of<'a>(&self, request: &Request, record: &'a Record) -> Option<&'a str> {
+        if matches!(request.heard, RequestResult::InTime | RequestResult::Late) {
+            return None;
+        }
+        let first = record.timeline.partition_point(|line| line.at < request.ended);
+        record.timeline[first..]
+            .iter()
+            .take_while(|line| line.at == request.ended)
+            .filter(|line| line.who == self.lanes[request.lane].name)
+            .find_map(|line| Some(line.what.split_once(FAILED)?.1))
+    }
+
+    /// The error that a server logged when it sent the response that led to `error`.
+    fn server_error<'a>(
+        &self,
+        error: &LoggedError,
+        all: &'a [LoggedError],
+    ) -> Option<&'a LoggedError> {
+        std::iter::successors(self.step(error.event), |step| self.step(step.cause))
+            .take_while(|step| step.message.is_some() || step.kind == "work")
+            .take(HOPS_MAX)
+            .find_map(|step| {
+                let earlier = &all[..all.partition_point(|other| other.event <= step.cause)];
+                earlier.last().filter(|other| other.event == step.cause && other.by != error.by)
+            })
+    }
+}
+
+impl Session {
+    /// One line for each failed request, and one for each other logged error.
+    pub(super) fn error_lines(&self, trace: &Trace) -> Vec<TimelineLine> {
+        let errors = self.world.logged_errors();
+        let name = |process| self.world.process_name(process).to_string();
+        let line = |at, event, by, what| TimelineLine {
+            at,
+            event,
+            who: name(by),
+            what,
+            weight: Weight::Detail,
+        };
+        let (mut invoked, mut shown, mut lines) = (OrdMap::new(), OrdSet::new(), Vec::new());
+        for entry in &self.history {
+            let event = HistoryEvent::read(&entry.note);
+            if let Some(HistoryEvent::Invoked { op, .. }) = event {
+                invoked.insert(op, entry.at);
+            } else if let Some(HistoryEvent::Ended { service, op, outcome }) = event
+                && let Some(since) = invoked.remove(&op)
+                && matches!(outcome, Outcome::Failed | Outcome::Unknown)
+                && let Some(error) = last_error(errors, since, entry)
+            {
+                let service = &self.names.services[service.0 as usize];
+                let mut what = format!("{service}{FAILED}{}", error.message);
+                if let Some(cause) = trace.server_error(error, errors) {
+                    what = format!("{what}; {} logged: {}", name(cause.by), cause.message);
+                }
+                shown.insert((entry.event, &error.message));
+                lines.push(line(entry.at, entry.event, entry.by, what));
+            }
+        }
+        for error in errors.iter().filter(|error| !shown.contains(&(error.event, &error.message))) {
+            lines.push(line(error.at, error.event, error.by, format!("{ERROR}{}", error.message)));
+        }
+        lines
+    }
+}
+
+/// The last error that a client logged between the start of a request and its `end`.
+fn last_error<'a>(
+    errors: &'a [LoggedError],
+    since: SimTime,
+    end: &Stamped,
+) -> Option<&'a LoggedError> {
+    let earlier = &errors[..errors.partition_point(|error| error.event <= end.event)];
+    earlier.iter().rev().take_while(|error| since <= error.at).find(|error| error.by == end.by)
+}
