@@ -76,7 +76,7 @@ impl Session {
         let trace =
             self.watch.trace.then(|| before_audit.as_ref().unwrap_or(&self).to_trace(&record));
         if let Some(trace) = &trace {
-            record.led_to = trace.violation_causes(&record);
+            self.explain(trace, &mut record);
         }
         let history = if self.watch.history { self.history } else { Vec::new() };
         Watched { record, history, trace }

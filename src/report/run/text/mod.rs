@@ -116,17 +116,20 @@ fn fault(lines: &[TimelineLine]) -> Option<SimTime> {
     lines.iter().find(|line| line.weight == Weight::Fault).map(|line| line.at)
 }
 
-/// The number of most recent causes shown for the first violation without `--details`.
+/// With more causes than this, only the decisive ones are shown without `--details`.
 const CAUSES_MAX: usize = 20;
 
 fn violation_causes(page: &mut String, record: &Record, options: TextOptions) {
-    let lines = &record.led_to;
-    let skipped = if options.details { 0 } else { lines.len().saturating_sub(CAUSES_MAX) };
+    let mut lines = record.led_to.clone();
+    if !options.details && CAUSES_MAX < lines.len() {
+        lines.retain(|line| line.weight != Weight::Detail);
+    }
+    let skipped = record.led_to.len() - lines.len();
     // The causes come from a second, traced run, whose event numbers differ.
     let in_timeline = |cause: &TimelineLine| {
         record.timeline.iter().any(|line| line.at == cause.at && line.what == cause.what)
     };
-    let repeats_timeline = || lines[skipped..].iter().all(in_timeline);
+    let repeats_timeline = || lines.iter().all(in_timeline);
     if lines.is_empty() || !options.details && repeats_timeline() {
         return;
     }
@@ -134,10 +137,10 @@ fn violation_causes(page: &mut String, record: &Record, options: TextOptions) {
     if skipped != 0 {
         line(
             page,
-            &options.paint.with(Ink::Faint, &format!("… {skipped} earlier lines (run --details)")),
+            &options.paint.with(Ink::Faint, &format!("… {skipped} minor events (run --details)")),
         );
     }
-    write_timeline_rows(page, &lines[skipped..], options, fault(lines));
+    write_timeline_rows(page, &lines, options, fault(&lines));
 }
 
 fn write_timeline_rows(
