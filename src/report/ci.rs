@@ -29,6 +29,15 @@ pub struct TestResult {
 impl TestResult {
     /// The `property` value of an inconclusive result.
     pub const INCONCLUSIVE: &str = "inconclusive";
+
+    /// The `fingerprint` that marks a passing result as an accepted violation of `property`.
+    pub(crate) fn accepted_fingerprint(property: &str, id: &str) -> String {
+        format!("accepted:{id}:{property}")
+    }
+
+    fn accepted_property(&self) -> Option<&str> {
+        Some(self.fingerprint.strip_prefix("accepted:")?.split_once(':')?.1)
+    }
 }
 
 /// GitHub shows ten annotations per step. Five leaves room for other tools.
@@ -55,6 +64,10 @@ pub fn junit(all: &[TestResult]) -> String {
         let (name, file) = (escape(&result.name), escape(&result.file));
         let _ = write!(out, "  <testcase classname=\"{file}\" name=\"{name}\"");
         match &result.property {
+            None if result.accepted_property().is_some() => {
+                let reason = escape(&result.claim);
+                let _ = writeln!(out, ">\n    <skipped message=\"{reason}\"/>\n  </testcase>");
+            }
             None => out.push_str("/>\n"),
             Some(property) => {
                 let (kind, claim) = (escape(property), escape(&result.claim));
@@ -74,12 +87,16 @@ pub fn junit(all: &[TestResult]) -> String {
 
 /// Renders one SARIF run with a rule per violated property. Passing results are omitted.
 pub fn sarif(all: &[TestResult]) -> Value {
-    let failures = || all.iter().filter_map(|result| Some((result, result.property.as_deref()?)));
+    let failures = || {
+        all.iter().filter_map(|result| {
+            Some((result, result.property.as_deref().or(result.accepted_property())?))
+        })
+    };
     let rules: std::collections::BTreeSet<&str> =
         failures().map(|(_, property)| property).collect();
     let rules: Vec<Value> = rules.into_iter().map(|rule| json!({ "id": rule })).collect();
     let results = failures().map(|(result, property)| {
-        json!({
+        let mut entry = json!({
             "ruleId": property,
             "level": "error",
             "message": { "text": format!("{}\nreproduce: {}", result.claim, result.reproduce) },
@@ -88,7 +105,14 @@ pub fn sarif(all: &[TestResult]) -> Value {
                 "region": { "startLine": result.line.max(1) },
             }}],
             "partialFingerprints": { "hadrFinding/v1": result.fingerprint },
-        })
+        });
+        if result.property.is_none() {
+            entry["level"] = "note".into();
+            entry["suppressions"] = json!([
+                { "kind": "external", "status": "accepted", "justification": result.claim },
+            ]);
+        }
+        entry
     });
     machines::sarif(&rules, &results.collect::<Vec<_>>())
 }
