@@ -7,6 +7,7 @@
 use std::sync::Arc;
 
 use hadr_core::collections::{OrdMap, OrdSet};
+use hadr_core::engine::core::{Lifecycle, LifecycleEvent};
 use hadr_core::engine::digest::{Digest, name_hash};
 use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::process::Tracepoint;
@@ -108,6 +109,10 @@ pub struct Coverage {
     /// The first hits of each tracepoint.
     steps: Vec<Step>,
     injected_faults: Vec<InjectedFault>,
+    /// The first hit of each tracepoint since a process was last killed.
+    after_crash: OrdMap<Tracepoint, Step>,
+    /// Why each process last exited.
+    exits: OrdMap<ProcessId, &'static str>,
 }
 
 #[derive(Clone, Copy, Debug, Default)]
@@ -140,6 +145,8 @@ impl Coverage {
             taken: OrdSet::new(),
             steps: Vec::new(),
             injected_faults: Vec::new(),
+            after_crash: OrdMap::new(),
+            exits: OrdMap::new(),
         }
     }
 
@@ -156,6 +163,24 @@ impl Coverage {
     /// Returns the first hits of each tracepoint, in time order.
     pub fn steps(&self) -> &[Step] {
         &self.steps
+    }
+
+    /// Returns the first hit of each tracepoint since a process was last killed.
+    pub fn steps_after_last_crash(&self) -> impl Iterator<Item = &Step> {
+        self.after_crash.values()
+    }
+
+    /// Returns why a process last exited on its own.
+    pub fn exit_reason(&self, process: ProcessId) -> Option<&'static str> {
+        self.exits.get(&process).copied()
+    }
+
+    pub(super) fn record_exits(&mut self, transitions: &[LifecycleEvent]) {
+        for transition in transitions {
+            if let Lifecycle::Exited(reason) = transition.life {
+                self.exits.insert(transition.process, reason);
+            }
+        }
     }
 
     /// Returns the injected faults, in time order.
@@ -207,10 +232,12 @@ impl Coverage {
         *hit_counts += 1;
         let nth = *hit_counts;
         self.after = ends_phase.or(self.after);
-        if nth <= RECORDED_HITS_MAX
+        if (nth <= RECORDED_HITS_MAX || !self.after_crash.contains_key(&tracepoint))
             && let Some(spec) = self.tracepoints.get(&tracepoint)
         {
-            self.steps.push(Step { mark: spec.name, at, nth, by, strain: self.risk_factors(by) });
+            let step = Step { mark: spec.name, at, nth, by, strain: self.risk_factors(by) };
+            self.steps.extend((nth <= RECORDED_HITS_MAX).then_some(step));
+            self.after_crash.entry(tracepoint).or_insert(step);
         }
         self.record_transition(at, by, tracepoint.0);
     }
@@ -287,6 +314,9 @@ impl Coverage {
             }
             HistoryEvent::Died { by_itself } => {
                 self.dead.insert(by);
+                if !by_itself {
+                    self.after_crash.clear();
+                }
                 self.last_before_crash[by.index()] = self.last[by.index()];
                 self.step(at, by, 55 + u64::from(by_itself));
             }

@@ -99,7 +99,8 @@ impl Session {
         self.world.catch_up(); // Include fast-forwarded events in the counts.
         let name = |process| self.world.process_name(process).to_string();
         let measured = self.measures.clone().finish(end);
-        let (violations, mut gaps) = self.oracle.clone().finish(end);
+        let (mut violations, mut gaps) = self.oracle.clone().finish(end);
+        violations.extend(self.livelock());
         if let Some(limit) = self.world.limit_hit() {
             gaps.insert(
                 0,

@@ -13,6 +13,7 @@ mod event_times;
 mod finish;
 mod injector;
 pub mod lineage;
+pub mod livelock;
 pub mod objectives;
 pub mod piped;
 pub mod record;

@@ -4,6 +4,7 @@
 
 use std::sync::Arc;
 
+use hadr_core::engine::limits::EVENTS_PER_RUN_MAX;
 use hadr_core::engine::time::{SimDuration, SimTime};
 use hadr_core::model::Registry;
 use hadr_faults::draw::Misconfigurations;
@@ -17,12 +18,14 @@ use super::coverage::Coverage;
 use super::session::{Session, Watch};
 use super::targets::TargetResolver;
 
-/// A run with more events is usually livelocked and costs as much as fifty others. For example, a
+/// A run with more events costs as much as fifty others, so it is not extended. For example, a
 /// server that cannot persist its epoch rejoins its leader 300 times per second.
 const EVENTS_MAX: u64 = 300_000;
 /// Raises the limit for large designs, whose heartbeats alone (about five events per process per
 /// second over 25 minutes) exceed `EVENTS_MAX`. Allows twice that rate.
 const EVENTS_PER_PROCESS_MAX: u64 = 15_000;
+/// A run is aborted after this many times the usual maximum.
+pub(super) const LIMIT_FACTOR: u64 = 10;
 
 /// The result of one fuzzing run.
 #[derive(Clone, Debug)]
@@ -76,9 +79,18 @@ impl Session {
         session.sometimes.reached = Reached::default();
         session.injector.disable_diagnostics();
         session.world.record_tracepoints();
-        let events = EVENTS_MAX.max(EVENTS_PER_PROCESS_MAX * session.world.process_count() as u64);
-        session.world.limit_events(session.world.events() + events);
+        session.start_watchdog();
         Ok(session)
+    }
+
+    /// The most events that an ordinary fuzzing run of this design has after its warm-up.
+    pub fn usual_events_max(&self) -> u64 {
+        EVENTS_MAX.max(EVENTS_PER_PROCESS_MAX * self.world.process_count() as u64)
+    }
+
+    /// Aborts the run after this many more events.
+    pub fn limit_further_events(&mut self, events: u64) {
+        self.world.limit_events(self.events().saturating_add(events).min(EVENTS_PER_RUN_MAX));
     }
 
     /// Returns the scenario, without any added faults.
@@ -202,7 +214,7 @@ impl Session {
         self.injector.keep_open(false);
         self.advance_to_end();
         let ended_at = self.now();
-        let coverage = self.coverage.take().expect("coverage is enabled after warm-up");
+        let mut coverage = self.coverage.take().expect("coverage is enabled after warm-up");
         let is_clean = !self.oracle.violated() && self.world.limit_hit().is_none();
         if is_clean {
             if !self.scenario.loads.is_empty() {
@@ -211,7 +223,10 @@ impl Session {
             self.inspect();
         }
         let history_digest = self.history_digest();
-        let (violations, mut gaps) = self.oracle.finish(ended_at);
+        coverage.record_exits(&self.transitions);
+        let livelock = self.livelock();
+        let (mut violations, mut gaps) = self.oracle.finish(ended_at);
+        violations.extend(livelock);
         if let Some(limit) = self.world.limit_hit() {
             gaps.push(Gap::Unseen { what: format!("the run was aborted at a limit: {limit}") });
         }

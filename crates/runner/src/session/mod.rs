@@ -72,6 +72,7 @@ pub struct Session {
     pub(super) ends_when_violated: bool,
     /// Collected only when fuzzing.
     pub(super) coverage: Option<Coverage>,
+    pub(super) watchdog: Option<super::livelock::Watchdog>,
 }
 
 /// A condition that stops `advance_to` early.
@@ -168,6 +169,7 @@ impl Session {
             heal_recorded: false,
             ends_when_violated: false,
             coverage: None,
+            watchdog: None,
         })
     }
 
@@ -290,6 +292,7 @@ impl Session {
             if self.world.limit_hit().is_some() || self.has_reached(goal) {
                 return;
             }
+            self.watch_for_livelock(self.heal_recorded && !matches!(goal, Goal::Audited));
             // A traced run keeps recording causes, so that event IDs do not depend on its length.
             if self.world.is_recording_causes() && !self.watch.trace && self.is_over() {
                 // No later event can be on an outage's critical path.
