@@ -25,6 +25,7 @@ use super::{Failure, Outcome, fuzz};
 use crate::command_line::replay_command;
 use crate::error::catch_panic;
 use crate::files::{Disk, read_json};
+use crate::fuzz::accepted::is_accepted_file;
 use crate::fuzz::store::COMPLETION_PROPERTY;
 use crate::load::read_scenario;
 use crate::report::ci::TestResult;
@@ -144,7 +145,7 @@ fn findings(folder: &Path) -> Result<Vec<PathBuf>, Failure> {
         let path = entry.map_err(bad)?.path();
         if path.is_dir() {
             found.extend(findings(&path)?);
-        } else if may_expect(&path)? {
+        } else if may_expect(&path)? && !is_accepted_file(&path) {
             found.push(path);
         }
     }

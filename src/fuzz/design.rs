@@ -8,8 +8,10 @@ use std::sync::atomic::Ordering;
 
 use hadr_campaign::finding::CaseRunner;
 use hadr_campaign::fuzz::batch::BatchSummary;
+use hadr_campaign::fuzz::cause::{CauseGroup, Causes};
 use hadr_campaign::fuzz::neighbours::NeighbourReport;
-use hadr_campaign::fuzz::{AbortedRun, Depth, FuzzReport, Search};
+use hadr_campaign::fuzz::triage::Triage;
+use hadr_campaign::fuzz::{AbortedRun, Depth, FailingRun, FuzzReport, Search};
 use hadr_campaign::pool::{Panicked, Pool};
 use hadr_campaign::shrink::Case;
 use hadr_core::engine::time::SimDuration;
@@ -21,6 +23,7 @@ use hadr_runner::{Session, Watch};
 use hadr_scenario::model::Finding;
 use hadr_scenario::{Scenario, Vocabulary};
 
+use super::accepted::Accepted;
 use crate::error::{Error, catch_panic};
 use crate::load::read_scenario;
 use crate::run_spec::{check_bug_names, merge_bug_names};
@@ -46,6 +49,39 @@ pub(crate) struct Design {
     pub(crate) reproduce: String,
     /// Where its findings are written.
     pub(crate) folder: PathBuf,
+    pub(crate) accepted: Vec<Accepted>,
+    /// Replaces the default event limit of a run.
+    pub(crate) events_max: Option<u64>,
+}
+
+/// The results of a campaign or of one batch.
+#[derive(Default)]
+pub(crate) struct Searched {
+    pub(crate) report: FuzzReport,
+    pub(crate) causes: Causes,
+}
+
+impl Searched {
+    pub(crate) fn summary(&self) -> BatchSummary {
+        BatchSummary::of(&self.report).with_causes(self.causes.clone())
+    }
+
+    pub(crate) fn add(&mut self, batch: &BatchSummary, found: Vec<FailingRun>) {
+        self.causes.add(batch.causes(), (self.report.runs, self.report.events));
+        self.report.add(batch, found);
+    }
+
+    fn lacks_finding_of(&self, batch: &BatchSummary) -> bool {
+        batch.has_new_finding(&self.report) || batch.causes().has_new(&self.causes)
+    }
+
+    /// The first run of each cause that is not accepted.
+    pub(crate) fn findings(&self) -> Vec<(FailingRun, CauseGroup)> {
+        let with_run = |mut group: CauseGroup| {
+            (group.first.take().expect("a batch with a new cause is rerun"), group)
+        };
+        self.causes.findings().into_iter().map(with_run).collect()
+    }
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -102,6 +138,8 @@ impl Design {
             registry: Arc::new(registry),
             reproduce: spec.reproduce,
             folder: spec.folder.to_path_buf(),
+            accepted: Vec::new(),
+            events_max: None,
         };
         design.injected_bugs = merge_bug_names(&design.as_written()?.plants, &design.injected_bugs);
         let is_set = design.sets.iter().any(|set| set.starts_with(HORIZON));
@@ -130,7 +168,10 @@ impl Design {
                 "a service received no requests; raise its workload rate",
             ),
             (is_busy, "the event limit is reached within 25 min; lower the workload rate"),
-            (searched.runs < 2 * searched.given_up, "most runs were aborted at the event limit"),
+            (
+                0 < searched.given_up,
+                "some runs were aborted at the event limit; raise --max-events",
+            ),
             (searched.runs < 2 * searched.unaudited, "most runs could not read back every write"),
             (searched.runs < 2 * searched.excused, "most runs also fail without the injected bugs"),
             (
@@ -147,6 +188,15 @@ impl Design {
             ),
         ];
         Ok(reasons.into_iter().find_map(|(applies, reason)| applies.then_some(reason)))
+    }
+
+    /// Like `inconclusive_reason`, but also considers that a run ends at an accepted violation.
+    pub(crate) fn doubt(&self, searched: &Searched) -> Result<Option<&'static str>, Error> {
+        let accepted = (0..self.accepted.len()).map(|index| searched.causes.accepted_runs(index));
+        if 9 * searched.report.runs < 10 * accepted.sum::<u64>() {
+            return Ok(Some("over 90% of runs ended at an accepted finding; fix or avoid it"));
+        }
+        self.inconclusive_reason(&searched.report)
     }
 
     /// Loads the scenario with additional overrides and `run.jitter` set to zero.
@@ -219,7 +269,15 @@ impl Design {
 
     /// Returns a warmed-up session, or `None` if the overrides make the scenario invalid.
     pub(crate) fn warm(&self, sets: &[String], seed: u64) -> Option<Session> {
-        Session::warm(self.fault_free(sets).ok()?, self.registry.clone(), seed).ok()
+        self.warm_scenario(self.fault_free(sets).ok()?, seed)
+    }
+
+    fn warm_scenario(&self, scenario: Arc<Scenario>, seed: u64) -> Option<Session> {
+        let mut session = Session::warm(scenario, self.registry.clone(), seed).ok()?;
+        if let Some(events) = self.events_max {
+            session.limit_further_events(events);
+        }
+        Some(session)
     }
 
     /// The message kinds sent during a rolling restart. Frequent kinds are repeated so that they
@@ -257,7 +315,7 @@ impl Design {
         &self,
         options: SearchOptions<'_>,
         pool: &Pool<'_>,
-    ) -> Result<FuzzReport, Error> {
+    ) -> Result<Searched, Error> {
         self.search_with_batches(&[], options, pool)
     }
 
@@ -268,28 +326,29 @@ impl Design {
         batches: &[BatchSummary],
         options: SearchOptions<'_>,
         pool: &Pool<'_>,
-    ) -> Result<FuzzReport, Error> {
-        let (mut searched, mut known) = (FuzzReport::default(), batches.iter());
+    ) -> Result<Searched, Error> {
+        let (mut searched, mut known) = (Searched::default(), batches.iter());
         for nth in 0..options.batches() {
             let saved = known.next();
-            if let Some(batch) = saved.filter(|batch| !batch.has_new_finding(&searched)) {
+            if let Some(batch) = saved.filter(|batch| !searched.lacks_finding_of(batch)) {
                 searched.add(batch, Vec::new());
             } else {
                 let batch = self.batch(nth, options, pool);
-                let batch = batch
-                    .inspect_err(|_| self.store_after_failure(&searched.breaking, pool.jobs))?;
-                searched.add(&BatchSummary::of(&batch), batch.found);
-                searched.circling.extend(batch.circling);
-                searched.breaking.extend(batch.breaking);
+                let batch = batch.inspect_err(|_| {
+                    self.store_after_failure(&searched.report.breaking, pool.jobs)
+                })?;
+                searched.add(&batch.summary(), batch.report.found);
+                searched.report.circling.extend(batch.report.circling);
+                searched.report.breaking.extend(batch.report.breaking);
             }
             let is_stopped = pool.stop.load(Ordering::Relaxed);
-            if !is_stopped && saved.is_some_and(|batch| batch.has_new_finding(&searched)) {
+            if !is_stopped && saved.is_some_and(|batch| searched.lacks_finding_of(batch)) {
                 return Err(Error::InvalidInput(format!(
                     "a finding in batch {nth} of the shards did not reproduce; use the same \
                      build of hadr and check that custom processes are deterministic"
                 )));
             }
-            if is_stopped || options.first && !searched.found.is_empty() {
+            if is_stopped || options.first && !searched.report.found.is_empty() {
                 break;
             }
         }
@@ -302,7 +361,7 @@ impl Design {
         nth: u64,
         options: SearchOptions<'_>,
         pool: &Pool<'_>,
-    ) -> Result<FuzzReport, Error> {
+    ) -> Result<Searched, Error> {
         let scenario = self.read(&[])?;
         let fault_free = self.fault_free(&[])?;
         let opened = Session::open(
@@ -326,14 +385,24 @@ impl Design {
             fault_space.typos = opened.effective_misconfigurations(&fault_space.typos);
         }
         let warm_of = |scenario: Arc<Scenario>| {
-            move |seed| {
-                let session = Session::warm(scenario.clone(), self.registry.clone(), seed);
-                session.expect("it was built before")
-            }
+            move |seed| self.warm_scenario(scenario.clone(), seed).expect("it was built before")
         };
-        let without_bugs =
-            warm_of(Arc::new(Scenario { plants: Vec::new(), ..(*fault_free).clone() }));
-        let warm = warm_of(fault_free);
+        let with_bugs = |bugs: &[String]| {
+            warm_of(Arc::new(Scenario { plants: bugs.to_vec(), ..(*fault_free).clone() }))
+        };
+        let (warm, without_bugs) = (with_bugs(&self.injected_bugs), with_bugs(&[]));
+        let with_bugs = |bugs: &[String], seed| with_bugs(bugs)(seed);
+        let patches = self.vocabulary.patched(&scenario);
+        let patched = warm_of(self.fault_free(&patches)?);
+        let accepted = Vec::from_iter(self.accepted.iter().map(|entry| entry.cause.clone()));
+        let mut triage = Triage::default();
+        triage.accepted = &accepted;
+        if !self.injected_bugs.is_empty() {
+            triage.injected = Some((&self.injected_bugs, &with_bugs));
+        }
+        if !patches.is_empty() {
+            triage.patched = Some(&patched);
+        }
         let SearchOptions { base_seed, runs, batch_runs, guided, first, sweep, .. } = options;
         let (base_seed, runs) = match sweep {
             None => (base_seed.wrapping_add(nth << 32), batch_runs.min(runs - nth * batch_runs)),
@@ -350,10 +419,11 @@ impl Design {
             first,
         };
         let searched = match sweep {
-            None => search.run(pool),
-            Some(_) => search.sweep(nth, pool),
+            None => search.run_triaged(Some(&triage), pool),
+            Some(_) => search.sweep_triaged(nth, Some(&triage), pool),
         };
         searched
+            .map(|(report, causes)| Searched { report, causes })
             .inspect_err(|aborted| self.store_after_failure(&aborted.breaking, pool.jobs))
             .map_err(|aborted| self.store_aborted(&aborted))
     }

@@ -14,6 +14,7 @@
 //! ```
 #![warn(missing_docs)]
 
+pub(crate) mod accepted;
 pub(crate) mod design;
 pub(crate) mod store;
 
@@ -38,6 +39,8 @@ pub struct Fuzz {
     base_seed: u64,
     runs: u64,
     folder: PathBuf,
+    accepted: Option<String>,
+    events_max: Option<u64>,
 }
 
 /// The reason a fuzzing campaign did not pass.
@@ -71,6 +74,8 @@ impl Fuzz {
             base_seed: 0,
             runs: 500,
             folder: PathBuf::from("target/hadr"),
+            accepted: None,
+            events_max: None,
         }
     }
 
@@ -120,6 +125,18 @@ impl Fuzz {
         Fuzz { folder: folder.into(), ..self }
     }
 
+    /// Ignores the known failures in a file of accepted findings, as `--accepted` does.
+    #[must_use]
+    pub fn accepted(self, file: &str) -> Fuzz {
+        Fuzz { accepted: Some(file.to_string()), ..self }
+    }
+
+    /// Sets the number of events after which a run is aborted, as `--max-events` does.
+    #[must_use]
+    pub fn max_events(self, events: u64) -> Fuzz {
+        Fuzz { events_max: Some(events), ..self }
+    }
+
     /// Runs the campaign, then minimises and saves the first finding.
     ///
     /// # Errors
@@ -135,7 +152,12 @@ impl Fuzz {
             reproduce: format!("a test of {}, base seed {}", self.file, self.base_seed),
             folder: &self.folder,
         };
-        let design = Design::open(spec, self.registry.clone()).map_err(Finding::of)?;
+        let mut design = Design::open(spec, self.registry.clone()).map_err(Finding::of)?;
+        design.events_max = self.events_max;
+        if let Some(file) = &self.accepted {
+            let scenario = design.read(&[]).map_err(Finding::of)?;
+            design.accepted = accepted::read(file, &scenario.name).map_err(Finding::of)?;
+        }
         let options = SearchOptions {
             base_seed: self.base_seed,
             runs: self.runs,
@@ -147,16 +169,16 @@ impl Fuzz {
         };
         let pool = Pool::of(None);
         let campaign = design.search(options, &pool).map_err(Finding::of)?;
-        let Some(found) = campaign.found.first() else {
-            let inconclusive =
-                catch_panic(design.reproduce.clone(), || design.inconclusive_reason(&campaign));
+        let findings = campaign.findings();
+        let Some((found, group)) = findings.first() else {
+            let inconclusive = catch_panic(design.reproduce.clone(), || design.doubt(&campaign));
             let inconclusive = inconclusive.map_err(Finding::of)?;
             return inconclusive
                 .map_or(Ok(()), |reason| Err(Finding::Inconclusive(reason.to_string())));
         };
         let (property, claim) = (found.violation.property.to_string(), &found.violation.claim);
-        let stored = design.store(found, &pool).map_err(|failure| {
-            design.store_after_failure(&campaign.breaking, None);
+        let stored = design.store(found, &group.cause, &pool).map_err(|failure| {
+            design.store_after_failure(&campaign.report.breaking, None);
             let reason = Finding::of(failure);
             Finding::BadInput(format!(
                 "{reason}\ncould not save a minimized schedule for {property}: {claim}"

@@ -2,9 +2,11 @@
 
 use std::num::NonZeroUsize;
 use std::path::{Path, PathBuf};
+use std::sync::OnceLock;
 
 use hadr_campaign::control::{Coincidence, coincidence};
 use hadr_campaign::finding::CaseRunner;
+use hadr_campaign::fuzz::cause::Cause;
 use hadr_campaign::fuzz::{AbortedRun, FailingRun, RunawayRun};
 use hadr_campaign::pool::{Panicked, Pool};
 use hadr_campaign::shrink::{Case, Shrunk};
@@ -64,14 +66,25 @@ struct Verified {
 }
 
 impl Design {
-    /// The smallest case that breaks the same property.
-    fn shrink(&self, found: &FailingRun, pool: &Pool<'_>) -> Result<Shrunk, Error> {
+    /// The smallest case that fails for the same cause.
+    fn shrink(&self, found: &FailingRun, cause: &Cause, pool: &Pool<'_>) -> Result<Shrunk, Error> {
+        // The reference design lacks the injected bugs of the cause, or else the upstream bugs.
+        let mut reference = self.clone();
+        reference.injected_bugs.retain(|bug| !cause.injected_bugs.contains(bug));
+        if self.injected_bugs.is_empty() {
+            reference.patch_known_bugs()?;
+        }
+        let is_same = reference.sets == self.sets && self.injected_bugs.is_empty();
+        let reference = |sets: &[String]| reference.warm(sets, found.seed);
+        let reference = CaseRunner::new(&reference);
+        let passes = |case: &Case| reference.judge(case).map(|run| run.violations.is_empty());
+        let original = OnceLock::new();
+        let keeps_origin = |case: &Case| {
+            is_same || passes(case) == *original.get_or_init(|| passes(&unminimised(&found.plan)))
+        };
         let warm = |sets: &[String]| self.warm(sets, found.seed);
-        let without_bugs = Design { injected_bugs: Vec::new(), ..self.clone() };
-        let reference = |sets: &[String]| without_bugs.warm(sets, found.seed);
-        let reference = (!self.injected_bugs.is_empty()).then(|| CaseRunner::new(&reference));
-        let (plan, property) = (found.plan.clone(), found.violation.property);
-        let shrunk = CaseRunner::new(&warm).shrink(plan, property, reference.as_ref(), pool);
+        let shrunk =
+            CaseRunner::new(&warm).shrink_cause(found.plan.clone(), cause, &keeps_origin, pool);
         shrunk.map_err(|panicked| self.failure(&panicked))
     }
 
@@ -284,8 +297,13 @@ impl Design {
     }
 
     /// Shrinks a finding and writes it.
-    pub(crate) fn store(&self, found: &FailingRun, pool: &Pool<'_>) -> Result<Stored, Error> {
-        let mut shrunk = self.shrink(found, pool)?;
+    pub(crate) fn store(
+        &self,
+        found: &FailingRun,
+        cause: &Cause,
+        pool: &Pool<'_>,
+    ) -> Result<Stored, Error> {
+        let mut shrunk = self.shrink(found, cause, pool)?;
         let coincidence = self.control(&shrunk.case, found, pool)?;
         let found_by = format!("run {}", found.run);
         let watch = Watch { story: true, ..Watch::default() };

@@ -10,11 +10,15 @@ use hadr_faults::draw::{does_permanent_damage, final_supervision};
 use hadr_faults::{Fault, InjectionOutcome, Kind, Trigger, When};
 use hadr_runner::{CheckedRun, Session};
 
+use super::fuzz::cause::Cause;
 use super::pool::{Panicked, Pool};
 use super::shrink::{Case, Shrunk, Trials};
 
 /// Builds a warmed-up session with additional overrides. Returns `None` if they are invalid.
 pub type Design<'a> = &'a (dyn Fn(&[String]) -> Option<Session> + Sync);
+
+/// A test of a case.
+pub type Predicate<'a> = &'a (dyn Fn(&Case) -> bool + Sync);
 
 /// Runs cases of one design under one seed.
 pub struct CaseRunner<'a> {
@@ -67,6 +71,40 @@ impl<'a> CaseRunner<'a> {
                 runner.judge(case).is_some_and(|run| run.violations.is_empty())
             })
         };
+        self.shrink_while(plan, &violates, &control_passes, pool)
+    }
+
+    /// Minimises the plan while it still fits `cause` and satisfies `condition`, so that a new
+    /// failure does not shrink into a known one.
+    ///
+    /// # Errors
+    /// Fails if a trial panics.
+    pub fn shrink_cause(
+        &self,
+        plan: Vec<Fault>,
+        cause: &Cause,
+        condition: Predicate<'_>,
+        pool: &Pool<'_>,
+    ) -> Result<Shrunk, Panicked> {
+        let fits = |case: &Case| {
+            // A smaller design that fails without faults is rejected whatever the cause needs.
+            let cause = match case.plan.is_empty() && !case.sets.is_empty() {
+                true => &Cause { needs: [].into(), ..cause.clone() },
+                false => cause,
+            };
+            let both = self.judge(case).zip(self.warm(&case.sets));
+            both.is_some_and(|(run, design)| cause.fits(&case.plan, &run, &design))
+        };
+        self.shrink_while(plan, &fits, condition, pool)
+    }
+
+    fn shrink_while(
+        &self,
+        plan: Vec<Fault>,
+        violates: Predicate<'_>,
+        condition: Predicate<'_>,
+        pool: &Pool<'_>,
+    ) -> Result<Shrunk, Panicked> {
         let fails_alone = Mutex::new(BTreeMap::new());
         let smaller = |case: &Case| {
             let Some((run, judged)) = self.warm(&case.sets).zip(self.judge(case)) else {
@@ -99,7 +137,7 @@ impl<'a> CaseRunner<'a> {
             sets
         };
         let moved = |case: &Case| self.tracepoint_variants(case);
-        let reproduces = |case: &Case| violates(case) && control_passes(case);
+        let reproduces = |case: &Case| violates(case) && condition(case);
         let trials = Trials { breaks: &reproduces, smaller: &smaller, moved: &moved, pool };
         trials.shrink(Case { sets: Vec::new(), plan })
     }

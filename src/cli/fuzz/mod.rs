@@ -1,5 +1,6 @@
 //! `hadr fuzz`: searches for fault schedules that violate a property and minimises them.
 
+mod results;
 mod score;
 
 use std::num::NonZeroUsize;
@@ -9,30 +10,29 @@ use std::sync::atomic::Ordering;
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use clap::{Args, ValueEnum};
 use hadr_campaign::fuzz::batch::BatchSummary;
+use hadr_campaign::fuzz::cause::CauseGroup;
 use hadr_campaign::fuzz::neighbours::NeighbourReport;
 use hadr_campaign::fuzz::{Depth, FORKS, FailingRun, FuzzReport, VERSION};
 use hadr_campaign::pool::Pool;
 use hadr_campaign::shard::ShardIndex;
-use hadr_core::engine::digest::hash;
 use hadr_core::engine::time::SimDuration;
 use hadr_core::model::Registry;
-use hadr_faults::Kind;
 use hadr_faults::draw::Rare;
 use hadr_scenario::aliases::standard_name;
 use hadr_scenario::model::Finding;
-use hadr_scenario::{Scenario, serialize};
+use hadr_scenario::serialize;
 
+use self::results::Results;
 use super::campaign::interrupt_flag;
 use super::ci::CiArgs;
-use super::common::{Format, OutputArgs, SetArgs, print_stderr};
+use super::common::{OutputArgs, SetArgs, print_stderr};
 use super::deadline::Deadline;
 use super::sharding::{Campaign, ShardArgs};
-use super::{Failure, Outcome, locations};
+use super::{Failure, Outcome};
 use crate::command_line::{program, quoted, replay_command};
-use crate::fuzz::design::{BATCH_RUNS, Design, DesignSpec, SearchOptions};
+use crate::fuzz::accepted;
+use crate::fuzz::design::{BATCH_RUNS, Design, DesignSpec, SearchOptions, Searched};
 use crate::fuzz::store::{ABORTED_DIR, Stored, UNSHRUNK_DIR};
-use crate::report;
-use crate::report::ci::TestResult;
 
 /// Search for fault schedules that violate a safety or liveness property
 ///
@@ -46,7 +46,8 @@ use crate::report::ci::TestResult;
 /// for builtin/ scenarios replay from any directory.
 ///
 /// If a run crashes hadr, its schedule is saved without minimizing. Runs aborted at the event limit
-/// are saved in given-up/ (the first 256 per batch); `hadr replay` runs them to completion.
+/// make the campaign inconclusive, unless they are livelocks, which are findings. They are saved
+/// in given-up/ (the first 256 per batch); `hadr replay` runs them to completion.
 #[derive(Args)]
 #[command(after_long_help = super::EXIT_STATUS)]
 #[command(mut_arg("shard", |shard| shard.conflicts_with_all(["time", "score", "junit", "sarif"])))]
@@ -109,10 +110,27 @@ pub(super) struct FuzzArgs {
 
     /// Continue after a finding until all runs are complete
     ///
-    /// One schedule per violated property is minimized. Unless a bug is injected, a sample of the
+    /// One schedule per cause is minimized. Unless a bug is injected, a sample of the
     /// violating runs is also saved, without minimizing, in unshrunk/.
     #[arg(long, help_heading = "Search")]
     keep_going: bool,
+
+    /// File of accepted findings: known failures that are counted but do not fail the campaign
+    #[arg(long, value_name = "FILE", conflicts_with = "score", help_heading = "Search")]
+    accepted: Option<String>,
+
+    /// Add this campaign's findings to the --accepted file, with this reason
+    ///
+    /// Creates the file if necessary. The findings still fail this campaign. Use --keep-going to
+    /// collect more than the first.
+    #[arg(long, value_name = "REASON", requires = "accepted", conflicts_with = "shard",
+          value_parser = parse_reason, help_heading = "Search")]
+    accept: Option<String>,
+
+    /// Abort a run after this many events [default: 3000000, or 150000 per process if that is more]
+    #[arg(long, value_name = "N", conflicts_with = "score", help_heading = "Search",
+          value_parser = clap::value_parser!(u64).range(1..=1_000_000_000))]
+    max_events: Option<u64>,
 
     /// Benchmark the fuzzer: inject each known bug whose name starts with one of these prefixes,
     /// and report how many runs it takes to find
@@ -153,11 +171,6 @@ pub(super) struct FuzzArgs {
 }
 
 const FINDINGS: &str = "reports/out/findings";
-
-/// Printed after a finding that a known upstream bug explains.
-const KNOWN_BUG_NOTE: &str = "  This is probably a known upstream bug, not a configuration \
-    problem: the violation disappears\n  when known bugs are disabled \
-    (docs/upstream-bugs/README.md).\n  Use --skip-known-bugs to search for other violations.";
 
 /// How deep a sweep goes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -205,6 +218,8 @@ impl FuzzArgs {
         self.also.iter().for_each(|rare| add("--also", rare_kind_name(*rare)));
         self.set.sets.iter().for_each(|set| add("--set", set));
         self.plants.iter().for_each(|bug| add("--inject-bug", bug));
+        self.accepted.iter().for_each(|file| add("--accepted", file));
+        self.max_events.iter().for_each(|events| add("--max-events", &events.to_string()));
         if self.leg != BATCH_RUNS {
             add("--batch-size", &self.leg.to_string());
         }
@@ -221,11 +236,12 @@ impl FuzzArgs {
     }
 
     /// Returns `None` if only a shard was run and saved.
-    fn search(&self, design: &Design, pool: &Pool<'_>) -> Result<Option<FuzzReport>, Failure> {
+    fn search(&self, design: &Design, pool: &Pool<'_>) -> Result<Option<Searched>, Failure> {
         let options = self.search_options();
+        let accepted = design.accepted.iter().map(|entry| entry.cause.id());
         let campaign = Campaign {
             command: self.reproduce(),
-            inputs: vec![design.read(&[])?.hash, VERSION],
+            inputs: [design.read(&[])?.hash, VERSION].into_iter().chain(accepted).collect(),
             pieces: options.batches(),
             registry: &design.registry,
             out: (&self.out, &self.output.style),
@@ -248,21 +264,23 @@ impl FuzzArgs {
     ) -> Result<Vec<BatchSummary>, Failure> {
         let reproduce = format!("{} --shard {}/{}", design.reproduce, part.nth + 1, part.of);
         let design = Design { reproduce, ..design.clone() };
-        let (mut batches, mut searched) = (Vec::new(), FuzzReport::default());
+        let (mut batches, mut searched) = (Vec::new(), Searched::default());
         for nth in part.numbers(self.search_options().batches()) {
             let batch = design.batch(nth, self.search_options(), pool)?;
-            let (counts, known) = (BatchSummary::of(&batch), searched.found.len());
-            searched.add(&counts, batch.found.clone());
-            let new_findings = &searched.found[known..];
-            let stored = self.store(&design, new_findings, &batch)?;
-            for (found, Stored { path, message: claim, .. }) in new_findings.iter().zip(stored) {
+            let (counts, known) = (batch.summary(), searched.causes.clone());
+            searched.add(&counts, Vec::new());
+            let mut new_findings = searched.findings();
+            new_findings.retain(|(_, group)| !known.covers(&group.cause));
+            let stored = self.store(&design, &new_findings, &batch.report)?;
+            for ((found, _), Stored { path, message: claim, .. }) in new_findings.iter().zip(stored)
+            {
                 print_stderr(&format!(
                     "{}: {claim}\n  {}",
                     found.violation.property,
                     replay_command(&path)
                 ));
             }
-            self.save_unminimised(&design, &batch)?;
+            self.save_unminimised(&design, &batch.report)?;
             if pool.stop.load(Ordering::Relaxed) {
                 break;
             }
@@ -276,11 +294,11 @@ impl FuzzArgs {
     fn store(
         &self,
         design: &Design,
-        all: &[FailingRun],
+        all: &[(FailingRun, CauseGroup)],
         of: &FuzzReport,
     ) -> Result<Vec<Stored>, Failure> {
-        let drafts = Vec::from_iter(all.iter().map(|found| design.store_draft(found)));
-        let replace = |(found, draft): (&FailingRun, Option<PathBuf>)| {
+        let drafts = Vec::from_iter(all.iter().map(|(found, _)| design.store_draft(found)));
+        let replace = |((found, group), draft): (&(FailingRun, CauseGroup), Option<PathBuf>)| {
             let (property, claim) = (found.violation.property, &found.violation.claim);
             if !self.output.style.quiet {
                 // Minimisation takes minutes for a large design.
@@ -289,12 +307,13 @@ impl FuzzArgs {
                     found.run
                 ));
             }
-            let stored = design.store(found, &Pool::of(self.jobs)).inspect_err(|_| {
-                print_stderr(&format!(
-                    "could not save a minimized schedule for {property}: {claim}"
-                ));
-                design.store_after_failure(&of.breaking, self.jobs);
-            })?;
+            let stored =
+                design.store(found, &group.cause, &Pool::of(self.jobs)).inspect_err(|_| {
+                    print_stderr(&format!(
+                        "could not save a minimized schedule for {property}: {claim}"
+                    ));
+                    design.store_after_failure(&of.breaking, self.jobs);
+                })?;
             if let Some(draft) = draft.filter(|draft| *draft != stored.path) {
                 let _ignored = std::fs::remove_file(draft);
             }
@@ -322,6 +341,19 @@ impl FuzzArgs {
         Ok(())
     }
 
+    /// Implements `--accept`.
+    fn accept_findings(&self, findings: &[(FailingRun, CauseGroup)]) -> Outcome {
+        let (Some(file), Some(reason)) = (&self.accepted, &self.accept) else { return Ok(()) };
+        accepted::append(
+            file,
+            findings.iter().map(|(_, group)| accepted::entry(&group.cause, reason)),
+        )?;
+        if !findings.is_empty() {
+            print_stderr(&format!("{file}: accepted findings added: {}", findings.len()));
+        }
+        Ok(())
+    }
+
     fn search_options(&self) -> SearchOptions<'_> {
         SearchOptions {
             base_seed: self.seed,
@@ -336,6 +368,14 @@ impl FuzzArgs {
             }),
             also: &self.also,
         }
+    }
+}
+
+fn parse_reason(text: &str) -> Result<String, &'static str> {
+    if text.trim().is_empty() {
+        Err("say why the findings are acceptable")
+    } else {
+        Ok(text.to_string())
     }
 }
 
@@ -367,6 +407,12 @@ pub(super) fn run(args: &FuzzArgs, registry: Registry) -> Outcome {
     if args.past_known {
         design.patch_known_bugs()?;
     }
+    design.events_max = args.max_events;
+    if let Some(file) = &args.accepted {
+        // Creates the file, and reports an unwritable one before the search.
+        args.accept_findings(&[])?;
+        design.accepted = accepted::read(file, &design.read(&[])?.name)?;
+    }
     let stop = interrupt_flag();
     let deadline = Deadline::after(args.time);
     let progress = |_: usize| {
@@ -384,76 +430,22 @@ pub(super) fn run(args: &FuzzArgs, registry: Registry) -> Outcome {
     let searched =
         args.ci.report_on_error(args.search(&design, &pool), &args.scenario, args.reproduce());
     let Some(searched) = searched? else { return Ok(()) };
-    let stored = args.store(&design, &searched.found, &searched);
+    let findings = searched.findings();
+    let stored = args.store(&design, &findings, &searched.report);
     let stored = args.ci.report_on_error(stored, &args.scenario, args.reproduce())?;
-    let has_all_runs = args.search_options().runs <= searched.runs;
+    let has_all_runs = args.search_options().runs <= searched.report.runs;
     let reached_limit = args.sweep.is_none() && (deadline.is_expired() || has_all_runs);
     let was_interrupted = stop.load(Ordering::Relaxed) && !reached_limit;
-    let inconclusive = match searched.found.is_empty() {
-        true => was_interrupted
-            .then_some("the search was interrupted")
-            .or(design.inconclusive_reason(&searched)?),
+    let inconclusive = match findings.is_empty() {
+        true => {
+            was_interrupted.then_some("the search was interrupted").or(design.doubt(&searched)?)
+        }
         false => None,
     };
-    match args.output.format {
-        Format::Text => {
-            let paint = args.output.paint();
-            for Stored { record, .. } in &stored {
-                let options = report::run::text::TextOptions { paint, details: false };
-                args.output.print(&report::run::text::run(record, options));
-            }
-            args.output.print(&report::fuzz::text::campaign(&searched, paint));
-            for Stored { path, shrunk, is_known, coincidence, .. } in &stored {
-                let replay = replay_command(path);
-                let (path, faults) = (path.display(), shrunk.case.plan.len());
-                let (trials, noun) = (shrunk.trials, if faults == 1 { "fault" } else { "faults" });
-                args.output
-                    .print(&format!("{path}: minimized to {faults} {noun} in {trials} attempts"));
-                if *is_known {
-                    args.output.print(KNOWN_BUG_NOTE);
-                }
-                if let Some(both) = coincidence {
-                    args.output.print(&format!("  {}", report::fuzz::text::coincidence(both)));
-                }
-                args.output.print(&format!("Replay with: {replay}"));
-            }
-        }
-        Format::Json => {
-            let saved =
-                Vec::from_iter(stored.iter().map(|stored| report::fuzz::json::SavedFinding {
-                    file: stored.path.display().to_string(),
-                    claim: &stored.message,
-                    faults: stored.shrunk.case.plan.len(),
-                    is_coincidence: stored.coincidence.is_some(),
-                }));
-            let json = report::fuzz::json::campaign(&searched, &saved, inconclusive);
-            args.output.print(&report::pretty(&json));
-        }
-    }
-    let saved = args.save_unminimised(&design, &searched);
-    if !searched.found.is_empty() {
-        let scenario = design.read(&[])?;
-        let ci_result =
-            searched.found.iter().zip(&stored).map(|of| ci_result(&design, &scenario, of));
-        let ci_result: Vec<TestResult> = ci_result.collect();
-        for result in ci_result.iter().filter(|_| args.output.style.quiet) {
-            print_stderr(&format!("{}: {}\n  {}", result.name, result.claim, result.reproduce));
-        }
-        args.ci.report(&ci_result)?;
-        return saved.and(Err(Failure::Status(1)));
-    }
-    args.ci.report_on_error(saved, &args.scenario, args.reproduce())?;
-    let but = inconclusive.map_or(String::new(), |reason| format!(", but {reason}"));
-    let claim = format!("no violations found in {} runs{but}", searched.runs);
-    let (name, file) = (design.reproduce.clone(), args.scenario.clone());
-    let property = inconclusive.map(|_| TestResult::INCONCLUSIVE.to_string());
-    if inconclusive.is_some() {
-        print_stderr(&format!("inconclusive: {claim}"));
-    }
-    let (reproduce, fingerprint) = (name.clone(), report::run::json::hex(hash(file.as_bytes())));
-    let ci_result = TestResult { name, file, line: 1, property, claim, ..TestResult::default() };
-    args.ci.report(&[TestResult { reproduce, fingerprint, ..ci_result }])?;
-    inconclusive.map_or(Ok(()), |_| Err(Failure::Status(3)))
+    let results = Results { design: &design, searched, findings, stored, inconclusive };
+    results.print(&args.output);
+    let saved = args.save_unminimised(&design, &results.searched.report);
+    results.conclude(args, saved.and(args.accept_findings(&results.findings)))
 }
 
 fn design_of(finding: &str, registry: &Registry) -> Result<Design, Failure> {
@@ -506,27 +498,4 @@ pub(super) fn vary_timings(
         argv.extend(["--set".to_string(), set]);
     }
     Ok(RetimingResult::Violated { property: violation.property, reproduce: quoted(&argv) })
-}
-
-/// Locates the result at the role of the first fault's target, because the finding's own file is
-/// not in the pull request.
-fn ci_result(
-    design: &Design,
-    scenario: &Scenario,
-    (found, stored): (&FailingRun, &Stored),
-) -> TestResult {
-    let faults = stored.record.faults.iter().filter(|fault| fault.kind != Kind::Supervise.name());
-    let targets = faults.flat_map(|fault| fault.target.split(' '));
-    let placed = |name| scenario.topology.processes.iter().find(|placed| placed.name == name);
-    let roles: Vec<&str> = targets.filter_map(placed).map(|placed| &*placed.role).collect();
-    let (file, line) = locations::of_roles(&roles, &design.file, &design.vocabulary);
-    TestResult {
-        name: found.violation.property.to_string(),
-        file,
-        line,
-        property: Some(found.violation.property.to_string()),
-        claim: report::fuzz::text::with_caveat(&stored.message, stored.coincidence),
-        reproduce: replay_command(&stored.path),
-        fingerprint: report::run::json::hex(stored.record.history_digest),
-    }
 }

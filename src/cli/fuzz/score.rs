@@ -97,9 +97,9 @@ fn run_campaign(
     options: SearchOptions<'_>,
     pool: &Pool<'_>,
 ) -> Result<Value, Failure> {
-    let searched = design.search(options, pool)?;
-    let Some(found) = searched.found.first() else { return Ok(json!({ "runs": options.runs })) };
-    let stored = design.store(found, pool)?;
+    let findings = design.search(options, pool)?.findings();
+    let Some((found, group)) = findings.first() else { return Ok(json!({ "runs": options.runs })) };
+    let stored = design.store(found, &group.cause, pool)?;
     let file = stored.path.file_name().unwrap_or_default().to_string_lossy();
     if let Some(both) = &stored.coincidence {
         return Ok(json!({ "runs": found.run, "file": file, "missed": coincidence(both) }));

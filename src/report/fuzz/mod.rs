@@ -1,5 +1,6 @@
 //! Output of `hadr fuzz`.
 
+pub(crate) mod causes;
 pub mod json;
 pub mod scores;
 pub mod text;

@@ -58,6 +58,12 @@ pub fn table(campaign: &FuzzReport) -> String {
 
 /// Renders the full report.
 pub fn campaign(campaign: &FuzzReport, paint: Paint) -> String {
+    let verdict = if campaign.found.is_empty() { "no violations found\n" } else { "" };
+    statistics(campaign, paint) + verdict
+}
+
+/// Renders the coverage and the violated properties.
+pub(crate) fn statistics(campaign: &FuzzReport, paint: Paint) -> String {
     let mut out = String::new();
     let simulated = rounded(campaign.simulated);
     let _ = writeln!(
@@ -93,9 +99,6 @@ pub fn campaign(campaign: &FuzzReport, paint: Paint) -> String {
         let runs = plural(runs, "run");
         let _ = writeln!(out, "{property}: violated in {runs}, first in run {}", found.run);
         let _ = writeln!(out, "  before minimization: {}", found.violation.claim);
-    }
-    if campaign.found.is_empty() {
-        out.push_str("no violations found\n");
     }
     out
 }

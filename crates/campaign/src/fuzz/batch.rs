@@ -9,7 +9,7 @@ use hadr_core::engine::time::SimDuration;
 use hadr_oracle::verdict::interned;
 use hadr_runner::coverage::FaultPhase;
 
-use super::{FailingRun, FuzzReport};
+use super::{Causes, FailingRun, FuzzReport};
 
 /// The serialisable counters of a `FuzzReport`.
 #[derive(Clone, Debug, serde::Serialize, serde::Deserialize)]
@@ -29,6 +29,8 @@ pub struct BatchSummary {
     hits: Vec<(String, Option<String>, bool, u64)>,
     missed: BTreeMap<String, u64>,
     reached: BTreeMap<String, u64>,
+    #[serde(default)]
+    causes: Causes,
 }
 
 impl BatchSummary {
@@ -59,7 +61,18 @@ impl BatchSummary {
             hits,
             missed,
             reached,
+            causes: Causes::default(),
         }
+    }
+
+    /// Adds the causes of the batch's violations.
+    #[must_use]
+    pub fn with_causes(self, causes: Causes) -> BatchSummary {
+        BatchSummary { causes, ..self }
+    }
+
+    pub const fn causes(&self) -> &Causes {
+        &self.causes
     }
 
     /// Whether it violated a property that no earlier batch did.

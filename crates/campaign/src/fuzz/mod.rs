@@ -8,15 +8,21 @@
 //! campaigns.
 
 pub mod batch;
+pub mod cause;
 mod corpus;
+mod fault_class;
 pub mod neighbours;
+mod procedure;
 mod sweep;
+mod symptom;
 mod tracepoint_corpus;
+pub mod triage;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::atomic::Ordering;
 
+use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::time::{SimDuration, SimTime};
 use hadr_faults::draw::{FaultSpace, InjectionPoint, PlanGenerator, final_supervision};
 use hadr_faults::{End, Fault, Group, InjectionOutcome, Trigger};
@@ -25,13 +31,15 @@ use hadr_oracle::{Gap, Violation};
 use hadr_runner::coverage::{Coverage, FaultPhase};
 use hadr_runner::{CheckedRun, Session, SharedPrefix};
 
+use self::cause::{CauseGroup, Causes};
 use self::corpus::{Corpus, CorpusEntry};
 pub use self::sweep::Depth;
 use self::tracepoint_corpus::Visit;
+use self::triage::{Diagnosis, Triage, run_plan};
 use super::pool::{Panicked, Pool};
 
 /// Incremented when plan generation or evaluation changes, which invalidates stored results.
-pub const VERSION: u64 = 11;
+pub const VERSION: u64 = 12;
 
 /// Branches in a round.
 const BRANCHES: u64 = 32;
@@ -125,7 +133,7 @@ pub struct FuzzReport {
     pub runs: u64,
     /// Total events.
     pub events: u64,
-    /// Runs aborted at the event limit.
+    /// Runs aborted at the event limit without a violation.
     pub given_up: u64,
     /// The first runs aborted at the event limit, for each locally run batch.
     pub circling: Vec<RunawayRun>,
@@ -188,6 +196,29 @@ struct Trial {
     result: CheckedRun,
     /// The run also fails without the injected bugs.
     fails_without_bugs: bool,
+    /// The run has too many events to be worth extending.
+    is_costly: bool,
+    diagnosis: Option<Diagnosis>,
+}
+
+impl Trial {
+    fn is_violating(&self) -> bool {
+        !(self.fails_without_bugs || self.result.violations.is_empty())
+    }
+
+    fn is_finding(&self) -> bool {
+        self.is_violating() && self.diagnosis.as_ref().is_none_or(|it| it.accepted.is_none())
+    }
+
+    fn is_extensible(&self) -> bool {
+        self.result.violations.is_empty() && !self.result.given_up && !self.is_costly
+    }
+
+    fn injected_faults(&self) -> Vec<Fault> {
+        let outcomes = self.result.outcomes_of(&self.plan);
+        let injected = outcomes.filter(|of| matches!(of.0.fate, InjectionOutcome::Struck { .. }));
+        injected.map(|of| of.1.clone()).collect()
+    }
 }
 
 impl Search<'_> {
@@ -197,7 +228,20 @@ impl Search<'_> {
     /// # Errors
     /// Returns the first run that panicked.
     pub fn run(&self, pool: &Pool<'_>) -> Result<FuzzReport, AbortedRun> {
-        let mut report = FuzzReport::default();
+        self.run_triaged(None, pool).map(|(report, _)| report)
+    }
+
+    /// Like [`Self::run`], but with `triage` also groups violations by cause. Accepted ones do not
+    /// stop the search and are left out of the report's findings.
+    ///
+    /// # Errors
+    /// Returns the first run that panicked.
+    pub fn run_triaged(
+        &self,
+        triage: Option<&Triage<'_>>,
+        pool: &Pool<'_>,
+    ) -> Result<(FuzzReport, Causes), AbortedRun> {
+        let (mut report, mut causes) = (FuzzReport::default(), Causes::default());
         let mut corpus = Corpus::seeded(self.root, &self.known);
         // Use only triggers that some run has reached.
         let none = (Vec::new(), Vec::new());
@@ -219,16 +263,31 @@ impl Search<'_> {
             });
         }
         reached.expendable.retain(|groups| !groups.is_empty());
+        let world = fault_free.world();
+        let processes = (0..).map(ProcessId).take(world.process_count());
+        let names = Vec::from_iter(processes.map(|id| world.process_name(id).to_string()));
         let mut round = 0;
         while report.runs < self.runs && !pool.stop.load(Ordering::Relaxed) {
             let left = (self.runs - report.runs).div_ceil(FORKS).min(BRANCHES);
-            let branches: Vec<Branch> = (0..left)
-                .map(|nth| self.branch((&reached, &corpus), &fault_free, round * BRANCHES + nth))
-                .collect();
-            for trial in self.round(&branches, report.runs, pool) {
+            let branches =
+                Vec::from_iter((round * BRANCHES..round * BRANCHES + left).map(|ordinal| {
+                    let is_planned = !procedure::is_procedure_branch(ordinal);
+                    (
+                        ordinal,
+                        is_planned.then(|| self.branch((&reached, &corpus), &fault_free, ordinal)),
+                    )
+                }));
+            let explore = |(ordinal, branch): &(u64, Option<Branch>)| {
+                let trials = match branch {
+                    Some(branch) => self.explore(branch),
+                    None => self.interrupt_procedure((&reached, &corpus), &names, *ordinal),
+                };
+                self.diagnose(trials?, triage)
+            };
+            for trial in self.round(&branches, explore, report.runs, pool) {
                 let trial = trial.map_err(|aborted| aborted.with_findings(&report))?;
                 self.add_reached_triggers(&mut reached, &trial.result.behaviour);
-                Search::record(trial, &mut corpus, &mut report);
+                Search::record(trial, &mut corpus, &mut report, &mut causes);
             }
             round += 1;
             if self.first && !report.found.is_empty() {
@@ -236,7 +295,7 @@ impl Search<'_> {
             }
         }
         report.features = corpus.features();
-        Ok(report)
+        Ok((report, causes))
     }
 
     /// Enables the triggers that a run has newly reached.
@@ -253,20 +312,20 @@ impl Search<'_> {
 
     /// Runs one round. A finding or stop request ends it after the current branch, since a round
     /// can take minutes. `completed` counts earlier runs.
-    fn round(
+    fn round<B: Sync>(
         &self,
-        branches: &[Branch],
+        branches: &[B],
+        explore: impl Fn(&B) -> Result<Vec<Trial>, AbortedRun> + Sync,
         completed: u64,
         pool: &Pool<'_>,
     ) -> Vec<Result<Trial, AbortedRun>> {
-        let finds = |run: &Trial| !(run.fails_without_bugs || run.result.violations.is_empty());
         let is_last = |branch: &Result<Vec<Trial>, AbortedRun>| match branch {
-            Ok(runs) => self.first && runs.iter().any(finds),
+            Ok(runs) => self.first && runs.iter().any(Trial::is_finding),
             Err(_) => true,
         };
         let progress = |_| (pool.progress)(usize::try_from(completed).unwrap_or(usize::MAX));
         let round = Pool { progress: &progress, ..*pool };
-        let trials = round.run_until(branches.len(), |nth| self.explore(&branches[nth]), is_last);
+        let trials = round.run_until(branches.len(), |nth| explore(&branches[nth]), is_last);
         let trials = trials.expect("a branch catches the panics of its runs");
         let runs = |branch: Result<Vec<Trial>, AbortedRun>| match branch {
             Ok(runs) => runs.into_iter().map(Ok).collect(),
@@ -326,8 +385,14 @@ impl Search<'_> {
     }
 
     fn explore(&self, branch: &Branch) -> Result<Vec<Trial>, AbortedRun> {
-        let seed = branch.seed;
-        let mut warm = catch_panic(seed, &branch.plan, || (self.warm)(seed))?;
+        self.explore_from(
+            catch_panic(branch.seed, &branch.plan, || (self.warm)(branch.seed))?,
+            branch,
+        )
+    }
+
+    fn explore_from(&self, mut warm: Session, branch: &Branch) -> Result<Vec<Trial>, AbortedRun> {
+        let (seed, events_max) = (branch.seed, warm.events() + warm.usual_events_max());
         warm.add_faults(&[final_supervision()]);
         let zero = warm.now();
         // Armed while the plan is still open, the final recovery step waits for a fault to end. A
@@ -341,26 +406,43 @@ impl Search<'_> {
             let fails_without_bugs = !result.violations.is_empty()
                 && catch_panic(seed, plan, || self.control_fails(seed, plan))
                     .map_err(|aborted| AbortedRun { is_unplanted: true, ..aborted })?;
-            Ok((nth, Trial { seed, plan: plan.clone(), zero, result, fails_without_bugs }))
+            let (plan, is_costly, diagnosis) = (plan.clone(), events_max < result.events, None);
+            Ok((nth, Trial { seed, plan, zero, result, fails_without_bugs, is_costly, diagnosis }))
         };
         let trials: BTreeMap<_, _> = forks.into_iter().map(run).collect::<Result<_, _>>()?;
         Ok(trials.into_values().collect())
     }
 
     fn control_fails(&self, seed: u64, plan: &[Fault]) -> bool {
-        self.honest.is_some_and(|warm| {
-            let mut run = warm(seed);
-            run.add_faults(&[final_supervision()]);
-            run.add_faults(plan);
-            !run.finish_checked().violations.is_empty()
-        })
+        self.honest.is_some_and(|warm| !run_plan(warm(seed), plan).violations.is_empty())
     }
 
-    fn record(trial: Trial, corpus: &mut Corpus, report: &mut FuzzReport) {
-        let Trial { seed, plan, zero, result, fails_without_bugs } = trial;
+    /// Finds the cause of each violation in one branch.
+    fn diagnose(
+        &self,
+        mut trials: Vec<Trial>,
+        triage: Option<&Triage<'_>>,
+    ) -> Result<Vec<Trial>, AbortedRun> {
+        let Some(triage) = triage else { return Ok(trials) };
+        let mut warm = None;
+        for trial in trials.iter_mut().filter(|trial| trial.is_violating()) {
+            trial.diagnosis = catch_panic(trial.seed, &trial.plan, || {
+                triage.diagnose(trial, warm.get_or_insert_with(|| (self.warm)(trial.seed)))
+            })?;
+        }
+        Ok(trials)
+    }
+
+    fn record(trial: Trial, corpus: &mut Corpus, report: &mut FuzzReport, causes: &mut Causes) {
+        if trial.is_extensible() {
+            let (coverage, injected) = (&trial.result.behaviour, trial.injected_faults());
+            corpus.tracepoints.record(coverage.steps(), trial.seed, &injected);
+            corpus.record(coverage.features(), trial.seed, injected);
+        }
+        let Trial { seed, plan, zero, result, fails_without_bugs, diagnosis, .. } = trial;
         report.runs += 1;
         report.events += result.events;
-        report.given_up += u64::from(result.given_up);
+        report.given_up += u64::from(result.given_up && result.violations.is_empty());
         let gave_up = |gap: &Gap| matches!(gap, Gap::CheckerGaveUp { .. });
         report.unchecked += u64::from(result.gaps.iter().any(gave_up));
         let unread = |gap: &Gap| matches!(gap, Gap::AuditIncomplete { .. });
@@ -383,12 +465,19 @@ impl Search<'_> {
         if fails_without_bugs {
             return;
         }
+        let (run, events) = (report.runs, report.events);
+        if let Some(Diagnosis { cause, accepted, plan, violation }) = diagnosis {
+            let first = Some(FailingRun { run, events, seed, plan, violation });
+            causes.insert(CauseGroup { cause, runs: 1, accepted, first });
+            if accepted.is_some() {
+                return;
+            }
+        }
         let violated: BTreeSet<_> = result.violations.iter().map(|found| found.property).collect();
         for property in violated {
             *report.violating.entry(property).or_default() += 1;
         }
-        if let Some(violation) = result.violations.first() {
-            let (run, events) = (report.runs, report.events);
+        if let Some(violation) = symptom::main_violation(&result) {
             let found = FailingRun { run, events, seed, plan, violation: violation.clone() };
             let is_same = |entry: &FailingRun| entry.seed == seed && entry.plan == found.plan;
             let is_first = !report.has_found(violation.property);
@@ -399,21 +488,12 @@ impl Search<'_> {
             if is_first {
                 report.found.push(found);
             }
-            return; // Violating runs are not extended.
-        }
-        if result.given_up {
+        } else if result.given_up {
             let run = RunawayRun { seed, plan };
             if report.circling.len() < RUNAWAY_MAX && !report.circling.contains(&run) {
                 report.circling.push(run);
             }
-            return;
         }
-        let injected = result
-            .outcomes_of(&plan)
-            .filter(|of| matches!(of.0.fate, InjectionOutcome::Struck { .. }));
-        let injected: Vec<Fault> = injected.map(|of| of.1.clone()).collect();
-        corpus.tracepoints.record(result.behaviour.steps(), seed, &injected);
-        corpus.record(result.behaviour.features(), seed, injected);
     }
 }
 

@@ -62,7 +62,7 @@ impl Search<'_> {
                 let fault_free = |nth: usize| self.without_faults(branches[nth].seed);
                 pool.run(branches.len(), fault_free).expect("each catches its panic")
             } else {
-                self.round(&branches, run, pool)
+                self.round(&branches, |branch| self.explore(branch), run, pool)
             };
             for trial in round {
                 let trial = trial?;
@@ -102,6 +102,8 @@ impl Search<'_> {
                 zero,
                 result: run.finish_checked(),
                 fails_without_bugs: false,
+                is_costly: false,
+                diagnosis: None,
             }
         })
     }

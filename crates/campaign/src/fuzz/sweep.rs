@@ -11,7 +11,7 @@ use hadr_faults::draw::{pairwise_faults, single_faults};
 use hadr_faults::{Fault, Trigger, When, Window};
 use hadr_runner::coverage::Step;
 
-use super::{AbortedRun, Branch, FuzzReport, Search, Trial};
+use super::{AbortedRun, Branch, Causes, FuzzReport, Search, Triage, Trial};
 use crate::fuzz::corpus::Corpus;
 use crate::pool::Pool;
 
@@ -54,7 +54,20 @@ impl Search<'_> {
     /// # Errors
     /// Fails if a run panics.
     pub fn sweep(&self, batch: u64, pool: &Pool<'_>) -> Result<FuzzReport, AbortedRun> {
-        let mut report = FuzzReport::default();
+        self.sweep_triaged(batch, None, pool).map(|(report, _)| report)
+    }
+
+    /// Like [`Self::sweep`], with the grouping of [`Self::run_triaged`].
+    ///
+    /// # Errors
+    /// Fails if a run panics.
+    pub fn sweep_triaged(
+        &self,
+        batch: u64,
+        triage: Option<&Triage<'_>>,
+        pool: &Pool<'_>,
+    ) -> Result<(FuzzReport, Causes), AbortedRun> {
+        let (mut report, mut causes) = (FuzzReport::default(), Causes::default());
         let mut corpus = Corpus::seeded(self.root, &[]);
         let mut faults = pairwise_faults(self.palette);
         if batch == 0 {
@@ -80,21 +93,24 @@ impl Search<'_> {
             branches.push(start(faults.iter().map(in_steady_state).collect()));
             // The fault-free run may be the only one to reach the horizon, so report its
             // violations.
-            for fault_free in firsts.into_iter().filter(|run| !run.result.violations.is_empty()) {
-                Search::record(fault_free, &mut corpus, &mut report);
+            let is_reported =
+                |run: &Trial| run.result.given_up || !run.result.violations.is_empty();
+            for fault_free in self.diagnose(firsts, triage)?.into_iter().filter(is_reported) {
+                Search::record(fault_free, &mut corpus, &mut report, &mut causes);
             }
         }
         for chunk in branches.chunks(ROUND) {
             if pool.stop.load(Ordering::Relaxed) || self.first && !report.found.is_empty() {
                 break;
             }
-            for trial in self.round(chunk, report.runs, pool) {
+            let explore = |branch: &Branch| self.diagnose(self.explore(branch)?, triage);
+            for trial in self.round(chunk, explore, report.runs, pool) {
                 let trial = trial.map_err(|aborted| aborted.with_findings(&report))?;
-                Search::record(trial, &mut corpus, &mut report);
+                Search::record(trial, &mut corpus, &mut report, &mut causes);
             }
         }
         report.features = corpus.features();
-        Ok(report)
+        Ok((report, causes))
     }
 }
 

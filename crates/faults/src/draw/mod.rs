@@ -8,6 +8,7 @@ mod background;
 mod correlated;
 mod enumerate;
 mod families;
+mod interruptions;
 mod rare;
 mod retime;
 

@@ -1,0 +1,160 @@
+//! Prints the results of `hadr fuzz`, writes its CI reports and chooses its exit status.
+
+use hadr_campaign::fuzz::cause::CauseGroup;
+use hadr_campaign::fuzz::{FailingRun, FuzzReport};
+use hadr_core::engine::digest::hash;
+use hadr_faults::Kind;
+use hadr_scenario::Scenario;
+
+use super::FuzzArgs;
+use crate::cli::common::{Format, OutputArgs, print_stderr};
+use crate::cli::{Failure, Outcome, locations};
+use crate::command_line::replay_command;
+use crate::fuzz::design::{Design, Searched};
+use crate::fuzz::store::Stored;
+use crate::report;
+use crate::report::ci::TestResult;
+use crate::report::fuzz::causes;
+
+/// Printed after a finding that a known upstream bug explains.
+const KNOWN_BUG_NOTE: &str = "  This is probably a known upstream bug, not a configuration \
+    problem: the violation disappears\n  when known bugs are disabled \
+    (docs/upstream-bugs/README.md).\n  Use --skip-known-bugs to search for other violations.";
+
+/// A finished campaign.
+pub(super) struct Results<'a> {
+    pub(super) design: &'a Design,
+    pub(super) searched: Searched,
+    pub(super) findings: Vec<(FailingRun, CauseGroup)>,
+    /// The saved form of each finding.
+    pub(super) stored: Vec<Stored>,
+    pub(super) inconclusive: Option<&'static str>,
+}
+
+impl Results<'_> {
+    pub(super) fn print(&self, output: &OutputArgs) {
+        match output.format {
+            Format::Text => self.print_text(output),
+            Format::Json => output.print(&report::pretty(&self.json())),
+        }
+    }
+
+    fn print_text(&self, output: &OutputArgs) {
+        let paint = output.paint();
+        for Stored { record, .. } in &self.stored {
+            let options = report::run::text::TextOptions { paint, details: false };
+            output.print(&report::run::text::run(record, options));
+        }
+        let mut page = report::fuzz::text::statistics(&self.searched.report, paint);
+        page += &causes::accepted_text(&self.design.accepted, &self.searched.causes);
+        if self.findings.is_empty() {
+            page += self.nothing_found();
+            page += self.inconclusive.map_or("\n", |_| ", but the campaign is inconclusive\n");
+        }
+        output.print(&page);
+        for (stored, (_, group)) in self.stored.iter().zip(&self.findings) {
+            let Stored { path, shrunk, is_known, coincidence, .. } = stored;
+            let replay = replay_command(path);
+            let (path, faults) = (path.display(), shrunk.case.plan.len());
+            let (trials, noun) = (shrunk.trials, if faults == 1 { "fault" } else { "faults" });
+            output.print(&format!("{path}: minimized to {faults} {noun} in {trials} attempts"));
+            output.print(&causes::cause_text(group));
+            if *is_known {
+                output.print(KNOWN_BUG_NOTE);
+            }
+            if let Some(both) = coincidence {
+                output.print(&format!("  {}", report::fuzz::text::coincidence(both)));
+            }
+            output.print(&format!("Replay with: {replay}"));
+        }
+    }
+
+    fn nothing_found(&self) -> &'static str {
+        if self.design.accepted.is_empty() {
+            "no violations found"
+        } else {
+            "no new violations found"
+        }
+    }
+
+    fn json(&self) -> serde_json::Value {
+        let saved =
+            Vec::from_iter(self.stored.iter().map(|stored| report::fuzz::json::SavedFinding {
+                file: stored.path.display().to_string(),
+                claim: &stored.message,
+                faults: stored.shrunk.case.plan.len(),
+                is_coincidence: stored.coincidence.is_some(),
+            }));
+        let found = self.findings.iter().map(|(found, _)| found.clone()).collect();
+        let by_cause = FuzzReport { found, ..self.searched.report.clone() };
+        let mut json = report::fuzz::json::campaign(&by_cause, &saved, self.inconclusive);
+        causes::extend_json(&mut json, &self.design.accepted, &self.searched.causes);
+        json
+    }
+
+    /// Writes the CI reports. `saved` is the outcome of writing the campaign's other files.
+    pub(super) fn conclude(&self, args: &FuzzArgs, saved: Outcome) -> Outcome {
+        let Results { design, searched, inconclusive, .. } = self;
+        let accepted =
+            causes::accepted_results(&design.accepted, &searched.causes, &design.reproduce);
+        if !self.findings.is_empty() {
+            let scenario = design.read(&[])?;
+            let mut results: Vec<TestResult> = Vec::new();
+            for ((found, group), stored) in self.findings.iter().zip(&self.stored) {
+                let mut result = ci_result(design, &scenario, (found, stored));
+                if args.output.style.quiet {
+                    print_stderr(&format!(
+                        "{}: {}\n  {}",
+                        result.name, result.claim, result.reproduce
+                    ));
+                }
+                // CI systems merge test cases that have the same name.
+                if results.iter().any(|other| other.name == result.name) {
+                    result.name = group.cause.to_string();
+                }
+                results.push(result);
+            }
+            args.ci.report(&[results, accepted].concat())?;
+            return saved.and(Err(Failure::Status(1)));
+        }
+        args.ci.report_on_error(saved, &args.scenario, args.reproduce())?;
+        let but = inconclusive.map_or(String::new(), |reason| format!(", but {reason}"));
+        let claim = format!("{} in {} runs{but}", self.nothing_found(), searched.report.runs);
+        let (name, file) = (design.reproduce.clone(), args.scenario.clone());
+        let property = inconclusive.map(|_| TestResult::INCONCLUSIVE.to_string());
+        if inconclusive.is_some() {
+            print_stderr(&format!("inconclusive: {claim}"));
+        }
+        let (reproduce, fingerprint) =
+            (name.clone(), report::run::json::hex(hash(file.as_bytes())));
+        let ci_result =
+            TestResult { name, file, line: 1, property, claim, ..TestResult::default() };
+        args.ci.report(
+            &[vec![TestResult { reproduce, fingerprint, ..ci_result }], accepted].concat(),
+        )?;
+        inconclusive.map_or(Ok(()), |_| Err(Failure::Status(3)))
+    }
+}
+
+/// Locates the result at the role of the first fault's target, because the finding's own file is
+/// not in the pull request.
+fn ci_result(
+    design: &Design,
+    scenario: &Scenario,
+    (found, stored): (&FailingRun, &Stored),
+) -> TestResult {
+    let faults = stored.record.faults.iter().filter(|fault| fault.kind != Kind::Supervise.name());
+    let targets = faults.flat_map(|fault| fault.target.split(' '));
+    let placed = |name| scenario.topology.processes.iter().find(|placed| placed.name == name);
+    let roles: Vec<&str> = targets.filter_map(placed).map(|placed| &*placed.role).collect();
+    let (file, line) = locations::of_roles(&roles, &design.file, &design.vocabulary);
+    TestResult {
+        name: found.violation.property.to_string(),
+        file,
+        line,
+        property: Some(found.violation.property.to_string()),
+        claim: report::fuzz::text::with_caveat(&stored.message, stored.coincidence),
+        reproduce: replay_command(&stored.path),
+        fingerprint: report::run::json::hex(stored.record.history_digest),
+    }
+}
