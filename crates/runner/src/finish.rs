@@ -76,7 +76,7 @@ impl Session {
         let trace =
             self.watch.trace.then(|| before_audit.as_ref().unwrap_or(&self).to_trace(&record));
         if let Some(trace) = &trace {
-            record.led_to = trace.violation_causes(&record);
+            self.explain(trace, &mut record);
         }
         let history = if self.watch.history { self.history } else { Vec::new() };
         Watched { record, history, trace }
@@ -99,7 +99,8 @@ impl Session {
         self.world.catch_up(); // Include fast-forwarded events in the counts.
         let name = |process| self.world.process_name(process).to_string();
         let measured = self.measures.clone().finish(end);
-        let (violations, mut gaps) = self.oracle.clone().finish(end);
+        let (mut violations, mut gaps) = self.oracle.clone().finish(end);
+        violations.extend(self.livelock());
         if let Some(limit) = self.world.limit_hit() {
             gaps.insert(
                 0,
