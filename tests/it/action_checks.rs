@@ -18,7 +18,7 @@ fn violated(design: &str, sets: &[&str]) -> Vec<&'static str> {
 
 #[test]
 fn correct_models_pass_action_checks() {
-    let lost_report = "fault=[{kind='message-lost',target='everything',at='1s',\
+    let lost_report = "fault=[{kind='message-lost',target='everything',at='1s',for='5s',\
                        message='DatanodeProtocol.blockReceivedAndDeleted'}]";
     let minority = "fault=[{kind='kill',target='zk-majority',at='1s',for='20s'}]";
     let few_extra = "config.hdfs.dfs.namenode.num.extra.edits.retained=10";

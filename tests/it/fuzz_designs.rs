@@ -5,9 +5,13 @@ use hadr_runner::Record;
 
 use crate::test_support::Case;
 
-fn run(design: &str, sets: &[&str]) -> Record {
+fn case(design: &str, sets: &[&str]) -> Case {
     let sets = [&["run.jitter=0s"], sets].concat();
-    Case::load(&format!("../fuzz/{design}"), &sets).expect("a committed scenario").run(0)
+    Case::load(&format!("../fuzz/{design}"), &sets).expect("a committed scenario")
+}
+
+fn run(design: &str, sets: &[&str]) -> Record {
+    case(design, sets).run(0)
 }
 
 fn violates(record: &Record, property: &str) -> bool {
@@ -18,10 +22,12 @@ fn violates(record: &Record, property: &str) -> bool {
 fn fuzzed_replication_factors_survive_one_datanode() {
     let loses_data = |factor: &str| {
         let faults = format!(
-            "fault=[{{kind='admin',command='hdfs-dfs-setrep',arguments=['{factor}'],at='0s'}},
-                    {{kind='kill',target='dn1',at='30s',until='tolerated'}}]"
+            "fault=[{{kind='admin',command='hdfs-dfs-setrep',arguments=['{factor}'],
+                     on={{tracepoint='nn/rolled'}}}},
+                    {{kind='kill',target='dn4',on={{over='others'}},until='tolerated'}}]"
         );
-        violates(&run("hdfs-data", &[&faults]), "audit/acked-writes-survive")
+        let load = "workload=[{service='hdfs-write',clients=1,rate='1/s'}]";
+        violates(&case("hdfs-data", &[load, &faults]).run(33), "audit/acked-writes-survive")
     };
     let registry = Registry::builtin();
     let setrep = registry.commands().find(|command| command.name == "hdfs-dfs-setrep");

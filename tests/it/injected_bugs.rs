@@ -136,7 +136,10 @@ fn detects_zookeeper_1291_unpersisted_epoch() {
         { kind = "power-loss", target = "actor", on = { mark = "zk/promising" }, for = "2s" }]"#;
     let case = Case::load("../fuzz/zookeeper", &[faults, "run.horizon=2m"]).expect("a case");
     let found = violated(&case, "ZOOKEEPER-1291", 2);
-    assert_eq!(found, [BTreeSet::new(), BTreeSet::from(["log/promises-once"])]);
+    assert_eq!(
+        found,
+        [BTreeSet::new(), BTreeSet::from(["log/promises-once", "model/zab-epoch-is-durable"])]
+    );
 }
 
 /// A follower restarts from a snapshot taken in the middle of a multi.

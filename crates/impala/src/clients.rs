@@ -4,7 +4,7 @@ use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::world::World;
 use hadr_core::history::ServiceName;
 use hadr_core::model::{
-    Address, Build, ClientSpec, EventSpec, Operations, Placed, RoleSpec, ServiceSpec,
+    Address, Arrival, Build, ClientSpec, EventSpec, Operations, Placed, RoleSpec, ServiceSpec,
 };
 use hadr_hms::api::{TABLE_CLIENT, TableClient, changed_tables};
 
@@ -175,6 +175,32 @@ fn threads(
     let service = build.service(&load.service);
     let (operations, threads) = Operations::of(service, placed.role == DDL_CLIENT, load);
     let threads = threads as usize;
-    let spread = servers.cycle().skip(before * threads).take(threads);
+    let first = match load.arrival {
+        Arrival::Closed { .. } => before * threads,
+        Arrival::Open { .. } => first_server(before, threads, servers.len()),
+    };
+    let spread = servers.cycle().skip(first).take(threads);
     Ok((service, operations.once_settled(load), spread.collect()))
+}
+
+/// The server of an open-loop client's first thread, which sends most of its requests. Clients
+/// start `threads` servers apart, and one further whenever that would repeat a server.
+fn first_server(client: usize, threads: usize, servers: usize) -> usize {
+    let period = (1..servers).find(|nth| (nth * threads).is_multiple_of(servers));
+    client * threads + client % servers / period.unwrap_or(servers)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn open_loop_clients_start_on_different_servers() {
+        for servers in 1..=12 {
+            let mut first =
+                Vec::from_iter((0..servers).map(|nth| first_server(nth, 8, servers) % servers));
+            first.sort_unstable();
+            assert_eq!(first, Vec::from_iter(0..servers));
+        }
+    }
 }

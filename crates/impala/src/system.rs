@@ -201,7 +201,7 @@ fn rules(build: &Build<'_>) -> Rules {
 /// Impala's registry entry.
 pub const SYSTEM: System = System {
     name: "impala",
-    model_version: 14,
+    model_version: 15,
     roles: &[&ROLES, &clients::ROLES],
     interfaces: &[&[
         InterfaceSpec {
