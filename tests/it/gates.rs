@@ -45,7 +45,8 @@ fn fuzzing_at_event_limit_is_inconclusive() {
     let design = folder.file("design.toml", &format!("{ENSEMBLE}{WRITER}"));
     let out = folder.path("out").to_string_lossy().into_owned();
     let search = ["fuzz", &design, "--plant", "ZOOKEEPER-2164", "--runs", "16", "--out", &out];
-    let (_, stderr, status) = outcome(&[&search[..], &["--set", "workload.0.rate=60/s"]].concat());
+    let (_, stderr, status) =
+        outcome(&[&search[..], &["--set", "workload.0.rate=60/s", "--max-events=300000"]].concat());
     assert!(status == 3 && stderr.contains("event limit is reached within"), "{stderr}");
 }
 
@@ -90,7 +91,7 @@ fn aborted_fuzz_run_is_saved_and_replays() {
     let folder = Folder::new();
     let design = folder.file("design.toml", &format!("{ENSEMBLE}{WRITER}[run]\nwarm_up = \"3s\""));
     let out = folder.path("out").to_string_lossy().into_owned();
-    let busy = "workload.0.rate=200/s";
+    let busy = "workload.0.rate=2000/s";
     let (text, stderr, _) =
         outcome(&["fuzz", &design, "--runs", "16", "--set", busy, "--out", &out]);
     let kept = std::fs::read_dir(folder.path("out/given-up")).expect("it was made");
