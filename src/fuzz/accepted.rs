@@ -85,7 +85,11 @@ fn parse(file: &str, text: &str, scenario: &str) -> Result<Vec<Accepted>, Error>
     let mut all = Vec::new();
     for entry in document.accepted {
         let (at, property) = (entry.property.span().start, entry.property.into_inner());
-        if !property.starts_with("model/") && PROPERTIES.iter().all(|it| it.name != property) {
+        let is_any = property == Cause::ANY_PROPERTY && entry.upstream_bug;
+        if !is_any
+            && !property.starts_with("model/")
+            && PROPERTIES.iter().all(|it| it.name != property)
+        {
             return Err(bad(
                 at,
                 &format!("unknown property {property:?}; see `hadr list properties`"),

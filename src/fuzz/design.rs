@@ -167,7 +167,10 @@ impl Design {
                 fault_free().is_some_and(Session::has_idle_service),
                 "a service received no requests; raise its workload rate",
             ),
-            (is_busy, "the event limit is reached within 25 min; lower the workload rate"),
+            (
+                is_busy,
+                "the event limit is reached within 25 min; lower the load or raise --max-events",
+            ),
             (
                 0 < searched.given_up,
                 "some runs were aborted at the event limit; raise --max-events",

@@ -19,7 +19,9 @@ use crate::report::fuzz::causes;
 /// Printed after a finding that a known upstream bug explains.
 const KNOWN_BUG_NOTE: &str = "  This is probably a known upstream bug, not a configuration \
     problem: the violation disappears\n  when known bugs are disabled \
-    (docs/upstream-bugs/README.md).\n  Use --skip-known-bugs to search for other violations.";
+    (docs/upstream-bugs/README.md).\n  Use --skip-known-bugs to search for other violations, or \
+    accept all such bugs with an entry\n  that has only property = \"*\", upstream_bug = true and \
+    a reason.";
 
 /// A finished campaign.
 pub(super) struct Results<'a> {

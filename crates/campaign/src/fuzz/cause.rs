@@ -25,12 +25,15 @@ pub struct Cause {
 }
 
 impl Cause {
+    /// In an accepted cause, covers every property.
+    pub const ANY_PROPERTY: &str = "*";
+
     /// Whether a failure with cause `other` is an instance of this one.
     ///
     /// Removing a fault or patching a release shifts a run's timing, so either can seem to matter
     /// by chance. `other` may therefore have more conditions, but never fewer.
     pub fn covers(&self, other: &Cause) -> bool {
-        self.property == other.property
+        (self.property == other.property || self.property == Cause::ANY_PROPERTY)
             && self.injected_bugs == other.injected_bugs
             && (other.upstream_bug || !self.upstream_bug)
             && (self.symptom.is_empty() || self.symptom == other.symptom)

@@ -82,7 +82,8 @@ pub(super) fn milder(fault: &Fault, attempt: u32) -> Option<Fault> {
         (2, Kind::PowerLoss, End::After(down)) => (Kind::Kill, End::After(down + BOOT_TIME)),
         (2, Kind::DiskFull, until) => (Kind::DiskStall, until),
         (_, Kind::PowerLoss | Kind::DiskFull | Kind::DiskWipe { .. }, until) => (Kind::Kill, until),
-        (_, Kind::NewAddress, until) => (Kind::Silence, until),
+        (1, Kind::NewAddress, until) => (Kind::Silence, until),
+        (_, Kind::NewAddress, until) => (Kind::Kill, until),
         _ => return None,
     };
     Some(Fault { kind, until, ..fault.clone() })

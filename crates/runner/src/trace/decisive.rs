@@ -6,7 +6,9 @@
 use hadr_core::collections::{OrdMap, OrdSet};
 use hadr_core::engine::encoded_event::Stamped;
 use hadr_core::engine::time::SimDuration;
+use hadr_core::engine::trigger::DISK_WRITE;
 use hadr_core::history::{HistoryEvent, Position, ResourceName};
+use hadr_faults::Trigger;
 use hadr_oracle::Violation;
 
 use super::Trace;
@@ -16,6 +18,8 @@ use crate::session::Session;
 
 /// A step this shortly before a fault on its process counts as interrupted.
 const INTERRUPTED_WITHIN: SimDuration = SimDuration::from_millis(100);
+/// A line that occurs this often before a missed deadline belongs to a loop.
+const LOOP_REPEATS_MIN: u32 = 20;
 /// The most history entries shown for one engine event, which may apply a whole batch.
 const ENTRIES_PER_EVENT_MAX: usize = 2;
 
@@ -34,6 +38,8 @@ enum Relevance {
     /// An exit or a change of leader, for example.
     Milestone,
     Error,
+    /// It recurs while the cluster makes no progress.
+    Loop,
 }
 
 impl Relevance {
@@ -41,7 +47,7 @@ impl Relevance {
     const fn lines_max(self) -> usize {
         match self {
             Relevance::Fault => 24,
-            Relevance::Milestone => 8,
+            Relevance::Milestone | Relevance::Loop => 8,
             Relevance::Evidence | Relevance::Entry | Relevance::Interrupted => 6,
             Relevance::Recovery | Relevance::Error => 4,
         }
@@ -63,6 +69,9 @@ impl Session {
             let errors = errors.iter().filter(is_relevant);
             lines.extend(errors.map(|line| (line.clone(), Some(Relevance::Error))));
             for (line, relevance) in self.history_lines(violation) {
+                if relevance == Some(Relevance::Recovery) && Some(line.at) < since {
+                    continue;
+                }
                 lines.retain(|(other, _)| (other.event, &other.what) != (line.event, &line.what));
                 lines.push((line, relevance));
             }
@@ -95,6 +104,10 @@ impl Session {
             };
             (line, relevance)
         }));
+        if self.is_overdue(violation) {
+            mark_loops(&mut lines);
+        }
+        self.name_crash_points(record, &mut lines);
         let faults = record.faults.iter().zip(&trace.struck);
         for (fault, lanes) in faults.filter(|(fault, _)| fault.is_disruptive()) {
             let Some(at) = fault.at else { continue };
@@ -109,6 +122,20 @@ impl Session {
             }
         }
         lines
+    }
+
+    /// Says where in a step each crash occurred, which the timeline omits.
+    fn name_crash_points(&self, record: &Record, lines: &mut [Candidate]) {
+        for (fault, injected) in self.injector.faults().zip(&record.faults) {
+            let Trigger::Step { mark, .. } = &fault.when.trigger else { continue };
+            let point = if mark == DISK_WRITE { "a disk write" } else { mark };
+            let phrase = fault.kind.phrase(&fault.until);
+            for (line, _) in lines.iter_mut() {
+                if Some(line.at) == injected.at && line.what == phrase {
+                    line.what = format!("{phrase} (at {point})");
+                }
+            }
+        }
     }
 
     /// Whether the violation is a missed deadline, for which no event is evidence.
@@ -181,6 +208,21 @@ impl Session {
     }
 }
 
+fn mark_loops(lines: &mut [Candidate]) {
+    let key = |line: &TimelineLine| (line.who.clone(), line.what.clone());
+    let mut counts: OrdMap<_, u32> = OrdMap::new();
+    for (line, _) in lines.iter() {
+        *counts.entry(key(line)).or_default() += 1;
+    }
+    // Slower repetition, such as clients that retry, is a consequence of the loop.
+    let threshold = LOOP_REPEATS_MIN.max(counts.values().max().map_or(0, |most| most / 4));
+    for (line, relevance) in lines {
+        if counts.get(&key(line)).is_some_and(|count| threshold <= *count) {
+            relevance.get_or_insert(Relevance::Loop);
+        }
+    }
+}
+
 /// The log entry that an event concerns.
 const fn entry_of(event: &HistoryEvent) -> Option<(ResourceName, Position)> {
     if let HistoryEvent::Acknowledged { resource, position, .. }
@@ -214,7 +256,10 @@ fn select(candidates: Vec<Candidate>) -> Vec<TimelineLine> {
     let mut kinds: OrdMap<Relevance, Vec<usize>> = OrdMap::new();
     let mut repeats: OrdMap<String, (usize, u32)> = OrdMap::new();
     for (line, relevance) in candidates {
-        if let Some(Relevance::Milestone | Relevance::Error | Relevance::Recovery) = relevance {
+        if let Some(
+            Relevance::Milestone | Relevance::Error | Relevance::Recovery | Relevance::Loop,
+        ) = relevance
+        {
             let key =
                 error_in(&line).map_or_else(|| format!("{} {}", line.who, line.what), String::from);
             let (_, count) = repeats.entry(key).or_insert((lines.len(), 0));
@@ -241,7 +286,8 @@ fn select(candidates: Vec<Candidate>) -> Vec<TimelineLine> {
                 | Relevance::Entry
                 | Relevance::Recovery
                 | Relevance::Milestone
-                | Relevance::Error => Weight::Step,
+                | Relevance::Error
+                | Relevance::Loop => Weight::Step,
             };
         }
     }
