@@ -14,7 +14,7 @@ use super::FailingRun;
 #[non_exhaustive]
 pub struct Cause {
     pub property: String,
-    /// The injected bugs without which the run passes. If there are any, the other fields are empty.
+    /// The injected bugs without which the run passes. If any, the fields below are empty.
     pub injected_bugs: BTreeSet<String>,
     /// Whether the run passes with the release's known bugs patched.
     pub upstream_bug: bool,
