@@ -289,7 +289,14 @@ fn coincidence_caveat_appears_in_all_outputs() {
     let design = concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios/fuzz/hdfs-data-rare-beats.toml");
     let [out, junit, sarif] =
         ["out", "junit", "sarif"].map(|name| folder.path(name).to_string_lossy().into_owned());
-    let search = ["fuzz", design, "--plant", "HDFS-1972", "--seed", "6", "--runs", "256"];
+    let search = [
+        "fuzz",
+        design,
+        "--plant=HDFS-2874",
+        "--runs=512",
+        "--set=config.hdfs.dfs.replication=1",
+        "--set=config.hdfs.hadr.client.files-kept=2",
+    ];
     let (text, ..) =
         outcome(&[&search[..], &["--out", &out, "--junit", &junit, "--sarif", &sarif]].concat());
     let file = std::fs::read_dir(&out).expect("it was made").next().expect("a finding");

@@ -130,12 +130,13 @@ fn score_cache_depends_on_model_versions() {
     assert_eq!(score(), (table, searched, 0));
 }
 
-/// With this base seed, the first finding is data loss that half of all seeds show without the bug.
+/// With one replica per block, the first finding is data loss that most seeds show without the bug.
 #[test]
 fn score_excludes_design_flaws() {
     let folder = Folder::new();
-    let score = "fuzz scenarios/fuzz/hdfs-data-rare-beats.toml --score HDFS-1972 --seed 6";
-    let score = format!("{score} --roots 1 --runs 256 --out {}", folder.path("").display());
+    let score = "fuzz scenarios/fuzz/hdfs-data-rare-beats.toml --score HDFS-2874 \
+                 --set config.hdfs.dfs.replication=1 --set config.hdfs.hadr.client.files-kept=2";
+    let score = format!("{score} --roots 1 --runs 512 --out {}", folder.path("").display());
     let (table, searched, _) = outcome(&score.split(' ').collect::<Vec<_>>());
     assert!(searched.contains("injected bug may not be the cause"), "{searched}");
     assert!(table.contains("0 of 1"), "{table}");
