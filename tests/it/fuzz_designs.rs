@@ -3,6 +3,7 @@
 use hadr_core::model::Registry;
 use hadr_runner::Record;
 
+use crate::cli::{Folder, KILL, SMALL, outcome};
 use crate::test_support::Case;
 
 fn case(design: &str, sets: &[&str]) -> Case {
@@ -55,4 +56,15 @@ fn impala_design_is_light_and_survives_one_impalad() {
         let fault = format!("fault=[{{kind='kill',target='{lost}',at='1s',until='tolerated'}}]");
         assert_eq!(run("impala", &["topology.roles.impalad=2", &fault]).violations, [], "{lost}");
     }
+}
+
+#[test]
+fn built_in_file_accepts_known_findings() {
+    let out = Folder::new();
+    let out = out.path("").display().to_string();
+    let fuzz = ["fuzz", "builtin/fuzz/hdfs-ha-reinstalled.toml", "--runs=16", "--out", &out];
+    assert_eq!(outcome(&fuzz).2, 1);
+    let (text, message, status) =
+        outcome(&[&fuzz[..], &["--accepted", "builtin/accepted-findings.toml"]].concat());
+    assert_eq!(status, 0, "{text}{message}");
 }
