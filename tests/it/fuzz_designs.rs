@@ -1,9 +1,9 @@
-//! The built-in fuzzing designs fail only for reasons that a real cluster would share.
+//! Pins the traced failures of the built-in fuzzing designs.
 
 use hadr_core::model::Registry;
 use hadr_runner::Record;
 
-use crate::cli::{Folder, KILL, SMALL, outcome};
+use crate::cli::{Folder, outcome};
 use crate::test_support::Case;
 
 fn case(design: &str, sets: &[&str]) -> Case {

@@ -29,7 +29,6 @@ pub(super) struct CallChecks {
     hive_locks: Option<Vec<u64>>,
 }
 
-#[expect(clippy::wildcard_enum_match_arm, reason = "plain reads and errors are not checked")]
 impl CallChecks {
     /// Tables are overwritten without a lock. Every other update depends on the row's old value.
     pub(super) fn on_statement(&self, statement: Statement) -> Checked {
