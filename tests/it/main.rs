@@ -1,5 +1,6 @@
 //! All integration tests, built as one binary.
 
+mod action_checks;
 mod allocations;
 mod annual_cost;
 mod browser;
@@ -18,6 +19,7 @@ mod dr_designs;
 mod earlier_release;
 mod examples;
 mod existing_data;
+mod explanations;
 mod extensions;
 mod false_fixes;
 mod fast_forward;
@@ -28,6 +30,8 @@ mod field;
 mod first_steps;
 mod full_disks;
 mod fuzz;
+mod fuzz_designs;
+mod fuzz_triage;
 mod gates;
 mod help;
 mod impala;

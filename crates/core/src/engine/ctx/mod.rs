@@ -560,6 +560,15 @@ impl<'a> Ctx<'a> {
         self.core.is_peer_running(conn)
     }
 
+    /// Records the violation that an action check has found, if any.
+    #[doc(hidden)]
+    #[inline]
+    pub fn check(&mut self, checked: Result<(), &'static str>) {
+        if let Err(name) = checked {
+            self.record_violation(name);
+        }
+    }
+
     #[cold]
     fn record_violation(&mut self, name: &'static str) {
         self.emit(Effect::Invariant(name));
