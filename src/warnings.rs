@@ -26,7 +26,10 @@ pub(crate) struct Warning {
 
 /// Returns the warnings of a scenario.
 pub(crate) fn warnings(scenario: &Scenario) -> Vec<Warning> {
-    let by_kind = [("ignored-setting", Vec::from_iter(ignored_settings(scenario)))];
+    let by_kind = [
+        ("ignored-setting", Vec::from_iter(ignored_settings(scenario))),
+        ("simplification", crate::simplifications::warnings(scenario)),
+    ];
     let of_kind = |(kind, messages): (_, Vec<String>)| {
         messages.into_iter().map(move |message| Warning { kind, message })
     };

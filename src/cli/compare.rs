@@ -175,7 +175,7 @@ impl CompareArgs {
             screen: self.screen,
             prices: self.folder.prices.clone(),
             targets: self.targets.targets(),
-            is_from_other_release: false,
+            is_from_other_release: self.parts.other_release.is_some(),
         }
     }
 
@@ -306,6 +306,8 @@ fn report_results(
         print_stderr(&format!("warning: no fault was injected; to inject some: {command}"));
     }
     let document = report::compare::json::document(&summary, &assessment);
+    let caveats = report::caveats::Caveats::of(grid, comparison);
+    let document = args.parts.labelled(caveats.add_to(document));
     let (digest, reproduce) = (comparison.digest_of_digests(), args.reproduce());
     let plots = report::plots::plots(&summary);
     let csv = args.parts.runs_csv(comparison)?;
@@ -316,7 +318,7 @@ fn report_results(
     let found = (&summary, &manifest, comparison);
     let vocabulary = Vocabulary::of(&registry);
     let designs = compare_page::designs(grid, &registry)?;
-    let page = compare_page::page(args, grid, found, (&designs, registry))?;
+    let page = compare_page::page(args, grid, found, (&designs, registry), document)?;
     let manifest = report::pretty(&manifest);
     let mut files = vec![
         ("summary.json".to_string(), json.clone().into_bytes()),

@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use hadr_campaign::compare::Comparison;
-use hadr_campaign::layout::Layout;
+use hadr_campaign::layout::{Layout, replication_links};
 use hadr_campaign::pool::Pool;
 use hadr_campaign::summary::{CellSummary, ExampleSeeds, Summary};
 use hadr_check as check;
@@ -26,12 +26,13 @@ use crate::load::design_overrides;
 use crate::report::compare::page as compare_page;
 use crate::report::compare::page::Source;
 
-/// Renders the HTML report of a comparison.
+/// Renders the HTML report of a comparison. `document` is its `summary.json`.
 pub(super) fn page(
     args: &CompareArgs,
     grid: &Grid,
     (summary, manifest, comparison): (&Summary, &Value, &Comparison),
     (designs, registry): (&[(Layout, CheckReport)], Registry),
+    document: Value,
 ) -> Result<String, Failure> {
     let descriptions =
         grid.disasters.iter().map(|disaster| (disaster.name.clone(), disaster.about.clone()));
@@ -43,8 +44,9 @@ pub(super) fn page(
         designs,
         disasters: &descriptions.collect::<Vec<_>>(),
     };
-    let caveats = crate::report::caveats::Caveats::of(grid, comparison);
-    Ok(compare_page::page_with(summary, &source, args.folder.lang, |json| caveats.add_to(json)))
+    let links =
+        Vec::from_iter(grid.designs.iter().map(|design| replication_links(&design.scenario)));
+    Ok(compare_page::page_with(summary, &source, args.folder.lang, document, &links))
 }
 
 /// The site layout and static check findings of each design.

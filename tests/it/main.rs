@@ -3,8 +3,8 @@
 mod action_checks;
 mod allocations;
 mod annual_cost;
-mod browser;
 mod assessment;
+mod browser;
 mod campaign_smoke;
 mod cases;
 mod check;

@@ -155,8 +155,6 @@ impl Converter<'_> {
         if let Some(keys) = mysql.filter(|_| cluster.derby) {
             keys.assume("hadr.database.single-process", "true");
         }
-        let places = unused.iter().map(|(place, ..)| *place);
-        crate::ignored::list_ignored(&mut written, &settings, places, &self.notes, self.sources);
         let places = unused.iter().map(|(place, key, _)| (*place, key.as_str()));
         crate::ignored::list_ignored(&mut written, &settings, places, &self.notes, self.sources);
         unused.sort();

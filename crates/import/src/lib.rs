@@ -27,7 +27,6 @@ mod hive;
 mod host_files;
 mod hosts;
 mod ignored;
-mod ignored;
 mod impala_defaults;
 mod importer;
 mod inputs;

@@ -18,7 +18,6 @@ pub mod recovery;
 #[doc(hidden)]
 pub mod redact;
 #[doc(hidden)]
-pub mod redact;
 pub mod serialize;
 mod shrink;
 pub mod syntax;

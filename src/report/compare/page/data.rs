@@ -1,9 +1,7 @@
-//! Builds the JSON embedded in the comparison page: the `hadr.compare/1` summary plus display-only
-//! data.
+//! Builds the display-only data that the comparison page embeds beside `summary.json`.
 
 use hadr_campaign::layout::{Layout, SiteSummary};
 use hadr_campaign::screen::{Effect, EffectDirection, Ranking};
-use hadr_campaign::severity::{Rating, ratings};
 use hadr_campaign::summary::{CellSummary, Rpo, Step, Summary};
 use hadr_campaign::sweep::Axis;
 use hadr_check::{CheckReport, Severity};
@@ -32,22 +30,18 @@ pub(super) fn data(summary: &Summary, source: &Source<'_>) -> Value {
             "scenario_hash": manifest["cells"][at]["scenario_hash"],
             "survival": survival(cell),
             "losses": losses(cell),
-            "unstruck": cell.has_no_injection(),
             "torn": split_brain_shares(cell),
-            "headline_service": cell.headline_service().map(|service| &service.name),
             "worst_service": cell.worst_service().map(|service| &service.name),
             "stories": stories.iter().map(timeline_summary).collect::<Vec<_>>(),
         })
     });
     let disasters = source.disasters.iter();
     json!({
-        "summary": compare_json::summary(summary),
         "version": manifest["version"],
         "models": manifest["models"],
         "digest": manifest["digest_of_digests"],
         "reproduce": manifest["reproduce"],
         "not_seen_to_end": summary.censored_recoveries(),
-        "standings": ratings(summary).iter().map(rating).collect::<Vec<_>>(),
         "cells": cells.collect::<Vec<_>>(),
         "designs": source.designs.iter().map(|(layout, checked)| json!({
             "name": layout.name,
@@ -87,17 +81,6 @@ fn screened(design: &Screened) -> Value {
         "disaster": design.disaster,
         "trajectories": design.trajectories,
         "rankings": rankings.collect::<Vec<_>>(),
-    })
-}
-
-fn rating(rating: &Rating) -> Value {
-    json!({
-        "architecture": rating.architecture,
-        "worst": rating.worst.map(|worst| worst.name()),
-        "so_bad": rating.so_bad,
-        "of": rating.of,
-        "lasting": rating.lasting,
-        "all_seen": rating.is_all_seen,
     })
 }
 

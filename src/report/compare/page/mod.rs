@@ -2,7 +2,8 @@
 
 mod data;
 
-use hadr_campaign::layout::Layout;
+use hadr_campaign::assessment::Assessment;
+use hadr_campaign::layout::{Layout, ReplicationLink};
 use hadr_campaign::screen::Ranking;
 use hadr_campaign::summary::Summary;
 use hadr_check::CheckReport;
@@ -90,20 +91,25 @@ pub struct Source<'a> {
     pub disasters: &'a [(String, String)],
 }
 
-/// Renders the complete HTML file.
+/// Renders the HTML file from statistics alone: it has no computed phases and no recommendation.
 pub fn page(summary: &Summary, source: &Source<'_>, language: Language) -> String {
-    page_with(summary, source, language, |json| json)
+    let document = super::json::document(summary, &Assessment::of_summary(summary));
+    page_with(summary, source, language, document, &[])
 }
 
-/// Like [`page`], after `extend` has added fields to the embedded `summary.json`.
+/// Like [`page`], with the whole `summary.json` and the replication links of each design.
 pub(crate) fn page_with(
     summary: &Summary,
     source: &Source<'_>,
     language: Language,
-    extend: impl FnOnce(Value) -> Value,
+    document: Value,
+    links: &[Vec<ReplicationLink>],
 ) -> String {
     let mut data = data::data(summary, source);
-    data["summary"] = extend(data["summary"].take());
+    data["summary"] = document;
+    for (index, links) in links.iter().enumerate() {
+        data["designs"][index]["links"] = serde_json::json!(links);
+    }
     let parts = [
         ("style", STYLES.concat()),
         ("texts", TEXTS.replace('<', "\\u003c")),

@@ -35,17 +35,13 @@ pub struct TextOptions {
 
 /// Renders the full report.
 pub fn run(record: &Record, options: TextOptions) -> String {
-    run_with(record, "", options)
+    run_with(record, "", &[], options)
 }
 
-/// Like [`run`], with `computed_phases` below the result table.
-pub(crate) fn run_with(record: &Record, computed_phases: &str, options: TextOptions) -> String {
-    run_with_warnings(record, &[], options)
-}
-
-/// Like [`run`], with the warnings of the run's scenario just above the verdict.
-pub(crate) fn run_with_warnings(
+/// Like [`run`], with `computed_phases` below the result table and `warnings` above the verdict.
+pub(crate) fn run_with(
     record: &Record,
+    computed_phases: &str,
     warnings: &[Warning],
     options: TextOptions,
 ) -> String {

@@ -59,6 +59,8 @@ function resultWarnings() {
     if (percent === null) continue;
     warnings.push(say('link-too-slow', { design: called(architecture), percent }));
   }
+  const release = data.summary.simulated_by;
+  if (release) warnings.unshift(say('simulated-by', { version: release.version }));
   const skipped = assessment.cells.filter(cell => cell.status === 'not-injected').length;
   if (skipped && !assessment.no_fault_injected) warnings.push(say('cells-skipped', { skipped }));
   return warnings.map(text => make('li', [make('i', '', 'is long'), make('span', text)]));

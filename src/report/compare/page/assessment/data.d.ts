@@ -159,6 +159,7 @@ declare const data: {
   summary: {
     runs: number;
     assessment: Assessment;
+    simulated_by?: { version: string };
     warnings?: { architecture: string; message: string }[];
     destroyed_data?: {
       architecture: string;

@@ -32,8 +32,9 @@ function linkArrow(links, xOf, y) {
   ]);
 }
 
-/** @param {{ sites: Site[], links: ReplicationLink[] }} layout */
+/** @param {{ sites: Site[], links?: ReplicationLink[] }} layout */
 function designDiagram({ sites, links }) {
+  if (!links) return null;
   const { column, box, header, row } = DIAGRAM;
   const regions = groupBy(sites, site => site.region);
   const order = regions.flat().map(site => site.name);
