@@ -1,5 +1,4 @@
 //! Checks the conclusions of `hadr compare` against arithmetic on small designs.
-#![expect(clippy::float_arithmetic, reason = "expected values are computed from the inputs")]
 
 use serde_json::{Value, json};
 

@@ -134,7 +134,7 @@ fn accepted_failure_does_not_hide_another_of_its_property() {
         let result = fuzz.findings_in(folder.path("out")).check();
         assert!(!matches!(result, Err(Finding::BadInput(_))), "{result:?}");
         let Err(Finding::Broken { file, .. }) = result else { return String::new() };
-        std::fs::read_to_string(file).unwrap()
+        String::from_utf8(std::fs::read(file).unwrap()).unwrap()
     };
     let (crash, pause) = ("crash of fragile", "partition, pause or delay");
     for seed in 0..3 {

@@ -1,6 +1,5 @@
 //! Varies one assumption at a time to find those that change the answer. Nothing is simulated
 //! again, so objectives in design files keep their results.
-#![expect(clippy::float_arithmetic, reason = "assumptions are scaled by factors")]
 
 use hadr_core::engine::time::SimDuration;
 use hadr_scenario::recovery::Recovery;

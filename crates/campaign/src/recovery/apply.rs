@@ -32,9 +32,9 @@ fn set_rto(measure: &mut ServiceMeasure, rto: Figure) {
     } else {
         let simulated = measure.rto.span();
         let shift = |duration: SimDuration| (duration + rto).saturating_sub(simulated);
-        measure.unavailable = shift(measure.unavailable);
         measure.rto_first = measure.rto_first.map(shift);
         measure.ack_gap = measure.ack_gap.map(shift);
+        measure.unavailable = shift(measure.unavailable);
     }
     measure.rto = Rto::Lasted(rto);
 }
