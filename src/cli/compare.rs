@@ -340,7 +340,12 @@ fn report_results(
             } else {
                 text::full((&summary, &designs), Some(&assessment), options, digest, &reproduce)
             });
-            caveats.paragraphs(options.paint).iter().for_each(|text| args.output.print(text));
+            let notes = if is_brief {
+                caveats.brief_paragraphs(options.paint)
+            } else {
+                caveats.paragraphs(options.paint)
+            };
+            notes.iter().for_each(|text| args.output.print(text));
             let folder = args.folder.out.display();
             let more = if is_brief { "; all tables: --details" } else { "" };
             args.output.print(&format!(

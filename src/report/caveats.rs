@@ -1,6 +1,6 @@
 //! What a comparison's per-service tables do not show: warnings and destroyed data.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use hadr_campaign::compare::{Cell, Comparison};
 use hadr_runner::record::DestroyedData;
@@ -75,6 +75,21 @@ impl<'a> Caveats<'a> {
         summary["warnings"] = warnings.collect();
         summary["destroyed_data"] = losses.collect();
         summary
+    }
+
+    /// Like [`Self::paragraphs`], but several simplifications take one line together.
+    pub(crate) fn brief_paragraphs(mut self, paint: Paint) -> Vec<String> {
+        let is_simplification = |(_, warning): &(&str, Warning)| warning.kind == "simplification";
+        let found = self.warnings.iter().filter(|entry| is_simplification(entry));
+        let count = BTreeSet::from_iter(found.map(|(_, warning)| &warning.message)).len();
+        if count < 2 {
+            return self.paragraphs(paint);
+        }
+        self.warnings.retain(|entry| !is_simplification(entry));
+        let line = format!(
+            "warning: {count} simplifications of the models could hide a failure; see the report"
+        );
+        [self.paragraphs(paint), vec![paint.with(Ink::Doubt, &line)]].concat()
     }
 
     /// Returns a paragraph for each loss and for each distinct warning.

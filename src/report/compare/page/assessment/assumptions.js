@@ -1,12 +1,13 @@
 // The assumptions, each marked as measured, published or assumed.
 
 /** @param {Assumption} assumption */
-function assumptionValue({ value, unit }) {
+function assumptionValue({ name, value, unit }) {
   if (value === null) return '';
   if (unit === 's') return span(value);
-  if (unit === 'money') return `${formatNumber(value)} ${assessment.currency}`;
+  if (unit === 'money')
+    return `${formatNumber(value)} ${assessment.currency} ${named('per.', name)}`;
   if (unit === 'per-year' && 0 < value && value < 1)
-    return say('once-in', { years: formatEstimate(1 / value) });
+    return say('once-in', { years: Number((1 / value).toPrecision(2)) });
   return unit ? say('unit.' + unit, { value: formatNumber(value) }) : formatNumber(value);
 }
 
@@ -31,5 +32,12 @@ function renderAssumptions() {
     ];
   });
   const headings = ['assumption', 'value', 'basis', 'source'].map(key => say(key));
-  fill('assumptions', [make('h2', say('assumptions')), dataTable(headings, rows, '')]);
+  const simplifications = warningsOfKind('simplification').map(text => make('li', text));
+  const count = simplifications.length;
+  fill('assumptions', [
+    make('h2', say('assumptions')),
+    dataTable(headings, rows, ''),
+    count ? make('h3', say('simplifications', { count }), '', { id: 'simplifications' }) : null,
+    make('ul', simplifications),
+  ]);
 }

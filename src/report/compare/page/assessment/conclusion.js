@@ -49,12 +49,22 @@ function tradeOffText() {
   ];
 }
 
-function resultWarnings() {
-  const warnings = groupBy(data.summary.warnings ?? [], warning => warning.message).map(group => {
+/** Each distinct warning, after the designs that it concerns. @param {string} kind */
+function warningsOfKind(kind) {
+  const warnings = (data.summary.warnings ?? []).filter(warning => warning.kind === kind);
+  return groupBy(warnings, warning => warning.message).map(group => {
     const names = unique(group.map(warning => called(warning.architecture)));
     const scope = names.length < designs.length ? names.join(say('comma')) + say('colon') : '';
     return scope + group[0].message;
   });
+}
+
+function resultWarnings() {
+  /** @type {Content[]} */
+  const warnings = warningsOfKind('ignored-setting');
+  const count = warningsOfKind('simplification').length;
+  if (count)
+    warnings.push(make('a', say('simplifications', { count }), '', { href: '#simplifications' }));
   for (const { architecture, link_carries_percent: percent } of assessment.designs) {
     if (percent === null) continue;
     warnings.push(say('link-too-slow', { design: called(architecture), percent }));

@@ -160,7 +160,7 @@ declare const data: {
     runs: number;
     assessment: Assessment;
     simulated_by?: { version: string };
-    warnings?: { architecture: string; message: string }[];
+    warnings?: { architecture: string; kind: string; message: string }[];
     destroyed_data?: {
       architecture: string;
       disaster: string;
