@@ -30,6 +30,8 @@ use self::replicate::{RUNS_MAX, Replicator};
 use self::spec::{CompareSpec, DEFAULT_RUNS};
 use crate::checkpoint::Checkpoint;
 use crate::error::{Error, catch_panic};
+use crate::report::caveats::Caveats;
+use crate::report::compare::json::document;
 
 /// A builder for a comparison, which runs each design under each disaster with the same seeds.
 ///
@@ -82,6 +84,8 @@ pub struct CompareReport {
     pub warnings: Vec<String>,
     /// The equivalent command, which also writes the HTML report.
     pub reproduce: String,
+    /// The content of `summary.json`, including ignored settings and destroyed data.
+    pub json: serde_json::Value,
 }
 
 impl Compare {
@@ -236,6 +240,7 @@ impl Compare {
             checkpoint.file.remove();
         }
         Ok(CompareReport {
+            json: Caveats::of(&grid, &comparison).add_to(document(&summary, &assessment)),
             summary,
             assessment,
             gate,

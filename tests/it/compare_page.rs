@@ -215,7 +215,7 @@ fn overview_leads_with_the_conclusion() {
         visible('.group button')[2].click();
         enter(['4 h', '1h 30min', '']);
         seen.warm = visible('.disaster [data-label=\"Warm standby\"]')
-          .map(cell => cell.className + cell.textContent.replace(/[\\d.]+ \\w+?(?=R|$)/g, 'N'));
+          .map(cell => cell.className + cell.textContent.replace(/[\\d.]+\\s\\w+?(?=R|$)/g, 'N'));
         seen.fits = $('overview').getBoundingClientRect().bottom + scrollY < 700;
         enter(['soon', '1h 30min', '']);
         [seen.judged, seen.invalid] = [text('#conclusion'), text('#targets .bad')];

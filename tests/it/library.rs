@@ -53,8 +53,7 @@ fn comparison_matches_cli() {
     let manifest = json(&folder, "out/manifest.json");
     assert_eq!(manifest["digest_of_digests"], hex(report.comparison.digest_of_digests()));
     assert_eq!(manifest["reproduce"], report.reproduce);
-    let summary = hadr::report::compare::json::document(&report.summary, &report.assessment);
-    assert_eq!(folder.read("out/summary.json"), hadr::report::pretty(&summary));
+    assert_eq!(folder.read("out/summary.json"), hadr::report::pretty(&report.json));
 }
 
 #[test]

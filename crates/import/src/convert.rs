@@ -8,6 +8,7 @@ use hadr_scenario::reader::raw_settings::RawSetting;
 use hadr_scenario::reader::settings::find;
 use hadr_scenario::redact::Redactor;
 use hadr_scenario::syntax::diagnostic::{Diagnostic, SourcePos, Sources, SpannedError, shortened};
+use hadr_scenario::syntax::plain_text::is_plain;
 use hadr_scenario::syntax::source::FILE_BYTES_MAX;
 use hadr_scenario::vocabulary::Vocabulary;
 
@@ -388,6 +389,10 @@ impl Converter<'_> {
         name: &str,
         (value, place): (&str, SourcePos),
     ) -> Result<Option<String>, SpannedError> {
+        if !is_plain(name) || !value.lines().all(is_plain) {
+            let message = format!("{} contains a control character or a CI command", key.name());
+            return Err(SpannedError::at(place, message).hint("retype the setting as plain text"));
+        }
         match key.check(value) {
             Ok(()) => Ok(Some(value.to_string())),
             Err(_) if key.expected() == "true or false" => {

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use hadr_scenario::ignored::{LIST_KEY, is_failover_related};
 use hadr_scenario::reader::raw_settings::RawSetting;
 use hadr_scenario::syntax::diagnostic::{SourcePos, Sources, shortened};
+use hadr_scenario::syntax::plain_text::printable;
 
 use crate::write::ImportedSection;
 
@@ -33,7 +34,10 @@ pub(crate) fn list_ignored<'a>(
             () if noted.contains(&at) => " (in part)",
             () => continue,
         };
-        by_family.entry(family).or_default().insert(shortened(name).replace(',', " ") + suffix);
+        by_family
+            .entry(family)
+            .or_default()
+            .insert(printable(&shortened(name)).replace(',', " ") + suffix);
     }
     for (family, names) in by_family {
         if let Some(section) = sections.iter_mut().rfind(|section| section.family == family) {

@@ -64,7 +64,11 @@ impl Session {
         }
         // A finding tests one property, and the fuzzer may have left a service down permanently.
         if self.scenario.finding.is_none() {
-            record.gaps.extend(record.services.iter().filter_map(unfinished_outage));
+            for service in &record.services {
+                if !record.gaps.contains(&never_served(&service.name)) {
+                    record.gaps.extend(unfinished_outage(service));
+                }
+            }
         }
         record.gaps.extend(pending_command.map(|what| Gap::Unseen { what }));
         if has_failed
@@ -175,7 +179,7 @@ impl Session {
             if was_cold && onset < first_fault || !was_warm && began_late {
                 gaps.push(Gap::Unseen { what: format!("{service} {NOT_YET_UP}") });
             } else if was_cold && first_fault.is_none() && measure.acked == 0 {
-                gaps.push(Gap::Unseen { what: format!("{service} never served a request") });
+                gaps.push(never_served(service));
             }
             if let Some(loss) = measure.loss.as_ref().filter(|loss| loss.unaudited != 0) {
                 let (service, unaudited) = (service.clone(), loss.unaudited);
@@ -308,6 +312,10 @@ fn unfinished_outage(service: &ServiceRecord) -> Option<Gap> {
             service.name
         ),
     })
+}
+
+fn never_served(service: &str) -> Gap {
+    Gap::Unseen { what: format!("{service} never served a request") }
 }
 
 fn service_lines(service: &ServiceRecord, faults: &[FaultRecord]) -> Vec<TimelineLine> {

@@ -4,6 +4,7 @@ use hadr_scenario::definition::format::{KINDS, ROOT};
 use hadr_scenario::definition::shape::{Field, Shape};
 
 use super::{CLUSTER, read, scenario};
+use crate::cli::{Folder, outcome};
 
 const PAGES: &str = concat!(
     include_str!("../../../docs/reference/scenarios.md"),
@@ -75,6 +76,15 @@ fn reference_examples_load() {
     let worked = scenario(blocks[0]);
     assert_eq!((worked.topology.processes.len(), worked.faults.len()), (14, 1));
     for block in &blocks[1..] {
+        if block.starts_with("[[accepted]]") {
+            let folder = Folder::new();
+            let (file, out) = (folder.file("accepted.toml", block), folder.path("out"));
+            let (design, out) = ("builtin/fuzz/zookeeper.toml", out.to_string_lossy());
+            let (_, errors, status) =
+                outcome(&["fuzz", design, "--runs=1", "--accepted", &file, "--out", &out]);
+            assert_ne!(status, 2, "{errors}");
+            continue;
+        }
         let whole = match block.contains("[[topology") {
             true => format!("[[topology.site]]\nname = \"x\"\nracks = [\"a\"]\n{block}"),
             false => format!("{CLUSTER}{block}"),

@@ -258,7 +258,6 @@ fn example_import_records_value_sources() {
         "dfs.replication" = 3 # hdfs-site.xml:75
         "fs.trash.interval" = 1440 # core-site.xml:31
         "ha.zookeeper.session-timeout.ms" = 10000 # core-site.xml:14
-        "hadr.ignored-settings" = "dfs.journalnode.edits.dir" # assumed
 
         [config.zookeeper]
         profile = "zookeeper-3.8" # provides the defaults
