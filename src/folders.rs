@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 use hadr_import::{ENTRIES_MAX, FolderReader};
 
 use crate::files::Disk;
+use crate::report::assess;
 
 impl FolderReader for Disk {
     /// Follows symbolic links, and omits hidden entries, devices and pipes. An entry that cannot be
@@ -21,6 +22,8 @@ impl FolderReader for Disk {
             let name = next.strip_prefix(".").unwrap_or(&next).to_string_lossy().into_owned();
             match next.metadata() {
                 Ok(metadata) if metadata.is_file() => files.push((name, metadata.len())),
+                // The fragments that `hadr assess` suggests are not the cluster's configuration.
+                Ok(_) if 0 < count && assess::FILES.iter().all(|it| next.join(it).is_file()) => {}
                 Ok(metadata) if metadata.is_dir() && visited.insert(next.canonicalize().ok()) => {
                     match entries(&next) {
                         Ok(entries) => {

@@ -132,7 +132,7 @@ impl Source {
     }
 
     /// Replaces an imported scenario's settings with those in the original files.
-    fn as_written(
+    pub(crate) fn as_written(
         &self,
         scenario: &Scenario,
         mut loaded: Vec<RawSetting>,

@@ -23,6 +23,7 @@
 //! The `hadr` command uses the same code, so the same input gives the same digests in both. To
 //! build that command with your own processes, call [`cli::run`].
 
+mod assess;
 mod builtin;
 mod checkpoint;
 pub mod cli;

@@ -129,7 +129,7 @@ impl Subject {
 }
 
 /// The archive that contains `path`, or else `path` itself.
-fn outer_file(path: &str) -> &str {
+pub(super) fn outer_file(path: &str) -> &str {
     path.split_once(ARCHIVE_SEPARATOR).map_or(path, |(archive, _)| archive)
 }
 

@@ -84,8 +84,17 @@ impl CiArgs {
 
     /// Writes the results in all enabled formats.
     pub(super) fn report(&self, results: &[TestResult]) -> Outcome {
+        self.report_with_sarif(results, &sarif(results))
+    }
+
+    /// Like [`Self::report`], with a SARIF log that has more than the failed results.
+    pub(super) fn report_with_sarif(
+        &self,
+        results: &[TestResult],
+        log: &serde_json::Value,
+    ) -> Outcome {
         let junit = self.junit.iter().map(|path| (path.clone(), junit(results)));
-        let sarif = self.sarif.iter().map(|path| (path.clone(), pretty(&sarif(results))));
+        let sarif = self.sarif.iter().map(|path| (path.clone(), pretty(log)));
         write_together(&junit.chain(sarif).collect::<Vec<_>>())?;
         if std::env::var_os("GITHUB_ACTIONS").is_some() {
             // GitHub reads both streams. Use stderr, because stdout may be JSON.

@@ -32,7 +32,7 @@ impl TargetArgs {
     }
 }
 
-fn duration(text: &str) -> Result<SimDuration, String> {
+pub(super) fn duration(text: &str) -> Result<SimDuration, String> {
     if text == "0" { Ok(SimDuration::ZERO) } else { parse_duration(text, None) }
 }
 

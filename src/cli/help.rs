@@ -29,11 +29,32 @@ const EXAMPLES: &[(&str, &str)] = &[
     (
         "hadr",
         r"
-  # Start here: compare six HA and DR designs (about a minute)
-  hadr compare overview
+  # Start here: assess a bundled example, or add the path of your own files
+  hadr assess
 
-  # Simulate one NameNode failover and show its timeline
-  hadr run builtin/cases/nn-process-kill.toml",
+  # Compare single-site HA with the DR designs (about a minute)
+  hadr compare overview",
+    ),
+    (
+        "assess",
+        r"
+  # Assess the bundled example; add a path such as /etc/hadoop/conf for yours
+  hadr assess
+
+  # Set targets, and find the cheapest DR design that meets them
+  hadr assess --rto 2h --rpo 30m --dr --data-size 200TB --daily-change 2TB \
+    --distance 400km --bandwidth 10Gbit/s",
+    ),
+    (
+        "init",
+        r"
+  # Write scenario.toml and simulate its fault
+  hadr init
+  hadr run scenario.toml
+
+  # Choose the name, then test the cluster under the standard failures
+  hadr init cluster.toml
+  hadr assess cluster.toml",
     ),
     (
         "run",

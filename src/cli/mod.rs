@@ -1,5 +1,7 @@
 //! The command-line interface, which parses arguments, prints results and sets the exit status.
 
+mod assess;
+mod assess_dr;
 mod campaign;
 mod check;
 mod ci;
@@ -15,6 +17,7 @@ mod docs;
 mod fuzz;
 mod help;
 mod import;
+mod init;
 mod list;
 mod locations;
 mod merge;
@@ -74,6 +77,8 @@ Exit status:
 
 #[derive(Subcommand)]
 enum Command {
+    Assess(assess::AssessArgs),
+    Init(init::InitArgs),
     Run(run::RunArgs),
     Compare(compare::CompareArgs),
     Sweep(sweep::SweepArgs),
@@ -162,6 +167,7 @@ pub fn run(registry: Registry) -> ExitCode {
 
 fn dispatch(mut command: Command, registry: Registry) -> Outcome {
     if let Command::Compare(compare::CompareArgs { ci, .. })
+    | Command::Assess(assess::AssessArgs { ci, .. })
     | Command::Merge(merge::MergeArgs { ci, .. })
     | Command::Fuzz(fuzz::FuzzArgs { ci, .. })
     | Command::Replay(replay::ReplayArgs { ci, .. }) = &command
@@ -171,6 +177,8 @@ fn dispatch(mut command: Command, registry: Registry) -> Outcome {
     outputs::prepare(&command)?;
     sharding::capture_sources(&mut command, &registry);
     match command {
+        Command::Assess(args) => assess::run(&args, registry),
+        Command::Init(args) => init::run(&args),
         Command::Run(args) => run::run(&args, registry),
         Command::Compare(args) => compare::run(&args, registry),
         Command::Sweep(args) => sweep::run(&args, &registry),

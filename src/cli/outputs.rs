@@ -10,6 +10,7 @@ use hadr_scenario::syntax::plain_text::is_plain;
 use super::{Command, Failure, Outcome};
 use crate::Error;
 use crate::files::guard;
+use crate::report::assess;
 
 /// The longest file name on common file systems.
 const NAME_BYTES_MAX: usize = 255;
@@ -58,6 +59,10 @@ impl Kind {
 /// Checks all outputs of a command other than its CI reports.
 pub(super) fn prepare(command: &Command) -> Outcome {
     match command {
+        Command::Assess(args) => {
+            prepare_folder(&args.out, &assess::FILES)?;
+            prepare_folder(&args.out, &assess::fragments::FILES.map(|(_, path)| path))
+        }
         Command::Run(args) => {
             prepare_file(args.html.as_ref(), Kind::Html)?;
             args.out.iter().try_for_each(|out| prepare_folder(out, &["run.json", "history.jsonl"]))
@@ -80,6 +85,7 @@ pub(super) fn prepare(command: &Command) -> Outcome {
         // `merge` prepares the command that its shards contain.
         Command::Merge(_)
         | Command::Replay(_)
+        | Command::Init(_)
         | Command::Check(_)
         | Command::List(_)
         | Command::Schema(_)

@@ -3,6 +3,7 @@
 //! Reports neither recompute measurements nor access files.
 #![expect(clippy::float_arithmetic, reason = "computes plot coordinates and percentages")]
 
+pub(crate) mod assess;
 pub(crate) mod caveats;
 pub mod check;
 pub mod ci;

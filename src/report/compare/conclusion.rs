@@ -12,7 +12,7 @@ pub(super) const GRADES: [&str; 4] = ["none seen", "dual active", "stale reads",
 const SENSITIVITIES_MAX: usize = 2;
 
 /// The answer in a sentence or two.
-pub(super) fn headline(assessment: &Assessment, paint: Paint) -> String {
+pub(crate) fn headline(assessment: &Assessment, paint: Paint) -> String {
     if assessment.no_fault_injected {
         let warning =
             "NO FAULT WAS INJECTED: these runs say nothing about RTO, RPO or split brain.";

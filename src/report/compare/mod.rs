@@ -3,7 +3,7 @@
 mod annotate;
 pub(super) mod annual;
 mod brief;
-mod conclusion;
+pub(super) mod conclusion;
 pub(super) mod decision;
 pub(crate) mod figures;
 pub mod json;

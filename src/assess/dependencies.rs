@@ -1,0 +1,203 @@
+//! Builds a cluster's dependency graph from what each service needs.
+
+use std::collections::BTreeMap;
+
+use hadr_check::design::Nameservice;
+use hadr_check::{CheckReport, Design};
+use hadr_scenario::model::ProcessSpec;
+use petgraph::graph::NodeIndex;
+
+use super::graph::{DependencyGraph, Kind, role_label};
+
+/// Findings with which no standby NameNode is ever promoted.
+const NO_FAILOVER: [&str; 5] = [
+    "fencing/missing",
+    "fencing/unreadable",
+    "fencing/always-fails",
+    "fencing/ssh-without-key",
+    "failover/zookeeper-unreachable",
+];
+
+struct Builder<'a> {
+    design: &'a Design<'a>,
+    report: &'a CheckReport,
+    graph: DependencyGraph,
+    hosts: BTreeMap<&'a str, NodeIndex>,
+    daemons: BTreeMap<&'a str, NodeIndex>,
+    /// By group.
+    ensembles: BTreeMap<Option<&'a str>, NodeIndex>,
+}
+
+pub(super) fn graph(design: &Design<'_>, report: &CheckReport) -> DependencyGraph {
+    let (graph, hosts, daemons, ensembles) = Default::default();
+    let mut builder = Builder { design, report, graph, hosts, daemons, ensembles };
+    builder.placement();
+    builder.zookeeper();
+    let namespaces = design.namespaces();
+    let hdfs = Vec::from_iter(namespaces.iter().map(|one| builder.hdfs(one, namespaces.len())));
+    // With several nameservices, the one that holds the warehouse is unknown.
+    let hdfs = match hdfs[..] {
+        [] | [_] => hdfs.first().copied(),
+        _ => Some(builder.graph.some_of(Kind::Condition, "any nameservice", 1, &hdfs)),
+    };
+    let metastore = builder.metastore(hdfs);
+    builder.impala(hdfs, metastore);
+    builder.kudu();
+    builder.graph
+}
+
+fn qualified(name: &str, group: Option<&str>, groups: usize) -> String {
+    group.filter(|_| 1 < groups).map_or(name.to_string(), |group| format!("{name} ({group})"))
+}
+
+const fn majority(members: &[&ProcessSpec]) -> usize {
+    members.len() / 2 + 1
+}
+
+impl<'a> Builder<'a> {
+    fn placement(&mut self) {
+        let (topology, graph) = (&self.design.scenario.topology, &mut self.graph);
+        let mut places = BTreeMap::new();
+        for process in &topology.processes {
+            let Some(label) = role_label(&process.role) else { continue };
+            let mut place = |kind, name: &'a str, on: &[NodeIndex]| {
+                *places.entry((kind, name)).or_insert_with(|| graph.all_of(kind, name, on))
+            };
+            let host = &topology.hosts[process.host];
+            let rack = &topology.racks[host.rack];
+            let site = place(Kind::Site, &topology.sites[rack.site].name, &[]);
+            let mut on = vec![place(Kind::Rack, &rack.name, &[site])];
+            let domains = topology.domains.iter().filter(|one| one.hosts.contains(&process.host));
+            on.extend(domains.map(|domain| place(Kind::Domain, &domain.name, &[])));
+            let node = place(Kind::Host, &host.name, &on);
+            self.hosts.insert(&host.name, node);
+            let name = format!("{label} {}", process.name);
+            self.daemons.insert(&process.name, graph.all_of(Kind::Daemon, &name, &[node]));
+        }
+    }
+
+    fn nodes(&self, members: &[&ProcessSpec]) -> Vec<NodeIndex> {
+        members.iter().map(|member| self.daemons[&*member.name]).collect()
+    }
+
+    fn quorum(&mut self, needed: usize, members: &[&ProcessSpec]) -> Option<NodeIndex> {
+        let name =
+            format!("{}: {needed} of {}", role_label(&members.first()?.role)?, members.len());
+        Some(self.graph.some_of(Kind::Quorum, &name, needed, &self.nodes(members)))
+    }
+
+    fn any(&mut self, role: &'static str) -> Option<NodeIndex> {
+        self.quorum(1, &Vec::from_iter(self.design.of_role(role)))
+    }
+
+    fn service(&mut self, name: &str, needs: &[Option<NodeIndex>]) -> NodeIndex {
+        self.graph.all_of(Kind::Service, name, &Vec::from_iter(needs.iter().flatten().copied()))
+    }
+
+    /// The check's cut sets within one failure domain. They cover fencing, weights and partial
+    /// connect strings.
+    fn cut_sets(&mut self, goal: &str, group: Option<&str>) -> Vec<NodeIndex> {
+        let goals = self.report.goals.iter().filter(|one| one.name == goal);
+        let goals = goals.filter(|goal| goal.of.is_none() || goal.of.as_deref() == group);
+        let cuts = goals.flat_map(|goal| &goal.cuts).filter(|cut| {
+            cut.any == 1 || 0 < cut.racks.len() + cut.sites.len() + cut.domains.len()
+        });
+        let nodes = cuts.map(|cut| {
+            let hosts = Vec::from_iter(cut.of.iter().map(|host| self.hosts[&**host]));
+            let needed = hosts.len() + 1 - cut.any;
+            let name = format!("hosts for {goal}: {needed} of {}", hosts.len());
+            self.graph.some_of(Kind::Condition, &name, needed, &hosts)
+        });
+        nodes.collect()
+    }
+
+    fn zookeeper(&mut self) {
+        let groups = self.design.groups("zookeeper");
+        let is_weighted = self.design.first_of(&["group", "oraclePath"]).is_some();
+        for (group, servers) in &groups {
+            let mut needs =
+                vec![self.quorum(if is_weighted { 1 } else { majority(servers) }, servers)];
+            needs.extend(self.cut_sets("election", *group).into_iter().map(Some));
+            let node = self.service(&qualified("ZooKeeper", *group, groups.len()), &needs);
+            self.ensembles.insert(*group, node);
+        }
+    }
+
+    /// Any of `members` may be active, so losing one requires a failover, if there is any.
+    fn takeover(&mut self, members: &[&ProcessSpec], failover: Option<NodeIndex>) -> NodeIndex {
+        let nodes = self.nodes(members);
+        let active = self.graph.all_of(Kind::Condition, "the active daemon survives", &nodes);
+        failover.map_or(active, |failover| {
+            self.graph.some_of(Kind::Condition, "either", 1, &[active, failover])
+        })
+    }
+
+    fn hdfs(&mut self, service: &Nameservice<'a>, count: usize) -> NodeIndex {
+        let Nameservice { name, namenodes, journals, .. } = service;
+        let is_broken = self.report.findings.iter().any(|one| NO_FAILOVER.contains(&one.rule.id));
+        let failover = (service.automatic && !is_broken && 1 < namenodes.len()).then(|| {
+            let mut needs = self.cut_sets("failover", *name);
+            needs.extend(service.servers.first().map(|one| self.ensembles[&one.group.as_deref()]));
+            let controllers = self.design.of_role("zkfc").filter(|it| it.group.as_deref() == *name);
+            needs.extend(self.quorum(1, &Vec::from_iter(controllers)));
+            self.graph.all_of(Kind::Condition, "automatic NameNode failover", &needs)
+        });
+        let serves = |one: &&ProcessSpec| one.group.is_none() || one.group.as_deref() == *name;
+        let datanodes = Vec::from_iter(self.design.of_role("datanode").filter(serves));
+        let has_one_copy = self.design.effective_value(namenodes[0], "dfs.replication").text == "1";
+        let needs = [
+            self.quorum(1, namenodes),
+            Some(self.takeover(namenodes, failover)),
+            match service.filer {
+                Some(filer) => self.quorum(1, &[filer]),
+                None => self.quorum(majority(journals), journals),
+            },
+            self.quorum(if has_one_copy { datanodes.len() } else { 1 }, &datanodes),
+        ];
+        self.service(&qualified("HDFS", *name, count), &needs)
+    }
+
+    fn database(&mut self) -> Option<NodeIndex> {
+        let design = self.design;
+        let servers =
+            Vec::from_iter(design.of_role("database").chain(design.of_role("postgresql")));
+        let config = design.scenario.settings.config_of(servers.first()?);
+        let mut needs = vec![self.any("database-proxy")];
+        if config.written("group_replication_group_name").is_some() {
+            needs.push(self.quorum(majority(&servers), &servers));
+        } else {
+            let managers = ["database-manager", "masterha-manager", "patroni"];
+            let manager = managers.into_iter().find_map(|role| self.any(role));
+            needs.extend([self.quorum(1, &servers), Some(self.takeover(&servers[..1], manager))]);
+        }
+        if design.of_role("patroni").next().is_some() {
+            needs.push(self.ensembles.values().next().copied());
+        }
+        Some(self.service("Metastore database", &needs))
+    }
+
+    fn metastore(&mut self, hdfs: Option<NodeIndex>) -> Option<NodeIndex> {
+        let database = self.database();
+        let Some(servers) = self.any("metastore") else { return database };
+        let [proxy, director] = ["metastore-proxy", "metastore-lvs"].map(|role| self.any(role));
+        Some(self.service("Hive Metastore", &[Some(servers), proxy, director, database, hdfs]))
+    }
+
+    fn impala(&mut self, hdfs: Option<NodeIndex>, metastore: Option<NodeIndex>) {
+        let Some(daemons) = self.any("impalad") else { return };
+        let needs = [Some(daemons), self.any("impala-proxy"), hdfs];
+        let queries = self.service("Impala queries", &needs);
+        let needs = [Some(queries), self.any("catalogd"), self.any("statestored"), metastore];
+        self.service("Impala metadata updates", &needs);
+    }
+
+    fn kudu(&mut self) {
+        let groups = self.design.groups("kudu-master");
+        for (group, masters) in &groups {
+            let servers = self.design.of_role("kudu-tserver");
+            let servers = Vec::from_iter(servers.filter(|one| one.group.as_deref() == *group));
+            let needs = [masters, &servers].map(|members| self.quorum(majority(members), members));
+            self.service(&qualified("Kudu", *group, groups.len()), &needs);
+        }
+    }
+}

@@ -1,0 +1,101 @@
+//! The standard failures. What fails is not repaired during a run, so a service that depends on it
+//! shows the assumed repair time.
+
+use hadr_scenario::serialize::text;
+use hadr_scenario::{Disaster, Document, FileReader, Scenario, Vocabulary, load};
+
+use super::graph::{Impact, Kind};
+use crate::Error;
+
+const CRASH: &str = r#"kind="kill",until="never""#;
+const HANG: &str = r#"kind="stop",until="never""#;
+const HOST: &str = r#"kind="power-loss",until="never""#;
+const ISOLATED: &str =
+    r#"kind="network-partition",from="everything",except="hdfs-client",for="3m""#;
+const NO_CONTROL: &str =
+    r#"kind="network-partition",from=["zookeeper","standby-namenode"],for="3m""#;
+const PARTITION: &str = r#"kind="network-partition",for="3m""#;
+
+/// The name, the required role, the target and the fault. A role as the target means one daemon.
+const STANDARD: [(&str, &str, &str, &str); 22] = [
+    ("NameNode crash", "namenode", "active-namenode", CRASH),
+    ("NameNode hang", "namenode", "active-namenode", HANG),
+    ("NameNode host loss", "namenode", "active-namenode", HOST),
+    ("NameNode partition", "zkfc", "active-namenode", ISOLATED),
+    ("ZKFC partition", "zkfc", "active-namenode", NO_CONTROL),
+    ("JournalNode host loss", "journalnode", "journalnode", HOST),
+    ("NFS server loss", "filer", "filer", HOST),
+    ("ZooKeeper host loss", "zookeeper", "zk-leader", HOST),
+    ("ZooKeeper crash", "zk-client", "zk-leader", CRASH),
+    ("ZooKeeper partition", "zk-client", "zk-leader", PARTITION),
+    ("DataNode host loss", "datanode", "busiest-datanode", HOST),
+    ("Metastore host loss", "metastore", "busiest-metastore", HOST),
+    ("database host loss", "database", "primary-database", HOST),
+    ("impalad host loss", "impalad", "busiest-impalad", HOST),
+    ("catalogd crash", "catalogd", "active-catalogd", CRASH),
+    ("statestored crash", "statestored", "active-statestored", CRASH),
+    ("Kudu master host loss", "kudu-master", "leading-kudu-master", HOST),
+    ("tablet server host loss", "kudu-tserver", "tablet-leader", HOST),
+    ("LVS director loss", "metastore-lvs", "metastore-lvs", HOST),
+    ("Metastore proxy loss", "metastore-proxy", "metastore-proxy", HOST),
+    ("Impala proxy loss", "impala-proxy", "impala-proxy", HOST),
+    ("database proxy loss", "database-proxy", "database-proxy", HOST),
+];
+
+pub(crate) struct StandardFailure {
+    pub(crate) name: String,
+    /// The fault as an inline table of a scenario.
+    pub(crate) fault: String,
+    pub(super) disaster: Disaster,
+}
+
+struct Text(String);
+
+impl FileReader for Text {
+    fn read(&self, _path: &str) -> Result<Vec<u8>, String> {
+        Ok(self.0.clone().into_bytes())
+    }
+}
+
+impl StandardFailure {
+    pub(super) fn new(name: &str, fields: &str, vocabulary: &Vocabulary) -> Result<Self, Error> {
+        let fault = format!(r#"{{{fields},at="10s"}}"#);
+        match load("failure.toml", &[], &Text(format!("fault=[{fault}]")), vocabulary)?.document {
+            Document::Disaster(disaster) => Ok(Self { name: name.to_string(), fault, disaster }),
+            Document::Scenario(_) => unreachable!("the text has no topology"),
+        }
+    }
+}
+
+/// The failures of the roles in `scenario`, and of its most important rack, domain and site.
+pub(super) fn applicable(
+    scenario: &Scenario,
+    impacts: &[Impact],
+    vocabulary: &Vocabulary,
+) -> Result<Vec<StandardFailure>, Error> {
+    let mut failures = Vec::new();
+    for (name, role, target, fault) in STANDARD {
+        let mut daemons = scenario.topology.processes.iter().filter(|one| one.role == role);
+        // The last JournalNode is the least likely to share its host with a NameNode.
+        if let Some(daemon) =
+            if role == "journalnode" { daemons.next_back() } else { daemons.next() }
+        {
+            let host = &scenario.topology.hosts[daemon.host].name;
+            let fields = match target == role {
+                true => format!("{fault},target={}", text(&format!("host:{host}"))),
+                false => format!(r#"{fault},target="{target}",pick="first""#),
+            };
+            failures.push(StandardFailure::new(name, &fields, vocabulary)?);
+        }
+    }
+    for kind in [Kind::Rack, Kind::Domain, Kind::Site] {
+        let worst = impacts.iter().find(|one| one.kind == kind && !one.holds_everything);
+        if let Some(Impact { name, .. }) = worst {
+            let fields = format!("{HOST},target={}", text(&format!("{}:{name}", kind.name())));
+            let name = format!("{} loss ({name})", kind.name());
+            failures.push(StandardFailure::new(&name, &fields, vocabulary)?);
+        }
+    }
+    failures.retain(|failure| scenario.with_disaster(&failure.disaster, vocabulary).is_ok());
+    Ok(failures)
+}

@@ -1,0 +1,106 @@
+//! Runs the batches of an assessment on a thread pool.
+
+use std::collections::BTreeSet;
+use std::num::NonZeroUsize;
+use std::ops::Range;
+use std::sync::Arc;
+
+use hadr_campaign::pool::Pool;
+use hadr_campaign::recovery::RecoveryModel;
+use hadr_core::model::Registry;
+use hadr_runner::warm::WarmUps;
+use hadr_runner::{Record, Session, Watch};
+use hadr_scenario::assumptions::price_list::PriceList;
+use hadr_scenario::{Scenario, Vocabulary};
+
+use super::failures::StandardFailure;
+use super::outcome::Outcome;
+use crate::Error;
+
+pub(crate) struct Simulator<'a> {
+    pub(crate) registry: Arc<Registry>,
+    pub(crate) jobs: Option<NonZeroUsize>,
+    /// The seeds of all reported figures. The search uses others.
+    pub(crate) seeds: Range<u64>,
+    /// Receives the name of a step, its finished runs and its total.
+    pub(crate) progress: &'a (dyn Fn(&str, usize, usize) + Sync),
+    pub(crate) reproduce: &'a str,
+}
+
+impl Simulator<'_> {
+    pub(super) fn each<T: Send>(
+        &self,
+        step: &str,
+        count: usize,
+        task: impl Fn(usize) -> T + Sync,
+    ) -> Result<Vec<T>, Error> {
+        let progress = |done| (self.progress)(step, done, count);
+        progress(0);
+        let results = Pool { progress: &progress, ..Pool::of(self.jobs) }.run(count, task);
+        results.map_err(|panicked| Error::from_panic(&panicked, self.reproduce.to_string()))
+    }
+
+    /// The first `count` of the seeds, for studies that need fewer.
+    pub(super) fn first_seeds(&self, count: u64) -> Range<u64> {
+        self.seeds.start..self.seeds.end.min(self.seeds.start + count)
+    }
+
+    /// Why the models reject a design, if they do.
+    pub(super) fn rejection(&self, design: &Scenario) -> Option<String> {
+        Session::open(Arc::new(design.clone()), self.registry.clone(), 0, Watch::default()).err()
+    }
+
+    /// Returns the records of each scenario in seed order.
+    pub(super) fn run(
+        &self,
+        step: &str,
+        scenarios: &[Option<Arc<Scenario>>],
+        seeds: Range<u64>,
+    ) -> Result<Vec<Vec<Record>>, Error> {
+        let cells = (0..scenarios.len()).filter(|cell| scenarios[*cell].is_some());
+        let tasks = Vec::from_iter(seeds.flat_map(|seed| cells.clone().map(move |at| (at, seed))));
+        let warm_ups = WarmUps::new(scenarios, self.registry.clone(), Watch::default());
+        let run = |task: usize| warm_ups.run(tasks[task].0, tasks[task].1).without_timeline();
+        let mut records = vec![Vec::new(); scenarios.len()];
+        for ((cell, _), record) in tasks.iter().zip(self.each(step, tasks.len(), run)?) {
+            records[*cell].push(record);
+        }
+        Ok(records)
+    }
+
+    /// Returns one outcome for each failure.
+    pub(super) fn measure(
+        &self,
+        step: &str,
+        design: &Scenario,
+        failures: &[&StandardFailure],
+        seeds: Range<u64>,
+    ) -> Result<Vec<Outcome>, Error> {
+        if let Some(reason) = self.rejection(design) {
+            return Ok(vec![Outcome::not_measured(reason); failures.len()]);
+        }
+        let (vocabulary, prices) = (Vocabulary::of(&self.registry), PriceList::default());
+        let scenarios = failures.iter().map(|one| design.with_disaster(&one.disaster, &vocabulary));
+        let scenarios = Vec::from_iter(scenarios.map(|scenario| scenario.ok().map(Arc::new)));
+        let records = self.run(step, &scenarios, seeds)?;
+        let outcomes = failures.iter().zip(records).map(|(failure, records)| {
+            let model =
+                RecoveryModel::new(design, &failure.disaster.faults, &prices, &self.registry);
+            Outcome { roles_hit: roles_hit(design, &records), ..Outcome::of(&records, &model) }
+        });
+        Ok(outcomes.collect())
+    }
+}
+
+/// The roles of the processes that a fault named, directly or by their host. A fault that names
+/// neither may affect any role.
+fn roles_hit(design: &Scenario, records: &[Record]) -> BTreeSet<String> {
+    let faults = records.iter().filter_map(|record| record.faults.last());
+    let names = BTreeSet::from_iter(faults.flat_map(|fault| fault.target.split([' ', ','])));
+    let topology = &design.topology;
+    let (hit, others): (Vec<_>, Vec<_>) = topology.processes.iter().partition(|process| {
+        names.contains(&*process.name) || names.contains(&*topology.hosts[process.host].name)
+    });
+    let processes = if hit.is_empty() { others } else { hit };
+    processes.into_iter().map(|process| process.role.clone()).collect()
+}

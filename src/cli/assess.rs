@@ -1,0 +1,193 @@
+//! `hadr assess`: from a cluster's configuration files to one screen and one report.
+
+use std::num::NonZeroUsize;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use clap::{Args, value_parser};
+use hadr_campaign::assessment::Targets;
+use hadr_core::engine::time::SimDuration;
+use hadr_core::model::Registry;
+use hadr_scenario::{SourceSpan, Vocabulary};
+use indicatif::ProgressStyle;
+use serde_json::Value;
+
+use super::assess_dr::DrArgs;
+use super::campaign::progress_bar;
+use super::check::outer_file;
+use super::ci::CiArgs;
+use super::common::{Format, OutputArgs, SetArgs, print, print_stderr, quoted, write_files};
+use super::compare_targets::duration;
+use super::import::UpstreamArgs;
+use super::{Failure, Outcome};
+use crate::assess::simulator::Simulator;
+use crate::assess::{ClusterAssessment, assess};
+use crate::inspection::{ClusterInput, inspect};
+use crate::report::assess::{FILES, ci, dot, fragments, json, page, text};
+use crate::report::pretty;
+use crate::versions::Versions;
+
+const EXAMPLE_FILES: [&str; 5] =
+    ["core-site.xml", "hdfs-site.xml", "zoo.cfg", "workers", "topology.data"];
+const EXAMPLE_NOTICE: &str =
+    "This is a bundled example. For your own cluster, run: hadr assess /etc/hadoop/conf";
+
+const EXIT_STATUS: &str = "\
+Exit status, for the cluster without the suggested changes:
+  0    no critical risk, and any targets are met
+  1    a critical risk, or a missed target (with --dr, also if no design meets the targets)
+  2    invalid arguments or input
+  3    inconclusive: a failure could not be measured, or a target could not be decided
+  101  internal error (a bug in hadr)";
+
+/// Assess a cluster from its configuration files and suggest changes
+///
+/// Reports single points of failure, ranked risks, and RTO, RPO and split brain under the standard
+/// failures. It then searches for the smallest change that meets the targets or helps most, and
+/// writes it as fragments to paste. Your files are only read.
+#[derive(Args)]
+#[command(after_long_help = EXIT_STATUS)]
+pub(super) struct AssessArgs {
+    /// Configuration folders, archives or files, or a scenario [default: a bundled example]
+    #[arg(value_name = "PATH")]
+    paths: Vec<String>,
+
+    /// Longest acceptable recovery time, such as 90s
+    #[arg(long, value_name = "DURATION", value_parser = duration, allow_hyphen_values = true,
+          help_heading = "Evaluation")]
+    rto: Option<SimDuration>,
+
+    /// Largest acceptable data loss, such as 5m or 0
+    #[arg(long, value_name = "DURATION", value_parser = duration, allow_hyphen_values = true,
+          help_heading = "Evaluation")]
+    rpo: Option<SimDuration>,
+
+    #[command(flatten)]
+    dr: DrArgs,
+
+    #[command(flatten)]
+    upstream: UpstreamArgs,
+
+    #[command(flatten)]
+    set: SetArgs,
+
+    /// Runs per failure
+    #[arg(long, value_name = "N", default_value_t = 10, help_heading = "Reproduction",
+          value_parser = value_parser!(u64).range(1..=1_000))]
+    runs: u64,
+
+    /// Seed of the first run; further runs use the following seeds
+    #[arg(long, value_name = "N", default_value_t = 0, help_heading = "Reproduction",
+          value_parser = value_parser!(u64).range(..1 << 63))]
+    seed: u64,
+
+    /// Number of threads [default: all cores]
+    #[arg(long, value_name = "N", help_heading = "Output")]
+    jobs: Option<NonZeroUsize>,
+
+    /// Folder for report.html, assessment.json, dependencies.dot and changes/
+    #[arg(long, value_name = "DIR", default_value = "reports/out/assess", help_heading = "Output")]
+    pub(super) out: PathBuf,
+
+    #[command(flatten)]
+    pub(super) ci: CiArgs,
+
+    #[command(flatten)]
+    output: OutputArgs,
+}
+
+impl AssessArgs {
+    fn reproduce(&self, input: &ClusterInput) -> String {
+        let mut words = input.command("assess");
+        let mut add = |flag: &str, value: String| words.extend([flag.to_string(), value]);
+        self.set.sets.iter().for_each(|set| add("--set", set.clone()));
+        self.rto.inspect(|rto| add("--rto", format!("{rto}s")));
+        self.rpo.inspect(|rpo| add("--rpo", format!("{rpo}s")));
+        add("--runs", self.runs.to_string());
+        add("--seed", self.seed.to_string());
+        quoted(&[words, self.dr.words()].concat())
+    }
+}
+
+pub(super) fn run(args: &AssessArgs, registry: Registry) -> Outcome {
+    let mut input = args.upstream.with_paths(&args.paths);
+    let (reproduce, is_example) = (args.reproduce(&input), input.is_empty());
+    let title = if is_example { "bundled example".to_string() } else { input.title() };
+    if is_example {
+        input.paths = EXAMPLE_FILES.map(|name| format!("builtin/example/{name}")).into();
+    }
+    let inspection = inspect(&input, &args.set.sets, Vocabulary::of(&registry));
+    let inspection = inspection.map_err(|error| Failure::BadInput(error.to_string()));
+    let inspection = args.ci.report_on_error(inspection, &title, reproduce.clone())?;
+
+    let bar = progress_bar(0, args.output.style.quiet);
+    if let Ok(style) = ProgressStyle::with_template("{msg:24} {bar:30} {pos}/{len}, {elapsed}") {
+        bar.set_style(style);
+    }
+    let simulator = Simulator {
+        registry: Arc::new(registry),
+        jobs: args.jobs,
+        seeds: args.seed..args.seed + args.runs,
+        progress: &|step, done, total| {
+            bar.set_message(step.to_string());
+            bar.set_length(total as u64);
+            bar.set_position(done as u64);
+        },
+        reproduce: &reproduce,
+    };
+    let targets = Targets::new(args.rto, args.rpo, None);
+    let assessed =
+        assess(&inspection, targets, args.dr.inputs(), &simulator).map_err(Failure::from);
+    bar.finish_and_clear();
+    let assessment = args.ci.report_on_error(assessed, &title, reproduce.clone())?;
+
+    let mut document = json::document(&assessment, &title);
+    Versions::current(&simulator.registry).write_to(&mut document);
+    write(&args.out, &assessment, &title, &document)?;
+    report_to_ci(args, &assessment)?;
+    if args.output.format == Format::Json {
+        print(&pretty(&document));
+    } else {
+        if is_example {
+            args.output.print(EXAMPLE_NOTICE);
+        }
+        args.output.print(&text::screen(&assessment, &args.out, args.output.paint()));
+    }
+    match assessment.passes() {
+        Some(true) => Ok(()),
+        Some(false) => Err(Failure::Status(1)),
+        None => Err(Failure::Status(3)),
+    }
+}
+
+fn write(out: &Path, assessment: &ClusterAssessment<'_>, title: &str, json: &Value) -> Outcome {
+    let contents = [page::page(assessment, title), pretty(json), dot::dot(assessment)];
+    let changes = fragments::fragments(assessment).into_iter().map(|one| (one.path, one.text));
+    let files = FILES.into_iter().zip(contents).chain(changes);
+    let files = Vec::from_iter(files.map(|(name, text)| (name.to_string(), text.into_bytes())));
+    write_files(out, &files)?;
+    // A fragment of an earlier assessment would be taken for a part of this one.
+    for (_, path) in fragments::FILES {
+        if files.iter().all(|(written, _)| written != path) {
+            let _ignored = std::fs::remove_file(out.join(path));
+        }
+    }
+    Ok(())
+}
+
+fn report_to_ci(args: &AssessArgs, assessment: &ClusterAssessment<'_>) -> Outcome {
+    let source = &assessment.inspection.source;
+    let first = source.import.as_ref().and_then(|import| import.used.first());
+    let first = outer_file(first.unwrap_or(&source.path));
+    let mut risks = assessment.risks.clone();
+    for risk in &mut risks.findings {
+        let top = SourceSpan { file: first.to_string(), line: 1, column: 1, width: 1 };
+        risk.at = risk.at.take().filter(|at| Path::new(&at.file).is_file()).or(Some(top));
+    }
+    let (results, sarif) = ci::results(assessment, &risks, first);
+    if args.output.style.quiet {
+        let failed = results.iter().filter(|result| result.property.is_some());
+        failed.for_each(|result| print_stderr(&result.claim));
+    }
+    args.ci.report_with_sarif(&results, &sarif)
+}

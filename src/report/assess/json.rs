@@ -1,0 +1,56 @@
+//! Renders `hadr.assess/1`.
+
+use serde_json::{Value, json};
+
+use super::fragments::fragments;
+use crate::assess::ClusterAssessment;
+use crate::report::check;
+
+pub(crate) fn document(assessment: &ClusterAssessment<'_>, title: &str) -> Value {
+    let ClusterAssessment { advice, targets, impacts, seeds, .. } = assessment;
+    let mut risks = check::json::json(&assessment.risks, title)["findings"].take();
+    // The overrides of a reproduction may repeat the user's settings.
+    for drill in risks.as_array_mut().into_iter().flatten().map(|risk| &mut risk["drill"]) {
+        drill.as_object_mut().into_iter().for_each(|it| it.retain(|key, _| key == "injury"));
+    }
+    let failures = assessment.failures.iter().enumerate().map(|(at, failure)| {
+        let [before, after] = [&assessment.outcomes, &advice.after].map(|outcomes| {
+            let outcome = outcomes.get(at)?;
+            let mut value = json!(outcome);
+            value["needs_operator"] = outcome.needs_operator().into();
+            value["meets_targets"] = json!(outcome.meets(targets).filter(|_| targets.are_set()));
+            Some(value)
+        });
+        json!({ "name": failure.name, "fault": failure.fault, "before": before, "after": after })
+    });
+    let import = assessment.inspection.source.import.as_ref();
+    json!({
+        "schema": "hadr.assess/1",
+        "assessed": title,
+        "files": import.map(|import| &import.used),
+        "verdict": match assessment.passes() {
+            Some(true) => "passed",
+            Some(false) => "violated",
+            None => "inconclusive",
+        },
+        "cluster": assessment.risks.design,
+        "single_points_of_failure": Vec::from_iter(impacts.iter().filter(|it| it.is_single_point())),
+        "impacts": impacts,
+        "risks": risks,
+        "targets": { "rto_s": targets.rto_s, "rpo_s": targets.rpo_s },
+        "seeds": seeds,
+        "failures": Vec::from_iter(failures),
+        "advice": {
+            "changes": advice.changes,
+            "fragments": fragments(assessment),
+            "search_seeds": advice.search_seeds,
+            "gc_pauses": advice.pauses,
+            "side_effects": advice.side_effects,
+            "rejected": advice.rejected,
+        },
+        "dr": assessment.dr,
+        "assumptions": assessment.assumptions,
+        "warnings": assessment.warnings,
+        "reproduce": assessment.reproduce,
+    })
+}

@@ -1,0 +1,263 @@
+//! The assessment on one screen. Lists are shortened until it fits; the page has them in full.
+
+use std::cmp::Reverse;
+use std::collections::BTreeSet;
+use std::path::Path;
+
+use hadr_campaign::recovery::FigureKind;
+use hadr_check::Severity;
+
+use super::wording::{self, counted, some};
+use super::{dr, placement};
+use crate::assess::ClusterAssessment;
+use crate::assess::outcome::Outcome;
+use crate::report::check::text::label;
+use crate::report::compare::figures::{figure, paragraph};
+use crate::report::format::columns::table;
+use crate::report::format::paint::{Ink, Paint};
+
+const WIDTH: usize = 100;
+/// Without the DR designs.
+const LINES: usize = 42;
+
+/// The length of each list.
+#[derive(Clone, Copy)]
+struct Limits {
+    racks: usize,
+    risks: usize,
+    failures: usize,
+    edits: usize,
+    notes: usize,
+}
+
+const LIMITS: [Limits; 5] = [
+    Limits { racks: 5, risks: 8, failures: 25, edits: 20, notes: 5 },
+    Limits { racks: 3, risks: 4, failures: 12, edits: 10, notes: 3 },
+    Limits { racks: 3, risks: 3, failures: 10, edits: 7, notes: 2 },
+    Limits { racks: 3, risks: 2, failures: 7, edits: 5, notes: 2 },
+    Limits { racks: 2, risks: 2, failures: 5, edits: 3, notes: 1 },
+];
+
+struct Screen<'a> {
+    assessment: &'a ClusterAssessment<'a>,
+    limits: Limits,
+    paint: Paint,
+    lines: Vec<String>,
+}
+
+pub(crate) fn screen(assessment: &ClusterAssessment<'_>, out: &Path, paint: Paint) -> String {
+    let mut screen = Screen { assessment, limits: LIMITS[0], paint, lines: Vec::new() };
+    let mut footer = Vec::new();
+    for limits in LIMITS {
+        screen.limits = limits;
+        screen.lines.clear();
+        screen.footer(out);
+        footer = std::mem::take(&mut screen.lines);
+        screen.wrap(Some(Ink::Strong), "", &wording::headline(assessment));
+        screen.cluster();
+        screen.risks();
+        screen.failures();
+        screen.changes();
+        if screen.lines.len() + footer.len() <= LINES {
+            break;
+        }
+    }
+    screen.dr();
+    [screen.lines, footer].concat().join("\n")
+}
+
+fn clipped(text: &str, width: usize) -> String {
+    let text = text.replace(char::is_control, " ");
+    match width < text.chars().count() {
+        true => text.chars().take(width - 1).chain(['…']).collect(),
+        false => text,
+    }
+}
+
+fn change(before: String, after: Option<String>) -> String {
+    after.filter(|after| *after != before).map_or(before.clone(), |to| format!("{before} → {to}"))
+}
+
+impl Screen<'_> {
+    fn line(&mut self, ink: Option<Ink>, text: &str) {
+        let text = clipped(text, WIDTH);
+        self.lines.push(ink.map_or(text.clone(), |ink| self.paint.with(ink, &text)));
+    }
+
+    fn wrap(&mut self, ink: Option<Ink>, prefix: &str, text: &str) {
+        let text = paragraph(prefix, &text.replace(char::is_control, " "));
+        text.lines().for_each(|line| self.line(ink, line));
+    }
+
+    fn heading(&mut self, text: &str) {
+        self.line(None, "");
+        self.line(Some(Ink::Strong), text);
+    }
+
+    fn table(&mut self, rows: &[Vec<String>]) {
+        table(rows).lines().for_each(|line| self.line(None, &format!("  {line}")));
+    }
+
+    fn cluster(&mut self) {
+        let (racks, impacts) = (placement::racks(self.assessment), &self.assessment.impacts);
+        let hosts = racks.iter().flat_map(|rack| &rack.groups).map(|group| group.hosts.len()).sum();
+        self.heading(&format!(
+            "1. Your cluster: {} in {}{}",
+            counted(hosts, "host", "hosts"),
+            counted(racks.len(), "rack", "racks"),
+            shown(self.limits.racks, racks.len()),
+        ));
+        let racks = &racks[..racks.len().min(self.limits.racks)];
+        let width = racks.iter().map(|rack| rack.name.chars().count().min(24)).max().unwrap_or(0);
+        for rack in racks {
+            let hosts = Vec::from_iter(rack.groups.iter().map(|group| match group.hosts.len() {
+                1 => format!("[{}]", group.roles.join(", ")),
+                count => format!("{count}×[{}]", group.roles.join(", ")),
+            }));
+            self.wrap(None, &format!("  {:width$} ── ", clipped(rack.name, 24)), &hosts.join(" "));
+        }
+        let points = wording::single_points(impacts, 2);
+        if points.is_empty() {
+            self.line(
+                None,
+                &format!("  No single point of failure{}", wording::shared_fate(impacts)),
+            );
+        }
+        for point in points.iter().take(self.limits.notes) {
+            self.wrap(Some(Ink::Bad), "  ! ", point);
+        }
+    }
+
+    fn risks(&mut self) {
+        let findings = self.assessment.risks.findings.iter();
+        let (notes, risks): (Vec<_>, Vec<_>) =
+            findings.partition(|finding| finding.rule.severity == Severity::Note);
+        let none = if risks.is_empty() { ": none found" } else { "" };
+        self.heading(&format!("2. Risks{none}{}", shown(self.limits.risks, risks.len())));
+        for risk in risks.iter().take(self.limits.risks) {
+            let (severity, location) = (risk.rule.severity, wording::location(risk));
+            let ink = if severity == Severity::Lethal { Ink::Bad } else { Ink::Doubt };
+            let file = location.rsplit('/').next().unwrap_or_default();
+            self.line(Some(ink), &format!("  {:9}{file}: {}", label(severity), risk.rule.title));
+            let indent = " ".repeat(11);
+            match risk.drill.as_ref().zip(risk.proof.as_ref()) {
+                Some((drill, proof)) => {
+                    let result = proof.as_written.what.replace(", when the run ends", "");
+                    self.wrap(None, &indent, &format!("if {}: {result}", drill.injury));
+                }
+                None => self.line(None, &format!("{indent}not simulated: {}", risk.consequence)),
+            }
+        }
+        if !notes.is_empty() {
+            let titles = Vec::from_iter(notes.iter().map(|note| note.rule.title));
+            self.line(Some(Ink::Faint), &format!("  notes    {} in the report", some(&titles, 1)));
+        }
+    }
+
+    fn failures(&mut self) {
+        let ClusterAssessment { failures, outcomes, advice, targets, .. } = self.assessment;
+        let arrow = if advice.after.is_empty() { "" } else { ", now → with the changes" };
+        let statistic = wording::statistic(self.assessment);
+        let part = shown(self.limits.failures, failures.len());
+        self.heading(&format!("3. Failures: {statistic}{arrow}{part}"));
+        let mut order = Vec::from_iter(0..failures.len());
+        order.sort_by_key(|at| Reverse((outcomes[*at].loses_data(), outcomes[*at].rto)));
+        let header = ["", "RTO", "RPO", "split brain", "target", "slowest"];
+        let mut rows = vec![Vec::from(header.map(String::from))];
+        for at in order.into_iter().take(self.limits.failures) {
+            let (now, after) = (&outcomes[at], advice.after.get(at));
+            let both = |cell: &dyn Fn(&Outcome) -> String| change(cell(now), after.map(cell));
+            let mut row = vec![clipped(&failures[at].name, 24)];
+            row.extend([0, 1, 2].map(|at| both(&|one| wording::figures(one)[at].clone())));
+            row.push(both(&|outcome| wording::verdict(outcome.meets(targets)).to_string()));
+            row.push(match after {
+                _ if now.rto.kind == FigureKind::Below => String::new(),
+                Some(after) if now.rto == after.rto && now.is_slower_than(after) => {
+                    let others = both(&|one| one.unaided_rto.map(figure).unwrap_or_default());
+                    format!("{}; others {others}", now.rto_service)
+                }
+                _ => now.rto_service.clone(),
+            });
+            rows.push(row);
+        }
+        if !targets.are_set() {
+            rows.iter_mut().for_each(|row| drop(row.remove(4)));
+        }
+        if table(&rows).lines().any(|line| WIDTH < line.chars().count() + 2) {
+            rows.iter_mut().for_each(|row| drop(row.pop()));
+        }
+        self.table(&rows);
+        if outcomes.iter().chain(&advice.after).any(Outcome::needs_operator) {
+            self.line(Some(Ink::Faint), &format!("  {}", wording::REPAIR_NOTE));
+        }
+        let reasons = BTreeSet::from_iter(outcomes.iter().flat_map(|one| &one.not_measured));
+        if !reasons.is_empty() {
+            self.wrap(Some(Ink::Doubt), "  unknown: ", &some(&Vec::from_iter(reasons), 1));
+        }
+    }
+
+    fn changes(&mut self) {
+        let advice = &self.assessment.advice;
+        let edits = Vec::from_iter(advice.changes.iter().flat_map(|change| &change.edits));
+        if edits.is_empty() {
+            self.heading("4. What to change");
+            self.wrap(None, "  ", &wording::no_changes(self.assessment));
+        } else {
+            let part = shown(self.limits.edits, edits.len());
+            self.heading(&format!("4. What to change, confirmed on fresh seeds{part}"));
+        }
+        self.table(&Vec::from_iter(edits.iter().take(self.limits.edits).map(|edit| {
+            let from = if edit.from.is_empty() { "unset" } else { &edit.from };
+            let values = format!("{from} → {}", edit.to).replace('\n', " + ");
+            vec![edit.file.to_string(), edit.key.clone(), values]
+        })));
+        if let Some(cost) = wording::pause_cost(self.assessment) {
+            self.wrap(None, "  price:   ", &cost);
+        }
+        let fixes = advice.changes.iter().filter(|change| change.fixes.is_some());
+        let mut cautions = Vec::from_iter(fixes.filter_map(|change| change.caution));
+        cautions.dedup();
+        cautions.extend(advice.side_effects.iter().map(String::as_str));
+        if !cautions.is_empty() {
+            self.wrap(Some(Ink::Doubt), "  caution: ", &cautions.join("; "));
+        }
+        if let Some(text) = wording::remaining(self.assessment) {
+            self.wrap(None, "  ", &text);
+        }
+    }
+
+    fn dr(&mut self) {
+        let Some(study) = &self.assessment.dr else { return };
+        self.heading(&format!("5. DR designs: {}", dr::inputs(study)));
+        self.table(&dr::table(study));
+        self.wrap(None, "  ", &dr::conclusion(study));
+    }
+
+    fn footer(&mut self, out: &Path) {
+        let ClusterAssessment { assumptions, warnings, advice, .. } = self.assessment;
+        let limit = self.limits.notes;
+        let more = |count: usize| match count.saturating_sub(limit) {
+            0 => String::new(),
+            more => format!(" (+{more} in the report)"),
+        };
+        self.line(None, "");
+        if !assumptions.is_empty() {
+            let text = assumptions[..assumptions.len().min(limit)].join("; ");
+            self.wrap(None, "assumed: ", &(text + &more(assumptions.len())));
+        }
+        if !warnings.is_empty() {
+            let first = warnings.iter().take(limit).map(|one| clipped(&one.message, 150));
+            let text = Vec::from_iter(first).join("; ") + &more(warnings.len());
+            self.wrap(Some(Ink::Doubt), "warning: ", &text);
+        }
+        // Paths and commands are never shortened, so that they can be copied.
+        let fragments =
+            if advice.changes.is_empty() { "" } else { " (fragments to paste: changes/)" };
+        self.lines.push(format!("report: {}{fragments}", out.join("report.html").display()));
+        self.lines.push(format!("reproduce: {}", self.assessment.reproduce));
+    }
+}
+
+fn shown(limit: usize, count: usize) -> String {
+    if count <= limit { String::new() } else { format!(" ({limit} of {count} shown)") }
+}

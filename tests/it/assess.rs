@@ -1,0 +1,172 @@
+//! `hadr assess` and `hadr init`, as an operator uses them.
+
+use serde_json::{Value, json};
+
+use crate::cli::Folder;
+
+const HDFS: &str = include_str!("../../scenarios/example/hdfs-site.xml");
+const CORE: &str = include_str!("../../scenarios/example/core-site.xml");
+const ZOO: &str = include_str!("../../scenarios/example/zoo.cfg");
+const FALLBACK: &str = "\nshell(/bin/true)";
+
+/// The example cluster in `conf`, without DataNodes and racks.
+fn cluster(hdfs_site: &str) -> Folder {
+    let folder = Folder::new();
+    folder.file("conf/hdfs-site.xml", hdfs_site);
+    folder.file("conf/core-site.xml", CORE);
+    folder.file("conf/zoo.cfg", ZOO);
+    folder
+}
+
+/// Returns the screen and the JSON.
+#[track_caller]
+fn assess(folder: &Folder, arguments: &str, status: i32) -> (String, Value) {
+    let (found, text) = folder.run(&format!("assess {arguments} --runs 1 --out out"));
+    assert_eq!(found, status, "{text}");
+    (text, serde_json::from_str(&folder.read("out/assessment.json")).unwrap())
+}
+
+fn column(list: &Value, field: &str) -> Vec<Value> {
+    list.as_array().unwrap().iter().map(|item| item[field].clone()).collect()
+}
+
+fn failure<'a>(result: &'a Value, name: &str) -> &'a Value {
+    result["failures"].as_array().unwrap().iter().find(|one| one["name"] == name).unwrap()
+}
+
+/// Pastes each fragment at the end of its file, where it takes precedence.
+fn paste(folder: &Folder, result: &Value) {
+    for fragment in result["advice"]["fragments"].as_array().unwrap() {
+        let file = format!("conf/{}", fragment["file"].as_str().unwrap());
+        let new = folder.read(&format!("out/{}", fragment["path"].as_str().unwrap()));
+        let mut text = folder.read(&file);
+        text.insert_str(text.find("</configuration>").unwrap_or(text.len()), &new);
+        folder.file(&file, &text);
+    }
+}
+
+#[test]
+fn example_fits_one_screen() {
+    let (text, result) = assess(&Folder::new(), "", 0);
+    assert!(text.starts_with("This is a bundled example"), "{text}");
+    assert!(text.lines().count() <= 43, "{text}");
+    assert!(text.lines().all(|line| line.chars().count() <= 100), "{text}");
+    assert_eq!(result["single_points_of_failure"], json!([]));
+    assert_eq!(failure(&result, "rack loss (dc1-rack1)")["before"]["needs_operator"], false);
+}
+
+#[test]
+fn pasted_fragments_give_the_stated_figures() {
+    let ssh_only = HDFS.replace(FALLBACK, "");
+    let folder = cluster(&ssh_only);
+    let (text, old) = assess(&folder, "conf --rto 90s --junit j.xml --sarif s.sarif", 1);
+    assert_eq!(folder.read("conf/hdfs-site.xml"), ssh_only);
+    assert_eq!(column(&old["single_points_of_failure"], "name"), ["master1", "master2"]);
+    assert_eq!(failure(&old, "NameNode host loss")["before"]["needs_operator"], true);
+    assert!(text.contains("fences nothing") && text.contains("no workers file"), "{text}");
+    assert_eq!(old["seeds"]["end"], old["advice"]["search_seeds"]["start"]);
+    for report in ["j.xml", "s.sarif"].map(|name| folder.read(name)) {
+        assert!(report.contains("fencing/ssh-alone") && report.contains("objective/targets"));
+    }
+
+    paste(&folder, &old);
+    let (_, new) = assess(&folder, "conf --rto 90s", 0);
+    assert_eq!(column(&new["failures"], "before"), column(&old["failures"], "after"));
+    assert_eq!(new["single_points_of_failure"], json!([]));
+    assert!(!folder.path("out/changes/hdfs-site.fragment.xml").exists());
+}
+
+#[test]
+fn shorter_timeout_costs_failovers_on_any_thread_count() {
+    let folder = cluster(HDFS);
+    let [(one, page), other] = [1, 3].map(|jobs| {
+        let result = assess(&folder, &format!("conf/zoo.cfg --rto 8s --jobs {jobs}"), 1);
+        (result, folder.read("out/report.html"))
+    });
+    // The limit falls from five ticks of 2 s to two.
+    let pause = &one.1["advice"]["gc_pauses"][1];
+    assert_eq!([&pause["pause_s"], &pause["before"], &pause["after"]], [7, 0, 1]);
+    assert!(folder.read("out/changes/zoo.fragment.cfg").ends_with("\nsyncLimit=2\n"));
+    assert_eq!((one, page), other);
+}
+
+#[test]
+fn never_suggests_no_op_fencing_with_nfs() {
+    let journal = "qjournal://master1:8485;master2:8485;master3:8485/warehouse";
+    let folder = cluster(&HDFS.replace(FALLBACK, "").replace(journal, "file:///mnt/edits"));
+    let (text, result) = assess(&folder, "conf --rto 10m", 1);
+    assert!(!result["advice"].to_string().contains("fencing.methods"), "{text}");
+    assert!(text.contains("Not solved by tuning: NameNode host loss"), "{text}");
+}
+
+#[test]
+fn outputs_have_no_secrets_or_markup_from_the_input() {
+    let folder = cluster(&HDFS.replace("/bin/true", "/opt/fence -P hunter2"));
+    std::fs::rename(folder.path("conf"), folder.path("<script>")).unwrap();
+    let (text, result) = assess(&folder, "'<script>' --rto 1d --sarif s.sarif", 0);
+    let page = folder.read("out/report.html");
+    assert!(page.contains("&lt;script&gt;") && !page.contains("<script"));
+    for output in [text, result.to_string(), page, folder.read("s.sarif")] {
+        assert!(!output.contains("hunter2"), "{output}");
+    }
+}
+
+#[test]
+fn graph_has_every_host_of_a_sampled_cluster() {
+    let folder = cluster(HDFS);
+    let lines = |end| String::from_iter((0..100).map(|number| format!("worker{number}{end}\n")));
+    folder.file("conf/workers", &lines(""));
+    let masters = "master1 /dc/a\nmaster2 /dc/b\nmaster3 /dc/b\n";
+    folder.file("conf/topology.data", &(lines(" /dc/c") + masters));
+    let (text, result) = assess(&folder, "conf --rto 9d", 0);
+    assert!(text.contains("9 of 100 DataNodes"), "{text}");
+    let points = &result["single_points_of_failure"];
+    assert_eq!(column(points, "name"), ["dc-b", "dc-c"]);
+    assert_eq!(column(points, "services"), [json!(["ZooKeeper", "HDFS"]), json!(["HDFS"])]);
+    assert_eq!(failure(&result, "rack loss (dc-b)")["before"]["needs_operator"], true);
+    assert!(folder.read("out/dependencies.dot").contains("host worker99"));
+}
+
+#[test]
+fn dr_designs_have_the_clusters_fencing() {
+    let flags = "conf --rpo 1d --dr --data-size 1.5PB --bandwidth 800Mbit/s";
+    let [fallback, ssh_only] =
+        [(HDFS, 0), (&HDFS.replace(FALLBACK, ""), 1)].map(|(site, status)| {
+            let (_, result) = assess(&cluster(site), flags, status);
+            let stretched = &result["dr"]["assessment"]["designs"][5];
+            assert_eq!(stretched["stored_tb"].as_f64(), Some(1_500.0));
+            stretched["site_loss"]["rto"]["s"].as_f64().unwrap()
+        });
+    // sshfence cannot reach a site that is lost.
+    assert!(fallback < 1_200.0 && 3_600.0 < ssh_only, "{fallback} {ssh_only}");
+}
+
+#[test]
+fn output_below_the_input_is_not_read_back() {
+    let folder = Folder::new();
+    folder.file("zoo.cfg", ZOO);
+    assert_eq!(assess(&folder, ". --rto 8s", 1), assess(&folder, ". --rto 8s", 1));
+}
+
+#[test]
+fn rejects_bad_input() {
+    let folder = cluster(HDFS);
+    folder.expect("assess missing", 2, "missing");
+    folder.expect("assess conf/zoo.cfg --dr", 2, "needs an HDFS cluster");
+    folder.expect("assess --dr --data-size 200", 2, "such as 200TB");
+    folder.expect("assess --distance 40km", 2, "--dr");
+    assert!(!folder.path("reports").exists());
+}
+
+#[test]
+fn initial_scenario_runs_and_takes_its_fragment() {
+    let folder = Folder::new();
+    folder.expect("init", 0, "hadr assess scenario.toml");
+    folder.expect("init", 2, "already exists");
+    folder.expect("run scenario.toml", 0, "passed");
+    let (_, old) = assess(&folder, "scenario.toml --rto 100s", 1);
+    folder.file("changes.toml", &folder.read("out/changes/scenario.fragment.toml"));
+    folder.file("new.toml", r#"include = ["scenario.toml", "changes.toml"]"#);
+    let (_, new) = assess(&folder, "new.toml --rto 100s", 0);
+    assert_eq!(column(&new["failures"], "before"), column(&old["failures"], "after"));
+}
