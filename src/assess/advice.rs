@@ -3,7 +3,7 @@
 //! Timeouts mask each other, so that one alone often gains nothing. The search therefore applies
 //! every candidate and then removes those that are not needed (backward elimination).
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use hadr_campaign::assessment::Targets;
@@ -34,6 +34,16 @@ pub(crate) struct Advice {
     pub(crate) rejected: Option<&'static str>,
 }
 
+/// The unconfirmed result of the search.
+#[derive(Default)]
+struct Found {
+    changes: Vec<Change>,
+    /// The changes before any was removed.
+    all: Vec<Change>,
+    /// The failures in which all of those together met the targets.
+    attainable: Vec<usize>,
+}
+
 pub(super) struct Search<'a> {
     pub(super) cluster: &'a Cluster<'a>,
     pub(super) simulator: &'a Simulator<'a>,
@@ -44,16 +54,32 @@ pub(super) struct Search<'a> {
 impl Search<'_> {
     pub(super) fn advise(&self, risks: &CheckReport, before: &[Outcome]) -> Result<Advice, Error> {
         let open = Vec::from_iter((0..before.len()).filter(|at| self.is_open(&before[*at])));
-        let mut changes = candidates(&self.cluster.design(), risks, self.targets.rto_s.is_some());
-        changes.retain(|change| {
-            change.fixes.is_some() || open.iter().any(|at| concerns(change, &before[*at]))
+        let [usual, tight] = [false, self.targets.rto_s.is_some()].map(|may_be_tight| {
+            let mut changes = candidates(&self.cluster.design(), risks, may_be_tight);
+            changes.retain(|change| {
+                change.fixes.is_some() || open.iter().any(|at| concerns(change, &before[*at]))
+            });
+            changes
         });
-        let mut changes = self.eliminate(changes, &open, before)?;
+        let Found { mut changes, mut all, attainable } =
+            self.eliminate([usual, tight], &open, before)?;
         let mut advice = Advice { search_seeds: self.seeds(), ..Advice::default() };
+        let misses = |outcomes: &[Outcome]| {
+            attainable.iter().any(|at| outcomes[*at].meets(&self.targets) == Some(false))
+        };
+        if changes.is_empty() && misses(before) {
+            changes = std::mem::take(&mut all);
+        }
         while !changes.is_empty() {
             let changed = self.cluster.scenario(&overrides(&changes))?;
             let seeds = self.simulator.seeds.clone();
             let after = self.simulator.measure("confirming", &changed, self.failures, seeds)?;
+            // The search removed too much if its few seeds were lucky.
+            let unreduced = std::mem::take(&mut all);
+            if misses(&after) && changes.len() < unreduced.len() {
+                changes = unreduced;
+                continue;
+            }
             let added = self.added_risks(&changes)?;
             let is_tuned = changes.iter().any(|change| change.fixes.is_none());
             let any = |test: &dyn Fn(&Outcome, &Outcome) -> bool| {
@@ -68,7 +94,11 @@ impl Search<'_> {
                 advice.rejected = Some("fresh seeds did not confirm its gain");
             } else {
                 advice.side_effects = self.side_effects(before, &after);
-                let added = added.iter().map(|rule| format!("new risk: {}", rule.title));
+                let added = added.iter().map(|rule| {
+                    let kind =
+                        if rule.severity == Severity::Lethal { "critical risk" } else { "warning" };
+                    format!("new {kind}: {}", rule.title)
+                });
                 advice.side_effects.extend(added);
                 advice.pauses = pauses::costs(self.cluster, &changes, self.simulator)?;
                 return Ok(Advice { changes: without_overridden(changes), after, ..advice });
@@ -95,10 +125,11 @@ impl Search<'_> {
     /// because other seeds may exceed it.
     fn is_worse(&self, one: &Outcome, other: &Outcome) -> bool {
         let meets = |outcome: &Outcome| outcome.meets(&self.targets) == Some(true);
-        let safe_rto = self.targets.rto_s.map(|target| Seconds(target.0.scaled(9, 10)));
+        let safe_rto = self.targets.rto_s.map(|target| Seconds(target.0.scaled(85, 100)));
+        let has_margin = |outcome: &Outcome| safe_rto.is_some_and(|rto| outcome.rto.meets(rto));
         one.loses_data() && !other.loses_data()
             || meets(other) && !meets(one)
-            || one.is_slower_than(other) && !safe_rto.is_some_and(|rto| one.rto.meets(rto))
+            || !has_margin(one) && (has_margin(other) || one.is_slower_than(other))
     }
 
     fn measure(&self, step: &str, changes: &[Change], of: &[usize]) -> Result<Vec<Outcome>, Error> {
@@ -109,17 +140,30 @@ impl Search<'_> {
 
     fn eliminate(
         &self,
-        mut changes: Vec<Change>,
+        [mut changes, tight]: [Vec<Change>; 2],
         open: &[usize],
         before: &[Outcome],
-    ) -> Result<Vec<Change>, Error> {
-        if changes.iter().all(|change| change.fixes.is_some()) {
-            return Ok(changes);
+    ) -> Result<Found, Error> {
+        if tight.iter().all(|change| change.fixes.is_some()) {
+            return Ok(Found { changes, ..Found::default() });
+        }
+        let mut best = self.measure("searching", &changes, open)?;
+        if changes.len() < tight.len() {
+            // A shorter timeout can delay recovery, if clients then retry before the failover ends.
+            let other = self.measure("searching", &tight, open)?;
+            let losses = |own: &[Outcome], other: &[Outcome]| {
+                own.iter().zip(other).filter(|(own, other)| self.is_worse(own, other)).count()
+            };
+            if losses(&other, &best) < losses(&best, &other) {
+                (changes, best) = (tight, other);
+            }
         }
         // Trials are compared with this one reference, so that small losses cannot add up.
-        let best = open.iter().copied().zip(self.measure("searching", &changes, open)?);
+        let best = open.iter().copied().zip(best);
         let best = Vec::from_iter(best.filter(|(at, best)| self.is_worse(&before[*at], best)));
-        let count = changes.len();
+        let met = best.iter().filter(|(_, best)| best.meets(&self.targets) == Some(true));
+        let attainable = met.map(|(at, _)| *at).collect();
+        let (count, all) = (changes.len(), changes.clone());
         'changes: for index in (0..count).rev() {
             let mut fewer = changes.clone();
             let removed = fewer.remove(index);
@@ -137,7 +181,7 @@ impl Search<'_> {
             }
             changes = fewer;
         }
-        Ok(changes)
+        Ok(Found { changes, all, attainable })
     }
 
     /// The warnings and critical findings that only the changed cluster has.
@@ -155,9 +199,10 @@ impl Search<'_> {
     }
 
     fn side_effects(&self, before: &[Outcome], after: &[Outcome]) -> Vec<String> {
-        let mut effects = Vec::new();
+        let mut effects: BTreeMap<String, Vec<&str>> = BTreeMap::new();
         for ((failure, old), new) in self.failures.iter().zip(before).zip(after) {
-            let mut add = |effect: &str| effects.push(format!("{}: {effect}", failure.name));
+            let mut add =
+                |effect: &str| effects.entry(effect.into()).or_default().push(&failure.name);
             if old.split_brain_grade < STALE_READS && STALE_READS <= new.split_brain_grade {
                 add("the old active serves stale reads");
             } else if let Some(property) = new.violated.difference(&old.violated).next() {
@@ -170,7 +215,7 @@ impl Search<'_> {
                 add("more data is lost");
             }
         }
-        effects
+        effects.iter().map(|(effect, names)| format!("{effect} ({})", names.join(", "))).collect()
     }
 }
 

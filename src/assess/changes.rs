@@ -13,6 +13,8 @@ use super::tuning::{ATTEMPTS, SSH_TIMEOUT, TUNINGS, Tuning};
 const METHODS: &str = "dfs.ha.fencing.methods";
 const NO_OP_FENCING: &str = "shell(/bin/true) fences nothing. The JournalNodes reject the old \
     active's writes, but it can serve stale reads; a script that cuts its power prevents those";
+const SSH_ONLY: &str = "sshfence needs your own SSH key, and cannot fence a host that is down; add \
+    a script that cuts the host's power as a second method";
 const SSH_KEY: &str = "use the path of a private RSA key that can log in to every NameNode host";
 
 /// A new value for one key.
@@ -49,13 +51,17 @@ pub(super) fn overrides(changes: &[Change]) -> Vec<String> {
 }
 
 /// The changes to search. A later one overrides an earlier one.
-pub(super) fn candidates(design: &Design<'_>, risks: &CheckReport, has_rto: bool) -> Vec<Change> {
+pub(super) fn candidates(
+    design: &Design<'_>,
+    risks: &CheckReport,
+    may_be_tight: bool,
+) -> Vec<Change> {
     let mut changes = Vec::from_iter(risks.findings.iter().filter_map(|risk| fix(design, risk)));
     let is_unfenced = risks.findings.iter().any(|one| one.rule.id.ends_with("directory-unfenced"));
     // More frequent failovers would corrupt an unfenced edits directory more often.
     let may_fail_over = !is_unfenced && design.of_role("zkfc").next().is_some();
     let tunings = TUNINGS.iter().filter(|tuning| tuning.role != "namenode" || may_fail_over);
-    for is_tight in [false, true].into_iter().filter(|is_tight| has_rto || !is_tight) {
+    for is_tight in [false, true].into_iter().filter(|is_tight| may_be_tight || !is_tight) {
         for change in tunings.clone().filter_map(|tuning| tuned(design, tuning, is_tight)) {
             let sets = overrides(std::slice::from_ref(&change));
             if !sets.iter().all(|set| overrides(&changes).contains(set)) {
@@ -116,6 +122,8 @@ fn fix(design: &Design<'_>, finding: &Finding) -> Option<Change> {
                 return None;
             }
             caution = Some(NO_OP_FENCING);
+        } else if to == "sshfence" {
+            caution = Some(SSH_ONLY);
         } else if key.ends_with("private-key-files") {
             caution = caution.or(Some(SSH_KEY));
         }

@@ -101,9 +101,10 @@ impl<'a> Cluster<'a> {
             }
         }
         let general = [
+            (self.origin == Origin::Client, "client files only: server settings are guesses"),
             (
                 is_imported && 0 < count(scenario, "namenode") && count(scenario, "datanode") == 0,
-                "no workers file: DataNodes are healthy, and only namespace operations are measured",
+                "no workers file: DataNodes never fail, and file data is not simulated",
             ),
             (
                 is_imported && scenario.topology.racks.len() < 2,

@@ -118,7 +118,7 @@ pub(super) fn study(
         roles.filter_map(|role| settings.families.get(settings.family_of_role.get(role)?))
     });
     let added = layers.flat_map(|layer| layer.keys.keys());
-    let added = added.filter(|key| !key.starts_with("hadr.") && !cluster_settings.contains(*key));
+    let added = added.filter(|key| !cluster_settings.contains(*key));
     let seeds = simulator.first_seeds(RUNS);
     Ok(DrStudy {
         given,

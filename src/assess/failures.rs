@@ -1,9 +1,12 @@
 //! The standard failures. What fails is not repaired during a run, so a service that depends on it
 //! shows the assumed repair time.
 
+use std::collections::BTreeSet;
+
 use hadr_scenario::serialize::text;
 use hadr_scenario::{Disaster, Document, FileReader, Scenario, Vocabulary, load};
 
+use super::cluster::count;
 use super::graph::{Impact, Kind};
 use crate::Error;
 
@@ -15,6 +18,8 @@ const ISOLATED: &str =
 const NO_CONTROL: &str =
     r#"kind="network-partition",from=["zookeeper","standby-namenode"],for="3m""#;
 const PARTITION: &str = r#"kind="network-partition",for="3m""#;
+
+const STORES: [&str; 6] = ["namenode", "journalnode", "filer", "zookeeper", "datanode", "database"];
 
 /// The name, the required role, the target and the fault. A role as the target means one daemon.
 const STANDARD: [(&str, &str, &str, &str); 22] = [
@@ -59,7 +64,26 @@ impl FileReader for Text {
 
 impl StandardFailure {
     pub(super) fn new(name: &str, fields: &str, vocabulary: &Vocabulary) -> Result<Self, Error> {
-        let fault = format!(r#"{{{fields},at="10s"}}"#);
+        Self::parse(name, format!(r#"{{{fields},at="10s"}}"#), vocabulary)
+    }
+
+    /// The same failure with a repair after a minute. `None` if it already ends, or if the lost
+    /// hardware may hold the only copy of some data.
+    pub(super) fn repaired(
+        &self,
+        design: &Scenario,
+        roles_hit: &BTreeSet<String>,
+        vocabulary: &Vocabulary,
+    ) -> Option<Self> {
+        let is_only_copy = |role: &&str| roles_hit.contains(*role) && count(design, role) == 1;
+        if self.fault.contains(HOST) && STORES.iter().any(is_only_copy) {
+            return None;
+        }
+        let (start, end) = self.fault.split_once(r#"until="never""#)?;
+        Self::parse(&self.name, format!(r#"{start}for="1m"{end}"#), vocabulary).ok()
+    }
+
+    fn parse(name: &str, fault: String, vocabulary: &Vocabulary) -> Result<Self, Error> {
         match load("failure.toml", &[], &Text(format!("fault=[{fault}]")), vocabulary)?.document {
             Document::Disaster(disaster) => Ok(Self { name: name.to_string(), fault, disaster }),
             Document::Scenario(_) => unreachable!("the text has no topology"),

@@ -6,7 +6,7 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use hadr_campaign::pool::Pool;
-use hadr_campaign::recovery::RecoveryModel;
+use hadr_campaign::recovery::{Figure, RecoveryModel};
 use hadr_core::model::Registry;
 use hadr_runner::warm::WarmUps;
 use hadr_runner::{Record, Session, Watch};
@@ -82,13 +82,24 @@ impl Simulator<'_> {
         let (vocabulary, prices) = (Vocabulary::of(&self.registry), PriceList::default());
         let scenarios = failures.iter().map(|one| design.with_disaster(&one.disaster, &vocabulary));
         let scenarios = Vec::from_iter(scenarios.map(|scenario| scenario.ok().map(Arc::new)));
-        let records = self.run(step, &scenarios, seeds)?;
+        let records = self.run(step, &scenarios, seeds.clone())?;
         let outcomes = failures.iter().zip(records).map(|(failure, records)| {
             let model =
                 RecoveryModel::new(design, &failure.disaster.faults, &prices, &self.registry);
             Outcome { roles_hit: roles_hit(design, &records), ..Outcome::of(&records, &model) }
         });
-        Ok(outcomes.collect())
+        let mut outcomes = Vec::from_iter(outcomes);
+        // Writes cannot be read back from a service that is down, so repeat with an early repair.
+        for (failure, outcome) in failures.iter().zip(&mut outcomes) {
+            if seeds == self.seeds
+                && outcome.rpo == Figure::UNKNOWN
+                && outcome.needs_operator()
+                && let Some(repaired) = failure.repaired(design, &outcome.roles_hit, &vocabulary)
+            {
+                outcome.rpo = self.measure(step, design, &[&repaired], seeds.clone())?[0].rpo;
+            }
+        }
+        Ok(outcomes)
     }
 }
 

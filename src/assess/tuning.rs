@@ -19,7 +19,7 @@ pub(super) const SSH_TIMEOUT: &str = "dfs.ha.fencing.ssh.connect-timeout";
 pub(super) const ATTEMPTS: &str = "dfs.client.failover.max.attempts";
 
 /// Least risky first. The search tries to do without the later ones first.
-pub(super) const TUNINGS: [Tuning; 12] = [
+pub(super) const TUNINGS: [Tuning; 13] = [
     Tuning {
         role: "datanode",
         keys: &[("dfs.namenode.avoid.write.stale.datanode", "true", "true")],
@@ -51,6 +51,15 @@ pub(super) const TUNINGS: [Tuning; 12] = [
         caution: "clients retry more often during a failover",
     },
     Tuning {
+        role: "namenode",
+        keys: &[
+            ("ha.failover-controller.graceful-fence.connection.retries", "1", "0"),
+            ("ha.failover-controller.graceful-fence.rpc-timeout.ms", "5000", "2000"),
+        ],
+        effect: "the ZKFC waits less for the old active NameNode to step down",
+        caution: "a slow NameNode is fenced instead of becoming a standby",
+    },
+    Tuning {
         role: "metastore",
         keys: &[
             ("metastore.client.socket.timeout", "60s", "20s"),
@@ -73,7 +82,7 @@ pub(super) const TUNINGS: [Tuning; 12] = [
     },
     Tuning {
         role: "namenode",
-        keys: &[("ipc.client.rpc-timeout.ms", "60000", "25000")],
+        keys: &[("ipc.client.rpc-timeout.ms", "60000", "30000")],
         effect: "clients stop waiting for a failed NameNode sooner",
         caution: "slower RPCs time out. Set it on client hosts only if you can: a NameNode with \
                   this value exits if its JournalNodes stall for that long during a failover",

@@ -130,15 +130,12 @@ fn graph_has_every_host_of_a_sampled_cluster() {
 #[test]
 fn dr_designs_have_the_clusters_fencing() {
     let flags = "conf --rpo 1d --dr --data-size 1.5PB --bandwidth 800Mbit/s";
-    let [fallback, ssh_only] =
-        [(HDFS, 0), (&HDFS.replace(FALLBACK, ""), 1)].map(|(site, status)| {
-            let (_, result) = assess(&cluster(site), flags, status);
-            let stretched = &result["dr"]["assessment"]["designs"][5];
-            assert_eq!(stretched["stored_tb"].as_f64(), Some(1_500.0));
-            stretched["site_loss"]["rto"]["s"].as_f64().unwrap()
-        });
-    // sshfence cannot reach a site that is lost.
-    assert!(fallback < 1_200.0 && 3_600.0 < ssh_only, "{fallback} {ssh_only}");
+    let (_, result) = assess(&cluster(&HDFS.replace(FALLBACK, "")), flags, 1);
+    let [warm, stretched] = [2, 5].map(|at| &result["dr"]["assessment"]["designs"][at]);
+    assert_eq!(warm["stored_tb"].as_f64(), Some(1_500.0));
+    // The built-in design recovers in minutes, but sshfence cannot reach a site that is lost.
+    let rto_s = |design: &Value| design["site_loss"]["rto"]["s"].as_f64().unwrap();
+    assert!(rto_s(warm) < 7_200.0 && 86_400.0 < rto_s(stretched), "{warm} {stretched}");
 }
 
 #[test]

@@ -23,6 +23,7 @@ pub(crate) fn document(assessment: &ClusterAssessment<'_>, title: &str) -> Value
         });
         json!({ "name": failure.name, "fault": failure.fault, "before": before, "after": after })
     });
+    let points = impacts.iter().filter(|impact| impact.is_single_point());
     let import = assessment.inspection.source.import.as_ref();
     json!({
         "schema": "hadr.assess/1",
@@ -34,7 +35,7 @@ pub(crate) fn document(assessment: &ClusterAssessment<'_>, title: &str) -> Value
             None => "inconclusive",
         },
         "cluster": assessment.risks.design,
-        "single_points_of_failure": Vec::from_iter(impacts.iter().filter(|it| it.is_single_point())),
+        "single_points_of_failure": Vec::from_iter(points),
         "impacts": impacts,
         "risks": risks,
         "targets": { "rto_s": targets.rto_s, "rpo_s": targets.rpo_s },

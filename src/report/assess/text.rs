@@ -10,7 +10,7 @@ use hadr_check::Severity;
 use super::wording::{self, counted, some};
 use super::{dr, placement};
 use crate::assess::ClusterAssessment;
-use crate::assess::outcome::Outcome;
+use crate::assess::outcome::{Outcome, STALE_READS};
 use crate::report::check::text::label;
 use crate::report::compare::figures::{figure, paragraph};
 use crate::report::format::columns::table;
@@ -30,12 +30,14 @@ struct Limits {
     notes: usize,
 }
 
-const LIMITS: [Limits; 5] = [
-    Limits { racks: 5, risks: 8, failures: 25, edits: 20, notes: 5 },
-    Limits { racks: 3, risks: 4, failures: 12, edits: 10, notes: 3 },
-    Limits { racks: 3, risks: 3, failures: 10, edits: 7, notes: 2 },
-    Limits { racks: 3, risks: 2, failures: 7, edits: 5, notes: 2 },
-    Limits { racks: 2, risks: 2, failures: 5, edits: 3, notes: 1 },
+const SHORTEST: Limits = Limits { racks: 2, risks: 2, failures: 5, edits: 3, notes: 1 };
+/// Lists are lengthened in this order, again and again, while the text fits.
+const GROWTH: [fn(&mut Limits); 5] = [
+    |limits| limits.failures += 1,
+    |limits| limits.edits += 1,
+    |limits| limits.risks += 1,
+    |limits| limits.racks = (limits.racks + 1).min(5),
+    |limits| limits.notes = (limits.notes + 1).min(3),
 ];
 
 struct Screen<'a> {
@@ -46,20 +48,25 @@ struct Screen<'a> {
 }
 
 pub(crate) fn screen(assessment: &ClusterAssessment<'_>, out: &Path, paint: Paint) -> String {
-    let mut screen = Screen { assessment, limits: LIMITS[0], paint, lines: Vec::new() };
-    let mut footer = Vec::new();
-    for limits in LIMITS {
-        screen.limits = limits;
-        screen.lines.clear();
+    let racks = &placement::racks(assessment);
+    let render = |limits| {
+        let mut screen = Screen { assessment, limits, paint, lines: Vec::new() };
         screen.footer(out);
-        footer = std::mem::take(&mut screen.lines);
+        let footer = std::mem::take(&mut screen.lines);
         screen.wrap(Some(Ink::Strong), "", &wording::headline(assessment));
-        screen.cluster();
+        screen.cluster(racks);
         screen.risks();
         screen.failures();
         screen.changes();
-        if screen.lines.len() + footer.len() <= LINES {
-            break;
+        (screen, footer)
+    };
+    let (mut screen, mut footer) = render(SHORTEST);
+    for grow in GROWTH.repeat(LINES / 2) {
+        let mut limits = screen.limits;
+        grow(&mut limits);
+        let (longer, end) = render(limits);
+        if longer.lines.len() + end.len() <= LINES {
+            (screen, footer) = (longer, end);
         }
     }
     screen.dr();
@@ -98,8 +105,8 @@ impl Screen<'_> {
         table(rows).lines().for_each(|line| self.line(None, &format!("  {line}")));
     }
 
-    fn cluster(&mut self) {
-        let (racks, impacts) = (placement::racks(self.assessment), &self.assessment.impacts);
+    fn cluster(&mut self, racks: &[placement::RackView<'_>]) {
+        let impacts = &self.assessment.impacts;
         let hosts = racks.iter().flat_map(|rack| &rack.groups).map(|group| group.hosts.len()).sum();
         self.heading(&format!(
             "1. Your cluster: {} in {}{}",
@@ -123,8 +130,10 @@ impl Screen<'_> {
                 &format!("  No single point of failure{}", wording::shared_fate(impacts)),
             );
         }
-        for point in points.iter().take(self.limits.notes) {
-            self.wrap(Some(Ink::Bad), "  ! ", point);
+        for (number, point) in (1..=self.limits.notes).zip(&points) {
+            let is_cut = number == self.limits.notes && number < points.len();
+            let more = if is_cut { " (more in the report)" } else { "" };
+            self.wrap(Some(Ink::Bad), "  ! ", &format!("{point}{more}"));
         }
     }
 
@@ -145,12 +154,15 @@ impl Screen<'_> {
                     let result = proof.as_written.what.replace(", when the run ends", "");
                     self.wrap(None, &indent, &format!("if {}: {result}", drill.injury));
                 }
-                None => self.line(None, &format!("{indent}not simulated: {}", risk.consequence)),
+                None => {
+                    let text = format!("not simulated: {}", risk.consequence);
+                    self.wrap(None, &indent, &clipped(&text, 165));
+                }
             }
         }
         if !notes.is_empty() {
             let titles = Vec::from_iter(notes.iter().map(|note| note.rule.title));
-            self.line(Some(Ink::Faint), &format!("  notes    {} in the report", some(&titles, 1)));
+            self.line(Some(Ink::Faint), &format!("  notes    {}", some(&titles, 1)));
         }
     }
 
@@ -161,7 +173,10 @@ impl Screen<'_> {
         let part = shown(self.limits.failures, failures.len());
         self.heading(&format!("3. Failures: {statistic}{arrow}{part}"));
         let mut order = Vec::from_iter(0..failures.len());
-        order.sort_by_key(|at| Reverse((outcomes[*at].loses_data(), outcomes[*at].rto)));
+        order.sort_by_key(|at| {
+            let outcome = &outcomes[*at];
+            Reverse((outcome.loses_data(), STALE_READS <= outcome.split_brain_grade, outcome.rto))
+        });
         let header = ["", "RTO", "RPO", "split brain", "target", "slowest"];
         let mut rows = vec![Vec::from(header.map(String::from))];
         for at in order.into_iter().take(self.limits.failures) {
@@ -229,7 +244,9 @@ impl Screen<'_> {
     fn dr(&mut self) {
         let Some(study) = &self.assessment.dr else { return };
         self.heading(&format!("5. DR designs: {}", dr::inputs(study)));
-        self.table(&dr::table(study));
+        let mut rows = dr::table(study);
+        rows.iter_mut().for_each(|row| row[0] = clipped(&row[0], 22));
+        self.table(&rows);
         self.wrap(None, "  ", &dr::conclusion(study));
     }
 

@@ -7,7 +7,8 @@ use crate::assess::graph::{Impact, Kind};
 use crate::assess::outcome::Outcome;
 use crate::report::compare::figures::{figure, targets};
 
-pub(super) const REPAIR_NOTE: &str = "* down until an operator acts; the repair time is assumed";
+pub(super) const REPAIR_NOTE: &str =
+    "* down until an operator acts; the repair time is assumed, and RPO 0 assumes intact disks";
 
 pub(super) fn counted(count: usize, one: &str, many: &str) -> String {
     match count {
@@ -66,7 +67,7 @@ pub(super) fn headline(assessment: &ClusterAssessment<'_>) -> String {
     let worst = |outcomes: &[Outcome]| {
         let measured = outcomes.iter().zip(failures).filter(|(one, _)| one.not_measured.is_none());
         let (outcome, failure) = measured.rev().max_by_key(|(outcome, _)| outcome.rto)?;
-        Some((rto(outcome), &failure.name))
+        Some((rto(outcome).replace('*', " (an assumed repair time)"), &failure.name))
     };
     let goal = &assessment.targets;
     let met = |all: &[Outcome]| all.iter().filter(|one| one.meets(goal) == Some(true)).count();
@@ -77,12 +78,12 @@ pub(super) fn headline(assessment: &ClusterAssessment<'_>) -> String {
         let (now, all) = (met(outcomes), outcomes.len());
         text += &format!(" The cluster meets {} in {now} of {all} failures", targets(goal));
         (!advice.after.is_empty() && met(&advice.after) != now)
-            .then(|| met(&advice.after).to_string())
+            .then(|| format!("in {}", met(&advice.after)))
     } else {
-        text += &format!(" The worst RTO is {slowest} ({failure})");
+        text += &format!(" The worst RTO is {slowest}, for {failure}");
         worst(&advice.after).map(|(after, _)| after).filter(|after| *after != slowest)
     };
-    text += &after.map_or(".".into(), |after| format!(", or {after} with the changes below."));
+    text += &after.map_or(".".into(), |after| format!("; with the changes below, {after}."));
     let lossy = outcomes.iter().zip(failures).filter(|(outcome, _)| outcome.loses_data());
     match Vec::from_iter(lossy.map(|(_, failure)| &failure.name)) {
         names if names.is_empty() => text,
@@ -118,7 +119,7 @@ pub(super) fn shared_fate(impacts: &[Impact]) -> &'static str {
 }
 
 pub(super) fn location(finding: &Finding) -> String {
-    finding.at.as_ref().map_or("not set".to_string(), |at| format!("{}:{}", at.file, at.line))
+    finding.at.as_ref().map_or("default".to_string(), |at| format!("{}:{}", at.file, at.line))
 }
 
 pub(super) fn no_changes(assessment: &ClusterAssessment<'_>) -> String {
