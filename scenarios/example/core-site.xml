@@ -10,7 +10,7 @@
   </property>
   <property>
     <name>ha.zookeeper.session-timeout.ms</name>
-    <value>60000</value>
+    <value>120000</value>
   </property>
   <property>
     <name>net.topology.script.file.name</name>

@@ -40,7 +40,7 @@ struct Found {
     changes: Vec<Change>,
     /// The changes before any was removed.
     all: Vec<Change>,
-    /// The failures in which all of those together met the targets.
+    /// The failures that met the targets with all of those, or without any.
     attainable: Vec<usize>,
 }
 
@@ -162,7 +162,8 @@ impl Search<'_> {
         let best = open.iter().copied().zip(best);
         let best = Vec::from_iter(best.filter(|(at, best)| self.is_worse(&before[*at], best)));
         let met = best.iter().filter(|(_, best)| best.meets(&self.targets) == Some(true));
-        let attainable = met.map(|(at, _)| *at).collect();
+        let met_before = (0..before.len()).filter(|at| !open.contains(at));
+        let attainable = met.map(|(at, _)| *at).chain(met_before).collect();
         let (count, all) = (changes.len(), changes.clone());
         'changes: for index in (0..count).rev() {
             let mut fewer = changes.clone();
@@ -208,7 +209,9 @@ impl Search<'_> {
             } else if let Some(property) = new.violated.difference(&old.violated).next() {
                 add(&format!("{property} is violated"));
             }
-            if new.is_slower_than(old) {
+            if [old, new].map(|one| one.meets(&self.targets)) == [Some(true), Some(false)] {
+                add("the target is no longer met");
+            } else if new.is_slower_than(old) {
                 add("recovery is slower");
             }
             if new.loses_data() && old.rpo < new.rpo {

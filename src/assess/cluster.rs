@@ -101,6 +101,10 @@ impl<'a> Cluster<'a> {
             }
         }
         let general = [
+            (
+                self.design().nameservices().iter().any(|service| !service.automatic),
+                "operators repair a failed NameNode; a manual failover may be faster",
+            ),
             (self.origin == Origin::Client, "client files only: server settings are guesses"),
             (
                 is_imported && 0 < count(scenario, "namenode") && count(scenario, "datanode") == 0,

@@ -97,6 +97,11 @@ pub(super) fn applicable(
     impacts: &[Impact],
     vocabulary: &Vocabulary,
 ) -> Result<Vec<StandardFailure>, Error> {
+    // Clients need time to settle after a setup command, such as a manual promotion.
+    let at = if scenario.faults.is_empty() { "10s" } else { "90s" };
+    let failure = |name: &str, fields: &str| {
+        StandardFailure::parse(name, format!(r#"{{{fields},at="{at}"}}"#), vocabulary)
+    };
     let mut failures = Vec::new();
     for (name, role, target, fault) in STANDARD {
         let mut daemons = scenario.topology.processes.iter().filter(|one| one.role == role);
@@ -109,7 +114,7 @@ pub(super) fn applicable(
                 true => format!("{fault},target={}", text(&format!("host:{host}"))),
                 false => format!(r#"{fault},target="{target}",pick="first""#),
             };
-            failures.push(StandardFailure::new(name, &fields, vocabulary)?);
+            failures.push(failure(name, &fields)?);
         }
     }
     for kind in [Kind::Rack, Kind::Domain, Kind::Site] {
@@ -117,7 +122,7 @@ pub(super) fn applicable(
         if let Some(Impact { name, .. }) = worst {
             let fields = format!("{HOST},target={}", text(&format!("{}:{name}", kind.name())));
             let name = format!("{} loss ({name})", kind.name());
-            failures.push(StandardFailure::new(&name, &fields, vocabulary)?);
+            failures.push(failure(&name, &fields)?);
         }
     }
     failures.retain(|failure| scenario.with_disaster(&failure.disaster, vocabulary).is_ok());

@@ -123,7 +123,8 @@ impl Outcome {
         let is_slower = |(own, other)| ms(other) + ms(other) / 5 + 2_000 < ms(own);
         // A service that waits for a repair either way must not hide the others.
         is_slower((self.rto, other.rto))
-            || self.rto == other.rto
+            || self.needs_operator()
+                && other.needs_operator()
                 && self.unaided_rto.zip(other.unaided_rto).is_some_and(is_slower)
     }
 }

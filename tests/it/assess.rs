@@ -167,3 +167,10 @@ fn initial_scenario_runs_and_takes_its_fragment() {
     let (_, new) = assess(&folder, "new.toml --rto 100s", 0);
     assert_eq!(column(&new["failures"], "before"), column(&old["failures"], "after"));
 }
+
+#[test]
+fn manual_failover_is_measured_after_the_first_promotion() {
+    let (_, result) = assess(&cluster(&HDFS.replace(">true<", ">false<")), "conf", 0);
+    assert_eq!(failure(&result, "NameNode crash")["before"]["needs_operator"], true);
+    assert_eq!(failure(&result, "JournalNode host loss")["before"]["rto"]["kind"], "below");
+}
