@@ -4,8 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use hadr_campaign::assessment::Targets;
 use hadr_campaign::recovery::{Figure, FigureKind, LabelledPhase, RecoveryModel, Seconds};
+use hadr_core::engine::time::SimDuration;
 use hadr_measure::quantile::Level;
-use hadr_runner::Record;
+use hadr_runner::record::{Record, Rto, ServiceRecord};
 use serde::Serialize;
 
 /// Grades of split brain.
@@ -30,6 +31,22 @@ pub(crate) struct Outcome {
     /// The roles of the daemons that a fault hit in some run.
     #[serde(skip)]
     pub(super) roles_hit: BTreeSet<String>,
+}
+
+/// Forgets outages that ended before the failure, such as the wait for a first manual promotion.
+pub(super) fn forget_start_up(record: &mut Record) {
+    let Some(failed_at) = record.faults.last().and_then(|fault| fault.at) else { return };
+    for ServiceRecord { name, measure, phases, .. } in &mut record.services {
+        if measure.worst.is_none_or(|worst| failed_at <= measure.outages[worst].to) {
+            continue;
+        }
+        measure.outages.retain(|outage| failed_at <= outage.to);
+        let worst = measure.outages.iter().enumerate().max_by_key(|(_, outage)| outage.rto.span());
+        measure.worst = worst.map(|(at, _)| at);
+        measure.rto = worst.map_or(Rto::Lasted(SimDuration::ZERO), |(_, outage)| outage.rto);
+        phases.clear();
+        record.gaps.retain(|gap| !gap.to_string().contains(&format!("{name} was not available")));
+    }
 }
 
 fn is_assumed(phases: &[LabelledPhase]) -> bool {

@@ -14,7 +14,7 @@ use hadr_scenario::assumptions::price_list::PriceList;
 use hadr_scenario::{Scenario, Vocabulary};
 
 use super::failures::StandardFailure;
-use super::outcome::Outcome;
+use super::outcome::{Outcome, forget_start_up};
 use crate::Error;
 
 pub(crate) struct Simulator<'a> {
@@ -82,7 +82,10 @@ impl Simulator<'_> {
         let (vocabulary, prices) = (Vocabulary::of(&self.registry), PriceList::default());
         let scenarios = failures.iter().map(|one| design.with_disaster(&one.disaster, &vocabulary));
         let scenarios = Vec::from_iter(scenarios.map(|scenario| scenario.ok().map(Arc::new)));
-        let records = self.run(step, &scenarios, seeds.clone())?;
+        let mut records = self.run(step, &scenarios, seeds.clone())?;
+        if !design.faults.is_empty() {
+            records.iter_mut().flatten().for_each(forget_start_up);
+        }
         let outcomes = failures.iter().zip(records).map(|(failure, records)| {
             let model =
                 RecoveryModel::new(design, &failure.disaster.faults, &prices, &self.registry);
