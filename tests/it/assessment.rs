@@ -204,6 +204,18 @@ fn derives_class_and_repair_from_the_faults() {
 }
 
 #[test]
+fn checkpoint_on_the_namenode_host_is_lost_with_it() {
+    let folder = Folder::new();
+    let secondary = "secondary-namenode = { count = 1, on = 'host:nn1', group = 'data' }";
+    let files = [
+        folder.file("design.toml", &format!("{SINGLE}{secondary}")),
+        folder.file("host.toml", &fault("power-loss", "active-namenode")),
+    ];
+    let (summary, ..) = compare(&folder, &files, "");
+    assert_eq!(summary["assessment"]["cells"][0]["rpo"]["kind"], "permanent");
+}
+
+#[test]
 fn split_brain_vetoes_only_as_an_objective() {
     let files = ["architectures/nfs-no-fencing", "disasters/partition-of-the-control-plane"];
     let files = files.map(|name| format!("builtin/{name}.toml"));

@@ -19,7 +19,7 @@ fn shortened(line: &str) -> String {
     let mut words: Vec<&str> = line.split(" #").next().unwrap().split_whitespace().collect();
     let has = |flag| words.contains(&flag);
     let runs = match words[1] {
-        "compare" | "sweep" | "validate" if !has("--shard") => "1",
+        "assess" | "compare" | "sweep" | "validate" if !has("--shard") => "1",
         "compare" | "sweep" | "years" => "2",
         // The next command may replay the finding.
         "fuzz" if has("--inject-bug") => return line.to_string(),

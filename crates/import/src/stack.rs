@@ -399,8 +399,9 @@ fn add_impala_daemons(
 ) -> Result<(), SpannedError> {
     let first = flags.iter().map(|line| line.place).min().unwrap_or_default();
     let mut take = |name: &str| {
-        let line = flags.iter_mut().rfind(|line| line.key == name)?;
-        line.used = true;
+        // Several daemons may repeat one flag.
+        flags.iter_mut().filter(|line| line.key == name).for_each(|line| line.used = true);
+        let line = flags.iter().rfind(|line| line.key == name)?;
         Some((line.value.clone(), line.place))
     };
     let is_ha = |flag: Option<(String, SourcePos)>| {

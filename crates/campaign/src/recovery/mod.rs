@@ -9,7 +9,7 @@ mod failure;
 mod figure;
 mod horizon;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use hadr_core::engine::time::{SimDuration, SimTime};
 use hadr_core::model::Registry;
@@ -47,6 +47,8 @@ pub struct RecoveryModel {
     pub(crate) is_cut_short: bool,
     /// The names of the NameNode and its host, if it depends on a Secondary NameNode.
     sole_namenode: Vec<String>,
+    /// Whether one host holds the namespace and all its checkpoints.
+    is_namespace_on_one_host: bool,
     warm_up: SimDuration,
 }
 
@@ -110,7 +112,10 @@ impl RecoveryModel {
         let sole_namenode = with_role("namenode")
             .filter(|one| with_role("secondary-namenode").any(|other| other.group == one.group))
             .flat_map(|one| [one.name.clone(), topology.hosts[one.host].name.clone()]);
+        let holders = ["namenode", "secondary-namenode", "fsimage-backup"].map(with_role);
+        let hosts = BTreeSet::from_iter(holders.into_iter().flatten().map(|holder| holder.host));
         RecoveryModel {
+            is_namespace_on_one_host: hosts.len() == 1,
             copies: copies.collect(),
             failure,
             volumes: Volumes::of(design, prices),
@@ -147,7 +152,11 @@ impl RecoveryModel {
     /// One estimate for each service of a run as it was simulated.
     pub fn estimates(&self, record: &Record) -> Vec<Estimate> {
         let estimate = |service: &ServiceRecord| {
-            let copies = self.copies.get(&service.name).copied().unwrap_or_default();
+            let mut copies = self.copies.get(&service.name).copied().unwrap_or_default();
+            copies.are_destroyed |= self.is_namespace_on_one_host
+                && service.name.starts_with("hdfs-")
+                && service.measure.rto.censored()
+                && self.needs_checkpoint(record);
             let (rto, rto_phases) = self.rto(record, service, copies);
             let (rpo, rpo_phases) = self.rpo(record, &service.measure, copies);
             Estimate { service: service.name.clone(), rto, rto_phases, rpo, rpo_phases }
