@@ -286,10 +286,11 @@ impl Patroni {
             self.last_response = now;
         }
         self.down_since = self.link.is_none().then(|| self.down_since.unwrap_or(now));
-        if self.role().has_lock {
-            self.feed_watchdog(ctx);
-        } else if cluster.own.is_some_and(|own| !own.writable) {
+        // Only a primary needs the watchdog.
+        if cluster.own.is_some_and(|own| !own.writable) {
             ctx.disable_watchdog(self.options.own);
+        } else if self.role().has_lock && self.link.is_some() {
+            self.feed_watchdog(ctx);
         }
         let hangs = |max| max <= now.since(self.last_response);
         if self.leader == Some(self.me()) && self.options.watchdog_timeout.is_some_and(hangs) {
@@ -344,6 +345,7 @@ impl Patroni {
 
     /// `recover`: the lock holder starts its server as primary without waiting for `loop_wait`.
     fn start_server(&mut self, ctx: &mut Ctx<'_>) {
+        ctx.disable_watchdog(self.options.own);
         self.woken |= self.role().has_lock && self.link.is_none();
         ctx.start_process(self.options.own);
     }
@@ -381,6 +383,7 @@ impl Patroni {
 
     /// `pg_ctl stop -m immediate`, then a restart as a replica.
     fn demote(&self, ctx: &mut Ctx<'_>) {
+        ctx.disable_watchdog(self.options.own);
         ctx.record(HistoryEvent::Noted {
             name: DEMOTES.event_name(),
             fields: [self.me().into(), 0, 0, 0],
