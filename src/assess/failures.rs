@@ -19,6 +19,9 @@ const NO_CONTROL: &str =
     r#"kind="network-partition",from=["zookeeper","standby-namenode"],for="3m""#;
 const PARTITION: &str = r#"kind="network-partition",for="3m""#;
 
+/// The most racks, domains or sites that are tried, of each kind.
+const PLACES_MAX: usize = 4;
+
 const STORES: [&str; 6] = ["namenode", "journalnode", "filer", "zookeeper", "datanode", "database"];
 
 /// The name, the required role, the target and the fault. A role as the target means one daemon.
@@ -91,7 +94,7 @@ impl StandardFailure {
     }
 }
 
-/// The failures of the roles in `scenario`, and of its most important rack, domain and site.
+/// The failures of the roles in `scenario`, and of its most important racks, domains and sites.
 pub(super) fn applicable(
     scenario: &Scenario,
     impacts: &[Impact],
@@ -117,9 +120,13 @@ pub(super) fn applicable(
             failures.push(failure(name, &fields)?);
         }
     }
+    let has_namenode =
+        |place: &Impact| place.daemons.iter().any(|daemon| daemon.starts_with("NameNode "));
     for kind in [Kind::Rack, Kind::Domain, Kind::Site] {
-        let worst = impacts.iter().find(|one| one.kind == kind && !one.holds_everything);
-        if let Some(Impact { name, .. }) = worst {
+        let places = impacts.iter().filter(|one| one.kind == kind && !one.holds_everything);
+        // Any NameNode may be the active one, so the place of each is tried.
+        let chosen = places.enumerate().filter(|(rank, place)| *rank == 0 || has_namenode(place));
+        for (_, Impact { name, .. }) in chosen.take(PLACES_MAX) {
             let fields = format!("{HOST},target={}", text(&format!("{}:{name}", kind.name())));
             let name = format!("{} loss ({name})", kind.name());
             failures.push(failure(&name, &fields)?);

@@ -52,7 +52,9 @@ fn example_fits_one_screen() {
     assert!(text.lines().count() <= 43, "{text}");
     assert!(text.lines().all(|line| line.chars().count() <= 100), "{text}");
     assert_eq!(result["single_points_of_failure"], json!([]));
-    assert_eq!(failure(&result, "rack loss (dc1-rack1)")["before"]["needs_operator"], false);
+    for rack in ["rack loss (dc1-rack1)", "rack loss (dc1-rack2)"] {
+        assert_eq!(failure(&result, rack)["before"]["needs_operator"], false);
+    }
 }
 
 #[test]

@@ -211,7 +211,8 @@ fn checkpoint_on_the_namenode_host_is_lost_with_it() {
         folder.file("design.toml", &format!("{SINGLE}{secondary}")),
         folder.file("host.toml", &fault("power-loss", "active-namenode")),
     ];
-    let (summary, ..) = compare(&folder, &files, "");
+    let (summary, text, _) = compare(&folder, &files, "");
+    assert!(text.contains("does not recover unaided"), "{text}");
     assert_eq!(summary["assessment"]["cells"][0]["rpo"]["kind"], "permanent");
 }
 

@@ -162,7 +162,10 @@ impl Screen<'_> {
         }
         if !notes.is_empty() {
             let titles = Vec::from_iter(notes.iter().map(|note| note.rule.title));
-            self.line(Some(Ink::Faint), &format!("  notes    {}", some(&titles, 1)));
+            self.line(
+                Some(Ink::Faint),
+                &format!("  notes    {} in the report, such as: {}", titles.len(), titles[0]),
+            );
         }
     }
 

@@ -167,7 +167,9 @@ pub(super) fn pause_cost(assessment: &ClusterAssessment<'_>) -> Option<String> {
     let [before, after, runs] = totals.reduce(|sum, one| [0, 1, 2].map(|at| sum[at] + one[at]))?;
     let mut new = Vec::from_iter(pauses.iter().filter(|pause| pause.before < pause.after));
     new.dedup_by_key(|pause| pause.daemon);
-    let new = Vec::from_iter(new.iter().map(|one| format!("{} {} s", one.daemon, one.pause_s)));
-    let detail = if new.is_empty() { String::new() } else { format!(" (new: {})", new.join(", ")) };
-    Some(format!("{before} → {after} unnecessary failovers in {runs} GC pauses{detail}"))
+    let new =
+        Vec::from_iter(new.iter().map(|one| format!("{} s in the {}", one.pause_s, one.daemon)));
+    let detail =
+        if new.is_empty() { String::new() } else { format!("; now also at {}", new.join(", ")) };
+    Some(format!("{after} of {runs} GC pauses cause a failover (was {before}){detail}"))
 }

@@ -119,6 +119,7 @@ fn trade_off(assessment: &Assessment, paint: Paint) -> String {
 }
 
 fn risks(assessment: &Assessment, TextOptions { paint, details }: TextOptions) -> String {
+    const REPAIRS: [&str; 3] = ["manual-restart", "host-replacement", "rack-replacement"];
     let mut rows = Vec::new();
     for design in &assessment.designs {
         let mut add = |text| rows.push((design.architecture.as_str(), text));
@@ -127,6 +128,17 @@ fn risks(assessment: &Assessment, TextOptions { paint, details }: TextOptions) -
             let chance = chance.map(|chance| format!(", {:.2} % a year", chance * 100.0));
             let disasters = design.permanent_loss_disasters.join(", ");
             add(format!("permanent data loss{}: {disasters}", chance.unwrap_or_default()));
+        }
+        let stuck = assessment.cells.iter().filter(|cell| {
+            cell.architecture == design.architecture
+                && cell
+                    .rto_phases
+                    .iter()
+                    .any(|phase| phase.computed && REPAIRS.contains(&&*phase.name))
+        });
+        let stuck = Vec::from_iter(stuck.map(|cell| cell.disaster.as_str())).join(", ");
+        if !stuck.is_empty() {
+            add(format!("does not recover unaided, so the RTO is an assumed repair time: {stuck}"));
         }
         if let Some(percent) = design.link_carries_percent {
             add(format!("a link carries only {percent} % of the daily change; lag keeps growing"));
