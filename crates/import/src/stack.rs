@@ -399,10 +399,13 @@ fn add_impala_daemons(
 ) -> Result<(), SpannedError> {
     let first = flags.iter().map(|line| line.place).min().unwrap_or_default();
     let mut take = |name: &str| {
-        // Several daemons may repeat one flag.
-        flags.iter_mut().filter(|line| line.key == name).for_each(|line| line.used = true);
-        let line = flags.iter().rfind(|line| line.key == name)?;
-        Some((line.value.clone(), line.place))
+        let line = flags.iter_mut().rfind(|line| line.key == name)?;
+        line.used = true;
+        let (value, place) = (line.value.clone(), line.place);
+        // Each daemon repeats an HA switch.
+        let repeats = flags.iter_mut().filter(|line| line.key == name && line.value == value);
+        repeats.for_each(|line| line.used |= name.starts_with("enable_"));
+        Some((value, place))
     };
     let is_ha = |flag: Option<(String, SourcePos)>| {
         flag.is_some_and(|(value, _)| parse_bool("impala", &value) == Some(true))
