@@ -69,7 +69,7 @@ const EXAMPLES: &[(&str, &str)] = &[
     (
         "compare",
         r"
-  # Compare single-site HA with five DR designs (about a minute)
+  # Compare single-site HA with six DR designs (about a minute)
   hadr compare overview
 
   # Compare default and tuned HDFS timeouts when a host loses power
