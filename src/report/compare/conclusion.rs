@@ -169,7 +169,7 @@ fn sensitivity(assessment: &Assessment, TextOptions { paint, details }: TextOpti
         let effect = match (assessment.recommendation.is_some(), from, to) {
             (true, _, Some(to)) => format!("the answer{scope} becomes {to}"),
             (true, _, None) => format!("no design meets the targets{scope}"),
-            (false, Some(from), Some(to)) => format!("{to} takes the step of {from}"),
+            (false, Some(from), Some(to)) => format!("{to} replaces {from} above"),
             (false, Some(from), None) => format!("{from} no longer buys anything"),
             (false, None, to) => format!("{} becomes a step", to.as_deref().unwrap_or_default()),
         };

@@ -82,7 +82,7 @@ fn reference_examples_load() {
             let (design, out) = ("builtin/fuzz/zookeeper.toml", out.to_string_lossy());
             let (_, errors, status) =
                 outcome(&["fuzz", design, "--runs=1", "--accepted", &file, "--out", &out]);
-            assert_ne!(status, 2, "{errors}");
+            assert_eq!(status, 0, "{errors}");
             continue;
         }
         let whole = match block.contains("[[topology") {

@@ -577,7 +577,7 @@ fn rejects_binary_and_oversized_imports() {
     expect!["h.xml: the file has 1048577 bytes; the limit is 1048576"].assert_eq(&of(oversized));
     let unused: String = (0..70_000).map(|n| format!("k{n}=1\n")).collect();
     let message = import_files(&[("zoo.cfg", &(unused + "tickTime=2000"))])
-        .expect_err("nobody could read it");
+        .expect_err("the import is refused");
     assert!(message.contains("these files make a scenario of"), "{message}");
 }
 
