@@ -153,6 +153,10 @@ impl Process for Firewall {
         self.server.teardown()
     }
 
+    fn export_metrics(&self, scrape: &mut hadr_core::engine::metrics::Scrape) {
+        self.server.export_metrics(scrape);
+    }
+
     fn is_on_errand(&self) -> bool {
         self.server.is_on_errand()
     }

@@ -6,6 +6,7 @@
 use super::ctx::Ctx;
 use super::digest::name_hash;
 use super::id::{FlowId, InterfaceId, ProcessId, ResourceId};
+use super::metrics::Scrape;
 use super::network::flow::FlowProgress;
 use super::queue::event_list::Handle;
 use super::time::SimDuration;
@@ -44,6 +45,9 @@ pub trait Process: CloneBox + Send {
     fn tag_name(&self, _tag: Tag) -> &'static str {
         "timer"
     }
+
+    /// Reports the metrics that the real daemon exposes, for `hadr run --metrics`.
+    fn export_metrics(&self, _scrape: &mut Scrape) {}
 }
 
 /// Lets a `Box<dyn Process>` be cloned.

@@ -1,0 +1,104 @@
+//! Reads the metrics of running processes, as a monitoring system would.
+//!
+//! A scrape is not an event and cannot change a process, so it never affects a run.
+
+use super::id::ProcessId;
+use super::time::LocalTime;
+use super::world::World;
+
+/// The definition of a metric.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[non_exhaustive]
+pub struct Metric {
+    /// The JMX bean of a Hadoop metric, as `SERVICE/NAME`: `NameNode/FSNamesystem`. Empty if `name`
+    /// is already a Prometheus name.
+    pub bean: &'static str,
+    /// Upstream's name: `MissingBlocks` or `zk_znode_count`.
+    pub name: &'static str,
+    pub help: &'static str,
+    /// Whether the value only grows until the process restarts.
+    pub is_counter: bool,
+    /// Whether the run page plots it.
+    pub is_plotted: bool,
+}
+
+impl Metric {
+    pub const fn gauge(bean: &'static str, name: &'static str, help: &'static str) -> Metric {
+        Metric { bean, name, help, is_counter: false, is_plotted: false }
+    }
+
+    pub const fn counter(bean: &'static str, name: &'static str, help: &'static str) -> Metric {
+        Metric { is_counter: true, ..Metric::gauge(bean, name, help) }
+    }
+
+    /// Marks one of the few metrics that the run page plots.
+    #[must_use]
+    pub const fn plotted(self) -> Metric {
+        Metric { is_plotted: true, ..self }
+    }
+}
+
+/// One value of a metric.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Sample {
+    pub metric: Metric,
+    pub label: Option<(&'static str, LabelValue)>,
+    pub value: u64,
+}
+
+/// What distinguishes the samples of one metric and process.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[non_exhaustive]
+pub enum LabelValue {
+    Text(String),
+    /// Written as the name of the process.
+    Process(ProcessId),
+}
+
+/// Collects the samples of one process.
+#[derive(Clone, Debug)]
+pub struct Scrape {
+    now: LocalTime,
+    samples: Vec<Sample>,
+}
+
+impl Scrape {
+    /// The time on the process's host.
+    pub const fn now(&self) -> LocalTime {
+        self.now
+    }
+
+    /// Adds a sample. A negative value is written as 0.
+    pub fn add(&mut self, metric: Metric, value: impl TryInto<u64>) {
+        self.samples.push(Sample { metric, label: None, value: value.try_into().unwrap_or(0) });
+    }
+
+    /// Adds a sample with a label.
+    pub fn add_labelled(
+        &mut self,
+        metric: Metric,
+        label: (&'static str, LabelValue),
+        value: impl TryInto<u64>,
+    ) {
+        let value = value.try_into().unwrap_or(0);
+        self.samples.push(Sample { metric, label: Some(label), value });
+    }
+}
+
+impl World {
+    /// The metrics of a process. `None` if it is dead or paused, or its host is unplugged.
+    pub fn scrape(&self, process: ProcessId) -> Option<Vec<Sample>> {
+        let host = self.core.processes[process.index()].host.index();
+        if !self.is_alive(process)
+            || !self.core.is_running(process)
+            || self.core.net.hosts[host].isolated
+        {
+            return None;
+        }
+        let now = self.core.hosts[host].clock.read(self.core.now, self.core.has_drift);
+        let mut scrape = Scrape { now, samples: Vec::new() };
+        self.processes[process.index()].as_ref()?.export_metrics(&mut scrape);
+        Some(scrape.samples)
+    }
+}
