@@ -18,6 +18,12 @@ pub const ALL: &[System] = &[
     hadr_routing::dns::system::SYSTEM,
     hadr_sites::system::SYSTEM,
     hadr_workloads::system::SYSTEM,
+    hadr_yarn::system::SYSTEM,
+    hadr_kerberos::system::SYSTEM,
+    hadr_hiveserver2::system::SYSTEM,
+    hadr_kafka::system::SYSTEM,
+    hadr_etcd::system::SYSTEM,
+    hadr_kubernetes::system::SYSTEM,
 ];
 
 inventory::submit!(hadr_core::model::registry::BuiltinSystems(ALL));

@@ -1,0 +1,3 @@
+//! The etcd model.
+
+pub mod system;

@@ -1,0 +1,3 @@
+//! The HiveServer2 model.
+
+pub mod system;

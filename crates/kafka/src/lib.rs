@@ -1,0 +1,3 @@
+//! The Kafka model.
+
+pub mod system;

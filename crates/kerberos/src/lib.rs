@@ -1,0 +1,3 @@
+//! The Kerberos model.
+
+pub mod system;

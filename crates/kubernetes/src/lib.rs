@@ -1,0 +1,3 @@
+//! The Kubernetes model.
+
+pub mod system;

@@ -1,0 +1,3 @@
+//! The YARN model.
+
+pub mod system;
