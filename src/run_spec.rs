@@ -100,6 +100,18 @@ impl RunSpec {
         Ok(scenario)
     }
 
+    /// Starts the run, or advances it to its last fork.
+    pub(crate) fn open(
+        &self,
+        scenario: &Arc<Scenario>,
+        registry: &Registry,
+    ) -> Result<Session, Error> {
+        let (seed, registry) = (self.seed_of(scenario), Arc::new(registry.clone()));
+        let options = (Watch::default(), &self.lineage.clone().unwrap_or_default());
+        Session::open_lineage(scenario.clone(), registry, seed, options)
+            .map_err(|reason| Error::build(&self.scenario, reason))
+    }
+
     /// Loads the scenario and runs it.
     pub(crate) fn simulate(&self, registry: Registry, watch: Watch) -> Result<Watched, Error> {
         self.simulate_loaded(&self.load(&registry)?, registry, watch)

@@ -64,7 +64,10 @@ const EXAMPLES: &[(&str, &str)] = &[
 
   # Apply a disaster to a design and write an interactive timeline
   hadr run builtin/architectures/stock-qjm.toml \
-    --under builtin/disasters/host-power-loss.toml --seed 7 --html run.html",
+    --under builtin/disasters/host-power-loss.toml --seed 7 --html run.html
+
+  # Export what monitoring would have seen, for Prometheus
+  hadr run builtin/cases/nn-process-kill.toml --metrics run.om",
     ),
     (
         "compare",

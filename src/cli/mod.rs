@@ -25,6 +25,7 @@ mod outputs;
 mod replay;
 mod run;
 mod run_args;
+mod run_metrics;
 mod screening;
 mod sharding;
 mod sweep;

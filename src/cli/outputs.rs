@@ -23,6 +23,8 @@ pub(super) enum Kind {
     Html,
     Trace,
     Scenario,
+    Metrics,
+    AlertTest,
 }
 
 impl Kind {
@@ -33,6 +35,8 @@ impl Kind {
             Kind::Html => "an HTML page",
             Kind::Trace => "a trace",
             Kind::Scenario => "a scenario",
+            Kind::Metrics => "an OpenMetrics file",
+            Kind::AlertTest => "an alert test that hadr wrote",
         }
     }
 
@@ -49,6 +53,10 @@ impl Kind {
                 head.starts_with('{') && (has_runs || head.contains("/sarif-"))
             }
             Kind::Html => head.starts_with("<!doctype html") || head.starts_with("<html"),
+            Kind::Metrics => {
+                head == "# eof" || head.starts_with("# type ") && head.contains("\n# help ")
+            }
+            Kind::AlertTest => head.starts_with("# hadr alert test"),
             Kind::Trace if extension == "json" => head.contains("\"traceevents\""),
             Kind::Trace => extension != "toml" && !INPUTS.contains(&extension),
             Kind::Scenario => extension != "json" && !INPUTS.contains(&extension),
@@ -65,6 +73,7 @@ pub(super) fn prepare(command: &Command) -> Outcome {
         }
         Command::Run(args) => {
             prepare_file(args.html.as_ref(), Kind::Html)?;
+            args.metrics.prepare()?;
             args.out.iter().try_for_each(|out| prepare_folder(out, &["run.json", "history.jsonl"]))
         }
         Command::Compare(args) => {

@@ -14,6 +14,7 @@ use hadr_scenario::Vocabulary;
 use super::Outcome;
 use super::common::{Format, OutputArgs, warn_about_keys};
 use super::run_args::RunSpecArgs;
+use super::run_metrics::MetricsArgs;
 use crate::files::write_together;
 use crate::report;
 use crate::report::run_recovery::RunRecovery;
@@ -35,7 +36,7 @@ pub(super) struct RunArgs {
     #[arg(long, help_heading = "Output")]
     details: bool,
 
-    /// Write an interactive HTML timeline of roles, faults, requests and messages to FILE
+    /// Write an interactive HTML timeline of roles, faults, requests, messages and metrics to FILE
     #[arg(long, value_name = "FILE", help_heading = "Output")]
     pub(super) html: Option<PathBuf>,
 
@@ -45,6 +46,9 @@ pub(super) struct RunArgs {
 
     #[command(flatten)]
     output: OutputArgs,
+
+    #[command(flatten)]
+    pub(super) metrics: MetricsArgs,
 }
 
 pub(super) fn run(args: &RunArgs, registry: Registry) -> Outcome {
@@ -68,6 +72,9 @@ pub(super) fn run(args: &RunArgs, registry: Registry) -> Outcome {
     let versions = Versions::current(&registry);
     let Watched { record: simulated, history, trace } =
         spec.simulate_loaded(&scenario, registry.clone(), watch)?;
+    let monitored = (args.html.is_some() || args.metrics.metrics.is_some())
+        .then(|| args.metrics.collect(spec.open(&scenario, &registry)?, simulated.ended_at))
+        .transpose()?;
     let model = RecoveryModel::of_run(&scenario, &simulated, &registry);
     let recovery = (!scenario.is_architecture()).then(|| RunRecovery::of(&model, &simulated));
     let record = model.conclude(&scenario, &simulated, &registry);
@@ -89,7 +96,7 @@ pub(super) fn run(args: &RunArgs, registry: Registry) -> Outcome {
         }
         Format::Json => args.output.print(&json),
     }
-    let mut files = Vec::new();
+    let mut files = Vec::from_iter(monitored.iter().flat_map(|all| args.metrics.files(all)));
     if let Some(folder) = &args.out {
         files.push((folder.join("run.json"), json));
         files.push((folder.join("history.jsonl"), history_lines(&history)));
@@ -97,8 +104,9 @@ pub(super) fn run(args: &RunArgs, registry: Registry) -> Outcome {
     if let (Some(path), Some(trace)) = (&args.html, &trace) {
         // The page plots simulated time, which has no computed phases.
         let record = hadr_runner::Record { services: simulated.services, ..record.clone() };
-        files
-            .push((path.clone(), report::run::page::page_with_warnings(&record, &warnings, trace)));
+        let naming = args.metrics.metrics_names;
+        let charts = monitored.map(|all| report::run::metrics::charts(&all, naming));
+        files.push((path.clone(), report::run::page::page_with(&record, &warnings, trace, charts)));
     }
     write_together(&files)?;
     args.output.style.end_with(&record.verdict(), &record.reproduce)

@@ -48,6 +48,7 @@ mod manual;
 mod measurement_files;
 mod message_counts;
 mod metastore;
+mod metrics;
 mod mutations;
 mod observers;
 mod operators;

@@ -44,9 +44,9 @@ fn run_page(path: &Path) -> Vec<String> {
     for file in std::fs::read_dir("scenarios/architectures/example").unwrap().flatten() {
         folder.file(file.file_name().to_str().unwrap(), &read(&file.path()));
     }
-    for block in blocks(&page, "toml") {
+    for block in blocks(&page, "toml").chain(blocks(&page, "yaml")) {
         let name = block.lines().next().and_then(|line| line.strip_prefix("# "));
-        if let Some(name) = name.filter(|name| name.ends_with(".toml")) {
+        if let Some(name) = name.filter(|name| name.ends_with(".toml") || name.ends_with(".yml")) {
             folder.file(name, block);
         }
     }

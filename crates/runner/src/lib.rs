@@ -16,6 +16,7 @@ mod finish;
 mod injector;
 pub mod lineage;
 pub mod livelock;
+pub mod monitor;
 pub mod objectives;
 pub mod piped;
 pub mod record;

@@ -213,6 +213,8 @@ pub(super) struct Core {
     pub(super) independent: Vec<bool>,
     /// Disables fast-forwarding.
     pub(super) fast_forward_disabled: bool,
+    /// `None` unless the run is monitored.
+    pub(super) meters: Option<super::metrics::MetersByStart>,
     pub(super) gates: OrdMap<(ProcessId, Gate), EventId>,
     pub(super) causes: Causes,
     pub(super) digest: Digest,
@@ -276,6 +278,7 @@ impl Core {
             pinging: PingState::default(),
             independent: Vec::new(),
             fast_forward_disabled: false,
+            meters: None,
             gates: OrdMap::new(),
             causes: Causes::default(),
             digest: Digest(seed),

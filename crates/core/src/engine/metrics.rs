@@ -2,9 +2,18 @@
 //!
 //! A scrape is not an event and cannot change a process, so it never affects a run.
 
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
 use super::id::ProcessId;
+use super::meters::Meters;
+use super::process::Resource;
+use super::resource::ResourceState;
 use super::time::LocalTime;
 use super::world::World;
+
+/// The meters by process and by the number of its start.
+pub(super) type MetersByStart = BTreeMap<(ProcessId, u32), Meters>;
 
 /// The definition of a metric.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -54,19 +63,38 @@ pub enum LabelValue {
     Text(String),
     /// Written as the name of the process.
     Process(ProcessId),
+    /// Written as the name of the history resource with this index.
+    Resource(u32),
 }
 
 /// Collects the samples of one process.
 #[derive(Clone, Debug)]
 pub struct Scrape {
-    now: LocalTime,
+    meters: Arc<Meters>,
+    waiting: Vec<usize>,
     samples: Vec<Sample>,
 }
 
 impl Scrape {
     /// The time on the process's host.
-    pub const fn now(&self) -> LocalTime {
-        self.now
+    pub fn now(&self) -> LocalTime {
+        self.meters.now
+    }
+
+    /// What the process has recorded with `Ctx::meter`.
+    pub fn meters(&self) -> Arc<Meters> {
+        Arc::clone(&self.meters)
+    }
+
+    /// The length of the queue for a lock or thread pool.
+    pub fn waiting(&self, resource: Resource) -> u64 {
+        self.waiting[resource.0.index()] as u64
+    }
+
+    /// Adds several samples that have the same label, or none.
+    pub fn add_all(&mut self, label: Option<(&'static str, LabelValue)>, all: &[(Metric, u64)]) {
+        let sample = |&(metric, value)| Sample { metric, label: label.clone(), value };
+        self.samples.extend(all.iter().map(sample));
     }
 
     /// Adds a sample. A negative value is written as 0.
@@ -87,9 +115,15 @@ impl Scrape {
 }
 
 impl World {
+    /// Starts keeping the meters that [`Self::scrape`] reports.
+    pub fn keep_meters(&mut self) {
+        self.core.meters.get_or_insert_default();
+    }
+
     /// The metrics of a process. `None` if it is dead or paused, or its host is unplugged.
     pub fn scrape(&self, process: ProcessId) -> Option<Vec<Sample>> {
-        let host = self.core.processes[process.index()].host.index();
+        let state = &self.core.processes[process.index()];
+        let host = state.host.index();
         if !self.is_alive(process)
             || !self.core.is_running(process)
             || self.core.net.hosts[host].isolated
@@ -97,7 +131,11 @@ impl World {
             return None;
         }
         let now = self.core.hosts[host].clock.read(self.core.now, self.core.has_drift);
-        let mut scrape = Scrape { now, samples: Vec::new() };
+        let kept = self.core.meters.as_ref().and_then(|all| all.get(&(process, state.starts)));
+        let mut meters = kept.cloned().unwrap_or(Meters::new(now));
+        meters.now = now;
+        let waiting = state.resources.iter().map(ResourceState::waiting).collect();
+        let mut scrape = Scrape { meters: Arc::new(meters), waiting, samples: Vec::new() };
         self.processes[process.index()].as_ref()?.export_metrics(&mut scrape);
         Some(scrape.samples)
     }

@@ -19,6 +19,7 @@ mod fast_forward;
 mod host;
 pub mod id;
 pub mod limits;
+pub mod meters;
 pub mod metrics;
 pub mod network;
 pub mod process;

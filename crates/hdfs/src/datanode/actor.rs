@@ -267,6 +267,7 @@ impl Node {
                 DatanodeResponse::Done,
             ) => {}
             (_, DatanodeResponse::Heartbeat { active, lease, commands }) => {
+                ctx.meter(|meters| meters.add(super::metrics::HEARTBEATS, 1));
                 checks.on_heartbeat_response(actor_index, active);
                 ctx.check(checks.check_queue(actor_index, actor.events.len()));
                 actor.is_active = active.0;

@@ -9,6 +9,7 @@ mod block_receiver;
 mod block_recovery;
 mod block_sender;
 mod block_transfer;
+mod metrics;
 mod options;
 pub(crate) mod replicas;
 mod service;
@@ -19,6 +20,7 @@ use std::sync::Arc;
 use hadr_core::collections::OrdMap;
 use hadr_core::engine::ctx::Ctx;
 use hadr_core::engine::id::ProcessId;
+use hadr_core::engine::metrics::Scrape;
 use hadr_core::engine::process::{Conn, ConnEvent, Input, Process, Tag};
 use hadr_core::engine::random::distributions::exponential;
 use hadr_core::engine::random::rng;
@@ -91,6 +93,10 @@ impl Process for DataNode {
             (input, Some(node)) => node.step(input, ctx),
             (_, None) => {}
         }
+    }
+
+    fn export_metrics(&self, scrape: &mut Scrape) {
+        metrics::scrape(scrape);
     }
 
     fn tag_name(&self, tag: Tag) -> &'static str {

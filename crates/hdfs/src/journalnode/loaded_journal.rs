@@ -84,6 +84,7 @@ impl LoadedJournal {
         server: &Server,
         ctx: &mut Ctx<'_>,
     ) {
+        ctx.meter(|meters| super::metrics::on_call(meters, self.storage.resource, &call));
         let mut confirms = None;
         if let Call::Journal { info, edits, .. } = &call {
             // A lagging JournalNode does not sync edits that a quorum has already committed.
@@ -162,6 +163,7 @@ impl EffectSink<'_, '_> {
                 fields,
             });
         }
+        self.ctx.meter(|meters| super::metrics::on_reply(meters, self.storage.resource, &reply));
         self.server.reply(reply_to, Ok(reply), self.ctx);
         self.ctx.release(self.monitor);
         self.server.free_handler(self.ctx);

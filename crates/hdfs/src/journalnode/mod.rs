@@ -7,6 +7,7 @@ use std::sync::Arc;
 
 use hadr_core::collections::OrdMap;
 use hadr_core::engine::ctx::Ctx;
+use hadr_core::engine::metrics::Scrape;
 use hadr_core::engine::process::{
     Conn, ConnEvent, DiskOutcome, Input, Port, Process, Resource, Tag,
 };
@@ -32,6 +33,7 @@ mod action_checks;
 mod disk;
 mod http;
 mod loaded_journal;
+mod metrics;
 pub mod options;
 mod storage;
 mod syncer;
@@ -110,6 +112,10 @@ impl Process for JournalNode {
             (input, Some(node)) => node.step(input, ctx),
             (_, None) => unreachable!("no input arrives before the ports are open"),
         }
+    }
+
+    fn export_metrics(&self, scrape: &mut Scrape) {
+        self.node.iter().flat_map(|node| node.journals.values()).for_each(|one| one.scrape(scrape));
     }
 
     fn tag_name(&self, tag: Tag) -> &'static str {

@@ -175,6 +175,9 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
             Some(key) => self.retry_cache.admit(key, ctx.now().monotonic),
             None => Admission::Execute,
         };
+        if admission != Admission::Execute && !call.is_duplicate_waiting {
+            ctx.meter(|meters| meters.add(super::metrics::CACHE_HITS, 1));
+        }
         call.is_duplicate_waiting = admission == Admission::Wait;
         match admission {
             Admission::Execute => {

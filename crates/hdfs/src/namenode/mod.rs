@@ -17,6 +17,7 @@ mod import;
 mod journals;
 mod loading;
 pub(crate) mod local_journal;
+pub(crate) mod metrics;
 mod monitors;
 pub(crate) mod options;
 mod procedures;
@@ -40,6 +41,7 @@ pub use blocks::BlocksSetup;
 use hadr_core::collections::OrdMap;
 use hadr_core::engine::ctx::Ctx;
 use hadr_core::engine::id::ProcessId;
+use hadr_core::engine::metrics::Scrape;
 use hadr_core::engine::process::{ConnEvent, Gate, Input, Process, Resource, Tag};
 use hadr_core::engine::time::SimDuration;
 use hadr_core::history::{ContentHash, HistoryEvent, Position, Role, Term};
@@ -444,6 +446,7 @@ impl<S: SharedJournal + Clone + Send + 'static> Process for NameNode<S> {
             ctx.arm(SimDuration::ZERO, tag);
         }
         self.work.clear();
+        ctx.meter(|meters| self.update_meters(meters));
     }
 
     /// `hdfs namenode -bootstrapStandby` copies the first image from another NameNode.
@@ -453,6 +456,10 @@ impl<S: SharedJournal + Clone + Send + 'static> Process for NameNode<S> {
 
     fn teardown(&self) -> SimDuration {
         self.options.costs.kill_teardown
+    }
+
+    fn export_metrics(&self, scrape: &mut Scrape) {
+        self.scrape(scrape);
     }
 
     fn tag_name(&self, tag: Tag) -> &'static str {

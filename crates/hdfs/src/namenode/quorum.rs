@@ -3,6 +3,7 @@
 //! Upstream: Hadoop `QuorumJournalManager implements JournalManager`.
 
 use hadr_core::engine::ctx::Ctx;
+use hadr_core::engine::metrics::Scrape;
 use hadr_core::engine::process::{Input, Tag};
 
 use super::shared_journal::{FlushBatch, JournalEvent, Selection, SharedJournal, Stream};
@@ -104,6 +105,10 @@ impl SharedJournal for QuorumJournal {
                 JournalEvent::Fetched(edits.map_err(|_| "no JournalNode has the segment"))
             }
         })
+    }
+
+    fn export_metrics(&self, scrape: &mut Scrape) {
+        self.scrape(scrape);
     }
 
     fn tag_name(&self, tag: Tag) -> Option<&'static str> {

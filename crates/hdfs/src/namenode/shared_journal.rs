@@ -5,6 +5,7 @@
 use std::sync::Arc;
 
 use hadr_core::engine::ctx::Ctx;
+use hadr_core::engine::metrics::Scrape;
 use hadr_core::engine::process::{Input, Tag};
 
 use crate::protocol::namenode::edit::Edit;
@@ -73,6 +74,9 @@ pub trait SharedJournal {
     fn recover(&mut self, ctx: &mut Ctx<'_>);
     /// The writer's epoch after recovery, or 0 if the journal has no epochs.
     fn term(&self) -> u64;
+
+    /// Adds the journal's own metrics to the NameNode's.
+    fn export_metrics(&self, _scrape: &mut Scrape) {}
     /// `startLogSegment`.
     fn start_segment(&mut self, txid: u64, ctx: &mut Ctx<'_>);
     /// `flushAndSync` of a non-empty buffer.

@@ -48,6 +48,10 @@ impl TailThread {
         let client = IpcClient::new(tags::ROLL_CLIENT);
         TailThread { state: State::Off, tailer: None, serial: 0, peer: 0, client }
     }
+
+    pub(super) const fn is_tailing(&self) -> bool {
+        matches!(self.state, State::Tailing)
+    }
 }
 
 impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {

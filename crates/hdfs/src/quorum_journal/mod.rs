@@ -27,6 +27,7 @@ use crate::segment_fetch::{FetchFailure, FetchStep, SegmentFetch};
 
 mod action_checks;
 mod loggers;
+mod metrics;
 mod options;
 #[cfg(test)]
 mod tests;
@@ -463,6 +464,7 @@ impl QuorumJournal {
         while let Some((origin, result)) = self.loggers.next_completed() {
             match origin {
                 CallOrigin::Writer { writer, logger } => {
+                    ctx.meter(|meters| metrics::on_response(meters, logger, result.is_ok()));
                     let ended = writer::Input::RpcEnded { logger, result };
                     if writer == self.writer_id && self.writer.is_some() {
                         self.step_writer(ended, ctx);

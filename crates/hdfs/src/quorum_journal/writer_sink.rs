@@ -34,6 +34,7 @@ impl Sink<Effect<Edit>> for WriterSink<'_, '_> {
         ctx.check(self.checks.on_effect(&ask));
         match ask {
             Effect::Call { logger, call } => {
+                ctx.meter(|meters| super::metrics::on_call(meters, logger, &call));
                 self.loggers.call(CallOrigin::Writer { writer, logger }, call, ctx);
             }
             Effect::Arm(duration) => ctx.rearm(self.timer.0, duration, self.timer.1),

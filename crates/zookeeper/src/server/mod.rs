@@ -11,6 +11,7 @@ mod election_port;
 mod expiry_check;
 mod files;
 mod inspection;
+mod metrics;
 mod pipeline;
 mod quorum_port;
 mod roles;
@@ -27,6 +28,7 @@ use files::Files;
 use hadr_core::collections::OrdMap;
 use hadr_core::engine::Pings;
 use hadr_core::engine::ctx::Ctx;
+use hadr_core::engine::metrics::Scrape;
 use hadr_core::engine::process::{Conn, ConnEvent, Input, Process, Tag, Timer};
 use hadr_core::engine::random::distributions::Latency;
 use hadr_core::engine::random::rng::Purpose;
@@ -333,6 +335,10 @@ impl Process for ZooKeeperServer {
             Input::Granted(_) | Input::Flow(..) => {}
         }
         self.run_follow_ups(ctx);
+    }
+
+    fn export_metrics(&self, scrape: &mut Scrape) {
+        self.scrape(scrape);
     }
 
     fn tag_name(&self, tag: Tag) -> &'static str {

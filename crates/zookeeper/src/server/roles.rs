@@ -75,6 +75,7 @@ impl ZooKeeperServer {
             Effect::Arm(timer, delay) => self.arm(timer, delay, ctx),
             Effect::Cancel(timer) => self.disarm(timer, ctx),
             Effect::Looking => {
+                ctx.meter(|meters| meters.add(super::metrics::ELECTIONS, 1));
                 ctx.tracepoint(tracepoints::ELECTION_STARTED.tracepoint());
                 record_event(tracepoints::LOOKING.event_name(), 0, ctx);
             }
@@ -179,6 +180,7 @@ impl ZooKeeperServer {
 
     fn serve(&mut self, serving: Serving, ctx: &mut Ctx<'_>) {
         self.serving = serving;
+        ctx.meter(|meters| _ = meters.set(super::metrics::SERVING_SINCE, meters.monotonic_ms()));
         self.record_voters(ctx);
         ctx.open_gate(tracepoints::SERVING);
         if let Some((role, term)) = serving.role() {

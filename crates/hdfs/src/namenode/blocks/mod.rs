@@ -7,6 +7,7 @@ mod action_checks;
 mod client_blocks;
 mod datanode_calls;
 mod leases;
+mod metrics;
 mod options;
 
 use hadr_core::engine::ctx::Ctx;

@@ -121,6 +121,10 @@ impl Default for DataTree {
 }
 
 impl DataTree {
+    pub(crate) fn node_count(&self) -> u64 {
+        self.nodes.len() as u64
+    }
+
     /// An empty tree: the root alone.
     pub fn new() -> DataTree {
         DataTree {

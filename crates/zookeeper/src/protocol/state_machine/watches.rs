@@ -23,6 +23,10 @@ pub struct Watches {
 }
 
 impl Watches {
+    pub(crate) fn count(&self) -> usize {
+        self.data.values().chain(self.child.values()).map(OrdSet::len).sum()
+    }
+
     /// Registers the watch that a read requested. Only successful reads set watches, except
     /// `Exists`, which also watches a missing node.
     pub fn register(&mut self, watcher: WatcherId, read: &Read, answer: &Result<Answer, Code>) {

@@ -177,6 +177,14 @@ impl BlockManager {
         self.redundancy.needed.count(stored)
     }
 
+    /// The blocks being copied, the postponed blocks, and the replicas to be deleted.
+    pub(crate) fn pending_counts(&self, stored: &StoredBlocks) -> [u64; 3] {
+        let Redundancy { pending, postponed, invalidated, .. } = &self.redundancy;
+        let count = |id: &BlockId| stored.get(*id).map_or(1, |block| u64::from(block.blocks));
+        let deleted = invalidated.values().flat_map(OrdMap::keys).map(count).sum();
+        [pending.keys().map(count).sum(), postponed.iter().map(count).sum(), deleted]
+    }
+
     /// Whether any under-replicated block has a replica to copy from.
     pub fn has_recoverable_blocks(&self) -> bool {
         self.redundancy.needed.has_recoverable()

@@ -524,6 +524,11 @@ impl<M: Machine> Leader<M> {
         live.filter_map(|handler| handler.sid).chain([me]).collect()
     }
 
+    /// The connected learners, and how many of them have finished syncing.
+    pub(crate) fn learner_counts(&self) -> (usize, usize) {
+        (self.handlers.len(), self.links_in(State::Active).len())
+    }
+
     /// `reportLookingSid`: a server that voted for this leader is LOOKING again. Steps down if
     /// discovery has taken longer than `leader.maxTimeToWaitForEpoch`.
     pub fn on_voter_looking(&self, now: Monotonic, core: &Core<M>) -> Result<(), StepDownReason> {

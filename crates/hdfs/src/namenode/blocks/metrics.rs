@@ -1,0 +1,56 @@
+//! The NameNode's metrics of DataNodes and blocks.
+
+use hadr_core::engine::metrics::{Metric, Scrape};
+
+use super::Blocks;
+use crate::namenode::metrics::FS;
+use crate::protocol::namenode::blocks::stored::StoredBlocks;
+
+impl Blocks {
+    pub(in crate::namenode) fn scrape(&self, stored: &StoredBlocks, scrape: &mut Scrape) {
+        let (nodes, now) = (&self.manager.datanodes, scrape.now().monotonic);
+        let (mut dead, mut late, mut unreported) = (0, 0, 0);
+        for (id, site) in nodes.all().zip(nodes.sites.iter()) {
+            let count = |holds: bool| u64::from(holds) * u64::from(site.nodes);
+            // A DataNode that never registered is unknown, not dead.
+            dead += count(!nodes.is_alive(id) && 0 < nodes.last_heartbeat(id).as_nanos());
+            late += count(nodes.is_alive(id) && nodes.is_late(id, now));
+            unreported += count(nodes.is_alive(id) && nodes.is_stale(id));
+        }
+        let (low, missing) = self.manager.low_redundancy_counts(stored);
+        let [copying, postponed, deleting] = self.manager.pending_counts(stored);
+        let samples = [
+            (Metric::gauge(FS, "NumLiveDataNodes", "Registered DataNodes").plotted(), nodes.live()),
+            (Metric::gauge(FS, "NumDeadDataNodes", "DataNodes whose heartbeat expired"), dead),
+            (
+                Metric::gauge(FS, "StaleDataNodes", "DataNodes with a late heartbeat").plotted(),
+                late,
+            ),
+            (
+                Metric::gauge(FS, "NumStaleStorages", "Storages unreported since a failover"),
+                unreported,
+            ),
+            (Metric::gauge(FS, "BlocksTotal", "Allocated blocks"), stored.total()),
+            (
+                Metric::gauge(FS, "MissingBlocks", "Blocks without a live replica").plotted(),
+                missing,
+            ),
+            (
+                Metric::gauge(FS, "UnderReplicatedBlocks", "Blocks that lack a replica").plotted(),
+                low,
+            ),
+            (Metric::gauge(FS, "LowRedundancyBlocks", "The same as UnderReplicatedBlocks"), low),
+            (Metric::gauge(FS, "PendingReplicationBlocks", "Blocks being copied"), copying),
+            (
+                Metric::gauge(FS, "PostponedMisreplicatedBlocks", "Blocks on stale storages"),
+                postponed,
+            ),
+            (Metric::gauge(FS, "PendingDeletionBlocks", "Replicas to be deleted"), deleting),
+            (
+                Metric::gauge(FS, "PendingDataNodeMessageCount", "Reports ahead of the edit log"),
+                self.manager.postponed() as u64,
+            ),
+        ];
+        scrape.add_all(None, &samples);
+    }
+}
