@@ -41,7 +41,7 @@ impl QuorumJournal {
         for ((index, channel), node) in (0..).zip(writer.channels()).zip(nodes) {
             let samples = [
                 (
-                    Metric::gauge(CHANNEL, "CurrentLagTxns", "Committed edits that it lacks")
+                    Metric::gauge(CHANNEL, "CurrentLagTxns", "Edits that a JournalNode lacks")
                         .plotted(),
                     behind_quorum(ACKED, index),
                 ),
