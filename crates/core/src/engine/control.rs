@@ -44,7 +44,7 @@ impl World {
         self.intervene(process, EventKind::Fault);
     }
 
-    fn fault_on(&mut self, host: HostId) {
+    pub(super) fn fault_on(&mut self, host: HostId) {
         let first = self.processes_on(host).first().copied().unwrap_or_default();
         self.intervene(first, EventKind::Fault);
     }
@@ -305,8 +305,7 @@ impl World {
     /// Replaces a process's files with a snapshot. A full disk stays full.
     pub fn restore_disk(&mut self, process: ProcessId, image: &DiskImage) {
         self.fault_at(process);
-        let volume = &mut self.core.processes[process.index()].volume;
-        volume.full = std::mem::replace(volume, image.0.clone()).full;
+        self.core.processes[process.index()].volume.restore(&image.0);
     }
 
     /// Steps a host's wall clock.

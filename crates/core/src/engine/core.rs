@@ -128,6 +128,8 @@ pub(super) struct ProcessState {
     pub(super) noise: CounterRng,
     pub(super) alive: bool,
     pub(super) stopped: bool,
+    /// The timer that ends the current `Ctx::pause`.
+    pub(super) pause: Option<Handle>,
     /// Killed, but the kernel is still freeing its memory. See `termination`.
     pub(super) dying: bool,
     /// Time from SIGKILL until the sockets close.
@@ -449,7 +451,7 @@ impl Core {
 
     pub(super) fn is_running(&self, process: ProcessId) -> bool {
         let state = &self.processes[process.index()];
-        state.alive && !state.stopped && self.kernel_runs(state.host)
+        state.alive && !state.stopped && state.pause.is_none() && self.kernel_runs(state.host)
     }
 
     pub(super) fn kernel_runs(&self, host: HostId) -> bool {
@@ -469,10 +471,14 @@ impl Core {
         let frozen = self.net.hosts[state.host.index()].frozen;
         self.must_park[process.index()] = mutation!("engine/ignore-sigstop", state.stopped, false)
             || frozen
+            || state.pause.is_some()
             || !state.parked.is_empty();
     }
 
     pub(super) fn park(&mut self, process: ProcessId, parked: Parked) {
+        if self.processes[process.index()].pause == Some(parked.handle) {
+            return self.end_pause(process, parked);
+        }
         let queue = &mut self.processes[process.index()].parked;
         if PARKED_MAX <= queue.len() {
             self.hit_limit("PARKED_MAX");

@@ -21,6 +21,7 @@ pub mod id;
 pub mod limits;
 pub mod metrics;
 pub mod network;
+mod pause;
 pub mod process;
 pub mod queue;
 pub mod random;
@@ -40,6 +41,7 @@ pub use network::tcp::KEEP_ALIVE;
 pub use network::tcp::address::Claim;
 pub use network::tcp::dns::Lifetime;
 pub use network::tcp::ipvs::{BackendStatus, Scheduler, VirtualServer};
+pub(crate) use network::tcp::missing_names::UNKNOWN_HOST;
 pub use process::{
     CloneBox, Conn, ConnEvent, DiskOutcome, Gate, Input, Interface, Port, Process, Resource, Slot,
     Tag, Timer, Tracepoint,

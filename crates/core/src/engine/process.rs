@@ -25,6 +25,7 @@ pub trait Process: CloneBox + Send {
 
     /// How long a lock of this process can outlive a fault that clients do not notice. A run
     /// continues for that long after its last fault, so that it includes the lock's expiry.
+    /// `SimDuration::MAX` means that the process can fail at any time: a run lasts to its horizon.
     fn lease(&self) -> SimDuration {
         SimDuration::ZERO
     }
@@ -231,6 +232,8 @@ pub trait Interface: 'static {
     /// Whether requests are usually answered within 40 ms. Linux then delays the ACK by up to that
     /// long, to send it with the response (`inet_csk_in_pingpong_mode`).
     const PINGPONG: bool = false;
+    /// Whether clients are given IP addresses, and so do not depend on DNS.
+    const BY_ADDRESS: bool = false;
     type Message: Clone + Send + 'static;
     /// Upstream's name for the call, used in message counts.
     fn kind(message: &Self::Message) -> &'static str;

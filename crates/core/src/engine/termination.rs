@@ -76,6 +76,7 @@ impl Core {
         let state = &mut self.processes[process.index()];
         state.alive = false;
         state.stopped = false;
+        state.pause = None;
         state.dying = false;
         state.listening.clear();
         state.resources.clear();

@@ -147,6 +147,7 @@ impl World {
             noise: self.core.process_noise(name),
             alive: false,
             stopped: false,
+            pause: None,
             dying: false,
             teardown: SimDuration::ZERO,
             start_pending: false,

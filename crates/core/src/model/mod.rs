@@ -8,6 +8,7 @@ pub mod copy_job;
 pub mod decorator;
 #[doc(hidden)]
 pub mod existing_data;
+mod hosts;
 pub mod inspection;
 pub mod operations;
 pub mod registry;

@@ -3,6 +3,7 @@
 //! Generic code reads these tables instead of matching on system or role names.
 
 use super::build::{Build, Placed, Population};
+use super::hosts;
 use crate::collections::OrdMap;
 use crate::engine::config::{Key, Profile};
 use crate::engine::id::ProcessId;
@@ -184,7 +185,7 @@ pub struct EventSpec {
     pub name: &'static str,
     /// Message template. `{0}` formats the first field as a number, `{0p}` as a process name,
     /// `{0s}` as seconds (from nanoseconds), `{0:x}` in hexadecimal, and `{0:no|yes}` as an index
-    /// into the listed words.
+    /// into the listed words. `{0b}` formats a number of bytes.
     pub phrase: &'static str,
     /// Whether a short timeline shows it.
     pub headline: bool,
@@ -207,6 +208,7 @@ impl EventSpec {
             let value = fields.get(field as usize).copied().unwrap_or_default();
             match inside.get(1..).unwrap_or_default() {
                 "p" => text.push_str(&name(value)),
+                "b" => text.push_str(&hosts::readable_bytes(value)),
                 ":x" => text.push_str(&format!("{value:#x}")),
                 "s" => {
                     // Truncate to milliseconds from 1 s up.
@@ -461,7 +463,10 @@ impl Registry {
 
     /// Returns all named timeline events.
     pub fn events(&self) -> impl Iterator<Item = &EventSpec> {
-        self.systems.iter().flat_map(|system| system.notes.iter().copied().flatten())
+        self.systems
+            .iter()
+            .flat_map(|system| system.notes.iter().copied().flatten())
+            .chain(hosts::EVENTS)
     }
 
     pub fn selectors(&self) -> impl Iterator<Item = &SelectorSpec> {
@@ -469,7 +474,10 @@ impl Registry {
     }
 
     pub fn commands(&self) -> impl Iterator<Item = &CommandSpec> {
-        self.systems.iter().flat_map(|system| system.commands.iter().copied().flatten())
+        self.systems
+            .iter()
+            .flat_map(|system| system.commands.iter().copied().flatten())
+            .chain(hosts::COMMANDS)
     }
 
     /// Returns the services that a split brain in `system` can affect: its own and those of its

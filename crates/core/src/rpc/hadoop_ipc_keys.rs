@@ -96,6 +96,41 @@ key_table! {
         sweep: (16, 4_096),
         mechanism: "hadoop-ipc/server",
     }
+    /// Maximum open connections to a NameNode or JournalNode port. Further ones are closed. 0 means
+    /// unlimited.
+    IPC_SERVER_MAX_CONNECTIONS: u64 {
+        name: "ipc.server.max.connections",
+        unit: Plain,
+        default: &[(HADOOP_3_4, 0)],
+        sweep: (1, 10_000),
+        mechanism: "hadoop-ipc/server",
+    }
+    /// Length of the call queue for each handler.
+    IPC_SERVER_HANDLER_QUEUE_SIZE: u64 {
+        name: "ipc.server.handler.queue.size",
+        unit: Plain,
+        zero: Refused,
+        default: &[(HADOOP_3_4, 100)],
+        sweep: (1, 1_000),
+        mechanism: "hadoop-ipc/server",
+    }
+    /// Whether a NameNode or JournalNode refuses calls while its call queue is full. Otherwise they
+    /// wait. Since Hadoop 3.4.
+    IPC_BACKOFF_ENABLE: bool {
+        name: "ipc.backoff.enable",
+        unit: Plain,
+        default: &[(HADOOP_3_4, false)],
+        sweep: (false, true),
+        mechanism: "hadoop-ipc/server",
+    }
+    /// Overrides `ipc.backoff.enable` for the NameNode's client port.
+    IPC_8020_BACKOFF_ENABLE: bool {
+        name: "ipc.8020.backoff.enable",
+        unit: Plain,
+        default: &[(HADOOP_3_4, false)],
+        sweep: (false, true),
+        mechanism: "hadoop-ipc/server",
+    }
     /// Maximum RPC request size (bytes). The model enforces it only on JournalNodes.
     IPC_MAXIMUM_DATA_LENGTH: u64 {
         name: "ipc.maximum.data.length",

@@ -14,6 +14,7 @@ use super::limits::ACCEPT_BACKLOG_MAX;
 use super::network::tcp::address::Claim;
 use super::network::tcp::dns::Lifetime;
 use super::network::tcp::ipvs::VirtualServer;
+use super::network::tcp::missing_names::Lookup;
 use super::process::{Conn, Gate, Interface, Port, Resource, Slot, Tag, Tracepoint};
 use super::queue::event::Event;
 use super::random::rng::{Purpose, RandomSource};
@@ -219,14 +220,31 @@ impl<'a> Ctx<'a> {
     }
 
     /// Starts connecting. The outcome arrives as an event. The only timeout is the kernel's (127
-    /// s).
+    /// s). The process uses the address that the host's name had when the process started.
     pub fn connect<I: Interface>(&mut self, to: ProcessId, port: Port) -> Conn {
+        self.connect_with::<I>(
+            to,
+            port,
+            if I::BY_ADDRESS { Lookup::Never } else { Lookup::AtStart },
+        )
+    }
+
+    /// Like `connect`, for a client that resolves the host's name for every connection.
+    pub fn connect_by_name<I: Interface>(&mut self, to: ProcessId, port: Port) -> Conn {
+        self.connect_with::<I>(to, port, Lookup::Now)
+    }
+
+    fn connect_with<I: Interface>(&mut self, to: ProcessId, port: Port, lookup: Lookup) -> Conn {
         let interface = self.core.slabs.interface::<I>();
         if !self.consume_effect() {
             return Conn::DEAD;
         }
         let at = self.work_done();
-        self.core.connect(self.me, to, (port, interface), at)
+        let conn = self.core.connect(self.me, to, (port, interface), at);
+        if !self.look_up_host(to, lookup) {
+            self.core.fail_unresolved(conn, at);
+        }
+        conn
     }
 
     /// Returns the process at the other end (`getpeername`).
@@ -380,7 +398,7 @@ impl<'a> Ctx<'a> {
 
     /// Whether the volume has free space.
     pub fn has_room(&self) -> bool {
-        !self.core.processes[self.me.index()].volume.full
+        !self.core.processes[self.me.index()].volume.full && !self.lacks_space(1)
     }
 
     /// The files of a kind, in the order of their numbers.
@@ -439,6 +457,12 @@ impl<'a> Ctx<'a> {
         is_alone
             && !(self.core.should_park(self.me) || self.core.is_interrupted())
             && self.core.processes[self.me.index()].resources[resource.0.index()].try_acquire(false)
+    }
+
+    /// The number of requests that wait for a resource.
+    pub fn queue_length(&self, resource: Resource) -> usize {
+        let resources = &self.core.processes[self.me.index()].resources;
+        resources.get(resource.0.index()).map_or(0, ResourceState::waiting)
     }
 
     /// Requests a lock in shared mode.

@@ -3,6 +3,7 @@
 //! Volumes on a device share one FIFO queue, like ext4 `fsync` on a single spindle. File contents
 //! are in `volume`.
 
+use super::capacity::Capacity;
 use super::volume::{AnyFile, Clock, FileName, SyncExtent, Volume};
 use crate::engine::core::Core;
 use crate::engine::host::Slowdown;
@@ -48,6 +49,7 @@ pub(crate) struct Device {
     /// Acknowledges syncs without persisting.
     pub(crate) ignores_fsync: bool,
     pub(crate) pace: Slowdown,
+    pub(super) capacity: Option<Box<Capacity>>,
     /// Operations held up by a stall, in order.
     waiting: Vec<u32>,
 }
@@ -91,6 +93,7 @@ impl Device {
             stalled: None,
             ignores_fsync: false,
             pace: Slowdown::default(),
+            capacity: None,
             waiting: Vec::new(),
         };
         device.rekey(address);
@@ -218,11 +221,13 @@ impl Core {
             }
             OperationKind::Replace { file } => {
                 let data = self.replacements.remove(&slot).expect("the replacement is pending");
-                self.volume(operation.process).end_replace(
+                let done = self.volume(operation.process).end_replace(
                     file,
                     (data, operation.bytes),
                     ignores_fsync,
-                )
+                );
+                self.report_shortage(operation.process);
+                done
             }
             OperationKind::Space => !self.volume(operation.process).full,
             OperationKind::Read => true,
@@ -250,13 +255,20 @@ impl Core {
         process: ProcessId,
         change: impl FnOnce(&mut Volume),
     ) -> Option<Crash> {
-        change(self.volume(process));
+        let volume = self.volume(process);
+        change(volume);
+        if volume.space.is_some() {
+            self.report_shortage(process);
+        }
         self.hit_disk_write(process)
     }
 
     /// Borrows a process's volume for modification, after updating its clock.
     #[inline]
     pub(crate) fn volume(&mut self, process: ProcessId) -> &mut Volume {
+        if self.processes[process.index()].volume.space.is_some() {
+            self.update_space_limit(process);
+        }
         let state = &mut self.processes[process.index()];
         let stalled = self.devices[state.device as usize].stalled;
         state.volume.clock = Clock { now: self.now, reached: stalled.unwrap_or(self.now) };

@@ -8,6 +8,7 @@ use std::any::Any;
 pub use super::directory::FileName;
 use super::directory::{AccessPattern, Directory, Inode};
 use super::log::Log;
+use super::space::Space;
 use crate::engine::random::rng::{RandomSource, below};
 use crate::engine::time::{SimDuration, SimTime};
 use crate::mutation;
@@ -20,12 +21,20 @@ const WRITE_BACK: SimDuration = SimDuration::from_secs(35);
 pub trait Record: Clone + Send + Sync + 'static {
     /// The size on disk in bytes.
     fn bytes(&self) -> u32;
+
+    /// The space that it takes on a disk with a capacity. This differs from `bytes` if the process
+    /// accounts for the time to write it.
+    fn space(&self) -> u64 {
+        self.bytes().into()
+    }
 }
 
 pub(crate) trait AnyFile: Any + Send {
     fn clone_box(&self) -> Box<dyn AnyFile>;
     fn len(&self) -> usize;
     fn truncate(&mut self, keep: usize);
+    /// The space that the records from `first` on take.
+    fn space_from(&self, first: usize) -> u64;
 }
 
 impl<R: Record> AnyFile for Log<R> {
@@ -37,6 +46,10 @@ impl<R: Record> AnyFile for Log<R> {
     }
     fn truncate(&mut self, keep: usize) {
         Log::truncate(self, keep);
+    }
+    fn space_from(&self, first: usize) -> u64 {
+        let records = self.iter().rev().take(Log::len(self).saturating_sub(first));
+        records.map(R::space).fold(0, u64::saturating_add)
     }
 }
 
@@ -62,6 +75,8 @@ struct File {
     /// Counts changes other than appends, which an earlier sync does not cover.
     version: u64,
     bytes_unsynced: u64,
+    /// The space taken, if the disk has a capacity.
+    size: u64,
     /// The time of the oldest change that may not be on disk.
     dirty_since: Option<SimTime>,
     /// A write failed for lack of space. The next sync requested reports it.
@@ -102,6 +117,7 @@ impl File {
             truncated: false,
             version: 0,
             bytes_unsynced: 0,
+            size: 0,
             dirty_since: None,
             write_failed: false,
             failure_unreported: false,
@@ -163,6 +179,8 @@ pub(crate) struct Volume {
     /// A file may have been truncated since the last sync.
     any_truncated: bool,
     pub(crate) full: bool,
+    /// `None` if the disk has no capacity.
+    pub(super) space: Option<Space>,
 }
 
 impl Volume {
@@ -181,7 +199,10 @@ impl Volume {
         let slot = slot.unwrap_or_else(|| self.create::<R>(*name));
         let file = self.files.at(slot).expect("the inode exists");
         self.appended = file.inode;
-        if self.full || file.failure_unreported {
+        if self.full
+            || file.failure_unreported
+            || self.space.as_mut().is_some_and(|space| !space.grow(&mut file.size, record.space()))
+        {
             (file.write_failed, file.failure_unreported) = (true, true);
             return;
         }
@@ -197,8 +218,15 @@ impl Volume {
     }
 
     /// Overwrites a file without syncing, so a power loss may restore the old contents.
-    pub(crate) fn overwrite(&mut self, name: FileName, data: Box<dyn AnyFile>, bytes: u64) {
-        let full = self.full;
+    pub(crate) fn overwrite(&mut self, name: FileName, mut data: Box<dyn AnyFile>, bytes: u64) {
+        let (mut full, mut size) = (self.full, 0);
+        if let Some(space) = &mut self.space {
+            let size = self.files.get_mut(&name).map_or(&mut size, |file| &mut file.size);
+            full = full || !space.resize(size, data.space_from(0));
+            if full {
+                data.truncate(0);
+            }
+        }
         match self.files.get_mut(&name) {
             Some(file) if full => file.write_failed = true,
             Some(file) => {
@@ -212,7 +240,8 @@ impl Volume {
             None => {
                 let mut file = File::new(next(&mut self.inode_last), data);
                 file.mark_dirty(self.clock);
-                self.files.insert(name, File { bytes_unsynced: bytes, write_failed: full, ..file });
+                self.files
+                    .insert(name, File { bytes_unsynced: bytes, write_failed: full, size, ..file });
             }
         }
     }
@@ -225,6 +254,7 @@ impl Volume {
             && let Some(file) = self.files.at(slot)
             && file.durable.is_some()
             && !self.full
+            && (self.space.is_none() || file.size == record.space())
             && let Some(log) = (&mut *file.data as &mut dyn Any).downcast_mut::<Log<R>>()
             && let Some(only) = log.only_mut()
             && file.dirty_since.is_some_and(|since| self.clock.reached < since + WRITE_BACK)
@@ -245,19 +275,27 @@ impl Volume {
         (data, bytes): (Box<dyn AnyFile>, u64),
         ignores_fsync: bool,
     ) -> bool {
-        match (self.full, ignores_fsync) {
+        // The temporary file needs space beside the old one.
+        let full =
+            self.full || self.space.as_mut().is_some_and(|space| !space.admit(data.space_from(0)));
+        match (full, ignores_fsync) {
             (true, _) => {}
             (false, true) => self.overwrite(name, data, bytes),
             (false, false) => self.install(name, data),
         }
-        !self.full
+        !full
     }
 
     /// Stores a file durably, as if written, synced and renamed.
     pub(crate) fn install(&mut self, name: FileName, data: Box<dyn AnyFile>) {
-        let synced = data.len();
+        let (synced, mut size) = (data.len(), 0);
+        if let Some(space) = &mut self.space {
+            size = data.space_from(0);
+            let replaced = self.files.get(&name).map_or(0, |file| file.size);
+            space.used = (space.used - replaced).saturating_add(size);
+        }
         let file = File::new(next(&mut self.inode_last), data);
-        self.files.insert(name, File { synced, ..file });
+        self.files.insert(name, File { synced, size, ..file });
         self.commit_journal();
     }
 
@@ -284,16 +322,50 @@ impl Volume {
             self.any_truncated = true;
             file.durable.get_or_insert(old);
         }
+        if let Some(space) = &mut self.space {
+            space.shrink(&mut file.size, file.data.space_from(keep));
+        }
         file.data.truncate(keep);
         file.synced = file.synced.min(keep);
     }
 
     pub(crate) fn rename(&mut self, from: FileName, to: FileName) {
+        if self.space.is_some() && from != to && self.files.get(&from).is_some() {
+            self.release_space(to, u64::MAX);
+        }
         self.files.rename(&from, to);
     }
 
     pub(crate) fn remove(&mut self, name: FileName) {
+        self.release_space(name, u64::MAX);
         self.files.remove(&name);
+    }
+
+    pub(super) fn space_of(&self, name: FileName) -> u64 {
+        self.files.get(&name).map_or(0, |file| file.size)
+    }
+
+    pub(super) fn release_space(&mut self, name: FileName, bytes: u64) {
+        if let Some(space) = &mut self.space
+            && let Some(file) = self.files.get_mut(&name)
+        {
+            space.shrink(&mut file.size, bytes);
+        }
+    }
+
+    /// Replaces the files with those of `image`, which may come from another disk.
+    pub(crate) fn restore(&mut self, image: &Volume) {
+        *self = Volume { full: self.full, space: self.space, ..image.clone() };
+        let mut used = 0;
+        self.files.for_each(|file| {
+            file.size = match (self.space, image.space) {
+                (None, _) => 0,
+                (Some(_), None) => file.data.space_from(0),
+                (Some(_), Some(_)) => file.size,
+            };
+            used = file.size.saturating_add(used);
+        });
+        self.space.iter_mut().for_each(|space| space.used = used);
     }
 
     /// Corrupts the last `records` of the most recently appended log. Returns `false` if there is
@@ -316,7 +388,7 @@ impl Volume {
     pub(crate) fn wipe(&mut self, kind: Option<&str>) {
         let is_selected = |name: &FileName| kind.is_none_or(|kind| name.0 == kind);
         let removed = Vec::from_iter(self.files.names().filter(is_selected));
-        removed.iter().for_each(|name| self.files.remove(name));
+        removed.iter().for_each(|name| self.remove(*name));
     }
 
     /// Captures what a sync requested now covers. Upstream reports a full disk on the write itself,
@@ -369,6 +441,9 @@ impl Volume {
             let unsynced = file.data.len() - file.synced.min(file.data.len());
             let kept = below(second, unsynced as u64 + 1);
             let kept = usize::try_from(kept).expect("the count fits in usize");
+            if let Some(space) = &mut self.space {
+                space.shrink(&mut file.size, file.data.space_from(file.synced + kept));
+            }
             file.data.truncate(file.synced + kept);
             file.synced = file.data.len();
             (file.durable, file.bytes_unsynced, file.dirty_since) = (None, 0, None);

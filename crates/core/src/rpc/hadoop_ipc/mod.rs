@@ -5,6 +5,7 @@
 
 pub mod client;
 mod connection;
+pub(crate) mod limits;
 mod linear_retry;
 pub mod policy;
 mod reversible_queue;
@@ -15,6 +16,7 @@ pub mod waiting;
 pub mod wire;
 
 pub use client::{IpcClient, TAG_KINDS};
+pub use limits::{Limit, ServerLimits};
 pub use linear_retry::LinearRetry;
 pub use policy::{CallPolicy, ConnectionKey, ServerAddress};
 pub use server::{Incoming, IpcServer, ReplyTo, listen_backlog};

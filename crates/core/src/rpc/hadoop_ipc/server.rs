@@ -1,9 +1,9 @@
 //! The server side: connections, the call queue and responses.
 //!
-//! Follows Hadoop `ipc/Server.java` (Listener, Reader, Handler, Responder). Not modelled:
-//! back-pressure from a full call queue (calls wait in the queue instead of the socket), and
-//! call-queue priorities, which are off by default.
+//! Follows Hadoop `ipc/Server.java` (Listener, Reader, Handler, Responder). Call-queue priorities,
+//! which are off by default, are not modelled.
 
+use super::limits::ServerLimits;
 use super::waiting::Waiting;
 use super::wire::{Attempt, CallId, ClientId, RemoteException, Rpc, RpcInterface};
 use crate::collections::OrdMap;
@@ -63,6 +63,7 @@ pub struct IpcServer<P: RpcInterface> {
     connections: OrdMap<Conn, ProcessId>,
     data_length_max: Option<u64>,
     queue: Waiting<Incoming<P>>,
+    limits: ServerLimits,
 }
 
 impl<P: RpcInterface> IpcServer<P> {
@@ -81,6 +82,7 @@ impl<P: RpcInterface> IpcServer<P> {
             connections: OrdMap::new(),
             data_length_max: None,
             queue: Waiting::default(),
+            limits: ServerLimits::default(),
         }
     }
 
@@ -88,6 +90,13 @@ impl<P: RpcInterface> IpcServer<P> {
     #[must_use]
     pub const fn with_max_data_length(mut self, bytes: u64) -> IpcServer<P> {
         self.data_length_max = Some(bytes);
+        self
+    }
+
+    /// Refuses connections and calls beyond `limits`.
+    #[must_use]
+    pub const fn with_limits(mut self, limits: ServerLimits) -> IpcServer<P> {
+        self.limits = limits;
         self
     }
 
@@ -103,8 +112,10 @@ impl<P: RpcInterface> IpcServer<P> {
         match event {
             ConnEvent::Accepted { port, from } => {
                 let mine = port == self.port;
-                if mine {
+                if mine && self.limits.admit_connection(self.connections.len(), ctx) {
                     self.connections.insert(conn, from);
+                } else if mine {
+                    ctx.close(conn);
                 }
                 mine
             }
@@ -114,6 +125,9 @@ impl<P: RpcInterface> IpcServer<P> {
                     Some(call) if self.is_too_long(&call.request) => {
                         self.connections.remove(&conn);
                         ctx.abort(conn); // a reset, because data is unread
+                    }
+                    Some(call) if !self.limits.admit_call(self.handlers, ctx) => {
+                        self.reply(call.reply_to, Err(RemoteException::Retriable), ctx);
                     }
                     Some(call) => self.enqueue(call, ctx),
                     None => {}

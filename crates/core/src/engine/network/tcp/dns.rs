@@ -3,6 +3,7 @@
 //! A record change affects only new connections. Callers include the JVM's own cache in the TTL.
 
 use super::Core;
+use super::missing_names::MissingName;
 use crate::collections::OrdMap;
 use crate::engine::ctx::Ctx;
 use crate::engine::id::{EventId, HostId, ProcessId};
@@ -44,6 +45,7 @@ pub(crate) struct Dns {
     cache: OrdMap<(HostId, ProcessId), (Record, SimTime)>,
     /// Per connection slot: its generation and the event that published the record it used.
     resolved: Vec<(u32, EventId)>,
+    pub(super) missing: OrdMap<HostId, MissingName>,
 }
 
 impl Ctx<'_> {

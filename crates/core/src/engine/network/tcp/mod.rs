@@ -8,6 +8,7 @@ mod connection;
 pub(crate) mod dns;
 mod impaired;
 pub(crate) mod ipvs;
+pub(crate) mod missing_names;
 mod neighbour;
 #[cfg(test)]
 mod neighbour_tests;
