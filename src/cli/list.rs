@@ -90,6 +90,7 @@ const FAULTS: &[(&str, &str)] = &[
     ("power-loss", "power off a host; peers are not notified and unsynced writes are lost"),
     ("isolate", "drop all packets to and from a host; its processes keep running"),
     ("new-address", "give a host a new IP address; the old address stops responding"),
+    ("dns-missing", "remove a host's name from DNS; established connections stay open"),
     ("network-partition", "drop packets between the target and other hosts, one way or both"),
     ("flap", "partition and reconnect the target repeatedly"),
     ("swizzle", "isolate hosts in a random order, then reconnect them in another order"),

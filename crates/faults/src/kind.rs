@@ -107,7 +107,7 @@ pub enum Kind {
         /// Parts per million. Positive values run fast.
         ppm: i32,
     },
-    /// Runs a registered operator command.
+    /// Runs a registered operator command. Also represents [`Kind::dns_missing`].
     Admin { command: String, arguments: Vec<String> },
     /// Restarts any daemon that is down and not kept down by another fault.
     Supervise,
@@ -180,6 +180,18 @@ pub enum Backup {
 }
 
 impl Kind {
+    /// The names of the target's hosts do not resolve until the fault heals.
+    ///
+    /// This enum is exhaustive and cannot gain a variant, so the fault is a reserved command.
+    pub fn dns_missing() -> Kind {
+        Kind::Admin { command: "dns-missing".to_owned(), arguments: Vec::new() }
+    }
+
+    /// Whether this is [`Kind::dns_missing`].
+    pub const fn is_dns_missing(&self) -> bool {
+        matches!(self, Kind::Admin { command, .. } if matches!(command.as_bytes(), b"dns-missing"))
+    }
+
     /// Returns the name used in scenario files and output.
     pub const fn name(&self) -> &'static str {
         match self {
@@ -210,6 +222,7 @@ impl Kind {
             Kind::Restart { .. } => "restart",
             Kind::ClockJump { .. } => "clock-jump",
             Kind::ClockDrift { .. } => "clock-drift",
+            Kind::Admin { .. } if self.is_dns_missing() => "dns-missing",
             Kind::Admin { .. } => "admin",
             Kind::Supervise => "supervise",
             Kind::Restore(_) => "restore",
@@ -220,6 +233,7 @@ impl Kind {
     /// Whether the fault applies to hosts rather than processes.
     pub const fn targets_hosts(&self) -> bool {
         match self {
+            Kind::Admin { .. } if self.is_dns_missing() => true,
             Kind::Freeze
             | Kind::PowerLoss
             | Kind::Silence
@@ -284,6 +298,7 @@ impl Kind {
     /// Whether the fault is a one-shot action with nothing to revert.
     pub const fn is_one_shot(&self) -> bool {
         match self {
+            Kind::Admin { .. } if self.is_dns_missing() => false,
             Kind::Restart { .. }
             | Kind::ClockJump { .. }
             | Kind::Admin { .. }

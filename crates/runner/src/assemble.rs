@@ -162,6 +162,12 @@ pub(super) fn assemble(
         }
     }
 
+    for (host, id) in topology.hosts.iter().zip(&hosts) {
+        if let Some(space) = scenario.disk_space(&host.name) {
+            world.limit_disk(*id, space.capacity, space.used);
+        }
+    }
+
     let population = Population::new(placed);
     let mut names = Names::default();
     let mut build = Build::new(&population, seed, &scenario.plants, &scenario.sizes, &mut names);

@@ -9,6 +9,7 @@ pub mod assumptions;
 mod compat;
 pub mod definition;
 mod disaster;
+pub mod disk_space;
 mod fault_space;
 #[doc(hidden)]
 pub mod ignored;

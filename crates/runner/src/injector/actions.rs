@@ -25,6 +25,7 @@ enum Hold {
     PoweredOff,
     Isolated,
     AddressChanged,
+    NameMissing,
     DiskStalled,
     DiskFull,
     DiskSkippingSync,
@@ -40,6 +41,7 @@ const fn hold_of(kind: &Kind) -> Option<Hold> {
         Kind::PowerLoss => Hold::PoweredOff,
         Kind::Silence => Hold::Isolated,
         Kind::NewAddress => Hold::AddressChanged,
+        Kind::Admin { .. } if kind.is_dns_missing() => Hold::NameMissing,
         Kind::DiskStall => Hold::DiskStalled,
         Kind::DiskFull => Hold::DiskFull,
         Kind::DiskLie => Hold::DiskSkippingSync,
@@ -194,6 +196,9 @@ impl FaultInjector {
             Kind::ClockJump { by_ns } => {
                 hosts.iter().for_each(|host| world.jump_clock(*host, by_ns));
             }
+            Kind::Admin { .. } if kind.is_dns_missing() => {
+                hosts.iter().for_each(|host| world.set_name_missing(*host, true));
+            }
             Kind::Admin { command, arguments } => {
                 let spec = targets.registry.commands().find(|spec| spec.name == command);
                 let result = spec.map(|spec| {
@@ -279,6 +284,7 @@ impl FaultInjector {
                 Hold::PoweredOff => world.power_on(host, BOOT_TIME, true),
                 Hold::Isolated => world.set_isolated(host, false),
                 Hold::AddressChanged => world.publish_address(host),
+                Hold::NameMissing => world.set_name_missing(host, false),
                 Hold::DiskStalled => {
                     on_disks(&disks, world, |world, owner| world.stall_disk(owner, false));
                 }

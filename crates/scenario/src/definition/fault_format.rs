@@ -49,6 +49,7 @@ pub const KINDS: &[&str] = &[
     "power-loss",
     "silence",
     "new-address",
+    "dns-missing",
     "cut",
     "flap",
     "swizzle",

@@ -35,7 +35,7 @@ pub const ROOT: &[Field] = &[
     Field::optional("run", Shape::Table(RUN), "run length and measurement thresholds"),
     Field::optional("topology", Shape::Table(TOPOLOGY), "sites, hosts and processes"),
     Field::optional("network", Shape::Table(NETWORK), "network latency, bandwidth and packet loss"),
-    Field::optional("disk", Shape::Table(DISK), "disk latency and bandwidth"),
+    Field::optional("disk", Shape::Table(DISK), "disk latency, bandwidth and capacity"),
     Field::optional("cpu", Shape::Table(CPU), "CPU contention from other work on the same hosts"),
     Field::optional(
         "config",
@@ -240,6 +240,8 @@ const PAIR: &[Field] = &[
     LOSS,
 ];
 
+const SIZE: Shape = Shape::Amount("a number of bytes, such as 1048576 or \"50g\"");
+
 const DISK: &[Field] = &[
     Field::optional("sync_min", Shape::Span, "minimum fsync latency; default: 1ms"),
     Field::optional(
@@ -248,6 +250,8 @@ const DISK: &[Field] = &[
         "mean exponential delay added to `sync_min`; default: 1ms",
     ),
     Field::optional("bandwidth", BANDWIDTH, "bytes per second; default: 200m"),
+    Field::optional("capacity", SIZE, "size of the disk, or \"unlimited\"; default: unlimited"),
+    Field::optional("used", SIZE, "part of `capacity` that other data takes; default: 0"),
 ];
 
 const CPU: &[Field] = &[

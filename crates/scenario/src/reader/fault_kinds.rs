@@ -102,6 +102,7 @@ impl PlanReader<'_> {
             "power-loss" => Kind::PowerLoss,
             "silence" => Kind::Silence,
             "new-address" => Kind::NewAddress,
+            "dns-missing" => Kind::dns_missing(),
             "cut" => Kind::Cut(self.reach(fields)?),
             "flap" => {
                 let (down, up) =

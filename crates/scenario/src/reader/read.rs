@@ -20,6 +20,7 @@ use super::topology::TopologyBuilder;
 use crate::aliases::standard_name;
 use crate::definition::format::ROOT;
 use crate::definition::shape::Shape;
+use crate::disk_space::read_disk_space;
 use crate::model::{
     Arrival, Disaster, Expect, ExpectedVerdict, Finding, Load, Objective, ProcessSpec, RunTiming,
     Scenario, Topology,
@@ -173,6 +174,7 @@ fn read_root(
     let bugs = fields.items("plants").iter().filter_map(Node::text).map(str::to_string);
     let mut sizes = read_sizes(fields, vocabulary);
     sizes.extend(read_recovery(fields, &topology)?);
+    sizes.extend(read_disk_space(fields, &topology)?);
     let scenario = Scenario {
         name,
         about,

@@ -141,7 +141,11 @@ impl Reader<'_> {
                 let near = rows.keys().copied().filter(|_| name.len() <= 200);
                 let near = near.flat_map(|known| [known, standard_name("keys", known)]);
                 let near = near.map(|known| (distance(name, known), known)).min();
-                if let Some((0..=2, near)) = near {
+                // The same key for another port, as in `ipc.8021.backoff.enable`, is no typo.
+                let port = name.strip_prefix("ipc.").and_then(|rest| rest.split_once('.'));
+                let is_for_other_port = port
+                    .is_some_and(|(port, _)| port.parse::<u16>().is_ok_and(|port| port != 8020));
+                if let Some((0..=2, near)) = near.filter(|_| !is_for_other_port) {
                     let near = standard_name("keys", near);
                     return Err(SpannedError::at(entry.place, format!("unknown key \"{name}\""))
                         .hint(format!("did you mean \"{near}\"?")));
