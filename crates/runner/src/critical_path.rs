@@ -103,6 +103,10 @@ impl PathAnalyser<'_> {
                 RecordingGap::Onset if worst.is_some_and(|worst| worst.onset < worst.from) => {
                     "run.measure_from is before the first fault (jitter does not shift it)"
                 }
+                // A disk or heap that fills causes an outage without a fault.
+                RecordingGap::Onset if self.world.longest_lease() == SimDuration::MAX => {
+                    return Vec::new();
+                }
                 RecordingGap::Onset => "the outage started before the first fault",
                 // The measurements do not depend on the path, so the verdict stands.
                 RecordingGap::End => return Vec::new(),

@@ -238,7 +238,7 @@ impl Session {
         if self.ends_when_violated && self.oracle.violated() {
             return true;
         }
-        if !self.injector.all_over() {
+        if !self.injector.all_over() || self.world.longest_lease() == SimDuration::MAX {
             return false;
         }
         let run = &self.scenario.run;
