@@ -43,7 +43,7 @@ impl HttpGet {
         tag: Tag,
         ctx: &mut Ctx<'_>,
     ) -> HttpGet {
-        let conn = ctx.connect::<NnHttp>(process, Port(port));
+        let conn = ctx.connect_by_name::<NnHttp>(process, Port(port));
         let timer = ctx.arm(idle_timeout, tag);
         HttpGet { conn, request, idle_timeout, tag, timer }
     }
@@ -139,7 +139,7 @@ impl HttpPut {
         (idle_timeout, tag): (SimDuration, Tag),
         ctx: &mut Ctx<'_>,
     ) -> HttpPut {
-        let conn = ctx.connect::<NnHttp>(peer, Port(HTTP_PORT));
+        let conn = ctx.connect_by_name::<NnHttp>(peer, Port(HTTP_PORT));
         let timer = ctx.arm(idle_timeout, tag);
         HttpPut { conn, peer, image, bytes, rate, flow: None, idle_timeout, tag, timer }
     }

@@ -67,7 +67,7 @@ impl SegmentFetch {
         ctx: &mut Ctx<'_>,
     ) -> SegmentFetch {
         SegmentFetch {
-            conn: ctx.connect::<JournalHttp>(from, Port(JOURNAL_HTTP_PORT)),
+            conn: ctx.connect_by_name::<JournalHttp>(from, Port(JOURNAL_HTTP_PORT)),
             timer: ctx.arm(timeouts.open, tag),
             tag,
             timeouts,

@@ -184,6 +184,7 @@ pub const KINDS: [&str; 7] =
 
 impl Interface for DataTransfer {
     const NAME: &'static str = "DataTransferProtocol";
+    const BY_ADDRESS: bool = true;
     type Message = Data;
 
     fn kind(message: &Data) -> &'static str {

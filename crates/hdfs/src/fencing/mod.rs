@@ -346,7 +346,7 @@ impl Fencer {
                 }
             }
             Method::Ssh { port } => {
-                let conn = ctx.connect::<Ssh>(node.sshd, Port(*port));
+                let conn = ctx.connect_by_name::<Ssh>(node.sshd, Port(*port));
                 let timeout = arm_ssh_timeout(&self.settings, self.tag_base, ctx);
                 let port = Port(node.namenode.port);
                 run.pending =

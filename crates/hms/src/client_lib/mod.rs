@@ -228,7 +228,7 @@ impl MetaStoreClient {
         (at, round): (usize, u32),
         ctx: &mut Ctx<'_>,
     ) {
-        let conn = ctx.connect::<ThriftHiveMetastore>(process, port);
+        let conn = ctx.connect_by_name::<ThriftHiveMetastore>(process, port);
         let timer = ctx.arm(with_timer_slack(self.options.connection_timeout), self.tag(CONNECT));
         self.phase = Phase::Connecting { conn, at, round, timer };
     }

@@ -340,7 +340,7 @@ impl ZkClientLib {
     }
 
     fn start_connect(&mut self, (server, port): (ProcessId, Port), ctx: &mut Ctx<'_>) {
-        self.phase = Phase::Connecting(ctx.connect::<ZkClient>(server, port));
+        self.phase = Phase::Connecting(ctx.connect_by_name::<ZkClient>(server, port));
         self.update_last_send_and_heard(ctx);
         self.wake(ctx);
     }
