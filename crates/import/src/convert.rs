@@ -310,6 +310,12 @@ impl Converter<'_> {
             return Ok(false);
         }
         let name = line.key.as_str();
+        if name == "jute.maxbuffer" {
+            let note = "ZooKeeper ignores jute.maxbuffer in zoo.cfg; if its JVM has \
+                        -Djute.maxbuffer, add that value to [config.zookeeper]";
+            self.notes.push((line.place, note.to_string()));
+            return Ok(false);
+        }
         if name == "snapshotSizeFactor" && line.value.starts_with('-') {
             let note = "a negative snapshotSizeFactor is not modelled: the simulated leader still \
                         syncs learners from its transaction log";

@@ -196,6 +196,11 @@ pub(super) fn scenario_value(line: &Line) -> Option<&str> {
         ("minSessionTimeout" | "leader.maxTimeToWaitForEpoch", "0") => Some("1"),
         ("maxClientCnxns" | "maxBatchSize", "-1") => Some("0"), // no limit
         ("snapCount", "-1") => Some("2"),                       // `ZooKeeperServer.getSnapCount`
+        ("maxCnxns" | "autopurge.purgeInterval" | "autopurge.snapRetainCount", value)
+            if value.starts_with('-') =>
+        {
+            None
+        }
         (key, "-1") if UNSET_BY_MINUS_ONE.contains(&key) => None,
         (_, value) => Some(value),
     }

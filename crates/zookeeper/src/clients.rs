@@ -11,7 +11,7 @@ use hadr_core::model::{
 
 use super::api::{AUDIT_ENDED, CLIENT_PORT, ZkLoadAdmin, ZkLoadCommand};
 use super::client_process::{Pace, Task, ZkWorkload, ZkWorkloadClient};
-use super::keys::{CLIENT_JVM_START, CLIENT_SESSION_TIMEOUT, OWNER_PACE};
+use super::keys::{CLIENT_JVM_START, CLIENT_SESSION_TIMEOUT, CLIENT_ZNODE_BYTES, OWNER_PACE};
 
 /// The role of the ensemble's members.
 pub const SERVER_ROLE: &str = "zookeeper";
@@ -208,7 +208,12 @@ fn workload(
         shared: build.service(SHARED),
         session: build.service(SESSION),
     };
-    Ok(Box::new(ZkWorkloadClient::new(&placed.name, workload)))
+    // A multi holds several writes, and its size must fit in 32 bits.
+    let bytes = u32::try_from(placed.config.get(CLIENT_ZNODE_BYTES)).ok();
+    let bytes = bytes
+        .filter(|bytes| *bytes <= 1 << 29)
+        .ok_or_else(|| format!("{} must be at most 512m", CLIENT_ZNODE_BYTES.name))?;
+    Ok(Box::new(ZkWorkloadClient::new(&placed.name, workload).with_write_bytes(bytes)))
 }
 
 #[cfg(test)]

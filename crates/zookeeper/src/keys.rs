@@ -7,6 +7,8 @@ use hadr_core::engine::config::{Millionths, Profile, RandomDuration};
 use hadr_core::engine::time::SimDuration;
 use hadr_core::key_table;
 
+pub use crate::packet_size::PacketSize;
+
 /// ZooKeeper 3.8.4 defaults, with `tickTime`, `initLimit` and `syncLimit` from conf/zoo_sample.cfg.
 pub const ZOOKEEPER_3_8: Profile = Profile("zookeeper-3.8");
 /// ZooKeeper 3.9.4, which has the same defaults but orders its disk writes differently.
@@ -93,14 +95,23 @@ key_table! {
         sweep: (1, 1_000),
         mechanism: "zookeeper/client-port",
     }
+    /// Maximum client connections to one server. 0 means unlimited.
+    MAX_CNXNS: u64 {
+        name: "maxCnxns",
+        unit: Plain,
+        zero: Unlimited,
+        default: &[(ZOOKEEPER_3_8, 0)],
+        sweep: (1, 10_000),
+        mechanism: "zookeeper/client-port",
+    }
     /// Largest packet that a server or client reads (bytes), which limits the size of a znode. The
     /// reader of a larger packet closes the connection.
-    JUTE_MAXBUFFER: u64 {
+    JUTE_MAXBUFFER: PacketSize {
         name: "jute.maxbuffer",
         unit: Bytes,
         zero: Refused,
-        default: &[(ZOOKEEPER_3_8, 0xf_ffff)],
-        sweep: (1 << 16, 1 << 26),
+        default: &[(ZOOKEEPER_3_8, PacketSize(0xf_ffff))],
+        sweep: (PacketSize(1 << 16), PacketSize(1 << 26)),
         mechanism: "zookeeper/client-port",
     }
     /// Whether the leader serves clients: yes or no.
@@ -137,6 +148,42 @@ key_table! {
         default: &[(ZOOKEEPER_3_8, 100_000)],
         sweep: (100, 1_000_000),
         mechanism: "zookeeper/log",
+    }
+    /// Interval between deletions of old snapshots and logs (hours). 0 disables them. Simulated
+    /// only on a disk with a capacity.
+    AUTOPURGE_PURGE_INTERVAL: u64 {
+        name: "autopurge.purgeInterval",
+        unit: Plain,
+        default: &[(ZOOKEEPER_3_8, 0)],
+        sweep: (1, 24),
+        mechanism: "zookeeper/log",
+    }
+    /// Snapshots that a purge keeps, with their logs. Values below 3 count as 3.
+    AUTOPURGE_SNAP_RETAIN_COUNT: u64 {
+        name: "autopurge.snapRetainCount",
+        unit: Plain,
+        default: &[(ZOOKEEPER_3_8, 3)],
+        sweep: (3, 30),
+        mechanism: "zookeeper/log",
+    }
+    /// Rate at which a server writes a snapshot (bytes per second).
+    SERVER_SNAPSHOT_RATE: u64 {
+        name: "hadr.server.snapshot-rate",
+        unit: Bytes,
+        zero: Refused,
+        default: &[(ZOOKEEPER_3_8, crate::options::SNAPSHOT_BYTES_S)],
+        sweep: (10_000_000, 400_000_000),
+        mechanism: "zookeeper/log",
+    }
+    /// Maximum rate at which a leader sends `zk-tree-bytes` to a learner (bytes per second). The
+    /// default is an assumption.
+    SERVER_SNAPSHOT_TRANSFER_RATE: u64 {
+        name: "hadr.server.snapshot-transfer-rate",
+        unit: Bytes,
+        zero: Refused,
+        default: &[(ZOOKEEPER_3_8, 35_000_000)],
+        sweep: (5_000_000, 400_000_000),
+        mechanism: "zookeeper/sync",
     }
     /// Committed transactions kept in memory to bring a follower up to date.
     COMMIT_LOG_COUNT: u64 {
@@ -314,6 +361,7 @@ key_table! {
         mechanism: "zookeeper/log",
     }
     /// Number of outstanding requests across the ensemble above which clients are throttled.
+    /// Simulated only if it is set.
     GLOBAL_OUTSTANDING_LIMIT: u64 {
         name: "globalOutstandingLimit",
         unit: Plain,
@@ -365,6 +413,14 @@ key_table! {
         default: &[(ZOOKEEPER_3_8, ms(10_000))],
         sweep: (ms(4_000), ms(40_000)),
         mechanism: "zookeeper/sessions",
+    }
+    /// Size of the data that a `zk-write` client writes (bytes).
+    CLIENT_ZNODE_BYTES: PacketSize {
+        name: "hadr.client.znode-bytes",
+        unit: Bytes,
+        default: &[(ZOOKEEPER_3_8, PacketSize(16))],
+        sweep: (PacketSize(16), PacketSize(1 << 21)),
+        mechanism: "zookeeper/client-port",
     }
     /// Interval between reads by the owner of an ephemeral znode (milliseconds). With 0, it only
     /// pings to keep its session alive.

@@ -13,6 +13,7 @@ mod compat;
 pub mod existing_data;
 pub mod keys;
 pub mod options;
+mod packet_size;
 pub mod protocol;
 pub mod quorum_api;
 pub mod server;

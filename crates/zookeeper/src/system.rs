@@ -10,7 +10,7 @@ use hadr_core::{history, mutation};
 use super::clients::{self, SERVER_ROLE};
 use super::keys::{self, ZOOKEEPER_3_8, ZOOKEEPER_3_9};
 use super::options::{ServerOptions, groups};
-use super::server::{Limits, ZooKeeperServer};
+use super::server::ZooKeeperServer;
 use super::tracepoints::{self, TRACEPOINTS};
 use super::{admin, auth};
 use crate::protocol::zab::{Sid, Voters};
@@ -37,6 +37,12 @@ const COMMIT_LOG: SizeSpec = SizeSpec {
               commitLogCount (at least 500)",
 };
 
+const TREE_BYTES: SizeSpec = SizeSpec {
+    name: "zk-tree-bytes",
+    default: 0,
+    meaning: "snapshot size of the znodes that exist before the run, in each ZooKeeper ensemble",
+};
+
 /// ZooKeeper's registry entry.
 pub const SYSTEM: System = System {
     name: "zookeeper",
@@ -52,7 +58,7 @@ pub const SYSTEM: System = System {
     }],
     services: &[&clients::SERVICES],
     rests_on: &[],
-    sizes: &[&[COMMIT_LOG]],
+    sizes: &[&[COMMIT_LOG, TREE_BYTES]],
     marks: &[TRACEPOINTS],
     notes: &[tracepoints::EVENTS, &clients::EVENTS, &[admin::ANSWERED]],
     milestones: tracepoints::MILESTONES,
@@ -241,5 +247,6 @@ fn server(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, St
     for bug in zookeeper::bugs::BUGS.iter().filter(|bug| build.is_injected(bug.name)) {
         (bug.plant)(&mut options.sessions);
     }
-    Ok(Box::new(ZooKeeperServer::new(options).with_limits(Limits::read(&placed.config))))
+    let tree_bytes = build.size(TREE_BYTES.name);
+    Ok(Box::new(ZooKeeperServer::with_resources(options, &placed.config, tree_bytes)))
 }

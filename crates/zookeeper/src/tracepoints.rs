@@ -87,9 +87,39 @@ pub(crate) const PACKET_TOO_LARGE: EventSpec = EventSpec {
     phrase: "closed a connection: a packet of {0} bytes exceeds the limit of {1} (jute.maxbuffer)",
     headline: true,
 };
+pub(crate) const TOO_MANY_CONNECTIONS: EventSpec = EventSpec {
+    name: "zk/too-many-connections",
+    phrase: "refused a connection: {0} are open (maxCnxns)",
+    headline: true,
+};
+pub(crate) const WRITING_SNAPSHOT: EventSpec = EventSpec {
+    name: "zk/writing-snapshot",
+    phrase: "started writing a snapshot of {0b}, which takes {1s} s",
+    headline: true,
+};
+pub(crate) const SENDING_SNAPSHOT: EventSpec = EventSpec {
+    name: "zk/sending-snapshot",
+    phrase: "started sending a snapshot of {0b} to {1p}",
+    headline: true,
+};
+pub(crate) const NOT_SYNCHRONIZED: EventSpec = EventSpec {
+    name: "zk/not-synchronized",
+    phrase: "returned to leader election without having synchronized (initLimit is {0s} s)",
+    headline: true,
+};
 
 /// All server events.
-pub const EVENTS: &[EventSpec] = &[LOOKING, CHOSEN, SERVES, EXPIRED, PACKET_TOO_LARGE];
+pub const EVENTS: &[EventSpec] = &[
+    LOOKING,
+    CHOSEN,
+    SERVES,
+    EXPIRED,
+    PACKET_TOO_LARGE,
+    TOO_MANY_CONNECTIONS,
+    WRITING_SNAPSHOT,
+    SENDING_SNAPSHOT,
+    NOT_SYNCHRONIZED,
+];
 
 /// The events that end each phase of a leader change.
 pub const MILESTONES: &[(EventName, &str)] = &[

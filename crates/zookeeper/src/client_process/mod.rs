@@ -41,7 +41,7 @@ const LIBRARY: u32 = 1;
 /// Timer for JVM startup, numbered above all library timers.
 const JVM_UP: u32 = u32::MAX;
 
-/// Payload of a write, in bytes.
+/// The default payload of a write, in bytes.
 const WRITE_BYTES: u32 = 16;
 /// The low bits of an operation id, which hold the per-client counter.
 const COUNT_BITS: u32 = 40;
@@ -149,6 +149,7 @@ struct Session {
 pub struct ZkWorkloadClient {
     sessions: Vec<Session>,
     jvm_start: Latency,
+    write_bytes: u32,
     multis: Ratio,
     write: ServiceName,
     read: ServiceName,
@@ -262,6 +263,7 @@ impl ZkWorkloadClient {
         ZkWorkloadClient {
             sessions: (0..).zip(workload.tasks.clone()).map(session).collect(),
             jvm_start: workload.jvm_start,
+            write_bytes: WRITE_BYTES,
             multis: workload.multis,
             write: workload.write,
             read: workload.read,
@@ -272,6 +274,10 @@ impl ZkWorkloadClient {
             stopped: false,
             audit: None,
         }
+    }
+
+    pub(crate) fn with_write_bytes(self, write_bytes: u32) -> ZkWorkloadClient {
+        ZkWorkloadClient { write_bytes, ..self }
     }
 
     fn on_started(&mut self, ctx: &mut Ctx<'_>) {
@@ -335,7 +341,7 @@ impl ZkWorkloadClient {
             Task::Brief(_) => self.session,
             Task::Read(_) | Task::Own { .. } | Task::Watch(_) => self.read,
         };
-        let bytes = if write { WRITE_BYTES.into() } else { 0 };
+        let bytes = if write { self.write_bytes.into() } else { 0 };
         if let Some(Pace::Closed(_)) = session.pace() {
             Operations::record_thread(op, n, ctx);
         }
@@ -352,7 +358,7 @@ impl ZkWorkloadClient {
         }
         let path = session.path.clone();
         let request = if write {
-            let data = ZnodeData { word, bytes: WRITE_BYTES };
+            let data = ZnodeData { word, bytes: self.write_bytes };
             multi::write(path, data, self.multis, op, ctx)
         } else {
             ZkRequest::GetData { path, watch: false }

@@ -1,7 +1,7 @@
 //! Client connections: the session handshake, revalidation and disconnection.
 //!
 //! Follows ZooKeeper 3.8.4 `ZooKeeperServer#processConnectRequest` and `NIOServerCnxn`. Idle
-//! connection expiry, `globalOutstandingLimit` and passwords are not modelled.
+//! connection expiry and passwords are not modelled.
 
 use hadr_core::collections::OrdMap;
 use hadr_core::engine::ctx::Ctx;
@@ -12,6 +12,7 @@ use hadr_core::engine::time::SimDuration;
 use super::ZooKeeperServer;
 use super::pipeline::PendingRequest;
 use super::roles::Serving;
+use super::throttle::Throttle;
 use crate::api::{ZkClient, ZkMessage};
 use crate::protocol::state_machine::{
     CommitProcessor, Cxid, Op, Owner, Prep, Request, SessionId, SessionTracker, TouchTable,
@@ -43,6 +44,7 @@ pub(super) struct Clients {
     pub(super) commit: CommitProcessor<PendingRequest>,
     pub(super) watches: Watches,
     pub(super) prep: Prep,
+    pub(super) throttle: Throttle,
     /// Leader only.
     pub(super) tracker: Option<SessionTracker>,
     pub(super) sweep: Option<Timer>,
@@ -62,7 +64,9 @@ impl ZooKeeperServer {
     pub(super) fn on_client_accepted(&mut self, conn: Conn, from: ProcessId, ctx: &mut Ctx<'_>) {
         let open_count = self.clients.conns.values().filter(|client| client.from == from).count();
         let limit = self.options.client_cnxns_max;
-        if limit != 0 && limit <= open_count as u64 {
+        if limit != 0 && limit <= open_count as u64
+            || !self.limits.connections.admit(self.clients.conns.len(), ctx)
+        {
             return ctx.close(conn);
         }
         self.clients.last_watcher_id += 1;
@@ -77,7 +81,10 @@ impl ZooKeeperServer {
         match event {
             ConnEvent::Message(slot) => {
                 let message = ctx.take::<ZkClient>(slot);
-                self.on_client_message(conn, message, ctx);
+                match self.limits.outstanding {
+                    Some(_) => self.clients.throttle.push(conn, message),
+                    None => self.on_client_message(conn, message, ctx),
+                }
             }
             ConnEvent::Reset | ConnEvent::Closed | ConnEvent::TimedOut => self.forget_client(conn),
             ConnEvent::Accepted { .. }
@@ -88,7 +95,7 @@ impl ZooKeeperServer {
         }
     }
 
-    fn on_client_message(&mut self, conn: Conn, message: ZkMessage, ctx: &mut Ctx<'_>) {
+    pub(super) fn on_client_message(&mut self, conn: Conn, message: ZkMessage, ctx: &mut Ctx<'_>) {
         let refuses = match self.serving {
             Serving::Stopped => true,
             Serving::AsLeader(_) => !self.options.leader_serves,
@@ -178,6 +185,7 @@ impl ZooKeeperServer {
 
     fn forget_client(&mut self, conn: Conn) {
         let Some(client) = self.clients.conns.remove(&conn) else { return };
+        self.clients.throttle.forget(conn);
         self.clients.watches.remove(client.watcher);
         self.clients.conn_by_watcher.remove(&client.watcher);
         if let Some(session) = client.session {

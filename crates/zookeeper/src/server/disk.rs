@@ -7,11 +7,11 @@ use std::sync::Arc;
 use hadr_core::collections::OrdMap;
 use hadr_core::engine::ctx::Ctx;
 use hadr_core::engine::process::{DiskOutcome, Tag};
-use hadr_core::engine::storage::volume::FileName;
+use hadr_core::engine::storage::volume::{FileName, Record};
 use hadr_core::history::{ContentHash, HistoryEvent, Position, Term};
 use hadr_core::mutation;
 
-use super::files::{self, EpochRecord, Files, LogRecord, SnapshotRecord, ViewsRecord};
+use super::files::{self, EpochRecord, Files, LogRecord, NoHeader, SnapshotRecord, ViewsRecord};
 use super::{ZooKeeperServer, kind};
 use crate::protocol::state_machine::{DataTree, SessionTxn};
 use crate::protocol::zab;
@@ -94,11 +94,13 @@ impl ZooKeeperServer {
         ctx.replace(files::ACCEPTED_EPOCH, EpochRecord(accepted), tag);
         if !peer.has_lost_data() {
             let (file, empty) = (files::snapshot(Zxid::ZERO), peer.database().tree().clone());
+            let empty =
+                SnapshotRecord(empty, if ctx.starts() == 1 { self.large_tree.bytes } else { 0 });
             if self.options.rules.disk.log_synced_at_start {
                 let tag = self.disk.begin(None, Vec::new());
-                ctx.replace(file, SnapshotRecord(empty), tag);
+                ctx.replace(file, empty, tag);
             } else {
-                ctx.overwrite(file, SnapshotRecord(empty));
+                ctx.overwrite(file, empty);
             }
         }
     }
@@ -152,15 +154,30 @@ impl ZooKeeperServer {
         ctx: &mut Ctx<'_>,
     ) {
         let file = files::snapshot(zxid);
+        let record = SnapshotRecord(state, self.large_tree.bytes);
+        if ctx.free_space().is_some()
+            && ctx.lacks_space(record.space().saturating_sub(ctx.space_of(file)))
+        {
+            // `takeSnapshot` leaves the incomplete file behind.
+            ctx.overwrite(file, record);
+            return ctx.exit("could not write a snapshot: No space left on device");
+        }
         if ticket.is_some() {
+            if self.large_tree.has_grown(ctx) {
+                let duration = self.large_tree.begin_snapshot(0, ctx);
+                ctx.wait(duration);
+            }
             let tag = self.disk.begin(ticket, Vec::new());
-            ctx.replace(file, SnapshotRecord(state), tag);
+            ctx.replace(file, record, tag);
         } else {
-            ctx.overwrite(file, SnapshotRecord(state));
+            ctx.overwrite(file, record);
         }
     }
 
     pub(super) fn append(&mut self, logged: Logged<Arc<SessionTxn>>, ctx: &mut Ctx<'_>) {
+        if self.disk.log.is_none() && ctx.lacks_space(1) {
+            ctx.append(NoHeader::file(files::log(logged.zxid)), NoHeader);
+        }
         let file = *self.disk.log.get_or_insert_with(|| files::log(logged.zxid));
         self.disk.log_last = Some(file);
         self.disk.set_term(self.term());

@@ -43,12 +43,33 @@ impl Record for LogRecord {
     }
 }
 
+/// The simulated tree, and the size of the znodes that existed before the run.
 #[derive(Clone)]
-pub(super) struct SnapshotRecord(pub(super) DataTree);
+pub(super) struct SnapshotRecord(pub(super) DataTree, pub(super) u64);
 
 impl Record for SnapshotRecord {
     fn bytes(&self) -> u32 {
         u32::try_from(self.0.bytes()).unwrap_or(u32::MAX)
+    }
+
+    fn space(&self) -> u64 {
+        self.0.bytes().saturating_add(self.1)
+    }
+}
+
+/// Marks a log file that was created on a full disk, where not even its header was written.
+#[derive(Clone)]
+pub(super) struct NoHeader;
+
+impl NoHeader {
+    pub(super) const fn file(log: FileName) -> FileName {
+        FileName("no-header", log.1)
+    }
+}
+
+impl Record for NoHeader {
+    fn bytes(&self) -> u32 {
+        0
     }
 }
 
@@ -79,12 +100,12 @@ pub(super) struct Files<'a, 'c> {
 
 impl Files<'_, '_> {
     /// The newest readable snapshot. Snapshots whose contents were lost are skipped.
-    fn newest(&self, up_to: Option<Zxid>) -> Option<(Zxid, &DataTree)> {
+    fn newest(&self, up_to: Option<Zxid>) -> Option<(Zxid, &SnapshotRecord)> {
         let names = self.ctx.files("snapshot");
         let within = |name: &FileName| up_to.is_none_or(|newest| name.1 <= newest.0);
         names.into_iter().rev().filter(within).find_map(|name| {
             let record = self.ctx.records::<SnapshotRecord>(name)?.last()?;
-            Some((Zxid(name.1), &record.0))
+            Some((Zxid(name.1), record))
         })
     }
 
@@ -107,12 +128,21 @@ impl Files<'_, '_> {
         self.logs_from(from).into_iter().any(|log| self.ctx.is_damaged(log))
     }
 
+    /// Whether recovery would end in an `EOFException` (ZOOKEEPER-1621).
+    pub(super) fn has_log_without_header(&self) -> bool {
+        let from = self.newest(None).map_or(Zxid::ZERO, |(zxid, _)| zxid);
+        self.logs_from(from).into_iter().any(|log| {
+            self.ctx.records::<NoHeader>(NoHeader::file(log)).is_some()
+                && self.records(&[log]).next().is_none()
+        })
+    }
+
     /// The bytes read at startup: the newest snapshot and the log after it.
     pub(super) fn start_bytes(&self) -> u64 {
-        let (zxid, state) = self.newest(None).map_or((Zxid::ZERO, 0), |(z, s)| (z, s.bytes()));
+        let (zxid, state) = self.newest(None).map_or((Zxid::ZERO, 0), |(z, s)| (z, s.space()));
         let names = self.logs_from(zxid);
         let logged: u64 = self.records(&names).map(|l| u64::from(l.txn.bytes())).sum();
-        state + logged
+        state.saturating_add(logged)
     }
 
     /// The files that TRUNC to `keep` shortens, each with the number of records that remain.
@@ -135,7 +165,7 @@ impl Files<'_, '_> {
 
 impl Volume<DataTree> for Files<'_, '_> {
     fn snapshot(&self, newest: Option<Zxid>) -> Option<(Zxid, DataTree)> {
-        self.newest(newest).map(|(zxid, state)| (zxid, state.clone()))
+        self.newest(newest).map(|(zxid, state)| (zxid, state.0.clone()))
     }
 
     fn last_logged(&self) -> Zxid {
@@ -158,7 +188,7 @@ impl Volume<DataTree> for Files<'_, '_> {
         if one_file && 1 < names.len() {
             return None;
         }
-        let state = self.newest(None).map_or(0, |(_, state)| state.bytes());
+        let state = self.newest(None).map_or(0, |(_, state)| state.space());
         let factor = u128::from(self.snapshot_size_factor.0);
         let limit = u128::from(state) * factor / 1_000_000;
         let after = (names.len() as u128).saturating_sub(1) * u128::from(PREALLOCATED_BYTES);

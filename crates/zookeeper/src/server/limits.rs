@@ -1,11 +1,13 @@
 //! Limits on what a server accepts.
 //!
-//! Follows ZooKeeper 3.8.4 `NIOServerCnxn#readLength` and `BinaryInputArchive#checkLength`.
+//! Follows ZooKeeper 3.8.4 `NIOServerCnxn#readLength`, `BinaryInputArchive#checkLength` and
+//! `ServerCnxnFactory#limitTotalNumberOfCnxns`.
 
 use hadr_core::engine::config::Config;
 use hadr_core::engine::ctx::Ctx;
 use hadr_core::engine::process::Interface;
 use hadr_core::history::HistoryEvent;
+use hadr_core::rpc::hadoop_ipc::Limit;
 
 use crate::api::{ZkClient, ZkMessage};
 use crate::{keys, tracepoints};
@@ -14,20 +16,29 @@ use crate::{keys, tracepoints};
 const LENGTH_BYTES: u32 = 4;
 
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Limits {
+pub(super) struct Limits {
     /// `jute.maxbuffer`.
     packet_bytes: u64,
-}
-
-impl Default for Limits {
-    fn default() -> Limits {
-        Limits::read(&Config::defaults(keys::ZOOKEEPER_3_8))
-    }
+    /// `maxCnxns`.
+    pub(super) connections: Limit,
+    /// `globalOutstandingLimit`, if it is set.
+    pub(super) outstanding: Option<u64>,
 }
 
 impl Limits {
-    pub(crate) fn read(config: &Config) -> Limits {
-        Limits { packet_bytes: config.get(keys::JUTE_MAXBUFFER) }
+    pub(super) fn read(config: &Config) -> Limits {
+        let outstanding = keys::GLOBAL_OUTSTANDING_LIMIT;
+        let refused = tracepoints::TOO_MANY_CONNECTIONS.event_name();
+        Limits {
+            packet_bytes: config.get(keys::JUTE_MAXBUFFER),
+            connections: Limit::new(config.get(keys::MAX_CNXNS), refused),
+            outstanding: config.explicit_setting(outstanding).map(|_| config.get(outstanding)),
+        }
+    }
+
+    /// Whether a proposal is small enough to read. `jute.maxbuffer.extrasize` doubles the limit.
+    pub(super) fn check_proposal(&self, bytes: u32, ctx: &mut Ctx<'_>) -> bool {
+        check_length(bytes, self.packet_bytes + self.packet_bytes.max(1_024), ctx)
     }
 
     /// Whether a client's packet is small enough to read. Records a refusal.

@@ -11,10 +11,13 @@ mod election_port;
 mod expiry_check;
 mod files;
 mod inspection;
+mod large_tree;
 mod limits;
 mod pipeline;
+mod purge;
 mod quorum_port;
 mod roles;
+mod throttle;
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -27,6 +30,7 @@ use expiry_check::ExpiryCheck;
 use files::Files;
 use hadr_core::collections::OrdMap;
 use hadr_core::engine::Pings;
+use hadr_core::engine::config::Config;
 use hadr_core::engine::ctx::Ctx;
 use hadr_core::engine::process::{Conn, ConnEvent, Input, Process, Tag, Timer};
 use hadr_core::engine::random::distributions::Latency;
@@ -35,11 +39,14 @@ use hadr_core::engine::time::SimDuration;
 use hadr_core::model::Inspection;
 use hadr_core::mutation;
 use hadr_core::protocol::Outbox;
-pub(crate) use limits::Limits;
+use large_tree::LargeTree;
+use limits::Limits;
+use purge::AutoPurge;
 use quorum_port::QuorumPortState;
 use roles::Serving;
 
 use super::api::CLIENT_PORT;
+use super::keys::ZOOKEEPER_3_8;
 use super::options::ServerOptions;
 use super::quorum_api::{ELECTION_PORT, ElectionPort, QUORUM_PORT};
 use crate::protocol::state_machine::{DataTree, SessionId, Zxid};
@@ -75,6 +82,7 @@ mod kind {
     pub(super) const LEARNER: u32 = 14;
     pub(super) const CONNECT: u32 = 15;
     pub(super) const LOG: u32 = 16;
+    pub(super) const PURGE: u32 = 17;
 }
 
 /// One server of an ensemble. Only its volume survives a restart.
@@ -82,6 +90,8 @@ mod kind {
 pub struct ZooKeeperServer {
     options: Arc<ServerOptions>,
     limits: Limits,
+    large_tree: LargeTree,
+    purge: AutoPurge,
     /// None until the process has started and loaded.
     peer: Option<Box<Peer<DataTree>>>,
     timers: OrdMap<zab::Timer, Timer>,
@@ -109,6 +119,15 @@ pub struct ZooKeeperServer {
 impl ZooKeeperServer {
     /// A server that has not started.
     pub fn new(options: ServerOptions) -> ZooKeeperServer {
+        ZooKeeperServer::with_resources(options, &Config::defaults(ZOOKEEPER_3_8), 0)
+    }
+
+    /// Like `new`, with the limits in `config` and `tree_bytes` of existing znodes.
+    pub(crate) fn with_resources(
+        options: ServerOptions,
+        config: &Config,
+        tree_bytes: u64,
+    ) -> ZooKeeperServer {
         ZooKeeperServer {
             election: ElectionPortState::new(&options),
             quorum: QuorumPortState::default(),
@@ -126,12 +145,10 @@ impl ZooKeeperServer {
             follow_ups: VecDeque::new(),
             outbox: Outbox::default(),
             options: Arc::new(options),
-            limits: Limits::default(),
+            limits: Limits::read(config),
+            large_tree: LargeTree::new(config, tree_bytes),
+            purge: AutoPurge::read(config),
         }
-    }
-
-    pub(crate) fn with_limits(self, limits: Limits) -> ZooKeeperServer {
-        ZooKeeperServer { limits, ..self }
     }
 
     /// Samples a processing delay, scaled by the host's load.
@@ -172,6 +189,9 @@ impl ZooKeeperServer {
         let mut peer = Peer::recover(settings, self.options.rules, &files);
         if !peer.may_start(&files) || files.are_damaged() {
             return ctx.exit("Unable to load database on disk");
+        }
+        if files.has_log_without_header() && !self.options.rules.disk.log_synced_at_start {
+            return ctx.exit("Unable to load database on disk: a full disk left an empty log file");
         }
         if !peer.is_listed() {
             return ctx.exit("My id not in the peer list");
@@ -287,6 +307,7 @@ impl ZooKeeperServer {
     fn on_timer(&mut self, tag: Tag, ctx: &mut Ctx<'_>) {
         match tag.kind {
             kind::START => self.load(ctx),
+            kind::PURGE => self.purge.run(ctx),
             kind::HOP => self.deliver_notification(ctx),
             kind::DIAL => self.on_dial_timeout(tag.arg, ctx),
             kind::BIND => self.bind_quorum_port(ctx),
@@ -310,6 +331,7 @@ impl Process for ZooKeeperServer {
     fn step(&mut self, input: Input, ctx: &mut Ctx<'_>) {
         match input {
             Input::Started => {
+                self.purge.run(ctx);
                 let delay = self.sample_delay(START, self.options.spans.start, ctx);
                 ctx.arm(delay, Tag::new(kind::START));
             }
@@ -338,9 +360,13 @@ impl Process for ZooKeeperServer {
                 ctx.take::<Inspection>(slot);
                 self.record_final_state(ctx);
             }
-            Input::Granted(_) | Input::Flow(..) => {}
+            Input::Flow(flow, progress) => self.on_flow(flow, progress, ctx),
+            Input::Granted(_) => {}
         }
         self.run_follow_ups(ctx);
+        if let Some(limit) = self.limits.outstanding {
+            self.read_throttled(limit, ctx);
+        }
     }
 
     fn tag_name(&self, tag: Tag) -> &'static str {
@@ -361,6 +387,7 @@ impl Process for ZooKeeperServer {
             kind::HANDLER => "learner silence",
             kind::LEARNER => "leader silence or connect retry",
             kind::LOG => "flush delay",
+            kind::PURGE => "purge interval",
             _ => "timer",
         }
     }

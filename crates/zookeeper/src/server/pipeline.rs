@@ -308,6 +308,7 @@ impl ZooKeeperServer {
                     let (zxid, result) = (self.last_processed().0, translate::result(result));
                     let reply = ZkMessage::Reply { xid, zxid, result };
                     ctx.send::<ZkClient>(conn, reply);
+                    self.clients.throttle.on_response(conn);
                 }
             }
             PendingRequest::Ping(_) | PendingRequest::Refused(..) => {

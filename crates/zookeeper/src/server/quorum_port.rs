@@ -84,14 +84,22 @@ impl ZooKeeperServer {
         }
     }
 
-    pub(super) fn send_to_learner(&self, link: Link, message: QuorumMessage, ctx: &mut Ctx<'_>) {
-        if let Some(conn) = self.quorum.conns.get(&link) {
-            ctx.send::<QuorumPort>(*conn, message);
+    pub(super) fn send_to_learner(
+        &mut self,
+        link: Link,
+        message: QuorumMessage,
+        ctx: &mut Ctx<'_>,
+    ) {
+        let Some(&conn) = self.quorum.conns.get(&link) else { return };
+        match self.large_tree.bytes {
+            0 => ctx.send::<QuorumPort>(conn, message),
+            _ => self.large_tree.send(link, conn, message, ctx),
         }
     }
 
     pub(super) fn close_learner(&mut self, link: Link, ctx: &mut Ctx<'_>) {
         if let Some(conn) = self.quorum.conns.remove(&link) {
+            self.large_tree.on_closed(link, ctx);
             self.quorum.links.remove(&conn);
             ctx.close(conn);
         }
@@ -132,6 +140,7 @@ impl ZooKeeperServer {
             ) => {
                 self.quorum.links.remove(&conn);
                 self.quorum.conns.remove(&link);
+                self.large_tree.on_closed(link, ctx);
                 self.run(zab::Input::LearnerLost(link), ctx);
             }
             (
@@ -201,6 +210,13 @@ impl ZooKeeperServer {
 
     fn on_leader_message(&mut self, slot: Slot, ctx: &mut Ctx<'_>) {
         match ctx.take::<QuorumPort>(slot) {
+            QuorumMessage::Down(ToLearner::Other) => self.on_snapshot_part(ctx),
+            QuorumMessage::Down(ToLearner::Proposal(logged))
+                if !self.limits.check_proposal(logged.txn.bytes(), ctx) =>
+            {
+                self.disconnect_from_leader(ctx);
+                self.run(zab::Input::LeaderLost, ctx);
+            }
             QuorumMessage::Down(packet) => {
                 if let Some(step) = sync_tracepoint(&packet) {
                     ctx.tracepoint(step.tracepoint());

@@ -4,11 +4,9 @@
 
 use hadr_core::engine::ctx::Ctx;
 use hadr_core::engine::process::Tag;
-use hadr_core::engine::time::SimDuration;
 use hadr_core::history::{EventName, HistoryEvent, Position, Role, Term};
 
 use super::{BIND, SHUTDOWN, START_SERVER, ZooKeeperServer, files, kind};
-use crate::options::SNAPSHOT_BYTES_S;
 use crate::protocol::state_machine::DataTree;
 use crate::protocol::zab;
 use crate::protocol::zab::{Effect, Epoch};
@@ -149,7 +147,7 @@ impl ZooKeeperServer {
     pub(super) fn bind_quorum_port(&mut self, ctx: &mut Ctx<'_>) {
         ctx.listen::<QuorumPort>(QUORUM_PORT);
         let bytes = self.peer.as_ref().map_or(0, |peer| peer.database().tree().bytes());
-        let delay = SimDuration::from_secs(1).scaled(bytes, SNAPSHOT_BYTES_S);
+        let delay = self.large_tree.begin_snapshot(bytes, ctx);
         self.transition_timer = ctx.arm(delay, Tag::new(kind::LEADER_LOAD));
     }
 
@@ -193,6 +191,11 @@ impl ZooKeeperServer {
         if let Some((role, term)) = self.serving.role() {
             ctx.record(HistoryEvent::RoleLost { resource: self.options.log, role, term });
         }
+        if self.serving == Serving::Stopped && self.large_tree.has_grown(ctx) {
+            let limit = self.options.zab.init_time().as_nanos();
+            record_event(tracepoints::NOT_SYNCHRONIZED.event_name(), limit, ctx);
+        }
+        self.large_tree.on_step_down(self.serving != Serving::Stopped);
         self.serving = Serving::Stopped;
         self.drop_clients(ctx);
         self.close_learners(ctx);
