@@ -51,7 +51,8 @@ impl Node {
         }
         let is_recovery = matches!(stage, Stage::Recover | Stage::Close);
         let is_missing = is_recovery && self.replicas.current(block).is_none();
-        if !ctx.has_room() || is_missing || generation < self.newest_generation(block) {
+        let is_full = !ctx.has_room() || ctx.lacks_space(bytes);
+        if is_full || is_missing || generation < self.newest_generation(block) {
             let bad = Some(ctx.me());
             return ctx.send::<DataTransfer>(conn, Data::SetUp { bad });
         }
@@ -165,7 +166,7 @@ impl Node {
         let receiver = &self.receivers[&conn];
         let WriteBlock { block, generation, content, bytes, blocks, stage, .. } = receiver.write;
         let number = receiver.id;
-        if !ctx.has_room() {
+        if !ctx.has_room() || ctx.lacks_space(bytes) {
             return self.abort_receive(conn, ctx);
         }
         // A transferred RBW replica stays open for the remaining data.

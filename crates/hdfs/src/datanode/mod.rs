@@ -77,6 +77,9 @@ impl Process for DataNode {
             (Input::Started, _) => {
                 ctx.arm(self.options.startup_time, Tag::new(tags::START));
             }
+            (Input::Timer(Tag { kind: tags::START, .. }), _) if ctx.lacks_space(1) => {
+                ctx.exit("could not write in_use.lock: No space left on device");
+            }
             (Input::Timer(Tag { kind: tags::START, .. }), _) => {
                 let node = self.node.insert(Node::new(&self.setup, &self.options, ctx));
                 node.call_namenodes(ctx);

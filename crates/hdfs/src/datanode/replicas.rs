@@ -209,12 +209,20 @@ impl Replicas {
     pub(super) fn finalize(&mut self, block: PoolBlock, replica: Replica, ctx: &mut Ctx<'_>) {
         self.open.remove(&block);
         self.left_open.remove(&block);
+        self.release_space(block, ctx);
         let index = ctx.records::<Entry>(FILE).map_or(0, |log| log.len());
         ctx.append(
             FILE,
             Entry { block, change: ReplicaChange::Finalized(replica), is_preexisting: false },
         );
         self.finalized.insert(block, (replica, index));
+    }
+
+    /// Frees the disk space of a finalized replica.
+    fn release_space(&self, block: PoolBlock, ctx: &mut Ctx<'_>) {
+        let Some((_, index)) = self.finalized.get(&block) else { return };
+        let entry = ctx.records::<Entry>(FILE).and_then(|log| log.get(*index));
+        ctx.release_space(FILE, entry.map_or(0, Record::space));
     }
 
     pub(super) fn sync(number: u64, ctx: &mut Ctx<'_>) {
@@ -225,6 +233,7 @@ impl Replicas {
         let exists = self.state_of(block).is_some();
         self.open.remove(&block);
         self.left_open.remove(&block);
+        self.release_space(block, ctx);
         self.finalized.remove(&block);
         // Appending to a full disk would also lose later records.
         if exists && ctx.has_room() {
