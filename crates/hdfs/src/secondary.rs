@@ -262,7 +262,7 @@ impl SecondaryNameNode {
             Some(image) => {
                 let image = Arc::new(image);
                 (self.loaded, self.merge_errors) = (Some(image.txid), 0);
-                let record = ImageRecord(Arc::clone(&image));
+                let record = ImageRecord::new(Arc::clone(&image), &self.options.costs);
                 ctx.replace(storage::file(image.txid), record, Tag::new(SAVED));
                 self.phase = Phase::Saving(image);
             }

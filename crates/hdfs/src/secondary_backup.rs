@@ -138,7 +138,11 @@ impl ImageBackup {
 
     fn save(&mut self, image: Arc<Image>, ctx: &mut Ctx<'_>) {
         self.saving = Some(image.txid);
-        ctx.replace(storage::file(image.txid), ImageRecord(image), Tag::new(SAVED));
+        ctx.replace(
+            storage::file(image.txid),
+            ImageRecord::new(image, &self.options.costs),
+            Tag::new(SAVED),
+        );
     }
 
     fn on_saved(&mut self, done: bool, ctx: &mut Ctx<'_>) {

@@ -50,6 +50,7 @@ pub const SYSTEM: System = System {
     ],
     notes: &[
         &namenode_roles::EVENTS,
+        namenode::resources::EVENTS,
         quorum_journal::tracepoints::EVENTS,
         journalnode::tracepoints::EVENTS,
         zkfc::EVENTS,
@@ -58,7 +59,7 @@ pub const SYSTEM: System = System {
         &clients::EVENTS,
     ],
     milestones: zkfc::MILESTONES,
-    waits: &[],
+    waits: namenode::resources::WAITS,
     selectors: &[&namenode_roles::SELECTORS, &datanode_roles::SELECTORS, &SELECTORS],
     commands: &[
         &controllers::COMMANDS,

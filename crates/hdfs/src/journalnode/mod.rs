@@ -144,7 +144,8 @@ impl Node {
         let port = (Port(JOURNAL_RPC_PORT), options.backlog);
         Node {
             server: IpcServer::listen(port, handlers, RPC_HANDLER, ctx)
-                .with_max_data_length(options.data_length_max),
+                .with_max_data_length(options.data_length_max)
+                .with_limits(options.limits),
             http: HttpServer::listen(options.segment_rate, ctx),
             peers: IpcClient::new(PEER_CLIENT),
             journals: OrdMap::new(),

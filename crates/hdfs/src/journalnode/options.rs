@@ -8,10 +8,10 @@ use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::time::SimDuration;
 use hadr_core::history::ResourceName;
 use hadr_core::key_table;
-use hadr_core::rpc::hadoop_ipc::{CallPolicy, listen_backlog};
+use hadr_core::rpc::hadoop_ipc::{CallPolicy, ServerLimits, listen_backlog};
 use hadr_core::rpc::hadoop_ipc_keys::IPC_MAXIMUM_DATA_LENGTH;
 
-use crate::api::qjournal::JournalId;
+use crate::api::qjournal::{JOURNAL_RPC_PORT, JournalId};
 use crate::keys;
 use crate::keys::{HADOOP_3_3, HADOOP_3_4, HADOOP_3_4_PATCHED};
 use crate::protocol::qjm::journal::{JournalRules, JournalSettings};
@@ -109,6 +109,7 @@ pub struct JournalNodeSetup {
 pub(super) struct Options {
     pub(super) handlers: u32,
     pub(super) backlog: u32,
+    pub(super) limits: ServerLimits,
     pub(super) data_length_max: u64,
     /// Segment transfer limit in bytes/s, the same as for images. 0 means unlimited.
     pub(super) segment_rate: u64,
@@ -138,9 +139,11 @@ impl Options {
         };
         let transfer = config.get(keys::DFS_EDIT_LOG_TRANSFER_TIMEOUT);
         let handlers = keys::since_3_4(config, keys::DFS_JOURNALNODE_HANDLER_COUNT);
+        let handlers = u32::try_from(handlers).unwrap_or(u32::MAX);
         Options {
-            handlers: u32::try_from(handlers).unwrap_or(u32::MAX),
+            handlers,
             backlog: listen_backlog(config),
+            limits: ServerLimits::read(config, JOURNAL_RPC_PORT, handlers),
             data_length_max: config.get(IPC_MAXIMUM_DATA_LENGTH),
             segment_rate: config.get(keys::DFS_IMAGE_TRANSFER_BANDWIDTH_PER_SEC),
             settings: JournalSettings {

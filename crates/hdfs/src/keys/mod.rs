@@ -5,6 +5,7 @@
 pub mod client;
 pub mod datanode;
 pub mod failover;
+pub(crate) mod heap;
 pub mod journal;
 pub mod namenode;
 
@@ -17,9 +18,10 @@ pub use self::failover::*;
 pub use self::journal::*;
 pub use self::namenode::*;
 
-const TABLES: [&[&dyn Key]; 11] = [
+const TABLES: [&[&dyn Key]; 12] = [
     journal::ALL,
     namenode::ALL,
+    heap::ALL,
     failover::ALL,
     client::ALL,
     datanode::ALL,

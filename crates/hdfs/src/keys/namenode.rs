@@ -443,7 +443,7 @@ key_table! {
         sweep: (ms(10_000), ms(3_600_000)),
         mechanism: "hdfs/retry-cache",
     }
-    /// Percentage of the heap available to the retry cache.
+    /// Percentage of `hadr.namenode.heap` that the retry cache's hash table takes.
     DFS_NAMENODE_RETRYCACHE_HEAP_PERCENT: Millionths {
         name: "dfs.namenode.retrycache.heap.percent",
         unit: Plain,

@@ -161,7 +161,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
     pub(super) fn on_image_built(&mut self, serial: u64, ctx: &mut Ctx<'_>) {
         let State::Saving { image, .. } = &self.checkpointer.state else { return };
         if serial == self.checkpointer.serial {
-            let record = ImageRecord(Arc::clone(image));
+            let record = ImageRecord::new(Arc::clone(image), &self.options.costs);
             let tag = Tag::with(tags::CHECKPOINT_DISK, serial);
             ctx.replace(storage::file(image.txid), record, tag);
         }

@@ -121,7 +121,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
     /// `NameNodeResourceChecker`: whether local and shared directories have the reserved free
     /// space.
     pub(super) fn has_space(&self, local_disks_ok: bool) -> bool {
-        local_disks_ok && !self.ha_calls.shared_is_full || !self.options.reserves_space
+        local_disks_ok && !self.ha_calls.shared_is_full || self.options.reserved_bytes == 0
     }
 
     /// Rechecks a full shared directory, since the health checks that normally do so may have

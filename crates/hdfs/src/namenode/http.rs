@@ -138,7 +138,11 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
     fn store_uploaded_image(&mut self, conn: Conn, image: Arc<Image>, ctx: &mut Ctx<'_>) {
         if self.http.receiving.get(&image.txid) == Some(&conn) {
             let tag = Tag::with(tags::RECEIVED_IMAGE_SYNC, image.txid);
-            ctx.replace(storage::file(image.txid), ImageRecord(image), tag);
+            ctx.replace(
+                storage::file(image.txid),
+                ImageRecord::new(image, &self.options.costs),
+                tag,
+            );
         }
     }
 

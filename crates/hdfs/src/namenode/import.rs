@@ -50,7 +50,11 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
             GetStep::Ended(Some(NnHttpMessage::ImageBody(image))) => {
                 self.import = None;
                 let tag = Tag::with(tags::IMPORTED, image.txid);
-                ctx.replace(storage::file(image.txid), ImageRecord(Arc::clone(&image)), tag);
+                ctx.replace(
+                    storage::file(image.txid),
+                    ImageRecord::new(Arc::clone(&image), &self.options.costs),
+                    tag,
+                );
             }
             GetStep::Ended(_) => {
                 let next = import.source + 1;

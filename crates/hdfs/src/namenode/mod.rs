@@ -12,6 +12,7 @@ mod checkpointing;
 mod client_calls;
 pub mod costs;
 mod ha_calls;
+mod heap;
 mod http;
 mod import;
 mod journals;
@@ -21,6 +22,7 @@ mod monitors;
 pub(crate) mod options;
 mod procedures;
 mod quorum;
+pub(crate) mod resources;
 #[cfg(test)]
 mod scenario_tests;
 mod shared_edits;
@@ -110,6 +112,10 @@ pub struct NameNode<S> {
     safe_mode: SafeMode,
     /// `nameNodeHasResourcesAvailable` is false, which causes a separate kind of safe mode.
     low_on_space: bool,
+    /// The last check found less than the reserved space on a local disk with a capacity.
+    is_below_reserve: bool,
+    /// `None` unless `hadr.namenode.heap` is set.
+    heap: Option<Box<heap::Heap>>,
     /// The transaction of the newest image on the volume.
     checkpoint: u64,
     edit_log: Option<EditLog<Edit, Waiter>>,
@@ -157,6 +163,8 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
             retry_cache: RetryCache::new(options.retry_cache_expiry),
             safe_mode: SafeMode::activate(options.safe_mode, 0),
             low_on_space: false,
+            is_below_reserve: false,
+            heap: heap::Heap::new(&setup.config, setup.base_objects()).map(Box::new),
             checkpoint: 0,
             edit_log: None,
             journals: Journals::new(shared, &setup.local_edits_dirs, &options),
@@ -321,6 +329,8 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
             tags::REDUNDANCY => self.on_redundancy(tag.arg, ctx),
             tags::LEASE_CHECK => self.on_lease_check(tag.arg, ctx),
             tags::TRASH_PERIOD => self.on_trash_period(tag.arg, ctx),
+            tags::SAFEPOINT => self.collect_garbage(ctx),
+            tags::GC_PAUSE => self.check_memory(ctx),
             tags::JVM_START => self.on_jvm_started(ctx),
             tags::IMAGE_LOAD => self.on_image_loaded(ctx),
             tags::IMPORT_TIMEOUT => self.on_import_timeout(ctx),
@@ -345,8 +355,14 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
             }
             tags::CHECKPOINT_DISK => self.on_image_synced(tag.arg, done, ctx),
             tags::RECEIVED_IMAGE_SYNC => self.on_uploaded_image_stored(tag.arg, done, ctx),
-            tags::HEALTH_DISK => self.on_health_checked(tag.arg, done, ctx),
-            tags::RESOURCE_DISK => self.on_resources_checked(tag.arg, done, ctx),
+            tags::HEALTH_DISK => {
+                let has_space = self.check_reserve(ctx) && done;
+                self.on_health_checked(tag.arg, has_space, ctx);
+            }
+            tags::RESOURCE_DISK => {
+                let has_space = self.check_reserve(ctx) && done;
+                self.on_resources_checked(tag.arg, has_space, ctx);
+            }
             tags::FORMATTED => {}
             tags::IMPORTED => self.on_imported(tag.arg, done, ctx),
             tags::IMAGE_READ => self.on_image_read(done, ctx),
@@ -439,11 +455,19 @@ impl<S: SharedJournal + Clone + Send + 'static> Process for NameNode<S> {
         self.check_deletions(ctx);
         self.drain_shared(ctx);
         self.requeue_deferred(ctx);
+        if self.heap.is_some() {
+            self.update_heap(ctx);
+        }
         for &(duration, tag) in &self.work {
             ctx.work(duration);
             ctx.arm(SimDuration::ZERO, tag);
         }
         self.work.clear();
+    }
+
+    /// A heap can fill at any time.
+    fn lease(&self) -> SimDuration {
+        if self.heap.is_some() { SimDuration::MAX } else { SimDuration::ZERO }
     }
 
     /// `hdfs namenode -bootstrapStandby` copies the first image from another NameNode.

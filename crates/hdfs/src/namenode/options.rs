@@ -7,10 +7,11 @@ use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::time::SimDuration;
 use hadr_core::history::ResourceName;
 use hadr_core::mutation;
-use hadr_core::rpc::hadoop_ipc::{CallPolicy, listen_backlog};
+use hadr_core::rpc::hadoop_ipc::{CallPolicy, ServerLimits, listen_backlog};
 
 use super::blocks::{BlocksOptions, BlocksSetup};
 use super::costs;
+use crate::api::namenode_protocol::{CLIENT_PORT, HA_PORT};
 use crate::keys;
 use crate::protocol::namenode::checkpoint::{CheckpointOptions, Retention};
 use crate::protocol::namenode::namespace::Namespace;
@@ -51,6 +52,12 @@ pub struct NameNodeSetup {
 }
 
 impl NameNodeSetup {
+    /// The files, directories and blocks that exist before the run.
+    pub(super) fn base_objects(&self) -> u64 {
+        let inodes = Namespace::formatted(self.base_inodes).inodes();
+        inodes.saturating_add(self.blocks.as_ref().map_or(0, |blocks| blocks.base))
+    }
+
     /// The namespace after formatting.
     pub(super) fn formatted(&self) -> Namespace {
         let blocks = self.blocks.as_ref().map_or(0, |blocks| blocks.base);
@@ -104,8 +111,10 @@ pub(crate) struct Options {
     pub(crate) has_lifeline: bool,
     pub(crate) backlog: u32,
     pub(crate) resource_period: SimDuration,
-    /// Whether the reserve is non-zero. A full volume fails the resource check only if it is.
-    pub(crate) reserves_space: bool,
+    /// The free space that the resource check requires. With 0, even a full volume passes.
+    pub(crate) reserved_bytes: u64,
+    pub(crate) client_limits: ServerLimits,
+    pub(crate) service_limits: ServerLimits,
     pub(crate) retry_cache_expiry: SimDuration,
     /// Trash retention, followed by the emptier's period. Zero disables the emptier.
     pub(crate) trash_interval: SimDuration,
@@ -189,6 +198,8 @@ impl Options {
         let minutes = |key| SimDuration::from_secs(60).times(config.get(key));
         let trash_interval = minutes(keys::FS_TRASH_INTERVAL);
         let trash_period = minutes(keys::FS_TRASH_CHECKPOINT_INTERVAL);
+        let limits = |port, handlers| ServerLimits::read(config, port, small(handlers));
+        let client_limits = limits(CLIENT_PORT, keys::DFS_NAMENODE_HANDLER_COUNT);
         // the server-side idle timeout
         let idle_max = CallPolicy::generic(config).max_idle.times(2);
         Options {
@@ -255,7 +266,12 @@ impl Options {
                 .then(|| small(keys::DFS_NAMENODE_SERVICE_HANDLER_COUNT)),
             backlog: listen_backlog(config),
             resource_period: config.get(keys::DFS_NAMENODE_RESOURCE_CHECK_INTERVAL),
-            reserves_space: config.get(keys::DFS_NAMENODE_RESOURCE_DU_RESERVED) != 0,
+            reserved_bytes: config.get(keys::DFS_NAMENODE_RESOURCE_DU_RESERVED),
+            client_limits,
+            service_limits: match service.is_empty() {
+                true => client_limits,
+                false => limits(HA_PORT, keys::DFS_NAMENODE_SERVICE_HANDLER_COUNT),
+            },
             retry_cache_expiry: config.get(keys::DFS_NAMENODE_RETRYCACHE_EXPIRYTIME_MILLIS),
             trash_interval,
             trash_period: match trash_period.is_zero() || trash_interval < trash_period {

@@ -172,6 +172,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
                 };
                 self.work_on_step(id, costs.stop_standby);
             }
+            Step::InitJournals | Step::InitJournalsForRead if !self.resolve_journals(ctx) => {}
             Step::InitJournals => {
                 if let Some(shared) = &mut self.journals.shared {
                     shared.open_for_write(ctx);

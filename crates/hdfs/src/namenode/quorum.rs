@@ -3,6 +3,7 @@
 //! Upstream: Hadoop `QuorumJournalManager implements JournalManager`.
 
 use hadr_core::engine::ctx::Ctx;
+use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::process::{Input, Tag};
 
 use super::shared_journal::{FlushBatch, JournalEvent, Selection, SharedJournal, Stream};
@@ -30,6 +31,10 @@ const fn stream(readable: Readable) -> Stream {
 }
 
 impl SharedJournal for QuorumJournal {
+    fn servers(&self) -> &[ProcessId] {
+        self.journal_nodes()
+    }
+
     fn open_for_write(&mut self, ctx: &mut Ctx<'_>) {
         self.open_for_write(ctx);
     }

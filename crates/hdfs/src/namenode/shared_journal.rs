@@ -5,6 +5,7 @@
 use std::sync::Arc;
 
 use hadr_core::engine::ctx::Ctx;
+use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::process::{Input, Tag};
 
 use crate::protocol::namenode::edit::Edit;
@@ -61,6 +62,10 @@ pub enum JournalEvent {
 /// A journal shared by NameNodes. One write operation and one read at a time; each ends with one
 /// event.
 pub trait SharedJournal {
+    /// The servers whose host names a new instance resolves (`Util.getAddressesList`).
+    fn servers(&self) -> &[ProcessId] {
+        &[]
+    }
     /// A new instance for writing, with new connections (`initJournalsForWrite`).
     fn open_for_write(&mut self, ctx: &mut Ctx<'_>);
     /// The writer is done (`close`, after its last segment was finalized).

@@ -12,7 +12,7 @@ use hadr_core::history::{HistoryEvent, Position};
 use hadr_core::rpc::hadoop_ipc::server::IpcServer;
 
 use super::loading::LoadOutcome;
-use super::options::HttpPort;
+use super::options::{HttpPort, Options};
 use super::procedures::{Caller, ProcedureKind};
 use super::shared_edits::SharedEditsInitializer;
 use super::shared_journal::SharedJournal;
@@ -48,7 +48,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         if ctx.starts() == 1 && storage::newest(ctx).is_none() {
             // Format only on the first start, so that a wiped volume stays empty.
             let image = Arc::new(Image::formatted(self.setup.formatted()));
-            ctx.append(storage::file(0), ImageRecord(image));
+            ctx.append(storage::file(0), ImageRecord::new(image, &self.options.costs));
             ctx.sync(storage::file(0), Tag::new(tags::FORMATTED));
         }
         self.tool = SharedEditsInitializer::take_request(ctx);
@@ -65,6 +65,12 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
                 }
             }
         }
+        if ctx.lacks_space(1) {
+            return self.terminate("could not write in_use.lock: No space left on device", ctx);
+        }
+        if !self.resolve_journals(ctx) {
+            return;
+        }
         match storage::newest(ctx) {
             Some(image) => {
                 let bytes = image.bytes(self.options.costs.image_inode_bytes);
@@ -72,6 +78,17 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
             }
             None => self.import_from(0, ctx),
         }
+    }
+
+    /// `FSEditLog.createJournal`, at start-up and in every transition. Exits and returns false if
+    /// the name of any JournalNode is unknown.
+    pub(super) fn resolve_journals(&mut self, ctx: &mut Ctx<'_>) -> bool {
+        let servers = self.journals.shared.as_ref().map_or(&[][..], SharedJournal::servers);
+        let is_resolved = servers.iter().all(|server| ctx.resolve_host(*server));
+        if !is_resolved {
+            self.terminate("Unable to construct journal: UnknownHostException", ctx);
+        }
+        is_resolved
     }
 
     pub(super) fn on_image_read(&mut self, done: bool, ctx: &mut Ctx<'_>) {
@@ -99,6 +116,10 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         }
         self.last_applied = image.txid;
         self.checkpoint = image.txid;
+        self.hold_image(ctx);
+        if self.exiting {
+            return;
+        }
         let (resource, position) = (self.setup.resource, Position(image.txid));
         ctx.record(HistoryEvent::Restored { resource, position });
         self.http.checkpoint_at = ctx.now().monotonic;
@@ -150,11 +171,16 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
 
     pub(super) fn open_ports(&mut self, ctx: &mut Ctx<'_>) {
         let Threads { handlers, service_handlers, .. } = self.threads();
+        let Options { client_limits, service_limits, .. } = *self.options;
         let port = |port| (Port(port), self.options.backlog);
-        self.client_server =
-            Some(IpcServer::listen(port(CLIENT_PORT), handlers, tags::CLIENT_HANDLER, ctx));
-        self.ha_server =
-            Some(IpcServer::listen(port(HA_PORT), service_handlers, tags::HA_HANDLER, ctx));
+        self.client_server = Some(
+            IpcServer::listen(port(CLIENT_PORT), handlers, tags::CLIENT_HANDLER, ctx)
+                .with_limits(client_limits),
+        );
+        self.ha_server = Some(
+            IpcServer::listen(port(HA_PORT), service_handlers, tags::HA_HANDLER, ctx)
+                .with_limits(service_limits),
+        );
         if self.options.has_lifeline {
             // One handler suffices, since calls are serialized by the HA monitor.
             let handler = ctx.pool("namenode lifeline handler", 1);
@@ -163,11 +189,13 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
             self.lifeline_server = Some(Box::new(server));
         }
         let tag = tags::NAMENODE_HANDLER;
-        self.namenode_server =
-            Some(IpcServer::listen(port(NAMENODE_PORT), service_handlers, tag, ctx));
+        self.namenode_server = Some(
+            IpcServer::listen(port(NAMENODE_PORT), service_handlers, tag, ctx)
+                .with_limits(service_limits),
+        );
         let (threads, backlog) = (self.threads(), self.options.backlog);
         if let Some(blocks) = &mut self.blocks {
-            blocks.open_port(threads, backlog, ctx);
+            blocks.open_port(threads, backlog, service_limits, ctx);
         }
     }
 }

@@ -7,20 +7,32 @@ use std::sync::Arc;
 use hadr_core::engine::ctx::Ctx;
 use hadr_core::engine::storage::volume::{FileName, Record};
 
+use super::options::Costs;
 use crate::protocol::namenode::checkpoint::Retention;
 use crate::protocol::namenode::image::Image;
 
 /// `fsimage_<txid>`.
 pub(crate) const FSIMAGE: &str = "fsimage";
 
-/// A stored image. The caller accounts for the time to write its contents.
+/// A stored image and its size in bytes. The caller accounts for the time to write its contents.
 #[derive(Clone, Debug)]
-pub(crate) struct ImageRecord(pub(crate) Arc<Image>);
+pub(crate) struct ImageRecord(pub(crate) Arc<Image>, u64);
+
+impl ImageRecord {
+    pub(crate) fn new(image: Arc<Image>, costs: &Costs) -> ImageRecord {
+        let bytes = image.bytes(costs.image_inode_bytes);
+        ImageRecord(image, bytes)
+    }
+}
 
 impl Record for ImageRecord {
     /// The last page, the checksum and the rename; the rest was written back meanwhile.
     fn bytes(&self) -> u32 {
         4_096
+    }
+
+    fn space(&self) -> u64 {
+        self.1
     }
 }
 

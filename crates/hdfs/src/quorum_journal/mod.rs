@@ -8,6 +8,7 @@ use std::sync::Arc;
 
 use hadr_core::collections::OrdMap;
 use hadr_core::engine::ctx::Ctx;
+use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::process::{Conn, ConnEvent, Input, Tag, Timer};
 use hadr_core::mutation;
 use hadr_core::protocol::Outbox;
@@ -131,6 +132,10 @@ impl QuorumJournal {
             setup: Arc::new(setup),
             options: Arc::new(options),
         }
+    }
+
+    pub(crate) fn journal_nodes(&self) -> &[ProcessId] {
+        &self.setup.journal_nodes
     }
 
     /// The next event, in the order in which they happened.

@@ -9,8 +9,8 @@ use hadr_core::engine::ctx::Ctx;
 use hadr_core::engine::process::{Conn, ConnEvent, Port, Tag};
 use hadr_core::engine::time::SimDuration;
 use hadr_core::history::HistoryEvent;
-use hadr_core::rpc::hadoop_ipc::RemoteException;
 use hadr_core::rpc::hadoop_ipc::server::{Incoming, IpcServer, ReplyTo};
+use hadr_core::rpc::hadoop_ipc::{RemoteException, ServerLimits};
 
 use super::{Blocks, action_checks};
 use crate::api::data_transfer::Allocated;
@@ -47,10 +47,12 @@ impl Blocks {
         &mut self,
         threads: Threads,
         backlog: u32,
+        limits: ServerLimits,
         ctx: &mut Ctx<'_>,
     ) {
         let (port, tag) = ((Port(DATANODE_PORT), backlog), tags::DATANODE_HANDLER);
-        self.calls.server = Some(IpcServer::listen(port, threads.service_handlers, tag, ctx));
+        self.calls.server =
+            Some(IpcServer::listen(port, threads.service_handlers, tag, ctx).with_limits(limits));
     }
 
     /// Returns false if the connection is not from a DataNode.
@@ -153,7 +155,11 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
                 let represented_nodes =
                     blocks.manager.datanodes.sites[from.index()].nodes.max(1) as usize;
                 let share = if self.safe_mode.is_on() { 1 } else { represented_nodes };
-                ctx.work_on(blocks.report_cost(copies.sum::<usize>() / share));
+                let replicas: usize = copies.sum();
+                ctx.work_on(blocks.report_cost(replicas / share));
+                if let Some(heap) = &mut self.heap {
+                    heap.on_block_report(replicas as u64);
+                }
                 // A triggered report (lease 0) is never the first.
                 let is_first = lease != 0 && !blocks.manager.datanodes.has_reported(from);
                 let is_checked =
