@@ -140,7 +140,7 @@ impl Archive {
             ctx.arm(self.options.log_interval, Tag::new(RECEIVE));
         }
         if self.receiver.is_none() {
-            self.receiver = Some(ctx.connect::<MySql>(self.server(), MYSQL_PORT));
+            self.receiver = Some(ctx.connect_by_name::<MySql>(self.server(), MYSQL_PORT));
             self.reset_keep_alive(ctx);
         }
     }
@@ -224,7 +224,7 @@ impl Archive {
     }
 
     fn start_base_backup(&mut self, ctx: &mut Ctx<'_>) {
-        self.copier = Some(ctx.connect::<MySql>(self.server(), MYSQL_PORT));
+        self.copier = Some(ctx.connect_by_name::<MySql>(self.server(), MYSQL_PORT));
     }
 
     /// Stores a completed base backup and removes those beyond the retention count.

@@ -58,6 +58,17 @@ impl Binlog {
     }
 }
 
+/// The size of the transactions after `position`.
+pub(super) fn bytes_after(position: u64, ctx: &Ctx<'_>) -> u64 {
+    let log = ctx.records::<Transaction>(BINLOG).into_iter().flat_map(|log| log.iter().rev());
+    log.take_while(|transaction| position < transaction.position).map(Record::space).sum()
+}
+
+/// Frees the disk space of all but the last `kept_bytes` of the log.
+pub(super) fn shrink_log(kept_bytes: u64, ctx: &mut Ctx<'_>) {
+    ctx.release_space(BINLOG, ctx.space_of(BINLOG).saturating_sub(kept_bytes));
+}
+
 impl Options {
     fn is_expired(&self, written: Wall, now: Wall) -> bool {
         let age = now.as_nanos().saturating_sub(written.as_nanos());
@@ -88,6 +99,9 @@ impl Node {
             index.complete.pop_front_if(|(_, written)| self.options.is_expired(*written, now))
         {
             index.purged = last;
+        }
+        if ctx.free_space().is_some() {
+            shrink_log(bytes_after(index.purged, ctx), ctx);
         }
         ctx.replace(INDEX, index.clone(), Tag::new(0));
     }

@@ -94,6 +94,15 @@ key_table! {
         sweep: (1, 100_000),
         mechanism: "rdbms/replica",
     }
+    /// Maximum connections of applications and proxies. Simulated only if it is set.
+    MAX_CONNECTIONS: u64 {
+        name: "max_connections",
+        unit: Plain,
+        zero: Stock,
+        default: &[(MARIADB_10_11, 151)],
+        sweep: (10, 1_000),
+        mechanism: "rdbms/connections",
+    }
     /// Size at which a binlog file is rotated (bytes).
     MAX_BINLOG_SIZE: u64 {
         name: "max_binlog_size",

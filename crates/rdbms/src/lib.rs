@@ -11,6 +11,7 @@ mod binlog;
 mod commands;
 mod commit;
 mod compat;
+mod connection_limit;
 #[doc(hidden)]
 pub mod existing_data;
 mod group;
@@ -31,4 +32,6 @@ mod server;
 pub mod system;
 #[cfg(test)]
 mod tests;
+mod wal_retention;
+mod wal_size;
 mod xcom;

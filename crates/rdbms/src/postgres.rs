@@ -2,7 +2,7 @@
 //! WAL before replay.
 //!
 //! Follows PostgreSQL 17 `walwriter.c`, `walreceiver.c`, `walsender.c`, `syncrep.c` and
-//! `pg_rewind`. Checkpoints, slots and WAL archives are not modelled, and old WAL is never removed.
+//! `pg_rewind`. WAL archives are not modelled. `wal_retention` has checkpoints and slots.
 
 use hadr_core::collections::OrdMap;
 use hadr_core::engine::config::Config;

@@ -5,6 +5,8 @@ use hadr_core::engine::config::Profile;
 use hadr_core::engine::time::SimDuration;
 use hadr_core::key_table;
 
+pub use crate::wal_size::WalSize;
+
 /// Defaults of PostgreSQL 17 and Patroni 4.
 pub const POSTGRESQL_17: Profile = Profile("postgresql-17");
 
@@ -28,6 +30,31 @@ key_table! {
         unit: Plain,
         default: &[(POSTGRESQL_17, "")],
         sweep: ("", "*"),
+        mechanism: "rdbms/postgres",
+    }
+    /// Maximum connections of applications and proxies. Simulated only if it is set.
+    MAX_CONNECTIONS: u64 {
+        name: "max_connections",
+        unit: Plain,
+        zero: Stock,
+        default: &[(POSTGRESQL_17, 100)],
+        sweep: (10, 1_000),
+        mechanism: "rdbms/connections",
+    }
+    /// Size above which WAL that no standby needs is removed (MB, or with a unit such as GB).
+    MAX_WAL_SIZE: WalSize {
+        name: "max_wal_size",
+        unit: Mebibytes,
+        default: &[(POSTGRESQL_17, WalSize(1 << 30))],
+        sweep: (WalSize(32 << 20), WalSize(1 << 36)),
+        mechanism: "rdbms/postgres",
+    }
+    /// Most WAL that is kept for a standby (MB, or with a unit such as GB). -1 means unlimited.
+    MAX_SLOT_WAL_KEEP_SIZE: WalSize {
+        name: "max_slot_wal_keep_size",
+        unit: Mebibytes,
+        default: &[(POSTGRESQL_17, WalSize(u64::MAX))],
+        sweep: (WalSize(0), WalSize(1 << 36)),
         mechanism: "rdbms/postgres",
     }
     /// Time for which an asynchronous commit may remain unflushed (milliseconds).
@@ -188,6 +215,14 @@ pub mod patroni {
             read_as: Long,
             default: &[(POSTGRESQL_17, s(300))],
             sweep: (s(0), s(600)),
+            mechanism: "rdbms/patroni",
+        }
+        /// Time for which the primary keeps WAL for an absent member (seconds).
+        MEMBER_SLOTS_TTL: SimDuration {
+            name: "member_slots_ttl",
+            unit: Secs,
+            default: &[(POSTGRESQL_17, s(1_800))],
+            sweep: (s(0), s(86_400)),
             mechanism: "rdbms/patroni",
         }
         /// Whether commits block when no synchronous standby is available.

@@ -78,7 +78,7 @@ impl Node {
         let Some(source) = self.role_state.source.filter(|_| !self.replica.promoted) else {
             return;
         };
-        self.replica.source = Some(ctx.connect::<MySql>(source, MYSQL_PORT));
+        self.replica.source = Some(ctx.connect_by_name::<MySql>(source, MYSQL_PORT));
         self.reset_net_timeout(ctx);
     }
 
@@ -346,7 +346,7 @@ impl Node {
         }
         if let Some(source) = self.role_state.source.take() {
             if self.options.kills_source_connection {
-                self.replica.source = Some(ctx.connect::<MySql>(source, MYSQL_PORT));
+                self.replica.source = Some(ctx.connect_by_name::<MySql>(source, MYSQL_PORT));
                 self.replica.source_timer = ctx.arm(KILL_CONNECTION_TIMEOUT, Tag::new(SOURCE));
             }
             let (resource, position) = (self.options.resource, Position(self.received()));

@@ -1,7 +1,7 @@
 //! The database server process: crash recovery, sessions, statements and lock waits.
 //!
-//! Follows MariaDB 10.11 with one thread per connection. `max_connections`, `wait_timeout` and
-//! query plans are not modelled; statement cost comes from the configuration.
+//! Follows MariaDB 10.11 with one thread per connection. `wait_timeout` and query plans are not
+//! modelled; statement cost comes from the configuration.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -24,11 +24,13 @@ use super::api::{
 };
 use super::binlog::Binlog;
 use super::commit::Commits;
+use super::connection_limit::ConnectionLimit;
 use super::group::{Group, GroupSettings};
 use super::postgres::{Postgres, PostgresSettings};
 use super::recovery::{self, Recovery};
 use super::replica::Replica;
 use super::role_state::RoleState;
+use super::wal_retention::WalRetention;
 use super::{backup, keys};
 use crate::protocol::store::{Store, Trx};
 
@@ -112,6 +114,8 @@ pub(super) struct Options {
     pub(super) group: Option<GroupSettings>,
     /// `None` for MySQL and MariaDB.
     pub(super) postgres: Option<PostgresSettings>,
+    pub(super) wal_retention: Option<WalRetention>,
+    pub(super) connection_limit: Option<ConnectionLimit>,
 }
 
 impl Options {
@@ -146,6 +150,8 @@ impl Options {
             base_backup: None,
             group: None,
             postgres: None,
+            wal_retention: None,
+            connection_limit: None,
         }
     }
 }
@@ -187,6 +193,8 @@ pub(super) struct Node {
     pub(super) resumed: VecDeque<Trx>,
     pub(super) group: Option<Group>,
     pub(super) postgres: Option<Postgres>,
+    wal_retention: Option<WalRetention>,
+    connection_limit: Option<ConnectionLimit>,
 }
 
 impl Database {
@@ -206,6 +214,10 @@ impl Database {
                 }
             }
             (Input::Timer(Tag { kind: START, .. }), None) => {
+                // PostgreSQL starts as a standby, and fails at its first write.
+                if self.options.postgres.is_none() && ctx.lacks_space(1) {
+                    return ctx.exit("could not create ibtmp1: No space left on device");
+                }
                 self.node = Some(Node::recover(Arc::clone(&self.options), ctx));
             }
             (Input::Admin(slot), None) => ctx.discard(slot),
@@ -265,6 +277,8 @@ impl Node {
         let mut node = Node {
             commits: Commits::new(&options, last),
             replica: Replica::new(),
+            wal_retention: options.wal_retention.clone(),
+            connection_limit: options.connection_limit.clone(),
             postgres: options.postgres.clone().map(|settings| Postgres::new(settings, last)),
             store,
             last,
@@ -326,7 +340,12 @@ impl Node {
                 SEMI_SYNC => self.on_semi_sync_timeout(ctx),
                 SOURCE => self.on_source_timer(ctx),
                 APPLY => self.apply(ctx),
-                HEARTBEAT => self.send_heartbeats(ctx),
+                HEARTBEAT => {
+                    self.send_heartbeats(ctx);
+                    if let Some(retention) = &mut self.wal_retention {
+                        retention.checkpoint(self.writable, ctx);
+                    }
+                }
                 DISK_FULL_RETRY => self.retry_write(ctx),
                 GROUP_TICK => self.on_group_tick(ctx),
                 GROUP_JOIN => self.try_join(ctx),
@@ -374,6 +393,12 @@ impl Node {
                 {
                     return ctx.close(conn);
                 }
+                let connected = self.sessions.values().map(|session| session.client);
+                if let Some(limit) = &mut self.connection_limit
+                    && !limit.admit(client, connected, ctx)
+                {
+                    return ctx.close(conn);
+                }
                 self.trx_last += 1;
                 let trx = Trx(self.trx_last);
                 let session = Session { client, trx, blocked: None, is_disconnected: false };
@@ -391,6 +416,9 @@ impl Node {
                 Packet::Dump { after, term } => self.on_dump(conn, (after, term), ctx),
                 Packet::Ack(position) => self.on_ack(position, ctx),
                 Packet::Standing(standby, reached) => {
+                    if let (Some(retention), [_, flushed, _]) = (&mut self.wal_retention, reached) {
+                        retention.on_standby_flushed(standby.0, flushed);
+                    }
                     self.on_standby_status(conn, standby.0, reached, ctx);
                 }
                 // Ignore late events from a former source.

@@ -15,6 +15,7 @@ use hadr_zookeeper::api::CLIENT_PORT;
 use super::api::RestMessage;
 use super::archive::{Archive, ArchiveOptions};
 use super::commands::COMMANDS;
+use super::connection_limit::{self, ConnectionLimit};
 use super::group::GroupSettings;
 use super::keys::{self, MARIADB_10_11, MYSQL_8_4};
 use super::masterha::node::{MhaNode, Node};
@@ -25,6 +26,7 @@ use super::postgres::PostgresSettings;
 use super::postgres_keys::{self, POSTGRESQL_17};
 use super::recovery::RestoreMessage;
 use super::server::{Database, Options};
+use super::wal_retention::WalRetention;
 use super::{backup_keys, masterha_keys, xcom};
 use crate::jdbc::wire;
 use crate::protocol::bugs::BUGS;
@@ -352,6 +354,7 @@ pub const SYSTEM: System = System {
     marks: &[&[FLUSHED, WRITABLE]],
     notes: &[&[
         SEMI_SYNC,
+        connection_limit::REFUSED,
         DAMAGED,
         RESTORED,
         NO_BACKUP,
@@ -461,6 +464,11 @@ fn postgresql(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>
     let mut options = Options::read(config, resource, [None, address]);
     options.postgres = Some(PostgresSettings::read(config, find, rules(build))?);
     options.waits_before_commit = true;
+    let servers = build.population.of_role(DATABASE).map(|server| server.process.0);
+    let others = servers.filter(|server| *server != placed.process.0);
+    options.wal_retention = Some(WalRetention::new(config, others));
+    options.connection_limit =
+        ConnectionLimit::read(config, postgres_keys::MAX_CONNECTIONS, build.population);
     (options.lock_wait, options.retry_count) = (SimDuration::MAX, 0);
     options.net_timeout = config.get(postgres_keys::WAL_RECEIVER_TIMEOUT);
     options.connect_retry = config.get(postgres_keys::WAL_RETRIEVE_RETRY_INTERVAL);
@@ -511,6 +519,8 @@ fn database(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, 
     let mut masterha = build.population.of_role(MASTERHA);
     options.address_follows = masterha.all(|placed| masterha::moves_address(&placed.config));
     options.group = group;
+    options.connection_limit =
+        ConnectionLimit::read(&placed.config, keys::MAX_CONNECTIONS, build.population);
     options.base_backup = (!build.population.serving(BACKUP, placed.group.as_deref()).is_empty())
         .then(|| {
             (

@@ -309,7 +309,7 @@ impl Pool {
             ctx.arm(work + backoff, self.tag(ADDER, SLEPT));
             return;
         };
-        let conn = ctx.connect::<MySql>(process, port);
+        let conn = ctx.connect_by_name::<MySql>(process, port);
         let timeout = ctx.arm(self.options.driver.connect_max, self.tag(ADDER, CONNECT_TIMED_OUT));
         self.adder = Adder::Connecting { conn, server, backoff, timeout };
     }
