@@ -6,13 +6,11 @@ use hadr_scenario::Scenario;
 use hadr_scenario::syntax::diagnostic::shortened;
 
 /// Keys that are registered, so that their values are validated, but that no model reads.
-const UNREAD_KEYS: [&str; 7] = [
+const UNREAD_KEYS: [&str; 5] = [
     hadr_hdfs::keys::DFS_BLOCK_MISREPLICATION_PROCESSING_LIMIT.name,
     hadr_hdfs::keys::DFS_NAMENODE_ACCESSTIME_PRECISION.name,
-    hadr_hdfs::keys::DFS_NAMENODE_RETRYCACHE_HEAP_PERCENT.name,
     hadr_hdfs::keys::DFS_QJOURNAL_PARALLEL_READ_NUM_THREADS.name,
     hadr_zookeeper::keys::ELECTION_PORT_BIND_RETRY.name,
-    hadr_zookeeper::keys::GLOBAL_OUTSTANDING_LIMIT.name,
     hadr_zookeeper::keys::QUORUM_CNXN_TIMEOUT_MS.name,
 ];
 

@@ -6,6 +6,7 @@
 mod databases;
 mod hadoop;
 mod plan;
+mod resources;
 mod routing;
 #[cfg(test)]
 mod tests;
@@ -22,6 +23,7 @@ struct Rule {
 /// Returns one warning for each simplification that the scenario meets.
 pub(crate) fn warnings(scenario: &Scenario) -> Vec<String> {
     let plan = Plan::of(scenario);
-    let rules = [hadoop::RULES, databases::RULES, routing::RULES].into_iter().flatten();
+    let rules =
+        [hadoop::RULES, databases::RULES, routing::RULES, resources::RULES].into_iter().flatten();
     rules.filter(|rule| (rule.applies)(&plan)).map(|rule| rule.warning.to_string()).collect()
 }

@@ -57,6 +57,7 @@ mod patroni;
 mod phases;
 mod piped;
 mod progress;
+mod resources;
 mod runbooks;
 mod saved_results;
 mod scenario;

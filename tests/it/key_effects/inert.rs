@@ -5,14 +5,25 @@ pub(super) const INERT_KEYS: &[(&str, &str)] = &[
     // Read by no model.
     ("dfs.block.misreplication.processing.limit", "looking at blocks takes no time"),
     ("dfs.namenode.accesstime.precision", "nobody opens a file"),
-    ("dfs.namenode.retrycache.heap.percent", "the cache is never full"),
     ("dfs.qjournal.parallel-read.num-threads", "reads of one channel never wait for each other"),
     ("electionPortBindRetry", "the port is never taken"),
-    ("globalOutstandingLimit", "upstream throttles who has several requests under way"),
     ("quorumCnxnTimeoutMs", "a peer that connects says who it is"),
     // Read, but without effect upstream.
     ("dfs.client.failover.connection.retries", "upstream: none, for any number of refusals"),
     ("ha.health-monitor.connect-retry-interval.ms", "upstream: making a proxy never fails"),
+    // Exercised by tests/it/resources.rs.
+    ("autopurge.purgeInterval", "no disk has a capacity"),
+    ("autopurge.snapRetainCount", "likewise"),
+    ("max_wal_size", "likewise"),
+    ("max_slot_wal_keep_size", "likewise"),
+    ("member_slots_ttl", "likewise"),
+    ("max_connections", "there are few connections"),
+    ("globalOutstandingLimit", "few requests are outstanding"),
+    ("ipc.8020.backoff.enable", "no call queue fills"),
+    ("ipc.backoff.enable", "likewise"),
+    ("ipc.server.handler.queue.size", "likewise"),
+    ("jute.maxbuffer", "znodes are small"),
+    ("hadr.server.snapshot-transfer-rate", "the tree is small"),
     // Read, but not exercised by these cases.
     ("dfs.client.retry.policy.spec", "that policy is off"),
     ("dfs.namenode.lifeline.rpc-address", "a handler is always free"),

@@ -261,6 +261,8 @@ fn example_import_records_value_sources() {
 
         [config.zookeeper]
         profile = "zookeeper-3.8" # provides the defaults
+        "autopurge.purgeInterval" = 24 # zoo.cfg:10
+        "autopurge.snapRetainCount" = 5 # zoo.cfg:9
         "initLimit" = 10 # zoo.cfg:3
         "maxClientCnxns" = 100 # zoo.cfg:8
         "syncLimit" = 5 # zoo.cfg:4
@@ -272,15 +274,13 @@ fn example_import_records_value_sources() {
         rate = "20/s"
         group = "warehouse"
 
-        # Keys that the simulation does not use (8):
+        # Keys that the simulation does not use (6):
         #   core-site.xml:18: hadoop.tmp.dir = (not shown)
         #   core-site.xml:22: io.file.buffer.size = 131072
         #   hdfs-site.xml:33: dfs.journalnode.edits.dir = (not shown)
         #   zoo.cfg:5: dataDir = (not shown)
         #   zoo.cfg:6: dataLogDir = (not shown)
         #   zoo.cfg:7: clientPort = 2181
-        #   zoo.cfg:9: autopurge.snapRetainCount = 5
-        #   zoo.cfg:10: autopurge.purgeInterval = 24
     "##]].assert_eq(&imported.toml);
 }
 

@@ -336,7 +336,7 @@ fn imports_patroni_members() {
     assert_eq!(config.get(patroni::TTL).as_nanos(), 25_000_000_000);
     assert!(config.get(patroni::SYNCHRONOUS_MODE));
     assert!(imported.notes.iter().any(|note| note.contains("modelled as ZooKeeper")));
-    assert!(imported.unused.iter().any(|key| key == "1.yml:11: max_connections = 200"));
+    assert_eq!(config.written("max_connections"), Some("200"));
 }
 
 #[test]

@@ -130,9 +130,15 @@ pub(super) const KILLED: SmallCase = SmallCase {
     faults: KILL,
 };
 
+/// A failover between NameNodes that need full collections.
+const TIGHT_HEAP: SmallCase =
+    SmallCase { name: "tight-heap", config: &[("hdfs", "hadr.namenode.heap", "75m")], ..KILLED };
+
 /// All cases, starting with the plain failover.
 pub(super) fn all() -> impl Iterator<Item = &'static SmallCase> {
-    [&[KILLED], nodes::CASES, quorums::CASES, tables::CASES, queries::CASES].into_iter().flatten()
+    [&[KILLED, TIGHT_HEAP], nodes::CASES, quorums::CASES, tables::CASES, queries::CASES]
+        .into_iter()
+        .flatten()
 }
 
 impl SmallCase {
