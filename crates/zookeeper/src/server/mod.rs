@@ -12,9 +12,13 @@ mod expiry_check;
 mod files;
 mod inspection;
 mod metrics;
+mod large_tree;
+mod limits;
 mod pipeline;
+mod purge;
 mod quorum_port;
 mod roles;
+mod throttle;
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -27,6 +31,7 @@ use expiry_check::ExpiryCheck;
 use files::Files;
 use hadr_core::collections::OrdMap;
 use hadr_core::engine::Pings;
+use hadr_core::engine::config::Config;
 use hadr_core::engine::ctx::Ctx;
 use hadr_core::engine::metrics::Scrape;
 use hadr_core::engine::process::{Conn, ConnEvent, Input, Process, Tag, Timer};
@@ -36,10 +41,14 @@ use hadr_core::engine::time::SimDuration;
 use hadr_core::model::Inspection;
 use hadr_core::mutation;
 use hadr_core::protocol::Outbox;
+use large_tree::LargeTree;
+use limits::Limits;
+use purge::AutoPurge;
 use quorum_port::QuorumPortState;
 use roles::Serving;
 
 use super::api::CLIENT_PORT;
+use super::keys::ZOOKEEPER_3_8;
 use super::options::ServerOptions;
 use super::quorum_api::{ELECTION_PORT, ElectionPort, QUORUM_PORT};
 use crate::protocol::state_machine::{DataTree, SessionId, Zxid};
@@ -75,12 +84,16 @@ mod kind {
     pub(super) const LEARNER: u32 = 14;
     pub(super) const CONNECT: u32 = 15;
     pub(super) const LOG: u32 = 16;
+    pub(super) const PURGE: u32 = 17;
 }
 
 /// One server of an ensemble. Only its volume survives a restart.
 #[derive(Clone)]
 pub struct ZooKeeperServer {
     options: Arc<ServerOptions>,
+    limits: Limits,
+    large_tree: LargeTree,
+    purge: AutoPurge,
     /// None until the process has started and loaded.
     peer: Option<Box<Peer<DataTree>>>,
     timers: OrdMap<zab::Timer, Timer>,
@@ -108,6 +121,15 @@ pub struct ZooKeeperServer {
 impl ZooKeeperServer {
     /// A server that has not started.
     pub fn new(options: ServerOptions) -> ZooKeeperServer {
+        ZooKeeperServer::with_resources(options, &Config::defaults(ZOOKEEPER_3_8), 0)
+    }
+
+    /// Like `new`, with the limits in `config` and `tree_bytes` of existing znodes.
+    pub(crate) fn with_resources(
+        options: ServerOptions,
+        config: &Config,
+        tree_bytes: u64,
+    ) -> ZooKeeperServer {
         ZooKeeperServer {
             election: ElectionPortState::new(&options),
             quorum: QuorumPortState::default(),
@@ -125,6 +147,9 @@ impl ZooKeeperServer {
             follow_ups: VecDeque::new(),
             outbox: Outbox::default(),
             options: Arc::new(options),
+            limits: Limits::read(config),
+            large_tree: LargeTree::new(config, tree_bytes),
+            purge: AutoPurge::read(config),
         }
     }
 
@@ -166,6 +191,9 @@ impl ZooKeeperServer {
         let mut peer = Peer::recover(settings, self.options.rules, &files);
         if !peer.may_start(&files) || files.are_damaged() {
             return ctx.exit("Unable to load database on disk");
+        }
+        if files.has_log_without_header() && !self.options.rules.disk.log_synced_at_start {
+            return ctx.exit("Unable to load database on disk: a full disk left an empty log file");
         }
         if !peer.is_listed() {
             return ctx.exit("My id not in the peer list");
@@ -281,6 +309,7 @@ impl ZooKeeperServer {
     fn on_timer(&mut self, tag: Tag, ctx: &mut Ctx<'_>) {
         match tag.kind {
             kind::START => self.load(ctx),
+            kind::PURGE => self.purge.run(ctx),
             kind::HOP => self.deliver_notification(ctx),
             kind::DIAL => self.on_dial_timeout(tag.arg, ctx),
             kind::BIND => self.bind_quorum_port(ctx),
@@ -304,6 +333,7 @@ impl Process for ZooKeeperServer {
     fn step(&mut self, input: Input, ctx: &mut Ctx<'_>) {
         match input {
             Input::Started => {
+                self.purge.run(ctx);
                 let delay = self.sample_delay(START, self.options.spans.start, ctx);
                 ctx.arm(delay, Tag::new(kind::START));
             }
@@ -332,9 +362,13 @@ impl Process for ZooKeeperServer {
                 ctx.take::<Inspection>(slot);
                 self.record_final_state(ctx);
             }
-            Input::Granted(_) | Input::Flow(..) => {}
+            Input::Flow(flow, progress) => self.on_flow(flow, progress, ctx),
+            Input::Granted(_) => {}
         }
         self.run_follow_ups(ctx);
+        if let Some(limit) = self.limits.outstanding {
+            self.read_throttled(limit, ctx);
+        }
     }
 
     fn export_metrics(&self, scrape: &mut Scrape) {
@@ -359,6 +393,7 @@ impl Process for ZooKeeperServer {
             kind::HANDLER => "learner silence",
             kind::LEARNER => "leader silence or connect retry",
             kind::LOG => "flush delay",
+            kind::PURGE => "purge interval",
             _ => "timer",
         }
     }
