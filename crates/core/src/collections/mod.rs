@@ -6,6 +6,8 @@
 
 pub mod iter;
 pub mod map;
+#[doc(hidden)]
+pub mod packed;
 mod set;
 
 pub use self::map::OrdMap;

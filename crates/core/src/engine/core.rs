@@ -228,6 +228,7 @@ pub(super) struct Core {
     pub(super) message_counts: Option<MessageCounts>,
     /// Every message sent, if the run is traced.
     pub(super) message_trace: Option<Log<TracedMessage>>,
+    pub(super) traced_messages_max: usize,
     pub(super) errors: Vec<super::error_log::LoggedError>,
     /// Whether interception, counting or tracing is on. Cached because every send checks it.
     pub(super) watches_messages: bool,
@@ -289,6 +290,7 @@ impl Core {
             interceptions: Interceptions::default(),
             message_counts: None,
             message_trace: None,
+            traced_messages_max: super::limits::CAUSES_MAX,
             errors: Vec::new(),
             watches_messages: false,
             limit_hit: None,

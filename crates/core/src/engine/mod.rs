@@ -29,6 +29,7 @@ pub mod storage;
 mod termination;
 pub mod time;
 pub mod trace;
+mod trace_window;
 pub mod trigger;
 mod watchdog;
 pub mod world;

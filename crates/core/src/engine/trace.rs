@@ -42,7 +42,7 @@ impl Core {
             slot: message.index,
         };
         let messages = self.message_trace.get_or_insert_default();
-        if messages.len() < CAUSES_MAX {
+        if messages.len() < self.traced_messages_max {
             messages.push(traced);
         }
     }
@@ -76,7 +76,9 @@ impl World {
         // occupant.
         let mut in_flight: OrdMap<(InterfaceId, u32), usize> = OrdMap::new();
         let mut next = 0;
-        for (event, cause) in self.causes() {
+        let is_cut_short = self.core.traced_messages_max <= traced_messages.len();
+        for event in self.recorded_events().map(EventId) {
+            let Some(cause) = self.cause_of(event) else { continue };
             let before = |traced: &&TracedMessage| traced.event < event && traced.sent <= cause.at;
             while let Some(traced) = traced_messages.get(next).filter(before) {
                 in_flight.insert((traced.interface, traced.slot), next);
@@ -84,6 +86,8 @@ impl World {
             }
             if let EventKind::Message { interface, place: slot, .. } = cause.what
                 && let Some(traced) = in_flight.remove(&(interface, slot))
+                // After the last traced message, the slot may have an unknown occupant.
+                && (!is_cut_short || next < traced_messages.len() || traced_messages[traced].event == cause.cause)
             {
                 traced_messages[traced].read = Some((event, cause.at));
             }

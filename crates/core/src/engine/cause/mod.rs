@@ -3,12 +3,14 @@
 //! Based on critical-path analysis of program activity graphs (Yang and Miller 1988). Phase names
 //! come from the tracepoints that systems register.
 
+mod records;
+
 use std::ops::{Range, RangeInclusive};
 
+use self::records::CauseRecords;
 use super::id::{EventId, HostId, InterfaceId, ProcessId, ResourceId};
 use super::network::net::Between;
 use super::process::{RpcRole, Tag, Tracepoint};
-use super::storage::log::Log;
 use super::time::{SimDuration, SimTime};
 use crate::collections::OrdMap;
 
@@ -116,7 +118,7 @@ impl FinalPeers {
         if let Some((client, _)) = detour
             && self.awaited.get(&client).copied().unwrap_or_default() < cause.gate
             && let Some(mut open) = self.last_request.get(&client).cloned()
-            && open.any(|event| causes.get(EventId(event)).and_then(Cause::reached) == detour)
+            && open.any(|event| causes.get(EventId(event)).and_then(|it| it.reached()) == detour)
         {
             self.awaited.insert(client, cause.gate);
         }
@@ -133,7 +135,7 @@ pub(super) struct Causes {
     first: u64,
     capacity: usize,
     /// In event order.
-    records: Log<Cause>,
+    records: CauseRecords,
     tracepoints: Vec<(EventId, Tracepoint)>,
     /// Tracepoints added afterwards by history analysis.
     milestones: Vec<(EventId, Tracepoint)>,
@@ -281,7 +283,16 @@ impl Causes {
         &self.tracepoints
     }
 
-    fn get(&self, event: EventId) -> Option<&Cause> {
+    pub(super) const fn events(&self) -> Range<u64> {
+        self.first..self.first + self.records.len() as u64
+    }
+
+    /// Stops recording permanently.
+    pub(super) const fn close(&mut self) {
+        (self.recording, self.overflowed) = (false, true);
+    }
+
+    pub(super) fn get(&self, event: EventId) -> Option<Cause> {
         event.0.checked_sub(self.first).and_then(|at| self.records.get(usize::try_from(at).ok()?))
     }
 
@@ -299,7 +310,7 @@ impl Causes {
         let mut gate = EventId(0);
         let mut requests: Vec<EventId> = Vec::new(); // innermost last
         let mut peers = FinalPeers::default();
-        while let Some(cause) = self.get(at) {
+        while let Some(cause) = &self.get(at) {
             if cause.at <= onset {
                 break;
             }
@@ -345,20 +356,21 @@ impl Causes {
             RpcRole::Answers(number) => (number, Some(conn)),
             RpcRole::CallsBack(number) => (number, None),
         };
-        let is_request = |other: &Cause| {
+        let is_request = |other: Cause| {
             let EventKind::Message {
                 interface: request_interface, from: client, conn, turn, ..
             } = other.what
             else {
                 return false;
             };
-            other.process == from
-                && turn == Some(RpcRole::Asks(number))
+            turn == Some(RpcRole::Asks(number))
                 && (request_interface, client) == (interface, cause.process)
                 && request_conn.is_none_or(|over| over == conn)
         };
         let before = usize::try_from(response.0 - self.first).ok()?;
-        let found = (0..before).rev().find(|at| self.records.get(*at).is_some_and(is_request))?;
+        let found = (0..before)
+            .rev()
+            .find(|at| self.records.get_if_of(from, *at).is_some_and(is_request))?;
         Some(EventId(self.first + found as u64))
     }
 
