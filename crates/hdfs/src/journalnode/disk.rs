@@ -7,8 +7,8 @@
 use hadr_core::engine::ctx::Ctx;
 use hadr_core::engine::storage::volume::{FileName, Record};
 
+use super::stored_edit::StoredEdit;
 use crate::api::qjournal::JournalId;
-use crate::protocol::namenode::edit::Edit;
 use crate::protocol::qjm::journal::{Accepted, Stored};
 use crate::protocol::qjm::segments::LogFile;
 use crate::protocol::qjm::{Epoch, TxId};
@@ -130,7 +130,8 @@ impl Files {
     /// Loads the persistent state at startup.
     pub(super) fn read(self, ctx: &Ctx<'_>) -> Stored {
         let number = |file| ctx.records::<Number>(file).and_then(|log| log.last()).map(|n| n.0);
-        let edit_count = |file| ctx.records::<Edit>(file).map_or(0, |edits| edits.len() as u64);
+        let edit_count =
+            |file| ctx.records::<StoredEdit>(file).map_or(0, |edits| edits.len() as u64);
         let log = |file, edits, in_progress| LogFile { start: txid_of(file), edits, in_progress };
         let in_progress = self.list(IN_PROGRESS, ctx).map(|file| log(file, edit_count(file), true));
         // `FileJournalManager#matchEditLogs` trusts the file name without reading the contents.
@@ -140,7 +141,7 @@ impl Files {
             Some((txid_of(file), *accepted))
         });
         let downloads = self.list(DOWNLOAD, ctx).filter_map(|file| {
-            let edits = ctx.records::<Edit>(file)?.len() as u64;
+            let edits = ctx.records::<StoredEdit>(file)?.len() as u64;
             Some((txid_of(file), Epoch(suffix_of(file)), edits))
         });
         let copied = number(self.version_copied());

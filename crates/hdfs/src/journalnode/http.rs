@@ -13,6 +13,7 @@ use hadr_core::engine::time::{Monotonic, SimDuration};
 use hadr_core::mutation;
 
 use super::HTTP_THROTTLE;
+use super::stored_edit::StoredEdit;
 use crate::api::journal_http::{JournalHttp, JournalHttpMessage, WantedSegment};
 use crate::api::qjournal::JOURNAL_HTTP_PORT;
 use crate::protocol::namenode::edit::Edit;
@@ -26,7 +27,7 @@ const PART_BYTES: (u64, u64) = (4_096, 1_048_576);
 /// A response in progress, using the file's contents at the time it was opened.
 #[derive(Clone, Debug)]
 struct Body {
-    edits: Log<Edit>,
+    edits: Log<StoredEdit>,
     next: usize,
     started_at: Monotonic,
     sent_bytes: u64,
@@ -93,7 +94,12 @@ impl HttpServer {
     }
 
     /// Streams `edits`, or responds with 404.
-    pub(super) fn respond(&mut self, conn: Conn, edits: Option<Log<Edit>>, ctx: &mut Ctx<'_>) {
+    pub(super) fn respond(
+        &mut self,
+        conn: Conn,
+        edits: Option<Log<StoredEdit>>,
+        ctx: &mut Ctx<'_>,
+    ) {
         match edits {
             Some(edits) => {
                 let started_at = ctx.now().monotonic;
@@ -125,12 +131,12 @@ impl HttpServer {
             let part: Arc<[Edit]> = body
                 .edits
                 .iter_from(body.next)
+                .map(StoredEdit::edit)
                 .take_while(|edit| {
                     let fits = body.sent_bytes < full;
                     body.sent_bytes += if fits { u64::from(edit.bytes()) } else { 0 };
                     fits
                 })
-                .copied()
                 .collect();
             body.next += part.len();
             if !mutation!("journalnode/no-segment-transfer") {

@@ -21,10 +21,10 @@ use self::http::{HttpServer, HttpStep};
 use self::loaded_journal::LoadedJournal;
 use self::options::Options;
 pub use self::options::{JournalNodeSetup, JournalSetup};
+use self::stored_edit::StoredEdit;
 use self::syncer::SyncState;
 use crate::api::journal_http::WantedSegment;
 use crate::api::qjournal::{Caller, JOURNAL_RPC_PORT, JournalId, JournalRequest, QJournal};
-use crate::protocol::namenode::edit::Edit;
 use crate::protocol::qjm::{Answer, Call, Manifest, Refusal, TxId};
 use crate::segment_fetch::FetchStep;
 
@@ -34,6 +34,7 @@ mod http;
 mod loaded_journal;
 pub mod options;
 mod storage;
+mod stored_edit;
 mod syncer;
 pub mod tracepoints;
 
@@ -287,7 +288,7 @@ impl Node {
         });
         // A file that is being finalized still has its old name until its edits have been scanned.
         let edits = found.and_then(|(file, renamed)| {
-            ctx.records::<Edit>(file).or_else(|| ctx.records::<Edit>(renamed)).cloned()
+            ctx.records::<StoredEdit>(file).or_else(|| ctx.records::<StoredEdit>(renamed)).cloned()
         });
         self.http.respond(conn, edits, ctx);
     }
@@ -316,8 +317,8 @@ impl Node {
                         let file = entry.storage.files.synced(segment.start);
                         let segment = *segment;
                         ctx.remove(file);
-                        for edit in edits.iter() {
-                            ctx.append(file, *edit);
+                        for edit in StoredEdit::each_of(edits[..].into()) {
+                            ctx.append(file, edit);
                         }
                         ctx.sync(file, Tag::with(SYNC_DISK, u64::from(id.0)));
                         entry.syncer.state = SyncState::Moving { segment };

@@ -11,6 +11,7 @@ use hadr_core::history::{ContentHash, HistoryEvent, Position, ResourceName, Term
 
 use super::disk::{Files, Number};
 use super::options::{JournalSetup, Options};
+use super::stored_edit::StoredEdit;
 use super::{ACCEPT_FETCH, DOWNLOAD_DISK, JOURNAL_DISK, WRITEBACK, tracepoints};
 use crate::api::journal_http::WantedSegment;
 use crate::protocol::namenode::edit::Edit;
@@ -96,7 +97,7 @@ impl Storage {
 
     #[cold]
     fn forget_unwritten(&mut self, start: TxId, ctx: &Ctx<'_>) -> u64 {
-        let file = ctx.records::<Edit>(self.files.in_progress(start));
+        let file = ctx.records::<StoredEdit>(self.files.in_progress(start));
         let edits = file.map_or(0, |edits| edits.len() as u64);
         let is_stored = |edit: &Edit| edit.txid < start.0 + edits;
         self.unsynced.retain(|batch| batch.edits.last().is_none_or(is_stored));
@@ -115,8 +116,8 @@ impl Storage {
         let (start, epoch) = self.download.expect("a download is pending");
         let file = self.files.download(start, epoch);
         ctx.remove(file);
-        for edit in edits {
-            ctx.append(file, *edit);
+        for edit in StoredEdit::each_of(edits.into()) {
+            ctx.append(file, edit);
         }
         ctx.sync(file, self.tag(DOWNLOAD_DISK));
     }
@@ -126,7 +127,8 @@ impl Storage {
         self.fetch = None;
         let (start, epoch) = self.download.take().expect("a download is pending");
         let file = self.files.download(start, epoch);
-        let edits = ctx.records::<Edit>(file).filter(|_| succeeded).map(|edits| edits.len() as u64);
+        let edits =
+            ctx.records::<StoredEdit>(file).filter(|_| succeeded).map(|edits| edits.len() as u64);
         if edits.is_none() {
             ctx.remove(file);
         }
@@ -146,7 +148,7 @@ impl Storage {
             Effect::Append { writer, segment, first, edits } => {
                 let txids_match = edits.iter().zip(first.0..).all(|(edit, txid)| edit.txid == txid);
                 ctx.invariant("model/qjm-edits-at-their-place", txids_match);
-                ctx.append_all(files.in_progress(segment), &edits);
+                StoredEdit::append_batch(files.in_progress(segment), Arc::clone(&edits), ctx);
                 self.unsynced.push(Unsynced { edits, term: writer });
             }
             Effect::Sync(segment) => {
@@ -175,7 +177,7 @@ impl Storage {
             Effect::Writer(epoch) => ctx.replace(files.writer(), Number(epoch.0), disk),
             Effect::Create(start) => {
                 let file = files.in_progress(start);
-                if ctx.records::<Edit>(file).is_some() {
+                if ctx.records::<StoredEdit>(file).is_some() {
                     self.record_truncated(TxId(start.0 - 1), ctx);
                 }
                 self.unsynced.clear();
@@ -209,9 +211,9 @@ impl Storage {
     #[cold]
     fn take_download(&mut self, start: TxId, epoch: Epoch, ctx: &mut Ctx<'_>) {
         let (download, log) = (self.files.download(start, epoch), self.files.in_progress(start));
-        let before = ctx.records::<Edit>(log).map_or(0, |edits| edits.len());
-        let edits: Arc<[Edit]> = match ctx.records::<Edit>(download) {
-            Some(edits) => edits.iter().copied().collect(),
+        let before = ctx.records::<StoredEdit>(log).map_or(0, |edits| edits.len());
+        let edits: Arc<[Edit]> = match ctx.records::<StoredEdit>(download) {
+            Some(edits) => edits.iter().map(StoredEdit::edit).collect(),
             None => Arc::from([]),
         };
         self.unsynced.clear();
@@ -231,8 +233,9 @@ impl Storage {
         ctx: &mut Ctx<'_>,
     ) {
         let synced = self.files.synced(segment.start);
-        let edits = ctx.records::<Edit>(synced);
-        let edits: Arc<[Edit]> = edits.map_or(Arc::from([]), |log| log.iter().copied().collect());
+        let edits = ctx.records::<StoredEdit>(synced);
+        let edits: Arc<[Edit]> =
+            edits.map_or(Arc::from([]), |log| log.iter().map(StoredEdit::edit).collect());
         ctx.rename(synced, self.files.finalized(segment.start, segment.edits()));
         // These edits have no writer epoch. Use that of the oldest unsynced batch, so that the
         // batch does not appear stale when it becomes durable.

@@ -92,6 +92,7 @@ impl<K: Ord + Copy, V: Clone> SharedMap<K, V> {
             // Keys ascend within each directory, so splitting here makes the next insert an append.
             let keep = (index + 1).min(entries.len() - 1);
             let upper = entries.split_off(keep);
+            entries.shrink_to(CHUNK_ENTRIES_MAX + 1);
             self.chunks.insert(at + 1, (upper[0].0, Arc::new(upper)));
         }
         None
