@@ -13,9 +13,10 @@
 //! towards lost operations and bytes. The RPO is censored unless every write acknowledged before
 //! the audit was audited.
 
+use hadr_core::collections::packed::{PackedLog, Row};
 use hadr_core::collections::{OrdMap, OrdSet};
 use hadr_core::engine::time::{SimDuration, SimTime};
-use hadr_core::history::{OpId, Outcome, SharedLog};
+use hadr_core::history::{OpId, Outcome};
 
 /// The data loss of one service.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
@@ -73,6 +74,32 @@ struct Write {
     bytes: u64,
 }
 
+impl Row for Write {
+    type Fields = [u64; 3];
+
+    fn to_fields(self) -> [u64; 3] {
+        [self.op.0, self.at.as_nanos(), self.bytes]
+    }
+
+    fn from_fields([op, at, bytes]: [u64; 3]) -> Write {
+        Write { op: OpId(op), at: SimTime::from_nanos(at), bytes }
+    }
+}
+
+/// Whether the audit found each write. A client's ids are consecutive, so 16 share an entry.
+#[derive(Clone, Debug, Default)]
+struct AuditResults(OrdMap<u64, [Option<bool>; 16]>);
+
+impl AuditResults {
+    fn insert(&mut self, op: OpId, present: bool) {
+        self.0.entry(op.0 / 16).or_default()[(op.0 % 16) as usize] = Some(present);
+    }
+
+    fn get(&self, op: OpId) -> Option<bool> {
+        self.0.get(&(op.0 / 16))?[(op.0 % 16) as usize]
+    }
+}
+
 /// A sequence of consecutively acknowledged writes that were all lost.
 #[derive(Clone, Debug)]
 struct LostRange {
@@ -116,9 +143,9 @@ fn reaches_back(lost_ranges: &[LostRange], first: SimTime, onsets: &[SimTime]) -
 #[derive(Clone, Debug, Default)]
 pub(super) struct Tracker {
     pending: OrdMap<OpId, u64>,
-    acknowledged: SharedLog<Write>,
+    acknowledged: PackedLog<Write>,
     audit_began: Option<SimTime>,
-    present: OrdMap<OpId, bool>,
+    present: AuditResults,
     partial_writes: OrdSet<OpId>,
 }
 
@@ -155,7 +182,7 @@ impl Tracker {
     fn lost_ranges(&self) -> Vec<LostRange> {
         let mut found: Vec<LostRange> = Vec::new();
         for write in self.acknowledged.iter() {
-            let (at, is_lost) = (write.at, self.present.get(&write.op) == Some(&false));
+            let (at, is_lost) = (write.at, self.present.get(write.op) == Some(false));
             match found.last_mut().filter(|last| last.survivor == SimTime::NEVER) {
                 Some(open) if is_lost => open.lost.push(at),
                 Some(open) => open.survivor = at,
@@ -170,7 +197,7 @@ impl Tracker {
 
     /// See [`Loss::later`]. Zero if the write rate is unknown.
     fn later(&self, end: Option<SimTime>, onsets: &[SimTime]) -> SimDuration {
-        let is_lost = |write: &&Write| self.present.get(&write.op) == Some(&false);
+        let is_lost = |write: &Write| self.present.get(write.op) == Some(false);
         let lost = self.acknowledged.iter().filter(is_lost);
         let later = lost.filter(|write| end < Some(write.at)).count() as u64;
         let onset = onsets.first().copied().unwrap_or(SimTime::NEVER);
@@ -197,7 +224,7 @@ impl Tracker {
             halves: self.partial_writes.len() as u64,
         };
         let mut loss = self.acknowledged.iter().fold(no_loss, |loss, write| {
-            match self.present.get(&write.op) {
+            match self.present.get(write.op) {
                 Some(true) => loss,
                 Some(false) => Loss {
                     lost_ops: loss.lost_ops + 1,

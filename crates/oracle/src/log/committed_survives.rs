@@ -8,6 +8,7 @@
 //! inconclusive if a position has left the checker's bounded window.
 
 use hadr_core::collections::OrdMap;
+use hadr_core::collections::packed::Row;
 use hadr_core::engine::encoded_event::Stamped;
 use hadr_core::engine::id::{EventId, ProcessId};
 use hadr_core::history::{ContentHash, HistoryEvent, Position, ResourceName, Role, Term, kind};
@@ -27,6 +28,18 @@ struct Acked {
     term: Term,
     content: ContentHash,
     event: EventId,
+}
+
+impl Row for Acked {
+    type Fields = [u64; 3];
+
+    fn to_fields(self) -> [u64; 3] {
+        [self.term.0, self.content.0, self.event.0]
+    }
+
+    fn from_fields([term, content, event]: [u64; 3]) -> Acked {
+        Acked { term: Term(term), content: ContentHash(content), event: EventId(event) }
+    }
 }
 
 #[derive(Clone, Debug, Default)]

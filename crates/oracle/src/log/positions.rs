@@ -5,25 +5,69 @@
 use std::sync::Arc;
 
 use hadr_core::collections::OrdMap;
+use hadr_core::collections::packed::{Block, Row};
 use hadr_core::history::Position;
 
 const CHUNK: usize = 256;
 /// Half a million positions: seven hours of twenty writes a second.
 const CHUNKS_MAX: usize = 2_048;
+/// Older chunks are rarely read, and are packed.
+const PLAIN_CHUNKS: u64 = 32;
 
 #[derive(Clone, Debug)]
-pub(super) struct Positions<T> {
-    chunks: OrdMap<u64, Arc<[Option<T>; CHUNK]>>,
+enum Chunk<T: Row> {
+    Plain(Arc<[Option<T>; CHUNK]>),
+    /// The entries, and which of them are present.
+    Packed(Arc<(Block<T>, [bool; CHUNK])>),
+}
+
+impl<T: Row> Chunk<T> {
+    #[inline]
+    fn get(&self, offset: usize) -> Option<T> {
+        match self {
+            Chunk::Plain(entries) => entries[offset],
+            Chunk::Packed(packed) => packed.1[offset].then(|| packed.0.get(offset)),
+        }
+    }
+
+    #[inline]
+    fn set(&mut self, offset: usize, value: T) {
+        match self {
+            Chunk::Plain(entries) => Arc::make_mut(entries)[offset] = Some(value),
+            Chunk::Packed(_) => self.unpack_with(offset, value),
+        }
+    }
+
+    #[cold]
+    fn unpack_with(&mut self, offset: usize, value: T) {
+        let entry = |at| if at == offset { Some(value) } else { self.get(at) };
+        *self = Chunk::Plain(Arc::new(std::array::from_fn(entry)));
+    }
+
+    #[cold]
+    fn pack(&mut self) {
+        if let Chunk::Plain(entries) = self
+            && let Some(filler) = entries.iter().find_map(|entry| *entry)
+        {
+            let block = Block::of(&entries.map(|entry| entry.unwrap_or(filler)));
+            *self = Chunk::Packed(Arc::new((block, entries.map(|entry| entry.is_some()))));
+        }
+    }
+}
+
+#[derive(Clone, Debug)]
+pub(super) struct Positions<T: Row> {
+    chunks: OrdMap<u64, Chunk<T>>,
     evicted_below: u64,
 }
 
-impl<T> Default for Positions<T> {
+impl<T: Row> Default for Positions<T> {
     fn default() -> Positions<T> {
         Positions { chunks: OrdMap::new(), evicted_below: 0 }
     }
 }
 
-impl<T: Copy> Positions<T> {
+impl<T: Row> Positions<T> {
     /// Returns the value at `at`, inserting `value` if there is none.
     #[inline]
     pub(super) fn get_or_insert(&mut self, at: Position, value: T) -> Result<T, Evicted> {
@@ -31,11 +75,17 @@ impl<T: Copy> Positions<T> {
         if chunk < self.evicted_below {
             return Err(Evicted);
         }
+        let chunks_before = self.chunks.len();
         let entries = self.chunks.entry(chunk).or_insert_with(empty);
-        if let Some(existing) = entries[offset] {
+        if let Some(existing) = entries.get(offset) {
             return Ok(existing);
         }
-        Arc::make_mut(entries)[offset] = Some(value);
+        entries.set(offset, value);
+        if chunks_before < self.chunks.len()
+            && let Some(old) = self.chunks.get_mut(&chunk.wrapping_sub(PLAIN_CHUNKS))
+        {
+            old.pack();
+        }
         if CHUNKS_MAX < self.chunks.len()
             && let Some((oldest, _)) = self.chunks.pop_first()
         {
@@ -51,9 +101,11 @@ impl<T: Copy> Positions<T> {
             return None; // The common case.
         }
         for (chunk, entries) in self.chunks.range(next / CHUNK as u64..=before.0 / CHUNK as u64) {
-            let slots = (chunk * CHUNK as u64..).zip(entries.iter());
+            let slots = (chunk * CHUNK as u64..).zip(0..CHUNK);
             let mut found = slots.filter(|(at, _)| (next..before.0).contains(at));
-            if let Some((at, value)) = found.find_map(|(at, entry)| Some((at, (*entry)?))) {
+            if let Some((at, value)) =
+                found.find_map(|(at, offset)| Some((at, entries.get(offset)?)))
+            {
                 return Some((Position(at), value));
             }
         }
@@ -65,7 +117,7 @@ impl<T: Copy> Positions<T> {
         let (chunk, offset) = locate(at);
         let last = self.chunks.last_key_value().filter(|(last, _)| **last == chunk);
         match last.map(|(_, entries)| entries).or_else(|| self.chunks.get(&chunk)) {
-            Some(entries) => Ok(entries[offset]),
+            Some(entries) => Ok(entries.get(offset)),
             None if chunk < self.evicted_below => Err(Evicted),
             None => Ok(None),
         }
@@ -73,8 +125,8 @@ impl<T: Copy> Positions<T> {
 }
 
 #[cold]
-fn empty<T: Copy>() -> Arc<[Option<T>; CHUNK]> {
-    Arc::new([None; CHUNK])
+fn empty<T: Row>() -> Chunk<T> {
+    Chunk::Plain(Arc::new([None; CHUNK]))
 }
 
 /// The position was evicted, so its value is unknown.
@@ -93,19 +145,25 @@ mod tests {
     #[test]
     fn keeps_first_value_and_reports_evicted_positions() {
         let mut positions = Positions::default();
-        assert_eq!(positions.get_or_insert(Position(3), 'a'), Ok('a'));
-        assert_eq!(positions.get_or_insert(Position(3), 'b'), Ok('a'));
+        assert_eq!(positions.get_or_insert(Position(3), [1]), Ok([1]));
+        assert_eq!(positions.get_or_insert(Position(3), [2]), Ok([1]));
         let before = positions.clone();
         for chunk in 1..=CHUNKS_MAX as u64 {
-            assert_eq!(positions.get_or_insert(Position(chunk * 256), 'c'), Ok('c'));
+            assert_eq!(positions.get_or_insert(Position(chunk * 256), [3]), Ok([3]));
         }
         assert_eq!(positions.get(Position(3)), Err(Evicted));
         assert_eq!(
             positions.first_between(Position(512), Position(900)),
-            Some((Position(768), 'c'))
+            Some((Position(768), [3]))
         );
         assert_eq!(positions.first_between(Position(512), Position(768)), None);
         assert_eq!(positions.get(Position(257)), Ok(None));
-        assert_eq!(before.get(Position(3)), Ok(Some('a')));
+        // This chunk has been packed.
+        assert_eq!(positions.get_or_insert(Position(257), [4]), Ok([4]));
+        assert_eq!(
+            [256, 257].map(|at| positions.get(Position(at))),
+            [Ok(Some([3])), Ok(Some([4]))]
+        );
+        assert_eq!(before.get(Position(3)), Ok(Some([1])));
     }
 }

@@ -4,10 +4,11 @@
 //! ignored. `hadr_measure::loss` quantifies the loss.
 
 use hadr_core::collections::OrdMap;
+use hadr_core::collections::packed::PackedLog;
 use hadr_core::engine::encoded_event::Stamped;
 use hadr_core::engine::id::EventId;
 use hadr_core::engine::time::SimTime;
-use hadr_core::history::{HistoryEvent, OpId, Outcome, ServiceName, SharedLog, kind};
+use hadr_core::history::{HistoryEvent, OpId, Outcome, ServiceName, kind};
 
 use crate::{Checker, Evidence, Findings, Property};
 
@@ -21,7 +22,7 @@ pub const PROPERTY: Property = Property {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct AckedWrites {
     writing: OrdMap<OpId, ServiceName>,
-    acknowledged: SharedLog<(OpId, EventId)>,
+    acknowledged: PackedLog<(OpId, EventId)>,
     missing: OrdMap<(ServiceName, OpId), (SimTime, EventId)>,
 }
 
@@ -49,7 +50,7 @@ impl Checker for AckedWrites {
         if self.missing.is_empty() {
             return;
         }
-        let acknowledged: OrdMap<_, _> = self.acknowledged.iter().copied().collect();
+        let acknowledged: OrdMap<_, _> = self.acknowledged.iter().collect();
         let mut lost: OrdMap<ServiceName, (SimTime, Vec<EventId>, u64)> = OrdMap::new();
         for ((service, op), (at, event)) in &self.missing {
             if let Some(acked) = acknowledged.get(op) {
