@@ -13,6 +13,7 @@ mod disk_audit;
 mod event_text;
 mod event_times;
 mod finish;
+mod history_log;
 mod injector;
 pub mod lineage;
 pub mod livelock;

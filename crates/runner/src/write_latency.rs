@@ -11,6 +11,7 @@ use hadr_measure::quantile::Level;
 use hadr_scenario::Scenario;
 use hadr_scenario::model::{Objective, Statistic};
 
+use crate::history_log::HistoryLog;
 use crate::objectives::PROPERTY;
 use crate::record::{Gap, Violation};
 use crate::{Session, Watch};
@@ -21,7 +22,7 @@ const DURATION_MAX_S: u64 = 3_600;
 const EVENTS_MAX: u64 = 2_000_000;
 
 /// The latencies of acknowledged writes, by service in workload order.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug, Default, serde::Serialize, serde::Deserialize)]
 pub struct WriteLatencies(Vec<(String, Vec<SimDuration>)>);
 
 fn quantile(sorted: &[SimDuration], thousandths: u32) -> SimDuration {
@@ -40,13 +41,13 @@ impl WriteLatencies {
         };
         let zero = SimTime::START + design.run.warm_up;
         session.advance(zero);
-        session.history.clear();
+        session.history = HistoryLog::default();
         let events_max = session.events() + EVENTS_MAX;
         let mut pending = BTreeMap::new();
         let mut samples: BTreeMap<String, Vec<SimDuration>> = BTreeMap::new();
         for second in 1..=DURATION_MAX_S {
             session.advance(zero + SimDuration::from_secs(second));
-            for entry in session.history.drain(..) {
+            for entry in std::mem::take(&mut session.history).iter() {
                 let event = HistoryEvent::read(&entry.note);
                 if let Some(HistoryEvent::Invoked { op, write: true, .. }) = event {
                     pending.insert(op, entry.at);

@@ -23,6 +23,7 @@ use super::claims::Claims;
 use super::coverage::Coverage;
 use super::disk_audit::DiskChanges;
 use super::event_times::EventTimes;
+use super::history_log::HistoryLog;
 use super::injector::FaultInjector;
 use super::lineage::Lineage;
 use super::record::Weight;
@@ -65,7 +66,7 @@ pub struct Session {
     pub(super) transitions: Vec<LifecycleEvent>,
     pub(super) disks: DiskChanges,
     pub(super) event_times: EventTimes,
-    pub(super) history: Vec<Stamped>,
+    pub(super) history: HistoryLog,
     /// Reusable buffer for the world's new history entries.
     event_buffer: Vec<Stamped>,
     pub(super) audits_open: u32,
@@ -165,7 +166,7 @@ impl Session {
             transitions: Vec::new(),
             disks: DiskChanges::default(),
             event_times: EventTimes::default(),
-            history: Vec::new(),
+            history: HistoryLog::default(),
             event_buffer: Vec::new(),
             audits_open: 0,
             audit_names: audit_names.into(),
