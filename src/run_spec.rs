@@ -27,6 +27,8 @@ pub(crate) struct RunSpec {
     pub(crate) lineage: Option<Lineage>,
     /// Skips statistical objectives, because the caller evaluates them over all of its runs.
     pub(crate) is_one_of_many: bool,
+    /// Limits a trace to what a timeline page shows, with this many messages after the fault.
+    pub(crate) traced_messages_max: Option<usize>,
     /// The files of a stored run, which replace those on disk.
     pub(crate) snapshot: Snapshot,
 }
@@ -122,13 +124,15 @@ impl RunSpec {
                 let (scenario, registry) = (scenario.clone(), registry.clone());
                 Session::open_lineage(scenario, registry, seed, (watch, &lineage))
             };
+            if let Some(messages) = self.traced_messages_max.filter(|_| watch.trace) {
+                let first = open(Watch { story: true, ..Watch::default() })?.finish();
+                return Ok(open(watch)?.finish_outlined(&first, messages));
+            }
             let mut watched = open(watch)?.finish_watched();
             if watch.story && !watch.trace && !watched.record.violations.is_empty() {
                 // Finding the causes needs a second, traced run, whose event numbers differ.
-                let traced = open(Watch { trace: true, census: false, ..watch })?.finish_watched();
-                watched.record.violations = traced.record.violations;
-                watched.record.led_to = traced.record.led_to;
-                watched.history = traced.history;
+                open(Watch { trace: true, census: false, ..watch })?
+                    .explain_violation(&mut watched);
             }
             Ok(watched)
         };

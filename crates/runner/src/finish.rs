@@ -17,7 +17,7 @@ use super::record::{
     NOT_YET_UP, Phase, Record, ResourceRecord, ServiceRecord, TOO_LATE, TimelineLine, Weight,
 };
 use super::session::Session;
-use super::trace::Trace;
+use super::trace::{KindCounts, Step, Trace};
 
 /// A Poisson gap exceeds this multiple of its mean with a probability of about 2 in a billion.
 const MEAN_GAPS_MAX: u64 = 20;
@@ -41,7 +41,35 @@ impl Session {
 
     /// Like [`Self::finish`], but also returns any requested history and trace.
     pub fn finish_watched(mut self) -> Watched {
+        if self.watch.trace {
+            return self.finish_traced(&KindCounts::default(), |run| run.steps().collect());
+        }
         self.advance_to_end();
+        Watched { record: self.conclude(), history: self.into_history(), trace: None }
+    }
+
+    /// `steps` selects the events for the trace.
+    pub(super) fn finish_traced(
+        mut self,
+        discarded: &KindCounts,
+        steps: fn(&Session) -> Vec<Step>,
+    ) -> Watched {
+        self.advance_to_end();
+        let before_audit = (!self.watch.audit).then(|| self.clone());
+        let mut record = self.conclude();
+        let traced = before_audit.as_ref().unwrap_or(&self);
+        self.explain(traced.world.recorded_events(), discarded, &mut record);
+        let trace = Some(traced.to_trace(&record, steps(traced)));
+        Watched { record, history: self.into_history(), trace }
+    }
+
+    pub(super) fn into_history(self) -> Vec<Stamped> {
+        drop(self.world);
+        if self.watch.history { self.history.iter().collect() } else { Vec::new() }
+    }
+
+    /// Audits the writes of a run that has reached its end.
+    pub(super) fn conclude(&mut self) -> Record {
         let end = self.now();
         // Extract critical paths first, so that they exclude the audit's events.
         let before = self.measures.clone().finish(end);
@@ -52,7 +80,6 @@ impl Session {
         let has_failed =
             self.event_times.commands_failed == Some(true) && self.scenario.finding.is_none();
         let destroyed = self.audit_disks();
-        let before_audit = (self.watch.trace && !self.watch.audit).then(|| self.clone());
         if !self.scenario.loads.is_empty() && self.world.limit_hit().is_none() {
             self.audit();
         }
@@ -82,16 +109,8 @@ impl Session {
             service.phases = phases;
             record.gaps.extend(gaps);
         }
-        let (violations, gaps) = Objectives::by(&self.scenario).of_run(&record);
-        record.violations.extend(violations);
-        record.gaps.extend(gaps);
-        let trace =
-            self.watch.trace.then(|| before_audit.as_ref().unwrap_or(&self).to_trace(&record));
-        if let Some(trace) = &trace {
-            self.explain(trace, &mut record);
-        }
-        let history = if self.watch.history { self.history } else { Vec::new() };
-        Watched { record, history, trace }
+        Objectives::by(&self.scenario).apply_to(&mut record);
+        record
     }
 
     /// Returns the recovery phases of each service's worst outage, and why any are incomplete.

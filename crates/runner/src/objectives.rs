@@ -50,6 +50,13 @@ impl Objectives {
         self.evaluate_all(each, std::slice::from_ref(record), Scope::Sample)
     }
 
+    /// Adds the results of [`Self::of_run`] to the record.
+    pub(crate) fn apply_to(&self, record: &mut Record) {
+        let (violations, gaps) = self.of_run(record);
+        record.violations.extend(violations);
+        record.gaps.extend(gaps);
+    }
+
     /// Checks bounds on statistics against this exact sample, without confidence intervals.
     pub fn of_sample(&self, records: &[Record]) -> (Vec<Violation>, Vec<Gap>) {
         let statistics =

@@ -3,6 +3,8 @@
 //! The decisive events can be minutes before the violation, so they are chosen by their relation
 //! to it and not by time. All other lines get [`Weight::Detail`].
 
+use std::ops::Range;
+
 use hadr_core::collections::{OrdMap, OrdSet};
 use hadr_core::engine::encoded_event::Stamped;
 use hadr_core::engine::time::SimDuration;
@@ -11,8 +13,9 @@ use hadr_core::history::{HistoryEvent, Position, ResourceName};
 use hadr_faults::Trigger;
 use hadr_oracle::Violation;
 
-use super::Trace;
+use super::KindCounts;
 use super::request_errors::error_in;
+use super::window::EventWindow;
 use crate::record::{Record, TimelineLine, Weight};
 use crate::session::Session;
 
@@ -58,12 +61,14 @@ type Candidate = (TimelineLine, Option<Relevance>);
 
 impl Session {
     /// Adds what only a trace can show to `record`: errors, and the causes of its first violation.
-    pub(crate) fn explain(&self, trace: &Trace, record: &mut Record) {
-        let mut errors = self.error_lines(trace);
+    pub(crate) fn explain(&self, events: Range<u64>, discarded: &KindCounts, record: &mut Record) {
+        let decode = &|event| self.step(event);
+        let window = &EventWindow { lanes: &self.lanes(), events, decode, discarded };
+        let mut errors = self.error_lines(window);
         errors.retain(|line| line.at <= record.ended_at);
         if let Some(violation) = record.violations.first() {
             let since = record.first_fault_at();
-            let mut lines = self.causal_past(trace, record, violation);
+            let mut lines = self.causal_past(window, record, violation);
             let is_relevant =
                 |line: &&TimelineLine| since <= Some(line.at) && line.at <= violation.at;
             let errors = errors.iter().filter(is_relevant);
@@ -84,9 +89,15 @@ impl Session {
         }
     }
 
-    fn causal_past(&self, trace: &Trace, record: &Record, violation: &Violation) -> Vec<Candidate> {
-        let mut lines = trace.violation_causes(record);
-        if self.is_overdue(violation) {
+    fn causal_past(
+        &self,
+        window: &EventWindow<'_>,
+        record: &Record,
+        violation: &Violation,
+    ) -> Vec<Candidate> {
+        let mut lines = window.violation_causes(record);
+        let is_overdue = self.is_overdue(violation);
+        if is_overdue {
             // What failed to happen has no causal past, so later events count too.
             let last = lines.iter().filter(|line| line.weight != Weight::Fault).map(|line| line.at);
             let last = last.max().or(record.first_fault_at());
@@ -104,18 +115,18 @@ impl Session {
             };
             (line, relevance)
         }));
-        if self.is_overdue(violation) {
+        if is_overdue {
             mark_loops(&mut lines);
         }
         self.name_crash_points(record, &mut lines);
-        let faults = record.faults.iter().zip(&trace.struck);
+        let faults = record.faults.iter().zip(self.affected_lanes());
         for (fault, lanes) in faults.filter(|(fault, _)| fault.is_disruptive()) {
             let Some(at) = fault.at else { continue };
             let interrupted = lines.iter_mut().rfind(|(line, relevance)| {
                 relevance.is_none()
                     && (line.at..=line.at + INTERRUPTED_WITHIN).contains(&at)
                     && !line.what.starts_with("no longer ")
-                    && lanes.iter().any(|lane| trace.lanes[*lane].name == line.who)
+                    && lanes.iter().any(|lane| window.lanes[*lane].name == line.who)
             });
             if let Some((_, relevance)) = interrupted {
                 *relevance = Some(Relevance::Interrupted);
@@ -145,11 +156,11 @@ impl Session {
             || self.evidence(violation).any(|(_, event)| event == HistoryEvent::Healed)
     }
 
-    fn decoded_history(&self) -> impl Iterator<Item = (&Stamped, HistoryEvent)> {
+    fn decoded_history(&self) -> impl Iterator<Item = (Stamped, HistoryEvent)> {
         self.history.iter().filter_map(|entry| Some((entry, HistoryEvent::read(&entry.note)?)))
     }
 
-    fn evidence(&self, violation: &Violation) -> impl Iterator<Item = (&Stamped, HistoryEvent)> {
+    fn evidence(&self, violation: &Violation) -> impl Iterator<Item = (Stamped, HistoryEvent)> {
         self.decoded_history().filter(|(entry, _)| violation.evidence.contains(&entry.event))
     }
 
@@ -197,8 +208,8 @@ impl Session {
                 chosen.extend(is_named(&event).then_some((entry, Relevance::Entry)));
             }
         }
-        let line = |(entry, relevance): (&Stamped, Relevance)| {
-            let ((who, what), weight) = (self.describe(entry)?, Weight::Step);
+        let line = |(entry, relevance): (Stamped, Relevance)| {
+            let ((who, what), weight) = (self.describe(&entry)?, Weight::Step);
             Some((
                 TimelineLine { at: entry.at, event: entry.event, who, what, weight },
                 Some(relevance),

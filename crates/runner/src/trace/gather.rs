@@ -1,7 +1,7 @@
 //! Builds a `Trace` from a traced session.
 
 use hadr_core::collections::OrdMap;
-use hadr_core::engine::cause::{Cause, EventKind, Stretch};
+use hadr_core::engine::cause::{EventKind, Stretch};
 use hadr_core::engine::core::Lifecycle;
 use hadr_core::engine::id::{EventId, ProcessId};
 use hadr_core::engine::time::SimTime;
@@ -57,20 +57,20 @@ impl Intervals {
 
 impl Session {
     /// Builds the trace so far. `record` must be from the same run.
-    pub(crate) fn to_trace(&self, record: &Record) -> Trace {
+    pub(crate) fn to_trace(&self, record: &Record, steps: Vec<Step>) -> Trace {
         let paths = record.services.iter().map(|service| self.path_segments(&service.measure));
         Trace {
             lanes: self.lanes(),
             spells: self.intervals(),
             struck: self.affected_lanes(),
             requests: self.requests(record),
-            steps: self.steps(),
+            steps,
             messages: self.messages(),
             paths: paths.collect(),
         }
     }
 
-    fn lanes(&self) -> Vec<Lane> {
+    pub(super) fn lanes(&self) -> Vec<Lane> {
         let lane = |placed: &Placed| Lane {
             name: placed.name.clone(),
             role: placed.role.clone(),
@@ -98,7 +98,7 @@ impl Session {
                 }
             }
         }
-        for entry in &self.history {
+        for entry in self.history.iter() {
             let lane = entry.by.index();
             match HistoryEvent::read(&entry.note) {
                 Some(HistoryEvent::RoleClaimed { resource, role, .. }) => {
@@ -115,7 +115,7 @@ impl Session {
         intervals.until(self.now())
     }
 
-    fn affected_lanes(&self) -> Vec<Vec<usize>> {
+    pub(super) fn affected_lanes(&self) -> Vec<Vec<usize>> {
         let lanes = |outcome: &InjectionOutcome| match outcome {
             InjectionOutcome::Struck { processes, hosts, .. } => {
                 let on_hosts = hosts.iter().flat_map(|host| self.world.processes_on(*host));
@@ -133,7 +133,7 @@ impl Session {
             let name = &self.names.services[service.0 as usize];
             record.services.iter().position(|service| service.name == *name)
         };
-        for entry in &self.history {
+        for entry in self.history.iter() {
             match HistoryEvent::read(&entry.note) {
                 Some(HistoryEvent::Invoked { service, op, .. }) => {
                     let Some(index) = index_of(service) else { continue };
@@ -181,9 +181,13 @@ impl Session {
         requests
     }
 
-    fn steps(&self) -> Vec<Step> {
+    pub(crate) fn steps(&self) -> impl Iterator<Item = Step> {
+        self.world.recorded_events().filter_map(|event| self.step(EventId(event)))
+    }
+
+    pub(super) fn step(&self, event: EventId) -> Option<Step> {
         let world = &self.world;
-        let step = |(event, cause): (EventId, &Cause)| {
+        world.cause_of(event).map(|cause| {
             let (kind, name) = match cause.what {
                 EventKind::Started => ("start", ""),
                 EventKind::Timer(tag) => ("timer", world.tag_name(cause.process, tag)),
@@ -209,8 +213,7 @@ impl Session {
             };
             let (lane, at) = (cause.process.index(), cause.at);
             Step { event, at, lane, kind, name, message, cause: cause.cause, gate: cause.gate }
-        };
-        world.causes().map(step).collect()
+        })
     }
 
     fn messages(&self) -> Vec<Message> {

@@ -7,7 +7,9 @@ mod filter;
 mod gather;
 mod request_errors;
 mod wait_labels;
+mod window;
 
+pub(crate) use causes::KindCounts;
 pub use filter::TraceFilter;
 use hadr_core::collections::OrdSet;
 use hadr_core::engine::id::EventId;

@@ -6,6 +6,7 @@ use hadr_core::engine::error_log::LoggedError;
 use hadr_core::engine::time::SimTime;
 use hadr_core::history::{HistoryEvent, Outcome};
 
+use super::window::EventWindow;
 use super::{Request, RequestResult, Trace};
 use crate::record::{Record, TimelineLine, Weight};
 use crate::session::Session;
@@ -35,7 +36,9 @@ impl Trace {
             .filter(|line| line.who == self.lanes[request.lane].name)
             .find_map(|line| Some(line.what.split_once(FAILED)?.1))
     }
+}
 
+impl EventWindow<'_> {
     /// The error that a server logged when it sent the response that led to `error`.
     fn server_error<'a>(
         &self,
@@ -54,7 +57,7 @@ impl Trace {
 
 impl Session {
     /// One line for each failed request, and one for each other logged error.
-    pub(super) fn error_lines(&self, trace: &Trace) -> Vec<TimelineLine> {
+    pub(super) fn error_lines(&self, window: &EventWindow<'_>) -> Vec<TimelineLine> {
         let errors = self.world.logged_errors();
         let name = |process| self.world.process_name(process).to_string();
         let line = |at, event, by, what| TimelineLine {
@@ -65,18 +68,18 @@ impl Session {
             weight: Weight::Detail,
         };
         let (mut invoked, mut shown, mut lines) = (OrdMap::new(), OrdSet::new(), Vec::new());
-        for entry in &self.history {
+        for entry in self.history.iter() {
             let event = HistoryEvent::read(&entry.note);
             if let Some(HistoryEvent::Invoked { op, .. }) = event {
                 invoked.insert(op, entry.at);
             } else if let Some(HistoryEvent::Ended { service, op, outcome }) = event
                 && let Some(since) = invoked.remove(&op)
                 && matches!(outcome, Outcome::Failed | Outcome::Unknown)
-                && let Some(error) = last_error(errors, since, entry)
+                && let Some(error) = last_error(errors, since, &entry)
             {
                 let service = &self.names.services[service.0 as usize];
                 let mut what = format!("{service}{FAILED}{}", error.message);
-                if let Some(cause) = trace.server_error(error, errors) {
+                if let Some(cause) = window.server_error(error, errors) {
                     what = format!("{what}; {} logged: {}", name(cause.by), cause.message);
                 }
                 shown.insert((entry.event, &error.message));
