@@ -15,7 +15,7 @@ use crate::report::format::labels::display_label;
 use crate::report::run::{json as run_json, text as run_text};
 
 /// Maximum messages per page (about 3 MB). Longer runs keep those around the first fault.
-const MESSAGES_MAX: usize = 250_000;
+pub(crate) const MESSAGES_MAX: usize = 250_000;
 /// Above this count, requests that were served in time are omitted. All others are always included.
 const GOOD_REQUESTS_MAX: usize = 50_000;
 /// How long before the first fault a truncated message list starts.
@@ -28,7 +28,8 @@ pub(crate) fn us(at: SimTime) -> u64 {
 pub(super) fn data(record: &Record, trace: &Trace) -> Value {
     let kept = around_faults(record, &trace.messages);
     let (routes, kinds, messages) = packed_messages(kept);
-    let is_complete = kept.len() == trace.messages.len() && record.lineage.is_empty();
+    let has_start = trace.steps.first().is_none_or(|step| step.event.0 <= 1);
+    let is_complete = kept.len() == trace.messages.len() && has_start && record.lineage.is_empty();
     let kept_from =
         kept.first().filter(|_| !is_complete).map_or(SimTime::START, |first| first.sent);
     let kept_to = kept.last().filter(|_| !is_complete).map_or(record.ended_at, |last| last.sent);

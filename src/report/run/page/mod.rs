@@ -1,6 +1,6 @@
 //! Renders one run as a self-contained HTML page with a space-time diagram.
 
-mod data;
+pub(crate) mod data;
 
 pub(crate) use data::{timeline_json, us};
 use hadr_runner::{Record, Trace};
