@@ -99,7 +99,7 @@ impl<T: Row> Default for PackedLog<T> {
 }
 
 impl<T: Row> PackedLog<T> {
-    pub(crate) const fn len(&self) -> usize {
+    const fn len(&self) -> usize {
         self.blocks.len() * BLOCK + self.tail.len()
     }
 
@@ -113,21 +113,11 @@ impl<T: Row> PackedLog<T> {
     }
 
     #[inline]
-    pub(crate) fn get(&self, index: usize) -> Option<T> {
+    fn get(&self, index: usize) -> Option<T> {
         match self.blocks.get(index / BLOCK) {
             Some(block) => Some(block.get(index % BLOCK)),
             None => self.tail.get(index - self.blocks.len() * BLOCK).copied(),
         }
-    }
-
-    /// Decodes only the first field of a record, for searching.
-    #[inline]
-    pub(crate) fn first_field(&self, index: usize) -> Option<u64> {
-        let Some(block) = self.blocks.get(index / BLOCK) else {
-            return self.get(index).map(|row| row.to_fields().as_ref()[0]);
-        };
-        let distance = block.distance(index % BLOCK * block.row_bytes, block.widths.as_ref()[0]);
-        Some(block.minima.as_ref()[0] + distance)
     }
 
     pub fn iter(&self) -> impl Iterator<Item = T> {
@@ -199,7 +189,6 @@ mod tests {
             let mut log = PackedLog::default();
             (0..600).for_each(|n| log.push(row(n)));
             assert!(log.iter().eq((0..600).map(row)));
-            assert!((0..601).filter_map(|at| log.first_field(at)).eq(log.iter().map(|it| it[0])));
             assert_eq!(log.blocks[0].row_bytes, 8 - shift / 8 + 1);
         }
     }

@@ -22,7 +22,7 @@ pub const PARKED_MAX: usize = 1_000_000;
 pub const SOCKET_BUFFER_BYTES_MAX: u64 = 8 * 1_024 * 1_024;
 /// Connections that wait for `accept` (Linux `somaxconn`).
 pub const ACCEPT_BACKLOG_MAX: u32 = 4_096;
-/// Causes recorded in a traced run, or between onset and stability. About 100 MB, or 20 minutes of
+/// Causes recorded in a traced run, or between onset and stability. About 70 MB, or 20 minutes of
 /// the full stack under load. An outage that ends later has no critical path.
 pub const CAUSES_MAX: usize = 1 << 22;
 

@@ -4,6 +4,7 @@
 //! come from the tracepoints that systems register.
 
 mod records;
+mod rows;
 
 use std::ops::{Range, RangeInclusive};
 

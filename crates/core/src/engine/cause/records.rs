@@ -1,29 +1,30 @@
 //! Stores the causes of consecutive events.
 //!
 //! Most outages are short, and their causes are stored as they are. Later ones are packed to about
-//! a third of their size.
+//! a fifth of their size.
 
 use std::sync::OnceLock;
 
+use super::rows::{FIELDS, Rows};
 use super::{Cause, EventKind};
 use crate::collections::OrdMap;
-use crate::collections::packed::{PackedLog, narrow};
+use crate::collections::packed::narrow;
 use crate::engine::id::{EventId, InterfaceId, ProcessId, ResourceId};
 use crate::engine::process::{RpcRole, Tag};
 use crate::engine::storage::log::Log;
 use crate::engine::time::{SimDuration, SimTime};
 
-/// About 19 MB.
-const PLAIN_MAX: usize = 1 << 18;
+/// About 9 MB.
+const PLAIN_MAX: usize = 1 << 17;
 
 #[derive(Clone, Default)]
 pub(super) struct CauseRecords {
     plain: Log<Cause>,
-    /// The process, time, cause and gate, followed by the encoded kind.
-    packed: PackedLog<[u64; 9]>,
-    labels: Vec<&'static str>,
+    /// The process, time, cause, encoded kind and gate.
+    packed: Rows,
+    labels: Vec<(&'static str, InterfaceId)>,
     /// Indices into `labels`, by address and length. No decoded value depends on an address.
-    label_indices: OrdMap<(usize, usize), u64>,
+    label_indices: OrdMap<(usize, usize, InterfaceId), u64>,
     /// A copy of `packed` for [`Self::iter`], which must return references.
     unpacked: OnceLock<Vec<Cause>>,
 }
@@ -57,21 +58,22 @@ impl CauseRecords {
     }
 
     pub(super) fn iter(&self) -> impl Iterator<Item = &Cause> {
-        let unpack = || self.packed.iter().map(|row| self.unpack(row)).collect();
+        let unpack = || (PLAIN_MAX..self.len()).filter_map(|index| self.get(index)).collect();
         self.plain.iter().chain(self.unpacked.get_or_init(unpack))
     }
 
-    fn label_index(&mut self, label: &'static str) -> u64 {
-        *self.label_indices.entry((label.as_ptr().addr(), label.len())).or_insert_with(|| {
-            self.labels.push(label);
-            self.labels.len() as u64 - 1
-        })
+    fn label_index(&mut self, label: &'static str, interface: InterfaceId) -> u64 {
+        *self.label_indices.entry((label.as_ptr().addr(), label.len(), interface)).or_insert_with(
+            || {
+                self.labels.push((label, interface));
+                self.labels.len() as u64 - 1
+            },
+        )
     }
 
-    /// Values of similar size share a field, because the largest in a block determines its width.
     #[inline(never)]
     fn pack(&mut self, Cause { at, process, what, cause, gate }: Cause) {
-        let [code, id, small, medium, large]: [u64; 5] = match what {
+        let [code, a, b, c, d]: [u64; 5] = match what {
             EventKind::Started => [0, 0, 0, 0, 0],
             EventKind::Freed => [1, 0, 0, 0, 0],
             EventKind::Worked => [2, 0, 0, 0, 0],
@@ -79,11 +81,13 @@ impl CauseRecords {
             EventKind::Admin => [4, 0, 0, 0, 0],
             EventKind::Fault => [5, 0, 0, 0, 0],
             EventKind::Connected(peer) => [6, peer.0.into(), 0, 0, 0],
-            EventKind::Connection(label) => [7 | self.label_index(label) << 4, 0, 0, 0, 0],
-            EventKind::Timer(tag) => [8, 0, tag.kind.into(), 0, tag.arg],
-            EventKind::Disk(tag) => [9, 0, tag.kind.into(), 0, tag.arg],
+            EventKind::Connection(label) => {
+                [7 | self.label_index(label, InterfaceId(0)) << 4, 0, 0, 0, 0]
+            }
+            EventKind::Timer(tag) => [8, tag.kind.into(), tag.arg, 0, 0],
+            EventKind::Disk(tag) => [9, tag.kind.into(), tag.arg, 0, 0],
             EventKind::Granted { resource, tag, waited } => {
-                [10, resource.0.into(), tag.kind.into(), waited.as_nanos(), tag.arg]
+                [10, tag.kind.into(), tag.arg, resource.0.into(), waited.as_nanos()]
             }
             EventKind::Message { interface, kind, from, place, conn, turn } => {
                 let (variant, number) = match turn {
@@ -92,27 +96,26 @@ impl CauseRecords {
                     Some(RpcRole::Answers(number)) => (13, number),
                     Some(RpcRole::CallsBack(number)) => (14, number),
                 };
-                let code = variant | self.label_index(kind) << 4;
-                let call = u64::from(number) << 16 | u64::from(interface.0);
-                [code, from.0.into(), place.into(), conn.into(), call]
+                let code = variant | self.label_index(kind, interface) << 4;
+                [code, from.0.into(), place.into(), conn.into(), number.into()]
             }
         };
         let (process, at) = (process.0.into(), at.as_nanos());
-        self.packed.push([process, at, cause.0, gate.0, code, id, small, medium, large]);
+        self.packed.push([process, at, cause.0, code, a, b, c, d, gate.0]);
         self.unpacked.take();
     }
 
-    fn unpack(&self, row: [u64; 9]) -> Cause {
-        let [process, at, cause, gate, code, id, small, medium, large] = row;
-        let tag = Tag { kind: narrow(small), arg: large };
+    fn unpack(&self, row: [u64; FIELDS]) -> Cause {
+        let [process, at, cause, code, a, b, c, d, gate] = row;
+        let tag = Tag { kind: narrow(a), arg: b };
         let label = || self.labels[narrow::<usize>(code >> 4)];
         let message = |role: Option<fn(u32) -> RpcRole>| EventKind::Message {
-            interface: InterfaceId(narrow(large & 0xffff)),
-            kind: label(),
-            from: ProcessId(narrow(id)),
-            place: narrow(small),
-            conn: narrow(medium),
-            turn: role.map(|role| role(narrow(large >> 16))),
+            interface: label().1,
+            kind: label().0,
+            from: ProcessId(narrow(a)),
+            place: narrow(b),
+            conn: narrow(c),
+            turn: role.map(|role| role(narrow(d))),
         };
         let what = match code & 0xf {
             0 => EventKind::Started,
@@ -121,13 +124,13 @@ impl CauseRecords {
             3 => EventKind::Flow,
             4 => EventKind::Admin,
             5 => EventKind::Fault,
-            6 => EventKind::Connected(ProcessId(narrow(id))),
-            7 => EventKind::Connection(label()),
+            6 => EventKind::Connected(ProcessId(narrow(a))),
+            7 => EventKind::Connection(label().0),
             8 => EventKind::Timer(tag),
             9 => EventKind::Disk(tag),
             10 => {
-                let waited = SimDuration::from_nanos(medium);
-                EventKind::Granted { resource: ResourceId(narrow(id)), tag, waited }
+                let waited = SimDuration::from_nanos(d);
+                EventKind::Granted { resource: ResourceId(narrow(c)), tag, waited }
             }
             11 => message(None),
             12 => message(Some(RpcRole::Asks)),
@@ -161,10 +164,10 @@ mod tests {
             message("response", Some(RpcRole::CallsBack(2))),
         ]);
         let all = (0..PLAIN_MAX as u64 + 600).zip(kinds.iter().cycle()).map(|(n, what)| Cause {
-            at: SimTime::from_nanos(n * 1_000_003),
+            at: SimTime::from_nanos((n ^ 5) * 1_000_003),
             process: ProcessId(narrow(n % 7)),
             what: *what,
-            cause: EventId(n / 2),
+            cause: EventId(n % 3 * n),
             gate: EventId(n % 2 * n),
         });
         let mut records = CauseRecords::default();
