@@ -6,7 +6,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{File, OpenOptions, TryLockError};
-use std::io::{self, BufRead, BufReader, Read, Write};
+use std::io::{self, BufRead, BufReader, Write};
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 
@@ -17,6 +17,7 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 use crate::Error;
+use crate::versions::program_hash;
 
 /// Runs by cell and seed.
 pub(crate) struct Checkpoint<T> {
@@ -113,17 +114,6 @@ fn append(path: &Path) -> io::Result<File> {
     // Ends a line that an interruption has torn.
     file.write_all(b"\n")?;
     Ok(file)
-}
-
-/// Hashes the executable in pieces, because it is larger than a typical campaign's memory.
-fn program_hash() -> io::Result<u64> {
-    let (file, mut piece) = (File::open(std::env::current_exe()?)?, Vec::new());
-    while 0 < (&file).take(1 << 20).read_to_end(&mut piece)? {
-        let so_far = hash(&piece).to_le_bytes();
-        piece.clear();
-        piece.extend(so_far);
-    }
-    Ok(hash(&piece))
 }
 
 /// Hashes what a run's result depends on besides its seed. This includes objectives, which are

@@ -25,6 +25,7 @@
 
 mod assess;
 mod builtin;
+mod cache;
 mod checkpoint;
 pub mod cli;
 mod command_line;

@@ -1,7 +1,11 @@
 //! The versions that runs, manifests, shards and findings record.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::fs::File;
+use std::io::Read;
+use std::sync::OnceLock;
 
+use hadr_core::engine::digest::Digest;
 use hadr_core::model::Registry;
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -10,6 +14,22 @@ use serde_json::{Value, json};
 pub(crate) fn model_versions(registry: &Registry) -> BTreeMap<String, String> {
     let systems = registry.systems().iter();
     systems.map(|system| (system.name.to_string(), system.model_version.to_string())).collect()
+}
+
+/// A hash of the running executable, which distinguishes builds of one version.
+pub(crate) fn program_hash() -> Option<u64> {
+    static HASH: OnceLock<Option<u64>> = OnceLock::new();
+    *HASH.get_or_init(|| {
+        // On Linux, the first path opens this program even if its file has been replaced.
+        let file = File::open("/proc/self/exe").or_else(|_| File::open(std::env::current_exe()?));
+        let (file, mut piece, mut digest) = (file.ok()?, Vec::new(), Digest::default());
+        // In pieces, because it is larger than a typical campaign's memory.
+        while 0 < (&file).take(1 << 20).read_to_end(&mut piece).ok()? {
+            digest = digest.with(&piece);
+            piece.clear();
+        }
+        Some(digest.0)
+    })
 }
 
 /// The versions of hadr and of its models.

@@ -15,6 +15,7 @@ use hadr_runner::Record;
 use hadr_scenario::Vocabulary;
 use hadr_scenario::assumptions::price_list::PriceList;
 
+use super::cache::CacheArgs;
 use super::campaign::{CampaignOptions, replicate};
 use super::ci::CiArgs;
 use super::common::{Format, OutputArgs, SetArgs, print_stderr, warn_about_keys};
@@ -28,6 +29,7 @@ use crate::compare::availability::check_availability;
 use crate::compare::grid::Grid;
 use crate::compare::replicate::RUNS_MAX;
 use crate::compare::spec::{CompareSpec, DEFAULT_RUNS};
+use crate::compare::stopping::Stopping;
 use crate::files::write_files;
 use crate::report;
 use crate::report::compare::page::Language;
@@ -66,7 +68,7 @@ pub(super) struct CompareArgs {
           value_parser = value_parser!(u64).range(..1 << 63))]
     pub(super) seed: u64,
 
-    /// Stop before --runs once the results are this precise
+    /// Stop each design and disaster before --runs once its results are this precise
     ///
     /// Each median RTO must be known to ±PERCENT (or ±0.5 s), and the rates of data loss and split
     /// brain to ±PERCENT points. Objectives and --fail-if-worse must also clearly pass or fail.
@@ -78,6 +80,10 @@ pub(super) struct CompareArgs {
         help_heading = "Reproduction"
     )]
     pub(super) precision: Option<u64>,
+
+    /// Under `hadr replay`: the rule that the manifest records.
+    #[arg(skip)]
+    pub(super) stopping: Stopping,
 
     #[command(flatten)]
     pub(super) parts: ShardArgs,
@@ -145,6 +151,9 @@ pub(super) struct FolderArgs {
     /// Your prices (template: `hadr list prices`), or `cloud` for the built-in cloud prices
     #[arg(long, value_name = "FILE", help_heading = "Evaluation")]
     pub(super) prices: Option<String>,
+
+    #[command(flatten)]
+    pub(super) cache: CacheArgs,
 }
 
 fn criterion(text: &str) -> Result<Criterion, String> {
@@ -172,6 +181,7 @@ impl CompareArgs {
             runs: self.runs,
             seed: self.seed,
             precision: self.precision,
+            stopping: self.stopping,
             screen: self.screen,
             prices: self.folder.prices.clone(),
             targets: self.targets.targets(),
@@ -185,7 +195,7 @@ impl CompareArgs {
             || 1 < assessment.designs.len()
                 && assessment.classes.iter().any(|class| class.is_site_level());
         let is_uneventful = assessment.inject_command.is_some()
-            && summary.cells.iter().all(|cell| cell.passed == summary.runs);
+            && summary.cells.iter().all(|cell| cell.passed == cell.runs());
         !self.details && self.fail_if_worse.is_empty() && (is_choice || is_uneventful)
     }
 
@@ -199,6 +209,17 @@ impl CompareArgs {
             print_stderr(warning);
         }
         Ok(grid)
+    }
+
+    /// Runs the grid or combines its shards. With `--shard`, writes the shard and returns `None`.
+    fn gather(&self, campaign: &Campaign<'_>, grid: &Grid) -> Result<Option<Comparison>, Failure> {
+        if self.parts.shard.is_none() && self.parts.merged.is_empty() {
+            return self.resume(grid, campaign.registry).map(Some);
+        }
+        let run = || Ok(self.resume(grid, campaign.registry)?.into_replications());
+        let Some(replications) = self.parts.gather(campaign, run)? else { return Ok(None) };
+        grid.plan.check_prefix(&replications).map_err(Failure::BadInput)?;
+        Ok(Some(Comparison::of(grid.plan.clone(), replications)))
     }
 
     /// Runs the grid, reusing runs that an interrupted campaign saved in the output directory.
@@ -219,16 +240,24 @@ impl CompareArgs {
         let (jobs, quiet) = (self.jobs, self.output.style.quiet);
         let part = self.parts.part();
         let timelines = self.parts.shard.is_none() && self.runs <= TIMELINE_RUNS_MAX;
-        let options =
-            CampaignOptions { part, jobs, quiet, timelines, checkpoint, reproduce: &reproduce };
+        let cache = &self.folder.cache.runs;
+        let options = CampaignOptions {
+            part,
+            jobs,
+            quiet,
+            timelines,
+            checkpoint,
+            cache,
+            reproduce: &reproduce,
+        };
         let run = |plan| replicate(plan, &grid.scenarios, registry, &options);
-        let Sample { comparison, is_precise, .. } =
-            self.spec().stopping_rule().run(&grid.plan, run)?;
+        let Sample { comparison, is_precise, .. } = grid.sample(&self.spec(), registry, run)?;
         if let (Some(percent), Some(is_precise)) = (self.precision, is_precise)
             && !(is_precise && quiet)
         {
-            let (was, runs) = (if is_precise { "was" } else { "was not" }, comparison.plan.runs);
-            print_stderr(&format!("--precision {percent} {was} reached after {runs} runs"));
+            let was = if is_precise { "was" } else { "was not" };
+            let runs = text::run_range(comparison.fewest_runs(), comparison.plan.runs);
+            print_stderr(&format!("--precision {percent} {was} reached after {runs}"));
         }
         Ok(comparison)
     }
@@ -256,14 +285,12 @@ pub(super) fn run(args: &CompareArgs, registry: Registry) -> Outcome {
         registry: &registry,
         out: (&args.folder.out, &args.output.style),
     };
-    let run = || Ok(args.resume(&grid, &registry)?.into_replications());
-    let gathered = args.parts.gather(&campaign, run);
+    let gathered = args.gather(&campaign, &grid);
     let gathered = args.ci.report_on_error(gathered, &grid.designs[0].file, args.reproduce())?;
-    let Some(replications) = gathered else { return Ok(()) };
-    grid.plan.check_prefix(&replications).map_err(Failure::BadInput)?;
-    let comparison = Comparison::of(grid.plan.clone(), replications);
+    let Some(comparison) = gathered else { return Ok(()) };
+    let cache = &args.folder.cache.runs;
     for design in grid.designs.iter().filter(|_| args.parts.other_release.is_none()) {
-        let checked = check_availability(design, &comparison, &registry, &args.reproduce());
+        let checked = check_availability(design, &comparison, &registry, cache, &args.reproduce());
         args.ci.report_on_error(
             checked.map_err(Failure::from),
             &design.file,
@@ -294,7 +321,14 @@ fn report_results(
     prices: &PriceList,
     registry: Registry,
 ) -> Outcome {
-    let evaluation = grid.evaluate(comparison, &args.spec(), prices, &registry, args.jobs)?;
+    let evaluation = grid.evaluate(
+        comparison,
+        &args.spec(),
+        prices,
+        &registry,
+        args.jobs,
+        &args.folder.cache.runs,
+    )?;
     let Evaluation { ref comparison, summary, assessment, .. } = evaluation;
     if assessment.recommendation.is_some() && !summary.cells.iter().any(|cell| cell.is_audited()) {
         print_stderr(
@@ -314,7 +348,10 @@ fn report_results(
     let json = report::pretty(&document);
     let manifest =
         report::compare::json::manifest(comparison, &model_versions(&registry), &reproduce);
-    let manifest = args.parts.self_contained(manifest);
+    let mut manifest = args.parts.self_contained(manifest);
+    if args.precision.is_some() {
+        args.stopping.write_to(&mut manifest);
+    }
     let found = (&summary, &manifest, comparison);
     let vocabulary = Vocabulary::of(&registry);
     let designs = compare_page::designs(grid, &registry)?;

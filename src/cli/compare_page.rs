@@ -1,7 +1,7 @@
 //! Collects the comparison page's other inputs: layouts, static check findings and sample
 //! timelines.
 //!
-//! Runs whose timelines were discarded are simulated again.
+//! Runs whose timelines are neither in memory nor in the cache are simulated again.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -13,8 +13,7 @@ use hadr_campaign::summary::{CellSummary, ExampleSeeds, Summary};
 use hadr_check as check;
 use hadr_check::{CheckReport, Origin};
 use hadr_core::model::Registry;
-use hadr_runner::warm::WarmUps;
-use hadr_runner::{Record, Watch};
+use hadr_runner::Record;
 use hadr_scenario::{Document, Loaded, Vocabulary, load};
 use serde_json::Value;
 
@@ -95,14 +94,17 @@ fn timelines(
         .flat_map(|(at, cell)| representative_seeds(cell).into_iter().map(move |seed| (seed, at)))
         .collect();
     runs.sort_unstable(); // Runs with the same seed share their warm-ups.
-    let watch = Watch { story: true, ..Watch::default() };
-    let warm_ups = WarmUps::new(&grid.scenarios, Arc::new(registry), watch);
+    let (cache, registry) = (&args.folder.cache.runs, Arc::new(registry));
     let pool = Pool::of(args.jobs);
-    let records = pool.run(runs.len(), |index| {
-        let (seed, cell) = runs[index];
-        let mut known = comparison.records[cell].iter().filter(|run| !run.timeline.is_empty());
-        let known = known.find(|run| run.seed == seed).cloned();
-        known.unwrap_or_else(|| warm_ups.run(cell, seed))
+    let records = cache.with_campaign(&grid.scenarios, registry, true, |campaign| {
+        pool.run(runs.len(), |index| {
+            let (seed, cell) = runs[index];
+            let mut known = comparison.records[cell].iter().filter(|run| !run.timeline.is_empty());
+            let known = known.find(|run| run.seed == seed).cloned();
+            known
+                .or_else(|| campaign.stored_with_timeline(cell, seed))
+                .unwrap_or_else(|| campaign.simulate(cell, seed))
+        })
     });
     let records = records.map_err(|panicked| Failure::from_panic(&panicked, args.reproduce()))?;
     let mut timelines = vec![Vec::new(); summary.cells.len()];

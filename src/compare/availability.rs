@@ -6,7 +6,8 @@ use std::sync::Arc;
 
 use hadr_campaign::compare::Comparison;
 use hadr_core::model::Registry;
-use hadr_runner::{Session, Watch};
+use hadr_runner::Watch;
+use hadr_runner::run_cache::RunCache;
 use hadr_scenario::Scenario;
 
 use super::grid::Design;
@@ -24,12 +25,12 @@ pub(crate) struct FaultFreeCheck<'a> {
 }
 
 impl FaultFreeCheck<'_> {
-    pub(crate) fn run(&self, registry: &Registry) -> Result<(), Error> {
+    pub(crate) fn run(&self, registry: &Registry, cache: &RunCache) -> Result<(), Error> {
         let FaultFreeCheck { design, file, seed, inspect_command, reproduce } = *self;
-        let (design, registry) = (Arc::new(design.clone()), Arc::new(registry.clone()));
-        let session = Session::open(design, registry, seed, Watch::default());
-        let session = session.map_err(|reason| Error::build(file, reason))?;
-        let record = catch_panic(reproduce.to_string(), || Ok::<_, Error>(session.finish()))?;
+        let run = || cache.run(design, &Arc::new(registry.clone()), seed, Watch::default());
+        let record = catch_panic(reproduce.to_string(), || {
+            run().map_err(|reason| Error::build(file, reason))
+        })?;
         match record.services.iter().find(|service| service.measure.rto.censored()) {
             None => Ok(()),
             Some(service) => Err(Error::InvalidInput(format!(
@@ -45,6 +46,7 @@ pub(crate) fn check_availability(
     design: &Design,
     comparison: &Comparison,
     registry: &Registry,
+    cache: &RunCache,
     reproduce: &str,
 ) -> Result<(), Error> {
     let Design { scenario, file, .. } = design;
@@ -52,7 +54,7 @@ pub(crate) fn check_availability(
         return Ok(());
     }
     let (seed, inspect_command) = (comparison.plan.root, &design.command(None));
-    FaultFreeCheck { design: scenario, file, seed, inspect_command, reproduce }.run(registry)
+    FaultFreeCheck { design: scenario, file, seed, inspect_command, reproduce }.run(registry, cache)
 }
 
 /// Whether, in some run of the design, a service acknowledged nothing and never recovered.

@@ -7,6 +7,7 @@ use hadr_campaign::assessment::{Evaluation, Study};
 use hadr_campaign::compare::Comparison;
 use hadr_campaign::pool::Pool;
 use hadr_core::model::Registry;
+use hadr_runner::run_cache::RunCache;
 use hadr_scenario::assumptions::price_list::PriceList;
 use hadr_scenario::{Document, Vocabulary};
 
@@ -37,6 +38,7 @@ impl Grid {
         prices: &PriceList,
         registry: &Registry,
         jobs: Option<NonZeroUsize>,
+        cache: &RunCache,
     ) -> Result<Evaluation, Error> {
         let study = Study {
             comparison,
@@ -48,6 +50,7 @@ impl Grid {
             targets: spec.targets,
             may_simulate: !spec.is_from_other_release,
             registry: Arc::new(registry.clone()),
+            cache,
         };
         let evaluation = study.evaluate(&Pool::of(jobs));
         let mut evaluation =

@@ -6,6 +6,7 @@ mod evaluate;
 pub(crate) mod grid;
 pub(crate) mod replicate;
 pub(crate) mod spec;
+pub(crate) mod stopping;
 
 use std::num::NonZeroUsize;
 use std::path::PathBuf;
@@ -23,11 +24,13 @@ pub use hadr_campaign::regression::{Criterion, Judgement};
 use hadr_campaign::shard::ShardIndex;
 pub use hadr_campaign::summary::{CellSummary, ServiceSummary, Summary};
 use hadr_core::model::{Registry, System};
+use hadr_runner::run_cache::RunCache;
 
 use self::availability::check_availability;
 use self::grid::Grid;
 use self::replicate::{RUNS_MAX, Replicator};
 use self::spec::{CompareSpec, DEFAULT_RUNS};
+use crate::cache::DiskCache;
 use crate::checkpoint::Checkpoint;
 use crate::error::{Error, catch_panic};
 use crate::report::caveats::Caveats;
@@ -59,6 +62,8 @@ pub struct Compare {
     registry: Registry,
     jobs: Option<NonZeroUsize>,
     checkpoint_folder: Option<PathBuf>,
+    /// The folder and its size limit in bytes.
+    cache: Option<(PathBuf, u64)>,
     stop: Arc<AtomicBool>,
     progress: Arc<dyn Fn(usize) + Send + Sync>,
 }
@@ -97,6 +102,7 @@ impl Compare {
             registry: Registry::builtin(),
             jobs: None,
             checkpoint_folder: None,
+            cache: None,
             stop: Arc::default(),
             progress: Arc::new(|_| {}),
         }
@@ -126,8 +132,9 @@ impl Compare {
         self
     }
 
-    /// Stops early once the gate is decided, each median RTO is known to ±`percent` per cent (or
-    /// ±0.5 s), and the rates of data loss and split brain to ±`percent` points.
+    /// Stops each design and disaster once its gate is decided, each median RTO is known to
+    /// ±`percent` per cent (or ±0.5 s), and the rates of data loss and split brain to ±`percent`
+    /// points.
     pub fn precision(mut self, percent: u64) -> Compare {
         self.spec.precision = Some(percent);
         self
@@ -166,6 +173,12 @@ impl Compare {
     /// the same scenarios. The checkpoint is removed when the comparison completes.
     pub fn checkpoint_in(self, folder: impl Into<PathBuf>) -> Compare {
         Compare { checkpoint_folder: Some(folder.into()), ..self }
+    }
+
+    /// Caches runs in `folder`, up to `bytes_max`, and reuses those of the same executable. By
+    /// default nothing is cached. A custom system must then depend only on its scenario and seed.
+    pub fn cache_in(self, folder: impl Into<PathBuf>, bytes_max: u64) -> Compare {
+        Compare { cache: Some((folder.into(), bytes_max)), ..self }
     }
 
     /// Starts no further runs once `stop` is set. The report then covers the completed seeds, and
@@ -212,12 +225,16 @@ impl Compare {
         let reproduce = spec.reproduce();
         let folder = self.checkpoint_folder.as_deref();
         let checkpoint = folder.map(|folder| grid.checkpoint(folder, ShardIndex::WHOLE));
+        let disk =
+            self.cache.clone().and_then(|(path, bytes)| DiskCache::open(path, bytes, registry));
+        let cache = &disk.map(|disk| RunCache::new(Arc::new(disk))).unwrap_or_default();
         let replicator = Replicator {
             scenarios: &grid.scenarios,
             registry,
             shard: ShardIndex::WHOLE,
             timelines: false,
             checkpoint: checkpoint.as_ref(),
+            cache,
             reproduce: &reproduce,
         };
         // The pool's own count restarts at each step of the stopping rule.
@@ -225,14 +242,14 @@ impl Compare {
         let progress = |_| (self.progress)(completed.fetch_add(1, Ordering::Relaxed) + 1);
         let pool = Pool { jobs: self.jobs, progress: &progress, stop: &self.stop };
         let Sample { comparison, is_precise, .. } =
-            spec.stopping_rule().run(&grid.plan, |plan| replicator.run(plan, &pool))?;
+            grid.sample(spec, registry, |plan| replicator.run(plan, &pool))?;
         let was_interrupted = self.stop.load(Ordering::Relaxed);
         for design in &grid.designs {
-            check_availability(design, &comparison, registry, &reproduce)?;
+            check_availability(design, &comparison, registry, cache, &reproduce)?;
         }
 
         let Evaluation { comparison, summary, assessment, .. } =
-            grid.evaluate(&comparison, spec, &prices, registry, self.jobs)?;
+            grid.evaluate(&comparison, spec, &prices, registry, self.jobs, cache)?;
         let designs = grid.designs.iter().map(|design| &design.scenario);
         let gate = Gate::evaluate(&summary, designs, &spec.fail_if_worse, was_interrupted)
             .with_targets(&assessment);

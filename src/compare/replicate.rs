@@ -1,4 +1,4 @@
-//! Runs the cells of a plan with shared warm-ups, skipping runs that a checkpoint already has.
+//! Runs the cells of a plan with shared warm-ups, skipping runs in the checkpoint or the cache.
 
 use std::sync::Arc;
 
@@ -6,7 +6,7 @@ use hadr_campaign::compare::{Cell, Comparison, Plan, compare};
 use hadr_campaign::pool::Pool;
 use hadr_campaign::shard::ShardIndex;
 use hadr_core::model::Registry;
-use hadr_runner::warm::WarmUps;
+use hadr_runner::run_cache::RunCache;
 use hadr_runner::{Record, Session, Watch, check_commands};
 use hadr_scenario::Scenario;
 
@@ -26,6 +26,7 @@ pub(crate) struct Replicator<'a> {
     /// Keeps each run's timeline, at a cost in memory.
     pub(crate) timelines: bool,
     pub(crate) checkpoint: Option<&'a Checkpoint<Record>>,
+    pub(crate) cache: &'a RunCache,
     /// The command that reproduces the campaign.
     pub(crate) reproduce: &'a str,
 }
@@ -43,21 +44,22 @@ impl Replicator<'_> {
         }
         self.checkpoint.map(Checkpoint::begin).transpose()?;
         let names = plan.cells.clone();
-        let watch = Watch { story: self.timelines, ..Watch::default() };
-        let warm_ups = WarmUps::new(self.scenarios, registry, watch);
-        let run = |cell, seed| {
-            let record = warm_ups.run(cell, seed);
-            let record = if self.timelines { record } else { record.without_timeline() };
-            if let Some(checkpoint) = self.checkpoint {
-                checkpoint.save((cell, seed), &record.clone().without_timeline());
-            }
-            record
-        };
-        let comparison = compare(plan, self.shard, pool, |cell, seed| {
-            self.checkpoint
-                .and_then(|checkpoint| checkpoint.finished((cell, seed)))
-                .unwrap_or_else(|| run(cell, seed))
-        });
+        let comparison =
+            self.cache.with_campaign(self.scenarios, registry, self.timelines, |runs| {
+                let simulate = |cell, seed| {
+                    let record = runs.simulate(cell, seed);
+                    if let Some(checkpoint) = self.checkpoint {
+                        checkpoint.save((cell, seed), &record.clone().without_timeline());
+                    }
+                    record
+                };
+                compare(plan, self.shard, pool, |cell, seed| {
+                    self.checkpoint
+                        .and_then(|checkpoint| checkpoint.finished((cell, seed)))
+                        .or_else(|| runs.stored(cell, seed))
+                        .unwrap_or_else(|| simulate(cell, seed))
+                })
+            });
         comparison.map_err(|(panicked, cell, seed)| {
             let Cell { architecture, disaster, .. } = &names[cell];
             let which = format!("{architecture} under {disaster}, seed {seed}");

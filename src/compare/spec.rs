@@ -1,12 +1,12 @@
 //! The arguments that determine the result of a comparison.
 
 use hadr_campaign::assessment::Targets;
-use hadr_campaign::precision::StoppingRule;
 use hadr_campaign::regression::Criterion;
 use hadr_core::model::Registry;
 use hadr_scenario::assumptions::price_list::{CLOUD_PRICES, PriceList};
 use hadr_scenario::assumptions::prices::PRICES;
 
+use super::stopping::Stopping;
 use crate::Error;
 use crate::command_line::{program, quoted};
 use crate::load::read_assumptions;
@@ -24,6 +24,7 @@ pub(crate) struct CompareSpec {
     pub(crate) runs: u64,
     pub(crate) seed: u64,
     pub(crate) precision: Option<u64>,
+    pub(crate) stopping: Stopping,
     pub(crate) screen: Option<u64>,
     pub(crate) prices: Option<String>,
     pub(crate) targets: Targets,
@@ -32,10 +33,6 @@ pub(crate) struct CompareSpec {
 }
 
 impl CompareSpec {
-    pub(crate) fn stopping_rule(&self) -> StoppingRule<'_> {
-        StoppingRule::new(self.precision, &self.fail_if_worse)
-    }
-
     /// Loads the price list, or the built-in one if there is none.
     pub(crate) fn load_prices(&self, registry: &Registry) -> Result<PriceList, Error> {
         let prices = match self.prices.as_deref() {

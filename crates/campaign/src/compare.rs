@@ -40,7 +40,8 @@ pub struct Plan {
 /// The records of all cells.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Comparison {
-    /// The plan, with `runs` set to the number of completed replications.
+    /// The plan, with `runs` set to the number of completed replications. Under a stopping rule,
+    /// some cells may have fewer.
     pub plan: Plan,
     /// By cell, then replication; empty where the disaster is not applicable.
     pub records: Vec<Vec<Record>>,
@@ -131,6 +132,13 @@ impl Comparison {
         self.plan.runs += more.plan.runs;
         self.records.iter_mut().zip(more.records).for_each(|(some, others)| some.extend(others));
         self
+    }
+
+    /// The smallest number of runs of any applicable cell.
+    #[doc(hidden)]
+    pub fn fewest_runs(&self) -> u64 {
+        let counts = self.records.iter().map(|records| records.len() as u64);
+        counts.filter(|runs| 0 < *runs).min().unwrap_or(self.plan.runs)
     }
 
     /// A hash of the history digests of all runs, in cell order.

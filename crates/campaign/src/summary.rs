@@ -48,7 +48,7 @@ pub struct Spread<T> {
 pub struct Summary {
     /// Seed of the first replication.
     pub root: u64,
-    /// Replications.
+    /// Replications. Under a stopping rule, some cells may have fewer.
     pub runs: u64,
     /// In the plan's order.
     pub cells: Vec<CellSummary>,
@@ -190,6 +190,11 @@ impl Summary {
         )
     }
 
+    /// The smallest number of runs of any applicable cell.
+    pub fn fewest_runs(&self) -> u64 {
+        self.cells.iter().map(CellSummary::runs).filter(|runs| 0 < *runs).min().unwrap_or(self.runs)
+    }
+
     /// The verdict over the objectives of all cells.
     pub fn verdict(&self) -> Verdict {
         let missed = self.cells.iter().flat_map(|cell| cell.missed.iter().cloned());
@@ -214,6 +219,11 @@ impl<T: Ord + Copy> Spread<T> {
 }
 
 impl CellSummary {
+    /// The number of runs, including those that the statistics exclude.
+    pub const fn runs(&self) -> u64 {
+        self.passed + self.violated + self.inconclusive
+    }
+
     /// Whether any service's writes are read back. Otherwise losses are unknown.
     pub fn is_audited(&self) -> bool {
         self.services.iter().any(|service| service.rpo.max.is_some())
@@ -222,7 +232,7 @@ impl CellSummary {
     /// Whether no run had a fault injected in time, so that the results do not reflect the
     /// disaster.
     pub const fn has_no_injection(&self) -> bool {
-        self.unharmed == self.passed + self.violated + self.inconclusive
+        self.unharmed == self.runs()
     }
 }
 

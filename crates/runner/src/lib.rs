@@ -20,6 +20,8 @@ pub mod livelock;
 pub mod objectives;
 pub mod piped;
 pub mod record;
+#[doc(hidden)]
+pub mod run_cache;
 #[cfg(any(test, feature = "test-support"))]
 pub mod sample;
 pub mod search;

@@ -8,6 +8,7 @@ use hadr_core::model::Registry;
 use hadr_faults::Fault;
 use hadr_runner::objectives::Objectives;
 use hadr_runner::record::{Gap, Record, Violation};
+use hadr_runner::run_cache::RunCache;
 use hadr_runner::write_latency::WriteLatencies;
 use hadr_scenario::assumptions::price_list::PriceList;
 use hadr_scenario::{Disaster, Scenario};
@@ -48,6 +49,7 @@ pub struct Study<'a> {
     /// False if another release made the runs. Nothing is then repeated, and latency is unknown.
     pub may_simulate: bool,
     pub registry: Arc<Registry>,
+    pub cache: &'a RunCache,
 }
 
 /// The result of [`Study::evaluate`].
@@ -100,7 +102,7 @@ impl Study<'_> {
         let runs = self.prolonged_runs(&mut inputs, pool)?;
         let latencies = pool.run(self.designs.len(), |at| {
             let measure =
-                || WriteLatencies::measure(self.designs[at], self.registry.clone(), plan.root);
+                || self.cache.write_latencies(self.designs[at], &self.registry, plan.root);
             if self.may_simulate { measure() } else { WriteLatencies::default() }
         })?;
         let mut extended = self.comparison.clone();
@@ -192,7 +194,7 @@ impl Study<'_> {
         let cells =
             pool.run(records.len(), |at| match (&inputs.models[at], self.scenarios.get(at)) {
                 (Some(model), Some(Some(one))) if self.may_simulate => {
-                    model.prolong(one, &records[at], &self.registry)
+                    model.prolong(one, &records[at], &self.registry, self.cache)
                 }
                 _ => (records[at].clone(), false),
             })?;

@@ -5,7 +5,8 @@ use std::sync::Arc;
 
 use hadr_core::engine::time::{SimDuration, SimTime};
 use hadr_core::model::Registry;
-use hadr_runner::{Record, Session, Watch};
+use hadr_runner::run_cache::RunCache;
+use hadr_runner::{Record, Watch};
 use hadr_scenario::Scenario;
 
 use super::{FailureClass, RecoveryModel, elapsed, switched_at};
@@ -54,6 +55,7 @@ impl RecoveryModel {
         scenario: &Scenario,
         records: &[Record],
         registry: &Arc<Registry>,
+        cache: &RunCache,
     ) -> (Vec<Record>, bool) {
         let mut records = Vec::from_iter(records.iter().cloned().map(Record::without_timeline));
         let mut futile = 0;
@@ -66,10 +68,8 @@ impl RecoveryModel {
             let expected = horizon.min(self.failure.schedule_end + AUTOMATIC).as_millis();
             let simulated = record.ended_at.since_start().as_millis().max(1);
             let is_affordable = record.events.saturating_mul(expected) / simulated <= EVENTS_MAX;
-            let open =
-                || Session::open(Arc::new(longer), registry.clone(), record.seed, Watch::default());
-            let Some(Ok(session)) = is_affordable.then(open) else { return (records, true) };
-            let repeated = session.finish();
+            let repeat = || cache.run(&longer, registry, record.seed, Watch::default());
+            let Some(Ok(repeated)) = is_affordable.then(repeat) else { return (records, true) };
             let is_same = is_unrecovered(&repeated)
                 && repeated.faults == record.faults
                 && switched_at(&repeated) == switched_at(record);

@@ -9,6 +9,8 @@
 //! half of the runs to be decisive too reduces that to 3.4%.
 #![expect(clippy::float_arithmetic, reason = "measure: shares of runs")]
 
+mod per_cell;
+
 use hadr_core::engine::time::SimDuration;
 use hadr_runner::record::Record;
 

@@ -1,0 +1,77 @@
+//! Stores finished runs in a folder, one file each.
+//!
+//! A file's name covers the executable, so builds never share entries. Its first line is a checksum
+//! of its name and content, so a damaged file is a miss. No failure here fails a command.
+
+mod folder;
+#[cfg(test)]
+mod tests;
+
+use std::io;
+use std::path::PathBuf;
+use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::{Mutex, PoisonError};
+
+use hadr_core::model::Registry;
+use hadr_runner::run_cache::{Key, Store};
+
+use self::folder::CacheFolder;
+use crate::versions::{Versions, program_hash};
+
+pub(crate) struct DiskCache {
+    folder: CacheFolder,
+    /// Identifies the executable and its models.
+    build: String,
+    hits: AtomicUsize,
+    writes: AtomicUsize,
+    /// The first failed write, after which none is attempted. Threads take turns at this lock.
+    write_error: Mutex<Option<io::Error>>,
+}
+
+impl DiskCache {
+    /// Returns `None` if the executable cannot be read.
+    pub(crate) fn open(path: PathBuf, bytes_max: u64, registry: &Registry) -> Option<DiskCache> {
+        let build = format!("{} {:?}", program_hash()?, Versions::current(registry));
+        Some(DiskCache::of_build(CacheFolder { path, bytes_max }, build))
+    }
+
+    fn of_build(folder: CacheFolder, build: String) -> DiskCache {
+        // The limit may have been lowered. A folder that is missing or read-only stays as it is.
+        let _ignored = folder.enforce_limit();
+        let (hits, writes, write_error) = Default::default();
+        DiskCache { folder, build, hits, writes, write_error }
+    }
+
+    /// Whether results were reused, and whether others had to be simulated.
+    pub(crate) fn activity(&self) -> (bool, bool) {
+        (0 < self.hits.load(Ordering::Relaxed), 0 < self.writes.load(Ordering::Relaxed))
+    }
+
+    /// The folder and the reason, if a result could not be stored.
+    pub(crate) fn write_error(&self) -> Option<String> {
+        let error = self.write_error.lock().unwrap_or_else(PoisonError::into_inner);
+        error.as_ref().map(|error| format!("{}: {error}", self.folder.path.display()))
+    }
+}
+
+impl Store for DiskCache {
+    fn get(&self, key: Key) -> Option<String> {
+        let key = key.with(self.build.as_bytes());
+        let text = self.folder.read(key).ok()?;
+        let (checksum, value) = text.split_once('\n')?;
+        (checksum == key.with(value.as_bytes()).to_string()).then(|| {
+            self.hits.fetch_add(1, Ordering::Relaxed);
+            value.to_string()
+        })
+    }
+
+    fn put(&self, key: Key, value: &str) {
+        self.writes.fetch_add(1, Ordering::Relaxed);
+        let key = key.with(self.build.as_bytes());
+        let text = format!("{}\n{value}", key.with(value.as_bytes()));
+        let mut error = self.write_error.lock().unwrap_or_else(PoisonError::into_inner);
+        if error.is_none() {
+            *error = self.folder.write(key, &text).err();
+        }
+    }
+}
