@@ -215,6 +215,7 @@ fn compare(
         targets,
         may_simulate: true,
         registry: simulator.registry.clone(),
+        cache: simulator.cache,
     };
     match study.evaluate(&Pool::of(simulator.jobs)) {
         Ok(evaluation) => Ok(evaluation.assessment),

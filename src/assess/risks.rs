@@ -1,11 +1,10 @@
 //! Simulates the consequence of each finding, and ranks the findings.
 
 use std::cmp::Reverse;
-use std::sync::Arc;
 
 use hadr_check::reproduction::Symptom;
 use hadr_check::{CheckReport, Finding, Proof, Severity};
-use hadr_runner::{Session, Watch};
+use hadr_runner::Watch;
 
 use super::cluster::Cluster;
 use super::simulator::Simulator;
@@ -17,9 +16,9 @@ pub(super) fn ranked(
 ) -> Result<CheckReport, Error> {
     let mut report = cluster.inspection.report.clone();
     let run = |sets: &[String]| {
-        let scenario = Arc::new(cluster.sampled(sets).map_err(|error| error.to_string())?);
+        let scenario = cluster.sampled(sets).map_err(|error| error.to_string())?;
         let watch = Watch { story: true, ..Watch::default() };
-        Ok(Session::open(scenario, simulator.registry.clone(), 0, watch)?.finish())
+        simulator.cache.run(&scenario, &simulator.registry, 0, watch)
     };
     // Notes come last, and are not simulated.
     let count = report.findings.len() - report.count(Severity::Note);

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use hadr_campaign::pool::Pool;
 use hadr_campaign::recovery::{Figure, RecoveryModel};
 use hadr_core::model::Registry;
-use hadr_runner::warm::WarmUps;
+use hadr_runner::run_cache::RunCache;
 use hadr_runner::{Record, Session, Watch};
 use hadr_scenario::assumptions::price_list::PriceList;
 use hadr_scenario::{Scenario, Vocabulary};
@@ -20,6 +20,7 @@ use crate::Error;
 pub(crate) struct Simulator<'a> {
     pub(crate) registry: Arc<Registry>,
     pub(crate) jobs: Option<NonZeroUsize>,
+    pub(crate) cache: &'a RunCache,
     /// The seeds of all reported figures. The search uses others.
     pub(crate) seeds: Range<u64>,
     /// Receives the name of a step, its finished runs and its total.
@@ -59,10 +60,15 @@ impl Simulator<'_> {
     ) -> Result<Vec<Vec<Record>>, Error> {
         let cells = (0..scenarios.len()).filter(|cell| scenarios[*cell].is_some());
         let tasks = Vec::from_iter(seeds.flat_map(|seed| cells.clone().map(move |at| (at, seed))));
-        let warm_ups = WarmUps::new(scenarios, self.registry.clone(), Watch::default());
-        let run = |task: usize| warm_ups.run(tasks[task].0, tasks[task].1).without_timeline();
+        let finished =
+            self.cache.with_campaign(scenarios, self.registry.clone(), false, |runs| {
+                self.each(step, tasks.len(), |task| {
+                    let (cell, seed) = tasks[task];
+                    runs.stored(cell, seed).unwrap_or_else(|| runs.simulate(cell, seed))
+                })
+            })?;
         let mut records = vec![Vec::new(); scenarios.len()];
-        for ((cell, _), record) in tasks.iter().zip(self.each(step, tasks.len(), run)?) {
+        for ((cell, _), record) in tasks.iter().zip(finished) {
             records[*cell].push(record);
         }
         Ok(records)

@@ -13,6 +13,7 @@ use indicatif::ProgressStyle;
 use serde_json::Value;
 
 use super::assess_dr::DrArgs;
+use super::cache::CacheArgs;
 use super::campaign::progress_bar;
 use super::check::outer_file;
 use super::ci::CiArgs;
@@ -81,6 +82,9 @@ pub(super) struct AssessArgs {
           value_parser = value_parser!(u64).range(..1 << 63))]
     seed: u64,
 
+    #[command(flatten)]
+    pub(super) cache: CacheArgs,
+
     /// Number of threads [default: all cores]
     #[arg(long, value_name = "N", help_heading = "Output")]
     jobs: Option<NonZeroUsize>,
@@ -93,7 +97,7 @@ pub(super) struct AssessArgs {
     pub(super) ci: CiArgs,
 
     #[command(flatten)]
-    output: OutputArgs,
+    pub(super) output: OutputArgs,
 }
 
 impl AssessArgs {
@@ -127,6 +131,7 @@ pub(super) fn run(args: &AssessArgs, registry: Registry) -> Outcome {
     let simulator = Simulator {
         registry: Arc::new(registry),
         jobs: args.jobs,
+        cache: &args.cache.runs,
         seeds: args.seed..args.seed + args.runs,
         progress: &|step, done, total| {
             bar.set_message(step.to_string());

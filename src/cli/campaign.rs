@@ -11,6 +11,7 @@ use hadr_campaign::shard::ShardIndex;
 use hadr_core::engine::time::SimDuration;
 use hadr_core::model::Registry;
 use hadr_runner::Record;
+use hadr_runner::run_cache::RunCache;
 use hadr_scenario::Scenario;
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 
@@ -31,6 +32,7 @@ pub(super) struct CampaignOptions<'a> {
     pub(super) timelines: bool,
     /// Saves finished runs so that the campaign can resume.
     pub(super) checkpoint: Option<&'a Checkpoint<Record>>,
+    pub(super) cache: &'a RunCache,
     /// The command that reproduces the campaign.
     pub(super) reproduce: &'a str,
 }
@@ -44,13 +46,14 @@ pub(super) fn replicate(
     options: &CampaignOptions<'_>,
 ) -> Result<Comparison, Failure> {
     let stop = interrupt_flag();
-    let applicable = scenarios.iter().flatten().count() as u64;
+    let applicable = plan.cells.iter().filter(|cell| cell.scenario.is_ok()).count() as u64;
     let requested = options.part.size(plan.runs);
     let bar = progress_bar(applicable * requested, options.quiet);
     let progress = |done: usize| bar.set_position(done as u64);
     let pool = Pool { jobs: options.jobs, progress: &progress, stop: &stop };
-    let CampaignOptions { part: shard, timelines, checkpoint, reproduce, .. } = *options;
-    let replicator = Replicator { scenarios, registry, shard, timelines, checkpoint, reproduce };
+    let CampaignOptions { part: shard, timelines, checkpoint, cache, reproduce, .. } = *options;
+    let replicator =
+        Replicator { scenarios, registry, shard, timelines, checkpoint, cache, reproduce };
     let comparison = replicator.run(plan, &pool);
     bar.finish_and_clear();
     let comparison = comparison?;

@@ -2,6 +2,7 @@
 
 mod assess;
 mod assess_dr;
+mod cache;
 mod campaign;
 mod check;
 mod ci;
@@ -176,6 +177,33 @@ fn dispatch(mut command: Command, registry: Registry) -> Outcome {
     }
     outputs::prepare(&command)?;
     sharding::capture_sources(&mut command, &registry);
+    let Some((args, is_quiet)) = cache_args(&mut command) else {
+        return execute(command, registry);
+    };
+    let disk = args.open(&registry)?;
+    let outcome = execute(command, registry);
+    if let Some(disk) = disk.filter(|_| !is_quiet) {
+        cache::report(&disk);
+    }
+    outcome
+}
+
+/// The cache flags of a command that has them, and whether it is quiet.
+const fn cache_args(command: &mut Command) -> Option<(&mut cache::CacheArgs, bool)> {
+    if let Command::Compare(args) = command {
+        Some((&mut args.folder.cache, args.output.style.quiet))
+    } else if let Command::Assess(args) = command {
+        Some((&mut args.cache, args.output.style.quiet))
+    } else if let Command::Sweep(args) = command {
+        Some((&mut args.cache, args.style.quiet))
+    } else if let Command::Validate(args) = command {
+        Some((&mut args.cache, args.output.style.quiet))
+    } else {
+        None
+    }
+}
+
+fn execute(command: Command, registry: Registry) -> Outcome {
     match command {
         Command::Assess(args) => assess::run(&args, registry),
         Command::Init(args) => init::run(&args),

@@ -137,8 +137,8 @@ fn screen_design(
     }
     let pool = Pool { jobs: args.jobs, progress: &|_| {}, stop: &interrupt_flag() };
     let records = pool.run(runs.len(), |at| {
-        let (scenario, seed) = runs[at].clone();
-        Session::open(scenario, shared.clone(), seed, Watch::default()).map(Session::finish)
+        let (scenario, seed) = &runs[at];
+        args.folder.cache.runs.run(scenario, &shared, *seed, Watch::default())
     });
     let records = records.map_err(|panicked| Failure::from_panic(&panicked, args.reproduce()))?;
     if was_interrupted() {

@@ -19,6 +19,7 @@ use hadr_scenario::redact::Redactor;
 use hadr_scenario::syntax::plain_text::printable;
 use hadr_scenario::{Document, Scenario, Vocabulary};
 
+use super::cache::CacheArgs;
 use super::campaign::{CampaignOptions, replicate, was_interrupted};
 use super::common::{OutputStyle, SetArgs, print_stderr, warn_about_keys};
 use super::sharding::{Campaign, ShardArgs};
@@ -69,6 +70,9 @@ pub(super) struct SweepArgs {
 
     #[command(flatten)]
     pub(super) parts: ShardArgs,
+
+    #[command(flatten)]
+    pub(super) cache: CacheArgs,
 
     /// Number of threads [default: all cores]
     #[arg(long, value_name = "N", help_heading = "Output")]
@@ -197,6 +201,7 @@ impl SweepArgs {
             quiet,
             timelines: false,
             checkpoint: Some(checkpoint),
+            cache: &self.cache.runs,
             reproduce,
         };
         let mut comparison = replicate(plan, &all, registry, &options)?;

@@ -13,6 +13,7 @@ use hadr_core::model::Registry;
 use hadr_runner::objectives::Objectives;
 use hadr_scenario::{Scenario, Vocabulary};
 
+use super::cache::CacheArgs;
 use super::campaign::{CampaignOptions, replicate};
 use super::common::{Format, OutputArgs, SetArgs, print_stderr};
 use super::{Failure, Outcome};
@@ -57,6 +58,9 @@ pub(super) struct ValidateArgs {
           value_parser = clap::value_parser!(u64).range(..1 << 63))]
     seed: u64,
 
+    #[command(flatten)]
+    pub(super) cache: CacheArgs,
+
     /// Number of threads [default: all cores]
     #[arg(long, value_name = "N", help_heading = "Output")]
     jobs: Option<NonZeroUsize>,
@@ -71,7 +75,7 @@ pub(super) struct ValidateArgs {
     pub(super) out: PathBuf,
 
     #[command(flatten)]
-    output: OutputArgs,
+    pub(super) output: OutputArgs,
 }
 
 const FIELDS: &str = r#"Measurement fields (each optional; measured times are seconds or "never"):
@@ -160,6 +164,7 @@ pub(super) fn run(args: &ValidateArgs, registry: Registry) -> Outcome {
         quiet,
         timelines: false,
         checkpoint: None,
+        cache: &args.cache.runs,
         reproduce: &reproduce,
     };
     let all: Vec<_> = scenarios.iter().cloned().map(Some).collect();

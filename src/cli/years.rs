@@ -11,6 +11,7 @@ use hadr_campaign::long_horizon::{EpisodeRun, Replication, horizon, replicate, r
 use hadr_campaign::pool::Pool;
 use hadr_core::engine::digest::hash;
 use hadr_core::model::Registry;
+use hadr_runner::run_cache::RunCache;
 use hadr_runner::{Session, Watch};
 use hadr_scenario::assumptions::hazards::{HAZARDS, Hazard};
 use hadr_scenario::{Scenario, Vocabulary, serialize};
@@ -179,7 +180,7 @@ pub(super) fn run(args: &YearsArgs, registry: Registry) -> Outcome {
             inspect_command: &args.command("run", &[]),
             reproduce: &args.reproduce(),
         }
-        .run(&registry)?;
+        .run(&registry, &RunCache::default())?;
     }
     if !design.objectives.is_empty() && !args.output.style.quiet {
         print_stderr("note: `years` ignores objectives; use `hadr compare` to check them");

@@ -168,7 +168,7 @@ pub(super) fn run(args: MergeArgs, registry: Registry) -> Outcome {
         (stored.folder, stored.output, stored.ci) = (FolderArgs { prices, ..folder }, output, ci);
         &mut stored.parts
     } else if let Command::Sweep(stored) = &mut command {
-        (stored.out, stored.style) = (folder.out, output.style);
+        (stored.out, stored.style, stored.cache) = (folder.out, output.style, folder.cache);
         &mut stored.parts
     } else if let Command::Years(stored) = &mut command {
         (stored.out, stored.output) = (folder.out, output);

@@ -20,7 +20,9 @@ use super::common::{print, print_stderr};
 use super::run::history_lines;
 use super::{Cli, Command, Failure, Outcome, compare, corpus};
 use crate::command_line::unquoted;
+use crate::compare::stopping::Stopping;
 use crate::files::{Disk, read_json};
+use crate::report::compare::text::run_range;
 use crate::report::run::json::hex;
 use crate::run_spec::RunSpec;
 use crate::stored::snapshot::Snapshot;
@@ -118,6 +120,7 @@ fn repeat(file: &str, args: &ReplayArgs, registry: Registry) -> Outcome {
         }
         (Some("hadr.manifest/1"), Command::Compare(mut saved)) => {
             saved.jobs = args.jobs;
+            saved.stopping = Stopping::of_manifest(file, &stored)?;
             snapshot.apply(|| replay_campaign(&stored, saved, registry))
         }
         (schema, _) => {
@@ -214,13 +217,11 @@ fn replay_campaign(stored: &Value, mut saved: compare::CompareArgs, registry: Re
     let wanted = stored["digest_of_digests"].as_str().unwrap_or("");
     if found == wanted {
         let cells = comparison.plan.cells.len();
-        let runs = comparison.plan.runs;
+        let runs = run_range(comparison.fewest_runs(), comparison.plan.runs);
         let pairs = if cells == 1 { "pair" } else { "pairs" };
-        let noun = if runs == 1 { "run" } else { "runs" };
         let each = if cells == 1 { "" } else { " each" };
         print(&format!(
-            "same campaign: {cells} design/disaster {pairs}, {runs} {noun}{each}, combined digest \
-             {found}"
+            "same campaign: {cells} design/disaster {pairs}, {runs}{each}, combined digest {found}"
         ));
         return Ok(());
     }
