@@ -2,18 +2,19 @@
 
 use hadr_campaign::assessment::{Assessment, CellStatus, DesignAssessment};
 use hadr_campaign::recovery::Figure;
+use hadr_campaign::summary::Summary;
 
 use super::conclusion::{GRADES, headline, reasons, section};
 use super::decision::grouped;
 use super::figures::{figure, paragraph, sum, time};
 use super::text::write_line;
 use crate::report::format::paint::{Ink, Paint};
-use crate::report::run::text::{TextOptions, plural};
+use crate::report::run::text::TextOptions;
 
 /// Two heading lines and each design's entry.
 type Column<'a> = ([&'a str; 2], &'a dyn Fn(&DesignAssessment) -> Option<String>);
 
-pub(super) fn render(assessment: &Assessment, runs: u64, options: TextOptions) -> String {
+pub(super) fn render(assessment: &Assessment, summary: &Summary, options: TextOptions) -> String {
     let mut page = headline(assessment, options.paint);
     page.push_str(&designs(assessment, options.paint));
     let is_rated = assessment.designs.iter().any(|design| design.annual_downtime_s.is_some());
@@ -31,7 +32,7 @@ pub(super) fn render(assessment: &Assessment, runs: u64, options: TextOptions) -
     }
     if !assessment.no_fault_injected {
         page.push_str(&reasons(assessment, options));
-        page.push_str(&format!("\n{}", paragraph("", &legend(assessment, runs))));
+        page.push_str(&format!("\n{}", paragraph("", &legend(assessment, summary))));
     }
     page
 }
@@ -93,7 +94,7 @@ fn designs(assessment: &Assessment, paint: Paint) -> String {
     table(assessment, &columns, paint)
 }
 
-fn legend(assessment: &Assessment, runs: u64) -> String {
+fn legend(assessment: &Assessment, summary: &Summary) -> String {
     let designs = || assessment.designs.iter();
     let mut volumes = Vec::from_iter(designs().map(|one| (one.stored_tb, one.changed_tb_per_day)));
     volumes.dedup();
@@ -101,10 +102,11 @@ fn legend(assessment: &Assessment, runs: u64) -> String {
         [(stored, changed)] => format!("{stored} TB, changing by {changed} TB a day"),
         _ => "each design's own data volume".to_owned(),
     };
+    let runs = summary.fewest_runs();
     let statistic = if runs < 20 { "RTO and RPO are" } else { "RTO is the p95 and RPO" };
     let mut text = format!(
         "{statistic} the worst of {}{}, with restore and repair times computed for {volumes}.",
-        plural(runs, "run"),
+        super::text::run_range(runs, summary.runs),
         if runs < 10 { " (too few to rely on)" } else { "" }
     );
     let cells = &assessment.cells;

@@ -50,7 +50,7 @@ pub(crate) fn one_screen(
     options: TextOptions,
     reproduce: &str,
 ) -> String {
-    let mut page = brief::render(assessment, summary.runs, options);
+    let mut page = brief::render(assessment, summary, options);
     if assessment.recommendation.is_none() {
         objectives(&mut page, summary, options);
     }
@@ -71,9 +71,10 @@ pub(crate) fn full(
     }
     let (runs, root) = (summary.runs, summary.root);
     let last = (root + runs).saturating_sub(1);
+    let range = run_range(summary.fewest_runs(), runs);
     page.push_str(&match runs {
         1 => format!("1 run per design and disaster, seed {root}\n"),
-        _ => format!("{runs} runs per design and disaster, seeds {root} to {last}\n"),
+        _ => format!("{range} per design and disaster, seeds {root} to {last}\n"),
     });
     page.push_str(OVERVIEW_LEGEND);
     page.push_str(&critical_risks(designs, paint));
@@ -106,12 +107,21 @@ pub(crate) fn full(
     objectives(&mut page, summary, TextOptions { paint, details });
     verdicts(&mut page, summary, paint);
     if let Some(assessment) = assessment {
-        let conclusions = brief::render(assessment, runs, TextOptions { paint, details });
+        let conclusions = brief::render(assessment, summary, TextOptions { paint, details });
         page.push_str(&format!("{}\n{conclusions}\n", brief::computed_phases(assessment, paint)));
     }
     page.push_str(&paint.with(Ink::Faint, &format!("combined digest {}", hex(digest))));
     page.push_str(&format!("\nreproduce: {reproduce}\n"));
     page
+}
+
+/// For example `1 run`, `60 runs` or `20 to 60 runs`.
+pub(crate) fn run_range(fewest: u64, most: u64) -> String {
+    match most {
+        1 => "1 run".to_owned(),
+        _ if fewest < most => format!("{fewest} to {most} runs"),
+        _ => format!("{most} runs"),
+    }
 }
 
 fn width(text: &str) -> usize {

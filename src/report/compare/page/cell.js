@@ -52,7 +52,7 @@ function about(cell, name) {
     numbers(cell, name),
     cell.unharmed_runs ? make('p', say('unharmed', { runs: cell.unharmed_runs }), 'doubt') : '',
     ...(objectives.length ? [make('h3', say('objectives')), make('ul', objectives)] : []),
-    ...brokenProperties(cell, data.summary.runs),
+    ...brokenProperties(cell, runsOf(cell)),
     ...(steps.length
       ? [
           make('h3', say('survival')),

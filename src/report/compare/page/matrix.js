@@ -2,6 +2,7 @@
 
 const cells = data.summary.cells.map((cell, at) => ({ ...cell, ...data.cells[at], at }));
 const unique = names => [...new Set(names)];
+const runsOf = ({ verdicts }) => verdicts.passed + verdicts.violated + verdicts.inconclusive;
 const designs = unique(cells.map(cell => cell.architecture));
 const disasters = unique(cells.map(cell => cell.disaster));
 const services = unique(cells.flatMap(cell => Object.keys(cell.services)));

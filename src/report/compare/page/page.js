@@ -48,8 +48,10 @@ function sure() {
     );
   const { seed: first, runs: planned } = data.summary;
   const { version, digest } = data;
+  const fewest = Math.min(planned, ...cells.map(runsOf).filter(Boolean));
+  const range = fewest < planned ? `${fewest}–${planned}` : planned;
   const facts = [
-    say('provenance', { runs: planned, first, last: first + planned - 1, version, digest }),
+    say('provenance', { runs: range, first, last: first + planned - 1, version, digest }),
     say('sure-runs', { runs }),
     say(runs < 59 ? 'sure-few' : 'sure-enough'),
     say('sure-censored', { open, of }),
