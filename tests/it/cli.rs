@@ -85,7 +85,8 @@ impl Folder {
 
 fn hadr(arguments: &[&str]) -> Command {
     let mut command = Command::new(env!("CARGO_BIN_EXE_hadr"));
-    command.args(arguments).env_remove("NO_COLOR");
+    // Cached runs would make tests of determinism vacuous.
+    command.args(arguments).env_remove("NO_COLOR").env("HADR_CACHE_SIZE", "0");
     command
 }
 

@@ -56,6 +56,7 @@ fn only_the_overview_defaults_to_ten_runs() {
 fn bare_compare_announces_its_size_before_it_runs() {
     let folder = Folder::new();
     let mut hadr = Command::new(env!("CARGO_BIN_EXE_hadr"));
+    hadr.env("HADR_CACHE_SIZE", "0");
     hadr.arg("compare").current_dir(folder.path("")).stderr(Stdio::piped());
     let mut child = hadr.spawn().unwrap();
     let lines = BufReader::new(child.stderr.take().unwrap()).lines();

@@ -10,6 +10,7 @@ use crate::cli::Folder;
 /// Runs hadr in a folder and returns its stdout, stderr and exit status.
 fn hadr(folder: &Folder, arguments: &str) -> (String, String, i32) {
     let output = Command::new(env!("CARGO_BIN_EXE_hadr"))
+        .env("HADR_CACHE_SIZE", "0")
         .args(shlex::split(arguments).expect("balanced quotes"))
         .current_dir(folder.path("."))
         .env("COLUMNS", "80")

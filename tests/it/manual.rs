@@ -55,6 +55,7 @@ fn run_page(path: &Path) -> Vec<String> {
     let outputs = commands.map(|line| {
         let output = Command::new("sh")
             .args(["-c", &shortened(line).replacen("hadr", "\"$HADR\"", 1)])
+            .env("HADR_CACHE_SIZE", "0")
             .env("HADR", env!("CARGO_BIN_EXE_hadr"))
             .current_dir(folder.path(""))
             .output()

@@ -88,6 +88,7 @@ fn reports_escape_names_and_describe_rules() {
     let folder = design_and_disaster();
     folder.file("`<b>.toml", &format!("name = '=1+<h1>[a](b)'\nobjectives = ['rto<1ms']\n{SMALL}"));
     assert_cmd::Command::new(env!("CARGO_BIN_EXE_hadr"))
+        .env("HADR_CACHE_SIZE", "0")
         .args("compare `<b>.toml kill.toml --runs 1 --out . --sarif sarif".split(' '))
         .current_dir(folder.path(""))
         .env("GITHUB_STEP_SUMMARY", "job.md")

@@ -12,6 +12,7 @@ fn progress_bar_shows_count_and_eta() {
     let shown = |more: &str| {
         let line = format!("'{hadr}' compare '{file}' --runs 40 --out '{}' {more}", out.display());
         let mut script = Command::new("script");
+        script.env("HADR_CACHE_SIZE", "0");
         let output = script.args(["-qec", &line, "/dev/null"]).env("TERM", "xterm").output();
         let output = output.expect("it is there");
         assert!(output.status.success(), "{output:?}");

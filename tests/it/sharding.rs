@@ -182,6 +182,7 @@ fn shards_generate_opt_in_fault_kinds() {
 fn start_campaign(folder: &Folder, words: &[&str]) -> Child {
     let earlier = folder.checkpoints().len();
     let mut campaign = Command::new(env!("CARGO_BIN_EXE_hadr"));
+    campaign.env("HADR_CACHE_SIZE", "0");
     let mut campaign = campaign.args(words).stdout(Stdio::null()).spawn().expect("it starts");
     let lines = |text: &[u8]| text.iter().filter(|byte| **byte == b'\n').count();
     while folder.checkpoints().iter().filter(|text| 3 <= lines(text)).count() <= earlier {

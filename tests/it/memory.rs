@@ -1,0 +1,48 @@
+//! Tests that long runs and explanations keep little in memory.
+
+use hadr_runner::Watch;
+
+use crate::test_support::Case;
+
+const STORY: Watch =
+    Watch { story: true, census: false, history: false, trace: false, audit: false };
+const TRACE: Watch = Watch { trace: true, ..STORY };
+
+fn with_peak_bytes<T>(action: impl FnOnce() -> T) -> (T, u64) {
+    let mut result = None;
+    let peak = allocation_counter::measure(|| result = Some(action())).bytes_max;
+    (result.unwrap(), peak)
+}
+
+#[test]
+fn window_explains_as_much_as_a_full_trace() {
+    let long = ["run.warm_up=25m", "objectives=['rto < 1s']"];
+    for (name, sets) in [("zookeeper/epoch-before-log", &[][..]), ("nn-process-kill", &long)] {
+        let case = Case::load(name, sets).unwrap();
+        let seed = case.scenario.finding.as_ref().map_or(0, |finding| finding.seed);
+        let (full, full_bytes) = with_peak_bytes(|| case.open(seed, TRACE).finish_watched());
+        let mut first = case.open(seed, STORY).finish_watched();
+        let ((), bytes) = with_peak_bytes(|| case.open(seed, TRACE).explain_violation(&mut first));
+        assert!(!full.record.led_to.is_empty());
+        assert_eq!(first.record.led_to, full.record.led_to);
+        assert_eq!(first.record.violations, full.record.violations);
+        assert!(sets.is_empty() || 2 * bytes < full_bytes, "{bytes} of {full_bytes}");
+
+        let outlined = case.open(seed, TRACE).finish_outlined(&first.record, 100);
+        assert_eq!(outlined.record, full.record);
+        let [part, whole] = [outlined, full].map(|watched| watched.trace.unwrap());
+        assert!(part.messages.len() < whole.messages.len());
+        assert_eq!((part.paths, part.requests), (whole.paths, whole.requests));
+    }
+}
+
+/// Most of this is the simulated cluster's own data: four edit logs and two namespaces.
+#[test]
+fn a_write_keeps_under_400_bytes() {
+    let [short, long] = ["run.warm_up=10m", "run.warm_up=40m"].map(|set| {
+        let case = Case::load("nn-process-kill", &[set]).unwrap();
+        with_peak_bytes(|| case.run(0)).1
+    });
+    let per_write = (long - short) / (30 * 60 * 20);
+    assert!(per_write < 400, "{per_write}");
+}
