@@ -13,6 +13,7 @@ mod disk_audit;
 mod event_text;
 mod event_times;
 mod finish;
+mod history_log;
 mod injector;
 pub mod lineage;
 pub mod livelock;
@@ -20,6 +21,8 @@ pub mod monitor;
 pub mod objectives;
 pub mod piped;
 pub mod record;
+#[doc(hidden)]
+pub mod run_cache;
 #[cfg(any(test, feature = "test-support"))]
 pub mod sample;
 pub mod search;

@@ -31,6 +31,7 @@ pub mod storage;
 mod termination;
 pub mod time;
 pub mod trace;
+mod trace_window;
 pub mod trigger;
 mod watchdog;
 pub mod world;
