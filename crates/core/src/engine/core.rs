@@ -26,6 +26,7 @@ use super::queue::event_list::{EventList, Handle};
 use super::queue::slab::Slabs;
 use super::random::rng::{Address, CounterRng, Purpose, entity};
 use super::resource::{Grant, ResourceState};
+use super::sparse::Sparse;
 use super::storage::disk::{Device, Operation};
 use super::storage::log::Log;
 use super::storage::volume::{AnyFile, Volume};
@@ -33,6 +34,7 @@ use super::time::{SimDuration, SimTime};
 use super::trace::TracedMessage;
 use super::trigger::{TracepointRecord, TriggerHit, Triggers};
 use crate::collections::OrdMap;
+use crate::history::kind::{ROLE_CLAIMED, ROLE_LOST};
 use crate::mutation;
 
 /// A change in a process's lifecycle.
@@ -208,6 +210,7 @@ pub(super) struct Core {
     pub(super) flows: Flows,
     pub(super) periodic_tasks: PeriodicTasks,
     pub(super) pinging: PingState,
+    pub(super) sparse: Sparse,
     /// Per process: caches that its events neither end nor prevent fast-forwarding. Reset it
     /// whenever that may have changed.
     pub(super) independent: Vec<bool>,
@@ -274,6 +277,7 @@ impl Core {
             flows: Flows::default(),
             periodic_tasks: PeriodicTasks::default(),
             pinging: PingState::default(),
+            sparse: Sparse::default(),
             independent: Vec::new(),
             fast_forward_disabled: false,
             gates: OrdMap::new(),
@@ -432,6 +436,9 @@ impl Core {
         // avoids a whole-struct copy
         let record = EncodedEvent { kind: record.kind, fields: [a, b, c, d, e] };
         self.history.push(Stamped { at: self.now, by, event: self.event, note: record });
+        if matches!(record.kind, ROLE_CLAIMED | ROLE_LOST) {
+            self.end_steady_period();
+        }
     }
 
     /// Whether something may run before an immediate follow-up to the current event: another due
@@ -445,6 +452,7 @@ impl Core {
 
     pub(super) fn record_lifecycle(&mut self, process: ProcessId, life: Lifecycle) {
         self.lifecycle_events.push(LifecycleEvent { at: self.now, process, life });
+        self.end_steady_period();
     }
 
     pub(super) fn is_running(&self, process: ProcessId) -> bool {

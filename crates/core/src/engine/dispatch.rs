@@ -263,6 +263,7 @@ impl World {
     /// Starts an event for a fault or command, so that its consequences have a cause.
     pub(super) fn intervene(&mut self, process: ProcessId, kind: EventKind) {
         self.catch_up();
+        self.core.end_steady_period();
         self.core.begin_event();
         self.core.record_cause(process, &Provenance::default(), kind);
         self.core.update_digest(process, 10, 0);

@@ -222,6 +222,7 @@ impl Core {
             }
             Effect::Unlisten { port } => {
                 self.processes[process.index()].listening.retain(|open| open.port != port);
+                self.end_steady_period();
             }
             Effect::Publish { name, to, ttl } => self.publish(name, to, ttl),
             Effect::ClaimAddress { address, holder, claim } => {

@@ -25,6 +25,8 @@ pub mod process;
 pub mod queue;
 pub mod random;
 mod resource;
+#[doc(hidden)]
+pub mod sparse;
 pub mod storage;
 mod termination;
 pub mod time;

@@ -44,6 +44,11 @@ impl ResourceState {
         self.queue.len()
     }
 
+    /// When the first waiter joined the queue.
+    pub(super) fn queued_since(&self) -> Option<SimTime> {
+        self.queue.front().map(|waiter| waiter.since)
+    }
+
     const fn admits(&self, shared: bool) -> bool {
         if shared {
             self.exclusive == 0

@@ -317,6 +317,9 @@ impl Causes {
             let earlier = requests.iter().copied().fold(bound_by, EventId::max);
             gate = gate.max(peers.gate_of(cause, earlier..at, self));
             let next = if gate < at { earlier.max(gate) } else { earlier };
+            // A replayed ping is numbered after events that happened later than it.
+            let is_later = self.get(next).is_some_and(|other| cause.at < other.at);
+            let next = if is_later { cause.cause } else { next };
             let from = self.get(next).map_or(onset, |earlier| earlier.at.max(onset));
             path.stretches.push(Stretch {
                 from,

@@ -532,6 +532,7 @@ impl<'a> Ctx<'a> {
         if self.consume_effect() {
             let at = self.work_done() + duration;
             self.core.schedule(at, Event::Exit { process: self.me, reason });
+            self.core.end_steady_period();
         }
     }
 

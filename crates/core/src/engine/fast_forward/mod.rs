@@ -85,9 +85,11 @@ impl Core {
     }
 
     /// Cause recording, crash points and interceptions need every event, and impairments make
-    /// iterations differ, so each disables fast-forwarding.
+    /// iterations differ, so each disables fast-forwarding. A sparse run records only the causes
+    /// of the events that it executes, unless it is traced.
     fn may_fast_forward(&self) -> bool {
-        let is_watched = self.causes.recording() || self.triggers.may_crash();
+        let needs_all_causes = !self.sparse.is_enabled || self.message_trace.is_some();
+        let is_watched = self.causes.recording() && needs_all_causes || self.triggers.may_crash();
         let may_differ = !(self.interceptions.is_empty() && self.net.impaired.is_empty());
         !(self.fast_forward_disabled || is_watched || may_differ)
     }

@@ -412,6 +412,11 @@ impl<P: RpcInterface> Connection<P> {
     fn on_read_timer(&mut self, reader: Reader, ctx: &mut Ctx<'_>) -> Step {
         let now = ctx.now().monotonic;
         let mut reader = Reader { timer: Timer::NONE, ..reader };
+        if self.open.is_empty()
+            && let Some(omitted) = ctx.last_omitted_to(self.key.server.process)
+        {
+            reader.since = reader.since.max(omitted);
+        }
         if self.deadline(reader).is_none_or(|deadline| now < deadline) {
             self.arm_read_timer(reader, ctx);
             return Step::Continue;

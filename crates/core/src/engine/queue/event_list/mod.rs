@@ -288,6 +288,18 @@ impl<E: Copy> EventList<E> {
         Some(Due { handle, at, cause: EventId(cause.into()), event })
     }
 
+    /// When an event is due, or `None` if it has fired or is cancelled or suspended.
+    pub(crate) fn due_at(&self, handle: Handle) -> Option<SimTime> {
+        let Position { bucket, index } = self.position_of(handle)?;
+        let entry = match bucket {
+            ASIDE => return None,
+            BOTTOM => *self.bottom.iter().find(|entry| entry.slot() == handle.slot as usize)?,
+            FRESH => self.fresh[index as usize],
+            _ => self.entries.at(index as usize),
+        };
+        Some(SimTime::from_nanos(entry.time))
+    }
+
     /// Suspends an event until it is cancelled or passed to `move_to`.
     pub fn set_aside(&mut self, handle: Handle) {
         self.unlink(handle.slot as usize, self.nodes[handle.slot as usize].position);
