@@ -10,6 +10,7 @@ mod election;
 mod follower;
 mod leader;
 mod messages;
+mod omitted_heartbeats;
 mod peer;
 mod replica;
 #[cfg(test)]
