@@ -387,6 +387,7 @@ impl<W> Handler<W> {
         if let (Some(HmsResponse::Done), Some(number)) = (&worker.response, worker.event) {
             let resource = self.options.events;
             ctx.record(HistoryEvent::Issued { resource, among: 0, number });
+            ctx.require_polls();
         }
         worker.trips = match self.options.trips(worker.request) {
             Some(_) if worker.last_statement == Statement::Rollback => &[RESET],
@@ -409,6 +410,7 @@ impl<W> Handler<W> {
     /// Handles a lost connection or a failure to borrow one.
     fn on_failure(&mut self, ticket: Ticket, ctx: &mut Ctx<'_>) {
         let Some(worker) = self.workers.get_mut(&ticket) else { return };
+        ctx.require_polls(); // they may fail too, or find an event whose commit was not confirmed
         (worker.response, worker.written, worker.event) = (None, None, None);
         worker.then = None;
         if let Some(database) = worker.database.take() {
