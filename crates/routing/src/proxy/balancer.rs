@@ -8,6 +8,7 @@ use hadr_core::engine::config::Config;
 use hadr_core::engine::ctx::Ctx;
 use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::process::{Conn, ConnEvent, Input, Interface, Port, Process, Tag, Timer};
+use hadr_core::engine::sparse::Exchange;
 use hadr_core::engine::time::SimDuration;
 use hadr_core::history::HistoryEvent;
 use hadr_core::mutation;
@@ -201,7 +202,16 @@ impl<I: Interface> Balancer<I> {
                 self.shut_down(server, ctx);
             }
         }
-        ctx.arm(self.options.inter, Tag::with(CHECK, server as u64));
+        let timer = ctx.arm(self.options.inter, Tag::with(CHECK, server as u64));
+        // Only a TCP check is independent of the server's state.
+        if passed
+            && self.servers[server].up
+            && self.probe.is_none()
+            && self.patroni[server].is_none()
+        {
+            let checks = Exchange::new(ctx.me(), self.options.servers[server]);
+            ctx.omit_heartbeats(checks, timer, self.options.inter);
+        }
     }
 
     /// `srv_shutdown_streams`: closes the server's sessions so that their clients reconnect.
