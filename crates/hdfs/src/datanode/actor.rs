@@ -9,6 +9,7 @@ use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::process::{Tag, Timer};
 use hadr_core::engine::random::distributions::uniform;
 use hadr_core::engine::random::rng;
+use hadr_core::engine::sparse::Exchange;
 use hadr_core::engine::time::SimDuration;
 use hadr_core::history::HistoryEvent;
 use hadr_core::mutation;
@@ -67,6 +68,11 @@ pub(super) struct Actor {
     registered: bool,
     is_sleeping: bool,
     heartbeat_due: bool,
+    heartbeat_timer: Timer,
+    /// In sparse mode: the last heartbeat brought no command, and no call has failed since.
+    was_heartbeat_idle: bool,
+    /// Whether the engine has been told that it may omit heartbeats.
+    omits_heartbeats: bool,
     report_due: bool,
     reported: bool,
     lease: u64,
@@ -92,6 +98,9 @@ impl Actor {
             registered: false,
             is_sleeping: false,
             heartbeat_due: true,
+            heartbeat_timer: Timer::NONE,
+            was_heartbeat_idle: false,
+            omits_heartbeats: false,
             report_due: true,
             reported: false,
             lease: 0,
@@ -137,6 +146,18 @@ impl Actor {
         tasks.into_iter().flatten().min_by_key(|task| Some(*task) <= self.last_task)
     }
 
+    /// Lets sparse mode omit heartbeats while no report is waiting for one.
+    fn update_omission(&mut self, interval: SimDuration, ctx: &mut Ctx<'_>) {
+        let is_idle = self.was_heartbeat_idle && !self.report_due && self.events.is_empty();
+        if std::mem::replace(&mut self.omits_heartbeats, is_idle) != is_idle {
+            let exchange = Exchange::new(ctx.me(), self.key.server.process);
+            match is_idle {
+                true => ctx.omit_heartbeats(exchange, self.heartbeat_timer, interval),
+                false => ctx.resume_heartbeats(exchange),
+            }
+        }
+    }
+
     /// `reRegister`. Pending incremental reports for a standby are dropped.
     fn re_register(&mut self) {
         (self.registered, self.heartbeat_due, self.report_due) = (false, true, true);
@@ -153,6 +174,10 @@ impl Node {
         for pool in 0..self.services.len() {
             for actor_index in 0..self.services[pool].actors.len() {
                 self.call(pool, actor_index, ctx);
+                if ctx.is_sparse() {
+                    let actor = &mut self.services[pool].actors[actor_index];
+                    actor.update_omission(self.options.heartbeat_interval, ctx);
+                }
             }
         }
     }
@@ -168,8 +193,8 @@ impl Node {
             None if actor.registered => return,
             None => (DatanodeRequest::RegisterDatanode, PendingCall::Register),
             Some(Task::Heartbeat) => {
-                actor.heartbeat_due = false;
-                ctx.arm(
+                (actor.heartbeat_due, actor.was_heartbeat_idle) = (false, false);
+                actor.heartbeat_timer = ctx.arm(
                     self.options.heartbeat_interval,
                     Tag::with(tags::HEARTBEAT, actor_id(pool, actor_index)),
                 );
@@ -231,6 +256,7 @@ impl Node {
                         actor.requeue_events(events);
                     }
                     (actor.is_sleeping, actor.last_task) = (true, None);
+                    actor.was_heartbeat_idle = false;
                     ctx.arm(pause, Tag::with(tags::SLEEP, actor_id(pool, actor_index)));
                 }
             }
@@ -270,6 +296,7 @@ impl Node {
                 checks.on_heartbeat_response(actor_index, active);
                 ctx.check(checks.check_queue(actor_index, actor.events.len()));
                 actor.is_active = active.0;
+                actor.was_heartbeat_idle = commands.is_empty();
                 actor.incremental_report_due |= !actor.events.is_empty();
                 actor.lease = if lease == 0 { actor.lease } else { lease };
                 if self.services[pool].on_heartbeat_response(actor_index, active) {

@@ -408,6 +408,9 @@ impl<S: SharedJournal + Clone + Send + 'static> Process for NameNode<S> {
             }
             return;
         }
+        if let (Input::Connection(..), Some(blocks)) = (input, &mut self.blocks) {
+            blocks.apply_omitted_heartbeats(ctx);
+        }
         match input {
             Input::Started => self.on_started(ctx),
             Input::Connection(conn, event)

@@ -257,6 +257,9 @@ impl ZkfcState {
 /// Locks. Both are fair here; Java's monitors are not.
 impl ZkfcState {
     fn acquire_elector_lock(&self, thread: Thread, ctx: &mut Ctx<'_>) {
+        if !matches!(thread, Thread::Monitor) {
+            self.require_health_checks(ctx);
+        }
         ctx.acquire(self.elector_lock, Tag::with(tags::ELECTOR_LOCK, thread.code()));
     }
 

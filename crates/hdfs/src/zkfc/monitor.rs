@@ -4,6 +4,7 @@
 
 use hadr_core::engine::ctx::Ctx;
 use hadr_core::engine::process::Tag;
+use hadr_core::engine::sparse::{DENSE_WINDOW, Exchange};
 use hadr_core::engine::time::SimDuration;
 use hadr_core::rpc::hadoop_ipc::{CallOutcome, Completion};
 use hadr_elector::health::{Effect, Input};
@@ -38,12 +39,25 @@ impl ZkfcState {
     /// Schedules the next health check, allowing fast-forwarding if this one changed nothing.
     fn sleep(&mut self, duration: SimDuration, ctx: &mut Ctx<'_>) {
         let state = Some((self.monitor, self.controller));
-        if std::mem::replace(&mut self.last_round_state, state) == state {
+        let is_unchanged = std::mem::replace(&mut self.last_round_state, state) == state;
+        if is_unchanged && ctx.is_sparse() {
+            let timer = ctx.arm(duration, Tag::new(tags::HEALTH_CHECK));
+            ctx.omit_heartbeats(self.health_checks(ctx), timer, duration);
+        } else if is_unchanged {
             let node = self.settings.local().namenode.process;
             ctx.arm_periodic(duration, Tag::new(tags::HEALTH_CHECK), &[node]);
         } else {
             ctx.arm(duration, Tag::new(tags::HEALTH_CHECK));
         }
+    }
+
+    fn health_checks(&self, ctx: &Ctx<'_>) -> Exchange {
+        Exchange::new(ctx.me(), self.settings.local().namenode.process)
+    }
+
+    /// Keeps sparse mode from omitting the next health checks.
+    pub(super) fn require_health_checks(&self, ctx: &mut Ctx<'_>) {
+        ctx.require_heartbeats(self.health_checks(ctx), DENSE_WINDOW);
     }
 
     fn check(&mut self, request: HaRequest, ctx: &mut Ctx<'_>) {
@@ -62,6 +76,9 @@ impl ZkfcState {
                 CallOutcome::Remote(HEALTH_CHECK_FAILED) => Err(Failure::HealthCheck),
                 CallOutcome::Remote(_) | CallOutcome::Failed(_) => Err(Failure::Transport),
             };
+            if result.is_err() {
+                self.require_health_checks(ctx);
+            }
             let input = match (request, result) {
                 (HaRequest::GetServiceStatus, Ok(HaResponse::Status(status))) => {
                     Input::Status(Ok(status.state))

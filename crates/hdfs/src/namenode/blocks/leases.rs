@@ -95,6 +95,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         };
         let (_, generation) = stored.next();
         if blocks.manager.recover(block, generation) {
+            blocks.require_heartbeats(ctx);
             let stamp = Change::SetGenerationStamp(generation);
             self.log_internal(&[stamp, Change::ReassignLease { file }], ctx);
         } else {

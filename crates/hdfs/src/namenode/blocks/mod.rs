@@ -7,6 +7,7 @@ mod action_checks;
 mod client_blocks;
 mod datanode_calls;
 mod leases;
+mod omitted_heartbeats;
 mod options;
 
 use hadr_core::engine::ctx::Ctx;
@@ -53,6 +54,8 @@ pub(super) struct Blocks {
     /// Whether repairable under-replicated blocks remained after the last iteration.
     was_under_replicated: bool,
     heartbeat_check_armed_at: Monotonic,
+    /// When the heartbeats omitted in sparse mode must next be applied.
+    omitted_heartbeats_due: Monotonic,
 }
 
 impl Blocks {
@@ -72,6 +75,7 @@ impl Blocks {
             sample_count: 0,
             was_under_replicated: false,
             heartbeat_check_armed_at: Monotonic::from_nanos(0),
+            omitted_heartbeats_due: Monotonic::from_nanos(0),
             setup,
             options,
         }
@@ -220,6 +224,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         let skips = self.safe_mode.is_on() || self.blocks.as_ref().is_some_and(paused);
         self.schedule_heartbeat_check(ctx);
         let Some(blocks) = self.blocks.as_mut().filter(|_| !skips) else { return };
+        blocks.apply_omitted_heartbeats(ctx);
         for (dead, lost) in blocks.manager.expire(now, self.namespace.blocks()) {
             let (_, missing) = blocks.manager.low_redundancy_counts(self.namespace.blocks());
             let datanode = u64::from(blocks.process_of(dead).0);
@@ -257,11 +262,13 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
             return;
         };
         let now = ctx.now().monotonic;
+        blocks.apply_omitted_heartbeats(ctx);
         blocks.manager.work(
             now,
             self.namespace.blocks(),
             &mut placement_sampler(&mut blocks.sample_count, ctx),
         );
+        blocks.require_heartbeats(ctx);
         if blocks.was_under_replicated != blocks.manager.has_recoverable_blocks() {
             blocks.was_under_replicated = !blocks.was_under_replicated;
             let (under_replicated, missing) =

@@ -170,6 +170,12 @@ impl Datanodes {
         node.alive
     }
 
+    /// Records a heartbeat that sparse mode omitted at time `sent`.
+    pub(crate) fn on_omitted_heartbeat(&mut self, at: DatanodeId, sent: Monotonic) {
+        let node = &mut self.nodes[at.index()];
+        node.last_heartbeat = node.last_heartbeat.max(sent);
+    }
+
     /// `heartbeatCheck`: marks expired DataNodes as dead and returns them. Also recounts the stale
     /// ones.
     pub fn expire(&mut self, now: Monotonic) -> Vec<DatanodeId> {

@@ -347,4 +347,11 @@ impl BlockManager {
         }
         orders
     }
+
+    /// Whether commands are waiting for a DataNode's heartbeat.
+    pub(crate) fn has_orders(&self, at: DatanodeId) -> bool {
+        self.redundancy.recoveries.contains_key(&at)
+            || !self.redundancy.transfers[at.index()].is_empty()
+            || !self.redundancy.deletions[at.index()].is_empty()
+    }
 }
