@@ -400,6 +400,10 @@ impl Impalad {
 
 impl Process for Impalad {
     fn step(&mut self, input: Input, ctx: &mut Ctx<'_>) {
+        if ctx.is_sparse() && self.subscriber.apply_omitted_heartbeats(ctx) {
+            self.peers.membership.maintained =
+                self.gossip.is_none().then_some(self.subscriber.updated);
+        }
         match input {
             Input::Started => {
                 ctx.arm(self.start, Tag::new(READY));

@@ -13,6 +13,7 @@ use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::process::{Conn, ConnEvent, Tag};
 use hadr_core::engine::random::distributions::uniform;
 use hadr_core::engine::random::rng::Purpose;
+use hadr_core::engine::sparse::{DENSE_WINDOW, Exchange};
 use hadr_core::engine::time::{Monotonic, SimDuration};
 use hadr_core::history::HistoryEvent;
 use hadr_core::mutation;
@@ -80,6 +81,12 @@ struct Stub {
     last_heartbeat: Option<Monotonic>,
     /// Membership updates are not trusted until then.
     grace_end: Option<Monotonic>,
+}
+
+impl Stub {
+    const fn heartbeats(&self, ctx: &Ctx<'_>) -> Exchange {
+        Exchange::new(self.caller.callee(), ctx.me())
+    }
 }
 
 /// A topic update that the daemon has to answer.
@@ -180,6 +187,9 @@ impl Subscriber {
     }
 
     fn register(&mut self, index: usize, ctx: &mut Ctx<'_>) {
+        for stub in &self.stubs {
+            ctx.require_heartbeats(stub.heartbeats(ctx), DENSE_WINDOW);
+        }
         let stub = &mut self.stubs[index];
         (stub.is_locked, stub.attempts, stub.registration) = (true, 0, None);
         self.checks.on_registering(index);
@@ -275,6 +285,33 @@ impl Subscriber {
         }
     }
 
+    /// Applies the heartbeats that sparse mode has omitted. Returns whether `updated` advanced.
+    pub(super) fn apply_omitted_heartbeats(&mut self, ctx: &Ctx<'_>) -> bool {
+        let (now, before) = (ctx.now().monotonic, self.updated);
+        for index in 0..self.stubs.len() {
+            let stub = &mut self.stubs[index];
+            if let (Some(last), Some(registration)) = (stub.last_heartbeat, stub.registration)
+                && self.options.heartbeat <= now.since(last)
+                && let Some(at) = ctx.last_omitted(stub.heartbeats(ctx)).filter(|at| last < *at)
+            {
+                stub.last_heartbeat = Some(at);
+                if self.accepts_from(registration) && self.grace(at).is_zero() {
+                    self.updated = at + self.options.heartbeat;
+                }
+            }
+        }
+        before != self.updated
+    }
+
+    /// Keeps sparse mode from omitting a standby's heartbeats while the `other` statestored is
+    /// late, because the response will change when that one times out.
+    fn require_heartbeats_if_late(&self, other: usize, ctx: &mut Ctx<'_>) {
+        let last = self.stubs[other].last_heartbeat.unwrap_or_default();
+        if self.options.heartbeat.scaled(3, 2) < ctx.now().monotonic.since(last) {
+            ctx.require_heartbeats(self.stubs[1 - other].heartbeats(ctx), DENSE_WINDOW);
+        }
+    }
+
     fn is_timed_out(&self, index: usize, now: Monotonic) -> bool {
         let last_heartbeat = self.stubs[index].last_heartbeat;
         last_heartbeat
@@ -329,6 +366,9 @@ impl Subscriber {
                 }) {
                     self.waiting.push((other, conn));
                     return None;
+                }
+                if let Some(other) = other.filter(|_| ctx.is_sparse()) {
+                    self.require_heartbeats_if_late(other, ctx);
                 }
                 let misses_other = other.is_some_and(|other| self.is_timed_out(other, now));
                 SubscriberMessage::Alive { misses_other }

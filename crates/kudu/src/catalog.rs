@@ -11,7 +11,9 @@ use std::sync::Arc;
 
 use hadr_core::collections::OrdMap;
 use hadr_core::engine::ctx::Ctx;
+use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::random::rng::{Purpose, below};
+use hadr_core::engine::sparse::Exchange;
 use hadr_core::engine::time::{Monotonic, SimDuration};
 use hadr_core::history::HistoryEvent;
 use hadr_raft::{Change, Config as Group, Server};
@@ -108,10 +110,10 @@ impl Catalog {
 
     fn live_candidates(&self, ctx: &Ctx<'_>) -> Vec<Candidate> {
         let now = ctx.now().monotonic;
-        let alive = self
-            .last_heartbeat
-            .iter()
-            .filter(|(_, at)| now.since(**at) < self.options.unresponsive_timeout);
+        let alive = self.last_heartbeat.iter().filter(|(server, at)| {
+            let omitted = ctx.last_omitted(Exchange::new(ProcessId(server.0), ctx.me()));
+            now.since(omitted.unwrap_or_default().max(**at)) < self.options.unresponsive_timeout
+        });
         let candidate = |(server, _): (&Server, &Monotonic)| Candidate {
             server: *server,
             location: self.options.tservers.get(server).copied().unwrap_or(0),
@@ -234,5 +236,6 @@ impl Catalog {
 }
 
 fn create(server: Server, located: &TabletInfo, consensus: &mut Consensus, ctx: &mut Ctx<'_>) {
+    ctx.end_steady_period(); // each heartbeat repeats the request until there is a leader
     consensus.command(server, ServerRequest::Create(located.tablet, located.config.clone()), ctx);
 }

@@ -172,6 +172,9 @@ impl Consensus {
         action: impl FnOnce(&mut Replica<Op>, Monotonic, &mut Effects<Op>) -> T,
     ) -> Option<T> {
         let hosted = self.replicas.get_mut(&tablet)?;
+        if ctx.is_sparse() {
+            hosted.apply_omitted_heartbeats(ctx);
+        }
         let result = action(&mut hosted.replica, ctx.now().monotonic, &mut self.effects);
         hosted.queue.extend(self.effects.drain(..).map(|effect| (effect, caller)));
         self.drain_effects(tablet, ctx);
@@ -325,6 +328,11 @@ impl Consensus {
                     }
                     Response::Vote(_) => {}
                 });
+                if ctx.is_sparse()
+                    && let Some(hosted) = self.replicas.get(&tablet)
+                {
+                    hosted.omit_heartbeats(from, &self.options, ctx);
+                }
             }
             (
                 PendingCall::Vote(tablet, from, _),
@@ -354,7 +362,10 @@ impl Consensus {
             (PendingCall::Heartbeat(master), _) => self.heartbeat_results.push_back((master, None)),
             (PendingCall::Change(_), Ended::Answered(_))
             | (PendingCall::Fetch(_) | PendingCall::Command, _) => {}
-            (PendingCall::Change(tablet), _) => self.failed_changes.push(tablet),
+            (PendingCall::Change(tablet), _) => {
+                self.failed_changes.push(tablet);
+                ctx.end_steady_period(); // the next heartbeat triggers the retry
+            }
         }
     }
 

@@ -10,6 +10,7 @@ use hadr_core::collections::{OrdMap, OrdSet};
 use hadr_core::engine::ctx::Ctx;
 use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::process::{Tag, Timer};
+use hadr_core::engine::sparse::Exchange;
 
 use super::consensus::{Consensus, server};
 use super::consensus_api::{Report, ServerRequest, TabletInfo};
@@ -77,6 +78,7 @@ impl Heartbeats {
             return;
         };
         master.is_in_flight = true;
+        ctx.resume_heartbeats(Exchange::new(ctx.me(), to));
         ctx.cancel(master.next);
         let dirty = std::mem::take(&mut master.dirty).into_iter();
         let reports = dirty.filter_map(|tablet| {
@@ -104,5 +106,8 @@ impl Heartbeats {
         }
         let next = Tag::with(HEARTBEAT, from.0.into());
         master.next = ctx.arm(self.options.heartbeat, next);
+        if response.is_some() {
+            ctx.omit_heartbeats(Exchange::new(ctx.me(), from), master.next, self.options.heartbeat);
+        }
     }
 }

@@ -7,9 +7,11 @@ use std::collections::VecDeque;
 
 use hadr_core::collections::OrdMap;
 use hadr_core::engine::ctx::Ctx;
+use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::process::{Conn, Tag, Timer};
 use hadr_core::engine::random::distributions::uniform;
 use hadr_core::engine::random::rng::Purpose;
+use hadr_core::engine::sparse::Exchange;
 use hadr_core::engine::storage::volume::{FileName, Record};
 use hadr_core::history::{ContentHash, HistoryEvent, Position, ResourceName, Role, Term};
 use hadr_raft::{
@@ -40,6 +42,11 @@ const fn cmeta(tablet: Tablet) -> FileName {
 /// The consensus metadata of a deleted replica.
 const fn tombstone(tablet: Tablet) -> FileName {
     FileName("tombstone", tablet as u64)
+}
+
+/// A leader's heartbeats to a follower.
+const fn heartbeats(tablet: Tablet, leader: Server, follower: Server) -> Exchange {
+    Exchange::new(ProcessId(leader.0), ProcessId(follower.0)).on_channel(tablet)
 }
 
 /// The replica's persistent Raft state.
@@ -208,6 +215,27 @@ impl HostedReplica {
         self.waits_for_disk
     }
 
+    /// Lets sparse mode omit the heartbeats to a follower that is up to date.
+    pub(super) fn omit_heartbeats(
+        &self,
+        to: Server,
+        options: &ConsensusOptions,
+        ctx: &mut Ctx<'_>,
+    ) {
+        if self.queue.is_empty()
+            && self.replica.is_peer_idle(to)
+            && let Some(timer) = self.heartbeat_timers.get(&to)
+        {
+            let exchange = heartbeats(self.tablet, server(ctx.me()), to);
+            ctx.omit_heartbeats(exchange, *timer, options.settings.heartbeat);
+        }
+    }
+
+    pub(super) fn apply_omitted_heartbeats(&mut self, ctx: &Ctx<'_>) {
+        let last = |leader, follower| ctx.last_omitted(heartbeats(self.tablet, leader, follower));
+        self.replica.apply_omitted_heartbeats(last);
+    }
+
     fn tag(&self, kind: u32) -> Tag {
         Tag::with(kind, self.tablet.into())
     }
@@ -261,6 +289,12 @@ impl HostedReplica {
             Effect::Watch(wait) => {
                 ctx.cancel(self.failure_detector);
                 self.failure_detector = self.arm(wait, self.tag(FAILURE_DETECTOR), ctx);
+                if ctx.is_sparse()
+                    && let Some(leader) = self.replica.leader()
+                {
+                    let exchange = heartbeats(self.tablet, leader, server(ctx.me()));
+                    ctx.watch_heartbeats(exchange, self.failure_detector, wait.most);
+                }
             }
             Effect::Rest => {
                 ctx.cancel(self.failure_detector);
@@ -270,6 +304,7 @@ impl HostedReplica {
                 self.vote_timer = self.arm(wait, self.tag(VOTE_TIMEOUT), ctx);
             }
             Effect::Beat(to, wait) => {
+                ctx.resume_heartbeats(heartbeats(self.tablet, server(ctx.me()), to));
                 let tag = Tag::with(PEER_HEARTBEAT, u64::from(to.0) << 32 | u64::from(self.tablet));
                 let timer = self.arm(wait, tag, ctx);
                 if let Some(earlier) = self.heartbeat_timers.insert(to, timer) {
@@ -297,7 +332,13 @@ impl HostedReplica {
             Effect::StepsDown => {
                 self.step_down(ctx);
             }
-            Effect::Changed => return Some(HostAction::Notify(ReplicaEvent::Changed)),
+            Effect::Changed => {
+                // A follower may have been evicted.
+                for to in self.heartbeat_timers.keys() {
+                    ctx.resume_heartbeats(heartbeats(self.tablet, server(ctx.me()), *to));
+                }
+                return Some(HostAction::Notify(ReplicaEvent::Changed));
+            }
             Effect::Exit(reason) => ctx.exit(reason),
             Effect::Flush => {}
         }

@@ -168,7 +168,9 @@ impl<S: Service> Calls<S> {
         self.open.insert(number, (server, timer));
         let now = ctx.now().monotonic;
         let was_idle = |connection: &&Connection<S>| {
-            connection.unanswered == 0 && IDLE_MAX <= now.since(connection.last_response)
+            connection.unanswered == 0
+                && IDLE_MAX <= now.since(connection.last_response)
+                && ctx.last_omitted_to(server).is_none_or(|at| IDLE_MAX <= now.since(at))
         };
         if let Some(idle) = self.connections.get(&server).filter(was_idle) {
             ctx.close(idle.conn);

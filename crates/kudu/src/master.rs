@@ -180,6 +180,7 @@ impl Node {
                 Content::NoOp => {
                     self.ready_term = Some(entry.id.term);
                     self.catalog.on_elected();
+                    ctx.end_steady_period(); // responses to heartbeats change
                 }
                 Content::Config(_) | Content::Write(Op::Upsert(_)) => {}
             }

@@ -109,6 +109,7 @@ impl Firewall {
         let rule = ctx.take::<FirewallAdmin>(slot);
         self.rules.0.insert(ctx.peer(conn), rule);
         self.rules.save(ctx);
+        ctx.end_steady_period();
         if !mutation!("sites/ignore-fence") {
             self.apply_rules();
         }

@@ -5,13 +5,19 @@
 //! not modelled: a reload queues like any other load.
 
 use hadr_core::engine::ctx::Ctx;
-use hadr_core::engine::process::Tag;
+use hadr_core::engine::id::ProcessId;
+use hadr_core::engine::process::{Tag, Timer};
+use hadr_core::engine::sparse::Exchange;
 use hadr_core::history::{HistoryEvent, Position};
 use hadr_hms::api::{HmsRequest, HmsResponse, TableName};
 
 use super::super::api::{CatalogMessage, CatalogService, TableState};
 use super::threads::Work;
 use super::{Catalogd, LOADED, POLL, State, version};
+
+/// Sparse mode omits no poll until this many have succeeded, because after a failure they clear
+/// dead connections out of the Metastore's pool.
+const POLL_SUCCESSES_MIN: u64 = 30;
 
 impl Catalogd {
     /// Serves fetches up to the `partialObjectFetchAccess_` limit, which includes those waiting for
@@ -136,16 +142,33 @@ impl Catalogd {
         if self.options.poll.is_zero() {
             return;
         }
-        ctx.arm(self.options.poll, Tag::new(POLL));
+        let timer = ctx.arm(self.options.poll, Tag::new(POLL));
+        self.poll_timer = Timer::NONE;
         let is_listed = self.listing.is_none() && self.metadata.synced.is_some();
         if is_listed && !self.threads.is_polling_events() {
+            self.poll_timer = timer;
             self.threads.begin(Work::Poll, HmsRequest::GetEventId, ctx);
+        }
+    }
+
+    /// Lets sparse mode omit polls until a Metastore writes the next event.
+    fn omit_idle_polls(&mut self, reply: Option<&HmsResponse>, synced: u64, ctx: &mut Ctx<'_>) {
+        let is_current = match reply {
+            Some(HmsResponse::EventId(last)) => *last <= synced,
+            Some(HmsResponse::Events(_, more)) => !more,
+            _ => return self.poll_successes = 0,
+        };
+        self.poll_successes += 1;
+        if is_current && POLL_SUCCESSES_MIN <= self.poll_successes {
+            let polls = Exchange::new(ctx.me(), ProcessId::NONE);
+            ctx.omit_heartbeats(polls, self.poll_timer, self.options.poll);
         }
     }
 
     /// Handles the latest event ID or a batch of events. Failures are left to the next poll.
     pub(super) fn on_events(&mut self, reply: Option<HmsResponse>, ctx: &mut Ctx<'_>) {
         let Some(synced) = self.metadata.synced.filter(|_| self.listing.is_none()) else { return };
+        self.omit_idle_polls(reply.as_ref(), synced, ctx);
         match reply {
             Some(HmsResponse::EventId(last)) if synced < last => {
                 self.threads.begin(Work::Events, HmsRequest::GetEvents(synced), ctx);

@@ -12,7 +12,7 @@ use std::collections::VecDeque;
 
 use hadr_core::collections::{OrdMap, OrdSet};
 use hadr_core::engine::ctx::Ctx;
-use hadr_core::engine::process::{Conn, ConnEvent, Input, Process, Tag};
+use hadr_core::engine::process::{Conn, ConnEvent, Input, Process, Tag, Timer};
 use hadr_core::engine::time::SimDuration;
 use hadr_core::history::{HistoryEvent, ResourceName, Role, Term};
 use hadr_core::mutation;
@@ -88,6 +88,10 @@ pub(super) struct Catalogd {
     created_during_reset: Vec<TableName>,
     /// The event that must be applied before serving.
     catch_up_event: u64,
+    /// Starts the next poll for events, unless that was due before the last one ended.
+    poll_timer: Timer,
+    /// Responses to polls since the last failure.
+    poll_successes: u64,
     threads: Threads,
     /// Statements that wait for a thread.
     waiting: VecDeque<(Conn, CatalogMessage)>,
@@ -122,6 +126,8 @@ impl Catalogd {
             listing: None,
             created_during_reset: Vec::new(),
             catch_up_event: 0,
+            poll_timer: Timer::NONE,
+            poll_successes: 0,
             threads: Threads::new(
                 &options.metastore,
                 mutation!("impala/unlimited-loaders", options.loaders, 1_000),
@@ -261,6 +267,7 @@ impl Catalogd {
             event,
         );
         self.catch_up_event = 0;
+        ctx.require_polls();
         // in-flight loads may predate the listing
         self.to_load.extend(self.threads.loads());
         self.begin_topic(ctx);
@@ -456,6 +463,9 @@ impl Catalogd {
 
 impl Process for Catalogd {
     fn step(&mut self, input: Input, ctx: &mut Ctx<'_>) {
+        if ctx.is_sparse() {
+            self.subscriber.apply_omitted_heartbeats(ctx);
+        }
         match input {
             Input::Started => {
                 ctx.arm(self.options.start, Tag::new(READY));

@@ -17,6 +17,7 @@ use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::process::{Conn, ConnEvent, Input, Port, Process, Tag, Timer};
 use hadr_core::engine::random::distributions::uniform;
 use hadr_core::engine::random::rng::Purpose;
+use hadr_core::engine::sparse::Exchange;
 use hadr_core::engine::time::{Monotonic, SimDuration};
 use hadr_core::history::{HistoryEvent, Role, Term};
 use hadr_core::mutation;
@@ -295,6 +296,7 @@ impl Statestored {
 
     fn unregister(&mut self, registration: u64, ctx: &mut Ctx<'_>) {
         let Some(subscriber) = self.subscribers.remove(&registration) else { return };
+        ctx.resume_heartbeats(Exchange::new(ctx.me(), subscriber.process));
         let Statestored { heartbeats, updates, roles, catalogd, topics, .. } = self;
         for threads in [heartbeats, updates, roles, catalogd, topics] {
             threads.remove(registration, ctx);
@@ -416,8 +418,19 @@ impl Statestored {
         let is_new = std::mem::replace(&mut subscriber.is_new, false);
         let pause = if is_new { uniform(SimDuration::ZERO, period, random) } else { period };
         // A heartbeat from an earlier term may have armed it.
+        let exchange = Exchange::new(ctx.me(), subscriber.process);
+        ctx.resume_heartbeats(exchange);
         ctx.cancel(subscriber.heartbeat_timer);
-        subscriber.heartbeat_timer = ctx.arm(pause, Tag::with(HEARTBEAT, id));
+        let timer = ctx.arm(pause, Tag::with(HEARTBEAT, id));
+        subscriber.heartbeat_timer = timer;
+        // Subscribers know a lease holder only by its virtual address, and an unresponsive
+        // subscriber can occupy the threads that the others need.
+        if ctx.is_sparse()
+            && self.shared.is_none()
+            && self.subscribers.values().all(|subscriber| subscriber.missed == 0)
+        {
+            ctx.omit_heartbeats(exchange, timer, period);
+        }
     }
 
     fn on_role_response(
