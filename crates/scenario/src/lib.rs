@@ -12,6 +12,7 @@ mod disaster;
 mod fault_space;
 #[doc(hidden)]
 pub mod ignored;
+mod mode;
 pub mod model;
 pub mod reader;
 pub mod recovery;
