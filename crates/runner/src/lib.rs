@@ -27,6 +27,7 @@ mod shared_prefix;
 mod targets;
 mod timeline;
 pub mod trace;
+mod twins;
 pub mod warm;
 pub mod write_latency;
 

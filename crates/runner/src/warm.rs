@@ -10,6 +10,7 @@ use hadr_scenario::Scenario;
 
 use super::record::Record;
 use super::session::{Session, Watch};
+use super::twins::Twins;
 
 /// Returns the number of leading setup commands, or `None` if one follows a real fault, which
 /// prevents sharing the warm-up.
@@ -64,7 +65,7 @@ impl Session {
 }
 
 /// Warm-ups are kept for seeds within this distance. Threads work on one or two seeds at a time.
-const SEEDS_KEPT: u64 = 3;
+pub(super) const SEEDS_KEPT: u64 = 3;
 
 /// A cache of the warm-ups that a campaign's scenarios share.
 pub struct WarmUps<'a> {
@@ -76,6 +77,7 @@ pub struct WarmUps<'a> {
     designs: Vec<Option<usize>>,
     shared: Vec<Arc<Scenario>>,
     cache: Mutex<OrdMap<(u64, usize), Session>>,
+    twins: Twins,
 }
 
 impl<'a> WarmUps<'a> {
@@ -100,7 +102,8 @@ impl<'a> WarmUps<'a> {
             users.iter().for_each(|user| designs[*user] = Some(design));
         }
         let shared = known.into_iter().map(|(design, _)| design).collect();
-        WarmUps { scenarios, registry, watch, designs, shared, cache: Mutex::default() }
+        let twins = Twins::find(scenarios, &designs);
+        WarmUps { scenarios, registry, watch, designs, shared, twins, cache: Mutex::default() }
     }
 
     /// Runs the scenario with this index, reusing a cached warm-up if possible.
@@ -108,7 +111,10 @@ impl<'a> WarmUps<'a> {
     /// # Panics
     /// Panics if the scenario does not exist or cannot be built.
     pub fn run(&self, scenario: usize, seed: u64) -> Record {
-        let index = scenario;
+        self.twins.run(scenario, seed, || self.simulate(scenario, seed))
+    }
+
+    fn simulate(&self, index: usize, seed: u64) -> Record {
         let scenario = self.scenarios[index].clone().expect("an applicable disaster");
         let registry = self.registry.clone();
         let Some(design) = self.designs[index] else {
