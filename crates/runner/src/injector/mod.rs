@@ -8,6 +8,7 @@ mod misconfiguration;
 mod multi_step;
 mod network;
 mod rates;
+mod steady;
 mod triggers;
 
 use std::sync::Arc;

@@ -29,6 +29,7 @@ use super::record::Weight;
 use super::timeline::Timeline;
 
 mod dispatch;
+mod sparse;
 
 /// Optional outputs to collect during a run.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -71,6 +72,8 @@ pub struct Session {
     pub(super) audits_open: u32,
     audit_names: Arc<[EventName]>,
     heal_recorded: bool,
+    /// When sparse mode next looks ahead for faults. `NEVER` in an exact run.
+    review_at: SimTime,
     pub(super) ends_when_violated: bool,
     /// Collected only when fuzzing.
     pub(super) coverage: Option<Coverage>,
@@ -148,6 +151,7 @@ impl Session {
         let audit_names: Vec<EventName> =
             registry.roles().filter_map(|role| role.client).map(|spec| spec.audit_ended).collect();
         Ok(Session {
+            review_at: sparse::start(&scenario, &mut world),
             measures: Measures::new(&setup),
             timeline: Timeline::new(watch.story, &registry),
             scenario,
@@ -310,7 +314,7 @@ impl Session {
             let second = self.world.now().as_nanos() / 1_000_000_000 + 1;
             let check_at = SimTime::START + SimDuration::from_secs(second);
             let planned = self.injector.next_due().unwrap_or(SimTime::NEVER);
-            let stop = until.min(check_at).min(planned);
+            let stop = until.min(check_at).min(planned).min(self.review_at);
             let single_steps = matches!(goal, Goal::Events(_));
             let is_batched = self.can_batch_events(goal, stop) && !self.world.has_output();
             let step = match (single_steps, is_batched) {
@@ -338,6 +342,9 @@ impl Session {
             let stop = stop.min(self.injector.next_due().unwrap_or(SimTime::NEVER));
             if self.world.next_due().is_none_or(|due| stop < due) {
                 self.world.advance(stop.max(self.world.now()));
+            }
+            if self.review_at <= self.world.now() {
+                self.review_steady_period();
             }
             while self.injector.next_due().is_some_and(|due| due <= self.world.now()) {
                 self.run_due_faults();

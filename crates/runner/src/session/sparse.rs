@@ -1,0 +1,39 @@
+//! Decides, once per simulated second, whether a sparse run may omit heartbeats.
+
+use hadr_core::engine::sparse::DENSE_WINDOW;
+use hadr_core::engine::time::{SimDuration, SimTime};
+use hadr_core::engine::world::World;
+use hadr_scenario::Scenario;
+
+use super::Session;
+
+const REVIEW_INTERVAL: SimDuration = SimDuration::from_secs(1);
+
+/// Applies the scenario's mode to a new world, and returns when the first review is due.
+pub(super) fn start(scenario: &Scenario, world: &mut World) -> SimTime {
+    // With packet loss or CPU contention, any heartbeat can be the one that times out.
+    let (network, cpu) = (&scenario.topology.network, &scenario.topology.cpu);
+    let links = [&network.rack, &network.site, &network.wan].into_iter();
+    let is_lossy = links.chain(network.pairs.values()).any(|link| link.loss_ppm != 0);
+    let is_contended = cpu.spread_ppm != 0 || !cpu.wait.is_zero();
+    if !scenario.is_sparse() || is_lossy || is_contended {
+        return SimTime::NEVER;
+    }
+    world.enable_sparse_mode();
+    SimTime::START + REVIEW_INTERVAL
+}
+
+impl Session {
+    /// Resumes heartbeats ahead of a fault, so that it meets real timers and messages in flight.
+    pub(super) fn review_steady_period(&mut self) {
+        let now = self.world.now();
+        self.review_at = now + REVIEW_INTERVAL;
+        // A shared warm-up does not know its disaster, so its end always counts as a fault.
+        let zero = SimTime::START + self.scenario.run.warm_up;
+        let soon = now + DENSE_WINDOW;
+        if (now..=soon).contains(&zero) || !self.injector.is_steady_until(soon) {
+            self.world.end_steady_period();
+        }
+        self.world.resume_heartbeats_to_congested();
+    }
+}
