@@ -37,6 +37,7 @@ mod folders;
 pub mod fuzz;
 mod inspection;
 mod load;
+mod mode;
 #[doc(hidden)]
 pub mod report;
 mod run_spec;

@@ -11,6 +11,7 @@ use hadr_scenario::{Document, Scenario, Vocabulary};
 use crate::command_line::{program, quoted};
 use crate::error::{Error, catch_panic};
 use crate::load::{read_design_or_disaster, read_scenario};
+use crate::mode::Mode;
 use crate::stored::snapshot::Snapshot;
 
 /// A run's identity.
@@ -24,6 +25,7 @@ pub(crate) struct RunSpec {
     pub(crate) sets: Vec<String>,
     pub(crate) injected_bugs: Vec<String>,
     pub(crate) seed: Option<u64>,
+    pub(crate) mode: Mode,
     pub(crate) lineage: Option<Lineage>,
     /// Skips statistical objectives, because the caller evaluates them over all of its runs.
     pub(crate) is_one_of_many: bool,
@@ -51,17 +53,20 @@ impl RunSpec {
 
     fn read_files(&self, vocabulary: &Vocabulary) -> Result<Arc<Scenario>, Error> {
         let Some(under) = &self.under else {
-            return read_scenario(&self.scenario, &self.sets, vocabulary);
+            let mut scenario = read_scenario(&self.scenario, &self.sets, vocabulary)?;
+            self.mode.apply(Arc::make_mut(&mut scenario));
+            return Ok(scenario);
         };
         let documents = (
             read_design_or_disaster(&self.scenario, &self.sets, vocabulary)?,
             read_design_or_disaster(under, &self.sets, vocabulary)?,
         );
-        let (Document::Scenario(design), Document::Disaster(disaster)) = documents else {
+        let (Document::Scenario(mut design), Document::Disaster(disaster)) = documents else {
             let reason = "expected DESIGN --under DISASTER, where the design has a [topology] and \
                        the disaster has only faults";
             return Err(Error::InvalidInput(reason.to_string()));
         };
+        self.mode.apply(&mut design);
         let scenario = design.with_disaster(&disaster, vocabulary);
         scenario.map(Arc::new).map_err(|reason| Error::NotApplicable {
             design: self.scenario.clone(),
@@ -76,6 +81,7 @@ impl RunSpec {
         if let Some(under) = &self.under {
             argv.extend(["--under".to_string(), under.clone()]);
         }
+        argv.extend(self.mode.arguments(Mode::Exact));
         argv.extend(["--seed".to_string(), seed.to_string()]);
         if let Some(lineage) = &self.lineage {
             argv.extend(["--lineage".to_string(), lineage.to_string()]);

@@ -29,6 +29,7 @@ use crate::compare::grid::Grid;
 use crate::compare::replicate::RUNS_MAX;
 use crate::compare::spec::{CompareSpec, DEFAULT_RUNS};
 use crate::files::write_files;
+use crate::mode::Mode;
 use crate::report;
 use crate::report::compare::page::Language;
 use crate::report::compare::text;
@@ -54,6 +55,10 @@ pub(super) struct CompareArgs {
 
     #[command(flatten)]
     pub(super) set: SetArgs,
+
+    /// Whether to omit idle heartbeats, which is faster and gives the same statistics
+    #[arg(long, value_enum, default_value_t = Mode::Auto, help_heading = "Reproduction")]
+    pub(super) mode: Mode,
 
     /// Runs per design and disaster (`overview` defaults to 10)
     #[arg(long, value_name = "N", default_value_t = DEFAULT_RUNS, help_heading = "Reproduction",
@@ -167,6 +172,7 @@ impl CompareArgs {
         CompareSpec {
             files: self.files.clone(),
             sets: self.set.sets.clone(),
+            mode: self.mode,
             baseline: self.baseline.clone(),
             fail_if_worse: self.fail_if_worse.clone(),
             runs: self.runs,

@@ -69,7 +69,7 @@ pub(super) fn first_difference(first: &RunSpec, other: &str, registry: Registry)
     let mut snapshot = Snapshot::default();
     snapshot.files.clone_from(&first.snapshot.files);
     snapshot.files.retain(|path, _| Some(path) == under.as_ref());
-    let other = RunSpec { under, snapshot, ..other };
+    let other = RunSpec { under, snapshot, mode: first.mode, ..other };
     let other = resolve(other, first.seed.unwrap_or_default(), &registry)?;
     let (left, right) = (lines(&first, &registry)?, lines(&other, &registry)?);
     // Compare by name, because process ids depend on the rest of the topology.

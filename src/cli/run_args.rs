@@ -4,6 +4,7 @@ use clap::Args;
 use hadr_runner::Lineage;
 
 use super::common::SetArgs;
+use crate::mode::Mode;
 use crate::run_spec::RunSpec;
 
 /// A run's identity.
@@ -27,6 +28,10 @@ pub(super) struct RunSpecArgs {
     #[arg(long, value_name = "N", help_heading = "Reproduction")]
     pub(super) seed: Option<u64>,
 
+    /// Whether to omit idle heartbeats, as `hadr compare` does for DR designs
+    #[arg(long, value_enum, default_value_t = Mode::Exact, help_heading = "Reproduction")]
+    pub(super) mode: Mode,
+
     /// Advanced: select a forked run. Copy the value from a printed reproduce command
     #[arg(long, value_name = "FORKS", help_heading = "Reproduction")]
     pub(super) lineage: Option<Lineage>,
@@ -36,7 +41,10 @@ impl RunSpecArgs {
     /// Whether any option was given besides the file.
     pub(super) const fn has_flags(&self) -> bool {
         let selects_run = self.under.is_some() || self.seed.is_some() || self.lineage.is_some();
-        selects_run || !self.set.sets.is_empty() || !self.plants.is_empty()
+        selects_run
+            || !self.set.sets.is_empty()
+            || !self.plants.is_empty()
+            || !matches!(self.mode, Mode::Exact)
     }
 
     pub(super) fn spec(&self) -> RunSpec {
@@ -46,6 +54,7 @@ impl RunSpecArgs {
             sets: self.set.sets.clone(),
             injected_bugs: self.plants.clone(),
             seed: self.seed,
+            mode: self.mode,
             lineage: self.lineage.clone(),
             ..RunSpec::default()
         }

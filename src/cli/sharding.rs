@@ -19,6 +19,7 @@ use super::common::{OutputStyle, print_stderr};
 use super::{Command, Failure};
 use crate::checkpoint::{Checkpoint, CheckpointFile};
 use crate::files::write_file;
+use crate::mode::Mode;
 use crate::report::compare::runs_csv;
 use crate::report::shard::{self, Shard};
 use crate::stored::snapshot::Snapshot;
@@ -43,6 +44,10 @@ pub(super) struct ShardArgs {
     #[arg(skip)]
     sources: Snapshot,
 
+    /// Set for a comparison. Other campaigns are always exact.
+    #[arg(skip)]
+    mode: Option<Mode>,
+
     #[arg(skip)]
     checkpoint: OnceLock<Arc<CheckpointFile>>,
 }
@@ -57,6 +62,7 @@ pub(super) fn capture_sources(command: &mut Command, registry: &Registry) {
         let files = [args.baseline.as_slice(), &compared].concat();
         args.parts.sources = capture(args.reproduce(), &files, &args.set.sets);
         args.parts.sources.compared = compared;
+        args.parts.mode = Some(args.mode);
     } else if let Command::Sweep(args) = command {
         args.parts.sources = capture(args.reproduce(), &args.files, &args.all_overrides());
     } else if let Command::Years(args) = command {
@@ -150,9 +156,16 @@ impl ShardArgs {
             .map_err(|error| Failure::BadInput(format!("runs.csv: {error}")))
     }
 
-    /// Adds the input files to a manifest, and the versions that ran any merged shards.
+    fn record_mode(&self, stored: &mut Value) {
+        if let Some(mode) = self.mode {
+            stored["mode"] = json!(mode);
+        }
+    }
+
+    /// Adds the input files and mode to a manifest, and the versions that ran any merged shards.
     pub(super) fn self_contained(&self, mut manifest: Value) -> Value {
         manifest["sources"] = self.sources.to_json();
+        self.record_mode(&mut manifest);
         if let Some(release) = &self.other_release {
             release.write_to(&mut manifest);
         }
@@ -180,7 +193,7 @@ impl ShardArgs {
         run: impl FnOnce() -> Result<Vec<T>, Failure>,
     ) -> Result<Option<Vec<T>>, Failure> {
         let bad = |reason: &str| Failure::BadInput(reason.to_string());
-        let header = json!({
+        let mut header = json!({
             "version": env!("CARGO_PKG_VERSION"),
             "models": model_versions(campaign.registry),
             "command": campaign.command,
@@ -188,6 +201,7 @@ impl ShardArgs {
             "pieces": campaign.pieces,
             "sources": self.sources.to_json(),
         });
+        self.record_mode(&mut header);
         if let Some((path, first)) = self.merged.first() {
             // Stored files are the originals, even if this version hashes them differently.
             let is_stored = !Snapshot::applied().files.is_empty();

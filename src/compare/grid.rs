@@ -51,6 +51,9 @@ impl Design {
     pub(crate) fn command(&self, under: Option<&str>) -> String {
         let mut argv = vec![program(), "run", &self.file];
         argv.extend(under.iter().flat_map(|file| ["--under", file]));
+        if self.scenario.is_sparse() {
+            argv.extend(["--mode", "sparse"]);
+        }
         argv.extend(self.sets.iter().flat_map(|set| ["--set", set]));
         quoted(&argv.into_iter().map(str::to_string).collect::<Vec<_>>())
     }
@@ -82,6 +85,7 @@ impl Grid {
             let message = "no design to compare: at least one file needs a [topology]";
             return Err(Error::InvalidInput(message.to_string()));
         }
+        designs.iter_mut().for_each(|design| spec.mode.apply(&mut design.scenario));
         check_outage_thresholds(&spec.fail_if_worse, &designs)?;
         let (mut cells, mut scenarios, mut commands) = (Vec::new(), Vec::new(), Vec::new());
         let mut add = |design: &Design, applied: (&str, Option<SimDuration>), scenario| {

@@ -30,6 +30,7 @@ use self::replicate::{RUNS_MAX, Replicator};
 use self::spec::{CompareSpec, DEFAULT_RUNS};
 use crate::checkpoint::Checkpoint;
 use crate::error::{Error, catch_panic};
+pub use crate::mode::Mode;
 use crate::report::caveats::Caveats;
 use crate::report::compare::json::document;
 
@@ -93,7 +94,12 @@ impl Compare {
     pub fn of(files: impl IntoIterator<Item = impl Into<String>>) -> Compare {
         let files = files.into_iter().map(Into::into).collect();
         Compare {
-            spec: CompareSpec { files, runs: DEFAULT_RUNS, ..CompareSpec::default() },
+            spec: CompareSpec {
+                files,
+                runs: DEFAULT_RUNS,
+                mode: Mode::Auto,
+                ..CompareSpec::default()
+            },
             registry: Registry::builtin(),
             jobs: None,
             checkpoint_folder: None,
@@ -130,6 +136,12 @@ impl Compare {
     /// ±0.5 s), and the rates of data loss and split brain to ±`percent` points.
     pub fn precision(mut self, percent: u64) -> Compare {
         self.spec.precision = Some(percent);
+        self
+    }
+
+    /// Sets whether idle heartbeats are omitted. Defaults to [`Mode::Auto`].
+    pub fn mode(mut self, mode: Mode) -> Compare {
+        self.spec.mode = mode;
         self
     }
 

@@ -10,6 +10,7 @@ use hadr_scenario::assumptions::prices::PRICES;
 use crate::Error;
 use crate::command_line::{program, quoted};
 use crate::load::read_assumptions;
+use crate::mode::Mode;
 
 /// The default number of runs per design and disaster.
 pub(crate) const DEFAULT_RUNS: u64 = 60;
@@ -19,6 +20,7 @@ pub(crate) const DEFAULT_RUNS: u64 = 60;
 pub(crate) struct CompareSpec {
     pub(crate) files: Vec<String>,
     pub(crate) sets: Vec<String>,
+    pub(crate) mode: Mode,
     pub(crate) baseline: Option<String>,
     pub(crate) fail_if_worse: Vec<Criterion>,
     pub(crate) runs: u64,
@@ -67,6 +69,7 @@ impl CompareSpec {
         if let Some(percent) = self.precision {
             argv.extend(["--precision".to_string(), percent.to_string()]);
         }
+        argv.extend(self.mode.arguments(Mode::Auto));
         if let Some(trajectories) = self.screen {
             argv.extend(["--screen".to_string(), trajectories.to_string()]);
         }

@@ -20,6 +20,7 @@ use super::{Cli, Command, Failure, Outcome, dispatch, outputs};
 use crate::checkpoint::input_hash;
 use crate::command_line::{program, quoted, unquoted};
 use crate::files::Disk;
+use crate::mode::Mode;
 use crate::report::shard::{Shard, read};
 use crate::stored::snapshot::Snapshot;
 use crate::versions::Versions;
@@ -164,6 +165,7 @@ pub(super) fn run(args: MergeArgs, registry: Registry) -> Outcome {
         announce_release(&versions, &registry, &output);
     }
     let parts = if let Command::Compare(stored) = &mut command {
+        stored.mode = Mode::recorded_in(first, &header)?;
         let prices = folder.prices.clone().or(stored.folder.prices.take());
         (stored.folder, stored.output, stored.ci) = (FolderArgs { prices, ..folder }, output, ci);
         &mut stored.parts

@@ -21,6 +21,7 @@ use super::run::history_lines;
 use super::{Cli, Command, Failure, Outcome, compare, corpus};
 use crate::command_line::unquoted;
 use crate::files::{Disk, read_json};
+use crate::mode::Mode;
 use crate::report::run::json::hex;
 use crate::run_spec::RunSpec;
 use crate::stored::snapshot::Snapshot;
@@ -117,6 +118,7 @@ fn repeat(file: &str, args: &ReplayArgs, registry: Registry) -> Outcome {
             replay_run(file, &stored, saved.which.spec(), registry)
         }
         (Some("hadr.manifest/1"), Command::Compare(mut saved)) => {
+            saved.mode = Mode::recorded_in(file, &stored)?;
             saved.jobs = args.jobs;
             snapshot.apply(|| replay_campaign(&stored, saved, registry))
         }

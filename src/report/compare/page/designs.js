@@ -125,7 +125,10 @@ function screening(design) {
   const own = cells.filter(cell => cell.architecture === design && !cell.not_applicable);
   const cell = own.find(one => one.disaster === mostly) ?? own[0];
   if (!cell || done?.trajectories === 0) return ''; // it sets nothing that could be turned
-  const line = cell.command.replace(' run ', ' sweep ').replace(' --under', '');
+  const line = cell.command
+    .replace(' run ', ' sweep ')
+    .replace(' --under', '')
+    .replace(' --mode sparse', '');
   const [disaster, runs] = [named('disaster.', cell.disaster), done?.trajectories];
   const shown = one =>
     (one.knobs[0]?.s || one.open) && (!state.service || one.service === state.service);

@@ -1,0 +1,54 @@
+//! The `--mode` flag, which chooses between exact and sparse simulation.
+
+use clap::ValueEnum;
+use hadr_core::engine::time::SimDuration;
+use hadr_scenario::Scenario;
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+use crate::Error;
+
+/// Shorter runs consist mostly of transitions, in which nothing is omitted.
+const SPARSE_HORIZON_MIN: SimDuration = SimDuration::from_secs(2 * 3_600);
+
+/// How much of a run is simulated.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, ValueEnum, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+#[non_exhaustive]
+pub enum Mode {
+    /// Simulate every message
+    #[default]
+    Exact,
+    /// Omit idle heartbeats between transitions; every client request is still simulated
+    Sparse,
+    /// Sparse for designs whose run.horizon is at least 2h, otherwise exact
+    Auto,
+}
+
+impl Mode {
+    /// Reads the mode of a manifest or shard header. Release 0.1.0 recorded none and was exact.
+    pub(crate) fn recorded_in(file: &str, stored: &Value) -> Result<Mode, Error> {
+        stored.get("mode").map_or(Ok(Mode::Exact), Mode::deserialize).map_err(|_| {
+            let reason = "field \"mode\" must be exact, sparse or auto; restore the file, or use \
+                          the hadr version that wrote it";
+            Error::InvalidInput(format!("{file}: {reason}"))
+        })
+    }
+
+    pub(crate) fn is_sparse_for(self, design: &Scenario) -> bool {
+        self == Mode::Sparse || self == Mode::Auto && SPARSE_HORIZON_MIN <= design.run.horizon
+    }
+
+    /// Sets the mode of a design, before any disaster is applied to it.
+    pub(crate) fn apply(self, design: &mut Scenario) {
+        if self.is_sparse_for(design) {
+            design.make_sparse();
+        }
+    }
+
+    /// The arguments that select this mode in a command that would otherwise use `default`.
+    pub(crate) fn arguments(self, default: Mode) -> Vec<String> {
+        let value = self.to_possible_value().filter(|_| self != default);
+        value.map_or_else(Vec::new, |value| vec!["--mode".into(), value.get_name().into()])
+    }
+}
