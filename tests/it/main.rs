@@ -64,6 +64,7 @@ mod sharding;
 mod shared_edits;
 mod silent_failures;
 mod sites;
+mod sparse_mode;
 mod stored_hashes;
 mod stored_sources;
 mod sweeps;
