@@ -69,6 +69,7 @@ mod shared_edits;
 mod silent_failures;
 mod sites;
 mod stopping;
+mod sparse_mode;
 mod stored_hashes;
 mod stored_sources;
 mod sweeps;

@@ -13,6 +13,7 @@ pub mod disk_space;
 mod fault_space;
 #[doc(hidden)]
 pub mod ignored;
+mod mode;
 pub mod model;
 pub mod reader;
 pub mod recovery;

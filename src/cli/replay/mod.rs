@@ -23,6 +23,7 @@ use crate::command_line::unquoted;
 use crate::compare::stopping::Stopping;
 use crate::files::{Disk, read_json};
 use crate::report::compare::text::run_range;
+use crate::mode::Mode;
 use crate::report::run::json::hex;
 use crate::run_spec::RunSpec;
 use crate::stored::snapshot::Snapshot;
@@ -119,6 +120,7 @@ fn repeat(file: &str, args: &ReplayArgs, registry: Registry) -> Outcome {
             replay_run(file, &stored, saved.which.spec(), registry)
         }
         (Some("hadr.manifest/1"), Command::Compare(mut saved)) => {
+            saved.mode = Mode::recorded_in(file, &stored)?;
             saved.jobs = args.jobs;
             saved.stopping = Stopping::of_manifest(file, &stored)?;
             snapshot.apply(|| replay_campaign(&stored, saved, registry))
