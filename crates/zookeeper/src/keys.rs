@@ -93,6 +93,16 @@ key_table! {
         sweep: (1, 1_000),
         mechanism: "zookeeper/client-port",
     }
+    /// Largest packet that a server or client reads (bytes), which limits the size of a znode. The
+    /// reader of a larger packet closes the connection.
+    JUTE_MAXBUFFER: u64 {
+        name: "jute.maxbuffer",
+        unit: Bytes,
+        zero: Refused,
+        default: &[(ZOOKEEPER_3_8, 0xf_ffff)],
+        sweep: (1 << 16, 1 << 26),
+        mechanism: "zookeeper/client-port",
+    }
     /// Whether the leader serves clients: yes or no.
     LEADER_SERVES: &'static str {
         name: "leaderServes",

@@ -10,7 +10,7 @@ use hadr_core::{history, mutation};
 use super::clients::{self, SERVER_ROLE};
 use super::keys::{self, ZOOKEEPER_3_8, ZOOKEEPER_3_9};
 use super::options::{ServerOptions, groups};
-use super::server::ZooKeeperServer;
+use super::server::{Limits, ZooKeeperServer};
 use super::tracepoints::{self, TRACEPOINTS};
 use super::{admin, auth};
 use crate::protocol::zab::{Sid, Voters};
@@ -241,5 +241,5 @@ fn server(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, St
     for bug in zookeeper::bugs::BUGS.iter().filter(|bug| build.is_injected(bug.name)) {
         (bug.plant)(&mut options.sessions);
     }
-    Ok(Box::new(ZooKeeperServer::new(options)))
+    Ok(Box::new(ZooKeeperServer::new(options).with_limits(Limits::read(&placed.config))))
 }

@@ -82,8 +82,14 @@ pub const SERVES: EventSpec = EventSpec {
 pub const EXPIRED: EventSpec =
     EventSpec { name: "zk/expired", phrase: "expired session {0}.{1}.{2}", headline: true };
 
+pub(crate) const PACKET_TOO_LARGE: EventSpec = EventSpec {
+    name: "zk/packet-too-large",
+    phrase: "closed a connection: a packet of {0} bytes exceeds the limit of {1} (jute.maxbuffer)",
+    headline: true,
+};
+
 /// All server events.
-pub const EVENTS: &[EventSpec] = &[LOOKING, CHOSEN, SERVES, EXPIRED];
+pub const EVENTS: &[EventSpec] = &[LOOKING, CHOSEN, SERVES, EXPIRED, PACKET_TOO_LARGE];
 
 /// The events that end each phase of a leader change.
 pub const MILESTONES: &[(EventName, &str)] = &[

@@ -95,7 +95,7 @@ impl ZooKeeperServer {
             Serving::AsLearner(_) => false,
         };
         let failed = self.peer.as_ref().is_some_and(|peer| peer.failed());
-        if refuses || failed {
+        if refuses || failed || !self.limits.check_request(&message, ctx) {
             return self.close_client(conn, ctx); // as soon as the client sends anything
         }
         match message {

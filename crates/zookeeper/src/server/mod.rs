@@ -11,6 +11,7 @@ mod election_port;
 mod expiry_check;
 mod files;
 mod inspection;
+mod limits;
 mod pipeline;
 mod quorum_port;
 mod roles;
@@ -34,6 +35,7 @@ use hadr_core::engine::time::SimDuration;
 use hadr_core::model::Inspection;
 use hadr_core::mutation;
 use hadr_core::protocol::Outbox;
+pub(crate) use limits::Limits;
 use quorum_port::QuorumPortState;
 use roles::Serving;
 
@@ -79,6 +81,7 @@ mod kind {
 #[derive(Clone)]
 pub struct ZooKeeperServer {
     options: Arc<ServerOptions>,
+    limits: Limits,
     /// None until the process has started and loaded.
     peer: Option<Box<Peer<DataTree>>>,
     timers: OrdMap<zab::Timer, Timer>,
@@ -123,7 +126,12 @@ impl ZooKeeperServer {
             follow_ups: VecDeque::new(),
             outbox: Outbox::default(),
             options: Arc::new(options),
+            limits: Limits::default(),
         }
+    }
+
+    pub(crate) fn with_limits(self, limits: Limits) -> ZooKeeperServer {
+        ZooKeeperServer { limits, ..self }
     }
 
     /// Samples a processing delay, scaled by the host's load.
