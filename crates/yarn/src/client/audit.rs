@@ -1,0 +1,111 @@
+//! Checks that the ResourceManager knows each accepted application until it ends.
+//!
+//! Completed applications are evicted, so the end of the run is too late for most. A separate
+//! connection kills each unmanaged application after a fixed time, which also confirms it. The
+//! final audit asks for the rest.
+
+use std::collections::VecDeque;
+
+use hadr_core::collections::OrdMap;
+use hadr_core::engine::{Ctx, SimDuration, Tag};
+use hadr_core::history::{HistoryEvent, OpId, ServiceName};
+use hadr_core::rpc::retry::Failure;
+
+use super::{Calls, KILL_DUE};
+use crate::api::{APP_NOT_FOUND, ClientRequest, ClientResponse};
+use crate::events::{self, event};
+use crate::records::AppId;
+
+/// The proxy user of these calls.
+pub(super) const USER: u32 = u32::MAX;
+const LIFETIME: SimDuration = SimDuration::from_secs(30);
+
+#[derive(Clone, Default)]
+pub(super) struct Audit {
+    service: ServiceName,
+    unconfirmed: OrdMap<AppId, OpId>,
+    confirmed: Vec<OpId>,
+    /// The call for the first is in progress.
+    queue: VecDeque<AppId>,
+    is_final: bool,
+    missing: u64,
+}
+
+impl Audit {
+    pub(super) fn new(service: ServiceName) -> Audit {
+        Audit { service, ..Audit::default() }
+    }
+
+    pub(super) fn on_accepted(
+        &mut self,
+        app: AppId,
+        op: OpId,
+        is_managed: bool,
+        ctx: &mut Ctx<'_>,
+    ) {
+        self.unconfirmed.insert(app, op);
+        if !is_managed {
+            ctx.arm(LIFETIME, Tag::with(KILL_DUE, app.0));
+        }
+    }
+
+    pub(super) fn confirm(&mut self, app: AppId) {
+        self.confirmed.extend(self.unconfirmed.remove(&app));
+    }
+
+    pub(super) fn on_kill_due(&mut self, app: AppId, calls: &mut Calls, ctx: &mut Ctx<'_>) {
+        if !self.is_final {
+            self.queue.push_back(app);
+            if self.queue.len() == 1 {
+                self.next(calls, ctx);
+            }
+        }
+    }
+
+    pub(super) fn start_final(&mut self, calls: &mut Calls, ctx: &mut Ctx<'_>) {
+        self.is_final = true;
+        calls.close(USER, ctx);
+        self.queue = self.unconfirmed.keys().copied().collect();
+        self.next(calls, ctx);
+    }
+
+    fn next(&self, calls: &mut Calls, ctx: &mut Ctx<'_>) {
+        match (self.queue.front(), self.is_final) {
+            (Some(app), false) => calls.call(USER, 0, ClientRequest::Kill(*app), ctx),
+            (Some(app), true) => calls.call(USER, 0, ClientRequest::Report(*app), ctx),
+            (None, false) => {}
+            (None, true) => {
+                for &op in &self.confirmed {
+                    ctx.record(HistoryEvent::Audited { service: self.service, op, present: true });
+                }
+                let checked = self.confirmed.len() as u64 + self.missing;
+                ctx.record(event(
+                    events::AUDIT_ENDED,
+                    &[checked, self.missing, self.unconfirmed.len() as u64],
+                ));
+            }
+        }
+    }
+
+    pub(super) fn on_response(
+        &mut self,
+        result: Result<ClientResponse, Failure>,
+        calls: &mut Calls,
+        ctx: &mut Ctx<'_>,
+    ) {
+        let Some(app) = self.queue.pop_front() else { return };
+        match result {
+            Ok(_) => self.confirm(app),
+            // A deposed ResourceManager may have answered, so the final audit asks again.
+            Err(_) if !self.is_final => {}
+            Err(Failure::Remote(APP_NOT_FOUND)) => {
+                if let Some(op) = self.unconfirmed.remove(&app) {
+                    self.missing += 1;
+                    ctx.record(HistoryEvent::Audited { service: self.service, op, present: false });
+                }
+            }
+            Err(_) => self.queue.clear(),
+        }
+        self.next(calls, ctx);
+    }
+}

@@ -1,0 +1,256 @@
+//! The workload client (`YarnClientImpl`): submits applications, and waits for those that are jobs.
+
+mod audit;
+
+use audit::Audit;
+use hadr_core::collections::OrdMap;
+use hadr_core::engine::{Ctx, Input, Process, SimDuration, Tag};
+use hadr_core::history::{HistoryEvent, OpId, Outcome, ServiceName};
+use hadr_core::model::{Operation, Operations};
+use hadr_core::rpc::retry::Failure;
+
+use crate::api::{
+    APP_NOT_FOUND, ApplicationClientProtocol, ClientRequest, ClientResponse, Command,
+};
+use crate::events::{self, app_event};
+use crate::job_log::{self, Line};
+use crate::proxy::{Finished, Policy, Proxies};
+use crate::records::{AppId, AppState, FinalState, STATE_KIB, Submission};
+use crate::server::discard;
+
+const POLL: u32 = 1;
+const KILL_DUE: u32 = 2;
+/// The default of `yarn.client.application-client-protocol.poll-interval-ms`.
+const SUBMIT_POLL: SimDuration = SimDuration::from_millis(200);
+/// The default of `spark.yarn.report.interval`.
+const JOB_POLL: SimDuration = SimDuration::from_secs(1);
+
+/// The context of a call is its thread.
+type Calls = Proxies<ApplicationClientProtocol, usize>;
+
+#[derive(Clone, Copy)]
+pub(crate) struct ClientOptions {
+    /// The submission of a job is also an operation of this service, so that its loss is audited.
+    pub(crate) submit_service: ServiceName,
+    pub(crate) runs_jobs: bool,
+    pub(crate) is_fresh: bool,
+    pub(crate) uses_token: bool,
+}
+
+#[derive(Clone, Copy)]
+struct Thread {
+    operation: Operation,
+    user: u32,
+    submission: Submission,
+    app: Option<AppId>,
+    is_accepted: bool,
+}
+
+#[derive(Clone)]
+pub(crate) struct Client {
+    options: ClientOptions,
+    operations: Operations,
+    calls: Calls,
+    threads: OrdMap<usize, Thread>,
+    last_user: u32,
+    token: Option<u64>,
+    next_sizes_kib: Option<(u16, u16)>,
+    audit: Audit,
+}
+
+impl Client {
+    pub(crate) fn new(options: ClientOptions, operations: Operations, policy: Policy) -> Client {
+        Client {
+            options,
+            operations,
+            calls: Proxies::new(policy),
+            threads: OrdMap::new(),
+            last_user: 0,
+            token: None,
+            next_sizes_kib: None,
+            audit: Audit::new(options.submit_service),
+        }
+    }
+
+    fn submit_op(&self, operation: Operation) -> OpId {
+        OpId(operation.op.0 | u64::from(self.options.runs_jobs) << 31)
+    }
+
+    fn begin(&mut self, index: usize, operation: Operation, ctx: &mut Ctx<'_>) {
+        let (application_kib, attempt_kib) =
+            self.next_sizes_kib.take().unwrap_or((STATE_KIB, STATE_KIB));
+        let submission = Submission {
+            job_of: self.options.runs_jobs.then(|| ctx.me()),
+            application_kib,
+            attempt_kib,
+        };
+        if self.options.runs_jobs {
+            let (service, op) = (self.options.submit_service, self.submit_op(operation));
+            Operations::record_thread(op, index, ctx);
+            ctx.record(HistoryEvent::Invoked {
+                service,
+                op,
+                write: true,
+                bytes: 0,
+                content: Operations::content_of(op),
+            });
+        }
+        self.last_user += u32::from(self.options.is_fresh);
+        self.threads.insert(
+            index,
+            Thread { operation, user: self.last_user, submission, app: None, is_accepted: false },
+        );
+        let request = match self.token {
+            None if self.options.uses_token => ClientRequest::GetToken,
+            token => ClientRequest::NewApplication { token },
+        };
+        self.calls.call(self.last_user, index, request, ctx);
+    }
+
+    fn on_response(&mut self, call: Finished<ApplicationClientProtocol, usize>, ctx: &mut Ctx<'_>) {
+        let index = call.context;
+        let Some(thread) = self.threads.get_mut(&index) else { return };
+        let request = match (call.result, thread.app) {
+            (Ok(ClientResponse::Token(token)), _) => {
+                self.token = Some(token);
+                ClientRequest::NewApplication { token: self.token }
+            }
+            (Ok(ClientResponse::NewApplication(app)), _) => {
+                thread.app = Some(app);
+                ClientRequest::Submit(app, thread.submission)
+            }
+            (Ok(ClientResponse::Done), Some(app)) => ClientRequest::Report(app),
+            (Ok(ClientResponse::Report(state)), Some(app)) => {
+                return self.on_report(index, app, state, ctx);
+            }
+            // The previous ResourceManager had not stored it yet.
+            (Err(Failure::Remote(APP_NOT_FOUND)), Some(app)) if !thread.is_accepted => {
+                ClientRequest::Submit(app, thread.submission)
+            }
+            (Err(Failure::Remote(APP_NOT_FOUND)), Some(app)) => {
+                ctx.record(app_event(events::LOST, app, 0));
+                job_log::write(Line::Lost(app), ctx);
+                return self.end(index, Outcome::Failed, ctx);
+            }
+            (Err(Failure::Local(_)), Some(_)) => return self.end(index, Outcome::Unknown, ctx),
+            (Err(Failure::Remote(_)), _) | (_, None) => {
+                return self.end(index, Outcome::Failed, ctx);
+            }
+        };
+        self.calls.call(call.user, index, request, ctx);
+    }
+
+    fn on_report(&mut self, index: usize, app: AppId, state: AppState, ctx: &mut Ctx<'_>) {
+        let Some(thread) = self.threads.get_mut(&index) else { return };
+        let poll = Tag::with(POLL, index as u64);
+        if state == AppState::NewSaving {
+            ctx.arm(SUBMIT_POLL, poll);
+            return;
+        }
+        let has_failed = matches!(state, AppState::Ended(FinalState::Failed | FinalState::Killed));
+        if !has_failed && !std::mem::replace(&mut thread.is_accepted, true) {
+            let operation = thread.operation;
+            let (service, op) = (self.options.submit_service, self.submit_op(operation));
+            self.audit.on_accepted(app, op, self.options.runs_jobs, ctx);
+            if !self.options.runs_jobs {
+                return self.end(index, Outcome::Served, ctx);
+            }
+            ctx.record(HistoryEvent::Ended { service, op, outcome: Outcome::Served });
+        }
+        if !matches!(state, AppState::Ended(_)) {
+            ctx.arm(JOB_POLL, poll);
+            return;
+        }
+        self.audit.confirm(app);
+        ctx.record(app_event(events::JOB_ENDED, app, (!has_failed).into()));
+        if has_failed {
+            ctx.log_error("YarnException: the application failed");
+            job_log::write(Line::Failed(app), ctx);
+        }
+        self.end(index, if has_failed { Outcome::Failed } else { Outcome::Served }, ctx);
+    }
+
+    fn end(&mut self, index: usize, outcome: Outcome, ctx: &mut Ctx<'_>) {
+        let Some(thread) = self.threads.remove(&index) else { return };
+        if self.options.runs_jobs && !thread.is_accepted {
+            let (service, op) = (self.options.submit_service, self.submit_op(thread.operation));
+            ctx.record(HistoryEvent::Ended { service, op, outcome });
+        }
+        if self.options.is_fresh {
+            self.calls.close(thread.user, ctx);
+        }
+        if let Some(next) = self.operations.ended(index, thread.operation, outcome, ctx) {
+            self.begin(index, next, ctx);
+        }
+    }
+
+    fn on_timer(&mut self, tag: Tag, ctx: &mut Ctx<'_>) {
+        let index = usize::try_from(tag.arg).unwrap_or(usize::MAX);
+        match tag.kind {
+            Operations::NEXT => {
+                if let Some((index, operation)) = self.operations.next(index, ctx) {
+                    self.begin(index, operation, ctx);
+                }
+            }
+            POLL => {
+                if let Some(&Thread { user, app: Some(app), .. }) = self.threads.get(&index) {
+                    self.calls.call(user, index, ClientRequest::Report(app), ctx);
+                }
+            }
+            KILL_DUE => self.audit.on_kill_due(AppId(tag.arg), &mut self.calls, ctx),
+            _ => self.calls.on_timer(tag, ctx),
+        }
+    }
+
+    fn on_command(&mut self, command: Command, ctx: &mut Ctx<'_>) {
+        match command {
+            Command::StopLoad => self.operations.stop(),
+            Command::Audit => {
+                self.threads.clear();
+                self.audit.start_final(&mut self.calls, ctx);
+            }
+            Command::SubmitLarge { application_kib, attempt_kib } => {
+                self.next_sizes_kib = Some((application_kib, attempt_kib))
+            }
+            Command::FailRefresh | Command::RmAdmin(_) => {}
+        }
+    }
+}
+
+impl Process for Client {
+    fn step(&mut self, input: Input, ctx: &mut Ctx<'_>) {
+        match input {
+            Input::Started => {
+                self.calls.on_process_started(ctx);
+                self.operations.start(ctx);
+                if self.options.runs_jobs {
+                    job_log::write(Line::ClientStarted, ctx);
+                }
+            }
+            Input::Connection(conn, event) => {
+                if !self.calls.on_connection(conn, event, ctx) {
+                    discard(event, ctx);
+                }
+            }
+            Input::Timer(tag) => self.on_timer(tag, ctx),
+            Input::Admin(slot) => self.on_command(ctx.take::<Command>(slot), ctx),
+            Input::Disk(..) | Input::Granted(_) | Input::Flow(..) => {}
+        }
+        while let Some(call) = self.calls.finished(ctx) {
+            if call.user == audit::USER {
+                self.audit.on_response(call.result, &mut self.calls, ctx);
+            } else {
+                self.on_response(call, ctx);
+            }
+        }
+    }
+
+    fn tag_name(&self, tag: Tag) -> &'static str {
+        match tag.kind {
+            Operations::NEXT => Operations::THINK_TIME,
+            POLL => "application status poll",
+            KILL_DUE => "application lifetime",
+            _ => self.calls.tag_name(tag).unwrap_or("job log sync"),
+        }
+    }
+}

@@ -1,0 +1,93 @@
+//! `ApplicationMasterService` and `AMLivelinessMonitor`.
+
+use hadr_core::engine::Ctx;
+use hadr_core::history::HistoryEvent;
+use hadr_core::rpc::hadoop_ipc::RemoteException;
+
+use super::{ActiveServices, Attempt, Phase};
+use crate::api::{ATTEMPT_NOT_FOUND, Allocation, MasterRequest, MasterResponse, NOT_REGISTERED};
+use crate::events::{self, app_event};
+use crate::records::{AppState, AttemptId, ContainerId, FinalState};
+
+impl ActiveServices {
+    pub(crate) fn on_master(
+        &mut self,
+        (id, request): (AttemptId, MasterRequest),
+        ctx: &mut Ctx<'_>,
+    ) -> Result<MasterResponse, RemoteException> {
+        let application = self.applications.get_mut(&id.app).ok_or(ATTEMPT_NOT_FOUND)?;
+        if matches!(request, MasterRequest::Finish) && application.end.is_some() {
+            let is_unregistered = matches!(application.state, AppState::Ended(_));
+            return Ok(MasterResponse::Finished { is_unregistered });
+        }
+        let attempt = self
+            .attempts
+            .get_mut(&id.app)
+            .filter(|attempt| attempt.id == id)
+            .ok_or(ATTEMPT_NOT_FOUND)?;
+        attempt.last_heartbeat = ctx.now().monotonic;
+        match (attempt.phase, request) {
+            (Phase::Launched | Phase::Running, MasterRequest::Register) => {
+                (attempt.phase, application.state) = (Phase::Running, AppState::Running);
+                attempt.last_response = Allocation::default();
+                Ok(MasterResponse::Registered)
+            }
+            (Phase::Running, MasterRequest::Allocate { response_id, .. })
+                if response_id + 1 == attempt.last_response.response_id =>
+            {
+                Ok(MasterResponse::Allocated(attempt.last_response.clone()))
+            }
+            (Phase::Running, MasterRequest::Allocate { response_id, ask, release })
+                if response_id == attempt.last_response.response_id =>
+            {
+                let response = Allocation {
+                    response_id: response_id + 1,
+                    ..std::mem::take(&mut attempt.next_response)
+                };
+                attempt.asked = ask.saturating_sub(response.allocated.len() as u64);
+                attempt.last_response = response.clone();
+                for container in release {
+                    for node in self.nodes.values_mut() {
+                        node.containers.remove(&container);
+                    }
+                }
+                response
+                    .allocated
+                    .iter()
+                    .for_each(|container| self.record_issued(container.id, ctx));
+                Ok(MasterResponse::Allocated(response))
+            }
+            (Phase::Running | Phase::FinalSaving, MasterRequest::Finish) => {
+                self.end_attempt(id, FinalState::Finished);
+                Ok(MasterResponse::Finished { is_unregistered: false })
+            }
+            (Phase::Running, _) => {
+                Err(RemoteException::Other("InvalidApplicationMasterRequestException"))
+            }
+            (Phase::Launched, _) => Err(NOT_REGISTERED),
+            (Phase::Scheduled | Phase::Saving(_) | Phase::Abandoned | Phase::FinalSaving, _) => {
+                Err(ATTEMPT_NOT_FOUND)
+            }
+        }
+    }
+
+    pub(super) fn record_issued(&self, id: ContainerId, ctx: &mut Ctx<'_>) {
+        let (resource, among) = (self.options.resource, id.attempt.word());
+        ctx.record(HistoryEvent::Issued { resource, among, number: id.number });
+    }
+
+    pub(crate) fn expire_masters(&mut self, ctx: &mut Ctx<'_>) {
+        let now = ctx.now().monotonic;
+        let is_overdue = |attempt: &&Attempt| {
+            matches!(attempt.phase, Phase::Launched | Phase::Abandoned | Phase::Running)
+                && self.options.master_expiry < now.since(attempt.last_heartbeat)
+        };
+        let overdue = self.attempts.values().filter(is_overdue);
+        for (id, master) in Vec::from_iter(overdue.map(|attempt| (attempt.id, attempt.master))) {
+            if master != 0 {
+                ctx.record(app_event(events::ATTEMPT_EXPIRED, id.app, id.number.into()));
+            }
+            self.end_attempt(id, FinalState::Failed);
+        }
+    }
+}
