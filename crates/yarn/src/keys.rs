@@ -1,7 +1,5 @@
 //! YARN's configuration keys, from Hadoop 3.4.1 `YarnConfiguration` and yarn-default.xml.
 
-#![expect(unreachable_pub, reason = "`key_table!` declares public constants")]
-
 use hadr_core::engine::SimDuration;
 use hadr_core::key_table;
 use hadr_core::rpc::hadoop_ipc_keys::HADOOP_3_4;

@@ -19,7 +19,7 @@ const BACK_OFF: Purpose = Purpose::named("yarn/back-off");
 const BACK_OFF_TIMER: u32 = 0xf;
 /// All daemons of a run start together. For this long, a caller that has never reached a
 /// ResourceManager retries quickly, so that the warm-up ends with a working cluster.
-const INSTALLATION: SimDuration = SimDuration::from_secs(30);
+const INSTALLATION: SimDuration = SimDuration::from_secs(90);
 const INSTALLATION_RETRY: SimDuration = SimDuration::from_millis(500);
 
 #[derive(Clone, Copy, Debug)]

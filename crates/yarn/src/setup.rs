@@ -31,7 +31,7 @@ use crate::values::StoreClass;
 
 type Built = Result<Box<dyn Process>, String>;
 
-/// Each stored application, task and executor is simulated, so their numbers are limited.
+/// Each task and executor is simulated, so their numbers are limited.
 const COUNT_MAX: u64 = 100_000;
 
 fn limited(name: &str, count: u64) -> Result<u64, String> {
@@ -149,7 +149,7 @@ pub(crate) fn resource_manager(build: &mut Build<'_>, placed: &Placed) -> Built 
         fails_fast: config.get(keys::FAIL_FAST).unwrap_or_else(|| config.get(keys::YARN_FAIL_FAST)),
         is_work_preserving: config.get(keys::WORK_PRESERVING),
         backlog: listen_backlog(config),
-        older_applications: limited(STORED_APPLICATIONS, build.size(STORED_APPLICATIONS))?,
+        older_applications: build.size(STORED_APPLICATIONS),
         completed_max: config.get(keys::COMPLETED_MAX),
         attempts_max: config.get(keys::AM_ATTEMPTS_MAX),
         zk_timeout: config.get(keys::ZK_TIMEOUT),

@@ -122,7 +122,7 @@ impl Master {
                 ctx.arm(HEARTBEAT_INTERVAL, next);
             }
             Ok(MasterResponse::Finished { is_unregistered: false }) => {
-                drop(ctx.arm(UNREGISTER_INTERVAL, next))
+                ctx.arm(UNREGISTER_INTERVAL, next);
             }
             Ok(MasterResponse::Finished { is_unregistered: true }) => {
                 self.exit = Some(FinalState::Finished)

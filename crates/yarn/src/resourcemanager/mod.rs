@@ -209,7 +209,7 @@ impl ResourceManager {
             });
             match active.on_client(call.request) {
                 Ok(ClientResponse::Token(token)) => {
-                    drop(self.token_calls.insert(token, call.reply_to))
+                    self.token_calls.insert(token, call.reply_to);
                 }
                 result => self.clients.reply_gated(call.reply_to, result, SERVING, ctx),
             }
@@ -283,7 +283,7 @@ impl ResourceManager {
                 }
             }
             (StoreOp::Verify, Ok(_), _) => {
-                drop(ctx.arm(self.options.zk_timeout, Tag::with(VERIFY, self.term.0)))
+                ctx.arm(self.options.zk_timeout, Tag::with(VERIFY, self.term.0));
             }
             (
                 StoreOp::Put { entry: Entry::Application { id, .. }, .. },
