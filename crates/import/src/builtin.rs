@@ -53,16 +53,19 @@ fn read(draft: &mut Draft<'_>) -> Result<(), Diagnostic> {
 
 /// Derives the cluster from the parsed files.
 fn build(draft: &mut Draft<'_>, gathered: Gathered) -> Result<(), SpannedError> {
-    let Gathered { mut keys, zoo, mut stack, workers, impala_daemons } = gathered;
+    let Gathered { mut keys, yarn, zoo, mut stack, workers, impala_daemons } = gathered;
     let (table, vocabulary) = (&draft.table, draft.vocabulary);
     let mut cluster = std::mem::take(&mut draft.cluster);
     let servers = zoo_cfg::read_servers(&zoo)?;
-    let has_hadoop = !keys.properties.is_empty();
+    let has_yarn = !yarn.properties.is_empty();
+    let has_hadoop =
+        !keys.properties.is_empty() && (!has_yarn || crate::yarn::describes_hdfs(&keys));
     let is_standalone = zoo_cfg::is_standalone(&zoo, has_hadoop);
     let servers = Some(servers).filter(|servers| !servers.is_empty() || is_standalone);
     cluster.has_zoo_cfg = !zoo.is_empty();
-    if stack.is_empty() || has_hadoop || cluster.has_zoo_cfg {
-        cluster = derive(cluster, &mut keys, servers, table)?;
+    if stack.is_empty() && !has_yarn || has_hadoop || cluster.has_zoo_cfg {
+        let hdfs = if has_hadoop { &mut keys } else { &mut Default::default() };
+        cluster = derive(cluster, hdfs, servers, table)?;
     }
     for (role, host, place) in impala_daemons {
         cluster.run(&table.host(&host, place)?, ImportedProcess::new(role));
@@ -79,6 +82,7 @@ fn build(draft: &mut Draft<'_>, gathered: Gathered) -> Result<(), SpannedError> 
     }
     let balanced = stack.settings(&mut cluster, table, vocabulary)?;
     datanodes::add(&mut cluster, &workers, table)?;
+    crate::yarn::add(&mut cluster, &mut keys, yarn, &workers, table)?;
     let unread = stack.haproxy.map(|balancers| balancers.unread).unwrap_or_default();
     let keepalived = stack.keepalived.map(|found| found.lines(&mut cluster));
     let others = [

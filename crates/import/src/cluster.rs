@@ -47,6 +47,8 @@ pub(super) struct Cluster {
     pub(super) is_mysql: bool,
     /// The Metastore uses an embedded Derby database.
     pub(super) derby: bool,
+    /// Completed applications in YARN's state store.
+    pub(super) stored_applications: Option<u64>,
     /// Further roles whose services get clients.
     pub(super) workload_roles: BTreeSet<&'static str>,
     /// Notes to show the user.

@@ -96,6 +96,9 @@ impl Converter<'_> {
         self.notes.extend(keys.notes.iter().chain(&hive.notes).cloned());
         let mut written: Vec<ImportedSection> =
             self.vocabulary.sections.iter().map(ImportedSection::new).collect();
+        written.retain(|keys| {
+            keys.section != "yarn" || cluster.count(crate::yarn::RESOURCE_MANAGER) != 0
+        });
         let mut unused = Vec::new();
         let settings = take(&mut self.said);
         let is_rack_aware = has_mapping_class(&keys);
@@ -134,7 +137,7 @@ impl Converter<'_> {
         if let Some(keys) = written.iter_mut().find(|keys| keys.rows.contains_key(OBSERVER)) {
             self.restrict_observer(keys, &mut cluster);
         }
-        let hadoop = written.iter_mut().rfind(|keys| keys.family == "hadoop");
+        let hadoop = written.iter_mut().find(|keys| keys.section == "hdfs");
         if let Some(keys) = hadoop.filter(|_| cluster.client_only) {
             keys.assume("dfs.ha.automatic-failover.enabled", "true");
             keys.assume("dfs.ha.fencing.methods", "shell(/bin/true)");

@@ -38,7 +38,7 @@ pub(crate) const IMPALA_FLAGS: FileFlag = FileFlag::repeatable(
 pub(crate) const ZOO_CFG: FileFlag =
     FileFlag::single("--zoo-cfg", "zoo.cfg of the ZooKeeper ensemble");
 pub(crate) const YARN_SITE: FileFlag =
-    FileFlag::repeatable("--yarn-site", "yarn-site.xml, checked but not simulated (repeatable)");
+    FileFlag::repeatable("--yarn-site", "yarn-site.xml (repeatable; later files take precedence)");
 pub(crate) const HBASE_SITE: FileFlag =
     FileFlag::repeatable("--hbase-site", "hbase-site.xml, checked but not simulated (repeatable)");
 pub(crate) const WORKERS: FileFlag =

@@ -26,6 +26,7 @@ use crate::{
 pub(crate) struct Gathered {
     /// Hadoop's configuration.
     pub(crate) keys: Resources,
+    pub(crate) yarn: Resources,
     pub(crate) zoo: Vec<Line>,
     pub(crate) stack: Stack,
     pub(crate) workers: Vec<(String, SourcePos)>,
@@ -52,10 +53,11 @@ pub(crate) fn gather(draft: &mut Draft<'_>) -> Result<Gathered, Diagnostic> {
     let hive = hive(draft, &export, &environment)?;
     let stack = Stack { hive, ..stack(draft, &export)? };
     let zoo = zookeeper(draft, &export)?;
-    unsimulated(draft, ("yarn", "YARN"), &YARN_SITE, &export.yarn_site)?;
+    let yarn = site(draft, &YARN_SITE, &export.yarn_site, &[])?;
+    let yarn = crate::yarn::read(draft, &keys, yarn)?;
     unsimulated(draft, ("hbase", "HBase"), &HBASE_SITE, &export.hbase_site)?;
     let workers = workers(draft, &keys, export.workers)?;
-    Ok(Gathered { keys, zoo, stack, workers, impala_daemons: export.impala_daemons })
+    Ok(Gathered { keys, yarn, zoo, stack, workers, impala_daemons: export.impala_daemons })
 }
 
 fn site(
@@ -87,7 +89,9 @@ fn hadoop(
         paths.any(|path| file_name(path) != "core-site.xml") || !environment.core_site.is_empty();
     let keys =
         Resources::load([core, hdfs].concat(), &rows).map_err(|error| draft.diagnostic(error))?;
-    if !has_hdfs_site {
+    let is_for_yarn =
+        !draft.inputs.paths(&YARN_SITE).is_empty() && !crate::yarn::describes_hdfs(&keys);
+    if !has_hdfs_site && !is_for_yarn {
         let note = consistency::check_core_site_suffices(&keys)
             .map_err(|error| draft.diagnostic(error))?;
         draft.notes.extend(note);
@@ -245,7 +249,7 @@ fn unsimulated(
     for (key, set) in &keys.properties {
         let value = if keys.secrets.contains(key) { secrets::REDACTED } else { &set.value };
         // Its HDFS client settings must not pass for those of the cluster.
-        let is_own = key.starts_with(family) || key.starts_with("hadoop.zk.");
+        let is_own = key.starts_with(family);
         let key = if is_own { key.clone() } else { format!("({name}) {key}") };
         draft.add_setting(family, &key, value, set.place);
     }

@@ -48,6 +48,7 @@ mod well_formed;
 mod write;
 mod xml;
 mod yaml;
+mod yarn;
 mod zoo_cfg;
 
 pub use builtin::IMPORTER;

@@ -18,6 +18,7 @@ use super::hosts::HostTable;
 use super::inputs::Inputs;
 use super::options::Line;
 use super::stack::{CATALOGD, IMPALAD};
+use super::yarn::{NODE_MANAGER, RESOURCE_MANAGER};
 
 const POSTGRESQL: &str = "postgresql";
 
@@ -128,6 +129,9 @@ impl ScenarioWriter<'_> {
             let _ = writeln!(out, "# NOTE {}", one_line(note));
         }
         self.warm_up(&mut out, keys);
+        if let Some(count) = self.cluster.stored_applications {
+            let _ = writeln!(out, "\n[sizes]\nyarn-stored-applications = {count} # a full store");
+        }
         self.sites(&mut out);
         self.hosts(&mut out);
         if self.cluster.is_postgres {
@@ -170,6 +174,8 @@ impl ScenarioWriter<'_> {
         let set = keys.iter().find_map(|keys| keys.found.get("dfs.namenode.safemode.extension"));
         let extension = set.and_then(|(value, _)| parse_duration(value, Some(Unit::Millis)).ok());
         let seconds = 30 + extension.map_or(0, |it| it.as_millis() / 1_000).clamp(30, 3_600);
+        // A state store in HDFS delays the first job.
+        let seconds = seconds + self.cluster.stored_applications.map_or(0, |_| 30);
         let _ = writeln!(out, "\n[run]\nwarm_up = \"{seconds}s\" # includes safe mode");
     }
 
@@ -241,7 +247,7 @@ impl ScenarioWriter<'_> {
         needed.extend(
             groups.iter().filter(|_| has(DATANODE)).map(|group| (DATANODE, group.as_ref())),
         );
-        if groups.is_empty() && has(ZOOKEEPER) {
+        if groups.is_empty() && has(ZOOKEEPER) && !has(RESOURCE_MANAGER) {
             needed.push((ZOOKEEPER, None));
         }
         let others = [DATABASE, IMPALAD, CATALOGD].into_iter().filter(|role| has(role));
@@ -262,8 +268,9 @@ impl ScenarioWriter<'_> {
             let services = services.filter(|service| is_suitable(service.name));
             for service in services {
                 let _ = writeln!(out, "\n[[workload]]\nservice = {}", quoted(service.name));
-                // A file costs far more events than a metadata operation.
-                let load = if needs == DATANODE { "pace = \"1s\"" } else { "rate = \"20/s\"" };
+                // A file or an application costs far more events than a metadata operation.
+                let is_costly = [DATANODE, RESOURCE_MANAGER, NODE_MANAGER].contains(&needs);
+                let load = if is_costly { "pace = \"1s\"" } else { "rate = \"20/s\"" };
                 let _ = writeln!(out, "clients = 4\n{load}");
                 if let Some(group) = group {
                     let _ = writeln!(out, "group = {}", quoted(group));

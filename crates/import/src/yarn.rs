@@ -1,0 +1,287 @@
+//! Reads `yarn-site.xml`, and places the ResourceManagers and NodeManagers.
+//!
+//! Follows `HAUtil` and `YarnConfiguration` in Hadoop 3.4.1.
+
+use std::collections::BTreeSet;
+
+use hadr_scenario::syntax::diagnostic::{Diagnostic, SourcePos, SpannedError};
+
+use crate::cluster::{Cluster, ImportedProcess, NAMENODE, PLACEHOLDER_COUNT, ZOOKEEPER, list};
+use crate::host_files::is_loopback;
+use crate::hosts::{HostTable, NAMES_MAX};
+use crate::importer::Draft;
+use crate::options::Line;
+use crate::resources::Resources;
+use crate::xml::Property;
+use crate::{consistency, host_and_port, same_host, secrets};
+
+pub(crate) const RESOURCE_MANAGER: &str = "resourcemanager";
+pub(crate) const NODE_MANAGER: &str = "nodemanager";
+/// Their heartbeats are simulated, and more of them would not change a failover.
+const NODE_MANAGERS_MAX: usize = 12;
+const STORED_APPLICATIONS_MAX: u64 = 100_000;
+
+fn key(name: &str) -> String {
+    format!("yarn.resourcemanager.{name}")
+}
+
+/// Resolves `yarn-site.xml` on top of Hadoop's configuration, and returns YARN's own settings.
+pub(crate) fn read(
+    draft: &mut Draft<'_>,
+    hadoop: &Resources,
+    site: Vec<Property>,
+) -> Result<Resources, Diagnostic> {
+    if site.is_empty() {
+        return Ok(Resources::default());
+    }
+    let own =
+        BTreeSet::from_iter(site.iter().map(|property| (property.name.clone(), property.place)));
+    let inherited = hadoop
+        .properties
+        .values()
+        .map(|set| Property::new(&set.name, set.value.clone(), set.place));
+    let rows = draft.vocabulary.keys_of("hadoop");
+    let mut keys = Resources::load(inherited.chain(site).collect(), &rows)
+        .map_err(|error| draft.diagnostic(error))?;
+    keys.properties.retain(|_, set| own.contains(&(set.name.clone(), set.place)));
+    // Other settings in this file do not reach HDFS's daemons.
+    let is_own = |name: &str| name.starts_with("yarn.") || name.starts_with("hadoop.zk.");
+    keys.overridden.retain(|property| is_own(&property.name));
+    for (name, set) in keys.properties.extract_if(.., |name, _| !is_own(name)) {
+        if name.starts_with("ipc.")
+            && rows.get(&*name).is_some_and(|row| row.check(&set.value).is_ok())
+        {
+            let line = |role: &str| Line {
+                only: Some(role.to_string()),
+                ..Line::new(&name, &set.value, set.place)
+            };
+            draft.settings.push((
+                "hadoop",
+                [RESOURCE_MANAGER, NODE_MANAGER, "yarn-client"].map(line).to_vec(),
+            ));
+        } else {
+            let value = if keys.secrets.contains(&name) { secrets::REDACTED } else { &set.value };
+            draft.add_setting("yarn", &format!("(YARN) {name}"), value, set.place);
+        }
+    }
+    Ok(keys)
+}
+
+/// Whether Hadoop's configuration says enough about HDFS to import it beside YARN.
+pub(crate) fn describes_hdfs(keys: &Resources) -> bool {
+    let is_default =
+        keys.scoped("fs.defaultFS", &[]).is_some_and(|set| set.value.starts_with("hdfs:"));
+    keys.properties.keys().any(|name| name.starts_with("dfs."))
+        || is_default && consistency::check_core_site_suffices(keys).is_ok()
+}
+
+/// Merges YARN's settings into `keys`, and adds its processes to the cluster.
+pub(crate) fn add(
+    cluster: &mut Cluster,
+    keys: &mut Resources,
+    site: Resources,
+    workers: &[(String, SourcePos)],
+    table: &HostTable,
+) -> Result<(), SpannedError> {
+    let Some(first) = site.properties.values().map(|set| set.place).min() else { return Ok(()) };
+    keys.properties.extend(site.properties);
+    keys.notes.extend(site.notes);
+    keys.overridden.extend(site.overridden);
+    keys.secrets.extend(site.secrets);
+    cluster.workload_roles.extend([RESOURCE_MANAGER, NODE_MANAGER]);
+    let mut builder = Builder { cluster, keys, table, first };
+    let is_ha = builder.is("ha.enabled", "true");
+    builder.add_resource_managers(is_ha)?;
+    builder.add_node_managers(workers)?;
+    let has_zookeeper_store = builder.add_store();
+    if has_zookeeper_store || is_ha && !builder.is("ha.automatic-failover.enabled", "false") {
+        builder.add_zookeeper()?;
+    }
+    Ok(())
+}
+
+struct Builder<'a> {
+    cluster: &'a mut Cluster,
+    keys: &'a mut Resources,
+    table: &'a HostTable,
+    first: SourcePos,
+}
+
+impl Builder<'_> {
+    fn take(&mut self, name: &str) -> Option<(String, SourcePos)> {
+        self.keys.take(name).zip(self.keys.place(name))
+    }
+
+    fn is(&mut self, name: &str, value: &str) -> bool {
+        self.keys.take(&key(name)).is_some_and(|text| text.eq_ignore_ascii_case(value))
+    }
+
+    fn add_resource_managers(&mut self, is_ha: bool) -> Result<(), SpannedError> {
+        let (ids, place) = self.take(&key("ha.rm-ids")).unwrap_or((String::new(), self.first));
+        let mut ids = bounded_list(&ids, place)?;
+        // Without HA the IDs have no effect, but the first is the best guess for the host.
+        ids.resize(if is_ha { ids.len().max(2) } else { 1 }, String::new());
+        let processes = self.cluster.hosts.iter().flat_map(|(_, processes)| processes);
+        let taken = BTreeSet::from_iter(processes.filter_map(|process| process.name.as_ref()));
+        let is_name = |id: &String| {
+            id.strip_prefix("rm").is_some_and(|rest| {
+                rest.len() < 9 && rest.bytes().all(|byte| byte.is_ascii_digit())
+            }) && !taken.contains(id)
+        };
+        let keeps_ids = ids.iter().all(is_name);
+        for (number, id) in (1..).zip(ids) {
+            let plain = ["address", "hostname"].map(key);
+            let names = plain
+                .iter()
+                .filter(|_| !is_ha)
+                .cloned()
+                .chain(plain.iter().map(|name| format!("{name}.{id}")));
+            let found = Vec::from_iter(names.filter_map(|name| self.take(&name)));
+            let host = match found
+                .iter()
+                .find(|(text, _)| !text.starts_with("0.0.0.0") && !text.contains("${"))
+            {
+                Some((address, place)) => self.table.host(host_and_port(address).0, *place)?,
+                None => {
+                    self.cluster
+                        .note(place, "a ResourceManager has no host; assuming a separate one");
+                    format!("unknown-rm{number}")
+                }
+            };
+            let name = keeps_ids.then_some(id);
+            self.cluster.run(&host, ImportedProcess { role: RESOURCE_MANAGER, name, group: None });
+        }
+        // These only name things.
+        for name in [
+            "cluster-id",
+            "ha.id",
+            "ha.automatic-failover.embedded",
+            "ha.automatic-failover.zk-base-path",
+            "zk-state-store.parent-path",
+        ] {
+            self.keys.take(&key(name));
+        }
+        if let Some((class, place)) = self.take("yarn.client.failover-proxy-provider")
+            && is_ha
+            && !class.ends_with("ConfiguredRMFailoverProxyProvider")
+        {
+            self.cluster.note(
+                place,
+                "this provider is not modelled; clients try the ResourceManagers in turn",
+            );
+        }
+        Ok(())
+    }
+
+    fn add_node_managers(&mut self, workers: &[(String, SourcePos)]) -> Result<(), SpannedError> {
+        let mut hosts = BTreeSet::new();
+        for (name, place) in workers.iter().filter(|(name, _)| !is_loopback(name)) {
+            hosts.insert(self.table.host(name, *place)?);
+        }
+        if hosts.is_empty() {
+            self.cluster.note(
+                self.first,
+                &format!("no workers are listed; assuming {PLACEHOLDER_COUNT} NodeManagers"),
+            );
+            hosts.extend((1..=PLACEHOLDER_COUNT).map(|number| format!("unknown-nm{number}")));
+        }
+        let sample = hosts.iter().step_by(hosts.len().div_ceil(NODE_MANAGERS_MAX));
+        if sample.len() < hosts.len() {
+            self.cluster.note(
+                self.first,
+                &format!("simulating NodeManagers on {} of {} workers", sample.len(), hosts.len()),
+            );
+        }
+        sample.for_each(|host| self.cluster.run(host, ImportedProcess::new(NODE_MANAGER)));
+        Ok(())
+    }
+
+    /// Returns whether the state is in ZooKeeper.
+    fn add_store(&mut self) -> bool {
+        let uri = self.keys.properties.get_mut(&key("fs.state-store.uri")).map(|set| {
+            set.value = without_credentials(&set.value);
+            set.value.clone()
+        });
+        let class =
+            self.keys.properties.get_mut(&key("store.class")).filter(|set| !set.value.is_empty());
+        let class = class.map_or("FileSystemRMStateStore".to_string(), |set| {
+            if set.value.contains('.') && !set.value.starts_with("org.apache.") {
+                self.cluster
+                    .note(set.place, "this store is not modelled; using the ZooKeeper store");
+                set.value = "ZKRMStateStore".to_string();
+            }
+            set.value.clone()
+        });
+        if !self.is("recovery.enabled", "true") {
+            return false;
+        }
+        let limits = ["max-completed-applications", "state-store.max-completed-applications"];
+        let [in_memory, stored] =
+            limits.map(|name| self.keys.take(&key(name))?.parse::<u64>().ok());
+        let count = in_memory.unwrap_or(1_000).min(stored.unwrap_or(u64::MAX));
+        self.cluster.stored_applications = Some(count.min(STORED_APPLICATIONS_MAX));
+        let is_shared = class.ends_with("FileSystemRMStateStore")
+            && !uri.is_some_and(|uri| uri.starts_with("file:"));
+        if is_shared && self.cluster.count(NAMENODE) == 0 {
+            self.cluster.note(
+                self.first,
+                "assuming the state store is in HDFS, with one NameNode; pass hdfs-site.xml",
+            );
+            self.cluster.run("unknown-nn", ImportedProcess::new(NAMENODE));
+        }
+        class.ends_with("ZKRMStateStore")
+    }
+
+    fn add_zookeeper(&mut self) -> Result<(), SpannedError> {
+        let written =
+            [self.take("hadoop.zk.address"), self.take(&key("zk-address"))].into_iter().flatten();
+        let latest =
+            written.filter(|(text, _)| !text.contains("${")).max_by_key(|(_, place)| *place);
+        let (text, place) = latest.unwrap_or((String::new(), self.first));
+        let mut hosts = Vec::new();
+        for address in bounded_list(text.split('/').next().unwrap_or_default(), place)? {
+            let (host, port) = host_and_port(&address);
+            if port.is_some_and(|port| port.parse::<u16>().is_err()) {
+                return Err(SpannedError::at(place, "invalid port in the ZooKeeper address")
+                    .hint("expected HOST:2181,HOST:2181,HOST:2181"));
+            }
+            hosts.push(self.table.host(host, place)?);
+        }
+        if self.cluster.count(ZOOKEEPER) != 0 {
+            let is_listed = |server: &String| hosts.iter().any(|host| same_host(host, server));
+            if !hosts.is_empty() && !self.cluster.hosts_of(ZOOKEEPER).all(is_listed) {
+                let note = "a different list of ZooKeeper servers for YARN is not modelled; using \
+                            the cluster's ensemble";
+                self.cluster.note(place, note);
+            }
+            return Ok(());
+        }
+        if hosts.is_empty() {
+            self.cluster.note(
+                place,
+                &format!("hadoop.zk.address is unknown; assuming {PLACEHOLDER_COUNT} servers"),
+            );
+            hosts.extend((1..=PLACEHOLDER_COUNT).map(|number| format!("unknown-zk{number}")));
+        }
+        hosts.iter().for_each(|host| self.cluster.run(host, ImportedProcess::new(ZOOKEEPER)));
+        Ok(())
+    }
+}
+
+/// The distinct items of a comma-separated list.
+fn bounded_list(text: &str, place: SourcePos) -> Result<Vec<String>, SpannedError> {
+    let (mut items, mut seen) = (list(text), BTreeSet::new());
+    items.retain(|item| seen.insert(item.clone()));
+    if NAMES_MAX < items.len() {
+        return Err(SpannedError::at(place, format!("the list has {} entries", items.len()))
+            .hint(format!("at most {NAMES_MAX} can be imported")));
+    }
+    Ok(items)
+}
+
+/// The URI of an object store may hold keys in its user information or query.
+fn without_credentials(uri: &str) -> String {
+    let scheme = uri.find("://").map_or(0, |end| end + 3);
+    let rest = uri[scheme..].rsplit('@').next().unwrap_or_default();
+    [&uri[..scheme], rest.split(['?', ';']).next().unwrap_or_default()].concat()
+}
