@@ -118,6 +118,7 @@ const WRITES: &str = "hdfs-meta-write";
 const READS: &str = "hdfs-meta-read";
 const SHARED: &str = "hdfs-shared";
 const ZK_WRITES: &str = "zk-write";
+const APPLICATIONS: &str = "yarn-submit";
 const TABLES: &str = "hms-ddl";
 pub(super) const INSERTS: &str = "hive-insert";
 const QUERIES: &str = "sql-query";
@@ -176,6 +177,8 @@ pub(super) enum Workload<'a> {
     SharedFiles(Option<&'a str>),
     /// ZooKeeper writes.
     Ensemble,
+    /// YARN submissions.
+    Applications,
     /// Metastore DDL.
     Tables,
     /// Hive sessions that overwrite one table.
@@ -197,6 +200,7 @@ impl Workload<'_> {
             | Workload::SharedFiles(nameservice)
             | Workload::Files(nameservice) => nameservice.map(str::to_string),
             Workload::Ensemble
+            | Workload::Applications
             | Workload::Tables
             | Workload::Inserts
             | Workload::Queries
@@ -234,6 +238,7 @@ impl Workload<'_> {
             Workload::Ensemble => {
                 (vec![load(ZK_WRITES, "clients=3,pace=\"20ms\"", None)], ZK_WRITES)
             }
+            Workload::Applications => (vec![load(APPLICATIONS, slowly, None)], APPLICATIONS),
             Workload::Tables => (vec![load(TABLES, slowly, None)], TABLES),
             Workload::Inserts => (vec![load(INSERTS, "clients=2,pace=\"30s\"", None)], INSERTS),
             Workload::Queries => (vec![load(QUERIES, slowly, None)], QUERIES),
@@ -447,6 +452,12 @@ impl Reproduction {
             Symptom::Lost => {
                 let lost = found.and_then(|service| service.measure.loss.as_ref());
                 let lost = lost.map_or(0, |loss| loss.lost_ops);
+                if self.service == APPLICATIONS {
+                    return (
+                        0 < lost,
+                        pluralize(lost, "application is lost", "applications are lost"),
+                    );
+                }
                 (0 < lost, pluralize(lost, "file is lost", "files are lost"))
             }
             Symptom::Behind(threshold) => {

@@ -41,6 +41,7 @@ const TRANSACTIONS: &str = "<configuration>\
 pub(super) const INSERTS: &str = "workload=[{service=\"hive-insert\",clients=2,pace=\"30s\"}]";
 pub(super) const KEY: &str = "config.hdfs.dfs.ha.fencing.ssh.private-key-files=/k";
 
+const YARN: &str = "scenarios/cases/yarn/base.toml";
 const YARN_HA: &str = "yarn.resourcemanager.ha.enabled = true";
 const BARE_PROPERTIES: &str = "<property name='hive.metastore.uris' value='thrift://m:9083'/>\
                                <property name='a' value='1'/>";
@@ -52,12 +53,27 @@ pub(super) const UNSIMULATED: &[(&str, Case)] = &[
     ("voters/listed-twice", Lines(&["ha.zookeeper.quorum = z1:2181,z2:2181,z2:2181"])),
     ("yarn/ha-disabled", Lines(&["yarn.resourcemanager.ha.rm-ids = a,b"])),
     ("yarn/ha-incomplete", Lines(&[YARN_HA])),
-    ("yarn/no-recovery", Lines(&[YARN_HA])),
+    ("yarn/work-not-preserved", Set("scenarios/cases/yarn/work-not-preserved.toml", &[])),
+    (
+        "yarn/same-host",
+        Set(
+            YARN,
+            &[
+                "topology.host=[{name='m',rack='a',runs=['nodemanager']}]",
+                "topology.roles.resourcemanager={count=2,on='host:m'}",
+            ],
+        ),
+    ),
     ("yarn/fixed-id", Lines(&[YARN_HA, "yarn.resourcemanager.ha.id = a"])),
 ];
 
 /// At least one design for each other rule.
 pub(super) const CASES: &[(&str, Case)] = &[
+    ("yarn/no-recovery", Set(YARN, &["config.yarn.yarn.resourcemanager.recovery.enabled=false"])),
+    ("yarn/unfenced-store", Set("scenarios/cases/yarn/cut-from-zookeeper-hdfs-store.toml", &[])),
+    ("yarn/manual-failover", Set("scenarios/cases/yarn/rmadmin-failover.toml", &[])),
+    ("yarn/znode-limit", Set(YARN, &["config.zookeeper.jute.maxbuffer=500000"])),
+    ("yarn/slow-retry", Set(YARN, &[])),
     ("fencing/missing", Set(BASE, &["config.hdfs.dfs.ha.fencing.methods=\"\""])),
     (
         "fencing/unreadable",

@@ -205,7 +205,8 @@ A finding cannot be simulated in these cases:
 
 - The files lack a component that the scenario needs. For example, `zoo.cfg` alone defines no
   NameNode.
-- The rule is `fencing/ssh-key-type`, `keys/no-root-element`, `voters/listed-twice` or about YARN.
+- The rule is `fencing/ssh-key-type`, `keys/no-root-element`, `voters/listed-twice`,
+  `yarn/ha-*`, `yarn/fixed-id`, `yarn/same-host` or `yarn/work-not-preserved`.
 - The rule is `timeouts/health-check-slow`, and the timeout is below 150 s.
 - The scenario fails DataNodes, and they are too few or share hosts with the NameNodes or quorums.
 - The design refers to one of its clients by name, or its only other NameNode is an observer.
@@ -417,6 +418,11 @@ fn proves_failover_and_client_rules() {
 #[test]
 fn proves_voter_and_placement_rules() {
     prove(&["voters", "places"]);
+}
+
+#[test]
+fn proves_yarn_rules() {
+    prove(&["yarn"]);
 }
 
 #[test]

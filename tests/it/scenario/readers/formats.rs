@@ -187,12 +187,17 @@ fn checks_yarn_and_hbase() {
             ("yarn.resourcemanager.hostname.b", "m2"),
             ("yarn.resourcemanager.cluster-id", "c"),
             ("yarn.resourcemanager.recovery.enabled", "true"),
+            ("yarn.resourcemanager.store.class", "ZKRMStateStore"),
+            ("yarn.resourcemanager.connect.retry-interval.ms", "1000"),
             ("hadoop.zk.address", "m1:2181"),
         ]);
         let hbase = xml(&[("hbase.rootdir", root), ("dfs.replication", "1")]);
         beside_site(&[("yarn-site.xml", &yarn), ("hbase-site.xml", &hbase)]).unwrap()
     };
-    assert_eq!(files("hdfs://ns/hbase", "true").report, beside_site(&[]).unwrap().report);
+    assert_eq!(
+        files("hdfs://ns/hbase", "true").report.findings,
+        beside_site(&[]).unwrap().report.findings
+    );
     let faulty = files("hdfs://m1:8020/hbase", "yes");
     assert_eq!(faulty.location("clients/path-to-one-namenode"), "hbase-site.xml:2");
     assert_eq!(faulty.location("yarn/ha-disabled"), "yarn-site.xml:2");

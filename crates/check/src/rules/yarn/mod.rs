@@ -1,6 +1,8 @@
-//! Rules for ResourceManager HA. YARN is not simulated, so the findings have no reproduction.
+//! Rules for ResourceManager HA. Those in this file concern the settings that form a pair.
 //!
 //! Based on `HAUtil` and `YarnConfiguration` in Hadoop YARN.
+
+mod failover;
 
 use hadr_scenario::RawSetting;
 
@@ -22,13 +24,6 @@ const INCOMPLETE: Rule = Rule {
     because: "a ResourceManager needs two IDs with a host each and, for automatic failover, a \
               cluster ID and ZooKeeper",
 };
-const NO_RECOVERY: Rule = Rule {
-    id: "yarn/no-recovery",
-    severity: Severity::Warning,
-    title: "a ResourceManager failover loses running applications",
-    because: "application state is stored only if recovery is enabled, and the standby must be \
-              able to read the store",
-};
 const FIXED_ID: Rule = Rule {
     id: "yarn/fixed-id",
     severity: Severity::Note,
@@ -38,8 +33,19 @@ const FIXED_ID: Rule = Rule {
 
 pub(super) const FAMILY: Family = Family {
     name: "yarn",
-    about: "ResourceManager HA settings (not simulated)",
-    rules: &[&DISABLED, &INCOMPLETE, &NO_RECOVERY, &FIXED_ID],
+    about: "ResourceManager HA",
+    rules: &[
+        &DISABLED,
+        &INCOMPLETE,
+        &failover::NO_RECOVERY,
+        &FIXED_ID,
+        &failover::UNFENCED,
+        &failover::MANUAL,
+        &failover::SAME_HOST,
+        &failover::WORK_LOST,
+        &failover::ZNODE_LIMIT,
+        &failover::SLOW_RETRY,
+    ],
     find,
 };
 
@@ -55,6 +61,15 @@ fn has_value(setting: Option<&RawSetting>, value: &str) -> bool {
 }
 
 fn find(design: &Design<'_>) -> Vec<Finding> {
+    let mut found = failover::find(design);
+    // A scenario's topology replaces the IDs and addresses.
+    if design.origin != crate::Origin::Scenario {
+        found.extend(pair_settings(design));
+    }
+    found
+}
+
+fn pair_settings(design: &Design<'_>) -> Vec<Finding> {
     let enabled = get(design, "ha.enabled");
     if !has_value(enabled, "true") {
         return Vec::from_iter(disabled(design, enabled));
@@ -69,7 +84,6 @@ fn find(design: &Design<'_>) -> Vec<Finding> {
     // Client configurations omit the remaining settings.
     if design.origin != crate::Origin::Client {
         found.extend(incomplete(design, enabled));
-        found.extend(no_recovery(design, enabled));
     }
     found
 }
@@ -110,21 +124,4 @@ fn incomplete(design: &Design<'_>, anchor: Option<&RawSetting>) -> Option<Findin
         "Unless another file supplies the setting, the ResourceManagers cannot start.";
     (!missing.is_empty())
         .then(|| Finding::missing(&INCOMPLETE, anchor).explain(consequence, missing.join("\n")))
-}
-
-fn no_recovery(design: &Design<'_>, anchor: Option<&RawSetting>) -> Option<Finding> {
-    const STORE: &str = "org.apache.hadoop.yarn.server.resourcemanager.recovery.ZKRMStateStore";
-    let (recovery, store) = (get(design, "recovery.enabled"), get(design, "store.class"));
-    let is_local = |store: &&RawSetting| {
-        ["Leveldb", "Memory", "Null"].iter().any(|it| store.value.contains(it))
-    };
-    let finding = match recovery {
-        None => Finding::missing(&NO_RECOVERY, anchor),
-        Some(_) if !has_value(recovery, "true") => Finding::about(&NO_RECOVERY, recovery),
-        Some(_) => Finding::about(&NO_RECOVERY, Some(store.filter(is_local)?)),
-    };
-    Some(finding.explain(
-        "The new active ResourceManager knows no applications, so all must be submitted again.",
-        format!("{PREFIX}.recovery.enabled = true\n{PREFIX}.store.class = {STORE}"),
-    ))
 }
