@@ -48,6 +48,20 @@ const HDFS: Files = &[
     "disasters/journal-majority-loss.toml",
 ];
 
+const YARN: Files = &[
+    "architectures/yarn/yarn-single.toml",
+    "architectures/yarn/yarn-ha-no-recovery.toml",
+    "architectures/yarn/yarn-ha-hdfs.toml",
+    "architectures/yarn/yarn-ha-zookeeper.toml",
+    "architectures/yarn/yarn-ha-tuned.toml",
+    "disasters/yarn/resourcemanager-kill.toml",
+    "disasters/yarn/resourcemanager-host-power-loss.toml",
+    "disasters/yarn/resourcemanager-pause.toml",
+    "disasters/yarn/resourcemanager-cut-from-zookeeper.toml",
+    "disasters/yarn/zookeeper-quorum-loss.toml",
+    "disasters/yarn/nodemanager-host-power-loss.toml",
+];
+
 const SITES: Files = &[
     "architectures/sites/secondary-namenode.toml",
     "architectures/sites/single-site-ha.toml",
@@ -281,6 +295,11 @@ pub(crate) const FAMILIES: &[Family] = &[
         name: "hdfs",
         description: "NameNode HA: QJM, a shared NFS directory or a Secondary NameNode",
         files: &[HDFS],
+    },
+    Family {
+        name: "yarn",
+        description: "ResourceManager HA: none, without recovery, or with a ZooKeeper or HDFS store",
+        files: &[YARN],
     },
     Family {
         name: "database",

@@ -153,6 +153,7 @@ fn edit(design: &Design<'_>, now: &EffectiveValue, to: &str) -> Option<Edit> {
     let source = design.source_of(now).filter(|setting| !setting.is_from_cli());
     let is_in = |file| source.is_some_and(|setting| setting.at.file.ends_with(file));
     let file = match section.family {
+        "hadoop" if section.name == "yarn" || is_in("yarn-site.xml") => "yarn-site.xml",
         "hadoop" if is_in("core-site.xml") => "core-site.xml",
         "hadoop" if is_in("hdfs-site.xml") || now.name.starts_with("dfs.") => "hdfs-site.xml",
         "hadoop" => "core-site.xml",

@@ -14,10 +14,12 @@ use crate::Error;
 use crate::inspection::Inspection;
 
 /// The probes of an imported cluster, by service.
-const PROBES: [(&str, &str); 7] = [
+const PROBES: [(&str, &str); 9] = [
     ("hdfs-meta-write", r#"clients=3,pace="1s""#),
     ("hdfs-meta-read", r#"clients=2,pace="1s""#),
     ("hdfs-write", r#"clients=3,pace="3s""#),
+    ("yarn-submit", r#"clients=2,pace="3s""#),
+    ("yarn-job", r#"clients=1,pace="10s""#),
     ("zk-write", r#"clients=3,pace="200ms""#),
     ("hms-ddl", r#"clients=3,pace="3s""#),
     ("sql-query", r#"clients=3,pace="3s""#),
@@ -25,7 +27,8 @@ const PROBES: [(&str, &str); 7] = [
 ];
 /// Outlasts a TCP timeout, the slowest way in which a service recovers unaided.
 const HORIZON: SimDuration = SimDuration::from_secs(22 * 60);
-const WORKER_ROLES: [(&str, &str); 2] = [("datanode", "DataNodes"), ("impalad", "Impala daemons")];
+const WORKER_ROLES: [(&str, &str); 3] =
+    [("nodemanager", "NodeManagers"), ("datanode", "DataNodes"), ("impalad", "Impala daemons")];
 /// The workers of one role, group and site that are simulated.
 const WORKERS_MAX: usize = 9;
 const CLIENTS: &str = "hadr-clients";

@@ -40,6 +40,7 @@ pub(super) fn graph(design: &Design<'_>, report: &CheckReport) -> DependencyGrap
         [] | [_] => hdfs.first().copied(),
         _ => Some(builder.graph.some_of(Kind::Condition, "any nameservice", 1, &hdfs)),
     };
+    builder.yarn(hdfs);
     let metastore = builder.metastore(hdfs);
     builder.impala(hdfs, metastore);
     builder.kudu();
@@ -155,6 +156,36 @@ impl<'a> Builder<'a> {
             self.quorum(if has_one_copy { datanodes.len() } else { 1 }, &datanodes),
         ];
         self.service(&qualified("HDFS", *name, count), &needs)
+    }
+
+    fn yarn(&mut self, hdfs: Option<NodeIndex>) {
+        let design = self.design;
+        let groups = design.groups("resourcemanager");
+        for (group, managers) in &groups {
+            let value = |name| {
+                design
+                    .effective_value(managers[0], &format!("yarn.resourcemanager.{name}"))
+                    .text
+                    .to_lowercase()
+            };
+            let stores_in =
+                |class| value("recovery.enabled") == "true" && value("store.class").contains(class);
+            let is_automatic = 1 < managers.len()
+                && value("ha.enabled") != "false"
+                && value("ha.automatic-failover.enabled") == "true";
+            let ensemble = self.ensembles.get(group).or(self.ensembles.values().next()).copied();
+            let needs = [
+                self.quorum(1, managers),
+                Some(self.takeover(managers, ensemble.filter(|_| is_automatic))),
+                // Unlike a NameNode, an elected ResourceManager steps down without ZooKeeper.
+                ensemble.filter(|_| is_automatic || stores_in("zkrm")),
+                hdfs.filter(|_| {
+                    stores_in("filesystem") && !value("fs.state-store.uri").starts_with("file:")
+                }),
+                self.any("nodemanager"),
+            ];
+            self.service(&qualified("YARN", *group, groups.len()), &needs);
+        }
     }
 
     fn database(&mut self) -> Option<NodeIndex> {

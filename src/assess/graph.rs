@@ -8,7 +8,7 @@ use petgraph::graph::{DiGraph, NodeIndex};
 use serde::Serialize;
 
 /// The roles that appear in the graph, with their names in reports.
-const ROLES: [(&str, &str); 22] = [
+const ROLES: [(&str, &str); 24] = [
     ("namenode", "NameNode"),
     ("secondary-namenode", "Secondary NameNode"),
     ("zkfc", "ZKFC"),
@@ -16,6 +16,8 @@ const ROLES: [(&str, &str); 22] = [
     ("filer", "NFS server"),
     ("zookeeper", "ZooKeeper"),
     ("datanode", "DataNode"),
+    ("resourcemanager", "ResourceManager"),
+    ("nodemanager", "NodeManager"),
     ("metastore", "Metastore"),
     ("metastore-proxy", "Metastore proxy"),
     ("metastore-lvs", "LVS director"),

@@ -19,7 +19,7 @@ pub(super) const SSH_TIMEOUT: &str = "dfs.ha.fencing.ssh.connect-timeout";
 pub(super) const ATTEMPTS: &str = "dfs.client.failover.max.attempts";
 
 /// Least risky first. The search tries to do without the later ones first.
-pub(super) const TUNINGS: [Tuning; 13] = [
+pub(super) const TUNINGS: [Tuning; 15] = [
     Tuning {
         role: "datanode",
         keys: &[("dfs.namenode.avoid.write.stale.datanode", "true", "true")],
@@ -86,6 +86,21 @@ pub(super) const TUNINGS: [Tuning; 13] = [
         effect: "clients stop waiting for a failed NameNode sooner",
         caution: "slower RPCs time out. Set it on client hosts only if you can: a NameNode with \
                   this value exits if its JournalNodes stall for that long during a failover",
+    },
+    Tuning {
+        role: "resourcemanager",
+        keys: &[
+            ("ipc.client.connect.timeout", "4000", "2000"),
+            ("ipc.client.rpc-timeout.ms", "60000", "30000"),
+        ],
+        effect: "clients and NodeManagers stop waiting for a failed ResourceManager sooner",
+        caution: "slower RPCs time out, in HDFS too unless you set this in yarn-site.xml only",
+    },
+    Tuning {
+        role: "nodemanager",
+        keys: &[("yarn.nm.liveness-monitor.expiry-interval-ms", "180000", "90000")],
+        effect: "the containers of a failed NodeManager are replaced sooner",
+        caution: "a shorter pause or partition of a NodeManager kills its containers",
     },
     Tuning {
         role: "zookeeper",

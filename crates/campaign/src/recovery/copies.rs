@@ -43,6 +43,8 @@ impl Copies {
             (&["database", "postgresql", "database-backup"], Some(DATABASE_DUMP))
         } else if is(&["hdfs-write", "hdfs-read", "sql-"]) {
             (&["datanode"], Some(DISTCP))
+        } else if is(&["yarn-"]) {
+            (&["resourcemanager", "zookeeper"], None)
         } else if is(&["hdfs-"]) {
             (&["namenode", "secondary-namenode", "fsimage-backup"], Some(DISTCP))
         } else if is(&["kudu-"]) {

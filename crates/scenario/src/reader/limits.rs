@@ -12,9 +12,10 @@ use crate::syntax::diagnostic::SpannedError;
 use crate::syntax::tree::Node;
 
 /// Each is far above the largest real cluster.
-const SIZES_MAX: [(&str, u64); 6] = [
+const SIZES_MAX: [(&str, u64); 7] = [
     ("namespace-inodes", 100_000_000_000),
     ("namespace-blocks", 10_000_000_000),
+    ("yarn-stored-applications", 100_000),
     ("catalog-tables", 1_000_000_000),
     ("kudu-tablet-bytes", 1_000_000_000_000_000),
     ("zk-commit-log", 1_000_000_000),

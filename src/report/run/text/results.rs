@@ -13,6 +13,12 @@ pub(super) fn write(page: &mut String, record: &Record, paint: Paint) {
     let destroyed = record.destroyed_data();
     let no_loss = if destroyed.is_empty() { "no data loss" } else { "no new writes lost" };
     write_table(page, &record.services, no_loss, paint);
+    // A record has no field for YARN's job totals, so they are an event at the end of the run.
+    if let Some(totals) =
+        record.timeline.iter().rev().find_map(|line| line.what.strip_prefix("jobs: "))
+    {
+        line(page, &hanging("jobs  ", totals));
+    }
     for data in destroyed {
         line(page, &paint.with(Ink::Bad, &hanging("data loss  ", &data.to_string())));
     }
