@@ -120,6 +120,20 @@ fn agree_in(runs: u64, stems: &[&str]) {
     assert!(failures.is_empty(), "\n  {}\n", failures.join("\n  "));
 }
 
+const YARN: [&str; 5] = [
+    "yarn/rm-kill",
+    "yarn/rm-kill-default-client",
+    "yarn/rm-pause",
+    "yarn/rm-cut-from-zk",
+    "yarn/rm-zk-quorum-kill",
+];
+
+#[test]
+#[ignore = "long: `.ci/long` runs it"]
+fn resourcemanager_failures_match_measurements() {
+    agree(&YARN);
+}
+
 #[test]
 fn basic_failovers_match_measurements() {
     agree(GROUPS[0]);
@@ -184,7 +198,8 @@ fn journalnode_variants_match_measurements() {
 
 #[test]
 fn every_experiment_is_in_a_group() {
-    let known: BTreeSet<&str> = GROUPS.concat().into_iter().collect();
+    let mut known: BTreeSet<&str> = GROUPS.concat().into_iter().collect();
+    known.extend(YARN.map(|stem| stem.trim_start_matches("yarn/")));
     let found = scenarios("fidelity");
     let found = found.iter().filter_map(|path| path.file_stem()?.to_str());
     assert_eq!(found.filter(|stem| *stem != "testbed").collect::<BTreeSet<_>>(), known);

@@ -75,5 +75,6 @@ mod two_clusters;
 mod two_faults;
 mod upstream_bugs;
 mod verdicts;
+mod yarn;
 mod years;
 mod zookeeper;

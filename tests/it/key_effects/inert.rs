@@ -16,6 +16,11 @@ pub(super) const INERT_KEYS: &[(&str, &str)] = &[
     // Read, but not exercised by these cases.
     ("dfs.client.retry.policy.spec", "that policy is off"),
     ("dfs.namenode.lifeline.rpc-address", "a handler is always free"),
+    (
+        "yarn.resourcemanager.ha.failover-controller.active-standby-elector.zk.retries",
+        "no elector operation fails",
+    ),
+    ("yarn.dispatcher.drain-events.timeout", "the store drains before the next promotion"),
     ("cnxTimeout", "an election does not wait for the connection to a dead peer"),
     ("db.autocreate", "no server loses its files"),
     ("snapshot.trust.empty", "likewise"),

@@ -5,6 +5,7 @@ mod hdfs;
 mod history_dsl;
 mod impala;
 mod metastore;
+mod yarn;
 mod zookeeper;
 
 use hadr_core::collections::OrdSet;

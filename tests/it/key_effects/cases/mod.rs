@@ -4,6 +4,7 @@ mod nodes;
 mod queries;
 mod quorums;
 mod tables;
+mod yarn;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -132,7 +133,9 @@ pub(super) const KILLED: SmallCase = SmallCase {
 
 /// All cases, starting with the plain failover.
 pub(super) fn all() -> impl Iterator<Item = &'static SmallCase> {
-    [&[KILLED], nodes::CASES, quorums::CASES, tables::CASES, queries::CASES].into_iter().flatten()
+    [&[KILLED], nodes::CASES, quorums::CASES, tables::CASES, queries::CASES, yarn::CASES]
+        .into_iter()
+        .flatten()
 }
 
 impl SmallCase {
