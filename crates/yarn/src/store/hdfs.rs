@@ -25,10 +25,27 @@ const NEW: u64 = 2;
 #[derive(Clone, Copy, Debug)]
 enum Step {
     Delete(u64),
-    Write { name: u64, word: u64 },
-    Rename { from: u64, to: u64 },
-    List { after: Option<u64> },
-    Read { key: u64, word: u64, times: u64 },
+    Write {
+        name: u64,
+        word: u64,
+    },
+    Rename {
+        from: u64,
+        to: u64,
+    },
+    List {
+        after: Option<u64>,
+    },
+    Read {
+        key: u64,
+        word: u64,
+        times: u64,
+    },
+    /// A read did not find the listed contents. Checks whether another writer replaced the file.
+    Reopen {
+        key: u64,
+        word: u64,
+    },
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -159,6 +176,26 @@ impl HdfsStore {
             if self.awaited.take_if(|awaited| *awaited == ended).is_none() {
                 continue;
             }
+            let response = match (self.steps.front().copied(), response) {
+                (Some(Step::Read { key, word, times: 1 }), None) if self.has_datanodes => {
+                    self.steps[0] = Step::Reopen { key, word };
+                    continue;
+                }
+                (Some(Step::Reopen { key, word }), response) => {
+                    let current = if let Some(ClientResponse::FileInfo(Some(file))) = response {
+                        !file.content.0
+                    } else {
+                        word
+                    };
+                    self.records.0.insert(key, current);
+                    self.steps[0] = Step::Read { key, word: current, times: 1 };
+                    if current != word {
+                        continue;
+                    }
+                    None
+                }
+                (_, response) => response,
+            };
             match response {
                 Some(response) => self.on_response(response),
                 None if self.retries < self.retries_max => self.retry(ctx),
@@ -192,7 +229,9 @@ impl HdfsStore {
             Step::Write { name, word } => {
                 ClientRequest::Create { path: path(name), content: content(word) }
             }
-            Step::Read { key, .. } => ClientRequest::GetFileInfo { path: path(key << 2) },
+            Step::Read { key, .. } | Step::Reopen { key, .. } => {
+                ClientRequest::GetFileInfo { path: path(key << 2) }
+            }
             Step::Delete(name) => ClientRequest::Delete { path: path(name) },
             Step::Rename { from, to } => ClientRequest::Rename { from: path(from), to: path(to) },
             Step::List { after } => ClientRequest::GetListing { directory, after },
