@@ -114,6 +114,17 @@ fn imports_yarn_site_alone() {
 }
 
 #[test]
+fn check_accepts_unlimited_waits_and_ignores_an_assumed_namenode() {
+    for (key, value) in [("connect.max-wait.ms", "-1"), ("recovery.enabled", "true")] {
+        let (_, report) = site(key, value).run("check yarn-site.xml");
+        assert!(
+            report.contains("(yarn/") && !report.contains("(keys/") && !report.contains("(disks/"),
+            "{report}"
+        );
+    }
+}
+
+#[test]
 fn import_locates_bad_values_and_hides_secrets() {
     for (key, value) in
         [("am.max-attempts", "two"), ("store.class", "ZkStore"), ("zk-address", "z:x")]

@@ -61,6 +61,8 @@ impl<'a> Design<'a> {
             joiners.split(',').any(|name| name.trim() == server.name)
         };
         let all = scenario.topology.processes.iter().filter(move |process| process.role == role);
+        // Nothing is known about the NameNode that an import assumes for YARN's state store.
+        let all = all.filter(|process| scenario.topology.hosts[process.host].name != "unknown-nn");
         all.filter(move |process| role != "zookeeper" || !joins(process))
     }
 

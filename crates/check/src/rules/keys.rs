@@ -202,7 +202,7 @@ fn unparsable(design: &Design<'_>) -> Vec<Finding> {
 
 /// Unlike scenario files, `Configuration.getTimeDuration` rejects fractions, spaces and `min`.
 fn is_time_duration(text: &str) -> bool {
-    let unit = text.trim_start_matches(|c: char| c.is_ascii_digit());
+    let unit = text.trim_start_matches('-').trim_start_matches(|c: char| c.is_ascii_digit());
     ["", "ns", "us", "ms", "s", "m", "h", "d"].contains(&unit)
 }
 

@@ -101,7 +101,7 @@ impl Pair<'_> {
     }
 
     fn has(&self, role: &'static str) -> bool {
-        self.design.of_role(role).next().is_some()
+        self.design.scenario.topology.processes.iter().any(|process| process.role == role)
     }
 
     fn is_automatic(&self) -> bool {
