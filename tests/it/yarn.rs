@@ -64,7 +64,7 @@ fn run_prints_job_totals() {
     folder.expect(
         "run builtin/cases/yarn/job-runs-twice.toml",
         0,
-        "jobs  0 lost, 1 run twice; work redone: 4 tasks (4 s)",
+        "jobs  0 lost, 1 run twice; work redone: 4 tasks (16 s)",
     );
     folder.expect("run builtin/cases/yarn/no-recovery.toml", 1, "jobs  1 lost, 0 run twice");
 }

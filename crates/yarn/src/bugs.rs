@@ -4,7 +4,7 @@ use hadr_core::protocol::{Bug, Difficulty};
 
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Rules {
-    /// Whether each write to the ZooKeeper store creates and deletes the fencing znode.
+    /// Whether only the newest active may create the fencing znode of the ZooKeeper store.
     pub(crate) fences_store: bool,
     /// Whether `VerifyActiveStatusThread` runs.
     pub(crate) verifies_active_status: bool,

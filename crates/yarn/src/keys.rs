@@ -355,7 +355,7 @@ key_table! {
     HADR_TASK_TIME: SimDuration {
         name: "hadr.yarn-job.task-time",
         unit: Millis,
-        default: &[(HADOOP_3_4, ms(1_000))],
+        default: &[(HADOOP_3_4, ms(4_000))],
         sweep: (ms(100), ms(60_000)),
         mechanism: "yarn/job",
     }

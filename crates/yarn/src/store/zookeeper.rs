@@ -89,7 +89,7 @@ impl ZkStore {
             StoreOp::Load { older } => {
                 let folders = [TOKENS, APPLICATIONS].map(|name| self.child(name));
                 self.steps.extend(lineage(&self.root).map(|path| Step::Ensure(path.into())));
-                self.steps.extend(self.is_fenced.then_some(Step::Claim));
+                self.steps.push_back(Step::Claim);
                 self.steps.extend(folders.clone().map(Step::Ensure));
                 self.steps.extend([Step::Ensure(self.path(VERSION)), Step::Read(EPOCH)]);
                 self.steps.extend(folders.map(Step::List));
@@ -131,6 +131,7 @@ impl ZkStore {
         };
         let request = match step {
             Step::Ensure(path) => create_empty(path),
+            Step::Claim if !self.is_fenced => ZkRequest::set_acl(&self.root, Acl::OPEN),
             Step::Claim => {
                 let shared = Perms::READ.union(Perms::WRITE).union(Perms::ADMIN);
                 let exclusive = Perms::CREATE.union(Perms::DELETE);

@@ -12,6 +12,7 @@ const RM_DIES: SmallCase = SmallCase {
         RECOVERY,
         ("yarn", "yarn.resourcemanager.store.class", "ZKRMStateStore"),
         ("yarn", "yarn.resourcemanager.connect.retry-interval.ms", "1000"),
+        ("yarn", "hadr.yarn-job.task-time", "1s"),
         ("core", "ipc.client.rpc-timeout.ms", "3000"),
     ],
     load: r#"
