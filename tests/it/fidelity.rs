@@ -69,7 +69,8 @@ const GROUPS: [&[&str]; 17] = [
 
 /// Known disagreements, as experiment and row prefix. See docs/validation/README.md and
 /// docs/fidelity/ for the reasons.
-const KNOWN: [(&str, &str); 5] = [
+const KNOWN: [(&str, &str); 6] = [
+    ("rm-pause", "am/resynced"), // see docs/systems/yarn.md
     ("db-moved-160ms", "hms-ddl, client 2"),
     ("jn5-freeze-6s", "zkfc/fenced"),
     ("jn5-freeze-6s", "elector/breadcrumb"),
