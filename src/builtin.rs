@@ -298,7 +298,7 @@ pub(crate) const FAMILIES: &[Family] = &[
     },
     Family {
         name: "yarn",
-        description: "ResourceManager HA: none, without recovery, or with a ZooKeeper or HDFS store",
+        description: "ResourceManager HA: none, no recovery, or a ZooKeeper or HDFS store",
         files: &[YARN],
     },
     Family {

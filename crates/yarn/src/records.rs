@@ -76,7 +76,7 @@ pub(crate) enum AppState {
 /// `ApplicationSubmissionContext`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Submission {
-    /// The client whose [`Job`] to run. `None` for an unmanaged application, which has no container.
+    /// The client whose [`Job`] to run. `None` for an unmanaged application.
     pub(crate) job_of: Option<ProcessId>,
     pub(crate) application_kib: u16,
     pub(crate) attempt_kib: u16,

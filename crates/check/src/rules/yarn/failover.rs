@@ -252,7 +252,7 @@ impl Pair<'_> {
             return None;
         }
         let consequence = format!(
-            "After a failover, callers sleep twice for about {} s before they reach the new active.",
+            "After a failover, callers sleep twice for about {} s before they reconnect.",
             seconds(sleep)
         );
         let mut fix = vec![(SLEEP_BASE, "1000"), (SLEEP_MAX, "2000")];

@@ -374,7 +374,10 @@ fn acls_apply_to_outstanding_changes_and_reads() {
         let Request::Write(op) = translate::request(&wire) else { panic!("not a write") };
         op
     };
-    let is_denied = |txn| matches!(txn, Txn::Error { code } if translate::result(Err(code)) == Err(ZkError::NO_AUTH));
+    let is_denied = |txn| {
+        let Txn::Error { code } = txn else { return false };
+        translate::result(Err(code)) == Err(ZkError::NO_AUTH)
+    };
     let ann = Identity::named("sasl:ann");
     let acl = |world| Acl::new(ann, Perms::ALL, world);
     let mut harness = Harness::with_sessions();
