@@ -222,7 +222,7 @@ impl<P: Protocol, T> Proxies<P, T> {
                 CallOutcome::Failed(failure) => Err(Failure::Local(failure)),
             };
             if let Err(failure) = result {
-                ctx.log_call_error(done.server, format_args!("{failure:?}"));
+                ctx.log_call_error(done.server, failure.exception());
                 if let Some(delay) = self.retry_delay(failure, done.call, &mut call.counters, ctx) {
                     ctx.arm(delay, Tag::with(Self::TAG_BASE + BACK_OFF_TIMER, done.call.0.into()));
                     self.calls.insert(done.call, call);

@@ -27,7 +27,8 @@ pub enum Failure {
 
 impl Failure {
     /// The exception that a Hadoop client logs.
-    pub(super) const fn exception(self) -> &'static str {
+    #[doc(hidden)]
+    pub const fn exception(self) -> &'static str {
         match self {
             Failure::Local(local) => match local {
                 LocalFailure::ConnectRefused => "ConnectException: Connection refused",
