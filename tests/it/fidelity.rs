@@ -69,7 +69,8 @@ const GROUPS: [&[&str]; 17] = [
 
 /// Known disagreements, as experiment and row prefix. See docs/validation/README.md and
 /// docs/fidelity/ for the reasons.
-const KNOWN: [(&str, &str); 5] = [
+const KNOWN: [(&str, &str); 6] = [
+    ("rm-pause", "am/resynced"), // see docs/systems/yarn.md
     ("db-moved-160ms", "hms-ddl, client 2"),
     ("jn5-freeze-6s", "zkfc/fenced"),
     ("jn5-freeze-6s", "elector/breadcrumb"),
@@ -118,6 +119,20 @@ fn agree_in(runs: u64, stems: &[&str]) {
         }
     }
     assert!(failures.is_empty(), "\n  {}\n", failures.join("\n  "));
+}
+
+const YARN: [&str; 5] = [
+    "yarn/rm-kill",
+    "yarn/rm-kill-default-client",
+    "yarn/rm-pause",
+    "yarn/rm-cut-from-zk",
+    "yarn/rm-zk-quorum-kill",
+];
+
+#[test]
+#[ignore = "long: `.ci/long` runs it"]
+fn resourcemanager_failures_match_measurements() {
+    agree(&YARN);
 }
 
 #[test]
@@ -184,7 +199,8 @@ fn journalnode_variants_match_measurements() {
 
 #[test]
 fn every_experiment_is_in_a_group() {
-    let known: BTreeSet<&str> = GROUPS.concat().into_iter().collect();
+    let mut known: BTreeSet<&str> = GROUPS.concat().into_iter().collect();
+    known.extend(YARN.map(|stem| stem.trim_start_matches("yarn/")));
     let found = scenarios("fidelity");
     let found = found.iter().filter_map(|path| path.file_stem()?.to_str());
     assert_eq!(found.filter(|stem| *stem != "testbed").collect::<BTreeSet<_>>(), known);

@@ -4,6 +4,7 @@ mod nodes;
 mod queries;
 mod quorums;
 mod tables;
+mod yarn;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -136,7 +137,7 @@ const TIGHT_HEAP: SmallCase =
 
 /// All cases, starting with the plain failover.
 pub(super) fn all() -> impl Iterator<Item = &'static SmallCase> {
-    [&[KILLED, TIGHT_HEAP], nodes::CASES, quorums::CASES, tables::CASES, queries::CASES]
+    [&[KILLED, TIGHT_HEAP], nodes::CASES, quorums::CASES, tables::CASES, queries::CASES, yarn::CASES]
         .into_iter()
         .flatten()
 }
