@@ -2,6 +2,7 @@
 //!
 //! Follows ZooKeeper 3.8.4. See docs/systems/zookeeper-sessions.md for fidelity notes.
 
+pub mod acl;
 pub mod admin;
 pub mod api;
 mod auth;

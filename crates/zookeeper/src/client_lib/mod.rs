@@ -2,7 +2,7 @@
 //! retries operations.
 //!
 //! Follows ZooKeeper 3.8.4 `ClientCnxn.java` (SendThread) and `ClientCnxnSocketNIO.java`. Not
-//! modelled: authentication, read-only servers and `zookeeper.request.timeout` (off by default).
+//! modelled: read-only servers and `zookeeper.request.timeout` (off by default).
 
 mod hosts;
 mod requests;
@@ -22,6 +22,8 @@ use hosts::HostProvider;
 use timers::Wait;
 use watches::WatchManager;
 use wire::{WatchKind, ZkClient, ZkError, ZkMessage, ZkRequest, ZkResult, ZnodePath};
+
+use crate::acl::Credentials;
 
 const SHUFFLE: Purpose = Purpose::named("zookeeper-client/shuffle");
 const RECONNECT_SLEEP: Purpose = Purpose::named("zookeeper-client/reconnect-sleep");
@@ -107,6 +109,7 @@ struct Packet {
 #[derive(Clone, Debug)]
 pub struct ZkClientLib {
     options: ZkOptions,
+    credentials: Option<Credentials>,
     hosts: HostProvider,
     phase: Phase,
     /// Neither expired nor closed.
@@ -144,6 +147,7 @@ impl ZkClientLib {
             hosts: HostProvider::shuffled(options.servers.clone(), |_| u64::MAX),
             timeout: options.session_timeout,
             options,
+            credentials: None,
             phase: Phase::Ended,
             alive: false,
             closing: false,
@@ -166,6 +170,11 @@ impl ZkClientLib {
         }
     }
 
+    /// `addAuthInfo`: sets the credentials that every later connection presents, on any handle.
+    pub const fn set_credentials(&mut self, credentials: Credentials) {
+        self.credentials = Some(credentials);
+    }
+
     /// `new ZooKeeper(..)`: creates a handle and starts connecting.
     ///
     /// # Panics
@@ -176,7 +185,8 @@ impl ZkClientLib {
         self.fail_all(); // requests left on the old handle
         let (requests, handles) = (self.request_next, self.handles + 1);
         let events = std::mem::take(&mut self.events);
-        *self = ZkClientLib::new(self.options.clone());
+        *self =
+            ZkClientLib { credentials: self.credentials, ..ZkClientLib::new(self.options.clone()) };
         (self.request_next, self.handles, self.events) = (requests, handles, events);
         let ordinal = self.ordinal(ctx, 0);
         self.hosts = HostProvider::shuffled(self.options.servers.clone(), |index| {
@@ -360,6 +370,10 @@ impl ZkClientLib {
         self.update_last_send_and_heard(ctx);
         self.phase = Phase::Handshake(conn);
         if let Some(request) = self.watches.rearm(self.last_zxid) {
+            let since = ctx.now().monotonic;
+            self.outgoing.push_front(Packet { id: None, xid: 0, request, since });
+        }
+        if let Some(request) = self.credentials.map(ZkRequest::add_auth) {
             let since = ctx.now().monotonic;
             self.outgoing.push_front(Packet { id: None, xid: 0, request, since });
         }

@@ -1,7 +1,7 @@
 //! The ZooKeeper client protocol: 3.8.4 `zookeeper.jute`, `ZooDefs.OpCode` and
 //! `KeeperException.Code`.
 //!
-//! Not modelled: authentication, ACLs, passwords, read-only mode and persistent watches.
+//! Not modelled: passwords, read-only mode and persistent watches. ACLs are in `acl`.
 
 use std::sync::Arc;
 

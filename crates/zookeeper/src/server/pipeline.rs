@@ -347,11 +347,12 @@ impl ZooKeeperServer {
         request: &Request,
         ctx: &mut Ctx<'_>,
     ) -> Option<Result<Answer, Code>> {
-        let watcher = self.clients.conns.get(&conn)?.watcher;
+        let client = self.clients.conns.get(&conn)?;
+        let (watcher, session) = (client.watcher, client.session.unwrap_or_default());
         let tree = self.peer.as_ref()?.database().tree();
         match request {
             Request::Read(read) => {
-                let result = tree.read(read);
+                let result = tree.read_as(session, read);
                 self.clients.watches.register(watcher, read, &result);
                 if let Serving::AsLeader(epoch) = self.serving {
                     let (resource, term) = (self.options.log, Term(u64::from(epoch.0)));

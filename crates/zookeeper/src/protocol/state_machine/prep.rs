@@ -1,7 +1,7 @@
 //! Turns requests into idempotent transactions on the leader, validating them against the tree and
 //! all outstanding changes.
 //!
-//! Follows ZooKeeper 3.8.4 `server/PrepRequestProcessor.java` (one thread, FIFO). ACLs, quotas and
+//! Follows ZooKeeper 3.8.4 `server/PrepRequestProcessor.java` (one thread, FIFO). Quotas and
 //! local sessions are not modelled.
 
 use std::collections::VecDeque;
@@ -15,6 +15,7 @@ use super::tree::{DataTree, NodeView};
 use super::types::{
     Code, CreateMode, Cxid, Data, Op, Path, Request, SessionId, SessionTxn, Txn, Version, Zxid,
 };
+use crate::acl::{AccessChange, Credentials, Perms};
 
 /// The origin of a request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -51,6 +52,8 @@ struct ChangeRecord {
 pub struct Prep {
     outstanding: VecDeque<ChangeRecord>,
     newest: OrdMap<Path, ChangeRecord>,
+    /// Credentials that this leader has proposed.
+    credentials: OrdMap<SessionId, Credentials>,
 }
 
 /// Stages one request's changes on top of the tree and the outstanding changes.
@@ -59,6 +62,7 @@ struct TxnBuilder<'a> {
     db: &'a DataTree,
     zxid: Zxid,
     session: SessionId,
+    credentials: Credentials,
     staged: Vec<ChangeRecord>,
 }
 
@@ -83,8 +87,11 @@ impl Prep {
         {
             db.enter_session(source.session, *timeout);
         }
+        let session = source.session;
+        let credentials =
+            self.credentials.get(&session).copied().unwrap_or_else(|| db.credentials(session));
         let mut builder =
-            TxnBuilder { prep: self, db, zxid, session: source.session, staged: Vec::new() };
+            TxnBuilder { prep: self, db, zxid, session, credentials, staged: Vec::new() };
         let txn = match op {
             Op::CreateSession { timeout } => {
                 tracker.track(source.session, *timeout, now);
@@ -108,7 +115,10 @@ impl Prep {
                 Err(refusal) => Ok(refused_multi(ops, 0, refusal.into(), Vec::new())),
             },
         };
-        let staged = builder.staged;
+        let TxnBuilder { staged, credentials: presented, .. } = builder;
+        if presented != credentials {
+            self.credentials.insert(session, presented);
+        }
         if txn.is_ok() {
             for record in staged {
                 self.newest.insert(record.path.clone(), record.clone());
@@ -153,6 +163,23 @@ impl TxnBuilder<'_> {
         .ok_or(Code::NoNode)
     }
 
+    /// The node, if its ACL grants `needed` to the session.
+    fn permitted(&self, path: &Path, needed: Perms) -> Result<NodeView, Code> {
+        let node = self.node(path)?;
+        node.acl.check(self.credentials.identity, needed).map(|()| node)
+    }
+
+    fn change_access(&mut self, change: AccessChange) -> Result<(), Code> {
+        match change {
+            AccessChange::AddAuth(credentials) => self.credentials = credentials,
+            AccessChange::SetAcl(path, acl) => {
+                let node = self.permitted(&path, Perms::ADMIN)?;
+                self.stage(path, Some(NodeView { acl, ..node }));
+            }
+        }
+        Ok(())
+    }
+
     fn stage(&mut self, path: Path, after: Option<NodeView>) {
         self.staged.push(ChangeRecord { zxid: self.zxid, path, after });
     }
@@ -162,13 +189,17 @@ impl TxnBuilder<'_> {
             Op::Create { path, data, mode } => self.create(path, *data, *mode),
             Op::Delete { path, version } => self.delete(path, *version),
             Op::SetData { path, data, version } => {
-                let node = self.node(path)?;
+                if let Some(change) = AccessChange::decode(path, *data) {
+                    self.change_access(change)?;
+                    return Ok(Txn::SetData { path: path.clone(), data: *data, version: 0 });
+                }
+                let node = self.permitted(path, Perms::WRITE)?;
                 let version = check_version(node, *version)? + 1;
                 self.stage(path.clone(), Some(NodeView { version, ..node }));
                 Ok(Txn::SetData { path: path.clone(), data: *data, version })
             }
             Op::Check { path, version } => {
-                check_version(self.node(path)?, *version)?;
+                check_version(self.permitted(path, Perms::READ)?, *version)?;
                 Ok(Txn::Check { path: path.clone() })
             }
             Op::Multi(_) | Op::CreateSession { .. } | Op::CloseSession | Op::Reconfig(_) => {
@@ -193,7 +224,7 @@ impl TxnBuilder<'_> {
 
     fn create(&mut self, path: &Path, data: Data, mode: CreateMode) -> Result<Txn, Code> {
         let parent_path = path.parent().ok_or(Code::NodeExists)?;
-        let parent = self.node(&parent_path)?;
+        let parent = self.permitted(&parent_path, Perms::CREATE)?;
         let path = if mode.sequential { path.sequential(parent.creations) } else { path.clone() };
         if self.node(&path).is_ok() {
             return Err(Code::NodeExists);
@@ -205,14 +236,15 @@ impl TxnBuilder<'_> {
         let owner = mode.ephemeral.then_some(self.session);
         let after = NodeView { creations, children: parent.children + 1, ..parent };
         self.stage(parent_path, Some(after));
-        let new = NodeView { version: 0, creations: 0, owner, children: 0 };
+        let acl = self.credentials.default_acl;
+        let new = NodeView { version: 0, creations: 0, owner, children: 0, acl };
         self.stage(path.clone(), Some(new));
         Ok(Txn::Create { path, data, ephemeral_owner: owner, parent_cversion: creations })
     }
 
     fn delete(&mut self, path: &Path, version: Version) -> Result<Txn, Code> {
         let parent_path = path.parent().ok_or(Code::BadArguments)?;
-        let parent = self.node(&parent_path)?;
+        let parent = self.permitted(&parent_path, Perms::DELETE)?;
         let node = self.node(path)?;
         check_version(node, version)?;
         if 0 < node.children {

@@ -363,3 +363,33 @@ proptest! {
         prop_assert_eq!(harness.prep.newest.len(), 0);
     }
 }
+
+#[test]
+fn acls_apply_to_outstanding_changes_and_reads() {
+    use crate::acl::{Acl, Identity};
+    use crate::api::{ZkError, ZkRequest};
+    use crate::translate;
+
+    let op = |wire| {
+        let Request::Write(op) = translate::request(&wire) else { panic!("not a write") };
+        op
+    };
+    let is_denied = |txn| matches!(txn, Txn::Error { code } if translate::result(Err(code)) == Err(ZkError::NO_AUTH));
+    let ann = Identity::named("sasl:ann");
+    let acl = |world| Acl::new(ann, Perms::ALL, world);
+    let mut harness = Harness::with_sessions();
+    harness.submit(ANN, op(ZkRequest::add_auth(Credentials::new(ann, acl(Perms::NONE)))));
+    harness.submit(ANN, create("/a", CreateMode::PERSISTENT));
+    assert!(!is_denied(harness.submit(ANN, create("/a/b", CreateMode::PERSISTENT))));
+    let take_over = op(ZkRequest::set_acl("/a", Acl::OPEN));
+    let child = create("/a/c", CreateMode::PERSISTENT);
+    for denied in [child.clone(), delete("/a/b"), set("/a", Version::Any), take_over] {
+        assert!(is_denied(harness.submit(BOB, denied)));
+    }
+    harness.commit_all();
+    let read = Read::GetData { path: "/a".into(), watch: false };
+    assert!(harness.db.read_as(ANN, &read).is_ok() && harness.db.read_as(BOB, &read).is_err());
+    harness.submit(ANN, op(ZkRequest::set_acl("/a", acl(Perms::CREATE))));
+    assert!(!is_denied(harness.submit(BOB, child)));
+    assert!(is_denied(harness.submit(BOB, delete("/a/c"))));
+}

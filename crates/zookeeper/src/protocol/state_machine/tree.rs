@@ -3,6 +3,9 @@
 //! Follows ZooKeeper 3.8.4 `server/DataTree.java`, `ZKDatabase.java` and `FinalRequestProcessor`.
 //! Quotas, the `/zookeeper` subtree and the ACL cache are not modelled.
 
+#[path = "tree_access.rs"]
+mod access;
+
 use std::sync::Arc;
 
 use hadr_core::collections::{OrdMap, OrdSet};
@@ -12,6 +15,7 @@ use hadr_core::mutation;
 use super::types::{
     Answer, Change, ChangeKind, Code, Data, Fnv, Path, Read, SessionId, SessionTxn, Stat, Txn, Zxid,
 };
+use crate::acl::{AccessChange, Acl, Credentials};
 use crate::protocol::zab::{Machine, Voters};
 
 /// A node as stored. `creations` is upstream's internal cversion.
@@ -24,6 +28,7 @@ struct Node {
     version: u32,
     creations: u32,
     owner: Option<SessionId>,
+    acl: Acl,
     children: OrdSet<Arc<str>>,
     /// Its part of the tree's digest.
     digest: u64,
@@ -33,6 +38,8 @@ struct Node {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct DataTree {
     nodes: Arc<OrdMap<Path, Node>>,
+    /// Kept after a session ends, so that replay over a newer snapshot creates the same ACLs.
+    credentials: Arc<OrdMap<SessionId, Credentials>>,
     ephemerals: Arc<OrdMap<SessionId, OrdSet<Path>>>,
     sessions: Arc<OrdMap<SessionId, SimDuration>>,
     /// A digest of all nodes and sessions, updated incrementally like upstream's `AdHash`.
@@ -79,6 +86,7 @@ pub(super) struct NodeView {
     pub(super) creations: u32,
     pub(super) owner: Option<SessionId>,
     pub(super) children: u32,
+    pub(super) acl: Acl,
 }
 
 fn session_digest(session: SessionId, timeout: Option<SimDuration>) -> u64 {
@@ -95,7 +103,7 @@ impl Node {
         let mut hash = Fnv::new();
         hash.text(path).data(self.data).word(self.owner.map_or(0, |owner| owner.0));
         hash.word(self.czxid.0).word(self.mzxid.0).word(self.pzxid.0);
-        hash.word(self.version.into()).word(self.creations.into());
+        hash.word(self.version.into()).word(u64::from(self.creations) ^ self.acl.0 << 27);
         std::mem::replace(&mut self.digest, hash.finish()) ^ self.digest
     }
 
@@ -125,6 +133,7 @@ impl DataTree {
     pub fn new() -> DataTree {
         DataTree {
             nodes: Arc::new(OrdMap::from([(Path::from("/"), Node::default())])),
+            credentials: Arc::default(),
             ephemerals: Arc::default(),
             sessions: Arc::default(),
             digest: 0,
@@ -231,6 +240,7 @@ impl DataTree {
             version: node.version,
             creations: node.creations,
             owner: node.owner,
+            acl: node.acl,
             children: u32::try_from(node.children.len()).expect("the child count fits in u32"),
         })
     }
@@ -250,12 +260,16 @@ impl DataTree {
                     mzxid: zxid,
                     pzxid: zxid,
                     owner: *ephemeral_owner,
+                    acl: self.credentials(session).default_acl,
                     ..Node::default()
                 };
                 self.create_node(path, node, *parent_cversion, changes)
             }
             Txn::Delete { path } => self.delete_node(path, zxid, changes),
             Txn::SetData { path, data, version } => {
+                if let Some(change) = AccessChange::decode(path, *data) {
+                    return self.change_access(session, change);
+                }
                 let nodes = Arc::make_mut(&mut self.nodes);
                 let node = nodes.get_mut(path).ok_or(Code::NoNode)?;
                 (node.data, node.version, node.mzxid) = (*data, *version, zxid);

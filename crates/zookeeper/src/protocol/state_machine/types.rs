@@ -1,6 +1,6 @@
 //! ZooKeeper identifiers, requests, transactions, responses and error codes.
 //!
-//! Follows ZooKeeper 3.8.4 `ZooDefs.OpCode`, `KeeperException.Code`, `txn/*` and `data/Stat`. ACLs,
+//! Follows ZooKeeper 3.8.4 `ZooDefs.OpCode`, `KeeperException.Code`, `txn/*` and `data/Stat`.
 //! TTL and container nodes, persistent watches and node timestamps are not modelled.
 
 use std::borrow::Borrow;
