@@ -27,6 +27,12 @@ impl Clock {
         }
     }
 
+    /// The wall clock plus `epoch`, which leaves room for a step back past the start of the run.
+    pub(super) fn wall_from(&self, epoch: SimDuration, now: SimTime) -> Wall {
+        let local = self.elapsed_ns(now).saturating_add(epoch.as_nanos());
+        Wall::from_nanos(local.saturating_add_signed(self.wall_offset_ns))
+    }
+
     /// Local nanoseconds since the start of the run.
     #[cold]
     fn elapsed_ns(&self, now: SimTime) -> u64 {

@@ -401,10 +401,10 @@ impl Core {
                 waited: SimDuration::from_micros(provenance.detail.into()),
             },
             Input::Connection(conn, ConnEvent::Message(slot)) => EventKind::Message {
-                interface: slot.interface,
+                interface: self.slabs.resolve(slot).interface,
                 kind: self.slabs.kind(slot),
                 from: ProcessId(provenance.detail),
-                place: slot.index,
+                place: self.slabs.resolve(slot).index,
                 conn: conn.end >> 1,
                 turn: self.slabs.rpc_role(slot),
             },

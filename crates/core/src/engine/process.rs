@@ -9,7 +9,7 @@ use super::id::{FlowId, InterfaceId, ProcessId, ResourceId};
 use super::metrics::Scrape;
 use super::network::flow::FlowProgress;
 use super::queue::event_list::Handle;
-use super::time::SimDuration;
+use super::time::{SimDuration, Wall};
 
 /// A daemon, client or agent that interacts with the world only through `Ctx`.
 ///
@@ -33,6 +33,13 @@ pub trait Process: CloneBox + Send {
     /// entries for theirs.
     fn setup_peers(&self) -> &[ProcessId] {
         &[]
+    }
+
+    /// Checks a delegation token at a `Ctx::calendar_time`. An error names the exception. `None`
+    /// if this process issues no tokens.
+    #[doc(hidden)]
+    fn verify_token(&self, _token: u32, _now: Wall) -> Option<Result<(), &'static str>> {
+        None
     }
 
     /// Whether an operator command is in progress. A run waits for it to finish.
@@ -251,6 +258,11 @@ pub trait Interface: 'static {
     }
     /// The sender's gate that this message always names, as if sent by `Ctx::send_gated`.
     fn gate(_message: &Self::Message) -> Option<Gate> {
+        None
+    }
+    /// Hadoop RPC only: the response that fails all calls on a connection with an exception.
+    #[doc(hidden)]
+    fn fatal_error(_exception: &'static str) -> Option<Self::Message> {
         None
     }
 }

@@ -31,6 +31,7 @@ pub struct TracedMessage {
 
 impl Core {
     pub(super) fn trace_message(&mut self, (from, to): (ProcessId, ProcessId), message: Slot) {
+        let message = self.slabs.resolve(message);
         let traced = TracedMessage {
             sent: self.now,
             event: self.event,

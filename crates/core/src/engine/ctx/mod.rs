@@ -4,6 +4,7 @@
 //! process sees its host's clocks, but not simulated time or another process's state.
 
 mod agent;
+pub mod handshake;
 mod timers;
 
 use super::core::{Core, Listener};

@@ -101,6 +101,7 @@ impl Interceptions {
         (message, slabs): (Slot, &Slabs),
         (now, hits): (SimTime, &mut Vec<TriggerHit>),
     ) -> Option<MessageFault> {
+        let message = slabs.resolve(message);
         let name = (slabs.name(message.interface), slabs.kind(message));
         let (turn, route) = (slabs.rpc_role(message), (from, to, message.interface));
         let mut combined = None;

@@ -5,6 +5,17 @@ use std::any::{Any, TypeId};
 use crate::engine::id::InterfaceId;
 use crate::engine::process::{Interface, RpcRole, Slot};
 
+/// Marks an index into the slab of the handshake interface.
+const HANDSHAKE: u32 = 1 << 31;
+
+impl Slot {
+    /// Whether the message was sent with `Ctx::send_handshake`.
+    #[doc(hidden)]
+    pub const fn is_handshake(self) -> bool {
+        self.index & HANDSHAKE != 0
+    }
+}
+
 /// Not an enum, because taking a message would then overwrite the whole entry.
 #[derive(Clone)]
 struct Entry<M> {
@@ -40,6 +51,13 @@ impl<I: Interface> Slab<I> {
         entry.message.take().expect("a message is taken once")
     }
 
+    fn grow_and_put(&mut self, message: I::Message) -> u32 {
+        if !self.has_room() {
+            self.entries.push(Entry { message: None, next: self.free + 1 });
+        }
+        self.put(message)
+    }
+
     fn peek(&self, index: u32) -> &I::Message {
         self.entries[index as usize].message.as_ref().expect("the message has been taken")
     }
@@ -54,6 +72,8 @@ trait AnySlab: Any + Send {
     fn turn(&self, index: u32) -> Option<RpcRole>;
     fn keeps_alive(&self) -> bool;
     fn is_pingpong(&self) -> bool;
+    fn is_hadoop_rpc(&self) -> bool;
+    fn put_fatal_error(&mut self, exception: &'static str) -> Option<u32>;
 }
 
 impl<I: Interface> AnySlab for Slab<I> {
@@ -83,6 +103,14 @@ impl<I: Interface> AnySlab for Slab<I> {
     fn is_pingpong(&self) -> bool {
         I::PINGPONG
     }
+
+    fn is_hadoop_rpc(&self) -> bool {
+        I::fatal_error("").is_some()
+    }
+
+    fn put_fatal_error(&mut self, exception: &'static str) -> Option<u32> {
+        I::fatal_error(exception).map(|message| self.grow_and_put(message))
+    }
 }
 
 #[cold]
@@ -95,12 +123,13 @@ fn interface_mismatch(types: &[(TypeId, &str)], actual: InterfaceId, expected: &
 pub(crate) struct Slabs {
     types: Vec<(TypeId, &'static str)>,
     slabs: Vec<Box<dyn AnySlab>>,
+    handshake: Option<InterfaceId>,
 }
 
 impl Clone for Slabs {
     fn clone(&self) -> Slabs {
         let slabs = self.slabs.iter().map(|slab| slab.clone_box()).collect();
-        Slabs { types: self.types.clone(), slabs }
+        Slabs { types: self.types.clone(), slabs, handshake: self.handshake }
     }
 }
 
@@ -154,11 +183,41 @@ impl Slabs {
     #[inline(never)]
     pub(crate) fn put_anywhere<I: Interface>(&mut self, message: I::Message) -> Slot {
         let interface = self.interface::<I>();
-        let slab = self.typed::<I>(interface);
-        if !slab.has_room() {
-            slab.entries.push(Entry { message: None, next: slab.free + 1 });
+        Slot { interface, index: self.typed::<I>(interface).grow_and_put(message) }
+    }
+
+    /// Stores a handshake message that travels on a connection of the interface `carrier`.
+    pub(crate) fn put_handshake<I: Interface>(
+        &mut self,
+        carrier: InterfaceId,
+        message: I::Message,
+    ) -> Slot {
+        let Slot { interface, index } = self.put_anywhere::<I>(message);
+        assert!(*self.handshake.get_or_insert(interface) == interface, "one handshake interface");
+        Slot { interface: carrier, index: index | HANDSHAKE }
+    }
+
+    /// The slot that really holds a message. It differs only for handshake messages.
+    #[inline]
+    pub(crate) fn resolve(&self, slot: Slot) -> Slot {
+        match self.handshake {
+            Some(interface) if slot.is_handshake() => {
+                Slot { interface, index: slot.index ^ HANDSHAKE }
+            }
+            Some(_) | None => slot,
         }
-        Slot { interface, index: slab.put(message) }
+    }
+
+    pub(crate) fn is_hadoop_rpc(&self, interface: InterfaceId) -> bool {
+        self.slabs[interface.index()].is_hadoop_rpc()
+    }
+
+    pub(crate) fn put_fatal_error(
+        &mut self,
+        interface: InterfaceId,
+        exception: &'static str,
+    ) -> Option<Slot> {
+        Some(Slot { interface, index: self.slabs[interface.index()].put_fatal_error(exception)? })
     }
 
     #[inline(always)]
@@ -177,23 +236,28 @@ impl Slabs {
     }
 
     pub(crate) fn is_quiet(&self, slot: Slot) -> bool {
+        let slot = self.resolve(slot);
         self.slabs[slot.interface.index()].is_quiet(slot.index)
     }
 
     /// Drops a message unless it has been taken.
     pub(crate) fn discard(&mut self, slot: Slot) {
+        let slot = self.resolve(slot);
         self.slabs[slot.interface.index()].discard(slot.index);
     }
 
     pub(crate) fn kind(&self, slot: Slot) -> &'static str {
+        let slot = self.resolve(slot);
         self.slabs[slot.interface.index()].kind(slot.index)
     }
 
     pub(crate) fn rpc_role(&self, slot: Slot) -> Option<RpcRole> {
+        let slot = self.resolve(slot);
         self.slabs[slot.interface.index()].turn(slot.index)
     }
 
     pub(crate) fn bytes(&self, slot: Slot) -> u32 {
+        let slot = self.resolve(slot);
         self.slabs[slot.interface.index()].bytes(slot.index)
     }
 }

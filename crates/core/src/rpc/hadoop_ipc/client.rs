@@ -1,8 +1,8 @@
 //! Multiplexes a process's calls over shared connections.
 //!
 //! Follows Hadoop `ipc/Client.java` (`getConnection`, `setupIOstreams`, `PingInputStream`).
-//! Failover is in `retry`. Not modelled: SASL, the connection header's bytes, and blocking on a
-//! full socket buffer.
+//! Failover is in `retry`, and SASL in `hadr_kerberos`. Not modelled: the connection header's
+//! bytes, and blocking on a full socket buffer.
 
 use std::collections::VecDeque;
 
@@ -181,7 +181,10 @@ impl<P: RpcInterface> IpcClient<P> {
             return false;
         };
         if let ConnEvent::Message(slot) = event {
-            self.connections[index].on_message(slot, &mut self.completions, ctx);
+            if !self.connections[index].on_message(slot, &mut self.completions, ctx) {
+                std::hint::cold_path();
+                self.connections.remove(index).stop(ctx);
+            }
         } else {
             let step = self.connections[index].on_event(event, self.connect_retry.as_ref(), ctx);
             self.apply_step(index, step, ctx);

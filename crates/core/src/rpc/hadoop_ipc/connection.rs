@@ -9,7 +9,8 @@ use super::linear_retry::LinearRetry;
 use super::policy::ConnectionKey;
 use super::reversible_queue::ReversibleQueue;
 use super::wire::{
-    Attempt, CallId, CallOutcome, ClientId, Completion, LocalFailure, Rpc, RpcInterface,
+    Attempt, CallId, CallOutcome, ClientId, Completion, FATAL_CALL, LocalFailure, RemoteException,
+    Rpc, RpcInterface,
 };
 use crate::engine::ctx::Ctx;
 use crate::engine::process::{Conn, ConnEvent, Port, Slot, Tag, Timer};
@@ -324,16 +325,23 @@ impl<P: RpcInterface> Connection<P> {
         self.open.push_back(PendingCall { call: attempt.call, abandoned: false });
     }
 
+    /// Returns whether the connection is still usable.
     #[inline]
     pub(super) fn on_message(
         &mut self,
         slot: Slot,
         completions: &mut VecDeque<Completion<P>>,
         ctx: &mut Ctx<'_>,
-    ) {
+    ) -> bool {
         let Rpc::Response { call, state_id, result } = ctx.take::<P>(slot) else {
             unreachable!("servers send only responses")
         };
+        if call == FATAL_CALL
+            && let Err(exception) = result
+        {
+            self.on_fatal_error(exception, completions);
+            return false;
+        }
         let open = self.open.pop_front_if(|open| open.call == call).or_else(|| {
             std::hint::cold_path();
             self.open.remove(self.open.iter().position(|open| open.call == call)?)
@@ -347,6 +355,23 @@ impl<P: RpcInterface> Connection<P> {
             completions.push_back(Completion { call, server, state_id, outcome });
         }
         self.continue_reading(true, ctx);
+        true
+    }
+
+    #[cold]
+    fn on_fatal_error(
+        &self,
+        exception: RemoteException,
+        completions: &mut VecDeque<Completion<P>>,
+    ) {
+        completions.extend(self.open.iter().filter(|open| !open.abandoned).map(|open| {
+            Completion {
+                call: open.call,
+                server: self.key.server.process,
+                state_id: P::StateId::default(),
+                outcome: CallOutcome::Remote(exception),
+            }
+        }));
     }
 
     /// Keeps the read timer armed. `restart` begins a new wait.

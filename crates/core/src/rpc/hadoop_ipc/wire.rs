@@ -51,8 +51,19 @@ impl<P: RpcInterface> Interface for P {
             Rpc::Ping => None,
         }
     }
+
+    fn fatal_error(exception: &'static str) -> Option<Rpc<P>> {
+        let result = Err(match exception {
+            "StandbyException" => RemoteException::Standby,
+            "RetriableException" => RemoteException::Retriable,
+            _ => RemoteException::AccessControl,
+        });
+        Some(Rpc::Response { call: FATAL_CALL, state_id: P::StateId::default(), result })
+    }
 }
 
+/// `AUTHORIZATION_FAILED_CALL_ID`: the response ends the connection and all its calls.
+pub(super) const FATAL_CALL: CallId = CallId(u32::MAX);
 /// Bytes of an `RpcRequestHeaderProto` with the call id of a ping.
 const PING_BYTES: u32 = 26;
 /// Bytes of a class name, a message and the top of a stack trace.

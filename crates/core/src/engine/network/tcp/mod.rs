@@ -277,6 +277,11 @@ impl Core {
         if is_known { self.interface_at(conn.end) } else { InterfaceId(0) }
     }
 
+    pub(crate) fn is_end_open(&self, conn: Conn) -> bool {
+        let found = self.conns.get(conn.slot());
+        found.is_some_and(|found| found.generation == conn.generation && found.open[conn.side()])
+    }
+
     pub(crate) fn interface_at(&self, end: u32) -> InterfaceId {
         self.conns[split(end).0].interface
     }

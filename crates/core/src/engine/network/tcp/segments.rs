@@ -176,7 +176,7 @@ impl Core {
     fn observe_message(&mut self, conn: Conn, pair: (ProcessId, ProcessId), message: Slot) {
         if let Some(counts) = &mut self.message_counts {
             let (kind, bytes) = (self.slabs.kind(message), self.slabs.bytes(message));
-            counts.count(conn, pair, (message.interface, kind), bytes);
+            counts.count(conn, pair, (self.slabs.resolve(message).interface, kind), bytes);
         }
         if self.message_trace.is_some() {
             self.trace_message(pair, message);
