@@ -241,7 +241,9 @@ fn zkfc(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, Stri
     };
     let mut settings = Settings::from_config(&config, &placement)?;
     add_per_target_methods(&mut settings.fencer, build, placed)?;
-    Ok(Box::new(Zkfc::new(Arc::new(settings))))
+    let has_kdc = build.population.of_role("kdc").next().is_some();
+    let credentials = crate::zkfc::access::credentials(&config, has_kdc)?;
+    Ok(Box::new(Zkfc::new(Arc::new(settings)).with_credentials(credentials)))
 }
 
 /// Adds the per-NameNode fencing methods set in the fencer's configuration.

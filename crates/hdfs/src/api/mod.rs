@@ -6,6 +6,8 @@ pub mod client_admin;
 pub mod client_namenode;
 pub mod data_transfer;
 pub mod datanode_protocol;
+#[doc(hidden)]
+pub mod delegation_token;
 pub mod ha_service;
 pub mod journal_http;
 pub mod namenode_protocol;

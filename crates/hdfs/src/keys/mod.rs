@@ -7,6 +7,8 @@ pub mod datanode;
 pub mod failover;
 pub mod journal;
 pub mod namenode;
+#[doc(hidden)]
+pub mod security;
 
 use hadr_core::engine::config::{Config, Key, KeySpec};
 pub use hadr_core::rpc::hadoop_ipc_keys::{HADOOP_3_3, HADOOP_3_4, HADOOP_3_4_PATCHED};
@@ -17,12 +19,13 @@ pub use self::failover::*;
 pub use self::journal::*;
 pub use self::namenode::*;
 
-const TABLES: [&[&dyn Key]; 11] = [
+const TABLES: [&[&dyn Key]; 12] = [
     journal::ALL,
     namenode::ALL,
     failover::ALL,
     client::ALL,
     datanode::ALL,
+    security::ALL,
     super::journalnode::options::ALL,
     super::namenode::costs::ALL,
     super::secondary_backup::ALL,

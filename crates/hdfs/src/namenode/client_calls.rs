@@ -24,6 +24,7 @@ use crate::api::client_namenode::{
     ClientNamenode, ClientRequest, ClientResponse, FILE_ALREADY_EXISTS, FILE_NOT_FOUND, FilePath,
     FileStatus, LISTING_LIMIT, LocatedBlock, NO_DATANODE, SAFE_MODE,
 };
+use crate::api::delegation_token::TokenCall;
 use crate::protocol::namenode::edit::{Edit, EditOp};
 use crate::protocol::namenode::edit_log::QueueFull;
 use crate::protocol::namenode::leases::Holder;
@@ -338,6 +339,15 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         let (tree, scratch) = (&mut self.namespace, &mut self.scratch);
         scratch.clear();
         let mut log = |change| scratch.push(change);
+        if let Some(call) = TokenCall::decode(&request) {
+            return super::tokens::execute(
+                call,
+                tree,
+                &self.setup.config,
+                ctx.calendar_time(),
+                log,
+            );
+        }
         let done = match request {
             ClientRequest::Mkdirs { path: file_path, content } => {
                 tree.mkdirs(&path(file_path), content.0, log).map(|_| true)

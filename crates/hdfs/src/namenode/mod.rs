@@ -31,6 +31,7 @@ mod tags;
 mod tailing;
 #[cfg(test)]
 mod test_harness;
+mod tokens;
 pub mod tracepoints;
 
 use std::collections::VecDeque;
@@ -41,7 +42,7 @@ use hadr_core::collections::OrdMap;
 use hadr_core::engine::ctx::Ctx;
 use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::process::{ConnEvent, Gate, Input, Process, Resource, Tag};
-use hadr_core::engine::time::SimDuration;
+use hadr_core::engine::time::{SimDuration, Wall};
 use hadr_core::history::{ContentHash, HistoryEvent, Position, Role, Term};
 use hadr_core::model::Inspection;
 use hadr_core::model::registry::EventSpec;
@@ -444,6 +445,10 @@ impl<S: SharedJournal + Clone + Send + 'static> Process for NameNode<S> {
             ctx.arm(SimDuration::ZERO, tag);
         }
         self.work.clear();
+    }
+
+    fn verify_token(&self, token: u32, now: Wall) -> Option<Result<(), &'static str>> {
+        Some(tokens::verify(&self.namespace, self.state, self.edit_log.is_some(), token, now))
     }
 
     /// `hdfs namenode -bootstrapStandby` copies the first image from another NameNode.

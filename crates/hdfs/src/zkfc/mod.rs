@@ -5,6 +5,8 @@
 //! Upstream: Hadoop 3.4.1 `ZKFailoverController`, `DFSZKFailoverController`. See
 //! docs/systems/hdfs-zkfc.md.
 
+#[doc(hidden)]
+pub mod access;
 mod action_checks;
 #[cfg(test)]
 mod bug_tests;
@@ -31,6 +33,7 @@ use hadr_core::engine::ctx::Ctx;
 use hadr_core::engine::process::{Conn, ConnEvent, Input, Process, Resource, Tag, Timer};
 use hadr_core::rpc::hadoop_ipc::{CallId, IpcClient, IpcServer};
 use hadr_elector::{Controller, Election, Health, HealthMonitor, ServiceState};
+use hadr_zookeeper::acl::Credentials;
 use hadr_zookeeper::client_lib::{RequestId, ZkClientLib};
 pub use record::{EVENTS, MILESTONES, TRACEPOINTS};
 
@@ -53,6 +56,7 @@ pub struct Zkfc {
     settings: Arc<Settings>,
     /// `None` until started.
     state: Option<Box<ZkfcState>>,
+    credentials: Option<Credentials>,
 }
 
 /// The state of one ZKFC incarnation.
@@ -123,14 +127,21 @@ enum MonitorJob {
 
 impl Zkfc {
     pub const fn new(settings: Arc<Settings>) -> Zkfc {
-        Zkfc { settings, state: None }
+        Zkfc { settings, state: None, credentials: None }
+    }
+
+    pub(crate) fn with_credentials(self, credentials: Option<Credentials>) -> Zkfc {
+        Zkfc { credentials, ..self }
     }
 }
 
 impl Process for Zkfc {
     fn step(&mut self, input: Input, ctx: &mut Ctx<'_>) {
         if input == Input::Started {
-            self.state = Some(Box::new(ZkfcState::new(&self.settings, ctx)));
+            let state = self.state.insert(Box::new(ZkfcState::new(&self.settings, ctx)));
+            if let Some(credentials) = self.credentials {
+                state.zookeeper.set_credentials(credentials);
+            }
         }
         let Some(state) = &mut self.state else { return };
         match input {

@@ -7,6 +7,7 @@ mod commands;
 mod document;
 mod excerpt;
 mod jdbc;
+mod znodes;
 
 pub use commands::Redactor;
 pub(crate) use document::{bind_outcomes, each_setting};
@@ -20,6 +21,7 @@ pub const REDACTED: &str = "[redacted]";
 const METHODS: &str = "dfs.ha.fencing.methods";
 const OUTCOMES: &str = "hadr.fencing.shell.outcomes";
 const JDBC_URL: &str = "javax.jdo.option.ConnectionURL";
+const ZNODE_KEYS: [&str; 2] = ["ha.zookeeper.acl", "ha.zookeeper.auth"];
 /// The endings of modelled keys whose value is a command line.
 const COMMAND_KEYS: [&str; 4] = ["_script", "_cmd", "_command", "script.file.name"];
 
@@ -59,6 +61,8 @@ impl Redactor {
             self.outcomes(value)
         } else if key == JDBC_URL || value.trim_start().starts_with("jdbc:") {
             redact_jdbc_url(value)
+        } else if ZNODE_KEYS.iter().any(|start| key.starts_with(start)) {
+            znodes::redact_digests(key, value)
         } else if key == "secondary_check_script" {
             commands::secondary_check(value)
         } else if COMMAND_KEYS.iter().any(|ending| key.ends_with(ending)) {
