@@ -1,3 +1,12 @@
-//! The HiveServer2 model.
+//! HiveServer2 and its JDBC driver, after Hive 4.0.1. See docs/systems/hiveserver2.md.
 
+mod action_checks;
+mod events;
+mod jdbc;
+mod lookup;
+mod query_client;
+mod registration;
+mod server;
+mod session;
 pub mod system;
+mod wire;

@@ -24,6 +24,8 @@ mod object_store;
 mod repl;
 mod script;
 mod server;
+#[doc(hidden)]
+pub mod service_keys;
 pub mod system;
 mod txns;
 mod warehouse;

@@ -1,5 +1,6 @@
 //! Registers the Metastore's roles, keys, events and commands, and builds its processes.
 
+use hadr_core::engine::config::Key;
 use hadr_core::engine::process::Process;
 use hadr_core::history::Role;
 use hadr_core::model::{
@@ -18,7 +19,7 @@ use super::keys::{self, HIVE_4_0, HIVE_4_0_PATCHED};
 use super::repl::{self, HiveRepl};
 use super::server::{HANDLER, HOUSEKEEPING, Metastore};
 use super::warehouse::Warehouse;
-use super::{clients, inserts};
+use super::{clients, inserts, service_keys};
 use crate::client_lib::wire;
 
 /// The role of Metastores.
@@ -64,6 +65,14 @@ const ROLES: [RoleSpec; 3] = [
     },
 ];
 
+const KEYS: [&dyn Key; keys::ALL.len() + service_keys::ALL.len()] = {
+    let mut all = [keys::ALL[0]; _];
+    let (own, others) = all.split_at_mut(keys::ALL.len());
+    own.copy_from_slice(keys::ALL);
+    others.copy_from_slice(service_keys::ALL);
+    all
+};
+
 const PLANTS: [BugSpec; BUGS.len()] = BugSpec::of(&BUGS);
 
 /// The Metastore's registry entry.
@@ -93,7 +102,7 @@ pub const SYSTEM: System = System {
         family: "hive",
         profiles: &[HIVE_4_0, HIVE_4_0_PATCHED],
         mended: &[(HIVE_4_0, HIVE_4_0_PATCHED)],
-        keys: keys::ALL,
+        keys: &KEYS,
     }],
     services: &[&clients::SERVICES],
     rests_on: &["rdbms", "hdfs"],

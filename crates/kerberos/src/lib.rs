@@ -1,3 +1,17 @@
-//! The Kerberos model.
+//! Kerberos and TLS without cryptography: KDCs, and a layer that secures the connections of other
+//! systems' processes. See docs/systems/kerberos.md.
 
+mod client;
+mod error;
+mod events;
+pub mod existing_data;
+mod kdc;
+mod kdc_comm;
+pub mod keys;
+mod layer;
+mod placement;
 pub mod system;
+mod ticket;
+mod wire;
+
+pub use placement::add_security;

@@ -7,7 +7,9 @@ use hadr_core::collections::{OrdMap, OrdSet};
 use hadr_core::engine::config::Config;
 use hadr_core::engine::ctx::Ctx;
 use hadr_core::engine::id::ProcessId;
-use hadr_core::engine::process::{Conn, ConnEvent, Input, Interface, Port, Process, Tag, Timer};
+use hadr_core::engine::process::{
+    Conn, ConnEvent, Input, Interface, Port, Process, Slot, Tag, Timer,
+};
 use hadr_core::engine::time::SimDuration;
 use hadr_core::history::HistoryEvent;
 use hadr_core::mutation;
@@ -86,7 +88,7 @@ pub(super) struct HealthProbe<I: Interface> {
 
 /// A proxied client connection.
 #[derive(Clone)]
-struct Session<I: Interface> {
+struct Session {
     client: Conn,
     server: usize,
     /// Set while connecting or connected to the server.
@@ -96,7 +98,7 @@ struct Session<I: Interface> {
     /// The connect timeout, then the idle timeout.
     timeout: Timer,
     /// Client messages received before the server connection was established.
-    buffered: Vec<I::Message>,
+    buffered: Vec<Slot>,
 }
 
 /// A balancer for one interface.
@@ -107,7 +109,7 @@ pub(super) struct Balancer<I: Interface> {
     /// For each server, the Patroni process whose REST API answers its health checks, if any.
     patroni: Vec<Option<ProcessId>>,
     servers: Vec<Server>,
-    sessions: OrdMap<u64, Session<I>>,
+    sessions: OrdMap<u64, Session>,
     /// Session ID by client or server connection.
     by_conn: OrdMap<Conn, u64>,
     last_session_id: u64,
@@ -261,6 +263,7 @@ impl<I: Interface> Balancer<I> {
     fn end(&mut self, session: u64, ctx: &mut Ctx<'_>) {
         let Some(entry) = self.sessions.remove(&session) else { return };
         ctx.cancel(entry.timeout);
+        entry.buffered.into_iter().for_each(|message| ctx.discard(message));
         for conn in [entry.client].into_iter().chain(entry.server_conn) {
             self.by_conn.remove(&conn);
             ctx.close(conn);
@@ -337,12 +340,11 @@ impl<I: Interface> Balancer<I> {
         let entry = self.sessions.get_mut(&session).expect("a session outlives its connections");
         let is_client = entry.client == conn;
         match event {
-            ConnEvent::Message(slot) => {
-                let message = ctx.take::<I>(slot);
+            ConnEvent::Message(message) => {
                 match (is_client, entry.server_conn) {
-                    (true, Some(other)) if entry.connected => ctx.send::<I>(other, message),
+                    (true, Some(other)) if entry.connected => relay::<I>(other, message, ctx),
                     (true, _) => entry.buffered.push(message),
-                    (false, _) => ctx.send::<I>(entry.client, message),
+                    (false, _) => relay::<I>(entry.client, message, ctx),
                 }
                 self.reset_idle_timer(session, ctx);
             }
@@ -350,7 +352,7 @@ impl<I: Interface> Balancer<I> {
                 ctx.cancel(entry.timeout);
                 entry.connected = true;
                 for message in std::mem::take(&mut entry.buffered) {
-                    ctx.send::<I>(conn, message);
+                    relay::<I>(conn, message, ctx);
                 }
                 self.reset_idle_timer(session, ctx);
             }
@@ -368,6 +370,15 @@ impl<I: Interface> Balancer<I> {
             ConnEvent::Accepted { .. } | ConnEvent::Drained => {}
         }
     }
+}
+
+/// In TCP mode, TLS and SASL handshakes pass through like any other data.
+fn relay<I: Interface>(to: Conn, message: Slot, ctx: &mut Ctx<'_>) {
+    if message.is_handshake() {
+        return ctx.forward(to, message);
+    }
+    let message = ctx.take::<I>(message);
+    ctx.send::<I>(to, message);
 }
 
 impl<I: Interface + Clone + Send> Process for Balancer<I> {

@@ -112,6 +112,20 @@ fn primary_probe() -> HealthProbe<MySql> {
     HealthProbe { request: Packet::Query(Statement::Status, 1), evaluate }
 }
 
+/// Builds a load balancer with TCP health checks for another crate's `role`.
+///
+/// # Errors
+/// There is no such server, or `backup` names an unknown one.
+#[doc(hidden)]
+pub fn tcp_balancer<I: Interface + Clone + Send>(
+    role: &str,
+    port: Port,
+    build: &Build<'_>,
+    placed: &Placed,
+) -> Result<Box<dyn Process>, String> {
+    build_balancer::<I>((role, port), None, build, placed)
+}
+
 /// Builds a load balancer in front of the servers of `role`.
 fn build_balancer<I: Interface + Clone + Send>(
     (role, port): (&str, Port),

@@ -1,0 +1,63 @@
+//! Decides which processes get the security layer, and which files configure each.
+
+use hadr_core::engine::Process;
+use hadr_core::engine::config::{Config, Profile};
+use hadr_core::model::{Placed, Population, Registry};
+use hadr_hdfs::keys::security::{HTTP_POLICY, USES_TOKEN};
+use hadr_hms::service_keys::{METASTORE_SSL, SERVER2_SSL};
+
+use crate::kdc_comm::Krb5Conf;
+use crate::layer::{Policy, Secured, TokenRenewer};
+use crate::system::KDC;
+
+const TLS_SERVERS: [&str; 5] =
+    ["namenode", "secondary-namenode", "journalnode", "metastore", "hiveserver2"];
+/// These forward handshakes, or use no secured interface.
+const UNSECURED_FAMILIES: [&str; 6] =
+    ["haproxy", "krb5", "zookeeper", "mysql", "postgresql", "kudu"];
+
+pub(crate) fn serves_tls(placed: &Placed) -> bool {
+    match placed.role.as_str() {
+        "metastore" => placed.config.get(METASTORE_SSL),
+        "hiveserver2" => placed.config.get(SERVER2_SSL),
+        role => {
+            TLS_SERVERS.contains(&role)
+                && placed.config.get(HTTP_POLICY).eq_ignore_ascii_case("HTTPS_ONLY")
+        }
+    }
+}
+
+/// Wraps a process in the security layer if the scenario has a KDC or a TLS server.
+pub fn add_security(
+    process: Box<dyn Process>,
+    placed: &Placed,
+    population: &Population,
+) -> Box<dyn Process> {
+    let has_kdc = population.of_role(KDC).next().is_some();
+    if !has_kdc && !TLS_SERVERS.iter().flat_map(|role| population.of_role(role)).any(serves_tls) {
+        return process;
+    }
+    let registry = Registry::builtin();
+    let family_of =
+        |placed: &Placed| registry.role(&placed.built_by).map_or("", |role| role.family);
+    if UNSECURED_FAMILIES.contains(&family_of(placed)) {
+        return process;
+    }
+    // A process reads the files of another family as the nearest member of that family does.
+    let config_of = |family: &str| {
+        let members =
+            || [placed].into_iter().chain(population.all()).filter(|one| family_of(one) == family);
+        let nearest = members().find(|one| one.group == placed.group).or_else(|| members().next());
+        nearest.map_or_else(|| Config::defaults(Profile("")), |one| one.config.clone())
+    };
+    let group = placed.group.as_deref();
+    let hadoop = config_of("hadoop").scoped(group, Some(&placed.name));
+    let krb5 = Krb5Conf::read(&config_of("krb5"), group, population);
+    let policy = Policy::read(placed, &hadoop, &config_of("hive"), has_kdc);
+    let uses_token = policy.rpc.kerberos
+        && placed.load.is_some()
+        && family_of(placed) == "hadoop"
+        && hadoop.get(USES_TOKEN);
+    let renewer = uses_token.then(|| TokenRenewer::new(&hadoop, group, population)).flatten();
+    Box::new(Secured::new(process, policy, krb5, renewer))
+}
