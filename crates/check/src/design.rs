@@ -94,6 +94,8 @@ impl<'a> Design<'a> {
             ("zookeeper", "ZooKeeper server"),
             ("zkfc", "failover controller"),
             ("datanode", "DataNode"),
+            ("kdc", "KDC"),
+            ("hiveserver2", "HiveServer2 instance"),
             ("metastore", "Metastore"),
             ("database", "database"),
             ("statestored", "statestored"),

@@ -293,6 +293,12 @@ impl Reproduction {
         Reproduction { control: Some(control), spared: None, ..repro }
     }
 
+    /// Replaces the workload with clients of one service. `load` holds their other fields.
+    pub(super) fn with_clients(mut self, service: &'static str, load: &str) -> Reproduction {
+        self.sets.retain(|set| !set.starts_with("workload="));
+        Reproduction { service, ..self }.set(format!("workload=[{{service=\"{service}\",{load}}}]"))
+    }
+
     /// Adds an override.
     pub(super) fn set(mut self, set: String) -> Reproduction {
         self.sets.push(set);

@@ -96,6 +96,12 @@ impl Converter<'_> {
         self.notes.extend(keys.notes.iter().chain(&hive.notes).cloned());
         let mut written: Vec<ImportedSection> =
             self.vocabulary.sections.iter().map(ImportedSection::new).collect();
+        for section in &mut written {
+            section.rows.retain(|_, key| {
+                !crate::security::is_unused(*key, &cluster)
+                    && !crate::hiveserver2::is_unused(*key, &cluster)
+            });
+        }
         let mut unused = Vec::new();
         let settings = take(&mut self.said);
         let is_rack_aware = has_mapping_class(&keys);

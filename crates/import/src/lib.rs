@@ -24,6 +24,7 @@ mod flags;
 mod gather;
 mod haproxy;
 mod hive;
+mod hiveserver2;
 mod host_files;
 mod hosts;
 mod ignored;
@@ -34,11 +35,14 @@ mod json;
 mod keepalived;
 mod keepalived_syntax;
 mod keepalived_tracking;
+mod krb5;
+mod krb5_syntax;
 mod options;
 mod patroni;
 mod raw_settings;
 mod resources;
 mod secrets;
+mod security;
 mod signatures;
 mod site_file;
 mod stack;
@@ -69,6 +73,7 @@ use hadr_scenario::vocabulary::Vocabulary;
 pub use hive::read_timeout;
 pub use importer::{Draft, Importer, SourceFile};
 pub use inputs::{FileFlag, Inputs};
+pub use krb5::KRB5_IMPORTER;
 pub use raw_settings::MISSING_ROOT;
 pub use secrets::printable_value;
 
@@ -144,6 +149,7 @@ fn run(
         (importer.read)(&mut draft)?;
     }
     draft.read_hosts()?;
+    security::prepare(&mut draft);
     let paths = draft.paths();
     Ok((convert::convert(draft)?, paths))
 }

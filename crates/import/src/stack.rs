@@ -15,8 +15,8 @@ use super::host_files::is_loopback;
 use super::hosts::HostTable;
 use super::keepalived::Keepalived;
 use super::options::{Line, parse_bool};
-use super::patroni;
 use super::resources::Resources;
+use super::{hiveserver2, patroni};
 
 pub(super) const IMPALAD: &str = "impalad";
 pub(super) const CATALOGD: &str = "catalogd";
@@ -37,10 +37,11 @@ const IMPALAD_PORTS: &[&str] = &["21050", "21000", "28000"];
 /// Ports of MySQL and PostgreSQL.
 const DATABASE_PORTS: &[&str] = &["3306", "5432"];
 /// (backend ports, backend role, load balancer role).
-const BALANCED: [(&[&str], &str, &str); 3] = [
+const BALANCED: [(&[&str], &str, &str); 4] = [
     (METASTORE_PORTS, METASTORE, METASTORE_PROXY),
     (IMPALAD_PORTS, IMPALAD, IMPALA_PROXY),
     (DATABASE_PORTS, DATABASE, DATABASE_PROXY),
+    (hiveserver2::PORTS, hiveserver2::SERVER, hiveserver2::PROXY),
 ];
 /// The number of impalads assumed when none is configured.
 const IMPALADS: usize = 3;
@@ -128,6 +129,13 @@ impl Stack {
         if let Some(lines) = &mut self.patroni {
             patroni::add(&mut cluster, lines, table)?;
         }
+        let backends = self.backend_hosts(hiveserver2::PORTS, table)?;
+        hiveserver2::add(
+            &mut cluster,
+            self.hive.as_mut().unwrap_or(&mut Resources::default()),
+            backends,
+            table,
+        )?;
         if let Some(lines) = &mut self.manager {
             add_manager(&mut cluster, lines);
         }

@@ -256,6 +256,7 @@ impl ScenarioWriter<'_> {
             let is_suitable = |name| match name {
                 "sql-insert" => has(NAMENODE),
                 "hive-insert" => false,
+                "kerberos-admin" => false, // No cluster service depends on it.
                 _ => true,
             };
             let services = self.vocabulary.services.iter().filter(|service| service.needs == needs);

@@ -9,6 +9,8 @@ mod defaults;
 mod disks;
 mod failover;
 mod fencing;
+mod hiveserver2;
+mod kerberos;
 mod keys;
 mod names;
 mod placement;
@@ -36,6 +38,8 @@ pub const FAMILIES: &[Family] = &[
     keys::FAMILY,
     defaults::FAMILY,
     yarn::FAMILY,
+    kerberos::FAMILY,
+    hiveserver2::FAMILY,
 ];
 
 /// Removes all other findings about a setting whose value cannot be parsed.

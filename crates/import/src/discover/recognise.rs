@@ -15,18 +15,22 @@ use crate::flags::{
     ZOO_CFG,
 };
 use crate::inputs::FileFlag;
+use crate::krb5::KRB5_CONF;
+use crate::krb5_syntax::{is_configured, is_krb5_conf};
 use crate::xml::{self, Property};
 use crate::{
     conf_page, exports, haproxy, host_files, impala_defaults, json, signatures, stack, text,
     zoo_cfg,
 };
 
-const STANDARD_NAMES: [(&str, FileFlag); 16] = [
+const STANDARD_NAMES: [(&str, FileFlag); 18] = [
     ("core-site.xml", CORE_SITE),
     ("hdfs-site.xml", HDFS_SITE),
     ("hive-site.xml", HIVE_SITE),
     ("hivemetastore-site.xml", HIVE_SITE),
     ("metastore-site.xml", HIVE_SITE),
+    ("hiveserver2-site.xml", HIVE_SITE),
+    ("krb5.conf", KRB5_CONF),
     ("yarn-site.xml", YARN_SITE),
     ("hbase-site.xml", HBASE_SITE),
     ("zoo.cfg", ZOO_CFG),
@@ -43,7 +47,7 @@ const STANDARD_NAMES: [(&str, FileFlag); 16] = [
 /// Key prefixes that identify a site file, the most telling first.
 const SITE_KEYS: [(&[&str], FileFlag); 7] = [
     (&["dfs.nameservices", "dfs.ha.", RPC], HDFS_SITE),
-    (&["hive.metastore.", "metastore.", "javax.jdo."], HIVE_SITE),
+    (&["hive.metastore.", "metastore.", "javax.jdo.", "hive.server2."], HIVE_SITE),
     (&["hbase.rootdir", "hbase.wal.dir"], HBASE_SITE),
     (&["dfs.namenode.", "dfs.journalnode.", "dfs.qjournal.", "dfs.datanode."], HDFS_SITE),
     (&["dfs.client.", "dfs.replication", "dfs.image.", "dfs.block", "dfs.heartbeat"], HDFS_SITE),
@@ -113,6 +117,7 @@ pub(super) fn kind(path: &str, text: &str, is_given: bool) -> Result<FileFlag, &
             xml::parse(0, text).is_ok_and(|steps| steps.is_empty())
         }
         HAPROXY_CFG => !is_given && !stack::has_known_backends(&haproxy::read(0, text)),
+        KRB5_CONF => !is_given && !is_configured(text),
         MY_CNF => !is_given && !signatures::mysql(text),
         _ => false,
     };
@@ -194,6 +199,7 @@ fn line_kind(path: &str, text: &str, is_given: bool) -> Option<FileFlag> {
                 && (has(&["[mysqld", "[mariadb", "[galera"]) || path.ends_with(".cnf")),
             MY_CNF,
         ),
+        (is_krb5_conf(text) && is_configured(text), KRB5_CONF),
         (signatures::keepalived(text), KEEPALIVED_CONF),
         (
             signatures::haproxy(text) && stack::has_known_backends(&haproxy::read(0, text)),

@@ -111,7 +111,7 @@ pub(super) fn no_redispatch(design: &Design<'_>) -> Option<Finding> {
 
 /// Reports the first load balancer without health checks. Only a Metastore one has a reproduction.
 pub(super) fn unchecked(design: &Design<'_>) -> Option<Finding> {
-    let roles = ["metastore-proxy", "impala-proxy", "database-proxy"];
+    let roles = ["metastore-proxy", "impala-proxy", "database-proxy", "hiveserver2-proxy"];
     let proxies = roles.iter().flat_map(|role| design.of_role(role));
     let mut checks = proxies.map(|proxy| (proxy, design.effective_value(proxy, "check")));
     let (proxy, checks) = checks.find(|(_, checks)| checks.text == "no")?;

@@ -1,0 +1,140 @@
+//! Derives the default realm's KDCs and the client settings from `krb5.conf`.
+//!
+//! Values are read as the JDK's `sun.security.krb5.Config` and `KdcComm` read them.
+
+use hadr_scenario::syntax::diagnostic::{Diagnostic, SourcePos, SpannedError};
+
+use crate::cluster::ImportedProcess;
+use crate::importer::{Draft, Importer, SourceFile};
+use crate::inputs::FileFlag;
+use crate::krb5_syntax::{Relation, is_krb5_conf, parse, seconds};
+use crate::options::{Line, parse_bool};
+use crate::security::{KDC, kerberos_setting};
+use crate::{host_and_port, templates};
+
+pub(crate) const KRB5_CONF: FileFlag = FileFlag::repeatable(
+    "--krb5-conf",
+    "krb5.conf of a secure cluster (repeat for the files that it includes)",
+);
+
+/// The importer for Kerberos. It must run after the importer of the site files.
+pub const KRB5_IMPORTER: Importer = Importer::new(&[KRB5_CONF], read);
+
+const DEFAULTS: [&str; 1] = ["libdefaults"];
+const TIMEOUT: &str = "kdc_timeout";
+const RETRIES: &str = "max_retries";
+
+fn read(draft: &mut Draft<'_>) -> Result<(), Diagnostic> {
+    let files = draft.read_files(&KRB5_CONF)?;
+    draft.read_hosts()?;
+    build(draft, &files).map_err(|error| draft.diagnostic(error))
+}
+
+fn build(draft: &mut Draft<'_>, files: &[SourceFile]) -> Result<(), SpannedError> {
+    let start = SourcePos { source: files[0].source, offset: 0 };
+    let mut relations = Vec::new();
+    for SourceFile { source, text } in files {
+        templates::reject_lines(*source, text)?;
+        relations.extend(parse(*source, text)?);
+    }
+    if !files.iter().any(|file| is_krb5_conf(&file.text)) {
+        let error = SpannedError::at(start, "the file has no client section such as [libdefaults]");
+        return Err(error.hint("pass the cluster's /etc/krb5.conf, or leave this file out"));
+    }
+    if !draft.cluster.hosts.is_empty() && kerberos_setting(draft).is_none() {
+        draft.note(start, "no site file enables Kerberos, so this file is not used");
+        return Ok(());
+    }
+    for include in take(&mut relations, &[], &["include"]).iter().filter(|_| files.len() == 1) {
+        draft.note(include.place, "included files are not read; pass each with --krb5-conf");
+    }
+    let named = take(&mut relations, &DEFAULTS, &["default_realm"]).into_iter().next();
+    let first = relations.iter().find(|one| one.line.key == KDC).and_then(|one| one.path.get(1));
+    let realm = named.as_ref().map_or(first.copied().unwrap_or_default(), |line| &line.value);
+    let realm = ["realms", realm];
+    let place = named.as_ref().map_or(start, |line| line.place);
+    let mut settings = Vec::from_iter(add_kdcs(draft, &mut relations, &realm, place)?);
+    for key in [TIMEOUT, RETRIES, "ticket_lifetime", "clockskew"] {
+        let paths: &[&[&str]] =
+            if [TIMEOUT, RETRIES].contains(&key) { &[&realm, &DEFAULTS] } else { &[&DEFAULTS] };
+        let mut lines = paths.iter().flat_map(|path| take(&mut relations, path, &[key]));
+        if let Some(line) = lines.next() {
+            settings.extend(normalise(line, draft)?);
+        }
+        lines.for_each(|line| draft.note(line.place, &format!("another {key} takes precedence")));
+    }
+    settings.extend(relations.into_iter().map(|Relation { path, line }| Line {
+        key: format!("[{}] {}", path[0], line.key),
+        ..line
+    }));
+    draft.settings.push(("krb5", settings));
+    draft.add_workload(KDC);
+    Ok(())
+}
+
+fn take(relations: &mut Vec<Relation<'_>>, path: &[&str], keys: &[&str]) -> Vec<Line> {
+    let taken = relations.extract_if(.., |one| one.path == path && keys.contains(&&*one.line.key));
+    taken.map(|relation| relation.line).collect()
+}
+
+/// The host of `host:88`, `tcp/host` or a KDC proxy's URL.
+fn host_of(address: &str) -> &str {
+    let bare = ["https://", "tcp/", "udp/"].iter().find_map(|prefix| address.strip_prefix(prefix));
+    host_and_port(bare.unwrap_or(address).split('/').next().unwrap_or_default()).0
+}
+
+/// Places the realm's KDCs. Returns the `kdc` setting, unless DNS supplies the list.
+fn add_kdcs(
+    draft: &mut Draft<'_>,
+    relations: &mut Vec<Relation<'_>>,
+    realm: &[&str],
+    place: SourcePos,
+) -> Result<Option<Line>, SpannedError> {
+    let lines = take(relations, realm, &[KDC]);
+    let hosts = draft.table.hosts(lines.iter().flat_map(|line| {
+        let addresses = line.value.split([' ', '\t', ',']).filter(|address| !address.is_empty());
+        addresses.map(|address| (host_of(address), line.place))
+    }))?;
+    if hosts.is_empty() {
+        let lookup = take(relations, &DEFAULTS, &["dns_lookup_kdc"]);
+        let is_off =
+            lookup.first().is_some_and(|line| parse_bool("krb5", &line.value) == Some(false));
+        if is_off || realm[1].is_empty() {
+            let error = SpannedError::at(place, "the default realm has no KDC");
+            return Err(
+                error.hint("add `kdc = HOST` to it in [realms], or pass the included files")
+            );
+        }
+        draft.note(place, "the default realm lists no KDC; assuming that DNS names two");
+        for host in ["kdc1", "kdc2"] {
+            draft.cluster.run(host, ImportedProcess::new(KDC));
+        }
+        return Ok(None);
+    }
+    let primary = take(relations, realm, &["primary_kdc", "master_kdc", "admin_server"]);
+    let primary = primary.first().map(|line| draft.table.name(host_of(&line.value)));
+    let mut ordered = Vec::from_iter(&hosts);
+    ordered.sort_by_key(|host| Some(*host) != primary.as_ref());
+    ordered.into_iter().for_each(|host| draft.cluster.run(host, ImportedProcess::new(KDC)));
+    let numbers =
+        hosts.iter().filter_map(|host| draft.cluster.hosts_of(KDC).position(|one| one == host));
+    let names = Vec::from_iter(numbers.map(|index| format!("{KDC}{}", index + 1)));
+    Ok(Some(Line::new(KDC, names.join(","), lines[0].place)))
+}
+
+/// Converts a value to the scenario's syntax. Returns `None` for one that Java ignores.
+fn normalise(line: Line, draft: &mut Draft<'_>) -> Result<Option<Line>, SpannedError> {
+    let Line { key, value, place, .. } = &line;
+    let is_number = |suffix| value.strip_suffix(suffix).unwrap_or(value).parse::<u32>().is_ok();
+    match (key.as_str(), seconds(value)) {
+        (RETRIES, _) => Ok(Some(line)),
+        (TIMEOUT, _) if is_number("s") => Ok(Some(line)),
+        (TIMEOUT, parsed) if parsed.is_some() || is_number("ms") => {
+            draft.note(*place, "Java ignores this unit and waits 30 s; write 3000 or 3s");
+            Ok(None)
+        }
+        (_, Some(seconds)) => Ok(Some(Line::new(key, seconds.to_string(), *place))),
+        (_, None) => Err(SpannedError::at(*place, format!("{key}: expected a duration"))
+            .hint("write it like 30s or 10h")),
+    }
+}
