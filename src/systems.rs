@@ -27,7 +27,10 @@ pub const ALL: &[System] = &[
 ];
 
 inventory::submit!(hadr_core::model::registry::BuiltinSystems(ALL));
-inventory::submit!(hadr_core::model::decorator::BuiltinDecorators(&[hadr_sites::add_firewall]));
+inventory::submit!(hadr_core::model::decorator::BuiltinDecorators(&[
+    hadr_kerberos::add_security,
+    hadr_sites::add_firewall,
+]));
 
 inventory::submit!(hadr_core::model::existing_data::DataAuditors(&[
     hadr_zookeeper::existing_data::audit,
@@ -35,6 +38,7 @@ inventory::submit!(hadr_core::model::existing_data::DataAuditors(&[
     hadr_rdbms::existing_data::audit,
     hadr_hms::existing_data::audit,
     hadr_kudu::existing_data::audit,
+    hadr_kerberos::existing_data::audit,
 ]));
 
 /// The rule families of each crate that has any. New ones go at the end, since SARIF output
@@ -42,7 +46,7 @@ inventory::submit!(hadr_core::model::existing_data::DataAuditors(&[
 const CHECKS: &[&[Family]] = &[hadr_check::FAMILIES];
 
 /// Every importer, in running order. Its flags are added to `hadr import` and `hadr check`.
-pub const IMPORTERS: &[Importer] = &[hadr_import::IMPORTER];
+pub const IMPORTERS: &[Importer] = &[hadr_import::IMPORTER, hadr_import::KRB5_IMPORTER];
 
 /// Every registered rule family, in documentation order.
 pub fn check_families() -> impl Iterator<Item = &'static Family> {

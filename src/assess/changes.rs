@@ -158,6 +158,7 @@ fn edit(design: &Design<'_>, now: &EffectiveValue, to: &str) -> Option<Edit> {
         "hadoop" => "core-site.xml",
         "zookeeper" => "zoo.cfg",
         "hive" => "hive-site.xml",
+        "krb5" => "krb5.conf",
         "impala" => "impala.flags",
         _ => return None,
     };

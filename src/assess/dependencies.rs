@@ -26,12 +26,14 @@ struct Builder<'a> {
     daemons: BTreeMap<&'a str, NodeIndex>,
     /// By group.
     ensembles: BTreeMap<Option<&'a str>, NodeIndex>,
+    kerberos: Option<NodeIndex>,
 }
 
 pub(super) fn graph(design: &Design<'_>, report: &CheckReport) -> DependencyGraph {
     let (graph, hosts, daemons, ensembles) = Default::default();
-    let mut builder = Builder { design, report, graph, hosts, daemons, ensembles };
+    let mut builder = Builder { design, report, graph, hosts, daemons, ensembles, kerberos: None };
     builder.placement();
+    builder.kerberos = builder.any("kdc").map(|kdcs| builder.service("Kerberos", &[Some(kdcs)]));
     builder.zookeeper();
     let namespaces = design.namespaces();
     let hdfs = Vec::from_iter(namespaces.iter().map(|one| builder.hdfs(one, namespaces.len())));
@@ -41,6 +43,7 @@ pub(super) fn graph(design: &Design<'_>, report: &CheckReport) -> DependencyGrap
         _ => Some(builder.graph.some_of(Kind::Condition, "any nameservice", 1, &hdfs)),
     };
     let metastore = builder.metastore(hdfs);
+    builder.hiveserver2(metastore);
     builder.impala(hdfs, metastore);
     builder.kudu();
     builder.graph
@@ -147,6 +150,7 @@ impl<'a> Builder<'a> {
         let has_one_copy = self.design.effective_value(namenodes[0], "dfs.replication").text == "1";
         let needs = [
             self.quorum(1, namenodes),
+            self.kerberos_if(namenodes[0], "hadoop.security.authentication", "kerberos"),
             Some(self.takeover(namenodes, failover)),
             match service.filer {
                 Some(filer) => self.quorum(1, &[filer]),
@@ -180,7 +184,35 @@ impl<'a> Builder<'a> {
         let database = self.database();
         let Some(servers) = self.any("metastore") else { return database };
         let [proxy, director] = ["metastore-proxy", "metastore-lvs"].map(|role| self.any(role));
-        Some(self.service("Hive Metastore", &[Some(servers), proxy, director, database, hdfs]))
+        let kerberos = self.kerberos_if(
+            self.design.of_role("metastore").next()?,
+            "metastore.sasl.enabled",
+            "true",
+        );
+        Some(
+            self.service(
+                "Hive Metastore",
+                &[Some(servers), proxy, director, database, hdfs, kerberos],
+            ),
+        )
+    }
+
+    fn kerberos_if(&self, server: &ProcessSpec, key: &str, value: &str) -> Option<NodeIndex> {
+        self.kerberos
+            .filter(|_| self.design.effective_value(server, key).text.eq_ignore_ascii_case(value))
+    }
+
+    fn hiveserver2(&mut self, metastore: Option<NodeIndex>) {
+        let Some(first) = self.design.of_role("hiveserver2").next() else { return };
+        let discovery =
+            self.design.effective_value(first, "hive.server2.support.dynamic.service.discovery");
+        let zookeeper =
+            self.ensembles.values().next().copied().filter(|_| discovery.text == "true");
+        let endpoint =
+            self.any("hiveserver2-proxy").or(zookeeper).or_else(|| self.quorum(1, &[first]));
+        let kerberos = self.kerberos_if(first, "hive.server2.authentication", "kerberos");
+        let needs = [self.any("hiveserver2"), endpoint, kerberos, metastore];
+        self.service("HiveServer2", &needs);
     }
 
     fn impala(&mut self, hdfs: Option<NodeIndex>, metastore: Option<NodeIndex>) {

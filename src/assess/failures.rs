@@ -25,7 +25,7 @@ const PLACES_MAX: usize = 4;
 const STORES: [&str; 6] = ["namenode", "journalnode", "filer", "zookeeper", "datanode", "database"];
 
 /// The name, the required role, the target and the fault. A role as the target means one daemon.
-const STANDARD: [(&str, &str, &str, &str); 22] = [
+const STANDARD: [(&str, &str, &str, &str); 26] = [
     ("NameNode crash", "namenode", "active-namenode", CRASH),
     ("NameNode hang", "namenode", "active-namenode", HANG),
     ("NameNode host loss", "namenode", "active-namenode", HOST),
@@ -39,6 +39,10 @@ const STANDARD: [(&str, &str, &str, &str); 22] = [
     ("DataNode host loss", "datanode", "busiest-datanode", HOST),
     ("Metastore host loss", "metastore", "busiest-metastore", HOST),
     ("database host loss", "database", "primary-database", HOST),
+    ("HiveServer2 crash", "hiveserver2", "busiest-hiveserver2", CRASH),
+    ("HiveServer2 host loss", "hiveserver2", "busiest-hiveserver2", HOST),
+    ("HiveServer2 proxy loss", "hiveserver2-proxy", "hiveserver2-proxy", HOST),
+    ("KDC host loss", "kdc", "kdc", HOST),
     ("impalad host loss", "impalad", "busiest-impalad", HOST),
     ("catalogd crash", "catalogd", "active-catalogd", CRASH),
     ("statestored crash", "statestored", "active-statestored", CRASH),

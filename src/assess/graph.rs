@@ -8,7 +8,7 @@ use petgraph::graph::{DiGraph, NodeIndex};
 use serde::Serialize;
 
 /// The roles that appear in the graph, with their names in reports.
-const ROLES: [(&str, &str); 22] = [
+const ROLES: [(&str, &str); 25] = [
     ("namenode", "NameNode"),
     ("secondary-namenode", "Secondary NameNode"),
     ("zkfc", "ZKFC"),
@@ -19,6 +19,9 @@ const ROLES: [(&str, &str); 22] = [
     ("metastore", "Metastore"),
     ("metastore-proxy", "Metastore proxy"),
     ("metastore-lvs", "LVS director"),
+    ("hiveserver2", "HiveServer2"),
+    ("hiveserver2-proxy", "HiveServer2 proxy"),
+    ("kdc", "KDC"),
     ("database", "database"),
     ("postgresql", "PostgreSQL"),
     ("database-proxy", "database proxy"),

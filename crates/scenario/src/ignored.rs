@@ -29,7 +29,7 @@ const ROUTINE: &str = "dir$ port$ address$ autopurge 4lw admin. metrics audit ^l
     email smtp";
 /// Parts of the names of credentials and of settings of other systems.
 const UNRELATED: &str = "passw .pass$ secret token credential keytab principal keystore \
-    truststore .acl .auth$ ^yarn. ^mapred ^hbase. ^spark. ^tez. ^fs.s3 ^fs.azure ^hive.server2. \
+    truststore .acl .auth$ ^yarn. ^mapred ^hbase. ^spark. ^tez. ^fs.s3 ^fs.azure \
     ^hive.llap. username journalnode.edits.dir journalnode.http journalnode.rpc bind.host";
 
 /// Whether an unmodelled key of a configuration family may affect a failover, judging by its name.
