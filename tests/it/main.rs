@@ -40,6 +40,8 @@ mod inconclusive;
 mod injected_bugs;
 mod input_limits;
 mod keepalived;
+mod kerberos;
+mod kerberos_import;
 mod key_effects;
 mod keys;
 mod library;

@@ -27,6 +27,13 @@ const WARM: &str = "scenarios/architectures/sites/warm-standby.toml";
 const NO_WITNESS: &str = "topology.site=[{name='main',region='home',racks=['a','c']},\
     {name='metro',region='home',racks=['b']},{name='remote',region='away',racks=['d','e','f']},\
     {name='users',region='users'}]";
+const SECURE: &str = "scenarios/cases/kerberos/base.toml";
+const JDBC: &str = "scenarios/architectures/hiveserver2/hiveserver2-active-passive.toml";
+const NO_DISCOVERY: &str = "config.hive.hive.server2.support.dynamic.service.discovery=false";
+const NO_QUORUM: &str = "<configuration>\
+    <property name='hive.server2.support.dynamic.service.discovery' value='true'/></configuration>";
+const ONE_SERVER_QUORUM: &str = "<configuration><property name='hive.zookeeper.quorum' value='z'/>\
+    <property name='hive.server2.support.dynamic.service.discovery' value='true'/></configuration>";
 const NFS: &str = "scenarios/architectures/nfs-no-fencing.toml";
 const FOUR_DATABASES: &str = "<configuration>\
     <property><name>hive.metastore.uris</name><value>thrift://m:9083</value></property>\
@@ -47,6 +54,11 @@ const BARE_PROPERTIES: &str = "<property name='hive.metastore.uris' value='thrif
 
 /// A design for each rule that has no reproduction.
 pub(super) const UNSIMULATED: &[(&str, Case)] = &[
+    ("kerberos/znodes-open", Lines(&["hadoop.security.authentication = kerberos"])),
+    ("kerberos/journal-open", Lines(&["hadoop.security.authentication = kerberos"])),
+    ("hiveserver2/election-without-discovery", Set(JDBC, &[NO_DISCOVERY])),
+    ("hiveserver2/no-zookeeper", Stack(&[("hive-site.xml", NO_QUORUM)])),
+    ("hiveserver2/one-zookeeper", Stack(&[("hive-site.xml", ONE_SERVER_QUORUM)])),
     ("fencing/ssh-key-type", Lines(&["dfs.ha.fencing.ssh.private-key-files = /id_ed25519"])),
     ("keys/no-root-element", Stack(&[("hive-site.xml", BARE_PROPERTIES)])),
     ("voters/listed-twice", Lines(&["ha.zookeeper.quorum = z1:2181,z2:2181,z2:2181"])),
@@ -58,6 +70,13 @@ pub(super) const UNSIMULATED: &[(&str, Case)] = &[
 
 /// At least one design for each other rule.
 pub(super) const CASES: &[(&str, Case)] = &[
+    ("kerberos/one-kdc", Set(SECURE, &["topology.roles.kdc=1"])),
+    ("kerberos/kdcs-in-one-site", Set("scenarios/cases/kerberos/dr-site-without-kdc.toml", &[])),
+    ("kerberos/slow-kdc-failover", Set(SECURE, &["config.krb5.kdc_timeout=30s"])),
+    ("kerberos/timeout-in-milliseconds", Set(SECURE, &["config.krb5.kdc_timeout=3"])),
+    ("kerberos/znodes-locked", Set(SECURE, &["config.core.ha.zookeeper.acl='sasl:zk:rwcda'"])),
+    ("hiveserver2/one-server", Set(JDBC, &[NO_DISCOVERY])),
+    ("hiveserver2/no-socket-timeout", Set(JDBC, &["config.hive.hadr.hive.jdbc.socket-timeout=0"])),
     ("fencing/missing", Set(BASE, &["config.hdfs.dfs.ha.fencing.methods=\"\""])),
     (
         "fencing/unreadable",

@@ -206,6 +206,7 @@ A finding cannot be simulated in these cases:
 - The files lack a component that the scenario needs. For example, `zoo.cfg` alone defines no
   NameNode.
 - The rule is `fencing/ssh-key-type`, `keys/no-root-element`, `voters/listed-twice` or about YARN.
+- The rule is about open access in a secure cluster, or HiveServer2's quorum or election.
 - The rule is `timeouts/health-check-slow`, and the timeout is below 150 s.
 - The scenario fails DataNodes, and they are too few or share hosts with the NameNodes or quorums.
 - The design refers to one of its clients by name, or its only other NameNode is an observer.
@@ -427,6 +428,11 @@ fn proves_timeout_rules() {
 #[test]
 fn proves_statement_rules() {
     prove(&["statements"]);
+}
+
+#[test]
+fn proves_kerberos_and_hiveserver2_rules() {
+    prove(&["kerberos", "hiveserver2"]);
 }
 
 #[test]

@@ -14,6 +14,7 @@ pub(super) const INERT_KEYS: &[(&str, &str)] = &[
     ("dfs.client.failover.connection.retries", "upstream: none, for any number of refusals"),
     ("ha.health-monitor.connect-retry-interval.ms", "upstream: making a proxy never fails"),
     // Read, but not exercised by these cases.
+    ("hadr.security.server-relogin", "only the case incident-kdc-away depends on it"),
     ("dfs.client.retry.policy.spec", "that policy is off"),
     ("dfs.namenode.lifeline.rpc-address", "a handler is always free"),
     ("cnxTimeout", "an election does not wait for the connection to a dead peer"),

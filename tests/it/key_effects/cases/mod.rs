@@ -3,6 +3,7 @@
 mod nodes;
 mod queries;
 mod quorums;
+mod security;
 mod tables;
 
 use std::collections::BTreeMap;
@@ -132,7 +133,9 @@ pub(super) const KILLED: SmallCase = SmallCase {
 
 /// All cases, starting with the plain failover.
 pub(super) fn all() -> impl Iterator<Item = &'static SmallCase> {
-    [&[KILLED], nodes::CASES, quorums::CASES, tables::CASES, queries::CASES].into_iter().flatten()
+    [&[KILLED], nodes::CASES, quorums::CASES, tables::CASES, queries::CASES, security::CASES]
+        .into_iter()
+        .flatten()
 }
 
 impl SmallCase {
