@@ -102,7 +102,11 @@ fn tls_handshakes_delay_a_failover() {
 fn kerberos_is_off_without_a_kdc() {
     let digest = |method: &str| {
         let set = format!("config.core.hadoop.security.authentication={method}");
-        run("incident-kdc-away", &["topology.roles.kdc=0", "fault=[]", &set]).digest
+        run(
+            "incident-kdc-away",
+            &["topology.roles.kdc=0", "fault=[]", "expect.active_at_end=[]", &set],
+        )
+        .digest
     };
     assert_eq!(digest("kerberos"), digest("simple"));
 }

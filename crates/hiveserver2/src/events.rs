@@ -19,7 +19,7 @@ pub(crate) const DEREGISTERED: EventSpec = EventSpec {
 pub(crate) const LEADER: EventSpec = EventSpec {
     name: "hiveserver2/leader",
     phrase: "became the active HiveServer2",
-    headline: true,
+    headline: false,
 };
 pub(crate) const PASSIVE: EventSpec = EventSpec {
     name: "hiveserver2/passive",

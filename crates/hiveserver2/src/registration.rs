@@ -5,7 +5,7 @@
 
 use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::{Ctx, Input, Tag};
-use hadr_core::history::Term;
+use hadr_core::history::{Role, Term};
 use hadr_core::model::{Placed, Population};
 use hadr_hms::service_keys as keys;
 use hadr_zookeeper::api::{
@@ -91,8 +91,8 @@ pub(crate) struct Registration {
     /// The latest request. Replies to earlier ones are outdated.
     request: Option<RequestId>,
     is_closed: bool,
-    /// Set while this server holds the latch.
-    pub(crate) leadership: Option<Term>,
+    /// Set while this server holds the latch or waits for it.
+    pub(crate) role: Option<(Role, Term)>,
 }
 
 impl Registration {
@@ -102,7 +102,7 @@ impl Registration {
             discovery,
             request: None,
             is_closed: false,
-            leadership: None,
+            role: None,
         }
     }
 
@@ -114,7 +114,7 @@ impl Registration {
 
     /// Ends the session, which removes the znode.
     pub(crate) fn close(&mut self, ctx: &mut Ctx<'_>) {
-        (self.is_closed, self.leadership) = (true, None);
+        (self.is_closed, self.role) = (true, None);
         self.zookeeper.close(ctx);
     }
 
@@ -130,9 +130,9 @@ impl Registration {
             match event {
                 _ if self.is_closed => {}
                 ZkEvent::SyncConnected | ZkEvent::Watch { .. } => self.list(ctx),
-                ZkEvent::Disconnected => self.leadership = None,
+                ZkEvent::Disconnected => self.role = None,
                 ZkEvent::Expired => {
-                    self.leadership = None;
+                    self.role = None;
                     self.start(ctx);
                 }
                 ZkEvent::Reply { id, result } => self.on_reply(id, result, ctx),
@@ -172,10 +172,13 @@ impl Registration {
     fn on_children(&mut self, children: &[ZnodePath], ctx: &mut Ctx<'_>) {
         let (instances, session) = (Instance::all(children), self.zookeeper.session());
         let position = instances.iter().position(|instance| instance.session == session);
-        self.leadership = (self.discovery.is_active_passive && position == Some(0)).then(|| {
-            ctx.check(action_checks::lead(children, session));
-            Term(instances[0].sequence + 1)
+        self.role = position.filter(|_| self.discovery.is_active_passive).map(|position| {
+            let role = if position == 0 { Role::Active } else { Role::Standby };
+            (role, Term(instances[position].sequence + 1))
         });
+        if let Some((Role::Active, _)) = self.role {
+            ctx.check(action_checks::lead(children, session));
+        }
         if position.is_none() {
             let (namespace, me) = (&self.discovery.namespace, ctx.me().0);
             let path = format!("{namespace}/server={me};session={session};sequence=").into();

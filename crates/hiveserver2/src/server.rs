@@ -34,7 +34,7 @@ pub(crate) struct HiveServer2 {
     registration: Option<Registration>,
     /// The active role, in active/passive mode.
     resource: Option<ResourceName>,
-    term: Option<Term>,
+    role: Option<(Role, Term)>,
     sessions: OrdMap<u32, Session>,
     last_session: u32,
 }
@@ -61,7 +61,7 @@ impl HiveServer2 {
                 .filter(|discovery| discovery.is_active_passive)
                 .map(|_| build.resource(&name)),
             registration: discovery.map(|discovery| Registration::new(discovery, ZOOKEEPER)),
-            term: None,
+            role: None,
             sessions: OrdMap::new(),
             last_session: 0,
         }))
@@ -84,7 +84,7 @@ impl HiveServer2 {
         let opens = ctx.is::<CliService>(slot)
             && matches!(ctx.peek::<CliService>(slot), CliService::OpenSession);
         ctx.discard(slot);
-        let is_passive = self.resource.is_some() && self.term.is_none();
+        let is_passive = self.resource.is_some() && !self.is_leader();
         if !opens || is_passive {
             return ctx.close(conn);
         }
@@ -100,19 +100,26 @@ impl HiveServer2 {
 
     /// `isLeader` and `notLeader`.
     fn follow_latch(&mut self, ctx: &mut Ctx<'_>) {
-        let leadership =
-            self.registration.as_ref().and_then(|registration| registration.leadership);
-        let Some(resource) = self.resource.filter(|_| leadership != self.term) else { return };
-        if let Some(term) = std::mem::replace(&mut self.term, leadership) {
-            ctx.record(HistoryEvent::RoleLost { resource, role: Role::Active, term });
+        let latch = self.registration.as_ref().and_then(|registration| registration.role);
+        let Some(resource) = self.resource.filter(|_| latch != self.role) else { return };
+        if self.is_leader() {
             events::record(events::PASSIVE, &[self.sessions.len() as u64], ctx);
             self.sessions.values_mut().for_each(|session| session.close(ctx));
         }
-        if let Some(term) = leadership {
-            ctx.record(HistoryEvent::RoleClaimed { resource, role: Role::Active, term });
+        if let Some((role, term)) = std::mem::replace(&mut self.role, latch) {
+            ctx.record(HistoryEvent::RoleLost { resource, role, term });
+        }
+        if let Some((role, term)) = latch {
+            ctx.record(HistoryEvent::RoleClaimed { resource, role, term });
+        }
+        if self.is_leader() {
             events::record(events::LEADER, &[], ctx);
             ctx.open_gate(ACCEPTING);
         }
+    }
+
+    const fn is_leader(&self) -> bool {
+        matches!(self.role, Some((Role::Active, _)))
     }
 }
 

@@ -138,6 +138,7 @@ pub(super) fn normalize_duration(key: &str, text: &str) -> String {
     ];
     let text = text.to_lowercase();
     let (number, unit) = text.split_at(text.find(char::is_alphabetic).unwrap_or(text.len()));
+    let unit = if unit == "l" { "" } else { unit }; // Old templates have Java literals: `5000L`.
     let unit = if unit.is_empty() && key == IN_DAYS { "d" } else { unit };
     let short = UNITS.iter().find(|(long, _)| unit.starts_with(long));
     format!("{}{}", number.trim(), short.map_or(unit, |(_, short)| short))

@@ -105,14 +105,14 @@ impl Kdc {
         }
     }
 
+    fn role(&self) -> (Role, Term) {
+        self.term.map_or((Role::Standby, Term(0)), |term| (Role::Active, term))
+    }
+
     fn take_role(&mut self, term: Option<Term>, ctx: &mut Ctx<'_>) {
-        let (resource, role) = (self.resource, Role::Active);
-        if let Some(term) = std::mem::replace(&mut self.term, term) {
-            ctx.record(HistoryEvent::RoleLost { resource, role, term });
-        }
-        if let Some(term) = term {
-            ctx.record(HistoryEvent::RoleClaimed { resource, role, term });
-        }
+        self.term = term;
+        let (role, claimed) = self.role();
+        ctx.record(HistoryEvent::RoleClaimed { resource: self.resource, role, term: claimed });
         let [open, closed] =
             if term.is_some() { [KADMIN_PORT, KPROP_PORT] } else { [KPROP_PORT, KADMIN_PORT] };
         ctx.listen::<Kerberos>(open);
@@ -121,6 +121,8 @@ impl Kdc {
 
     fn set_primary(&mut self, is_primary: bool, ctx: &mut Ctx<'_>) {
         if self.principals.is_some() && is_primary != self.term.is_some() {
+            let (role, term) = self.role();
+            ctx.record(HistoryEvent::RoleLost { resource: self.resource, role, term });
             let term = is_primary.then(|| Term(2 + ctx.now().wall.as_nanos() / 1_000_000));
             ctx.replace(ROLE_FILE, StoredRole(term), Tag::new(SAVED));
             events::record(events::ROLE_CHANGED, &[is_primary.into()], ctx);

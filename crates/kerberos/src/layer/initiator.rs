@@ -6,7 +6,7 @@
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-use hadr_core::collections::{OrdMap, OrdSet};
+use hadr_core::collections::OrdMap;
 use hadr_core::engine::ctx::handshake::Carrier;
 use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::{Conn, ConnEvent, Ctx, Purpose, SimDuration, Tag, below};
@@ -53,8 +53,8 @@ pub(super) struct Initiator {
     policy: Arc<Policy>,
     attempts: OrdMap<u64, Attempt>,
     last_id: u64,
-    /// The timeline shows only the first of a series of failures with one server.
-    failing: OrdSet<ProcessId>,
+    /// The timeline shows only the first of a series of like failures with one server.
+    failing: OrdMap<ProcessId, AuthError>,
     pub(super) failures: VecDeque<Failure>,
 }
 
@@ -68,7 +68,7 @@ impl Initiator {
             policy,
             attempts: OrdMap::new(),
             last_id: 0,
-            failing: OrdSet::new(),
+            failing: OrdMap::new(),
             failures: VecDeque::new(),
         }
     }
@@ -250,7 +250,8 @@ impl Initiator {
             return;
         };
         let is_routine = matches!(error, AuthError::Standby | AuthError::Retriable);
-        if !is_routine && self.failing.insert(service) {
+        let cause = if error == AuthError::NoTgt { AuthError::KdcUnreachable } else { error };
+        if !is_routine && self.failing.insert(service, cause) != Some(cause) {
             events::record(events::AUTHENTICATION_FAILED, &[service.0.into(), error as u64], ctx);
         }
         let response = is_fatal.then(|| ctx.fatal_error(carrier, error.message())).flatten();
