@@ -19,6 +19,7 @@ const SOURCE_ONLY: &[&str] = &[
     "dfs.ha.tail-edits.max-txns-per-lock",
     "dfs.ha.tail-edits.qjm.rpc.max-txns",
     "distcp.max.maps", // `DistCpConstants.DEFAULT_MAPS`
+    "security.qjournal.service.protocol.acl",
 ];
 
 /// Keys whose effective upstream value differs from the defaults file.
