@@ -113,7 +113,7 @@ at = "20s"
 for = "5s"
 [[fault]]
 kind = "stop"
-target = "hs1"
+target = "hiveserver2"
 at = "70s"
 until = "never"
 "#,
