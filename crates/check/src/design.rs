@@ -97,6 +97,8 @@ impl<'a> Design<'a> {
             ("zkfc", "failover controller"),
             ("datanode", "DataNode"),
             ("resourcemanager", "ResourceManager"),
+            ("kdc", "KDC"),
+            ("hiveserver2", "HiveServer2 instance"),
             ("metastore", "Metastore"),
             ("database", "database"),
             ("statestored", "statestored"),

@@ -99,6 +99,12 @@ impl Converter<'_> {
         written.retain(|keys| {
             keys.section != "yarn" || cluster.count(crate::yarn::RESOURCE_MANAGER) != 0
         });
+        for section in &mut written {
+            section.rows.retain(|_, key| {
+                !crate::security::is_unused(*key, &cluster)
+                    && !crate::hiveserver2::is_unused(*key, &cluster)
+            });
+        }
         let mut unused = Vec::new();
         let settings = take(&mut self.said);
         let is_rack_aware = has_mapping_class(&keys);

@@ -25,6 +25,7 @@ pub(super) const INERT_KEYS: &[(&str, &str)] = &[
     ("jute.maxbuffer", "znodes are small"),
     ("hadr.server.snapshot-transfer-rate", "the tree is small"),
     // Read, but not exercised by these cases.
+    ("hadr.security.server-relogin", "only the case incident-kdc-away depends on it"),
     ("dfs.client.retry.policy.spec", "that policy is off"),
     ("dfs.namenode.lifeline.rpc-address", "a handler is always free"),
     (

@@ -8,6 +8,8 @@ pub mod failover;
 pub(crate) mod heap;
 pub mod journal;
 pub mod namenode;
+#[doc(hidden)]
+pub mod security;
 
 use hadr_core::engine::config::{Config, Key, KeySpec};
 pub use hadr_core::rpc::hadoop_ipc_keys::{HADOOP_3_3, HADOOP_3_4, HADOOP_3_4_PATCHED};
@@ -25,6 +27,7 @@ const TABLES: [&[&dyn Key]; 12] = [
     failover::ALL,
     client::ALL,
     datanode::ALL,
+    security::ALL,
     super::journalnode::options::ALL,
     super::namenode::costs::ALL,
     super::secondary_backup::ALL,

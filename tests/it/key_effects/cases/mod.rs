@@ -3,6 +3,7 @@
 mod nodes;
 mod queries;
 mod quorums;
+mod security;
 mod tables;
 mod yarn;
 
@@ -137,7 +138,7 @@ const TIGHT_HEAP: SmallCase =
 
 /// All cases, starting with the plain failover.
 pub(super) fn all() -> impl Iterator<Item = &'static SmallCase> {
-    [&[KILLED, TIGHT_HEAP], nodes::CASES, quorums::CASES, tables::CASES, queries::CASES, yarn::CASES]
+    [&[KILLED, TIGHT_HEAP], nodes::CASES, quorums::CASES, tables::CASES, queries::CASES, yarn::CASES, security::CASES]
         .into_iter()
         .flatten()
 }
