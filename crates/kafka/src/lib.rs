@@ -1,3 +1,23 @@
-//! The Kafka model.
+//! Kafka 3.9: partition replication, the ZooKeeper and KRaft controllers, and clients.
+//!
+//! As upstream, each component updates its state on an input and then polls: it sends whatever that
+//! state calls for. See docs/systems/kafka.md.
 
+mod action_checks;
+mod broker;
+mod client;
+pub mod client_keys;
+mod cluster;
+mod commands;
+mod events;
+#[doc(hidden)]
+pub mod existing_data;
+pub mod keys;
+mod kraft;
+mod metrics;
+mod network;
+mod protocol;
 pub mod system;
+mod tags;
+mod wire;
+mod zk;

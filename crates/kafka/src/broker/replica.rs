@@ -1,0 +1,309 @@
+//! One replica of a partition, as leader or follower: `Partition.scala`.
+
+use std::sync::Arc;
+
+use hadr_core::collections::OrdMap;
+use hadr_core::engine::id::ProcessId;
+use hadr_core::engine::{Ctx, Tag, Timer};
+use hadr_core::history::{HistoryEvent, OpId, Position, Role, Term};
+use hadr_core::model::Operations;
+
+use super::storage::StoredLog;
+use crate::client_keys::Acks;
+use crate::cluster::Cluster;
+use crate::events::{self, Claim};
+use crate::protocol::bugs::Truncation;
+use crate::protocol::leadership::Leadership;
+use crate::protocol::log::{Entry, EpochEnd, Fetched};
+use crate::protocol::partition::{PartitionState, ReplicaSet};
+use crate::wire::{Error, FetchPartition, FetchedPartition, Produce};
+use crate::{action_checks, tags};
+
+#[derive(Clone)]
+pub(super) struct Replica {
+    cluster: Arc<Cluster>,
+    partition: usize,
+    slot: u8,
+    pub(super) stored: StoredLog,
+    state: PartitionState,
+    live: ReplicaSet,
+    claim: Claim,
+    leadership: Option<Leadership>,
+    /// On the leader: the end offset of each record, which stands for the producer state.
+    offsets: OrdMap<u64, usize>,
+    /// The controller has reported a later leader epoch, so proposals are pointless.
+    is_fenced: bool,
+    /// Whether the next fetch asks the leader to compare epochs.
+    compares_epochs: bool,
+    pub(super) fetch_backoff: Option<Timer>,
+}
+
+impl Replica {
+    pub(super) fn recover(
+        cluster: Arc<Cluster>,
+        partition: usize,
+        slot: u8,
+        ctx: &mut Ctx<'_>,
+    ) -> Replica {
+        Replica {
+            cluster,
+            partition,
+            slot,
+            stored: StoredLog::recover(partition as u64, ctx),
+            state: PartitionState::default(),
+            live: ReplicaSet::default(),
+            claim: Claim::default(),
+            leadership: None,
+            offsets: OrdMap::new(),
+            is_fenced: false,
+            compares_epochs: true,
+            fetch_backoff: None,
+        }
+    }
+
+    pub(super) fn on_metadata(
+        &mut self,
+        state: PartitionState,
+        live: ReplicaSet,
+        ctx: &mut Ctx<'_>,
+    ) {
+        self.live = live;
+        if self.state.partition_epoch < state.partition_epoch {
+            let old = std::mem::replace(&mut self.state, state);
+            self.is_fenced = false;
+            if state.leader == Some(self.slot) {
+                self.make_leader(old, ctx);
+            } else if (old.leader_epoch, old.leader) != (state.leader_epoch, state.leader) {
+                self.make_follower(ctx);
+            }
+        }
+        self.advance_high_watermark(ctx);
+    }
+
+    fn make_leader(&mut self, old: PartitionState, ctx: &mut Ctx<'_>) {
+        let PartitionState { isr, leader_epoch, .. } = self.state;
+        let (partition, all) = (self.partition as u64, self.cluster.all_replicas);
+        // After a gap in the epochs, another replica may have led and truncated the followers.
+        if self.leadership.is_none() || old.leader_epoch + 1 < leader_epoch {
+            self.take_over(ctx);
+        } else if isr != old.isr {
+            events::record(events::ISR_CHANGED, &[partition, isr.count(), all.count()], ctx);
+            if isr.count() < old.isr.count() || old.isr.count() < self.cluster.min_isr {
+                ctx.open_gate(events::WRITABLE);
+            }
+        }
+        let leadership = self.leadership.as_mut().expect("the replica leads");
+        leadership.on_isr_committed(isr);
+        if old.leader_epoch != leader_epoch {
+            leadership.epoch_start = self.stored.log.end_offset();
+        }
+    }
+
+    fn take_over(&mut self, ctx: &mut Ctx<'_>) {
+        let (cluster, epoch) = (&self.cluster, self.state.leader_epoch);
+        let followers =
+            ReplicaSet::of(cluster.all_replicas.slots().filter(|slot| *slot != self.slot));
+        let now = ctx.now().monotonic;
+        self.leadership = Some(Leadership::new(followers, self.state.isr, cluster.lag_max, now));
+        self.offsets = self.stored.log.entries.iter().map(|entry| entry.value).zip(1..).collect();
+        let resource = cluster.logs[self.partition];
+        let position = Position(self.stored.log.end_offset() as u64);
+        self.claim.release(resource, ctx);
+        ctx.record(HistoryEvent::Restored { resource, position });
+        ctx.record(HistoryEvent::TermBegun { resource, term: Term(epoch.into()) });
+        self.claim.set(resource, Role::Leader, epoch, ctx);
+        // Tells the checkers where this leader's own records begin.
+        ctx.record(HistoryEvent::Truncated { resource, position });
+        events::record(events::LEADS, &[self.partition as u64, epoch.into()], ctx);
+        ctx.open_gate(events::WRITABLE);
+        ctx.tracepoint(events::MADE_LEADER.tracepoint());
+    }
+
+    fn make_follower(&mut self, ctx: &mut Ctx<'_>) {
+        (self.leadership, self.offsets) = (None, OrdMap::new());
+        let resource = self.cluster.logs[self.partition];
+        self.claim.set(resource, Role::Follower, self.state.leader_epoch, ctx);
+        if let Some(timer) = self.fetch_backoff.take() {
+            ctx.cancel(timer);
+        }
+        self.compares_epochs = self.cluster.rules.truncation != Truncation::HighWatermark;
+        if self.state.leader.is_some() {
+            if !self.compares_epochs {
+                self.stored.truncate(self.stored.high_watermark, ctx);
+            }
+            ctx.tracepoint(events::MADE_FOLLOWER.tracepoint());
+        }
+    }
+
+    fn has_min_isr(&self) -> bool {
+        self.cluster.min_isr <= self.state.isr.count()
+    }
+
+    pub(super) fn advance_high_watermark(&mut self, ctx: &Ctx<'_>) {
+        if let Some(leadership) = self.leadership.as_ref().filter(|_| self.has_min_isr()) {
+            let offset =
+                leadership.replicated(self.stored.appended(), self.live, ctx.now().monotonic);
+            self.stored.high_watermark = self.stored.high_watermark.max(offset);
+        }
+    }
+
+    /// Appends a produced record, and returns the offset after it.
+    pub(super) fn append(
+        &mut self,
+        id: u64,
+        produce: &Produce,
+        ctx: &mut Ctx<'_>,
+    ) -> Result<usize, Error> {
+        self.leadership.as_ref().ok_or(Error::NotLeader)?;
+        if produce.acks == Acks::All && !self.has_min_isr() {
+            return Err(Error::NotEnoughReplicas);
+        }
+        if let Some(end) = self.offsets.get(&id).filter(|_| produce.is_idempotent) {
+            return Ok(*end);
+        }
+        let entry = Entry { epoch: self.state.leader_epoch, value: id };
+        self.stored.append(&[entry], self.cluster.flush_interval, ctx);
+        self.offsets.insert(id, self.stored.log.end_offset());
+        self.advance_high_watermark(ctx);
+        Ok(self.stored.log.end_offset())
+    }
+
+    /// The result of the append that ended at `end`, once it is known.
+    pub(super) fn acknowledge(
+        &self,
+        id: u64,
+        end: usize,
+        acks: Acks,
+        ctx: &mut Ctx<'_>,
+    ) -> Option<Result<(), Error>> {
+        if self.leadership.is_none() {
+            return Some(Err(Error::NotLeader));
+        }
+        let (resource, position) = (self.cluster.logs[self.partition], Position(end as u64));
+        let term = Term(self.state.leader_epoch.into());
+        if acks == Acks::All && end <= self.stored.high_watermark {
+            let content = Operations::content_of(OpId(id));
+            ctx.record(HistoryEvent::Acknowledged { resource, term, position, content });
+        } else if acks != Acks::All && end <= self.stored.appended() {
+            ctx.record(HistoryEvent::RoleWrote { resource, term, position });
+        } else {
+            return None;
+        }
+        Some(Ok(()))
+    }
+
+    pub(super) fn consume(&self, committed_only: bool) -> Option<Vec<u64>> {
+        self.leadership.as_ref()?;
+        let end = if committed_only { self.stored.high_watermark } else { usize::MAX };
+        Some(self.stored.log.entries.iter().take(end).map(|entry| entry.value).collect())
+    }
+
+    /// Checks a fetch, and returns the point at which the follower's log diverges.
+    fn validate(&self, asked: FetchPartition) -> Result<Option<EpochEnd>, Error> {
+        if self.leadership.is_none() || asked.leader_epoch != self.state.leader_epoch {
+            return Err(Error::NotLeader);
+        }
+        let (log, offset) = (&self.stored.log, asked.offset);
+        Ok(match asked.last_epoch {
+            Some(epoch) => log.diverging(EpochEnd { epoch, offset }),
+            None => (log.end_offset() < offset).then(|| log.end()),
+        })
+    }
+
+    pub(super) fn on_fetch(&mut self, follower: ProcessId, asked: FetchPartition, ctx: &Ctx<'_>) {
+        if self.validate(asked) == Ok(None)
+            && let Some(leadership) = &mut self.leadership
+            && let Some(slot) = self.cluster.assignment.slot(self.partition, follower)
+        {
+            leadership.on_fetch(slot, asked.offset, self.stored.appended(), ctx.now().monotonic);
+            if self.live.has(slot) {
+                leadership.maybe_expand(slot, asked.offset, self.stored.high_watermark);
+            }
+            self.advance_high_watermark(ctx);
+        }
+    }
+
+    /// Whether a fetch would return records or an error.
+    pub(super) fn can_answer(&self, asked: FetchPartition) -> bool {
+        asked.offset < self.stored.appended() || self.validate(asked) != Ok(None)
+    }
+
+    pub(super) fn read(&self, asked: FetchPartition) -> FetchedPartition {
+        let stored = &self.stored;
+        let records = || stored.log.read(asked.offset, stored.appended(), stored.high_watermark);
+        let result = self.validate(asked).map(|end| end.map_or_else(records, Fetched::Diverging));
+        FetchedPartition { asked, result, previous: stored.log.before(asked.offset).cloned() }
+    }
+
+    pub(super) fn check_lag(&mut self, ctx: &mut Ctx<'_>) {
+        if let Some(leadership) = &mut self.leadership
+            && leadership.maybe_shrink(self.stored.appended(), ctx.now().monotonic)
+        {
+            ctx.tracepoint(events::LAG_DETECTED.tracepoint());
+        }
+    }
+
+    pub(super) fn proposal(&self) -> Option<(usize, PartitionState)> {
+        let isr = self.leadership.as_ref()?.proposed.filter(|_| !self.is_fenced)?;
+        Some((self.partition, PartitionState { isr, ..self.state }))
+    }
+
+    /// Handles the controller's state after a proposal that was based on `asked`.
+    pub(super) fn on_altered(
+        &mut self,
+        asked: PartitionState,
+        state: PartitionState,
+        ctx: &mut Ctx<'_>,
+    ) {
+        if state.leader_epoch != self.state.leader_epoch {
+            self.is_fenced |= self.state.leader_epoch < state.leader_epoch;
+            return;
+        }
+        let is_refused = state == self.state && asked.partition_epoch == state.partition_epoch;
+        if let Some(leadership) = self.leadership.as_mut().filter(|_| is_refused) {
+            leadership.proposed = None;
+        }
+        self.on_metadata(state, self.live, ctx);
+    }
+
+    /// The broker that this replica follows.
+    pub(super) fn leader(&self) -> Option<ProcessId> {
+        let slot = self.state.leader.filter(|slot| *slot != self.slot)?;
+        Some(self.cluster.assignment.broker(self.partition, slot))
+    }
+
+    pub(super) fn next_fetch(&self) -> Option<FetchPartition> {
+        let EpochEnd { epoch, offset } = self.stored.log.end();
+        self.fetch_backoff.is_none().then_some(FetchPartition {
+            partition: self.partition,
+            leader_epoch: self.state.leader_epoch,
+            offset,
+            last_epoch: self.compares_epochs.then_some(epoch),
+        })
+    }
+
+    pub(super) fn on_fetched(&mut self, fetched: FetchedPartition, ctx: &mut Ctx<'_>) {
+        let (FetchedPartition { asked, result, previous }, stored) = (fetched, &mut self.stored);
+        if (asked.leader_epoch, asked.offset) != (self.state.leader_epoch, stored.log.end_offset())
+        {
+            return;
+        }
+        let Ok(fetched) = result else {
+            let tag = Tag::with(tags::FETCH_BACKOFF, self.partition as u64);
+            self.fetch_backoff = Some(ctx.arm(self.cluster.fetch_backoff, tag));
+            return;
+        };
+        self.compares_epochs = self.cluster.rules.truncation == Truncation::CommonEpoch;
+        match fetched {
+            Fetched::Diverging(end) if self.compares_epochs => {
+                stored.truncate(stored.log.truncation_offset(end), ctx)
+            }
+            Fetched::Diverging(end) => stored.truncate(end.offset, ctx),
+            Fetched::Records { entries, high_watermark, .. } => {
+                ctx.check(action_checks::may_follow(stored.log.entries.last(), previous.as_ref()));
+                stored.append(&entries, self.cluster.flush_interval, ctx);
+                stored.high_watermark = high_watermark.min(stored.log.end_offset());
+            }
+        }
+    }
+}

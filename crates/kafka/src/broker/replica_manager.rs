@@ -1,0 +1,218 @@
+//! A broker's replicas, the requests that wait for them, and its fetchers: `ReplicaManager`.
+
+use std::sync::Arc;
+
+use hadr_core::collections::OrdMap;
+use hadr_core::engine::id::ProcessId;
+use hadr_core::engine::{Ctx, SimDuration, Tag, Timer};
+
+use super::replica::Replica;
+use crate::client_keys::Acks;
+use crate::cluster::Cluster;
+use crate::keys::{ms, s};
+use crate::network::{Caller, Channel, Link, Network};
+use crate::protocol::metadata::Image;
+use crate::tags;
+use crate::wire::{Error, FetchPartition, Produce, Request, Response};
+
+/// `replica.high.watermark.checkpoint.interval.ms`
+const CHECKPOINT_INTERVAL: SimDuration = s(5);
+
+#[derive(Clone)]
+struct Append {
+    partition: usize,
+    id: u64,
+    end: usize,
+}
+
+#[derive(Clone)]
+struct DelayedProduce {
+    caller: Caller,
+    acks: Acks,
+    waiting: Vec<Append>,
+    results: Vec<(u64, Result<(), Error>)>,
+}
+
+#[derive(Clone)]
+struct DelayedFetch {
+    caller: Caller,
+    partitions: Vec<FetchPartition>,
+    number: u64,
+    /// `None` once the wait is over.
+    timer: Option<Timer>,
+}
+
+#[derive(Clone)]
+pub(super) struct ReplicaManager {
+    cluster: Arc<Cluster>,
+    pub(super) replicas: OrdMap<usize, Replica>,
+    /// The partitions that are fetched from each leader.
+    fetchers: OrdMap<ProcessId, Vec<usize>>,
+    produces: Vec<DelayedProduce>,
+    fetches: Vec<DelayedFetch>,
+    fetch_count: u64,
+}
+
+impl ReplicaManager {
+    pub(super) const fn new(cluster: Arc<Cluster>) -> ReplicaManager {
+        ReplicaManager {
+            cluster,
+            replicas: OrdMap::new(),
+            fetchers: OrdMap::new(),
+            produces: Vec::new(),
+            fetches: Vec::new(),
+            fetch_count: 0,
+        }
+    }
+
+    pub(super) fn start(&mut self, ctx: &mut Ctx<'_>) {
+        for partition in 0..self.cluster.logs.len() {
+            if let Some(slot) = self.cluster.assignment.slot(partition, ctx.me()) {
+                let replica = Replica::recover(self.cluster.clone(), partition, slot, ctx);
+                self.replicas.insert(partition, replica);
+            }
+        }
+        ctx.arm(self.cluster.start, Tag::new(tags::ISR_CHECK));
+        ctx.arm(self.cluster.start, Tag::new(tags::CHECKPOINT));
+    }
+
+    pub(super) fn on_metadata(&mut self, image: &Image, net: &mut Network, ctx: &mut Ctx<'_>) {
+        let before = std::mem::take(&mut self.fetchers);
+        for (partition, replica) in self.replicas.iter_mut() {
+            let live = image.live_replicas(&self.cluster.assignment, *partition);
+            replica.on_metadata(image.state(*partition), live, ctx);
+            if let Some(leader) = replica.leader() {
+                self.fetchers.entry(leader).or_default().push(*partition);
+            }
+        }
+        for leader in before.keys().filter(|leader| !self.fetchers.contains_key(leader)) {
+            net.close(Channel::Replication.to(*leader), ctx);
+        }
+    }
+
+    pub(super) fn on_produce(&mut self, caller: Caller, produce: &Produce, ctx: &mut Ctx<'_>) {
+        let (mut waiting, mut results) = (Vec::new(), Vec::new());
+        for (partition, id) in produce.records.iter().copied() {
+            let replica = self.replicas.get_mut(&partition).ok_or(Error::NotLeader);
+            match replica.and_then(|replica| replica.append(id, produce, ctx)) {
+                Ok(end) => waiting.push(Append { partition, id, end }),
+                Err(error) => results.push((id, Err(error))),
+            }
+        }
+        self.produces.push(DelayedProduce { caller, acks: produce.acks, waiting, results });
+    }
+
+    pub(super) fn on_fetch(
+        &mut self,
+        caller: Caller,
+        mut partitions: Vec<FetchPartition>,
+        ctx: &mut Ctx<'_>,
+    ) {
+        partitions.retain(|asked| self.replicas.contains_key(&asked.partition));
+        for asked in &partitions {
+            self.replica(asked.partition).on_fetch(caller.process, *asked, ctx);
+        }
+        self.fetch_count += 1;
+        let number = self.fetch_count;
+        let timer = Some(ctx.arm(self.cluster.fetch_wait, Tag::with(tags::FETCH_WAIT, number)));
+        self.fetches.push(DelayedFetch { caller, partitions, number, timer });
+    }
+
+    pub(super) fn on_fetched(
+        &mut self,
+        link: Link,
+        response: Response,
+        net: &mut Network,
+        ctx: &mut Ctx<'_>,
+    ) {
+        let Response::Fetched(partitions) = response else {
+            return net.back_off(link, self.cluster.fetch_backoff, ctx);
+        };
+        for fetched in partitions {
+            self.replica(fetched.asked.partition).on_fetched(fetched, ctx);
+        }
+    }
+
+    fn replica(&mut self, partition: usize) -> &mut Replica {
+        self.replicas.get_mut(&partition).expect("the broker has this replica")
+    }
+
+    pub(super) fn on_synced(&mut self, tag: Tag, ctx: &Ctx<'_>) {
+        let replica = self.replica(tags::index(tag));
+        replica.stored.on_synced();
+        replica.advance_high_watermark(ctx);
+    }
+
+    pub(super) fn on_timer(&mut self, tag: Tag, ctx: &mut Ctx<'_>) {
+        match tag.kind {
+            tags::FETCH_WAIT => {
+                if let Some(fetch) = self.fetches.iter_mut().find(|fetch| fetch.number == tag.arg) {
+                    fetch.timer = None;
+                }
+            }
+            tags::FETCH_BACKOFF => self.replica(tags::index(tag)).fetch_backoff = None,
+            tags::ISR_CHECK => {
+                self.replicas.values_mut().for_each(|replica| replica.check_lag(ctx));
+                ctx.arm(self.cluster.lag_max.scaled(1, 2).max(ms(1)), tag);
+            }
+            tags::CHECKPOINT => {
+                self.replicas.values_mut().for_each(|replica| replica.stored.checkpoint(ctx));
+                ctx.arm(CHECKPOINT_INTERVAL, tag);
+            }
+            _ => {}
+        }
+    }
+
+    pub(super) fn poll(&mut self, net: &mut Network, ctx: &mut Ctx<'_>) {
+        self.complete_produces(net, ctx);
+        self.complete_fetches(net, ctx);
+        for (leader, partitions) in &self.fetchers {
+            let (link, timeout) = (Channel::Replication.to(*leader), self.cluster.fetch_timeout);
+            let replicas = || partitions.iter().map(|partition| &self.replicas[partition]);
+            if net.ready(link, timeout, ctx)
+                && !replicas().any(|replica| replica.stored.is_syncing())
+            {
+                let asked = Vec::from_iter(replicas().filter_map(Replica::next_fetch));
+                if !asked.is_empty() {
+                    net.call(link, Request::Fetch(asked), timeout, ctx);
+                }
+            }
+        }
+    }
+
+    fn complete_produces(&mut self, net: &mut Network, ctx: &mut Ctx<'_>) {
+        self.produces.retain_mut(|DelayedProduce { caller, acks, waiting, results }| {
+            waiting.retain(|Append { partition, id, end }| {
+                let result = self.replicas[partition].acknowledge(*id, *end, *acks, ctx);
+                results.extend(result.map(|result| (*id, result)));
+                result.is_none()
+            });
+            if !waiting.is_empty() {
+                return net.is_waiting(*caller);
+            }
+            if *acks != Acks::None {
+                net.respond(*caller, Response::Produced(std::mem::take(results)), ctx);
+            } else if results.iter().any(|(_, result)| result.is_err()) {
+                // The only way to make such a producer refresh its metadata.
+                net.disconnect(*caller, ctx);
+            }
+            false
+        });
+    }
+
+    fn complete_fetches(&mut self, net: &Network, ctx: &mut Ctx<'_>) {
+        self.fetches.retain(|fetch| {
+            let parts =
+                || fetch.partitions.iter().map(|asked| (&self.replicas[&asked.partition], *asked));
+            if let Some(timer) = fetch.timer {
+                if !parts().any(|(replica, asked)| replica.can_answer(asked)) {
+                    return true;
+                }
+                ctx.cancel(timer);
+            }
+            let fetched = parts().map(|(replica, asked)| replica.read(asked)).collect();
+            net.respond(fetch.caller, Response::Fetched(fetched), ctx);
+            false
+        });
+    }
+}

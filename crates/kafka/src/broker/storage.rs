@@ -1,0 +1,107 @@
+//! A replica's log and high watermark on disk: `UnifiedLog`.
+
+use std::collections::VecDeque;
+
+use hadr_core::engine::{Ctx, FileName, Record, Tag};
+
+use crate::protocol::log::{Entry, EpochLog};
+use crate::{events, tags};
+
+/// The first entry of every log. It stands for the records written before the run.
+pub(crate) const EXISTING: Entry<u64> = Entry { epoch: 0, value: u64::MAX };
+pub(super) const LOG_DIR_FAILED: &str = "all log directories have failed";
+const CHECKPOINT: &str = "replication-offset-checkpoint";
+
+pub(crate) const fn log_file(partition: u64) -> FileName {
+    FileName("log", partition)
+}
+
+#[derive(Clone)]
+struct Checkpoint(usize);
+
+impl Record for Checkpoint {
+    fn bytes(&self) -> u32 {
+        32
+    }
+}
+
+#[derive(Clone)]
+pub(super) struct StoredLog {
+    partition: u64,
+    pub(super) log: EpochLog<u64>,
+    pub(super) high_watermark: usize,
+    checkpointed: usize,
+    unflushed: u64,
+    /// The first offset of each append that waits for its fsync.
+    syncs: VecDeque<usize>,
+}
+
+impl StoredLog {
+    /// Loads the log, drops a corrupt tail and flushes the rest.
+    pub(super) fn recover(partition: u64, ctx: &mut Ctx<'_>) -> StoredLog {
+        let (file, checkpoint) = (log_file(partition), FileName(CHECKPOINT, partition));
+        if ctx.starts() == 1 {
+            ctx.append(file, EXISTING);
+        }
+        let log = EpochLog { entries: ctx.records(file).cloned().unwrap_or_default() };
+        if ctx.is_damaged(file) {
+            ctx.truncate(file, log.end_offset());
+        }
+        ctx.sync(file, Tag::with(tags::LOG_SYNC, partition));
+        let stored = ctx.records::<Checkpoint>(checkpoint).and_then(|file| file.last());
+        let checkpointed = stored.map_or(1, |checkpoint| checkpoint.0);
+        let high_watermark = checkpointed.min(log.end_offset());
+        StoredLog { partition, log, high_watermark, checkpointed, unflushed: 0, syncs: [0].into() }
+    }
+
+    /// The end of the appends that have completed.
+    pub(super) fn appended(&self) -> usize {
+        self.syncs.front().copied().unwrap_or(usize::MAX).min(self.log.end_offset())
+    }
+
+    pub(super) fn is_syncing(&self) -> bool {
+        !self.syncs.is_empty()
+    }
+
+    pub(super) fn append(
+        &mut self,
+        entries: &[Entry<u64>],
+        flush_interval: u64,
+        ctx: &mut Ctx<'_>,
+    ) {
+        if entries.is_empty() {
+            return;
+        }
+        if !ctx.has_room() {
+            ctx.exit(LOG_DIR_FAILED);
+        }
+        ctx.append_all(log_file(self.partition), entries);
+        self.unflushed += entries.len() as u64;
+        if flush_interval <= self.unflushed {
+            self.unflushed = 0;
+            self.syncs.push_back(self.log.end_offset());
+            ctx.sync(log_file(self.partition), Tag::with(tags::LOG_SYNC, self.partition));
+        }
+        entries.iter().for_each(|entry| self.log.entries.push(entry.clone()));
+    }
+
+    pub(super) fn on_synced(&mut self) {
+        self.syncs.pop_front();
+    }
+
+    pub(super) fn truncate(&mut self, offset: usize, ctx: &mut Ctx<'_>) {
+        let end = self.log.end_offset();
+        if offset < end {
+            events::record(events::TRUNCATED, &[self.partition, end as u64, offset as u64], ctx);
+            ctx.truncate(log_file(self.partition), offset);
+            self.log.entries.truncate(offset);
+            self.high_watermark = self.high_watermark.min(offset);
+        }
+    }
+
+    pub(super) fn checkpoint(&mut self, ctx: &mut Ctx<'_>) {
+        if std::mem::replace(&mut self.checkpointed, self.high_watermark) != self.high_watermark {
+            ctx.overwrite(FileName(CHECKPOINT, self.partition), Checkpoint(self.high_watermark));
+        }
+    }
+}

@@ -1,0 +1,98 @@
+//! Reads back the records or topics that a client wrote.
+//!
+//! A record counts as lost only after a probe write, because a deposed leader still answers reads.
+
+use hadr_core::collections::OrdMap;
+use hadr_core::engine::Ctx;
+use hadr_core::history::{HistoryEvent, OpId, Outcome, ServiceName};
+
+use super::sender::{Call, Completed, Sender};
+use crate::events;
+
+/// The audit's calls have IDs from here on, which no operation uses.
+const FIRST_ID: u64 = 1 << 63;
+
+#[derive(Clone, Default)]
+pub(super) struct Audit {
+    /// Acknowledged writes by partition. Topics have none.
+    acknowledged: OrdMap<Option<usize>, Vec<u64>>,
+    /// The writes that are being read back.
+    expected: OrdMap<Option<usize>, Vec<u64>>,
+    calls: u64,
+    checked: u64,
+    missing: u64,
+    unreadable: u64,
+}
+
+impl Audit {
+    pub(super) fn on_acknowledged(&mut self, id: u64, call: Call) {
+        self.acknowledged.entry(call.partition()).or_default().push(id);
+    }
+
+    pub(super) fn start(&mut self, sender: &mut Sender, ctx: &mut Ctx<'_>) {
+        if !self.expected.is_empty() {
+            return;
+        }
+        self.expected = std::mem::take(&mut self.acknowledged);
+        for partition in Vec::from_iter(self.expected.keys().copied()) {
+            let consume = |partition| Call::Consume { partition, committed_only: true };
+            self.begin(partition.map_or(Call::ListTopics, consume), sender, ctx);
+        }
+        self.end_if_complete(ctx);
+    }
+
+    fn begin(&mut self, call: Call, sender: &mut Sender, ctx: &mut Ctx<'_>) {
+        self.calls += 1;
+        sender.begin(FIRST_ID + self.calls, call, ctx);
+    }
+
+    pub(super) fn on_completed(
+        &mut self,
+        completed: Completed,
+        service: ServiceName,
+        sender: &mut Sender,
+        ctx: &mut Ctx<'_>,
+    ) {
+        let Completed { call, outcome, mut listed, .. } = completed;
+        let expected = &self.expected[&call.partition()];
+        listed.sort_unstable();
+        let copies = |id: &u64| {
+            listed.partition_point(|other| other <= id) - listed.partition_point(|other| other < id)
+        };
+        let missing = expected.iter().filter(|id| copies(id) == 0).count() as u64;
+        if outcome != Outcome::Served {
+            self.unreadable += expected.len() as u64;
+        } else if let Call::Probe { partition } = call {
+            return self.begin(Call::Consume { partition, committed_only: false }, sender, ctx);
+        } else if let (Call::Consume { partition, committed_only: true }, 1..) = (call, missing) {
+            return self.begin(Call::Probe { partition }, sender, ctx);
+        } else {
+            for id in expected {
+                ctx.record(HistoryEvent::Audited {
+                    service,
+                    op: OpId(*id),
+                    present: 0 < copies(id),
+                });
+            }
+            self.checked += expected.len() as u64;
+            self.missing += missing;
+            let duplicates = expected.iter().filter(|id| 1 < copies(id)).count() as u64;
+            if let (Some(partition), 1..) = (call.partition(), duplicates) {
+                events::record(events::DUPLICATES, &[partition as u64, duplicates], ctx);
+                ctx.invariant("kafka-producer-is-idempotent", !sender.is_idempotent);
+            }
+        }
+        self.expected.remove(&call.partition());
+        self.end_if_complete(ctx);
+    }
+
+    fn end_if_complete(&self, ctx: &mut Ctx<'_>) {
+        if self.expected.is_empty() {
+            events::record(
+                events::AUDIT_ENDED,
+                &[self.checked, self.missing, self.unreadable],
+                ctx,
+            );
+        }
+    }
+}

@@ -1,0 +1,111 @@
+//! The client process: a producer that writes to each partition in turn, or an admin client that
+//! creates topics.
+
+mod audit;
+mod metadata;
+mod sender;
+
+use audit::Audit;
+use hadr_core::collections::OrdMap;
+use hadr_core::engine::{Ctx, Input, Process, Tag};
+use hadr_core::history::{Outcome, ServiceName};
+use hadr_core::model::{Build, Operation, Operations, Placed};
+use sender::{Call, Completed, Sender};
+
+use crate::cluster::written_partitions;
+use crate::commands::Command;
+use crate::system::{BROKER, PRODUCE};
+use crate::tags;
+use crate::wire::RECORD_BYTES;
+
+#[derive(Clone)]
+pub(crate) struct Client {
+    service: ServiceName,
+    operations: Operations,
+    /// The number of partitions. `None` for an admin client.
+    partitions: Option<usize>,
+    sent: usize,
+    sender: Sender,
+    /// Operations and their threads, by ID.
+    in_flight: OrdMap<u64, (usize, Operation)>,
+    audit: Audit,
+}
+
+impl Client {
+    pub(crate) fn build(build: &mut Build<'_>, placed: &Placed) -> Result<Client, String> {
+        let load = placed.load.as_ref().ok_or("a kafka-client requires a load")?;
+        if load.fresh {
+            return Err("a kafka-client does not support `fresh = true`; remove it".to_string());
+        }
+        let brokers = build.population.serving_or_first(BROKER, placed.group.as_deref());
+        let brokers = Vec::from_iter(brokers.iter().map(|broker| broker.process));
+        if brokers.is_empty() {
+            return Err(format!("it requires a {BROKER}; add one to the scenario"));
+        }
+        let (service, is_producer) = (build.service(&load.service), load.service == PRODUCE);
+        let (operations, _threads) = Operations::of(service, true, load);
+        let bytes = if is_producer { RECORD_BYTES.into() } else { 0 };
+        Ok(Client {
+            service,
+            operations: operations.once_settled(load).with_bytes(bytes),
+            partitions: is_producer.then_some(written_partitions(build)?),
+            sent: placed.process.index(),
+            sender: Sender::new(brokers, is_producer, &placed.config),
+            in_flight: OrdMap::new(),
+            audit: Audit::default(),
+        })
+    }
+
+    fn begin(&mut self, thread: usize, operation: Operation, ctx: &mut Ctx<'_>) {
+        self.sent += 1;
+        let send = |partitions| Call::Send { partition: self.sent % partitions };
+        self.sender.begin(operation.op.0, self.partitions.map_or(Call::CreateTopic, send), ctx);
+        self.in_flight.insert(operation.op.0, (thread, operation));
+    }
+
+    fn on_completed(&mut self, completed: Completed, ctx: &mut Ctx<'_>) {
+        let Some((thread, operation)) = self.in_flight.remove(&completed.id) else {
+            return self.audit.on_completed(completed, self.service, &mut self.sender, ctx);
+        };
+        if completed.outcome == Outcome::Served {
+            self.audit.on_acknowledged(completed.id, completed.call);
+        }
+        if let Some(next) = self.operations.ended(thread, operation, completed.outcome, ctx) {
+            self.begin(thread, next, ctx);
+        }
+    }
+}
+
+impl Process for Client {
+    fn step(&mut self, input: Input, ctx: &mut Ctx<'_>) {
+        match input {
+            Input::Started => self.operations.start(ctx),
+            Input::Connection(conn, event) => self.sender.on_connection(conn, event, ctx),
+            Input::Timer(tag) if tag.kind == Operations::NEXT => {
+                if let Some((thread, operation)) = self.operations.next(tags::index(tag), ctx) {
+                    self.begin(thread, operation, ctx);
+                }
+            }
+            Input::Timer(tag) => self.sender.on_timer(tag, ctx),
+            Input::Admin(slot) => match ctx.take::<Command>(slot) {
+                Command::Stop => self.operations.stop(),
+                Command::Audit => self.audit.start(&mut self.sender, ctx),
+                Command::Elect(_) => {}
+            },
+            Input::Disk(..) | Input::Granted(_) | Input::Flow(..) => {}
+        }
+        loop {
+            while let Some(completed) = self.sender.completed.pop_front() {
+                self.on_completed(completed, ctx);
+            }
+            self.sender.poll(ctx);
+            if self.sender.completed.is_empty() {
+                return;
+            }
+        }
+    }
+
+    fn tag_name(&self, tag: Tag) -> &'static str {
+        tags::name(tag)
+    }
+}

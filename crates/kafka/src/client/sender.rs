@@ -1,0 +1,263 @@
+//! Routes, batches and retries a client's calls: the producer's `Sender` and `KafkaAdminClient`.
+
+use std::collections::VecDeque;
+
+use hadr_core::collections::OrdMap;
+use hadr_core::engine::config::Config;
+use hadr_core::engine::id::ProcessId;
+use hadr_core::engine::{Conn, ConnEvent, Ctx, SimDuration, Tag, Timer};
+use hadr_core::history::Outcome;
+
+use super::metadata::Metadata;
+use crate::client_keys::{self as keys, Acks};
+use crate::keys::s;
+use crate::network::{Backoff, CONNECT_TIMEOUT_MAX, Channel, Network, Received};
+use crate::tags;
+use crate::wire::{ControllerRequest, Error, Produce, Request, Response};
+
+/// The audit's deadline, which does not depend on the client's settings.
+const AUDIT_TIMEOUT: SimDuration = s(120);
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Call {
+    Send {
+        partition: usize,
+    },
+    CreateTopic,
+    Consume {
+        partition: usize,
+        committed_only: bool,
+    },
+    /// A record with acks=all, which shows that the leader has not been deposed.
+    Probe {
+        partition: usize,
+    },
+    ListTopics,
+}
+
+impl Call {
+    pub(super) const fn partition(self) -> Option<usize> {
+        match self {
+            Call::Send { partition }
+            | Call::Consume { partition, .. }
+            | Call::Probe { partition } => Some(partition),
+            Call::CreateTopic | Call::ListTopics => None,
+        }
+    }
+
+    const fn is_audit(self) -> bool {
+        !matches!(self, Call::Send { .. } | Call::CreateTopic)
+    }
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Progress {
+    Queued,
+    Sent(ProcessId),
+    BackingOff,
+}
+
+#[derive(Clone)]
+struct Pending {
+    call: Call,
+    progress: Progress,
+    attempts: u32,
+    last_error: Option<Error>,
+    deadline: Timer,
+}
+
+#[derive(Clone)]
+pub(super) struct Completed {
+    pub(super) id: u64,
+    pub(super) call: Call,
+    pub(super) outcome: Outcome,
+    /// The IDs that a read returned.
+    pub(super) listed: Vec<u64>,
+}
+
+#[derive(Clone)]
+pub(super) struct Sender {
+    acks: Acks,
+    pub(super) is_idempotent: bool,
+    retries: u64,
+    backoff: Backoff,
+    request_timeout: SimDuration,
+    call_timeout: SimDuration,
+    net: Network,
+    metadata: Metadata,
+    pending: OrdMap<u64, Pending>,
+    pub(super) completed: VecDeque<Completed>,
+}
+
+impl Sender {
+    pub(super) fn new(brokers: Vec<ProcessId>, is_producer: bool, config: &Config) -> Sender {
+        let (acks, retries) = (config.get(keys::ACKS), config.get(keys::RETRIES));
+        let backoff = Backoff {
+            first: config.get(keys::RETRY_BACKOFF),
+            max: config.get(keys::RETRY_BACKOFF_MAX),
+        };
+        let reconnect = Backoff {
+            first: config.get(keys::RECONNECT_BACKOFF),
+            max: config.get(keys::RECONNECT_BACKOFF_MAX),
+        };
+        let refresh = if is_producer { backoff } else { Backoff { max: backoff.first, ..backoff } };
+        let timeout = if is_producer { keys::DELIVERY_TIMEOUT } else { keys::DEFAULT_API_TIMEOUT };
+        Sender {
+            acks,
+            is_idempotent: config.get(keys::ENABLE_IDEMPOTENCE) && acks == Acks::All && 0 < retries,
+            retries,
+            backoff,
+            request_timeout: config.get(keys::REQUEST_TIMEOUT),
+            call_timeout: config.get(timeout),
+            net: Network::new(reconnect, config.get(keys::SOCKET_CONNECTION_SETUP_TIMEOUT)),
+            metadata: Metadata::new(brokers, refresh, config),
+            pending: OrdMap::new(),
+            completed: VecDeque::new(),
+        }
+    }
+
+    pub(super) fn begin(&mut self, id: u64, call: Call, ctx: &mut Ctx<'_>) {
+        let timeout = if call.is_audit() { AUDIT_TIMEOUT } else { self.call_timeout };
+        let deadline = ctx.arm(timeout, Tag::with(tags::DEADLINE, id));
+        let progress = Progress::Queued;
+        self.pending
+            .insert(id, Pending { call, progress, attempts: 0, last_error: None, deadline });
+    }
+
+    fn complete(&mut self, id: u64, outcome: Outcome, listed: Vec<u64>, ctx: &mut Ctx<'_>) {
+        if let Some(Pending { call, deadline, .. }) = self.pending.remove(&id) {
+            ctx.cancel(deadline);
+            self.completed.push_back(Completed { id, call, outcome, listed });
+        }
+    }
+
+    pub(super) fn on_connection(&mut self, conn: Conn, event: ConnEvent, ctx: &mut Ctx<'_>) {
+        if let Some(Received::Response(link, response)) = self.net.on_connection(conn, event, ctx) {
+            self.on_response(link.peer, response, ctx);
+        }
+    }
+
+    pub(super) fn on_timer(&mut self, tag: Tag, ctx: &mut Ctx<'_>) {
+        self.metadata.on_timer(tag);
+        if let Some(Received::Response(link, response)) = self.net.on_timer(tag, ctx) {
+            self.on_response(link.peer, response, ctx);
+        }
+        match (tag.kind, self.pending.get_mut(&tag.arg)) {
+            (tags::RETRY, Some(pending)) => pending.progress = Progress::Queued,
+            (tags::DEADLINE, Some(pending)) => {
+                let (outcome, cause) = match pending.attempts {
+                    0 => (Outcome::Failed, "no leader or controller was available"),
+                    _ => (Outcome::Unknown, pending.last_error.map_or("no response", Error::name)),
+                };
+                ctx.log_error(format_args!("TimeoutException: {cause}"));
+                self.complete(tag.arg, outcome, Vec::new(), ctx);
+            }
+            _ => {}
+        }
+    }
+
+    fn on_response(&mut self, broker: ProcessId, response: Response, ctx: &mut Ctx<'_>) {
+        self.metadata.is_stale |= matches!(response, Response::Failed(_));
+        if self.metadata.asked == Some(broker) {
+            return self.metadata.on_response(response, &mut self.net, ctx);
+        }
+        if let Response::Produced(results) = response {
+            for (id, result) in results {
+                if let Err(error) = result {
+                    ctx.log_call_error(broker, error.name());
+                    self.on_error(id, error, ctx);
+                } else {
+                    self.complete(id, Outcome::Served, Vec::new(), ctx);
+                }
+            }
+            return;
+        }
+        let sent =
+            self.pending.iter().filter(|(_, pending)| pending.progress == Progress::Sent(broker));
+        for id in Vec::from_iter(sent.map(|(id, _)| *id)) {
+            if let Response::Failed(error) = response {
+                self.on_error(id, error, ctx);
+            } else {
+                let listed =
+                    if let Response::Listed(ids) = &response { ids.clone() } else { Vec::new() };
+                self.complete(id, Outcome::Served, listed, ctx);
+            }
+        }
+    }
+
+    fn on_error(&mut self, id: u64, error: Error, ctx: &mut Ctx<'_>) {
+        self.metadata.is_stale |= error != Error::NotEnoughReplicas;
+        if error == Error::NotController {
+            self.metadata.view.controller = None;
+        }
+        let Some(pending) = self.pending.get_mut(&id) else { return };
+        if pending.call.is_audit() && error == Error::NotEnoughReplicas {
+            // This leader has learnt of the failures from the controller, so the audit trusts it.
+            self.complete(id, Outcome::Served, Vec::new(), ctx);
+        } else if pending.call.is_audit() || u64::from(pending.attempts) <= self.retries {
+            (pending.progress, pending.last_error) = (Progress::BackingOff, Some(error));
+            let delay = self.net.jittered(self.backoff, pending.attempts - 1, ctx);
+            ctx.arm(delay, Tag::with(tags::RETRY, id));
+        } else {
+            self.complete(id, Outcome::Unknown, Vec::new(), ctx);
+        }
+    }
+
+    pub(super) fn poll(&mut self, ctx: &mut Ctx<'_>) {
+        let mut batches: OrdMap<ProcessId, Vec<u64>> = OrdMap::new();
+        for (id, pending) in
+            self.pending.iter().filter(|(_, call)| call.progress == Progress::Queued)
+        {
+            let view = &self.metadata.view;
+            match pending
+                .call
+                .partition()
+                .map_or(view.controller, |partition| view.leaders.get(partition)?.1)
+            {
+                Some(broker) => batches.entry(broker).or_default().push(*id),
+                None => self.metadata.is_stale = true,
+            }
+        }
+        self.metadata.poll(self.request_timeout, &mut self.net, ctx);
+        for (broker, ids) in &batches {
+            if self.net.ready(Channel::Client.to(*broker), CONNECT_TIMEOUT_MAX, ctx) {
+                self.send(*broker, ids, ctx);
+            }
+        }
+    }
+
+    /// Sends the first of the queued calls, or all leading records as one batch.
+    fn send(&mut self, broker: ProcessId, queued: &[u64], ctx: &mut Ctx<'_>) {
+        let (first, is_idempotent) = (queued[0], self.is_idempotent);
+        let record = |id: &u64| {
+            let Call::Send { partition } = self.pending[id].call else { return None };
+            Some((partition, *id))
+        };
+        let records = Vec::from_iter(queued.iter().map_while(record));
+        let (ids, link) = (&queued[..records.len().max(1)], Channel::Client.to(broker));
+        let request = match self.pending[&first].call {
+            Call::Send { .. } => {
+                Request::Produce(Produce { acks: self.acks, is_idempotent, records })
+            }
+            Call::Probe { partition } => Request::Produce(Produce {
+                acks: Acks::All,
+                is_idempotent: false,
+                records: vec![(partition, first)],
+            }),
+            Call::Consume { partition, committed_only } => {
+                Request::Consume { partition, committed_only }
+            }
+            Call::CreateTopic => Request::Controller(ControllerRequest::CreateTopic(first)),
+            Call::ListTopics => Request::Controller(ControllerRequest::ListTopics),
+        };
+        if let Request::Produce(Produce { acks: Acks::None, .. }) = request {
+            self.net.send(link, request, ctx);
+            return ids.iter().for_each(|id| self.complete(*id, Outcome::Served, Vec::new(), ctx));
+        }
+        self.net.call(link, request, self.request_timeout, ctx);
+        for id in ids {
+            let pending = self.pending.get_mut(id).expect("the call is pending");
+            (pending.progress, pending.attempts) = (Progress::Sent(broker), pending.attempts + 1);
+        }
+    }
+}

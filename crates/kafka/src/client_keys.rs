@@ -1,0 +1,185 @@
+//! The keys of Kafka clients: `ProducerConfig` and `AdminClientConfig` of Kafka 3.9.1.
+
+use hadr_core::engine::SimDuration;
+use hadr_core::engine::config::{Unit, Value};
+use hadr_core::key_table;
+
+use crate::keys::{KAFKA_3_9, ms, s};
+
+/// The replicas that must have a record before the producer reports success.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Acks {
+    None,
+    Leader,
+    All,
+}
+
+impl Value for Acks {
+    type Out = Acks;
+    const EXPECTED: &'static str = "all, -1, 0 or 1";
+
+    fn parse(text: &str, _unit: Unit) -> Result<Acks, String> {
+        match text.trim().to_ascii_lowercase().as_str() {
+            "0" => Ok(Acks::None),
+            "1" => Ok(Acks::Leader),
+            "all" | "-1" => Ok(Acks::All),
+            _ => Err(format!("expected {}, found \"{text}\"", Self::EXPECTED)),
+        }
+    }
+
+    fn out(self) -> Acks {
+        self
+    }
+
+    fn print(self, _unit: Unit) -> String {
+        String::from(match self {
+            Acks::None => "0",
+            Acks::Leader => "1",
+            Acks::All => "all",
+        })
+    }
+}
+
+/// What a client does when none of the brokers in its metadata is available.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Recovery {
+    None,
+    Rebootstrap,
+}
+
+impl Value for Recovery {
+    type Out = Recovery;
+    const EXPECTED: &'static str = "none or rebootstrap";
+
+    fn parse(text: &str, _unit: Unit) -> Result<Recovery, String> {
+        match text.trim().to_ascii_lowercase().as_str() {
+            "none" => Ok(Recovery::None),
+            "rebootstrap" => Ok(Recovery::Rebootstrap),
+            _ => Err(format!("expected {}, found \"{text}\"", Self::EXPECTED)),
+        }
+    }
+
+    fn out(self) -> Recovery {
+        self
+    }
+
+    fn print(self, _unit: Unit) -> String {
+        String::from(match self {
+            Recovery::None => "none",
+            Recovery::Rebootstrap => "rebootstrap",
+        })
+    }
+}
+
+key_table! {
+    /// Replicas that must have a record before it is acknowledged: 0, 1 or all.
+    ACKS: Acks {
+        name: "acks",
+        unit: Plain,
+        default: &[(KAFKA_3_9, Acks::All)],
+        sweep: (Acks::None, Acks::All),
+        mechanism: "kafka/client",
+    }
+    /// Whether brokers discard a record that is sent again. Needs acks=all.
+    ENABLE_IDEMPOTENCE: bool {
+        name: "enable.idempotence",
+        unit: Plain,
+        default: &[(KAFKA_3_9, true)],
+        sweep: (false, true),
+        mechanism: "kafka/client",
+    }
+    /// Retries of a request.
+    RETRIES: u64 {
+        name: "retries",
+        unit: Plain,
+        default: &[(KAFKA_3_9, i32::MAX as u64)],
+        sweep: (0, 100),
+        mechanism: "kafka/client",
+    }
+    /// Time to wait for a response before disconnecting (milliseconds).
+    REQUEST_TIMEOUT: SimDuration {
+        name: "request.timeout.ms",
+        unit: Millis,
+        zero: Refused,
+        default: &[(KAFKA_3_9, s(30))],
+        sweep: (s(2), s(60)),
+        mechanism: "kafka/client",
+    }
+    /// Time after which a producer gives up on a record (milliseconds).
+    DELIVERY_TIMEOUT: SimDuration {
+        name: "delivery.timeout.ms",
+        unit: Millis,
+        zero: Refused,
+        default: &[(KAFKA_3_9, s(120))],
+        sweep: (s(5), s(600)),
+        mechanism: "kafka/client",
+    }
+    /// Time after which an admin client gives up on a call (milliseconds).
+    DEFAULT_API_TIMEOUT: SimDuration {
+        name: "default.api.timeout.ms",
+        unit: Millis,
+        zero: Refused,
+        default: &[(KAFKA_3_9, s(60))],
+        sweep: (s(5), s(600)),
+        mechanism: "kafka/client",
+    }
+    /// First delay between retries, which then doubles (milliseconds).
+    RETRY_BACKOFF: SimDuration {
+        name: "retry.backoff.ms",
+        unit: Millis,
+        default: &[(KAFKA_3_9, ms(100))],
+        sweep: (ms(10), s(1)),
+        mechanism: "kafka/client",
+    }
+    /// Maximum delay between retries (milliseconds).
+    RETRY_BACKOFF_MAX: SimDuration {
+        name: "retry.backoff.max.ms",
+        unit: Millis,
+        default: &[(KAFKA_3_9, s(1))],
+        sweep: (ms(100), s(10)),
+        mechanism: "kafka/client",
+    }
+    /// First delay before reconnecting, which then doubles (milliseconds).
+    RECONNECT_BACKOFF: SimDuration {
+        name: "reconnect.backoff.ms",
+        unit: Millis,
+        default: &[(KAFKA_3_9, ms(50))],
+        sweep: (ms(10), s(1)),
+        mechanism: "kafka/client",
+    }
+    /// Maximum delay before reconnecting (milliseconds).
+    RECONNECT_BACKOFF_MAX: SimDuration {
+        name: "reconnect.backoff.max.ms",
+        unit: Millis,
+        default: &[(KAFKA_3_9, s(1))],
+        sweep: (ms(100), s(10)),
+        mechanism: "kafka/client",
+    }
+    /// First connect timeout, which then doubles up to 30 s (milliseconds).
+    SOCKET_CONNECTION_SETUP_TIMEOUT: SimDuration {
+        name: "socket.connection.setup.timeout.ms",
+        unit: Millis,
+        zero: Refused,
+        default: &[(KAFKA_3_9, s(10))],
+        sweep: (s(1), s(30)),
+        mechanism: "kafka/client",
+    }
+    /// Age at which metadata is refreshed even without an error (milliseconds).
+    METADATA_MAX_AGE: SimDuration {
+        name: "metadata.max.age.ms",
+        unit: Millis,
+        default: &[(KAFKA_3_9, s(300))],
+        sweep: (s(5), s(600)),
+        mechanism: "kafka/client",
+    }
+    /// Whether a client that reaches no known broker tries all brokers again: none or rebootstrap.
+    METADATA_RECOVERY_STRATEGY: Recovery {
+        name: "metadata.recovery.strategy",
+        unit: Plain,
+        default: &[(KAFKA_3_9, Recovery::None)],
+        sweep: (Recovery::None, Recovery::Rebootstrap),
+        mechanism: "kafka/client",
+    }
+}

@@ -1,0 +1,157 @@
+//! What a server knows at start-up: the cluster's layout and its own configuration.
+
+use std::collections::BTreeMap;
+
+use hadr_core::engine::id::ProcessId;
+use hadr_core::engine::{Ctx, SimDuration};
+use hadr_core::history::ResourceName;
+use hadr_core::model::{Build, Placed};
+use hadr_core::protocol::with_injected_bugs;
+
+use crate::protocol::assignment::Assignment;
+use crate::protocol::bugs::{BUGS, Rules};
+use crate::protocol::metadata::{Image, States};
+use crate::protocol::partition::{Election, PartitionState, ReplicaSet};
+use crate::system::{BROKER, CONTROLLER, IDLE_PARTITIONS, PARTITIONS};
+use crate::{events, keys};
+
+/// Limited because the checkers follow each partition's log.
+const PARTITIONS_MAX: usize = 1_000;
+/// Limited because each is a znode.
+const IDLE_PARTITIONS_MAX: usize = 200_000;
+
+pub(crate) struct Cluster {
+    pub(crate) brokers: Vec<ProcessId>,
+    /// The KRaft voters. Empty in ZooKeeper mode.
+    pub(crate) voters: Vec<ProcessId>,
+    pub(crate) assignment: Assignment,
+    /// One for each partition that clients write to. Idle partitions have higher numbers.
+    pub(crate) logs: Vec<ResourceName>,
+    /// The number of partitions, including idle ones.
+    pub(crate) partitions: usize,
+    pub(crate) all_replicas: ReplicaSet,
+    pub(crate) controller: ResourceName,
+    pub(crate) rules: Rules,
+    pub(crate) min_isr: u64,
+    /// How an offline leader is replaced.
+    pub(crate) election: Election,
+    pub(crate) flush_interval: u64,
+    pub(crate) rebalance_interval: Option<SimDuration>,
+    pub(crate) start: SimDuration,
+    pub(crate) lag_max: SimDuration,
+    pub(crate) fetch_wait: SimDuration,
+    pub(crate) fetch_backoff: SimDuration,
+    pub(crate) fetch_timeout: SimDuration,
+    pub(crate) controller_timeout: SimDuration,
+    pub(crate) controller_work: SimDuration,
+    pub(crate) replica_work: SimDuration,
+}
+
+fn size(build: &Build<'_>, name: &str, min: usize, max: usize) -> Result<usize, String> {
+    let size = usize::try_from(build.size(name)).ok().filter(|size| (min..=max).contains(size));
+    size.ok_or_else(|| format!("{name} must be between {min} and {max}"))
+}
+
+/// The number of partitions that clients write to.
+pub(crate) fn written_partitions(build: &Build<'_>) -> Result<usize, String> {
+    size(build, PARTITIONS, 1, PARTITIONS_MAX)
+}
+
+/// Groups the brokers by `broker.rack`, which is ignored unless all have it.
+fn racks(brokers: &[&Placed]) -> Vec<Vec<ProcessId>> {
+    let mut racks: BTreeMap<String, Vec<ProcessId>> = BTreeMap::new();
+    for broker in brokers {
+        racks.entry(broker.config.get(keys::BROKER_RACK)).or_default().push(broker.process);
+    }
+    if racks.contains_key("") {
+        return vec![brokers.iter().map(|broker| broker.process).collect()];
+    }
+    racks.into_values().collect()
+}
+
+impl Cluster {
+    pub(crate) fn read(build: &mut Build<'_>, placed: &Placed) -> Result<Cluster, String> {
+        let (config, group, population) =
+            (&placed.config, placed.group.as_deref(), build.population);
+        let brokers = Vec::from_iter(population.of_group(BROKER, group));
+        let first = brokers.first().ok_or("it requires a kafka-broker in its group; add one")?;
+        let factor = first.config.get(keys::DEFAULT_REPLICATION_FACTOR);
+        let factor_max = brokers.len().min(ReplicaSet::CAPACITY.into());
+        let Some(factor) =
+            u8::try_from(factor).ok().filter(|factor| usize::from(*factor) <= factor_max)
+        else {
+            return Err(format!(
+                "default.replication.factor is {factor}, but these brokers allow at most \
+                 {factor_max}; lower it or add brokers"
+            ));
+        };
+        let written = written_partitions(build)?;
+        let partitions = written + size(build, IDLE_PARTITIONS, 0, IDLE_PARTITIONS_MAX)?;
+        let rules = with_injected_bugs(Rules::CORRECT, &BUGS, |bug| build.is_injected(bug));
+        let suffix = group.map_or(String::new(), |group| format!("/{group}"));
+        let controller = build.resource(&format!("kafka-metadata{suffix}"));
+        let log = |partition| build.resource(&format!("kafka-partition-{partition}{suffix}"));
+        let is_unclean = config.get(keys::UNCLEAN_LEADER_ELECTION_ENABLE) || !rules.protects_isr;
+        let min_isr = if rules.protects_isr { config.get(keys::MIN_INSYNC_REPLICAS) } else { 1 };
+        Ok(Cluster {
+            brokers: brokers.iter().map(|broker| broker.process).collect(),
+            voters: population.of_group(CONTROLLER, group).map(|voter| voter.process).collect(),
+            assignment: Assignment::new(&racks(&brokers), factor.into(), partitions),
+            logs: (0..written).map(log).collect(),
+            partitions,
+            all_replicas: ReplicaSet::of(0..factor),
+            controller,
+            rules,
+            min_isr: min_isr.min(factor.into()), // `Partition.effectiveMinIsr`
+            election: if is_unclean { Election::Unclean } else { Election::Clean },
+            flush_interval: config.get(keys::LOG_FLUSH_INTERVAL_MESSAGES),
+            rebalance_interval: config
+                .get(keys::AUTO_LEADER_REBALANCE_ENABLE)
+                .then(|| config.get(keys::LEADER_IMBALANCE_CHECK_INTERVAL)),
+            start: config.get(keys::HADR_START),
+            lag_max: config.get(keys::REPLICA_LAG_TIME_MAX),
+            fetch_wait: config.get(keys::REPLICA_FETCH_WAIT_MAX),
+            fetch_backoff: config.get(keys::REPLICA_FETCH_BACKOFF),
+            fetch_timeout: config.get(keys::REPLICA_SOCKET_TIMEOUT),
+            controller_timeout: config.get(keys::CONTROLLER_SOCKET_TIMEOUT),
+            controller_work: config.get(keys::HADR_CONTROLLER_WORK),
+            replica_work: config.get(keys::HADR_REPLICA_WORK),
+        })
+    }
+
+    /// The partitions are created when all brokers are up for the first time.
+    pub(crate) fn needs_partitions(&self, image: &Image) -> bool {
+        image.partitions.is_empty() && self.brokers.iter().all(|broker| image.is_live(*broker))
+    }
+
+    pub(crate) fn created_partitions(&self) -> States {
+        let state = PartitionState::created(self.all_replicas);
+        (0..self.partitions).map(|partition| (partition, state)).collect()
+    }
+
+    /// Records the unclean elections among the changes that a controller makes to `image`, and the
+    /// partitions that go offline.
+    pub(crate) fn record_changes(
+        &self,
+        image: &Image,
+        states: &[(usize, PartitionState)],
+        ctx: &mut Ctx<'_>,
+    ) {
+        for (partition, new) in
+            states.iter().copied().filter(|(partition, _)| *partition < self.logs.len())
+        {
+            let old = image.state(partition);
+            let live = image.live_replicas(&self.assignment, partition);
+            match new.leader {
+                Some(slot) if 0 < old.isr.count() && !old.isr.has(slot) => {
+                    let leader = self.assignment.broker(partition, slot);
+                    events::record(events::UNCLEAN, &[partition as u64, leader.0.into()], ctx);
+                }
+                None if new.elect(self.election, live).is_none() => {
+                    events::record(events::OFFLINE, &[partition as u64], ctx);
+                }
+                Some(_) | None => {}
+            }
+        }
+    }
+}

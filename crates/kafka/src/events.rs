@@ -1,0 +1,168 @@
+//! Kafka's gates, tracepoints and timeline events.
+
+use hadr_core::engine::{Ctx, Gate};
+use hadr_core::history::{HistoryEvent, ResourceName, Role, Term};
+use hadr_core::model::{EventSpec, TracepointSpec};
+
+/// Opens when a broker becomes a partition's leader, or an ISR change lets writes complete.
+pub(crate) const WRITABLE: Gate = Gate::named("kafka/writable");
+/// Opens when a new controller starts to answer requests.
+pub(crate) const CONTROLLING: Gate = Gate::named("kafka/controlling");
+/// Opens when the controller changes partition states.
+pub(crate) const STATES_CHANGED: Gate = Gate::named("kafka/states-changed");
+
+pub(crate) const ELECTION_STARTED: TracepointSpec = TracepointSpec {
+    name: "kafka/election:started",
+    ends_phase: Some("controller failure detection"),
+    meaning: "a Kafka broker or voter tries to become the controller",
+};
+pub(crate) const ELECTION_WON: TracepointSpec = TracepointSpec {
+    name: "kafka/election:won",
+    ends_phase: Some("controller election"),
+    meaning: "a Kafka broker or voter wins the controller election",
+};
+pub(crate) const STATE_LOADED: TracepointSpec = TracepointSpec {
+    name: "kafka/controller:loaded",
+    ends_phase: Some("controller state load"),
+    meaning: "a new Kafka controller has the state of all partitions",
+};
+pub(crate) const FAILURE_DETECTED: TracepointSpec = TracepointSpec {
+    name: "kafka/controller:broker-failed",
+    ends_phase: Some("broker failure detection"),
+    meaning: "the Kafka controller finds that a broker has failed",
+};
+pub(crate) const STATES_WRITTEN: TracepointSpec = TracepointSpec {
+    name: "kafka/controller:written",
+    ends_phase: Some("partition state update"),
+    meaning: "the Kafka controller has stored new leaders or ISRs in ZooKeeper",
+};
+pub(crate) const MADE_LEADER: TracepointSpec = TracepointSpec {
+    name: "kafka/partition:leader",
+    ends_phase: Some("partition leader change"),
+    meaning: "a broker becomes the leader of a partition",
+};
+pub(crate) const MADE_FOLLOWER: TracepointSpec = TracepointSpec {
+    name: "kafka/partition:follower",
+    ends_phase: None,
+    meaning: "a broker becomes a follower of a partition",
+};
+pub(crate) const LAG_DETECTED: TracepointSpec = TracepointSpec {
+    name: "kafka/partition:lagging",
+    ends_phase: Some("replica lag detection"),
+    meaning: "a partition leader asks to remove a follower from the ISR",
+};
+
+pub(crate) const TRACEPOINTS: &[TracepointSpec] = &[
+    ELECTION_STARTED,
+    ELECTION_WON,
+    STATE_LOADED,
+    FAILURE_DETECTED,
+    STATES_WRITTEN,
+    MADE_LEADER,
+    MADE_FOLLOWER,
+    LAG_DETECTED,
+];
+
+pub(crate) const CONTROLLER_ELECTED: EventSpec = EventSpec {
+    name: "kafka/controller-elected",
+    phrase: "was elected Kafka controller in epoch {0}",
+    headline: true,
+};
+pub(crate) const CONTROLLER_READY: EventSpec = EventSpec {
+    name: "kafka/controller-ready",
+    phrase: "is ready as controller of {0} partitions",
+    headline: true,
+};
+pub(crate) const RESIGNED: EventSpec = EventSpec {
+    name: "kafka/resigned",
+    phrase: "resigned as controller of epoch {0}",
+    headline: true,
+};
+pub(crate) const BROKER_FAILED: EventSpec = EventSpec {
+    name: "kafka/broker-failed",
+    phrase: "marked broker {0p} as offline",
+    headline: true,
+};
+pub(crate) const LEADS: EventSpec = EventSpec {
+    name: "kafka/leads",
+    phrase: "became leader of partition {0} in epoch {1}",
+    headline: false,
+};
+pub(crate) const ISR_CHANGED: EventSpec = EventSpec {
+    name: "kafka/isr-changed",
+    phrase: "has {1} of {2} replicas of partition {0} in sync",
+    headline: false,
+};
+pub(crate) const OFFLINE: EventSpec = EventSpec {
+    name: "kafka/partition-offline",
+    phrase: "found no leader for partition {0}",
+    headline: true,
+};
+pub(crate) const UNCLEAN: EventSpec = EventSpec {
+    name: "kafka/unclean-election",
+    phrase: "elected {1p}, which was not in sync, to lead partition {0}",
+    headline: true,
+};
+pub(crate) const TRUNCATED: EventSpec = EventSpec {
+    name: "kafka/truncated",
+    phrase: "truncated partition {0} from offset {1} to {2}",
+    headline: true,
+};
+pub(crate) const DUPLICATES: EventSpec = EventSpec {
+    name: "kafka-client/duplicates",
+    phrase: "found duplicate records in partition {0}: {1}",
+    headline: true,
+};
+pub(crate) const AUDIT_ENDED: EventSpec = EventSpec {
+    name: "kafka-client/audit-ended",
+    phrase: "audit finished: {0} writes checked, {1} missing, {2} unreadable",
+    headline: false,
+};
+
+pub(crate) const EVENTS: &[EventSpec] = &[
+    CONTROLLER_ELECTED,
+    CONTROLLER_READY,
+    RESIGNED,
+    BROKER_FAILED,
+    LEADS,
+    ISR_CHANGED,
+    OFFLINE,
+    UNCLEAN,
+    TRUNCATED,
+    DUPLICATES,
+    AUDIT_ENDED,
+];
+
+/// Records an event with up to four fields.
+pub(crate) fn record(event: EventSpec, values: &[u64], ctx: &mut Ctx<'_>) {
+    let fields = std::array::from_fn(|index| values.get(index).copied().unwrap_or(0));
+    ctx.record(HistoryEvent::Noted { name: event.event_name(), fields });
+}
+
+/// The role that a process has recorded for one resource.
+#[derive(Clone, Default)]
+pub(crate) struct Claim(Option<(Role, Term)>);
+
+impl Claim {
+    /// Records a change of role. A new epoch in the same role is not a change.
+    pub(crate) fn set(
+        &mut self,
+        resource: ResourceName,
+        role: Role,
+        epoch: u32,
+        ctx: &mut Ctx<'_>,
+    ) {
+        if self.0.is_none_or(|(held, _)| held != role) {
+            self.release(resource, ctx);
+            let term = Term(epoch.into());
+            ctx.record(HistoryEvent::RoleClaimed { resource, role, term });
+            self.0 = Some((role, term));
+        }
+    }
+
+    pub(crate) fn release(&mut self, resource: ResourceName, ctx: &mut Ctx<'_>) {
+        if let Some((role, term)) = self.0.take() {
+            ctx.record(HistoryEvent::RoleLost { resource, role, term });
+        }
+    }
+}

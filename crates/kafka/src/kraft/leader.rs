@@ -1,0 +1,83 @@
+//! The KRaft leader's replication state: `LeaderState` and the fetch purgatory.
+
+use hadr_core::collections::{OrdMap, OrdSet};
+use hadr_core::engine::id::ProcessId;
+use hadr_core::engine::{Ctx, Monotonic, SimDuration, Tag, Timer};
+
+use crate::keys::ms;
+use crate::network::Caller;
+use crate::protocol::log::Entry;
+use crate::protocol::metadata::MetadataRecord;
+use crate::tags;
+
+/// `KafkaRaftClient.MAX_FETCH_WAIT_MS`
+const FETCH_WAIT: SimDuration = ms(500);
+
+/// A fetch that waits for records. A new high watermark alone does not complete it.
+#[derive(Clone)]
+pub(super) struct HeldFetch {
+    pub(super) caller: Caller,
+    pub(super) offset: usize,
+    /// `None` once the wait is over.
+    pub(super) timer: Option<Timer>,
+}
+
+#[derive(Clone, Default)]
+pub(super) struct Leader {
+    /// The offset of this epoch's first record.
+    pub(super) epoch_start: usize,
+    /// The end offset of each other voter's log.
+    pub(super) ends: OrdMap<ProcessId, usize>,
+    /// The voters that have fetched since `quorum_seen_at`.
+    pub(super) fetched: OrdSet<ProcessId>,
+    pub(super) quorum_seen_at: Monotonic,
+    pub(super) held: Vec<HeldFetch>,
+    /// Records that are written when `linger` fires.
+    pub(super) batch: Vec<Entry<MetadataRecord>>,
+    pub(super) linger: Option<Timer>,
+}
+
+impl Leader {
+    pub(super) fn on_voter_fetch(&mut self, voter: ProcessId, offset: usize, now: Monotonic) {
+        let Some(end) = self.ends.get_mut(&voter) else { return };
+        *end = offset;
+        self.fetched.insert(voter);
+        if self.ends.len().div_ceil(2) <= self.fetched.len() {
+            (self.fetched, self.quorum_seen_at) = (OrdSet::new(), now);
+        }
+    }
+
+    /// The offset that a majority has reached, once that includes a record of this epoch.
+    pub(super) fn committed(&self, own_end: usize) -> Option<usize> {
+        let ends = || self.ends.values().copied().chain([own_end]);
+        let has_majority = |offset: &usize| {
+            self.ends.len().div_ceil(2) < ends().filter(|end| offset <= end).count()
+        };
+        ends().filter(has_majority).max().filter(|offset| self.epoch_start < *offset)
+    }
+
+    /// The other voters, most up to date first.
+    pub(super) fn successors(&self) -> Vec<ProcessId> {
+        let mut voters = Vec::from_iter(self.ends.keys().copied());
+        voters.sort_by_key(|voter| std::cmp::Reverse(self.ends[voter]));
+        voters
+    }
+
+    pub(super) fn hold(&mut self, caller: Caller, offset: usize, ctx: &mut Ctx<'_>) {
+        let timer =
+            ctx.arm(FETCH_WAIT, Tag::with(tags::QUORUM_FETCH_WAIT, caller.process.0.into()));
+        self.held.push(HeldFetch { caller, offset, timer: Some(timer) });
+    }
+
+    pub(super) fn on_timer(&mut self, tag: Tag) {
+        if tag.kind == tags::LINGER {
+            self.linger = None;
+        } else if tag.kind == tags::QUORUM_FETCH_WAIT {
+            let mut waiting = self.held.iter_mut().filter(|fetch| fetch.timer.is_some());
+            if let Some(fetch) = waiting.find(|fetch| u64::from(fetch.caller.process.0) == tag.arg)
+            {
+                fetch.timer = None;
+            }
+        }
+    }
+}

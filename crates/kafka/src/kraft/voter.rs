@@ -1,0 +1,424 @@
+//! A voter of the metadata quorum: `KafkaRaftClient` and `QuorumState`.
+//!
+//! Unlike in `hadr-raft`, followers pull the log, their timeout is not random, and there is no
+//! pre-vote. Nothing is received or sent while a write is being synced.
+
+use std::collections::VecDeque;
+
+use hadr_core::collections::OrdMap;
+use hadr_core::engine::config::Config;
+use hadr_core::engine::id::ProcessId;
+use hadr_core::engine::{Ctx, SimDuration, Tag, Timer};
+
+use super::RETRY_BACKOFF;
+use super::leader::Leader;
+use super::storage::{ElectionState, Storage};
+use crate::action_checks::QuorumContact;
+use crate::cluster::Cluster;
+use crate::keys::{self, ms};
+use crate::network::{Backoff, Caller, Channel, Link, Network, Received};
+use crate::protocol::log::{Entry, EpochEnd, Fetched};
+use crate::protocol::metadata::MetadataRecord;
+use crate::wire::{QuorumRequest, QuorumResponse, QuorumResult, Request, Response};
+use crate::{events, tags};
+
+/// `KafkaRaftClient.RETRY_BACKOFF_BASE_MS`
+const ELECTION_BACKOFF: SimDuration = ms(100);
+
+#[derive(Clone)]
+enum State {
+    Unattached,
+    Follower,
+    Candidate { votes: OrdMap<ProcessId, bool>, attempt: u32, is_backing_off: bool },
+    Leader(Leader),
+    Resigned { successors: Vec<ProcessId> },
+}
+
+#[derive(Clone)]
+pub(super) struct Voter {
+    peers: Vec<ProcessId>,
+    checks_quorum: bool,
+    fetch_timeout: SimDuration,
+    election_timeout: SimDuration,
+    backoff_max: SimDuration,
+    request_timeout: SimDuration,
+    linger: SimDuration,
+    pub(super) storage: Storage,
+    state: State,
+    pub(super) high_watermark: usize,
+    /// The timeout of the current state. `None` once it has expired.
+    timer: Option<Timer>,
+    /// The voters that have yet to acknowledge the beginning or end of the epoch.
+    unacknowledged: Vec<ProcessId>,
+    pub(super) inbox: VecDeque<Received>,
+    outbox: Vec<(Caller, QuorumResult)>,
+    contact: QuorumContact,
+}
+
+impl Voter {
+    pub(super) fn new(cluster: &Cluster, me: ProcessId, config: &Config) -> Voter {
+        Voter {
+            peers: cluster.voters.iter().copied().filter(|voter| *voter != me).collect(),
+            checks_quorum: cluster.rules.checks_quorum && 1 < cluster.voters.len(),
+            fetch_timeout: config.get(keys::CONTROLLER_QUORUM_FETCH_TIMEOUT),
+            election_timeout: config.get(keys::CONTROLLER_QUORUM_ELECTION_TIMEOUT),
+            backoff_max: config.get(keys::CONTROLLER_QUORUM_ELECTION_BACKOFF_MAX),
+            request_timeout: config.get(keys::CONTROLLER_QUORUM_REQUEST_TIMEOUT),
+            linger: config.get(keys::CONTROLLER_QUORUM_APPEND_LINGER),
+            storage: Storage::new(),
+            state: State::Unattached,
+            high_watermark: 0,
+            timer: Some(Timer::NONE),
+            unacknowledged: Vec::new(),
+            inbox: VecDeque::new(),
+            outbox: Vec::new(),
+            contact: QuorumContact::default(),
+        }
+    }
+
+    pub(super) fn start(&mut self, net: &mut Network, ctx: &mut Ctx<'_>) {
+        let state = match self.storage.election.leader {
+            Some(leader) if leader == ctx.me() => State::Resigned { successors: Vec::new() },
+            Some(_) => State::Follower,
+            None => State::Unattached,
+        };
+        self.enter(state, self.storage.election, net, ctx);
+    }
+
+    pub(super) const fn epoch(&self) -> u32 {
+        self.storage.election.epoch
+    }
+
+    pub(super) const fn is_follower(&self) -> bool {
+        matches!(self.state, State::Follower)
+    }
+
+    /// Whether this voter leads and has committed all records of earlier epochs.
+    pub(super) const fn is_ready_leader(&self) -> bool {
+        matches!(&self.state, State::Leader(leader) if leader.epoch_start < self.high_watermark)
+    }
+
+    /// On the leader: adds a record to the next batch. A new batch is written after `work` and the
+    /// linger time.
+    pub(super) fn append(&mut self, value: MetadataRecord, work: SimDuration, ctx: &mut Ctx<'_>) {
+        let epoch = self.epoch();
+        let State::Leader(leader) = &mut self.state else { return };
+        if leader.batch.is_empty() || self.linger < work {
+            ctx.rearm(
+                leader.linger.get_or_insert(Timer::NONE),
+                work + self.linger,
+                Tag::new(tags::LINGER),
+            );
+        }
+        leader.batch.push(Entry { epoch, value });
+    }
+
+    fn arm(&mut self, delay: SimDuration, kind: u32, ctx: &mut Ctx<'_>) {
+        ctx.rearm(self.timer.get_or_insert(Timer::NONE), delay, Tag::new(kind));
+    }
+
+    fn enter(
+        &mut self,
+        state: State,
+        election: ElectionState,
+        net: &mut Network,
+        ctx: &mut Ctx<'_>,
+    ) {
+        if election != self.storage.election {
+            self.storage.save(election, ctx);
+        }
+        let old = std::mem::replace(&mut self.state, state);
+        self.unacknowledged.clone_from(&self.peers);
+        match (&self.state, &old) {
+            (State::Follower, _) => self.arm(self.fetch_timeout, tags::QUORUM_FETCH, ctx),
+            (State::Leader(_), _) => {
+                self.arm(self.fetch_timeout.scaled(1, 2), tags::QUORUM_CHECK, ctx)
+            }
+            // A candidate that cannot win must not keep postponing the others' elections.
+            (State::Unattached, State::Unattached | State::Candidate { .. })
+                if election.voted.is_none() && self.timer != Some(Timer::NONE) => {}
+            (State::Unattached | State::Candidate { .. } | State::Resigned { .. }, _) => {
+                let timeout = self.election_timeout.scaled(1_000 + net.random(1_000, ctx), 1_000);
+                self.arm(timeout, tags::QUORUM_ELECTION, ctx);
+            }
+        }
+        if let State::Leader(leader) = old {
+            for timer in leader.held.iter().filter_map(|fetch| fetch.timer).chain(leader.linger) {
+                ctx.cancel(timer);
+            }
+            self.outbox
+                .extend(leader.held.iter().map(|fetch| (fetch.caller, QuorumResult::Rejected)));
+        }
+    }
+
+    /// Adopts a later epoch, or the leader of the current one.
+    fn observe(
+        &mut self,
+        epoch: u32,
+        leader: Option<ProcessId>,
+        net: &mut Network,
+        ctx: &mut Ctx<'_>,
+    ) {
+        let leader = leader.filter(|leader| *leader != ctx.me());
+        if (self.epoch(), self.storage.election.leader.is_some()) < (epoch, leader.is_some()) {
+            let state = if leader.is_some() { State::Follower } else { State::Unattached };
+            self.enter(state, ElectionState { epoch, voted: None, leader }, net, ctx);
+        }
+    }
+
+    pub(super) fn on_timer(&mut self, tag: Tag) {
+        if let tags::QUORUM_FETCH
+        | tags::QUORUM_ELECTION
+        | tags::QUORUM_BACKOFF
+        | tags::QUORUM_CHECK = tag.kind
+        {
+            self.timer = None;
+        } else if let State::Leader(leader) = &mut self.state {
+            leader.on_timer(tag);
+        }
+    }
+
+    fn on_timeout(&mut self, net: &mut Network, ctx: &mut Ctx<'_>) {
+        let attempt = match &self.state {
+            State::Leader(_) => {
+                self.unacknowledged.clone_from(&self.peers);
+                return self.arm(
+                    self.fetch_timeout.scaled(1, 2).max(ms(1)),
+                    tags::QUORUM_CHECK,
+                    ctx,
+                );
+            }
+            State::Candidate { is_backing_off: false, .. } => return self.back_off(net, ctx),
+            State::Candidate { attempt, .. } => attempt + 1,
+            State::Follower => {
+                ctx.tracepoint(events::ELECTION_STARTED.tracepoint());
+                1
+            }
+            State::Unattached | State::Resigned { .. } => 1,
+        };
+        let election =
+            ElectionState { epoch: self.epoch() + 1, voted: Some(ctx.me()), leader: None };
+        let state = State::Candidate { votes: OrdMap::new(), attempt, is_backing_off: false };
+        self.enter(state, election, net, ctx);
+        self.on_vote(ctx.me(), true, net, ctx);
+    }
+
+    fn back_off(&mut self, net: &mut Network, ctx: &mut Ctx<'_>) {
+        if let State::Candidate { attempt, is_backing_off: flag @ false, .. } = &mut self.state {
+            *flag = true;
+            let delay = ELECTION_BACKOFF.times(net.random(1 << (*attempt).min(21), ctx));
+            self.arm(delay.min(self.backoff_max), tags::QUORUM_BACKOFF, ctx);
+        }
+    }
+
+    fn on_vote(
+        &mut self,
+        voter: ProcessId,
+        is_granted: bool,
+        net: &mut Network,
+        ctx: &mut Ctx<'_>,
+    ) {
+        let State::Candidate { votes, .. } = &mut self.state else { return };
+        votes.insert(voter, is_granted);
+        let (voters, granted) =
+            (self.peers.len() + 1, votes.values().filter(|vote| **vote).count());
+        if voters / 2 < granted {
+            let leader = Leader {
+                epoch_start: self.storage.log.end_offset(),
+                ends: self.peers.iter().map(|peer| (*peer, 0)).collect(),
+                quorum_seen_at: ctx.now().monotonic,
+                batch: vec![Entry { epoch: self.epoch(), value: MetadataRecord::NoOp }],
+                ..Leader::default()
+            };
+            let election = ElectionState { leader: Some(ctx.me()), ..self.storage.election };
+            self.enter(State::Leader(leader), election, net, ctx);
+            events::record(events::CONTROLLER_ELECTED, &[self.epoch().into()], ctx);
+            ctx.tracepoint(events::ELECTION_WON.tracepoint());
+        } else if granted + voters - votes.len() <= voters / 2 {
+            self.back_off(net, ctx);
+        }
+    }
+
+    /// Returns the result, unless the request is held.
+    fn on_request(
+        &mut self,
+        caller: Caller,
+        epoch: u32,
+        request: QuorumRequest,
+        net: &mut Network,
+        ctx: &mut Ctx<'_>,
+    ) -> Option<QuorumResult> {
+        let from = caller.process;
+        if self.peers.contains(&from) {
+            self.contact.on_message(from, ctx.now().monotonic);
+        }
+        if epoch < self.epoch() {
+            return Some(QuorumResult::Rejected);
+        }
+        match request {
+            QuorumRequest::Vote(end) => {
+                self.observe(epoch, None, net, ctx);
+                let ElectionState { voted, leader, .. } = self.storage.election;
+                let is_granted = leader.is_none()
+                    && voted.map_or(self.storage.log.end() <= end, |voted| voted == from);
+                if is_granted && voted.is_none() {
+                    self.enter(
+                        State::Unattached,
+                        ElectionState { epoch, voted: Some(from), leader },
+                        net,
+                        ctx,
+                    );
+                }
+                return Some(QuorumResult::Vote { is_granted });
+            }
+            QuorumRequest::BeginEpoch => self.observe(epoch, Some(from), net, ctx),
+            QuorumRequest::EndEpoch { rank } => {
+                self.observe(epoch, Some(from), net, ctx);
+                let first =
+                    self.backoff_max.scaled(1, 1 << self.peers.len().saturating_sub(1).min(20));
+                let backoff = Backoff { first, max: self.backoff_max };
+                let delay =
+                    rank.checked_sub(1).map_or(SimDuration::ZERO, |rank| backoff.after(rank));
+                self.arm(delay, tags::QUORUM_BACKOFF, ctx);
+            }
+            QuorumRequest::Fetch(end) if epoch == self.epoch() => {
+                return self.on_fetch(caller, end, ctx);
+            }
+            QuorumRequest::Fetch(_) => return Some(QuorumResult::Rejected),
+        }
+        Some(QuorumResult::Acknowledged)
+    }
+
+    fn on_fetch(
+        &mut self,
+        caller: Caller,
+        end: EpochEnd,
+        ctx: &mut Ctx<'_>,
+    ) -> Option<QuorumResult> {
+        let State::Leader(leader) = &mut self.state else { return Some(QuorumResult::Rejected) };
+        let now = ctx.now().monotonic;
+        // A majority's fetches can span two check periods, and its votes a whole election.
+        let limit = self.fetch_timeout.times(3) + self.election_timeout.times(2) + self.backoff_max;
+        ctx.check(self.contact.may_lead(self.peers.len() + 1, limit, now));
+        if let Some(diverging) = self.storage.log.diverging(end) {
+            return Some(QuorumResult::Fetched(Fetched::Diverging(diverging)));
+        }
+        leader.on_voter_fetch(caller.process, end.offset, now);
+        leader.hold(caller, end.offset, ctx);
+        None
+    }
+
+    fn on_response(
+        &mut self,
+        link: Link,
+        response: QuorumResponse,
+        net: &mut Network,
+        ctx: &mut Ctx<'_>,
+    ) {
+        if response.epoch < self.epoch() {
+            return net.back_off(link, RETRY_BACKOFF, ctx);
+        }
+        self.contact.on_message(link.peer, ctx.now().monotonic);
+        self.observe(response.epoch, response.leader, net, ctx);
+        match response.result {
+            QuorumResult::Rejected => net.back_off(link, RETRY_BACKOFF, ctx),
+            QuorumResult::Acknowledged => self.unacknowledged.retain(|peer| *peer != link.peer),
+            QuorumResult::Vote { is_granted } => self.on_vote(link.peer, is_granted, net, ctx),
+            QuorumResult::Fetched(fetched) => {
+                let log = &self.storage.log;
+                match fetched {
+                    Fetched::Diverging(end) => {
+                        self.storage.truncate(log.truncation_offset(end), ctx)
+                    }
+                    Fetched::Records { offset, entries, .. } if offset == log.end_offset() => {
+                        self.storage.append(entries, ctx)
+                    }
+                    Fetched::Records { .. } => {}
+                }
+                self.arm(self.fetch_timeout, tags::QUORUM_FETCH, ctx);
+            }
+        }
+    }
+
+    pub(super) fn poll(&mut self, net: &mut Network, ctx: &mut Ctx<'_>) {
+        while self.storage.syncs == 0 {
+            self.poll_leader(net, ctx);
+            let ElectionState { epoch, leader, .. } = self.storage.election;
+            for (caller, result) in self.outbox.drain(..) {
+                net.respond(
+                    caller,
+                    Response::Quorum(QuorumResponse { epoch, leader, result }),
+                    ctx,
+                );
+            }
+            if self.timer.is_none() {
+                self.on_timeout(net, ctx);
+            } else if let Some(received) = self.inbox.pop_front() {
+                if let Received::Request(caller, Request::Quorum { epoch, request }) = received {
+                    let result = self.on_request(caller, epoch, request, net, ctx);
+                    self.outbox.extend(result.map(|result| (caller, result)));
+                } else if let Received::Response(link, Response::Quorum(response)) = received {
+                    self.on_response(link, response, net, ctx);
+                }
+            } else if let State::Leader(leader) = &mut self.state
+                && leader.linger.is_none()
+                && !leader.batch.is_empty()
+            {
+                self.storage.append(std::mem::take(&mut leader.batch), ctx);
+            } else {
+                return self.send_requests(net, ctx);
+            }
+        }
+    }
+
+    fn poll_leader(&mut self, net: &mut Network, ctx: &mut Ctx<'_>) {
+        let State::Leader(leader) = &mut self.state else { return };
+        let silence = ctx.now().monotonic.since(leader.quorum_seen_at);
+        if self.checks_quorum && self.fetch_timeout.scaled(3, 2) <= silence {
+            ctx.log_error("no fetch request from a majority of the voters");
+            let state = State::Resigned { successors: leader.successors() };
+            return self.enter(state, self.storage.election, net, ctx);
+        }
+        let end = self.storage.log.end_offset();
+        self.high_watermark = self.high_watermark.max(leader.committed(end).unwrap_or(0));
+        for fetch in leader.held.extract_if(.., |fetch| fetch.offset < end || fetch.timer.is_none())
+        {
+            ctx.cancel(fetch.timer.unwrap_or(Timer::NONE));
+            let fetched = self.storage.log.read(fetch.offset, end, self.high_watermark);
+            self.outbox.push((fetch.caller, QuorumResult::Fetched(fetched)));
+        }
+    }
+
+    fn request_for(&self, peer: ProcessId) -> Option<QuorumRequest> {
+        let (end, is_uninformed) = (self.storage.log.end(), self.unacknowledged.contains(&peer));
+        match &self.state {
+            State::Unattached => None,
+            State::Follower => {
+                (self.storage.election.leader == Some(peer)).then_some(QuorumRequest::Fetch(end))
+            }
+            State::Candidate { votes, is_backing_off, .. } => {
+                (!is_backing_off && !votes.contains_key(&peer)).then_some(QuorumRequest::Vote(end))
+            }
+            State::Leader(_) => is_uninformed.then_some(QuorumRequest::BeginEpoch),
+            State::Resigned { successors } => {
+                let (rank, _) = (0..).zip(successors).find(|(_, voter)| **voter == peer)?;
+                is_uninformed.then_some(QuorumRequest::EndEpoch { rank })
+            }
+        }
+    }
+
+    fn send_requests(&self, net: &mut Network, ctx: &mut Ctx<'_>) {
+        for link in self.peers.iter().map(|peer| Channel::Quorum.to(*peer)) {
+            if let Some(request) = self.request_for(link.peer)
+                && net.ready(link, self.request_timeout, ctx)
+            {
+                net.call(
+                    link,
+                    Request::Quorum { epoch: self.epoch(), request },
+                    self.request_timeout,
+                    ctx,
+                );
+            }
+        }
+    }
+}

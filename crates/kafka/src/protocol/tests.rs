@@ -1,0 +1,80 @@
+use hadr_core::engine::Monotonic;
+use hadr_core::engine::id::ProcessId;
+
+use super::assignment::Assignment;
+use super::leadership::Leadership;
+use super::log::{Entry, EpochLog};
+use super::partition::{Election, PartitionState, ReplicaSet};
+use crate::keys::s;
+
+const ALL: ReplicaSet = ReplicaSet(0b111);
+
+fn log(epochs: &[u32]) -> EpochLog<()> {
+    let mut log = EpochLog::new();
+    epochs.iter().for_each(|epoch| log.entries.push(Entry { epoch: *epoch, value: () }));
+    log
+}
+
+#[test]
+fn truncation_finds_the_common_prefix() {
+    let cases: [(&[u32], &[u32], usize); 5] = [
+        (&[1, 1, 2], &[1, 1], 2),
+        (&[1, 2], &[1, 1, 1], 1),
+        (&[1, 1, 3], &[1, 2], 1),
+        (&[1, 3, 5], &[2, 4, 6], 0),
+        (&[], &[0, 1], 0),
+    ];
+    for (leader, follower, common) in cases {
+        let (leader, mut follower) = (log(leader), log(follower));
+        while let Some(diverging) = leader.diverging(follower.end()) {
+            follower.entries.truncate(follower.truncation_offset(diverging));
+        }
+        assert_eq!(follower.end_offset(), common);
+    }
+}
+
+#[test]
+fn only_unclean_election_leaves_the_isr() {
+    for (isr, live) in (1..8).flat_map(|isr| (0..8).map(move |live| (isr, live))) {
+        let state = PartitionState::created(ReplicaSet(isr));
+        let state = state.without_offline(ReplicaSet(live)).unwrap_or(state);
+        assert!(state.isr.0 != 0 && state.isr.0 & !isr == 0);
+        let leader = |election| state.elect(election, ReplicaSet(live)).unwrap_or(state).leader;
+        assert_eq!(leader(Election::Clean), ReplicaSet(isr & live).slots().next());
+        assert_eq!(leader(Election::Unclean).is_some(), live != 0);
+    }
+}
+
+#[test]
+fn rejects_stale_or_ineligible_isr() {
+    let state = PartitionState::created(ReplicaSet(0b011));
+    let proposed = PartitionState { isr: ALL, ..state };
+    assert_eq!(state.alter(proposed, state.isr), None);
+    let expanded = state.alter(proposed, ALL).unwrap();
+    assert_eq!((expanded.isr, expanded.leader_epoch, expanded.partition_epoch), (ALL, 1, 2));
+    assert_eq!(expanded.alter(state, ALL), None);
+}
+
+#[test]
+fn high_watermark_waits_until_the_shrink_is_committed() {
+    let at = |seconds| Monotonic::default() + s(seconds);
+    let mut leader = Leadership::new(ReplicaSet(0b110), ALL, s(30), at(0));
+    leader.on_fetch(2, 4, 4, at(0));
+    leader.on_fetch(1, 9, 9, at(1));
+    assert!(!leader.maybe_shrink(9, at(30)));
+    assert!(leader.maybe_shrink(9, at(31)));
+    assert_eq!(leader.replicated(9, ALL, at(31)), 4);
+    leader.on_isr_committed(leader.proposed.unwrap());
+    assert_eq!(leader.replicated(9, ALL, at(31)), 9);
+}
+
+#[test]
+fn replicas_span_uneven_racks() {
+    let racks = [vec![0, 1, 2, 3], vec![10], vec![20, 21]];
+    let racks = racks.map(|rack| Vec::from_iter(rack.into_iter().map(ProcessId)));
+    let assignment = Assignment::new(&racks, 3, 100);
+    for partition in 0..100 {
+        let replicas = assignment.replicas(partition);
+        assert!(racks.iter().all(|rack| rack.iter().any(|broker| replicas.contains(broker))));
+    }
+}

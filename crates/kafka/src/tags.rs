@@ -1,0 +1,73 @@
+//! The kinds of timers and disk operations, and their names on a critical path.
+
+use hadr_core::engine::Tag;
+use hadr_core::model::Operations;
+
+pub(crate) const START: u32 = 1;
+pub(crate) const CONNECT_TIMEOUT: u32 = 2;
+pub(crate) const REQUEST_TIMEOUT: u32 = 3;
+pub(crate) const LINK_BACKOFF: u32 = 4;
+pub(crate) const LOG_SYNC: u32 = 5;
+pub(crate) const FETCH_WAIT: u32 = 6;
+pub(crate) const FETCH_BACKOFF: u32 = 7;
+pub(crate) const ISR_CHECK: u32 = 8;
+pub(crate) const CHECKPOINT: u32 = 9;
+pub(crate) const REPLICA_WORK: u32 = 10;
+pub(crate) const CONTROLLER_WORK: u32 = 11;
+pub(crate) const REBALANCE: u32 = 12;
+pub(crate) const START_TIMEOUT: u32 = 13;
+pub(crate) const HEARTBEAT: u32 = 14;
+pub(crate) const SESSION: u32 = 15;
+pub(crate) const QUORUM_FETCH: u32 = 16;
+pub(crate) const QUORUM_ELECTION: u32 = 17;
+pub(crate) const QUORUM_BACKOFF: u32 = 18;
+pub(crate) const QUORUM_CHECK: u32 = 19;
+pub(crate) const QUORUM_SYNC: u32 = 20;
+pub(crate) const QUORUM_FETCH_WAIT: u32 = 21;
+pub(crate) const LINGER: u32 = 22;
+pub(crate) const NO_OP: u32 = 23;
+pub(crate) const DEADLINE: u32 = 24;
+pub(crate) const RETRY: u32 = 25;
+pub(crate) const METADATA_BACKOFF: u32 = 26;
+pub(crate) const METADATA_AGE: u32 = 27;
+/// The first kind of the ZooKeeper client library.
+pub(crate) const ZOOKEEPER: u32 = 0x100;
+
+pub(crate) const fn name(tag: Tag) -> &'static str {
+    match tag.kind {
+        Operations::NEXT => Operations::THINK_TIME,
+        START => "kafka start",
+        CONNECT_TIMEOUT => "kafka connect timeout",
+        REQUEST_TIMEOUT => "kafka request timeout",
+        LINK_BACKOFF => "kafka connection backoff",
+        LOG_SYNC => "kafka log fsync",
+        FETCH_WAIT => "replica.fetch.wait.max.ms",
+        FETCH_BACKOFF => "replica.fetch.backoff.ms",
+        ISR_CHECK => "replica.lag.time.max.ms",
+        CHECKPOINT => "high watermark checkpoint",
+        REPLICA_WORK => "replica state changes",
+        CONTROLLER_WORK => "controller processing",
+        REBALANCE => "leader imbalance check",
+        START_TIMEOUT => "broker registration timeout",
+        HEARTBEAT => "broker.heartbeat.interval.ms",
+        SESSION => "broker.session.timeout.ms",
+        QUORUM_FETCH => "controller.quorum.fetch.timeout.ms",
+        QUORUM_ELECTION => "quorum election timeout",
+        QUORUM_BACKOFF => "quorum backoff",
+        QUORUM_CHECK => "check-quorum timeout",
+        QUORUM_SYNC => "metadata fsync",
+        QUORUM_FETCH_WAIT => "metadata fetch wait",
+        LINGER => "controller.quorum.append.linger.ms",
+        NO_OP => "metadata.max.idle.interval.ms",
+        DEADLINE => "kafka client deadline",
+        RETRY => "retry.backoff.ms",
+        METADATA_BACKOFF => "metadata refresh backoff",
+        METADATA_AGE => "metadata.max.age.ms",
+        _ => "timer",
+    }
+}
+
+/// The argument of a tag that holds an index.
+pub(crate) fn index(tag: Tag) -> usize {
+    usize::try_from(tag.arg).expect("the tag holds an index")
+}
