@@ -32,6 +32,8 @@ public class Workload {
             start();
         }
 
+        boolean isServed() { return System.currentTimeMillis() - 900 < lastMs; }
+
         public void run() {
             for (long id = System.currentTimeMillis(); !stopped; id++) {
                 try {
@@ -100,21 +102,20 @@ public class Workload {
         return "null";
     }
 
-    /** Stops once all loops have been served for a while, and returns their gaps. */
-    static List<Long> stop() throws Exception {
-        for (int good = 0; good < 4; Thread.sleep(500)) {
-            long recent = System.currentTimeMillis() - 900;
-            good = loops.stream().allMatch(loop -> recent < loop.lastMs) ? good + 1 : 0;
-        }
+    /** Waits until all loops are served again. Returns their gaps; -1 if one has not ended. */
+    static List<Long> watch(int seconds) throws Exception {
+        long end = System.currentTimeMillis() + 1000L * seconds;
+        for (int good = 0; good < 4 && System.currentTimeMillis() < end; Thread.sleep(500))
+            good = loops.stream().allMatch(Loop::isServed) ? good + 1 : 0;
         for (Loop loop : loops) loop.stopped = true;
-        for (Loop loop : loops) loop.join();
-        producer.close(Duration.ZERO);
-        creator.close(Duration.ZERO);
-        return loops.stream().map(loop -> loop.gapMs).toList();
+        return loops.stream().map(loop -> loop.isServed() ? loop.gapMs : -1).toList();
     }
 
     /** Returns the number of acknowledged records that are missing. */
-    static int audit() {
+    static int audit() throws Exception {
+        for (Loop loop : loops) loop.join();
+        producer.close(Duration.ZERO);
+        creator.close(Duration.ZERO);
         var missing = new HashSet<>(loops.get(0).acknowledged);
         var numbers = new LongDeserializer();
         try (var consumer = new KafkaConsumer<>(config, numbers, numbers)) {
@@ -134,7 +135,7 @@ public class Workload {
             Object answer = switch (in.next()) {
                 case "settle" -> settle(in.nextBoolean(), in.nextInt());
                 case "start" -> start(in.next(), in.nextInt());
-                case "stop" -> stop();
+                case "watch" -> watch(in.nextInt());
                 default -> audit();
             };
             System.out.println(answer);

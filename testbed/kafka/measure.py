@@ -25,9 +25,16 @@ from pathlib import Path
 
 BROKERS = [1, 2, 3]
 CLIENT = 9
+WATCHED_S = 62
 MOMENTS = {
-    "kafka/controller-elected": ["successfully elected as the", "Completed transition to Leader"],
-    "kafka/controller-ready": ["Ready to serve as the new", "Becoming the active controller"],
+    "kafka/controller-elected": [
+        "successfully elected as the",
+        "Completed transition to Leader",
+    ],
+    "kafka/controller-ready": [
+        "Ready to serve as the new",
+        "Becoming the active controller",
+    ],
     "kafka/broker-failed": ["because its session has timed out"],
 }
 LOG4J = """log4j.rootLogger=ERROR, err
@@ -60,7 +67,9 @@ class Cluster:
         for node in self.quorum + BROKERS:
             self.configure(node)
             self.start(node)
-        self.client = self.java(CLIENT, "Workload", ",".join(f"10.9.0.{n}:9092" for n in BROKERS))
+        self.client = self.java(
+            CLIENT, "Workload", ",".join(f"10.9.0.{n}:9092" for n in BROKERS)
+        )
         self.settle()
 
     def connect_namespaces(self) -> None:
@@ -72,21 +81,39 @@ class Cluster:
             host = f"{hub}-{node}"
             ip(f"netns add {host}")
             self.cleanup.callback(ip, f"netns del {host}")
-            ip(f"-n {hub} link add v{node} up master br0 type veth peer name eth0 netns {host}")
+            ip(
+                f"-n {hub} link add v{node} up master br0 type veth peer name eth0 netns {host}"
+            )
             ip(f"-n {host} addr add 10.9.0.{node}/24 dev eth0")
             ip(f"-n {host} link set eth0 up")
             ip(f"-n {host} link set lo up")
         hosts = [f"10.9.0.{node} node{node}" for node in range(1, CLIENT + 1)]
-        (self.folder / "hosts").write_text("\n".join([*hosts, f"127.0.0.1 {os.uname().nodename}"]))
+        (self.folder / "hosts").write_text(
+            "\n".join([*hosts, f"127.0.0.1 {os.uname().nodename}"])
+        )
 
     def java(self, node: int, *arguments: str) -> subprocess.Popen[str]:
-        command = ["ip", "netns", "exec", f"{self.name}-{node}", "java", "-Xms128m", "-Xmx400m"]
+        command = [
+            "ip",
+            "netns",
+            "exec",
+            f"{self.name}-{node}",
+            "java",
+            "-Xms128m",
+            "-Xmx400m",
+        ]
         command += ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:-UsePerfData"]
         command += [f"-Djdk.net.hosts.file={self.folder}/hosts"]
-        command += ["-cp", f".:{self.folder}:{Path('cp.txt').read_text().strip()}", *arguments]
+        command += [
+            "-cp",
+            f".:{self.folder}:{Path('cp.txt').read_text().strip()}",
+            *arguments,
+        ]
         with (self.folder / f"{node}.log").open("a") as log:
             pipe = subprocess.PIPE
-            process = subprocess.Popen(command, stdin=pipe, stdout=pipe, stderr=log, text=True)
+            process = subprocess.Popen(
+                command, stdin=pipe, stdout=pipe, stderr=log, text=True
+            )
         self.cleanup.callback(process.wait)
         self.cleanup.callback(process.kill)
         return process
@@ -105,7 +132,10 @@ class Cluster:
         ]
         if self.kraft:
             voters = ",".join(f"{n}@10.9.0.{n}:9092" for n in self.quorum)
-            lines += [f"controller.quorum.voters={voters}", "controller.listener.names=CONTROLLER"]
+            lines += [
+                f"controller.quorum.voters={voters}",
+                "controller.listener.names=CONTROLLER",
+            ]
             lines += [f"process.roles={'broker' if is_broker else 'controller'}"]
         elif is_broker:
             lines += ["zookeeper.connect=10.9.0.4:2181"]
@@ -120,7 +150,11 @@ class Cluster:
 
     def start(self, node: int) -> None:
         is_kafka = self.kraft or node in BROKERS
-        main = "kafka.Kafka" if is_kafka else "org.apache.zookeeper.server.ZooKeeperServerMain"
+        main = (
+            "kafka.Kafka"
+            if is_kafka
+            else "org.apache.zookeeper.server.ZooKeeperServerMain"
+        )
         self.servers[node] = self.java(node, main, f"{self.folder}/{node}.properties")
 
     def ask(self, command: str) -> str:
@@ -133,11 +167,16 @@ class Cluster:
 
     def set_fault(self, kind: str, victim: int, is_on: bool) -> None:
         if kind == "pause":
-            self.servers[victim].send_signal(signal.SIGSTOP if is_on else signal.SIGCONT)
+            self.servers[victim].send_signal(
+                signal.SIGSTOP if is_on else signal.SIGCONT
+            )
         elif kind == "cut":
             peers = self.quorum + (BROKERS if victim in BROKERS else [])
             peers = [peer for peer in peers if peer != victim]
-            for node, sources in [(victim, peers), *((peer, [victim]) for peer in peers)]:
+            for node, sources in [
+                (victim, peers),
+                *((peer, [victim]) for peer in peers),
+            ]:
                 addresses = ",".join(f"10.9.0.{source}" for source in sources)
                 rule = f"-A INPUT -s {addresses} -j DROP" if is_on else "-F"
                 ip(f"netns exec {self.name}-{node} iptables {rule}")
@@ -149,36 +188,55 @@ class Cluster:
     def logged(self, nodes: list[int], texts: list[str], since: float) -> float | None:
         """The time from `since` to the first log line with one of the texts."""
         logs = "".join((self.folder / f"{node}.log").read_text() for node in nodes)
-        lines = [line for line in logs.splitlines() if any(text in line for text in texts)]
-        times = [datetime.fromisoformat(line[:23]).timestamp() - since for line in lines]
+        lines = [
+            line for line in logs.splitlines() if any(text in line for text in texts)
+        ]
+        times = [
+            datetime.fromisoformat(line[:23]).timestamp() - since for line in lines
+        ]
         return min((round(at, 3) for at in times if at > 0), default=None)
 
     def trial(self, experiment: str) -> dict[str, object]:
         target, kind, *weak = experiment.split("-")
         is_controller = target == "controller"
         victim = self.controller if is_controller else random.choice(BROKERS)
-        self.ask(f"start {1 if weak else 'all'} {victim % 3 + 1 if is_controller else 0}")
+        self.ask(
+            f"start {1 if weak else 'all'} {victim % 3 + 1 if is_controller else 0}"
+        )
         time.sleep(random.uniform(0, 2))
         onset = time.time()
         self.set_fault(kind, victim, True)
         time.sleep(15 if weak else 4)
-        gaps = [[gap / 1000] for gap in json.loads(self.ask("stop"))]
+        gaps_ms = json.loads(self.ask(f"watch {WATCHED_S}"))
+        gaps = [["never" if gap < 0 else gap / 1000] for gap in gaps_ms]
         names = [name for name in MOMENTS if ("controller" in name) == is_controller]
-        moments = {name: self.logged(list(self.servers), MOMENTS[name], onset) for name in names}
+        moments = {
+            name: self.logged(list(self.servers), MOMENTS[name], onset)
+            for name in names
+        }
         healed = time.time()
         self.set_fault(kind, victim, False)
-        rejoined = ["Completed transition to Follower", "Completed transition to Leader"]
+        rejoined = [
+            "Completed transition to Follower",
+            "Completed transition to Leader",
+        ]
         while victim in self.quorum and self.logged([victim], rejoined, healed) is None:
             time.sleep(1)
         time.sleep(2)
         self.settle()
         lost = int(self.ask("audit"))
-        print(f"{experiment} of {victim} at {onset:.3f}: {gaps} {moments} lost {lost}", flush=True)
+        print(
+            f"{experiment} of {victim} at {onset:.3f}: {gaps} {moments} lost {lost}",
+            flush=True,
+        )
         return {
-            "clients_s": dict(zip(["kafka-produce", "kafka-admin"], gaps, strict=False)),
+            "clients_s": dict(
+                zip(["kafka-produce", "kafka-admin"], gaps, strict=False)
+            ),
             "resolution_s": 1,
+            "watched_s": round(healed - onset),
             "moments": {name: at or "never" for name, at in moments.items()},
-            "outcomes": {"recovered": True, "lost": lost > 0},
+            "outcomes": {"lost": lost > 0},
         }
 
 
@@ -186,10 +244,14 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("mode", choices=["zk", "kraft"])
     faults = ["kill", "pause", "cut", "cut-acks1"]
-    names = [f"{target}-{fault}" for target in ["controller", "leader"] for fault in faults]
+    names = [
+        f"{target}-{fault}" for target in ["controller", "leader"] for fault in faults
+    ]
     parser.add_argument("experiments", nargs="+", choices=names)
     parser.add_argument("--trials", type=int, default=5)
-    parser.add_argument("--idle", type=int, default=0, help="number of further partitions")
+    parser.add_argument(
+        "--idle", type=int, default=0, help="number of further partitions"
+    )
     args = parser.parse_args()
     signal.signal(signal.SIGTERM, lambda *_: sys.exit("terminated"))
     with ExitStack() as cleanup:
@@ -198,7 +260,9 @@ def main() -> None:
         for experiment in args.experiments:
             for _ in range(args.trials):
                 line = json.dumps(cluster.trial(experiment))
-                with Path(f"kafka-{args.mode}-{experiment}{suffix}.jsonl").open("a") as out:
+                with Path(f"kafka-{args.mode}-{experiment}{suffix}.jsonl").open(
+                    "a"
+                ) as out:
                     print(line, file=out)
 
 

@@ -9,7 +9,7 @@ use crate::protocol::log::Entry;
 
 /// A follower may extend its log only if its last entry is also the leader's.
 pub(crate) fn may_follow(own: Option<&Entry<u64>>, leaders: Option<&Entry<u64>>) -> Checked {
-    require("kafka-follower-matches-leader", own == leaders)
+    require("model/kafka-follower-matches-leader", own == leaders)
 }
 
 /// When a KRaft voter last received anything from each other voter.
@@ -24,6 +24,6 @@ impl QuorumContact {
     /// A leader may serve metadata only while it is in contact with a majority.
     pub(crate) fn may_lead(&self, voters: usize, limit: SimDuration, now: Monotonic) -> Checked {
         let recent = self.0.values().filter(|at| now.since(**at) <= limit).count();
-        require("kraft-leader-has-quorum", voters / 2 <= recent)
+        require("model/kraft-leader-has-quorum", voters / 2 <= recent)
     }
 }

@@ -46,9 +46,14 @@ pub(crate) const MADE_FOLLOWER: TracepointSpec = TracepointSpec {
     ends_phase: None,
     meaning: "a broker becomes a follower of a partition",
 };
+pub(crate) const ISR_APPLIED: TracepointSpec = TracepointSpec {
+    name: "kafka/partition:isr",
+    ends_phase: Some("ISR change"),
+    meaning: "a partition leader learns of an ISR change that lets writes complete",
+};
 pub(crate) const LAG_DETECTED: TracepointSpec = TracepointSpec {
     name: "kafka/partition:lagging",
-    ends_phase: Some("replica lag detection"),
+    ends_phase: None,
     meaning: "a partition leader asks to remove a follower from the ISR",
 };
 
@@ -61,12 +66,13 @@ pub(crate) const TRACEPOINTS: &[TracepointSpec] = &[
     MADE_LEADER,
     MADE_FOLLOWER,
     LAG_DETECTED,
+    ISR_APPLIED,
 ];
 
 pub(crate) const CONTROLLER_ELECTED: EventSpec = EventSpec {
     name: "kafka/controller-elected",
     phrase: "was elected Kafka controller in epoch {0}",
-    headline: true,
+    headline: false,
 };
 pub(crate) const CONTROLLER_READY: EventSpec = EventSpec {
     name: "kafka/controller-ready",
@@ -78,11 +84,8 @@ pub(crate) const RESIGNED: EventSpec = EventSpec {
     phrase: "resigned as controller of epoch {0}",
     headline: true,
 };
-pub(crate) const BROKER_FAILED: EventSpec = EventSpec {
-    name: "kafka/broker-failed",
-    phrase: "marked broker {0p} as offline",
-    headline: true,
-};
+pub(crate) const BROKER_FAILED: EventSpec =
+    EventSpec { name: "kafka/broker-failed", phrase: "marked {0p} as offline", headline: true };
 pub(crate) const LEADS: EventSpec = EventSpec {
     name: "kafka/leads",
     phrase: "became leader of partition {0} in epoch {1}",
@@ -108,9 +111,9 @@ pub(crate) const TRUNCATED: EventSpec = EventSpec {
     phrase: "truncated partition {0} from offset {1} to {2}",
     headline: true,
 };
-pub(crate) const DUPLICATES: EventSpec = EventSpec {
-    name: "kafka-client/duplicates",
-    phrase: "found duplicate records in partition {0}: {1}",
+pub(crate) const DUPLICATE: EventSpec = EventSpec {
+    name: "kafka/duplicate",
+    phrase: "appended a duplicate record to partition {0}",
     headline: true,
 };
 pub(crate) const AUDIT_ENDED: EventSpec = EventSpec {
@@ -129,7 +132,7 @@ pub(crate) const EVENTS: &[EventSpec] = &[
     OFFLINE,
     UNCLEAN,
     TRUNCATED,
-    DUPLICATES,
+    DUPLICATE,
     AUDIT_ENDED,
 ];
 

@@ -311,13 +311,14 @@ impl Network {
     pub(crate) fn on_timer(&mut self, tag: Tag, ctx: &mut Ctx<'_>) -> Option<Received> {
         let error = match tag.kind {
             tags::CONNECT_TIMEOUT => Some("Connection setup timed out"),
-            tags::REQUEST_TIMEOUT => Some("REQUEST_TIMED_OUT"),
+            tags::REQUEST_TIMEOUT => Some("Disconnected after the request timeout"),
             tags::LINK_BACKOFF => None,
             _ => return None,
         };
         let link = *self.outgoing.keys().find(|link| link.tag(tag.kind) == tag)?;
         if let Some(error) = error {
-            return Some(self.fail(link, error, ctx));
+            let is_waiting = matches!(self.status(link), Status::Connecting | Status::InFlight);
+            return is_waiting.then(|| self.fail(link, error, ctx));
         }
         let connection = self.connection(link);
         connection.status = connection.conn.map_or(Status::Disconnected, |_| Status::Idle);

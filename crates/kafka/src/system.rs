@@ -1,6 +1,6 @@
 //! The registry entry of Kafka.
 
-use hadr_core::engine::Interface;
+use hadr_core::engine::{Interface, Tag};
 use hadr_core::history::Role;
 use hadr_core::model::{
     BugSpec, ClientSpec, InterfaceSpec, KeySection, RoleSpec, SelectionRule, SelectorSpec,
@@ -13,7 +13,7 @@ use crate::commands::{COMMANDS, Command};
 use crate::keys::KAFKA_3_9;
 use crate::kraft::ControllerServer;
 use crate::protocol::bugs::BUGS;
-use crate::{client_keys, events, keys, wire};
+use crate::{client_keys, events, keys, tags, wire};
 
 pub const BROKER: &str = "kafka-broker";
 /// A KRaft controller. Brokers whose group has none use ZooKeeper.
@@ -172,7 +172,7 @@ pub const SYSTEM: System = System {
     marks: &[events::TRACEPOINTS],
     notes: &[events::EVENTS],
     milestones: &[],
-    waits: &[],
+    waits: &[(tags::name(Tag::new(tags::ISR_CHECK)), "replica lag detection")],
     selectors: &[SELECTORS],
     commands: &[COMMANDS],
     plants: &[&BugSpec::of(&BUGS)],

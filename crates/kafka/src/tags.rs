@@ -30,6 +30,7 @@ pub(crate) const DEADLINE: u32 = 24;
 pub(crate) const RETRY: u32 = 25;
 pub(crate) const METADATA_BACKOFF: u32 = 26;
 pub(crate) const METADATA_AGE: u32 = 27;
+pub(crate) const PRODUCE_TIMEOUT: u32 = 28;
 /// The first kind of the ZooKeeper client library.
 pub(crate) const ZOOKEEPER: u32 = 0x100;
 
@@ -63,6 +64,7 @@ pub(crate) const fn name(tag: Tag) -> &'static str {
         RETRY => "retry.backoff.ms",
         METADATA_BACKOFF => "metadata refresh backoff",
         METADATA_AGE => "metadata.max.age.ms",
+        PRODUCE_TIMEOUT => "produce request timeout",
         _ => "timer",
     }
 }

@@ -3,7 +3,7 @@
 use hadr_core::collections::OrdMap;
 use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::process::RpcRole;
-use hadr_core::engine::{Gate, Interface, Record};
+use hadr_core::engine::{Gate, Interface, Record, SimDuration};
 
 use crate::client_keys::Acks;
 use crate::events::{CONTROLLING, STATES_CHANGED, WRITABLE};
@@ -63,6 +63,8 @@ pub(crate) enum Request {
 pub(crate) struct Produce {
     pub(crate) acks: Acks,
     pub(crate) is_idempotent: bool,
+    /// How long the leader waits for its followers.
+    pub(crate) timeout: SimDuration,
     /// Partitions and record IDs. An ID stands for the producer ID, sequence number and contents.
     pub(crate) records: Vec<(usize, u64)>,
 }
@@ -171,6 +173,7 @@ pub(crate) enum QuorumResult {
 pub(crate) enum Error {
     NotLeader,
     NotEnoughReplicas,
+    TimedOut,
     NotController,
     StaleControllerEpoch,
     StaleBrokerEpoch,
@@ -185,6 +188,7 @@ impl Error {
         match self {
             Error::NotLeader => "NOT_LEADER_OR_FOLLOWER",
             Error::NotEnoughReplicas => "NOT_ENOUGH_REPLICAS",
+            Error::TimedOut => "REQUEST_TIMED_OUT",
             Error::NotController => "NOT_CONTROLLER",
             Error::StaleControllerEpoch => "STALE_CONTROLLER_EPOCH",
             Error::StaleBrokerEpoch => "STALE_BROKER_EPOCH",

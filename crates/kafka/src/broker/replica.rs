@@ -90,6 +90,7 @@ impl Replica {
             events::record(events::ISR_CHANGED, &[partition, isr.count(), all.count()], ctx);
             if isr.count() < old.isr.count() || old.isr.count() < self.cluster.min_isr {
                 ctx.open_gate(events::WRITABLE);
+                ctx.tracepoint(events::ISR_APPLIED.tracepoint());
             }
         }
         let leadership = self.leadership.as_mut().expect("the replica leads");
@@ -163,7 +164,9 @@ impl Replica {
         }
         let entry = Entry { epoch: self.state.leader_epoch, value: id };
         self.stored.append(&[entry], self.cluster.flush_interval, ctx);
-        self.offsets.insert(id, self.stored.log.end_offset());
+        if self.offsets.insert(id, self.stored.log.end_offset()).is_some() {
+            events::record(events::DUPLICATE, &[self.partition as u64], ctx);
+        }
         self.advance_high_watermark(ctx);
         Ok(self.stored.log.end_offset())
     }

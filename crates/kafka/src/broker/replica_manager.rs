@@ -29,6 +29,8 @@ struct Append {
 struct DelayedProduce {
     caller: Caller,
     acks: Acks,
+    number: u64,
+    timer: Timer,
     waiting: Vec<Append>,
     results: Vec<(u64, Result<(), Error>)>,
 }
@@ -50,7 +52,7 @@ pub(super) struct ReplicaManager {
     fetchers: OrdMap<ProcessId, Vec<usize>>,
     produces: Vec<DelayedProduce>,
     fetches: Vec<DelayedFetch>,
-    fetch_count: u64,
+    request_count: u64,
 }
 
 impl ReplicaManager {
@@ -61,7 +63,7 @@ impl ReplicaManager {
             fetchers: OrdMap::new(),
             produces: Vec::new(),
             fetches: Vec::new(),
-            fetch_count: 0,
+            request_count: 0,
         }
     }
 
@@ -99,7 +101,10 @@ impl ReplicaManager {
                 Err(error) => results.push((id, Err(error))),
             }
         }
-        self.produces.push(DelayedProduce { caller, acks: produce.acks, waiting, results });
+        self.request_count += 1;
+        let (acks, number) = (produce.acks, self.request_count);
+        let timer = ctx.arm(produce.timeout, Tag::with(tags::PRODUCE_TIMEOUT, number));
+        self.produces.push(DelayedProduce { caller, acks, number, timer, waiting, results });
     }
 
     pub(super) fn on_fetch(
@@ -112,8 +117,8 @@ impl ReplicaManager {
         for asked in &partitions {
             self.replica(asked.partition).on_fetch(caller.process, *asked, ctx);
         }
-        self.fetch_count += 1;
-        let number = self.fetch_count;
+        self.request_count += 1;
+        let number = self.request_count;
         let timer = Some(ctx.arm(self.cluster.fetch_wait, Tag::with(tags::FETCH_WAIT, number)));
         self.fetches.push(DelayedFetch { caller, partitions, number, timer });
     }
@@ -150,6 +155,12 @@ impl ReplicaManager {
                     fetch.timer = None;
                 }
             }
+            tags::PRODUCE_TIMEOUT => {
+                if let Some(produce) = self.produces.iter_mut().find(|it| it.number == tag.arg) {
+                    let expired = produce.waiting.drain(..);
+                    produce.results.extend(expired.map(|append| (append.id, Err(Error::TimedOut))));
+                }
+            }
             tags::FETCH_BACKOFF => self.replica(tags::index(tag)).fetch_backoff = None,
             tags::ISR_CHECK => {
                 self.replicas.values_mut().for_each(|replica| replica.check_lag(ctx));
@@ -181,23 +192,26 @@ impl ReplicaManager {
     }
 
     fn complete_produces(&mut self, net: &mut Network, ctx: &mut Ctx<'_>) {
-        self.produces.retain_mut(|DelayedProduce { caller, acks, waiting, results }| {
-            waiting.retain(|Append { partition, id, end }| {
-                let result = self.replicas[partition].acknowledge(*id, *end, *acks, ctx);
-                results.extend(result.map(|result| (*id, result)));
-                result.is_none()
-            });
-            if !waiting.is_empty() {
-                return net.is_waiting(*caller);
-            }
-            if *acks != Acks::None {
-                net.respond(*caller, Response::Produced(std::mem::take(results)), ctx);
-            } else if results.iter().any(|(_, result)| result.is_err()) {
-                // The only way to make such a producer refresh its metadata.
-                net.disconnect(*caller, ctx);
-            }
-            false
-        });
+        self.produces.retain_mut(
+            |DelayedProduce { caller, acks, timer, waiting, results, .. }| {
+                waiting.retain(|Append { partition, id, end }| {
+                    let result = self.replicas[partition].acknowledge(*id, *end, *acks, ctx);
+                    results.extend(result.map(|result| (*id, result)));
+                    result.is_none()
+                });
+                if !waiting.is_empty() {
+                    return true;
+                }
+                ctx.cancel(*timer);
+                if *acks != Acks::None {
+                    net.respond(*caller, Response::Produced(std::mem::take(results)), ctx);
+                } else if results.iter().any(|(_, result)| result.is_err()) {
+                    // The only way to make such a producer refresh its metadata.
+                    net.disconnect(*caller, ctx);
+                }
+                false
+            },
+        );
     }
 
     fn complete_fetches(&mut self, net: &Network, ctx: &mut Ctx<'_>) {

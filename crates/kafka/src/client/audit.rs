@@ -56,10 +56,8 @@ impl Audit {
         let Completed { call, outcome, mut listed, .. } = completed;
         let expected = &self.expected[&call.partition()];
         listed.sort_unstable();
-        let copies = |id: &u64| {
-            listed.partition_point(|other| other <= id) - listed.partition_point(|other| other < id)
-        };
-        let missing = expected.iter().filter(|id| copies(id) == 0).count() as u64;
+        let is_present = |id: &u64| listed.binary_search(id).is_ok();
+        let missing = expected.iter().filter(|id| !is_present(id)).count() as u64;
         if outcome != Outcome::Served {
             self.unreadable += expected.len() as u64;
         } else if let Call::Probe { partition } = call {
@@ -71,16 +69,11 @@ impl Audit {
                 ctx.record(HistoryEvent::Audited {
                     service,
                     op: OpId(*id),
-                    present: 0 < copies(id),
+                    present: is_present(id),
                 });
             }
             self.checked += expected.len() as u64;
             self.missing += missing;
-            let duplicates = expected.iter().filter(|id| 1 < copies(id)).count() as u64;
-            if let (Some(partition), 1..) = (call.partition(), duplicates) {
-                events::record(events::DUPLICATES, &[partition as u64, duplicates], ctx);
-                ctx.invariant("kafka-producer-is-idempotent", !sender.is_idempotent);
-            }
         }
         self.expected.remove(&call.partition());
         self.end_if_complete(ctx);

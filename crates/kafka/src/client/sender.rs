@@ -5,18 +5,23 @@ use std::collections::VecDeque;
 use hadr_core::collections::OrdMap;
 use hadr_core::engine::config::Config;
 use hadr_core::engine::id::ProcessId;
-use hadr_core::engine::{Conn, ConnEvent, Ctx, SimDuration, Tag, Timer};
+use hadr_core::engine::{Conn, ConnEvent, Ctx, Monotonic, SimDuration, Tag, Timer};
 use hadr_core::history::Outcome;
 
 use super::metadata::Metadata;
 use crate::client_keys::{self as keys, Acks};
-use crate::keys::s;
+use crate::keys::{ms, s};
 use crate::network::{Backoff, CONNECT_TIMEOUT_MAX, Channel, Network, Received};
 use crate::tags;
 use crate::wire::{ControllerRequest, Error, Produce, Request, Response};
 
 /// The audit's deadline, which does not depend on the client's settings.
 const AUDIT_TIMEOUT: SimDuration = s(120);
+
+/// Linux may end an `epoll` wait 0.1% late, so a nearby leader's equal timeout expires first.
+fn with_slack(timeout: SimDuration) -> SimDuration {
+    timeout + timeout.scaled(1, 1_000).min(ms(100))
+}
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Call {
@@ -64,6 +69,7 @@ struct Pending {
     attempts: u32,
     last_error: Option<Error>,
     deadline: Timer,
+    expires_at: Monotonic,
 }
 
 #[derive(Clone)]
@@ -77,8 +83,9 @@ pub(super) struct Completed {
 
 #[derive(Clone)]
 pub(super) struct Sender {
+    is_producer: bool,
     acks: Acks,
-    pub(super) is_idempotent: bool,
+    is_idempotent: bool,
     retries: u64,
     backoff: Backoff,
     request_timeout: SimDuration,
@@ -86,6 +93,9 @@ pub(super) struct Sender {
     net: Network,
     metadata: Metadata,
     pending: OrdMap<u64, Pending>,
+    /// An admin client's thread does not wake for a request timeout, and notices it only at the
+    /// next call, response or deadline.
+    unnoticed_timeouts: Vec<Tag>,
     pub(super) completed: VecDeque<Completed>,
 }
 
@@ -103,6 +113,7 @@ impl Sender {
         let refresh = if is_producer { backoff } else { Backoff { max: backoff.first, ..backoff } };
         let timeout = if is_producer { keys::DELIVERY_TIMEOUT } else { keys::DEFAULT_API_TIMEOUT };
         Sender {
+            is_producer,
             acks,
             is_idempotent: config.get(keys::ENABLE_IDEMPOTENCE) && acks == Acks::All && 0 < retries,
             retries,
@@ -112,16 +123,20 @@ impl Sender {
             net: Network::new(reconnect, config.get(keys::SOCKET_CONNECTION_SETUP_TIMEOUT)),
             metadata: Metadata::new(brokers, refresh, config),
             pending: OrdMap::new(),
+            unnoticed_timeouts: Vec::new(),
             completed: VecDeque::new(),
         }
     }
 
     pub(super) fn begin(&mut self, id: u64, call: Call, ctx: &mut Ctx<'_>) {
+        self.notice_timeouts(ctx);
         let timeout = if call.is_audit() { AUDIT_TIMEOUT } else { self.call_timeout };
         let deadline = ctx.arm(timeout, Tag::with(tags::DEADLINE, id));
-        let progress = Progress::Queued;
-        self.pending
-            .insert(id, Pending { call, progress, attempts: 0, last_error: None, deadline });
+        let (progress, expires_at) = (Progress::Queued, ctx.now().monotonic + timeout);
+        self.pending.insert(
+            id,
+            Pending { call, progress, attempts: 0, last_error: None, deadline, expires_at },
+        );
     }
 
     fn complete(&mut self, id: u64, outcome: Outcome, listed: Vec<u64>, ctx: &mut Ctx<'_>) {
@@ -135,13 +150,35 @@ impl Sender {
         if let Some(Received::Response(link, response)) = self.net.on_connection(conn, event, ctx) {
             self.on_response(link.peer, response, ctx);
         }
+        self.notice_timeouts(ctx);
     }
 
-    pub(super) fn on_timer(&mut self, tag: Tag, ctx: &mut Ctx<'_>) {
-        self.metadata.on_timer(tag);
+    fn notice_timeouts(&mut self, ctx: &mut Ctx<'_>) {
+        while let Some(tag) = self.unnoticed_timeouts.pop() {
+            self.on_network_timer(tag, ctx);
+        }
+    }
+
+    fn on_network_timer(&mut self, tag: Tag, ctx: &mut Ctx<'_>) {
         if let Some(Received::Response(link, response)) = self.net.on_timer(tag, ctx) {
             self.on_response(link.peer, response, ctx);
         }
+    }
+
+    pub(super) fn on_timer(&mut self, tag: Tag, ctx: &mut Ctx<'_>) {
+        let is_asleep = || {
+            self.metadata.asked.is_none()
+                && self.pending.values().any(|pending| {
+                    pending.call == Call::CreateTopic
+                        && matches!(pending.progress, Progress::Sent(_))
+                })
+        };
+        if tag.kind == tags::REQUEST_TIMEOUT && !self.is_producer && is_asleep() {
+            return self.unnoticed_timeouts.push(tag);
+        }
+        self.notice_timeouts(ctx);
+        self.metadata.on_timer(tag);
+        self.on_network_timer(tag, ctx);
         match (tag.kind, self.pending.get_mut(&tag.arg)) {
             (tags::RETRY, Some(pending)) => pending.progress = Progress::Queued,
             (tags::DEADLINE, Some(pending)) => {
@@ -162,6 +199,9 @@ impl Sender {
             return self.metadata.on_response(response, &mut self.net, ctx);
         }
         if let Response::Produced(results) = response {
+            if results.iter().any(|(_, result)| *result == Err(Error::TimedOut)) {
+                self.on_leader_timeout(broker, ctx);
+            }
             for (id, result) in results {
                 if let Err(error) = result {
                     ctx.log_call_error(broker, error.name());
@@ -185,8 +225,29 @@ impl Sender {
         }
     }
 
+    /// The leader's timeout does not refresh the metadata, so a producer that sends one record at a
+    /// time stays with a deposed leader. Other queued records would have been pipelined behind the
+    /// request, and their own timeout would close the connection.
+    fn on_leader_timeout(&mut self, broker: ProcessId, ctx: &mut Ctx<'_>) {
+        let disconnects = |pending: &Pending| {
+            (pending.progress == Progress::Queued || pending.call.is_audit())
+                && self.route(pending.call) == Some(broker)
+        };
+        if self.pending.values().any(disconnects) {
+            let link = Channel::Client.to(broker);
+            self.net.close(link, ctx);
+            self.net.back_off(link, self.backoff.first, ctx);
+            self.metadata.is_stale = true;
+        }
+    }
+
+    fn route(&self, call: Call) -> Option<ProcessId> {
+        let view = &self.metadata.view;
+        call.partition().map_or(view.controller, |partition| view.leaders.get(partition)?.1)
+    }
+
     fn on_error(&mut self, id: u64, error: Error, ctx: &mut Ctx<'_>) {
-        self.metadata.is_stale |= error != Error::NotEnoughReplicas;
+        self.metadata.is_stale |= !matches!(error, Error::NotEnoughReplicas | Error::TimedOut);
         if error == Error::NotController {
             self.metadata.view.controller = None;
         }
@@ -208,12 +269,7 @@ impl Sender {
         for (id, pending) in
             self.pending.iter().filter(|(_, call)| call.progress == Progress::Queued)
         {
-            let view = &self.metadata.view;
-            match pending
-                .call
-                .partition()
-                .map_or(view.controller, |partition| view.leaders.get(partition)?.1)
-            {
+            match self.route(pending.call) {
                 Some(broker) => batches.entry(broker).or_default().push(*id),
                 None => self.metadata.is_stale = true,
             }
@@ -228,7 +284,7 @@ impl Sender {
 
     /// Sends the first of the queued calls, or all leading records as one batch.
     fn send(&mut self, broker: ProcessId, queued: &[u64], ctx: &mut Ctx<'_>) {
-        let (first, is_idempotent) = (queued[0], self.is_idempotent);
+        let (first, is_idempotent, timeout) = (queued[0], self.is_idempotent, self.request_timeout);
         let record = |id: &u64| {
             let Call::Send { partition } = self.pending[id].call else { return None };
             Some((partition, *id))
@@ -237,11 +293,12 @@ impl Sender {
         let (ids, link) = (&queued[..records.len().max(1)], Channel::Client.to(broker));
         let request = match self.pending[&first].call {
             Call::Send { .. } => {
-                Request::Produce(Produce { acks: self.acks, is_idempotent, records })
+                Request::Produce(Produce { acks: self.acks, is_idempotent, timeout, records })
             }
             Call::Probe { partition } => Request::Produce(Produce {
                 acks: Acks::All,
                 is_idempotent: false,
+                timeout,
                 records: vec![(partition, first)],
             }),
             Call::Consume { partition, committed_only } => {
@@ -254,7 +311,10 @@ impl Sender {
             self.net.send(link, request, ctx);
             return ids.iter().for_each(|id| self.complete(*id, Outcome::Served, Vec::new(), ctx));
         }
-        self.net.call(link, request, self.request_timeout, ctx);
+        // An admin call that reaches its deadline closes its connection.
+        let left = self.pending[&first].expires_at.since(ctx.now().monotonic);
+        let timeout = if self.is_producer { with_slack(timeout) } else { timeout.min(left) };
+        self.net.call(link, request, timeout, ctx);
         for id in ids {
             let pending = self.pending.get_mut(id).expect("the call is pending");
             (pending.progress, pending.attempts) = (Progress::Sent(broker), pending.attempts + 1);

@@ -23,7 +23,7 @@ pub(super) struct Observer {
     pub(super) high_watermark: usize,
     /// The voter of the fetch in progress.
     target: Option<ProcessId>,
-    /// The voter of the last fetch, if that failed.
+    /// The voter of the last fetch, if it did not respond.
     failed: Option<ProcessId>,
     pub(super) is_backing_off: bool,
 }
@@ -49,7 +49,8 @@ impl Observer {
         if self.target.take_if(|target| *target == from).is_none() {
             return;
         }
-        self.failed = None;
+        // A rejection is not a failure, so the broker stays with a leader that has resigned.
+        self.failed = matches!(response, Response::Failed(_)).then_some(from);
         if let Response::Quorum(QuorumResponse { epoch, leader, result }) = response {
             let is_news = (self.epoch, self.leader.is_some()) < (epoch, leader.is_some());
             if is_news || matches!(result, QuorumResult::Fetched(_)) {
@@ -61,7 +62,7 @@ impl Observer {
                 return;
             }
         }
-        (self.failed, self.is_backing_off) = (Some(from), true);
+        self.is_backing_off = true;
         ctx.arm(RETRY_BACKOFF, Tag::new(tags::QUORUM_BACKOFF));
     }
 

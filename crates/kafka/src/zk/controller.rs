@@ -96,8 +96,9 @@ impl Controller {
         }
     }
 
-    pub(super) const fn is_busy(&self) -> bool {
-        self.step.is_some()
+    /// Whether there is work to finish before a new session or an election is handled.
+    pub(super) fn is_busy(&self) -> bool {
+        self.step.is_some() || !(self.cluster.rules.fences_controller || self.queue.is_empty())
     }
 
     pub(crate) fn on_request(&mut self, caller: Caller, request: ControllerRequest) {
@@ -174,7 +175,10 @@ impl Controller {
                 content: ContentHash(reply.zxid),
             });
         }
-        let is_fenced = |reply: &Reply| matches!(&reply.result, Ok(ZkAnswer::Multi(parts)) if parts[0].is_err());
+        let is_fenced = |reply: &Reply| {
+            let Ok(ZkAnswer::Multi(parts)) = &reply.result else { return false };
+            parts[0].is_err()
+        };
         if replies.iter().any(is_fenced) { Err(ControllerMoved) } else { Ok(()) }
     }
 
