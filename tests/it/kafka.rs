@@ -1,0 +1,198 @@
+//! Kafka's durability settings, scaling, known bugs, keys and measurements.
+
+use std::collections::BTreeSet;
+
+use hadr::systems::IMPORTERS;
+use hadr_core::model::Registry;
+use hadr_import::{Imported, Inputs, import_with};
+use hadr_runner::Record;
+use hadr_scenario::{FileReader, Vocabulary};
+
+use crate::test_support::Case;
+
+/// A broker's file without findings.
+pub(crate) const SERVER: &str = "broker.id=1\nzookeeper.connect=m1:2181,m2:2181,m3:2181/kafka\n\
+    log.dirs=/data\ndefault.replication.factor=3\nmin.insync.replicas=2\n";
+
+struct Text(String);
+
+impl FileReader for Text {
+    fn read(&self, _path: &str) -> Result<Vec<u8>, String> {
+        Ok(self.0.clone().into_bytes())
+    }
+}
+
+/// Imports [`SERVER`] with further lines.
+pub(crate) fn import(lines: &str, vocabulary: &Vocabulary) -> Imported {
+    let mut inputs = Inputs::default();
+    inputs.add("--kafka-server", "server.properties");
+    import_with(IMPORTERS, &inputs, &Text(format!("{SERVER}{lines}")), vocabulary).unwrap()
+}
+
+fn run(case: &str, sets: &[&str]) -> Record {
+    Case::load(&format!("kafka/{case}"), sets).expect("a case").run(0)
+}
+
+fn violated(record: &Record) -> BTreeSet<&'static str> {
+    record.violations.iter().map(|violation| violation.property).collect()
+}
+
+/// The time of an event's first occurrence after the fault.
+fn event_ms(record: &Record, name: &str) -> Option<u64> {
+    let moment = record.moments.iter().find(|moment| moment.name == name)?;
+    Some(moment.at.since_start().as_millis())
+}
+
+const LOST: &str = "audit/acked-writes-survive";
+
+#[test]
+fn settings_decide_which_records_survive() {
+    let (one, unclean) =
+        ("config.kafka.min.insync.replicas=1", "config.kafka.unclean.leader.election.enable=true");
+    let rows: [(&str, &[&str], bool); 8] = [
+        ("acks-one", &["config.kafka-client.acks=0"], true),
+        ("acks-one", &[], true),
+        ("acks-one", &["config.kafka-client.acks=all"], false),
+        ("isr-collapse", &[one], false),
+        ("isr-collapse", &[unclean], false),
+        ("isr-collapse", &[one, unclean], true),
+        ("power-lost-everywhere", &[], true),
+        ("power-lost-everywhere", &["config.kafka.log.flush.interval.messages=1"], false),
+    ];
+    for (case, sets, loses) in rows {
+        let violated = violated(&run(case, sets));
+        assert_eq!(
+            (violated.contains(LOST), violated.is_empty()),
+            (loses, !loses),
+            "{case} {sets:?}"
+        );
+    }
+}
+
+#[test]
+fn deposed_leader_diverges_only_without_acks_all() {
+    let grade = |acks| run("acks-one", &[acks]).split_brain.iter().map(|it| it.found.grade()).max();
+    assert_eq!(
+        ["config.kafka-client.acks=1", "config.kafka-client.acks=all"].map(grade),
+        [Some(3), Some(1)]
+    );
+}
+
+#[test]
+fn old_records_are_lost_only_with_the_last_in_sync_replica() {
+    assert!(!run("last-replica-wiped", &[]).destroyed_data().is_empty());
+    assert!(run("leader-killed", &["fault.0.kind=disk-wipe"]).destroyed_data().is_empty());
+}
+
+#[test]
+fn retry_duplicates_only_without_idempotence() {
+    let fault = "fault=[{kind='message-lost',target='broker1',message='Kafka.Produce',\
+                 part='reply',nth=1,at='0s'}]";
+    for is_idempotent in [true, false] {
+        let set = format!("config.kafka-client.enable.idempotence={is_idempotent}");
+        let case = Case::load("kafka/leader-killed", &[fault, &set]).expect("a case");
+        let record =
+            case.open(0, hadr_runner::Watch { story: true, ..Default::default() }).finish();
+        let has_duplicate = record.timeline.iter().any(|line| line.what.contains("duplicate"));
+        assert_eq!((has_duplicate, record.violations.len()), (!is_idempotent, 0));
+    }
+}
+
+#[test]
+fn only_zookeeper_failover_grows_with_partitions() {
+    let load_ms = |case, partitions: u32| {
+        let record = run(case, &[&format!("sizes.kafka-idle-partitions={partitions}")]);
+        let [elected, ready] = ["kafka/controller-elected", "kafka/controller-ready"]
+            .map(|name| event_ms(&record, name).expect(name));
+        ready - elected
+    };
+    let [small, large] = [500, 2_000].map(|count| load_ms("zookeeper-controller-killed", count));
+    assert!(100 < small && (3 * small..5 * small).contains(&large), "{small} {large}");
+    assert!(load_ms("kraft-controller-killed", 20_000) < 100);
+}
+
+#[test]
+fn detects_known_bugs() {
+    for (bug, case, property) in [
+        ("KAFKA-1211", "double-failover", LOST),
+        ("KAFKA-6361", "unknown-epoch", "model/kafka-follower-matches-leader"),
+        ("KAFKA-6082", "deposed-controller", "log/complete"),
+        ("KAFKA-15489", "kraft-leader-cut-off", "model/kraft-leader-has-quorum"),
+        ("KAFKA-1028", "isr-collapse", LOST),
+    ] {
+        let found = violated(&run(case, &[&format!("inject_bugs=['{bug}']")]));
+        assert!(found.contains(property), "{bug}: {found:?}");
+    }
+}
+
+#[test]
+#[ignore = "long: `.ci/long` runs it"]
+fn every_key_has_effect() {
+    let faults = |quorum| {
+        format!(
+        "fault=[{{kind='network-partition',target='broker1',from='kafka-broker',at='0s',for='20s'}},
+         {{kind='message-lost',target='broker1',message='Kafka.Produce',nth=1,at='0s'}},
+         {{kind='power-loss',target='broker1',at='15s',for='30s'}},
+         {{kind='pause',target='{quorum}',at='70s',for='20s'}},
+         {{kind='kill',target='broker2',at='71s',for='1s'}},
+         {{kind='kill',target='broker3',at='110s',for='20s'}},
+         {{kind='kill',target='broker1',at='110s',for='20s'}},
+         {{kind='kill',target='broker2',at='120s',for='30s'}}]"
+    )
+    };
+    let digest = |(mode, quorum), set: &str| {
+        let racks = "override={broker1={'broker.rack'='c'},broker2={'broker.rack'='b'}}";
+        let sets = [&faults(quorum), racks, "run.jitter=0s", "run.horizon=3m", set];
+        Case::load(&format!("../fuzz/kafka-{mode}"), &sets).expect("a scenario").run(0).digest
+    };
+    let modes = [("kraft", "kraft-majority"), ("zookeeper", "zookeeper")];
+    let modes = modes.map(|mode| (mode, digest(mode, "run.jitter=0s")));
+    let (registry, mut inert) = (Registry::builtin(), Vec::new());
+    for section in registry.sections().filter(|section| section.name.starts_with("kafka")) {
+        for key in section.keys {
+            let values = <[String; 2]>::from(key.sweep_text());
+            let sets =
+                values.map(|value| format!("config.{}.{}='{value}'", section.name, key.name()));
+            if sets.iter().all(|set| modes.iter().all(|(mode, plain)| digest(*mode, set) == *plain))
+            {
+                inert.push(key.name());
+            }
+        }
+    }
+    assert_eq!(inert, [""; 0]);
+}
+
+/// Compares outcomes, and medians within 10% or 0.5 s. `differences.txt` lists the exceptions.
+#[test]
+fn failovers_match_measurements() {
+    let root = env!("CARGO_MANIFEST_DIR");
+    let data = format!("{root}/tests/data/fidelity/kafka");
+    let files = crate::cases::scenarios("fidelity/kafka").into_iter();
+    let files = files.map(|path| format!("{data}/{}.jsonl", path.file_stem().unwrap().display()));
+    let out = tempfile::tempdir().unwrap();
+    let mut command = assert_cmd::Command::new(env!("CARGO_BIN_EXE_hadr"));
+    command.arg("validate").args(files).args(["--runs", "15", "--out"]).arg(out.path());
+    command.args(["--scenario", &format!("{root}/scenarios/fidelity/kafka")]).output().unwrap();
+    let report = std::fs::read(out.path().join("validation.json")).unwrap();
+    let report: serde_json::Value = serde_json::from_slice(&report).unwrap();
+    let mut differences = String::new();
+    for experiment in report["experiments"].as_array().unwrap() {
+        for outcome in experiment["outcomes"].as_array().unwrap() {
+            let [real, model] = ["measured", "simulated"].map(|side| outcome[side]["seen"] == 0);
+            assert_eq!(real, model, "{} {outcome}", experiment["name"]);
+        }
+        for span in experiment["spans"].as_array().unwrap() {
+            let [real, model] = ["measured", "simulated"]
+                .map(|side| span[side]["p50_s"].as_f64().unwrap_or(f64::MAX));
+            #[expect(clippy::float_arithmetic, reason = "compares reported seconds")]
+            let differs = (real / 10.0).max(0.5) < (real - model).abs();
+            if differs {
+                differences += &format!(
+                    "{} {}: measured {real:.1} s, simulated {model:.1} s\n",
+                    experiment["name"], span["name"]
+                );
+            }
+        }
+    }
+    expect_test::expect_file![format!("{data}/differences.txt")].assert_eq(&differences);
+}
