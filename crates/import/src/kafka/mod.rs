@@ -1,0 +1,149 @@
+//! The importer for Kafka's `server.properties` and `producer.properties`.
+//!
+//! It runs after the Hadoop importer, so that brokers can share that ZooKeeper ensemble.
+
+mod properties;
+mod server;
+mod topology;
+
+use hadr_scenario::syntax::diagnostic::{Diagnostic, SourcePos, SpannedError};
+use properties::{Properties, invalid};
+pub(crate) use properties::{is_producer, is_server};
+use server::{Server, TOPOLOGY_KEYS};
+use topology::{BROKERS_ASSUMED, Node};
+
+use crate::cluster::ImportedProcess;
+use crate::importer::{Draft, Importer, SourceFile};
+use crate::inputs::FileFlag;
+use crate::options::Line;
+
+pub(crate) const SERVER: FileFlag = FileFlag::repeatable(
+    "--kafka-server",
+    "server.properties of a Kafka broker or controller (repeat for each server)",
+);
+pub(crate) const PRODUCER: FileFlag =
+    FileFlag::single("--kafka-producer", "producer.properties of a Kafka client");
+
+/// The importer for Kafka brokers, controllers and producers.
+pub const KAFKA_IMPORTER: Importer = Importer::new(&[SERVER, PRODUCER], read);
+
+const FAMILY: &str = "kafka";
+const CLIENT_FAMILY: &str = "kafka-client";
+const BROKER: &str = "kafka-broker";
+const CONTROLLER: &str = "kafka-controller";
+const FACTOR: &str = "default.replication.factor";
+/// The largest replication factor that the model supports.
+const FACTOR_MAX: usize = 16;
+
+fn read(draft: &mut Draft<'_>) -> Result<(), Diagnostic> {
+    let (servers, producers) = (draft.read_files(&SERVER)?, draft.read_files(&PRODUCER)?);
+    draft.read_hosts()?;
+    draft.add_workload(BROKER);
+    add_servers(draft, &servers)
+        .and_then(|()| producers.iter().try_for_each(|file| add_producer(draft, file)))
+        .map_err(|error| draft.diagnostic(error))
+}
+
+fn add_servers(draft: &mut Draft<'_>, files: &[SourceFile]) -> Result<(), SpannedError> {
+    let read = |file| Server::new(Properties::read(draft, FAMILY, file)?, &draft.table);
+    let servers = files.iter().map(read).collect::<Result<_, _>>()?;
+    let servers = topology::one_cluster(draft, servers)?;
+    let Some(broker) = servers.iter().min_by_key(|server| !server.is_broker) else { return Ok(()) };
+    let mut replicas = 1;
+    for line in servers.iter().filter_map(|server| server.file.get(FACTOR)) {
+        let factor = line.value.parse().ok().filter(|factor| (1..=FACTOR_MAX).contains(factor));
+        replicas = replicas.max(factor.ok_or_else(|| {
+            SpannedError::at(line.place, format!("{FACTOR} is out of range"))
+                .hint(format!("expected 1 to {FACTOR_MAX}"))
+        })?);
+    }
+    let nodes = topology::place(draft, &servers, broker, replicas);
+    // Without automatic creation, each topic is given a replication factor by its creator.
+    let manual = broker.file.get("auto.create.topics.enable");
+    if let Some(line) = manual.filter(|line| line.value.eq_ignore_ascii_case("false"))
+        && broker.file.get(FACTOR).is_none()
+    {
+        let factor = draft.cluster.count(BROKER).min(BROKERS_ASSUMED);
+        draft.note(line.place, &format!("assuming topics have a replication factor of {factor}"));
+        draft.add_setting(FAMILY, FACTOR, &factor.to_string(), line.place);
+    }
+    add_settings(draft, &servers, &nodes);
+    Ok(())
+}
+
+/// A setting that all files share applies to the cluster, and any other to its own server.
+fn add_settings(draft: &mut Draft<'_>, servers: &[Server], nodes: &[Node<'_>]) {
+    let modelled = draft.vocabulary.keys_of(FAMILY);
+    let mut lines = Vec::new();
+    for (index, server) in servers.iter().enumerate() {
+        for line in &server.file.lines {
+            let is_rack = line.key == "broker.rack";
+            let agrees =
+                |other: &Server| other.file.get(&line.key).is_some_and(|it| it.value == line.value);
+            if !modelled.contains_key(line.key.as_str()) {
+                lines.push(Line {
+                    used: TOPOLOGY_KEYS.contains(&line.key.as_str()),
+                    ..line.clone()
+                });
+            } else if !is_rack && servers.iter().all(agrees) {
+                lines.extend((index == 0).then(|| line.clone()));
+            } else {
+                for node in nodes.iter().filter(|node| node.server.file.start == server.file.start)
+                {
+                    let assumed =
+                        (is_rack && node.is_assumed).then(|| format!("unknown-{}", node.name));
+                    let value = assumed.unwrap_or_else(|| line.value.clone());
+                    lines.push(Line { only: Some(node.name.clone()), value, ..line.clone() });
+                }
+            }
+        }
+    }
+    draft.settings.push((FAMILY, lines));
+}
+
+fn add_producer(draft: &mut Draft<'_>, file: &SourceFile) -> Result<(), SpannedError> {
+    const DELIVERY: &str = "delivery.timeout.ms";
+    const REQUEST: &str = "request.timeout.ms";
+    const DELIVERY_DEFAULT_MS: u64 = 120_000;
+    let mut file = Properties::read(draft, CLIENT_FAMILY, file)?;
+    let modelled = draft.vocabulary.keys_of(CLIENT_FAMILY);
+    if !modelled
+        .keys()
+        .chain(&["bootstrap.servers", "key.serializer"])
+        .any(|key| file.get(key).is_some())
+    {
+        return Err(SpannedError::at(file.start, "this file has no Kafka producer setting")
+            .hint("check the path and the flag"));
+    }
+    // `KafkaProducer.configureDeliveryTimeout` rejects a short value, but raises the default.
+    if file.get(DELIVERY).is_some() {
+        file.check_order((REQUEST, 30_000), (DELIVERY, DELIVERY_DEFAULT_MS))?;
+    } else if Some(DELIVERY_DEFAULT_MS) < file.number(REQUEST) {
+        let raised = file.get(REQUEST).map(|line| Line::new(DELIVERY, &line.value, line.place));
+        file.lines.extend(raised);
+    }
+    if let Some(line) = file.get("enable.idempotence")
+        && line.value.eq_ignore_ascii_case("true")
+        && (matches!(file.number("acks"), Some(0 | 1)) || file.number("retries") == Some(0))
+    {
+        return Err(invalid(line, "false, unless acks is all and retries is above 0"));
+    }
+    if draft.cluster.count(BROKER) == 0 {
+        assume_cluster(draft, file.start);
+    }
+    draft.settings.push((CLIENT_FAMILY, file.lines));
+    Ok(())
+}
+
+fn assume_cluster(draft: &mut Draft<'_>, at: SourcePos) {
+    let note = "assuming 3 Kafka brokers with KRaft, 3 replicas and min.insync.replicas=2; pass \
+                server.properties to change this";
+    draft.note(at, note);
+    for role in [BROKER, CONTROLLER] {
+        for number in 1..=BROKERS_ASSUMED {
+            draft.cluster.run(&format!("unknown-{role}{number}"), ImportedProcess::new(role));
+        }
+    }
+    draft.add_setting(FAMILY, FACTOR, "3", at);
+    draft.add_setting(FAMILY, "min.insync.replicas", "2", at);
+}

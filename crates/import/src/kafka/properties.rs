@@ -1,0 +1,115 @@
+//! Recognises and parses Kafka's property files. Values must satisfy Kafka's `ConfigDef`.
+
+use hadr_core::engine::config::Value;
+use hadr_scenario::syntax::diagnostic::{SourcePos, SpannedError};
+
+use crate::display::file_name;
+use crate::importer::{Draft, SourceFile};
+use crate::options::Line;
+use crate::signatures::first_words;
+use crate::text::is_invisible;
+use crate::{templates, zoo_cfg};
+
+fn has_key(text: &str, keys: &[&str]) -> bool {
+    first_words(text).any(|key| keys.contains(&key))
+}
+
+/// Old consumers and the REST proxy also set `zookeeper.connect`.
+pub(crate) fn is_server(path: &str, text: &str) -> bool {
+    let own =
+        ["broker.id", "log.dirs", "log.dir", "default.replication.factor", "min.insync.replicas"];
+    let signs = [
+        file_name(path) == "server.properties",
+        has_key(text, &["zookeeper.connect"]),
+        has_key(text, &own),
+    ];
+    has_key(text, &["process.roles", "controller.quorum.voters"])
+        || 2 <= signs.iter().filter(|sign| **sign).count()
+}
+
+pub(crate) fn is_producer(path: &str, text: &str) -> bool {
+    let own = ["acks", "enable.idempotence", "delivery.timeout.ms", "key.serializer"];
+    let signs = [
+        file_name(path).contains("producer"),
+        has_key(text, &["bootstrap.servers"]),
+        has_key(text, &own),
+    ];
+    2 <= signs.iter().filter(|sign| **sign).count()
+}
+
+/// The effective lines of one file.
+pub(super) struct Properties {
+    pub(super) start: SourcePos,
+    pub(super) lines: Vec<Line>,
+}
+
+impl Properties {
+    pub(super) fn read(
+        draft: &mut Draft<'_>,
+        family: &'static str,
+        file: &SourceFile,
+    ) -> Result<Properties, SpannedError> {
+        templates::reject_lines(file.source, &file.text)?;
+        let (lines, overridden) =
+            zoo_cfg::split_duplicates(zoo_cfg::read_with_duplicates(file.source, &file.text));
+        draft.overridden.extend(overridden.into_iter().map(|line| (family, line)));
+        let keys = draft.vocabulary.keys_of(family);
+        for line in &lines {
+            if line.key.contains(is_invisible) {
+                return Err(SpannedError::at(
+                    line.place,
+                    "the key contains an invisible character",
+                )
+                .hint("Kafka would ignore this setting; retype the line"));
+            }
+            let Some(key) = keys.get(line.key.as_str()) else { continue };
+            if (key.is_span() || key.expected() == u64::EXPECTED)
+                && line.value.parse::<i64>().is_err()
+            {
+                return Err(invalid(line, "a whole number without a unit"));
+            }
+            if key.expected() == bool::EXPECTED && key.check(&line.value).is_err() {
+                return Err(invalid(line, bool::EXPECTED));
+            }
+        }
+        Ok(Properties { start: SourcePos { source: file.source, offset: 0 }, lines })
+    }
+
+    /// The line that gives `key` a value.
+    pub(super) fn get(&self, key: &str) -> Option<&Line> {
+        self.lines.iter().find(|line| line.key == key && !line.value.is_empty())
+    }
+
+    pub(super) fn number(&self, key: &str) -> Option<u64> {
+        self.get(key)?.value.parse().ok()
+    }
+
+    /// Requires that one setting does not exceed another. Each is a key with its default.
+    pub(super) fn check_order(
+        &self,
+        low: (&str, u64),
+        high: (&str, u64),
+    ) -> Result<(), SpannedError> {
+        let [lower, higher] = [low, high].map(|(key, default)| self.number(key).unwrap_or(default));
+        match self.get(high.0).or(self.get(low.0)).filter(|_| higher < lower) {
+            Some(line) => Err(invalid(
+                line,
+                &format!("{} ({higher}) to be at least {} ({lower})", high.0, low.0),
+            )),
+            None => Ok(()),
+        }
+    }
+}
+
+/// The value is not shown, because a password may have run into it.
+pub(super) fn invalid(line: &Line, expected: &str) -> SpannedError {
+    let (problem, remark) = match &line.value {
+        value if value.contains("${") => ("hadr cannot resolve variables", ""),
+        value if value.contains('#') => {
+            ("Kafka rejects this value", "; a comment needs its own line")
+        }
+        _ => ("Kafka rejects this value", ""),
+    };
+    SpannedError::at(line.place, format!("{}: {problem}", line.key))
+        .hint(format!("expected {expected}{remark}"))
+}
