@@ -99,6 +99,8 @@ impl<'a> Design<'a> {
             ("statestored", "statestored"),
             ("catalogd", "catalogd"),
             ("impalad", "Impala daemon"),
+            ("kafka-broker", "Kafka broker"),
+            ("kafka-controller", "KRaft controller"),
         ];
         let parts = roles.into_iter().filter_map(|(role, name)| match self.of_role(role).count() {
             0 => None,
@@ -228,14 +230,19 @@ impl<'a> Design<'a> {
             let host = self.host(service?.servers.first()?);
             self.all_of("zookeeper").find(|setting| setting.value == host)
         };
-        let any = || self.first_of(&[QUORUM, "server", "zookeeper"]);
+        let any = || self.first_of(&[QUORUM, "server", "zookeeper", "zookeeper.connect"]);
         own.or_else(unsuffixed).or_else(placed).or_else(any)
     }
 
     /// All effective settings of `key`, with any suffix.
     pub fn all_of(&self, key: &str) -> impl Iterator<Item = &'a RawSetting> {
         let counted = self.said.iter().filter(|setting| setting.counts);
+        let is_role = self.words.role(key).is_some();
         counted.filter(move |setting| {
+            // Kafka has keys that start with `zookeeper.` and `group.`.
+            if is_role || matches!(setting.family, Some("kafka" | "kafka-client")) {
+                return setting.key == key;
+            }
             let rest = setting.key.strip_prefix(key);
             rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
         })

@@ -174,6 +174,8 @@ pub(super) enum Workload<'a> {
     NewClients(Option<&'a str>),
     /// One client creates and deletes files, and new clients look them up.
     SharedFiles(Option<&'a str>),
+    /// One of Kafka's services, and the cluster's group.
+    Kafka(&'static str, Option<&'a str>),
     /// ZooKeeper writes.
     Ensemble,
     /// Metastore DDL.
@@ -197,6 +199,7 @@ impl Workload<'_> {
             | Workload::SharedFiles(nameservice)
             | Workload::Files(nameservice) => nameservice.map(str::to_string),
             Workload::Ensemble
+            | Workload::Kafka(..)
             | Workload::Tables
             | Workload::Inserts
             | Workload::Queries
@@ -231,6 +234,7 @@ impl Workload<'_> {
                     SHARED,
                 )
             }
+            Workload::Kafka(service, group) => (vec![load(service, some, group)], service),
             Workload::Ensemble => {
                 (vec![load(ZK_WRITES, "clients=3,pace=\"20ms\"", None)], ZK_WRITES)
             }
@@ -394,6 +398,9 @@ impl Reproduction {
             Symptom::Fencing(threshold) => fencing(record, threshold),
             Symptom::FailedCalls => {
                 let failed = found.map_or(0, |service| service.measure.failed);
+                // A producer that gives up cannot know whether its record was written.
+                let sends = found.filter(|service| service.name == "kafka-produce");
+                let failed = failed + sends.map_or(0, |service| service.measure.unknown);
                 (0 < failed, pluralize(failed, "call fails", "calls fail"))
             }
             Symptom::Failover | Symptom::NoFailover => {

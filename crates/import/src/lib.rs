@@ -31,6 +31,7 @@ mod impala_defaults;
 mod importer;
 mod inputs;
 mod json;
+mod kafka;
 mod keepalived;
 mod keepalived_syntax;
 mod keepalived_tracking;
@@ -69,6 +70,7 @@ use hadr_scenario::vocabulary::Vocabulary;
 pub use hive::read_timeout;
 pub use importer::{Draft, Importer, SourceFile};
 pub use inputs::{FileFlag, Inputs};
+pub use kafka::KAFKA_IMPORTER;
 pub use raw_settings::MISSING_ROOT;
 pub use secrets::printable_value;
 

@@ -198,8 +198,8 @@ impl ScenarioWriter<'_> {
     }
 
     fn section(&self, out: &mut String, keys: &ImportedSection, profile: Option<&str>) {
-        // Without Metastore servers, the embedded Metastores in the clients read these keys.
-        let is_embedded = keys.family == "hive" && !keys.found.is_empty();
+        // Clients read these keys, even if no server does.
+        let is_embedded = ["hive", "kafka-client"].contains(&keys.family) && !keys.found.is_empty();
         if !self.has_family(keys.family) && !is_embedded {
             return;
         }
@@ -264,6 +264,8 @@ impl ScenarioWriter<'_> {
                 let _ = writeln!(out, "\n[[workload]]\nservice = {}", quoted(service.name));
                 // A file costs far more events than a metadata operation.
                 let load = if needs == DATANODE { "pace = \"1s\"" } else { "rate = \"20/s\"" };
+                // Topics are created one at a time, so a high rate would leave a long backlog.
+                let load = if service.name == "kafka-admin" { "rate = \"4/s\"" } else { load };
                 let _ = writeln!(out, "clients = 4\n{load}");
                 if let Some(group) = group {
                     let _ = writeln!(out, "group = {}", quoted(group));

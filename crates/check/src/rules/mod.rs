@@ -9,6 +9,7 @@ mod defaults;
 mod disks;
 mod failover;
 mod fencing;
+mod kafka;
 mod keys;
 mod names;
 mod placement;
@@ -36,6 +37,7 @@ pub const FAMILIES: &[Family] = &[
     keys::FAMILY,
     defaults::FAMILY,
     yarn::FAMILY,
+    kafka::FAMILY,
 ];
 
 /// Removes all other findings about a setting whose value cannot be parsed.

@@ -199,6 +199,8 @@ fn line_kind(path: &str, text: &str, is_given: bool) -> Option<FileFlag> {
             signatures::haproxy(text) && stack::has_known_backends(&haproxy::read(0, text)),
             HAPROXY_CFG,
         ),
+        (crate::kafka::is_server(path, text), crate::kafka::SERVER),
+        (crate::kafka::is_producer(path, text), crate::kafka::PRODUCER),
         (signatures::zookeeper(text), ZOO_CFG),
         (signatures::impala(text) && names_impala, IMPALA_FLAGS),
         (is_worker_list(path, text), WORKERS),

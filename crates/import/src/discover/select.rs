@@ -15,8 +15,8 @@ use crate::flags::{
 use crate::inputs::FileFlag;
 
 /// Kinds of which a cluster has several different files.
-const COMBINED: [FileFlag; 6] =
-    [CLUSTER_EXPORT, ENV_FILE, HOSTS, IMPALA_FLAGS, MY_CNF, PATRONI_YML];
+const COMBINED: [FileFlag; 7] =
+    [CLUSTER_EXPORT, ENV_FILE, HOSTS, IMPALA_FLAGS, MY_CNF, PATRONI_YML, crate::kafka::SERVER];
 
 /// A recognised file.
 pub(super) struct Candidate {
