@@ -82,6 +82,8 @@ fn tuned(design: &Design<'_>, tuning: &Tuning, is_tight: bool) -> Option<Change>
         for process in design.of_role(tuning.role).take(16) {
             let value = |key| match tuning.role {
                 "namenode" => design.zkfc_value(process, key),
+                "kafka-broker" if !key.contains("session") => design
+                    .effective_value(design.of_role("kafka-client").next().unwrap_or(process), key),
                 "impalad" => design
                     .effective_value(design.of_role("statestored").next().unwrap_or(process), key),
                 _ => design.effective_value(process, key),
@@ -157,6 +159,8 @@ fn edit(design: &Design<'_>, now: &EffectiveValue, to: &str) -> Option<Edit> {
         "hadoop" if is_in("hdfs-site.xml") || now.name.starts_with("dfs.") => "hdfs-site.xml",
         "hadoop" => "core-site.xml",
         "zookeeper" => "zoo.cfg",
+        "kafka" => "server.properties",
+        "kafka-client" => "producer.properties",
         "hive" => "hive-site.xml",
         "impala" => "impala.flags",
         _ => return None,

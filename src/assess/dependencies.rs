@@ -42,6 +42,7 @@ pub(super) fn graph(design: &Design<'_>, report: &CheckReport) -> DependencyGrap
     };
     let metastore = builder.metastore(hdfs);
     builder.impala(hdfs, metastore);
+    builder.kafka();
     builder.kudu();
     builder.graph
 }
@@ -189,6 +190,45 @@ impl<'a> Builder<'a> {
         let queries = self.service("Impala queries", &needs);
         let needs = [Some(queries), self.any("catalogd"), self.any("statestored"), metastore];
         self.service("Impala metadata updates", &needs);
+    }
+
+    fn kafka(&mut self) {
+        let (design, groups) = (self.design, self.design.groups("kafka-broker"));
+        for (group, brokers) in &groups {
+            let value = |key| design.effective_value(brokers[0], key).text;
+            let voters = design.of_role("kafka-controller");
+            let voters = Vec::from_iter(voters.filter(|one| one.group.as_deref() == *group));
+            let listed = value("hadr.kafka.zookeeper-servers");
+            let is_listed =
+                |one: &&ProcessSpec| listed.split(',').any(|name| name.trim() == one.name);
+            let listed = Vec::from_iter(design.of_role("zookeeper").filter(is_listed));
+            let ensemble = listed.first().map_or(*group, |server| server.group.as_deref());
+            let ensemble =
+                self.ensembles.get(&ensemble).or(self.ensembles.values().next()).copied();
+            let quorum = self.quorum(majority(&voters), &voters).or(ensemble);
+            let needs = [quorum, self.quorum(1, &listed), self.quorum(1, brokers)];
+            let control =
+                self.service(&qualified("Kafka control plane", *group, groups.len()), &needs);
+            // With rack awareness, a rack has one replica of a partition, however many brokers.
+            let [factor, min_isr] = ["default.replication.factor", "min.insync.replicas"]
+                .map(|key| value(key).parse().unwrap_or(1_usize));
+            let mut racks: BTreeMap<String, Vec<&ProcessSpec>> = BTreeMap::new();
+            for broker in brokers {
+                racks
+                    .entry(design.effective_value(broker, "broker.rack").text)
+                    .or_default()
+                    .push(broker);
+            }
+            let holders = match racks.contains_key("") || racks.len() < factor {
+                true => self.nodes(brokers),
+                false => racks.values().filter_map(|rack| self.quorum(rack.len(), rack)).collect(),
+            };
+            let needed = holders.len().saturating_sub(factor.saturating_sub(min_isr));
+            let name = format!("Kafka replicas: {} of {factor}", min_isr.min(factor));
+            let replicas = self.graph.some_of(Kind::Quorum, &name, needed, &holders);
+            let needs = [replicas, self.takeover(brokers, Some(control))].map(Some);
+            self.service(&qualified("Kafka writes", *group, groups.len()), &needs);
+        }
     }
 
     fn kudu(&mut self) {

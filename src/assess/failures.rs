@@ -22,10 +22,19 @@ const PARTITION: &str = r#"kind="network-partition",for="3m""#;
 /// The most racks, domains or sites that are tried, of each kind.
 const PLACES_MAX: usize = 4;
 
-const STORES: [&str; 6] = ["namenode", "journalnode", "filer", "zookeeper", "datanode", "database"];
+const STORES: [&str; 8] = [
+    "namenode",
+    "journalnode",
+    "filer",
+    "zookeeper",
+    "datanode",
+    "database",
+    "kafka-broker",
+    "kafka-controller",
+];
 
 /// The name, the required role, the target and the fault. A role as the target means one daemon.
-const STANDARD: [(&str, &str, &str, &str); 22] = [
+const STANDARD: [(&str, &str, &str, &str); 27] = [
     ("NameNode crash", "namenode", "active-namenode", CRASH),
     ("NameNode hang", "namenode", "active-namenode", HANG),
     ("NameNode host loss", "namenode", "active-namenode", HOST),
@@ -44,6 +53,11 @@ const STANDARD: [(&str, &str, &str, &str); 22] = [
     ("statestored crash", "statestored", "active-statestored", CRASH),
     ("Kudu master host loss", "kudu-master", "leading-kudu-master", HOST),
     ("tablet server host loss", "kudu-tserver", "tablet-leader", HOST),
+    ("Kafka broker crash", "kafka-broker", "partition-leader", CRASH),
+    ("Kafka broker host loss", "kafka-broker", "partition-leader", HOST),
+    ("Kafka controller host loss", "kafka-broker", "controller-broker", HOST),
+    ("KRaft controller crash", "kafka-controller", "kraft-leader", CRASH),
+    ("KRaft controller host loss", "kafka-controller", "kraft-leader", HOST),
     ("LVS director loss", "metastore-lvs", "metastore-lvs", HOST),
     ("Metastore proxy loss", "metastore-proxy", "metastore-proxy", HOST),
     ("Impala proxy loss", "impala-proxy", "impala-proxy", HOST),
@@ -107,6 +121,9 @@ pub(super) fn applicable(
     };
     let mut failures = Vec::new();
     for (name, role, target, fault) in STANDARD {
+        if target == "controller-broker" && 0 < count(scenario, "kafka-controller") {
+            continue;
+        }
         let mut daemons = scenario.topology.processes.iter().filter(|one| one.role == role);
         // The last JournalNode is the least likely to share its host with a NameNode.
         if let Some(daemon) =

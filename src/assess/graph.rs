@@ -8,7 +8,7 @@ use petgraph::graph::{DiGraph, NodeIndex};
 use serde::Serialize;
 
 /// The roles that appear in the graph, with their names in reports.
-const ROLES: [(&str, &str); 22] = [
+const ROLES: [(&str, &str); 24] = [
     ("namenode", "NameNode"),
     ("secondary-namenode", "Secondary NameNode"),
     ("zkfc", "ZKFC"),
@@ -29,6 +29,8 @@ const ROLES: [(&str, &str); 22] = [
     ("catalogd", "catalogd"),
     ("impalad", "impalad"),
     ("impala-proxy", "Impala proxy"),
+    ("kafka-broker", "Kafka broker"),
+    ("kafka-controller", "KRaft controller"),
     ("kudu-master", "Kudu master"),
     ("kudu-tserver", "tablet server"),
 ];

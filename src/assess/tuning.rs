@@ -19,7 +19,7 @@ pub(super) const SSH_TIMEOUT: &str = "dfs.ha.fencing.ssh.connect-timeout";
 pub(super) const ATTEMPTS: &str = "dfs.client.failover.max.attempts";
 
 /// Least risky first. The search tries to do without the later ones first.
-pub(super) const TUNINGS: [Tuning; 13] = [
+pub(super) const TUNINGS: [Tuning; 17] = [
     Tuning {
         role: "datanode",
         keys: &[("dfs.namenode.avoid.write.stale.datanode", "true", "true")],
@@ -104,5 +104,32 @@ pub(super) const TUNINGS: [Tuning; 13] = [
         keys: &[("ha.zookeeper.session-timeout.ms", "10000", "5000")],
         effect: "ZooKeeper releases the lock of a failed host sooner",
         caution: "a shorter pause of the ZKFC or its host causes a failover",
+    },
+    Tuning {
+        role: "kafka-controller",
+        keys: &[("controller.socket.timeout.ms", "10000", "5000")],
+        effect: "brokers give up sooner on a controller that does not respond",
+        caution: "a large metadata change may time out and be sent again",
+    },
+    Tuning {
+        role: "kafka-broker",
+        keys: &[
+            ("request.timeout.ms", "10000", "5000"),
+            ("default.api.timeout.ms", "20000", "10000"),
+        ],
+        effect: "Kafka clients give up sooner on a broker that does not respond",
+        caution: "slow requests are sent again, which duplicates records without idempotence",
+    },
+    Tuning {
+        role: "kafka-broker",
+        keys: &[("broker.session.timeout.ms", "9000", "7000")],
+        effect: "the KRaft controller detects a failed broker sooner",
+        caution: "a broker that pauses for this long loses its partitions",
+    },
+    Tuning {
+        role: "kafka-broker",
+        keys: &[("zookeeper.session.timeout.ms", "10000", "6000")],
+        effect: "ZooKeeper detects a failed Kafka broker sooner",
+        caution: "a broker that pauses for this long loses its partitions",
     },
 ];

@@ -8,11 +8,13 @@ use crate::report::compare::figures::paragraph;
 
 const SCENARIO: &str = "your scenario";
 /// Each file and the path of its fragment, which no daemon would read.
-pub(crate) const FILES: [(&str, &str); 6] = [
+pub(crate) const FILES: [(&str, &str); 8] = [
     ("core-site.xml", "changes/core-site.fragment.xml"),
     ("hdfs-site.xml", "changes/hdfs-site.fragment.xml"),
     ("hive-site.xml", "changes/hive-site.fragment.xml"),
     ("zoo.cfg", "changes/zoo.fragment.cfg"),
+    ("server.properties", "changes/server.fragment.properties"),
+    ("producer.properties", "changes/producer.fragment.properties"),
     ("impala.flags", "changes/impala.fragment.flags"),
     (SCENARIO, "changes/scenario.fragment.toml"),
 ];
@@ -63,7 +65,7 @@ fn setting(file: &str, Edit { key, to, sets, .. }: &Edit) -> String {
             let parts = Vec::from_iter(path.splitn(3, '.'));
             Some(format!("{}.{:?} = {value}\n", parts.get(..2)?.join("."), parts.get(2)?))
         })),
-        "zoo.cfg" => format!("{key}={to}\n"),
+        "zoo.cfg" | "server.properties" | "producer.properties" => format!("{key}={to}\n"),
         "impala.flags" => format!("--{key}={to}\n"),
         _ => {
             let [key, to] = [key, to].map(|text| escape(text.as_str()));
