@@ -14,6 +14,8 @@ pub(super) fn violation_message(invariant: &str, process: &str) -> String {
         "promotion-needs-no-datanode" => "could not become active because a DataNode was dead",
         "elector-joins-once" => "requested the election lock again while active",
         "elector-outlives-its-session" => "failed when its ZooKeeper session expired",
+        "kafka-follower-matches-leader" => "followed a leader whose log differs from its own",
+        "kraft-leader-has-quorum" => "served metadata long after losing contact with its quorum",
         "patroni-one-primary" => "was promoted while the old primary still accepted writes",
         "catalogd-serves-while-active" => "executed a request while it was standby or not ready",
         "statestoreds-do-not-both-give-way" => "and its peer both yielded the active role",

@@ -4,6 +4,7 @@
 mod hdfs;
 mod history_dsl;
 mod impala;
+mod kafka;
 mod metastore;
 mod zookeeper;
 

@@ -12,10 +12,12 @@ use crate::syntax::diagnostic::SpannedError;
 use crate::syntax::tree::Node;
 
 /// Each is far above the largest real cluster.
-const SIZES_MAX: [(&str, u64); 6] = [
+const SIZES_MAX: [(&str, u64); 8] = [
     ("namespace-inodes", 100_000_000_000),
     ("namespace-blocks", 10_000_000_000),
     ("catalog-tables", 1_000_000_000),
+    ("kafka-partitions", 1_000),
+    ("kafka-idle-partitions", 200_000),
     ("kudu-tablet-bytes", 1_000_000_000_000_000),
     ("zk-commit-log", 1_000_000_000),
     ("phold-events", 3_000_000),
