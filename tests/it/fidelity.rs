@@ -187,6 +187,7 @@ fn every_experiment_is_in_a_group() {
     let known: BTreeSet<&str> = GROUPS.concat().into_iter().collect();
     let found = scenarios("fidelity");
     let found = found.iter().filter_map(|path| path.file_stem()?.to_str());
+    let found = found.filter(|stem| !stem.starts_with("kafka-")); // See `kafka.rs`.
     assert_eq!(found.filter(|stem| *stem != "testbed").collect::<BTreeSet<_>>(), known);
 }
 

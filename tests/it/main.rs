@@ -39,6 +39,7 @@ mod impala;
 mod inconclusive;
 mod injected_bugs;
 mod input_limits;
+mod kafka;
 mod keepalived;
 mod key_effects;
 mod keys;

@@ -4,6 +4,8 @@
 pub(super) enum Case {
     /// A scenario file with overrides.
     Set(&'static str, &'static [&'static str]),
+    /// Lines that are added to a valid `server.properties`.
+    Kafka(&'static str),
     /// A directory in `tests/field`.
     Field(&'static str),
     /// A valid cluster configuration with these changes.
@@ -20,6 +22,8 @@ const STACK: &str = "scenarios/cases/impala/base.toml";
 pub(super) const METASTORES: &str = "scenarios/cases/metastore/base.toml";
 pub(super) const BALANCED: &str = "scenarios/architectures/hms/hms-load-balanced.toml";
 pub(super) const LONG_CLIENT_TIMEOUT: &str = "config.hive.metastore.client.socket.timeout=1800s";
+const KRAFT: &str = "scenarios/architectures/kafka/kafka-kraft.toml";
+const KAFKA_ZK: &str = "scenarios/architectures/kafka/kafka-zookeeper.toml";
 const POSTGRES: &str = "scenarios/cases/postgresql/base.toml";
 const THREE_CITIES: &str = "scenarios/architectures/sites/three-city-five-centre.toml";
 const METRO: &str = "scenarios/architectures/sites/metro-active-active-remote-warm.toml";
@@ -48,6 +52,10 @@ const BARE_PROPERTIES: &str = "<property name='hive.metastore.uris' value='thrif
 /// A design for each rule that has no reproduction.
 pub(super) const UNSIMULATED: &[(&str, Case)] = &[
     ("fencing/ssh-key-type", Lines(&["dfs.ha.fencing.ssh.private-key-files = /id_ed25519"])),
+    ("kafka/racks-unknown", Set(KRAFT, &["topology.roles.kafka-broker.count=6"])),
+    ("kafka/internal-topic-single-replica", Case::Kafka("offsets.topic.replication.factor=1")),
+    ("kafka/temporary-directory", Case::Kafka("log.dirs=/data,/dev/shm/kafka")),
+    ("kafka/misspelt-key", Case::Kafka("min.insync.replica=2")),
     ("keys/no-root-element", Stack(&[("hive-site.xml", BARE_PROPERTIES)])),
     ("voters/listed-twice", Lines(&["ha.zookeeper.quorum = z1:2181,z2:2181,z2:2181"])),
     ("yarn/ha-disabled", Lines(&["yarn.resourcemanager.ha.rm-ids = a,b"])),
@@ -58,6 +66,22 @@ pub(super) const UNSIMULATED: &[(&str, Case)] = &[
 
 /// At least one design for each other rule.
 pub(super) const CASES: &[(&str, Case)] = &[
+    ("kafka/single-replica", Set(KRAFT, &["config.kafka.default.replication.factor=1"])),
+    ("kafka/no-spare-replica", Set(KAFKA_ZK, &["config.kafka.min.insync.replicas=3"])),
+    ("kafka/min-isr-one", Set(KRAFT, &["config.kafka.min.insync.replicas=1"])),
+    ("kafka/unclean-election", Set(KRAFT, &["config.kafka.unclean.leader.election.enable=true"])),
+    ("kafka/weak-acks", Set(KAFKA_ZK, &["config.kafka-client.acks=1"])),
+    ("kafka/producer-gives-up", Set(KRAFT, &["config.kafka-client.retries=0"])),
+    ("kafka/few-controllers", Set(KRAFT, &["topology.roles.kafka-controller=1"])),
+    ("kafka/even-controllers", Set(KRAFT, &["topology.roles.kafka-controller=4"])),
+    ("kafka/controllers-together", Set(KRAFT, &["topology.roles.kafka-controller=3"])),
+    ("kafka/session-below-heartbeat", Set(KRAFT, &["config.kafka.broker.session.timeout.ms=1500"])),
+    (
+        "kafka/one-zookeeper-server",
+        Set(KAFKA_ZK, &["config.kafka.hadr.kafka.zookeeper-servers=zk1"]),
+    ),
+    ("kafka/min-isr-one", Case::Kafka("min.insync.replicas=1")),
+    ("kafka/unclean-election", Case::Kafka("unclean.leader.election.enable=true")),
     ("fencing/missing", Set(BASE, &["config.hdfs.dfs.ha.fencing.methods=\"\""])),
     (
         "fencing/unreadable",

@@ -46,6 +46,7 @@ fn reader<'a>(case: &'a Case, vocabulary: &'a Vocabulary) -> (Read<'a>, Origin) 
         Field(name) => {
             of_files(field::import_folder(name, vocabulary).expect("an import"), vocabulary)
         }
+        Case::Kafka(text) => of_files(crate::kafka::import(text, vocabulary), vocabulary),
         Stack(files) => of_files(import_files(files).expect("an import").0, vocabulary),
         Lines(changes) => of_files(check_lines::import_lines(changes, vocabulary), vocabulary),
     }
@@ -206,6 +207,7 @@ A finding cannot be simulated in these cases:
 - The files lack a component that the scenario needs. For example, `zoo.cfg` alone defines no
   NameNode.
 - The rule is `fencing/ssh-key-type`, `keys/no-root-element`, `voters/listed-twice` or about YARN.
+- The rule is about Kafka's racks, internal topics, directories or spelling.
 - The rule is `timeouts/health-check-slow`, and the timeout is below 150 s.
 - The scenario fails DataNodes, and they are too few or share hosts with the NameNodes or quorums.
 - The design refers to one of its clients by name, or its only other NameNode is an observer.
@@ -422,6 +424,11 @@ fn proves_voter_and_placement_rules() {
 #[test]
 fn proves_timeout_rules() {
     prove(&["timeouts"]);
+}
+
+#[test]
+fn proves_kafka_rules() {
+    prove(&["kafka"]);
 }
 
 #[test]

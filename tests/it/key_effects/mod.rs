@@ -530,7 +530,12 @@ fn keys(registry: &Registry) -> Vec<(&'static str, &'static dyn Key)> {
         let name = section.name;
         section.keys.iter().map(move |key| (name, *key)).collect::<Vec<_>>()
     };
-    registry.sections().flat_map(rows).collect()
+    // `kafka.rs` tests Kafka's keys, whose names are not unique.
+    registry
+        .sections()
+        .filter(|section| !section.name.starts_with("kafka"))
+        .flat_map(rows)
+        .collect()
 }
 
 fn case_of(key: &str) -> &'static SmallCase {

@@ -140,7 +140,10 @@ fn list_describes_all_registered_names() {
         let listing = listed(what);
         for (name, meaning) in rows {
             let row = |name| {
-                listing.lines().find(|line| line.split("  ").any(|cell| cell.trim() == name))
+                // Two systems may have a key of the same name.
+                let rows =
+                    listing.lines().filter(|line| line.split("  ").any(|cell| cell.trim() == name));
+                rows.min_by_key(|line| !line.ends_with(meaning))
             };
             let standard = row(name).and_then(|line| line.split("  alias of ").nth(1));
             let line = row(standard.unwrap_or(name));
