@@ -39,6 +39,7 @@ inventory::submit!(hadr_core::model::existing_data::DataAuditors(&[
     hadr_hms::existing_data::audit,
     hadr_kudu::existing_data::audit,
     hadr_kerberos::existing_data::audit,
+    hadr_kafka::existing_data::audit,
 ]));
 
 /// The rule families of each crate that has any. New ones go at the end, since SARIF output
@@ -46,7 +47,7 @@ inventory::submit!(hadr_core::model::existing_data::DataAuditors(&[
 const CHECKS: &[&[Family]] = &[hadr_check::FAMILIES];
 
 /// Every importer, in running order. Its flags are added to `hadr import` and `hadr check`.
-pub const IMPORTERS: &[Importer] = &[hadr_import::IMPORTER, hadr_import::KRB5_IMPORTER];
+pub const IMPORTERS: &[Importer] = &[hadr_import::IMPORTER, hadr_import::KRB5_IMPORTER, hadr_import::KAFKA_IMPORTER];
 
 /// Every registered rule family, in documentation order.
 pub fn check_families() -> impl Iterator<Item = &'static Family> {

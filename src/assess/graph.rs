@@ -8,7 +8,7 @@ use petgraph::graph::{DiGraph, NodeIndex};
 use serde::Serialize;
 
 /// The roles that appear in the graph, with their names in reports.
-const ROLES: [(&str, &str); 27] = [
+const ROLES: [(&str, &str); 29] = [
     ("namenode", "NameNode"),
     ("secondary-namenode", "Secondary NameNode"),
     ("zkfc", "ZKFC"),
@@ -34,6 +34,8 @@ const ROLES: [(&str, &str); 27] = [
     ("catalogd", "catalogd"),
     ("impalad", "impalad"),
     ("impala-proxy", "Impala proxy"),
+    ("kafka-broker", "Kafka broker"),
+    ("kafka-controller", "KRaft controller"),
     ("kudu-master", "Kudu master"),
     ("kudu-tserver", "tablet server"),
 ];

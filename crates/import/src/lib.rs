@@ -32,6 +32,7 @@ mod impala_defaults;
 mod importer;
 mod inputs;
 mod json;
+mod kafka;
 mod keepalived;
 mod keepalived_syntax;
 mod keepalived_tracking;
@@ -75,6 +76,7 @@ pub use hive::read_timeout;
 pub use importer::{Draft, Importer, SourceFile};
 pub use inputs::{FileFlag, Inputs};
 pub use krb5::KRB5_IMPORTER;
+pub use kafka::KAFKA_IMPORTER;
 pub use raw_settings::MISSING_ROOT;
 pub use secrets::printable_value;
 

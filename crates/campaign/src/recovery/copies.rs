@@ -47,6 +47,8 @@ impl Copies {
             (&["resourcemanager", "zookeeper"], None)
         } else if is(&["hdfs-"]) {
             (&["namenode", "secondary-namenode", "fsimage-backup"], Some(DISTCP))
+        } else if is(&["kafka-"]) {
+            (&["kafka-broker"], None)
         } else if is(&["kudu-"]) {
             (&["kudu-tserver"], Some(KUDU_BACKUP))
         } else {

@@ -11,6 +11,7 @@ mod failover;
 mod fencing;
 mod hiveserver2;
 mod kerberos;
+mod kafka;
 mod keys;
 mod names;
 mod placement;
@@ -40,6 +41,7 @@ pub const FAMILIES: &[Family] = &[
     yarn::FAMILY,
     kerberos::FAMILY,
     hiveserver2::FAMILY,
+    kafka::FAMILY,
 ];
 
 /// Removes all other findings about a setting whose value cannot be parsed.
