@@ -190,6 +190,7 @@ pub(super) struct Core {
     pub(super) virtual_conns: Vec<VirtualConn>,
     pub(super) names: Dns,
     pub(super) ipvs: Ipvs,
+    pub(super) pods: super::pods::Pods,
     pub(super) stalled: Vec<u32>,
     /// ARP entries, by owner and neighbour.
     pub(super) neighbours: OrdMap<(HostId, HostId), Neighbour>,
@@ -260,6 +261,7 @@ impl Core {
             virtual_conns: Vec::new(),
             names: Dns::default(),
             ipvs: Ipvs::default(),
+            pods: Default::default(),
             stalled: Vec::new(),
             neighbours: OrdMap::new(),
             longest_lease: SimDuration::ZERO,

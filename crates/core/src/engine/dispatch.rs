@@ -202,7 +202,7 @@ impl World {
         if !self.core.net.hosts[host.index()].up {
             return self.core.hosts[host.index()].was_running.push(process); // it starts at boot
         }
-        if self.core.processes[index].alive {
+        if self.core.processes[index].alive || self.core.lacks_sandbox(process) {
             return;
         }
         self.processes[index] = Some(blueprint.clone());

@@ -21,6 +21,8 @@ pub mod id;
 pub mod limits;
 pub mod metrics;
 pub mod network;
+#[doc(hidden)]
+pub mod pods;
 pub mod process;
 pub mod queue;
 pub mod random;

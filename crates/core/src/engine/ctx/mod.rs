@@ -269,6 +269,12 @@ impl<'a> Ctx<'a> {
         self.core.is_blocked(conn)
     }
 
+    /// How long the kernel has been retransmitting, for modelling `TCP_USER_TIMEOUT`.
+    pub fn unacknowledged_for(&self, conn: Conn) -> Option<SimDuration> {
+        let now = self.core.now;
+        self.core.unacknowledged_since(conn).map(|since| now.since(since.min(now)))
+    }
+
     /// Takes a received message out of its slot. Call at most once per message.
     #[inline(always)]
     pub fn take<I: Interface>(&mut self, slot: Slot) -> I::Message {

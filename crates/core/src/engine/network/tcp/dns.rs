@@ -52,6 +52,7 @@ impl Ctx<'_> {
     pub fn resolve(&self, process: ProcessId) -> u32 {
         let host = &self.core.net.hosts[self.core.processes[process.index()].host.index()];
         host.address_changes - u32::from(host.stale_address)
+            + self.core.published_pod_address(process)
     }
 }
 

@@ -73,6 +73,7 @@ impl Core {
         let [c, d] = key.at(1).0;
         let link = self.net.link_between(from_host, to_host);
         let stale_address = from_host != to_host && self.net.hosts[to_host.index()].stale_address;
+        let stale_address = stale_address || self.resolves_to_old_pod(from, to);
         let stream = |rng| {
             let mut stream = Stream::new(rng, link, self.now);
             stream.stale_address = stale_address;
@@ -255,6 +256,21 @@ impl Core {
             let stale_address = hosts.contains(&host) && hosts[0] != hosts[1];
             connection.streams.iter_mut().for_each(|stream| stream.stale_address |= stale_address);
         }
+    }
+
+    /// Cuts off a process's connections after the address of its pod changes.
+    pub(crate) fn strand_connections_of(&mut self, process: ProcessId) {
+        for connection in self.conns.iter_mut().filter(|it| it.processes.contains(&process)) {
+            connection.streams.iter_mut().for_each(|stream| stream.stale_address = true);
+        }
+    }
+
+    /// When the oldest segment that this end is retransmitting was first sent.
+    pub(crate) fn unacknowledged_since(&self, conn: Conn) -> Option<SimTime> {
+        let connection =
+            self.conns.get(conn.slot()).filter(|it| it.generation == conn.generation)?;
+        let waiting = connection.streams[conn.side()].waiting.as_ref()?;
+        (!waiting.stalled.is_empty()).then_some(waiting.since)
     }
 
     /// The ends of all connections between some processes.
