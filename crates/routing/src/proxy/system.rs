@@ -112,6 +112,24 @@ fn primary_probe() -> HealthProbe<MySql> {
     HealthProbe { request: Packet::Query(Statement::Status, 1), evaluate }
 }
 
+/// Builds a load balancer for a system that this crate does not know. With `httpchk`, it sends
+/// `request` after the server's greeting, for which `evaluate` returns `None`.
+///
+/// # Errors
+/// Fails if there is no server or a setting names an unknown one.
+#[doc(hidden)]
+pub fn build_http_balancer<I: Interface + Clone + Send>(
+    backend: (&str, Port),
+    request: I::Message,
+    evaluate: fn(&I::Message) -> Option<bool>,
+    build: &Build<'_>,
+    placed: &Placed,
+) -> Result<Box<dyn Process>, String> {
+    let has_httpchk = placed.config.get(keys::HTTPCHK) == "yes";
+    let probe = has_httpchk.then_some(HealthProbe::<I> { request, evaluate });
+    build_balancer(backend, probe, build, placed)
+}
+
 /// Builds a load balancer in front of the servers of `role`.
 fn build_balancer<I: Interface + Clone + Send>(
     (role, port): (&str, Port),
