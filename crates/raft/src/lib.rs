@@ -2,7 +2,7 @@
 //! membership changes and tablet copy.
 //!
 //! Follows Ongaro and Ousterhout (ATC 2014) and Kudu `src/kudu/consensus` (22028a2). See
-//! docs/systems/kudu.md.
+//! docs/systems/kudu.md. `ticked` drives the same replica with etcd's timers and messages.
 
 mod compat;
 mod config_change;
@@ -14,6 +14,8 @@ mod peer;
 mod replica;
 #[cfg(test)]
 mod tests;
+#[doc(hidden)]
+pub mod ticked;
 mod types;
 
 pub use messages::{
