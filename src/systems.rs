@@ -35,6 +35,7 @@ inventory::submit!(hadr_core::model::existing_data::DataAuditors(&[
     hadr_rdbms::existing_data::audit,
     hadr_hms::existing_data::audit,
     hadr_kudu::existing_data::audit,
+    hadr_etcd::existing_data::audit,
 ]));
 
 /// The rule families of each crate that has any. New ones go at the end, since SARIF output
