@@ -87,7 +87,7 @@ pub(crate) const ELECTED: TracepointSpec = TracepointSpec {
     meaning: "an etcd member becomes leader",
 };
 pub(crate) const LEADS: EventSpec =
-    EventSpec { name: "etcd/leads", phrase: "won the election for term {0}", headline: true };
+    EventSpec { name: "etcd/leads", phrase: "won the election for term {0}", headline: false };
 pub(crate) const LOST_LEADER: EventSpec = EventSpec {
     name: "etcd/lost-leader",
     phrase: "started an election (no heartbeat from {0p})",

@@ -6,7 +6,8 @@ const fn event(name: &'static str, phrase: &'static str) -> EventSpec {
     EventSpec { name, phrase, headline: true }
 }
 
-pub(crate) const ACQUIRED: EventSpec = event("kube/lease-acquired", "acquired the leader lease");
+pub(crate) const ACQUIRED: EventSpec =
+    EventSpec { headline: false, ..event("kube/lease-acquired", "acquired the leader lease") };
 pub(crate) const LEASE_LOST: EventSpec =
     event("kube/lease-lost", "failed to renew the leader lease within {0s} s");
 pub(crate) const NODE_NOT_READY: EventSpec =

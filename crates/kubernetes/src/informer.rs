@@ -1,6 +1,6 @@
 //! A client's cache of API objects, and its optimistic updates.
 //!
-//! Follows client-go's `Reflector`: list, watch from that revision, and start again after a failure.
+//! Follows client-go's `Reflector`: list, watch from that revision, and repeat after a failure.
 //! An update names the cached `resourceVersion`, so one that is based on stale data fails.
 
 use std::collections::VecDeque;

@@ -1,6 +1,6 @@
 //! Serves client requests from the Raft log, after etcd's `v3_server.go`.
 //!
-//! A proposal is made once. If the leader fails meanwhile, its client waits for the request timeout.
+//! A proposal is made once. If the leader fails meanwhile, its client waits for a timeout.
 
 use std::sync::Arc;
 

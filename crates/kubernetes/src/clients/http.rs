@@ -4,8 +4,9 @@
 use std::sync::Arc;
 
 use hadr_core::collections::OrdMap;
+use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::{
-    Conn, ConnEvent, Ctx, Input, Interface, Port, Process, Purpose, SimDuration, below,
+    Conn, ConnEvent, Ctx, Gate, Input, Interface, Port, Process, Purpose, SimDuration, below,
 };
 use hadr_core::history::{OpId, Outcome};
 use hadr_core::model::Population;
@@ -18,6 +19,8 @@ use crate::objects::PODS;
 use crate::system::APP;
 
 pub(super) const TIMEOUT: SimDuration = SimDuration::from_secs(2);
+/// Opens when the ready pods change.
+const ENDPOINTS: Gate = Gate::named("kube/endpoints");
 const PORT: Port = Port(8080);
 const ENDPOINT: Purpose = Purpose::named("kube/service-endpoint");
 
@@ -61,29 +64,30 @@ impl Process for App {
 pub(super) struct Requests {
     layout: Arc<Layout>,
     open: OrdMap<OpId, Conn>,
+    /// The ready pods and their addresses.
+    ready: Vec<(ProcessId, u32)>,
 }
 
 impl Requests {
     pub(super) fn new(population: &Population) -> Result<Requests, String> {
-        Ok(Requests { layout: Layout::of(population)?, open: OrdMap::new() })
+        Ok(Requests { layout: Layout::of(population)?, open: OrdMap::new(), ready: Vec::new() })
     }
 }
 
 impl Activity for Requests {
     const WATCHED: KeyRange = Key::prefixes(PODS, PODS);
 
-    fn begin(&mut self, op: OpId, api: &mut Informer, ctx: &mut Ctx<'_>) -> bool {
-        let pods = self.layout.sets.iter().filter(|set| set.role == APP).flat_map(|set| &set.pods);
-        let ready = Vec::from_iter(pods.filter(|spec| api.pod(spec).is_healthy()));
+    fn begin(&mut self, op: OpId, _api: &mut Informer, ctx: &mut Ctx<'_>) -> bool {
+        let ready = &self.ready;
         if ready.is_empty() {
             ctx.log_error("Connection refused: the Service has no ready endpoints");
             return false;
         }
         let nth = below(ctx.random(ENDPOINT, op.0).first(), ready.len() as u64);
-        let spec = ready[usize::try_from(nth).expect("the index fits in usize")];
-        ctx.use_pod_address(spec.id, api.pod(spec).address);
-        let conn = ctx.connect::<Http>(spec.id, PORT);
-        ctx.send::<Http>(conn, Http::Get);
+        let (pod, address) = ready[usize::try_from(nth).expect("the index fits in usize")];
+        ctx.use_pod_address(pod, address);
+        let conn = ctx.connect::<Http>(pod, PORT);
+        ctx.send_gated::<Http>(conn, Http::Get, ENDPOINTS);
         self.open.insert(op, conn);
         true
     }
@@ -91,9 +95,15 @@ impl Activity for Requests {
     fn poll(
         &mut self,
         input: Input,
-        _api: &mut Informer,
+        api: &mut Informer,
         ctx: &mut Ctx<'_>,
     ) -> Vec<(OpId, Outcome)> {
+        let pods = self.layout.sets.iter().filter(|set| set.role == APP).flat_map(|set| &set.pods);
+        let ready = pods.filter(|spec| api.pod(spec).is_healthy());
+        let ready = Vec::from_iter(ready.map(|spec| (spec.id, api.pod(spec).address)));
+        if std::mem::replace(&mut self.ready, ready) != self.ready {
+            ctx.open_gate(ENDPOINTS);
+        }
         let Input::Connection(conn, event) = input else { return Vec::new() };
         let Some((&op, _)) = self.open.iter().find(|(_, open)| **open == conn) else {
             return Vec::new();

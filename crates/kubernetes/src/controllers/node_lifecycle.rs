@@ -26,6 +26,8 @@ struct Health {
     is_ready: bool,
     /// When either last changed.
     probed_at: Monotonic,
+    /// The last pass found the grace period exceeded.
+    is_silent: bool,
 }
 
 #[derive(Clone, Debug)]
@@ -60,9 +62,9 @@ impl NodeLifecycle {
     ) {
         if !std::mem::replace(&mut self.is_started, true) || is_due {
             ctx.arm(self.period, Tag::new(MONITOR));
-            self.update_taints(&layout.nodes, api, ctx);
             layout.nodes.iter().for_each(|id| self.monitor(*id, api, ctx));
         }
+        self.update_taints(&layout.nodes, api, ctx);
         for spec in layout.pods() {
             let pod = api.pod(spec);
             if pod.is_ready && pod.node.is_some_and(|node| !api.node(node).is_ready) {
@@ -78,13 +80,15 @@ impl NodeLifecycle {
             lease_version: api.version(key(NODE_LEASES, id)),
             is_ready: node.is_ready,
             probed_at: now,
+            is_silent: false,
         };
         let health = self.health.entry(id).or_insert(seen);
         if (health.lease_version, health.is_ready) != (seen.lease_version, seen.is_ready) {
             *health = seen;
         }
+        health.is_silent = self.grace <= now.since(health.probed_at);
         if node.is_ready
-            && self.grace <= now.since(health.probed_at)
+            && health.is_silent
             && api.update(id, Node { is_ready: false, ..node }, Some((NODE_NOT_READY, 0)), ctx)
         {
             ctx.tracepoint(DETECTS.tracepoint());
@@ -94,26 +98,20 @@ impl NodeLifecycle {
     /// `handleDisruption` and `doNoExecuteTaintingPass`. If most nodes are silent, the fault is
     /// probably the control plane's, and evicting their pods would make it worse.
     fn update_taints(&mut self, nodes: &[ProcessId], api: &mut Informer, ctx: &mut Ctx<'_>) {
-        let down = nodes.iter().filter(|id| !api.node(**id).is_ready).count();
+        let down = self.health.values().filter(|it| it.is_silent || !it.is_ready).count();
         let rate = match 2 < down && UNHEALTHY_PERCENT * nodes.len() <= 100 * down {
             true if nodes.len() <= SMALL_CLUSTER_MAX => 0,
             true => SECONDARY_RATE,
             false => self.rate,
         };
         let now = ctx.now().monotonic;
-        self.next_taint_at = self.next_taint_at.max(now);
         for &id in nodes {
             let node = api.node(id);
             let is_tainted = !node.is_ready && down < nodes.len();
             if node.is_tainted && !is_tainted {
                 api.update(id, Node { is_tainted, ..node }, None, ctx);
-            } else if is_tainted
-                && !node.is_tainted
-                && rate != 0
-                && self.next_taint_at < now + self.period
-            {
-                self.next_taint_at =
-                    self.next_taint_at + SimDuration::from_secs(1).scaled(1_000_000, rate.into());
+            } else if is_tainted && !node.is_tainted && rate != 0 && self.next_taint_at <= now {
+                self.next_taint_at = now + SimDuration::from_secs(1).scaled(1_000_000, rate.into());
                 api.update(id, Node { is_tainted, ..node }, Some((TAINTED, 0)), ctx);
             }
         }

@@ -1,7 +1,7 @@
 //! Leader election on a Lease object, after client-go's `tools/leaderelection`.
 //!
-//! A lease does not fence. A leader acts until its renewals have failed for the renew deadline, even
-//! if it has seen that another process holds the lease.
+//! A lease does not fence. A leader acts until its renewals have failed for the renew deadline,
+//! even if it has seen that another process holds the lease.
 
 mod action_checks;
 
