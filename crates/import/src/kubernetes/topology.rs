@@ -1,0 +1,200 @@
+//! Places etcd and the control plane from the addresses in their flags. One host's files say little
+//! about the others, so each assumption gets a note.
+
+use hadr_scenario::syntax::diagnostic::{SourcePos, SpannedError};
+
+use super::files::Program;
+use super::{APISERVER, CONTROLLER_MANAGER, ETCD, KUBELET, SCHEDULER};
+use crate::cluster::{ImportedProcess, PLACEHOLDER_COUNT};
+use crate::host_files::is_loopback;
+use crate::importer::Draft;
+use crate::options::Line;
+use crate::{host_and_port, same_host};
+
+/// The flags that the topology replaces.
+pub(super) const ADDRESS_FLAGS: [&str; 5] = [MEMBERS, SERVERS, CLIENT_URLS, ADDRESS, "name"];
+const MEMBERS: &str = "initial-cluster";
+const SERVERS: &str = "etcd-servers";
+const CLIENT_URLS: &str = "advertise-client-urls";
+const ADDRESS: &str = "advertise-address";
+const MEMBERS_MAX: usize = 99;
+
+pub(super) struct Placer<'a, 'b> {
+    pub(super) draft: &'a mut Draft<'b>,
+    pub(super) programs: &'a [Program],
+    /// Where notes without a flag are reported.
+    pub(super) place: SourcePos,
+}
+
+fn items(flag: &Line) -> impl Iterator<Item = &str> {
+    flag.value.split(',').map(str::trim).filter(|item| !item.is_empty())
+}
+
+fn placeholders(prefix: &str) -> Vec<String> {
+    (1..=PLACEHOLDER_COUNT).map(|nth| format!("{prefix}{nth}")).collect()
+}
+
+impl<'a> Placer<'a, '_> {
+    pub(super) fn place_all(&mut self) -> Result<(), SpannedError> {
+        let members = self.members()?;
+        for (nth, host) in (1..).zip(&members) {
+            let name = Some(format!("{ETCD}{nth}"));
+            self.draft.cluster.run(host, ImportedProcess { name, ..ImportedProcess::new(ETCD) });
+        }
+        if self.programs.iter().all(|program| program.role == ETCD) {
+            self.draft.add_workload(ETCD);
+            return Ok(());
+        }
+        let hosts = self.control_plane(&members)?;
+        [APISERVER, CONTROLLER_MANAGER, SCHEDULER]
+            .into_iter()
+            .for_each(|role| self.run(role, &hosts));
+        if 1 < hosts.len() {
+            self.draft.note(
+                self.place,
+                "assuming two load balancers with TCP checks in front of the API servers",
+            );
+            self.run("kube-apiserver-proxy", &placeholders("api-balancer")[..2]);
+        }
+        self.draft.note(self.place, "assuming three nodes, each with a web server in a pod");
+        [KUBELET, "kube-app"]
+            .into_iter()
+            .for_each(|role| self.run(role, &placeholders("kube-node")));
+        [APISERVER, SCHEDULER, "kube-app"]
+            .into_iter()
+            .for_each(|role| self.draft.add_workload(role));
+        Ok(())
+    }
+
+    fn run(&mut self, role: &'static str, hosts: &[String]) {
+        hosts.iter().for_each(|host| self.draft.cluster.run(host, ImportedProcess::new(role)));
+    }
+
+    fn flags(&self, role: &str, name: &str) -> Vec<&'a Line> {
+        self.programs.iter().filter(|it| it.role == role).filter_map(|it| it.get(name)).collect()
+    }
+
+    /// The host in a URL. Errors do not quote it, because a URL may hold a password.
+    fn host(&self, url: &str, flag: &Line) -> Result<String, SpannedError> {
+        let rest = url.split_once("://").map_or(url, |(_, rest)| rest);
+        let address =
+            rest.rsplit('@').next().and_then(|it| it.split('/').next()).unwrap_or_default();
+        let host = if flag.key == ADDRESS { address } else { host_and_port(address).0 };
+        self.draft
+            .table
+            .host(if is_loopback(host) { "localhost" } else { host }, flag.place)
+            .map_err(|_| {
+                SpannedError::at(
+                    flag.place,
+                    format!("{}: an entry has no valid host name", flag.key),
+                )
+                .hint("use literal addresses, or also pass the file that defines their variables")
+            })
+    }
+
+    /// The distinct hosts in the flags, other than the loopback address.
+    fn remote_hosts(&self, flags: &[&Line]) -> Result<Vec<String>, SpannedError> {
+        let mut hosts = Vec::new();
+        for flag in flags {
+            for url in items(flag) {
+                let host = self.host(url, flag)?;
+                if !is_loopback(&host) && host != "0.0.0.0" && !hosts.contains(&host) {
+                    hosts.push(host);
+                }
+                check_count(hosts.len(), flag)?;
+            }
+        }
+        Ok(hosts)
+    }
+
+    /// The hosts in all `initial-cluster` flags. A member's own lists only earlier members.
+    fn listed_members(&self) -> Result<Vec<String>, SpannedError> {
+        let (mut names, mut hosts) = (Vec::new(), Vec::new());
+        for flag in self.flags(ETCD, MEMBERS) {
+            for item in items(flag) {
+                let Some((name, url)) =
+                    item.split_once('=').filter(|it| it.1.matches("://").count() == 1)
+                else {
+                    return Err(SpannedError::at(
+                        flag.place,
+                        format!("{MEMBERS}: an entry is not NAME=URL"),
+                    )
+                    .hint("use a=URL,b=URL, and pass the files that define any variables"));
+                };
+                if !names.contains(&name) {
+                    names.push(name);
+                    hosts.push(self.host(url, flag)?);
+                }
+                check_count(hosts.len(), flag)?;
+            }
+        }
+        Ok(hosts)
+    }
+
+    fn members(&mut self) -> Result<Vec<String>, SpannedError> {
+        let (listed, used) =
+            (self.listed_members()?, self.remote_hosts(&self.flags(APISERVER, SERVERS))?);
+        let mut members = if listed.len() < used.len() { used } else { listed };
+        let discovers = ["discovery", "discovery-srv", "discovery-token"]
+            .iter()
+            .any(|it| !self.flags(ETCD, it).is_empty());
+        if let Some(own) =
+            self.flags(ETCD, CLIENT_URLS).first().filter(|_| members.is_empty() && !discovers)
+        {
+            members.push(self.host(items(own).next().unwrap_or_default(), own)?);
+        }
+        if members.is_empty() {
+            self.draft.note(self.place, "no file lists the etcd members; assuming three");
+            members = placeholders("unknown-etcd");
+        } else if members.len() < 3 {
+            let place = self.flags(ETCD, MEMBERS).first().map_or(self.place, |flag| flag.place);
+            self.draft.note(place, "if more etcd members have joined since, pass their files too");
+        }
+        Ok(members)
+    }
+
+    /// Returns the hosts of the API servers, and sets the members that they use.
+    fn control_plane(&mut self, members: &[String]) -> Result<Vec<String>, SpannedError> {
+        let lists = self.flags(APISERVER, SERVERS);
+        let mut hosts = self.remote_hosts(&self.flags(APISERVER, ADDRESS))?;
+        let used = self.remote_hosts(&lists)?;
+        let position = |host: &String| members.iter().position(|member| same_host(member, host));
+        let is_stacked =
+            used.is_empty() || !hosts.is_empty() && hosts.iter().all(|it| position(it).is_some());
+        let uses_own = is_stacked
+            && (used.is_empty() || used == hosts)
+            && lists.iter().all(|it| items(it).count() == 1);
+        let place = lists.first().map_or(self.place, |flag| flag.place);
+        let names: Option<Vec<_>> =
+            used.iter().map(|it| Some(format!("{ETCD}{}", position(it)? + 1))).collect();
+        if names.is_none() {
+            self.draft.note(
+                place,
+                "these are not the hosts in initial-cluster; assuming they reach all members",
+            );
+        }
+        let value =
+            if uses_own { "localhost".to_string() } else { names.unwrap_or_default().join(",") };
+        self.draft.add_setting("kubernetes", SERVERS, &value, place);
+        if is_stacked {
+            self.draft.note(place, "assuming the control-plane components run on every etcd host");
+            hosts = members.to_vec();
+            hosts.dedup();
+        } else if hosts.len() < 2 {
+            self.draft.note(
+                place,
+                "assuming three control-plane hosts; pass each API server's file to place them",
+            );
+            hosts.extend(placeholders("unknown-control-plane").split_off(hosts.len()));
+        }
+        Ok(hosts)
+    }
+}
+
+fn check_count(count: usize, flag: &Line) -> Result<(), SpannedError> {
+    match count <= MEMBERS_MAX {
+        true => Ok(()),
+        false => Err(SpannedError::at(flag.place, format!("{} lists too many hosts", flag.key))
+            .hint(format!("at most {MEMBERS_MAX} can be imported"))),
+    }
+}
