@@ -43,7 +43,7 @@ inventory::submit!(hadr_core::model::existing_data::DataAuditors(&[
 const CHECKS: &[&[Family]] = &[hadr_check::FAMILIES];
 
 /// Every importer, in running order. Its flags are added to `hadr import` and `hadr check`.
-pub const IMPORTERS: &[Importer] = &[hadr_import::IMPORTER];
+pub const IMPORTERS: &[Importer] = &[hadr_import::IMPORTER, hadr_import::KUBERNETES_IMPORTER];
 
 /// Every registered rule family, in documentation order.
 pub fn check_families() -> impl Iterator<Item = &'static Family> {

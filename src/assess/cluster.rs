@@ -14,7 +14,7 @@ use crate::Error;
 use crate::inspection::Inspection;
 
 /// The probes of an imported cluster, by service.
-const PROBES: [(&str, &str); 7] = [
+const PROBES: [(&str, &str); 11] = [
     ("hdfs-meta-write", r#"clients=3,pace="1s""#),
     ("hdfs-meta-read", r#"clients=2,pace="1s""#),
     ("hdfs-write", r#"clients=3,pace="3s""#),
@@ -22,6 +22,10 @@ const PROBES: [(&str, &str); 7] = [
     ("hms-ddl", r#"clients=3,pace="3s""#),
     ("sql-query", r#"clients=3,pace="3s""#),
     ("sql-ddl", r#"clients=2,pace="5s""#),
+    ("etcd-write", r#"clients=3,pace="500ms""#),
+    ("kube-api-write", r#"clients=3,pace="2s""#),
+    ("kube-job", r#"clients=1,pace="3s""#),
+    ("kube-pod-http", r#"clients=2,pace="1s""#),
 ];
 /// Outlasts a TCP timeout, the slowest way in which a service recovers unaided.
 const HORIZON: SimDuration = SimDuration::from_secs(22 * 60);

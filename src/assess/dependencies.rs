@@ -43,6 +43,7 @@ pub(super) fn graph(design: &Design<'_>, report: &CheckReport) -> DependencyGrap
     let metastore = builder.metastore(hdfs);
     builder.impala(hdfs, metastore);
     builder.kudu();
+    builder.kubernetes();
     builder.graph
 }
 
@@ -189,6 +190,27 @@ impl<'a> Builder<'a> {
         let queries = self.service("Impala queries", &needs);
         let needs = [Some(queries), self.any("catalogd"), self.any("statestored"), metastore];
         self.service("Impala metadata updates", &needs);
+    }
+
+    fn kubernetes(&mut self) {
+        let (groups, mut etcd) = (self.design.groups("etcd"), None);
+        let server = self.design.of_role("kube-apiserver").next();
+        for (group, members) in &groups {
+            let needs = [self.quorum(majority(members), members)];
+            let node = self.service(&qualified("etcd", *group, groups.len()), &needs);
+            if etcd.is_none() || server.is_some_and(|one| one.group.as_deref() == *group) {
+                etcd = Some(node);
+            }
+        }
+        let Some(first) = server else { return };
+        let list = self.design.effective_value(first, "etcd-servers").text;
+        let is_listed = |one: &&ProcessSpec| list.split(',').any(|name| name.trim() == one.name);
+        let listed = Vec::from_iter(self.design.of_role("etcd").filter(is_listed));
+        let address = self.any("kube-apiserver-proxy").or_else(|| self.quorum(1, &[first]));
+        let needs = [self.any("kube-apiserver"), address, self.quorum(1, &listed), etcd];
+        let api = Some(self.service("Kubernetes API", &needs));
+        let needs = [api, self.any("kube-controller-manager"), self.any("kube-scheduler")];
+        self.service("Kubernetes pod replacement", &needs);
     }
 
     fn kudu(&mut self) {

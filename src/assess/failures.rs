@@ -22,10 +22,11 @@ const PARTITION: &str = r#"kind="network-partition",for="3m""#;
 /// The most racks, domains or sites that are tried, of each kind.
 const PLACES_MAX: usize = 4;
 
-const STORES: [&str; 6] = ["namenode", "journalnode", "filer", "zookeeper", "datanode", "database"];
+const STORES: [&str; 7] =
+    ["namenode", "journalnode", "filer", "zookeeper", "datanode", "database", "etcd"];
 
 /// The name, the required role, the target and the fault. A role as the target means one daemon.
-const STANDARD: [(&str, &str, &str, &str); 22] = [
+const STANDARD: [(&str, &str, &str, &str); 29] = [
     ("NameNode crash", "namenode", "active-namenode", CRASH),
     ("NameNode hang", "namenode", "active-namenode", HANG),
     ("NameNode host loss", "namenode", "active-namenode", HOST),
@@ -48,6 +49,13 @@ const STANDARD: [(&str, &str, &str, &str); 22] = [
     ("Metastore proxy loss", "metastore-proxy", "metastore-proxy", HOST),
     ("Impala proxy loss", "impala-proxy", "impala-proxy", HOST),
     ("database proxy loss", "database-proxy", "database-proxy", HOST),
+    ("etcd leader host loss", "etcd", "etcd-leader", HOST),
+    ("etcd leader hang", "etcd", "etcd-leader", HANG),
+    ("etcd leader partition", "etcd-client", "etcd-leader", PARTITION),
+    ("API server crash", "kube-apiserver", "busiest-apiserver", CRASH),
+    ("API server proxy loss", "kube-apiserver-proxy", "kube-apiserver-proxy", HOST),
+    ("controller manager crash", "kube-controller-manager", "leading-controller-manager", CRASH),
+    ("Kubernetes node loss", "kubelet", "kubelet", HOST),
 ];
 
 pub(crate) struct StandardFailure {

@@ -8,7 +8,7 @@ use petgraph::graph::{DiGraph, NodeIndex};
 use serde::Serialize;
 
 /// The roles that appear in the graph, with their names in reports.
-const ROLES: [(&str, &str); 22] = [
+const ROLES: [(&str, &str); 27] = [
     ("namenode", "NameNode"),
     ("secondary-namenode", "Secondary NameNode"),
     ("zkfc", "ZKFC"),
@@ -31,6 +31,11 @@ const ROLES: [(&str, &str); 22] = [
     ("impala-proxy", "Impala proxy"),
     ("kudu-master", "Kudu master"),
     ("kudu-tserver", "tablet server"),
+    ("etcd", "etcd member"),
+    ("kube-apiserver", "API server"),
+    ("kube-apiserver-proxy", "API server proxy"),
+    ("kube-controller-manager", "controller manager"),
+    ("kube-scheduler", "scheduler"),
 ];
 
 pub(crate) fn role_label(role: &str) -> Option<&'static str> {

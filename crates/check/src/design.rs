@@ -99,6 +99,8 @@ impl<'a> Design<'a> {
             ("statestored", "statestored"),
             ("catalogd", "catalogd"),
             ("impalad", "Impala daemon"),
+            ("etcd", "etcd member"),
+            ("kube-apiserver", "Kubernetes API server"),
         ];
         let parts = roles.into_iter().filter_map(|(role, name)| match self.of_role(role).count() {
             0 => None,

@@ -34,6 +34,7 @@ mod json;
 mod keepalived;
 mod keepalived_syntax;
 mod keepalived_tracking;
+mod kubernetes;
 mod options;
 mod patroni;
 mod raw_settings;
@@ -69,6 +70,7 @@ use hadr_scenario::vocabulary::Vocabulary;
 pub use hive::read_timeout;
 pub use importer::{Draft, Importer, SourceFile};
 pub use inputs::{FileFlag, Inputs};
+pub use kubernetes::KUBERNETES_IMPORTER;
 pub use raw_settings::MISSING_ROOT;
 pub use secrets::printable_value;
 

@@ -130,6 +130,7 @@ impl ScenarioWriter<'_> {
         self.warm_up(&mut out, keys);
         self.sites(&mut out);
         self.hosts(&mut out);
+        out.extend(crate::kubernetes::restarts(self.cluster));
         if self.cluster.is_postgres {
             let (database, postgres) = (DATABASE, quoted(POSTGRESQL));
             let _ = writeln!(out, "\n[topology.replace]\n{database} = {postgres}");
@@ -262,8 +263,9 @@ impl ScenarioWriter<'_> {
             let services = services.filter(|service| is_suitable(service.name));
             for service in services {
                 let _ = writeln!(out, "\n[[workload]]\nservice = {}", quoted(service.name));
-                // A file costs far more events than a metadata operation.
-                let load = if needs == DATANODE { "pace = \"1s\"" } else { "rate = \"20/s\"" };
+                // A file or a Kubernetes request costs far more events than a metadata operation.
+                let is_costly = needs == DATANODE || needs.starts_with("kube-");
+                let load = if is_costly { "pace = \"1s\"" } else { "rate = \"20/s\"" };
                 let _ = writeln!(out, "clients = 4\n{load}");
                 if let Some(group) = group {
                     let _ = writeln!(out, "group = {}", quoted(group));

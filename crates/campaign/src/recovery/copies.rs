@@ -45,6 +45,8 @@ impl Copies {
             (&["datanode"], Some(DISTCP))
         } else if is(&["hdfs-"]) {
             (&["namenode", "secondary-namenode", "fsimage-backup"], Some(DISTCP))
+        } else if is(&["etcd-", "kube-"]) {
+            (&["etcd"], None)
         } else if is(&["kudu-"]) {
             (&["kudu-tserver"], Some(KUDU_BACKUP))
         } else {

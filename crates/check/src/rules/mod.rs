@@ -10,6 +10,7 @@ mod disks;
 mod failover;
 mod fencing;
 mod keys;
+mod kubernetes;
 mod names;
 mod placement;
 mod statements;
@@ -36,6 +37,8 @@ pub const FAMILIES: &[Family] = &[
     keys::FAMILY,
     defaults::FAMILY,
     yarn::FAMILY,
+    kubernetes::etcd::FAMILY,
+    kubernetes::control_plane::FAMILY,
 ];
 
 /// Removes all other findings about a setting whose value cannot be parsed.
@@ -55,6 +58,7 @@ pub(crate) fn drop_masked_reproductions(design: &Design<'_>, findings: &mut [Fin
     let masks_others = |finding: &Finding| {
         [&disks::FEW_DIRECTORIES, &disks::NO_QUEUE, &failover::TWO_LOCKS, &failover::OBSERVERS_ONLY]
             .contains(&finding.rule)
+            || kubernetes::prevents_start(finding)
     };
     if findings.iter().any(masks_others) {
         findings

@@ -116,7 +116,7 @@ pub(super) fn kind(path: &str, text: &str, is_given: bool) -> Result<FileFlag, &
         MY_CNF => !is_given && !signatures::mysql(text),
         _ => false,
     };
-    match by_name(path) {
+    match by_name(path).or_else(|| crate::kubernetes::recognise(path, text)) {
         Some(flag) if is_idle(flag) => Err("no settings that hadr reads"),
         Some(flag) => Ok(flag),
         None if text.trim().is_empty() => Err("empty"),

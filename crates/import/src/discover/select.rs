@@ -13,10 +13,11 @@ use crate::flags::{
     CLUSTER_EXPORT, ENV_FILE, HDFS_SITE, HIVE_SITE, HOSTS, IMPALA_FLAGS, MY_CNF, PATRONI_YML,
 };
 use crate::inputs::FileFlag;
+use crate::kubernetes::{ETCD_CONF, KUBE_FLAGS};
 
 /// Kinds of which a cluster has several different files.
-const COMBINED: [FileFlag; 6] =
-    [CLUSTER_EXPORT, ENV_FILE, HOSTS, IMPALA_FLAGS, MY_CNF, PATRONI_YML];
+const COMBINED: [FileFlag; 8] =
+    [CLUSTER_EXPORT, ENV_FILE, HOSTS, IMPALA_FLAGS, MY_CNF, PATRONI_YML, ETCD_CONF, KUBE_FLAGS];
 
 /// A recognised file.
 pub(super) struct Candidate {
