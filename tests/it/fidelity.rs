@@ -22,7 +22,7 @@ use crate::test_support::Case;
 const RUNS: u64 = 12;
 
 /// Experiments grouped by fault target, to keep each test short.
-const GROUPS: [&[&str]; 17] = [
+const GROUPS: [&[&str]; 18] = [
     &["calm", "graceful", "nn-kill", "nn-cut-from-jn"],
     &["nn-stop", "nn-host-poweroff"],
     &["nn-cut-from-zk", "nn-cut-from-servers", "zkfc-stop", "freeze-6s"],
@@ -65,6 +65,20 @@ const GROUPS: [&[&str]; 17] = [
     ],
     &["zk2-follower-kill", "zk2-follower-poweroff", "zk2-leader-kill", "zk2-cut"],
     &["db-moved-160ms", "db-moved-800ms", "db-power-loss"],
+    KUBERNETES,
+];
+
+const KUBERNETES: &[&str] = &[
+    "etcd-leader-kill",
+    "etcd-leader-pause",
+    "etcd-leader-partition",
+    "kube-etcd-kill",
+    "kube-etcd-pause",
+    "kube-etcd-partition",
+    "kube-lease-kill",
+    "kube-lease-pause",
+    "kube-lease-partition",
+    "kube-node-silent",
 ];
 
 /// Known disagreements, as experiment and row prefix. See docs/validation/README.md and
@@ -85,9 +99,11 @@ fn agree(stems: &[&str]) {
 fn agree_in(runs: u64, stems: &[&str]) {
     let vocabulary = Vocabulary::of(&Registry::builtin());
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/data/fidelity");
+    let paths = scenarios("fidelity");
     let cases: Vec<Case> = stems
         .iter()
-        .map(|stem| Case::load(&format!("../fidelity/{stem}"), &[]).expect("a scenario"))
+        .map(|stem| paths.iter().find(|path| path.ends_with(format!("{stem}.toml"))))
+        .map(|path| Case::load(&path.expect("a file").to_string_lossy(), &[]).expect("a scenario"))
         .collect();
     let drills = stems.iter().map(|stem| {
         let file = folder.join(stem).with_extension("jsonl");
@@ -188,6 +204,11 @@ fn every_experiment_is_in_a_group() {
     let found = scenarios("fidelity");
     let found = found.iter().filter_map(|path| path.file_stem()?.to_str());
     assert_eq!(found.filter(|stem| *stem != "testbed").collect::<BTreeSet<_>>(), known);
+}
+
+#[test]
+fn etcd_and_kubernetes_match_measurements() {
+    agree(KUBERNETES);
 }
 
 #[test]

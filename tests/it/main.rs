@@ -42,6 +42,7 @@ mod input_limits;
 mod keepalived;
 mod key_effects;
 mod keys;
+mod kubernetes;
 mod library;
 mod loss_reporting;
 mod manual;

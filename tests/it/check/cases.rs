@@ -27,6 +27,8 @@ const WARM: &str = "scenarios/architectures/sites/warm-standby.toml";
 const NO_WITNESS: &str = "topology.site=[{name='main',region='home',racks=['a','c']},\
     {name='metro',region='home',racks=['b']},{name='remote',region='away',racks=['d','e','f']},\
     {name='users',region='users'}]";
+const ETCD: &str = "scenarios/architectures/kubernetes/etcd.toml";
+const KUBERNETES: &str = "scenarios/fuzz/kubernetes.toml";
 const NFS: &str = "scenarios/architectures/nfs-no-fencing.toml";
 const FOUR_DATABASES: &str = "<configuration>\
     <property><name>hive.metastore.uris</name><value>thrift://m:9083</value></property>\
@@ -47,6 +49,29 @@ const BARE_PROPERTIES: &str = "<property name='hive.metastore.uris' value='thrif
 
 /// A design for each rule that has no reproduction.
 pub(super) const UNSIMULATED: &[(&str, Case)] = &[
+    ("etcd/even-members", Set(ETCD, &["topology.roles.etcd.count=4"])),
+    ("etcd/quorum-in-one-domain", Set(ETCD, &["topology.roles.etcd.count=4"])),
+    ("etcd/invalid-timers", Set(ETCD, &["config.etcd.heartbeat-interval=500"])),
+    ("etcd/timers-differ", Set(ETCD, &["override.etcd2.election-timeout=5000"])),
+    ("etcd/no-pre-vote", Set(ETCD, &["config.etcd.profile=etcd-3.4"])),
+    ("etcd/unsafe-flag", Set(ETCD, &["config.etcd.force-new-cluster=true"])),
+    ("kubernetes/no-leader-election", Set(KUBERNETES, &["config.kubernetes.leader-elect=false"])),
+    (
+        "kubernetes/invalid-lease-timers",
+        Set(KUBERNETES, &["config.kubernetes.leader-elect-lease-duration=10s"]),
+    ),
+    (
+        "kubernetes/lease-overlap",
+        Set(KUBERNETES, &["config.kubernetes.leader-elect-lease-duration=11s"]),
+    ),
+    (
+        "kubernetes/short-grace-period",
+        Set(KUBERNETES, &["config.kubernetes.nodeLeaseDurationSeconds=40"]),
+    ),
+    (
+        "kubernetes/pod-eviction-timeout",
+        Set(KUBERNETES, &["config.kubernetes.pod-eviction-timeout=30s"]),
+    ),
     ("fencing/ssh-key-type", Lines(&["dfs.ha.fencing.ssh.private-key-files = /id_ed25519"])),
     ("keys/no-root-element", Stack(&[("hive-site.xml", BARE_PROPERTIES)])),
     ("voters/listed-twice", Lines(&["ha.zookeeper.quorum = z1:2181,z2:2181,z2:2181"])),
@@ -58,6 +83,13 @@ pub(super) const UNSIMULATED: &[(&str, Case)] = &[
 
 /// At least one design for each other rule.
 pub(super) const CASES: &[(&str, Case)] = &[
+    ("etcd/too-few-members", Set(ETCD, &["topology.roles.etcd=2"])),
+    (
+        "etcd/short-election-timeout",
+        Set(ETCD, &["config.etcd.heartbeat-interval=50", "config.etcd.election-timeout=250"]),
+    ),
+    ("kubernetes/one-etcd-endpoint", Set(KUBERNETES, &["config.kubernetes.etcd-servers=etcd1"])),
+    ("kubernetes/one-api-endpoint", Set(KUBERNETES, &[])),
     ("fencing/missing", Set(BASE, &["config.hdfs.dfs.ha.fencing.methods=\"\""])),
     (
         "fencing/unreadable",

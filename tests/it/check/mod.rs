@@ -123,6 +123,11 @@ fn lock_rule_needs_transactions_without_housekeeping() {
 }
 
 #[test]
+fn proves_etcd_and_kubernetes_rules() {
+    prove(&["etcd", "kubernetes"]);
+}
+
+#[test]
 fn joining_server_is_not_counted_as_voter() {
     let vocabulary = Vocabulary::of(&Registry::builtin());
     let is_even = |sets: &'static [&'static str]| {
@@ -206,6 +211,8 @@ A finding cannot be simulated in these cases:
 - The files lack a component that the scenario needs. For example, `zoo.cfg` alone defines no
   NameNode.
 - The rule is `fencing/ssh-key-type`, `keys/no-root-element`, `voters/listed-twice` or about YARN.
+- The rule is about etcd or Kubernetes, other than their single points of failure and
+  `etcd/short-election-timeout`.
 - The rule is `timeouts/health-check-slow`, and the timeout is below 150 s.
 - The scenario fails DataNodes, and they are too few or share hosts with the NameNodes or quorums.
 - The design refers to one of its clients by name, or its only other NameNode is an observer.

@@ -52,6 +52,42 @@ const KEYS_BY_CASE: &[(&str, &[&str])] = &[
             "hadr.client.files-kept",
         ],
     ),
+    (
+        "etcd",
+        &[
+            "heartbeat-interval",
+            "election-timeout",
+            "pre-vote",
+            "endpoints",
+            "command-timeout",
+            "hadr.etcd.start",
+        ],
+    ),
+    (
+        "kubernetes",
+        &[
+            "etcd-servers",
+            "request-timeout",
+            "leader-elect",
+            "leader-elect-lease-duration",
+            "leader-elect-renew-deadline",
+            "leader-elect-retry-period",
+            "nodeLeaseDurationSeconds",
+            "node-monitor-period",
+            "node-monitor-grace-period",
+            "node-eviction-rate",
+            "default-unreachable-toleration-seconds",
+            "disable-force-detach-on-timeout",
+            "hadr.statefulsets",
+            "podManagementPolicy",
+            "minReadySeconds",
+            "readinessProbe.periodSeconds",
+            "hadr.pod.dns-ttl",
+            "hadr.pod.start",
+            "hadr.volume.attach",
+            "hadr.kubernetes.start",
+        ],
+    ),
     ("datanodes-away", &["dfs.client.max.block.acquire.failures", "dfs.client.retry.window.base"]),
     (
         "calm",
@@ -511,6 +547,8 @@ const EXTRA_VALUES: &[(&str, &str)] = &[
     ("fs.trash.checkpoint.interval", "1"),
     ("hadr.fencing.shell.outcomes", "/bin/true => fail"),
     ("backup", "hms2"),
+    ("endpoints", "etcd1"),
+    ("etcd-servers", "etcd1"),
     ("hadr.client.namenode", "nn1"),
     ("hadr.server.poses-as", "zk3"),
     ("hadr.metastore.databases", "db1"),
@@ -544,6 +582,21 @@ fn values(key: &dyn Key) -> Vec<String> {
     let own = EXTRA_VALUES.iter().find(|end| end.0 == key.name()).map(|end| end.1.to_owned());
     let (low, high) = key.sweep_text();
     own.into_iter().chain([low, high]).collect()
+}
+
+#[test]
+fn etcd_and_kubernetes_keys_have_effect() {
+    let registry = Arc::new(Registry::builtin());
+    let mut inert = Vec::new();
+    for case in cases::all().filter(|case| ["etcd", "kubernetes"].contains(&case.name)) {
+        let baseline = case.history(None, &registry);
+        for (section, key) in keys(&registry).into_iter().filter(|row| row.0 == case.name) {
+            let history =
+                |value: &String| case.history(Some((section, key.name(), value)), &registry);
+            inert.extend(values(key).iter().all(|it| history(it) == baseline).then(|| key.name()));
+        }
+    }
+    assert!(inert.is_empty(), "{inert:?}");
 }
 
 #[test]

@@ -4,6 +4,7 @@ mod commands;
 mod discovery;
 mod exports;
 mod formats;
+mod kubernetes;
 mod malformed;
 mod secrets;
 
