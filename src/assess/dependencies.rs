@@ -48,6 +48,7 @@ pub(super) fn graph(design: &Design<'_>, report: &CheckReport) -> DependencyGrap
     builder.impala(hdfs, metastore);
     builder.kafka();
     builder.kudu();
+    builder.kubernetes();
     builder.graph
 }
 
@@ -292,6 +293,27 @@ impl<'a> Builder<'a> {
             let needs = [replicas, self.takeover(brokers, Some(control))].map(Some);
             self.service(&qualified("Kafka writes", *group, groups.len()), &needs);
         }
+    }
+
+    fn kubernetes(&mut self) {
+        let (groups, mut etcd) = (self.design.groups("etcd"), None);
+        let server = self.design.of_role("kube-apiserver").next();
+        for (group, members) in &groups {
+            let needs = [self.quorum(majority(members), members)];
+            let node = self.service(&qualified("etcd", *group, groups.len()), &needs);
+            if etcd.is_none() || server.is_some_and(|one| one.group.as_deref() == *group) {
+                etcd = Some(node);
+            }
+        }
+        let Some(first) = server else { return };
+        let list = self.design.effective_value(first, "etcd-servers").text;
+        let is_listed = |one: &&ProcessSpec| list.split(',').any(|name| name.trim() == one.name);
+        let listed = Vec::from_iter(self.design.of_role("etcd").filter(is_listed));
+        let address = self.any("kube-apiserver-proxy").or_else(|| self.quorum(1, &[first]));
+        let needs = [self.any("kube-apiserver"), address, self.quorum(1, &listed), etcd];
+        let api = Some(self.service("Kubernetes API", &needs));
+        let needs = [api, self.any("kube-controller-manager"), self.any("kube-scheduler")];
+        self.service("Kubernetes pod replacement", &needs);
     }
 
     fn kudu(&mut self) {

@@ -45,6 +45,7 @@ mod kerberos;
 mod kerberos_import;
 mod key_effects;
 mod keys;
+mod kubernetes;
 mod library;
 mod loss_reporting;
 mod manual;

@@ -106,6 +106,8 @@ impl<'a> Design<'a> {
             ("impalad", "Impala daemon"),
             ("kafka-broker", "Kafka broker"),
             ("kafka-controller", "KRaft controller"),
+            ("etcd", "etcd member"),
+            ("kube-apiserver", "Kubernetes API server"),
         ];
         let parts = roles.into_iter().filter_map(|(role, name)| match self.of_role(role).count() {
             0 => None,

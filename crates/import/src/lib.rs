@@ -38,6 +38,7 @@ mod keepalived_syntax;
 mod keepalived_tracking;
 mod krb5;
 mod krb5_syntax;
+mod kubernetes;
 mod options;
 mod patroni;
 mod raw_settings;
@@ -77,6 +78,7 @@ pub use importer::{Draft, Importer, SourceFile};
 pub use inputs::{FileFlag, Inputs};
 pub use krb5::KRB5_IMPORTER;
 pub use kafka::KAFKA_IMPORTER;
+pub use kubernetes::KUBERNETES_IMPORTER;
 pub use raw_settings::MISSING_ROOT;
 pub use secrets::printable_value;
 

@@ -38,6 +38,8 @@ const NO_QUORUM: &str = "<configuration>\
     <property name='hive.server2.support.dynamic.service.discovery' value='true'/></configuration>";
 const ONE_SERVER_QUORUM: &str = "<configuration><property name='hive.zookeeper.quorum' value='z'/>\
     <property name='hive.server2.support.dynamic.service.discovery' value='true'/></configuration>";
+const ETCD: &str = "scenarios/architectures/kubernetes/etcd.toml";
+const KUBERNETES: &str = "scenarios/fuzz/kubernetes.toml";
 const NFS: &str = "scenarios/architectures/nfs-no-fencing.toml";
 const FOUR_DATABASES: &str = "<configuration>\
     <property><name>hive.metastore.uris</name><value>thrift://m:9083</value></property>\
@@ -64,6 +66,29 @@ pub(super) const UNSIMULATED: &[(&str, Case)] = &[
     ("hiveserver2/election-without-discovery", Set(JDBC, &[NO_DISCOVERY])),
     ("hiveserver2/no-zookeeper", Stack(&[("hive-site.xml", NO_QUORUM)])),
     ("hiveserver2/one-zookeeper", Stack(&[("hive-site.xml", ONE_SERVER_QUORUM)])),
+    ("etcd/even-members", Set(ETCD, &["topology.roles.etcd.count=4"])),
+    ("etcd/quorum-in-one-domain", Set(ETCD, &["topology.roles.etcd.count=4"])),
+    ("etcd/invalid-timers", Set(ETCD, &["config.etcd.heartbeat-interval=500"])),
+    ("etcd/timers-differ", Set(ETCD, &["override.etcd2.election-timeout=5000"])),
+    ("etcd/no-pre-vote", Set(ETCD, &["config.etcd.profile=etcd-3.4"])),
+    ("etcd/unsafe-flag", Set(ETCD, &["config.etcd.force-new-cluster=true"])),
+    ("kubernetes/no-leader-election", Set(KUBERNETES, &["config.kubernetes.leader-elect=false"])),
+    (
+        "kubernetes/invalid-lease-timers",
+        Set(KUBERNETES, &["config.kubernetes.leader-elect-lease-duration=10s"]),
+    ),
+    (
+        "kubernetes/lease-overlap",
+        Set(KUBERNETES, &["config.kubernetes.leader-elect-lease-duration=11s"]),
+    ),
+    (
+        "kubernetes/short-grace-period",
+        Set(KUBERNETES, &["config.kubernetes.nodeLeaseDurationSeconds=40"]),
+    ),
+    (
+        "kubernetes/pod-eviction-timeout",
+        Set(KUBERNETES, &["config.kubernetes.pod-eviction-timeout=30s"]),
+    ),
     ("fencing/ssh-key-type", Lines(&["dfs.ha.fencing.ssh.private-key-files = /id_ed25519"])),
     ("kafka/racks-unknown", Set(KRAFT, &["topology.roles.kafka-broker.count=6"])),
     ("kafka/internal-topic-single-replica", Case::Kafka("offsets.topic.replication.factor=1")),
@@ -117,6 +142,13 @@ pub(super) const CASES: &[(&str, Case)] = &[
     ),
     ("kafka/min-isr-one", Case::Kafka("min.insync.replicas=1")),
     ("kafka/unclean-election", Case::Kafka("unclean.leader.election.enable=true")),
+    ("etcd/too-few-members", Set(ETCD, &["topology.roles.etcd=2"])),
+    (
+        "etcd/short-election-timeout",
+        Set(ETCD, &["config.etcd.heartbeat-interval=50", "config.etcd.election-timeout=250"]),
+    ),
+    ("kubernetes/one-etcd-endpoint", Set(KUBERNETES, &["config.kubernetes.etcd-servers=etcd1"])),
+    ("kubernetes/one-api-endpoint", Set(KUBERNETES, &[])),
     ("fencing/missing", Set(BASE, &["config.hdfs.dfs.ha.fencing.methods=\"\""])),
     (
         "fencing/unreadable",

@@ -124,6 +124,11 @@ fn lock_rule_needs_transactions_without_housekeeping() {
 }
 
 #[test]
+fn proves_etcd_and_kubernetes_rules() {
+    prove(&["etcd", "kubernetes"]);
+}
+
+#[test]
 fn joining_server_is_not_counted_as_voter() {
     let vocabulary = Vocabulary::of(&Registry::builtin());
     let is_even = |sets: &'static [&'static str]| {
@@ -210,6 +215,8 @@ A finding cannot be simulated in these cases:
   `yarn/ha-*`, `yarn/fixed-id`, `yarn/same-host` or `yarn/work-not-preserved`.
 - The rule is about open access in a secure cluster, or HiveServer2's quorum or election.
 - The rule is about Kafka's racks, internal topics, directories or spelling.
+- The rule is about etcd or Kubernetes, other than their single points of failure and
+  `etcd/short-election-timeout`.
 - The rule is `timeouts/health-check-slow`, and the timeout is below 150 s.
 - The scenario fails DataNodes, and they are too few or share hosts with the NameNodes or quorums.
 - The design refers to one of its clients by name, or its only other NameNode is an observer.

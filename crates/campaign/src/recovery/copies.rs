@@ -49,6 +49,8 @@ impl Copies {
             (&["namenode", "secondary-namenode", "fsimage-backup"], Some(DISTCP))
         } else if is(&["kafka-"]) {
             (&["kafka-broker"], None)
+        } else if is(&["etcd-", "kube-"]) {
+            (&["etcd"], None)
         } else if is(&["kudu-"]) {
             (&["kudu-tserver"], Some(KUDU_BACKUP))
         } else {

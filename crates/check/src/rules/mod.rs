@@ -13,6 +13,7 @@ mod hiveserver2;
 mod kerberos;
 mod kafka;
 mod keys;
+mod kubernetes;
 mod names;
 mod placement;
 mod statements;
@@ -42,6 +43,8 @@ pub const FAMILIES: &[Family] = &[
     kerberos::FAMILY,
     hiveserver2::FAMILY,
     kafka::FAMILY,
+    kubernetes::etcd::FAMILY,
+    kubernetes::control_plane::FAMILY,
 ];
 
 /// Removes all other findings about a setting whose value cannot be parsed.
@@ -61,6 +64,7 @@ pub(crate) fn drop_masked_reproductions(design: &Design<'_>, findings: &mut [Fin
     let masks_others = |finding: &Finding| {
         [&disks::FEW_DIRECTORIES, &disks::NO_QUEUE, &failover::TWO_LOCKS, &failover::OBSERVERS_ONLY]
             .contains(&finding.rule)
+            || kubernetes::prevents_start(finding)
     };
     if findings.iter().any(masks_others) {
         findings

@@ -23,6 +23,8 @@ pub mod meters;
 pub mod metrics;
 pub mod network;
 mod pause;
+#[doc(hidden)]
+pub mod pods;
 pub mod process;
 pub mod queue;
 pub mod random;

@@ -1,5 +1,6 @@
 //! Small, lightly loaded scenarios for testing one key at a time.
 
+mod kubernetes;
 mod nodes;
 mod queries;
 mod quorums;
@@ -138,7 +139,7 @@ const TIGHT_HEAP: SmallCase =
 
 /// All cases, starting with the plain failover.
 pub(super) fn all() -> impl Iterator<Item = &'static SmallCase> {
-    [&[KILLED, TIGHT_HEAP], nodes::CASES, quorums::CASES, tables::CASES, queries::CASES, yarn::CASES, security::CASES]
+    [&[KILLED, TIGHT_HEAP], nodes::CASES, quorums::CASES, tables::CASES, queries::CASES, yarn::CASES, security::CASES, kubernetes::CASES]
         .into_iter()
         .flatten()
 }

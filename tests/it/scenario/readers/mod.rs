@@ -5,6 +5,7 @@ mod discovery;
 mod exports;
 mod formats;
 mod kafka;
+mod kubernetes;
 mod malformed;
 mod secrets;
 
