@@ -270,11 +270,12 @@ impl ScenarioWriter<'_> {
             let services = services.filter(|service| is_suitable(service.name));
             for service in services {
                 let _ = writeln!(out, "\n[[workload]]\nservice = {}", quoted(service.name));
-// A file, an application or a pod costs far more events than a metadata operation.
-let is_costly = [DATANODE, RESOURCE_MANAGER, NODE_MANAGER].contains(&needs) || needs.starts_with("kube-");
-let load = if is_costly { "pace = \"1s\"" } else { "rate = \"20/s\"" };
-// Topics are created one at a time, so a high rate would leave a long backlog.
-let load = if service.name == "kafka-admin" { "rate = \"4/s\"" } else { load };
+                // A file, an application or a pod costs far more events than a metadata operation.
+                let is_costly = [DATANODE, RESOURCE_MANAGER, NODE_MANAGER].contains(&needs)
+                    || needs.starts_with("kube-");
+                let load = if is_costly { "pace = \"1s\"" } else { "rate = \"20/s\"" };
+                // Topics are created one at a time, so a high rate would leave a long backlog.
+                let load = if service.name == "kafka-admin" { "rate = \"4/s\"" } else { load };
                 let _ = writeln!(out, "clients = 4\n{load}");
                 if let Some(group) = group {
                     let _ = writeln!(out, "group = {}", quoted(group));

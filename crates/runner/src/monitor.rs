@@ -11,6 +11,8 @@ use crate::Session;
 type Label = (&'static str, LabelValue);
 
 const UP: Metric = Metric::gauge("", "up", "1 if the daemon answered the scrape").plotted();
+const DISK_SIZE: Metric = Metric::gauge("", "node_filesystem_size_bytes", "Disk capacity");
+const DISK_FREE: Metric = Metric::gauge("", "node_filesystem_avail_bytes", "Free space").plotted();
 
 /// The values of one metric of one daemon.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -103,6 +105,10 @@ impl Session {
         let samples = self.world.scrape(daemon.process);
         let mut all = vec![(UP, None, u64::from(samples.is_some()))];
         all.extend(samples.into_iter().flatten().map(|one| (one.metric, one.label, one.value)));
+        // The node exporter outlives a daemon that a full disk has stopped.
+        if let Some((used, size)) = self.world.disk_usage(daemon.process) {
+            all.extend([(DISK_SIZE, None, size), (DISK_FREE, None, size - used)]);
+        }
         all
     }
 

@@ -158,6 +158,10 @@ impl Process for Firewall {
         self.server.export_metrics(scrape);
     }
 
+    fn lease(&self) -> SimDuration {
+        self.server.lease()
+    }
+
     fn is_on_errand(&self) -> bool {
         self.server.is_on_errand()
     }

@@ -59,6 +59,9 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
     pub(super) fn scrape(&self, scrape: &mut Scrape) {
         const STATES: &str = "0 initializing, 1 active, 2 standby, 3 observer";
         scrape.add(Metric::gauge(NODE, "NameNodeState", STATES).plotted(), self.state_number());
+        if let Some(heap) = &self.heap {
+            heap.export_metrics(scrape);
+        }
         // Upstream registers the other beans once the image is loaded.
         if self.state == HaState::Initializing {
             return;

@@ -3,8 +3,8 @@
 //! Upstream: Hadoop `QuorumJournalManager implements JournalManager`.
 
 use hadr_core::engine::ctx::Ctx;
-use hadr_core::engine::metrics::Scrape;
 use hadr_core::engine::id::ProcessId;
+use hadr_core::engine::metrics::Scrape;
 use hadr_core::engine::process::{Input, Tag};
 
 use super::shared_journal::{FlushBatch, JournalEvent, Selection, SharedJournal, Stream};

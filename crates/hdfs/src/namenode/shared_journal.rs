@@ -5,8 +5,8 @@
 use std::sync::Arc;
 
 use hadr_core::engine::ctx::Ctx;
-use hadr_core::engine::metrics::Scrape;
 use hadr_core::engine::id::ProcessId;
+use hadr_core::engine::metrics::Scrape;
 use hadr_core::engine::process::{Input, Tag};
 
 use crate::protocol::namenode::edit::Edit;

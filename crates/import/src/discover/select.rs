@@ -16,8 +16,17 @@ use crate::inputs::FileFlag;
 use crate::kubernetes::{ETCD_CONF, KUBE_FLAGS};
 
 /// Kinds of which a cluster has several different files.
-const COMBINED: [FileFlag; 9] =
-    [CLUSTER_EXPORT, ENV_FILE, HOSTS, IMPALA_FLAGS, MY_CNF, PATRONI_YML, crate::kafka::SERVER, ETCD_CONF, KUBE_FLAGS];
+const COMBINED: [FileFlag; 9] = [
+    CLUSTER_EXPORT,
+    ENV_FILE,
+    HOSTS,
+    IMPALA_FLAGS,
+    MY_CNF,
+    PATRONI_YML,
+    crate::kafka::SERVER,
+    ETCD_CONF,
+    KUBE_FLAGS,
+];
 
 /// A recognised file.
 pub(super) struct Candidate {

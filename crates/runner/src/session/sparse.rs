@@ -16,11 +16,22 @@ pub(super) fn start(scenario: &Scenario, world: &mut World) -> SimTime {
     let links = [&network.rack, &network.site, &network.wan].into_iter();
     let is_lossy = links.chain(network.pairs.values()).any(|link| link.loss_ppm != 0);
     let is_contended = cpu.spread_ppm != 0 || !cpu.wait.is_zero();
-    if !scenario.is_sparse() || is_lossy || is_contended {
+    if !scenario.is_sparse() || is_lossy || is_contended || can_fail_unannounced(scenario, world) {
         return SimTime::NEVER;
     }
     world.enable_sparse_mode();
     SimTime::START + REVIEW_INTERVAL
+}
+
+/// Whether a heartbeat can start to fail long after any fault: a disk or heap fills, a ticket or
+/// certificate expires, or a pod moves.
+fn can_fail_unannounced(scenario: &Scenario, world: &World) -> bool {
+    let mut roles = scenario.topology.processes.iter().map(|process| process.role.as_str());
+    let mut layers =
+        scenario.settings.families.values().chain(scenario.settings.overrides.values());
+    world.longest_lease() == SimDuration::MAX
+        || roles.any(|role| ["kdc", "kubelet"].contains(&role))
+        || layers.any(|layer| layer.keys.contains_key("hadr.tls.certificate-lifetime"))
 }
 
 impl Session {

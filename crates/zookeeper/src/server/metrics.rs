@@ -41,7 +41,10 @@ impl ZooKeeperServer {
             (gauge("zk_ephemerals_count", "Ephemeral znodes"), tree.owned().count() as u64),
             (gauge("zk_watch_count", "Watches on this server"), clients.watches.count() as u64),
             (gauge("zk_global_sessions", "Open sessions"), tree.sessions().count() as u64),
-            (gauge("zk_approximate_data_size", "The size of the tree in bytes"), tree.bytes()),
+            (
+                gauge("zk_approximate_data_size", "The size of the tree in bytes"),
+                tree.bytes() + self.large_tree.bytes,
+            ),
             (Metric::counter("", "zk_looking_count", "Elections entered"), meters.get(ELECTIONS)),
         ];
         scrape.add_all(None, &samples);

@@ -139,9 +139,18 @@ const TIGHT_HEAP: SmallCase =
 
 /// All cases, starting with the plain failover.
 pub(super) fn all() -> impl Iterator<Item = &'static SmallCase> {
-    [&[KILLED, TIGHT_HEAP], nodes::CASES, quorums::CASES, tables::CASES, queries::CASES, yarn::CASES, security::CASES, kubernetes::CASES]
-        .into_iter()
-        .flatten()
+    [
+        &[KILLED, TIGHT_HEAP],
+        nodes::CASES,
+        quorums::CASES,
+        tables::CASES,
+        queries::CASES,
+        yarn::CASES,
+        security::CASES,
+        kubernetes::CASES,
+    ]
+    .into_iter()
+    .flatten()
 }
 
 impl SmallCase {
