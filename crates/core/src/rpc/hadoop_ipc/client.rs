@@ -119,6 +119,19 @@ impl<P: RpcInterface> IpcClient<P> {
         ctx: &mut Ctx<'_>,
     ) {
         let client = self.client.unwrap_or_else(|| self.init_client_id(ctx));
+        self.repeat_as(client, key, header, request, ctx);
+    }
+
+    /// Like `repeat`, for a proxy that calls on behalf of `client`.
+    #[inline(always)]
+    pub fn repeat_as(
+        &mut self,
+        client: ClientId,
+        key: ConnectionKey,
+        header: (Attempt, P::StateId),
+        request: P::Request,
+        ctx: &mut Ctx<'_>,
+    ) {
         let index = self.connection_of(&key);
         let step = self.connections[index].add(client, header, request, ctx);
         self.apply_step(index, step, ctx);
