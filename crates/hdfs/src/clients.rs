@@ -21,10 +21,10 @@ use super::distcp::{self, DistCp};
 use super::dual_ingest::{self, Conflicts, DualIngest};
 use super::file_client::{DELETED, FileClient, REMOVED};
 use super::file_system::{BUGS, ClientOptions};
-use super::keys;
 use super::restore::RESTORED;
 use super::snapshot_policy::SnapshotPolicy;
 use super::streams::{DfsClient, StreamOptions};
+use super::{keys, router};
 
 const NAMENODE: &str = "namenode";
 const CLIENT: &str = "hdfs-client";
@@ -146,6 +146,16 @@ pub const SERVICES: [ServiceSpec; 6] = [
                   checks",
     },
 ];
+
+pub(crate) const BULK_WRITE: ServiceSpec = ServiceSpec {
+    name: "hdfs-bulk-write",
+    client_role: CLIENT,
+    needs: NAMENODE,
+    operations: &["mkdirs", "create"],
+    writes: true,
+    last_phase: "client retry",
+    meaning: "namespace changes by a batch job or another tenant, measured separately",
+};
 
 /// Operator commands on files, including accidental deletion.
 pub const COMMANDS: [CommandSpec; 5] = [
@@ -351,14 +361,11 @@ fn dual_ingest(
     Ok((options, dual.with_sync_timeout(sync_timeout)))
 }
 
-fn client(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, String> {
-    let load = placed.load.as_ref().ok_or("an hdfs-client requires a load")?;
-    let spec = SERVICES.iter().find(|spec| spec.name == load.service).ok_or_else(|| {
-        format!(
-            "an hdfs-client does not support the service {}; see `hadr list services`",
-            load.service
-        )
-    })?;
+/// How a workload client reaches its nameservice: through routers, DNS names or directly.
+pub(crate) fn workload_options(
+    build: &Build<'_>,
+    placed: &Placed,
+) -> Result<ClientOptions, String> {
     let group = placed.group.as_deref();
     let mut namenodes = namenodes(build.population, group);
     let only = placed.config.get(keys::HADR_CLIENT_NAMENODE);
@@ -370,8 +377,30 @@ fn client(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, St
         return Err("it requires a NameNode; add one to the scenario".to_owned());
     }
     let config = placed.config.clone().scoped(group, None);
-    let options =
-        ClientOptions::new(&config, namenodes).with_injected_bugs(|name| build.is_injected(name));
+    let has_fixed_route =
+        !only.is_empty() || build.population.of_group(NAME, group).next().is_some();
+    let routers = router::roles::addresses(build.population, placed);
+    let options = match has_fixed_route || routers.is_empty() {
+        true => ClientOptions::new(&config, namenodes),
+        false => ClientOptions::for_routers(&config, routers),
+    };
+    Ok(options.with_injected_bugs(|name| build.is_injected(name)))
+}
+
+fn client(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, String> {
+    let load = placed.load.as_ref().ok_or("an hdfs-client requires a load")?;
+    let spec =
+        SERVICES.iter().chain([&BULK_WRITE]).find(|spec| spec.name == load.service).ok_or_else(
+            || {
+                format!(
+                    "an hdfs-client does not support the service {}; see `hadr list services`",
+                    load.service
+                )
+            },
+        )?;
+    let group = placed.group.as_deref();
+    let config = placed.config.clone().scoped(group, None);
+    let options = workload_options(build, placed)?;
     let service = build.service(spec.name);
     if spec.needs == DATANODE {
         let mut streams = StreamOptions::read(&config);

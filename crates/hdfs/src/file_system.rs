@@ -6,6 +6,7 @@ use hadr_core::engine::config::Config;
 use hadr_core::engine::ctx::Ctx;
 use hadr_core::engine::random::rng;
 use hadr_core::engine::random::rng::below;
+use hadr_core::engine::time::SimDuration;
 use hadr_core::mutation;
 use hadr_core::protocol::{Bug, Difficulty, with_injected_bugs};
 use hadr_core::rpc::hadoop_ipc::{CallPolicy, LinearRetry, ServerAddress};
@@ -49,6 +50,8 @@ pub struct ClientOptions {
     refused: Option<LinearRetry>,
     retry: FailoverOnNetworkException,
     provider: Provider,
+    /// The servers are routers, which choose observers themselves.
+    is_routed: bool,
     /// The error that prevents creating a `FileSystem`, if any.
     pub(super) startup_error: Option<&'static str>,
 }
@@ -80,6 +83,7 @@ impl ClientOptions {
             namenodes,
             policy: CallPolicy::of_client(config).with_retries(on_timeouts, 0),
             refused: linear_retry(config),
+            is_routed: false,
             retry: FailoverOnNetworkException {
                 max_failovers,
                 max_retries: count(keys::DFS_CLIENT_RETRY_MAX_ATTEMPTS),
@@ -93,6 +97,28 @@ impl ClientOptions {
                 Provider::Configured { random_order, observers }
             },
         }
+    }
+
+    /// The options of a client of routers. It sends state ids, and so allows observer reads, with
+    /// an observer read provider or `dfs.client.rbf.observer.read.enable`.
+    pub(super) fn for_routers(config: &Config, routers: Vec<ServerAddress>) -> ClientOptions {
+        let name = config.get(crate::router::keys::CLIENT_ROUTER_NAMESERVICE);
+        let config =
+            if name.is_empty() { config } else { &config.clone().scoped(Some(&name), None) };
+        let mut options = ClientOptions { is_routed: true, ..ClientOptions::new(config, routers) };
+        let has_provider =
+            config.get(keys::DFS_CLIENT_FAILOVER_PROXY_PROVIDER).contains("ObserverRead");
+        if let Provider::Configured { observers, .. } = &mut options.provider
+            && (has_provider || config.get(crate::router::keys::CLIENT_OBSERVER_READ))
+        {
+            let period = config.get(keys::DFS_CLIENT_FAILOVER_OBSERVER_AUTO_MSYNC_PERIOD);
+            *observers = Some(ObserverOptions {
+                auto_msync_period: if has_provider { period } else { SimDuration::MAX },
+                probe_retry_period: SimDuration::ZERO,
+                syncs_first: false,
+            });
+        }
+        options
     }
 
     /// Switches to `RequestHedgingProxyProvider`.
@@ -132,7 +158,10 @@ impl ClientOptions {
                     }
                     order
                 };
-                let reads = |options| Box::new(ObserverRead::new(options, order(OBSERVER_ORDER)));
+                let reads = |options| {
+                    let probed = if self.is_routed { Vec::new() } else { order(OBSERVER_ORDER) };
+                    Box::new(ObserverRead::new(options, probed))
+                };
                 let failover = ConfiguredFailover::new(order(NAMENODE_ORDER));
                 (ProxyProvider::Configured(failover), observers.map(reads))
             }

@@ -30,11 +30,14 @@ pub mod protocol;
 pub mod quorum_journal;
 mod repair_tracker;
 mod restore;
+#[doc(hidden)]
+pub mod router;
 pub mod secondary;
 pub mod secondary_backup;
 pub mod segment_fetch;
 pub mod snapshot_policy;
 pub mod sshd;
+mod streaming;
 pub mod streams;
 pub mod system;
 pub mod zkfc;

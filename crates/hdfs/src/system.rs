@@ -7,21 +7,23 @@ use hadr_core::rpc::hadoop_ipc_keys;
 use super::keys::{self, HADOOP_3_3, HADOOP_3_4, HADOOP_3_4_PATCHED};
 use super::{
     api, clients, controllers, datanode_roles, fencing, haadmin, journal_roles, journalnode,
-    namenode, namenode_roles, quorum_journal, streams, zkfc,
+    namenode, namenode_roles, quorum_journal, router, streaming, streams, zkfc,
 };
 
 /// HDFS high availability.
 pub const SYSTEM: System = System {
     name: "hdfs",
-    model_version: 24,
+    model_version: 25,
     roles: &[
         &namenode_roles::ROLES,
         &journal_roles::ROLES,
         &controllers::ROLES,
         &datanode_roles::ROLES,
         &clients::ROLES,
+        &streaming::roles::ROLES,
+        &router::roles::ROLES,
     ],
-    interfaces: &[&api::INTERFACES, &controllers::INTERFACES],
+    interfaces: &[&api::INTERFACES, &controllers::INTERFACES, &api::stream_transfer::INTERFACES],
     sections: &[
         KeySection {
             name: "core",
@@ -38,7 +40,7 @@ pub const SYSTEM: System = System {
             keys: keys::ALL,
         },
     ],
-    services: &[&clients::SERVICES],
+    services: &[&clients::SERVICES, &streaming::roles::SERVICES, &[clients::BULK_WRITE]],
     rests_on: &["sites", "dns"],
     sizes: &[&namenode_roles::SIZES, &datanode_roles::SIZES, &controllers::SIZES],
     marks: &[
@@ -47,6 +49,8 @@ pub const SYSTEM: System = System {
         journalnode::tracepoints::TRACEPOINTS,
         zkfc::TRACEPOINTS,
         &[streams::STREAMING],
+        &streaming::events::TRACEPOINTS,
+        &router::roles::TRACEPOINTS,
     ],
     notes: &[
         &namenode_roles::EVENTS,
@@ -56,14 +60,23 @@ pub const SYSTEM: System = System {
         haadmin::EVENTS,
         &datanode_roles::EVENTS,
         &clients::EVENTS,
+        &streaming::events::EVENTS,
+        &router::roles::EVENTS,
     ],
     milestones: zkfc::MILESTONES,
     waits: &[],
-    selectors: &[&namenode_roles::SELECTORS, &datanode_roles::SELECTORS, &SELECTORS],
+    selectors: &[
+        &namenode_roles::SELECTORS,
+        &datanode_roles::SELECTORS,
+        &SELECTORS,
+        &router::roles::SELECTORS,
+    ],
     commands: &[
         &controllers::COMMANDS,
         &clients::COMMANDS,
         &[fencing::script::CHANGE, namenode::INITIALIZE_SHARED_EDITS],
+        &streaming::roles::COMMANDS,
+        &router::roles::COMMANDS,
     ],
     plants: &[
         &journal_roles::BUG_SPECS,

@@ -9,6 +9,7 @@ use hadr_core::rpc::retry::{Failure, MethodClass, Observed};
 use super::data_transfer::{Allocated, BlockId, Nodes};
 pub use super::datanode_protocol::LocatedBlock;
 use super::ha_service::ServiceState;
+use super::lease_calls::LeaseCall;
 
 /// `ClientProtocol`, version 1.
 #[derive(Clone, Copy, Debug)]
@@ -293,6 +294,9 @@ impl RpcInterface for ClientNamenode {
     type StateId = Option<u64>;
 
     fn method(request: &ClientRequest) -> &'static str {
+        if let Some((call, _)) = LeaseCall::of(request) {
+            return call.method();
+        }
         match request {
             ClientRequest::Mkdirs { .. } => "mkdirs",
             ClientRequest::Create { .. } | ClientRequest::StartFile { .. } => "create",

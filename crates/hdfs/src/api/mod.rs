@@ -8,16 +8,20 @@ pub mod data_transfer;
 pub mod datanode_protocol;
 pub mod ha_service;
 pub mod journal_http;
+pub(crate) mod lease_calls;
 pub mod namenode_protocol;
 pub mod nfs;
 pub mod nn_http;
 pub mod qjournal;
 pub mod site_tracker;
+pub(crate) mod stream_transfer;
 pub mod zkfc_protocol;
 
 use hadr_core::model::InterfaceSpec;
 
+pub use self::stream_transfer::StreamRecord;
 pub use super::clients::{default_file_system, file_system};
+pub use super::streaming::{StreamClient, StreamEvent, StreamOutcome};
 pub use super::streams::{AUDIT_RETRY_DELAY, AUDITORS, DfsClient, Ended, Found};
 
 /// The interfaces and message kinds that message faults can target.
@@ -120,6 +124,9 @@ pub const INTERFACES: [InterfaceSpec; 12] = [
             "deleteSnapshot",
             "getSnapshotDiffReport",
             "renewLease",
+            "append",
+            "fsync",
+            "recoverLease",
             "ping",
             "response",
         ],

@@ -339,7 +339,7 @@ impl Node {
             DatanodeCommand::Recover { block: Allocated { block, generation }, nodes }
                 if is_from_active =>
             {
-                self.recover((block_of(block), generation), nodes, false, ctx);
+                self.recover((block_of(block), generation), nodes, ctx);
             }
             DatanodeCommand::Transfer { .. }
             | DatanodeCommand::Invalidate(_)

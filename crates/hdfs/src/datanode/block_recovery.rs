@@ -27,7 +27,13 @@ pub(super) struct BlockRecovery {
 
 impl Node {
     /// `DNA_RECOVERBLOCK`.
-    pub(super) fn recover(
+    pub(super) fn recover(&mut self, block: (PoolBlock, u64), nodes: Nodes, ctx: &mut Ctx<'_>) {
+        if !self.recover_stream(block, nodes, ctx) {
+            self.recover_on(block, nodes, false, ctx);
+        }
+    }
+
+    fn recover_on(
         &mut self,
         (block, generation): (PoolBlock, u64),
         nodes: Nodes,
@@ -42,7 +48,11 @@ impl Node {
         }
     }
 
-    fn commit_recovery(&mut self, (pool_block, generation): (PoolBlock, u64), is_empty: bool) {
+    pub(super) fn commit_recovery(
+        &mut self,
+        (pool_block, generation): (PoolBlock, u64),
+        is_empty: bool,
+    ) {
         let block = Allocated { block: pool_block.block, generation };
         self.services[pool_block.pool as usize].recovered(Recovered { block, is_empty });
     }
@@ -112,6 +122,6 @@ impl Node {
         let BlockRecovery { block, generation, nodes, conn, seems_empty } =
             self.recoveries.swap_remove(index);
         ctx.close(conn);
-        self.recover((block, generation), nodes.without(bad), seems_empty, ctx);
+        self.recover_on((block, generation), nodes.without(bad), seems_empty, ctx);
     }
 }

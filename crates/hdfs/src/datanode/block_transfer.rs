@@ -34,6 +34,9 @@ impl Node {
         requester: Option<Conn>,
         ctx: &mut Ctx<'_>,
     ) {
+        if self.replicas.streams.get(block).is_some() {
+            return self.start_copy(block, to, None, ctx);
+        }
         if self.replicas.current(block).is_none() {
             if let Some(writer) = requester {
                 ctx.send::<DataTransfer>(writer, Data::SetUp { bad: Some(ctx.me()) });

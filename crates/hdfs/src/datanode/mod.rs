@@ -12,6 +12,7 @@ mod block_transfer;
 mod options;
 pub(crate) mod replicas;
 mod service;
+mod streaming;
 pub(super) mod tags;
 
 use std::sync::Arc;
@@ -60,6 +61,7 @@ struct Node {
     /// Reads waiting for the disk.
     readers: OrdMap<u64, (Conn, ProcessId, PoolBlock, u64)>,
     senders: OrdMap<u64, BlockSender>,
+    streaming: streaming::Streaming,
     /// The last id allocated for a timer or disk operation.
     last_id: u64,
 }
@@ -94,7 +96,11 @@ impl Process for DataNode {
     }
 
     fn tag_name(&self, tag: Tag) -> &'static str {
-        let ipc_name = || self.node.as_ref().and_then(|node| node.ipc.tag_name(tag));
+        let ipc_name = || {
+            self.node
+                .as_ref()
+                .and_then(|node| node.ipc.tag_name(tag).or(node.streaming.peers.tag_name(tag)))
+        };
         tags::name(tag.kind).or_else(ipc_name).unwrap_or("datanode timer")
     }
 }
@@ -115,6 +121,7 @@ impl Node {
             recoveries: Vec::new(),
             readers: OrdMap::new(),
             senders: OrdMap::new(),
+            streaming: streaming::Streaming::listen(ctx),
             last_id: 0,
             options: Arc::clone(options),
         }
@@ -127,6 +134,7 @@ impl Node {
 
     fn step(&mut self, input: Input, ctx: &mut Ctx<'_>) {
         match input {
+            _ if self.step_streaming(input, ctx) => {}
             Input::Connection(conn, event) => self.on_connection(conn, event, ctx),
             Input::Timer(tag) => match tag.kind {
                 tags::HEARTBEAT | tags::SLEEP | tags::REPORT | tags::INCREMENTAL_REPORT => {
@@ -186,6 +194,7 @@ impl Node {
     /// `notifyNamenodeDeletedBlock`: deletes a replica and reports it with the next heartbeat.
     fn remove(&mut self, block: PoolBlock, ctx: &mut Ctx<'_>) {
         if let Some((generation, _)) = self.replicas.state_of(block) {
+            self.stop_stream_writer(block, ctx);
             self.replicas.remove(block, ctx);
             let event = Event::Deleted(Allocated { block: block.block, generation });
             self.services[block.pool as usize].queue_event(event);

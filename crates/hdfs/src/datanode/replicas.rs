@@ -11,6 +11,7 @@ use hadr_core::engine::storage::volume::{FileName, Record};
 use hadr_core::history::ContentHash;
 
 use super::options::DataNodeSetup;
+use super::streaming::store::StreamStore;
 use super::tags;
 use crate::api::data_transfer::{Allocated, PoolBlock};
 use crate::api::datanode_protocol::{ReplicaState, Reported};
@@ -77,6 +78,7 @@ pub(super) struct Replicas {
     open: OrdMap<PoolBlock, PartialReplica>,
     /// `RWR` replicas, left open by an earlier incarnation and never resumed.
     left_open: OrdMap<PoolBlock, u64>,
+    pub(super) streams: StreamStore,
 }
 
 /// A replica being written (`RBW`).
@@ -125,7 +127,7 @@ impl Replicas {
                 }
             }
         }
-        Replicas { finalized, open: OrdMap::new(), left_open }
+        Replicas { finalized, open: OrdMap::new(), left_open, streams: StreamStore::load(ctx) }
     }
 
     /// The number of finalized replicas.
@@ -222,6 +224,7 @@ impl Replicas {
     }
 
     pub(super) fn remove(&mut self, block: PoolBlock, ctx: &mut Ctx<'_>) {
+        self.streams.remove(block, ctx);
         let exists = self.state_of(block).is_some();
         self.open.remove(&block);
         self.left_open.remove(&block);
@@ -241,12 +244,15 @@ impl Replicas {
         let open = open.map(|part| (part.complete.generation, ReplicaState::BeingWritten));
         let left = self.left_open.get(&block).map(|left| (*left, ReplicaState::LeftOpen));
         let complete = |replica: Replica| (replica.generation, ReplicaState::Finalized);
-        open.or(left).or_else(|| self.get(block).map(complete))
+        let streamed =
+            || self.streams.get(block).map(|replica| (replica.generation, replica.state));
+        open.or(left).or_else(|| self.get(block).map(complete)).or_else(streamed)
     }
 
     /// Builds the full block report for a block pool.
     pub(super) fn report(&self, pool: u32) -> Vec<Reported> {
         let all = self.finalized.keys().chain(self.open.keys()).chain(self.left_open.keys());
+        let all = all.chain(self.streams.replicas.keys());
         let all: OrdSet<PoolBlock> = all.filter(|block| block.pool == pool).copied().collect();
         let reported = |block: PoolBlock| {
             let (generation, state) = self.state_of(block)?;

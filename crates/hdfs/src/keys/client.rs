@@ -173,7 +173,7 @@ key_table! {
         mechanism: "hdfs/pipeline",
     }
     /// When a client replaces a failed DataNode in a pipeline: NEVER, DEFAULT (when one of three
-    /// remains) or ALWAYS.
+    /// remains, or after a flush or an append) or ALWAYS.
     DFS_CLIENT_REPLACE_DATANODE_POLICY: &'static str {
         name: "dfs.client.block.write.replace-datanode-on-failure.policy",
         unit: Plain,
@@ -187,6 +187,23 @@ key_table! {
         unit: Plain,
         default: &[(HADOOP_3_4, false)],
         sweep: (false, true),
+        mechanism: "hdfs/pipeline",
+    }
+    /// Whether clients replace failed DataNodes in a pipeline at all.
+    DFS_CLIENT_REPLACE_DATANODE_ENABLE: bool {
+        name: "dfs.client.block.write.replace-datanode-on-failure.enable",
+        unit: Plain,
+        default: &[(HADOOP_3_4, true)],
+        sweep: (false, true),
+        mechanism: "hdfs/pipeline",
+    }
+    /// Number of DataNodes with which a write continues when no replacement is available. With 0,
+    /// it fails.
+    DFS_CLIENT_REPLACE_DATANODE_MIN_REPLICATION: u64 {
+        name: "dfs.client.block.write.replace-datanode-on-failure.min-replication",
+        unit: Plain,
+        default: &[(HADOOP_3_4, 0)],
+        sweep: (0, 2),
         mechanism: "hdfs/pipeline",
     }
     /// Passes over all replicas of a block before a read fails.

@@ -17,7 +17,7 @@ pub use self::failover::*;
 pub use self::journal::*;
 pub use self::namenode::*;
 
-const TABLES: [&[&dyn Key]; 11] = [
+const TABLES: [&[&dyn Key]; 13] = [
     journal::ALL,
     namenode::ALL,
     failover::ALL,
@@ -29,6 +29,8 @@ const TABLES: [&[&dyn Key]; 11] = [
     super::distcp::ALL,
     super::dual_ingest::ALL,
     super::snapshot_policy::ALL,
+    super::streaming::roles::ALL,
+    super::router::keys::ALL,
 ];
 
 const ROWS: usize = {

@@ -90,6 +90,10 @@ impl DfsClient {
         DfsClient { options: self.options.hedging(), ..self }
     }
 
+    pub(crate) fn stream_options(&self) -> &StreamOptions {
+        &self.stream_options
+    }
+
     /// Call when the owning process starts.
     pub fn start(&mut self, ctx: &mut Ctx<'_>) {
         self.calls.open(FILE_SYSTEM, self.options.proxy(FILE_SYSTEM, ctx));

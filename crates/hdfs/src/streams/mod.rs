@@ -1,7 +1,7 @@
 //! Client streams for reading and writing file data.
 //!
 //! Upstream: Hadoop `DFSOutputStream`, `DataStreamer`, `DFSInputStream` (3.4.1). Not modelled:
-//! `hflush`, append, hedged reads, short-circuit reads.
+//! hedged reads, short-circuit reads. Flushed and appended files are in `streaming`.
 
 mod dfs_client;
 mod input;
@@ -21,6 +21,7 @@ pub use self::dfs_client::{DfsClient, Ended};
 pub use self::input::Found;
 pub use self::options::StreamOptions;
 pub use self::output::STREAMING;
+pub(crate) use self::output::{MAX_BACKOFF, RECOVERIES_MAX, REPLACEMENTS_MAX};
 use super::api::client_namenode::{ClientNamenode, ClientRequest};
 
 /// Timer kind for a DataNode socket timeout. The argument is the stream's key.

@@ -17,16 +17,17 @@ pub struct StreamOptions {
     pub files_kept: u64,
     /// Whether `hdfs dfs -rm` uses the trash.
     pub has_trash: bool,
-    pub(super) block_bytes: u64,
-    pub(super) replication: u8,
-    pub(super) write_retries: u64,
-    pub(super) close_delay: SimDuration,
-    pub(super) close_retries: u64,
-    pub(super) acquire_failures_max: u64,
-    pub(super) retry_window: SimDuration,
+    pub(crate) block_bytes: u64,
+    pub(crate) replication: u8,
+    pub(crate) write_retries: u64,
+    pub(crate) close_delay: SimDuration,
+    pub(crate) close_retries: u64,
+    pub(crate) acquire_failures_max: u64,
+    pub(crate) retry_window: SimDuration,
     socket_timeout: SimDuration,
     replacement: Replacement,
-    pub(super) best_effort: bool,
+    best_effort: bool,
+    min_replication: u64,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -51,24 +52,45 @@ impl StreamOptions {
             acquire_failures_max: config.get(keys::DFS_CLIENT_MAX_BLOCK_ACQUIRE_FAILURES),
             retry_window: config.get(keys::DFS_CLIENT_RETRY_WINDOW_BASE),
             socket_timeout: config.get(keys::DFS_CLIENT_SOCKET_TIMEOUT),
-            replacement: match config.get(keys::DFS_CLIENT_REPLACE_DATANODE_POLICY).as_str() {
+            replacement: match config
+                .get(keys::DFS_CLIENT_REPLACE_DATANODE_POLICY)
+                .to_uppercase()
+                .as_str()
+            {
+                _ if !config.get(keys::DFS_CLIENT_REPLACE_DATANODE_ENABLE) => Replacement::Never,
                 "NEVER" => Replacement::Never,
                 "ALWAYS" => Replacement::Always,
                 _ => Replacement::Default,
             },
             best_effort: config.get(keys::DFS_CLIENT_REPLACE_DATANODE_BEST_EFFORT),
+            min_replication: config.get(keys::DFS_CLIENT_REPLACE_DATANODE_MIN_REPLICATION),
         }
     }
 
     /// The connect and read timeouts for a pipeline of `nodes` DataNodes
     /// (`getDatanodeReadTimeout`).
-    pub(super) fn timeouts(&self, nodes: usize) -> (SimDuration, SimDuration) {
+    pub(crate) fn timeouts(&self, nodes: usize) -> (SimDuration, SimDuration) {
         let extension = SimDuration::from_millis(READ_TIMEOUT_EXTENSION_MS * nodes as u64);
         (self.socket_timeout, self.socket_timeout.saturating_add(extension))
     }
 
+    /// Whether a write continues on `remaining` DataNodes if it finds no replacement.
+    pub(crate) fn continues_with(&self, remaining: usize) -> bool {
+        self.best_effort || (1..=remaining as u64).contains(&self.min_replication)
+    }
+
+    /// `ReplaceDatanodeOnFailure.satisfy`, for a flushed or appended file.
+    pub(crate) fn should_replace_flushed(&self, remaining: usize) -> bool {
+        remaining < usize::from(self.replication)
+            && match self.replacement {
+                Replacement::Never => false,
+                Replacement::Default => 3 <= self.replication,
+                Replacement::Always => true,
+            }
+    }
+
     /// `ReplaceDatanodeOnFailure.satisfy`, for a file without `hflush`.
-    pub(super) fn should_replace_datanode(&self, remaining: usize) -> bool {
+    pub(crate) fn should_replace_datanode(&self, remaining: usize) -> bool {
         let replication = usize::from(self.replication);
         remaining < replication
             && match self.replacement {

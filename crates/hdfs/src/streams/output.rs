@@ -33,11 +33,11 @@ pub const STREAMING: TracepointSpec = TracepointSpec {
 /// Maximum simulated packets per block.
 const PACKETS_MAX: u64 = 8;
 /// `dfs.client.pipeline.recovery.max-retries`.
-const RECOVERIES_MAX: u32 = 5;
+pub(crate) const RECOVERIES_MAX: u32 = 5;
 /// `dfs.client.block.write.locateFollowingBlock.max.delay.ms`.
-const MAX_BACKOFF: SimDuration = SimDuration::from_secs(60);
+pub(crate) const MAX_BACKOFF: SimDuration = SimDuration::from_secs(60);
 /// Attempts made by `addDatanode2ExistingPipeline`.
-const REPLACEMENTS_MAX: u32 = 3;
+pub(crate) const REPLACEMENTS_MAX: u32 = 3;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum State {
@@ -196,7 +196,7 @@ impl OutputStream {
             (State::RequestingDatanode, ClientResponse::Located(located)) => {
                 match located.nodes.iter().next() {
                     Some(replacement) => self.copy_to(replacement, ctx),
-                    None if self.options.best_effort => {
+                    None if self.options.continues_with(self.nodes.len()) => {
                         self.request_generation_stamp(namenodes, ctx)
                     }
                     None => self.fail("IOException: Failed to replace a bad datanode", ctx),
@@ -407,7 +407,7 @@ impl OutputStream {
                 self.replacements += 1;
                 if self.replacements < REPLACEMENTS_MAX {
                     self.request_datanode(namenodes, ctx);
-                } else if self.options.best_effort {
+                } else if self.options.continues_with(self.nodes.len()) {
                     self.request_generation_stamp(namenodes, ctx);
                 } else {
                     self.fail("IOException: Failed to replace a bad datanode", ctx);

@@ -13,6 +13,7 @@ use crate::api::client_namenode::{
     ClientRequest, ClientResponse, LocatedBlock, NO_DATANODE, NOT_REPLICATED_YET,
 };
 use crate::api::data_transfer::{Allocated, Nodes};
+use crate::api::lease_calls::LeaseCall;
 use crate::namenode::client_calls::{CallResult, exception, path};
 use crate::protocol::namenode::blocks::datanodes::DatanodeId;
 use crate::protocol::namenode::blocks::stored::BlockId;
@@ -58,6 +59,14 @@ impl Blocks {
         log: &mut dyn FnMut(Change),
         ctx: &Ctx<'_>,
     ) -> CallResult {
+        if let Some(call) = LeaseCall::of(&request) {
+            let (result, changes) = self.lease_call(call, holder, tree, ctx.now().monotonic)?;
+            for change in changes {
+                tree.apply(change);
+                log(change);
+            }
+            return Ok(ClientResponse::Done(result));
+        }
         let check_lease = |file| self.check_lease(&path(file), holder, tree);
         let done = match request {
             ClientRequest::AddBlock { path: file, previous, copies: replication, excluded } => {
@@ -132,7 +141,7 @@ impl Blocks {
     }
 
     /// `checkLease`: only the lease holder may modify an open file.
-    fn check_lease(
+    pub(super) fn check_lease(
         &self,
         path: &[Name],
         holder: Holder,
@@ -206,7 +215,12 @@ impl Blocks {
             };
             let mut draw = number << 8;
             let mut nodes: Vec<(u8, u64, ProcessId)> = Vec::new();
-            for id in self.manager.locations(block) {
+            let is_open = || namespace.blocks().get(block).is_some_and(|stored| !stored.complete);
+            let holders = match inode.is_streamed() && is_open() {
+                true => self.manager.expected_locations(block),
+                false => self.manager.locations(block),
+            };
+            for id in holders {
                 draw += 1;
                 let process = self.process_of(id);
                 nodes.push((distance(id), ctx.random(READ_ORDER, draw).first(), process));

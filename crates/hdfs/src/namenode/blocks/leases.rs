@@ -14,7 +14,7 @@ use crate::namenode::shared_journal::SharedJournal;
 use crate::namenode::{NameNode, tags, tracepoints};
 use crate::protocol::namenode::edit::{Edit, EditOp};
 use crate::protocol::namenode::edit_log::QueueFull;
-use crate::protocol::namenode::namespace::{Change, InodeId, Kind, Name};
+use crate::protocol::namenode::namespace::{Change, Inode, InodeId, Kind, Name};
 use crate::protocol::namenode::transition::HaState;
 
 /// `dfs.namenode.lease-recheck-interval-ms`.
@@ -87,6 +87,11 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         self.record_event(tracepoints::LEASE_EXPIRED, file.0, ctx);
         let stored = self.namespace.blocks();
         let blocks = self.blocks.as_mut().expect("the block manager exists");
+        if let Some(inode) = inode.filter(Inode::is_streamed) {
+            let changes =
+                blocks.release(inode, (parent, name), &self.namespace, ctx.now().monotonic);
+            return self.log_internal(&changes, ctx);
+        }
         let is_open = |id: &_| {
             stored.get(*id).is_some_and(|block| !block.complete) || blocks.manager.is_committed(*id)
         };
@@ -119,7 +124,10 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
             true => Change::AbandonBlock { file, block },
             false => Change::UpdateBlock { file, block, generation },
         };
-        if stored.last_of(file).block != block {
+        let is_streamed = self.namespace.child(parent, name).is_some_and(|file| file.is_streamed());
+        if stored.last_of(file).block != block
+            || is_streamed && !blocks.end_recovery(recovered.block)
+        {
             return;
         }
         blocks.manager.complete_recovered(block);

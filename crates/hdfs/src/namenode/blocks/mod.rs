@@ -6,9 +6,11 @@
 mod action_checks;
 mod client_blocks;
 mod datanode_calls;
+mod lease_calls;
 mod leases;
 mod options;
 
+use hadr_core::collections::OrdMap;
 use hadr_core::engine::ctx::Ctx;
 use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::process::Tag;
@@ -28,7 +30,7 @@ use crate::protocol::namenode::blocks::manager::{BlockManager, Unregistered};
 use crate::protocol::namenode::blocks::placement::Place;
 use crate::protocol::namenode::blocks::stored::BlockId;
 use crate::protocol::namenode::leases::Leases;
-use crate::protocol::namenode::namespace::Change;
+use crate::protocol::namenode::namespace::{Change, REOPENED_CONTENT};
 use crate::protocol::namenode::retry_cache::CallKey;
 use crate::protocol::namenode::transition::{HaState, StepOutcome};
 
@@ -46,6 +48,7 @@ pub(super) struct Blocks {
     calls: DatanodeCalls,
     checks: ActionChecks,
     pub(super) leases: Leases,
+    recoveries: OrdMap<BlockId, lease_calls::RecoveryAttempt>,
     /// Indexed by process id.
     ids: Vec<Option<DatanodeId>>,
     /// Ordinal of the last random sample used for placement.
@@ -68,6 +71,7 @@ impl Blocks {
             calls: DatanodeCalls::default(),
             checks: ActionChecks::new(setup.datanodes.len()),
             leases: Leases::new(options.lease_hard_limit),
+            recoveries: OrdMap::new(),
             ids,
             sample_count: 0,
             was_under_replicated: false,
@@ -122,6 +126,10 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
                 self.namespace.blocks().of(file).collect()
             }
             Change::UpdateBlock { block, .. } => vec![block],
+            Change::Add { inode, content: REOPENED_CONTENT, .. } => {
+                let last = self.namespace.blocks().of(inode).last();
+                return last.into_iter().for_each(|block| blocks.manager.reopen(block));
+            }
             Change::Close { parent, name, last } => {
                 if last.is_some() {
                     blocks.manager.forget(self.namespace.take_dropped());
@@ -179,6 +187,7 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
     pub(super) fn deactivate_block_manager(&mut self) {
         if let Some(blocks) = &mut self.blocks {
             blocks.manager.become_standby();
+            blocks.recoveries.clear();
         }
     }
 

@@ -40,6 +40,8 @@ pub(in super::super::super) struct BlocksOptions {
     pub(super) report_work: SimDuration,
     pub(super) reads_stale_last: bool,
     pub(super) lease_hard_limit: SimDuration,
+    /// How long a block recovery may take before another can replace it.
+    pub(super) recovery_timeout: SimDuration,
 }
 
 impl BlocksOptions {
@@ -77,6 +79,7 @@ impl BlocksOptions {
             report_work: config.get(keys::HADR_NAMENODE_REPORT_WORK),
             reads_stale_last: config.get(keys::DFS_NAMENODE_AVOID_READ_STALE_DATANODE),
             lease_hard_limit: config.get(keys::DFS_NAMENODE_LEASE_HARD_LIMIT_SEC),
+            recovery_timeout: heartbeat.times(30),
         }
     }
 }

@@ -1,14 +1,13 @@
 //! Leases on open files. Each client has one lease for all its files, which expires at the hard
 //! limit.
 //!
-//! Upstream: Hadoop `LeaseManager` (3.4.1). The soft limit is not modelled because clients never
-//! compete for an open file.
+//! Upstream: Hadoop `LeaseManager` (3.4.1).
 
-use hadr_core::collections::OrdMap;
+use hadr_core::collections::{OrdMap, OrdSet};
 use hadr_core::engine::time::{Monotonic, SimDuration};
 use hadr_core::mutation;
 
-use super::namespace::{Change, InodeId, Name};
+use super::namespace::{Change, InodeId, Name, REOPENED_CONTENT};
 use super::retry_cache::CallKey;
 
 /// A client (`clientName`).
@@ -21,31 +20,44 @@ const NAMENODE: Holder = Holder(0);
 /// The lease holder and directory entry of each file under construction, as persisted in edits and
 /// images.
 #[derive(Clone, Debug, Default)]
-pub struct OpenFiles(OrdMap<InodeId, (Holder, (InodeId, Name))>);
+pub struct OpenFiles {
+    leases: OrdMap<InodeId, (Holder, (InodeId, Name))>,
+    /// Files whose last block has a length in the edit log.
+    flushed: OrdSet<InodeId>,
+}
 
 impl OpenFiles {
     /// Applies a new or replayed edit. Returns the holder if the edit grants a lease.
     pub fn apply(&mut self, change: Change, call: Option<CallKey>) -> Option<Holder> {
         match change {
-            Change::Add { parent, name, inode, .. } => {
+            Change::Add { parent, name, inode, content } => {
+                self.flushed.extend((content == REOPENED_CONTENT).then_some(inode));
                 let holder = call.map_or(NAMENODE, |call| Holder(call.client));
-                self.0.insert(inode, (holder, (parent, name)));
+                self.leases.insert(inode, (holder, (parent, name)));
                 return Some(holder);
             }
             Change::ReassignLease { file } => {
-                self.0.get_mut(&file)?.0 = NAMENODE;
+                self.leases.get_mut(&file)?.0 = NAMENODE;
                 return Some(NAMENODE);
             }
             Change::Close { parent, name, .. } | Change::Delete { parent, name } => {
-                self.0.retain(|_, (_, entry)| *entry != (parent, name));
+                self.leases.retain(|_, (_, entry)| *entry != (parent, name));
+                if !self.flushed.is_empty() {
+                    self.flushed = self
+                        .flushed
+                        .iter()
+                        .copied()
+                        .filter(|file| self.leases.contains_key(file))
+                        .collect();
+                }
             }
             Change::Rename { from, to } => {
-                let entries = self.0.values_mut().map(|(_, entry)| entry);
+                let entries = self.leases.values_mut().map(|(_, entry)| entry);
                 entries.filter(|entry| **entry == from).for_each(|entry| *entry = to);
             }
+            Change::AddBlock { file, .. } => _ = self.flushed.remove(&file),
+            Change::UpdateBlock { file, .. } => _ = self.flushed.insert(file),
             Change::Mkdir { .. }
-            | Change::AddBlock { .. }
-            | Change::UpdateBlock { .. }
             | Change::AbandonBlock { .. }
             | Change::SetReplication { .. }
             | Change::CreateSnapshot(_)
@@ -57,16 +69,20 @@ impl OpenFiles {
 
     /// The lease holder, or `None` if the file is not open.
     pub fn holder_of(&self, file: InodeId) -> Option<Holder> {
-        self.0.get(&file).map(|(holder, _)| *holder)
+        self.leases.get(&file).map(|(holder, _)| *holder)
     }
 
     /// The parent directory and name of an open file.
     pub fn entry_of(&self, file: InodeId) -> Option<(InodeId, Name)> {
-        self.0.get(&file).map(|(_, entry)| *entry)
+        self.leases.get(&file).map(|(_, entry)| *entry)
+    }
+
+    pub(crate) fn is_last_block_flushed(&self, file: InodeId) -> bool {
+        self.flushed.contains(&file)
     }
 
     fn holders(&self) -> impl Iterator<Item = Holder> {
-        self.0.values().map(|(holder, _)| *holder)
+        self.leases.values().map(|(holder, _)| *holder)
     }
 }
 
@@ -99,10 +115,10 @@ impl Leases {
 
     /// Applies a new or replayed edit. Acquiring a file renews the holder's lease.
     pub fn apply(&mut self, change: Change, call: Option<CallKey>, now: Monotonic) {
-        let open = self.files.0.len();
+        let open = self.files.leases.len();
         let holder = self.files.apply(change, call);
         self.renewed.extend(holder.map(|holder| (holder, now)));
-        if self.files.0.len() < open || holder == Some(NAMENODE) {
+        if self.files.leases.len() < open || holder == Some(NAMENODE) {
             self.renewed.retain(|holder, _| self.files.holders().any(|owner| owner == *holder));
         }
     }
@@ -115,6 +131,12 @@ impl Leases {
     /// `renewAllLeases`: needed on failover because the standby received no renewals (HDFS-2812).
     pub fn renew_all(&mut self, now: Monotonic) {
         self.renewed.values_mut().for_each(|renewed| *renewed = now);
+    }
+
+    /// The time since the lease on an open file was renewed.
+    pub(crate) fn since_renewal(&self, file: InodeId, now: Monotonic) -> SimDuration {
+        let renewed = self.files.holder_of(file).and_then(|holder| self.renewed.get(&holder));
+        renewed.map_or(SimDuration::MAX, |renewed| now.since(*renewed))
     }
 
     pub fn time_to_next_expiry(&self, now: Monotonic) -> SimDuration {
@@ -130,7 +152,7 @@ impl Leases {
             if mutation!("datanodes/no-lease-expiry", self.hard_limit < now.since(*renewed), false)
             {
                 *renewed = now;
-                let own = self.files.0.iter().filter(|(_, (owner, _))| owner == holder);
+                let own = self.files.leases.iter().filter(|(_, (owner, _))| owner == holder);
                 expired.extend(own.map(|(file, (_, entry))| (*file, *entry)));
             }
         }

@@ -17,6 +17,10 @@ pub struct InodeId(pub u64);
 pub const ROOT: InodeId = InodeId(16_385);
 /// Content hash of a file closed by lease recovery, which does not hold what the writer intended.
 pub(super) const TRUNCATED_CONTENT: u64 = u64::MAX;
+/// Content hash of a streamed file, whose records only the DataNodes know.
+pub(crate) const STREAMED_CONTENT: u64 = u64::MAX - 1;
+/// Marks a [`Change::Add`] that reopens a streamed file (`OP_APPEND`).
+pub(crate) const REOPENED_CONTENT: u64 = u64::MAX - 2;
 
 /// One component of a path, hashed.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -37,6 +41,13 @@ pub struct Inode {
     pub kind: Kind,
     /// Hash of the content, checked by the audit.
     pub content: u64,
+}
+
+impl Inode {
+    /// Whether an open file belongs to a streaming writer.
+    pub(crate) const fn is_streamed(&self) -> bool {
+        self.content == STREAMED_CONTENT
+    }
 }
 
 /// A namespace mutation, as recorded in the edit log.
@@ -335,6 +346,12 @@ impl Namespace {
         match change {
             Change::Mkdir { parent, name, inode, content } => {
                 self.add((parent, name), Inode { id: inode, kind: Kind::Directory, content })
+            }
+            Change::Add { parent, name, inode: id, content: REOPENED_CONTENT } => {
+                self.blocks.reopen(id);
+                let open =
+                    Inode { id, kind: Kind::File { complete: false }, content: STREAMED_CONTENT };
+                self.put((parent, name), open).is_some_and(|closed| closed.id == id)
             }
             Change::Add { parent, name, inode, content } => {
                 let kind = Kind::File { complete: false };

@@ -16,5 +16,6 @@ pub mod placement;
 pub mod redundancy;
 pub mod rules;
 pub mod stored;
+mod streamed;
 #[cfg(test)]
 mod tests;

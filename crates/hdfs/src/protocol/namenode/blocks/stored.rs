@@ -189,6 +189,15 @@ impl StoredBlocks {
         }
     }
 
+    /// Puts a file's last block under construction again.
+    pub(in super::super) fn reopen(&mut self, file: InodeId) {
+        let last = self.last_of(file).block;
+        if let Some(block) = self.blocks.get_mut(last).filter(|block| block.complete) {
+            block.complete = false;
+            self.total -= u64::from(block.blocks);
+        }
+    }
+
     /// Removes the blocks of a deleted file.
     pub(in super::super) fn remove_file(&mut self, file: InodeId) {
         let gone: Vec<BlockId> = self.of(file).collect();

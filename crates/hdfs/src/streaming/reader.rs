@@ -1,0 +1,86 @@
+//! Reads the records of a streamed file.
+//!
+//! Upstream: Hadoop `DFSInputStream` (3.4.1). Unlike it, this continues after a missing block.
+
+use super::StreamOutcome;
+use super::io::Io;
+use crate::api::client_namenode::{ClientRequest, ClientResponse, FILE_NOT_FOUND, LocatedBlock};
+use crate::api::data_transfer::PoolBlock;
+use crate::api::stream_transfer::{StreamMessage, StreamRecord};
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct Reader {
+    blocks: Vec<LocatedBlock>,
+    block_index: usize,
+    node_index: usize,
+    /// Records read from the current block.
+    offset: usize,
+    /// Passes over the current block's DataNodes that have failed.
+    failures: u64,
+    records: Vec<StreamRecord>,
+    missing_blocks: usize,
+}
+
+impl Reader {
+    pub(super) fn open(io: &mut Io<'_, '_>) -> Reader {
+        Reader::locate(io);
+        Reader::default()
+    }
+
+    pub(super) fn locate(io: &mut Io<'_, '_>) {
+        io.call(ClientRequest::GetBlockLocations { path: io.path, snapshot: None });
+    }
+
+    pub(super) fn on_namenode(
+        &mut self,
+        result: Result<ClientResponse, &'static str>,
+        io: &mut Io<'_, '_>,
+    ) {
+        match result {
+            Ok(ClientResponse::Locations(Some(blocks))) => {
+                (self.blocks, self.node_index) = (blocks, 0);
+                self.read(io);
+            }
+            Ok(_) => io.fail(FILE_NOT_FOUND),
+            Err(error) => io.fail(error),
+        }
+    }
+
+    fn read(&mut self, io: &mut Io<'_, '_>) {
+        io.disconnect();
+        while let Some(located) = self.blocks.get(self.block_index) {
+            let LocatedBlock { pool, block, generation, nodes } = *located;
+            if let Some(node) = nodes.iter().nth(self.node_index) {
+                let (block, offset) = (PoolBlock { pool, block }, self.offset);
+                return io.request(node, StreamMessage::Read { block, generation, offset }, 0);
+            }
+            if self.failures < io.options().acquire_failures_max {
+                self.failures += 1;
+                return io.sleep(io.options().retry_window.times(self.failures));
+            }
+            io.ctx.log_error("BlockMissingException: Could not obtain block");
+            self.missing_blocks += 1;
+            self.next_block();
+        }
+        let records = std::mem::take(&mut self.records);
+        io.finish(StreamOutcome::Read { records, missing_blocks: self.missing_blocks });
+    }
+
+    const fn next_block(&mut self) {
+        self.block_index += 1;
+        (self.node_index, self.offset, self.failures) = (0, 0, 0);
+    }
+
+    pub(super) fn on_datanode(&mut self, message: Option<&StreamMessage>, io: &mut Io<'_, '_>) {
+        if let Some(StreamMessage::Records { records, has_more }) = message {
+            self.records.extend_from_slice(records);
+            self.offset += records.len();
+            if !has_more {
+                self.next_block();
+            }
+        } else {
+            self.node_index += 1;
+        }
+        self.read(io);
+    }
+}
