@@ -6,9 +6,9 @@ use hadr_scenario::syntax::diagnostic::{Diagnostic, SpannedError, shortened};
 
 use crate::cluster::{ImportedProcess, derive};
 use crate::flags::{
-    CLUSTER_EXPORT, CORE_SITE, ENV_FILE, HAPROXY_CFG, HBASE_SITE, HDFS_SITE, HIVE_SITE,
-    IMPALA_FLAGS, KEEPALIVED_CONF, MY_CNF, ORCHESTRATOR_CONF, PATRONI_YML, WORKERS, YARN_SITE,
-    ZOO_CFG,
+    CLUSTER_EXPORT, CORE_SITE, ENV_FILE, HAPROXY_CFG, HBASE_SITE, HDFS_RBF_SITE, HDFS_SITE,
+    HIVE_SITE, IMPALA_FLAGS, KEEPALIVED_CONF, MY_CNF, ORCHESTRATOR_CONF, PATRONI_YML, WORKERS,
+    YARN_SITE, ZOO_CFG,
 };
 use crate::gather::{Gathered, gather};
 use crate::importer::{Draft, Importer};
@@ -20,6 +20,7 @@ pub const IMPORTER: Importer = Importer::new(
     &[
         CORE_SITE,
         HDFS_SITE,
+        HDFS_RBF_SITE,
         HIVE_SITE,
         ENV_FILE,
         MY_CNF,
@@ -62,7 +63,11 @@ fn build(draft: &mut Draft<'_>, gathered: Gathered) -> Result<(), SpannedError> 
     let servers = Some(servers).filter(|servers| !servers.is_empty() || is_standalone);
     cluster.has_zoo_cfg = !zoo.is_empty();
     if stack.is_empty() || has_hadoop || cluster.has_zoo_cfg {
+        let routers = crate::routers::Routers::find(&mut keys)?;
         cluster = derive(cluster, &mut keys, servers, table)?;
+        if let Some(routers) = routers {
+            cluster = routers.add(cluster, &mut keys, table)?;
+        }
     }
     for (role, host, place) in impala_daemons {
         cluster.run(&table.host(&host, place)?, ImportedProcess::new(role));
@@ -79,6 +84,7 @@ fn build(draft: &mut Draft<'_>, gathered: Gathered) -> Result<(), SpannedError> 
     }
     let balanced = stack.settings(&mut cluster, table, vocabulary)?;
     datanodes::add(&mut cluster, &workers, table)?;
+    cluster.has_streams = keys.properties.keys().any(|key| key.contains(".replace-datanode-on-"));
     let unread = stack.haproxy.map(|balancers| balancers.unread).unwrap_or_default();
     let keepalived = stack.keepalived.map(|found| found.lines(&mut cluster));
     let others = [

@@ -47,6 +47,8 @@ pub(super) struct Cluster {
     pub(super) is_mysql: bool,
     /// The Metastore uses an embedded Derby database.
     pub(super) derby: bool,
+    /// The files configure pipeline recovery, which suggests streaming writers.
+    pub(super) has_streams: bool,
     /// Further roles whose services get clients.
     pub(super) workload_roles: BTreeSet<&'static str>,
     /// Notes to show the user.

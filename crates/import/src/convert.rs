@@ -40,6 +40,9 @@ const NEGATIVE: &[(&str, u64, &str)] = &[
     ("dfs.ha.log-roll.period", NEVER, "the standby never triggers an edit log roll"),
     ("dfs.ha.tail-edits.period.backoff-max", 0, "backoff is disabled"),
     ("ipc.client.rpc-timeout.ms", 0, "RPCs have no timeout"),
+    ("dfs.federation.router.observer.state.id.refresh.period", NEVER, "routers never refresh it"),
+    ("dfs.federation.router.store.membership.expiration", 0, "registrations never expire"),
+    ("dfs.federation.router.health.monitor.timeout", 0, "polls have no timeout"),
 ];
 /// The scenario key for an `ha.zookeeper.quorum` that lists only part of the ensemble.
 const SERVERS: &str = "hadr.zkfc.servers";

@@ -6,6 +6,8 @@ pub(crate) const CORE_SITE: FileFlag =
     FileFlag::repeatable("--core-site", "core-site.xml (repeatable; later files take precedence)");
 pub(crate) const HDFS_SITE: FileFlag =
     FileFlag::repeatable("--hdfs-site", "hdfs-site.xml (repeatable; later files take precedence)");
+pub(crate) const HDFS_RBF_SITE: FileFlag =
+    FileFlag::repeatable("--hdfs-rbf-site", "hdfs-rbf-site.xml of the HDFS routers (repeatable)");
 pub(crate) const HIVE_SITE: FileFlag = FileFlag::repeatable(
     "--hive-site",
     "hive-site.xml of the Hive Metastore (repeatable; later files take precedence)",

@@ -7,9 +7,9 @@ use crate::display::file_name;
 use crate::environment::Environment;
 use crate::exports::{self, Export, Settings};
 use crate::flags::{
-    CLUSTER_EXPORT, CORE_SITE, ENV_FILE, HAPROXY_CFG, HBASE_SITE, HDFS_SITE, HIVE_SITE,
-    IMPALA_FLAGS, KEEPALIVED_CONF, MY_CNF, ORCHESTRATOR_CONF, PATRONI_YML, WORKERS, YARN_SITE,
-    ZOO_CFG,
+    CLUSTER_EXPORT, CORE_SITE, ENV_FILE, HAPROXY_CFG, HBASE_SITE, HDFS_RBF_SITE, HDFS_SITE,
+    HIVE_SITE, IMPALA_FLAGS, KEEPALIVED_CONF, MY_CNF, ORCHESTRATOR_CONF, PATRONI_YML, WORKERS,
+    YARN_SITE, ZOO_CFG,
 };
 use crate::importer::{Draft, SourceFile};
 use crate::inputs::FileFlag;
@@ -80,14 +80,20 @@ fn hadoop(
     let rows = draft.vocabulary.keys_of("hadoop");
     let mut core = site(draft, &CORE_SITE, &export.core_site, &environment.core_site)?;
     draft.notes.extend(load_hdfs_default(&mut core, &rows));
-    let hdfs = site(draft, &HDFS_SITE, &export.hdfs_site, &environment.hdfs_site)?;
+    let mut hdfs = site(draft, &HDFS_SITE, &export.hdfs_site, &environment.hdfs_site)?;
+    let source = draft.sources.len();
+    hdfs.extend(site(draft, &HDFS_RBF_SITE, &Settings::default(), &[])?);
+    let has_routers = hdfs.iter().any(|property| property.name.starts_with(crate::routers::PREFIX));
+    if !has_routers && source < draft.sources.len() {
+        return Err(draft.diagnostic(unrelated(source, "dfs.federation.router setting")));
+    }
     let mut paths = draft.inputs.paths(&HDFS_SITE).into_iter();
     // A container's variables are its whole configuration.
     let has_hdfs_site =
         paths.any(|path| file_name(path) != "core-site.xml") || !environment.core_site.is_empty();
     let keys =
         Resources::load([core, hdfs].concat(), &rows).map_err(|error| draft.diagnostic(error))?;
-    if !has_hdfs_site {
+    if !has_hdfs_site && !has_routers {
         let note = consistency::check_core_site_suffices(&keys)
             .map_err(|error| draft.diagnostic(error))?;
         draft.notes.extend(note);

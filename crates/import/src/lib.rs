@@ -38,6 +38,7 @@ mod options;
 mod patroni;
 mod raw_settings;
 mod resources;
+mod routers;
 mod secrets;
 mod signatures;
 mod site_file;

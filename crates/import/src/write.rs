@@ -255,7 +255,8 @@ impl ScenarioWriter<'_> {
             // SQL inserts need HDFS. Hive inserts take seconds each and block one another.
             let is_suitable = |name| match name {
                 "sql-insert" => has(NAMENODE),
-                "hive-insert" => false,
+                "hdfs-stream" => self.cluster.has_streams,
+                "hdfs-bulk-write" | "hive-insert" => false,
                 _ => true,
             };
             let services = self.vocabulary.services.iter().filter(|service| service.needs == needs);

@@ -10,9 +10,9 @@ use hadr_scenario::syntax::diagnostic::SourcePos;
 use crate::cluster::RPC;
 use crate::display::file_name;
 use crate::flags::{
-    CLUSTER_EXPORT, CORE_SITE, ENV_FILE, HAPROXY_CFG, HBASE_SITE, HDFS_SITE, HIVE_SITE, HOSTS,
-    IMPALA_FLAGS, KEEPALIVED_CONF, MY_CNF, ORCHESTRATOR_CONF, PATRONI_YML, WORKERS, YARN_SITE,
-    ZOO_CFG,
+    CLUSTER_EXPORT, CORE_SITE, ENV_FILE, HAPROXY_CFG, HBASE_SITE, HDFS_RBF_SITE, HDFS_SITE,
+    HIVE_SITE, HOSTS, IMPALA_FLAGS, KEEPALIVED_CONF, MY_CNF, ORCHESTRATOR_CONF, PATRONI_YML,
+    WORKERS, YARN_SITE, ZOO_CFG,
 };
 use crate::inputs::FileFlag;
 use crate::xml::{self, Property};
@@ -21,9 +21,10 @@ use crate::{
     zoo_cfg,
 };
 
-const STANDARD_NAMES: [(&str, FileFlag); 16] = [
+const STANDARD_NAMES: [(&str, FileFlag); 17] = [
     ("core-site.xml", CORE_SITE),
     ("hdfs-site.xml", HDFS_SITE),
+    ("hdfs-rbf-site.xml", HDFS_RBF_SITE),
     ("hive-site.xml", HIVE_SITE),
     ("hivemetastore-site.xml", HIVE_SITE),
     ("metastore-site.xml", HIVE_SITE),
@@ -113,6 +114,7 @@ pub(super) fn kind(path: &str, text: &str, is_given: bool) -> Result<FileFlag, &
             xml::parse(0, text).is_ok_and(|steps| steps.is_empty())
         }
         HAPROXY_CFG => !is_given && !stack::has_known_backends(&haproxy::read(0, text)),
+        HDFS_RBF_SITE => xml::parse(0, text).is_ok() && !has_router_keys(&properties(text)),
         MY_CNF => !is_given && !signatures::mysql(text),
         _ => false,
     };
@@ -163,9 +165,16 @@ fn properties(text: &str) -> Vec<Property> {
     properties
 }
 
+fn has_router_keys(properties: &[Property]) -> bool {
+    properties.iter().any(|property| property.name.starts_with(crate::routers::PREFIX))
+}
+
 fn site_kind(path: &str, text: &str) -> Option<FileFlag> {
     let properties = properties(text);
     let has = |prefix: &&str| properties.iter().any(|property| property.name.starts_with(prefix));
+    if has_router_keys(&properties) && (is_named(path, &["rbf"]) || !has(&RPC)) {
+        return Some(HDFS_RBF_SITE);
+    }
     let by_keys = SITE_KEYS.iter().find(|(prefixes, _)| prefixes.iter().any(has));
     let is_other_service =
         is_named(path, &["mapred", "tez", "httpf", "km", "rbf", "ranger", "oozie"]);
