@@ -94,6 +94,7 @@ impl<'a> Design<'a> {
             ("zookeeper", "ZooKeeper server"),
             ("zkfc", "failover controller"),
             ("datanode", "DataNode"),
+            ("router", "router"),
             ("metastore", "Metastore"),
             ("database", "database"),
             ("statestored", "statestored"),

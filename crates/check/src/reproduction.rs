@@ -123,6 +123,7 @@ pub(super) const INSERTS: &str = "hive-insert";
 const QUERIES: &str = "sql-query";
 const DDL: &str = "sql-ddl";
 const FILES: &str = "hdfs-write";
+const STREAMS: &str = "hdfs-stream";
 
 /// The prefix of the override that sets the fault list.
 pub(super) const FAULTS: &str = "fault=";
@@ -186,6 +187,8 @@ pub(super) enum Workload<'a> {
     Ddl,
     /// HDFS file writes with data.
     Files(Option<&'a str>),
+    /// Records flushed to open HDFS files.
+    Streams(Option<&'a str>),
 }
 
 impl Workload<'_> {
@@ -195,6 +198,7 @@ impl Workload<'_> {
             | Workload::Readers(nameservice)
             | Workload::NewClients(nameservice)
             | Workload::SharedFiles(nameservice)
+            | Workload::Streams(nameservice)
             | Workload::Files(nameservice) => nameservice.map(str::to_string),
             Workload::Ensemble
             | Workload::Tables
@@ -239,6 +243,7 @@ impl Workload<'_> {
             Workload::Queries => (vec![load(QUERIES, slowly, None)], QUERIES),
             Workload::Ddl => (vec![load(DDL, slowly, None)], DDL),
             Workload::Files(nameservice) => (vec![load(FILES, slowly, nameservice)], FILES),
+            Workload::Streams(nameservice) => (vec![load(STREAMS, slowly, nameservice)], STREAMS),
         }
     }
 }

@@ -12,7 +12,10 @@ mod fencing;
 mod keys;
 mod names;
 mod placement;
+mod routers;
 mod statements;
+mod streams;
+mod tenants;
 mod timeouts;
 mod voters;
 mod yarn;
@@ -36,6 +39,9 @@ pub const FAMILIES: &[Family] = &[
     keys::FAMILY,
     defaults::FAMILY,
     yarn::FAMILY,
+    routers::FAMILY,
+    streams::FAMILY,
+    tenants::FAMILY,
 ];
 
 /// Removes all other findings about a setting whose value cannot be parsed.
@@ -63,4 +69,5 @@ pub(crate) fn drop_masked_reproductions(design: &Design<'_>, findings: &mut [Fin
             .for_each(|finding| finding.drill = None);
     }
     statements::drop_unpromotable_reproductions(design, findings);
+    routers::adapt_reproductions(design, findings);
 }
