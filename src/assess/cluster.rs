@@ -14,10 +14,11 @@ use crate::Error;
 use crate::inspection::Inspection;
 
 /// The probes of an imported cluster, by service.
-const PROBES: [(&str, &str); 7] = [
+const PROBES: [(&str, &str); 8] = [
     ("hdfs-meta-write", r#"clients=3,pace="1s""#),
     ("hdfs-meta-read", r#"clients=2,pace="1s""#),
     ("hdfs-write", r#"clients=3,pace="3s""#),
+    ("hdfs-stream", r#"clients=3,pace="1s""#),
     ("zk-write", r#"clients=3,pace="200ms""#),
     ("hms-ddl", r#"clients=3,pace="3s""#),
     ("sql-query", r#"clients=3,pace="3s""#),

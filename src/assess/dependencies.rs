@@ -4,6 +4,8 @@ use std::collections::BTreeMap;
 
 use hadr_check::design::Nameservice;
 use hadr_check::{CheckReport, Design};
+use hadr_hdfs::router::keys::SAFEMODE_ENABLE;
+use hadr_hdfs::router::options::has_local_store;
 use hadr_scenario::model::ProcessSpec;
 use petgraph::graph::NodeIndex;
 
@@ -145,8 +147,17 @@ impl<'a> Builder<'a> {
         let serves = |one: &&ProcessSpec| one.group.is_none() || one.group.as_deref() == *name;
         let datanodes = Vec::from_iter(self.design.of_role("datanode").filter(serves));
         let has_one_copy = self.design.effective_value(namenodes[0], "dfs.replication").text == "1";
+        let routers = Vec::from_iter(self.design.of_role("router").filter(serves));
+        // Routers enter safe mode when they cannot read their state store.
+        let state_store = routers.first().and_then(|router| {
+            let config = self.design.scenario.settings.config_of(router);
+            let is_needed = config.get(SAFEMODE_ENABLE) && !has_local_store(&config);
+            self.ensembles.values().next().copied().filter(|_| is_needed)
+        });
         let needs = [
             self.quorum(1, namenodes),
+            self.quorum(1, &routers),
+            state_store,
             Some(self.takeover(namenodes, failover)),
             match service.filer {
                 Some(filer) => self.quorum(1, &[filer]),

@@ -25,7 +25,7 @@ const PLACES_MAX: usize = 4;
 const STORES: [&str; 6] = ["namenode", "journalnode", "filer", "zookeeper", "datanode", "database"];
 
 /// The name, the required role, the target and the fault. A role as the target means one daemon.
-const STANDARD: [(&str, &str, &str, &str); 22] = [
+const STANDARD: [(&str, &str, &str, &str); 24] = [
     ("NameNode crash", "namenode", "active-namenode", CRASH),
     ("NameNode hang", "namenode", "active-namenode", HANG),
     ("NameNode host loss", "namenode", "active-namenode", HOST),
@@ -37,6 +37,8 @@ const STANDARD: [(&str, &str, &str, &str); 22] = [
     ("ZooKeeper crash", "zk-client", "zk-leader", CRASH),
     ("ZooKeeper partition", "zk-client", "zk-leader", PARTITION),
     ("DataNode host loss", "datanode", "busiest-datanode", HOST),
+    ("router crash", "router", "busiest-router", CRASH),
+    ("router host loss", "router", "busiest-router", HOST),
     ("Metastore host loss", "metastore", "busiest-metastore", HOST),
     ("database host loss", "database", "primary-database", HOST),
     ("impalad host loss", "impalad", "busiest-impalad", HOST),

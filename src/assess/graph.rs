@@ -8,10 +8,11 @@ use petgraph::graph::{DiGraph, NodeIndex};
 use serde::Serialize;
 
 /// The roles that appear in the graph, with their names in reports.
-const ROLES: [(&str, &str); 22] = [
+const ROLES: [(&str, &str); 23] = [
     ("namenode", "NameNode"),
     ("secondary-namenode", "Secondary NameNode"),
     ("zkfc", "ZKFC"),
+    ("router", "router"),
     ("journalnode", "JournalNode"),
     ("filer", "NFS server"),
     ("zookeeper", "ZooKeeper"),

@@ -77,7 +77,9 @@ fn replaces_proxy_provider(plan: &Plan<'_>) -> bool {
     ];
     plan.all("namenode").chain(plan.all("hdfs-client")).any(|process| {
         let class = plan.setting(process, DFS_CLIENT_FAILOVER_PROXY_PROVIDER);
-        !MODELLED.contains(&class.rsplit('.').next().unwrap_or_default())
+        let class = class.rsplit('.').next().unwrap_or_default();
+        !(MODELLED.contains(&class)
+            || plan.has("router") && class.starts_with("RouterObserverRead"))
     }) && plan.all("namenode").any(|namenode| plan.fails_while_active(namenode))
 }
 

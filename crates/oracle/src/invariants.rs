@@ -42,6 +42,7 @@ pub(super) fn violation_message(invariant: &str, process: &str) -> String {
         "datanode-obeys-newest-active" => "obeyed a standby or deposed NameNode",
         "datanode-deletes-named-replicas" => "deleted a replica that the command did not name",
         "datanode-reports-new-replicas" => "dropped an incremental block report",
+        "datanode-acknowledges-current-writer" => "acknowledged a packet of a fenced writer",
         "metastore-locks-before-update" => "updated a shared row without locking it",
         "metastore-commits-before-success" => "reported success for an uncommitted write",
         "metastore-logs-its-changes" => "wrote only one of a table change and its event",
