@@ -16,6 +16,9 @@ use Case::{Field, Lines, Set, Stack};
 
 pub(super) const BASE: &str = "scenarios/cases/base.toml";
 const DATA: &str = "scenarios/cases/data/base.toml";
+const ROUTERS: &str = "scenarios/architectures/hdfs/routers.toml";
+const STREAMS: &str = "scenarios/architectures/hdfs/streaming-writers.toml";
+const TENANTS: &str = "scenarios/architectures/hdfs/shared-journalnodes.toml";
 const STACK: &str = "scenarios/cases/impala/base.toml";
 pub(super) const METASTORES: &str = "scenarios/cases/metastore/base.toml";
 pub(super) const BALANCED: &str = "scenarios/architectures/hms/hms-load-balanced.toml";
@@ -47,6 +50,39 @@ const BARE_PROPERTIES: &str = "<property name='hive.metastore.uris' value='thrif
 
 /// A design for each rule that has no reproduction.
 pub(super) const UNSIMULATED: &[(&str, Case)] = &[
+    (
+        "routers/cache-goes-stale",
+        Set(ROUTERS, &["config.hdfs.dfs.federation.router.cache.ttl=10m"]),
+    ),
+    (
+        "routers/registration-expires",
+        Set(ROUTERS, &["config.hdfs.dfs.federation.router.store.membership.expiration=300"]),
+    ),
+    (
+        "routers/local-state-store",
+        Set(ROUTERS, &["config.hdfs.dfs.federation.router.store.driver.class=StateStoreFileImpl"]),
+    ),
+    ("routers/retries-run-twice", Set(ROUTERS, &[])),
+    ("routers/no-zookeeper-address", Lines(&["dfs.federation.router.handler.count = 20"])),
+    (
+        "streams/pipeline-shrinks",
+        Set(
+            STREAMS,
+            &["config.hdfs.dfs.client.block.write.replace-datanode-on-failure.policy=NEVER"],
+        ),
+    ),
+    (
+        "streams/unknown-policy",
+        Set(
+            STREAMS,
+            &["config.hdfs.dfs.client.block.write.replace-datanode-on-failure.policy=NONE"],
+        ),
+    ),
+    ("tenants/shared-journalnodes", Set(TENANTS, &[])),
+    (
+        "tenants/few-journal-handlers",
+        Set(TENANTS, &["config.hdfs.dfs.journalnode.handler.count=1"]),
+    ),
     ("fencing/ssh-key-type", Lines(&["dfs.ha.fencing.ssh.private-key-files = /id_ed25519"])),
     ("keys/no-root-element", Stack(&[("hive-site.xml", BARE_PROPERTIES)])),
     ("voters/listed-twice", Lines(&["ha.zookeeper.quorum = z1:2181,z2:2181,z2:2181"])),
@@ -58,6 +94,20 @@ pub(super) const UNSIMULATED: &[(&str, Case)] = &[
 
 /// At least one design for each other rule.
 pub(super) const CASES: &[(&str, Case)] = &[
+    ("routers/single-router", Set(ROUTERS, &["topology.roles.router=1"])),
+    (
+        "routers/unmonitored-namenode",
+        Set(ROUTERS, &["config.hdfs.dfs.federation.router.monitor.namenode=nn1"]),
+    ),
+    ("routers/no-isolation", Set(TENANTS, &["topology.roles.router=4"])),
+    (
+        "routers/too-few-handlers",
+        Set(
+            "scenarios/cases/router/tenants-with-fairness.toml",
+            &["config.hdfs.dfs.federation.router.handler.count=2"],
+        ),
+    ),
+    ("streams/no-spare-datanode", Set(STREAMS, &["topology.roles.datanode=3"])),
     ("fencing/missing", Set(BASE, &["config.hdfs.dfs.ha.fencing.methods=\"\""])),
     (
         "fencing/unreadable",

@@ -435,6 +435,11 @@ fn proves_disk_and_default_rules() {
 }
 
 #[test]
+fn proves_router_and_stream_rules() {
+    prove(&["routers", "streams"]);
+}
+
+#[test]
 fn proves_name_and_data_rules() {
     prove(&["names", "data"]);
 }

@@ -1,5 +1,6 @@
 //! Small, lightly loaded scenarios for testing one key at a time.
 
+mod hdfs;
 mod nodes;
 mod queries;
 mod quorums;
@@ -132,7 +133,9 @@ pub(super) const KILLED: SmallCase = SmallCase {
 
 /// All cases, starting with the plain failover.
 pub(super) fn all() -> impl Iterator<Item = &'static SmallCase> {
-    [&[KILLED], nodes::CASES, quorums::CASES, tables::CASES, queries::CASES].into_iter().flatten()
+    [&[KILLED], nodes::CASES, quorums::CASES, tables::CASES, queries::CASES, hdfs::CASES]
+        .into_iter()
+        .flatten()
 }
 
 impl SmallCase {

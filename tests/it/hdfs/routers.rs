@@ -1,0 +1,47 @@
+//! How routers choose NameNodes.
+
+use hadr_core::engine::SimDuration;
+
+use super::{ack_gap, has_event, run, sent};
+
+const PROMOTE: &str = "haadmin-transition-to-active";
+
+#[test]
+fn router_finds_active_by_rotating_its_cache() {
+    // The routers last reloaded before the first promotion, so their caches show two standbys.
+    for active in ["nn1", "nn2"] {
+        let promotion =
+            format!("fault=[{{kind='admin',command='{PROMOTE}',arguments=['{active}'],at='0s'}}]");
+        let sets = [
+            &promotion,
+            "topology.roles.zkfc=0",
+            "config.hdfs.dfs.ha.automatic-failover.enabled=false",
+            "config.hdfs.dfs.federation.router.cache.ttl=1000h",
+            "config.hdfs.dfs.federation.router.safemode.enable=false",
+            "run.horizon=60s",
+        ];
+        let record = run("router/no-active-in-the-cache", &sets);
+        assert!(!has_event(&record, "router/active-changed"));
+        assert!(20 < sent(&record, "QJournalProtocol.journal", "jn1"), "{active} takes writes");
+    }
+}
+
+#[test]
+fn observer_reads_need_router_and_client_settings() {
+    let observer_reads = |set: &str| {
+        let record = run("incident-observer-far-behind", &["fault=[]", "run.horizon=60s", set]);
+        sent(&record, "ClientProtocol.getFileInfo", "nn3")
+    };
+    assert!(5 < observer_reads("config.hdfs.dfs.federation.router.observer.read.default=true"));
+    assert_eq!(observer_reads("config.hdfs.dfs.federation.router.observer.read.default=false"), 0);
+    assert_eq!(observer_reads("config.hdfs.dfs.client.rbf.observer.read.enable=false"), 0);
+}
+
+#[test]
+fn manual_safe_mode_blocks_writes_until_it_is_left() {
+    let command = "kind='admin',target='router',command='dfsrouteradmin-safemode'";
+    let fault = |action, at| format!("{{{command},arguments=['{action}'],at='{at}'}}");
+    let faults = format!("fault=[{},{}]", fault("enter", "1s"), fault("leave", "21s"));
+    let gap = ack_gap(&run("router/router-killed", &[&faults]));
+    assert!((SimDuration::from_secs(20)..SimDuration::from_secs(45)).contains(&gap));
+}
