@@ -35,7 +35,7 @@ const STORES: [&str; 9] =
 , "etcd"];
 
 /// The name, the required role, the target and the fault. A role as the target means one daemon.
-const STANDARD: [(&str, &str, &str, &str); 38] = [
+const STANDARD: [(&str, &str, &str, &str); 40] = [
     ("NameNode crash", "namenode", "active-namenode", CRASH),
     ("NameNode hang", "namenode", "active-namenode", HANG),
     ("NameNode host loss", "namenode", "active-namenode", HOST),
@@ -51,6 +51,8 @@ const STANDARD: [(&str, &str, &str, &str); 38] = [
     ("ResourceManager hang", "resourcemanager", "active-resourcemanager", HANG),
     ("ResourceManager host loss", "resourcemanager", "active-resourcemanager", HOST),
     ("NodeManager host loss", "nodemanager", "busiest-nodemanager", HOST),
+    ("router crash", "router", "busiest-router", CRASH),
+    ("router host loss", "router", "busiest-router", HOST),
     ("Metastore host loss", "metastore", "busiest-metastore", HOST),
     ("database host loss", "database", "primary-database", HOST),
     ("HiveServer2 crash", "hiveserver2", "busiest-hiveserver2", CRASH),

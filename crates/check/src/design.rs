@@ -99,6 +99,7 @@ impl<'a> Design<'a> {
             ("resourcemanager", "ResourceManager"),
             ("kdc", "KDC"),
             ("hiveserver2", "HiveServer2 instance"),
+            ("router", "router"),
             ("metastore", "Metastore"),
             ("database", "database"),
             ("statestored", "statestored"),

@@ -124,6 +124,7 @@ pub(super) const INSERTS: &str = "hive-insert";
 const QUERIES: &str = "sql-query";
 const DDL: &str = "sql-ddl";
 const FILES: &str = "hdfs-write";
+const STREAMS: &str = "hdfs-stream";
 
 /// The prefix of the override that sets the fault list.
 pub(super) const FAULTS: &str = "fault=";
@@ -191,6 +192,8 @@ pub(super) enum Workload<'a> {
     Ddl,
     /// HDFS file writes with data.
     Files(Option<&'a str>),
+    /// Records flushed to open HDFS files.
+    Streams(Option<&'a str>),
 }
 
 impl Workload<'_> {
@@ -200,6 +203,7 @@ impl Workload<'_> {
             | Workload::Readers(nameservice)
             | Workload::NewClients(nameservice)
             | Workload::SharedFiles(nameservice)
+            | Workload::Streams(nameservice)
             | Workload::Files(nameservice) => nameservice.map(str::to_string),
             Workload::Ensemble
             | Workload::Applications
@@ -248,6 +252,7 @@ impl Workload<'_> {
             Workload::Queries => (vec![load(QUERIES, slowly, None)], QUERIES),
             Workload::Ddl => (vec![load(DDL, slowly, None)], DDL),
             Workload::Files(nameservice) => (vec![load(FILES, slowly, nameservice)], FILES),
+            Workload::Streams(nameservice) => (vec![load(STREAMS, slowly, nameservice)], STREAMS),
         }
     }
 }

@@ -49,6 +49,8 @@ pub(super) struct Cluster {
     pub(super) derby: bool,
     /// Completed applications in YARN's state store.
     pub(super) stored_applications: Option<u64>,
+    /// The files configure pipeline recovery, which suggests streaming writers.
+    pub(super) has_streams: bool,
     /// Further roles whose services get clients.
     pub(super) workload_roles: BTreeSet<&'static str>,
     /// Notes to show the user.

@@ -43,6 +43,7 @@ mod options;
 mod patroni;
 mod raw_settings;
 mod resources;
+mod routers;
 mod secrets;
 mod security;
 mod signatures;

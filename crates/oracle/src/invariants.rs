@@ -47,6 +47,7 @@ pub(super) fn violation_message(invariant: &str, process: &str) -> String {
         "resourcemanager-needs-zookeeper" => "stayed active long after it had lost ZooKeeper",
         "resourcemanager-fails-to-standby" => "stayed active after reporting a failed transition",
         "resourcemanager-retries-promotion" => "could not become active, although nothing failed",
+        "datanode-acknowledges-current-writer" => "acknowledged a packet of a fenced writer",
         "metastore-locks-before-update" => "updated a shared row without locking it",
         "metastore-commits-before-success" => "reported success for an uncommitted write",
         "metastore-logs-its-changes" => "wrote only one of a table change and its event",

@@ -27,6 +27,17 @@ pub(super) const INERT_KEYS: &[(&str, &str)] = &[
     // Read, but not exercised by these cases.
     ("hadr.security.server-relogin", "only the case incident-kdc-away depends on it"),
     ("dfs.client.retry.policy.spec", "that policy is off"),
+    ("dfs.federation.router.client.retry.max.attempts", "no observer is far behind"),
+    ("dfs.federation.router.connect.max.retries.on.timeouts", "routers reuse their connections"),
+    ("dfs.federation.router.connect.timeout", "likewise"),
+    ("dfs.federation.router.fairness.acquire.timeout", "the routers serve one unnamed nameservice"),
+    ("dfs.federation.router.fairness.handler.count", "likewise"),
+    ("dfs.federation.router.fairness.policy.controller.class", "likewise"),
+    ("dfs.federation.router.observer.read.overrides", "likewise"),
+    ("hadr.client.router-nameservice", "likewise"),
+    ("dfs.federation.router.health.monitor.timeout", "each router monitors its own host"),
+    ("dfs.federation.router.monitor.namenode", "likewise"),
+    ("dfs.namenode.ip-proxy-users", "the routed calls are idempotent"),
     ("dfs.namenode.lifeline.rpc-address", "a handler is always free"),
     (
         "yarn.resourcemanager.ha.failover-controller.active-standby-elector.zk.retries",

@@ -16,7 +16,10 @@ mod keys;
 mod kubernetes;
 mod names;
 mod placement;
+mod routers;
 mod statements;
+mod streams;
+mod tenants;
 mod timeouts;
 mod voters;
 mod yarn;
@@ -45,6 +48,9 @@ pub const FAMILIES: &[Family] = &[
     kafka::FAMILY,
     kubernetes::etcd::FAMILY,
     kubernetes::control_plane::FAMILY,
+    routers::FAMILY,
+    streams::FAMILY,
+    tenants::FAMILY,
 ];
 
 /// Removes all other findings about a setting whose value cannot be parsed.
@@ -73,4 +79,5 @@ pub(crate) fn drop_masked_reproductions(design: &Design<'_>, findings: &mut [Fin
             .for_each(|finding| finding.drill = None);
     }
     statements::drop_unpromotable_reproductions(design, findings);
+    routers::adapt_reproductions(design, findings);
 }

@@ -20,7 +20,7 @@ pub use self::failover::*;
 pub use self::journal::*;
 pub use self::namenode::*;
 
-const TABLES: [&[&dyn Key]; 12] = [
+const TABLES: [&[&dyn Key]; 14] = [
     journal::ALL,
     namenode::ALL,
     heap::ALL,
@@ -34,6 +34,8 @@ const TABLES: [&[&dyn Key]; 12] = [
     super::distcp::ALL,
     super::dual_ingest::ALL,
     super::snapshot_policy::ALL,
+    super::streaming::roles::ALL,
+    super::router::keys::ALL,
 ];
 
 const ROWS: usize = {

@@ -1,6 +1,7 @@
 //! Small, lightly loaded scenarios for testing one key at a time.
 
 mod kubernetes;
+mod hdfs;
 mod nodes;
 mod queries;
 mod quorums;
@@ -148,9 +149,11 @@ pub(super) fn all() -> impl Iterator<Item = &'static SmallCase> {
         yarn::CASES,
         security::CASES,
         kubernetes::CASES,
-    ]
-    .into_iter()
-    .flatten()
+    , hdfs::CASES]
+    
+        .into_iter()
+    
+        .flatten()
 }
 
 impl SmallCase {
