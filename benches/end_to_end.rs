@@ -23,8 +23,14 @@ const PARTS: [(&str, fn()); 5] = [
 ];
 
 /// One failover of each system, below `builtin/cases`.
-const FAILOVERS: &[&str] =
-    &["nn-process-kill", "etcd/etcd-leader-killed", "kubernetes/namenode-node-lost"];
+const FAILOVERS: &[&str] = &[
+    "nn-process-kill",
+    "yarn/kill",
+    "kafka/kraft-controller-killed",
+    "kafka/zookeeper-controller-killed",
+    "etcd/etcd-leader-killed",
+    "kubernetes/namenode-node-lost",
+];
 
 struct Cost {
     elapsed_s: f64,

@@ -48,7 +48,12 @@ inventory::submit!(hadr_core::model::existing_data::DataAuditors(&[
 const CHECKS: &[&[Family]] = &[hadr_check::FAMILIES];
 
 /// Every importer, in running order. Its flags are added to `hadr import` and `hadr check`.
-pub const IMPORTERS: &[Importer] = &[hadr_import::IMPORTER, hadr_import::KRB5_IMPORTER, hadr_import::KAFKA_IMPORTER, hadr_import::KUBERNETES_IMPORTER];
+pub const IMPORTERS: &[Importer] = &[
+    hadr_import::IMPORTER,
+    hadr_import::KRB5_IMPORTER,
+    hadr_import::KAFKA_IMPORTER,
+    hadr_import::KUBERNETES_IMPORTER,
+];
 
 /// Every registered rule family, in documentation order.
 pub fn check_families() -> impl Iterator<Item = &'static Family> {

@@ -22,8 +22,7 @@ const PARTITION: &str = r#"kind="network-partition",for="3m""#;
 /// The most racks, domains or sites that are tried, of each kind.
 const PLACES_MAX: usize = 4;
 
-const STORES: [&str; 9] =
-    [
+const STORES: [&str; 9] = [
     "namenode",
     "journalnode",
     "filer",
@@ -32,10 +31,11 @@ const STORES: [&str; 9] =
     "database",
     "kafka-broker",
     "kafka-controller",
-, "etcd"];
+    "etcd",
+];
 
 /// The name, the required role, the target and the fault. A role as the target means one daemon.
-const STANDARD: [(&str, &str, &str, &str); 40] = [
+const STANDARD: [(&str, &str, &str, &str); 44] = [
     ("NameNode crash", "namenode", "active-namenode", CRASH),
     ("NameNode hang", "namenode", "active-namenode", HANG),
     ("NameNode host loss", "namenode", "active-namenode", HOST),

@@ -184,7 +184,6 @@ fn failovers_match_measurements() {
         for span in experiment["spans"].as_array().unwrap() {
             let [real, model] = ["measured", "simulated"]
                 .map(|side| span[side]["p50_s"].as_f64().unwrap_or(f64::MAX));
-            #[expect(clippy::float_arithmetic, reason = "compares reported seconds")]
             let differs = (real / 10.0).max(0.5) < (real - model).abs();
             if differs {
                 differences += &format!(

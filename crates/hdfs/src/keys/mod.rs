@@ -20,7 +20,7 @@ pub use self::failover::*;
 pub use self::journal::*;
 pub use self::namenode::*;
 
-const TABLES: [&[&dyn Key]; 14] = [
+const TABLES: [&[&dyn Key]; 15] = [
     journal::ALL,
     namenode::ALL,
     heap::ALL,

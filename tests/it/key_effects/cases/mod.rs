@@ -1,7 +1,7 @@
 //! Small, lightly loaded scenarios for testing one key at a time.
 
-mod kubernetes;
 mod hdfs;
+mod kubernetes;
 mod nodes;
 mod queries;
 mod quorums;
@@ -149,11 +149,10 @@ pub(super) fn all() -> impl Iterator<Item = &'static SmallCase> {
         yarn::CASES,
         security::CASES,
         kubernetes::CASES,
-    , hdfs::CASES]
-    
-        .into_iter()
-    
-        .flatten()
+        hdfs::CASES,
+    ]
+    .into_iter()
+    .flatten()
 }
 
 impl SmallCase {
