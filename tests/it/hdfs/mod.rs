@@ -24,9 +24,10 @@ fn sent(record: &Record, kind: &str, to: &str) -> u64 {
     rows.map(|row| row.count).sum()
 }
 
-/// The longest gap between acknowledgements in the first workload.
+/// The longest gap between acknowledgements of metadata writes.
 fn ack_gap(record: &Record) -> SimDuration {
-    record.services[0].measure.ack_gap.expect("requests succeed after the fault")
+    let writes = record.services.iter().find(|service| service.name == "hdfs-meta-write");
+    writes.and_then(|service| service.measure.ack_gap).expect("requests succeed after the fault")
 }
 
 /// Asserts that no property is violated and that every acknowledged write was audited.

@@ -29,8 +29,12 @@ fn router_finds_active_by_rotating_its_cache() {
 #[test]
 fn observer_reads_need_router_and_client_settings() {
     let observer_reads = |set: &str| {
-        let record = run("incident-observer-far-behind", &["fault=[]", "run.horizon=60s", set]);
-        sent(&record, "ClientProtocol.getFileInfo", "nn3")
+        // Excludes start-up, when a router that knows no active may try any NameNode.
+        let [early, all] = ["run.warm_up=30s", "run.warm_up=90s"].map(|length| {
+            let record = run("incident-observer-far-behind", &["fault=[]", length, set]);
+            sent(&record, "ClientProtocol.getFileInfo", "nn3")
+        });
+        all - early
     };
     assert!(5 < observer_reads("config.hdfs.dfs.federation.router.observer.read.default=true"));
     assert_eq!(observer_reads("config.hdfs.dfs.federation.router.observer.read.default=false"), 0);
