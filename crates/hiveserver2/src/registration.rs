@@ -124,8 +124,11 @@ impl Registration {
 
     /// Returns whether the input is the ZooKeeper client's.
     pub(crate) fn on_input(&mut self, input: Input, ctx: &mut Ctx<'_>) -> bool {
-        let is_own = matches!(input, Input::Timer(tag) if self.zookeeper.on_timer(tag, ctx))
-            || matches!(input, Input::Connection(conn, event) if self.zookeeper.on_connection(conn, event, ctx));
+        let is_own = if let Input::Connection(conn, event) = input {
+            self.zookeeper.on_connection(conn, event, ctx)
+        } else {
+            matches!(input, Input::Timer(tag) if self.zookeeper.on_timer(tag, ctx))
+        };
         while let Some(event) = self.zookeeper.poll() {
             match event {
                 _ if self.is_closed => {}
