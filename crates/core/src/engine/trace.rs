@@ -87,7 +87,9 @@ impl World {
             if let EventKind::Message { interface, place: slot, .. } = cause.what
                 && let Some(traced) = in_flight.remove(&(interface, slot))
                 // After the last traced message, the slot may have an unknown occupant.
-                && (!is_cut_short || next < traced_messages.len() || traced_messages[traced].event == cause.cause)
+                && (!is_cut_short
+                    || next < traced_messages.len()
+                    || traced_messages[traced].event == cause.cause)
             {
                 traced_messages[traced].read = Some((event, cause.at));
             }

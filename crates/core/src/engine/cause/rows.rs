@@ -1,7 +1,7 @@
 //! An append-only list of rows of variable-length integers (LEB128), with access by index.
 //!
-//! Unlike a `PackedLog`, it stays compact if a few values of a field are large, as in a mix of event
-//! kinds. A row starts with its length in bytes, and omits trailing zeros.
+//! Unlike a `PackedLog`, it stays compact if a few values of a field are large, as in a mix of
+//! event kinds. A row starts with its length in bytes, and omits trailing zeros.
 
 use std::sync::Arc;
 
