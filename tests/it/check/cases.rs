@@ -29,6 +29,7 @@ const NO_WITNESS: &str = "topology.site=[{name='main',region='home',racks=['a','
     {name='users',region='users'}]";
 const ETCD: &str = "scenarios/architectures/kubernetes/etcd.toml";
 const KUBERNETES: &str = "scenarios/fuzz/kubernetes.toml";
+const UNMODELLED_FLAGS: &str = "tests/data/unmodelled-kubernetes-flags.toml";
 const NFS: &str = "scenarios/architectures/nfs-no-fencing.toml";
 const FOUR_DATABASES: &str = "<configuration>\
     <property><name>hive.metastore.uris</name><value>thrift://m:9083</value></property>\
@@ -54,7 +55,7 @@ pub(super) const UNSIMULATED: &[(&str, Case)] = &[
     ("etcd/invalid-timers", Set(ETCD, &["config.etcd.heartbeat-interval=500"])),
     ("etcd/timers-differ", Set(ETCD, &["override.etcd2.election-timeout=5000"])),
     ("etcd/no-pre-vote", Set(ETCD, &["config.etcd.profile=etcd-3.4"])),
-    ("etcd/unsafe-flag", Set(ETCD, &["config.etcd.force-new-cluster=true"])),
+    ("etcd/unsafe-flag", Set(UNMODELLED_FLAGS, &[])),
     ("kubernetes/no-leader-election", Set(KUBERNETES, &["config.kubernetes.leader-elect=false"])),
     (
         "kubernetes/invalid-lease-timers",
@@ -68,10 +69,7 @@ pub(super) const UNSIMULATED: &[(&str, Case)] = &[
         "kubernetes/short-grace-period",
         Set(KUBERNETES, &["config.kubernetes.nodeLeaseDurationSeconds=40"]),
     ),
-    (
-        "kubernetes/pod-eviction-timeout",
-        Set(KUBERNETES, &["config.kubernetes.pod-eviction-timeout=30s"]),
-    ),
+    ("kubernetes/pod-eviction-timeout", Set(UNMODELLED_FLAGS, &[])),
     ("fencing/ssh-key-type", Lines(&["dfs.ha.fencing.ssh.private-key-files = /id_ed25519"])),
     ("keys/no-root-element", Stack(&[("hive-site.xml", BARE_PROPERTIES)])),
     ("voters/listed-twice", Lines(&["ha.zookeeper.quorum = z1:2181,z2:2181,z2:2181"])),

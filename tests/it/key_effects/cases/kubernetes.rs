@@ -15,11 +15,12 @@ pub(super) const CASES: &[SmallCase] = &[
         horizon: "9m",
         roles: "etcd = 3\nkube-apiserver = 1\nkube-controller-manager = 1\nkubelet = 3\n\
                 kube-scheduler = { count = 2, on = \"rack:a\" }\nkubectl = 1\n\
-                zookeeper = { count = 3, on = [\"host:n1\", \"host:n2\", \"host:n1\"] }\n\
+                zookeeper = { count = 3, on = [\"host:n1\", \"host:n1\", \"host:n2\"] }\n\
                 [[topology.host]]\nname = \"n1\"\nruns = [\"kubelet\"]\n\
                 [[topology.host]]\nname = \"n2\"\nruns = [\"kubelet\"]\n",
         config: &[("kubernetes", "hadr.statefulsets", "zookeeper")],
-        load: "[[workload]]\nservice = \"kube-job\"\nclients = 1\npace = \"5s\"\n",
+        load: "[[workload]]\nservice = \"kube-job\"\nclients = 1\npace = \"5s\"\n\
+               [[workload]]\nservice = \"zk-write\"\nclients = 1\npace = \"5s\"\n",
         faults: r#"
 [[fault]]
 kind = "stop"
