@@ -142,11 +142,19 @@ impl Scenario {
                 readers.entry(role.family).or_default().push(Group::Process(process.name.clone()));
             }
         }
+        // These keys share HDFS's family.
+        let optional = [("yarn.", "resourcemanager"), ("dfs.federation.router.", "router")];
+        let has = |role| self.topology.processes.iter().any(|process| process.built_by == role);
+        let has_reader =
+            |key: &str| optional.iter().all(|(start, role)| !key.starts_with(start) || has(*role));
         let misconfigurations = readers.into_iter().map(|(family, of)| {
-            let keys = vocabulary.keys_of(family).into_values();
+            let keys =
+                vocabulary.keys_of(family).into_values().filter(|key| has_reader(key.name()));
             let lines = keys.filter(|key| !key.name().starts_with("hadr.")).flat_map(|key| {
                 let ends = <[String; 2]>::from(key.sweep_text()).into_iter();
-                ends.filter(|end| !end.is_empty()).map(|end| (key.name().to_string(), end))
+                // A digest would be redacted in the finding, which then would not replay.
+                ends.filter(|end| !end.is_empty() && !end.starts_with("digest:"))
+                    .map(|end| (key.name().to_string(), end))
             });
             Misconfigurations { of, lines: Vec::from_iter(BTreeSet::from_iter(lines)) }
         });
