@@ -8,8 +8,9 @@ use serde_json::Value;
 
 use crate::Error;
 
-/// Shorter runs consist mostly of transitions, in which nothing is omitted.
-const SPARSE_HORIZON_MIN: SimDuration = SimDuration::from_secs(2 * 3_600);
+/// Short runs consist mostly of transitions, in which nothing is omitted. The horizon would be a
+/// poor criterion, because results must not depend on it.
+const SPARSE_WARM_UP_MIN: SimDuration = SimDuration::from_secs(600);
 
 /// How much of a run is simulated.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, ValueEnum, Serialize, Deserialize)]
@@ -21,7 +22,7 @@ pub enum Mode {
     Exact,
     /// Omit idle heartbeats between transitions; every client request is still simulated
     Sparse,
-    /// Sparse for designs whose run.horizon is at least 2h, otherwise exact
+    /// Sparse for designs whose run.warm_up is at least 10m, otherwise exact
     Auto,
 }
 
@@ -36,7 +37,7 @@ impl Mode {
     }
 
     pub(crate) fn is_sparse_for(self, design: &Scenario) -> bool {
-        self == Mode::Sparse || self == Mode::Auto && SPARSE_HORIZON_MIN <= design.run.horizon
+        self == Mode::Sparse || self == Mode::Auto && SPARSE_WARM_UP_MIN <= design.run.warm_up
     }
 
     /// Sets the mode of a design, before any disaster is applied to it.

@@ -14,9 +14,9 @@ use crate::test_support::Case;
 
 const SHORT_WARM_UP: &str = "run.warm_up=3m";
 
-/// A horizon of two hours makes sparse mode the default.
+/// A warm-up of ten minutes makes sparse mode the default.
 const DESIGN: &str = r#"
-run = { warm_up = "2m", horizon = "2h" }
+run = { warm_up = "10m", horizon = "2h" }
 sizes = { kudu-tablets = 1 }
 topology.roles = { kudu-master = 3, kudu-tserver = 3 }
 workload = [{ service = "kudu-upsert", clients = 1, rate = "12/m" }]
