@@ -59,15 +59,12 @@ const EXAMPLES: &[(&str, &str)] = &[
     (
         "run",
         r"
-  # Kill the active NameNode and measure the failover
-  hadr run builtin/cases/nn-process-kill.toml
+  # Kill the active NameNode and measure the failover; export metrics for Prometheus
+  hadr run builtin/cases/nn-process-kill.toml --metrics run.om
 
   # Apply a disaster to a design and write an interactive timeline
   hadr run builtin/architectures/stock-qjm.toml \
-    --under builtin/disasters/host-power-loss.toml --seed 7 --html run.html
-
-  # Export what monitoring would have seen, for Prometheus
-  hadr run builtin/cases/nn-process-kill.toml --metrics run.om",
+    --under builtin/disasters/host-power-loss.toml --seed 7 --html run.html",
     ),
     (
         "compare",

@@ -113,7 +113,8 @@ pub(crate) fn alert_test(monitored: &Monitored, naming: Naming, rules: &[String]
         "# hadr alert test, for `promtool test rules`. It fails if an alert fires.\n\
          rule_files: {}\nevaluation_interval: {step}ms\ntests:\n\
          - interval: {step}ms\n  promql_expr_test:\n  \
-         - expr: min_over_time(timestamp(ALERTS{{alertstate=\"firing\"}})[{range}ms:{step}ms])\n    \
+         - expr: min_over_time(timestamp(ALERTS{{alertstate=\"firing\"}})\
+         [{range}ms:{step}ms])\n    \
          eval_time: {end}ms\n    exp_samples: []\n  input_series:\n",
         json!(rules)
     );
