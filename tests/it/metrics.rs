@@ -79,6 +79,7 @@ fn scraping_does_not_change_the_result() {
 }
 
 #[test]
+#[ignore = "needs promtool: `.ci/run` runs it"]
 fn promtool_loads_every_sample() {
     let folder = Folder::new();
     folder.expect(&format!("{KILL} --metrics run.om --metrics-interval 5s"), 0, "");
@@ -88,6 +89,7 @@ fn promtool_loads_every_sample() {
 }
 
 #[test]
+#[ignore = "needs promtool: `.ci/run` runs it"]
 fn alerts_fire_as_the_guide_says() {
     let (guide, folder) = (include_str!("../../docs/guides/alerts.md"), Folder::new());
     let block = |start| guide.split(start).nth(1).unwrap().split("```").next().unwrap();
