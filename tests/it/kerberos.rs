@@ -38,6 +38,20 @@ fn clients_without_tokens_need_the_kdc() {
 }
 
 #[test]
+fn executors_need_no_kdc() {
+    let sets = [
+        "topology.roles.kdc=1",
+        "config.core.hadoop.security.authentication=kerberos",
+        "config.krb5.ticket_lifetime=2m",
+        "fault.0.target=kdc",
+        "run.horizon=5m",
+    ];
+    for service in &run("yarn/kill", &sets).services {
+        assert!(matches!(service.measure.rto, Rto::Lasted(rto) if rto == SimDuration::ZERO));
+    }
+}
+
+#[test]
 fn kdc_failover_takes_timeout_times_retries() {
     let case = "kerberos/replica-kdc-takes-over";
     assert_eq!(

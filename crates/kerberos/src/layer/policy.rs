@@ -25,8 +25,9 @@ const DAEMONS: [&str; 13] = [
     "catalogd",
     "statestored",
 ];
-/// These use YARN's own tokens, which need no KDC.
-const TOKEN_PROTOCOLS: [&str; 2] = ["ApplicationMasterProtocol", "ContainerManagementProtocol"];
+/// These use YARN's own tokens or a job's shared secret, which need no KDC.
+const TOKEN_PROTOCOLS: [&str; 3] =
+    ["ApplicationMasterProtocol", "ContainerManagementProtocol", "ExecutorBackend"];
 const JOURNALNODE: &str = "journalnode";
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
