@@ -200,6 +200,7 @@ impl<'a> Builder<'a> {
                     stores_in("filesystem") && !value("fs.state-store.uri").starts_with("file:")
                 }),
                 self.any("nodemanager"),
+                self.kerberos_if(managers[0], "hadoop.security.authentication", "kerberos"),
             ];
             self.service(&qualified("YARN", *group, groups.len()), &needs);
         }
