@@ -195,3 +195,12 @@ fn failovers_match_measurements() {
     }
     expect_test::expect_file![format!("{data}/differences.txt")].assert_eq(&differences);
 }
+
+#[test]
+fn broken_pem_block_is_rejected_and_not_printed() {
+    let folder = crate::cli::Folder::new();
+    let text = "broker.id=1\nzookeeper.connect=z:2181\nssl.keystore.key=-----BEGIN\nSECRET==\n";
+    folder.file("server.properties", text);
+    let (status, output) = folder.run("import server.properties");
+    assert!(status == 2 && output.contains("PEM") && !output.contains("SECRET"), "{output}");
+}

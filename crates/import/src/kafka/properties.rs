@@ -50,8 +50,13 @@ impl Properties {
         file: &SourceFile,
     ) -> Result<Properties, SpannedError> {
         templates::reject_lines(file.source, &file.text)?;
-        let (lines, overridden) =
-            zoo_cfg::split_duplicates(zoo_cfg::read_with_duplicates(file.source, &file.text));
+        let lines = zoo_cfg::read_with_duplicates(file.source, &file.text);
+        // The rest of the block would be read as keys, and listed as unused.
+        let is_cut = |line: &&Line| line.value.rfind("-----END") < line.value.rfind("-----BEGIN");
+        if let Some(line) = lines.iter().find(is_cut) {
+            return Err(invalid(line, "a PEM block with a backslash after each line but the last"));
+        }
+        let (lines, overridden) = zoo_cfg::split_duplicates(lines);
         draft.overridden.extend(overridden.into_iter().map(|line| (family, line)));
         let keys = draft.vocabulary.keys_of(family);
         for line in &lines {
