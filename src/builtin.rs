@@ -9,7 +9,7 @@ use include_dir::{Dir, include_dir};
 static SCENARIOS: Dir<'_> = include_dir!("$CARGO_MANIFEST_DIR/scenarios");
 const PREFIX: &str = "builtin/";
 
-/// The family that gives a first result in 1 to 2 minutes.
+/// The family that gives a first result in about a minute.
 pub(crate) const OVERVIEW_FAMILY: &str = "overview";
 /// The family that `hadr compare` runs without arguments.
 const DEFAULT_FAMILY: &str = "whole";
@@ -258,7 +258,7 @@ impl Family {
 pub(crate) const FAMILIES: &[Family] = &[
     Family {
         name: OVERVIEW_FAMILY,
-        description: "Single-site HA and six DR designs under six disasters (1 to 2 minutes)",
+        description: "Single-site HA and six DR designs under six disasters (about a minute)",
         files: &[OVERVIEW],
     },
     Family {

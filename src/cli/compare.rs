@@ -312,7 +312,7 @@ fn announce_full_comparison(args: &CompareArgs, grid: &Grid) {
     let limit = if args.precision.is_some() { "up to " } else { "" };
     print_stderr(&format!(
         "Comparing {} designs under {} disasters: {limit}{runs} runs.\n\
-         For a result in 1 to 2 minutes, use `{} compare overview`.",
+         For a result in about a minute, use `{} compare overview`.",
         grid.designs.len(),
         grid.disasters.len(),
         program()

@@ -32,7 +32,7 @@ const EXAMPLES: &[(&str, &str)] = &[
   # Start here: assess a bundled example, or add the path of your own files
   hadr assess
 
-  # Compare single-site HA with the DR designs (1 to 2 minutes)
+  # Compare single-site HA with the DR designs (about a minute)
   hadr compare overview",
     ),
     (
@@ -69,7 +69,7 @@ const EXAMPLES: &[(&str, &str)] = &[
     (
         "compare",
         r"
-  # Compare single-site HA with six DR designs (1 to 2 minutes)
+  # Compare single-site HA with six DR designs (about a minute)
   hadr compare overview
 
   # Compare default and tuned HDFS timeouts when a host loses power

@@ -405,7 +405,7 @@ fn compare_defaults_to_builtin_designs() {
     let compare = ["compare", "--runs", "1", "--out", &out];
     let (text, stderr, status) = outcome(&[&compare[..], &sets].concat());
     let notice = "Comparing 8 designs under 41 disasters: 301 runs.\n\
-                  For a result in 1 to 2 minutes, use `hadr compare overview`.\n";
+                  For a result in about a minute, use `hadr compare overview`.\n";
     assert_eq!((stderr.as_str(), status), (notice, 0), "{text}");
     let summary: Value = serde_json::from_str(&folder.read("out/summary.json")).expect("JSON");
     let cells = summary["cells"].as_array().expect("cells");
