@@ -13,7 +13,7 @@ use crate::reproduction::{Reproduction, Symptom, fault, seconds};
 const NO_ELECTION: Rule = Rule {
     id: "kubernetes/no-leader-election",
     severity: Severity::Lethal,
-    title: "several controller managers or schedulers are active at once",
+    title: "two controller managers or schedulers are active at once",
     because: "without leader election, every replica acts on its own view of the cluster",
 };
 pub(super) const INVALID_LEASE: Rule = Rule {
