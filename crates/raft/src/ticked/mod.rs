@@ -165,6 +165,13 @@ impl<C: Clone> Node<C> {
             }
             Message::VoteResponse(vote) => {
                 self.drive(from, |replica, out| replica.on_vote_response(from, vote, NOW, out));
+                // A rejection's term counts at once, since a dead peer leaves the vote undecided.
+                if let Some(term) =
+                    vote.term.filter(|term| !vote.is_granted && self.replica.term() < *term)
+                {
+                    self.replica.election = None;
+                    self.observe_term(term);
+                }
             }
             Message::Heartbeat { term, commit, round } => {
                 self.on_heartbeat(from, term, commit, round)
