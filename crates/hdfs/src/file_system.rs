@@ -51,7 +51,7 @@ pub struct ClientOptions {
     retry: FailoverOnNetworkException,
     provider: Provider,
     /// The servers are routers, which choose observers themselves.
-    is_routed: bool,
+    pub(super) is_routed: bool,
     /// The error that prevents creating a `FileSystem`, if any.
     pub(super) startup_error: Option<&'static str>,
 }

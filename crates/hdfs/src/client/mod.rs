@@ -234,6 +234,10 @@ impl HdfsClient {
                 Purpose::FinalRead(op) => self.on_final_read(op, finished.result.ok(), ctx),
                 Purpose::Canary(op) => self.on_canary(op, finished.result.is_ok(), ctx),
                 Purpose::Operation { op, thread, session, started_at, reads, action } => {
+                    // A router reports a lost response as an exception.
+                    let exists = Failure::Remote(RemoteException::Other(FILE_ALREADY_EXISTS));
+                    finished.maybe_executed |= self.options.is_routed
+                        && finished.result.as_ref().is_err_and(|error| *error != exists);
                     if let Some(action) = action {
                         self.record_response((op, action), thread, &finished, ctx);
                         finished.maybe_executed &=
