@@ -59,7 +59,7 @@ const EXAMPLES: &[(&str, &str)] = &[
     (
         "run",
         r"
-  # Kill the active NameNode and measure the failover; export metrics for Prometheus
+  # Kill the active NameNode, measure the failover and export metrics
   hadr run builtin/cases/nn-process-kill.toml --metrics run.om
 
   # Apply a disaster to a design and write an interactive timeline
