@@ -6,6 +6,7 @@
 pub mod agreement;
 mod client_gaps;
 mod compat;
+pub mod evidence;
 pub mod failover;
 pub mod interval;
 pub mod latency;
@@ -13,6 +14,7 @@ pub mod loss;
 pub mod mean;
 pub mod outage;
 pub mod quantile;
+pub mod service_level;
 pub mod split_brain;
 mod staleness;
 pub mod survival;

@@ -71,6 +71,9 @@ impl Sometimes {
 pub struct Reached {
     goals: OrdSet<&'static str>,
     events: OrdSet<EventName>,
+    /// Carried for `Record::evidence`, because the released `Record` cannot gain a field.
+    #[doc(hidden)]
+    pub evidence: hadr_measure::evidence::Evidence,
 }
 
 impl Reached {

@@ -86,6 +86,9 @@ impl Session {
         self.inspect();
         let mut record = self.record(end, before);
         record.active_at_end = active_at_end;
+        let levels =
+            record.services.iter().map(|one| (one.name.clone(), record.service_level(one)));
+        record.evidence_mut().services = levels.collect();
         for (data, roles) in &destroyed {
             self.report_destroyed(data, roles, &mut record);
         }

@@ -12,6 +12,7 @@ mod destroyed;
 mod disk_audit;
 mod event_text;
 mod event_times;
+mod evidence;
 mod fault_free;
 mod finish;
 mod history_log;
@@ -28,6 +29,7 @@ pub mod run_cache;
 #[cfg(any(test, feature = "test-support"))]
 pub mod sample;
 pub mod search;
+mod service_view;
 pub mod session;
 mod shared_prefix;
 mod targets;

@@ -56,8 +56,8 @@ pub struct Record {
     pub led_to: Vec<TimelineLine>,
     /// Message counts by kind and process pair, most frequent first. Empty unless requested.
     pub census: Vec<MessageCountRow>,
-    /// The coverage goals reached. Not serialised.
-    #[serde(skip)]
+    /// The coverage goals reached. They are not serialised.
+    #[serde(default, rename = "evidence", with = "crate::evidence")]
     pub reached: Reached,
 }
 

@@ -62,6 +62,8 @@ pub struct Estimate {
     /// For a disaster at the worst moment of the copy cycle.
     pub rpo: Figure,
     pub rpo_phases: Vec<LabelledPhase>,
+    /// Why the RTO or the RPO is unknown.
+    pub unknown_because: Option<String>,
 }
 
 /// The length below which an outage can go unnoticed: the gap between requests plus the latency
@@ -159,7 +161,9 @@ impl RecoveryModel {
                 && self.needs_checkpoint(record);
             let (rto, rto_phases) = self.rto(record, service, copies);
             let (rpo, rpo_phases) = self.rpo(record, &service.measure, copies);
-            Estimate { service: service.name.clone(), rto, rto_phases, rpo, rpo_phases }
+            let unknown_because = record.missing_evidence(service);
+            let service = service.name.clone();
+            Estimate { service, rto, rto_phases, rpo, rpo_phases, unknown_because }
         };
         record.services.iter().map(estimate).collect()
     }

@@ -8,7 +8,6 @@ mod key;
 use std::sync::Arc;
 
 use hadr_core::model::Registry;
-use hadr_oracle::sometimes::Reached;
 use hadr_scenario::Scenario;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -159,8 +158,7 @@ fn entry(scenario: Option<Key>, kind: &str, seed: u64) -> Option<Key> {
 
 /// Applies what [`simulated_part`] removed. Coverage goals are not stored, so no run has them.
 fn evaluated(record: Record, scenario: &Scenario) -> Record {
-    let mut record =
-        Record { scenario: scenario.name.clone(), reached: Reached::default(), ..record };
+    let mut record = Record { scenario: scenario.name.clone(), ..record.without_coverage() };
     Objectives::by(scenario).apply_to(&mut record);
     record
 }

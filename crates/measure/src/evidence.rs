@@ -1,0 +1,18 @@
+//! The results of a run for which the released types have no field.
+
+use std::collections::BTreeMap;
+
+use serde::{Deserialize, Serialize};
+
+use crate::service_level::ServiceLevel;
+
+/// Empty in runs that an earlier release stored.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+#[non_exhaustive]
+pub struct Evidence {
+    /// By service.
+    pub services: BTreeMap<String, ServiceLevel>,
+    /// The delayed consequences of lasting faults that were still to come when the run ended.
+    pub pending: Vec<String>,
+}

@@ -1,0 +1,63 @@
+//! Gives access to a record's [`Evidence`].
+//!
+//! The released `Record` cannot gain a field. `reached` is its only field with private contents, so
+//! the evidence travels there. No other module relies on that.
+
+use hadr_measure::evidence::Evidence;
+use hadr_measure::service_level::ServiceLevel;
+use hadr_oracle::sometimes::Reached;
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
+
+use crate::record::{Record, ServiceRecord};
+
+pub(crate) fn serialize<S: Serializer>(reached: &Reached, to: S) -> Result<S::Ok, S::Error> {
+    reached.evidence.serialize(to)
+}
+
+pub(crate) fn deserialize<'de, D: Deserializer<'de>>(from: D) -> Result<Reached, D::Error> {
+    Evidence::deserialize(from).map(carrying)
+}
+
+fn carrying(evidence: Evidence) -> Reached {
+    let mut reached = Reached::default();
+    reached.evidence = evidence;
+    reached
+}
+
+impl Record {
+    /// The service levels, and what the run left untested.
+    pub const fn evidence(&self) -> &Evidence {
+        &self.reached.evidence
+    }
+
+    #[doc(hidden)]
+    pub const fn evidence_mut(&mut self) -> &mut Evidence {
+        &mut self.reached.evidence
+    }
+
+    pub(crate) fn without_coverage(self) -> Record {
+        Record { reached: carrying(self.reached.evidence), ..self }
+    }
+
+    /// When the service was down or degraded. In a run that an earlier release stored, every slow
+    /// request counts as down.
+    pub fn service_level(&self, service: &ServiceRecord) -> ServiceLevel {
+        let measured = self.evidence().services.get(&service.name).cloned();
+        measured.unwrap_or_else(|| ServiceLevel::of_outages(&service.measure))
+    }
+
+    /// Why the service may have been down for longer than this run shows, if it may.
+    pub fn missing_evidence(&self, service: &ServiceRecord) -> Option<String> {
+        let level = self.evidence().services.get(&service.name);
+        let unobserved = level.map(|level| level.unobserved).filter(|time| !time.is_zero());
+        let unobserved = unobserved.map(|time| {
+            format!(
+                "{} had no running client for {} s; put its clients outside the fault, or target \
+                 `servers`",
+                service.name,
+                time.as_millis().div_ceil(1_000)
+            )
+        });
+        unobserved.or_else(|| self.evidence().pending.first().cloned())
+    }
+}

@@ -1,0 +1,53 @@
+//! Restates a record at the service level, so that one set of statistics serves both levels.
+
+use hadr_core::engine::time::SimDuration;
+use hadr_measure::service_level::{Interruption, ServiceLevel};
+
+use crate::record::{Outage, Phase, Record, Rto, ServiceRecord};
+
+impl Record {
+    /// The phase that holds all interruptions but the longest.
+    pub const OTHER_INTERRUPTIONS: &str = "other interruptions";
+
+    /// Returns this run with interruptions in place of outages. Each service's `rto` and
+    /// `unavailable` are then the sum of its interruptions, to which targets apply.
+    #[must_use]
+    pub fn at_service_level(&self) -> Record {
+        let mut record = self.clone();
+        for service in &mut record.services {
+            if let Some(level) = self.evidence().services.get(&service.name) {
+                restate(service, level);
+            }
+        }
+        record
+    }
+}
+
+fn restate(service: &mut ServiceRecord, level: &ServiceLevel) {
+    let measure = &mut service.measure;
+    measure.outages = level.interruptions.iter().map(outage).collect();
+    measure.worst = level.worst();
+    measure.rto = level.downtime();
+    measure.unavailable = measure.rto.span();
+
+    let others = measure.rto.span() - level.rto().span();
+    if others != SimDuration::ZERO {
+        let name = Record::OTHER_INTERRUPTIONS.to_owned();
+        service.phases.push(Phase { name, span: others, parts: Vec::new() });
+    }
+}
+
+fn outage(interruption: &Interruption) -> Outage {
+    let Interruption { from, to, is_open, .. } = *interruption;
+    let length = interruption.length();
+    Outage {
+        onset: from,
+        from,
+        to,
+        rto: if is_open { Rto::LongerThan(length) } else { Rto::Lasted(length) },
+        ended_by: (!is_open).then(Default::default),
+        failed_by: None,
+        slowest_by: None,
+        first_good: None,
+    }
+}
