@@ -15,6 +15,7 @@ mod machines;
 pub mod plots;
 pub mod run;
 pub(crate) mod run_recovery;
+pub(crate) mod service_level;
 pub mod shard;
 pub mod sweep;
 pub(crate) mod sweep_downtime;

@@ -77,6 +77,7 @@ mod run_cache;
 mod runbooks;
 mod saved_results;
 mod scenario;
+mod service_level;
 mod sharding;
 mod shared_edits;
 mod silent_failures;

@@ -383,6 +383,17 @@ impl Measures {
         self.services.get(service.0 as usize).map(outage::Tracker::threshold)
     }
 
+    /// Measures a service against the service level.
+    #[doc(hidden)]
+    pub fn service_level(
+        &self,
+        service: ServiceName,
+        run: &service_level::Circumstances,
+        end: SimTime,
+    ) -> service_level::ServiceLevel {
+        self.services[service.0 as usize].clone().service_level(run, end)
+    }
+
     /// Returns the results. Ongoing outages are censored when the load stopped, or otherwise at
     /// `end`.
     pub fn finish(self, end: SimTime) -> Measured {

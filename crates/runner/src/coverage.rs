@@ -303,6 +303,8 @@ impl Coverage {
                 log.newest = log.newest.max(term);
                 self.step(at, by, 48 + u64::from(is_newer));
             }
+            // This event is a measurement, not a step of a protocol.
+            HistoryEvent::Noted { name: crate::service_level::BYPASSED_REPLICA, .. } => {}
             HistoryEvent::Noted { name, .. } => self.step(at, by, NAMED_EVENT | u64::from(name.0)),
             HistoryEvent::Truncated { .. } => self.step(at, by, 50),
             HistoryEvent::CopyPromoted { .. } => self.step(at, by, 51),

@@ -86,9 +86,7 @@ impl Session {
         self.inspect();
         let mut record = self.record(end, before);
         record.active_at_end = active_at_end;
-        let levels =
-            record.services.iter().map(|one| (one.name.clone(), record.service_level(one)));
-        record.evidence_mut().services = levels.collect();
+        self.measure_service_levels(&mut record);
         for (data, roles) in &destroyed {
             self.report_destroyed(data, roles, &mut record);
         }
@@ -329,7 +327,7 @@ impl Session {
 }
 
 /// A run cannot pass while a service is down, whether or not it has writes to read back.
-fn unfinished_outage(service: &ServiceRecord) -> Option<Gap> {
+pub(crate) fn unfinished_outage(service: &ServiceRecord) -> Option<Gap> {
     service.measure.rto.censored().then(|| Gap::Unseen {
         what: format!(
             "{} had not recovered when the run ended; increase run.horizon, or set an rto \

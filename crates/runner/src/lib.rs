@@ -29,6 +29,7 @@ pub mod run_cache;
 #[cfg(any(test, feature = "test-support"))]
 pub mod sample;
 pub mod search;
+mod service_level;
 mod service_view;
 pub mod session;
 mod shared_prefix;

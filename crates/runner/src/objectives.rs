@@ -52,6 +52,13 @@ impl Objectives {
 
     /// Adds the results of [`Self::of_run`] to the record.
     pub(crate) fn apply_to(&self, record: &mut Record) {
+        // Objectives at the service level accept a service that is up but has not fully recovered.
+        if self.objectives.iter().any(Objective::is_at_service_level) {
+            let up = record.services.iter().filter(|one| !record.service_level(one).is_down());
+            let accepted = Vec::from_iter(up.filter_map(crate::finish::unfinished_outage));
+            record.gaps.retain(|gap| !accepted.contains(gap));
+        }
+
         let (violations, gaps) = self.of_run(record);
         record.violations.extend(violations);
         record.gaps.extend(gaps);
@@ -85,7 +92,11 @@ impl Objectives {
     ) -> (Vec<Violation>, Vec<Gap>) {
         let (mut violations, mut gaps) = (Vec::new(), Vec::new());
         for objective in objectives {
-            match evaluate(objective, &self.service, records, scope) {
+            let restated = objective
+                .is_at_service_level()
+                .then(|| Vec::from_iter(records.iter().map(Record::at_service_level)));
+            match evaluate(objective, &self.service, restated.as_deref().unwrap_or(records), scope)
+            {
                 Evaluation::Met => {}
                 Evaluation::Missed { measured, at } => violations.push(Violation {
                     property: PROPERTY,
@@ -164,6 +175,11 @@ fn evaluate(
             && service.name == objective.service.as_deref().unwrap_or(default_service)
             && service.measure.merged_rto().is_some_and(|span| !bound.holds(Some(span.as_nanos())))
     };
+    let lacks_evidence = |record: &Record| {
+        let name = objective.service.as_deref().unwrap_or(default_service);
+        let service = record.services.iter().find(|service| service.name == name);
+        service.is_some_and(|service| record.missing_evidence(service).is_some())
+    };
     match bound.holds(value) {
         _ if scope == Scope::Design && !is_conclusive => Evaluation::Inconclusive("too few runs"),
         false if value.is_none() && is_missed_by_old_data(objective, longest.1) => {
@@ -197,8 +213,18 @@ fn evaluate(
                 "writes made after the fault were lost, which RPO does not count; see lost_acked",
             )
         }
+        true if bound.high.is_some()
+            && counts_outages(measure)
+            && records.iter().any(lacks_evidence) =>
+        {
+            Evaluation::Inconclusive("no client was running, or a consequence was still pending")
+        }
         true => Evaluation::Met,
     }
+}
+
+const fn counts_outages(measure: Measure) -> bool {
+    matches!(measure, Measure::Rto | Measure::RtoFirst | Measure::Unavailable | Measure::Outages)
 }
 
 /// Pre-existing data has no known age or number of writes.

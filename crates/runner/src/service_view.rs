@@ -24,6 +24,12 @@ impl Record {
 }
 
 fn restate(service: &mut ServiceRecord, level: &ServiceLevel) {
+    if level.rto() != service.measure.rto {
+        let own =
+            level.phases.iter().cloned().map(|(name, span, parts)| Phase { name, span, parts });
+        service.phases = own.collect();
+    }
+
     let measure = &mut service.measure;
     measure.outages = level.interruptions.iter().map(outage).collect();
     measure.worst = level.worst();
@@ -31,13 +37,16 @@ fn restate(service: &mut ServiceRecord, level: &ServiceLevel) {
     measure.unavailable = measure.rto.span();
 
     let others = measure.rto.span() - level.rto().span();
-    if others != SimDuration::ZERO {
-        let name = Record::OTHER_INTERRUPTIONS.to_owned();
-        service.phases.push(Phase { name, span: others, parts: Vec::new() });
+    let traced = service.phases.iter().fold(SimDuration::ZERO, |sum, phase| sum + phase.span);
+    let untraced = level.rto().span().saturating_sub(traced);
+    for (name, span) in [("rest", untraced), (Record::OTHER_INTERRUPTIONS, others)] {
+        if !span.is_zero() && !level.is_down() {
+            service.phases.push(Phase { name: name.to_owned(), span, parts: Vec::new() });
+        }
     }
 }
 
-fn outage(interruption: &Interruption) -> Outage {
+pub(crate) fn outage(interruption: &Interruption) -> Outage {
     let Interruption { from, to, is_open, .. } = *interruption;
     let length = interruption.length();
     Outage {
@@ -45,7 +54,7 @@ fn outage(interruption: &Interruption) -> Outage {
         from,
         to,
         rto: if is_open { Rto::LongerThan(length) } else { Rto::Lasted(length) },
-        ended_by: (!is_open).then(Default::default),
+        ended_by: (!is_open).then(|| interruption.ended_by.unwrap_or_default()),
         failed_by: None,
         slowest_by: None,
         first_good: None,

@@ -6,6 +6,7 @@ use hadr_runner::record::{Record, Rto, ServiceRecord};
 
 use crate::report::hypothetical::Hypothetical;
 use crate::report::run::json::hex;
+use crate::report::service_level::known;
 
 const HEADER: [&str; 25] = [
     "architecture",
@@ -35,6 +36,18 @@ const HEADER: [&str; 25] = [
     "history_digest",
 ];
 
+/// These follow all released columns, the optional ones too, which keep their positions.
+const SERVICE_LEVEL_HEADER: [&str; 8] = [
+    "service_rto_s",
+    "service_rto_censored",
+    "service_downtime_s",
+    "interruptions",
+    "degraded_share_ppm",
+    "degraded_delay_s",
+    "degraded_s",
+    "unobserved_s",
+];
+
 /// Renders all runs of a comparison.
 ///
 /// # Errors
@@ -52,13 +65,16 @@ pub(crate) fn labelled_runs(
 ) -> Result<String, csv::Error> {
     let mut lines = csv::Writer::from_writer(Vec::new());
     let more = [release.map(|_| "simulated_by"), hypothetical.note().map(|_| "hypothetical")];
-    lines.write_record(HEADER.into_iter().chain(more.into_iter().flatten()))?;
+    lines.write_record(
+        HEADER.into_iter().chain(more.into_iter().flatten()).chain(SERVICE_LEVEL_HEADER),
+    )?;
     for (cell, records) in comparison.plan.cells.iter().zip(&comparison.records) {
         for record in records {
             for service in &record.services {
                 let fields = line(cell, record, service);
                 let flag = hypothetical.flag(&cell.architecture).map(|flag| flag.to_string());
-                lines.write_record(fields.into_iter().chain(release.map(as_text)).chain(flag))?;
+                let released = fields.into_iter().chain(release.map(as_text)).chain(flag);
+                lines.write_record(released.chain(service_level(record, service)))?;
             }
         }
     }
@@ -73,8 +89,28 @@ fn as_text(name: &str) -> String {
     if is_formula && name.parse::<f64>().is_err() { format!("'{name}") } else { name.to_string() }
 }
 
+fn text(span: Option<SimDuration>) -> String {
+    span.map_or(String::new(), |span| span.to_string())
+}
+
+/// Empty for a run that an earlier release stored.
+fn service_level(record: &Record, service: &ServiceRecord) -> [String; 8] {
+    let Some(level) = record.evidence().services.get(&service.name) else {
+        return Default::default();
+    };
+    [
+        text(known(level, level.rto())),
+        level.is_down().to_string(),
+        text(known(level, level.downtime())),
+        level.interruptions.len().to_string(),
+        level.degradation.map_or(0, |one| one.share_ppm).to_string(),
+        text(level.degradation.map(|one| one.added_delay)),
+        level.degradation.map_or(SimDuration::ZERO, |one| one.duration).to_string(),
+        level.unobserved.to_string(),
+    ]
+}
+
 fn line(cell: &Cell, record: &Record, service: &ServiceRecord) -> [String; 25] {
-    let text = |span: Option<SimDuration>| span.map_or(String::new(), |span| span.to_string());
     let measure = &service.measure;
     let loss = measure.loss.as_ref();
     let found = || record.split_brain.iter().map(|resource| &resource.found);

@@ -8,6 +8,7 @@ use hadr_runner::record::{DestroyedData, Occurrence, Record, ResourceRecord, Rto
 use serde_json::{Map, Value, json};
 
 use crate::report::format::decimal::{maybe, moment, seconds};
+use crate::report::service_level;
 use crate::warnings::Warning;
 
 /// Serialises the record without its timeline.
@@ -17,6 +18,7 @@ pub fn run(record: &Record) -> Value {
 
 /// Like [`run`], with the warnings of the run's scenario.
 pub(crate) fn run_with_warnings(record: &Record, warnings: &[Warning]) -> Value {
+    let service = |one| service_level::add_to(service(one), &record.service_level(one));
     let services: Map<_, _> =
         record.services.iter().map(|one| (one.name.clone(), service(one))).collect();
     let split_brain: Map<_, _> =

@@ -5,7 +5,7 @@ use std::collections::VecDeque;
 use hadr_core::engine::ctx::Ctx;
 use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::process::{Conn, Tag, Timer};
-use hadr_core::engine::time::SimDuration;
+use hadr_core::engine::time::{Monotonic, SimDuration};
 use hadr_core::history::HistoryEvent;
 use hadr_core::model::EventSpec;
 use hadr_core::rpc::hadoop_ipc::{CallId, RemoteException};
@@ -28,12 +28,20 @@ pub(super) struct Pending {
     /// The request to send once connected, and the pipeline length that sets its timeout.
     request: Option<(StreamMessage, usize)>,
     timer: Timer,
+    /// When the wait for a DataNode began, if there is one.
+    pub(super) waiting_since: Option<Monotonic>,
     pub(super) is_finished: bool,
 }
 
 impl Pending {
-    pub(super) const NONE: Pending =
-        Pending { call: None, conn: None, request: None, timer: Timer::NONE, is_finished: false };
+    pub(super) const NONE: Pending = Pending {
+        call: None,
+        conn: None,
+        request: None,
+        timer: Timer::NONE,
+        waiting_since: None,
+        is_finished: false,
+    };
 }
 
 pub(super) struct Io<'a, 'b> {
@@ -77,6 +85,7 @@ impl Io<'_, '_> {
 
     pub(super) fn await_response(&mut self, nodes: usize) {
         self.set_timer(with_timer_slack(self.options().timeouts(nodes).1), SOCKET_TIMEOUT);
+        self.pending.waiting_since = Some(self.ctx.now().monotonic);
     }
 
     pub(super) fn sleep(&mut self, duration: SimDuration) {
@@ -90,6 +99,7 @@ impl Io<'_, '_> {
 
     pub(super) fn cancel_timer(&mut self) {
         self.ctx.cancel(self.pending.timer);
+        self.pending.waiting_since = None;
     }
 
     pub(super) fn disconnect(&mut self) {

@@ -322,6 +322,9 @@ impl Writer {
     }
 
     fn on_failure(&mut self, bad: ProcessId, io: &mut Io<'_, '_>) {
+        if let Some(since) = io.pending.waiting_since.filter(|_| !self.is_log) {
+            crate::streams::record_bypass(since, io.ctx);
+        }
         io.disconnect();
         io.ctx.tracepoint(PIPELINE_FAILED.tracepoint());
         if io.pending.call.is_some() {

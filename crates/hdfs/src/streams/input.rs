@@ -289,6 +289,10 @@ impl InputStream {
     /// same one.
     fn on_datanode_failure(&mut self, cache: &mut PeerCache, ctx: &mut Ctx<'_>) {
         self.peer.close(ctx);
+        let nodes = self.blocks[self.block_index].nodes;
+        if nodes.iter().any(|node| node != self.node && !self.dead.contains(node)) {
+            super::record_bypass(self.peer.since, ctx);
+        }
         if self.is_cached {
             return self.connect(cache, ctx);
         }

@@ -3,6 +3,7 @@
 //! Upstream: Hadoop `DFSOutputStream`, `DataStreamer`, `DFSInputStream` (3.4.1). Not modelled:
 //! hedged reads, short-circuit reads. Flushed and appended files are in `streaming`.
 
+mod bypass;
 mod dfs_client;
 mod input;
 mod open;
@@ -17,6 +18,7 @@ use hadr_core::history::ContentHash;
 use hadr_core::rpc::hadoop_ipc::CallId;
 use hadr_core::rpc::retry::{ProxyId, RetryInvocationHandler};
 
+pub(crate) use self::bypass::record_bypass;
 pub use self::dfs_client::{DfsClient, Ended};
 pub use self::input::Found;
 pub use self::options::StreamOptions;

@@ -389,6 +389,10 @@ impl OutputStream {
         ctx: &mut Ctx<'_>,
     ) {
         self.peer.close(ctx);
+        // During a call, the stream is waiting for the NameNode instead.
+        if self.call.is_none() {
+            super::record_bypass(self.peer.since, ctx);
+        }
         let first = self.nodes.iter().next().unwrap_or_default();
         match self.state {
             // `nextBlockOutputStream`: allocate a new block, excluding the failed DataNode.

@@ -5,7 +5,7 @@
 use hadr_core::engine::ctx::Ctx;
 use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::process::{Conn, ConnEvent, Slot, Tag, Timer};
-use hadr_core::engine::time::SimDuration;
+use hadr_core::engine::time::{Monotonic, SimDuration};
 use hadr_core::rpc::selector::with_timer_slack;
 
 use super::SOCKET_TIMEOUT;
@@ -27,11 +27,19 @@ pub(super) struct Peer {
     conn: Option<Conn>,
     timer: Timer,
     read_timeout: SimDuration,
+    /// When the stream turned to this DataNode.
+    pub(super) since: Monotonic,
 }
 
 impl Peer {
     pub(super) const fn new(stream_key: u64) -> Peer {
-        Peer { stream_key, conn: None, timer: Timer::NONE, read_timeout: SimDuration::ZERO }
+        Peer {
+            stream_key,
+            conn: None,
+            timer: Timer::NONE,
+            read_timeout: SimDuration::ZERO,
+            since: Monotonic::from_nanos(0),
+        }
     }
 
     pub(super) fn connect(
@@ -43,6 +51,7 @@ impl Peer {
         self.close(ctx);
         self.conn = Some(ctx.connect::<DataTransfer>(to, DATA_PORT));
         self.read_timeout = read_timeout;
+        self.since = ctx.now().monotonic;
         self.timer =
             ctx.arm(with_timer_slack(connect_timeout), Tag::with(SOCKET_TIMEOUT, self.stream_key));
     }
@@ -51,6 +60,7 @@ impl Peer {
     pub(super) fn adopt(&mut self, conn: Conn, read_timeout: SimDuration, ctx: &mut Ctx<'_>) {
         self.close(ctx);
         (self.conn, self.read_timeout) = (Some(conn), read_timeout);
+        self.since = ctx.now().monotonic;
         self.reset_timer(ctx);
     }
 

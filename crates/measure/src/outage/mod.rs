@@ -41,6 +41,9 @@ use hadr_core::engine::time::{SimDuration, SimTime};
 use hadr_core::history::{OpId, Outcome};
 
 use super::latency::Latencies;
+use super::service_level::log::{RequestLog, SlowRequest};
+use super::service_level::periods::Observations;
+use super::service_level::{Circumstances, ServiceLevel};
 use super::{ServiceMeasure, Setup, loss};
 
 /// The duration of an outage from its onset. Censored values sort last.
@@ -184,6 +187,7 @@ pub(super) struct Tracker {
     /// good.
     last_good: OrdMap<ProcessId, Option<SimTime>>,
     counts: Counts,
+    log: RequestLog,
 }
 
 #[derive(Clone, Copy, Debug, Default)]
@@ -225,6 +229,7 @@ impl Tracker {
             ack_gap_max: SimDuration::ZERO,
             last_good: OrdMap::new(),
             counts: Counts::default(),
+            log: RequestLog::default(),
         }
     }
 
@@ -309,6 +314,7 @@ impl Tracker {
         let is_good = served && latency <= self.threshold();
         self.last_good.insert(request.by, is_good.then_some(request.invoked));
         if is_good {
+            self.log.on_in_time(entry.at);
             let good =
                 GoodRequest { invoked: request.invoked, ended: entry.at, event: entry.event };
             return self.good(good, request.by);
@@ -328,6 +334,7 @@ impl Tracker {
     /// Records that data damaged at `since` has been repaired as far as possible.
     pub(super) fn on_repaired(&mut self, entry: &Stamped, since: SimTime) {
         self.was_damaged = true;
+        self.log.on_failure(since, entry.at, Some(entry.event));
         let damage = BadInterval::of(Pending { invoked: since, by: entry.by, good_after: None });
         let damage = BadInterval { to: entry.at, ended_by: Some(entry.event), ..damage };
         damage.within(self.horizon).into_iter().for_each(|damage| self.join(damage));
@@ -338,6 +345,8 @@ impl Tracker {
         self.counts.unknown += 1;
         let from = request.invoked + self.threshold();
         if from < at {
+            let Pending { invoked, by: client, .. } = request;
+            self.log.on_slow(SlowRequest { client, invoked, ended: at, response: None });
             self.add(BadInterval { from, to: at, ..BadInterval::of(request) });
         }
     }
@@ -380,14 +389,35 @@ impl Tracker {
             && self.pending.values().all(|request| since < Some(request.invoked))
     }
 
-    pub(super) fn finish(mut self, end: SimTime, loss: loss::Tracker) -> ServiceMeasure {
+    /// Abandons the requests in flight, and returns the end of the measurement.
+    fn close(&mut self, end: SimTime) -> SimTime {
         self.fix_threshold();
         let end = self.horizon.unwrap_or(end);
         self.close_ack_gap(end);
-        let threshold = self.threshold();
         for request in std::mem::take(&mut self.pending).values() {
             self.abandon(*request, end);
         }
+        end
+    }
+
+    pub(super) fn service_level(mut self, run: &Circumstances, end: SimTime) -> ServiceLevel {
+        let observations = Observations {
+            end: self.close(end),
+            run,
+            faults: &self.fault_times,
+            fixed_onset: self.faults.first().filter(|_| self.onset_fixed).map(|onset| onset.at),
+            threshold: self.threshold(),
+            usual_latency: self.baseline.quantile(1, 2).or(self.fastest).unwrap_or_default(),
+            stability: self.stability,
+            served_last: self.served_last,
+            log: self.log,
+        };
+        observations.service_level()
+    }
+
+    pub(super) fn finish(mut self, end: SimTime, loss: loss::Tracker) -> ServiceMeasure {
+        let end = self.close(end);
+        let threshold = self.threshold();
         let outages: Vec<_> = self.merged.iter().map(|span| self.outage(span, end)).collect();
         let worst = (0..outages.len()).max_by_key(|n| (outages[*n].rto, usize::MAX - n));
         let onset = worst.map(|worst| outages[worst].onset);
@@ -512,6 +542,12 @@ impl Tracker {
 
     fn on_bad(&mut self, slow: SuspectRequest) {
         let SuspectRequest { request, ended, served, event, failing_since } = slow;
+        let Pending { invoked, by: client, .. } = request;
+        match served {
+            true => self.log.on_slow(SlowRequest { client, invoked, ended, response: Some(event) }),
+            false => self.log.on_failure(invoked, ended, Some(event)),
+        }
+
         if let Some(since) = failing_since {
             self.add_unavailable(since, ended);
         }

@@ -1,5 +1,11 @@
 //! Separates the time in which a service is down from the time in which it is only degraded.
 
+mod delays;
+pub(crate) mod log;
+pub(crate) mod periods;
+
+use hadr_core::collections::OrdSet;
+use hadr_core::engine::id::{EventId, ProcessId};
 use hadr_core::engine::time::{SimDuration, SimTime};
 use serde::{Deserialize, Serialize};
 
@@ -16,6 +22,8 @@ pub struct Interruption {
     pub is_open: bool,
     /// Whether other requests were still served.
     pub is_partial: bool,
+    /// The event in which the last affected request ended, if one did.
+    pub ended_by: Option<EventId>,
 }
 
 impl Interruption {
@@ -28,14 +36,49 @@ impl Interruption {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Degradation {
-    /// Their share of the requests in `duration`, in millionths, for the real cluster's size.
+    /// Their share of the requests in `duration`, in millionths.
     pub share_ppm: u64,
+    /// The part of that share that waited for a failed replica. It shrinks as the cluster grows.
+    pub bypass_share_ppm: u64,
     /// Their median delay beyond the usual latency.
     pub added_delay: SimDuration,
     pub duration: SimDuration,
     /// Whether it lasted to the end of the run.
     pub is_open: bool,
 }
+
+/// A wait for a failed replica, after which a request turned to another.
+#[derive(Clone, Copy, Debug)]
+#[doc(hidden)]
+pub struct Bypass {
+    /// `None` if a server waited, on behalf of any client.
+    client: Option<ProcessId>,
+    from: SimTime,
+    to: SimTime,
+}
+
+impl Bypass {
+    pub const fn new(client: Option<ProcessId>, from: SimTime, to: SimTime) -> Bypass {
+        Bypass { client, from, to }
+    }
+}
+
+/// What happened around one service's requests. Each list is in order of time.
+#[derive(Clone, Debug, Default)]
+#[doc(hidden)]
+#[non_exhaustive]
+pub struct Circumstances {
+    /// The ends of faults, and the process starts that follow them.
+    pub heals: Vec<SimTime>,
+    /// Of the resources on which the service depends.
+    pub failovers: Vec<SimTime>,
+    pub bypasses: Vec<Bypass>,
+    /// The clients that start anew for each request, and therefore all behave alike.
+    pub fresh_clients: OrdSet<ProcessId>,
+}
+
+/// The name, duration and parts of a phase on the critical path.
+type PhaseFields = (String, SimDuration, Vec<(String, SimDuration)>);
 
 /// One service in one run, measured against the service level.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -49,9 +92,18 @@ pub struct ServiceLevel {
     pub unobserved: SimDuration,
     /// What the service was waiting for when the run ended, if it was down.
     pub waiting_for: Vec<String>,
+    /// Of the longest interruption, if they differ from those of full recovery.
+    #[doc(hidden)]
+    pub phases: Vec<PhaseFields>,
 }
 
 impl ServiceLevel {
+    /// A recurring delay of this length or more is an outage.
+    pub const DELAY_MAX: SimDuration = SimDuration::from_secs(60);
+    /// The service level in one line.
+    pub const DEFINITION: &str =
+        "down = requests fail or stall; degraded = steady delays under 60 s, or DataNode timeouts";
+
     /// Counts every outage as an interruption, for stored runs that lack this measurement.
     pub fn of_outages(measure: &ServiceMeasure) -> ServiceLevel {
         let mut level = ServiceLevel::default();
@@ -61,6 +113,7 @@ impl ServiceLevel {
                 to: outage.onset + outage.rto.span(),
                 is_open: outage.rto.censored(),
                 is_partial: false,
+                ended_by: outage.ended_by,
             });
         }
         level
@@ -68,7 +121,7 @@ impl ServiceLevel {
 
     /// Adds a period in which some of the data was unavailable, whether or not a request needed it.
     pub fn add_partial_outage(&mut self, from: SimTime, to: SimTime, is_open: bool) {
-        self.add(Interruption { from, to, is_open, is_partial: true });
+        self.add(Interruption { from, to, is_open, is_partial: true, ended_by: None });
     }
 
     fn add(&mut self, new: Interruption) {
@@ -77,6 +130,7 @@ impl ServiceLevel {
         let merged = self.interruptions.drain(first..after).fold(new, |one, other| Interruption {
             from: one.from.min(other.from),
             to: one.to.max(other.to),
+            ended_by: other.ended_by.or(one.ended_by),
             is_open: one.is_open || other.is_open,
             is_partial: if other.length() < one.length().scaled(1, 2) { one } else { other }
                 .is_partial,
@@ -104,6 +158,12 @@ impl ServiceLevel {
     pub fn downtime(&self) -> Rto {
         let lengths = self.interruptions.iter().map(Interruption::length);
         self.censored(lengths.fold(SimDuration::ZERO, SimDuration::saturating_add))
+    }
+
+    /// The part of a period that interruptions cover.
+    pub fn downtime_between(&self, from: SimTime, to: SimTime) -> SimDuration {
+        let within = |one: &Interruption| one.to.clamp(from, to).since(one.from.clamp(from, to));
+        self.interruptions.iter().fold(SimDuration::ZERO, |sum, one| sum + within(one))
     }
 
     fn censored(&self, span: SimDuration) -> Rto {

@@ -69,6 +69,9 @@ impl Session {
             self.claims.observe(entry.by, event);
         }
         if let HistoryEvent::Noted { name, fields } = *event {
+            if name == crate::service_level::BYPASSED_REPLICA {
+                return self.on_bypass(entry, fields[0]);
+            }
             self.event_times.on_event(entry.at, name);
             if self.registry.ends_a_command(name) {
                 self.event_times.on_command_ended(fields[0] == 0);

@@ -65,6 +65,8 @@ pub struct Session {
     pub(super) injector: FaultInjector,
     pub(super) timeline: Timeline,
     pub(super) transitions: Vec<LifecycleEvent>,
+    /// The process that waited for a failed replica, and the start and end of the wait.
+    pub(super) bypasses: Vec<(ProcessId, SimTime, SimTime)>,
     pub(super) disks: DiskChanges,
     pub(super) event_times: EventTimes,
     pub(super) history: HistoryLog,
@@ -168,6 +170,7 @@ impl Session {
             claims: Claims::default(),
             injector,
             transitions: Vec::new(),
+            bypasses: Vec::new(),
             disks: DiskChanges::default(),
             event_times: EventTimes::default(),
             history: HistoryLog::default(),

@@ -27,6 +27,8 @@ pub const MEASURES: &[(&str, Measure, bool)] = &[
     ("dual_belief", Measure::DualBelief, true),
     ("stale_reads", Measure::StaleReads, false),
     ("conflicting_writes", Measure::ConflictingWrites, false),
+    // `Measure` cannot gain a variant; see `Objective::is_at_service_level`.
+    (SERVICE_RTO, Measure::Rto, true),
 ];
 
 /// Reads `rto_p99 < 60s`.
@@ -51,8 +53,14 @@ pub(crate) fn read_objective(
 }
 
 const WRITE_LATENCY: &str = "write_latency";
+const SERVICE_RTO: &str = "service_rto";
 
 impl Objective {
+    /// Whether this limits the sum of a service's interruptions, rather than its full recovery.
+    pub fn is_at_service_level(&self) -> bool {
+        self.text.contains(SERVICE_RTO)
+    }
+
     /// Whether this limits the latency of writes without faults. If so, `measure` does not apply.
     pub fn is_write_latency(&self) -> bool {
         self.text.contains(WRITE_LATENCY)

@@ -5,6 +5,7 @@
 use std::collections::BTreeMap;
 
 use hadr_core::engine::time::{SimDuration, SimTime};
+use hadr_measure::service_level::ServiceLevel;
 use hadr_runner::record::{Record, ServiceRecord, TimelineLine, Weight};
 use hadr_runner::trace::{Message, Request, RequestResult, State, Trace};
 use hadr_scenario::aliases::standard_name;
@@ -13,6 +14,7 @@ use serde_json::{Value, json};
 use crate::report::format::decimal::moment;
 use crate::report::format::labels::display_label;
 use crate::report::run::{json as run_json, text as run_text};
+use crate::report::service_level;
 
 /// Maximum messages per page (about 3 MB). Longer runs keep those around the first fault.
 pub(crate) const MESSAGES_MAX: usize = 250_000;
@@ -41,6 +43,12 @@ pub(super) fn data(record: &Record, trace: &Trace) -> Value {
             BTreeMap::from_iter(
                 record.services.iter().map(|service| (&service.name, impact_notes(service)))
             ),
+        "levels": BTreeMap::from_iter(record.services.iter().map(|service| {
+            let level = record.service_level(service);
+            let rto = service_level::rto_text(&level).unwrap_or_else(|| "no outage".to_owned());
+            (&service.name, json!({ "rto": rto, "notes": service_level::notes(&level) }))
+        })),
+        "service_level": ServiceLevel::DEFINITION,
         "story": timeline_json(&record.timeline),
         "led_to": timeline_json(&record.led_to),
         "lanes": trace.lanes.iter().map(|lane| json!({

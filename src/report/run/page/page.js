@@ -77,9 +77,12 @@ function measures() {
     $('measures').append(
       make('article', [
         make('h2', `Recovery time (RTO): ${name}`),
-        make('div', [rto, long ? make('span', minutes(service.rto_s), 'faint') : null], 'large'),
+        make('div', data.levels[name].rto, 'large'),
+        ...data.levels[name].notes.map(text => make('div', text)),
+        make('div', data.service_level, 'faint'),
         make('div', said.filter(part => part).join(', '), 'faint'),
         ...data.harm[name].map(text => make('div', text, 'violated')),
+        make('div', service.noticed ? `Full recovery: ${long ? minutes(service.rto_s) : rto}` : ''),
         make('table', rows),
       ]),
     );

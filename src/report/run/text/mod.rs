@@ -64,7 +64,7 @@ pub(crate) fn run_with(
             measures(&mut page, service, paint);
         }
     } else {
-        slowest_recovery(&mut page, &record.services, paint);
+        slowest_recovery(&mut page, &record.at_service_level().services, paint);
     }
     message_counts(&mut page, &record.census, paint);
     violation_causes(&mut page, record, options);
@@ -220,10 +220,10 @@ fn measures(page: &mut String, service: &ServiceRecord, paint: Paint) {
     let (name, rate) = (paint.with(Ink::Strong, &service.name), resolution.unwrap_or_default());
     let noticeable = rounded(measure.noticeable);
     line(page, &format!("{name}  {total} requests{rate}; outage threshold {noticeable} s"));
-    let mut row = |label: &str, text: &str| line(page, &format!("  {label:<13}{text}"));
+    let mut row = |label: &str, text: &str| line(page, &format!("  {label:<15}{text}"));
 
     match (measure.worst, measure.rto) {
-        (None, _) => row("RTO", &paint.with(Ink::Good, "no outage")),
+        (None, _) => row("full recovery", &paint.with(Ink::Good, "no failed or slow request")),
         (Some(worst), rto) => {
             let outage = &measure.outages[worst];
             let (onset, end) = (thousandths(outage.onset), thousandths(outage.to));
@@ -243,7 +243,7 @@ fn measures(page: &mut String, service: &ServiceRecord, paint: Paint) {
                 }
             };
             let ink = if rto.censored() { Ink::Bad } else { Ink::Strong };
-            row("RTO", &paint.with(ink, &text));
+            row("full recovery", &paint.with(ink, &text));
             let first = measure.rto_first.map_or("none".to_owned(), |span| rounded(span) + " s");
             row("new requests", &format!("time to first success: {first}"));
         }
@@ -259,7 +259,7 @@ fn measures(page: &mut String, service: &ServiceRecord, paint: Paint) {
         outages => format!("{} s in {}", rounded(measure.unavailable), plural(outages, "outage")),
     };
     let (failed, unknown) = (measure.failed, measure.unknown);
-    row("downtime", &format!("{unavailable}; {failed} failed, {unknown} with unknown outcome"));
+    row("down or slow", &format!("{unavailable}; {failed} failed, {unknown} with unknown outcome"));
     if let Some(loss) = &measure.loss {
         let (ink, text) = loss_text(loss);
         row("RPO", &paint.with(ink, &text));
@@ -272,7 +272,7 @@ fn measures(page: &mut String, service: &ServiceRecord, paint: Paint) {
 pub(crate) fn merged_outage_note(service: &ServiceRecord) -> Option<String> {
     let span = service.measure.merged_rto()?;
     Some(format!(
-        "RTO is {} s if outages with no successful request between them count as one",
+        "full recovery takes {} s if outages with no successful request between them count as one",
         rounded(span)
     ))
 }

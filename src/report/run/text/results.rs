@@ -1,18 +1,20 @@
 //! The result table of a run: RTO, RPO and downtime for each service.
 
 use hadr_campaign::recovery::resolution;
+use hadr_measure::service_level::ServiceLevel;
 use hadr_runner::record::{Loss, Record, Rto, ServiceMeasure, ServiceRecord};
 
 use super::{hanging, line, loss_text, merged_outage_note, missing_phases_note, plural};
 use crate::report::compare::table::duration_text;
 use crate::report::format::columns;
 use crate::report::format::paint::{Ink, Paint};
+use crate::report::service_level;
 
 /// Writes the table, then a note for each result that its cell cannot fully describe.
 pub(super) fn write(page: &mut String, record: &Record, paint: Paint) {
     let destroyed = record.destroyed_data();
     let no_loss = if destroyed.is_empty() { "no data loss" } else { "no new writes lost" };
-    write_table(page, &record.services, no_loss, paint);
+    write_table(page, record, no_loss, paint);
     // A record has no field for YARN's job totals, so they are an event at the end of the run.
     if let Some(totals) =
         record.timeline.iter().rev().find_map(|line| line.what.strip_prefix("jobs: "))
@@ -24,31 +26,50 @@ pub(super) fn write(page: &mut String, record: &Record, paint: Paint) {
     }
 }
 
-fn write_table(page: &mut String, services: &[ServiceRecord], no_loss: &str, paint: Paint) {
+fn write_table(page: &mut String, record: &Record, no_loss: &str, paint: Paint) {
+    let services = &record.services;
     if services.is_empty() {
         return;
     }
-    let mut rows = vec![["service", "RTO", "RPO", "downtime"].map(String::from).to_vec()];
-    for ServiceRecord { name, measure, .. } in services {
+    let mut rows =
+        vec![["service", "RTO", "RPO", "downtime", "full recovery"].map(String::from).to_vec()];
+    for service @ ServiceRecord { name, measure, .. } in services {
+        let level = record.service_level(service);
         let rpo = measure.loss.as_ref().map_or("-".to_owned(), |loss| rpo(loss, no_loss));
-        rows.push(vec![name.clone(), rto(measure), rpo, downtime(measure)]);
+        rows.push(vec![
+            name.clone(),
+            rto(measure, &level),
+            rpo,
+            downtime(&level),
+            full_recovery(measure, &level),
+        ]);
     }
     let table = columns::table(&rows);
     let (header, body) = table.split_once('\n').expect("the table has a header");
     page.push_str(&format!("{}\n{body}", paint.with(Ink::Strong, header)));
     for service in services {
-        for note in notes(service) {
+        for note in notes(service, &record.service_level(service)) {
             line(page, &hanging(&format!("  {}: ", service.name), &note));
         }
     }
+    line(page, &paint.with(Ink::Faint, &format!("RTO: {}", ServiceLevel::DEFINITION)));
     page.push('\n');
 }
 
-fn rto(measure: &ServiceMeasure) -> String {
+fn rto(measure: &ServiceMeasure, level: &ServiceLevel) -> String {
+    let seen = if level.degradation.is_some() { "only degraded" } else { "no outage seen" };
+    service_level::rto_text(level)
+        .unwrap_or_else(|| format!("< {} s ({seen})", resolution(measure)))
+}
+
+/// The time until no request is slow any more.
+fn full_recovery(measure: &ServiceMeasure, level: &ServiceLevel) -> String {
     match (measure.worst, measure.rto) {
-        (None, _) => format!("< {} s (no outage seen)", resolution(measure)),
+        _ if !level.unobserved.is_zero() => "unknown".to_owned(),
+        _ if level.is_down() => "not reached".to_owned(),
+        (None, _) => "-".to_owned(),
         (_, Rto::Lasted(span)) => duration_text(span),
-        (_, Rto::LongerThan(span)) => format!("not recovered (> {})", duration_text(span)),
+        (_, Rto::LongerThan(_)) => "not reached".to_owned(),
     }
 }
 
@@ -66,19 +87,20 @@ fn rpo(loss: &Loss, no_loss: &str) -> String {
     }
 }
 
-fn downtime(measure: &ServiceMeasure) -> String {
-    let total = duration_text(measure.unavailable);
-    match measure.outages.len() {
-        0 | 1 => total,
-        outages => format!("{total} in {outages} outages"),
+fn downtime(level: &ServiceLevel) -> String {
+    match level.downtime() {
+        _ if !level.unobserved.is_zero() => "unknown".to_owned(),
+        Rto::Lasted(total) => duration_text(total),
+        Rto::LongerThan(total) => format!("> {}", duration_text(total)),
     }
 }
 
-fn notes(service: &ServiceRecord) -> Vec<String> {
+fn notes(service: &ServiceRecord, level: &ServiceLevel) -> Vec<String> {
     let measure = &service.measure;
-    let mut notes = Vec::from_iter(merged_outage_note(service));
+    let mut notes = service_level::notes(level);
+    notes.extend(merged_outage_note(service));
     notes.extend(missing_phases_note(service));
-    if measure.rto.censored() && measure.served_at_end {
+    if level.is_down() && measure.rto.censored() && measure.served_at_end {
         let has_ended =
             measure.worst.is_some_and(|worst| measure.outages[worst].ended_by.is_some());
         notes.push(String::from(if has_ended {

@@ -1,0 +1,113 @@
+//! Down is not slow: the service level beside full recovery, in whole runs.
+
+use hadr::runner::record::ServiceRecord;
+use hadr::{Record, Simulation, Verdict};
+use hadr_measure::service_level::ServiceLevel;
+
+const STOCK: &str = "builtin/architectures/stock-qjm.toml";
+const FRESH: &str = r#"workload=[{service="hdfs-meta-write",clients=3,pace="1s",fresh=true}]"#;
+const FILES: [&str; 3] = [
+    "topology.roles.datanode=9",
+    r#"workload=[{service="hdfs-write",clients=3,pace="3s"}]"#,
+    "run.horizon=25m",
+];
+
+fn run(design: &str, faults: &str, sets: &[&str], seed: u64) -> Record {
+    let builder = Simulation::builder(design).set(&format!("fault=[{faults}]"));
+    sets.iter().fold(builder, |builder, set| builder.set(set)).load().unwrap().run(seed).unwrap()
+}
+
+fn service<'a>(record: &'a Record, name: &str) -> (&'a ServiceRecord, ServiceLevel) {
+    let service = record.services.iter().find(|service| service.name == name).unwrap();
+    (service, record.service_level(service))
+}
+
+#[test]
+fn blocked_requests_are_down_at_both_levels() {
+    for (kind, seconds) in [("kill", 1..10), ("power-loss", 115..130)] {
+        let fault = format!(r#"{{kind="{kind}",target="active-namenode",at="10s",until="never"}}"#);
+        for seed in 0..4 {
+            let record = run(STOCK, &fault, &[], seed);
+            let (strict, level) = service(&record, "hdfs-meta-write");
+            assert_eq!(level.downtime(), strict.measure.rto, "{kind}, seed {seed}");
+            assert!(seconds.contains(&(level.rto().span().as_millis() / 1_000)), "{level:?}");
+        }
+    }
+}
+
+#[test]
+fn new_clients_recover_at_the_failover_and_stay_degraded() {
+    let fault = r#"{kind="power-loss",target="nn1",at="10s",until="never"}"#;
+    let mut failovers = 0;
+    for seed in 0..6 {
+        let record = run(STOCK, fault, &[FRESH, r#"objectives=["service_rto < 90s"]"#], seed);
+        let (strict, level) = service(&record, "hdfs-meta-write");
+        assert!(strict.measure.rto.censored() && !level.is_down(), "{level:?}");
+        let degradation = level.degradation.unwrap();
+        // A new client tries the NameNodes in random order.
+        assert!(
+            degradation.is_open && (350_000..650_000).contains(&degradation.share_ppm),
+            "{degradation:?}"
+        );
+        assert!((19_000..22_000).contains(&degradation.added_delay.as_millis()));
+        match record.failovers.iter().find(|failover| failover.from == "nn1") {
+            Some(failover) => {
+                assert!(level.interruptions[0].to.since(failover.at).as_millis() < 10_000);
+                failovers += 1;
+            }
+            None => assert_eq!(level.interruptions, []),
+        }
+        assert_eq!(record.verdict(), Verdict::Passed);
+    }
+    assert!((1..6).contains(&failovers), "both NameNodes must be the active in some run");
+}
+
+#[test]
+fn lost_datanode_degrades_but_frozen_datanodes_interrupt() {
+    for end in [r#"until="never""#, r#"for="5m""#] {
+        for kind in ["power-loss", "stop"] {
+            let fault = format!(r#"{{kind="{kind}",target="dn1",at="10s",{end}}}"#);
+            let record = run(STOCK, &fault, &FILES, 0);
+            let (strict, level) = service(&record, "hdfs-write");
+            assert!(200_000 < strict.measure.rto.span().as_millis());
+            assert_eq!(level.interruptions, [], "{fault}");
+            // Three of nine DataNodes are in each pipeline.
+            assert!(
+                (150_000..550_000).contains(&level.degradation.unwrap().share_ppm),
+                "{level:?}"
+            );
+        }
+    }
+    for seconds in [30, 100, 170] {
+        let fault = format!(r#"{{kind="stop",target="datanode",at="10s",for="{seconds}s"}}"#);
+        let (_, level) = service(&run(STOCK, &fault, &FILES, 0), "hdfs-write");
+        assert!(seconds * 1_000 <= level.downtime().span().as_millis(), "{level:?}");
+    }
+}
+
+#[test]
+fn objective_applies_to_the_sum_of_interruptions() {
+    let pause = |at| format!(r#"{{kind="stop",target="namenode",at="{at}s",for="8s"}}"#);
+    let faults = [10, 30, 50, 200].map(pause).join(",");
+    let record = run(STOCK, &faults, &[r#"objectives=["service_rto < 30s"]"#], 0);
+    let (_, level) = service(&record, "hdfs-meta-write");
+    let seconds = level.interruptions.iter().map(|one| one.length().as_millis() / 1_000);
+    assert_eq!(Vec::from_iter(seconds), [8; 4]);
+    assert!(record.violations[0].claim.starts_with("service_rto < 30s: measured 32."));
+}
+
+#[test]
+fn time_without_clients_is_not_uptime() {
+    let sets = [r#"workload=[{service="hdfs-meta-read",clients=2,pace="1s"}]"#];
+    for fault in [
+        r#"{kind="power-loss",target="everything",at="5s",until="never"}"#,
+        r#"{kind="freeze",target="everything",at="5s",for="3m"}"#,
+        r#"{kind="power-loss",target="site:dc1",at="5s",for="3m"}"#,
+    ] {
+        let record = run(STOCK, fault, &sets, 0);
+        let (_, level) = service(&record, "hdfs-meta-read");
+        let is_counted = 180_000 <= level.downtime().span().as_millis();
+        let is_unknown = !level.unobserved.is_zero() && record.verdict() != Verdict::Passed;
+        assert!(is_counted || is_unknown, "{fault}: {level:?}");
+    }
+}
