@@ -1,6 +1,6 @@
 //! The results of a run for which the released types have no field.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 
@@ -13,6 +13,8 @@ use crate::service_level::ServiceLevel;
 pub struct Evidence {
     /// By service.
     pub services: BTreeMap<String, ServiceLevel>,
+    /// The resources whose holder answered a read after the warm-up.
+    pub read_resources: Option<BTreeSet<String>>,
     /// The delayed consequences of lasting faults that were still to come when the run ended.
     pub pending: Vec<String>,
 }

@@ -15,6 +15,7 @@ mod event_times;
 mod evidence;
 mod fault_free;
 mod finish;
+mod harms;
 mod history_log;
 mod hypothetical;
 mod injector;

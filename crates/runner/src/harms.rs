@@ -1,0 +1,70 @@
+//! Tells a harm that did not occur from one that the run could not have seen.
+
+use crate::record::{Record, ResourceRecord, ServiceRecord};
+
+/// The services that change data but do not read it back, because they overwrite or delete it.
+const UNAUDITED_WRITERS: [&str; 7] =
+    ["hdfs-shared", "hive-insert", "hms-alter", "kube-job", "yarn-job", "zk-session", "zk-shared"];
+
+/// The services that return stored data, which may be out of date.
+const READERS: [&str; 13] = [
+    "es-search",
+    "etcd-read",
+    "hbase-read",
+    "hdfs-meta-read",
+    "hdfs-read",
+    "hdfs-shared",
+    "hive-query",
+    "kube-api-read",
+    "sql-describe",
+    "sql-first-query",
+    "sql-query",
+    "zk-read",
+    "zk-shared",
+];
+
+impl ServiceRecord {
+    /// Whether the service writes data that no audit reads back. Its RPO and its lost and partial
+    /// writes are then not measured, whereas a service that only reads has none.
+    pub fn has_unaudited_writes(&self) -> bool {
+        self.measure.loss.is_none() && UNAUDITED_WRITERS.contains(&self.name.as_str())
+    }
+
+    /// Whether the service reads data, but none of its reads could show how old that data is.
+    pub fn has_unmeasured_staleness(&self) -> bool {
+        self.measure.staleness.is_none() && READERS.contains(&self.name.as_str())
+    }
+}
+
+impl Record {
+    /// Whether a holder of the resource answered any read. Otherwise a count of 0 stale reads is
+    /// no evidence. Assumed for runs that an earlier release stored.
+    pub fn measures_stale_reads_of(&self, resource: &ResourceRecord) -> bool {
+        let read = self.evidence().read_resources.as_ref();
+        0 < resource.found.stale_reads || read.is_none_or(|all| all.contains(&resource.resource))
+    }
+
+    /// Whether the services read from a resource, and from every one that had two holders.
+    pub fn measures_stale_reads(&self) -> bool {
+        let used = || self.split_brain.iter().filter(|resource| !resource.services.is_empty());
+        let is_read = |resource| self.measures_stale_reads_of(resource);
+        used().any(is_read) && used().filter(|resource| 0 < resource.found.grade()).all(is_read)
+    }
+
+    /// Whether anything was written, without which two holders cannot diverge.
+    pub fn measures_divergence(&self) -> bool {
+        let writes = |one: &ServiceRecord| one.measure.loss.is_some() || one.has_unaudited_writes();
+        let has_writers = self.services.iter().any(writes);
+        self.split_brain.iter().any(|one| has_writers || 0 < one.found.conflicting_writes)
+    }
+
+    /// The fields of `hadr.run/1` whose 0 or null for this service means "not measured".
+    pub fn unmeasured_fields(&self, service: &ServiceRecord) -> Vec<&'static str> {
+        let mut fields = Vec::new();
+        if service.has_unaudited_writes() {
+            fields.extend(["rpo_s", "lost_acked", "lost_bytes", "half_there"]);
+        }
+        fields.extend(service.has_unmeasured_staleness().then_some("staleness_s"));
+        fields
+    }
+}
