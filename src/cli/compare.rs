@@ -283,6 +283,7 @@ impl CompareArgs {
 
 pub(super) fn run(args: &CompareArgs, registry: Registry) -> Outcome {
     // Validate before the campaign, which may take hours.
+    args.targets.recovery.check()?;
     let prices = args.spec().load_prices(&registry)?;
     let grid = args.grid(&registry)?;
     let vocabulary = Vocabulary::of(&registry);

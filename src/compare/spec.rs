@@ -76,12 +76,7 @@ impl CompareSpec {
         if let Some(prices) = &self.prices {
             argv.extend(["--prices".to_string(), prices.clone()]);
         }
-        for (flag, target) in [("--rto", self.targets.rto_s), ("--rpo", self.targets.rpo_s)] {
-            argv.extend(target.iter().flat_map(|one| [flag.to_string(), format!("{}s", one.0)]));
-        }
-        if let Some(cost) = self.targets.downtime_cost {
-            argv.extend(["--downtime-cost".to_string(), cost.to_string()]);
-        }
+        argv.extend(self.targets.arguments());
         quoted(&argv)
     }
 }

@@ -6,54 +6,34 @@
 
 mod assumptions;
 mod cell;
+mod confidence;
 mod design;
 mod evaluate;
 mod from_summary;
 mod recommend;
 mod sensitivity;
 mod split_brain;
+mod targets;
 mod tier;
 mod trade_off;
+mod verdict;
 
-use hadr_core::engine::time::SimDuration;
 use serde::Serialize;
 
 pub use self::assumptions::Assumption;
 pub use self::cell::{CellAssessment, CellStatus, ServiceFigures};
+pub use self::confidence::Confidence;
 pub use self::design::{ClassFigures, DesignAssessment, UnmetObjective, WriteLatency};
 pub use self::evaluate::{Evaluation, Study};
 pub use self::recommend::{Answer, ClassAnswer, DesignVerdict, Miss};
 pub use self::sensitivity::Sensitivity;
 pub use self::split_brain::{Mitigation, SplitBrainRisk};
+pub use self::targets::{ClassTargets, Targets};
 pub use self::tier::TierScale;
 pub use self::trade_off::{Change, CostStep};
+pub use self::verdict::{Sample, Samples, TargetVerdict, Threshold};
 use crate::gate::{Gate, GateOutcome};
-use crate::recovery::{FailureClass, Seconds};
-
-/// What a design must achieve in every failure class.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Serialize)]
-#[non_exhaustive]
-pub struct Targets {
-    pub rto_s: Option<Seconds>,
-    pub rpo_s: Option<Seconds>,
-    /// The cost of one hour of downtime, in the currency of the prices.
-    pub downtime_cost: Option<f64>,
-}
-
-impl Targets {
-    pub fn new(
-        rto: Option<SimDuration>,
-        rpo: Option<SimDuration>,
-        downtime_cost: Option<f64>,
-    ) -> Targets {
-        Targets { rto_s: rto.map(Seconds), rpo_s: rpo.map(Seconds), downtime_cost }
-    }
-
-    /// Whether there is an RTO or RPO target.
-    pub const fn are_set(&self) -> bool {
-        self.rto_s.is_some() || self.rpo_s.is_some()
-    }
-}
+use crate::recovery::FailureClass;
 
 /// The conclusions of a comparison.
 #[derive(Clone, Debug, Serialize)]
