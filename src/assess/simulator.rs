@@ -88,16 +88,18 @@ impl Simulator<'_> {
         let (vocabulary, prices) = (Vocabulary::of(&self.registry), PriceList::default());
         let scenarios = failures.iter().map(|one| design.with_disaster(&one.disaster, &vocabulary));
         let scenarios = Vec::from_iter(scenarios.map(|scenario| scenario.ok().map(Arc::new)));
-        let mut records = self.run(step, &scenarios, seeds.clone())?;
-        if !design.faults.is_empty() {
-            records.iter_mut().flatten().for_each(forget_start_up);
-        }
-        let outcomes = failures.iter().zip(records).map(|(failure, records)| {
-            let model =
-                RecoveryModel::new(design, &failure.disaster.faults, &prices, &self.registry);
+        let records = self.run(step, &scenarios, seeds.clone())?;
+        let mut outcomes = self.each(step, failures.len(), |at| {
+            let (faults, registry) = (&failures[at].disaster.faults, &self.registry);
+            let mut model = RecoveryModel::new(design, faults, &prices, registry);
+            let verify = |scenario| model.verified(scenario, &records[at], registry, self.cache);
+            let mut records = scenarios[at].as_deref().map(verify).unwrap_or_default();
+            if !design.faults.is_empty() {
+                records.iter_mut().for_each(forget_start_up);
+            }
             Outcome { roles_hit: roles_hit(design, &records), ..Outcome::of(&records, &model) }
-        });
-        let mut outcomes = Vec::from_iter(outcomes);
+        })?;
+
         // Writes cannot be read back from a service that is down, so repeat with an early repair.
         for (failure, outcome) in failures.iter().zip(&mut outcomes) {
             if seeds == self.seeds

@@ -4,7 +4,7 @@ use hadr_campaign::recovery::{Estimate, Figure, RecoveryModel, Seconds};
 use hadr_runner::Record;
 use serde::Serialize;
 
-use super::compare::figures::{paragraph, sum, time};
+use super::compare::figures::{figure, paragraph, sum, time};
 
 /// `recovery` in run.json.
 #[derive(Serialize)]
@@ -13,6 +13,10 @@ pub(crate) struct RunRecovery {
     changed_tb_per_day: f64,
     services: Vec<Estimate>,
     resynchronisation_s: Option<Seconds>,
+    protected_again: Option<Figure>,
+    /// The verdict already explains a run that was too short or had no client.
+    #[serde(skip)]
+    explains_unknown: bool,
 }
 
 impl RunRecovery {
@@ -21,13 +25,27 @@ impl RunRecovery {
         let (stored_tb, changed_tb_per_day) = model.volumes_tb();
         let (services, resynchronisation_s) =
             (model.estimates(record), model.resynchronisation(record));
-        RunRecovery { stored_tb, changed_tb_per_day, services, resynchronisation_s }
+        let protected_again = model.protected_again(record);
+        RunRecovery {
+            stored_tb,
+            changed_tb_per_day,
+            services,
+            resynchronisation_s,
+            protected_again,
+            explains_unknown: model.has_failed_repair(record) || record.gaps.is_empty(),
+        }
     }
 
     /// The figures of the worst service. Empty if nothing is computed.
     pub(crate) fn text(&self) -> String {
         let slowest = self.services.iter().max_by_key(|estimate| estimate.rto);
-        let rto = slowest.and_then(|estimate| sum(estimate.rto, &estimate.rto_phases));
+        let rto = slowest.and_then(|estimate| match estimate.rto {
+            Figure::UNKNOWN if self.explains_unknown => {
+                estimate.unknown_because.as_ref().map(|why| format!("unknown: {why}"))
+            }
+            Figure::UNBOUNDED => Some("unbounded: more than ten years".to_owned()),
+            rto => sum(rto, &estimate.rto_phases),
+        });
         let rpo = self.services.iter().max_by_key(|one| one.rpo).and_then(|one| match one.rpo {
             Figure::PERMANENT => Some("permanent loss: no copy survives".to_owned()),
             Figure::UNBOUNDED => Some("unbounded: a link cannot carry the daily change".to_owned()),
@@ -35,7 +53,13 @@ impl RunRecovery {
         });
         let resynchronisation =
             self.resynchronisation_s.map(|s| format!("{}, while users are served", time(s)));
-        let rows = [("RTO", rto), ("RPO at worst", rpo), ("resynchronisation", resynchronisation)];
+        let protected = self.protected_again.map(figure);
+        let rows = [
+            ("RTO", rto),
+            ("RPO at worst", rpo),
+            ("resynchronisation", resynchronisation),
+            ("protected again", protected),
+        ];
         let rows = rows.map(|(label, text)| Some(paragraph(&format!("  {label:19}"), &text?)));
         let rows = String::from_iter(rows.into_iter().flatten());
         if rows.is_empty() {

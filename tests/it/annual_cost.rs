@@ -5,6 +5,8 @@ use hadr_core::model::Registry;
 use hadr_scenario::assumptions::prices::{PRICES, Prices};
 use hadr_scenario::{Document, FileReader, Scenario, Vocabulary, load};
 
+const NO_SPARES: &str = "[data]\nfailover_capacity_percent = 0";
+
 struct Text(String);
 
 impl FileReader for Text {
@@ -53,8 +55,8 @@ fn annual_cost_sums_all_components() {
     let kwh = (25 * 450 + 4 * 250) * 8_766 / 1_000 * 156 / 100;
     let servers = 25 * 5_000 + 4 * 2_500;
     assert_eq!(cost.a_year, servers + 2 * 90_000 + 60_000 + 10_000 + kwh * 150 / 1_000);
-    // A second site in the city adds a facility, staff and a link, but no servers.
-    let two = annual_cost(&design(2, ""), &prices);
+    // A second site in the city adds a facility, staff and a link.
+    let two = annual_cost(&design(2, NO_SPARES), &prices);
     assert_eq!((two.servers, two.a_year - cost.a_year), (cost.servers, 60_000 + 90_000 + 60_000));
 }
 
@@ -88,7 +90,7 @@ fn wan_cost_follows_configured_bandwidth() {
 fn three_regions_need_three_links() {
     let prices = prices();
     let cost = |regions: [&str; 3]| {
-        let mut design = design(3, "");
+        let mut design = design(3, NO_SPARES);
         let sites = design.topology.sites.iter_mut().zip(regions);
         sites.for_each(|(site, region)| site.region = region.to_string());
         annual_cost(&design, &prices).a_year
@@ -134,6 +136,33 @@ fn counts_kudu_hosts_as_servers() {
         shared.topology.processes.iter_mut().filter(|placed| placed.role == "kudu-tserver");
     tservers.for_each(|placed| placed.host = datanode);
     assert_eq!(annual_cost(&shared, &prices), without);
+}
+
+#[test]
+fn stretched_cluster_keeps_its_capacity_after_a_site_loss() {
+    let servers = |sites, more| annual_cost(&design(sites, more), &prices()).servers - 4;
+    assert_eq!([1, 2, 3, 6].map(|sites| servers(sites, "")), [25, 50, 38, 30]);
+    assert_eq!(servers(2, "[data]\nfailover_capacity_percent = 80"), 40);
+    assert_eq!(servers(2, "[config.hdfs]\nhadr.datanode.nodes-per-process = 100"), 200);
+}
+
+#[test]
+fn tie_breaking_replica_leaves_a_site_a_witness() {
+    let sites = |count| {
+        let kudu = format!("kudu-tserver={{count={count},on=['rack:r0','rack:r1','site:w']}}");
+        let cost = annual_cost(&design(2, &kudu), &prices());
+        (cost.data_centres, cost.witnesses)
+    };
+    assert_eq!([sites(6), sites(30)], [(2, 1), (3, 0)]);
+}
+
+#[test]
+fn automatic_site_failover_needs_staff() {
+    let [manual, automatic] = [true, false].map(|manual| {
+        let more = format!("site-failover=1\n[config.sites]\nhadr.site-failover.manual={manual}");
+        annual_cost(&design(1, &more), &prices()).a_year
+    });
+    assert_eq!(automatic - manual, 90_000 / 2);
 }
 
 #[test]

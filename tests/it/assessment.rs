@@ -188,8 +188,8 @@ fn derives_class_and_repair_from_the_faults() {
         (power("rack:b"), "rack", "rack-replacement"),
         (power("rack:a") + &power("rack:b"), "site", "site-rebuild reload"),
         (power("region:home"), "region", "site-rebuild reload"),
-        (fault("isolate", "site:main"), "partition", "manual-restart"),
-        (delete, "logical", ""),
+        (fault("isolate", "site:main"), "partition", ""),
+        (delete, "logical", "reload"),
     ];
     let secondary = "secondary-namenode = { count = 1, on = 'rack:b', group = 'data' }";
     let mut files = vec![folder.file("design.toml", &format!("{SINGLE}{secondary}"))];
@@ -200,6 +200,7 @@ fn derives_class_and_repair_from_the_faults() {
         assert_eq!((cells[at]["class"].as_str().unwrap(), &*phases.join(" ")), (*class, *repair));
     }
     assert_eq!(number(&cells[1]["rpo"]["s"]), 3_600.0, "the checkpoint period");
+    assert_eq!(cells[5]["rto"]["kind"], "unknown", "no restart ends a partition");
     assert_eq!(cells[6]["rpo"]["kind"], "permanent");
 }
 

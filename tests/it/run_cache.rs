@@ -62,6 +62,7 @@ fn simulates_only_what_is_new() {
     for (more, expected) in [
         ("--runs 2", "none"),
         ("--runs 2 --set name=other --set 'objectives=[\"rto < 1s\"]'", "all"),
+        ("--runs 2 --set data.stored_tb=50 --set recovery.replace_host=1h", "all"),
         ("--runs 2 --set workload.0.clients=2", "none"),
         ("--runs 2 --seed 100", "none"),
         ("--runs 2 b.toml long.toml", "some"),

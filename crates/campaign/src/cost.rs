@@ -10,6 +10,7 @@ use hadr_scenario::assumptions::prices::Prices;
 use hadr_scenario::model::ProcessSpec;
 use serde::Serialize;
 
+use crate::recovery::is_dataless_node;
 use crate::volumes::{Volumes, peak_gbit_s, whole};
 use crate::year::float;
 
@@ -18,7 +19,7 @@ use crate::year::float;
 pub struct AnnualCost {
     /// Sites that store data.
     pub data_centres: u64,
-    /// Sites that run only quorum members or controllers.
+    /// Sites that run only tie-breaking quorum members or controllers.
     pub witnesses: u64,
     /// Total number of servers.
     pub servers: u64,
@@ -54,6 +55,9 @@ pub struct CostParts {
 
 const HOURS_PER_YEAR: f64 = 8_766.0;
 
+/// A site with more tablet servers or brokers than this is a data centre.
+const WITNESS_HOSTS_MAX: usize = 3;
+
 /// The sites of each cluster, by group.
 type Clusters<'a> = BTreeMap<Option<&'a str>, BTreeSet<usize>>;
 
@@ -83,10 +87,69 @@ fn clusters<'a>(design: &'a Scenario, prices: &PriceList) -> Clusters<'a> {
     clusters
 }
 
+/// Whether the few `tablets` servers at a site only break ties for clusters that run in two of the
+/// sites with `storage`.
+fn is_witness(
+    design: &Scenario,
+    at: usize,
+    tablets: &[&ProcessSpec],
+    storage: &BTreeSet<usize>,
+) -> bool {
+    let breaks_ties = |own: &&ProcessSpec| {
+        let peers = tablets.iter().filter(|peer| peer.role == own.role && peer.group == own.group);
+        let sites = BTreeSet::from_iter(peers.map(|peer| site(design, peer.host)));
+        2 <= sites.intersection(storage).count()
+    };
+    let mut here = tablets.iter().filter(|process| site(design, process.host) == at);
+    BTreeSet::from_iter(here.clone().map(|process| process.host)).len() <= WITNESS_HOSTS_MAX
+        && here.all(breaks_ties)
+}
+
+/// The storage servers of one cluster, given the number that its data `needs`.
+fn cluster_size(design: &Scenario, members: &[&ProcessSpec], needs: f64, capacity: f64) -> f64 {
+    let (mut by_site, mut by_region) = (BTreeMap::new(), BTreeMap::new());
+    for member in members {
+        let (config, at) = (design.settings.config_of(member), site(design, member.host));
+        let nodes = config.written("hadr.datanode.stands-for").and_then(|text| text.parse().ok());
+        *by_site.entry(at).or_insert(0.0) += nodes.unwrap_or(1.0);
+        *by_region.entry(&design.topology.sites[at].region).or_insert(0.0) += nodes.unwrap_or(1.0);
+    }
+    let nodes: f64 = by_site.values().sum();
+
+    // A standby has the full capacity, so a stretched cluster must keep it after losing its largest
+    // region or, within one region, site. Twice the servers always suffice.
+    let largest = match (by_region.len(), by_site.len()) {
+        (2.., _) => by_region.into_values().reduce(f64::max),
+        (_, 2..) => by_site.into_values().reduce(f64::max),
+        _ => None,
+    };
+    let with_spares = |lost: f64| needs * capacity * nodes / (nodes - lost).max(nodes / 2.0);
+    let sized = largest.map_or(needs, with_spares).max(needs).ceil();
+
+    // A few simulated DataNodes are only a sample, unless the design says how many they stand for.
+    if count(members.len()) < nodes { sized.max(nodes) } else { sized }
+}
+
+fn has_automatic_failover(design: &Scenario) -> bool {
+    design.topology.processes.iter().any(|process| match process.role.as_str() {
+        "site-failover" => {
+            let config = design.settings.config_of(process);
+            let manual = config.written("hadr.site-failover.people").unwrap_or_default();
+            ["false", "no", "off", "0"].contains(&&*manual.trim().to_lowercase())
+        }
+        role => role == "gslb",
+    })
+}
+
 /// The sites that store data, including backups. Every design has at least one.
 pub(crate) fn data_sites(design: &Scenario, prices: &PriceList) -> BTreeSet<usize> {
     let mut bulk = BTreeSet::from_iter(clusters(design, prices).into_values().flatten());
-    bulk.extend(processes(design, &prices.tablet_server).iter().map(|one| site(design, one.host)));
+    let mut tablets = processes(design, &prices.tablet_server);
+    tablets.retain(|process| !is_dataless_node(design, process));
+    let others = BTreeSet::from_iter(tablets.iter().map(|one| site(design, one.host)));
+    bulk = &bulk
+        | &others.into_iter().filter(|at| !is_witness(design, *at, &tablets, &bulk)).collect();
+
     let databases = sites_with(design, &["database", "postgresql"]);
     let mut candidates = [bulk, databases, sites_with(design, &["zookeeper"])].into_iter();
     candidates.find(|sites| !sites.is_empty()).unwrap_or_else(|| BTreeSet::from([0]))
@@ -202,14 +265,17 @@ pub(crate) fn itemized_cost(
     let (mut fleet, mut copies, mut staffed) = (Fleet::default(), 0.0, 0);
     let capacity_tb = prices.storage_server.capacity_tb.unwrap_or(1.0);
     let per_cluster = (replicas * volumes.stored_tb / capacity_tb).max(replicas).ceil();
+    let storage = processes(design, &prices.storage_server);
     for (group, sites) in clusters(design, prices) {
+        let members =
+            Vec::from_iter(storage.iter().copied().filter(|it| it.group.as_deref() == group));
+        let servers = cluster_size(design, &members, per_cluster, volumes.failover_capacity);
         let duty = duty(has_object_store && sites.iter().all(is_cold), group);
-        fleet.add(per_cluster, &prices.storage_server, duty, prices);
+        fleet.add(servers, &prices.storage_server, duty, prices);
         copies += if duty == Duty::Cold { 1.0 } else { replicas };
         staffed += usize::from(!sites.iter().all(is_cold));
     }
     // Kudu's data volume is unknown, so count its hosts as they are.
-    let storage = processes(design, &prices.storage_server);
     let mut counted = BTreeSet::from_iter(storage.iter().map(|process| process.host));
     for process in processes(design, &prices.tablet_server) {
         if counted.insert(process.host) {
@@ -232,10 +298,13 @@ pub(crate) fn itemized_cost(
     // A site with clients exists anyway, so a witness there adds no facility cost.
     let clients = design.topology.processes.iter().filter(|process| process.load.is_some());
     sites.extend(clients.map(|client| site(design, client.host)));
-    let witnesses = masters.keys().filter(|site| !sites.contains(site)).count();
+    let occupied = counted.iter().map(|host| site(design, *host)).chain(masters.into_keys());
+    let occupied = BTreeSet::from_iter(occupied);
+    let witnesses = occupied.difference(&sites).count();
     let PriceList { staff, facilities, energy, .. } = prices;
-    let people =
-        count(staffed_sites) * staff.per_data_centre + count(staffed.max(1)) * staff.per_cluster;
+    let people = count(staffed_sites) * staff.per_data_centre
+        + count(staffed.max(1)) * staff.per_cluster
+        + if has_automatic_failover(design) { staff.automatic_failover } else { 0.0 };
     let mwh = fleet.watts * HOURS_PER_YEAR / 1e6 * (1.0 + energy.overhead_percent / 100.0);
     let items = [
         fleet.cost,

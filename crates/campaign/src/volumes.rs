@@ -9,8 +9,9 @@ use crate::year::{YEAR, float, span};
 
 const GBIT_PER_TB: f64 = 8_000.0;
 const DAY_S: f64 = 86_400.0;
-/// For prices files that do not set it.
+/// For prices files that do not set them.
 const RESTORE_GBIT_S: f64 = 20.0;
+const COPY_GBIT_S: f64 = 100.0;
 
 /// A design's `[data]`, completed from its network links and then from the prices file.
 #[derive(Clone, Debug)]
@@ -18,6 +19,12 @@ pub(crate) struct Volumes {
     pub(crate) stored_tb: f64,
     pub(crate) changed_tb_per_day: f64,
     pub(crate) restore_gbit_s: f64,
+    /// The rate of a copy within one cluster.
+    pub(crate) copy_gbit_s: f64,
+    /// The share of the stored data that an accidental deletion removes.
+    pub(crate) deleted_share: f64,
+    /// The share of a cluster's capacity that must be left after the loss of a site or region.
+    pub(crate) failover_capacity: f64,
     /// The bandwidth between regions whose link has none of its own.
     pub(crate) wan_gbit_s: f64,
     /// The links between all sites that store data.
@@ -51,7 +58,14 @@ impl Volumes {
         });
         let restore = own.restore_bytes_s.map(gbit_s).or(fallback.restore_gbit_s);
         let wan = replication.or(fallback.replication_gbit_s);
+        let copy = own.copy_bytes_s.map(gbit_s).or(fallback.copy_gbit_s);
+        let share = |own: Option<u64>, percent: Option<f64>| {
+            own.map_or(percent.unwrap_or(100.0) / 100.0, |ppb| float(ppb) / 1e9)
+        };
         Volumes {
+            copy_gbit_s: copy.unwrap_or(COPY_GBIT_S),
+            deleted_share: share(own.deleted_ppb, fallback.deleted_percent),
+            failover_capacity: share(own.failover_capacity_ppb, fallback.failover_capacity_percent),
             stored_tb: own.stored_bytes.map_or(fallback.stored_tb, tb),
             changed_tb_per_day,
             restore_gbit_s: restore.unwrap_or(RESTORE_GBIT_S),
@@ -84,7 +98,21 @@ impl Volumes {
 
     /// The time to load all data into an empty cluster.
     pub(crate) fn restore(&self) -> SimDuration {
-        span(1e9 * self.stored_tb * GBIT_PER_TB / self.restore_gbit_s)
+        self.transfer(self.restore_gbit_s)
+    }
+
+    /// The same from another cluster, whose link may be slower.
+    pub(crate) fn restore_from_mirror(&self) -> SimDuration {
+        self.transfer(self.link_gbit_s().unwrap_or(f64::MAX).min(self.restore_gbit_s))
+    }
+
+    /// The time to copy all data out of a snapshot.
+    pub(crate) fn copy_in_cluster(&self) -> SimDuration {
+        self.transfer(self.copy_gbit_s)
+    }
+
+    fn transfer(&self, gbit_s: f64) -> SimDuration {
+        span(1e9 * self.stored_tb * GBIT_PER_TB / gbit_s)
     }
 
     /// The time to copy the changes of `absence` back to a site, or all data for `None`. New

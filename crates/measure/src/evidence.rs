@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 
+use crate::repair::Repairs;
 use crate::service_level::ServiceLevel;
 
 /// Empty in runs that an earlier release stored.
@@ -11,6 +12,10 @@ use crate::service_level::ServiceLevel;
 #[serde(default)]
 #[non_exhaustive]
 pub struct Evidence {
+    /// Added after the run, from repeats that are stored separately.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub repairs: Repairs,
     /// By service.
     pub services: BTreeMap<String, ServiceLevel>,
     /// The resources whose holder answered a read after the warm-up.

@@ -14,6 +14,8 @@ pub mod loss;
 pub mod mean;
 pub mod outage;
 pub mod quantile;
+#[doc(hidden)]
+pub mod repair;
 pub mod service_level;
 pub mod split_brain;
 mod staleness;

@@ -5,12 +5,16 @@
 
 use hadr_core::engine::time::SimDuration;
 
+use crate::assumptions::price_list::LeadTimes;
 use crate::model::Scenario;
 
 pub(crate) const STORED: &str = "data.stored-bytes";
 pub(crate) const WRITTEN: &str = "data.written-bytes-per-day";
 pub(crate) const REPLICATION_RATE: &str = "data.replication-bytes-s";
 pub(crate) const RESTORE_RATE: &str = "data.restore-bytes-s";
+pub(crate) const COPY_RATE: &str = "data.copy-bytes-s";
+pub(crate) const DELETED: &str = "data.deleted-ppb";
+pub(crate) const FAILOVER_CAPACITY: &str = "data.failover-capacity-ppb";
 pub(crate) const RESTART_PROCESS: &str = "recovery.restart-process-ns";
 pub(crate) const REPLACE_RACK: &str = "recovery.replace-rack-ns";
 pub(crate) const REPLACE_HOST: &str = "recovery.replace-host-ns";
@@ -19,6 +23,23 @@ pub(crate) const REBUILD_SITE: &str = "recovery.rebuild-site-ns";
 pub(crate) const PROVISION: &str = "recovery.provision-ns";
 pub(crate) const COLD_SITE: &str = "recovery.cold-site";
 pub(crate) const OBJECT_STORAGE: &str = "recovery.object-storage";
+const ALL: [&str; 15] = [
+    STORED,
+    WRITTEN,
+    REPLICATION_RATE,
+    RESTORE_RATE,
+    COPY_RATE,
+    DELETED,
+    FAILOVER_CAPACITY,
+    RESTART_PROCESS,
+    REPLACE_RACK,
+    REPLACE_HOST,
+    RESTORE_NAMENODE,
+    REBUILD_SITE,
+    PROVISION,
+    COLD_SITE,
+    OBJECT_STORAGE,
+];
 
 /// The `[data]` table. A field is `None` if the scenario does not set it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -32,6 +53,12 @@ pub struct DataVolumes {
     pub replication_bytes_s: Option<u64>,
     /// Bandwidth from the backup store into a new cluster. Above zero.
     pub restore_bytes_s: Option<u64>,
+    /// The rate of a copy within one cluster, such as out of a snapshot. Above zero.
+    pub copy_bytes_s: Option<u64>,
+    /// The share of the stored data that an accidental deletion removes, in billionths.
+    pub deleted_ppb: Option<u64>,
+    /// The share of its capacity that a cluster needs after losing a site, in billionths.
+    pub failover_capacity_ppb: Option<u64>,
 }
 
 /// The `[recovery]` table. The defaults are assumptions.
@@ -74,24 +101,36 @@ impl Scenario {
             written_bytes_per_day: size(WRITTEN),
             replication_bytes_s: size(REPLICATION_RATE),
             restore_bytes_s: size(RESTORE_RATE),
+            copy_bytes_s: size(COPY_RATE),
+            deleted_ppb: size(DELETED),
+            failover_capacity_ppb: size(FAILOVER_CAPACITY),
         }
     }
 
     /// The times of manual recovery, with defaults applied.
     pub fn recovery(&self) -> Recovery {
+        self.recovery_with(&LeadTimes::default())
+    }
+
+    /// Removes both tables, which change no simulated event.
+    #[doc(hidden)]
+    pub fn clear_computed_inputs(&mut self) {
+        self.sizes.retain(|name, _| !ALL.contains(&name.as_str()));
+    }
+
+    /// The times of manual recovery, with the defaults of a prices file.
+    pub fn recovery_with(&self, defaults: &LeadTimes) -> Recovery {
         let size = |name: &str| self.sizes.get(name).copied();
-        let time = |name: &str, default_min: u64| {
-            size(name).map_or(SimDuration::from_secs(default_min * 60), SimDuration::from_nanos)
-        };
+        let time = |name: &str, default| size(name).map_or(default, SimDuration::from_nanos);
         let site = size(COLD_SITE).and_then(|site| usize::try_from(site).ok());
         let object_storage = size(OBJECT_STORAGE) != Some(0);
         Recovery {
-            restart_process: time(RESTART_PROCESS, 30),
-            replace_host: time(REPLACE_HOST, 4 * 60),
-            replace_rack: time(REPLACE_RACK, 24 * 60),
-            restore_namenode: time(RESTORE_NAMENODE, 60),
-            rebuild_site: time(REBUILD_SITE, 30 * 24 * 60),
-            provision: time(PROVISION, 24 * 60),
+            restart_process: time(RESTART_PROCESS, SimDuration::from_secs(30 * 60)),
+            replace_host: time(REPLACE_HOST, defaults.replace_host),
+            replace_rack: time(REPLACE_RACK, defaults.replace_rack),
+            restore_namenode: time(RESTORE_NAMENODE, SimDuration::from_secs(3_600)),
+            rebuild_site: time(REBUILD_SITE, defaults.rebuild_site),
+            provision: time(PROVISION, defaults.provision),
             cold_standby: site.map(|site| ColdStandby { site, object_storage }),
         }
     }

@@ -33,6 +33,11 @@ impl Assumption {
         Assumption { value: Some(value), unit: Some(unit), ..Assumption::named(name) }
     }
 
+    #[expect(clippy::float_arithmetic, reason = "converts a unit")]
+    fn percent(name: &'static str, share: f64) -> Assumption {
+        Assumption::of(name, (share * 1e8).round() / 1e6, "percent")
+    }
+
     /// Credits `source` unless the user has replaced its value.
     fn published_as(self, value: Option<f64>, source: &'static str) -> Assumption {
         match self.value == value {
@@ -60,10 +65,11 @@ fn of_design(study: &Study<'_>, inputs: &Inputs, found: &Assessment, at: usize) 
         phases.map(|phase| phase.s.0).reduce(SimDuration::saturating_add)
     });
     let copies = cells.flat_map(|(_, model)| model).flat_map(|model| model.copies.values());
-    let times = design.recovery();
+    let intervals = copies.filter_map(|it| it.remote.map(|copy| copy.interval).or(it.snapshot));
+    let times = design.recovery_with(&inputs.prices.recovery);
     let durations = [
         ("runbook", operators.max()),
-        ("copy-interval", copies.filter_map(|copies| copies.remote.or(copies.snapshot)).max()),
+        ("copy-interval", intervals.max()),
         ("provisioning", times.cold_standby.map(|_| times.provision)),
         ("manual-restart", Some(times.restart_process)),
         ("host-replacement", Some(times.replace_host)),
@@ -80,6 +86,9 @@ fn of_design(study: &Study<'_>, inputs: &Inputs, found: &Assessment, at: usize) 
             "gbit-s",
         ),
         Assumption::of("restore-bandwidth", volumes.restore_gbit_s, "gbit-s"),
+        Assumption::of("copy-bandwidth", volumes.copy_gbit_s, "gbit-s"),
+        Assumption::percent("deleted-share", volumes.deleted_share),
+        Assumption::percent("failover-capacity", volumes.failover_capacity),
     ];
     for (name, duration) in durations {
         all.extend(duration.map(|duration| Assumption::of(name, seconds(duration), "s")));
@@ -102,6 +111,7 @@ pub(super) fn list(study: &Study<'_>, inputs: &Inputs, found: &Assessment) -> Ve
     all.extend([
         Assumption::of("server-price", prices.storage_server.annual_cost, "money"),
         Assumption::of("staff-price", prices.staff.annual_cost, "money"),
+        Assumption::percent("automation-staff", prices.staff.automatic_failover),
         Assumption::of("facility-price", prices.facilities.data_centre, "money"),
         Assumption::of("network-price", prices.facilities.wan_per_gbit_s, "money"),
         Assumption::of("object-storage-price", object_storage_per_tb(prices), "money"),

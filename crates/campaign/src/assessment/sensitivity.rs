@@ -27,7 +27,7 @@ const FACTORS: [f64; 10] = [1.25, 0.8, 1.5, 0.67, 2.0, 0.5, 4.0, 0.25, 10.0, 0.1
 
 type Scale = fn(&mut Inputs, f64);
 
-const ASSUMPTIONS: [(&str, Scale); 19] = [
+const ASSUMPTIONS: [(&str, Scale); 23] = [
     ("stored-data", |all, by| all.volumes().for_each(|one| one.stored_tb *= by)),
     ("daily-change", |all, by| all.volumes().for_each(|one| one.changed_tb_per_day *= by)),
     ("link-bandwidth", |all, by| {
@@ -37,6 +37,9 @@ const ASSUMPTIONS: [(&str, Scale); 19] = [
         }
     }),
     ("restore-bandwidth", |all, by| all.volumes().for_each(|one| one.restore_gbit_s *= by)),
+    ("copy-bandwidth", |all, by| all.volumes().for_each(|one| one.copy_gbit_s *= by)),
+    ("deleted-share", |all, by| all.scale_share(by, |volumes| &mut volumes.deleted_share)),
+    ("failover-capacity", |all, by| all.scale_share(by, |volumes| &mut volumes.failover_capacity)),
     ("copy-interval", |all, by| all.models().for_each(|model| model.interval_factor = by)),
     ("runbook", |all, by| all.models().for_each(|model| model.operator_factor = by)),
     ("provisioning", |all, by| all.scale_time(by, |times| &mut times.provision)),
@@ -52,6 +55,7 @@ const ASSUMPTIONS: [(&str, Scale); 19] = [
         prices.master_server.annual_cost *= by;
     }),
     ("staff-price", |all, by| all.prices.staff.annual_cost *= by),
+    ("automation-staff", |all, by| all.prices.staff.automatic_failover *= by),
     ("facility-price", |all, by| {
         all.prices.facilities.data_centre *= by;
         all.prices.facilities.witness *= by;
@@ -74,6 +78,11 @@ impl Inputs {
 
     fn volumes(&mut self) -> impl Iterator<Item = &mut Volumes> {
         self.models.iter_mut().flatten().map(|model| &mut model.volumes).chain(&mut self.volumes)
+    }
+
+    #[expect(clippy::float_arithmetic, reason = "shares are scaled by a factor")]
+    fn scale_share(&mut self, factor: f64, field: fn(&mut Volumes) -> &mut f64) {
+        self.volumes().map(field).for_each(|share| *share = (*share * factor).min(1.0));
     }
 
     fn scale_time(&mut self, factor: f64, field: fn(&mut Recovery) -> &mut SimDuration) {

@@ -2,63 +2,154 @@
 
 use std::sync::Arc;
 
-use hadr_core::engine::time::SimDuration;
+use hadr_core::engine::time::{SimDuration, SimTime};
 use hadr_core::model::Registry;
+use hadr_measure::service_level::ServiceLevel;
 use hadr_runner::objectives::Objectives;
-use hadr_runner::record::{Phase, Record, Rto, ServiceMeasure};
+use hadr_runner::record::{Outage, Phase, Record, Rto, ServiceMeasure, ServiceRecord};
 use hadr_runner::write_latency::WriteLatencies;
 use hadr_scenario::Scenario;
 
-use super::figure::total;
-use super::{Estimate, Figure, FigureKind, REPLICATION_LAG, RecoveryModel, elapsed, worst_outage};
+use super::figure::{COMPUTED_MAX, total};
+use super::rpo::REPLICATION_LAG;
+use super::{
+    Estimate, Figure, FigureKind, RecoveryModel, elapsed, first_fault_at, other_interruptions,
+};
 use crate::downtime::any_service_down;
 
-/// Moves the end of the worst outage to `rto` after its onset.
-fn set_rto(measure: &mut ServiceMeasure, rto: Figure) {
-    let rto = rto.s.filter(|_| rto.kind == FigureKind::Value).map(|rto| rto.0);
-    let (Some(rto), Some(worst), Some(&before)) = (rto, measure.worst, worst_outage(measure))
-    else {
-        return;
-    };
-    if measure.rto == Rto::Lasted(rto) {
-        return;
+/// The RTO that a figure stands for, if it has a value.
+fn as_rto(figure: Figure) -> Option<Rto> {
+    match figure {
+        Figure::UNBOUNDED => Some(Rto::LongerThan(COMPUTED_MAX)),
+        Figure { kind, s } => s.filter(|_| kind == FigureKind::Value).map(|s| Rto::Lasted(s.0)),
     }
+}
+
+/// The measurements of `service`, with the end of its worst outage moved to give `rto`.
+fn measure_with(record: &Record, service: &ServiceRecord, rto: Figure) -> ServiceMeasure {
+    let mut measure = service.measure.clone();
+    let Some(rto) = as_rto(rto).filter(|rto| *rto != measure.rto || measure.damaged) else {
+        return measure;
+    };
+    let is_observed = measure.worst.is_some() && !measure.rto.censored();
+    let worst = *measure.worst.get_or_insert(measure.outages.len());
+    if worst == measure.outages.len() {
+        let (at, (ended_by, failed_by, slowest_by, first_good)) =
+            (first_fault_at(record), Default::default());
+        let (onset, from, to) = (at, at, at);
+        measure.outages.push(Outage {
+            onset,
+            from,
+            to,
+            rto,
+            ended_by,
+            failed_by,
+            slowest_by,
+            first_good,
+        });
+    }
+
+    let length = rto.span().saturating_sub(other_interruptions(record, service));
     let outage = &mut measure.outages[worst];
-    (outage.to, outage.rto) = (before.onset + rto, Rto::Lasted(rto));
-    if measure.rto.censored() {
-        outage.from = before.onset;
-        let lengths = measure.outages.iter().map(|outage| elapsed(outage.from, outage.to));
-        measure.unavailable = lengths.fold(SimDuration::ZERO, SimDuration::saturating_add);
-    } else {
+    outage.to = outage.onset + length;
+    outage.rto = if rto.censored() { Rto::LongerThan(length) } else { Rto::Lasted(length) };
+
+    // Missing data counts as downtime, although requests for other data are served.
+    if is_observed && !measure.damaged {
         let simulated = measure.rto.span();
-        let shift = |duration: SimDuration| (duration + rto).saturating_sub(simulated);
+        let shift = |duration: SimDuration| (duration + rto.span()).saturating_sub(simulated);
         measure.rto_first = measure.rto_first.map(shift);
         measure.ack_gap = measure.ack_gap.map(shift);
         measure.unavailable = shift(measure.unavailable);
+    } else {
+        outage.from = outage.onset;
+        // Earlier outages from the same fault lie within this one.
+        let (from, to) = (outage.from, outage.to);
+        let apart = measure.outages.iter().filter(|other| other.to <= from || to <= other.from);
+        let lengths = apart.map(|other| elapsed(other.from, other.to));
+        measure.unavailable = lengths.fold(length, SimDuration::saturating_add).max(rto.span());
     }
-    measure.rto = Rto::Lasted(rto);
+    ServiceMeasure { rto, ..measure }
+}
+
+/// Moves the end of the worst interruption, so that all add up to `rto`.
+fn set_downtime(level: &mut ServiceLevel, rto: Rto, fault_at: SimTime) {
+    if level.interruptions.is_empty() {
+        level.add_partial_outage(fault_at, fault_at + rto.span(), false);
+    }
+    let Some(worst) = level.worst() else { return };
+    let others = level.downtime().span() - level.interruptions[worst].length();
+    let (earlier, later) = level.interruptions.split_at_mut(worst + 1);
+
+    let worst = &mut earlier[worst];
+    let end = worst.from + rto.span().saturating_sub(others);
+    // Later interruptions move too, so that they stay disjoint.
+    let delay = elapsed(worst.to, end);
+    (worst.to, worst.is_open) = (end, rto.censored());
+    for interruption in later {
+        (interruption.from, interruption.to) = (interruption.from + delay, interruption.to + delay);
+    }
+}
+
+/// Gives the service at `index` the RTO `own`, and `at_level` at the service level.
+fn set_rto(record: &mut Record, index: usize, own: Figure, at_level: Figure) {
+    let (service, fault_at) = (&record.services[index], first_fault_at(record));
+    let (name, measure) = (service.name.clone(), measure_with(record, service, own));
+    record.services[index].measure = measure;
+    if let Some((level, rto)) = record.evidence_mut().services.get_mut(&name).zip(as_rto(at_level))
+    {
+        set_downtime(level, rto, fault_at);
+    }
+}
+
+fn computed_phases(estimate: Option<&Estimate>) -> Vec<Phase> {
+    let bounded = estimate.into_iter().filter(|estimate| estimate.rto != Figure::UNBOUNDED);
+    let computed = bounded.flat_map(|estimate| &estimate.rto_phases).filter(|phase| phase.computed);
+    Vec::from_iter(computed.map(|phase| Phase {
+        name: phase.name.clone(),
+        span: phase.s.0,
+        parts: vec![("computed, not simulated".to_owned(), phase.s.0)],
+    }))
 }
 
 impl RecoveryModel {
     /// Adds provisioning, restore and transfer times to the services that recovered, and records
     /// the per-run objectives that are missed as a result.
     pub fn extend(&self, record: &mut Record, objectives: &Objectives) {
-        let (estimates, (missed, _)) = (self.estimates(record), objectives.of_run(record));
-        for (service, estimate) in record.services.iter_mut().zip(estimates) {
-            if service.measure.rto.censored() {
-                continue;
+        let (missed, _) = objectives.of_run(record);
+        // A reload of lost data is a repair, which objectives do not assume.
+        let recovered = |run: &Record| {
+            Vec::from_iter(run.services.iter().map(|service| {
+                let estimate =
+                    (!service.measure.rto.censored()).then(|| self.estimate(run, service));
+                estimate.filter(|estimate| estimate.rpo != Figure::PERMANENT)
+            }))
+        };
+        let restated = record.at_service_level();
+        let both = recovered(record).into_iter().zip(recovered(&restated));
+        for (index, (own, at_level)) in both.enumerate() {
+            let rto = |estimate: &Option<Estimate>| {
+                estimate.as_ref().map_or(Figure::UNKNOWN, |it| it.rto)
+            };
+            set_rto(record, index, rto(&own), rto(&at_level));
+
+            let restated = &restated.services[index];
+            let added = computed_phases(at_level.as_ref());
+            let level = record.evidence_mut().services.get_mut(&restated.name);
+            if let Some(level) = level.filter(|_| !added.is_empty()) {
+                let longest =
+                    restated.phases.iter().filter(|it| it.name != Record::OTHER_INTERRUPTIONS);
+                level.phases =
+                    longest.cloned().chain(added).map(|it| (it.name, it.span, it.parts)).collect();
             }
-            set_rto(&mut service.measure, estimate.rto);
-            let computed = estimate.rto_phases.into_iter().filter(|phase| phase.computed);
-            service.phases.extend(computed.map(|phase| Phase {
-                name: phase.name,
-                span: phase.s.0,
-                parts: vec![("computed, not simulated".to_owned(), phase.s.0)],
-            }));
+
+            let (service, Some(estimate)) = (&mut record.services[index], own) else { continue };
+            service.phases.extend(computed_phases(Some(&estimate)));
             if let Some(rpo) = service.measure.loss.as_mut().and_then(|loss| loss.rpo.as_mut()) {
                 *rpo += total(estimate.rpo_phases.iter().filter(|one| one.name == REPLICATION_LAG));
             }
         }
+
         let (missed_now, _) = objectives.of_run(record);
         if missed_now != missed {
             record.violations.retain(|violation| !missed.contains(violation));
@@ -86,9 +177,11 @@ impl RecoveryModel {
 
     /// Replaces each RTO and RPO with its estimate, also for services that did not recover.
     pub(crate) fn complete(&self, record: &mut Record) {
-        let estimates = self.estimates(record);
-        for (service, Estimate { rto, rpo, .. }) in record.services.iter_mut().zip(estimates) {
-            set_rto(&mut service.measure, rto);
+        let both =
+            self.estimates(record).into_iter().zip(self.estimates(&record.at_service_level()));
+        for (index, (Estimate { rto, rpo, .. }, at_level)) in both.enumerate() {
+            set_rto(record, index, rto, at_level.rto);
+            let service = &mut record.services[index];
             if let Some(loss) = service.measure.loss.as_mut().filter(|_| rpo != Figure::UNKNOWN) {
                 loss.rpo = Some(rpo.s.map_or(self.volumes.history(), |rpo| rpo.0));
                 (loss.later, loss.rpo_at_least) = (SimDuration::ZERO, rpo.s.is_none());
@@ -100,11 +193,11 @@ impl RecoveryModel {
 impl Estimate {
     /// The time in which any service of `record` is down, given the estimates for that run.
     pub(crate) fn downtime(estimates: &[Estimate], record: &Record) -> SimDuration {
-        let measures = record.services.iter().zip(estimates).map(|(service, estimate)| {
-            let mut measure = service.measure.clone();
-            set_rto(&mut measure, estimate.rto);
-            measure
-        });
+        let measures = record
+            .services
+            .iter()
+            .zip(estimates)
+            .map(|(service, estimate)| measure_with(record, service, estimate.rto));
         any_service_down(&Vec::from_iter(measures))
     }
 }

@@ -1,100 +1,186 @@
 //! Finds the copies of a service's data that survive a disaster, and how old they can be.
 
-use hadr_core::engine::config::parse_duration;
+use std::collections::BTreeSet;
+
 use hadr_core::engine::time::SimDuration;
-use hadr_core::model::Registry;
-use hadr_scenario::Scenario;
+use hadr_faults::Kind;
+use hadr_runner::record::{FaultRecord, Record, ServiceRecord};
 use hadr_scenario::model::ProcessSpec;
 
+use super::RecoveryModel;
 use super::failure::Failure;
-
-/// A role that makes periodic copies, and the key of its interval.
-type Job = (&'static str, &'static str);
-
-const DISTCP: Job = ("distcp", "hadr.distcp.interval");
-const KUDU_BACKUP: Job = ("kudu-backup", "hadr.kudu-backup.interval");
-const DATABASE_DUMP: Job = ("database", "hadr.database.copied-each");
-const SNAPSHOT: Job = ("snapshot-policy", "hadr.snapshot-policy.interval");
-const CHECKPOINT: Job = ("secondary-namenode", "dfs.namenode.checkpoint.period");
+use super::stores::{Cluster, DATABASE, Finder, HDFS, Schedule, Store};
 
 /// What protects the data of one service.
-#[derive(Clone, Copy, Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(crate) struct Copies {
-    /// Whether every process that holds the data is destroyed.
-    pub(super) are_destroyed: bool,
-    /// The interval of copies to another site.
-    pub(crate) remote: Option<SimDuration>,
-    /// Whether those copies carry the daily change, rather than only metadata.
+    pub(super) stores: Vec<Store>,
+    /// The periodic copy at another site from which the service would resume.
+    pub(crate) remote: Option<Schedule>,
+    /// Whether that copy carries the daily change, rather than only metadata.
     pub(super) is_bulk: bool,
     pub(crate) snapshot: Option<SimDuration>,
     /// The checkpoint period of a Secondary NameNode.
     pub(super) checkpoint: Option<SimDuration>,
+    pub(super) has_trash: bool,
+    /// The cluster to which a site failover leads, if nothing copies the data there.
+    pub(super) empty_standby: Option<String>,
 }
 
-/// The roles from whose disks an HDFS namespace can be rebuilt.
-pub(super) fn namespace_holders(design: &Scenario) -> &'static [&'static str] {
-    match design.topology.processes.iter().any(|it| it.built_by == "stateless-namenode") {
-        true => &["etcd"],
-        false => &["namenode", "secondary-namenode", "fsimage-backup"],
+/// What is left of a service's data after one run. Worse cases sort last.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Survival {
+    /// The service's own cluster still has it.
+    Home,
+    /// Only another cluster has it.
+    Mirror,
+    /// This share of it, in millionths, has no copy left.
+    Destroyed { ppm: u64 },
+}
+
+pub(super) const ALL_PPM: u64 = 1_000_000;
+
+impl Survival {
+    const NOTHING: Survival = Survival::Destroyed { ppm: ALL_PPM };
+
+    pub(super) const fn is_destroyed(self) -> bool {
+        matches!(self, Survival::Destroyed { .. })
     }
+}
+
+/// The first standby that the disaster spares.
+fn failover_target<'a>(store: &'a Store, failure: &Failure) -> Option<&'a Cluster> {
+    store.standbys.iter().find(|standby| !standby.is_lost(|holder| failure.hits(holder)))
+}
+
+/// The schedule of the copy that takes over from the failed part of `store`.
+fn remote_schedule(store: &Store, finder: Finder<'_>, failure: &Failure) -> Option<Schedule> {
+    if store.system == DATABASE {
+        let replicas = store.home().holders().filter(|it| it.role == DATABASE && !failure.hits(it));
+        let dumps = replicas.map(|replica| finder.duration(replica, "hadr.database.copied-each"));
+        if let Some(interval) = dumps.min() {
+            // Zero means continuous replication.
+            return (!interval.is_zero()).then(|| Schedule::every(interval));
+        }
+    }
+
+    let target = failover_target(store, failure).map(|target| &target.group);
+    let rank = |mirror: &&Cluster| {
+        (Some(&mirror.group) != target, mirror.is_lost(|it| failure.hits(it)), mirror.schedule)
+    };
+    store.clusters[1..].iter().min_by_key(rank)?.schedule
 }
 
 impl Copies {
-    pub(super) fn of(
-        service: &str,
-        design: &Scenario,
-        failure: &Failure,
-        registry: &Registry,
-    ) -> Copies {
-        let is = |prefixes: &[&str]| prefixes.iter().any(|prefix| service.starts_with(prefix));
-        let (holders, job): (&[&str], _) = if is(&["hms-", "hive-", "sql-ddl"]) {
-            if let Some(store) = design.metastore_store() {
-                return Copies::of(&format!("{}-", store.system), design, failure, registry);
+    pub(super) fn of(service: &str, finder: Finder<'_>, failure: &Failure) -> Copies {
+        let design = finder.design;
+        let (mut stores, mut groups) = (Vec::new(), BTreeSet::new());
+        for client in &design.topology.processes {
+            let is_own = client.load.is_some_and(|load| design.loads[load].service == service);
+            if is_own && groups.insert(&client.group) {
+                stores.extend(finder.stores(service, client));
             }
-            (&["database", "postgresql", "database-backup"], Some(DATABASE_DUMP))
-        } else if is(&["hdfs-write", "hdfs-read", "hdfs-stream", "sql-", "hbase-"]) {
-            (&["datanode"], Some(DISTCP))
-        } else if is(&["yarn-"]) {
-            (&["resourcemanager", "zookeeper"], None)
-        } else if is(&["hdfs-"]) {
-            (namespace_holders(design), Some(DISTCP))
-        } else if is(&["kafka-"]) {
-            (&["kafka-broker"], None)
-        } else if is(&["etcd-", "kube-"]) {
-            (&["etcd"], None)
-        } else if is(&["es-"]) {
-            (&["elasticsearch"], None)
-        } else if is(&["kudu-"]) {
-            (&["kudu-tserver"], Some(KUDU_BACKUP))
-        } else {
-            (&["zookeeper"], None)
+        }
+        let Some(first) = stores.first() else { return Copies::default() };
+
+        // With several groups of clients, only those whose cluster fails resume from a copy.
+        let is_hit = |store: &Store| store.home().holders().any(|holder| failure.hits(holder));
+        let failed = stores.iter().filter(|store| is_hit(store) || !stores.iter().any(is_hit));
+        let written = failed.clone().filter(|store| store.system == first.system);
+        let empty_standby = failed.clone().find_map(|store| {
+            let target = &failover_target(store, failure)?.group;
+            target.clone().filter(|_| store.clusters.iter().all(|copy| copy.group != *target))
+        });
+
+        let shortest = |jobs: Vec<&ProcessSpec>, key| {
+            jobs.into_iter().map(|job| finder.duration(job, key)).filter(|it| !it.is_zero()).min()
         };
-        let daemons = || design.topology.processes.iter().filter(|process| process.load.is_none());
-        let holds = |process: &ProcessSpec| holders.contains(&process.role.as_str());
-        let has_holders = daemons().any(holds);
-        let mut holders = daemons().filter(|process| !has_holders || holds(process));
-        let interval = |job @ (role, key): Job| {
-            let mut keys = registry.sections().flat_map(|section| section.keys);
-            let key = keys.find(|known| known.name() == key)?;
-            let jobs = daemons().filter(|process| process.role == role).filter_map(|process| {
-                let config = design.settings.config_of(process);
-                let default = key.stock_text(config.profile());
-                let text = config.written(key.name()).unwrap_or(&default);
-                let interval = parse_duration(text, Some(key.unit())).ok()?;
-                // Zero means continuous for a database, and on demand for a job.
-                let counts = job == DATABASE_DUMP || !interval.is_zero();
-                counts.then_some((failure.affected.contains(&process.host), interval))
-            });
-            jobs.min().map(|(_, interval)| interval).filter(|interval| !interval.is_zero())
+        let own = |role| match first.system {
+            HDFS => finder.serving(role, first.home().group.as_deref()),
+            _ => Vec::new(),
         };
-        let is_hdfs = job == Some(DISTCP);
+        // Hive tables have their directories in HDFS.
+        let secondaries = match first.system {
+            DATABASE => finder.of_role("secondary-namenode").collect(),
+            _ => own("secondary-namenode"),
+        };
+        let keeps_trash = |namenode: &&ProcessSpec| {
+            finder.setting(namenode, "fs.trash.interval").contains(|it| matches!(it, '1'..='9'))
+        };
         Copies {
-            are_destroyed: holders.all(|process| failure.destroyed.contains(&process.host)),
-            remote: job.and_then(interval),
-            is_bulk: job != Some(DATABASE_DUMP),
-            snapshot: interval(SNAPSHOT).filter(|_| is_hdfs),
-            // Hive tables have their directories in HDFS.
-            checkpoint: interval(CHECKPOINT).filter(|_| is_hdfs || job == Some(DATABASE_DUMP)),
+            remote: written.filter_map(|store| remote_schedule(store, finder, failure)).max(),
+            is_bulk: first.system != DATABASE,
+            snapshot: shortest(own("snapshot-policy"), "hadr.snapshot-policy.interval"),
+            checkpoint: shortest(secondaries, "dfs.namenode.checkpoint.period"),
+            has_trash: own("namenode").iter().any(keeps_trash),
+            empty_standby,
+            stores,
         }
     }
+
+    /// Whether clients write to a second cluster themselves, so that it need not lag.
+    pub(super) fn has_dual_ingest(&self) -> bool {
+        self.stores.iter().flat_map(|store| &store.clusters).any(|copy| copy.is_continuous)
+    }
+}
+
+impl RecoveryModel {
+    pub(super) fn survival(&self, record: &Record, service: &ServiceRecord) -> Survival {
+        let wiped = self.wiped_together(record);
+        let has_lost_power = lasting_power_loss(record).is_some();
+        // A NameNode is restored from a checkpoint elsewhere, not from the disks of its failed host.
+        let lost_host = self.lost_namenode(record).filter(|_| service.measure.rto.censored());
+        let lost_host = lost_host.filter(|_| has_lost_power).map(|lost| lost.host);
+        let is_gone = |holder: &ProcessSpec| {
+            has_lost_power && self.failure.lost_with_site.contains(&holder.host)
+                || wiped.contains(&*holder.name)
+                || lost_host == Some(holder.host) && holder.role.ends_with("namenode")
+        };
+
+        let of_store =
+            |store: &Store| match store.clusters.iter().position(|it| !it.is_lost(is_gone)) {
+                Some(0) => self.audited(record, store),
+                Some(_) => self.audited(record, store).max(Survival::Mirror),
+                None => Survival::NOTHING,
+            };
+        self.copies_of(service).stores.iter().map(of_store).max().unwrap_or(Survival::Home)
+    }
+
+    /// The loss that the disk audit found, which can be partial.
+    fn audited(&self, record: &Record, store: &Store) -> Survival {
+        let own = record.destroyed_data().into_iter();
+        let own = own.map(|data| ((data.store, data.unit), (data.lost, data.total)));
+        let needs_blocks = store.home().shard_holders().next().is_some();
+        let losses = own.chain(self.repairs(record).lost_with_site.clone());
+        let shares = losses
+            .filter(|((name, unit), _)| *name == store.name() && (needs_blocks || unit != "blocks"))
+            .map(|(_, (lost, total))| lost.saturating_mul(ALL_PPM).div_ceil(total.max(1)));
+        shares.max().map_or(Survival::Home, |ppm| Survival::Destroyed { ppm })
+    }
+
+    /// The processes whose disks were still empty at the last destructive fault. One that returned
+    /// earlier may have copied its data back, which only the disk audit can tell.
+    fn wiped_together<'a>(&self, record: &'a Record) -> BTreeSet<&'a str> {
+        let injected = |is_wanted: fn(&Kind) -> bool| {
+            // A run lists the design's own faults before those of the disaster.
+            let faults = self.faults.iter().rev().zip(record.faults.iter().rev());
+            faults.filter_map(move |(fault, run)| {
+                run.at.filter(|_| is_wanted(&fault.kind)).and(Some(run))
+            })
+        };
+        let wipes = injected(|kind| *kind == Kind::DiskWipe { files: None });
+        let last =
+            wipes.clone().chain(lasting_power_loss(record)).filter_map(|fault| fault.at).max();
+        let open = wipes.filter(|wipe| wipe.until.is_none() || last <= wipe.until);
+
+        let targets = |fault: &'a FaultRecord| fault.target.split(' ');
+        let restored = injected(|kind| matches!(kind, Kind::Restore(_))).flat_map(targets);
+        &BTreeSet::from_iter(open.flat_map(targets)) - &BTreeSet::from_iter(restored)
+    }
+}
+
+/// The last power loss that never ended.
+fn lasting_power_loss(record: &Record) -> Option<&FaultRecord> {
+    let lasting = record.faults.iter().filter(|fault| fault.at.is_some() && fault.until.is_none());
+    lasting.filter(|fault| fault.kind == "power-loss").max_by_key(|fault| fault.at)
 }

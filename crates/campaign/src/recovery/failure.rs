@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use hadr_core::engine::time::SimDuration;
 use hadr_faults::{End, Fault, Group, Kind};
 use hadr_scenario::Scenario;
+use hadr_scenario::model::ProcessSpec;
 use serde::Serialize;
 
 /// The kinds of disaster for which targets are checked separately.
@@ -47,14 +48,35 @@ impl FailureClass {
 const DESTRUCTIVE_COMMANDS: [&str; 4] =
     ["hdfs-delete-written", "hdfs-dfs-rm-written", "database-damage", "database-restore"];
 
+/// How a disaster deletes HDFS files.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Deletion {
+    Shell,
+    Api,
+}
+
+impl Deletion {
+    pub(super) fn uses_trash(self, has_trash: bool) -> bool {
+        has_trash && self == Deletion::Shell
+    }
+}
+
 /// One disaster in one design.
 #[derive(Clone, Debug)]
 pub(crate) struct Failure {
     pub(crate) class: FailureClass,
     /// The extent of the hardware that never returns.
     pub(super) lost: Option<FailureClass>,
+    /// The same, including hardware that runs but stays faulty.
+    pub(super) broken: Option<FailureClass>,
+    /// The extent of all that stops or is cut off.
+    pub(super) extent: Option<FailureClass>,
+    /// The hosts of the destroyed sites.
+    pub(super) lost_with_site: BTreeSet<usize>,
+    pub(super) deletion: Option<Deletion>,
+    pub(super) has_endless_partition: bool,
     /// The hosts of the failed locations.
-    pub(super) affected: BTreeSet<usize>,
+    affected: BTreeSet<usize>,
     /// The hosts whose data is gone. A host or rack that loses power keeps its disks.
     pub(super) destroyed: BTreeSet<usize>,
     /// Whether a fault erases data on hosts that may return.
@@ -80,6 +102,10 @@ const fn is_network(kind: &Kind) -> bool {
     )
 }
 
+fn cuts_off(fault: &Fault) -> bool {
+    fault.kind == Kind::Silence || is_network(&fault.kind) && !fault.is_background()
+}
+
 const fn stops_work(kind: &Kind) -> bool {
     matches!(
         kind,
@@ -92,6 +118,18 @@ const fn stops_work(kind: &Kind) -> bool {
             | Kind::DiskWipe { .. }
             | Kind::DiskCorrupt { .. }
     )
+}
+
+pub(super) const fn is_lasting(fault: &Fault) -> bool {
+    matches!(fault.until, End::Never | End::Tolerated)
+}
+
+/// Whether the fault, in a disaster of `class`, lasts until its hosts are replaced.
+pub(super) fn is_hardware(fault: &Fault, class: FailureClass) -> bool {
+    use Kind::{DiskFull, DiskStall, DiskWipe, PowerLoss, Silence, Slow};
+    let breaks_host = fault.kind == Silence && class == FailureClass::Host
+        || matches!(fault.kind, PowerLoss | DiskWipe { .. } | DiskStall | DiskFull | Slow { .. });
+    breaks_host && is_lasting(fault) && !fault.is_background()
 }
 
 /// The target without a `servers@` prefix.
@@ -145,6 +183,11 @@ fn extent(design: &Scenario, faults: &[&Fault]) -> Option<FailureClass> {
 }
 
 impl Failure {
+    /// Whether the process is in a location that stops or is cut off.
+    pub(super) fn hits(&self, process: &ProcessSpec) -> bool {
+        self.affected.contains(&process.host)
+    }
+
     pub(crate) fn of(design: &Scenario, faults: &[Fault]) -> Failure {
         let select = |matches: fn(&Fault) -> bool| {
             Vec::from_iter(faults.iter().filter(|fault| !fault.is_setup() && matches(fault)))
@@ -166,15 +209,27 @@ impl Failure {
             _ => FailureClass::Host,
         };
         let permanent = select(|fault| {
-            matches!(fault.until, End::Never | End::Tolerated)
-                && matches!(fault.kind, Kind::PowerLoss | Kind::DiskWipe { .. })
+            is_lasting(fault) && matches!(fault.kind, Kind::PowerLoss | Kind::DiskWipe { .. })
         });
         let lost = extent(design, &permanent);
         let mut destroyed =
             hosts(design, &select(|fault| fault.kind == Kind::DiskWipe { files: None }));
+        let mut lost_with_site = BTreeSet::new();
         if lost.is_some_and(FailureClass::is_site_level) {
-            destroyed.extend(hosts(design, &permanent));
+            lost_with_site = hosts(design, &permanent);
         }
+        destroyed.extend(&lost_with_site);
+
+        let (hardware, others): (Vec<_>, Vec<_>) =
+            select(|it| is_lasting(it) && !it.is_background())
+                .into_iter()
+                .partition(|fault| is_hardware(fault, class));
+        let deletion = match has(|fault| runs_command(fault, &["hdfs-delete-written"])) {
+            true => Some(Deletion::Api),
+            false => {
+                has(|it| runs_command(it, &["hdfs-dfs-rm-written"])).then_some(Deletion::Shell)
+            }
+        };
         let ends = faults.iter().map(|fault| {
             let start = fault.when.after + fault.when.within;
             match &fault.until {
@@ -183,10 +238,16 @@ impl Failure {
                 End::Never | End::Tolerated | End::Act => start,
             }
         });
-        let failing = select(|fault| stops_work(&fault.kind) || is_network(&fault.kind));
+        let failing = select(|fault| stops_work(&fault.kind) || cuts_off(fault));
         Failure {
             class,
             lost,
+            // A site whose disks are only slow or full is not rebuilt.
+            broken: lost.max(extent(design, &hardware).min(Some(FailureClass::Rack))),
+            extent: extent(design, &failing),
+            lost_with_site,
+            deletion,
+            has_endless_partition: others.into_iter().any(cuts_off),
             affected: hosts(design, &failing),
             destroyed,
             erases: deletes || has(|fault| matches!(fault.kind, Kind::DiskWipe { .. })),

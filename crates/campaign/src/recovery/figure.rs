@@ -5,6 +5,9 @@ use std::cmp::Ordering;
 use hadr_core::engine::time::SimDuration;
 use serde::{Serialize, Serializer};
 
+/// A computed duration beyond this is reported as unbounded.
+pub(super) const COMPUTED_MAX: SimDuration = crate::year::YEAR.times(10);
+
 /// A duration that is serialised as seconds.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Seconds(pub SimDuration);
@@ -26,7 +29,8 @@ pub enum FigureKind {
     Below,
     Value,
     Unknown,
-    /// A link cannot carry the daily change, so the lag grows without limit.
+    /// A link cannot carry the daily change, so the lag grows without limit, or a recovery takes
+    /// more than ten years.
     Unbounded,
     /// No copy of the data survives.
     Permanent,
@@ -50,6 +54,10 @@ impl Figure {
 
     pub(crate) const fn value(duration: SimDuration) -> Figure {
         Figure { kind: FigureKind::Value, s: Some(Seconds(duration)) }
+    }
+
+    pub(super) fn bounded(duration: SimDuration) -> Figure {
+        if duration <= COMPUTED_MAX { Figure::value(duration) } else { Figure::UNBOUNDED }
     }
 
     /// Whether the figure is known to meet `target`.
@@ -91,11 +99,11 @@ impl LabelledPhase {
 }
 
 pub(super) fn total<'a>(phases: impl IntoIterator<Item = &'a LabelledPhase>) -> SimDuration {
-    phases.into_iter().fold(SimDuration::ZERO, |sum, phase| sum + phase.s.0)
+    phases.into_iter().fold(SimDuration::ZERO, |sum, phase| sum.saturating_add(phase.s.0))
 }
 
 /// Drops the empty phases and adds up the others.
 pub(super) fn summed(mut phases: Vec<LabelledPhase>) -> (Figure, Vec<LabelledPhase>) {
     phases.retain(|phase| !phase.s.0.is_zero());
-    (Figure::value(total(&phases)), phases)
+    (Figure::bounded(total(&phases)), phases)
 }

@@ -5,24 +5,42 @@ use std::sync::Arc;
 
 use hadr_core::engine::time::{SimDuration, SimTime};
 use hadr_core::model::Registry;
+use hadr_runner::record::ServiceRecord;
 use hadr_runner::run_cache::RunCache;
 use hadr_runner::{Record, Watch};
 use hadr_scenario::Scenario;
 
+use super::trials::Trials;
 use super::{FailureClass, RecoveryModel, elapsed, switched_at};
 
 /// The time that automatic recovery gets after the last fault or site failover.
 pub(super) const AUTOMATIC: SimDuration = SimDuration::from_secs(20 * 60);
 /// The time that operators get to fail over a site.
 const MANUAL: SimDuration = SimDuration::from_secs(24 * 3_600);
+/// The horizons, after the last fault, that a run with a pending consequence gets in turn.
+const PENDING: [SimDuration; 3] =
+    [AUTOMATIC, SimDuration::from_secs(2 * 3_600), SimDuration::from_secs(25 * 3_600)];
 /// A run is not repeated if that is expected to take more events.
 const EVENTS_MAX: u64 = 50_000_000;
 
-fn is_unrecovered(record: &Record) -> bool {
-    record.services.iter().any(|service| service.measure.rto.censored())
+/// Whether a repeat of `record` that lasts `duration` is expected to stay within the event limit.
+pub(super) fn is_affordable(record: &Record, duration: SimDuration) -> bool {
+    let simulated = record.ended_at.since_start().as_millis().max(1);
+    record.events.saturating_mul(duration.as_millis()) / simulated <= EVENTS_MAX
 }
 
 impl RecoveryModel {
+    /// The services whose result more time could change.
+    fn surviving<'a>(&self, record: &'a Record) -> impl Iterator<Item = &'a ServiceRecord> {
+        record.services.iter().filter(|service| !self.survival(record, service).is_destroyed())
+    }
+
+    fn is_unrecovered(&self, record: &Record) -> bool {
+        self.surviving(record).any(|service| {
+            service.measure.rto.censored() || record.service_level(service).is_down()
+        })
+    }
+
     /// The horizon that would show whether the design recovers unaided, if `record` does not.
     pub(super) fn longer_horizon(
         &self,
@@ -32,8 +50,8 @@ impl RecoveryModel {
         let (run, failure) = (&scenario.run, &self.failure);
         let zero = SimTime::START + run.warm_up;
         let has_begun = record.faults.iter().any(|fault| Some(zero) <= fault.at);
-        let is_open = is_unrecovered(record) || run.horizon < failure.schedule_end;
-        if !has_begun || !is_open || self.copies.values().all(|copies| copies.are_destroyed) {
+        let is_open = self.is_unrecovered(record) || run.horizon < failure.schedule_end;
+        if !has_begun || !is_open || self.surviving(record).next().is_none() {
             return None;
         }
         let mut processes = scenario.topology.processes.iter();
@@ -48,8 +66,21 @@ impl RecoveryModel {
         (run.horizon < needed).then_some(needed)
     }
 
-    /// Returns `records` with those that were cut short run again, and whether any of them would
-    /// take too long to repeat.
+    /// Returns the runs of `scenario`, ready for [`Self::estimates`]. Those that ended too early are
+    /// run again, and repairs are tried on those that do not recover.
+    pub fn verified(
+        &mut self,
+        scenario: &Scenario,
+        records: &[Record],
+        registry: &Arc<Registry>,
+        cache: &RunCache,
+    ) -> Vec<Record> {
+        let (records, is_cut_short) = self.prolong(scenario, records, registry, cache);
+        self.is_cut_short = is_cut_short;
+        records
+    }
+
+    /// Returns the [verified](Self::verified) runs, and whether any would take too long to repeat.
     pub(crate) fn prolong(
         &self,
         scenario: &Scenario,
@@ -58,28 +89,77 @@ impl RecoveryModel {
         cache: &RunCache,
     ) -> (Vec<Record>, bool) {
         let mut records = Vec::from_iter(records.iter().cloned().map(Record::without_timeline));
-        let mut futile = 0;
-        for index in 0..records.len() {
-            let record = &records[index];
-            let Some(horizon) = self.longer_horizon(scenario, record) else { continue };
+        let repeat = |record: &Record, horizon| {
             let mut longer = scenario.clone();
             longer.run.horizon = horizon;
+            cache.run(&longer, registry, record.seed, Watch::default()).ok()
+        };
+        let is_cut_short = self.await_recovery(scenario, &mut records, repeat).is_none();
+        self.await_consequences(&mut records, repeat);
+
+        let mut trials = Trials::new(self, scenario, registry, cache);
+        trials.audit_lost_site(&mut records);
+        if !is_cut_short {
+            records.iter_mut().for_each(|record| trials.try_repairs(record));
+        }
+        (records, is_cut_short)
+    }
+
+    /// Returns `None` if a run would take too long to repeat.
+    fn await_recovery(
+        &self,
+        scenario: &Scenario,
+        records: &mut [Record],
+        repeat: impl Fn(&Record, SimDuration) -> Option<Record>,
+    ) -> Option<()> {
+        let mut futile = 0;
+        for record in records {
+            let Some(horizon) = self.longer_horizon(scenario, record) else { continue };
             // Operators are usually done long before their limit.
-            let expected = horizon.min(self.failure.schedule_end + AUTOMATIC).as_millis();
-            let simulated = record.ended_at.since_start().as_millis().max(1);
-            let is_affordable = record.events.saturating_mul(expected) / simulated <= EVENTS_MAX;
-            let repeat = || cache.run(&longer, registry, record.seed, Watch::default());
-            let Some(Ok(repeated)) = is_affordable.then(repeat) else { return (records, true) };
-            let is_same = is_unrecovered(&repeated)
+            let expected = horizon.min(self.failure.schedule_end + AUTOMATIC);
+            let repeated = is_affordable(record, expected).then(|| repeat(record, horizon))??;
+
+            let states = |run: &Record| {
+                let state = |one| (run.service_level(one).is_down(), one.measure.rto.censored());
+                Vec::from_iter(run.services.iter().map(state))
+            };
+            let is_same = self.is_unrecovered(&repeated)
+                && states(&repeated) == states(record)
                 && repeated.faults == record.faults
                 && switched_at(&repeated) == switched_at(record);
-            records[index] = repeated;
+            *record = repeated;
+
             // If more time changes nothing in two runs in a row, the design needs an operator.
             futile = if is_same { futile + 1 } else { 0 };
             if futile == 2 {
                 break;
             }
         }
-        (records, false)
+        Some(())
+    }
+
+    fn await_consequences(
+        &self,
+        records: &mut [Record],
+        repeat: impl Fn(&Record, SimDuration) -> Option<Record>,
+    ) {
+        let is_pending = |record: &Record| {
+            !record.evidence().pending.is_empty() && self.surviving(record).next().is_some()
+        };
+        for record in records {
+            for horizon in PENDING.map(|wait| self.failure.schedule_end + wait) {
+                if is_pending(record)
+                    && record.ended_at.since_start() < self.warm_up + horizon
+                    && is_affordable(record, horizon)
+                    && let Some(repeated) = repeat(record, horizon)
+                {
+                    *record = repeated;
+                }
+            }
+            // The other runs would stay unknown too, at the same cost each.
+            if is_pending(record) {
+                break;
+            }
+        }
     }
 }

@@ -8,13 +8,22 @@ mod copies;
 mod failure;
 mod figure;
 mod horizon;
+mod protection;
+mod remedy;
+mod rpo;
+mod rto;
+mod stores;
+mod trials;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use hadr_core::engine::time::{SimDuration, SimTime};
 use hadr_core::model::Registry;
 use hadr_faults::Fault;
+use hadr_measure::repair::Repairs;
 use hadr_runner::record::{Outage, Record, ServiceMeasure, ServiceRecord};
+use hadr_runner::run_cache::RunCache;
 use hadr_scenario::Scenario;
 use hadr_scenario::assumptions::price_list::PriceList;
 use hadr_scenario::recovery::Recovery;
@@ -24,11 +33,12 @@ use self::copies::Copies;
 use self::failure::Failure;
 pub use self::failure::FailureClass;
 pub use self::figure::{Figure, FigureKind, LabelledPhase, Seconds};
-use self::figure::{summed, total};
-use crate::volumes::{Volumes, times};
+use self::stores::Finder;
+pub(crate) use self::stores::is_dataless_node;
+use self::trials::Trials;
+use crate::volumes::Volumes;
 
 const SIMULATED: &str = "simulated";
-const REPLICATION_LAG: &str = "replication-lag";
 /// The simulated phases in which operators work.
 pub(crate) const OPERATOR_PHASES: [&str; 3] = ["on call", "decision", "runbook"];
 
@@ -39,17 +49,28 @@ pub struct RecoveryModel {
     pub(crate) volumes: Volumes,
     pub(crate) times: Recovery,
     /// By service.
-    pub(crate) copies: BTreeMap<String, Copies>,
+    pub(crate) copies: Arc<BTreeMap<String, Copies>>,
+    /// For a service without a workload.
+    no_copies: Copies,
+    faults: Arc<[Fault]>,
     /// Factors on the operators' simulated time and on copy intervals, for sensitivity analysis.
     pub(crate) operator_factor: f64,
     pub(crate) interval_factor: f64,
     /// Whether the runs are too short to tell if a service recovers unaided.
     pub(crate) is_cut_short: bool,
-    /// The names of the NameNode and its host, if it depends on a Secondary NameNode.
-    sole_namenode: Vec<String>,
-    /// Whether one host holds the namespace and all its checkpoints.
-    is_namespace_on_one_host: bool,
+    sole_namenodes: Vec<SoleNameNode>,
+    /// Set in the model of a single run. The runs of a campaign carry their own.
+    repairs: Option<Repairs>,
     warm_up: SimDuration,
+}
+
+/// A NameNode that depends on a Secondary NameNode.
+#[derive(Clone, Debug)]
+struct SoleNameNode {
+    name: String,
+    host: usize,
+    host_name: String,
+    secondary: String,
 }
 
 /// The RTO and RPO of one service in one run, including the computed phases.
@@ -90,6 +111,30 @@ fn healed_at(record: &Record) -> Option<SimTime> {
     failures.filter_map(|fault| fault.until).max()
 }
 
+/// When the disaster began. Setup commands come earlier, so commands count only if there is
+/// nothing else, and then the last does.
+fn first_fault_at(record: &Record) -> SimTime {
+    let failures = record.faults.iter().filter(|fault| fault.kind != "admin");
+    let command = || record.faults.iter().filter_map(|fault| fault.at).max();
+    failures.filter_map(|fault| fault.at).min().or_else(command).unwrap_or(record.ended_at)
+}
+
+/// Whether `service` is stated as [`Record::at_service_level`] states it.
+fn is_at_service_level(record: &Record, service: &ServiceRecord) -> bool {
+    record.evidence().services.get(&service.name).is_some_and(|level| {
+        let outages = service.measure.outages.iter().map(|outage| (outage.from, outage.to));
+        level.downtime() == service.measure.rto
+            && outages.eq(level.interruptions.iter().map(|one| (one.from, one.to)))
+    })
+}
+
+/// The part of the RTO that lies outside the worst outage. Only the service level has one.
+fn other_interruptions(record: &Record, service: &ServiceRecord) -> SimDuration {
+    let worst = worst_outage(&service.measure).filter(|_| is_at_service_level(record, service));
+    let others = |worst: &Outage| service.measure.rto.span().saturating_sub(worst.rto.span());
+    worst.map(others).unwrap_or_default()
+}
+
 fn elapsed(from: SimTime, to: SimTime) -> SimDuration {
     to.max(from).since(from)
 }
@@ -99,46 +144,58 @@ fn worst_outage(measure: &ServiceMeasure) -> Option<&Outage> {
 }
 
 impl RecoveryModel {
-    /// Volumes that `design` does not set come from `prices`.
+    /// Volumes and times that `design` does not set come from `prices`.
     pub fn new(
         design: &Scenario,
         faults: &[Fault],
         prices: &PriceList,
         registry: &Registry,
     ) -> RecoveryModel {
-        let (failure, topology) = (Failure::of(design, faults), &design.topology);
-        let copies = design.loads.iter().map(|load| {
-            (load.service.clone(), Copies::of(&load.service, design, &failure, registry))
+        let (failure, finder) = (Failure::of(design, faults), Finder { design, registry });
+        let services = design.loads.iter().map(|load| &load.service);
+        let copies = services.map(|name| (name.clone(), Copies::of(name, finder, &failure)));
+        let sole_namenodes = finder.of_role("namenode").filter_map(|namenode| {
+            let mut secondaries = finder.of_role("secondary-namenode");
+            Some(SoleNameNode {
+                secondary: secondaries.find(|one| one.group == namenode.group)?.name.clone(),
+                name: namenode.name.clone(),
+                host: namenode.host,
+                host_name: design.topology.hosts[namenode.host].name.clone(),
+            })
         });
-        let with_role = |role| topology.processes.iter().filter(move |one| one.role == role);
-        let sole_namenode = with_role("namenode")
-            .filter(|one| with_role("secondary-namenode").any(|other| other.group == one.group))
-            .flat_map(|one| [one.name.clone(), topology.hosts[one.host].name.clone()]);
-        let holders = copies::namespace_holders(design).iter().copied().flat_map(with_role);
-        let hosts = BTreeSet::from_iter(holders.map(|holder| holder.host));
         RecoveryModel {
-            is_namespace_on_one_host: hosts.len() == 1,
-            copies: copies.collect(),
+            copies: Arc::new(copies.collect()),
+            no_copies: Copies::default(),
+            faults: faults.into(),
             failure,
             volumes: Volumes::of(design, prices),
-            times: design.recovery(),
+            times: design.recovery_with(&prices.recovery),
             operator_factor: 1.0,
             interval_factor: 1.0,
             is_cut_short: false,
-            sole_namenode: sole_namenode.collect(),
+            sole_namenodes: sole_namenodes.collect(),
+            repairs: None,
             warm_up: design.run.warm_up,
         }
     }
 
-    /// The model for a single run with the built-in prices.
+    /// The model for a single run with the built-in prices. Repeats the run if a repair must be
+    /// tried.
     pub fn of_run(scenario: &Scenario, record: &Record, registry: &Registry) -> RecoveryModel {
         let model = RecoveryModel::new(scenario, &scenario.faults, &PriceList::default(), registry);
-        // A single run is not repeated, so it gets by with half the time for automatic recovery.
+        // A single run is not prolonged, so it gets by with half the time for automatic recovery.
         let enough = scenario.run.horizon + horizon::AUTOMATIC.scaled(1, 2);
-        RecoveryModel {
-            is_cut_short: Some(enough) < model.longer_horizon(scenario, record),
-            ..model
+        let is_cut_short = Some(enough) < model.longer_horizon(scenario, record);
+
+        let (registry, cache) = (Arc::new(registry.clone()), RunCache::default());
+        let mut trials = Trials::new(&model, scenario, &registry, &cache);
+        let mut record = record.clone();
+        trials.audit_lost_site(std::slice::from_mut(&mut record));
+        // The seed alone does not repeat a forked run.
+        if !is_cut_short && record.lineage.is_empty() {
+            trials.try_repairs(&mut record);
         }
+        RecoveryModel { is_cut_short, repairs: Some(record.evidence().repairs.clone()), ..model }
     }
 
     /// Whether the disaster destroys a site.
@@ -146,181 +203,68 @@ impl RecoveryModel {
         self.failure.class.is_site_level() && !self.failure.destroyed.is_empty()
     }
 
+    /// Whether a repair was simulated for the run, and left a service down.
+    pub fn has_failed_repair(&self, record: &Record) -> bool {
+        self.repairs(record).service_level.values().any(|trial| trial.recovered_after.is_none())
+    }
+
     /// The terabytes stored, and changed per day.
     pub const fn volumes_tb(&self) -> (f64, f64) {
         (self.volumes.stored_tb, self.volumes.changed_tb_per_day)
     }
 
-    /// One estimate for each service of a run as it was simulated.
+    /// One estimate for each service of a run as it was simulated, or of its
+    /// [service level](Record::at_service_level).
+    ///
+    /// A restart or replacement counts only if [`Self::of_run`] or [`Self::verified`] has tried it.
     pub fn estimates(&self, record: &Record) -> Vec<Estimate> {
         let estimate = |service: &ServiceRecord| {
-            let mut copies = self.copies.get(&service.name).copied().unwrap_or_default();
-            copies.are_destroyed |= self.is_namespace_on_one_host
-                && service.name.starts_with("hdfs-")
-                && service.measure.rto.censored()
-                && self.needs_checkpoint(record);
-            let (rto, rto_phases) = self.rto(record, service, copies);
-            let (rpo, rpo_phases) = self.rpo(record, &service.measure, copies);
-            let unknown_because = record.missing_evidence(service);
-            let service = service.name.clone();
-            Estimate { service, rto, rto_phases, rpo, rpo_phases, unknown_because }
+            let estimate = self.estimate(record, service);
+            // More evidence could not make the loss of all copies any better.
+            match record.missing_evidence(service).filter(|_| estimate.rpo != Figure::PERMANENT) {
+                None => estimate,
+                unknown_because => {
+                    let (rto, rto_phases) = (Figure::UNKNOWN, Vec::new());
+                    Estimate { rto, rto_phases, unknown_because, ..estimate }
+                }
+            }
         };
         record.services.iter().map(estimate).collect()
     }
 
-    /// The time to bring the failed site up to date after a site failover. Users are served
-    /// meanwhile.
-    pub fn resynchronisation(&self, record: &Record) -> Option<Seconds> {
-        let switched = switched_at(record)?;
-        let healed = healed_at(record).filter(|_| self.failure.destroyed.is_empty());
-        self.volumes.resynchronisation(healed.map(|at| elapsed(switched, at))).map(Seconds)
+    /// The estimate from what the run has observed.
+    fn estimate(&self, record: &Record, service: &ServiceRecord) -> Estimate {
+        let survival = self.survival(record, service);
+        let (rpo, rpo_phases) = self.rpo(record, service, survival);
+        let rto = self.rto(record, service, survival, rpo);
+
+        let service = service.name.clone();
+        let unaudited = || format!("the run cannot show how many writes {service} has lost");
+        let unknown_because =
+            rto.as_ref().err().cloned().or_else(|| (rpo == Figure::UNKNOWN).then(unaudited));
+        let (rto, rto_phases) = rto.unwrap_or((Figure::UNKNOWN, Vec::new()));
+        Estimate { service, rto, rto_phases, rpo, rpo_phases, unknown_because }
     }
 
-    fn rto(
-        &self,
-        record: &Record,
-        ServiceRecord { measure, phases: path, .. }: &ServiceRecord,
-        copies: Copies,
-    ) -> (Figure, Vec<LabelledPhase>) {
-        let Some(outage) = worst_outage(measure).filter(|_| !measure.rto.span().is_zero()) else {
-            let s = Some(Seconds(resolution(measure)));
-            return (Figure { kind: FigureKind::Below, s }, Vec::new());
-        };
-        let mut phases: Vec<LabelledPhase> = Vec::new();
-        if !measure.rto.censored() {
-            for phase in path {
-                match phases.iter_mut().find(|known| known.name == phase.name) {
-                    Some(known) => known.s.0 += phase.span,
-                    None => phases.push(LabelledPhase::simulated(&phase.name, phase.span)),
-                }
-            }
-            if total(&phases) != measure.rto.span() {
-                phases = vec![LabelledPhase::simulated(SIMULATED, measure.rto.span())];
-            }
-            for phase in phases.iter_mut().filter(|one| OPERATOR_PHASES.contains(&&*one.name)) {
-                phase.s.0 = times(phase.s.0, self.operator_factor);
-            }
-        } else if self.is_cut_short && !copies.are_destroyed {
-            return (Figure::UNKNOWN, phases);
-        } else {
-            phases = self.repair(record, measure, outage.onset, copies);
-        }
-        if switched_at(record).is_some() && !copies.are_destroyed {
-            phases.extend(self.cold_start(record, outage.onset + total(&phases)));
-        }
-        summed(phases)
+    fn copies_of(&self, service: &ServiceRecord) -> &Copies {
+        self.copies.get(&service.name).unwrap_or(&self.no_copies)
     }
 
-    /// What a cold standby needs beyond the simulated steps, which end at `from`.
-    fn cold_start(&self, record: &Record, from: SimTime) -> Vec<LabelledPhase> {
-        let Some(standby) = self.times.cold_standby else { return Vec::new() };
-        let mut phases = vec![LabelledPhase::computed("provisioning", self.times.provision)];
-        if standby.object_storage {
-            phases.push(LabelledPhase::computed("restore", self.volumes.restore()));
-        }
-        let returns = healed_at(record).filter(|_| self.failure.destroyed.is_empty());
-        match returns.map(|at| elapsed(from, at)).filter(|wait| *wait < total(&phases)) {
-            Some(wait) => vec![LabelledPhase::computed("fault-duration", wait)],
-            None => phases,
-        }
+    fn repairs<'a>(&'a self, record: &'a Record) -> &'a Repairs {
+        self.repairs.as_ref().unwrap_or(&record.evidence().repairs)
     }
 
-    /// How operators bring back a service that does not recover unaided.
-    fn repair(
-        &self,
-        record: &Record,
-        measure: &ServiceMeasure,
-        onset: SimTime,
-        copies: Copies,
-    ) -> Vec<LabelledPhase> {
-        let (phase, times) = (LabelledPhase::computed, &self.times);
-        let restart = phase("manual-restart", times.restart_process);
-        if let Some(at) = switched_at(record).filter(|_| !copies.are_destroyed) {
-            return vec![LabelledPhase::simulated(SIMULATED, elapsed(onset, at)), restart];
-        }
-        // A service that still serves some requests does not wait for new hardware.
-        let lost = self.failure.lost.filter(|_| copies.are_destroyed || !measure.served_at_end);
-        let mut phases = match lost {
-            Some(FailureClass::Host) => vec![phase("host-replacement", times.replace_host)],
-            Some(FailureClass::Rack) => vec![phase("rack-replacement", times.replace_rack)],
-            Some(_) => vec![phase("site-rebuild", times.rebuild_site)],
-            None => {
-                let wait = elapsed(onset, healed_at(record).unwrap_or(onset));
-                vec![phase("fault-duration", wait), restart]
-            }
-        };
-        if copies.are_destroyed {
-            phases.push(phase("reload", self.volumes.restore()));
-        } else if lost.is_some_and(FailureClass::is_site_level) {
-            phases.push(phase("restore", self.volumes.restore()));
-        } else if self.needs_checkpoint(record) {
-            phases.push(phase("checkpoint-restore", times.restore_namenode));
-        }
-        phases
-    }
-
-    /// Whether a NameNode without a standby lost its host or disk.
-    fn needs_checkpoint(&self, record: &Record) -> bool {
+    /// The NameNode without a standby that lost its host or disk.
+    fn lost_namenode(&self, record: &Record) -> Option<&SoleNameNode> {
         let losses = record.faults.iter().filter(|fault| {
             fault.kind == "disk-wipe"
                 || fault.kind == "power-loss"
                     && self.failure.lost.is_some()
                     && fault.until.is_none()
         });
-        let mut targets = losses.flat_map(|fault| fault.target.split(' '));
-        targets.any(|target| self.sole_namenode.iter().any(|name| name == target))
-    }
-
-    fn rpo(
-        &self,
-        record: &Record,
-        measure: &ServiceMeasure,
-        copies: Copies,
-    ) -> (Figure, Vec<LabelledPhase>) {
-        let loss = match measure.loss {
-            _ if copies.are_destroyed => return (Figure::PERMANENT, Vec::new()),
-            None => return (Figure::NO_WRITES, Vec::new()),
-            Some(loss) if loss.rpo == Some(SimDuration::ZERO) && loss.lost_ops == 0 => {
-                return summed(Vec::new());
-            }
-            Some(loss) => loss,
-        };
-        let is_logical = self.failure.class == FailureClass::Logical;
-        let is_remote = switched_at(record).is_some()
-            || self.loses_site()
-            || is_logical && copies.snapshot.is_none();
-        let interval = match (is_remote, is_logical) {
-            (true, _) => copies.remote,
-            (false, true) => copies.snapshot,
-            (false, false) => copies.checkpoint.filter(|_| self.needs_checkpoint(record)),
-        };
-        // A copy that is rarer than the warm-up is missing from the run, but exists in practice.
-        let was_copy_due = interval.is_none_or(|interval| interval < self.warm_up);
-        let is_erased = self.failure.erases
-            || record.violations.iter().any(|one| one.property == "audit/existing-data-survives");
-        if loss.rpo_at_least && is_erased && was_copy_due {
-            return (Figure::PERMANENT, Vec::new());
-        }
-        // A write that is lost has an age, however recently it was acknowledged.
-        let simulated = loss.span().max(SimDuration::from_millis(loss.lost_ops.min(1)));
-        let Some(interval) = interval else {
-            return match loss.rpo.is_none() || loss.rpo_at_least {
-                true => (Figure::UNKNOWN, Vec::new()),
-                false => summed(vec![LabelledPhase::simulated(SIMULATED, simulated)]),
-            };
-        };
-        let [simulated, interval] =
-            [simulated, interval].map(|duration| times(duration, self.interval_factor));
-        let mut phases = vec![
-            LabelledPhase::simulated(SIMULATED, simulated),
-            LabelledPhase::computed("copy-interval", interval.saturating_sub(simulated)),
-        ];
-        if is_remote && copies.is_bulk {
-            let Some(lag) = self.volumes.lag(interval) else {
-                return (Figure::UNBOUNDED, Vec::new());
-            };
-            phases.push(LabelledPhase::computed(REPLICATION_LAG, lag));
-        }
-        summed(phases)
+        let targets = losses.flat_map(|fault| fault.target.split(' '));
+        self.sole_namenodes.iter().find(|namenode| {
+            targets.clone().any(|target| target == namenode.name || target == namenode.host_name)
+        })
     }
 }

@@ -45,6 +45,8 @@ impl fmt::Display for Key {
 
 /// The scenario without what only labels or evaluates a finished run.
 pub(super) fn simulated_part(scenario: &Scenario) -> Scenario {
-    let (name, about, objectives, expect) = Default::default();
-    Scenario { name, about, objectives, expect, ..scenario.clone() }
+    let (name, about, hash, objectives, expect) = Default::default();
+    let mut simulated = Scenario { name, about, hash, objectives, expect, ..scenario.clone() };
+    simulated.clear_computed_inputs();
+    simulated
 }

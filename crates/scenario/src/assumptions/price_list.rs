@@ -1,5 +1,7 @@
 //! Reads a prices file. `prices.toml` holds the defaults and explains each field.
 
+use hadr_core::engine::config::parse_duration;
+use hadr_core::engine::time::SimDuration;
 use serde::de::Error;
 use serde::{Deserialize, Deserializer};
 
@@ -30,6 +32,8 @@ pub struct PriceList {
     pub facilities: Facilities,
     #[serde(default)]
     pub standby: Standby,
+    #[serde(default)]
+    pub recovery: LeadTimes,
     pub energy: Energy,
 }
 
@@ -50,6 +54,39 @@ pub struct Data {
     pub replication_gbit_s: Option<f64>,
     #[serde(default, deserialize_with = "positive")]
     pub restore_gbit_s: Option<f64>,
+    #[serde(default, deserialize_with = "positive")]
+    pub copy_gbit_s: Option<f64>,
+    #[serde(default, deserialize_with = "optional_percent")]
+    pub deleted_percent: Option<f64>,
+    #[serde(default, deserialize_with = "optional_percent")]
+    pub failover_capacity_percent: Option<f64>,
+}
+
+/// How long hardware takes to obtain, for designs whose `[recovery]` does not say.
+#[derive(Clone, Debug, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+#[non_exhaustive]
+pub struct LeadTimes {
+    #[serde(deserialize_with = "duration")]
+    pub provision: SimDuration,
+    #[serde(deserialize_with = "duration")]
+    pub replace_host: SimDuration,
+    #[serde(deserialize_with = "duration")]
+    pub replace_rack: SimDuration,
+    #[serde(deserialize_with = "duration")]
+    pub rebuild_site: SimDuration,
+}
+
+impl Default for LeadTimes {
+    fn default() -> LeadTimes {
+        let hours = |count: u64| SimDuration::from_secs(count * 3_600);
+        LeadTimes {
+            provision: hours(24),
+            replace_host: hours(4),
+            replace_rack: hours(24),
+            rebuild_site: hours(30 * 24),
+        }
+    }
 }
 
 /// One class of server.
@@ -77,6 +114,13 @@ pub struct Staff {
     pub per_data_centre: f64,
     #[serde(alias = "for_a_cluster", deserialize_with = "within::<_, 0, 65_535>")]
     pub per_cluster: f64,
+    /// To build, test and watch the automation, if site failover is automatic.
+    #[serde(default = "automation_staff", deserialize_with = "within::<_, 0, 65_535>")]
+    pub automatic_failover: f64,
+}
+
+pub(super) const fn automation_staff() -> f64 {
+    0.5
 }
 
 /// Sites and network links.
@@ -151,6 +195,15 @@ fn positive<'de, D: Deserializer<'de>, T: From<f64>>(from: D) -> Result<T, D::Er
 
 fn optional_money<'de, D: Deserializer<'de>>(from: D) -> Result<Option<f64>, D::Error> {
     within::<D, 0, MONEY_MAX>(from).map(Some)
+}
+
+fn optional_percent<'de, D: Deserializer<'de>>(from: D) -> Result<Option<f64>, D::Error> {
+    within::<D, 0, 100>(from).map(Some)
+}
+
+fn duration<'de, D: Deserializer<'de>>(from: D) -> Result<SimDuration, D::Error> {
+    let value = String::deserialize(from).ok().and_then(|text| parse_duration(&text, None).ok());
+    value.ok_or_else(|| Error::custom("expected a duration with a unit, such as \"4h\""))
 }
 
 impl PriceList {

@@ -187,6 +187,9 @@ impl From<&Prices> for PriceList {
                 written_tb_per_day: data.written_tb_a_day.into(),
                 replication_gbit_s: None,
                 restore_gbit_s: None,
+                copy_gbit_s: None,
+                deleted_percent: None,
+                failover_capacity_percent: None,
             },
             storage_server: server(&prices.storage_server),
             tablet_server: server(&prices.tablet_server),
@@ -195,6 +198,7 @@ impl From<&Prices> for PriceList {
                 annual_cost: people.a_year.into(),
                 per_data_centre: people.for_a_data_centre.into(),
                 per_cluster: people.for_a_cluster.into(),
+                automatic_failover: price_list::automation_staff(),
             },
             facilities: price_list::Facilities {
                 data_centre: place.data_centre.into(),
@@ -203,6 +207,7 @@ impl From<&Prices> for PriceList {
                 wan_per_gbit_s: place.gbit_s.into(),
             },
             standby: price_list::Standby::default(),
+            recovery: price_list::LeadTimes::default(),
             energy: price_list::Energy {
                 price_per_mwh: energy.mwh.into(),
                 overhead_percent: energy.overhead_percent.into(),

@@ -21,6 +21,13 @@ pub(super) const DATA: &[Field] = &[
         "Gbit/s between regions for replication and resynchronisation",
     ),
     Field::optional("restore_gbit_s", NUMBER, "Gbit/s from the backup store into a new cluster"),
+    Field::optional("copy_gbit_s", NUMBER, "Gbit/s of a copy within a cluster, as from a snapshot"),
+    Field::optional("deleted_percent", NUMBER, "share of the data that a deletion removes"),
+    Field::optional(
+        "failover_capacity_percent",
+        NUMBER,
+        "share of its capacity that a stretched cluster needs after losing a site or region",
+    ),
 ];
 
 pub(super) const RECOVERY: &[Field] = &[

@@ -5,15 +5,19 @@ use std::collections::BTreeMap;
 use super::fields::Fields;
 use crate::model::{ProcessSpec, Topology};
 use crate::recovery::{
-    COLD_SITE, OBJECT_STORAGE, PROVISION, REBUILD_SITE, REPLACE_HOST, REPLACE_RACK,
-    REPLICATION_RATE, RESTART_PROCESS, RESTORE_NAMENODE, RESTORE_RATE, STORED, WRITTEN,
+    COLD_SITE, COPY_RATE, DELETED, FAILOVER_CAPACITY, OBJECT_STORAGE, PROVISION, REBUILD_SITE,
+    REPLACE_HOST, REPLACE_RACK, REPLICATION_RATE, RESTART_PROCESS, RESTORE_NAMENODE, RESTORE_RATE,
+    STORED, WRITTEN,
 };
 use crate::syntax::diagnostic::{SpannedError, shortened};
 use crate::syntax::tree::Node;
 
-/// A unit's name, and the bytes (per second) in a millionth of it.
-const TB: (&str, u64) = ("TB", 1_000_000);
-const GBIT_S: (&str, u64) = ("Gbit/s", 125);
+/// A unit's name, the stored value of a millionth of it, and the largest amount.
+type Unit = (&'static str, u64, f64);
+
+const TB: Unit = ("TB", 1_000_000, 1e6);
+const GBIT_S: Unit = ("Gbit/s", 125, 1e6);
+const PERCENT: Unit = ("per cent", 10, 100.0);
 
 /// Returns the sizes that the two tables set.
 pub(super) fn read_recovery(
@@ -21,17 +25,20 @@ pub(super) fn read_recovery(
     topology: &Topology,
 ) -> Result<BTreeMap<String, u64>, SpannedError> {
     let mut sizes = BTreeMap::new();
-    for (field, size, (unit, scale), least) in [
+    for (field, size, (unit, scale, most), least) in [
         ("stored_tb", STORED, TB, 0.001),
         ("written_tb_per_day", WRITTEN, TB, 0.0),
         ("replication_gbit_s", REPLICATION_RATE, GBIT_S, 0.001),
         ("restore_gbit_s", RESTORE_RATE, GBIT_S, 0.001),
+        ("copy_gbit_s", COPY_RATE, GBIT_S, 0.001),
+        ("deleted_percent", DELETED, PERCENT, 0.0),
+        ("failover_capacity_percent", FAILOVER_CAPACITY, PERCENT, 0.0),
     ] {
         let Some(node) = root.table("data").and_then(|data| data.node(field)) else { continue };
         let text = node.scalar().unwrap_or_default();
-        let amount = millionths(&text, least).ok_or_else(|| {
+        let amount = millionths(&text, least, most).ok_or_else(|| {
             SpannedError::at(node.place, format!("invalid `{field}`: \"{}\"", shortened(&text)))
-                .hint(format!("give a number of {unit} from {least} to 1000000, without the unit"))
+                .hint(format!("give a number of {unit} from {least} to {most}, without the unit"))
         })?;
         sizes.insert(size.to_string(), amount * scale);
     }
@@ -55,9 +62,9 @@ pub(super) fn read_recovery(
     Ok(sizes)
 }
 
-/// Parses a number from `least` to a million, rounded to six decimals.
-fn millionths(text: &str, least: f64) -> Option<u64> {
-    let number: f64 = text.parse().ok().filter(|number| (least..=1e6).contains(number))?;
+/// Parses a number from `least` to `most`, rounded to six decimals.
+fn millionths(text: &str, least: f64, most: f64) -> Option<u64> {
+    let number: f64 = text.parse().ok().filter(|number| (least..=most).contains(number))?;
     format!("{number:.6}").replace('.', "").parse().ok()
 }
 

@@ -1,0 +1,48 @@
+//! Computes how long the data has fewer copies than designed after a site fails.
+
+use hadr_runner::Record;
+
+use super::stores::Store;
+use super::{
+    FailureClass, Figure, RecoveryModel, Seconds, elapsed, first_fault_at, healed_at, switched_at,
+};
+
+impl RecoveryModel {
+    /// The time to bring the failed site up to date after a site failover. Users are served
+    /// meanwhile.
+    pub fn resynchronisation(&self, record: &Record) -> Option<Seconds> {
+        let switched = switched_at(record)?;
+        let healed = healed_at(record).filter(|_| self.failure.destroyed.is_empty());
+        self.volumes.resynchronisation(healed.map(|at| elapsed(switched, at))).map(Seconds)
+    }
+
+    /// The time from the disaster until every site has its copy of the data again: the site returns
+    /// or is rebuilt, and then receives what it lacks.
+    ///
+    /// `None` unless the disaster takes out a site with one copy while another site keeps one.
+    pub fn protected_again(&self, record: &Record) -> Option<Figure> {
+        let failure = &self.failure;
+        let is_split = |store: &Store| {
+            let holders = || store.clusters.iter().flat_map(|cluster| cluster.holders());
+            holders().any(|holder| failure.hits(holder)) && !holders().all(|it| failure.hits(it))
+        };
+        let is_degraded = failure.extent.is_some_and(FailureClass::is_site_level)
+            && self.copies.values().flat_map(|copies| &copies.stores).any(is_split);
+        let is_lost = record.services.iter().any(|one| self.survival(record, one).is_destroyed());
+        if !is_degraded || is_lost || record.is_blank() {
+            return None;
+        }
+
+        let absence = match healed_at(record).filter(|_| !failure.has_endless_partition) {
+            _ if !failure.lost_with_site.is_empty() => self.times.rebuild_site,
+            Some(healed) => elapsed(first_fault_at(record), healed),
+            None => return Some(Figure::UNKNOWN),
+        };
+        let transfer =
+            self.volumes.resynchronisation(failure.destroyed.is_empty().then_some(absence));
+        Some(
+            transfer
+                .map_or(Figure::UNBOUNDED, |time| Figure::bounded(absence.saturating_add(time))),
+        )
+    }
+}

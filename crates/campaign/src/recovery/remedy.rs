@@ -1,0 +1,110 @@
+//! Adds an operator's repair to the faults of a scenario.
+
+use std::collections::BTreeSet;
+
+use hadr_core::engine::time::{SimDuration, SimTime};
+use hadr_faults::{Backup, End, Fault, Group, Kind, Pick, Target, When};
+use hadr_runner::Record;
+use hadr_scenario::Scenario;
+
+use super::failure::{is_hardware, is_lasting};
+use super::horizon::AUTOMATIC;
+use super::{RecoveryModel, elapsed};
+
+/// Long enough for a replaced host to boot.
+const BOOT: SimDuration = SimDuration::from_secs(70);
+/// The time between an operator's steps.
+const STEP: SimDuration = SimDuration::from_secs(10);
+/// Daemons that exit are started again for this long, because they may need each other to start.
+const SUPERVISION: SimDuration = SimDuration::from_secs(120);
+
+/// What an operator does besides starting the daemons that have crashed, hung or exited.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Remedy {
+    pub(super) replaces_hardware: bool,
+    pub(super) restarts_all: bool,
+}
+
+/// Whether the fault lasts until an operator restarts its target.
+pub(super) fn ends_with_restart(fault: &Fault) -> bool {
+    use Kind::{DiskCorrupt, Freeze, Kill, Stop, Typo};
+    is_lasting(fault)
+        && matches!(fault.kind, Kill | Stop | Freeze | DiskCorrupt { .. } | Typo { .. })
+}
+
+/// DNS records, virtual IPs and operators are modelled as processes, but cannot be restarted.
+fn is_daemon(role: &str) -> bool {
+    !["-name", "-address", "-operations", "site-failover", "gslb"]
+        .iter()
+        .any(|it| role.ends_with(it))
+}
+
+/// Whether the fault is the command that makes a server active in a cluster with manual failover.
+fn is_manual_promotion(fault: &Fault) -> bool {
+    matches!(&fault.kind, Kind::Admin { command, .. } if command.ends_with("-transition-to-active"))
+        && fault.is_setup()
+}
+
+/// The simulated time at which the fault plan's clock reads zero, including the run's jitter.
+fn plan_zero(scenario: &Scenario, record: &Record) -> SimTime {
+    let timed = scenario.faults.iter().zip(&record.faults).filter_map(|(fault, run)| {
+        let at =
+            run.at.filter(|_| !fault.is_setup() && fault.when == When::at(fault.when.after))?;
+        Some(at.since_start().saturating_sub(fault.when.after))
+    });
+    SimTime::START + timed.min().unwrap_or(scenario.run.warm_up)
+}
+
+impl RecoveryModel {
+    /// The scenario of `record` with `remedy` applied at `at`.
+    pub(super) fn repaired(
+        &self,
+        scenario: &Scenario,
+        record: &Record,
+        remedy: Remedy,
+        at: SimTime,
+    ) -> Scenario {
+        let mut faults = scenario.faults.clone();
+        for (fault, run) in faults.iter_mut().zip(&record.faults) {
+            let ends = ends_with_restart(fault)
+                || remedy.replaces_hardware && is_hardware(fault, self.failure.class);
+            if let Some(injected) = run.at.filter(|_| ends) {
+                fault.until = End::After(elapsed(injected, at));
+            }
+        }
+
+        let start = elapsed(plan_zero(scenario, record), at)
+            + if remedy.replaces_hardware { BOOT } else { STEP };
+        let mut add = |step, kind, of, until| {
+            faults.push(Fault {
+                name: format!("repair-{}", faults.len()),
+                kind,
+                target: Target { of, pick: Pick::All },
+                when: When::at(start + STEP.times(step)),
+                until,
+                give_up: SimDuration::ZERO,
+            });
+        };
+        let has_host = remedy.replaces_hardware || self.failure.lost.is_none();
+        if let Some(lost) = self.lost_namenode(record).filter(|_| has_host) {
+            let checkpoint = Backup::Of(Group::Process(lost.secondary.clone()));
+            add(0, Kind::Restore(checkpoint), Group::Process(lost.name.clone()), End::Act);
+        }
+        let servers = scenario.topology.processes.iter().filter(|process| process.load.is_none());
+        let roles = BTreeSet::from_iter(servers.map(|process| &process.role));
+        for role in roles.into_iter().filter(|role| is_daemon(role)) {
+            if remedy.restarts_all {
+                add(0, Kind::Kill, Group::Role(role.clone()), End::After(STEP));
+            }
+            add(0, Kind::Supervise, Group::Role(role.clone()), End::After(SUPERVISION));
+        }
+        for promotion in scenario.faults.iter().filter(|fault| is_manual_promotion(fault)) {
+            add(9, promotion.kind.clone(), promotion.target.of.clone(), End::Act);
+        }
+
+        let mut repaired = Scenario { faults, ..scenario.clone() };
+        let run = &mut repaired.run;
+        run.horizon = at.since_start().saturating_sub(run.warm_up) + AUTOMATIC + run.stability;
+        repaired
+    }
+}

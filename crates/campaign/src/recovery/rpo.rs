@@ -1,0 +1,110 @@
+//! Computes an RPO for a disaster at the worst moment of the copy cycle.
+
+use hadr_core::engine::time::SimDuration;
+use hadr_runner::record::{Record, ServiceRecord};
+
+use super::copies::Survival;
+use super::figure::summed;
+use super::stores::{Schedule, Store};
+use super::{FailureClass, Figure, LabelledPhase, RecoveryModel, SIMULATED, switched_at};
+use crate::volumes::times;
+
+pub(super) const REPLICATION_LAG: &str = "replication-lag";
+/// A simulated job copies its few files within this time, which the computed lag replaces.
+const SIMULATED_TRANSFER: SimDuration = SimDuration::from_secs(60);
+
+impl RecoveryModel {
+    pub(super) fn rpo(
+        &self,
+        record: &Record,
+        service: &ServiceRecord,
+        survival: Survival,
+    ) -> (Figure, Vec<LabelledPhase>) {
+        let copies = self.copies_of(service);
+        let loss = match service.measure.loss {
+            _ if survival.is_destroyed() => return (Figure::PERMANENT, Vec::new()),
+            None if self.has_unmeasured_writes(record, service) => {
+                return (Figure::UNKNOWN, Vec::new());
+            }
+            None => return (Figure::NO_WRITES, Vec::new()),
+            Some(loss) => loss,
+        };
+
+        // A run that resumes from a periodic copy loses nothing only if the disaster happened to
+        // come just after that copy.
+        let is_from_copy = survival == Survival::Mirror && !copies.has_dual_ingest()
+            || !copies.is_bulk && copies.remote.is_some() && self.loses_site()
+            || self.restores_snapshot(service);
+        if loss.rpo == Some(SimDuration::ZERO) && loss.lost_ops == 0 && !is_from_copy {
+            return summed(Vec::new());
+        }
+
+        let is_logical = self.failure.class == FailureClass::Logical;
+        let is_remote = switched_at(record).is_some()
+            || survival == Survival::Mirror
+            || self.loses_site()
+            || is_logical && copies.snapshot.is_none();
+        let schedule = match (is_remote, is_logical) {
+            (true, _) => copies.remote,
+            (false, true) => copies.snapshot.map(Schedule::every),
+            (false, false) => {
+                self.lost_namenode(record).and(copies.checkpoint).map(Schedule::every)
+            }
+        };
+
+        // A copy that is rarer than the warm-up is missing from the run, but exists in practice.
+        let was_copy_due =
+            schedule.is_none_or(|it| it.interval.saturating_add(it.start_up) < self.warm_up);
+        let is_erased = self.failure.erases && survival != Survival::Mirror
+            || !record.destroyed_data().is_empty();
+        if loss.rpo_at_least && is_erased && was_copy_due {
+            return (Figure::PERMANENT, Vec::new());
+        }
+
+        // A write that is lost has an age, however recently it was acknowledged.
+        let simulated = loss.span().max(SimDuration::from_millis(loss.lost_ops.min(1)));
+        match schedule {
+            Some(schedule) => self.at_worst(simulated, schedule, is_remote && copies.is_bulk),
+            None if loss.rpo.is_none() || loss.rpo_at_least => (Figure::UNKNOWN, Vec::new()),
+            None => summed(vec![LabelledPhase::simulated(SIMULATED, simulated)]),
+        }
+    }
+
+    /// Whether the service writes to a store whose loss no service of the run audits.
+    fn has_unmeasured_writes(&self, record: &Record, service: &ServiceRecord) -> bool {
+        let store = |service| self.copies_of(service).stores.first().map(Store::name);
+        let mut audited = record.services.iter().filter(|other| other.measure.loss.is_some());
+        service.has_unaudited_writes() && !audited.any(|other| store(other) == store(service))
+    }
+
+    fn restores_snapshot(&self, service: &ServiceRecord) -> bool {
+        let copies = self.copies_of(service);
+        let is_deleted = self.failure.deletion.is_some_and(|it| !it.uses_trash(copies.has_trash));
+        is_deleted && service.measure.damaged && copies.snapshot.is_some()
+    }
+
+    /// The age of a copy just before the next one is complete, or the simulated loss if it is more.
+    fn at_worst(
+        &self,
+        simulated: SimDuration,
+        schedule: Schedule,
+        crosses_link: bool,
+    ) -> (Figure, Vec<LabelledPhase>) {
+        let [simulated, interval] =
+            [simulated, schedule.interval].map(|duration| times(duration, self.interval_factor));
+        let age = interval.saturating_add(schedule.start_up);
+        let mut phases = vec![
+            LabelledPhase::simulated(SIMULATED, simulated),
+            LabelledPhase::computed("copy-interval", age.saturating_sub(simulated)),
+        ];
+
+        if crosses_link {
+            let Some(lag) = self.volumes.lag(interval) else {
+                return (Figure::UNBOUNDED, Vec::new());
+            };
+            let transfer = simulated.saturating_sub(age).min(SIMULATED_TRANSFER);
+            phases.push(LabelledPhase::computed(REPLICATION_LAG, lag.saturating_sub(transfer)));
+        }
+        summed(phases)
+    }
+}

@@ -1,0 +1,206 @@
+//! Computes an RTO: the simulated phases, and the repairs and transfers whose preconditions hold.
+
+use hadr_core::engine::time::{SimDuration, SimTime};
+use hadr_measure::repair::Trial;
+use hadr_runner::record::{Record, ServiceRecord};
+
+use super::copies::{ALL_PPM, Survival};
+use super::figure::{summed, total};
+use super::{
+    FailureClass, Figure, FigureKind, LabelledPhase, OPERATOR_PHASES, RecoveryModel, SIMULATED,
+    Seconds, elapsed, first_fault_at, healed_at, is_at_service_level, other_interruptions,
+    resolution, switched_at, worst_outage,
+};
+use crate::volumes::times;
+
+/// The part of an assumed repair time that is allowed for the service to start.
+const START_UP: SimDuration = SimDuration::from_secs(5 * 60);
+const RELOAD: &str = "reload";
+const RESTORE: &str = "restore";
+
+type Phases = Vec<LabelledPhase>;
+
+impl RecoveryModel {
+    /// Fails with the reason why the RTO is unknown.
+    pub(super) fn rto(
+        &self,
+        record: &Record,
+        service: &ServiceRecord,
+        survival: Survival,
+        rpo: Figure,
+    ) -> Result<(Figure, Phases), String> {
+        let (measure, switched) = (&service.measure, switched_at(record));
+        let outage = worst_outage(measure).filter(|_| !measure.rto.span().is_zero());
+        let onset = outage.map_or_else(|| first_fault_at(record), |outage| outage.onset);
+
+        // An empty cluster may serve every request, but the service is not back without its data.
+        if let Survival::Destroyed { ppm } = survival {
+            let reload = self.volumes.restore().scaled(ppm, ALL_PPM);
+            return Ok(summed(self.rebuild(
+                record,
+                onset,
+                LabelledPhase::computed(RELOAD, reload),
+            )));
+        }
+        if let Some(standby) = switched.and(self.copies_of(service).empty_standby.as_ref()) {
+            let name = &service.name;
+            return Err(format!(
+                "{name} fails over to {standby}, but nothing copies its data there"
+            ));
+        }
+        let restore = || {
+            let restore = LabelledPhase::computed(RESTORE, self.volumes.restore_from_mirror());
+            self.rebuild(record, onset, restore)
+        };
+
+        let mut phases = if measure.rto.censored() {
+            let mut phases = match self.trial(record, service) {
+                _ if self.is_cut_short => return Err(self.not_repaired(record, service)),
+                Some(&Trial { recovered_after: Some(after), replaces_hardware, .. }) => {
+                    let mut phases = self.repair(record, onset, replaces_hardware);
+                    phases
+                        .push(LabelledPhase::simulated("start-up", after.saturating_sub(START_UP)));
+                    phases
+                }
+                _ if survival == Survival::Mirror => return Ok(summed(restore())),
+                _ => return Err(self.not_repaired(record, service)),
+            };
+            let others = other_interruptions(record, service);
+            phases.push(LabelledPhase::simulated(Record::OTHER_INTERRUPTIONS, others));
+            phases
+        } else {
+            self.simulated_phases(service)
+        };
+        if survival == Survival::Mirror && switched.is_none() && self.failure.erases {
+            return Ok(summed(restore()));
+        }
+
+        if switched.is_some() && outage.is_some() {
+            phases.extend(self.cold_start(record, onset, total(&phases)));
+        }
+        phases.extend(self.undeletion(service, rpo));
+        if outage.is_none() && total(&phases).is_zero() {
+            let s = Some(Seconds(resolution(measure)));
+            return Ok((Figure { kind: FigureKind::Below, s }, Vec::new()));
+        }
+        Ok(summed(phases))
+    }
+
+    fn simulated_phases(&self, service: &ServiceRecord) -> Phases {
+        let (mut phases, rto) = (Phases::new(), service.measure.rto.span());
+        for phase in &service.phases {
+            match phases.iter_mut().find(|known| known.name == phase.name) {
+                Some(known) => known.s.0 += phase.span,
+                None => phases.push(LabelledPhase::simulated(&phase.name, phase.span)),
+            }
+        }
+        if total(&phases) != rto {
+            phases = vec![LabelledPhase::simulated(SIMULATED, rto)];
+        }
+
+        for phase in phases.iter_mut().filter(|one| OPERATOR_PHASES.contains(&&*one.name)) {
+            phase.s.0 = times(phase.s.0, self.operator_factor);
+        }
+        phases
+    }
+
+    /// What a cold standby needs beyond the steps that have taken `so_far`.
+    fn cold_start(&self, record: &Record, onset: SimTime, so_far: SimDuration) -> Phases {
+        let Some(standby) = self.times.cold_standby else { return Vec::new() };
+        let mut phases = vec![LabelledPhase::computed("provisioning", self.times.provision)];
+        if standby.object_storage {
+            phases.push(LabelledPhase::computed(RESTORE, self.volumes.restore()));
+        }
+
+        let returns = healed_at(record).filter(|_| self.failure.destroyed.is_empty());
+        let wait = returns.map(|at| elapsed(onset, at).saturating_sub(so_far));
+        match wait.filter(|wait| *wait < total(&phases)) {
+            Some(wait) => vec![LabelledPhase::computed("fault-duration", wait)],
+            None => phases,
+        }
+    }
+
+    /// The time to bring back the real volume of deleted files. A run restores only a few.
+    fn undeletion(&self, service: &ServiceRecord, rpo: Figure) -> Option<LabelledPhase> {
+        let (measure, copies) = (&service.measure, self.copies_of(service));
+        let has_lost = measure.loss.is_some_and(|loss| 0 < loss.lost_ops);
+        let is_affected = service.name.starts_with("hdfs-") && (measure.damaged || has_lost);
+        let deletion = self.failure.deletion.filter(|_| is_affected)?;
+
+        let (name, all) = match copies.snapshot {
+            // Moving files out of the trash is a rename.
+            _ if deletion.uses_trash(copies.has_trash) && !has_lost => return None,
+            _ if rpo == Figure::PERMANENT => (RELOAD, self.volumes.restore()),
+            Some(_) => ("copy-back", self.volumes.copy_in_cluster()),
+            None => (RESTORE, self.volumes.restore_from_mirror()),
+        };
+        Some(LabelledPhase::computed(name, times(all, self.volumes.deleted_share)))
+    }
+
+    /// Gets an empty cluster running, and fills it.
+    fn rebuild(&self, record: &Record, onset: SimTime, fill: LabelledPhase) -> Phases {
+        match self.failure.lost {
+            Some(_) => vec![self.replacement(), fill],
+            None => [self.restart(record, onset), vec![fill]].concat(),
+        }
+    }
+
+    /// The phases of a repair that has worked in the simulation.
+    fn repair(&self, record: &Record, onset: SimTime, replaces_hardware: bool) -> Phases {
+        let mut phases =
+            if replaces_hardware { vec![self.replacement()] } else { self.restart(record, onset) };
+        if replaces_hardware && !self.failure.lost_with_site.is_empty() {
+            phases.push(LabelledPhase::computed(RESTORE, self.volumes.restore()));
+        } else if self.lost_namenode(record).is_some() && switched_at(record).is_none() {
+            phases.push(LabelledPhase::computed("checkpoint-restore", self.times.restore_namenode));
+        }
+        phases
+    }
+
+    fn restart(&self, record: &Record, onset: SimTime) -> Phases {
+        let switched = switched_at(record).unwrap_or(onset).max(onset);
+        let wait = elapsed(switched, healed_at(record).unwrap_or(onset));
+        vec![
+            LabelledPhase::simulated(SIMULATED, elapsed(onset, switched)),
+            LabelledPhase::computed("fault-duration", wait),
+            LabelledPhase::computed("manual-restart", self.times.restart_process),
+        ]
+    }
+
+    fn replacement(&self) -> LabelledPhase {
+        let (name, time) = match self.failure.broken {
+            None | Some(FailureClass::Host) => ("host-replacement", self.times.replace_host),
+            Some(FailureClass::Rack) => ("rack-replacement", self.times.replace_rack),
+            Some(_) => ("site-rebuild", self.times.rebuild_site),
+        };
+        LabelledPhase::computed(name, time)
+    }
+
+    fn trial<'a>(&'a self, record: &'a Record, service: &ServiceRecord) -> Option<&'a Trial> {
+        let repairs = self.repairs(record);
+        match is_at_service_level(record, service) {
+            true => repairs.service_level.get(&service.name),
+            false => repairs.full_recovery.get(&service.name),
+        }
+    }
+
+    fn not_repaired(&self, record: &Record, service: &ServiceRecord) -> String {
+        let trial = self.trial(record, service).filter(|trial| trial.recovered_after.is_none());
+        let state = match trial {
+            None => "had not recovered when the run ended, and no repair was simulated",
+            Some(_) if self.failure.has_endless_partition => {
+                "does not recover while the network fault lasts, and the disaster gives it no end"
+            }
+            Some(trial) if trial.replaces_hardware => {
+                "does not recover, even with the hardware replaced and all daemons restarted"
+            }
+            Some(_) => "does not recover, even with all daemons restarted",
+        };
+
+        let causes = trial.map(|trial| trial.waiting_for.clone()).filter(|all| !all.is_empty());
+        match &*causes.unwrap_or_else(|| record.service_level(service).waiting_for) {
+            [] => format!("{} {state}", service.name),
+            causes => format!("{} {state}: {}", service.name, causes.join("; ")),
+        }
+    }
+}

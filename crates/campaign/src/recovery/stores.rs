@@ -1,0 +1,322 @@
+//! Finds the clusters that hold a service's data: the one that its clients use, and those that a
+//! replication job fills from it. Any other cluster of the same system is no copy.
+
+use hadr_core::engine::config::parse_duration;
+use hadr_core::engine::time::SimDuration;
+use hadr_core::model::Registry;
+use hadr_scenario::Scenario;
+use hadr_scenario::model::{DEFAULT_GROUP, ProcessSpec};
+
+pub(super) const HDFS: &str = "hdfs";
+pub(super) const DATABASE: &str = "database";
+const KUDU: &str = "kudu";
+const NAMENODE: &str = "namenode";
+const KUDU_MASTER: &str = "kudu-master";
+/// The roles of which each process holds only some of the data.
+const SHARDED: [&str; 4] = ["datanode", "kudu-tserver", "kafka-broker", "elasticsearch"];
+
+type Group<'a> = Option<&'a str>;
+
+/// One kind of data that a service needs.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct Store {
+    pub(super) system: &'static str,
+    /// The cluster that clients use at first, and then its mirrors.
+    pub(super) clusters: Vec<Cluster>,
+    /// The clusters to which a site failover sends the clients, in order.
+    pub(super) standbys: Vec<Cluster>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct Cluster {
+    pub(super) group: Option<String>,
+    /// The holders of each indispensable part, such as the namespace and the blocks.
+    pub(super) parts: Vec<Vec<ProcessSpec>>,
+    /// `None` if no periodic job fills it.
+    pub(super) schedule: Option<Schedule>,
+    /// Whether clients also write to it directly.
+    pub(super) is_continuous: bool,
+}
+
+/// The timing of periodic copies, summed over a chain of jobs.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Schedule {
+    pub(crate) interval: SimDuration,
+    /// The longest time that the job needs to start.
+    pub(super) start_up: SimDuration,
+}
+
+struct Link<'a> {
+    from: Group<'a>,
+    to: Group<'a>,
+    /// `None` for dual ingest.
+    schedule: Option<Schedule>,
+}
+
+impl Store {
+    pub(super) fn home(&self) -> &Cluster {
+        &self.clusters[0]
+    }
+
+    /// The name of the home cluster in the disk audit.
+    pub(super) fn name(&self) -> String {
+        match &self.home().group {
+            Some(group) => format!("{}/{group}", self.system),
+            None => self.system.to_owned(),
+        }
+    }
+}
+
+impl Cluster {
+    pub(super) fn holders(&self) -> impl Iterator<Item = &ProcessSpec> {
+        self.parts.iter().flatten()
+    }
+
+    pub(super) fn shard_holders(&self) -> impl Iterator<Item = &ProcessSpec> {
+        self.holders().filter(|holder| SHARDED.contains(&&*holder.role))
+    }
+
+    /// Whether some part has no holder left.
+    pub(super) fn is_lost(&self, is_gone: impl Fn(&ProcessSpec) -> bool) -> bool {
+        self.parts.iter().any(|holders| holders.iter().all(&is_gone))
+    }
+}
+
+impl Schedule {
+    pub(super) fn every(interval: SimDuration) -> Schedule {
+        Schedule { interval, ..Schedule::default() }
+    }
+
+    fn after(self, earlier: Schedule) -> Schedule {
+        Schedule {
+            interval: self.interval.saturating_add(earlier.interval),
+            start_up: self.start_up.saturating_add(earlier.start_up),
+        }
+    }
+}
+
+/// Whether a process is an Elasticsearch node without shards, such as a tiebreaker.
+pub(crate) fn is_dataless_node(design: &Scenario, process: &ProcessSpec) -> bool {
+    let lacks_data = |roles: &str| !roles.contains("data");
+    process.role == "elasticsearch"
+        && design.settings.config_of(process).written("node.roles").is_some_and(lacks_data)
+}
+
+/// Resolves groups and settings as the models do.
+#[derive(Clone, Copy)]
+pub(super) struct Finder<'a> {
+    pub(super) design: &'a Scenario,
+    pub(super) registry: &'a Registry,
+}
+
+impl<'a> Finder<'a> {
+    /// The stores that a client of `service` needs. It writes to the first.
+    pub(super) fn stores(self, service: &str, client: &'a ProcessSpec) -> Vec<Store> {
+        let group = self.group(client);
+        let files = || self.hdfs(service, group, true);
+        let mut stores = match service.split_once('-').unwrap_or_default() {
+            (HDFS, "write" | "read" | "stream") => vec![files()],
+            (HDFS, _) => vec![self.hdfs(service, group, false)],
+            ("hms", _) | ("hive" | "sql", "ddl" | "describe") => vec![self.metastore(group)],
+            ("hive", _) => vec![self.metastore(group), files()],
+            ("sql", _) => vec![files(), self.metastore(group)],
+            ("hbase", _) => vec![self.hbase(group)],
+            (KUDU, _) => vec![self.kudu(group)],
+            ("kafka", _) => vec![self.alone("kafka", &["kafka-broker", "kafka-controller"], group)],
+            ("etcd" | "kube", _) => vec![self.alone("etcd", &["etcd"], group)],
+            ("es", _) => vec![self.alone("elasticsearch", &["elasticsearch"], group)],
+            ("zk", _) => vec![self.alone("zookeeper", &["zookeeper"], group)],
+            ("kerberos", _) => vec![unreplicated("kerberos", self.of_role("kdc").collect())],
+            ("yarn", _) => {
+                let group = self.cluster_of("resourcemanager", group);
+                let ensemble = self.serving("zookeeper", self.cluster_of("zookeeper", group));
+                let holders = [self.serving("resourcemanager", group), ensemble].concat();
+                vec![unreplicated("yarn", holders)]
+            }
+            _ => Vec::new(),
+        };
+        stores.retain(|store| !store.home().parts.is_empty());
+
+        // Nothing is known about the storage of a custom system, so its servers stand for it.
+        if stores.is_empty()
+            && let Some(spec) = self.registry.services().find(|spec| spec.name == service)
+        {
+            stores.push(self.alone(spec.needs, &[spec.needs], group));
+        }
+        stores
+    }
+
+    /// The value of a duration, or its default.
+    pub(super) fn duration(self, process: &ProcessSpec, key: &str) -> SimDuration {
+        let mut keys = self.registry.sections().flat_map(|section| section.keys);
+        let value = keys.find(|known| known.name() == key).and_then(|known| {
+            let config = self.design.settings.config_of(process);
+            let default = known.stock_text(config.profile());
+            parse_duration(config.written(key).unwrap_or(&default), Some(known.unit())).ok()
+        });
+        value.unwrap_or_default()
+    }
+
+    pub(super) fn setting(self, process: &ProcessSpec, key: &str) -> String {
+        self.design.settings.config_of(process).written(key).unwrap_or_default().to_owned()
+    }
+
+    pub(super) fn of_role(self, role: &'static str) -> impl Iterator<Item = &'a ProcessSpec> {
+        self.design.topology.processes.iter().filter(move |process| process.role == role)
+    }
+
+    /// The group's processes of a role, or else the ungrouped ones.
+    pub(super) fn serving(self, role: &'static str, group: Group<'_>) -> Vec<&'a ProcessSpec> {
+        let of = |group| Vec::from_iter(self.of_role(role).filter(|one| self.group(one) == group));
+        Some(of(group)).filter(|own| !own.is_empty()).unwrap_or_else(|| of(None))
+    }
+
+    fn group(self, process: &'a ProcessSpec) -> Group<'a> {
+        let is_grouped = || self.registry.role(&process.built_by).is_some_and(|role| role.grouped);
+        process.group.as_deref().or_else(|| is_grouped().then_some(DEFAULT_GROUP))
+    }
+
+    /// The cluster of `role` that serves `group`. The models fall back to the first.
+    fn cluster_of(self, role: &'static str, group: Group<'_>) -> Group<'a> {
+        self.group(self.serving(role, group).into_iter().chain(self.of_role(role)).next()?)
+    }
+
+    /// The clusters of `role` that serve `group`, in failover order. Never empty.
+    fn failover_order(self, role: &'static str, group: Group<'_>) -> Vec<Group<'a>> {
+        let named = |name| self.of_role(role).map(|one| self.group(one)).find(|own| *own == name);
+        let controllers = ["site-failover", "gslb"].map(|role| self.serving(role, group)).concat();
+        let names = controllers.first().filter(|_| named(group).is_none());
+        let names = names.map(|one| self.setting(one, "hadr.site-failover.nameservices"));
+        let names = names.iter().flat_map(|names| names.split(','));
+        let order = Vec::from_iter(names.filter_map(|name| named(Some(name.trim()))));
+        if order.is_empty() { vec![self.cluster_of(role, group)] } else { order }
+    }
+
+    /// A cluster that nothing replicates. Each role holds one part.
+    fn alone(self, system: &'static str, roles: &[&'static str], group: Group<'_>) -> Store {
+        let parts = |group| {
+            let mut parts = Vec::from_iter(roles.iter().map(|role| self.serving(role, group)));
+            parts[0].retain(|holder| !is_dataless_node(self.design, holder));
+            parts
+        };
+        replicated(system, &[self.cluster_of(roles[0], group)], &[], parts)
+    }
+
+    fn hdfs(self, service: &str, group: Group<'_>, needs_blocks: bool) -> Store {
+        let home = |group: Group<'_>| self.failover_order(NAMENODE, group)[0];
+        let mut links = Vec::from_iter(self.of_role("distcp").map(|job| Link {
+            from: home(Some(&self.setting(job, "hadr.distcp.source"))),
+            to: home(self.group(job)),
+            schedule: Some(self.schedule(job, "hadr.distcp")),
+        }));
+        for client in self.of_role("hdfs-client").filter(|_| service.starts_with(HDFS)) {
+            let other = self.setting(client, "hadr.dual-ingest.other");
+            if !other.is_empty() {
+                let (from, to) = (home(self.group(client)), home(Some(&other)));
+                links.push(Link { from, to, schedule: None });
+            }
+        }
+
+        replicated(HDFS, &self.failover_order(NAMENODE, group), &links, |group| {
+            let blocks = self.of_role("datanode").filter(|datanode| {
+                needs_blocks && [None, group].contains(&datanode.group.as_deref())
+            });
+            vec![self.namespace_holders(group), blocks.collect()]
+        })
+    }
+
+    /// JournalNodes hold only recent edits, from which a namespace cannot be rebuilt.
+    fn namespace_holders(self, group: Group<'_>) -> Vec<&'a ProcessSpec> {
+        if self.of_role(NAMENODE).any(|one| one.built_by == "stateless-namenode") {
+            return self.serving("etcd", self.cluster_of("etcd", group));
+        }
+        [NAMENODE, "secondary-namenode", "fsimage-backup"]
+            .map(|it| self.serving(it, group))
+            .concat()
+    }
+
+    fn hbase(self, group: Group<'_>) -> Store {
+        let nameservice = self.cluster_of(NAMENODE, self.cluster_of("hbase-master", group));
+        self.hdfs("hbase", nameservice, true)
+    }
+
+    fn kudu(self, group: Group<'_>) -> Store {
+        let links = Vec::from_iter(self.of_role("kudu-backup").filter_map(|job| {
+            // A job whose source is its own cluster runs only for a failback.
+            let (source, to) = (self.setting(job, "hadr.kudu-backup.source"), self.group(job));
+            let mut groups = self.of_role(KUDU_MASTER).map(|master| self.group(master));
+            let from =
+                groups.find(|it| *it != to && (source.is_empty() || *it == Some(&source)))?;
+            Some(Link { from, to, schedule: Some(self.schedule(job, "hadr.kudu-backup")) })
+        }));
+        replicated(KUDU, &self.failover_order(KUDU_MASTER, group), &links, |group| {
+            vec![self.serving(KUDU_MASTER, group), self.serving("kudu-tserver", group)]
+        })
+    }
+
+    fn metastore(self, group: Group<'_>) -> Store {
+        match self.design.metastore_store() {
+            Some(store) if store.system == KUDU => return self.kudu(group),
+            Some(_) => return self.hbase(group),
+            None => {}
+        }
+
+        let links = Vec::from_iter(self.of_role("hive-repl").map(|job| Link {
+            from: self.cluster_of(DATABASE, Some(&self.setting(job, "hadr.hive-repl.source"))),
+            to: self.cluster_of(DATABASE, self.group(job)),
+            schedule: Some(self.schedule(job, "hadr.hive-repl")),
+        }));
+        replicated(DATABASE, &self.failover_order(DATABASE, group), &links, |group| {
+            let roles = [DATABASE, "postgresql", "database-backup"];
+            vec![roles.map(|role| self.serving(role, group)).concat()]
+        })
+    }
+
+    fn schedule(self, job: &ProcessSpec, prefix: &str) -> Schedule {
+        Schedule {
+            interval: self.duration(job, &format!("{prefix}.interval")),
+            start_up: self.duration(job, &format!("{prefix}.start")),
+        }
+    }
+}
+
+fn unreplicated(system: &'static str, holders: Vec<&ProcessSpec>) -> Store {
+    replicated(system, &[None], &[], |_| vec![holders.clone()])
+}
+
+/// The store whose home is `order[0]`, with every cluster that `links` reach from there.
+fn replicated<'a>(
+    system: &'static str,
+    order: &[Group<'a>],
+    links: &[Link<'a>],
+    parts: impl Fn(Group<'a>) -> Vec<Vec<&'a ProcessSpec>>,
+) -> Store {
+    let cluster = |group: Group<'a>| {
+        let parts = parts(group).into_iter().filter(|holders| !holders.is_empty());
+        Cluster {
+            group: group.map(str::to_owned),
+            parts: parts.map(|holders| holders.into_iter().cloned().collect()).collect(),
+            schedule: None,
+            is_continuous: false,
+        }
+    };
+    // A job that runs only on demand has copied nothing before the disaster.
+    let links = links.iter().filter(|link| link.schedule.is_none_or(|it| !it.interval.is_zero()));
+
+    let (mut clusters, mut next) = (vec![cluster(order[0])], 0);
+    while let Some(source) = clusters.get(next).cloned() {
+        let delay = source.schedule.unwrap_or_default();
+        for link in links.clone().filter(|it| it.from == source.group.as_deref()) {
+            let known = clusters.iter().position(|known| known.group.as_deref() == link.to);
+            let at = known.unwrap_or(clusters.len());
+            clusters.extend(known.is_none().then(|| cluster(link.to)));
+
+            let mirror = &mut clusters[at];
+            let schedule = link.schedule.filter(|_| at != 0).map(|own| own.after(delay));
+            mirror.schedule = mirror.schedule.into_iter().chain(schedule).min();
+            mirror.is_continuous |= link.schedule.is_none();
+        }
+        next += 1;
+    }
+    Store { system, clusters, standbys: order[1..].iter().copied().map(cluster).collect() }
+}

@@ -1,0 +1,196 @@
+//! Checks the preconditions of computed repairs, by repeating a run with more faults.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use hadr_core::engine::time::{SimDuration, SimTime};
+use hadr_core::model::Registry;
+use hadr_faults::{Fault, Kind};
+use hadr_measure::repair::{Repairs, Trial};
+use hadr_runner::record::ServiceRecord;
+use hadr_runner::run_cache::RunCache;
+use hadr_runner::{Record, Watch};
+use hadr_scenario::Scenario;
+use hadr_scenario::model::ProcessSpec;
+
+use super::copies::Survival;
+use super::failure::is_lasting;
+use super::horizon::{AUTOMATIC, is_affordable};
+use super::remedy::{Remedy, ends_with_restart};
+use super::{RecoveryModel, elapsed, switched_at, worst_outage};
+
+/// A result that this many runs share, without exception, is not simulated again.
+const CONFIRMATIONS: usize = 2;
+
+/// A service that has not recovered at one of the two levels.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+struct Symptom {
+    service: String,
+    /// Otherwise it only lacks its full recovery.
+    is_down: bool,
+    /// Whether its own cluster has lost the data, so that new hardware alone cannot help.
+    needs_restore: bool,
+}
+
+/// The trials of one design under one disaster.
+pub(super) struct Trials<'a> {
+    model: &'a RecoveryModel,
+    scenario: &'a Scenario,
+    registry: &'a Arc<Registry>,
+    cache: &'a RunCache,
+    results: BTreeMap<(Remedy, Symptom), Vec<Trial>>,
+}
+
+impl Symptom {
+    /// What `repaired`, a run with `remedy` applied at `at`, shows.
+    fn trial(&self, repaired: &Record, remedy: Remedy, at: SimTime) -> Option<Trial> {
+        let service = repaired.services.iter().find(|service| service.name == self.service)?;
+        let (level, measure) = (repaired.service_level(service), &service.measure);
+        let is_open = level.is_down() || !self.is_down && measure.rto.censored();
+        let end = match self.is_down {
+            true => level.interruptions.last().map(|interruption| interruption.to),
+            false => measure.outages.last().map(|outage| outage.to),
+        };
+
+        let mut trial = Trial::default();
+        let has_recovered = !is_open && repaired.missing_evidence(service).is_none();
+        trial.recovered_after = has_recovered.then(|| elapsed(at, end.unwrap_or(at)));
+        trial.replaces_hardware = remedy.replaces_hardware;
+        trial.waiting_for = level.waiting_for;
+        Some(trial)
+    }
+}
+
+/// When automatic recovery has had its time, or else the end of the run.
+fn repair_time(record: &Record) -> SimTime {
+    let faults = record.faults.iter().filter_map(|fault| fault.until.or(fault.at));
+    let outages = record.services.iter().filter_map(|one| Some(worst_outage(&one.measure)?.from));
+    let last = faults.chain(outages).chain(switched_at(record)).max();
+    last.map_or(record.ended_at, |last| record.ended_at.min(last + AUTOMATIC))
+}
+
+impl<'a> Trials<'a> {
+    pub(super) const fn new(
+        model: &'a RecoveryModel,
+        scenario: &'a Scenario,
+        registry: &'a Arc<Registry>,
+        cache: &'a RunCache,
+    ) -> Trials<'a> {
+        Trials { model, scenario, registry, cache, results: BTreeMap::new() }
+    }
+
+    /// Stores in `records` what a destroyed site took with it, if it held part of a cluster.
+    ///
+    /// The surviving servers may accept writes although some data had all its replicas in that
+    /// site. The disk audit counts them in a run that also wipes the site's disks.
+    pub(super) fn audit_lost_site(&self, records: &mut [Record]) {
+        let failure = &self.model.failure;
+        let is_gone = |holder: &ProcessSpec| failure.lost_with_site.contains(&holder.host);
+        let mut stores = self.model.copies.values().flat_map(|copies| &copies.stores);
+        let is_stretched = stores.any(|store| {
+            !store.home().is_lost(is_gone) && store.home().shard_holders().any(is_gone)
+        });
+        let first = records.iter().find(|record| !record.faults_were_ineffective());
+        let Some(first) = first.filter(|_| is_stretched) else { return };
+
+        let mut wiped = self.scenario.clone();
+        let lasting = self.scenario.faults.iter().filter(|fault| is_lasting(fault));
+        for fault in lasting.filter(|fault| fault.kind == Kind::PowerLoss) {
+            let (name, kind) = (format!("{}-disks", fault.name), Kind::DiskWipe { files: None });
+            wiped.faults.push(Fault { name, kind, ..fault.clone() });
+        }
+        let last = first.faults.iter().filter_map(|fault| fault.at).max().unwrap_or(first.ended_at);
+        wiped.run.horizon =
+            last.since_start().saturating_sub(wiped.run.warm_up) + SimDuration::from_secs(1);
+
+        let destroyed = self.run(&wiped, first).into_iter().flat_map(|run| run.destroyed_data());
+        let lost = destroyed.map(|data| ((data.store, data.unit), (data.lost, data.total)));
+        let lost = BTreeMap::from_iter(lost);
+        for record in records.iter_mut().filter(|record| !record.faults_were_ineffective()) {
+            record.evidence_mut().repairs.lost_with_site.clone_from(&lost);
+        }
+    }
+
+    /// Tries repairs, quickest first, until every service recovers, and stores the results.
+    pub(super) fn try_repairs(&mut self, record: &mut Record) {
+        let (mut open, at) = (self.symptoms(record), repair_time(record));
+        if open.is_empty() || !is_affordable(record, (at + AUTOMATIC).since_start()) {
+            return;
+        }
+
+        for remedy in self.remedies(record) {
+            open.retain(|symptom| !(symptom.needs_restore && remedy.replaces_hardware));
+            let is_settled = open.iter().all(|symptom| self.settled(remedy, symptom).is_some());
+            let repaired = (!is_settled)
+                .then(|| self.run(&self.model.repaired(self.scenario, record, remedy, at), record));
+
+            open.retain(|symptom| {
+                let trial = match &repaired {
+                    Some(run) => run.as_ref().and_then(|run| symptom.trial(run, remedy, at)),
+                    None => self.settled(remedy, symptom).cloned(),
+                };
+                let Some(trial) = trial else { return true };
+                self.results.entry((remedy, symptom.clone())).or_default().push(trial.clone());
+
+                let Repairs { service_level, full_recovery, .. } =
+                    &mut record.evidence_mut().repairs;
+                let is_open = trial.recovered_after.is_none();
+                let trials = if symptom.is_down { service_level } else { full_recovery };
+                trials.insert(symptom.service.clone(), trial);
+                is_open
+            });
+        }
+    }
+
+    /// The result of earlier runs, if it may stand for this one. That a repair ends an interruption
+    /// is never assumed, because it can depend on what was in flight at the fault.
+    fn settled(&self, remedy: Remedy, symptom: &Symptom) -> Option<&Trial> {
+        let results = self.results.get(&(remedy, symptom.clone()))?;
+        let cures = results.iter().filter(|trial| trial.recovered_after.is_some()).count();
+        let is_settled = cures == 0 || cures == results.len() && !symptom.is_down;
+        results.last().filter(|_| is_settled && CONFIRMATIONS <= results.len())
+    }
+
+    fn symptoms(&self, record: &Record) -> Vec<Symptom> {
+        let mut symptoms = Vec::new();
+        for service in &record.services {
+            let needs_restore = match self.model.survival(record, service) {
+                _ if record.missing_evidence(service).is_some() => continue,
+                Survival::Home => false,
+                Survival::Mirror if switched_at(record).is_some() => true,
+                Survival::Mirror | Survival::Destroyed { .. } => continue,
+            };
+            let symptom =
+                |is_down| Symptom { service: service.name.clone(), is_down, needs_restore };
+            symptoms.extend(record.service_level(service).is_down().then(|| symptom(true)));
+            symptoms.extend(service.measure.rto.censored().then(|| symptom(false)));
+        }
+        symptoms
+    }
+
+    fn remedies(&self, record: &Record) -> Vec<Remedy> {
+        let failure = &self.model.failure;
+        let has_dead =
+            !record.exits.is_empty() || self.scenario.faults.iter().any(ends_with_restart);
+        // A service that stopped with a host or rack waits for it. Otherwise a restart may help.
+        let is_partly_up = |service: &ServiceRecord| {
+            service.measure.served_at_end && record.service_level(service).is_down()
+        };
+        let may_restart = failure.broken.is_none_or(|extent| extent.is_site_level())
+            || switched_at(record).is_some()
+            || record.services.iter().any(is_partly_up);
+
+        let remedy = |replaces_hardware, restarts_all| Remedy { replaces_hardware, restarts_all };
+        let remedies = [
+            has_dead.then(|| remedy(false, false)),
+            may_restart.then(|| remedy(false, true)),
+            failure.broken.map(|_| remedy(true, false)),
+            failure.broken.map(|_| remedy(true, true)),
+        ];
+        remedies.into_iter().flatten().collect()
+    }
+
+    fn run(&self, scenario: &Scenario, original: &Record) -> Option<Record> {
+        self.cache.run(scenario, self.registry, original.seed, Watch::default()).ok()
+    }
+}

@@ -1,0 +1,29 @@
+//! What repeating a run has shown about the repairs that a recovery estimate assumes.
+
+use std::collections::BTreeMap;
+
+use hadr_core::engine::time::SimDuration;
+
+/// The result of trying repairs on a service that did not recover unaided.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Trial {
+    /// The time from the repair to recovery. `None` if no repair worked.
+    pub recovered_after: Option<SimDuration>,
+    /// Whether the last repair tried included new hardware.
+    pub replaces_hardware: bool,
+    /// What the service was still waiting for after that repair.
+    pub waiting_for: Vec<String>,
+}
+
+/// The checks made on one run.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Repairs {
+    /// By service, for its return to the service level.
+    pub service_level: BTreeMap<String, Trial>,
+    /// By service, for its full recovery.
+    pub full_recovery: BTreeMap<String, Trial>,
+    /// By store and unit: how many had all replicas in a destroyed site, and how many existed.
+    pub lost_with_site: BTreeMap<(String, String), (u64, u64)>,
+}
