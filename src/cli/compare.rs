@@ -6,14 +6,13 @@ use std::path::PathBuf;
 
 use clap::{Args, value_parser};
 use hadr_campaign::assessment::{Assessment, Evaluation};
-use hadr_campaign::compare::Comparison;
+use hadr_campaign::compare::{Comparison, Plan};
 use hadr_campaign::precision::Sample;
 use hadr_campaign::regression::Criterion;
 use hadr_campaign::summary::Summary;
 use hadr_core::model::Registry;
 use hadr_runner::Record;
 use hadr_scenario::Vocabulary;
-use hadr_scenario::assumptions::price_list::PriceList;
 
 use super::cache::CacheArgs;
 use super::campaign::{CampaignOptions, replicate};
@@ -26,6 +25,7 @@ use crate::builtin;
 use crate::checkpoint::{Checkpoint, input_hash};
 use crate::command_line::program;
 use crate::compare::availability::check_availability;
+use crate::compare::evaluate::Evaluator;
 use crate::compare::grid::Grid;
 use crate::compare::replicate::RUNS_MAX;
 use crate::compare::spec::{CompareSpec, DEFAULT_RUNS};
@@ -34,6 +34,7 @@ use crate::files::write_files;
 use crate::mode::Mode;
 use crate::report;
 use crate::report::compare::page::Language;
+use crate::report::compare::text::Assessed;
 use crate::report::compare::{planes, text};
 use crate::report::hypothetical::Hypothetical;
 use crate::report::run::text::TextOptions;
@@ -63,11 +64,20 @@ pub(super) struct CompareArgs {
     #[arg(long, value_enum, default_value_t = Mode::Auto, help_heading = "Reproduction")]
     pub(super) mode: Mode,
 
-    /// Runs per design and disaster (`overview` and some other families default to fewer)
-    #[arg(long, value_name = "N", default_value_t = DEFAULT_RUNS, help_heading = "Reproduction",
-          default_value_ifs(family_runs()),
+    /// Runs per design and disaster [default: 60; fewer for `overview` and some other families]
+    ///
+    /// With this flag and without --max-runs, no runs are added, and a verdict on --rto or --rpo
+    /// that the sample is too small to confirm is called provisional.
+    #[arg(long, value_name = "N", help_heading = "Reproduction",
           value_parser = value_parser!(u64).range(1..=RUNS_MAX))]
-    pub(super) runs: u64,
+    pub(super) runs: Option<u64>,
+
+    /// Add runs where they decide --rto or --rpo, up to N per design and disaster
+    ///
+    /// Without --runs, the default is 200, or more for a higher --percentile or --confidence.
+    #[arg(long, value_name = "N", help_heading = "Reproduction",
+          value_parser = value_parser!(u64).range(1..=RUNS_MAX))]
+    pub(super) max_runs: Option<u64>,
 
     /// Seed of the first run; further runs use the following seeds
     #[arg(long, value_name = "N", default_value_t = 0, help_heading = "Reproduction",
@@ -162,9 +172,11 @@ pub(super) struct FolderArgs {
     pub(super) cache: CacheArgs,
 }
 
-/// The conditional defaults of `--runs`: argument, value and default.
-fn family_runs() -> impl Iterator<Item = (&'static str, &'static str, &'static str)> {
-    builtin::FAMILIES.iter().filter_map(|family| Some(("files", family.name, family.runs?)))
+/// The default of `--runs`.
+fn default_runs(files: &[String]) -> u64 {
+    let mut named =
+        builtin::FAMILIES.iter().filter(|family| files.iter().any(|file| file == family.name));
+    named.find_map(|family| family.runs?.parse().ok()).unwrap_or(DEFAULT_RUNS)
 }
 
 fn criterion(text: &str) -> Result<Criterion, String> {
@@ -190,7 +202,7 @@ impl CompareArgs {
             mode: self.mode,
             baseline: self.baseline.clone(),
             fail_if_worse: self.fail_if_worse.clone(),
-            runs: self.runs,
+            max_runs: self.max_runs,
             seed: self.seed,
             precision: self.precision,
             stopping: self.stopping,
@@ -198,7 +210,14 @@ impl CompareArgs {
             prices: self.folder.prices.clone(),
             targets: self.targets.targets(),
             is_from_other_release: self.parts.other_release.is_some(),
+            ..CompareSpec::default()
         }
+        .with_runs(self.runs, default_runs(&self.files))
+    }
+
+    /// The number of runs that every cell gets.
+    pub(super) fn runs(&self) -> u64 {
+        self.spec().runs
     }
 
     /// Whether to print only the conclusions: for a choice among DR designs, or without faults.
@@ -230,26 +249,32 @@ impl CompareArgs {
     }
 
     /// Runs the grid or combines its shards. With `--shard`, writes the shard and returns `None`.
-    fn gather(&self, campaign: &Campaign<'_>, grid: &Grid) -> Result<Option<Comparison>, Failure> {
+    fn gather(
+        &self,
+        campaign: &Campaign<'_>,
+        grid: &Grid,
+        checkpoint: Option<&Checkpoint<Record>>,
+    ) -> Result<Option<Comparison>, Failure> {
+        let simulate = || self.simulate(grid, campaign.registry, checkpoint);
         if self.parts.shard.is_none() && self.parts.merged.is_empty() {
-            return self.resume(grid, campaign.registry).map(Some);
+            return simulate().map(Some);
         }
-        let run = || Ok(self.resume(grid, campaign.registry)?.into_replications());
+        let run = || Ok(simulate()?.into_replications());
         let Some(replications) = self.parts.gather(campaign, run)? else { return Ok(None) };
         grid.plan.check_prefix(&replications).map_err(Failure::BadInput)?;
         Ok(Some(Comparison::of(grid.plan.clone(), replications)))
     }
 
-    /// Runs the grid, reusing runs that an interrupted campaign saved in the output directory.
-    fn resume(&self, grid: &Grid, registry: &Registry) -> Result<Comparison, Failure> {
-        let checkpoint = grid.checkpoint(&self.folder.out, self.parts.part());
-        self.parts.adopt(&checkpoint);
-        self.simulate(grid, registry, Some(&checkpoint))
+    /// Opens the runs that an interrupted campaign saved in the output directory. A merge has none.
+    fn resume(&self, grid: &Grid) -> Option<Checkpoint<Record>> {
+        let open = || grid.checkpoint(&self.folder.out, self.parts.part());
+        self.parts.merged.is_empty().then(open).inspect(|checkpoint| self.parts.adopt(checkpoint))
     }
 
-    /// Runs the whole grid.
-    pub(super) fn simulate(
+    /// Runs some cells and seeds of the grid.
+    pub(super) fn run_batch(
         &self,
+        plan: Plan,
         grid: &Grid,
         registry: &Registry,
         checkpoint: Option<&Checkpoint<Record>>,
@@ -257,7 +282,8 @@ impl CompareArgs {
         let reproduce = self.reproduce();
         let (jobs, quiet) = (self.jobs, self.output.style.quiet);
         let part = self.parts.part();
-        let timelines = self.parts.shard.is_none() && self.runs <= TIMELINE_RUNS_MAX;
+        let timelines = self.parts.shard.is_none()
+            && self.runs().max(plan.root - self.seed + plan.runs) <= TIMELINE_RUNS_MAX;
         let cache = &self.folder.cache.runs;
         let options = CampaignOptions {
             part,
@@ -268,10 +294,20 @@ impl CompareArgs {
             cache,
             reproduce: &reproduce,
         };
-        let run = |plan| replicate(plan, &grid.scenarios, registry, &options);
+        replicate(plan, &grid.scenarios, registry, &options)
+    }
+
+    /// Runs the whole grid, without the runs that targets add.
+    pub(super) fn simulate(
+        &self,
+        grid: &Grid,
+        registry: &Registry,
+        checkpoint: Option<&Checkpoint<Record>>,
+    ) -> Result<Comparison, Failure> {
+        let run = |plan| self.run_batch(plan, grid, registry, checkpoint);
         let Sample { comparison, is_precise, .. } = grid.sample(&self.spec(), registry, run)?;
         if let (Some(percent), Some(is_precise)) = (self.precision, is_precise)
-            && !(is_precise && quiet)
+            && !(is_precise && self.output.style.quiet)
         {
             let was = if is_precise { "was" } else { "was not" };
             let runs = text::run_range(comparison.fewest_runs(), comparison.plan.runs);
@@ -283,8 +319,10 @@ impl CompareArgs {
 
 pub(super) fn run(args: &CompareArgs, registry: Registry) -> Outcome {
     // Validate before the campaign, which may take hours.
+    let spec = &args.spec();
     args.targets.recovery.check()?;
-    let prices = args.spec().load_prices(&registry)?;
+    spec.check_max_runs()?;
+    let prices = spec.load_prices(&registry)?;
     let grid = args.grid(&registry)?;
     let vocabulary = Vocabulary::of(&registry);
     if !args.output.style.quiet {
@@ -300,11 +338,12 @@ pub(super) fn run(args: &CompareArgs, registry: Registry) -> Outcome {
     let campaign = Campaign {
         command: args.reproduce(),
         inputs: grid.scenarios.iter().flatten().map(|scenario| input_hash(scenario)).collect(),
-        pieces: args.runs,
+        pieces: args.runs(),
         registry: &registry,
         out: (&args.folder.out, &args.output.style),
     };
-    let gathered = args.gather(&campaign, &grid);
+    let checkpoint = args.resume(&grid);
+    let gathered = args.gather(&campaign, &grid, checkpoint.as_ref());
     let gathered = args.ci.report_on_error(gathered, &grid.designs[0].file, args.reproduce())?;
     let Some(comparison) = gathered else { return Ok(()) };
     let cache = &args.folder.cache.runs;
@@ -316,12 +355,19 @@ pub(super) fn run(args: &CompareArgs, registry: Registry) -> Outcome {
             design.command(None),
         )?;
     }
-    report_results(args, &grid, &comparison, &prices, registry)
+
+    let evaluator =
+        Evaluator { spec, prices: &prices, registry: &registry, jobs: args.jobs, cache };
+    let run = |plan| args.run_batch(plan, &grid, &registry, checkpoint.as_ref());
+    let evaluation = grid.evaluate(&comparison, evaluator, run);
+    let evaluation =
+        args.ci.report_on_error(evaluation, &grid.designs[0].file, args.reproduce())?;
+    report_results(args, &grid, evaluation, registry)
 }
 
 /// Warns that `hadr compare` without arguments takes long, before the first run starts.
 fn announce_full_comparison(args: &CompareArgs, grid: &Grid) {
-    let runs = grid.scenarios.iter().flatten().count() as u64 * args.parts.part().size(args.runs);
+    let runs = grid.scenarios.iter().flatten().count() as u64 * args.parts.part().size(args.runs());
     let limit = if args.precision.is_some() { "up to " } else { "" };
     print_stderr(&format!(
         "Comparing {} designs under {} disasters: {limit}{runs} runs.\n\
@@ -336,19 +382,11 @@ fn announce_full_comparison(args: &CompareArgs, grid: &Grid) {
 fn report_results(
     args: &CompareArgs,
     grid: &Grid,
-    comparison: &Comparison,
-    prices: &PriceList,
+    evaluation: Evaluation,
     registry: Registry,
 ) -> Outcome {
-    let evaluation = grid.evaluate(
-        comparison,
-        &args.spec(),
-        prices,
-        &registry,
-        args.jobs,
-        &args.folder.cache.runs,
-    )?;
-    let Evaluation { ref comparison, summary, assessment, .. } = evaluation;
+    let document = report::compare::json::of_evaluation(&evaluation);
+    let Evaluation { ref comparison, summary, assessment, service_summary, .. } = evaluation;
     if assessment.recommendation.is_some() && !summary.cells.iter().any(|cell| cell.is_audited()) {
         print_stderr(
             "note: no workload verifies its writes, so the recommendation ignores data loss",
@@ -358,7 +396,6 @@ fn report_results(
     if let Some(command) = assessment.inject_command.as_ref().filter(|_| !is_text_shown) {
         print_stderr(&format!("warning: no fault was injected; to inject some: {command}"));
     }
-    let document = report::compare::json::document(&summary, &assessment);
     let caveats = report::caveats::Caveats::of(grid, comparison, &registry);
     let document = args.parts.labelled(caveats.add_to(document));
     let (digest, reproduce) = (comparison.digest_of_digests(), args.reproduce());
@@ -398,12 +435,18 @@ fn report_results(
             let is_by_plane = args.may_abridge() && !planes::rows(&assessment).is_empty();
             let is_brief = is_by_plane || args.is_brief(&summary, &assessment);
             let assessment = hypothetical.marked_assessment(&assessment);
+            let headline =
+                if assessment.targets.full_recovery { &summary } else { &service_summary };
+            let assessed = Assessed {
+                assessment: &assessment,
+                headline: &hypothetical.marked_summary(headline),
+            };
             args.output.print(&if is_by_plane {
-                text::systems((&marked, &designs), &assessment, options, &reproduce)
+                text::systems((&marked, &designs), assessed, options, &reproduce)
             } else if is_brief {
                 text::one_screen(&marked, &assessment, options, &reproduce)
             } else {
-                text::full((&marked, &designs), Some(&assessment), options, digest, &reproduce)
+                text::full((&marked, &designs), Some(assessed), options, digest, &reproduce)
             });
             let notes = if is_brief {
                 caveats.brief_paragraphs(options.paint)

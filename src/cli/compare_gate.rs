@@ -13,7 +13,7 @@ use super::compare::CompareArgs;
 use super::{Failure, Outcome, locations};
 use crate::compare::grid::{BASELINE, Design};
 use crate::report::ci::TestResult;
-use crate::report::compare::figures;
+use crate::report::compare::{answer, figures};
 use crate::report::hypothetical::label_result;
 use crate::report::run::json::hex;
 use crate::warnings::HYPOTHETICAL_NOTE;
@@ -138,27 +138,43 @@ fn targets(assessment: &Assessment, file: &str) -> Vec<TestResult> {
     let Some(answer) = &assessment.recommendation else {
         return vec![result(ALL, None, "inconclusive: no fault was injected".to_owned())];
     };
-    let picks = answer.by_class.iter().map(|pick| (Some(pick.class), &pick.design));
-    let results = picks.chain([(None, &answer.design)]).map(|(class, pick)| {
-        let misses = answer.designs.iter().map(|design| {
-            let label = design.hypothetical.then(|| HYPOTHETICAL_NOTE.to_owned());
-            let misses =
-                Some(figures::misses(design.misses_in(class))).filter(|text| !text.is_empty());
-            format!(
-                "{} ({})",
-                design.architecture,
-                Vec::from_iter(misses.into_iter().chain(label)).join("; ")
-            )
-        });
-        let claim = match pick {
-            Some(design) => format!("{design} is the cheapest design that meets {goal}"),
-            None if answer.is_met(class) == Some(true) => {
-                format!("{goal} met by a {HYPOTHETICAL_NOTE}")
+    let picks = answer.by_class.iter().map(|pick| (Some(pick.class), &pick.design, pick.firm));
+    let results =
+        picks.chain([(None, &answer.design, answer.firm)]).map(|(class, pick, is_firm)| {
+            let misses = answer.designs.iter().map(|design| {
+                let mut parts = vec![match class {
+                    Some(_) => figures::misses(design.misses_in(class)),
+                    None => figures::shortfalls(design),
+                }];
+                parts.extend(design.misses_in(class).find_map(|miss| miss.unknown_because.clone()));
+                parts.extend(design.hypothetical.then(|| HYPOTHETICAL_NOTE.to_owned()));
+                parts.retain(|text| !text.is_empty());
+                let text =
+                    if parts.is_empty() { "too few runs".to_owned() } else { parts.join("; ") };
+                format!("{} ({text})", design.architecture)
+            });
+            let misses = Vec::from_iter(misses).join(", ");
+
+            let is_met = answer.is_met(class);
+            let firmness = if is_firm { "firm" } else { "provisional" };
+            let mut claim = match (pick, is_met) {
+                (Some(design), _) => {
+                    format!("{design} is the cheapest design that meets {goal} ({firmness})")
+                }
+                (None, Some(true)) => format!("{goal} met by a {HYPOTHETICAL_NOTE}"),
+                (None, Some(false)) => format!("no design meets {goal}: {misses}"),
+                (None, None) => {
+                    format!("inconclusive: no design was shown to meet {goal}: {misses}")
+                }
+            };
+            if class.is_none() {
+                let rest = answer::sentences(assessment, answer).into_iter().skip(1);
+                let rest = rest.chain(answer::divergence(assessment, answer));
+                claim.push('.');
+                claim.extend(rest.map(|sentence| format!(" {sentence}")));
             }
-            None => format!("no design meets {goal}: {}", Vec::from_iter(misses).join(", ")),
-        };
-        result(class.map_or(ALL, |class| class.name()), answer.is_met(class), claim)
-    });
+            result(class.map_or(ALL, |class| class.name()), is_met, claim)
+        });
     results.collect()
 }
 

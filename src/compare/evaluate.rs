@@ -4,7 +4,7 @@ use std::num::NonZeroUsize;
 use std::sync::Arc;
 
 use hadr_campaign::assessment::{Evaluation, Study};
-use hadr_campaign::compare::Comparison;
+use hadr_campaign::compare::{Comparison, Plan};
 use hadr_campaign::pool::Pool;
 use hadr_core::model::Registry;
 use hadr_runner::run_cache::RunCache;
@@ -30,16 +30,23 @@ const SUGGESTIONS: [&str; 9] = [
 ];
 const SUGGESTED_MAX: usize = 3;
 
+/// What the evaluation of a grid needs besides its runs.
+pub(crate) struct Evaluator<'a> {
+    pub(crate) spec: &'a CompareSpec,
+    pub(crate) prices: &'a PriceList,
+    pub(crate) registry: &'a Registry,
+    pub(crate) jobs: Option<NonZeroUsize>,
+    pub(crate) cache: &'a RunCache,
+}
+
 impl Grid {
-    pub(crate) fn evaluate(
+    /// Calls `run` for each batch of added runs.
+    pub(crate) fn evaluate<E: From<Error>>(
         &self,
         comparison: &Comparison,
-        spec: &CompareSpec,
-        prices: &PriceList,
-        registry: &Registry,
-        jobs: Option<NonZeroUsize>,
-        cache: &RunCache,
-    ) -> Result<Evaluation, Error> {
+        Evaluator { spec, prices, registry, jobs, cache }: Evaluator<'_>,
+        mut run: impl FnMut(Plan) -> Result<Comparison, E>,
+    ) -> Result<Evaluation, E> {
         let study = Study {
             comparison,
             scenarios: &self.scenarios,
@@ -52,13 +59,30 @@ impl Grid {
             registry: Arc::new(registry.clone()),
             cache,
         };
-        let evaluation = study.evaluate(&Pool::of(jobs));
+
+        let add_runs = |comparison: &mut Comparison, wanted: &[u64]| match spec.fail_if_worse[..] {
+            [] => comparison.add_runs(wanted, &mut run),
+            _ => comparison.add_runs(&self.paired(wanted), &mut run),
+        };
+        let max_runs = spec.max_runs.filter(|_| study.may_simulate);
+        let on_panic = |panicked| Error::from_panic(&panicked, spec.reproduce()).into();
         let mut evaluation =
-            evaluation.map_err(|panicked| Error::from_panic(&panicked, spec.reproduce()))?;
+            study.evaluate_sequentially(&Pool::of(jobs), max_runs, add_runs, on_panic)?;
+
         if self.disasters.is_empty() && study.designs.iter().all(|one| one.is_architecture()) {
             evaluation.assessment.inject_command = Some(self.inject_command(spec, registry));
         }
         Ok(evaluation)
+    }
+
+    /// Gives the cells of each disaster equally many runs, as a baseline gate compares pairs.
+    fn paired(&self, counts: &[u64]) -> Vec<u64> {
+        let cells = || self.plan.cells.iter().zip(counts);
+        let most = cells().map(|(cell, &own)| {
+            let peers = cells().filter(|(other, _)| other.disaster == cell.disaster);
+            peers.map(|(_, &count)| count).fold(own, Ord::max)
+        });
+        most.collect()
     }
 
     /// The same comparison with built-in disasters that apply to its designs.

@@ -2,7 +2,7 @@
 #![warn(missing_docs)]
 
 pub(crate) mod availability;
-mod evaluate;
+pub(crate) mod evaluate;
 pub(crate) mod grid;
 pub(crate) mod replicate;
 pub(crate) mod spec;
@@ -14,7 +14,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 
 use hadr_campaign::assessment::Evaluation;
-pub use hadr_campaign::assessment::{Assessment, Targets};
+pub use hadr_campaign::assessment::{Assessment, ClassTargets, Confidence, TargetVerdict, Targets};
 pub use hadr_campaign::compare::Comparison;
 pub use hadr_campaign::gate::{Gate, GateOutcome};
 use hadr_campaign::pool::Pool;
@@ -27,6 +27,7 @@ use hadr_core::model::{Registry, System};
 use hadr_runner::run_cache::RunCache;
 
 use self::availability::check_availability;
+use self::evaluate::Evaluator;
 use self::grid::Grid;
 use self::replicate::{RUNS_MAX, Replicator};
 use self::spec::{CompareSpec, DEFAULT_RUNS};
@@ -35,7 +36,7 @@ use crate::checkpoint::Checkpoint;
 use crate::error::{Error, catch_panic};
 pub use crate::mode::Mode;
 use crate::report::caveats::Caveats;
-use crate::report::compare::json::document;
+use crate::report::compare::json::of_evaluation;
 
 /// A builder for a comparison, which runs each design under each disaster with the same seeds.
 ///
@@ -60,6 +61,7 @@ use crate::report::compare::json::document;
 #[must_use]
 pub struct Compare {
     spec: CompareSpec,
+    runs: Option<u64>,
     registry: Registry,
     jobs: Option<NonZeroUsize>,
     checkpoint_folder: Option<PathBuf>,
@@ -99,12 +101,8 @@ impl Compare {
     pub fn of(files: impl IntoIterator<Item = impl Into<String>>) -> Compare {
         let files = files.into_iter().map(Into::into).collect();
         Compare {
-            spec: CompareSpec {
-                files,
-                runs: DEFAULT_RUNS,
-                mode: Mode::Auto,
-                ..CompareSpec::default()
-            },
+            spec: CompareSpec { files, mode: Mode::Auto, ..CompareSpec::default() },
+            runs: None,
             registry: Registry::builtin(),
             jobs: None,
             checkpoint_folder: None,
@@ -128,7 +126,14 @@ impl Compare {
 
     /// Sets the number of runs per design and disaster. Defaults to 60, for every family.
     pub fn runs(mut self, runs: u64) -> Compare {
-        self.spec.runs = runs;
+        self.runs = Some(runs);
+        self
+    }
+
+    /// Adds runs to the designs and disasters that decide the recommendation, up to `limit` each.
+    /// With targets and without [`Compare::runs`], it defaults to [`Confidence::default_max_runs`].
+    pub fn max_runs(mut self, limit: u64) -> Compare {
+        self.spec.max_runs = Some(limit);
         self
     }
 
@@ -210,12 +215,13 @@ impl Compare {
     /// Fails if the input is invalid, the checkpoint cannot be created or a run aborts. A
     /// regression or a missed objective is reported in [`CompareReport::gate`] instead.
     pub fn run(&self) -> Result<CompareReport, Error> {
-        self.check_options()?;
-        catch_panic(self.spec.reproduce(), || self.simulate())
+        let spec = self.spec.clone().with_runs(self.runs, DEFAULT_RUNS);
+        Self::check_options(&spec)?;
+        catch_panic(spec.reproduce(), || self.simulate(&spec))
     }
 
-    fn check_options(&self) -> Result<(), Error> {
-        let spec = &self.spec;
+    fn check_options(spec: &CompareSpec) -> Result<(), Error> {
+        spec.check_max_runs()?;
         let lacks_baseline = !spec.fail_if_worse.is_empty() && spec.baseline.is_none();
         let checks = [
             (spec.files.is_empty(), "expected at least one file or built-in family to compare"),
@@ -228,8 +234,8 @@ impl Compare {
         failed.map_or(Ok(()), |(_, message)| Err(Error::InvalidInput(message.to_string())))
     }
 
-    fn simulate(&self) -> Result<CompareReport, Error> {
-        let Compare { spec, registry, .. } = self;
+    fn simulate(&self, spec: &CompareSpec) -> Result<CompareReport, Error> {
+        let registry = &self.registry;
         let prices = spec.load_prices(registry)?;
         let grid = Grid::load(spec, registry)?;
         grid.check_applicable()?;
@@ -255,13 +261,17 @@ impl Compare {
         let pool = Pool { jobs: self.jobs, progress: &progress, stop: &self.stop };
         let Sample { comparison, is_precise, .. } =
             grid.sample(spec, registry, |plan| replicator.run(plan, &pool))?;
-        let was_interrupted = self.stop.load(Ordering::Relaxed);
         for design in &grid.designs {
             check_availability(design, &comparison, registry, cache, &reproduce)?;
         }
 
-        let Evaluation { comparison, summary, assessment, .. } =
-            grid.evaluate(&comparison, spec, &prices, registry, self.jobs, cache)?;
+        let evaluator = Evaluator { spec, prices: &prices, registry, jobs: self.jobs, cache };
+        let evaluation =
+            grid.evaluate(&comparison, evaluator, |plan| replicator.run(plan, &pool))?;
+        let was_interrupted = self.stop.load(Ordering::Relaxed);
+        let document = of_evaluation(&evaluation);
+        let Evaluation { comparison, summary, assessment, .. } = evaluation;
+
         let designs = grid.designs.iter().map(|design| &design.scenario);
         let gate = Gate::evaluate(&summary, designs, &spec.fail_if_worse, was_interrupted)
             .with_targets(&assessment);
@@ -269,7 +279,7 @@ impl Compare {
             checkpoint.file.remove();
         }
         Ok(CompareReport {
-            json: Caveats::of(&grid, &comparison, registry).add_to(document(&summary, &assessment)),
+            json: Caveats::of(&grid, &comparison, registry).add_to(document),
             summary,
             assessment,
             gate,

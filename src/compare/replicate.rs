@@ -36,7 +36,9 @@ impl Replicator<'_> {
     pub(crate) fn run(&self, plan: Plan, pool: &Pool<'_>) -> Result<Comparison, Error> {
         let registry = Arc::new(self.registry.clone());
         // Report scenarios that cannot be built as bad input before the campaign starts.
-        for scenario in self.scenarios.iter().flatten() {
+        let planned =
+            self.scenarios.iter().zip(&plan.cells).filter(|(_, cell)| cell.scenario.is_ok());
+        for scenario in planned.filter_map(|(scenario, _)| scenario.as_ref()) {
             let opened =
                 Session::open(scenario.clone(), registry.clone(), plan.root, Watch::default());
             let checked = opened.and_then(|_| check_commands(scenario, &registry));

@@ -24,6 +24,8 @@ pub(crate) struct CompareSpec {
     pub(crate) baseline: Option<String>,
     pub(crate) fail_if_worse: Vec<Criterion>,
     pub(crate) runs: u64,
+    /// The limit up to which the deciding cells get further runs, if they do.
+    pub(crate) max_runs: Option<u64>,
     pub(crate) seed: u64,
     pub(crate) precision: Option<u64>,
     pub(crate) stopping: Stopping,
@@ -35,6 +37,24 @@ pub(crate) struct CompareSpec {
 }
 
 impl CompareSpec {
+    /// Fills in the defaults. With targets, runs are added unless only their number is given.
+    pub(crate) fn with_runs(mut self, given: Option<u64>, default: u64) -> CompareSpec {
+        if given.is_none() && self.targets.are_set() {
+            self.max_runs.get_or_insert(self.targets.confidence.default_max_runs());
+        }
+        self.runs = given.unwrap_or(default.min(self.max_runs.unwrap_or(default)));
+        self
+    }
+
+    pub(crate) fn check_max_runs(&self) -> Result<(), Error> {
+        let message = match self.max_runs {
+            Some(_) if !self.targets.are_set() => "--max-runs needs a target; add --rto or --rpo",
+            Some(limit) if limit < self.runs => "--max-runs must not be less than --runs",
+            Some(_) | None => return Ok(()),
+        };
+        Err(Error::InvalidInput(message.to_owned()))
+    }
+
     /// Loads the price list, or the built-in one if there is none.
     pub(crate) fn load_prices(&self, registry: &Registry) -> Result<PriceList, Error> {
         let prices = match self.prices.as_deref() {
@@ -62,6 +82,9 @@ impl CompareSpec {
             argv.extend(["--fail-if-worse".to_string(), names.join(",")]);
         }
         argv.extend(["--runs".to_string(), self.runs.to_string()]);
+        if let Some(limit) = self.max_runs {
+            argv.extend(["--max-runs".to_string(), limit.to_string()]);
+        }
         argv.extend(["--seed".to_string(), self.seed.to_string()]);
         if let Some(percent) = self.precision {
             argv.extend(["--precision".to_string(), percent.to_string()]);

@@ -82,7 +82,7 @@ impl Volumes {
     }
 
     /// The share of the slowest link that the daily change occupies.
-    fn utilisation(&self) -> f64 {
+    pub(crate) fn utilisation(&self) -> f64 {
         self.link_gbit_s().map_or(0.0, |rate| self.changed_tb_per_day * GBIT_PER_TB / DAY_S / rate)
     }
 

@@ -28,7 +28,7 @@ const INCONCLUSIVE: &str = "inconclusive: the scenario files have changed or are
     objectives were not evaluated; restore them for the full report";
 
 pub(super) fn compare(args: &CompareArgs) -> Outcome {
-    let runs = args.parts.merged_pieces::<Vec<Record>>(args.runs)?;
+    let runs = args.parts.merged_pieces::<Vec<Record>>(args.runs())?;
     let comparison = comparison(cell_names(args, &runs[0]), args.seed, runs)?;
     let summary = summarize(&comparison);
     let json = report::pretty(&args.parts.labelled(report::compare::json::summary(&summary)));

@@ -213,8 +213,18 @@ fn check_determinism(saved: &RunSpec, registry: Registry) -> Outcome {
 
 fn replay_campaign(stored: &Value, mut saved: compare::CompareArgs, registry: Registry) -> Outcome {
     // An interrupted campaign has fewer runs than its command requests.
-    saved.runs = saved.runs.min(stored["runs"].as_u64().unwrap_or(u64::MAX));
-    let comparison = saved.simulate(&saved.grid(&registry)?, &registry, None)?;
+    saved.runs = Some(saved.runs().min(stored["runs"].as_u64().unwrap_or(u64::MAX)));
+    let grid = saved.grid(&registry)?;
+    let mut comparison = saved.simulate(&grid, &registry, None)?;
+
+    // The manifest lists the runs that targets added, so they do not depend on today's prices.
+    let cells = stored["cells"].as_array().map(Vec::as_slice).unwrap_or_default();
+    if let Some(limit) = saved.max_runs {
+        let counts = cells.iter().map(|cell| cell["runs"].as_array().map_or(0, Vec::len) as u64);
+        let counts = Vec::from_iter(counts.map(|count| count.min(limit)));
+        comparison.add_runs(&counts, |plan| saved.run_batch(plan, &grid, &registry, None))?;
+    }
+
     let found = hex(comparison.digest_of_digests());
     let wanted = stored["digest_of_digests"].as_str().unwrap_or("");
     if found == wanted {
@@ -228,7 +238,6 @@ fn replay_campaign(stored: &Value, mut saved: compare::CompareArgs, registry: Re
         return Ok(());
     }
     print_stderr(&format!("combined digest: stored {wanted}, now {found}"));
-    let cells = stored["cells"].as_array().map(Vec::as_slice).unwrap_or_default();
     let changed = comparison.plan.cells.iter().zip(cells).filter_map(|(cell, before)| {
         let name = format!("{} under {}", cell.architecture, cell.disaster);
         changes::of_scenario(&name, before, cell.scenario.clone().ok())

@@ -2,10 +2,11 @@
 //! a data loss is within the RPO target.
 
 use hadr_campaign::assessment::{Assessment, CellAssessment};
+use hadr_campaign::recovery::Figure;
 use hadr_core::engine::time::SimDuration;
 
 use super::figures::time;
-use super::overview::{NO_OUTAGE, Overview};
+use super::overview::{NO_OUTAGE, Overview, OverviewCell};
 use super::table::{Table, duration_text};
 use crate::report::format::paint::Ink;
 
@@ -13,9 +14,33 @@ fn find<'a>(all: &'a Assessment, design: &str, disaster: &str) -> Option<&'a Cel
     all.cells.iter().find(|cell| cell.architecture == design && cell.disaster == disaster)
 }
 
-pub(super) fn below(cell: &CellAssessment, service: &str) -> String {
-    let resolution = cell.services.get(service).and_then(|figures| figures.resolution_s);
+fn below(cell: &CellAssessment, service: &str) -> String {
+    let figures = cell.services.get(service);
+    if figures.is_some_and(|figures| figures.rto == Figure::UNKNOWN) {
+        return "unknown".to_owned();
+    }
+    let resolution = figures.and_then(|figures| figures.resolution_s);
     resolution.map_or("no fault".to_owned(), |resolution| format!("< {}", time(resolution)))
+}
+
+/// Completes an entry that was made from the statistics at the level of the headline.
+pub(super) fn headline(
+    entry: &mut OverviewCell,
+    assessment: &Assessment,
+    cell: &CellAssessment,
+    service: &str,
+) {
+    if entry.value == NO_OUTAGE {
+        entry.value = below(cell, service);
+    }
+
+    let Some(figures) = cell.services.get(service) else { return };
+    if figures.headline.as_ref().is_some_and(|headline| headline.rto.tail == Figure::UNKNOWN) {
+        "unknown".clone_into(&mut entry.value);
+    }
+    if !assessment.targets.full_recovery {
+        entry.flags.extend(super::impact::flags(figures));
+    }
 }
 
 pub(super) fn overview(overview: &mut Overview, assessment: &Assessment) {
@@ -25,9 +50,7 @@ pub(super) fn overview(overview: &mut Overview, assessment: &Assessment) {
             let [design, disaster, service]: [&str; 3] =
                 if *corner == "design" { [row, column, title] } else { [title, row, column] };
             let Some(cell) = find(assessment, design, disaster) else { continue };
-            if entry.value == NO_OUTAGE {
-                entry.value = below(cell, service);
-            }
+            headline(entry, assessment, cell, service);
             for flag in entry.flags.iter_mut().filter(|_| cell.loss_within_target) {
                 if let Some(runs) = flag.text.strip_prefix("data loss") {
                     (flag.text, flag.ink) = (format!("loss within RPO{runs}"), Ink::Faint);

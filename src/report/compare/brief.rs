@@ -1,15 +1,17 @@
 //! The one-screen summary of a comparison: the answer, a row per design, and the reasons.
 
-use hadr_campaign::assessment::{Assessment, CellStatus, DesignAssessment};
+use std::collections::BTreeSet;
+
+use hadr_campaign::assessment::{Assessment, CellStatus, ClassFigures, DesignAssessment};
 use hadr_campaign::recovery::Figure;
 use hadr_campaign::summary::Summary;
 
 use super::conclusion::{GRADES, headline, reasons, section};
 use super::decision::grouped;
-use super::figures::{figure, ms, paragraph, sum, time};
-use super::text::write_line;
+use super::figures::{WIDTH, figure, level, ms, paragraph, sum, time};
+use super::text::{wrap_heading, write_line};
 use crate::report::format::paint::{Ink, Paint};
-use crate::report::run::text::TextOptions;
+use crate::report::run::text::{TextOptions, plural};
 
 /// Two heading lines and each design's entry.
 type Column<'a> = ([&'a str; 2], &'a dyn Fn(&DesignAssessment) -> Option<String>);
@@ -25,7 +27,9 @@ pub(super) fn render(assessment: &Assessment, summary: &Summary, options: TextOp
     } else if assessment.targets.downtime_cost.is_some() {
         let total = |design: &DesignAssessment| grouped(design.total_cost(&assessment.targets));
         let columns: [Column<'_>; 2] = [
-            (["annual", "downtime"], &|design| design.annual_downtime_s.map(time)),
+            (["annual", "downtime"], &|design| {
+                design.headline.availability_ppm.and(design.headline.annual_downtime_s).map(time)
+            }),
             (["annual cost", "with downtime"], &|design| Some(total(design))),
         ];
         page.push_str(&table(assessment, &columns, options.paint));
@@ -53,9 +57,15 @@ fn table(assessment: &Assessment, columns: &[Column<'_>], paint: Paint) -> Strin
     let names = Vec::from_iter(["", "design"].map(str::to_owned).into_iter().chain(names));
     let widest =
         |texts: &Vec<String>| texts.iter().map(|one| one.chars().count()).fold(0, Ord::max);
-    let (width, widths) = (widest(&names), Vec::from_iter(columns.iter().map(widest)));
+    let widths = Vec::from_iter(columns.iter().map(widest));
+    let room = WIDTH.saturating_sub(widths.iter().map(|width| width + 2).sum());
+    let wrap = |name: &String| wrap_heading(name, room);
+    let width = widest(&names.iter().flat_map(wrap).collect());
+
     let mut page = "\n".to_owned();
-    for (row, name) in names.iter().enumerate() {
+    for (row, mut lines) in names.iter().map(wrap).enumerate() {
+        let name = lines.pop().unwrap_or_default();
+        page.extend(lines.into_iter().map(|line| line + "\n"));
         let cells = columns.iter().map(|one| (one[row].clone(), (row < 2).then_some(Ink::Faint)));
         write_line(&mut page, &format!("{name:width$}"), cells.zip(&widths), paint);
     }
@@ -68,24 +78,25 @@ pub(super) fn designs(
 ) -> String {
     let class = assessment.classes.iter().copied().find(|class| class.is_site_level());
     let class = class.filter(|_| assessment.designs.iter().all(|design| !design.hypothetical));
-    let worst = |design: &DesignAssessment, measure: usize| {
+    let worst = |design: &DesignAssessment, measure: fn(&ClassFigures) -> Figure| {
         let shown = design.classes.iter().filter(|one| class.is_none_or(|of| of == one.class));
-        shown.map(|figures| [figures.rto, figures.rpo][measure]).max().map(figure)
+        shown.map(measure).max().map(figure)
     };
     let scope = class.map_or("worst", |class| class.name());
     // DR designs differ by milliseconds, and their table has no room for more.
     let has_request_table = details || class.is_none();
-    let columns: [Column<'_>; 7] = [
-        ([scope, "RTO"], &|design| worst(design, 0)),
-        ([scope, "RPO"], &|design| worst(design, 1)),
+    let tail = format!("RTO p{}", assessment.targets.confidence.share_percent());
+    let columns: [Column<'_>; 8] = [
+        ([scope, "RTO p50"], &|design| worst(design, |figures| figures.rto_median)),
+        ([scope, &tail], &|design| worst(design, |figures| figures.rto_tail)),
+        ([scope, "RPO"], &|design| worst(design, |figures| figures.rpo)),
         (["split", "brain"], &|design| {
             let grade = design.split_brain.first().map_or(0, |risk| risk.grade);
             design.classes.first().map(|_| GRADES[usize::from(grade)].to_owned())
         }),
-        (["uptime", "%"], &|design| {
-            let bound = if design.downtime_at_least { "<" } else { "" };
-            let ppm = design.availability_ppm?.min(999_999);
-            Some(format!("{bound}{}.{:04}", ppm / 10_000, ppm % 10_000))
+        (["uptime*", "%"], &|design| {
+            let ppm = design.headline.availability_ppm?.min(999_999);
+            Some(format!("{}.{:04}", ppm / 10_000, ppm % 10_000))
         }),
         (["write ms", "p50/p99"], &|design| {
             let latency = design.write_latency.first().filter(|_| !has_request_table)?;
@@ -93,11 +104,31 @@ pub(super) fn designs(
         }),
         ([&assessment.currency, "a year"], &|design| Some(grouped(design.annual_cost))),
         (["DR", "tier"], &|design| {
-            design.tier.map(|tier| if tier == 0 { "none".to_owned() } else { tier.to_string() })
+            design
+                .headline
+                .tier
+                .map(|tier| if tier == 0 { "none".to_owned() } else { tier.to_string() })
         }),
     ];
     let requests = if has_request_table { requests(assessment, paint) } else { String::new() };
-    table(assessment, &columns, paint) + &requests
+    table(assessment, &columns, paint) + &notes(assessment) + &requests
+}
+
+/// What the RTO and uptime columns count.
+fn notes(assessment: &Assessment) -> String {
+    if assessment.no_fault_injected {
+        return String::new();
+    }
+    let mut notes = paragraph("", &level(&assessment.targets));
+    if assessment.designs.iter().any(|design| design.headline.availability_ppm.is_some()) {
+        let rated = assessment.cells.iter().filter(|cell| cell.per_year.and(cell.rto).is_some());
+        let count = BTreeSet::from_iter(rated.map(|cell| &cell.disaster)).len();
+        notes.push_str(&format!(
+            "* Counts only the {} tested with a frequency; `hadr years` adds routine failures.\n",
+            plural(count, "disaster")
+        ));
+    }
+    notes
 }
 
 /// The latency and messages of each design's first service that writes, and first that reads.
@@ -124,12 +155,28 @@ fn legend(assessment: &Assessment, summary: &Summary) -> String {
         _ => "each design's own data volume".to_owned(),
     };
     let runs = summary.fewest_runs();
-    let statistic = if runs < 20 { "RTO and RPO are" } else { "RTO is the p95 and RPO" };
+    let limit = assessment.recommendation.as_ref().and_then(|answer| answer.max_runs);
     let mut text = format!(
-        "{statistic} the worst of {}{}, with restore and repair times computed for {volumes}.",
+        "{} per case{}. {}RPO is the worst run. Restore and repair times are computed for {volumes}.",
         super::text::run_range(runs, summary.runs),
-        if runs < 10 { " (too few to rely on)" } else { "" }
+        match limit {
+            Some(limit) => format!(" (--max-runs {limit})"),
+            None if runs < 10 => " (too few to rely on)".to_owned(),
+            None => String::new(),
+        },
+        if assessment.targets.full_recovery { "" } else { "RTO sums the interruptions. " }
     );
+
+    let named = assessment.recommendation.as_ref().and_then(super::answer::named_design);
+    let shown = designs().filter(|design| named.is_none_or(|name| *name == design.architecture));
+    let times = BTreeSet::from_iter(shown.filter_map(|design| design.protected_again));
+    let mut range =
+        Vec::from_iter(times.first().into_iter().chain(times.last()).copied().map(figure));
+    range.dedup();
+    if !range.is_empty() {
+        text.push_str(&format!(" Time until the data is protected again: {}.", range.join(" to ")));
+    }
+
     let cells = &assessment.cells;
     if let untested @ 1.. = cells.iter().filter(|cell| cell.status != CellStatus::Assessed).count()
     {
@@ -145,7 +192,7 @@ fn legend(assessment: &Assessment, summary: &Summary) -> String {
     if designs().any(|design| design.split_brain.first().is_some_and(|risk| risk.grade == 1)) {
         text.push_str(" Dual active: the old active served no client.");
     }
-    if designs().any(|design| design.tier.is_some()) {
+    if designs().any(|design| design.headline.tier.is_some()) {
         text.push_str(
             " Tiers are numbered as in GB/T 20988-2007 (replaced by GB/T 20988-2025), with hadr's \
              own thresholds.",
@@ -159,13 +206,19 @@ pub(super) fn computed_phases(assessment: &Assessment, paint: Paint) -> String {
     let sections = assessment.designs.iter().map(|design| {
         let cells = assessment.cells.iter().filter(|cell| cell.architecture == design.architecture);
         let rows = cells.flat_map(|cell| {
-            let rto = cell.rto.and_then(|rto| sum(rto, &cell.rto_phases));
+            let rto =
+                cell.headline.as_ref().and_then(|one| sum(one.rto.tail, &cell.headline_phases));
             let rpo = cell.rpo.and_then(|rpo| match rpo {
                 Figure::PERMANENT | Figure::UNBOUNDED => Some(figure(rpo)),
                 _ => sum(rpo, &cell.rpo_phases),
             });
             let resynchronisation = cell.resynchronisation_s.map(time);
-            let texts = [("RTO", rto), ("RPO", rpo), ("resynchronisation", resynchronisation)];
+            let texts = [
+                ("RTO", rto),
+                ("RPO", rpo),
+                ("resynchronisation", resynchronisation),
+                ("protected again after", cell.protected_again.map(figure)),
+            ];
             texts.map(|(label, text)| Some((&*cell.disaster, format!("{label} {}", text?))))
         });
         let title = format!("Computed phases of {}", design.architecture);

@@ -1,9 +1,13 @@
 //! Renders the recommendation or the trade-off, the risks, and what would change the answer.
 
-use hadr_campaign::assessment::{Answer, Assessment, Change, Mitigation, Sensitivity};
+use std::collections::BTreeSet;
+
+use hadr_campaign::assessment::{Answer, Assessment, Change, Headline, Mitigation, Sensitivity};
+use hadr_campaign::recovery::Figure;
 
 use super::decision::grouped;
 use super::figures::{self, figure, grouped_by_text, paragraph};
+use super::{answer, impact};
 use crate::report::format::paint::{Ink, Paint};
 use crate::report::run::text::TextOptions;
 
@@ -26,30 +30,10 @@ pub(crate) fn headline(assessment: &Assessment, paint: Paint) -> String {
         return "No targets are set, so no design is recommended. Set them with --rto and --rpo.\n"
             .to_owned();
     };
-    let goal = match (figures::targets(&assessment.targets), assessment.has_objectives) {
-        (targets, _) if targets.is_empty() => "the objectives".to_owned(),
-        (targets, true) => format!("the objectives, {targets}"),
-        (targets, false) => targets,
-    };
-    let goal = format!("{goal} in every failure class tested");
-    let hypothetical = Vec::from_iter(answer.designs.iter().filter(|design| design.hypothetical));
-    let noun = if hypothetical.is_empty() { "design" } else { "deployable design" };
-    let mut text = match (&answer.design, answer.is_met(None)) {
-        (Some(design), _) => {
-            format!("Recommended: {design}, the cheapest {noun} that meets {goal}.")
-        }
-        (None, None) => format!("No {noun} was shown to meet {goal}."),
-        (None, Some(_)) => format!("No {noun} meets {goal}."),
-    };
-    if let Some(design) = answer.closest.as_ref().filter(|_| 1 < answer.designs.len()) {
-        text.push_str(&format!(" The closest is {design}."));
-    }
-    let meeting = hypothetical.iter().filter(|design| design.misses.is_empty());
-    let meeting = Vec::from_iter(meeting.map(|design| design.architecture.as_str())).join(", ");
-    if !meeting.is_empty() {
-        text.push_str(&format!(" Within the targets, but hypothetical: {meeting}."));
-    }
-    format!("{}\n", paint.with(Ink::Strong, paragraph("", &text).trim_end()))
+    let text = paragraph("", &answer::sentences(assessment, answer).join(" "));
+    let warning = answer::divergence(assessment, answer);
+    let warning = warning.map(|text| paint.with(Ink::Bad, paragraph("", &text).trim_end()) + "\n");
+    format!("{}\n{}", paint.with(Ink::Strong, text.trim_end()), warning.unwrap_or_default())
 }
 
 /// A title and rows of a name and a text. Empty without rows.
@@ -61,32 +45,54 @@ pub(super) fn section(title: &str, rows: &[(&str, String)], paint: Paint) -> Str
     format!("\n{}\n{}", paint.with(Ink::Strong, title), String::from_iter(rows))
 }
 
-fn verdicts(answer: &Answer, paint: Paint) -> String {
-    let mut picks: Vec<(&str, String)> = Vec::new();
-    for pick in &answer.by_class {
-        let design = pick.design.as_deref().unwrap_or("(none)");
-        match picks.iter_mut().find(|(known, _)| *known == design) {
-            Some((_, classes)) => classes.extend([", ", pick.class.name()]),
-            None => picks.push((design, pick.class.name().to_owned())),
-        }
-    }
+fn verdicts(answer: &Answer, has_targets: bool, paint: Paint) -> String {
+    let picks = answer.by_class.iter().map(|pick| {
+        let design = match (&pick.design, answer.is_met(Some(pick.class))) {
+            (Some(design), _) if has_targets && !pick.firm => format!("{design} (not firm)"),
+            (Some(design), _) => design.clone(),
+            (None, None) => "undecided".to_owned(),
+            (None, Some(_)) => "none".to_owned(),
+        };
+        (pick.class.name(), design)
+    });
+
     let is_chosen = |name: &String| Some(name) == answer.design.as_ref();
     let (chosen, others): (Vec<_>, Vec<_>) =
         answer.designs.iter().partition(|design| is_chosen(&design.architecture));
     let misses = others.into_iter().map(|design| {
-        let text = match chosen.first().filter(|_| design.misses.is_empty()) {
-            _ if design.hypothetical && design.misses.is_empty() => {
-                "none, but hypothetical".to_owned()
-            }
-            Some(chosen) => {
-                format!("none; costs {} more", grouped(design.total_cost - chosen.total_cost))
-            }
-            None => figures::misses(design.misses.iter()),
+        let none = if design.unconfirmed.is_empty() { "none" } else { "none so far" };
+        let extra =
+            chosen.first().and_then(|chosen| design.total_cost.checked_sub(chosen.total_cost));
+        let text = match (figures::shortfalls(design), extra) {
+            (text, _) if !text.is_empty() => text,
+            _ if design.hypothetical => format!("{none}, but hypothetical"),
+            (_, Some(extra)) => format!("{none}; costs {} more", grouped(extra)),
+            (_, None) => "undecided; raise --max-runs".to_owned(),
         };
         (design.architecture.as_str(), text)
     });
-    section("Cheapest design that meets the targets, by failure class", &picks, paint)
-        + &section("Misses (+ is the excess over the target)", &Vec::from_iter(misses), paint)
+    let misses = section("Misses", &Vec::from_iter(misses), paint);
+    format!("{misses}\n{}", paragraph("Cheapest for ", &grouped_by_text(picks)))
+}
+
+/// The reasons for unknown results.
+pub(super) fn unknown(
+    assessment: &Assessment,
+    TextOptions { paint, details }: TextOptions,
+) -> String {
+    let rows = assessment.designs.iter().filter_map(|design| {
+        let mut reasons = assessment.cells_of(&design.architecture).filter_map(|cell| {
+            let Headline { rto, rpo, .. } = cell.class.and(cell.headline.as_ref())?;
+            let unknown = [rto, rpo].into_iter().find(|one| one.tail == Figure::UNKNOWN)?;
+            Some((cell.disaster.as_str(), unknown.unknown_because.clone()?))
+        });
+        let mut text = grouped_by_text(reasons.by_ref().take(if details { usize::MAX } else { 2 }));
+        if let more @ 1.. = reasons.count() {
+            text.push_str(&format!("; {more} more"));
+        }
+        (!text.is_empty()).then_some((design.architecture.as_str(), text))
+    });
+    section("Unknown results", &Vec::from_iter(rows), paint)
 }
 
 fn changes(changes: &[Change]) -> String {
@@ -144,13 +150,33 @@ fn risks(assessment: &Assessment, TextOptions { paint, details }: TextOptions) -
         let stuck = assessment.cells.iter().filter(|cell| {
             cell.architecture == design.architecture
                 && cell
-                    .rto_phases
+                    .headline_phases
                     .iter()
                     .any(|phase| phase.computed && REPAIRS.contains(&&*phase.name))
         });
         let stuck = Vec::from_iter(stuck.map(|cell| cell.disaster.as_str())).join(", ");
         if !stuck.is_empty() {
             add(format!("does not recover unaided, so the RTO is an assumed repair time: {stuck}"));
+        }
+        let services = assessment.cells_of(&design.architecture).flat_map(|cell| {
+            let is_explained = !details && cell.rpo == Some(Figure::PERMANENT);
+            cell.services.values().filter(move |_| !is_explained).map(move |one| (cell, one))
+        });
+        let waits = BTreeSet::from_iter(services.flat_map(|(cell, service)| {
+            service.impact.waiting_for.iter().map(|what| (cell.disaster.as_str(), what.clone()))
+        }));
+        if !waits.is_empty() {
+            let shown = waits.into_iter().take(if details { usize::MAX } else { 1 });
+            add(format!("still waiting after {}", grouped_by_text(shown)));
+        }
+
+        let link =
+            design.link_nearly_full_percent.map(|percent| format!("a link is {percent} % full"));
+        let exposure =
+            design.protected_again.filter(|_| design.is_slow_to_protect || link.is_some());
+        let exposure = exposure.map(|time| format!("time until protected again: {}", figure(time)));
+        if link.is_some() || exposure.is_some() {
+            add(Vec::from_iter(link.into_iter().chain(exposure)).join("; "));
         }
         if let Some(percent) = design.link_carries_percent {
             add(format!("a link carries only {percent} % of the daily change; lag keeps growing"));
@@ -201,8 +227,9 @@ fn sensitivity(assessment: &Assessment, TextOptions { paint, details }: TextOpti
 /// The sections that follow the table of designs.
 pub(super) fn reasons(assessment: &Assessment, options: TextOptions) -> String {
     let choice = match &assessment.recommendation {
-        Some(answer) => verdicts(answer, options.paint),
+        Some(answer) => verdicts(answer, assessment.targets.are_set(), options.paint),
         None => trade_off(assessment, options.paint),
     };
-    choice + &risks(assessment, options) + &sensitivity(assessment, options)
+    let sections = [unknown, risks, impact::render, sensitivity];
+    choice + &sections.map(|section| section(assessment, options)).concat()
 }

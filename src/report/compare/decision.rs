@@ -7,7 +7,7 @@ use super::annual::downtime_text;
 use crate::report::format::paint::{Ink, Paint};
 
 const LEGEND: [&str; 4] = [
-    "Downtime is the time in which any service is down; data loss is the span of lost writes.",
+    "Downtime lasts until the full recovery of all services; data loss is the span of lost writes.",
     "> marks a lower bound. Sites are data centres + witness sites.",
     "Split brain counts only stale reads and divergence.",
     "Disaster frequencies and prices are assumptions: see `hadr list prices` and --prices.",

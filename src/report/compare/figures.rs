@@ -1,12 +1,13 @@
 //! Formats the figures of an assessment as text.
 
-use hadr_campaign::assessment::{Miss, Targets};
+use hadr_campaign::assessment::{DesignVerdict, Miss, TargetVerdict, Targets};
 use hadr_campaign::recovery::{Figure, FigureKind, LabelledPhase, Seconds};
+use hadr_measure::service_level::ServiceLevel;
 
 use super::table::duration_text;
 
 /// Columns of a terminal screen.
-const WIDTH: usize = 100;
+pub(super) const WIDTH: usize = 100;
 
 /// A duration with two or three significant digits.
 pub(crate) fn time(Seconds(duration): Seconds) -> String {
@@ -61,11 +62,27 @@ pub(crate) fn sum(total: Figure, phases: &[LabelledPhase]) -> Option<String> {
     (!computed.is_empty()).then(|| format!("{} = {}", figure(total), terms.join(" + ")))
 }
 
-/// For example `RTO 30 min and RPO 5 min`.
+/// For example `RTO 30 min (site: 4 h) and RPO 5 min`.
 pub(crate) fn targets(targets: &Targets) -> String {
-    let both = [("RTO", targets.rto_s), ("RPO", targets.rpo_s)].into_iter();
-    let set = both.filter_map(|(name, target)| Some(format!("{name} {}", time(target?))));
+    let both = [
+        ("RTO", targets.rto_s, targets.rto_by_class),
+        ("RPO", targets.rpo_s, targets.rpo_by_class),
+    ];
+    let set = both.into_iter().filter_map(|(name, bare, by_class)| {
+        let own = by_class.iter().map(|(class, target)| (class.name(), time(target)));
+        let own = (!by_class.is_empty()).then(|| format!("({})", grouped_by_text(own)));
+        let parts = Vec::from_iter(bare.map(time).into_iter().chain(own));
+        (!parts.is_empty()).then(|| format!("{name} {}", parts.join(" ")))
+    });
     Vec::from_iter(set).join(" and ")
+}
+
+/// States in one line what the headline RTO measures.
+pub(crate) fn level(targets: &Targets) -> String {
+    match targets.full_recovery {
+        true => "RTO is the time to full recovery: no request fails or is slow.".to_owned(),
+        false => format!("RTO level: {}.", ServiceLevel::DEFINITION),
+    }
 }
 
 /// Joins labelled texts, and lists the labels of equal texts together: `site, region: text`.
@@ -82,17 +99,33 @@ pub(super) fn grouped_by_text<'a>(items: impl Iterator<Item = (&'a str, String)>
 }
 
 fn miss(miss: &Miss) -> String {
-    let measure = miss.measure.to_uppercase();
-    match (miss.value, miss.by_s, &miss.text) {
-        (_, Some(by), _) => format!("{measure} +{}", time(by)),
-        (Some(Figure::PERMANENT), ..) => "permanent loss".to_owned(),
-        (Some(value), ..) => format!("{measure} {}", figure(value)),
-        (.., Some(text)) => text.clone(),
-        (None, None, None) => "not tested".to_owned(),
+    let Some(value) = miss.value else {
+        return miss.text.clone().unwrap_or_else(|| "not tested".to_owned());
+    };
+    let result = format!("{} {}", miss.measure.to_uppercase(), figure(value));
+    let is_over_anyway = value == Figure::UNKNOWN && miss.verdict == TargetVerdict::Missed;
+    if miss.permanent_loss {
+        "permanent loss".to_owned()
+    } else if value == Figure::NO_WRITES {
+        "RPO not measured".to_owned()
+    } else if miss.lasts_whole_fault {
+        "down until the fault ends".to_owned()
+    } else if miss.verdict.is_provisional() || is_over_anyway {
+        format!("{result} ({}/{} runs over)", miss.runs_over, miss.runs)
+    } else {
+        result
     }
 }
 
-/// What a design misses in each class, and by how much.
+/// Everything that keeps a design from an overall pass.
+pub(crate) fn shortfalls(design: &DesignVerdict) -> String {
+    let untested = design.untested_services.join(", ");
+    let untested = (!untested.is_empty()).then(|| format!("not tested: {untested}"));
+    let missed = (!design.misses.is_empty()).then(|| misses(design.misses.iter()));
+    Vec::from_iter(missed.into_iter().chain(untested)).join("; ")
+}
+
+/// What a design misses in each class.
 pub(crate) fn misses<'a>(misses: impl Iterator<Item = &'a Miss>) -> String {
     let misses = Vec::from_iter(misses);
     grouped_by_text(misses.chunk_by(|one, next| one.class == next.class).map(|class| {

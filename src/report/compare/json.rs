@@ -4,9 +4,11 @@
 
 use std::collections::BTreeMap;
 
-use hadr_campaign::assessment::Assessment;
+use hadr_campaign::assessment::{Assessment, Evaluation};
 use hadr_campaign::compare::Comparison;
 use hadr_campaign::decision::Decision;
+use hadr_campaign::level::level;
+use hadr_campaign::recovery::Figure;
 use hadr_campaign::summary::{
     CellSummary, Difference, PairSummary, Quantile, Rpo, Rto, ServiceSummary, Share, Spread,
     Summary,
@@ -22,6 +24,9 @@ use crate::report::run::json::hex;
 pub fn document(statistics: &Summary, assessment: &Assessment) -> Value {
     let mut document = summary(statistics);
     for (at, (cell, assessed)) in statistics.cells.iter().zip(&assessment.cells).enumerate() {
+        if assessed.rto == Some(Figure::UNKNOWN) || assessed.rpo == Some(Figure::PERMANENT) {
+            document["cells"][at]["level"] = Value::Null;
+        }
         for service in cell.services.iter().filter(|_| assessed.loss_within_target) {
             let severity = service.by_time().name().into();
             document["cells"][at]["services"][&service.name]["severity"] = severity;
@@ -30,6 +35,27 @@ pub fn document(statistics: &Summary, assessment: &Assessment) -> Value {
     document["planes"] = json!(super::planes::rows(assessment));
     document["assessment"] = json!(assessment);
     document
+}
+
+/// Like [`document`], with the statistics at the service level.
+pub(crate) fn of_evaluation(evaluation: &Evaluation) -> Value {
+    let mut document = document(&evaluation.summary, &evaluation.assessment);
+    for (at, cell) in evaluation.service_summary.cells.iter().enumerate() {
+        for service in &cell.services {
+            let entry = &mut document["cells"][at]["services"][&service.name];
+            entry["service_downtime"] = spread(&service.rto, finite);
+            entry["service_censored"] = service.censored.into();
+        }
+    }
+    document["service_years"] = evaluation.service_summary.years.iter().map(year).collect();
+    document
+}
+
+const fn finite(rto: Rto) -> Option<SimDuration> {
+    match rto {
+        Rto::Lasted(span) => Some(span),
+        Rto::LongerThan(_) => None,
+    }
 }
 
 /// `summary.json` without its `assessment`.
@@ -180,7 +206,7 @@ fn cell(cell: &CellSummary) -> Value {
         "architecture": cell.architecture,
         "disaster": cell.disaster,
         "not_applicable": cell.not_applicable,
-        "level": null,
+        "level": level(cell),
         "services": services,
         "split_brain": split_brain,
         "properties_broken": cell.broken.iter().map(|(property, (runs, seed))| json!({
@@ -213,10 +239,7 @@ fn service(service: &ServiceSummary) -> Value {
         "fitful": service.fitful,
         "partial": service.partial,
         "noticed": share(&service.noticed),
-        "rto": spread(&service.rto, |rto| match rto {
-            Rto::Lasted(span) => Some(span),
-            Rto::LongerThan(_) => None,
-        }),
+        "rto": spread(&service.rto, finite),
         "rpo": spread(&service.rpo, |rpo| match rpo {
             Rpo::Lost(age) => Some(age),
             Rpo::NotAudited => None,

@@ -2,10 +2,12 @@
 
 mod annotate;
 pub(super) mod annual;
+pub(crate) mod answer;
 mod brief;
 pub(super) mod conclusion;
 pub(super) mod decision;
 pub(crate) mod figures;
+mod impact;
 pub mod json;
 pub mod overview;
 pub mod page;

@@ -4,8 +4,8 @@ use hadr_campaign::assessment::Assessment;
 use hadr_campaign::summary::Summary;
 
 use super::annotate;
-use super::figures::paragraph;
-use super::overview::{NO_OUTAGE, OverviewCell, flags, overview_cell};
+use super::figures::{level, paragraph};
+use super::overview::{OverviewCell, flags, overview_cell};
 use super::planes::{PlaneRow, rows};
 use super::text::{run_range, wrap_heading, write_line};
 use crate::report::format::paint::{Ink, Paint};
@@ -47,9 +47,7 @@ fn cell(summary: &Summary, all: &Assessment, row: &PlaneRow<'_>, disaster: &str)
         cells.find(|(one, _)| one.architecture == row.architecture && one.disaster == disaster);
     let Some((statistics, assessed)) = found else { return OverviewCell::default() };
     let mut cell = overview_cell(statistics, row.service, flags);
-    if cell.value == NO_OUTAGE {
-        cell.value = annotate::below(assessed, row.service);
-    }
+    annotate::headline(&mut cell, all, assessed, row.service);
     cell
 }
 
@@ -92,6 +90,7 @@ pub(super) fn table(summary: &Summary, assessment: &Assessment, paint: Paint) ->
     let legend = Vec::from_iter(footnotes.lettered().map(|(key, text)| format!("[{key}] {text}")));
     let few = if page.contains('≤') { " ≤ marks the maximum of too few runs." } else { "" };
     page.extend((!legend.is_empty()).then(|| paragraph("", &legend.join("; "))));
+    page.push_str(&paragraph("", &level(&assessment.targets)));
     format!("{page}< means that no outage was seen at this resolution.{few}\n")
 }
 

@@ -11,7 +11,7 @@ use super::decision::decision;
 use super::overview::{NO_OUTAGE, Overview, OverviewCell, not_applicable, overviews};
 use super::risks::critical_risks;
 use super::table::{Entry, Row, Table, duration_text, tables};
-use super::{annotate, brief, conclusion, planes_text};
+use super::{annotate, brief, conclusion, figures, impact, planes_text};
 use crate::report::format::labels::display_label;
 use crate::report::format::paint::{Ink, Paint, bar};
 use crate::report::run::json::hex;
@@ -31,6 +31,13 @@ the first design; it reads shorter, longer or unknown if one or both designs did
 
 /// Above this count of tables or designs, tables are shown only with `--details`.
 const DEFAULT_TABLES_MAX: usize = 12;
+
+/// An assessment, and the statistics at the level of its headline.
+#[derive(Clone, Copy)]
+pub(crate) struct Assessed<'a> {
+    pub(crate) assessment: &'a Assessment,
+    pub(crate) headline: &'a Summary,
+}
 
 /// Renders the full report. `digest` is the combined digest and `reproduce` the command that
 /// repeats the comparison.
@@ -60,12 +67,12 @@ pub(crate) fn one_screen(
 /// Renders several systems as one table, with conclusions if there is a choice to make.
 pub(crate) fn systems(
     (summary, designs): (&Summary, &[(Layout, CheckReport)]),
-    assessment: &Assessment,
+    Assessed { assessment, headline }: Assessed<'_>,
     options: TextOptions,
     reproduce: &str,
 ) -> String {
     let paint = options.paint;
-    let mut page = planes_text::table(summary, assessment, paint);
+    let mut page = planes_text::table(headline, assessment, paint);
     write_not_applicable(&mut page, summary);
     let described = designs.iter().filter(|(design, _)| !design.about.is_empty());
     let described = described.map(|(design, _)| (&*design.name, design.about.replace('\n', " ")));
@@ -76,6 +83,10 @@ pub(crate) fn systems(
     } else if !assessment.trade_off.is_empty() {
         // The trade-off weighs only the worst service, which hides how many systems fail.
         page.push_str(&brief::designs(assessment, options));
+    }
+    if assessment.recommendation.is_none() {
+        page.push_str(&conclusion::unknown(assessment, options));
+        page.push_str(&impact::render(assessment, options));
     }
     let violations = summary.cells.iter().flat_map(|cell| {
         cell.broken.iter().map(|(property, (_, seed))| {
@@ -97,11 +108,14 @@ fn write_not_applicable(page: &mut String, summary: &Summary) {
 /// Renders all tables. The conclusions come last, so that they are on screen at the end.
 pub(crate) fn full(
     (summary, designs): (&Summary, &[(Layout, CheckReport)]),
-    assessment: Option<&Assessment>,
+    assessed: Option<Assessed<'_>>,
     TextOptions { paint, details }: TextOptions,
     digest: u64,
     reproduce: &str,
 ) -> String {
+    let assessment = assessed.map(|assessed| assessed.assessment);
+    let headline = assessed.map_or(summary, |assessed| assessed.headline);
+
     let mut page = String::new();
     if let Some(assessment) = assessment.filter(|assessment| assessment.inject_command.is_some()) {
         page.push_str(&conclusion::headline(assessment, paint));
@@ -114,8 +128,9 @@ pub(crate) fn full(
         _ => format!("{range} per design and disaster, seeds {root} to {last}\n"),
     });
     page.push_str(OVERVIEW_LEGEND);
+    page.extend(assessment.map(|assessment| figures::level(&assessment.targets) + "\n"));
     page.push_str(&critical_risks(designs, paint));
-    for mut overview in overviews(summary) {
+    for mut overview in overviews(headline) {
         if let Some(assessment) = assessment {
             annotate::overview(&mut overview, assessment);
         }
@@ -125,6 +140,7 @@ pub(crate) fn full(
     let tables = tables(summary);
     if details || tables.len().max(designs.len()) <= DEFAULT_TABLES_MAX {
         page.push_str(DETAILS_LEGEND);
+        page.extend(assessment.map(|_| "In these tables, RTO is the time to full recovery.\n"));
         for mut table in tables {
             if let Some(assessment) = assessment {
                 annotate::table(&mut table, assessment);
@@ -136,12 +152,17 @@ pub(crate) fn full(
         let hint = "For RPO, confidence intervals and RTO phases, use --details or the report.";
         page.push_str(&format!("\n{}\n", paint.with(Ink::Faint, hint)));
     }
-    page.push_str(&years(&summary.years, runs, paint));
+    let mut known = headline.years.clone();
+    for design in assessment.iter().flat_map(|assessment| &assessment.designs) {
+        let is_known = design.headline.availability_ppm.is_some();
+        known.retain(|year| is_known || year.architecture != design.architecture);
+    }
+    page.push_str(&years(&known, runs, paint));
     page.push_str(&summary.decision.as_ref().map_or(String::new(), |one| decision(one, paint)));
     objectives(&mut page, summary, TextOptions { paint, details });
     verdicts(&mut page, summary, paint);
     if let Some(assessment) = assessment {
-        page.push_str(&planes_text::table(summary, assessment, paint));
+        page.push_str(&planes_text::table(headline, assessment, paint));
         let conclusions = brief::render(assessment, summary, TextOptions { paint, details });
         page.push_str(&format!("{}\n{conclusions}\n", brief::computed_phases(assessment, paint)));
     }

@@ -99,7 +99,8 @@ fn product_of_powers(factors: [(f64, usize); 2]) -> f64 {
     if factors.iter().any(|&(base, exponent)| base == 0.0 && 0 < exponent) {
         return 0.0;
     }
-    (0..usize::BITS).rev().fold(1.0, |product, bit| {
+    let bits = usize::BITS - (factors[0].1 | factors[1].1).leading_zeros();
+    (0..bits).rev().fold(1.0, |product, bit| {
         let present = factors.iter().filter(|(_, exponent)| exponent >> bit & 1 == 1);
         present.fold(product * product, |product, (base, _)| product * base)
     })

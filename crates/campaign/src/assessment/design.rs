@@ -7,19 +7,28 @@ use hadr_core::engine::time::SimDuration;
 use hadr_runner::write_latency::{Percentiles, WriteLatencies};
 use serde::Serialize;
 
-use super::{CellAssessment, SplitBrainRisk, tier};
+use super::{CellAssessment, CellStatus, Confidence, DesignHeadline, SplitBrainRisk, tier};
 use crate::cost::{AnnualCost, CostParts};
 use crate::recovery::{FailureClass, Figure, Seconds};
-use crate::volumes::{Volumes, times};
+use crate::volumes::{Volumes, times, whole};
 use crate::year::{YEAR, available_ppm, float};
+
+/// Three times the default time to rebuild a site.
+const UNPROTECTED_MAX: Seconds = Seconds(SimDuration::from_secs(90 * 86_400));
 
 /// The worst RTO and RPO among the disasters of one class.
 #[derive(Clone, Debug, Serialize)]
 #[non_exhaustive]
 pub struct ClassFigures {
     pub class: FailureClass,
+    /// The time to full recovery.
     pub rto: Figure,
     pub rto_disaster: String,
+    pub service_rto: Figure,
+    pub service_downtime: Figure,
+    /// Of the [headline](super::Headline) RTO.
+    pub rto_median: Figure,
+    pub rto_tail: Figure,
     pub rpo: Figure,
     pub rpo_disaster: String,
 }
@@ -58,6 +67,7 @@ pub struct DesignAssessment {
     /// Worst first.
     pub split_brain: Vec<SplitBrainRisk>,
     pub annual_downtime_s: Option<Seconds>,
+    /// `None` if an RTO is unknown.
     pub availability_ppm: Option<u64>,
     /// Whether the downtime is a lower bound, because an RTO is unknown.
     pub downtime_at_least: bool,
@@ -75,8 +85,18 @@ pub struct DesignAssessment {
     pub changed_tb_per_day: f64,
     /// Set if the slowest link cannot carry the daily change.
     pub link_carries_percent: Option<u64>,
+    /// The share of the slowest link that the daily change takes, if it is from 80 to 100 %.
+    pub link_nearly_full_percent: Option<u64>,
     pub tier: Option<u8>,
     pub objectives: Vec<UnmetObjective>,
+    pub headline: DesignHeadline,
+    /// The systems that it runs without a workload, and the services that only the other designs
+    /// are tested on.
+    pub untested_services: Vec<String>,
+    /// The longest time from a disaster until the data has all its copies again.
+    pub protected_again: Option<Figure>,
+    /// Whether that takes more than 90 days.
+    pub is_slow_to_protect: bool,
 }
 
 /// 1 - e^-rate to six decimals, by repeated squaring so that no platform library is involved.
@@ -85,15 +105,34 @@ fn at_least_once(rate: f64) -> f64 {
     ((1.0 - none) * 1e6).round() / 1e6
 }
 
-fn by_class<'a>(cells: impl Iterator<Item = &'a CellAssessment>) -> Vec<ClassFigures> {
+fn by_class<'a>(
+    cells: impl Iterator<Item = &'a CellAssessment>,
+    confidence: Confidence,
+) -> Vec<ClassFigures> {
     let mut classes = BTreeMap::new();
     for cell in cells {
-        let (Some(class), Some(rto), Some(rpo)) = (cell.class, cell.rto, cell.rpo) else {
-            continue;
-        };
+        let (Some(class), Some(rpo)) = (cell.class, cell.rpo) else { continue };
+        let [rto, service_rto, service_downtime] =
+            [cell.rto, cell.service_rto, cell.service_downtime]
+                .map(|figure| figure.unwrap_or(Figure::UNKNOWN));
+        let (rto_median, rto_tail) = (cell.samples.rto.median(), cell.samples.rto.tail(confidence));
         let name = || cell.disaster.clone();
-        let first = ClassFigures { class, rto, rto_disaster: name(), rpo, rpo_disaster: name() };
-        let worst = classes.entry(class).or_insert(first);
+        let worst = classes.entry(class).or_insert_with(|| ClassFigures {
+            class,
+            rto,
+            rto_disaster: name(),
+            service_rto,
+            service_downtime,
+            rto_median,
+            rto_tail,
+            rpo,
+            rpo_disaster: name(),
+        });
+
+        worst.service_rto = worst.service_rto.max(service_rto);
+        worst.service_downtime = worst.service_downtime.max(service_downtime);
+        worst.rto_median = worst.rto_median.max(rto_median);
+        worst.rto_tail = worst.rto_tail.max(rto_tail);
         if worst.rto < rto {
             (worst.rto, worst.rto_disaster) = (rto, name());
         }
@@ -130,14 +169,20 @@ impl DesignAssessment {
         cells: &[CellAssessment],
         volumes: &Volumes,
         (cost, cost_parts): (AnnualCost, CostParts),
+        confidence: Confidence,
     ) -> DesignAssessment {
         let own =
             Vec::from_iter(cells.iter().filter(|cell| cell.architecture == self.architecture));
-        let rated = || own.iter().filter_map(|cell| Some((cell, cell.per_year?, cell.downtime_s?)));
-        let downtime = rated().map(|(_, rate, downtime)| times(downtime.0, rate));
-        let downtime = downtime.reduce(SimDuration::saturating_add).map(|sum| sum.min(YEAR));
+        let assessed = || own.iter().filter(|cell| cell.status == CellStatus::Assessed);
+        let rated = || assessed().filter_map(|cell| Some((cell, cell.per_year?)));
+        let annual = |of: fn(&CellAssessment) -> Seconds| {
+            let parts = rated().map(|(cell, rate)| times(of(cell).0, rate));
+            parts.reduce(SimDuration::saturating_add).map(|sum| sum.min(YEAR))
+        };
+        let downtime = annual(|cell| cell.downtime_s.unwrap_or_default());
+
         let share = |(runs, of): (u64, u64)| float(runs) / float(of.max(1));
-        let losses: f64 = rated().map(|(cell, rate, _)| rate * share(cell.permanent_runs)).sum();
+        let losses: f64 = rated().map(|(cell, rate)| rate * share(cell.permanent_runs)).sum();
         let permanent = Vec::from_iter(own.iter().filter(|cell| 0 < cell.permanent_runs.0));
         let is_loss_rated = downtime.is_some() && (permanent.is_empty() || 0.0 < losses);
         self.objectives.extend(cost.line_carries_percent.map(|percent| UnmetObjective {
@@ -146,13 +191,31 @@ impl DesignAssessment {
             text: format!("its slowest link carries only {percent} % of the daily change"),
             undecided: false,
         }));
-        let classes = by_class(own.iter().copied());
+
+        let classes = by_class(own.iter().copied(), confidence);
+        let is_unknown = |rto: fn(&ClassFigures) -> Figure| {
+            classes.iter().any(|figures| rto(figures) == Figure::UNKNOWN)
+        };
+        let headline_downtime = annual(|cell| cell.headline_downtime);
+        let headline = DesignHeadline {
+            annual_downtime_s: headline_downtime.map(Seconds),
+            downtime_margin_s: Seconds(annual(|cell| cell.downtime_margin).unwrap_or_default()),
+            availability_ppm: headline_downtime
+                .filter(|_| !is_unknown(|figures| figures.rto_tail))
+                .map(available_ppm),
+            tier: tier::of(&classes, |figures| figures.rto_tail),
+        };
+        let availability_ppm = downtime.filter(|_| !is_unknown(|one| one.rto)).map(available_ppm);
+        let protected_again = own.iter().filter_map(|cell| cell.protected_again).max();
         DesignAssessment {
             site_loss: classes.iter().find(|figures| figures.class.is_site_level()).cloned(),
-            tier: tier::of(&classes),
+            tier: tier::of(&classes, |figures| figures.rto),
+            headline,
+            protected_again,
+            is_slow_to_protect: protected_again.is_some_and(|time| !time.meets(UNPROTECTED_MAX)),
             classes,
             annual_downtime_s: downtime.map(Seconds),
-            availability_ppm: downtime.map(available_ppm),
+            availability_ppm,
             downtime_at_least: rated().any(|(cell, ..)| cell.rto == Some(Figure::UNKNOWN)),
             permanent_loss_probability: is_loss_rated.then(|| at_least_once(losses)),
             permanent_loss_disasters: permanent.iter().map(|cell| cell.disaster.clone()).collect(),
@@ -161,6 +224,9 @@ impl DesignAssessment {
             stored_tb: volumes.stored_tb,
             changed_tb_per_day: volumes.changed_tb_per_day,
             link_carries_percent: cost.line_carries_percent,
+            link_nearly_full_percent: Some(volumes.utilisation())
+                .filter(|share| (0.8..=1.0).contains(share))
+                .map(|share| whole(100.0 * share)),
             ..self
         }
     }

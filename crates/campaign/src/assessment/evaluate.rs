@@ -14,9 +14,10 @@ use hadr_runner::write_latency::WriteLatencies;
 use hadr_scenario::assumptions::price_list::PriceList;
 use hadr_scenario::{Disaster, Scenario};
 
+use super::cell::CellRuns;
 use super::{
-    Assessment, DesignAssessment, Targets, UnmetObjective, assumptions, cell, recommend,
-    sensitivity, split_brain, tier, trade_off,
+    Assessment, CellAssessment, DesignAssessment, Targets, UnmetObjective, assumptions, cell,
+    recommend, sampling, sensitivity, split_brain, tier, trade_off, untested,
 };
 use crate::compare::{Cell, Comparison};
 use crate::cost::{data_sites, itemized_cost};
@@ -60,6 +61,8 @@ pub struct Evaluation {
     pub comparison: Comparison,
     pub summary: Summary,
     pub assessment: Assessment,
+    /// The statistics of the same runs, with the sum of the interruptions as each RTO.
+    pub service_summary: Summary,
 }
 
 /// The assumptions that sensitivity analysis varies.
@@ -71,6 +74,8 @@ pub(super) struct Inputs {
     /// By cell; `None` without faults.
     pub(super) models: Vec<Option<RecoveryModel>>,
     pub(super) frequency_factor: f64,
+    /// False while the cells keep their RTO and RPO.
+    pub(super) are_models_changed: bool,
 }
 
 /// The missed and the undecided objectives.
@@ -92,39 +97,114 @@ fn describe((missed, undecided): Unmet) -> impl Iterator<Item = UnmetObjective> 
     all.map(|(text, undecided)| UnmetObjective { class: None, disaster: None, text, undecided })
 }
 
+/// The runs so far, in each form that the evaluation needs.
+struct Runs {
+    /// By cell.
+    prolonged: Vec<CellRuns>,
+    /// As simulated, with computed phases added to the services that recovered.
+    extended: Comparison,
+    /// As prolonged, with estimates in place of all figures.
+    completed: Comparison,
+}
+
+fn service_summary(mut extended: Comparison, prolonged: Vec<CellRuns>, inputs: &Inputs) -> Summary {
+    extended.records.iter_mut().flatten().for_each(|run| *run = run.at_service_level());
+    let records = prolonged.into_iter().map(|runs| runs.service).collect();
+    let mut completed = Comparison { plan: extended.plan.clone(), records };
+    for (at, model) in inputs.models.iter().enumerate() {
+        let Some(model) = model else { continue };
+        extended.records[at].iter_mut().for_each(|run| model.extend(run, &Objectives::default()));
+        completed.records[at].iter_mut().for_each(|run| model.complete(run));
+    }
+
+    // Objectives keep their own level, and annual figures need the completed runs.
+    for cell in &mut extended.plan.cells {
+        (cell.asked, cell.every) = (Objectives::default(), None);
+    }
+    let mut summary = Summary { years: years(&completed), ..summarize(&extended) };
+
+    // These two are inferred from outages. `Impact` has what was measured at this level.
+    for service in summary.cells.iter_mut().flat_map(|cell| &mut cell.services) {
+        (service.fitful, service.partial) = (0, 0);
+    }
+    summary
+}
+
 impl Study<'_> {
     /// Runs each design once without faults, repeats runs that were cut short, and assesses them.
     ///
     /// # Errors
     /// Returns the panic of one of those runs.
     pub fn evaluate(&self, pool: &Pool<'_>) -> Result<Evaluation, Panicked> {
+        self.evaluate_sequentially(pool, None, |_, _| Ok(()), |panicked| panicked)
+    }
+
+    /// Like [`Self::evaluate`], but with `max_runs` it first adds runs to the cells that decide the
+    /// recommendation. `add_runs` receives the number that each cell needs, and adds fewer to stop.
+    ///
+    /// # Errors
+    /// Returns the error of `add_runs`, or that which `on_panic` makes of a panic.
+    #[doc(hidden)]
+    pub fn evaluate_sequentially<E>(
+        &self,
+        pool: &Pool<'_>,
+        max_runs: Option<u64>,
+        mut add_runs: impl FnMut(&mut Comparison, &[u64]) -> Result<(), E>,
+        on_panic: impl Fn(Panicked) -> E,
+    ) -> Result<Evaluation, E> {
         let plan = &self.comparison.plan;
-        let mut inputs = self.inputs();
-        let runs = self.prolonged_runs(&mut inputs, pool)?;
         let latencies = pool.run(self.designs.len(), |at| {
             let measure =
                 || self.cache.write_latencies(self.designs[at], &self.registry, plan.root);
             if self.may_simulate { measure() } else { WriteLatencies::default() }
-        })?;
-        let mut extended = self.comparison.clone();
-        let mut completed = Comparison { plan: plan.clone(), records: runs.clone() };
-        for (at, (cell, model)) in plan.cells.iter().zip(&inputs.models).enumerate() {
-            let Some(model) = model else { continue };
-            extended.records[at].iter_mut().for_each(|run| model.extend(run, &cell.asked));
-            completed.records[at].iter_mut().for_each(|run| model.complete(run));
-        }
-        let check_cell = |at: usize, objectives: &Objectives| {
-            check(objectives, &extended.records[at], &completed.records[at])
-        };
-        let observed = self.designs.iter().zip(&latencies);
-        let observed = Vec::from_iter(
-            observed.map(|(one, latency)| self.observe(one, latency, &inputs, &runs, check_cell)),
-        );
-        let assess = |inputs: &Inputs| self.assess(inputs, &runs, &observed);
-        let mut assessment = assess(&inputs);
-        assessment.sensitivity = sensitivity::analyse(&assessment, &inputs, assess);
-        assessment.assumptions = assumptions::list(self, &inputs, &assessment);
+        });
+        let latencies = latencies.map_err(&on_panic)?;
 
+        let (mut inputs, mut simulated) = (self.inputs(), self.comparison.clone());
+        let empty = Comparison::of(plan.clone(), Vec::new());
+        let prolonged = vec![CellRuns::default(); plan.cells.len()];
+        let mut runs = Runs { prolonged, extended: empty.clone(), completed: empty };
+        let mut is_stopped = false;
+        let (observed, cells) = loop {
+            self.take_new_runs(&simulated, &mut runs, &mut inputs, pool).map_err(&on_panic)?;
+            let designs = self.designs.iter().zip(&latencies);
+            let observed = Vec::from_iter(
+                designs.map(|(one, latency)| self.observe(one, latency, &inputs, &runs)),
+            );
+            let cells = self.cells(&inputs, &runs, cell::assess);
+            let interim = self.assess(&inputs, cells, &observed, max_runs);
+
+            let wanted = sampling::next_counts(&interim, &simulated.run_counts());
+            let Some(wanted) = wanted.filter(|_| !is_stopped) else {
+                break (observed, interim.cells);
+            };
+            add_runs(&mut simulated, &wanted)?;
+            is_stopped = simulated.run_counts().iter().zip(&wanted).any(|(has, needs)| has < needs);
+        };
+
+        let vary = |inputs: &Inputs| {
+            let changed =
+                inputs.are_models_changed.then(|| self.cells(inputs, &runs, cell::assess));
+            self.assess(inputs, changed.unwrap_or_else(|| cells.clone()), &observed, None)
+        };
+        let described = self.cells(&inputs, &runs, cell::describe);
+        let mut assessment = self.assess(&inputs, described, &observed, max_runs);
+        assessment.sensitivity = sensitivity::analyse(&vary(&inputs), &inputs, vary);
+        assessment.assumptions = assumptions::list(self, &inputs, &assessment);
+        Ok(self.summarise(assessment, simulated, runs, &inputs, &latencies))
+    }
+
+    /// Adds the statistics that agree with `assessment`.
+    fn summarise(
+        &self,
+        assessment: Assessment,
+        simulated: Comparison,
+        Runs { prolonged, mut extended, completed }: Runs,
+        inputs: &Inputs,
+        latencies: &[WriteLatencies],
+    ) -> Evaluation {
+        let plan = &self.comparison.plan;
+        let service_summary = service_summary(simulated, prolonged, inputs);
         for (cell, records) in assessment.cells.iter().zip(&mut extended.records) {
             for record in records.iter_mut().filter(|_| cell.loss_within_target) {
                 record.violations.retain(|one| !LOSS_PROPERTIES.contains(&one.property));
@@ -135,7 +215,7 @@ impl Study<'_> {
             (cell.missed, cell.undecided) =
                 check(&plan.cells[at].asked, &extended.records[at], &completed.records[at]);
         }
-        for (design, latency) in self.designs.iter().zip(&latencies) {
+        for (design, latency) in self.designs.iter().zip(latencies) {
             // Latency does not depend on the disaster, so only the first cell reports it.
             let mut cells = summary.cells.iter_mut().filter(|cell| cell.not_applicable.is_none());
             if let Some(cell) = cells.find(|cell| cell.architecture == design.name) {
@@ -155,7 +235,7 @@ impl Study<'_> {
         if let Some(decision) = &mut summary.decision {
             decision.no_objectives = answer.is_none();
         }
-        Ok(Evaluation { comparison: extended, summary, assessment })
+        Evaluation { comparison: extended, summary, assessment, service_summary }
     }
 
     /// Whether the designs serve one system. Kafka is no step up from HDFS, whatever it costs.
@@ -191,26 +271,60 @@ impl Study<'_> {
             }
         }
         let volumes = self.designs.iter().map(|design| Volumes::of(design, self.prices)).collect();
-        Inputs { prices: self.prices.clone(), volumes, models, frequency_factor: 1.0 }
+        Inputs {
+            prices: self.prices.clone(),
+            volumes,
+            models,
+            frequency_factor: 1.0,
+            are_models_changed: false,
+        }
     }
 
-    fn prolonged_runs(
+    /// Appends to `runs` those of `simulated` that it lacks.
+    fn take_new_runs(
         &self,
+        simulated: &Comparison,
+        runs: &mut Runs,
         inputs: &mut Inputs,
         pool: &Pool<'_>,
-    ) -> Result<Vec<Vec<Record>>, Panicked> {
-        let records = &self.comparison.records;
+    ) -> Result<(), Panicked> {
+        let known = simulated.records.iter().zip(&runs.extended.records);
+        let new = Vec::from_iter(known.map(|(all, known)| &all[known.len()..]));
         let cells =
-            pool.run(records.len(), |at| match (&inputs.models[at], self.scenarios.get(at)) {
+            pool.run(new.len(), |at| match (&inputs.models[at], self.scenarios.get(at)) {
                 (Some(model), Some(Some(one))) if self.may_simulate => {
-                    model.prolong(one, &records[at], &self.registry, self.cache)
+                    model.prolong(one, new[at], &self.registry, self.cache)
                 }
-                _ => (records[at].clone(), false),
+                _ => (new[at].to_vec(), false),
             })?;
-        for (model, (_, is_cut_short)) in inputs.models.iter_mut().zip(&cells) {
-            model.iter_mut().for_each(|model| model.is_cut_short = *is_cut_short);
+
+        for (at, (prolonged, is_cut_short)) in cells.into_iter().enumerate() {
+            let (mut extended, mut completed) = (new[at].to_vec(), prolonged.clone());
+            if let Some(model) = &mut inputs.models[at] {
+                model.is_cut_short |= is_cut_short;
+                let objectives = &simulated.plan.cells[at].asked;
+                extended.iter_mut().for_each(|run| model.extend(run, objectives));
+                completed.iter_mut().for_each(|run| model.complete(run));
+            }
+            runs.extended.records[at].extend(extended);
+            runs.completed.records[at].extend(completed);
+            runs.prolonged[at].extend(prolonged);
         }
-        Ok(cells.into_iter().map(|(runs, _)| runs).collect())
+        runs.extended.plan.runs = simulated.plan.runs;
+        runs.completed.plan.runs = simulated.plan.runs;
+        Ok(())
+    }
+
+    fn cells(
+        &self,
+        inputs: &Inputs,
+        runs: &Runs,
+        assess: fn(&Cell, Option<&RecoveryModel>, &CellRuns, &Targets) -> CellAssessment,
+    ) -> Vec<CellAssessment> {
+        let cells = self.comparison.plan.cells.iter().zip(&inputs.models).zip(&runs.prolonged);
+        cells
+            .map(|((cell, model), runs)| assess(cell, model.as_ref(), runs, &self.targets))
+            .collect()
     }
 
     /// The parts of a design's assessment that sensitivity analysis leaves unchanged.
@@ -219,8 +333,7 @@ impl Study<'_> {
         design: &Scenario,
         latencies: &WriteLatencies,
         inputs: &Inputs,
-        runs: &[Vec<Record>],
-        check_cell: impl Fn(usize, &Objectives) -> Unmet,
+        runs: &Runs,
     ) -> DesignAssessment {
         // A design without objectives, such as the baseline, is held to those of another.
         let mut sources = [design].into_iter().chain(self.designs.iter().copied());
@@ -230,8 +343,13 @@ impl Study<'_> {
         let cells = self.comparison.plan.cells.iter().enumerate();
         for (at, cell) in cells.filter(|(_, cell)| cell.architecture == design.name) {
             let Some(model) = &inputs.models[at] else { continue };
-            split_brain.extend(split_brain::risk(&cell.disaster, model, &runs[at]));
-            let unmet = describe(check_cell(at, &Objectives::by(source)));
+            split_brain.extend(split_brain::risk(
+                &cell.disaster,
+                model,
+                &runs.prolonged[at].strict,
+            ));
+            let (extended, completed) = (&runs.extended.records[at], &runs.completed.records[at]);
+            let unmet = describe(check(&Objectives::by(source), extended, completed));
             objectives.extend(unmet.map(|objective| UnmetObjective {
                 class: Some(model.failure.class),
                 disaster: Some(cell.disaster.clone()),
@@ -239,7 +357,12 @@ impl Study<'_> {
             }));
         }
         split_brain.sort_by_key(|risk| Reverse((risk.grade, risk.runs)));
+
+        let mut alternatives =
+            if self.are_alternatives() { self.designs.clone() } else { Vec::new() };
+        alternatives.retain(|other| !is_hypothetical(other, &self.registry));
         DesignAssessment {
+            untested_services: untested::services_of(design, &alternatives),
             architecture: design.name.clone(),
             split_brain,
             hypothetical: is_hypothetical(design, &self.registry),
@@ -253,43 +376,43 @@ impl Study<'_> {
     fn assess(
         &self,
         inputs: &Inputs,
-        runs: &[Vec<Record>],
+        mut cells: Vec<CellAssessment>,
         observed: &[DesignAssessment],
+        max_runs: Option<u64>,
     ) -> Assessment {
-        let cells = self.comparison.plan.cells.iter().zip(&inputs.models).zip(runs);
-        let cells = Vec::from_iter(cells.map(|((cell, model), records)| {
-            let mut cell = cell::assess(cell, model.as_ref(), records, &self.targets);
+        for cell in &mut cells {
             cell.per_year = cell.per_year.map(|rate| rate * inputs.frequency_factor);
-            cell
-        }));
+        }
         let designs = self.designs.iter().zip(observed).zip(&inputs.volumes);
         let designs = Vec::from_iter(designs.map(|((design, observed), volumes)| {
             let cost = itemized_cost(design, &inputs.prices, volumes);
-            let mut found = observed.clone().with_figures(&cells, volumes, cost);
+            let mut found =
+                observed.clone().with_figures(&cells, volumes, cost, self.targets.confidence);
             // Waiting for a site to return is not disaster recovery.
             let mut own = cells
                 .iter()
                 .zip(&inputs.models)
-                .filter(|(cell, _)| cell.architecture == design.name && cell.rto.is_some());
+                .filter(|(cell, _)| cell.architecture == design.name && cell.rpo.is_some());
             if data_sites(design, self.prices).len() < 2 {
                 found.tier = found.site_loss.as_ref().map(|_| 0);
+                found.headline.tier = found.tier;
             } else if !own.any(|(_, model)| model.as_ref().is_some_and(RecoveryModel::loses_site)) {
-                found.tier = None;
+                (found.tier, found.headline.tier) = (None, None);
             }
             found
         }));
         let classes = designs.iter().flat_map(|design| &design.classes).map(|one| one.class);
         let classes = Vec::from_iter(BTreeSet::from_iter(classes));
         let has_objectives = self.designs.iter().any(|design| !design.objectives.is_empty());
-        let is_asked = !classes.is_empty() && (has_objectives || self.targets.are_set());
-        Assessment {
+        let mut assessment = Assessment {
             no_fault_injected: classes.is_empty(),
             inject_command: None,
             currency: self.prices.currency.clone(),
             targets: self.targets,
             has_objectives,
             tier_scale: tier::SCALE,
-            recommendation: is_asked.then(|| recommend::answer(&designs, &classes, &self.targets)),
+            restore_limits: Vec::new(),
+            recommendation: None,
             trade_off: if self.are_alternatives() {
                 trade_off::steps(&designs)
             } else {
@@ -300,6 +423,9 @@ impl Study<'_> {
             classes,
             cells,
             designs,
-        }
+        };
+        assessment.restore_limits = recommend::restore_limits(&assessment);
+        assessment.recommendation = recommend::answer(&assessment, max_runs);
+        assessment
     }
 }

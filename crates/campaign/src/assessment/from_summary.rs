@@ -3,7 +3,9 @@
 use hadr_measure::quantile::Level;
 
 use super::cell::ServiceFigures;
-use super::{Assessment, CellAssessment, CellStatus, DesignAssessment, Targets, tier};
+use super::{
+    Assessment, CellAssessment, CellStatus, DesignAssessment, DesignHeadline, Impact, Targets, tier,
+};
 use crate::recovery::{Figure, Seconds};
 use crate::severity::ratings;
 use crate::summary::{CellSummary, Rpo, ServiceSummary, Summary};
@@ -18,7 +20,16 @@ fn service(service: &ServiceSummary) -> (String, ServiceFigures) {
         Some(Rpo::Lost(span)) if !service.rpo_at_least => Figure::value(span),
         Some(Rpo::Lost(_) | Rpo::NotAudited) => Figure::UNKNOWN,
     };
-    (service.name.clone(), ServiceFigures { rto, rpo, resolution_s: None })
+    let figures = ServiceFigures {
+        rto,
+        rpo,
+        resolution_s: None,
+        service_rto: None,
+        service_downtime: None,
+        headline: None,
+        impact: Impact::default(),
+    };
+    (service.name.clone(), figures)
 }
 
 fn cell(cell: &CellSummary) -> CellAssessment {
@@ -49,7 +60,15 @@ impl Assessment {
         let designs = ratings(summary).into_iter().map(|rating| {
             let mut choices = summary.decision.iter().flat_map(|decision| &decision.choices);
             let choice = choices.find(|choice| choice.architecture == rating.architecture);
+            let headline = DesignHeadline {
+                annual_downtime_s: choice.map(|choice| Seconds(choice.away)),
+                availability_ppm: choice
+                    .filter(|choice| !choice.away_at_least)
+                    .map(|choice| available_ppm(choice.away)),
+                ..DesignHeadline::default()
+            };
             DesignAssessment {
+                headline,
                 architecture: rating.architecture,
                 annual_cost: choice.map_or(0, |choice| choice.bill.a_year),
                 annual_downtime_s: choice.map(|choice| Seconds(choice.away)),
@@ -68,6 +87,7 @@ impl Assessment {
             cells,
             designs: designs.collect(),
             tier_scale: tier::SCALE,
+            restore_limits: Vec::new(),
             recommendation: None,
             trade_off: Vec::new(),
             sensitivity: Vec::new(),

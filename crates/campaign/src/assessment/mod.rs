@@ -10,12 +10,17 @@ mod confidence;
 mod design;
 mod evaluate;
 mod from_summary;
+mod headline;
+mod impact;
+mod misses;
 mod recommend;
+mod sampling;
 mod sensitivity;
 mod split_brain;
 mod targets;
 mod tier;
 mod trade_off;
+mod untested;
 mod verdict;
 
 use serde::Serialize;
@@ -25,7 +30,10 @@ pub use self::cell::{CellAssessment, CellStatus, ServiceFigures};
 pub use self::confidence::Confidence;
 pub use self::design::{ClassFigures, DesignAssessment, UnmetObjective, WriteLatency};
 pub use self::evaluate::{Evaluation, Study};
-pub use self::recommend::{Answer, ClassAnswer, DesignVerdict, Miss};
+pub use self::headline::{DesignHeadline, Distribution, Headline};
+pub use self::impact::Impact;
+pub use self::misses::{DesignVerdict, Miss};
+pub use self::recommend::{Answer, ClassAnswer, RestoreLimit, Selection};
 pub use self::sensitivity::Sensitivity;
 pub use self::split_brain::{Mitigation, SplitBrainRisk};
 pub use self::targets::{ClassTargets, Targets};
@@ -51,6 +59,7 @@ pub struct Assessment {
     pub cells: Vec<CellAssessment>,
     pub designs: Vec<DesignAssessment>,
     pub tier_scale: TierScale,
+    pub restore_limits: Vec<RestoreLimit>,
     /// `None` without targets and objectives.
     pub recommendation: Option<Answer>,
     /// The designs in order of cost.
@@ -60,6 +69,22 @@ pub struct Assessment {
 }
 
 impl Assessment {
+    /// The cells of one design, except those that are not applicable.
+    pub fn cells_of(&self, design: &str) -> impl Iterator<Item = &CellAssessment> + Clone {
+        let own = self.cells.iter().filter(move |cell| cell.architecture == design);
+        own.filter(|cell| cell.status != CellStatus::NotApplicable)
+    }
+
+    /// Names services that no design was tested on. They prevent an overall pass.
+    pub fn add_untested_services(&mut self, services: &[String]) {
+        for design in &mut self.designs {
+            design.untested_services.retain(|known| !services.contains(known));
+            design.untested_services.extend_from_slice(services);
+        }
+        let max_runs = self.recommendation.as_ref().and_then(|answer| answer.max_runs);
+        self.recommendation = recommend::answer(self, max_runs);
+    }
+
     /// Whether some design meets the targets: `None` if the runs cannot tell, and `Some(true)` if
     /// there are no targets.
     pub fn meets_targets(&self) -> Option<bool> {

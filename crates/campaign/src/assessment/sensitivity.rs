@@ -1,5 +1,5 @@
 //! Varies one assumption at a time to find those that change the answer. Nothing is simulated
-//! again, so objectives in design files keep their results.
+//! again, so objectives in design files keep their results, and provisional verdicts count.
 
 use hadr_core::engine::time::SimDuration;
 use hadr_scenario::recovery::Recovery;
@@ -73,10 +73,12 @@ const ASSUMPTIONS: [(&str, Scale); 23] = [
 
 impl Inputs {
     fn models(&mut self) -> impl Iterator<Item = &mut RecoveryModel> {
+        self.are_models_changed = true;
         self.models.iter_mut().flatten()
     }
 
     fn volumes(&mut self) -> impl Iterator<Item = &mut Volumes> {
+        self.are_models_changed = true;
         self.models.iter_mut().flatten().map(|model| &mut model.volumes).chain(&mut self.volumes)
     }
 
@@ -100,7 +102,8 @@ fn picks(assessment: &Assessment) -> Vec<(Option<FailureClass>, Option<String>)>
         return names.map(|name| (None, name)).collect();
     };
     let by_class = answer.by_class.iter().map(|one| (Some(one.class), one.design.clone()));
-    [(None, answer.design.clone())].into_iter().chain(by_class).collect()
+    let fallback = answer.for_other_classes.as_ref().and_then(|other| other.design.clone());
+    [(None, answer.design.clone().or(fallback))].into_iter().chain(by_class).collect()
 }
 
 /// Changes to the overall answer come first, and then the smallest factors.

@@ -22,9 +22,9 @@ impl Mitigation {
     /// The advice in English.
     pub const fn text(self) -> &'static str {
         match self {
-            Self::NoneNeeded => "none needed, as the old active served no client",
+            Self::NoneNeeded => "none for these clients; test with a writer beside the old active",
             Self::FenceNode => "fence the old active, by power or storage, before promotion",
-            Self::FenceSite => "fence the old site by a path that survives the partition",
+            Self::FenceSite => "stop writes at a site that loses its witness, before the failover",
             Self::ReadOnlyReturn => "keep a returning site read-only",
             Self::StopWriters => "keep the returning site read-only and stop writers to fail back",
         }

@@ -46,9 +46,9 @@ pub(super) const SCALE: TierScale = TierScale {
 };
 
 /// The highest tier that every site-level class meets, or 0. `None` if the runs cannot tell.
-pub(super) fn of(classes: &[ClassFigures]) -> Option<u8> {
+pub(super) fn of(classes: &[ClassFigures], rto: fn(&ClassFigures) -> Figure) -> Option<u8> {
     let relevant = || classes.iter().filter(|figures| figures.class.is_site_level());
-    let rto = relevant().map(|figures| figures.rto).max()?;
+    let rto = relevant().map(rto).max()?;
     let rpo = relevant().map(|figures| figures.rpo).max()?;
     let met = SCALE.levels.into_iter().find(|limits| {
         limits.rto_s.is_none_or(|limit| rto.meets(limit)) && rpo.meets(limits.rpo_s)

@@ -17,7 +17,7 @@ pub struct CostStep {
     pub losses: Vec<Change>,
 }
 
-/// An RTO or RPO that differs between two designs.
+/// A median RTO or a worst RPO that differs between two designs.
 #[derive(Clone, Debug, Serialize)]
 #[non_exhaustive]
 pub struct Change {
@@ -34,7 +34,7 @@ impl CostStep {
     }
 }
 
-/// Requires a factor of two, because the slowest of a few runs varies by nearly that much.
+/// Requires a factor of two, which other seeds are unlikely to reverse.
 fn is_clearly_better(one: Figure, other: Figure) -> bool {
     let is_measured = |figure| ![Figure::UNKNOWN, Figure::NO_WRITES].contains(&figure);
     let is_better = match (one.s, other.s) {
@@ -46,12 +46,11 @@ fn is_clearly_better(one: Figure, other: Figure) -> bool {
 
 fn changes(from: &DesignAssessment, to: &DesignAssessment) -> Vec<Change> {
     let pairs = from.classes.iter().filter_map(|from| Some((from, to.class(from.class)?)));
-    let changes =
-        pairs.flat_map(|(from, to)| {
-            let class = from.class;
-            [("rto", from.rto, to.rto), ("rpo", from.rpo, to.rpo)]
-                .map(|(measure, from, to)| Change { class, measure, from, to })
-        });
+    let changes = pairs.flat_map(|(from, to)| {
+        let class = from.class;
+        [("rto", from.rto_median, to.rto_median), ("rpo", from.rpo, to.rpo)]
+            .map(|(measure, from, to)| Change { class, measure, from, to })
+    });
     changes.collect()
 }
 

@@ -213,14 +213,15 @@ pub fn decide(
 pub(crate) enum Pick<'a> {
     /// One for each [`RecommendationReason`].
     Ranked { baseline: Option<&'a str> },
-    /// The cheapest design that meets the targets, which the assessment has found.
+    /// The same, led by the assessment's recommendation if there are targets or objectives.
     Given(&'a Assessment),
 }
 
 impl Pick<'_> {
-    fn is_deployable(self, choice: &Choice) -> bool {
+    fn may_name(self, choice: &Choice) -> bool {
         let Pick::Given(Assessment { designs, .. }) = self else { return true };
-        !designs.iter().any(|one| one.hypothetical && one.architecture == choice.architecture)
+        let mut own = designs.iter().filter(|one| one.architecture == choice.architecture);
+        !own.any(|design| design.hypothetical || design.downtime_at_least)
     }
 }
 
@@ -231,7 +232,12 @@ pub(crate) fn weigh(
     pick: Pick<'_>,
     currency: &str,
 ) -> Option<Decision> {
-    let baseline = if let Pick::Ranked { baseline } = pick { baseline } else { None };
+    let baseline = match pick {
+        Pick::Ranked { baseline } => baseline,
+        Pick::Given(_) => {
+            candidates.first().map(|one| one.architecture).filter(|name| *name == "baseline")
+        }
+    };
     let years = years(comparison);
     let of = |name: &str| years.iter().filter(|year| year.architecture == name).collect::<Vec<_>>();
     let has = |name: &str, service: &str| of(name).iter().any(|year| year.service == service);
@@ -299,7 +305,7 @@ pub(crate) fn weigh(
         let mut better =
             choices.iter().filter(has_all_services).filter(|other| other.dominates(&choices[at]));
         choices[at].beaten =
-            better.any(|other| pick.is_deployable(other) && is_surely_as_good(other, &choices[at]));
+            better.any(|other| pick.may_name(other) && is_surely_as_good(other, &choices[at]));
     }
 
     let no_objectives = cells().all(|(cell, _)| cell.asked.objectives.is_empty());
@@ -342,7 +348,8 @@ pub(crate) fn weigh(
         };
         current.is_some_and(|current| choice.impact() < current.impact() && is_significant(current))
     };
-    let eligible = || choices.iter().filter(|choice| choice.split.is_none());
+    let eligible =
+        || choices.iter().filter(|choice| choice.split.is_none() && pick.may_name(choice));
     let ranked = [
         (
             RecommendationReason::Best,
@@ -358,11 +365,16 @@ pub(crate) fn weigh(
         (RecommendationReason::SmallestStep, eligible().filter(better).min_by_key(step)),
     ];
     let found = match pick {
-        Pick::Ranked { .. } => ranked.to_vec(),
+        Pick::Ranked { .. } | Pick::Given(Assessment { recommendation: None, .. }) => {
+            ranked.to_vec()
+        }
         Pick::Given(Assessment { recommendation, .. }) => {
             let name = recommendation.as_ref().and_then(|answer| answer.design.as_deref());
             let choice = choices.iter().find(|choice| Some(&*choice.architecture) == name);
-            vec![(RecommendationReason::Cheapest, choice)]
+            // Scripts read the first entry as the recommendation, so there is none without it.
+            let [best, _, smallest_step] = ranked;
+            let all = [(RecommendationReason::Cheapest, choice), best, smallest_step];
+            all.into_iter().filter(|_| choice.is_some()).collect()
         }
     };
     let advice = found.into_iter().filter_map(|(reason, choice)| {

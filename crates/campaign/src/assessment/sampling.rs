@@ -1,0 +1,57 @@
+//! Chooses the cells whose further runs can change the recommendation.
+//!
+//! Designs are examined from the cheapest up, until one meets the targets. The choice depends only
+//! on finished runs, so it is the same for any number of threads or shards.
+
+use super::recommend::Scope;
+use super::{Answer, Assessment, CellAssessment, CellStatus, TargetVerdict};
+
+const BATCH: u64 = 10;
+
+/// The number of runs that each cell should have next, or `None` if no run would help.
+pub(super) fn next_counts(assessment: &Assessment, counts: &[u64]) -> Option<Vec<u64>> {
+    let answer = assessment.recommendation.as_ref()?;
+    let max_runs = answer.max_runs?;
+    let enough = (assessment.targets.confidence.runs_needed() as u64).next_multiple_of(BATCH);
+
+    // The picks for single classes get only the runs that confirm a clear case.
+    let mut scopes = vec![(Scope::All, max_runs)];
+    scopes.extend(answer.for_other_classes.as_ref().map(|_| (Scope::OtherClasses, max_runs)));
+    scopes.extend(answer.by_class.iter().map(|pick| {
+        let is_open = answer.is_met(Some(pick.class)).is_none();
+        (Scope::Class(pick.class), if is_open { max_runs } else { enough.min(max_runs) })
+    }));
+
+    scopes.into_iter().find_map(|(scope, limit)| {
+        let mut next = counts.to_vec();
+        for cell in deciding_cells(assessment, answer, scope, |cell| counts[cell] < limit)? {
+            next[cell] =
+                limit.min(counts[cell] + (counts[cell] / 4).max(1).next_multiple_of(BATCH));
+        }
+        Some(next)
+    })
+}
+
+/// The open cells of the cheapest design that more runs may decide.
+fn deciding_cells(
+    Assessment { cells, targets, .. }: &Assessment,
+    answer: &Answer,
+    scope: Scope,
+    has_budget: impl Fn(usize) -> bool,
+) -> Option<Vec<usize>> {
+    let classes = answer.classes(scope);
+    let verdict_of = |cell: &CellAssessment| {
+        let class = cell.class.filter(|class| classes.contains(class))?;
+        (cell.status == CellStatus::Assessed).then(|| cell.samples.verdict(class, targets))
+    };
+
+    let ranked = answer.ranked(scope).into_iter();
+    let cheaper = ranked.take_while(|(_, verdict)| *verdict != TargetVerdict::Met);
+    cheaper.filter(|(_, verdict)| verdict.is_provisional()).find_map(|(design, verdict)| {
+        // One miss settles a design, so its other cells wait while one is likely to miss.
+        let open = Vec::from_iter((0..cells.len()).filter(|&at| {
+            cells[at].architecture == design.architecture && verdict_of(&cells[at]) == Some(verdict)
+        }));
+        (!open.is_empty() && open.iter().all(|&at| has_budget(at))).then_some(open)
+    })
+}

@@ -1,0 +1,40 @@
+//! Finds the services about which a design's runs say nothing.
+
+use std::collections::BTreeSet;
+
+use hadr_scenario::Scenario;
+
+/// A system that users call, a role that only it has, and the prefixes of the services that depend
+/// on it. ZooKeeper, databases and the like are tested through these systems.
+const SYSTEMS: [(&str, &str, &[&str]); 10] = [
+    ("HDFS", "namenode", &["hdfs-", "hbase-", "hive-", "hms-", "sql-", "yarn-"]),
+    ("Hive Metastore", "metastore", &["hms-", "hive-", "sql-"]),
+    ("HiveServer2", "hiveserver2", &["hive-"]),
+    ("Impala", "impalad", &["sql-"]),
+    ("Kudu", "kudu-tserver", &["kudu-"]),
+    ("YARN", "resourcemanager", &["yarn-"]),
+    ("HBase", "hbase-regionserver", &["hbase-"]),
+    ("Kafka", "kafka-broker", &["kafka-"]),
+    ("Elasticsearch", "elasticsearch", &["es-"]),
+    ("Kubernetes", "kube-apiserver", &["kube-"]),
+];
+
+fn services(design: &Scenario) -> BTreeSet<&str> {
+    design.loads.iter().map(|load| load.service.as_str()).collect()
+}
+
+/// The services that only `alternatives` are tested on, and the systems that `design` runs without
+/// a workload. Otherwise a design could win by leaving out its slowest service.
+pub(super) fn services_of(design: &Scenario, alternatives: &[&Scenario]) -> Vec<String> {
+    let tested = services(design);
+    let mut expected = tested.clone();
+    expected.extend(alternatives.iter().flat_map(|other| services(other)));
+
+    let idle = SYSTEMS.iter().filter(|(_, role, prefixes)| {
+        let uses = |service: &&str| prefixes.iter().any(|prefix| service.starts_with(prefix));
+        design.topology.processes.iter().any(|process| process.role == *role)
+            && !expected.iter().any(uses)
+    });
+    let names = expected.difference(&tested).chain(idle.map(|(system, ..)| system));
+    names.map(|name| (*name).to_owned()).collect()
+}
