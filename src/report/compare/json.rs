@@ -44,6 +44,7 @@ pub(crate) fn of_evaluation(evaluation: &Evaluation) -> Value {
         for service in &cell.services {
             let entry = &mut document["cells"][at]["services"][&service.name];
             entry["service_downtime"] = spread(&service.rto, finite);
+            entry["service_noticed"] = share(&service.noticed);
             entry["service_censored"] = service.censored.into();
         }
     }

@@ -22,12 +22,14 @@ const STYLES: [&str; 6] = [
     include_str!("media.css"),
 ];
 const TEXTS: &str = include_str!("texts.json");
-const SCRIPTS: [&str; 19] = [
+const SCRIPTS: [&str; 21] = [
     include_str!("words.js"),
     include_str!("matrix.js"),
     include_str!("curves.js"),
     include_str!("assessment/format.js"),
+    include_str!("assessment/misses.js"),
     include_str!("assessment/recommendation.js"),
+    include_str!("assessment/impact.js"),
     include_str!("assessment/targets.js"),
     include_str!("assessment/overview.js"),
     include_str!("assessment/chart.js"),

@@ -44,7 +44,7 @@ function latencySection(kind) {
 }
 
 function availabilitySection() {
-  const { years } = data.summary;
+  const years = (isStrict ? null : data.summary.service_years) ?? data.summary.years;
   const names = unique(years.map(year => year.service));
   if (!names.length) return null;
   const rows = designsByCost.map(design => [
@@ -53,7 +53,8 @@ function availabilitySection() {
     ...names.map(name => {
       const own = years.filter(year => year.architecture === design.architecture);
       const year = own.find(({ service }) => service === name);
-      return year ? formatAvailability(year.available_ppm, year.at_least) : '–';
+      const isKnown = year && design.headline.availability_ppm !== null;
+      return isKnown ? formatAvailability(year.available_ppm, year.at_least) : '–';
     }),
   ]);
   const headings = [say('design'), say('all-services'), ...names.map(n => named('service.', n))];
@@ -65,14 +66,14 @@ function availabilitySection() {
 }
 
 function tierSection() {
-  if (designsByCost.every(design => design.tier === null)) return null;
+  if (!hasTiers) return null;
   const { standard, superseded_by: successor, levels } = assessment.tier_scale;
-  const rows = designsByCost.map(({ architecture, tier }) => {
-    const level = levels.find(entry => entry.tier === tier);
+  const rows = designsByCost.map(design => {
+    const level = levels.find(entry => entry.tier === design.headline.tier);
     const limits = MEASURES.map(measure => level?.[`${measure}_s`] ?? null);
     return [
-      designLink(architecture),
-      tier === null ? '–' : tier || say('no-tier'),
+      designLink(design.architecture),
+      tierLabel(design),
       ...limits.map(limit => (limit === null ? '–' : span(limit))),
     ];
   });

@@ -16,7 +16,7 @@ function markerClass(design, recommendation) {
   if (headlineOutcome(design)?.rpo.kind === 'permanent') return 'lost';
   const verdict = recommendation?.designs.find(entry => entry.architecture === design.architecture);
   if (!verdict) return '';
-  return verdict.misses.length ? 'missed' : 'met';
+  return isPass(verdict.verdict) ? 'met' : 'missed';
 }
 
 /** Up to five round values from zero. @param {number} max */
@@ -51,7 +51,7 @@ function recoveryChart(recommendation) {
   const points = recoveryPoints();
   if (points.length < 2) return null;
   const { width, height, left, right, top, bottom, radius } = CHART;
-  const target = currentTargets.rto_s;
+  const target = targetFor(currentTargets, 'rto', headlineScope);
   const times = points.map(point => point.seconds).concat(target || []);
   const [shortest, longest] = [Math.min(...times) / 1.5, Math.max(...times) * 1.5];
   const low = CHART_TIMES.findLast(time => time <= shortest) ?? shortest;

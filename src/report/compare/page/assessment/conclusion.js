@@ -1,30 +1,80 @@
 // The conclusion at the top of the page, and the warnings that qualify it.
 
-/** @param {Recommendation} recommendation */
-function recommendationText({ design, closest, designs: verdicts }) {
+function goalText() {
   const goals = MEASURES.flatMap(measure => {
-    const target = currentTargets[`${measure}_s`];
-    return target === null ? [] : `${measure.toUpperCase()}\u00a0≤\u00a0${span(target)}`;
+    /** @param {number} target */
+    const limit = target => `${measure.toUpperCase()}\u00a0≤\u00a0${span(target)}`;
+    const bare = currentTargets[`${measure}_s`];
+    const own = classTargets(currentTargets, measure).map(([name, target]) =>
+      say('class-target', { limit: limit(target), name: say('class.' + name) }),
+    );
+    return bare === null ? own : [limit(bare), ...own];
   });
   if (assessment.has_objectives) goals.push(say('own-objectives'));
-  const targets = goals.join(say('and'));
+  return goals.join(say('and'));
+}
+
+/** @param {Recommendation} recommendation */
+function recommendationText(recommendation) {
+  const { designs: verdicts, beyond_restore: beyond, for_other_classes: others } = recommendation;
   const isSingle = verdicts.length === 1;
-  const verdict = verdicts.find(entry => isSingle || entry.architecture === (design ?? closest));
+  const name = namedDesign(recommendation);
+  const verdict = verdicts.find(entry => isSingle || entry.architecture === name);
   const hasHypothetical = designs.some(isHypothetical);
-  const none = make('b', say(hasHypothetical ? 'no-deployable' : 'none-meets', { targets }));
-  if (!verdict) return [none];
+  const isGeneral = assessment.classes.length <= recommendation.by_class.length;
+  const goal = { targets: goalText(), scope: say(isGeneral ? 'scope-tested' : 'scope-named') };
+  const none = make('b', say(hasHypothetical ? 'no-deployable' : 'none-meets', goal));
+  const restores = assessment.restore_limits
+    .filter(limit => beyond.includes(limit.class))
+    .map(({ class: key, rto }) =>
+      say('beyond-restore', { key, name: say('class.' + key), rto: formatFigure(rto) }),
+    );
+  if (!verdict) return [none, ...restores];
+
   const values = {
-    targets,
+    ...goal,
     design: called(verdict.architecture),
     classes: formatClasses(missedClasses(verdict)),
     cost: formatMoney(verdict.total_cost),
   };
   const cost = say(currentTargets.downtime_cost ? 'costs-with-downtime' : 'costs-a-year', values);
+  if (recommendation.design && recommendation.max_runs && !recommendation.firm)
+    return [make('b', say('not-firm', values)), cost];
   const cheapest = hasHypothetical ? 'cheapest-deployable' : 'cheapest-meets';
-  if (!verdict.misses.length)
-    return [make('b', say(isSingle ? 'one-meets' : cheapest, values)), ' ', cost];
-  if (isSingle) return [make('b', say('one-misses', values))];
-  return [none, ' ', say('closest', values)];
+  if (recommendation.design || (hasHypothetical && isSingle && isPass(verdict.verdict)))
+    return [make('b', say(isSingle ? 'one-meets' : cheapest, values)), cost];
+
+  if (recommendation.for_tested_services)
+    return [none, untestedText(verdict.untested_services), say('for-tested', values)];
+  if (others?.design) return [none, ...restores, make('b', say('for-others', values)), cost];
+  if (!verdict.misses.length) return [none];
+  if (isSingle) return [make('b', say('one-misses', values)), ...restores];
+  return [none, ...restores, say('closest', values)];
+}
+
+/** Says whether the choice is firm. @param {Recommendation} recommendation */
+function confidenceText(recommendation) {
+  if (!areSet(currentTargets)) return null;
+  const { design, firm, contenders } = recommendation.for_other_classes ?? recommendation;
+  const { share_percent: share, level_percent: level } = currentTargets.confidence;
+  const chosen = recommendation.designs.find(entry => entry.architecture === design);
+  const open = chosen?.unconfirmed.find(one => !recommendation.beyond_restore.includes(one.class));
+
+  const key = firm ? 'firm' : open ? 'provisional' : 'confirmed';
+  const sentences = chosen ? [say(key, { share, level, runs: open?.runs ?? 0 })] : [];
+  if (contenders.length)
+    sentences.push(say('contenders', { names: contenders.map(called).join(say('comma')) }));
+  return sentences.length ? make('p', sentences.join(' ')) : null;
+}
+
+/** @param {Recommendation} recommendation */
+function divergenceWarning(recommendation) {
+  const design = assessment.designs.find(one => one.architecture === namedDesign(recommendation));
+  const risk = design?.split_brain[0];
+  if (!design || risk?.grade !== 3) return null;
+  const names = { design: called(design.architecture), disaster: named('disaster.', risk.disaster) };
+  const warning = say('diverges', { ...risk, ...names });
+  return make('p', [warning, ' ', named('mitigation.', risk.mitigation)], 'bad');
 }
 
 /** Describes the range of outcomes and names no winner. */
@@ -34,14 +84,14 @@ function tradeOffText() {
   const range = survivors.length ? survivors : points;
   if (!range.length) return assessment.classes.length ? [say('enter-targets')] : [];
   const [slowest, fastest] = [range[0], range[range.length - 1]];
-  const costs = range.map(({ design }) => design.annual_cost);
   const values = {
     event: say('after.' + headlineScope),
     slowest: formatFigure(slowest.outcome.rto),
     fastest: formatFigure(fastest.outcome.rto),
     rpo: formatFigure(slowest.outcome.rpo),
     design: called(slowest.design.architecture),
-    cost: unique([Math.min(...costs), Math.max(...costs)].map(formatMoney)).join(say('to')),
+    slowestCost: formatMoney(slowest.design.annual_cost),
+    fastestCost: formatMoney(fastest.design.annual_cost),
   };
   const lost = points.filter(point => !survivors.includes(point));
   const names = lost.map(({ design }) => called(design.architecture)).join(say('comma'));
@@ -74,6 +124,7 @@ function resultWarnings() {
     if (percent === null) continue;
     warnings.push(say('link-too-slow', { design: called(architecture), percent }));
   }
+  warnings.push(...assessment.designs.flatMap(designWarnings));
   const release = data.summary.simulated_by;
   if (release) warnings.unshift(say('simulated-by', { version: release.version }));
   const skipped = assessment.cells.filter(cell => cell.status === 'not-injected').length;
@@ -89,8 +140,11 @@ function renderConclusion(recommendation) {
   if (isFaultFree) {
     const hint = injectCommand ? [make('p', say('inject-hint')), command(injectCommand)] : null;
     fill('conclusion', [make('b', say('no-fault')), hint]);
+  } else if (recommendation) {
+    const answer = recommendationText(recommendation).flatMap(sentence => [sentence, ' ']);
+    fill('conclusion', [answer, confidenceText(recommendation), divergenceWarning(recommendation)]);
   } else {
-    fill('conclusion', recommendation ? recommendationText(recommendation) : tradeOffText());
+    fill('conclusion', tradeOffText());
   }
   fill('warnings', [lethal(), resultWarnings()]);
 }

@@ -12,6 +12,42 @@ interface Outcome {
   rpo: Figure;
 }
 
+type TargetVerdict = 'met' | 'provisionally-met' | 'unknown' | 'provisionally-missed' | 'missed';
+
+interface JudgedOutcome extends Outcome {
+  median: Figure | undefined;
+  /** On the RTO and on the RPO. */
+  verdicts: TargetVerdict[];
+  hasTarget: boolean;
+}
+
+interface Distribution {
+  runs: number;
+  median: Figure;
+  tail: Figure;
+  unknown_because: string | null;
+  thresholds: { from_s: number; verdict: TargetVerdict }[];
+}
+
+type Headline = Record<Measure, Distribution>;
+
+interface ServiceFigures extends Outcome {
+  resolution_s: number | null;
+  service_rto: Figure | null;
+  headline: Headline | null;
+  further_interruption_runs: number;
+  further_interruptions_s: number;
+  partial_outage_runs: number;
+  waiting_for: string[];
+  degraded_runs: number;
+  degradation: {
+    share_ppm: number;
+    added_delay_s: number;
+    duration_s: number;
+    censored: boolean;
+  } | null;
+}
+
 interface ClassOutcome extends Outcome {
   class: string;
   rto_disaster: string;
@@ -31,11 +67,15 @@ interface AssessedCell {
   status: 'assessed' | 'not-applicable' | 'not-injected';
   rto: Figure | null;
   rpo: Figure | null;
-  rto_phases: Phase[];
+  per_year: number | null;
+  headline: Headline | null;
+  headline_phases: Phase[];
+  lasts_whole_fault: boolean;
+  protected_again: Figure | null;
   rpo_phases: Phase[];
   resynchronisation_s: number | null;
   split_brain_grade: number;
-  services: Record<string, Outcome & { resolution_s: number | null }>;
+  services: Record<string, ServiceFigures>;
 }
 
 interface SplitBrainRisk {
@@ -59,9 +99,16 @@ interface Design {
   classes: ClassOutcome[];
   site_loss: ClassOutcome | null;
   split_brain: SplitBrainRisk[];
-  annual_downtime_s: number | null;
-  availability_ppm: number | null;
-  downtime_at_least: boolean;
+  headline: {
+    annual_downtime_s: number | null;
+    downtime_margin_s: number;
+    availability_ppm: number | null;
+    tier: number | null;
+  };
+  untested_services: string[];
+  protected_again: Figure | null;
+  is_slow_to_protect: boolean;
+  link_nearly_full_percent: number | null;
   permanent_loss_probability: number | null;
   write_latency: Latency[];
   read_latency: Latency[];
@@ -71,14 +118,17 @@ interface Design {
   stored_tb: number;
   changed_tb_per_day: number;
   link_carries_percent: number | null;
-  tier: number | null;
   objectives: { class: string | null; text: string; undecided: boolean }[];
 }
 
 interface Targets {
   rto_s: number | null;
   rpo_s: number | null;
+  rto_by_class: Partial<Record<string, number>>;
+  rpo_by_class: Partial<Record<string, number>>;
   downtime_cost: number | null;
+  full_recovery: boolean;
+  confidence: { share_percent: number; level_percent: number };
 }
 
 interface Miss {
@@ -87,19 +137,36 @@ interface Miss {
   value?: Figure;
   by_s?: number | null;
   text?: string;
-  undecided: boolean;
+  verdict: TargetVerdict;
+  runs?: number;
+  unknown_because?: string | null;
+  permanent_loss?: boolean;
+  lasts_whole_fault?: boolean;
 }
 
 interface Verdict {
   architecture: string;
   total_cost: number;
+  cost_margin: number;
+  verdict: TargetVerdict;
   misses: Miss[];
+  unconfirmed: Miss[];
+  untested_services: string[];
 }
 
-interface Recommendation {
+interface Choice {
   design: string | null;
+  firm: boolean;
+  contenders: string[];
+}
+
+interface Recommendation extends Choice {
+  beyond_restore: string[];
+  for_other_classes: Choice | null;
+  for_tested_services: string | null;
+  max_runs: number | null;
   closest: string | null;
-  by_class: { class: string; design: string | null }[];
+  by_class: { class: string; design: string | null; firm: boolean }[];
   designs: Verdict[];
 }
 
@@ -128,6 +195,8 @@ interface Assessment {
   classes: string[];
   cells: AssessedCell[];
   designs: Design[];
+  restore_limits: { class: string; rto: Figure }[];
+  recommendation: { max_runs: number | null } | null;
   tier_scale: {
     standard: string;
     superseded_by: string;
@@ -175,10 +244,25 @@ interface Quantile {
   censored: boolean;
 }
 
+interface ServiceStatistics {
+  runs: number;
+  rto: { p50: Quantile | null; max: Quantile };
+  service_downtime?: ServiceStatistics['rto'];
+  service_censored?: number;
+  service_noticed?: { events: number; of: number };
+}
+
+interface Year {
+  architecture: string;
+  service: string;
+  available_ppm: number;
+  at_least: boolean;
+}
+
 interface CellStatistics {
   not_applicable: string | null;
   objectives_missed: string[];
-  services: Record<string, { rto: { p50: Quantile | null; max: Quantile } }>;
+  services: Record<string, ServiceStatistics>;
 }
 
 declare const data: {
@@ -196,7 +280,8 @@ declare const data: {
       of: number;
       worst: { store: string; unit: string; lost: number; total: number };
     }[];
-    years: { architecture: string; service: string; available_ppm: number; at_least: boolean }[];
+    years: Year[];
+    service_years?: Year[];
     decision: {
       choices: {
         architecture: string;

@@ -16,6 +16,19 @@ const called = design =>
 const designLink = design =>
   make('a', called(design), '', { href: `#d${designs.indexOf(design)}`, title: design });
 
+/** @param {string} design */
+const cellsOfDesign = design => assessment.cells.filter(cell => cell.architecture === design);
+
+/** @param {Figure} left @param {Figure} right */
+function worstFirst(left, right) {
+  const openEnded = ['unknown', 'unbounded', 'permanent'];
+  return (
+    openEnded.indexOf(right.kind) - openEnded.indexOf(left.kind) ||
+    Number(right.s) - Number(left.s) ||
+    Number(left.kind === 'no-writes') - Number(right.kind === 'no-writes')
+  );
+}
+
 /** @param {number} value */
 const formatNumber = value => value.toLocaleString(state.language);
 
@@ -26,9 +39,9 @@ const formatEstimate = value =>
 /** @param {number} amount */
 const formatMoney = amount => `${formatEstimate(amount)}\u00a0${assessment.currency}`;
 
-/** Rounds down, so that any downtime shows. @param {number} ppm @param {boolean} isUpperBound */
+/** Never shows 100 %. @param {number} ppm @param {boolean} isUpperBound */
 const formatAvailability = (ppm, isUpperBound) =>
-  `${isUpperBound ? '≤\u00a0' : ''}${(Math.floor(ppm / 10) / 1000).toFixed(3)}\u00a0%`;
+  `${isUpperBound ? '≤\u00a0' : ''}${(Math.min(ppm, 999999) / 10000).toFixed(4)}\u00a0%`;
 
 /** @param {string[]} classes */
 const formatClasses = classes => classes.map(name => say('class.' + name)).join(say('comma'));

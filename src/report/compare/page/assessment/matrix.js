@@ -22,21 +22,14 @@ const matrixColumns = () =>
         label: called(design),
       }));
 
-/** @param {AssessedCell} cell @param {string | null} service @returns {Outcome[]} */
-function outcomesOf({ rto, rpo, services: byService }, service) {
-  if (!rto || !rpo) return [];
-  if (service === null) return [{ rto, rpo }];
-  return service in byService ? [byService[service]] : [];
-}
+const hasTimeTargets = () => areSet(currentTargets);
 
-const hasTimeTargets = () => currentTargets.rto_s !== null || currentTargets.rpo_s !== null;
-
-/** Without targets, the shade shows only the size of the RTO. @param {Outcome} outcome */
+/** Without targets, the shade shows only the size of the RTO. @param {JudgedOutcome} outcome */
 function shadeOf(outcome) {
   if (hasTimeTargets()) {
-    const missed = MEASURES.filter(key => exceeds(outcome[key], currentTargets[`${key}_s`]));
-    if (!missed.length) return 'met';
-    return missed.every(key => isUncertain(outcome[key])) ? 'undecided' : 'missed';
+    const verdict = worstVerdict(outcome.verdicts);
+    if (!outcome.hasTarget) return '';
+    return isPass(verdict) ? 'met' : verdict === 'unknown' ? 'undecided' : 'missed';
   }
   if (outcome.rto.s === null) return 'undecided';
   return outcome.rto.s <= 600 ? 'fast' : outcome.rto.s <= 14400 ? 'medium' : 'slow';
@@ -50,7 +43,7 @@ function shadeOf(outcome) {
  */
 function matrixCell(candidates, { design, service, label }, isCheapest) {
   const own = candidates.filter(cell => cell.architecture === design);
-  const outcome = worstOutcome(own.flatMap(cell => outcomesOf(cell, service)));
+  const outcome = worstOutcome(own, service);
   const indexes = own.map(cell => assessment.cells.indexOf(cell));
   const href = `#c${indexes[0]}${service ? '-' + service : ''}`;
   if (!outcome) {
@@ -63,11 +56,15 @@ function matrixCell(candidates, { design, service, label }, isCheapest) {
   }
   const grade = Math.max(...own.map(cell => cell.split_brain_grade));
   const missesObjective = indexes.some(index => cells[index].objectives_missed.length);
+  const isDegraded = own
+    .flatMap(cell => Object.entries(cell.services))
+    .some(([name, figures]) => (service ?? name) === name && figures.degraded_runs);
   const content = [
     MEASURES.map(key =>
       make('span', [make('abbr', key.toUpperCase()), ' ', judgedFigure(outcome, key)]),
     ),
     grade ? make('small', say('grade.' + grade), grade > 1 ? 'bad' : '') : null,
+    isDegraded && !isStrict ? make('small', say('degraded'), 'screen-only') : null,
     missesObjective ? make('small', say('missed'), 'bad') : null,
     isCheapest ? make('small', say('class-cheapest'), 'good') : null,
   ];

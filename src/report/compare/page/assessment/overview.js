@@ -9,45 +9,77 @@ const designsByCost = [...assessment.designs].sort(
   (left, right) => left.annual_cost - right.annual_cost,
 );
 
-/** The worst RTO and the worst RPO. @param {Outcome[]} outcomes @returns {Outcome | null} */
-function worstOutcome(outcomes) {
-  if (!outcomes.length) return null;
-  const openEnded = ['unknown', 'unbounded', 'permanent'];
-  /** @param {Figure} left @param {Figure} right */
-  const worstFirst = (left, right) =>
-    openEnded.indexOf(right.kind) - openEnded.indexOf(left.kind) ||
-    Number(right.s) - Number(left.s) ||
-    Number(left.kind === 'no-writes') - Number(right.kind === 'no-writes');
-  const [rto, rpo] = MEASURES.map(key => outcomes.map(outcome => outcome[key]).sort(worstFirst)[0]);
-  return { rto, rpo };
+/**
+ * The worst figures and verdicts among some cells, for one service or for all.
+ * @param {AssessedCell[]} candidates
+ * @param {string | null} service
+ * @returns {JudgedOutcome | null}
+ */
+function worstOutcome(candidates, service) {
+  const found = candidates.flatMap(cell => {
+    const { rto, rpo, headline } = (service === null ? cell : cell.services[service]) ?? {};
+    if (!rto || !rpo) return [];
+    const verdicts = MEASURES.map(key =>
+      // A service that only reads has no RPO of its own.
+      headline && !(service && key === 'rpo' && rpo.kind === 'no-writes')
+        ? lookUp(headline, key, targetFor(currentTargets, key, cell.class))
+        : 'met',
+    );
+    return { rto: headline?.rto.tail ?? rto, median: headline?.rto.median, rpo, verdicts };
+  });
+  if (!found.length) return null;
+
+  const [rto, rpo] = MEASURES.map(key => found.map(entry => entry[key]).sort(worstFirst)[0]);
+  return {
+    rto,
+    rpo,
+    median: found.flatMap(entry => entry.median ?? []).sort(worstFirst)[0],
+    verdicts: MEASURES.map((_, index) => worstVerdict(found.map(entry => entry.verdicts[index]))),
+    hasTarget: candidates.some(cell => covers(currentTargets, String(cell.class))),
+  };
 }
 
 /** @param {Design} design */
-const headlineOutcome = design =>
-  headlineScope === 'worst' ? worstOutcome(design.classes) : design.site_loss;
+function headlineOutcome({ architecture, site_loss }) {
+  const own = cellsOfDesign(architecture).filter(cell =>
+    headlineScope === 'worst' ? cell.class : cell.class === site_loss?.class,
+  );
+  return worstOutcome(own, null);
+}
 
-/** A figure, marked if it misses its target. @param {Outcome} outcome @param {Measure} measure */
+/** Marks a figure that misses its target. @param {JudgedOutcome} outcome @param {Measure} measure */
 function judgedFigure(outcome, measure) {
-  const figure = outcome[measure];
-  const isMiss = exceeds(figure, currentTargets[`${measure}_s`]);
-  const mark = isMiss ? (isUncertain(figure) ? '\u00a0?' : '\u00a0✗') : '';
-  return make('b', formatFigure(figure) + mark, isMiss || figure.kind === 'permanent' ? 'bad' : '');
+  const [figure, verdict] = [outcome[measure], outcome.verdicts[MEASURES.indexOf(measure)]];
+  const mark = isPass(verdict) ? '' : verdict === 'unknown' ? '\u00a0?' : '\u00a0✗';
+  return make('b', formatFigure(figure) + mark, mark || figure.kind === 'permanent' ? 'bad' : '');
 }
 
 /** @param {string} design @param {Recommendation | null} recommendation */
 function verdictLabel(design, recommendation) {
   const verdict = recommendation?.designs.find(entry => entry.architecture === design);
-  if (!verdict) return null;
-  const missed = missedClasses(verdict);
-  if (!missed.length) {
-    const isPick = recommendation?.design === design && designs.length > 1;
-    return make('small', say(isPick ? 'verdict-cheapest' : 'verdict-meets'), 'verdict good');
+  if (!recommendation || !verdict) return null;
+  const isContender = recommendation.max_runs && recommendation.contenders.includes(design);
+  if (verdict.verdict === 'met' || (isPass(verdict.verdict) && !isContender)) {
+    const isPick = recommendation.design === design && designs.length > 1;
+    const text = say(isPick ? 'verdict-cheapest' : 'verdict-meets');
+    return make('small', [text, verdict.verdict === 'met' ? '' : say('so-far')], 'verdict good');
   }
-  const key = verdict.misses.every(miss => miss.undecided) ? 'verdict-undecided' : 'verdict-misses';
-  const counts = { count: missed.length, of: assessment.classes.length };
+  if (verdict.untested_services.length && !verdict.misses.length)
+    return make('small', untestedText(verdict.untested_services), 'verdict bad');
+
+  const open = verdict.misses.length ? verdict.misses : verdict.unconfirmed;
+  const missed = unique(open.map(miss => miss.class));
+  const key = isContender || verdict.verdict === 'unknown' ? 'verdict-undecided' : 'verdict-misses';
+  const counts = { count: missed.length, of: recommendation.by_class.length };
   const classes = missed.length > 2 ? say('class-count', counts) : formatClasses(missed);
   return make('small', say(key, { classes }), 'verdict bad');
 }
+
+/** The runs per design and disaster, in ascending order. */
+const runCounts = assessment.cells
+  .filter(cell => cell.status === 'assessed')
+  .map(cell => cell.headline?.rto.runs ?? data.summary.runs)
+  .sort((left, right) => left - right);
 
 /** @param {Design} design */
 function splitBrainLabel({ split_brain: [risk], classes }) {
@@ -60,13 +92,18 @@ function splitBrainLabel({ split_brain: [risk], classes }) {
 }
 
 /** @param {Design} design */
-function availabilityLabel(design) {
-  if (design.availability_ppm === null) return '–';
+function availabilityLabel({ headline }) {
+  if (headline.availability_ppm === null) return '–';
   return [
-    formatAvailability(design.availability_ppm, design.downtime_at_least),
-    make('small', say('down-a-year', { time: span(design.annual_downtime_s ?? 0) })),
+    formatAvailability(headline.availability_ppm, false),
+    make('small', say('down-a-year', { time: span(headline.annual_downtime_s ?? 0) })),
   ];
 }
+
+const hasTiers = assessment.designs.some(design => design.headline.tier !== null);
+
+/** @param {Design} design */
+const tierLabel = ({ headline: { tier } }) => (tier === null ? '–' : tier || say('no-tier'));
 
 /** @param {Latency | undefined} latency */
 function latencyLabel(latency) {
@@ -93,7 +130,10 @@ function overviewRow(design, index, recommendation) {
       designLink(design.architecture),
       verdictLabel(design.architecture, recommendation),
     ],
-    outcome ? judgedFigure(outcome, 'rto') : '–',
+    [
+      outcome ? judgedFigure(outcome, 'rto') : '–',
+      outcome?.median ? make('small', `p50\u00a0${formatFigure(outcome.median)}`) : null,
+    ],
     [
       outcome ? judgedFigure(outcome, 'rpo') : '–',
       design.permanent_loss_probability
@@ -107,35 +147,40 @@ function overviewRow(design, index, recommendation) {
       make('b', design.annual_cost ? formatEstimate(design.annual_cost) : '–'),
       currentTargets.downtime_cost ? make('small', say('with-downtime', { total })) : null,
     ],
+    ...(hasTiers ? [tierLabel(design)] : []),
   ];
 }
 
 /** @param {Recommendation | null} recommendation */
 function renderOverview(recommendation) {
+  const rated = assessment.cells.filter(cell => cell.per_year !== null && cell.rto);
+  const count = unique(rated.map(cell => cell.disaster)).length;
   const headings = [
     say('design'),
-    ...MEASURES.map(key => say('headline.' + headlineScope, { measure: key.toUpperCase() })),
+    ...[`RTO\u00a0${tailName}`, 'RPO'].map(measure => say('headline.' + headlineScope, { measure })),
     say('split-brain'),
-    say('availability'),
+    say(count ? 'availability-tested' : 'availability', { count }),
     say('latency'),
     say('cost-a-year', { currency: assessment.currency }),
+    ...(hasTiers ? [say('tier')] : []),
   ];
   const rows = designsByCost.map((design, index) => overviewRow(design, index, recommendation));
   fill('overview', [dataTable(headings, rows, 'overview'), recoveryChart(recommendation)]);
 
   /** @param {'stored_tb' | 'changed_tb_per_day'} key */
   const volume = key => unique(designsByCost.map(design => formatNumber(design[key]))).join(' / ');
-  const { runs } = data.summary;
+  const runs = unique([runCounts.at(0), runCounts.at(-1)]).join('–') || data.summary.runs;
   const timed = designsByCost.flatMap(({ write_latency: [first] }) =>
     first ? named('service.', first.service) : [],
   );
   fill('basis', [
     ['rto', 'rpo', 'split'].map(term => [
       make('b', say('term.' + term)),
-      `${say('colon')}${say('short.' + term)} `,
+      `${say('colon')}${term === 'rto' ? levelText() : say('short.' + term)} `,
     ]),
-    say(runs < 20 ? 'basis-worst' : 'basis-p95', { runs }),
+    say('basis-runs', { runs, tail: tailName }),
     ' ',
+    count ? say('basis-availability') + ' ' : '',
     timed.length ? say('basis-latency', { services: unique(timed).join(' / ') }) + ' ' : '',
     designsByCost.some(design => design.stored_tb)
       ? say('basis-data', { stored: volume('stored_tb'), changed: volume('changed_tb_per_day') })

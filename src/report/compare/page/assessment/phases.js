@@ -8,6 +8,15 @@ const phaseRow = ({ name, s, computed }) =>
     make('td', span(s)),
   ]);
 
+/** @param {string} title @param {Figure} figure @param {Phase[]} phases */
+const figureRow = (title, figure, phases) => [
+  make('tr', [
+    make('th', make('b', title), '', { colspan: 2 }),
+    make('td', make('b', formatFigure(figure))),
+  ]),
+  ...phases.filter(phase => phase.s >= 0.005).map(phaseRow),
+];
+
 /** @param {AssessedCell} cell */
 const destroyedData = cell =>
   (data.summary.destroyed_data ?? [])
@@ -20,20 +29,22 @@ const destroyedData = cell =>
 /** @param {number} index The cell's position in the summary. */
 function cellBreakdown(index) {
   const cell = assessment.cells[index];
-  const rows = outcomesOf(cell, null).flatMap(outcome =>
-    MEASURES.map(measure => [
-      make('tr', [
-        make('th', make('b', say('term.' + measure)), '', { colspan: 2 }),
-        make('td', make('b', formatFigure(outcome[measure]))),
-      ]),
-      cell[`${measure}_phases`].filter(phase => phase.s >= 0.005).map(phaseRow),
-    ]),
-  );
-  const time = cell.resynchronisation_s;
+  const outcome = worstOutcome([cell], null);
+  const rows = outcome && [
+    figureRow(`${say('term.rto')} ${tailName}`, outcome.rto, cell.headline_phases),
+    cell.rto && !isStrict ? figureRow(`${say('full-recovery')} p95`, cell.rto, []) : null,
+    figureRow(say('term.rpo'), outcome.rpo, cell.rpo_phases),
+  ];
+
+  const { resynchronisation_s: time, protected_again: exposure } = cell;
+  const reason = unknownReason(cell);
   return make('div', [
     make('table', rows, 'numbers breakdown'),
+    reason ? make('p', [say('figure.unknown'), say('colon'), reason], 'bad sentence') : null,
+    make('ul', impactList(cell)),
     destroyedData(cell),
     time ? make('p', say('resynchronisation', { time: span(time) }), 'faint') : null,
+    exposure ? make('p', say('protected-again', { time: formatFigure(exposure) }), 'faint') : null,
     make('h3', say('simulated-runs')),
     make('p', say('simulated-only'), 'faint'),
   ]);

@@ -1,5 +1,18 @@
 // One table for several systems: each service's median RTO, with control and data plane apart.
 
+/** @param {ServiceStatistics} strict @param {ServiceFigures} figures */
+const atHeadlineLevel = (strict, figures) =>
+  isStrict || !strict.service_downtime
+    ? strict
+    : {
+        ...strict,
+        rto: strict.service_downtime,
+        censored: strict.service_censored,
+        noticed: strict.service_noticed,
+        partial: figures.partial_outage_runs,
+        fitful: figures.further_interruption_runs,
+      };
+
 /** @param {PlaneRow} row @param {string} disaster */
 function planeCell({ architecture, service }, disaster) {
   const index = assessment.cells.findIndex(
@@ -8,17 +21,20 @@ function planeCell({ architecture, service }, disaster) {
   const label = { 'data-label': named('disaster.', disaster) };
   const figures = assessment.cells[index]?.services[service];
   if (!figures) return make('td', make('div', say('not-run')), 'lacking', label);
-  const statistics = cells[index].services[service];
+  const statistics = atHeadlineLevel(cells[index].services[service], figures);
   const { s, censored } = statistics.rto.p50 ?? statistics.rto.max;
   const bound = s && !statistics.rto.p50 ? '≤\u00a0' : '';
   const splitBrain = splits(cells[index], service).map(([, grade, { events, of }]) =>
     flag(events, of, say('grade.' + grade), grade > 1 ? 'bad' : 'doubt'),
   );
-  const value = make(s === 0 ? 'span' : 'b', bound + reached(s, censored, figures.resolution_s));
+  const isUnknown = figures.headline?.rto.tail.kind === 'unknown';
+  const known = bound + reached(s, censored, figures.resolution_s);
+  const value = make(s === 0 ? 'span' : 'b', isUnknown ? say('figure.unknown') : known);
+  const degraded = flag(figures.degraded_runs, statistics.runs, say('degraded'), '');
   const href = `#c${index}-${service}`;
   const shade = s === 0 ? 'fast' : s !== null && s <= 60 ? 'medium' : 'slow';
-  const link = make('a', [value, flags(statistics), splitBrain], '', { href });
-  return make('td', link, `shade ${shade}`, label);
+  const link = make('a', [value, flags(statistics), degraded, splitBrain], '', { href });
+  return make('td', link, `shade ${isUnknown ? 'undecided' : shade}`, label);
 }
 
 /** @param {PlaneRow[]} rows */
@@ -49,7 +65,7 @@ function renderPlanes() {
     .filter(design => design.about)
     .map(({ name, about }) => make('li', [make('b', called(name)), say('colon'), about]));
   fill('planes', [
-    make('p', say('planes-intro'), 'faint'),
+    make('p', [say('planes-intro'), ' RTO', say('colon'), levelText()], 'faint'),
     make('div', make('table', [make('thead', head), sections], 'matrix'), 'wide'),
     make('ul', notes, 'faint'),
   ]);

@@ -18,10 +18,13 @@ function linesByClass(items, describe) {
 }
 
 /** @param {Miss} miss */
-function describeMiss({ measure, value, by_s, text, undecided }) {
+function describeMiss({ measure, value, by_s, text, verdict, permanent_loss, lasts_whole_fault }) {
   if (measure === 'untested') return say('not-run');
+  if (permanent_loss) return say('figure.permanent');
   const subject = value ? `${measure.toUpperCase()} ${formatFigure(value)}` : String(text);
-  if (undecided) return say('miss-undecided', { subject });
+  if (verdict === 'unknown') return say('miss-undecided', { subject });
+  if (lasts_whole_fault) return say('whole-fault');
+  if (verdict !== 'missed') return subject + say('so-far');
   return by_s ? say('miss-by', { subject, by: span(by_s) }) : subject;
 }
 
@@ -33,7 +36,7 @@ const describeChange = ({ measure, from, to }) =>
 function missesSection(recommendation) {
   const rows = designsByCost.map(design => {
     const { misses } = recommendation.designs[assessment.designs.indexOf(design)];
-    const met = make('span', say('verdict-meets'), 'good');
+    const met = verdictLabel(design.architecture, recommendation);
     const name = designLink(design.architecture);
     return [name, misses.length ? linesByClass(misses, describeMiss) : met];
   });
@@ -83,7 +86,7 @@ function splitBrainSection() {
     });
   });
   const headings = ['design', 'effect', 'trigger', 'mitigation'].map(key => say(key));
-  const { runs } = data.summary;
+  const runs = runCounts[0] || data.summary.runs;
   const percent = (100 * (1 - 0.05 ** (1 / runs))).toPrecision(2);
   return [
     make('h2', say('split-brain-risk'), '', { id: 'split-brain' }),
@@ -95,7 +98,7 @@ function splitBrainSection() {
 /** @param {Recommendation | null} recommendation */
 function sensitivitySection(recommendation) {
   const heading = make('h2', say('sensitivity'));
-  if (targetsWereEdited()) return [heading, make('p', say('sensitivity-stale'), 'faint')];
+  if (!areOriginal(currentTargets)) return [heading, make('p', say('sensitivity-stale'), 'faint')];
   /** @param {string | null} design */
   const nameOf = design => (design === null ? say('no-design') : called(design));
   const effects = groupBy(assessment.sensitivity, entry =>

@@ -1,43 +1,75 @@
-// Applies the command line's recommendation rule to the targets that the reader enters.
-// tests/it/compare_page checks that the two agree.
-
-/** @param {Figure} figure @param {number | null} target */
-const exceeds = (figure, target) => target !== null && (figure.s === null || figure.s > target);
-
-/** Whether the true value could still be within a target. @param {Figure} figure */
-const isUncertain = figure => figure.kind === 'unknown' || figure.kind === 'below';
-
-/** The annual cost, including expected downtime. @param {Design} design @param {Targets} targets */
-const totalCost = (design, targets) =>
-  design.annual_cost +
-  Math.round(((targets.downtime_cost ?? 0) * (design.annual_downtime_s ?? 0)) / 3600);
-
-/**
- * @param {Design} design
- * @param {string} failureClass
- * @param {Targets} targets
- * @returns {Miss[]}
- */
-function findMisses(design, failureClass, targets) {
-  const outcome = design.classes.find(entry => entry.class === failureClass);
-  if (!outcome) return [{ class: failureClass, measure: 'untested', undecided: true }];
-  /** @type {Miss[]} */
-  const misses = [];
-  for (const measure of MEASURES) {
-    const [value, target] = [outcome[measure], targets[`${measure}_s`]];
-    if (!exceeds(value, target)) continue;
-    const by_s = value.kind === 'value' ? Number(value.s) - Number(target) : null;
-    misses.push({ class: failureClass, measure, value, by_s, undecided: isUncertain(value) });
-  }
-  for (const { class: scope, text, undecided } of design.objectives) {
-    if (scope === null || scope === failureClass)
-      misses.push({ class: failureClass, measure: 'objective', text, undecided });
-  }
-  return misses;
-}
+// Chooses a design as the command line does. tests/it/compare_page checks that the two agree.
 
 /** @param {Verdict} verdict */
 const missedClasses = verdict => unique(verdict.misses.map(miss => miss.class));
+
+/** @param {Verdict} design @param {string[]} classes */
+function verdictIn({ misses, unconfirmed }, classes) {
+  const open = [...misses, ...unconfirmed].filter(miss => classes.includes(miss.class));
+  return worstVerdict(open.map(miss => miss.verdict));
+}
+
+/** Whether a design may be named although it misses a target. @param {Verdict} design */
+const isFallback = ({ misses, untested_services }) =>
+  !untested_services.length &&
+  !misses.some(miss => miss.permanent_loss || miss.unknown_because || miss.measure === 'untested');
+
+/**
+ * @param {Verdict[]} byCost
+ * @param {(design: Verdict) => TargetVerdict} verdictOf
+ * @param {boolean} needsConfidence
+ * @returns {Choice}
+ */
+function selectDesign(byCost, verdictOf, needsConfidence) {
+  const open = byCost.filter(design => verdictOf(design) !== 'missed');
+  const chosen = open.find(design =>
+    needsConfidence ? verdictOf(design) === 'met' : isPass(verdictOf(design)),
+  );
+  const limit = chosen ? chosen.total_cost + chosen.cost_margin : Infinity;
+  const position = open.findIndex(design => design === chosen);
+  const contenders = open.filter(
+    (design, index) =>
+      index < position || (index > position && design.total_cost - design.cost_margin < limit),
+  );
+  return {
+    design: chosen?.architecture ?? null,
+    firm: !!chosen && verdictOf(chosen) === 'met' && !contenders.length,
+    contenders: contenders.map(design => design.architecture),
+  };
+}
+
+/**
+ * What comes nearest when no design is recommended.
+ * @param {Verdict[]} byCost
+ * @param {string[]} classes
+ * @param {Targets} targets
+ * @param {boolean} needsConfidence
+ */
+function fallbacks(byCost, classes, targets, needsConfidence) {
+  const near = byCost
+    .filter(design => isFallback(design) && missedClasses(design).length < classes.length)
+    .sort((left, right) => missedClasses(left).length - missedClasses(right).length);
+  const passing = byCost.find(design => !design.misses.length);
+
+  const beyond = assessment.restore_limits
+    .filter(limit => !(limit.class in targets.rto_by_class))
+    .filter(limit => Number(limit.rto.s) > (targets.rto_s ?? Infinity))
+    .map(limit => limit.class);
+  const others = classes.filter(name => !beyond.includes(name));
+  /** @param {Verdict} design */
+  const inOthers = design =>
+    design.misses.some(miss => miss.permanent_loss)
+      ? 'missed'
+      : worstVerdict([verdictIn(design, others), isFallback(design) ? 'met' : 'unknown']);
+
+  return {
+    closest: near.at(0)?.architecture ?? null,
+    for_tested_services: passing?.untested_services.length ? passing.architecture : null,
+    beyond_restore: beyond,
+    for_other_classes:
+      beyond.length && others.length ? selectDesign(byCost, inOthers, needsConfidence) : null,
+  };
+}
 
 /**
  * Returns null if there is nothing to judge the designs by.
@@ -45,28 +77,40 @@ const missedClasses = verdict => unique(verdict.misses.map(miss => miss.class));
  * @returns {Recommendation | null}
  */
 function recommend(targets) {
-  const { classes } = assessment;
-  const hasTargets = targets.rto_s !== null || targets.rpo_s !== null || assessment.has_objectives;
-  if (!classes.length || !hasTargets) return null;
-  const verdicts = assessment.designs.map(design => ({
-    architecture: design.architecture,
-    total_cost: totalCost(design, targets),
-    misses: classes.flatMap(name => findMisses(design, name, targets)),
-  }));
+  const { classes: injected, has_objectives } = assessment;
+  if (!injected.length || !(areSet(targets) || has_objectives)) return null;
+  const classes = FAILURE_CLASSES.filter(
+    name =>
+      (injected.includes(name) && (has_objectives || covers(targets, name))) ||
+      MEASURES.some(measure => name in targets[`${measure}_by_class`]),
+  );
+
+  // Runs were added only for the command line's targets. Others are judged as under --runs.
+  const maxRuns = areOriginal(targets) ? (assessment.recommendation?.max_runs ?? null) : null;
+  const needsConfidence = maxRuns !== null;
+  const verdicts = assessment.designs.map(design => judgeDesign(design, classes, targets));
   const deployable = verdicts.filter(verdict => !isHypothetical(verdict.architecture));
   const byCost = deployable.sort((left, right) => left.total_cost - right.total_cost);
-  /** @param {(missed: string[]) => boolean} accepts */
-  const cheapest = accepts =>
-    byCost.find(verdict => accepts(missedClasses(verdict)))?.architecture ?? null;
-  const fewest = Math.min(...deployable.map(verdict => missedClasses(verdict).length));
-  const hasClosest = 0 < fewest && fewest < classes.length;
+  const choice = selectDesign(byCost, design => design.verdict, needsConfidence);
+
   return {
-    design: cheapest(missed => !missed.length),
-    closest: hasClosest ? cheapest(missed => missed.length === fewest) : null,
-    by_class: classes.map(name => ({
-      class: name,
-      design: cheapest(missed => !missed.includes(name)),
-    })),
+    ...choice,
+    ...(choice.design
+      ? { closest: null, for_tested_services: null, beyond_restore: [], for_other_classes: null }
+      : fallbacks(byCost, classes, targets, needsConfidence)),
+    firm: choice.firm && areSet(targets),
+    max_runs: maxRuns,
+    by_class: classes.map(name => {
+      const { design, firm } = selectDesign(byCost, one => verdictIn(one, [name]), needsConfidence);
+      return { class: name, design, firm: firm && covers(targets, name) };
+    }),
     designs: verdicts,
   };
 }
+
+/** The design put forward, for all classes or for some. @param {Recommendation | null} answer */
+const namedDesign = answer =>
+  answer?.design ??
+  answer?.for_other_classes?.design ??
+  answer?.for_tested_services ??
+  answer?.closest;

@@ -30,28 +30,64 @@ function durationArgument(seconds) {
   return unit ? `${seconds / TIME_UNITS[unit]}${unit}` : `${seconds}s`;
 }
 
-const targetsWereEdited = () =>
-  JSON.stringify(currentTargets) !== JSON.stringify(assessment.targets);
+/** Whether these are the targets of the command line. @param {Targets} targets */
+const areOriginal = targets =>
+  targets.downtime_cost === assessment.targets.downtime_cost &&
+  MEASURES.every(key => targetsArgument(targets, key) === targetsArgument(assessment.targets, key));
 
-/** @param {keyof Targets} key @param {string} example */
-function targetInput(key, example) {
-  const isAmount = key === 'downtime_cost';
-  const initial = currentTargets[key];
+/** For example `30m, site=4h`. @param {Targets} targets @param {Measure} measure */
+function targetsArgument(targets, measure) {
+  const bare = targets[`${measure}_s`];
+  const own = classTargets(targets, measure).map(([name, s]) => `${name}=${durationArgument(s)}`);
+  return [...(bare === null ? [] : [durationArgument(bare)]), ...own].join(', ');
+}
+
+/** @param {Targets} targets @param {Measure} measure @returns {[string, number][]} */
+function classTargets(targets, measure) {
+  const own = targets[`${measure}_by_class`];
+  return FAILURE_CLASSES.filter(name => name in own).map(name => [name, Number(own[name])]);
+}
+
+/** Reads `30m,site=4h`, or gives null. @param {Measure} measure @param {string} text */
+function parseTargets(measure, text) {
+  /** @type {Record<string, number>} */
+  const found = {};
+  for (const part of text.split(',').filter(Boolean)) {
+    const [, name = 'bare', duration] = /^(?:([a-z]+)=)?(.+)$/.exec(part) ?? [];
+    if (name in found || (part.includes('=') && !FAILURE_CLASSES.includes(name))) return null;
+    found[name] = parseDuration(duration);
+  }
+  if (!Object.values(found).every(Number.isFinite)) return null;
+
+  const { bare = null, ...byClass } = found;
+  return { [`${measure}_s`]: bare, [`${measure}_by_class`]: byClass };
+}
+
+/** @param {string} text */
+function parseCost(text) {
+  const cost = text ? parseAmount(text) : null;
+  return Number.isFinite(cost ?? 0) ? { downtime_cost: cost } : null;
+}
+
+/** @param {Measure | null} measure Null for the cost of downtime. @param {string} example */
+function targetInput(measure, example) {
+  const key = measure ? `${measure}_s` : 'downtime_cost';
+  const initial = measure ? targetsArgument(currentTargets, measure) : currentTargets.downtime_cost;
   const input = make('input', '', '', {
     name: key,
     placeholder: say('for-example', { example }),
     autocomplete: 'off',
-    value: initial === null ? '' : isAmount ? initial : durationArgument(initial),
+    value: initial ?? '',
   });
   const error = make('small', '', 'bad', { role: 'alert' });
   input.oninput = () => {
     const text = input.value.normalize('NFKC').toLowerCase().replace(/\s/g, '');
-    const value = text ? (isAmount ? parseAmount : parseDuration)(text) : null;
-    const isValid = value === null || Number.isFinite(value);
+    const value = measure ? parseTargets(measure, text) : parseCost(text);
+    const isValid = value !== null;
     input.setAttribute('aria-invalid', String(!isValid));
     error.textContent = isValid ? '' : say('invalid-input', { example });
     if (!isValid) return;
-    currentTargets[key] = value;
+    Object.assign(currentTargets, value);
     renderVerdicts();
   };
   return make('label', [say('target.' + key, { currency: assessment.currency }), input, error]);
@@ -60,9 +96,9 @@ function targetInput(key, example) {
 function renderTargets() {
   $('targets').hidden = !assessment.classes.length;
   fill('targets', [
-    targetInput('rto_s', '30m'),
-    targetInput('rpo_s', '5m'),
-    targetInput('downtime_cost', '50000'),
+    targetInput('rto', '30m, site=4h'),
+    targetInput('rpo', '5m'),
+    targetInput(null, '50000'),
   ]);
 }
 

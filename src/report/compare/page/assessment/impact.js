@@ -1,0 +1,64 @@
+// What the headline RTO counts, and what it leaves out.
+
+const isStrict = assessment.targets.full_recovery;
+const levelText = () => say(isStrict ? 'level-strict' : 'level-service');
+const tailName = `p${assessment.targets.confidence.share_percent}`;
+
+/** @param {ServiceFigures} service */
+function impactTexts(service) {
+  const { degradation, waiting_for: waits } = service;
+  const of = service.headline?.rto.runs ?? 0;
+  const lines = [];
+  if (degradation) {
+    const values = {
+      percent: Number((degradation.share_ppm / 10000).toPrecision(2)),
+      delay: span(degradation.added_delay_s),
+      time: (degradation.censored ? '≥\u00a0' : '') + span(degradation.duration_s),
+    };
+    lines.push(say('impact-degraded', { ...values, runs: service.degraded_runs, of }));
+  }
+  if (service.partial_outage_runs)
+    lines.push(say('impact-partial', { runs: service.partial_outage_runs, of }));
+  if (service.further_interruption_runs && service.service_rto) {
+    const [rto, time] = [formatFigure(service.service_rto), span(service.further_interruptions_s)];
+    lines.push(say('impact-further', { rto, time, runs: service.further_interruption_runs, of }));
+  }
+  if (waits.length) lines.push(say('impact-waiting', { what: waits.join(say('semicolon')) }));
+  return lines;
+}
+
+/** @param {AssessedCell} cell */
+const impactList = cell =>
+  Object.entries(cell.services).flatMap(([name, service]) =>
+    impactTexts(service).map(text =>
+      make('li', [make('b', named('service.', name)), say('colon'), text]),
+    ),
+  );
+
+/** @param {AssessedCell} cell */
+function unknownReason({ headline, class: failureClass }) {
+  const all = headline && failureClass ? [headline.rto, headline.rpo] : [];
+  return all.find(entry => entry.tail.kind === 'unknown')?.unknown_because ?? null;
+}
+
+/** Unknown results, untested services and a long time without protection. @param {Design} design */
+function designWarnings(design) {
+  const lines = [];
+  const unknown = cellsOfDesign(design.architecture).filter(unknownReason);
+  if (unknown.length) {
+    const names = unknown.map(cell => named('disaster.', cell.disaster)).join(say('comma'));
+    lines.push(say('unknown-under', { names, reason: String(unknownReason(unknown[0])) }));
+  }
+  if (design.untested_services.length && areSet(currentTargets))
+    lines.push(untestedText(design.untested_services));
+
+  const percent = design.link_nearly_full_percent;
+  if (percent !== null) lines.push(say('link-nearly-full', { percent }));
+  if (design.protected_again && (design.is_slow_to_protect || percent !== null))
+    lines.push(say('protected-again', { time: formatFigure(design.protected_again) }));
+  return lines.length ? [called(design.architecture) + say('colon') + lines.join(' ')] : [];
+}
+
+/** @param {string[]} names */
+const untestedText = names =>
+  say('untested', { names: names.map(name => named('service.', name)).join(say('comma')) });
