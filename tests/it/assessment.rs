@@ -57,10 +57,14 @@ fn files(folder: &Folder) -> [String; 4] {
         .map(|(name, text)| folder.file(&format!("{name}.toml"), text))
 }
 
-/// Returns summary.json, the text and the exit status.
 fn compare(folder: &Folder, files: &[String], flags: &str) -> (Value, String, i32) {
+    compare_with(folder, files, &format!("--runs 2 {flags}"))
+}
+
+/// Returns summary.json, the text and the exit status.
+pub(super) fn compare_with(folder: &Folder, files: &[String], flags: &str) -> (Value, String, i32) {
     let out = folder.path("out").to_string_lossy().into_owned();
-    let mut arguments = vec!["compare", "--runs", "2", "--out", &out];
+    let mut arguments = vec!["compare", "--out", &out];
     arguments.extend(files.iter().map(String::as_str).chain(flags.split_whitespace()));
     let (text, errors, status) = outcome(&arguments);
     assert!([0, 1, 3].contains(&status), "{errors}");
@@ -113,7 +117,8 @@ fn recovery_and_cost_follow_the_volumes() {
     }
     let released = &summary["cells"][1]["services"]["hdfs-write"]["rto"]["max"]["s"];
     assert_eq!(number(released), number(&cells[1]["rto"]["s"]));
-    assert_eq!(summary["decision"]["advice"], json!([]));
+    assert_eq!(summary["decision"]["advice"][0]["why"], "best");
+    assert_eq!(summary["cells"][2]["level"], 5);
     assert!(status == 0 && summary["assessment"]["recommendation"].is_null());
     assert!(
         text.contains("What each step up from single buys") && text.lines().count() < 30,
@@ -138,7 +143,7 @@ fn recommends_the_cheapest_design_that_meets_the_targets() {
     let (summary, text, status) = fire("--rto 10d --rpo 5m");
     let answer = &summary["assessment"]["recommendation"];
     assert!(status == 0 && text.starts_with("Recommended: cold,"), "{text}");
-    assert_eq!(answer["by_class"], json!([{ "class": "site", "design": "cold" }]));
+    assert_eq!(answer["by_class"], json!([{ "class": "site", "design": "cold", "firm": false }]));
     assert_eq!(number(&answer["designs"][0]["misses"][0]["by_s"]), 20.0 * DAY + RESTORE);
     assert_eq!(summary["decision"]["advice"][0]["architecture"], "cold");
     let changes = json!({
@@ -147,6 +152,37 @@ fn recommends_the_cheapest_design_that_meets_the_targets() {
     assert_eq!(summary["assessment"]["sensitivity"][0], changes);
     assert_eq!(summary["cells"][2]["verdicts"]["violated"], 0, "the loss is within the target");
     assert!(fire("--rto 10d --downtime-cost 1e5").1.starts_with("Recommended: warm,"));
+}
+
+#[test]
+fn permanent_loss_meets_no_target() {
+    let (_, text, _) = fire("--rto 1000d");
+    assert!(
+        text.starts_with("Recommended: cold,") && text.contains("site: permanent loss"),
+        "{text}"
+    );
+}
+
+#[test]
+fn restore_beyond_a_bare_target_is_reported_for_its_class() {
+    let folder = Folder::new();
+    let [single, cold, _, fire] = files(&folder);
+    let files = [single, cold, fire, folder.file("kill.toml", KILL)];
+    let (summary, text, status) = compare(&folder, &files, "--rto 1h");
+    let answer = &summary["assessment"]["recommendation"];
+    assert_eq!((&answer["beyond_restore"], status), (&json!(["site"]), 1), "{text}");
+    assert_eq!(answer["for_other_classes"]["design"], "cold", "single loses its data");
+    crate::compare_page::assert_page_agrees(&folder, "Best for the other classes: “cold”");
+
+    let (_, text, status) = compare(&folder, &files, "--rto 1h --rto site=10d");
+    assert!(status == 0 && text.contains("RTO 60 min (site: 10 d)"), "{text}");
+}
+
+#[test]
+fn nearly_full_link_is_a_risk() {
+    // 900 TB through the spare 0.1 Gbit/s, after 30 days of rebuilding.
+    let (_, text, _) = fire("--set data.replication_gbit_s=1.1");
+    assert!(text.contains("a link is 91 % full; time until protected again: 863"), "{text}");
 }
 
 #[test]
@@ -252,7 +288,7 @@ fn unnoticed_outage_is_an_upper_bound() {
     let files = [folder.file("a.toml", SMALL), folder.file("pause.toml", &pause)];
     let (summary, text, _) = compare(&folder, &files, "");
     assert_eq!(summary["assessment"]["cells"][0]["rto"], json!({ "kind": "below", "s": 2.0 }));
-    assert!(text.matches("< 2 s").count() == 3, "overview, details and conclusion: {text}");
+    assert!(text.matches("< 2 s").count() == 4, "overview, details, median and tail: {text}");
     assert_eq!(compare(&folder, &files, "--rto 1s").2, 3);
 }
 

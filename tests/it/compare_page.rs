@@ -101,6 +101,23 @@ static OVERVIEW: LazyLock<String> = LazyLock::new(|| {
 const ENTER: &str = "const enter = values => document.querySelectorAll('#targets input').forEach(
     (input, index) => { input.value = values[index]; input.dispatchEvent(new Event('input')); });";
 
+/// Defines `digest`, the parts of a recommendation on which page and command line must agree.
+const DIGEST: &str = "const digest = answer => [answer.design, answer.firm, answer.contenders,
+    answer.closest, answer.beyond_restore, answer.for_other_classes, answer.for_tested_services,
+    answer.by_class, answer.designs.map(design => [design.total_cost, design.verdict,
+      [...design.misses, ...design.unconfirmed].map(miss =>
+        [miss.class, miss.measure, miss.by_s?.toFixed(2), miss.verdict])])];";
+
+/// Checks the page in `out` against the command line, for the targets that it was made with.
+#[track_caller]
+pub(super) fn assert_page_agrees(folder: &Folder, conclusion: &str) {
+    const SCRIPT: &str = "return [digest(recommend(currentTargets)),
+        digest(assessment.recommendation), text('#conclusion')]";
+    let seen = probe(&folder.read("out/report.html"), &format!("{DIGEST}{SCRIPT}"));
+    assert_eq!(seen[0], seen[1]);
+    assert_contains(&seen[2], conclusion);
+}
+
 #[track_caller]
 fn assert_contains(text: &Value, part: &str) {
     assert!(text.as_str().is_some_and(|text| text.contains(part)), "{part} is not in {text}");
@@ -147,19 +164,23 @@ fn comparison_page_is_interactive_and_bilingual() {
     let design = &summary["assessment"]["designs"][0];
     let cost = seen["bill"][1].as_str().expect("a cost").replace(',', "");
     assert_eq!(cost, design["annual_cost"].to_string());
-    let ppm = design["availability_ppm"].as_u64().expect("millionths");
-    assert_contains(&seen["year"][1], &format!("{}.{:03}", ppm / 10_000, ppm % 10_000 / 10));
+    let ppm = design["headline"]["availability_ppm"].as_u64().expect("millionths");
+    assert_contains(&seen["year"][1], &format!("{}.{:04}", ppm / 10_000, ppm % 10_000));
 }
 
 #[test]
 fn page_and_command_line_recommend_the_same() {
-    const TARGETS: [[&str; 3]; 5] =
-        [["1h", "", ""], ["1h", "0s", "1000000"], ["4m", "5m", ""], ["1m", "", ""], ["1s", "", ""]];
+    const TARGETS: [[&str; 3]; 8] = [
+        ["1h", "", ""],
+        ["1h", "0s", "1000000"],
+        ["4m", "5m", ""],
+        ["1m", "", ""],
+        ["1s", "", ""],
+        ["4m,host=1h", "", ""],
+        ["host=1h", "", ""],
+        ["1h", "site=0s", ""],
+    ];
     const SCRIPT: &str = "
-        const digest = answer => [answer.design, answer.closest,
-          answer.by_class.map(entry => [entry.class, entry.design]),
-          answer.designs.map(design => [design.total_cost, design.misses.map(miss =>
-            [miss.class, miss.measure, miss.by_s?.toFixed(2), miss.undecided])])];
         return cases.map(([values, expected]) => {
           enter(values);
           return [digest(recommend(currentTargets)), digest(expected), text('#conclusion')];
@@ -184,17 +205,19 @@ fn page_and_command_line_recommend_the_same() {
         let mut arguments = vec!["compare", "--runs=2", "--format=json", "--out", &out];
         arguments.extend(files.iter().map(String::as_str));
         let flags = ["--rto", "--rpo", "--downtime-cost"].into_iter().zip(values);
-        arguments.extend(flags.filter(|(_, value)| !value.is_empty()).flat_map(<[_; 2]>::from));
+        for (flag, list) in flags {
+            arguments.extend(list.split_terminator(',').flat_map(|value| [flag, value]));
+        }
         let (summary, stderr, _) = outcome(&arguments);
         let mut summary: Value = serde_json::from_str(&summary).expect(&stderr);
         summary["assessment"]["recommendation"].take()
     };
     let cases = TARGETS.map(|values| (values, recommendation(values)));
     let picks = cases.each_ref().map(|(_, answer)| &answer["design"]);
-    assert_eq!(json!(picks), json!(["single", "pair", "pair", null, null]));
+    assert_eq!(json!(picks), json!(["single", "pair", "pair", null, null, "pair", "single", null]));
 
     assert_eq!(recommendation([""; 3]), Value::Null);
-    let script = format!("const cases = {}; {ENTER} {SCRIPT}", json!(cases));
+    let script = format!("const cases = {}; {ENTER} {DIGEST} {SCRIPT}", json!(cases));
     let seen = probe(&folder.read("out/report.html"), &script);
     for (index, pick) in picks.into_iter().enumerate() {
         assert_eq!(seen[index][0], seen[index][1], "{:?}", TARGETS[index]);
@@ -213,7 +236,7 @@ fn overview_leads_with_the_conclusion() {
           .map(selector => visible(selector).length);
         seen.links = ['g.synchronous', 'g.asynchronous'].map(link => visible(link).length > 0);
         visible('.group button')[2].click();
-        enter(['4 h', '1h 30min', '']);
+        enter(['4 h, logical=2d', '1h 30min', '']);
         seen.warm = visible('.disaster [data-label=\"Warm standby\"]')
           .map(cell => cell.className + cell.textContent.replace(/[\\d.]+\\s\\w+?(?=R|$)/g, 'N'));
         seen.fits = $('overview').getBoundingClientRect().bottom + scrollY < 700;

@@ -41,7 +41,7 @@ fn single_run_is_marked_unreliable() {
     let design = folder.file("one.toml", SMALL);
     let kill = folder.file("kill.toml", &format!("every = \"365d\"\n{KILL}"));
     let (text, _) = compared(&folder, &[&design, &kill, "--runs", "1"]);
-    assert!(text.contains("1 run (too few to rely on)") && text.contains("± ?"), "{text}");
+    assert!(text.contains("1 run per case (too few to rely on)") && text.contains("± ?"), "{text}");
     assert!(!text.contains("Recommended"), "{text}");
 }
 

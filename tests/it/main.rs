@@ -13,6 +13,7 @@ mod check_lines;
 mod claims;
 mod cli;
 mod compare_page;
+mod confidence;
 mod database;
 mod decisions;
 mod determinism;

@@ -271,10 +271,7 @@ pub(super) fn describe(
         service_downtime: Some(summed.p95_rto(None)),
         rpo_phases: rpo.map(|estimate| estimate.rpo_phases.clone()).unwrap_or_default(),
         resynchronisation_s: records.iter().filter_map(|run| model.resynchronisation(run)).max(),
-        protected_again: records
-            .iter()
-            .filter_map(|run| model.resynchronisation(run).map(|time| Figure::value(time.0)))
-            .max(),
+        protected_again: records.iter().filter_map(|run| model.protected_again(run)).max(),
         downtime_s: Some(Seconds(mean(strict.downtimes()))),
         split_brain_grade: resources.map(|resource| resource.found.grade()).max().unwrap_or(0),
         rpo_target_s: rpo.and_then(target),
