@@ -240,6 +240,13 @@ pub(super) const CASES: &[(&str, Case)] = &[
         "routers/unmonitored-namenode",
         Set(ROUTERS, &["config.hdfs.dfs.federation.router.monitor.namenode=nn1"]),
     ),
+    (
+        "routers/single-monitor",
+        Set(
+            ROUTERS,
+            &["topology.roles.router=2", "config.hdfs.dfs.federation.router.monitor.namenode=\"\""],
+        ),
+    ),
     ("routers/no-isolation", Set(TENANTS, &["topology.roles.router=4"])),
     (
         "routers/too-few-handlers",

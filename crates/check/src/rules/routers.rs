@@ -26,6 +26,12 @@ const UNMONITORED: Rule = Rule {
     because: "routers call only the NameNodes in the state store, and by default each registers \
               only the one on its own host",
 };
+const SINGLE_MONITOR: Rule = Rule {
+    id: "routers/single-monitor",
+    severity: Severity::Warning,
+    title: "only one router monitors a NameNode",
+    because: "when that router stops, the NameNode's registration expires for all routers",
+};
 const STALE_CACHE: Rule = Rule {
     id: "routers/cache-goes-stale",
     severity: Severity::Lethal,
@@ -83,6 +89,7 @@ pub(super) const FAMILY: Family = Family {
         &NO_FAIRNESS,
         &FEW_HANDLERS,
         &REPEATED,
+        &SINGLE_MONITOR,
     ],
     find,
 };
@@ -103,7 +110,7 @@ fn find(design: &Design<'_>) -> Vec<Finding> {
     let checker = Checker { design, routers, config, groups };
     let found = [
         checker.single(),
-        checker.unmonitored(),
+        checker.unmonitored().or_else(|| checker.single_monitor()),
         checker.stale_cache(),
         checker.expires(),
         checker.state_store(),
@@ -157,32 +164,83 @@ impl Checker<'_> {
         Some(finding.with_reproduction(repro))
     }
 
-    fn unmonitored(&self) -> Option<Finding> {
+    /// The first NameNode on a known host that exactly `count` routers monitor, and those routers.
+    fn monitored_by(&self, count: usize) -> Option<(&ProcessSpec, Vec<&ProcessSpec>)> {
         let design = self.design;
-        let is_monitored = |namenode: &ProcessSpec| {
-            self.routers.iter().any(|router| {
+        let mut known =
+            design.of_role("namenode").filter(|it| !design.host(it).starts_with("unknown-"));
+        known.find_map(|namenode| {
+            let mut routers = self.routers.clone();
+            routers.retain(|router| {
                 let config = design.scenario.settings.config_of(router);
                 let is_local = router.host == namenode.host;
                 monitors(&config, namenode.group.as_deref(), &namenode.name, is_local)
-            })
-        };
-        let is_known = |namenode: &ProcessSpec| !design.host(namenode).starts_with("unknown-");
-        let missed = design.of_role("namenode").find(|it| is_known(it) && !is_monitored(it))?;
-        let entry = |ProcessSpec { name, group, .. }: &ProcessSpec| {
-            let Some(group) = group else { return name.clone() };
-            let is_own_id = design
-                .all_of(&format!("dfs.namenode.rpc-address.{group}.{name}"))
-                .any(|setting| setting.name == setting.key);
-            let id = name.strip_prefix(&format!("{group}-")).filter(|_| !is_own_id);
-            format!("{group}.{}", id.unwrap_or(name))
-        };
-        let key = keys::MONITOR_NAMENODE.name;
-        let all = Vec::from_iter(design.of_role("namenode").map(entry)).join(",");
+            });
+            (routers.len() == count).then_some((namenode, routers))
+        })
+    }
+
+    /// How `dfs.federation.router.monitor.namenode` names a NameNode.
+    fn entry(&self, ProcessSpec { name, group, .. }: &ProcessSpec) -> String {
+        let Some(group) = group else { return name.clone() };
+        let is_own_id = self
+            .design
+            .all_of(&format!("dfs.namenode.rpc-address.{group}.{name}"))
+            .any(|setting| setting.name == setting.key);
+        let id = name.strip_prefix(&format!("{group}-")).filter(|_| !is_own_id);
+        format!("{group}.{}", id.unwrap_or(name))
+    }
+
+    fn all_entries(&self) -> String {
+        Vec::from_iter(self.design.of_role("namenode").map(|it| self.entry(it))).join(",")
+    }
+
+    fn single_monitor(&self) -> Option<Finding> {
+        // A single router has its own finding.
+        let (namenode, routers) = self.monitored_by(1).filter(|_| 1 < self.routers.len())?;
+        let (key, all) = (keys::MONITOR_NAMENODE.name, self.all_entries());
+        let expiry = self.config.get(keys::MEMBERSHIP_EXPIRATION);
+        let finding = self.about(&SINGLE_MONITOR, &[key]).explain(
+            format!(
+                "If {} stops while {} is active, the other routers lose the nameservice after \
+                 about {} s, and no failover occurs.",
+                routers[0].name,
+                self.entry(namenode),
+                seconds(expiry)
+            ),
+            format!("{key} = {all}"),
+        );
+
+        let peers = self.design.of_role("namenode");
+        let peers = peers.filter(|it| it.group == namenode.group && it.name != namenode.name);
+        let mut faults = Vec::from_iter(peers.map(|it| fault("kill", &it.name, "10s", "never")));
+        faults.push(fault("kill", &routers[0].name, "2m", "never"));
+        let description =
+            format!("{} is killed while {} is active", routers[0].name, namenode.name);
+        let load = Workload::Writers(namenode.group.as_deref());
+        let minutes = (expiry + self.config.get(keys::CACHE_TTL)).as_millis() / 60_000 + 6;
+        let repro = Reproduction::new(&description, load, &faults, Symptom::Outage)
+            .set(format!("run.horizon={minutes}m"))
+            .with_fix(vec![hadoop(key, &all)]);
+        let is_shown = minutes <= 60 && self.can_take_over(namenode);
+        Some(Finding { drill: is_shown.then_some(repro), ..finding })
+    }
+
+    fn can_take_over(&self, namenode: &ProcessSpec) -> bool {
+        self.design.nameservices().iter().any(|service| {
+            can_fail_over(self.design, service)
+                && service.namenodes.iter().any(|it| it.name == namenode.name)
+        })
+    }
+
+    fn unmonitored(&self) -> Option<Finding> {
+        let (design, (missed, _)) = (self.design, self.monitored_by(0)?);
+        let (key, all) = (keys::MONITOR_NAMENODE.name, self.all_entries());
         let finding = self.about(&UNMONITORED, &[key]).explain(
             format!(
                 "Unless another router's file lists {}, no call reaches it. While it is active, \
                  its nameservice is unavailable.",
-                entry(missed)
+                self.entry(missed)
             ),
             format!("{key} = {all}"),
         );
@@ -193,11 +251,7 @@ impl Checker<'_> {
         let load = Workload::Writers(missed.group.as_deref());
         let repro = Reproduction::new(&description, load, &faults, Symptom::Outage);
         let repro = repro.with_fix(vec![hadoop(key, &all)]);
-        let takes_over = design.nameservices().iter().any(|service| {
-            can_fail_over(design, service)
-                && service.namenodes.iter().any(|it| it.name == missed.name)
-        });
-        Some(Finding { drill: takes_over.then_some(repro), ..finding })
+        Some(Finding { drill: self.can_take_over(missed).then_some(repro), ..finding })
     }
 
     fn stale_cache(&self) -> Option<Finding> {
