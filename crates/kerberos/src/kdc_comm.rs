@@ -24,7 +24,7 @@ pub(crate) const TIMEOUT_NAME: &str = "kdc_timeout";
 /// A host's `krb5.conf`.
 #[derive(Clone, Debug)]
 pub(crate) struct Krb5Conf {
-    kdcs: Arc<[ProcessId]>,
+    pub(crate) kdcs: Arc<[ProcessId]>,
     timeout: SimDuration,
     attempts: u64,
     pub(crate) lifetime: SimDuration,

@@ -15,3 +15,5 @@ mod ticket;
 mod wire;
 
 pub use placement::add_security;
+#[doc(hidden)]
+pub use placement::realm_of;

@@ -1,7 +1,8 @@
 //! Decides which processes get the security layer, and which files configure each.
 
-use hadr_core::engine::Process;
 use hadr_core::engine::config::{Config, Profile};
+use hadr_core::engine::id::ProcessId;
+use hadr_core::engine::{Process, SimDuration};
 use hadr_core::model::{Placed, Population, Registry};
 use hadr_hdfs::keys::security::{HTTP_POLICY, USES_TOKEN};
 use hadr_hms::service_keys::{METASTORE_SSL, SERVER2_SSL};
@@ -33,15 +34,48 @@ pub fn add_security(
     placed: &Placed,
     population: &Population,
 ) -> Box<dyn Process> {
+    match security_of(placed, population) {
+        Some((policy, krb5, renewer)) => Box::new(Secured::new(process, policy, krb5, renewer)),
+        None => process,
+    }
+}
+
+/// The KDCs that a process asks and the lifetime of its tickets, if it uses Kerberos.
+pub fn realm_of<'a>(
+    placed: &Placed,
+    population: &'a Population,
+) -> Option<(Vec<&'a Placed>, SimDuration)> {
+    let (policy, krb5, _) = security_of(placed, population)?;
+    let kdcs = krb5.kdcs.iter().filter_map(|kdc| population.of_process(*kdc));
+    policy.uses_kerberos().then(|| (kdcs.collect(), krb5.lifetime))
+}
+
+/// The servers that a process calls on a timer: for log rolls, journal syncs, checkpoints and copies.
+fn periodic_peers(placed: &Placed, population: &Population) -> Vec<ProcessId> {
+    let roles: &[&str] = match placed.role.as_str() {
+        "namenode" => &["namenode", "journalnode", "secondary-namenode"],
+        "journalnode" => &["journalnode"],
+        "fsimage-backup" => &["namenode", "journalnode"],
+        "secondary-namenode" | "distcp" | "snapshot-policy" => &["namenode"],
+        "hive-repl" | "hive-compactor" => &["metastore"],
+        _ => &[],
+    };
+    roles.iter().flat_map(|role| population.of_role(role)).map(|peer| peer.process).collect()
+}
+
+fn security_of(
+    placed: &Placed,
+    population: &Population,
+) -> Option<(Policy, Krb5Conf, Option<TokenRenewer>)> {
     let has_kdc = population.of_role(KDC).next().is_some();
     if !has_kdc && !TLS_SERVERS.iter().flat_map(|role| population.of_role(role)).any(serves_tls) {
-        return process;
+        return None;
     }
     let registry = Registry::builtin();
     let family_of =
         |placed: &Placed| registry.role(&placed.built_by).map_or("", |role| role.family);
     if UNSECURED_FAMILIES.contains(&family_of(placed)) {
-        return process;
+        return None;
     }
     // A process reads the files of another family as the nearest member of that family does.
     let config_of = |family: &str| {
@@ -53,11 +87,12 @@ pub fn add_security(
     let group = placed.group.as_deref();
     let hadoop = config_of("hadoop").scoped(group, Some(&placed.name));
     let krb5 = Krb5Conf::read(&config_of("krb5"), group, population);
-    let policy = Policy::read(placed, &hadoop, &config_of("hive"), has_kdc);
+    let mut policy = Policy::read(placed, &hadoop, &config_of("hive"), has_kdc);
+    policy.periodic_peers = periodic_peers(placed, population);
     let uses_token = policy.rpc.kerberos
         && placed.load.is_some()
         && family_of(placed) == "hadoop"
         && hadoop.get(USES_TOKEN);
     let renewer = uses_token.then(|| TokenRenewer::new(&hadoop, group, population)).flatten();
-    Box::new(Secured::new(process, policy, krb5, renewer))
+    Some((policy, krb5, renewer))
 }

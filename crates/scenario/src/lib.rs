@@ -27,6 +27,8 @@ pub mod serialize;
 mod shrink;
 pub mod syntax;
 pub mod vocabulary;
+#[doc(hidden)]
+pub mod warm_up;
 
 pub use model::{Disaster, Scenario};
 pub use reader::raw_settings::{RawSetting, SourceSpan};

@@ -57,9 +57,14 @@ impl Login {
     }
 
     /// Grants the first login of a run, because a real KDC is up before its cluster starts.
-    pub(super) fn assume_logged_in(&mut self, ctx: &mut Ctx<'_>) {
+    ///
+    /// A daemon that has been running also has tickets for the `peers` that it calls periodically.
+    /// Without them, a KDC outage would do more harm the sooner it followed the start.
+    pub(super) fn assume_logged_in(&mut self, peers: &[ProcessId], ctx: &mut Ctx<'_>) {
         self.last_attempt = Some(ctx.now().monotonic);
-        self.store(Ticket::new(ctx.calendar_time(), self.kdcs.conf.lifetime), ctx);
+        let ticket = Ticket::new(ctx.calendar_time(), self.kdcs.conf.lifetime);
+        self.store(ticket, ctx);
+        peers.iter().for_each(|peer| self.cache_ticket(*peer, ticket));
     }
 
     /// Keys from a keytab outlast the ticket.

@@ -65,7 +65,11 @@ impl Secured {
 
     fn on_started(&mut self, ctx: &mut Ctx<'_>) {
         if self.policy.uses_kerberos() {
-            if ctx.starts() == 1 { self.login.assume_logged_in(ctx) } else { self.login.force(ctx) }
+            if ctx.starts() == 1 {
+                self.login.assume_logged_in(&self.policy.periodic_peers, ctx)
+            } else {
+                self.login.force(ctx)
+            }
         }
         if !(self.policy.is_daemon && self.login.is_in_progress()) {
             self.start_inner(ctx);

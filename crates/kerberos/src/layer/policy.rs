@@ -5,6 +5,7 @@ use std::sync::Arc;
 use hadr_core::engine::SimDuration;
 use hadr_core::engine::config::Config;
 use hadr_core::engine::ctx::handshake::Carrier;
+use hadr_core::engine::id::ProcessId;
 use hadr_core::model::Placed;
 use hadr_hdfs::keys::security as keys;
 use hadr_hms::service_keys as hive_keys;
@@ -64,6 +65,8 @@ pub(crate) struct Policy {
     pub(super) allows_simple: bool,
     pub(super) certificate_lifetime: SimDuration,
     pub(super) handshake_work: SimDuration,
+    /// The servers for which the process has tickets at the start of a run.
+    pub(crate) periodic_peers: Vec<ProcessId>,
 }
 
 impl Policy {
@@ -113,10 +116,11 @@ impl Policy {
             allows_simple: hadoop.get(keys::FALLBACK_TO_SIMPLE),
             certificate_lifetime,
             handshake_work,
+            periodic_peers: Vec::new(),
         }
     }
 
-    pub(super) const fn uses_kerberos(&self) -> bool {
+    pub(crate) const fn uses_kerberos(&self) -> bool {
         self.rpc.kerberos || self.metastore.kerberos || self.jdbc.kerberos
     }
 

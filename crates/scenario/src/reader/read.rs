@@ -176,7 +176,7 @@ fn read_root(
     let mut sizes = read_sizes(fields, vocabulary);
     sizes.extend(read_recovery(fields, &topology)?);
     sizes.extend(read_disk_space(fields, &topology)?);
-    let scenario = Scenario {
+    let mut scenario = Scenario {
         name,
         about,
         hash: redacted_hash(root, vocabulary),
@@ -191,6 +191,7 @@ fn read_root(
         finding: fields.table("finding").map(read_finding),
         topology,
     };
+    scenario.run.warm_up = crate::warm_up::needed(&scenario, vocabulary);
     Ok((Document::Scenario(Box::new(scenario)), unused))
 }
 
