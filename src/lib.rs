@@ -33,6 +33,7 @@ pub mod compare;
 mod compat;
 mod error;
 pub mod extend;
+mod fault_coverage;
 mod files;
 mod folders;
 pub mod fuzz;

@@ -3,6 +3,8 @@
 use std::collections::BTreeSet;
 
 use hadr_core::model::Registry;
+use hadr_hdfs::keys::security::AUTHENTICATION;
+use hadr_hms::service_keys::{METASTORE_SASL, SERVER2_AUTHENTICATION};
 use hadr_runner::is_hypothetical;
 use hadr_scenario::Scenario;
 use hadr_scenario::syntax::diagnostic::shortened;
@@ -16,6 +18,8 @@ const UNREAD_KEYS: [&str; 5] = [
     hadr_zookeeper::keys::QUORUM_CNXN_TIMEOUT_MS.name,
 ];
 
+/// The run did not test what the scenario asks for. Such a warning is never abbreviated.
+pub(crate) const NOT_MODELLED: &str = "not-modelled";
 pub(crate) const HYPOTHETICAL: &str = "hypothetical";
 pub(crate) const HYPOTHETICAL_NOTE: &str =
     "hypothetical design, in no release; assumptions: docs/guides/research-designs.md";
@@ -23,7 +27,7 @@ pub(crate) const HYPOTHETICAL_NOTE: &str =
 /// A caveat that is shown with a result. It does not change the verdict.
 #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize)]
 pub(crate) struct Warning {
-    /// `hypothetical`, `ignored-setting` or `simplification`.
+    /// `hypothetical`, `not-modelled`, `ignored-setting` or `simplification`.
     pub(crate) kind: &'static str,
     pub(crate) message: String,
 }
@@ -31,6 +35,8 @@ pub(crate) struct Warning {
 /// Returns the warnings of a scenario.
 pub(crate) fn warnings(scenario: &Scenario, registry: &Registry) -> Vec<Warning> {
     let by_kind = [
+        (NOT_MODELLED, crate::fault_coverage::warnings(scenario)),
+        (NOT_MODELLED, Vec::from_iter(kerberos_without_kdc(scenario))),
         ("ignored-setting", Vec::from_iter(ignored_settings(scenario))),
         ("simplification", crate::simplifications::warnings(scenario)),
     ];
@@ -45,6 +51,24 @@ pub(crate) fn warnings(scenario: &Scenario, registry: &Registry) -> Vec<Warning>
 pub(crate) fn hypothetical(scenario: &Scenario, registry: &Registry) -> Option<Warning> {
     is_hypothetical(scenario, registry)
         .then(|| Warning { kind: HYPOTHETICAL, message: HYPOTHETICAL_NOTE.to_owned() })
+}
+
+/// Without a KDC, the models ignore the settings that enable Kerberos.
+fn kerberos_without_kdc(scenario: &Scenario) -> Option<String> {
+    let processes = &scenario.topology.processes;
+    let is_secure = processes.iter().any(|process| {
+        let config = || scenario.settings.config_of(process);
+        let names_kerberos = |methods: String| methods.to_ascii_lowercase().contains("kerberos");
+        match process.role.as_str() {
+            "namenode" | "resourcemanager" => names_kerberos(config().get(AUTHENTICATION)),
+            "hiveserver2" => names_kerberos(config().get(SERVER2_AUTHENTICATION)),
+            "metastore" => config().get(METASTORE_SASL),
+            _ => false,
+        }
+    });
+    let message =
+        "Kerberos is not modelled without a kdc role: clock skew and lost KDCs do no harm";
+    (is_secure && processes.iter().all(|process| process.role != "kdc")).then(|| message.to_owned())
 }
 
 /// Names the settings that were given but are not modelled. Values may be secrets.

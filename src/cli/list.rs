@@ -16,12 +16,12 @@ use serde_json::{Value, json};
 
 use super::common::{Format, print};
 use super::{Cli, Failure, Outcome};
-use crate::builtin;
 use crate::command_line::program;
 use crate::load::read;
 use crate::report::check::text::label;
 use crate::report::format::columns;
 use crate::report::pretty;
+use crate::{builtin, fault_coverage};
 
 /// List built-in scenarios, faults, configuration keys and other names
 #[derive(Args)]
@@ -49,6 +49,10 @@ enum Topic {
     Services,
     /// Kinds of fault
     Faults,
+    /// Groups of faults that act through the same mechanism
+    FaultFamilies,
+    /// Whether each family is modelled, harmless or not modelled, by system
+    FaultCoverage,
     /// Fault targets that are resolved at run time, such as active-namenode
     Selectors,
     /// Operator commands that an `admin` fault can run
@@ -219,6 +223,11 @@ impl Topic {
             Topic::Properties => described!(PROPERTIES.iter()),
             Topic::Bugs => described!(registry.bugs()),
             Topic::Faults => Table::new(DESCRIBED, FAULTS.iter().map(|&(name, text)| [name, text])),
+            Topic::FaultFamilies => Table::new(DESCRIBED, fault_coverage::families()),
+            Topic::FaultCoverage => Table::new(
+                ["system", "family", "role", "coverage", "reason"],
+                fault_coverage::rows(registry),
+            ),
             Topic::Tracepoints => {
                 steps(registry.tracepoints().map(|spec| (spec.name, spec.ends_phase, spec.meaning)))
             }

@@ -3,6 +3,7 @@
 //! `docs/systems/README.md` lists these simplifications. A rule looks at the planned faults, so its
 //! warning applies to every run of the scenario.
 
+mod copies;
 mod databases;
 mod hadoop;
 mod plan;
@@ -13,7 +14,7 @@ mod tests;
 
 use hadr_scenario::model::Scenario;
 
-use self::plan::Plan;
+pub(crate) use self::plan::{Plan, is_failure, majority};
 
 struct Rule {
     applies: fn(&Plan<'_>) -> bool,
@@ -25,5 +26,6 @@ pub(crate) fn warnings(scenario: &Scenario) -> Vec<String> {
     let plan = Plan::of(scenario);
     let rules =
         [hadoop::RULES, databases::RULES, routing::RULES, resources::RULES].into_iter().flatten();
-    rules.filter(|rule| (rule.applies)(&plan)).map(|rule| rule.warning.to_string()).collect()
+    let met = rules.filter(|rule| (rule.applies)(&plan));
+    met.map(|rule| rule.warning.to_string()).chain(copies::warning(&plan)).collect()
 }

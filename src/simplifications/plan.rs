@@ -9,17 +9,17 @@ use hadr_core::model::{Registry, SelectionRule};
 use hadr_faults::{End, Fault, Group, Kind, Pick};
 use hadr_scenario::model::{ProcessSpec, Restart, Scenario};
 
-pub(super) struct Plan<'a> {
+pub(crate) struct Plan<'a> {
     pub(super) scenario: &'a Scenario,
-    registry: Registry,
+    pub(crate) registry: Registry,
 }
 
 impl<'a> Plan<'a> {
-    pub(super) fn of(scenario: &'a Scenario) -> Plan<'a> {
+    pub(crate) fn of(scenario: &'a Scenario) -> Plan<'a> {
         Plan { scenario, registry: Registry::builtin() }
     }
 
-    pub(super) fn processes(&self) -> impl Iterator<Item = &'a ProcessSpec> {
+    pub(crate) fn processes(&self) -> impl Iterator<Item = &'a ProcessSpec> {
         self.scenario.topology.processes.iter()
     }
 
@@ -28,7 +28,7 @@ impl<'a> Plan<'a> {
         self.processes().filter(move |process| process.built_by == role)
     }
 
-    pub(super) fn has(&self, role: &'static str) -> bool {
+    pub(crate) fn has(&self, role: &'static str) -> bool {
         self.all(role).next().is_some()
     }
 
@@ -50,7 +50,7 @@ impl<'a> Plan<'a> {
         self.scenario.faults.iter().filter(move |fault| self.hits(fault, process))
     }
 
-    pub(super) fn hits(&self, fault: &Fault, process: &ProcessSpec) -> bool {
+    pub(crate) fn hits(&self, fault: &Fault, process: &ProcessSpec) -> bool {
         let spares_host = matches!(
             fault.kind,
             Kind::Kill
@@ -85,7 +85,7 @@ impl<'a> Plan<'a> {
     }
 
     /// Whether the matching faults together hit `enough(size)` processes of one of a role's groups.
-    pub(super) fn hits_many(
+    pub(crate) fn hits_many(
         &self,
         role: &'static str,
         enough: fn(usize) -> usize,
@@ -133,7 +133,7 @@ impl<'a> Plan<'a> {
     }
 
     /// Whether the fault ends the process, and the process then starts again.
-    pub(super) fn restarts(&self, fault: &Fault, process: &ProcessSpec) -> bool {
+    pub(crate) fn restarts(&self, fault: &Fault, process: &ProcessSpec) -> bool {
         let is_supervised = fault.kind == Kind::Kill && process.restart != Restart::None;
         is_crash(fault) && (ends(fault) || is_supervised) && self.hits(fault, process)
     }
@@ -192,7 +192,7 @@ fn selected_max(group: &Group, pick: Pick, size: usize) -> Option<usize> {
     })
 }
 
-pub(super) const fn majority(size: usize) -> usize {
+pub(crate) const fn majority(size: usize) -> usize {
     size / 2 + 1
 }
 
@@ -238,6 +238,6 @@ pub(super) const fn is_partition(fault: &Fault) -> bool {
 }
 
 /// Whether the fault can make its target unavailable.
-pub(super) const fn is_failure(fault: &Fault) -> bool {
+pub(crate) const fn is_failure(fault: &Fault) -> bool {
     is_crash(fault) || is_pause(fault) || is_partition(fault)
 }

@@ -265,6 +265,11 @@ impl Screen<'_> {
             let text = assumptions[..assumptions.len().min(limit)].join("; ");
             self.wrap(None, "assumed: ", &(text + &more(assumptions.len())));
         }
+        let (untested, warnings): (Vec<_>, Vec<_>) =
+            warnings.iter().partition(|one| one.kind == crate::warnings::NOT_MODELLED);
+        for warning in untested {
+            self.wrap(Some(Ink::Doubt), "warning: ", &warning.message);
+        }
         if !warnings.is_empty() {
             let first = warnings.iter().take(limit).map(|one| clipped(&one.message, 150));
             let text = Vec::from_iter(first).join("; ") + &more(warnings.len());

@@ -115,7 +115,7 @@ function warningsOfKind(kind) {
 
 function resultWarnings() {
   /** @type {Content[]} */
-  const warnings = warningsOfKind('ignored-setting');
+  const warnings = ['not-modelled', 'ignored-setting'].flatMap(warningsOfKind);
   if (designs.some(isHypothetical)) warnings.unshift(say('hypothetical-note'));
   const count = warningsOfKind('simplification').length;
   if (count)
