@@ -31,6 +31,7 @@ pub mod cli;
 mod command_line;
 pub mod compare;
 mod compat;
+mod consequences;
 mod error;
 pub mod extend;
 mod fault_coverage;

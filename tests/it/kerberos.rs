@@ -31,7 +31,7 @@ fn clients_without_tokens_need_the_kdc() {
     assert_eq!(
         rto_s(
             "kerberos/token-survives-failover",
-            &["config.hdfs.hadr.client.uses-delegation=false"]
+            &["config.hdfs.hadr.client.uses-delegation=false", "fault.0.for=1h"]
         ),
         None
     );

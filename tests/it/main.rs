@@ -16,6 +16,7 @@ mod compare_page;
 mod confidence;
 mod database;
 mod decisions;
+mod delayed;
 mod determinism;
 mod dr_designs;
 mod earlier_release;

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use hadr_core::engine::time::SimDuration;
 use serde::{Deserialize, Serialize};
 
 use crate::repair::Repairs;
@@ -22,4 +23,6 @@ pub struct Evidence {
     pub read_resources: Option<BTreeSet<String>>,
     /// The delayed consequences of lasting faults that were still to come when the run ended.
     pub pending: Vec<String>,
+    /// The `run.horizon` that would include all of `pending`.
+    pub horizon_needed: Option<SimDuration>,
 }

@@ -77,6 +77,7 @@ impl Session {
         let holders = self.holders(hadr_core::history::Role::Active);
         let active_at_end = holders.into_iter().map(str::to_string).collect();
         let pending_command = self.injector.unfinished_command(&self.world);
+        let unseen = self.unseen_consequences();
         let has_failed =
             self.event_times.commands_failed == Some(true) && self.scenario.finding.is_none();
         let destroyed = self.audit_disks();
@@ -98,6 +99,7 @@ impl Session {
                 }
             }
         }
+        self.report_unseen(unseen, &mut record);
         record.gaps.extend(pending_command.map(|what| Gap::Unseen { what }));
         if has_failed
             && !record.faults.iter().any(FaultRecord::is_disruptive)

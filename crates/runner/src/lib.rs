@@ -23,6 +23,8 @@ pub mod lineage;
 pub mod livelock;
 pub mod monitor;
 pub mod objectives;
+#[doc(hidden)]
+pub mod pending;
 pub mod piped;
 pub mod record;
 #[doc(hidden)]

@@ -4,6 +4,7 @@
 
 mod actions;
 mod commands;
+mod lasting;
 mod misconfiguration;
 mod multi_step;
 mod network;
@@ -27,6 +28,7 @@ use hadr_faults::{
 };
 use hadr_scenario::Scenario;
 
+pub(crate) use self::lasting::LastingFault;
 use self::triggers::{Armed, Edge};
 use super::claims::Claims;
 use super::targets::{TargetResolver, Victims};
@@ -83,6 +85,8 @@ struct FaultState {
     /// For a network fault: the hosts that matched `from` but not `except` at injection.
     peer_hosts: Vec<HostId>,
     cuts: Vec<PartitionId>,
+    /// For a partition with a shape: the arrangement that was drawn.
+    sides: Vec<network::Sides>,
     /// The process that a rolling restart currently has stopped.
     taken_down: Option<ProcessId>,
     skip_reason: Option<SkipReason>,
@@ -164,6 +168,7 @@ impl FaultInjector {
                 injected: None,
                 peer_hosts: Vec::new(),
                 cuts: Vec::new(),
+                sides: Vec::new(),
                 taken_down: None,
                 skip_reason: None,
                 until: None,

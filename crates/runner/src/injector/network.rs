@@ -12,7 +12,7 @@ use super::{Action, FaultInjector, FaultState, InjectorReport};
 use crate::targets::{TargetResolver, Victims};
 
 /// The two sides of a partition.
-type Sides = (Vec<HostId>, Vec<HostId>);
+pub(super) type Sides = (Vec<HostId>, Vec<HostId>);
 
 impl FaultInjector {
     /// Partitions `hosts` from their peers or impairs their traffic. Returns `false` if there are
@@ -57,6 +57,7 @@ impl FaultInjector {
             return Err(SkipReason::TooFew);
         }
         state.cuts.extend(partitions.iter().map(|(one, other)| world.partition(one, other, true)));
+        state.sides = partitions;
         Ok(())
     }
 

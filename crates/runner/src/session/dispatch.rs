@@ -2,7 +2,7 @@
 
 use hadr_core::engine::encoded_event::Stamped;
 use hadr_core::engine::process::Tracepoint;
-use hadr_core::history::{HistoryEvent, kind};
+use hadr_core::history::{HistoryEvent, Role, kind};
 
 use super::Session;
 use crate::injector::FaultInjector;
@@ -62,6 +62,13 @@ impl Session {
     /// Handles an event that can fire a trigger.
     #[inline(never)]
     fn on_trigger_event(&mut self, entry: &Stamped, event: &HistoryEvent) {
+        if let HistoryEvent::RoleClaimed { role: Role::Active, .. }
+        | HistoryEvent::RoleLost { role: Role::Active, .. } = event
+        {
+            self.active_changed_at = Some(entry.at);
+            self.consequences_due.take();
+        }
+
         // A trigger's selector must match the role just gained or just lost, so apply gains before
         // it and losses after.
         let is_loss = matches!(event, HistoryEvent::RoleLost { .. });

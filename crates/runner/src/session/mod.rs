@@ -1,7 +1,7 @@
 //! A single run: advances the world and the fault plan together, and feeds the history to the
 //! measures and the oracle.
 
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use hadr_core::collections::OrdMap;
 use hadr_core::engine::core::{Lifecycle, LifecycleEvent};
@@ -75,6 +75,12 @@ pub struct Session {
     pub(super) audits_open: u32,
     audit_names: Arc<[EventName]>,
     heal_recorded: bool,
+    /// When the last delayed consequence is due. Cleared when a fault, process or role changes.
+    pub(super) consequences_due: OnceLock<SimTime>,
+    /// When a process last became active or stopped being so.
+    pub(super) active_changed_at: Option<SimTime>,
+    /// The used bytes of each disk with a capacity, at the last fault.
+    pub(super) disk_usage_at_fault: OrdMap<ProcessId, u64>,
     /// When sparse mode next looks ahead for faults. `NEVER` in an exact run.
     review_at: SimTime,
     pub(super) ends_when_violated: bool,
@@ -178,6 +184,9 @@ impl Session {
             audits_open: 0,
             audit_names: audit_names.into(),
             heal_recorded: false,
+            consequences_due: OnceLock::new(),
+            active_changed_at: None,
+            disk_usage_at_fault: OrdMap::new(),
             ends_when_violated: false,
             coverage: None,
             watchdog: None,
@@ -262,7 +271,10 @@ impl Session {
         let good_enough = || self.ends_when_violated && self.measures.is_steady(now, DEGRADED_MAX);
         let is_healthy = || self.measures.settled(now) && self.idle_services().next().is_none();
         let settled = earliest_end <= now && (is_healthy() || good_enough());
-        settled && !self.injector.is_in_progress() && !self.oracle.has_pending_checks(now)
+        settled
+            && !self.injector.is_in_progress()
+            && !self.oracle.has_pending_checks(now)
+            && !self.awaits_consequence()
     }
 
     /// Returns the workload's services that have had no request since the warm-up, so their health
@@ -362,6 +374,7 @@ impl Session {
 
     /// Executes the fault actions that are due.
     fn run_due_faults(&mut self) {
+        self.consequences_due.take();
         let disks = self.disks_before_faults();
         let Session { injector, world, population, registry, claims, .. } = self;
         let report = injector.run_due(world, &(&**population, &**registry, &*claims));
@@ -376,6 +389,7 @@ impl Session {
         }
         for at in report.injected {
             self.measures.fault_injected(at);
+            self.note_disk_usage();
             if zero <= at {
                 // The fault's effects are not processed yet, so the claims still show the state
                 // before it.
@@ -448,6 +462,7 @@ impl Session {
     fn on_transition(&mut self, transition: LifecycleEvent) {
         let LifecycleEvent { at, process, life } = transition;
         self.transitions.push(transition);
+        self.consequences_due.take();
         self.timeline.on_transition(
             at,
             EventId(self.world.events()),
