@@ -5,7 +5,7 @@ use hadr::{Record, Simulation, Verdict};
 use hadr_measure::service_level::ServiceLevel;
 
 const STOCK: &str = "builtin/architectures/stock-qjm.toml";
-const FRESH: &str = r#"workload=[{service="hdfs-meta-write",clients=3,pace="1s",fresh=true}]"#;
+const FRESH: &str = r#"workload=[{service="hdfs-meta-write",clients=3,rate="3/s",fresh=true}]"#;
 const FILES: [&str; 3] = [
     "topology.roles.datanode=9",
     r#"workload=[{service="hdfs-write",clients=3,pace="3s"}]"#,
@@ -37,9 +37,10 @@ fn blocked_requests_are_down_at_both_levels() {
 
 #[test]
 fn new_clients_recover_at_the_failover_and_stay_degraded() {
-    let fault = r#"{kind="power-loss",target="nn1",at="10s",until="never"}"#;
     let mut failovers = 0;
-    for seed in 0..6 {
+    for (seed, role) in (0..).zip(["active", "standby"].repeat(3)) {
+        let fault =
+            &format!(r#"{{kind="power-loss",target="{role}-namenode",at="10s",until="never"}}"#);
         let record = run(STOCK, fault, &[FRESH, r#"objectives=["service_rto < 90s"]"#], seed);
         let (strict, level) = service(&record, "hdfs-meta-write");
         assert!(strict.measure.rto.censored() && !level.is_down(), "{level:?}");
@@ -50,16 +51,19 @@ fn new_clients_recover_at_the_failover_and_stay_degraded() {
             "{degradation:?}"
         );
         assert!((19_000..22_000).contains(&degradation.added_delay.as_millis()));
-        match record.failovers.iter().find(|failover| failover.from == "nn1") {
+        match record.failovers.last() {
             Some(failover) => {
-                assert!(level.interruptions[0].to.since(failover.at).as_millis() < 10_000);
+                assert!(
+                    level.interruptions[0].to.since(failover.at).as_millis() < 2_000,
+                    "{level:?}"
+                );
                 failovers += 1;
             }
             None => assert_eq!(level.interruptions, []),
         }
         assert_eq!(record.verdict(), Verdict::Passed);
     }
-    assert!((1..6).contains(&failovers), "both NameNodes must be the active in some run");
+    assert_eq!(failovers, 3);
 }
 
 #[test]
@@ -78,6 +82,11 @@ fn lost_datanode_degrades_but_frozen_datanodes_interrupt() {
             );
         }
     }
+    // Requests also queue behind those that wait.
+    let busy = [FILES[0], r#"workload=[{service="hdfs-write",clients=2,rate="1/s"}]"#];
+    let record = run(STOCK, r#"{kind="power-loss",target="dn1",at="10s",until="never"}"#, &busy, 0);
+    assert_eq!(service(&record, "hdfs-write").1.interruptions, []);
+
     for seconds in [30, 100, 170] {
         let fault = format!(r#"{{kind="stop",target="datanode",at="10s",for="{seconds}s"}}"#);
         let (_, level) = service(&run(STOCK, &fault, &FILES, 0), "hdfs-write");

@@ -98,6 +98,14 @@ impl Sorter<'_> {
         if !was_released && request.response.is_some() {
             return request;
         }
+        // The last wait of an unanswered request is unfinished, and so has not been recorded.
+        if let Some(last) =
+            self.bypasses_before(request).next().filter(|_| request.response.is_none())
+            && self.was_about_to_bypass(&SlowRequest { invoked: last.to, ..request })
+        {
+            request.ended = last.to.max(request.invoked);
+        }
+
         // The request may have been queued behind others, so any unbroken series of waits counts.
         let later = SlowRequest { ended: request.ended + ServiceLevel::DELAY_MAX, ..request };
         for bypass in self.bypasses_before(later) {
