@@ -54,13 +54,17 @@ pub(super) struct Search<'a> {
 impl Search<'_> {
     pub(super) fn advise(&self, risks: &CheckReport, before: &[Outcome]) -> Result<Advice, Error> {
         let open = Vec::from_iter((0..before.len()).filter(|at| self.is_open(&before[*at])));
-        let [usual, tight] = [false, self.targets.rto_s.is_some()].map(|may_be_tight| {
-            let mut changes = candidates(&self.cluster.design(), risks, may_be_tight);
-            changes.retain(|change| {
-                change.fixes.is_some() || open.iter().any(|at| concerns(change, &before[*at]))
-            });
-            changes
-        });
+        let [usual, tight] =
+            [false, open.iter().any(|at| self.targets.rto(before[*at].class).is_some())].map(
+                |may_be_tight| {
+                    let mut changes = candidates(&self.cluster.design(), risks, may_be_tight);
+                    changes.retain(|change| {
+                        change.fixes.is_some()
+                            || open.iter().any(|at| concerns(change, &before[*at]))
+                    });
+                    changes
+                },
+            );
         let Found { mut changes, mut all, attainable } =
             self.eliminate([usual, tight], &open, before)?;
         let mut advice = Advice { search_seeds: self.seeds(), ..Advice::default() };
@@ -117,7 +121,7 @@ impl Search<'_> {
     fn is_open(&self, outcome: &Outcome) -> bool {
         match self.targets.are_set() {
             true => outcome.meets(&self.targets) != Some(true),
-            false => outcome.rto.kind != FigureKind::Below || outcome.loses_data(),
+            false => outcome.full_recovery.rto.kind != FigureKind::Below || outcome.loses_data(),
         }
     }
 
@@ -125,8 +129,9 @@ impl Search<'_> {
     /// because other seeds may exceed it.
     fn is_worse(&self, one: &Outcome, other: &Outcome) -> bool {
         let meets = |outcome: &Outcome| outcome.meets(&self.targets) == Some(true);
-        let safe_rto = self.targets.rto_s.map(|target| Seconds(target.0.scaled(85, 100)));
-        let has_margin = |outcome: &Outcome| safe_rto.is_some_and(|rto| outcome.rto.meets(rto));
+        let safe_rto = self.targets.rto(one.class).map(|target| Seconds(target.0.scaled(85, 100)));
+        let has_margin =
+            |outcome: &Outcome| safe_rto.is_some_and(|rto| outcome.headline.rto.meets(rto));
         one.loses_data() && !other.loses_data()
             || meets(other) && !meets(one)
             || !has_margin(one) && (has_margin(other) || one.is_slower_than(other))

@@ -113,10 +113,11 @@ impl<'a> Cluster<'a> {
         for (role, name) in WORKER_ROLES {
             let [all, some] = [scenario, simulated].map(|one| count(one, role));
             if some < all {
-                notes.push(format!(
-                    "{some} of {all} {name} are simulated, so the loss of one affects more \
-                     requests than it really would"
-                ));
+                let effect = match role {
+                    "datanode" => "and the share of degraded requests is scaled to all",
+                    _ => "so the loss of one affects more requests than it really would",
+                };
+                notes.push(format!("{some} of {all} {name} are simulated, {effect}"));
             }
         }
         let general = [

@@ -3,10 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use hadr_campaign::assessment::{Assessment, Study, Targets};
+use hadr_campaign::assessment::{Assessment, ClassTargets, Study, Targets, untested_systems};
 use hadr_campaign::compare::{Cell, Comparison, Plan};
 use hadr_campaign::pool::Pool;
-use hadr_campaign::recovery::RecoveryModel;
+use hadr_campaign::recovery::{FailureClass, RecoveryModel};
 use hadr_runner::objectives::Objectives;
 use hadr_scenario::assumptions::price_list::PriceList;
 use hadr_scenario::serialize::text;
@@ -18,16 +18,24 @@ use super::simulator::Simulator;
 use crate::Error;
 use crate::load::{read, read_scenario};
 
-const DESIGNS: [&str; 6] = [
-    "single-site-ha",
-    "cold-standby",
-    "warm-standby",
-    "active-active",
-    "metro-active-active-remote-warm",
-    "three-city-five-centre",
+/// The built-in descriptions name distances and services that this cluster may not have.
+const DESIGNS: [(&str, &str); 6] = [
+    ("single-site-ha", "One data centre with HA for every component, and no copy elsewhere."),
+    ("cold-standby", "Backups in remote object storage, restored onto new servers."),
+    ("warm-standby", "A remote standby cluster with periodic copies and manual failover."),
+    ("active-active", "Two clusters that copy to each other, with automatic failover."),
+    (
+        "metro-active-active-remote-warm",
+        "One cluster in two centres of a city with a witness, and a remote warm standby.",
+    ),
+    ("three-city-five-centre", "One cluster that stores each write in two of three cities."),
 ];
+/// The roles of the parts that no design has and no workload names.
+const UNTESTED_ROLES: [(&str, &str); 2] = [("kdc", "Kerberos"), ("router", "HDFS routers")];
 const DISASTERS: [&str; 3] = ["site-loss", "city-loss", "main-isolated"];
-const RUNS: u64 = 3;
+const CLASSES: [FailureClass; 3] =
+    [FailureClass::Site, FailureClass::Region, FailureClass::Partition];
+const RUNS: u64 = 10;
 /// One-way latency, as in the built-in designs: 25 ms for a round trip over 1,000 km.
 const LATENCY_NS_PER_KM: u64 = 12_500;
 /// The sections whose settings are copied, and a role that reads each.
@@ -73,7 +81,26 @@ pub(crate) struct DrStudy {
     /// The keys that the designs set in addition.
     pub(crate) design_settings: BTreeSet<String>,
     pub(crate) descriptions: BTreeMap<String, String>,
+    /// The cluster's systems that the designs lack.
+    pub(crate) untested: Vec<String>,
     pub(crate) assessment: Assessment,
+}
+
+impl DrStudy {
+    /// Whether a design meets any targets for the whole cluster. `None` if the runs cannot tell.
+    pub(crate) fn passes(&self) -> Option<bool> {
+        self.assessment.meets_targets().filter(|is_met| !is_met || self.untested.is_empty())
+    }
+}
+
+/// Drops the targets of the classes that only the standard failures test.
+fn for_disasters(mut targets: Targets) -> Targets {
+    for by_class in [&mut targets.rto_by_class, &mut targets.rpo_by_class] {
+        let given = std::mem::take::<ClassTargets>(by_class);
+        let kept = given.iter().filter(|(class, _)| CLASSES.contains(class));
+        kept.for_each(|(class, target)| by_class.set(class, target.0));
+    }
+    targets
 }
 
 pub(super) fn study(
@@ -102,10 +129,16 @@ pub(super) fn study(
         format!("network.wan.latency_min={}ns", distance_km * LATENCY_NS_PER_KM),
     ]);
     let mut designs = Vec::new();
-    for name in DESIGNS {
-        let file = format!("builtin/architectures/sites/{name}.toml");
+    let folder = if count(own, "impalad") == 0 || count(own, "metastore") == 0 {
+        "sites"
+    } else {
+        "overview"
+    };
+    for (name, _) in DESIGNS {
+        let file = format!("builtin/architectures/{folder}/{name}.toml");
         let mut design = (*read_scenario(&file, &sets, &cluster.vocabulary)?).clone();
         keep_services_of(own, &mut design);
+        design.make_sparse();
         if let Some(reason) = simulator.rejection(&design) {
             return Err(Error::InvalidInput(format!(
                 "--dr: {name} cannot run with this cluster's settings: {reason}; see `hadr check`"
@@ -120,6 +153,12 @@ pub(super) fn study(
     let added = layers.flat_map(|layer| layer.keys.keys());
     let added = added.filter(|key| !cluster_settings.contains(*key));
     let seeds = simulator.first_seeds(RUNS);
+
+    let mut untested = untested_systems(own, &designs[0]);
+    let others = UNTESTED_ROLES.iter().filter(|(role, _)| 0 < count(own, role));
+    untested.extend(others.map(|(_, name)| name.to_string()));
+    let mut assessment = compare(&designs, cluster, for_disasters(targets), simulator)?;
+    assessment.add_untested_services(&untested);
     Ok(DrStudy {
         given,
         stored_tb,
@@ -129,8 +168,9 @@ pub(super) fn study(
         runs: seeds.end - seeds.start,
         design_settings: added.cloned().collect(),
         cluster_settings,
-        descriptions: designs.iter().map(|one| (one.name.clone(), one.about.clone())).collect(),
-        assessment: compare(&designs, cluster, targets, simulator)?,
+        descriptions: DESIGNS.map(|(name, about)| (name.to_owned(), about.to_owned())).into(),
+        untested,
+        assessment,
     })
 }
 

@@ -3,6 +3,7 @@
 
 use std::collections::BTreeSet;
 
+use hadr_faults::Group;
 use hadr_scenario::serialize::text;
 use hadr_scenario::{Disaster, Document, FileReader, Scenario, Vocabulary, load};
 
@@ -111,6 +112,12 @@ impl StandardFailure {
         Self::parse(name, format!(r#"{{{fields},at="10s"}}"#), vocabulary)
     }
 
+    /// Whether it hits a rack, a failure domain or a site, rather than one host.
+    pub(super) fn is_of_place(&self) -> bool {
+        let mut targets = self.disaster.faults.iter().map(|fault| &fault.target.of);
+        targets.any(|target| matches!(target, Group::Rack(_) | Group::Domain(_) | Group::Site(_)))
+    }
+
     /// The same failure with a repair after a minute. `None` if it already ends, or if the lost
     /// hardware may hold the only copy of some data.
     pub(super) fn repaired(
@@ -141,11 +148,7 @@ pub(super) fn applicable(
     impacts: &[Impact],
     vocabulary: &Vocabulary,
 ) -> Result<Vec<StandardFailure>, Error> {
-    // Clients need time to settle after a setup command, such as a manual promotion.
-    let at = if scenario.faults.is_empty() { "10s" } else { "90s" };
-    let failure = |name: &str, fields: &str| {
-        StandardFailure::parse(name, format!(r#"{{{fields},at="{at}"}}"#), vocabulary)
-    };
+    let failure = |name: &str, fields: &str| StandardFailure::new(name, fields, vocabulary);
     let mut failures = Vec::new();
     for (name, role, target, fault) in STANDARD {
         if target == "controller-broker" && 0 < count(scenario, "kafka-controller") {

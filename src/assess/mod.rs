@@ -3,6 +3,7 @@
 pub(crate) mod advice;
 pub(crate) mod changes;
 mod cluster;
+pub(crate) mod degradation;
 mod dependencies;
 pub(crate) mod dr;
 pub(crate) mod failures;
@@ -13,7 +14,7 @@ mod risks;
 pub(crate) mod simulator;
 mod tuning;
 
-use hadr_campaign::assessment::Targets;
+use hadr_campaign::assessment::{Targets, untested_systems};
 use hadr_check::{CheckReport, Severity};
 
 use self::advice::Advice;
@@ -39,6 +40,8 @@ pub(crate) struct ClusterAssessment<'a> {
     pub(crate) failures: Vec<StandardFailure>,
     /// By failure.
     pub(crate) outcomes: Vec<Outcome>,
+    /// The systems without a workload, and the failure classes that have a target but no failure.
+    pub(crate) untested: Vec<String>,
     pub(crate) advice: Advice,
     pub(crate) dr: Option<DrStudy>,
     pub(crate) assumptions: Vec<String>,
@@ -49,10 +52,10 @@ pub(crate) struct ClusterAssessment<'a> {
 
 pub(crate) fn assess<'a>(
     inspection: &'a Inspection,
-    targets: Targets,
     dr: Option<DrInputs>,
     simulator: &Simulator<'_>,
 ) -> Result<ClusterAssessment<'a>, Error> {
+    let targets = simulator.targets;
     let cluster = Cluster::new(inspection, &simulator.registry)?;
     let scenario = cluster.scenario(&[])?;
     let dr = dr.map(|inputs| dr::study(&cluster, inputs, targets, simulator)).transpose()?;
@@ -66,7 +69,19 @@ pub(crate) fn assess<'a>(
     let search = advice::Search { cluster: &cluster, simulator, failures: &all, targets };
     let advice = search.advise(&risks, &outcomes)?;
 
+    let mut untested = untested_systems(&scenario, &scenario);
+    let is_tested = |class: &_| {
+        outcomes.iter().any(|outcome| outcome.class == *class)
+            || dr.iter().any(|dr| dr.assessment.classes.contains(class))
+    };
+    let classes = targets.named_classes().filter(|class| !is_tested(class));
+    untested.extend(classes.map(|class| format!("{} failures", class.name())));
+
     let mut caveats = Vec::from_iter(hypothetical(&scenario, &simulator.registry));
+    caveats.extend(dr.iter().filter(|dr| !dr.untested.is_empty()).map(|dr| Warning {
+        kind: "not-tested",
+        message: format!("the DR designs do not cover {}", dr.untested.join(", ")),
+    }));
     caveats.extend(inspection.lost_by_import()?.into_iter().map(|finding| {
         let message = format!("the figures assume that this is fixed: {}", finding.rule.title);
         Warning { kind: "simplification", message }
@@ -87,6 +102,7 @@ pub(crate) fn assess<'a>(
         targets,
         failures,
         outcomes,
+        untested,
         advice,
         dr,
         assumptions: cluster.assumptions(&scenario),
@@ -102,8 +118,8 @@ impl ClusterAssessment<'_> {
     pub(crate) fn passes(&self) -> Option<bool> {
         let mut results = Vec::from_iter(self.outcomes.iter().map(|one| one.meets(&self.targets)));
         results.push(Some(self.risks.count(Severity::Lethal) == 0));
-        results.extend(self.dr.as_ref().map(|dr| dr.assessment.meets_targets()));
-        results.extend(self.outcomes.is_empty().then_some(None));
+        results.extend(self.dr.as_ref().map(DrStudy::passes));
+        results.extend((self.outcomes.is_empty() || !self.untested.is_empty()).then_some(None));
         all_hold(&results)
     }
 }

@@ -2,129 +2,225 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use hadr_campaign::assessment::Targets;
-use hadr_campaign::recovery::{Figure, FigureKind, LabelledPhase, RecoveryModel, Seconds};
-use hadr_core::engine::time::SimDuration;
+use hadr_campaign::assessment::{Samples, TargetVerdict, Targets};
+use hadr_campaign::recovery::{FailureClass, Figure, LabelledPhase, RecoveryModel, Seconds};
 use hadr_measure::quantile::Level;
-use hadr_runner::record::{Record, Rto, ServiceRecord};
+use hadr_runner::record::Record;
 use serde::Serialize;
+
+use super::degradation::Degraded;
 
 /// Grades of split brain.
 pub(crate) const STALE_READS: u8 = 2;
 const DIVERGENCE: u8 = 3;
 
+/// The recovery times at one level.
 #[derive(Clone, Serialize)]
-pub(crate) struct Outcome {
-    /// Of the slowest service, in the run at the 95th percentile.
+pub(crate) struct RecoveryTimes {
+    /// Of the slowest service, in the run at the tail.
     pub(crate) rto: Figure,
     pub(crate) rto_service: String,
     pub(crate) rto_phases: Vec<LabelledPhase>,
     pub(crate) rto_by_service: BTreeMap<String, Figure>,
     /// The worst RTO among the services that recover without an operator.
     pub(crate) unaided_rto: Option<Figure>,
+    /// Whether the RTO includes an assumed repair time, or the usual repair does not work.
+    pub(crate) needs_operator: bool,
+}
+
+#[derive(Clone, Serialize)]
+pub(crate) struct Outcome {
+    /// At the 95th percentile.
+    #[serde(flatten)]
+    pub(crate) full_recovery: RecoveryTimes,
+    /// The longest interruption and the sum of all, at the percentile of the targets.
+    pub(super) service_rto: Figure,
+    pub(super) service_downtime: Figure,
+    /// At the level and percentile of the targets.
+    pub(crate) headline: RecoveryTimes,
+    pub(crate) headline_median: Figure,
+    /// The most interruptions of one service in one run.
+    pub(crate) interruptions: usize,
+    /// Whether only a part of the slowest service was down, in every run.
+    pub(crate) partial_outage: bool,
+    pub(crate) degradation: Option<Degraded>,
+    pub(crate) waiting_for: BTreeSet<String>,
     /// Of the worst service in the worst run.
     pub(crate) rpo: Figure,
     pub(crate) split_brain_grade: u8,
+    pub(crate) split_brain_measured: bool,
     pub(crate) violated: BTreeSet<String>,
     /// Why there are no figures.
     pub(crate) not_measured: Option<String>,
+    pub(crate) class: FailureClass,
+    #[serde(skip)]
+    pub(super) samples: Samples,
     /// The roles of the daemons that a fault hit in some run.
     #[serde(skip)]
     pub(super) roles_hit: BTreeSet<String>,
-}
-
-/// Forgets outages that ended before the failure, such as the wait for a first manual promotion.
-pub(super) fn forget_start_up(record: &mut Record) {
-    let Some(failed_at) = record.faults.last().and_then(|fault| fault.at) else { return };
-    for ServiceRecord { name, measure, phases, .. } in &mut record.services {
-        if measure.worst.is_none_or(|worst| failed_at <= measure.outages[worst].to) {
-            continue;
-        }
-        measure.outages.retain(|outage| failed_at <= outage.to);
-        let worst = measure.outages.iter().enumerate().max_by_key(|(_, outage)| outage.rto.span());
-        measure.worst = worst.map(|(at, _)| at);
-        measure.rto = worst.map_or(Rto::Lasted(SimDuration::ZERO), |(_, outage)| outage.rto);
-        phases.clear();
-        record.gaps.retain(|gap| !gap.to_string().contains(&format!("{name} was not available")));
-    }
 }
 
 fn is_assumed(phases: &[LabelledPhase]) -> bool {
     phases.iter().any(|phase| phase.computed)
 }
 
-impl Outcome {
-    pub(super) fn not_measured(reason: String) -> Outcome {
-        Outcome {
-            rto: Figure::UNKNOWN,
-            rto_service: String::new(),
-            rto_phases: Vec::new(),
-            rto_by_service: BTreeMap::new(),
-            unaided_rto: None,
-            rpo: Figure::UNKNOWN,
-            split_brain_grade: 0,
-            violated: BTreeSet::new(),
-            not_measured: Some(reason),
-            roles_hit: BTreeSet::new(),
-        }
-    }
+impl RecoveryTimes {
+    const UNKNOWN: RecoveryTimes = RecoveryTimes {
+        rto: Figure::UNKNOWN,
+        rto_service: String::new(),
+        rto_phases: Vec::new(),
+        rto_by_service: BTreeMap::new(),
+        unaided_rto: None,
+        needs_operator: false,
+    };
 
-    pub(super) fn of(records: &[Record], model: &RecoveryModel) -> Outcome {
-        let mut services = records.iter().flat_map(|record| &record.services);
-        if let Some(idle) =
-            services.find(|one| one.measure.acked == 0 && one.measure.rto.censored())
-        {
-            return Outcome::not_measured(format!("{} is down even without a failure", idle.name));
-        }
-        let counted = records.iter().filter(|record| !record.is_blank());
-        let runs = Vec::from_iter(counted.map(|record| model.estimates(record)));
-        let mut slowest =
-            Vec::from_iter(runs.iter().filter_map(|run| run.iter().max_by_key(|one| one.rto)));
-        if slowest.is_empty() || records.iter().all(Record::faults_were_ineffective) {
-            let gap = records.iter().find_map(|record| record.gaps.first());
-            return Outcome::not_measured(gap.map_or("no workload".into(), ToString::to_string));
-        }
-        slowest.sort_by_key(|estimate| estimate.rto);
-        let slowest = slowest[Level::P95.rank(slowest.len())];
+    /// Every record must have a service.
+    fn of(records: &[Record], model: &RecoveryModel, level: Level) -> RecoveryTimes {
+        // No percentile hides a run whose result is unknown.
+        let tail = |mut sample: Vec<Figure>| {
+            sample.sort_unstable();
+            *sample
+                .last()
+                .filter(|worst| worst.s.is_none())
+                .unwrap_or(&sample[level.rank(sample.len())])
+        };
+        let runs = Vec::from_iter(records.iter().map(|record| model.estimates(record)));
+        let mut slowest = runs.iter().filter_map(|run| run.iter().max_by_key(|one| one.rto));
+        let rto = tail(slowest.clone().map(|estimate| estimate.rto).collect());
+        let slowest = slowest.find(|estimate| estimate.rto == rto).expect("a run has this RTO");
+
         let mut samples: BTreeMap<_, Vec<_>> = BTreeMap::new();
         for estimate in runs.iter().flatten() {
             samples.entry(estimate.service.clone()).or_default().push(estimate.rto);
         }
-        let by_service = samples.into_iter().map(|(service, mut sample)| {
-            sample.sort_unstable();
-            (service, sample[Level::P95.rank(sample.len())])
-        });
         let unaided = runs.iter().flatten().filter(|one| !is_assumed(&one.rto_phases));
-        let resources = records.iter().flat_map(|record| &record.split_brain);
-        let violations = records.iter().flat_map(|record| &record.violations);
-        Outcome {
-            rto: slowest.rto,
+        let is_beyond_repair = || records.iter().any(|record| model.has_failed_repair(record));
+        RecoveryTimes {
+            rto,
             rto_service: slowest.service.clone(),
             rto_phases: slowest.rto_phases.clone(),
-            rto_by_service: by_service.collect(),
-            unaided_rto: unaided.map(|estimate| estimate.rto).max(),
-            rpo: runs.iter().flatten().map(|one| one.rpo).fold(Figure::NO_WRITES, Ord::max),
-            split_brain_grade: resources.map(|one| one.found.grade()).max().unwrap_or(0),
-            violated: violations.map(|violation| violation.property.to_string()).collect(),
-            not_measured: None,
+            rto_by_service: samples.into_iter().map(|(name, all)| (name, tail(all))).collect(),
+            unaided_rto: unaided.map(|one| one.rto).filter(|rto| rto.s.is_some()).max(),
+            needs_operator: is_assumed(&slowest.rto_phases)
+                || rto == Figure::UNKNOWN && is_beyond_repair(),
+        }
+    }
+
+    fn longest_interruption(&self) -> Figure {
+        let others = self.rto_phases.iter().find(|one| one.name == Record::OTHER_INTERRUPTIONS);
+        let mut rto = self.rto;
+        if let (Some(total), Some(others)) = (&mut rto.s, others) {
+            total.0 = total.0.saturating_sub(others.s.0);
+        }
+        rto
+    }
+
+    /// Whether a service is slower than in `other` by more than a fifth and two seconds. Smaller
+    /// differences are common between seeds.
+    pub(crate) fn is_slower_than(&self, other: &RecoveryTimes) -> bool {
+        let ms = |figure: Figure| figure.s.map_or(u64::MAX / 2, |rto| rto.0.as_millis());
+        let is_slower = |(own, other)| ms(other) + ms(other) / 5 + 2_000 < ms(own);
+        // A service that waits for a repair either way must not hide the others.
+        is_slower((self.rto, other.rto))
+            || self.needs_operator
+                && other.needs_operator
+                && self.unaided_rto.zip(other.unaided_rto).is_some_and(is_slower)
+    }
+}
+
+impl Outcome {
+    pub(super) fn not_measured(reason: String) -> Outcome {
+        Outcome {
+            full_recovery: RecoveryTimes::UNKNOWN,
+            service_rto: Figure::UNKNOWN,
+            service_downtime: Figure::UNKNOWN,
+            headline: RecoveryTimes::UNKNOWN,
+            headline_median: Figure::UNKNOWN,
+            interruptions: 0,
+            partial_outage: false,
+            degradation: None,
+            waiting_for: BTreeSet::new(),
+            rpo: Figure::UNKNOWN,
+            split_brain_grade: 0,
+            split_brain_measured: false,
+            violated: BTreeSet::new(),
+            not_measured: Some(reason),
+            class: FailureClass::Host,
+            samples: Samples::default(),
             roles_hit: BTreeSet::new(),
         }
     }
 
-    /// Whether the targets are met, or `None` if the runs cannot tell.
-    pub(crate) fn meets(&self, targets: &Targets) -> Option<bool> {
-        let meets = |figure: Figure, target: Option<Seconds>| {
-            let is_met = target.is_none_or(|target| figure.meets(target));
-            let is_exact = !matches!(figure.kind, FigureKind::Unknown | FigureKind::Below);
-            (is_met || is_exact).then_some(is_met)
+    pub(super) fn of(records: &[Record], model: &RecoveryModel, targets: &Targets) -> Outcome {
+        let not_measured =
+            |reason| Outcome { class: model.class(), ..Outcome::not_measured(reason) };
+        let mut services = records.iter().flat_map(|record| &record.services);
+        if let Some(idle) =
+            services.find(|one| one.measure.acked == 0 && one.measure.rto.censored())
+        {
+            return not_measured(format!("{} is down even without a failure", idle.name));
+        }
+        let counted = records.iter().filter(|one| !one.is_blank() && !one.services.is_empty());
+        let counted = Vec::from_iter(counted.cloned());
+        if counted.is_empty() || records.iter().all(Record::faults_were_ineffective) {
+            let gap = records.iter().find_map(|record| record.gaps.first());
+            return not_measured(gap.map_or("no workload".into(), ToString::to_string));
+        }
+
+        let tail = Level::thousandths(900);
+        let restated = Vec::from_iter(counted.iter().map(Record::at_service_level));
+        let service = RecoveryTimes::of(&restated, model, tail);
+        let headline = match targets.full_recovery {
+            true => RecoveryTimes::of(&counted, model, tail),
+            false => service.clone(),
         };
-        super::all_hold(&[meets(self.rto, targets.rto_s), meets(self.rpo, targets.rpo_s)])
-            .filter(|_| self.not_measured.is_none())
+
+        let levels = || counted.iter().flat_map(|record| &record.evidence().services);
+        let slowest = levels().filter(|(name, _)| **name == headline.rto_service);
+        let mut slowest = slowest.flat_map(|(_, level)| &level.interruptions).peekable();
+        let estimates = counted.iter().flat_map(|record| model.estimates(record));
+        let resources = records.iter().flat_map(|record| &record.split_brain);
+        let violations = records.iter().flat_map(|record| &record.violations);
+        let samples = Samples::of(records, model, targets);
+        Outcome {
+            full_recovery: RecoveryTimes::of(&counted, model, Level::P95),
+            service_rto: service.longest_interruption(),
+            service_downtime: service.rto,
+            partial_outage: slowest.peek().is_some() && slowest.all(|one| one.is_partial),
+            headline: headline.clone(),
+            headline_median: samples.rto.median(),
+            interruptions: levels().map(|(_, level)| level.interruptions.len()).max().unwrap_or(0),
+            degradation: None,
+            waiting_for: levels().flat_map(|(_, level)| level.waiting_for.clone()).collect(),
+            rpo: estimates.map(|one| one.rpo).fold(Figure::NO_WRITES, Ord::max),
+            split_brain_grade: resources.map(|one| one.found.grade()).max().unwrap_or(0),
+            split_brain_measured: records.iter().any(|record| !record.split_brain.is_empty()),
+            violated: violations.map(|violation| violation.property.to_string()).collect(),
+            not_measured: None,
+            class: model.class(),
+            samples,
+            roles_hit: BTreeSet::new(),
+        }
     }
 
-    /// Whether the RTO includes an assumed repair time.
-    pub(crate) fn needs_operator(&self) -> bool {
-        is_assumed(&self.rto_phases)
+    /// Even without a target, a failure whose recovery is unknown does not pass.
+    pub(crate) fn verdict(&self, targets: &Targets) -> TargetVerdict {
+        let verdict = self.samples.verdict(self.class, targets);
+        self.unknown_because(targets).map_or(verdict, |_| verdict.max(TargetVerdict::Unknown))
+    }
+
+    /// Whether the targets are met, at least provisionally, or `None` if the runs cannot tell.
+    pub(crate) fn meets(&self, targets: &Targets) -> Option<bool> {
+        self.verdict(targets).is_met()
+    }
+
+    pub(crate) fn unknown_because(&self, targets: &Targets) -> Option<&str> {
+        let rpo = || targets.rpo(self.class).and(self.samples.rpo.unknown_because());
+        self.not_measured.as_deref().or(self.samples.rto.unknown_because()).or_else(rpo)
+    }
+
+    pub(crate) const fn needs_operator(&self) -> bool {
+        self.headline.needs_operator
     }
 
     /// Whether acknowledged writes are lost or conflict.
@@ -133,15 +229,9 @@ impl Outcome {
             || self.rpo != Figure::UNKNOWN && !self.rpo.meets(Seconds::default())
     }
 
-    /// Whether a service is slower than in `other` by more than a fifth and two seconds. Smaller
-    /// differences are common between seeds.
+    /// Whether a service is down, or degraded, for clearly longer than in `other`.
     pub(crate) fn is_slower_than(&self, other: &Outcome) -> bool {
-        let ms = |figure: Figure| figure.s.map_or(u64::MAX / 2, |rto| rto.0.as_millis());
-        let is_slower = |(own, other)| ms(other) + ms(other) / 5 + 2_000 < ms(own);
-        // A service that waits for a repair either way must not hide the others.
-        is_slower((self.rto, other.rto))
-            || self.needs_operator()
-                && other.needs_operator()
-                && self.unaided_rto.zip(other.unaided_rto).is_some_and(is_slower)
+        self.headline.is_slower_than(&other.headline)
+            || self.full_recovery.is_slower_than(&other.full_recovery)
     }
 }

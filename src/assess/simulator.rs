@@ -5,6 +5,7 @@ use std::num::NonZeroUsize;
 use std::ops::Range;
 use std::sync::Arc;
 
+use hadr_campaign::assessment::Targets;
 use hadr_campaign::pool::Pool;
 use hadr_campaign::recovery::{Figure, RecoveryModel};
 use hadr_core::model::Registry;
@@ -13,12 +14,16 @@ use hadr_runner::{Record, Session, Watch};
 use hadr_scenario::assumptions::price_list::PriceList;
 use hadr_scenario::{Scenario, Vocabulary};
 
+use super::degradation::{Degraded, Scale};
 use super::failures::StandardFailure;
-use super::outcome::{Outcome, forget_start_up};
+use super::outcome::Outcome;
 use crate::Error;
 
 pub(crate) struct Simulator<'a> {
     pub(crate) registry: Arc<Registry>,
+    /// With all its workers, of which only a sample is simulated.
+    pub(crate) whole_cluster: &'a Scenario,
+    pub(crate) targets: Targets,
     pub(crate) jobs: Option<NonZeroUsize>,
     pub(crate) cache: &'a RunCache,
     /// The seeds of all reported figures. The search uses others.
@@ -93,11 +98,15 @@ impl Simulator<'_> {
             let (faults, registry) = (&failures[at].disaster.faults, &self.registry);
             let mut model = RecoveryModel::new(design, faults, &prices, registry);
             let verify = |scenario| model.verified(scenario, &records[at], registry, self.cache);
-            let mut records = scenarios[at].as_deref().map(verify).unwrap_or_default();
-            if !design.faults.is_empty() {
-                records.iter_mut().for_each(forget_start_up);
+            let records = scenarios[at].as_deref().map(verify).unwrap_or_default();
+            Outcome {
+                roles_hit: roles_hit(design, &records),
+                degradation: Degraded::of(
+                    &records,
+                    Scale::of(self.whole_cluster, design, failures[at]),
+                ),
+                ..Outcome::of(&records, &model, &self.targets)
             }
-            Outcome { roles_hit: roles_hit(design, &records), ..Outcome::of(&records, &model) }
         })?;
 
         // Writes cannot be read back from a service that is down, so repeat with an early repair.
@@ -107,7 +116,9 @@ impl Simulator<'_> {
                 && outcome.needs_operator()
                 && let Some(repaired) = failure.repaired(design, &outcome.roles_hit, &vocabulary)
             {
-                outcome.rpo = self.measure(step, design, &[&repaired], seeds.clone())?[0].rpo;
+                let repeated = self.measure(step, design, &[&repaired], seeds.clone())?.remove(0);
+                outcome.rpo = repeated.rpo;
+                outcome.samples.rpo = repeated.samples.rpo;
             }
         }
         Ok(outcomes)

@@ -5,8 +5,6 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use clap::{Args, value_parser};
-use hadr_campaign::assessment::Targets;
-use hadr_core::engine::time::SimDuration;
 use hadr_core::model::Registry;
 use hadr_scenario::{SourceSpan, Vocabulary};
 use indicatif::ProgressStyle;
@@ -18,7 +16,7 @@ use super::campaign::progress_bar;
 use super::check::outer_file;
 use super::ci::CiArgs;
 use super::common::{Format, OutputArgs, SetArgs, print, print_stderr, quoted, write_files};
-use super::compare_targets::duration;
+use super::compare_targets::RecoveryTargetArgs;
 use super::import::UpstreamArgs;
 use super::{Failure, Outcome};
 use crate::assess::simulator::Simulator;
@@ -35,10 +33,10 @@ const EXAMPLE_NOTICE: &str =
 
 const EXIT_STATUS: &str = "\
 Exit status, for the cluster without the suggested changes:
-  0    no critical risk, and any targets are met
+  0    no critical risk, and any targets are met, at least provisionally
   1    a critical risk, or a missed target (with --dr, also if no design meets the targets)
   2    invalid arguments or input
-  3    inconclusive: a failure could not be measured, or a target could not be decided
+  3    inconclusive: a result is unknown, or a service was not tested
   101  internal error (a bug in hadr)";
 
 /// Assess a cluster from its configuration files and suggest changes
@@ -53,15 +51,8 @@ pub(super) struct AssessArgs {
     #[arg(value_name = "PATH")]
     paths: Vec<String>,
 
-    /// Longest acceptable recovery time, such as 90s
-    #[arg(long, value_name = "DURATION", value_parser = duration, allow_hyphen_values = true,
-          help_heading = "Evaluation")]
-    rto: Option<SimDuration>,
-
-    /// Largest acceptable data loss, such as 5m or 0
-    #[arg(long, value_name = "DURATION", value_parser = duration, allow_hyphen_values = true,
-          help_heading = "Evaluation")]
-    rpo: Option<SimDuration>,
+    #[command(flatten)]
+    targets: RecoveryTargetArgs,
 
     #[command(flatten)]
     dr: DrArgs,
@@ -105,15 +96,14 @@ impl AssessArgs {
         let mut words = input.command("assess");
         let mut add = |flag: &str, value: String| words.extend([flag.to_string(), value]);
         self.set.sets.iter().for_each(|set| add("--set", set.clone()));
-        self.rto.inspect(|rto| add("--rto", format!("{rto}s")));
-        self.rpo.inspect(|rpo| add("--rpo", format!("{rpo}s")));
         add("--runs", self.runs.to_string());
         add("--seed", self.seed.to_string());
-        quoted(&[words, self.dr.words()].concat())
+        quoted(&[words, self.targets.targets().arguments(), self.dr.words()].concat())
     }
 }
 
 pub(super) fn run(args: &AssessArgs, registry: Registry) -> Outcome {
+    args.targets.check()?;
     let mut input = args.upstream.with_paths(&args.paths);
     let (reproduce, is_example) = (args.reproduce(&input), input.is_empty());
     let title = if is_example { "bundled example".to_string() } else { input.title() };
@@ -130,6 +120,8 @@ pub(super) fn run(args: &AssessArgs, registry: Registry) -> Outcome {
     }
     let simulator = Simulator {
         registry: Arc::new(registry),
+        whole_cluster: &inspection.scenario,
+        targets: args.targets.targets(),
         jobs: args.jobs,
         cache: &args.cache.runs,
         seeds: args.seed..args.seed + args.runs,
@@ -140,9 +132,7 @@ pub(super) fn run(args: &AssessArgs, registry: Registry) -> Outcome {
         },
         reproduce: &reproduce,
     };
-    let targets = Targets::new(args.rto, args.rpo, None);
-    let assessed =
-        assess(&inspection, targets, args.dr.inputs(), &simulator).map_err(Failure::from);
+    let assessed = assess(&inspection, args.dr.inputs(), &simulator).map_err(Failure::from);
     bar.finish_and_clear();
     let assessment = args.ci.report_on_error(assessed, &title, reproduce.clone())?;
 

@@ -122,6 +122,11 @@ fn graph_has_every_host_of_a_sampled_cluster() {
     folder.file("conf/topology.data", &(lines(" /dc/c") + masters));
     let (text, result) = assess(&folder, "conf --rto 9d", 0);
     assert!(text.contains("9 of 100 DataNodes"), "{text}");
+    // Three of 100 DataNodes are in each pipeline.
+    let lost = &failure(&result, "DataNode host loss")["before"];
+    assert_eq!(lost["service_rto"]["kind"], "below");
+    assert!(600.0 < lost["rto"]["s"].as_f64().unwrap());
+    assert!((15_000..50_000).contains(&lost["degradation"]["share_ppm"].as_u64().unwrap()));
     let points = &result["single_points_of_failure"];
     assert_eq!(column(points, "name"), ["dc-b", "dc-c"]);
     assert_eq!(column(points, "services"), [json!(["ZooKeeper", "HDFS"]), json!(["HDFS"])]);
@@ -138,6 +143,21 @@ fn dr_designs_have_the_clusters_fencing() {
     // The built-in design recovers in minutes, but sshfence cannot reach a site that is lost.
     let rto_s = |design: &Value| design["site_loss"]["rto"]["s"].as_f64().unwrap();
     assert!(rto_s(warm) < 7_200.0 && 86_400.0 < rto_s(stretched), "{warm} {stretched}");
+}
+
+#[test]
+fn untested_services_and_classes_block_a_pass() {
+    let folder = cluster(HDFS);
+    let (text, _) = assess(&folder, "conf --rto host=1h", 0);
+    assert!(text.contains("provisionally"), "{text}");
+    let (_, result) = assess(&folder, "conf --rto host=1h --rto site=4h", 3);
+    assert_eq!(result["untested"], json!(["site failures"]));
+
+    folder.file("conf/server.properties", crate::kafka::SERVER);
+    let (text, result) = assess(&folder, "conf --dr --distance 400km --rto site=9h", 3);
+    assert_eq!(result["dr"]["untested"], json!(["Kafka"]));
+    assert!(result["dr"]["assessment"]["recommendation"]["design"].is_null(), "{text}");
+    assert!(!folder.read("out/report.html").contains("1,000 km"));
 }
 
 #[test]

@@ -17,7 +17,8 @@ topology.roles.zookeeper = 1
 /// Ensembles of one, three and five servers, which lose one for 30 s.
 fn ensembles(folder: &Folder) -> Vec<String> {
     let design = |size| SINGLE.replace("zookeeper = 1", &format!("zookeeper = {size}"));
-    let kill = "every = '30d'\nfault = [{ kind = 'kill', target = 'zk-leader', at = '1s', for = '30s' }]";
+    let kill =
+        "every = '30d'\nfault = [{ kind = 'kill', target = 'zk-leader', at = '1s', for = '30s' }]";
     let files =
         [("one", design(1)), ("three", design(3)), ("five", design(5)), ("kill", kill.into())];
     files.map(|(name, text)| folder.file(&format!("{name}.toml"), &text)).into()

@@ -39,15 +39,19 @@ pub(crate) fn results(
         let rto = rto.replace('*', " (assumed repair time)");
         let mut claim =
             format!("{}: RTO {rto}, RPO {rpo}, split brain: {split_brain}", failure.name);
-        claim.extend(outcome.not_measured.iter().map(|reason| format!("; {reason}")));
+        claim.extend(outcome.unknown_because(goal).map(|reason| format!("; {reason}")));
         claim.extend(goal.are_set().then(|| format!("; the target is {}", targets(goal))));
+        claim.extend(outcome.verdict(goal).is_provisional().then_some(" (provisional)"));
         result(&failure.name, outcome.meets(goal), claim)
     }));
     if results.is_empty() {
         results.push(result("failures", None, "no standard failure applies".to_string()));
     }
+    for name in &assessment.untested {
+        results.push(result(name, None, format!("not tested: {name}")));
+    }
     if let Some(study) = &assessment.dr {
-        results.push(result("DR designs", study.assessment.meets_targets(), dr::conclusion(study)));
+        results.push(result("DR designs", study.passes(), dr::conclusion(study)));
     }
     if assessment.warnings.iter().any(|warning| warning.kind == HYPOTHETICAL) {
         results.iter_mut().for_each(label_result);

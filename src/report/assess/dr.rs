@@ -22,6 +22,12 @@ pub(super) fn inputs(study: &DrStudy) -> String {
 
 pub(super) fn conclusion(study: &DrStudy) -> String {
     let text = headline(&study.assessment, Paint::PLAIN).trim_end().replace('\n', " ");
+    let text = match &study.untested[..] {
+        [_, ..] if study.assessment.recommendation.is_none() => {
+            format!("{text} Not tested: {}.", study.untested.join(", "))
+        }
+        _ => text,
+    };
     match study.assessment.designs.iter().filter_map(|design| design.link_carries_percent).min() {
         Some(percent) => format!("{text} The link carries only {percent}% of the daily change."),
         None => text,
@@ -37,17 +43,18 @@ pub(super) fn table(DrStudy { assessment, .. }: &DrStudy) -> Vec<Vec<String>> {
     for (at, design) in assessment.designs.iter().enumerate() {
         let [site, region] = [FailureClass::Site, FailureClass::Region].map(|class| {
             let found = design.classes.iter().find(|figures| figures.class == class);
-            let both = found.map_or([Figure::UNKNOWN; 2], |found| [found.rto, found.rpo]);
+            let both = found.map_or([Figure::UNKNOWN; 2], |found| [found.rto_tail, found.rpo]);
             both.map(figure).join("/")
         });
         let grade = split_brain(design.split_brain.first().map_or(0, |risk| risk.grade));
         let name = design.architecture.clone();
         let mut row = vec![name, site, region, grade.to_string(), grouped(design.annual_cost)];
-        row.extend(assessment.recommendation.as_ref().map(|answer| {
-            let misses = &answer.designs[at].misses;
-            let is_decided = misses.is_empty() || misses.iter().any(|miss| !miss.undecided);
-            verdict(is_decided.then_some(misses.is_empty())).to_string()
-        }));
+        row.extend(
+            assessment
+                .recommendation
+                .as_ref()
+                .map(|answer| verdict(answer.designs[at].verdict.is_met()).to_string()),
+        );
         rows.push(row);
     }
     rows

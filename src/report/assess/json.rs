@@ -17,8 +17,11 @@ pub(crate) fn document(assessment: &ClusterAssessment<'_>, title: &str) -> Value
         let [before, after] = [&assessment.outcomes, &advice.after].map(|outcomes| {
             let outcome = outcomes.get(at)?;
             let mut value = json!(outcome);
-            value["needs_operator"] = outcome.needs_operator().into();
-            value["meets_targets"] = json!(outcome.meets(targets).filter(|_| targets.are_set()));
+            value["verdict"] =
+                json!(targets.cover(outcome.class).then(|| outcome.verdict(targets)));
+            value["unknown_because"] = json!(outcome.unknown_because(targets));
+            value["meets_targets"] =
+                json!(outcome.meets(targets).filter(|_| targets.cover(outcome.class)));
             Some(value)
         });
         json!({ "name": failure.name, "fault": failure.fault, "before": before, "after": after })
@@ -38,7 +41,8 @@ pub(crate) fn document(assessment: &ClusterAssessment<'_>, title: &str) -> Value
         "single_points_of_failure": Vec::from_iter(points),
         "impacts": impacts,
         "risks": risks,
-        "targets": { "rto_s": targets.rto_s, "rpo_s": targets.rpo_s },
+        "targets": targets,
+        "untested": assessment.untested,
         "seeds": seeds,
         "failures": Vec::from_iter(failures),
         "advice": {

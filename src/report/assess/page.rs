@@ -11,7 +11,7 @@ use crate::assess::ClusterAssessment;
 use crate::assess::dr::DrStudy;
 use crate::assess::outcome::{Outcome, STALE_READS};
 use crate::report::check::text::{label, proof_text};
-use crate::report::compare::figures::{figure, misses, sum, time};
+use crate::report::compare::figures::{figure, level, misses, sum, time};
 use crate::report::format::html::render_data;
 use crate::report::format::labels::display_label;
 
@@ -38,6 +38,7 @@ pub(crate) fn page(assessment: &ClusterAssessment<'_>, title: &str) -> String {
         "note_count": wording::counted(notes.len(), "note", "notes"),
         "notes": notes,
         "statistic": wording::statistic(assessment),
+        "level": level(&assessment.targets),
         "failures": failures(assessment),
         "repair_note": wording::REPAIR_NOTE,
         "changes": advice.changes,
@@ -79,6 +80,7 @@ fn cluster(assessment: &ClusterAssessment<'_>) -> Value {
         "racks": Vec::from_iter(cards),
         "more_racks": racks.len().saturating_sub(RACKS_MAX),
         "points": wording::single_points(impacts, 12),
+        "no_points": wording::no_single_point(assessment),
         "shared_fate": wording::shared_fate(impacts),
         "impacts": Vec::from_iter(rows),
         "more_impacts": impacts.len().saturating_sub(IMPACTS_MAX),
@@ -100,14 +102,14 @@ fn risk(finding: &Finding) -> Value {
 
 fn failures(assessment: &ClusterAssessment<'_>) -> Value {
     let ClusterAssessment { failures, outcomes, advice, targets, .. } = assessment;
-    let ms = |outcome: &Outcome| outcome.rto.s.map_or(0, |rto| rto.0.as_millis());
+    let ms = |outcome: &Outcome| outcome.headline.rto.s.map_or(0, |rto| rto.0.as_millis());
     // Repair times would dwarf the simulated ones, so their bars are cut off.
     let simulated = outcomes.iter().chain(&advice.after).filter(|one| !one.needs_operator());
     let scale = simulated.map(ms).max().unwrap_or(0).max(1);
     let cell = |outcome: &Outcome| {
-        let phases = outcome.rto_phases.iter();
+        let phases = outcome.headline.rto_phases.iter();
         let phases = phases.map(|one| format!("{} {}", display_label(&one.name), time(one.s)));
-        let services = outcome.rto_by_service.iter();
+        let services = outcome.headline.rto_by_service.iter();
         let services = services.map(|(name, rto)| format!("{name} {}", figure(*rto)));
         json!({
             "figures": wording::figures(outcome),
@@ -115,12 +117,19 @@ fn failures(assessment: &ClusterAssessment<'_>) -> Value {
             "assumed": outcome.needs_operator(),
             "lossy": outcome.loses_data(),
             "harmful": STALE_READS <= outcome.split_brain_grade,
-            "verdict": targets.are_set().then(|| wording::verdict(outcome.meets(targets))),
-            "service": (outcome.rto.kind == FigureKind::Value).then_some(&outcome.rto_service),
+            "verdict": wording::target_verdict(outcome, targets),
+            "provisional": outcome.verdict(targets).is_provisional(),
+            "median": figure(outcome.headline_median),
+            "full_recovery": figure(outcome.full_recovery.rto),
+            "interruptions": outcome.interruptions,
+            "partial": outcome.partial_outage,
+            "degraded": outcome.degradation.as_ref().map(wording::degraded),
+            "waiting_for": some(&Vec::from_iter(&outcome.waiting_for), 2),
+            "service": (outcome.headline.rto.kind == FigureKind::Value).then_some(&outcome.headline.rto_service),
             "phases": Vec::from_iter(phases).join(" + "),
             "services": Vec::from_iter(services).join(", "),
             "violated": some(&Vec::from_iter(&outcome.violated), 10),
-            "not_measured": outcome.not_measured,
+            "not_measured": outcome.unknown_because(targets),
         })
     };
     let rows = failures.iter().enumerate().map(|(at, failure)| {
@@ -139,7 +148,7 @@ fn designs(study: &DrStudy) -> Value {
         let mut facts = Vec::from_iter(cells.filter_map(|cell| {
             let [rto, rpo] = [(cell.rto?, &cell.rto_phases), (cell.rpo?, &cell.rpo_phases)]
                 .map(|(total, phases)| sum(total, phases).unwrap_or_else(|| figure(total)));
-            Some(format!("{}: RTO {rto}; RPO {rpo}", cell.disaster))
+            Some(format!("{}: full recovery {rto}; RPO {rpo}", cell.disaster))
         }));
         facts.extend(design.write_latency.first().map(|latency| {
             format!("Median latency of {}: {}", latency.service, time(latency.p50_s))

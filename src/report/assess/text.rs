@@ -1,18 +1,17 @@
 //! The assessment on one screen. Lists are shortened until it fits; the page has them in full.
 
 use std::cmp::Reverse;
-use std::collections::BTreeSet;
 use std::path::Path;
 
 use hadr_campaign::recovery::FigureKind;
 use hadr_check::Severity;
 
-use super::wording::{self, counted, some};
+use super::wording::{self, counted};
 use super::{dr, placement};
 use crate::assess::ClusterAssessment;
 use crate::assess::outcome::{Outcome, STALE_READS};
 use crate::report::check::text::label;
-use crate::report::compare::figures::{figure, paragraph};
+use crate::report::compare::figures::{figure, level, paragraph};
 use crate::report::format::columns::table;
 use crate::report::format::paint::{Ink, Paint};
 
@@ -125,10 +124,7 @@ impl Screen<'_> {
         }
         let points = wording::single_points(impacts, 2);
         if points.is_empty() {
-            self.line(
-                None,
-                &format!("  No single point of failure{}", wording::shared_fate(impacts)),
-            );
+            self.wrap(None, "  ", &wording::no_single_point(self.assessment));
         }
         for (number, point) in (1..=self.limits.notes).zip(&points) {
             let is_cut = number == self.limits.notes && number < points.len();
@@ -178,39 +174,86 @@ impl Screen<'_> {
         let mut order = Vec::from_iter(0..failures.len());
         order.sort_by_key(|at| {
             let outcome = &outcomes[*at];
-            Reverse((outcome.loses_data(), STALE_READS <= outcome.split_brain_grade, outcome.rto))
+            Reverse((
+                outcome.loses_data(),
+                STALE_READS <= outcome.split_brain_grade,
+                outcome.headline.rto,
+            ))
         });
-        let header = ["", "RTO", "RPO", "split brain", "target", "slowest"];
+        let header = ["", "median", "RTO", "RPO", "split brain", "target", "slowest"];
         let mut rows = vec![Vec::from(header.map(String::from))];
         for at in order.into_iter().take(self.limits.failures) {
             let (now, after) = (&outcomes[at], advice.after.get(at));
             let both = |cell: &dyn Fn(&Outcome) -> String| change(cell(now), after.map(cell));
-            let mut row = vec![clipped(&failures[at].name, 24)];
+            let mut row = vec![clipped(&failures[at].name, 24), figure(now.headline_median)];
             row.extend([0, 1, 2].map(|at| both(&|one| wording::figures(one)[at].clone())));
-            row.push(both(&|outcome| wording::verdict(outcome.meets(targets)).to_string()));
+            row.push(both(&|outcome| {
+                wording::target_verdict(outcome, targets).unwrap_or("-").to_string()
+            }));
             row.push(match after {
-                _ if now.rto.kind == FigureKind::Below => String::new(),
-                Some(after) if now.rto == after.rto && now.is_slower_than(after) => {
-                    let others = both(&|one| one.unaided_rto.map(figure).unwrap_or_default());
-                    format!("{}; others {others}", now.rto_service)
+                _ if now.headline.rto.kind == FigureKind::Below => String::new(),
+                Some(after)
+                    if now.headline.rto == after.headline.rto
+                        && now.headline.is_slower_than(&after.headline) =>
+                {
+                    let others =
+                        both(&|one| one.headline.unaided_rto.map(figure).unwrap_or_default());
+                    format!("{}; others {others}", now.headline.rto_service)
                 }
-                _ => now.rto_service.clone(),
+                _ if now.partial_outage => format!("part of {}", now.headline.rto_service),
+                _ => now.headline.rto_service.clone(),
             });
             rows.push(row);
         }
         if !targets.are_set() {
-            rows.iter_mut().for_each(|row| drop(row.remove(4)));
+            rows.iter_mut().for_each(|row| drop(row.remove(5)));
         }
         if table(&rows).lines().any(|line| WIDTH < line.chars().count() + 2) {
             rows.iter_mut().for_each(|row| drop(row.pop()));
         }
+        if table(&rows).lines().any(|line| WIDTH < line.chars().count() + 2) {
+            rows.iter_mut().for_each(|row| drop(row.remove(1)));
+        }
         self.table(&rows);
-        if outcomes.iter().chain(&advice.after).any(Outcome::needs_operator) {
+        self.line(Some(Ink::Faint), &level(targets));
+        if outcomes.iter().chain(&advice.after).any(wording::is_repair_assumed) {
             self.line(Some(Ink::Faint), &format!("  {}", wording::REPAIR_NOTE));
         }
-        let reasons = BTreeSet::from_iter(outcomes.iter().flat_map(|one| &one.not_measured));
-        if !reasons.is_empty() {
-            self.wrap(Some(Ink::Doubt), "  unknown: ", &some(&Vec::from_iter(reasons), 1));
+        self.failure_notes();
+    }
+
+    /// The first failure that is unknown, the first that stays down, and the most degraded ones.
+    fn failure_notes(&mut self) {
+        let ClusterAssessment { failures, outcomes, targets, .. } = self.assessment;
+        let all = || failures.iter().map(|failure| &failure.name).zip(outcomes);
+        let unknown = all().filter_map(|(name, outcome)| {
+            Some(format!("{name}: {}", outcome.unknown_because(targets)?))
+        });
+        let waiting = all().filter(|(_, outcome)| wording::is_repair_assumed(outcome));
+        let waiting = waiting.filter_map(|(name, outcome)| {
+            Some(format!("{name}: {}", outcome.waiting_for.first()?))
+        });
+        for (prefix, notes) in
+            [("  unknown: ", Vec::from_iter(unknown)), ("  waiting: ", waiting.collect())]
+        {
+            if let [first, others @ ..] = &notes[..] {
+                let more =
+                    (!others.is_empty()).then(|| format!(" (+{} in the report)", others.len()));
+                self.wrap(
+                    Some(Ink::Doubt),
+                    prefix,
+                    &format!("{first}{}", more.unwrap_or_default()),
+                );
+            }
+        }
+
+        // A failure without an outage comes first, because its row shows no harm.
+        let mut degraded = Vec::from_iter(all().filter_map(|(name, outcome)| {
+            Some((outcome.headline_median.kind, name, outcome.degradation.as_ref()?))
+        }));
+        degraded.sort_by_key(|(kind, _, found)| (*kind, Reverse(found.weight())));
+        for (_, name, found) in degraded.into_iter().take(self.limits.notes.min(2)) {
+            self.wrap(None, "  degraded: ", &format!("{name}: {}", wording::degraded(found)));
         }
     }
 

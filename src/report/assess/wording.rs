@@ -1,11 +1,14 @@
 //! The sentences that the terminal output and the page share.
 
+use hadr_campaign::assessment::Targets;
 use hadr_check::{Finding, Severity};
 
 use crate::assess::ClusterAssessment;
+use crate::assess::degradation::Degraded;
 use crate::assess::graph::{Impact, Kind};
 use crate::assess::outcome::Outcome;
-use crate::report::compare::figures::{figure, targets};
+use crate::report::compare::figures::{figure, targets, time};
+use crate::report::service_level::share_text;
 
 pub(super) const REPAIR_NOTE: &str =
     "* down until an operator acts; the repair time is assumed, and RPO 0 assumes intact disks";
@@ -27,8 +30,12 @@ pub(super) fn some(names: &[impl AsRef<str>], limit: usize) -> String {
     }
 }
 
+pub(super) const fn is_repair_assumed(outcome: &Outcome) -> bool {
+    outcome.needs_operator() && outcome.headline.rto.s.is_some()
+}
+
 pub(super) fn rto(outcome: &Outcome) -> String {
-    format!("{}{}", figure(outcome.rto), if outcome.needs_operator() { "*" } else { "" })
+    format!("{}{}", figure(outcome.headline.rto), if is_repair_assumed(outcome) { "*" } else { "" })
 }
 
 pub(super) const fn split_brain(grade: u8) -> &'static str {
@@ -43,7 +50,7 @@ pub(super) const fn split_brain(grade: u8) -> &'static str {
 /// The RTO, RPO and split brain.
 pub(super) fn figures(outcome: &Outcome) -> [String; 3] {
     let grade = split_brain(outcome.split_brain_grade);
-    let grade = if outcome.not_measured.is_some() { "unknown" } else { grade };
+    let grade = if outcome.split_brain_measured { grade } else { "not measured" };
     [rto(outcome), figure(outcome.rpo), grade.to_string()]
 }
 
@@ -51,32 +58,73 @@ pub(super) const fn verdict(is_met: Option<bool>) -> &'static str {
     match is_met {
         Some(true) => "met",
         Some(false) => "missed",
-        None => "undecided",
+        None => "unknown",
+    }
+}
+
+/// The verdict on one failure, or `None` if its class has no target.
+pub(super) fn target_verdict(outcome: &Outcome, targets: &Targets) -> Option<&'static str> {
+    targets.cover(outcome.class).then(|| verdict(outcome.meets(targets)))
+}
+
+pub(super) fn degraded(found: &Degraded) -> String {
+    let duration = if found.censored {
+        "until the repair".to_owned()
+    } else {
+        format!("for {}", time(found.duration_s))
+    };
+    let share = share_text(found.share_ppm);
+    format!("{share} of {} takes {} longer, {duration}", found.service, time(found.added_delay_s))
+}
+
+/// The findings of the checks. The dependency graph can miss what the simulation shows.
+fn findings(assessment: &ClusterAssessment<'_>) -> String {
+    let ClusterAssessment { risks, impacts, failures, outcomes, .. } = assessment;
+    let critical = counted(risks.count(Severity::Lethal), "critical risk", "critical risks");
+    let warnings = counted(risks.count(Severity::Warning), "warning", "warnings");
+    let points = impacts.iter().filter(|impact| impact.is_single_point()).count();
+    let stuck = outcomes.iter().zip(failures).filter(|(outcome, _)| outcome.needs_operator());
+    let stuck = Vec::from_iter(stuck.map(|(_, failure)| &failure.name));
+    if points == 0 && !stuck.is_empty() {
+        let stuck = some(&stuck, 2);
+        return format!(
+            "A service stays down after: {stuck}. The settings have {critical} and {warnings}."
+        );
+    }
+    let points = counted(points, "single point of failure", "single points of failure");
+    format!("Found {critical}, {warnings} and {points}.")
+}
+
+/// What to say if the dependency graph has no single point of failure.
+pub(super) fn no_single_point(assessment: &ClusterAssessment<'_>) -> String {
+    match assessment.outcomes.iter().any(Outcome::needs_operator) {
+        true => "The daemons are redundant, but some failures below still need an operator".into(),
+        false => format!("No single point of failure{}", shared_fate(&assessment.impacts)),
     }
 }
 
 pub(super) fn headline(assessment: &ClusterAssessment<'_>) -> String {
-    let ClusterAssessment { risks, impacts, failures, outcomes, advice, .. } = assessment;
-    let points = impacts.iter().filter(|impact| impact.is_single_point()).count();
-    let mut text = format!(
-        "Found {}, {} and {}.",
-        counted(risks.count(Severity::Lethal), "critical risk", "critical risks"),
-        counted(risks.count(Severity::Warning), "warning", "warnings"),
-        counted(points, "single point of failure", "single points of failure"),
-    );
+    let ClusterAssessment { failures, outcomes, advice, untested, .. } = assessment;
+    let mut text = findings(assessment);
+    text.extend((!untested.is_empty()).then(|| format!(" Not tested: {}.", untested.join(", "))));
     let worst = |outcomes: &[Outcome]| {
         let measured = outcomes.iter().zip(failures).filter(|(one, _)| one.not_measured.is_none());
-        let (outcome, failure) = measured.rev().max_by_key(|(outcome, _)| outcome.rto)?;
+        let (outcome, failure) = measured.rev().max_by_key(|(outcome, _)| outcome.headline.rto)?;
         Some((rto(outcome).replace('*', " (an assumed repair time)"), &failure.name))
     };
     let goal = &assessment.targets;
-    let met = |all: &[Outcome]| all.iter().filter(|one| one.meets(goal) == Some(true)).count();
+    let met = |all: &[Outcome]| {
+        all.iter().filter(|one| goal.cover(one.class) && one.meets(goal) == Some(true)).count()
+    };
     let Some((slowest, failure)) = worst(outcomes) else {
         return text + " No failure could be measured.";
     };
-    let after = if goal.are_set() {
-        let (now, all) = (met(outcomes), outcomes.len());
-        text += &format!(" The cluster meets {} in {now} of {all} failures", targets(goal));
+    let all = outcomes.iter().filter(|outcome| goal.cover(outcome.class)).count();
+    let after = if 0 < all {
+        let now = met(outcomes);
+        let is_provisional = outcomes.iter().any(|outcome| outcome.verdict(goal).is_provisional());
+        let meets = if is_provisional { "provisionally meets" } else { "meets" };
+        text += &format!(" The cluster {meets} {} in {now} of {all} failures", targets(goal));
         (!advice.after.is_empty() && met(&advice.after) != now)
             .then(|| format!("in {}", met(&advice.after)))
     } else {
@@ -155,8 +203,8 @@ pub(super) fn seeds(seeds: &std::ops::Range<u64>) -> String {
 pub(super) fn statistic(assessment: &ClusterAssessment<'_>) -> String {
     match assessment.seeds.end - assessment.seeds.start {
         1 => "1 run each".to_string(),
-        runs @ ..20 => format!("worst of {runs} runs"),
-        runs => format!("95th percentile of {runs} runs"),
+        runs @ ..10 => format!("median and worst of {runs} runs"),
+        runs => format!("median and 90th percentile of {runs} runs"),
     }
 }
 

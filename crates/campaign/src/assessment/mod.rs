@@ -39,6 +39,7 @@ pub use self::split_brain::{Mitigation, SplitBrainRisk};
 pub use self::targets::{ClassTargets, Targets};
 pub use self::tier::TierScale;
 pub use self::trade_off::{Change, CostStep};
+pub use self::untested::untested_systems;
 pub use self::verdict::{Sample, Samples, TargetVerdict, Threshold};
 use crate::gate::{Gate, GateOutcome};
 use crate::recovery::FailureClass;

@@ -38,3 +38,10 @@ pub(super) fn services_of(design: &Scenario, alternatives: &[&Scenario]) -> Vec<
     let names = expected.difference(&tested).chain(idle.map(|(system, ..)| system));
     names.map(|name| (*name).to_owned()).collect()
 }
+
+/// The systems of `cluster` on which no workload of `tested` depends.
+#[doc(hidden)]
+pub fn untested_systems(cluster: &Scenario, tested: &Scenario) -> Vec<String> {
+    let workload = Scenario { loads: tested.loads.clone(), ..cluster.clone() };
+    services_of(&workload, &[])
+}

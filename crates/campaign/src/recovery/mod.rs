@@ -198,6 +198,10 @@ impl RecoveryModel {
         RecoveryModel { is_cut_short, repairs: Some(record.evidence().repairs.clone()), ..model }
     }
 
+    pub const fn class(&self) -> FailureClass {
+        self.failure.class
+    }
+
     /// Whether the disaster destroys a site.
     pub(crate) fn loses_site(&self) -> bool {
         self.failure.class.is_site_level() && !self.failure.destroyed.is_empty()

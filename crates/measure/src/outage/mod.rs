@@ -372,6 +372,13 @@ impl Tracker {
         let in_time = |request: &Pending| now <= request.invoked + self.threshold();
         let acked_lately = self.ack_last.is_none_or(|at| now < at + self.stability);
         let bad_long_ago = self.merged.last().is_none_or(|span| span.to + self.stability <= now);
+        // Before the first fault, slow requests have not been merged into outages yet.
+        let failed_lately = self.unclassified.last().is_some_and(|last| {
+            let usual = self.baseline.quantile(99, 100).max(self.fastest).unwrap_or_default();
+            let is_bad = !last.served || usual.times(3) < last.ended.since(last.request.invoked);
+            is_bad && now < last.ended + self.stability
+        });
+        let bad_long_ago = bad_long_ago && !failed_lately;
         let has_answered = self.served_last.is_some() || self.pending.is_empty();
         has_answered && acked_lately && bad_long_ago && self.pending.values().all(in_time)
     }
