@@ -44,6 +44,7 @@ mod mode;
 #[doc(hidden)]
 pub mod report;
 mod run_spec;
+mod server_state;
 mod simplifications;
 mod simulation;
 mod stderr;

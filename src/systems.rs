@@ -54,6 +54,8 @@ inventory::submit!(hadr_core::model::existing_data::DataAuditors(&[
     hadr_research::stateless::existing_data::audit,
 ]));
 
+inventory::submit!(&crate::server_state::Builtin as &dyn hadr_status::Inspector);
+
 /// The rule families of each crate that has any. New ones go at the end, since SARIF output
 /// refers to rules by index.
 const CHECKS: &[&[Family]] = &[hadr_check::FAMILIES];

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use hadr_campaign::compare::{Cell, Comparison};
 use hadr_core::model::Registry;
+use hadr_runner::Record;
 use hadr_runner::record::DestroyedData;
 use serde_json::{Value, json};
 
@@ -11,6 +12,7 @@ use super::format::paint::{Ink, Paint};
 use super::run::json::destroyed;
 use super::run::text::hanging;
 use crate::compare::grid::Grid;
+use crate::report::compare::table::duration_text;
 use crate::warnings::{HYPOTHETICAL, Warning, warnings};
 
 /// The loss of one kind of pre-existing data in one cell.
@@ -26,6 +28,16 @@ pub(crate) struct Caveats<'a> {
     /// Each with the name of its design.
     warnings: Vec<(&'a str, Warning)>,
     losses: Vec<CellLoss<'a>>,
+}
+
+/// A design that serves old data has no outage, and would otherwise look the better one.
+fn staleness(cell: &Cell, records: &[Record]) -> Option<Warning> {
+    let services = records.iter().flat_map(|record| &record.services);
+    let stale = services.filter(|one| Some(one.measure.noticeable) < one.measure.staleness);
+    let worst = stale.max_by_key(|service| service.measure.staleness)?;
+    let (name, age) = (&worst.name, duration_text(worst.measure.staleness?));
+    let message = format!("reads of {name} were up to {age} out of date ({})", cell.disaster);
+    Some(Warning { kind: "staleness", message })
 }
 
 impl<'a> Caveats<'a> {
@@ -58,6 +70,7 @@ impl<'a> Caveats<'a> {
                 }
             }
             caveats.losses.extend(by_store.into_values());
+            caveats.warnings.extend(staleness(cell, records).map(|one| (&*cell.architecture, one)));
         }
         caveats
     }

@@ -4,6 +4,7 @@
 use hadr_campaign::long_horizon::EpisodeRun;
 use hadr_campaign::long_horizon::estimate::{Estimate, Mean, Service, Tally, ViolatedProperty};
 use hadr_campaign::long_horizon::splitting::DEPTH_MAX;
+use hadr_runner::record::ServiceRecord;
 use serde_json::{Value, json};
 
 use super::compare::annual::{downtime_text, percent};
@@ -56,7 +57,11 @@ pub fn text(design: &str, estimate: &Estimate<'_>, repeat: Repeat<'_>, paint: Pa
             0 => (availability, format!("{low} to {high}")),
             _ => (format!("< {availability}"), format!("below {high}")),
         };
-        let losses = frequency_text(service.losses) + if 0 < service.unaudited { " *" } else { "" };
+        let losses = if ServiceRecord::writes_without_audit(service.name) {
+            "not measured".to_owned()
+        } else {
+            frequency_text(service.losses) + if 0 < service.unaudited { " *" } else { "" }
+        };
         vec![
             service.name.to_string(),
             availability,
@@ -116,6 +121,7 @@ pub fn json(design: &str, estimate: &Estimate<'_>, repeat: Repeat<'_>) -> Value 
                 { "mean": seconds(service.away), "give_or_take": seconds(service.give_or_take) },
             "never_back_runs": service.never_back,
             "losses_a_year": mean(service.losses),
+            "losses_measured": !ServiceRecord::writes_without_audit(service.name),
             "unaudited_runs": service.unaudited,
             "split_brains_a_year": mean(service.splits),
             "worst": service.worst.map(|run| {

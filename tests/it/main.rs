@@ -79,6 +79,7 @@ mod run_cache;
 mod runbooks;
 mod saved_results;
 mod scenario;
+mod server_state;
 mod service_level;
 mod sharding;
 mod shared_edits;

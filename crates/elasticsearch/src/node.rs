@@ -5,6 +5,7 @@ use std::sync::Arc;
 use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::metrics::Scrape;
 use hadr_core::engine::{Ctx, Input, Process, Tag};
+use hadr_status::Report;
 
 use crate::commands::Command;
 use crate::coordinator::{self, Coordinator, Event};
@@ -250,6 +251,13 @@ impl Process for Node {
     fn export_metrics(&self, scrape: &mut Scrape) {
         if let Some(services) = &self.services {
             metrics::export(&services.applied, scrape);
+            Report::Voters(services.coordinator.voters().map(|node| node.0).collect())
+                .export(scrape);
+            // Until it has joined a cluster, a node does not know which of its copies are in sync.
+            if services.applied.cluster().is_some() {
+                Report::Loaded { shards: services.applied.shards.len() as u64 }.export(scrape);
+                services.shards.iter().filter_map(Shard::report).for_each(|one| one.export(scrape));
+            }
         }
     }
 }

@@ -9,6 +9,7 @@ use hadr_core::history::{HistoryEvent, ResourceName, Role, Term};
 use hadr_core::model::{Build, Placed};
 use hadr_hdfs::api::file_system;
 use hadr_hdfs::distcp::HADR_DISTCP_SOURCE;
+use hadr_status::{Access, Condition, Report, ShardSet};
 
 use crate::cluster::Cluster;
 use crate::keys::{self, s};
@@ -34,6 +35,22 @@ pub(crate) struct Services {
 }
 
 impl Services {
+    /// Reports the open regions, including `hbase:meta`. Any server can open the others, because
+    /// their files are in HDFS.
+    fn export_regions(&self, scrape: &mut Scrape) {
+        let regions = &self.cluster.resources;
+        let is_open = |region: &usize| {
+            matches!(self.roles.get(&regions[*region]), Some((Role::Active | Role::Leader, _)))
+        };
+        Report::Loaded { shards: regions.len() as u64 }.export(scrape);
+        for (shards, condition) in [
+            (ShardSet::of((0..regions.len()).filter(is_open)), Condition::serving(Access::Single)),
+            (ShardSet::of(0..regions.len()), Condition::eligible(Access::Single)),
+        ] {
+            Report::Shards { shards, conditions: vec![condition] }.export(scrape);
+        }
+    }
+
     /// Records a change of role in the history.
     pub(crate) fn claim(
         &mut self,
@@ -198,5 +215,6 @@ impl<S: Server> Process for Daemon<S> {
 
     fn export_metrics(&self, scrape: &mut Scrape) {
         self.server.export_metrics(scrape);
+        self.io.export_regions(scrape);
     }
 }

@@ -5,10 +5,12 @@
 //! modelled.
 
 use hadr_core::engine::ctx::Ctx;
+use hadr_core::engine::metrics::Scrape;
 use hadr_core::engine::process::{ConnEvent, Input, Process, Tag, Timer};
 use hadr_core::engine::time::SimDuration;
 use hadr_core::history::{HistoryEvent, Outcome};
 use hadr_core::model::{Operation, Operations, TracepointSpec};
+use hadr_status::Report;
 
 use super::api::{AUDIT_ENDED, HmsClientAdmin, HmsClientCommand, changed_table};
 use super::client::CLIENT_TIMER_BASE;
@@ -123,6 +125,11 @@ impl Process for Inserter {
                 self.on_txn_event(thread, event, ctx);
             }
         }
+    }
+
+    fn export_metrics(&self, scrape: &mut Scrape) {
+        let waiting = self.threads.iter().filter(|thread| thread.transactions.awaits_lock());
+        Report::LockWaits(waiting.count() as u64).export(scrape);
     }
 
     fn tag_name(&self, tag: Tag) -> &'static str {

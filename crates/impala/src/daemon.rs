@@ -7,12 +7,14 @@ use hadr_core::collections::OrdMap;
 use hadr_core::engine::config::Config;
 use hadr_core::engine::ctx::Ctx;
 use hadr_core::engine::id::ProcessId;
+use hadr_core::engine::metrics::Scrape;
 use hadr_core::engine::process::{Conn, ConnEvent, Input, Process, Tag};
 use hadr_core::engine::time::SimDuration;
 use hadr_core::history::{HistoryEvent, Role};
 use hadr_core::mutation;
 use hadr_hdfs::api::DfsClient;
 use hadr_hms::api::{HmsRequest, HmsResponse};
+use hadr_status::Report;
 
 use super::admission::Admission;
 use super::api::{
@@ -457,6 +459,14 @@ impl Process for Impalad {
         if self.coordinator.dequeue(&mut self.peers, ctx) {
             self.subscriber.notify_load_changed(ctx);
         }
+    }
+
+    fn export_metrics(&self, scrape: &mut Scrape) {
+        if !self.is_open {
+            return Report::Starting.export(scrape);
+        }
+        let executors = self.peers.membership.executors(scrape.now().monotonic);
+        Report::Executors(executors.iter().map(|executor| executor.0).collect()).export(scrape);
     }
 
     fn tag_name(&self, tag: Tag) -> &'static str {

@@ -5,17 +5,19 @@
 //! compactions, clock errors, snapshot scans and tracking of completed requests (a retried insert
 //! can find its own row).
 
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
 use hadr_core::collections::OrdMap;
 use hadr_core::engine::ctx::Ctx;
 use hadr_core::engine::id::{FlowId, ProcessId};
+use hadr_core::engine::metrics::Scrape;
 use hadr_core::engine::network::flow::FlowProgress;
 use hadr_core::engine::process::{Conn, ConnEvent, Input, Process, Tag};
 use hadr_core::engine::time::SimDuration;
 use hadr_core::mutation;
 use hadr_raft::{Content, Entry, OpId};
+use hadr_status::{Access, Condition, Report, ShardSet};
 
 use super::api::{TSERVER_PORT, TabletServerService};
 use super::consensus::{Consensus, ConsensusOptions, ReplicaEvent, reply};
@@ -110,6 +112,25 @@ impl Process for TabletServer {
                 node.process_events(ctx);
             }
             (_, None) => {}
+        }
+    }
+
+    fn export_metrics(&self, scrape: &mut Scrape) {
+        let Some(node) = &self.node else { return };
+        // The first resource is the masters' catalog.
+        Report::Loaded { shards: self.options.consensus.resources.len() as u64 - 1 }.export(scrape);
+
+        let mut alike = BTreeMap::<_, ShardSet>::new();
+        for (tablet, hosted) in node.consensus.replicas.iter() {
+            let voters =
+                Vec::from_iter(hosted.replica.config().voters().map(|one| ProcessId(one.0)));
+            alike.entry((voters, hosted.replica.is_leader())).or_default().insert(*tablet as usize);
+        }
+        for ((voters, is_leader), shards) in alike {
+            // A Kudu leader does not step down when it loses its majority.
+            let condition = if is_leader { Condition::serving } else { Condition::eligible };
+            let conditions = vec![condition(Access::Replicated).with(voters.len() / 2 + 1, voters)];
+            Report::Shards { shards, conditions }.export(scrape);
         }
     }
 

@@ -209,6 +209,9 @@ impl Measures {
             } else {
                 self.warmup_requests.insert(op, (service, entry.by, entry.at));
             }
+            if !write {
+                self.staleness.on_invoked(entry.at, op);
+            }
             if let (true, Some(loss)) = (write, self.losses.get_mut(service.0 as usize)) {
                 loss.on_invoked(op, bytes);
             }
@@ -232,8 +235,9 @@ impl Measures {
             self.threads.insert(op, thread);
         } else if let HistoryEvent::Touched { op, object, action, content } = *decoded {
             self.staleness.on_touched(entry.at, op, (object, action), content);
-        } else if let HistoryEvent::Answered { op, content, .. } = *decoded {
+        } else if let HistoryEvent::Answered { op, position, content, .. } = *decoded {
             self.staleness.on_response(op, content);
+            self.staleness.on_position(op, position);
         } else if let HistoryEvent::Collided { resource, position } = *decoded {
             if let Some(tracker) = self.resource(resource) {
                 tracker.on_collision(entry, position);
@@ -267,7 +271,8 @@ impl Measures {
                 Some(tracker) => tracker.on_read(&entry),
                 None => {}
             }
-        } else if let HistoryEvent::RoleServed { resource, .. } = *decoded {
+        } else if let HistoryEvent::RoleServed { resource, term, .. } = *decoded {
+            self.staleness.on_served(entry.at, resource, term);
             if let Some(tracker) = self.resource(resource) {
                 tracker.on_read(entry);
             }
@@ -290,6 +295,7 @@ impl Measures {
             if let Some(tracker) = self.resource(resource) {
                 tracker.on_role_claimed(entry, role, term);
             }
+            self.staleness.on_role_claimed(entry.at, resource, role, term);
             self.failovers.on_role_claimed(entry, resource, role);
         } else if let HistoryEvent::RoleLost { resource, role, .. } = *decoded
             && let Some(tracker) = self.resource(resource)

@@ -5,12 +5,17 @@
 //! Staleness runs from then to the invocation of the read. The initial state is superseded by the
 //! first write. A read that finds nothing is attributed to the last delete, and is not measured
 //! while any delete has an unknown outcome.
+//!
+//! A plain HDFS read does not name its object. A value is unique and so identifies it. If the read
+//! finds nothing, its staleness is the least that any object could give.
 
 use std::collections::VecDeque;
 
 use hadr_core::collections::{OrdMap, OrdSet};
 use hadr_core::engine::time::{SimDuration, SimTime};
-use hadr_core::history::{Action, ContentHash, ObjectName, OpId, Outcome, ServiceName};
+use hadr_core::history::{
+    Action, ContentHash, ObjectName, OpId, Outcome, Position, ResourceName, Role, ServiceName, Term,
+};
 
 /// Number of writes kept per object. Reads of older values are not measured.
 const WRITES_MAX: usize = 1_024;
@@ -20,6 +25,8 @@ struct Write {
     content: ContentHash,
     invoked: SimTime,
     ended: SimTime,
+    /// 0 if the response had none.
+    position: Position,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -29,6 +36,15 @@ struct PendingOp {
     /// The value written or read.
     content: Option<ContentHash>,
     invoked: SimTime,
+    position: Position,
+}
+
+/// A request that has not named an object. It is a read if it gets a value.
+#[derive(Clone, Copy, Debug)]
+struct UnnamedRead {
+    invoked: SimTime,
+    content: Option<ContentHash>,
+    position: Position,
 }
 
 #[derive(Clone, Debug)]
@@ -36,6 +52,11 @@ pub(super) struct Tracker {
     /// Reads invoked earlier are not measured.
     since: SimTime,
     open: OrdMap<OpId, PendingOp>,
+    unnamed: OrdMap<OpId, UnnamedRead>,
+    /// The newest term of each resource's active role, and when it began.
+    terms: OrdMap<ResourceName, (Term, SimTime)>,
+    /// If a deposed server answered the last read: when it did, and when it was deposed.
+    deposed_read: Option<(SimTime, SimTime)>,
     /// In the order in which they ended.
     writes: OrdMap<ObjectName, VecDeque<Write>>,
     /// Objects with an indeterminate delete, which may take effect at any time.
@@ -48,9 +69,39 @@ impl Tracker {
         Tracker {
             since,
             open: OrdMap::new(),
+            unnamed: OrdMap::new(),
+            terms: OrdMap::new(),
+            deposed_read: None,
             writes: OrdMap::new(),
             maybe_deleted: OrdSet::new(),
             worst: OrdMap::new(),
+        }
+    }
+
+    pub(super) fn on_invoked(&mut self, at: SimTime, op: OpId) {
+        if !self.writes.is_empty() && self.since <= at {
+            self.unnamed
+                .insert(op, UnnamedRead { invoked: at, content: None, position: Position(0) });
+        }
+    }
+
+    pub(super) fn on_role_claimed(
+        &mut self,
+        at: SimTime,
+        resource: ResourceName,
+        role: Role,
+        term: Term,
+    ) {
+        if role == Role::Active && self.terms.get(&resource).is_none_or(|(last, _)| *last < term) {
+            self.terms.insert(resource, (term, at));
+        }
+    }
+
+    pub(super) fn on_served(&mut self, at: SimTime, resource: ResourceName, term: Term) {
+        if !self.unnamed.is_empty()
+            && let Some(&(newest, began)) = self.terms.get(&resource)
+        {
+            self.deposed_read = (term < newest).then_some((at, began));
         }
     }
 
@@ -66,12 +117,24 @@ impl Tracker {
             Action::Write | Action::Create => Some(content),
             Action::Delete => Some(ContentHash::default()),
         };
-        self.open.insert(op, PendingOp { object, action, content, invoked: at });
+        self.unnamed.remove(&op);
+        self.open
+            .insert(op, PendingOp { object, action, content, invoked: at, position: Position(0) });
     }
 
     pub(super) fn on_response(&mut self, op: OpId, content: ContentHash) {
         if let Some(open) = self.open.get_mut(&op) {
             open.content.get_or_insert(content);
+        } else if let Some(read) = self.unnamed.get_mut(&op) {
+            read.content = Some(content);
+        }
+    }
+
+    pub(super) fn on_position(&mut self, op: OpId, position: Position) {
+        if let Some(open) = self.open.get_mut(&op) {
+            open.position = position;
+        } else if let Some(read) = self.unnamed.get_mut(&op) {
+            read.position = position;
         }
     }
 
@@ -82,6 +145,9 @@ impl Tracker {
         op: OpId,
         outcome: Outcome,
     ) {
+        if let Some(read) = self.unnamed.remove(&op).filter(|_| outcome == Outcome::Served) {
+            self.add(service, self.unnamed_age(read));
+        }
         let Some(open) = self.open.remove(&op) else { return };
         if (open.action, outcome) == (Action::Delete, Outcome::Unknown) {
             self.maybe_deleted.insert(open.object);
@@ -89,21 +155,54 @@ impl Tracker {
         let Some(content) = open.content.filter(|_| outcome == Outcome::Served) else { return };
         match open.action {
             Action::Read if open.invoked < self.since => {}
-            Action::Read => {
-                if let Some(age) = self.age(open.object, content, open.invoked) {
-                    let worst = self.worst.entry(service).or_default();
-                    *worst = age.max(*worst);
-                }
-            }
+            Action::Read => self.add(service, self.age(open.object, content, open.invoked)),
             Action::ReadNewest => {}
             Action::Write | Action::Create | Action::Delete => {
                 let writes = self.writes.entry(open.object).or_default();
                 if writes.len() == WRITES_MAX {
                     writes.pop_front();
                 }
-                writes.push_back(Write { content, invoked: open.invoked, ended: at });
+                writes.push_back(Write {
+                    content,
+                    invoked: open.invoked,
+                    ended: at,
+                    position: open.position,
+                });
             }
         }
+    }
+
+    fn add(&mut self, service: ServiceName, age: Option<SimDuration>) {
+        if let Some(age) = age {
+            let worst = self.worst.entry(service).or_default();
+            *worst = age.max(*worst);
+        }
+    }
+
+    fn unnamed_age(&self, read: UnnamedRead) -> Option<SimDuration> {
+        let (content, absent) = (read.content?, ContentHash::default());
+        if content != absent {
+            let has_it = |writes: &VecDeque<Write>| {
+                writes.iter().rev().any(|write| write.content == content)
+            };
+            let (object, _) = self.writes.iter().find(|(_, writes)| has_it(writes))?;
+            return self.age(*object, content, read.invoked);
+        }
+
+        // A server has none of the writes beyond its position, or after it was deposed.
+        let deposed = self.deposed_read.filter(|(served, _)| read.invoked <= *served);
+        if deposed.is_none() && read.position == Position(0) {
+            return None;
+        }
+        let is_missed = |write: &&Write| {
+            write.content != absent
+                && deposed.map_or(read.position < write.position, |(_, at)| at <= write.invoked)
+        };
+        let age = |write: &Write| read.invoked.max(write.ended).since(write.ended);
+        self.writes
+            .values()
+            .map(|all| all.iter().find(is_missed).map_or(SimDuration::ZERO, age))
+            .min()
     }
 
     /// Returns the staleness of `content` for a read invoked at `at`.

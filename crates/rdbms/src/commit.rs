@@ -64,6 +64,11 @@ impl Commits {
         queued.chain(flushing).chain(self.waiting.values()).any(|other| other.trx == trx)
     }
 
+    /// The number of commits that are waiting for a replica.
+    pub(super) fn unreplicated(&self) -> usize {
+        self.waiting.len()
+    }
+
     /// Whether everything queued has been flushed.
     pub(super) fn is_flushed(&self) -> bool {
         self.queue.is_empty() && self.flushing.is_empty()

@@ -11,12 +11,14 @@ use hadr_core::engine::Claim;
 use hadr_core::engine::config::Config;
 use hadr_core::engine::ctx::Ctx;
 use hadr_core::engine::id::ProcessId;
+use hadr_core::engine::metrics::Scrape;
 use hadr_core::engine::process::{Conn, ConnEvent, DiskOutcome, Input, Process, Tag, Timer};
 use hadr_core::engine::storage::volume::{FileName, Record};
 use hadr_core::engine::time::SimDuration;
 use hadr_core::history::{HistoryEvent, Position, ResourceName, Term};
 use hadr_core::model::Inspection;
 use hadr_core::mutation;
+use hadr_status::Report;
 
 use super::api::{
     DatabaseCommand, DatabaseConsole, MYSQL_PORT, MySql, Packet, Reply, Row, SqlError, Statement,
@@ -241,6 +243,13 @@ impl Process for Database {
             (input, Some(node)) => node.step(input, ctx),
             (input, None) => self.prepare(input, ctx),
         }
+    }
+
+    fn export_metrics(&self, scrape: &mut Scrape) {
+        let Some(node) = &self.node else { return Report::Starting.export(scrape) };
+        let blocked = node.sessions.values().filter(|session| session.blocked.is_some());
+        Report::LockWaits(blocked.count() as u64).export(scrape);
+        Report::ReplicaWaits(node.commits.unreplicated() as u64).export(scrape);
     }
 
     fn tag_name(&self, tag: Tag) -> &'static str {

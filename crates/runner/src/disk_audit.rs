@@ -6,6 +6,7 @@
 use std::collections::BTreeSet;
 
 use hadr_core::engine::control::DiskImage;
+use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::time::SimTime;
 use hadr_core::model::existing_data::{Cluster, DataAudit, Disks, Tally, audit_all};
 use hadr_faults::{Backup, InjectionOutcome, Kind};
@@ -20,9 +21,23 @@ pub(super) struct DiskChanges {
     changes: Vec<Disks>,
     /// Indices of the faults that `changes` covers.
     seen: BTreeSet<usize>,
+    last_change_at: SimTime,
 }
 
 impl DiskChanges {
+    pub(super) fn is_erased(&self, process: ProcessId) -> bool {
+        self.changes.last().is_some_and(|last| !last.is_original(process))
+    }
+
+    /// Returns `None` unless the last change was at `at`.
+    pub(super) fn before_change_at(&self, at: SimTime, process: ProcessId) -> Option<&DiskImage> {
+        self.changes
+            .last()
+            .filter(|_| self.last_change_at == at)?
+            .images_before
+            .get(process.index())
+    }
+
     /// Returns the state that follows the last change, without images.
     fn next(&self) -> Disks {
         let mut disks = Disks::default();
@@ -70,6 +85,7 @@ impl Session {
         if seen < self.disks.seen.len() {
             (disks.images_before, disks.images) = (before, self.disk_images());
             self.disks.changes.push(disks);
+            self.disks.last_change_at = self.now();
         }
     }
 

@@ -81,6 +81,7 @@ impl Session {
         let has_failed =
             self.event_times.commands_failed == Some(true) && self.scenario.finding.is_none();
         let destroyed = self.audit_disks();
+        let servers = self.final_state(&before);
         if !self.scenario.loads.is_empty() && self.world.limit_hit().is_none() {
             self.audit();
         }
@@ -88,14 +89,17 @@ impl Session {
         let mut record = self.record(end, before);
         record.active_at_end = active_at_end;
         self.measure_service_levels(&mut record);
+        self.add_final_state(&servers, &mut record);
         for (data, roles) in &destroyed {
             self.report_destroyed(data, roles, &mut record);
         }
         // A finding tests one property, and the fuzzer may have left a service down permanently.
         if self.scenario.finding.is_none() {
             for service in &record.services {
-                if !record.gaps.contains(&never_served(&service.name)) {
-                    record.gaps.extend(unfinished_outage(service));
+                let has_cause = !record.service_level(service).waiting_for.is_empty();
+                if has_cause || !record.gaps.contains(&never_served(&service.name)) {
+                    let unfinished = servers.unfinished_outage(&record, service);
+                    record.gaps.extend(unfinished);
                 }
             }
         }
@@ -326,17 +330,6 @@ impl Session {
         }
         records
     }
-}
-
-/// A run cannot pass while a service is down, whether or not it has writes to read back.
-pub(crate) fn unfinished_outage(service: &ServiceRecord) -> Option<Gap> {
-    service.measure.rto.censored().then(|| Gap::Unseen {
-        what: format!(
-            "{} had not recovered when the run ended; increase run.horizon, or set an rto \
-             objective to make this a violation",
-            service.name
-        ),
-    })
 }
 
 fn never_served(service: &str) -> Gap {

@@ -1,10 +1,20 @@
 //! Tells a harm that did not occur from one that the run could not have seen.
 
+use hadr_scenario::model::{Measure, Objective};
+
 use crate::record::{Record, ResourceRecord, ServiceRecord};
 
 /// The services that change data but do not read it back, because they overwrite or delete it.
-const UNAUDITED_WRITERS: [&str; 7] =
-    ["hdfs-shared", "hive-insert", "hms-alter", "kube-job", "yarn-job", "zk-session", "zk-shared"];
+/// Each has the audited services that write to the same store.
+const UNAUDITED_WRITERS: [(&str, &[&str]); 7] = [
+    ("hdfs-shared", &["hdfs-meta-write", "hdfs-write"]),
+    ("hive-insert", &["hms-ddl", "hive-ddl", "sql-ddl"]),
+    ("hms-alter", &["hms-ddl", "hive-ddl", "sql-ddl"]),
+    ("kube-job", &["kube-api-write"]),
+    ("yarn-job", &["yarn-submit"]),
+    ("zk-session", &["zk-write"]),
+    ("zk-shared", &["zk-write"]),
+];
 
 /// The services that return stored data, which may be out of date.
 const READERS: [&str; 13] = [
@@ -27,7 +37,12 @@ impl ServiceRecord {
     /// Whether the service writes data that no audit reads back. Its RPO and its lost and partial
     /// writes are then not measured, whereas a service that only reads has none.
     pub fn has_unaudited_writes(&self) -> bool {
-        self.measure.loss.is_none() && UNAUDITED_WRITERS.contains(&self.name.as_str())
+        self.measure.loss.is_none() && ServiceRecord::writes_without_audit(&self.name)
+    }
+
+    /// Like [`Self::has_unaudited_writes`], for the service of this name.
+    pub fn writes_without_audit(service: &str) -> bool {
+        UNAUDITED_WRITERS.iter().any(|(name, _)| *name == service)
     }
 
     /// Whether the service reads data, but none of its reads could show how old that data is.
@@ -56,6 +71,50 @@ impl Record {
         let writes = |one: &ServiceRecord| one.measure.loss.is_some() || one.has_unaudited_writes();
         let has_writers = self.services.iter().any(writes);
         self.split_brain.iter().any(|one| has_writers || 0 < one.found.conflicting_writes)
+    }
+
+    fn audits_store_of(&self, service: &ServiceRecord) -> bool {
+        let own = UNAUDITED_WRITERS.iter().filter(|(name, _)| *name == service.name);
+        own.flat_map(|(_, audited)| *audited).any(|name| {
+            self.services.iter().any(|other| other.name == *name && other.measure.loss.is_some())
+        })
+    }
+
+    /// Why this run could not have seen all of the harm that an objective limits.
+    pub(crate) fn why_unmeasured(
+        &self,
+        objective: &Objective,
+        first: &str,
+    ) -> Option<&'static str> {
+        let (named, measure) = (objective.service.as_deref(), objective.measure);
+        let mut services =
+            self.services.iter().filter(|one| named.is_none_or(|name| name == one.name));
+        let reason = if [Measure::Rpo, Measure::LostAcked, Measure::LostBytes, Measure::HalfThere]
+            .contains(&measure)
+        {
+            services
+                .any(|one| {
+                    one.has_unaudited_writes() && (named.is_some() || !self.audits_store_of(one))
+                })
+                .then_some(
+                    "not measured, because it covers a service whose writes are not read back",
+                )
+        } else if measure == Measure::Staleness {
+            let is_measured = services
+                .any(|one| one.name == named.unwrap_or(first) && one.measure.staleness.is_some());
+            (!is_measured)
+                .then_some("not measured, because no client of the service read another's writes")
+        } else if measure == Measure::StaleReads {
+            (!self.measures_stale_reads())
+                .then_some("not measured, because no leader recorded reads")
+        } else if measure == Measure::ConflictingWrites {
+            (!self.measures_divergence()).then_some("not measured, because no service writes")
+        } else {
+            None
+        };
+        let needs_leader = [Measure::SplitBrain, Measure::DualBelief].contains(&measure);
+        reason.or((needs_leader && self.split_brain.is_empty())
+            .then_some("not measured, because nothing in the scenario has a leader"))
     }
 
     /// The fields of `hadr.run/1` whose 0 or null for this service means "not measured".

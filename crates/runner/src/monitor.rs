@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use hadr_core::engine::metrics::{LabelValue, Metric};
 use hadr_core::engine::time::{SimDuration, SimTime};
 use hadr_core::model::Placed;
+use hadr_status::Report;
 
 use crate::Session;
 
@@ -104,7 +105,8 @@ impl Session {
     fn scrape(&self, daemon: &Placed) -> Vec<(Metric, Option<Label>, u64)> {
         let samples = self.world.scrape(daemon.process);
         let mut all = vec![(UP, None, u64::from(samples.is_some()))];
-        all.extend(samples.into_iter().flatten().map(|one| (one.metric, one.label, one.value)));
+        let metrics = samples.into_iter().flatten().filter(|sample| !Report::is_in(sample));
+        all.extend(metrics.map(|one| (one.metric, one.label, one.value)));
         // The node exporter outlives a daemon that a full disk has stopped.
         if let Some((used, size)) = self.world.disk_usage(daemon.process) {
             all.extend([(DISK_SIZE, None, size), (DISK_FREE, None, size - used)]);

@@ -55,7 +55,7 @@ impl Objectives {
         // Objectives at the service level accept a service that is up but has not fully recovered.
         if self.objectives.iter().any(Objective::is_at_service_level) {
             let up = record.services.iter().filter(|one| !record.service_level(one).is_down());
-            let accepted = Vec::from_iter(up.filter_map(crate::finish::unfinished_outage));
+            let accepted = Vec::from_iter(up.filter_map(crate::server_state::still_degraded));
             record.gaps.retain(|gap| !accepted.contains(gap));
         }
 
@@ -137,8 +137,10 @@ fn evaluate(
     let mut runs: Vec<_> = records.iter().filter_map(seen).collect();
     // Ascending, with censored values last.
     runs.sort_by_key(|(value, _)| (value.is_none(), *value));
+    let unmeasured =
+        records.iter().find_map(|record| record.why_unmeasured(objective, default_service));
     let Some(longest) = runs.last() else {
-        return Evaluation::Inconclusive("no run produced this measurement");
+        return Evaluation::Inconclusive(unmeasured.unwrap_or("no run produced this measurement"));
     };
     let values: Vec<Option<u64>> = runs.iter().map(|(value, _)| *value).collect();
     let ((value, record), is_conclusive) = match statistic {
@@ -219,7 +221,9 @@ fn evaluate(
         {
             Evaluation::Inconclusive("no client was running, or a consequence was still pending")
         }
-        true => Evaluation::Met,
+        true => unmeasured
+            .filter(|_| bound.high.is_some())
+            .map_or(Evaluation::Met, Evaluation::Inconclusive),
     }
 }
 

@@ -37,7 +37,7 @@ const HEADER: [&str; 25] = [
 ];
 
 /// These follow all released columns, the optional ones too, which keep their positions.
-const SERVICE_LEVEL_HEADER: [&str; 8] = [
+const SERVICE_LEVEL_HEADER: [&str; 9] = [
     "service_rto_s",
     "service_rto_censored",
     "service_downtime_s",
@@ -46,6 +46,7 @@ const SERVICE_LEVEL_HEADER: [&str; 8] = [
     "degraded_delay_s",
     "degraded_s",
     "unobserved_s",
+    "not_measured",
 ];
 
 /// Renders all runs of a comparison.
@@ -94,7 +95,7 @@ fn text(span: Option<SimDuration>) -> String {
 }
 
 /// Empty for a run that an earlier release stored.
-fn service_level(record: &Record, service: &ServiceRecord) -> [String; 8] {
+fn service_level(record: &Record, service: &ServiceRecord) -> [String; 9] {
     let Some(level) = record.evidence().services.get(&service.name) else {
         return Default::default();
     };
@@ -107,7 +108,17 @@ fn service_level(record: &Record, service: &ServiceRecord) -> [String; 8] {
         text(level.degradation.map(|one| one.added_delay)),
         level.degradation.map_or(SimDuration::ZERO, |one| one.duration).to_string(),
         level.unobserved.to_string(),
+        unmeasured(record, service),
     ]
+}
+
+/// The columns whose 0 or empty value is no evidence.
+fn unmeasured(record: &Record, service: &ServiceRecord) -> String {
+    let mut columns = record.unmeasured_fields(service);
+    columns.retain(|field| HEADER.contains(field));
+    columns.extend((!record.measures_stale_reads()).then_some("stale_reads"));
+    columns.extend((!record.measures_divergence()).then_some("conflicting_writes"));
+    columns.join(" ")
 }
 
 fn line(cell: &Cell, record: &Record, service: &ServiceRecord) -> [String; 25] {

@@ -5,6 +5,7 @@ use hadr_campaign::summary::{
     Summary, graded,
 };
 use hadr_core::engine::time::SimDuration;
+use hadr_runner::record::ServiceRecord;
 
 use crate::report::format::decimal::brief;
 use crate::report::format::paint::Ink;
@@ -191,6 +192,9 @@ pub(crate) fn percent(sign: &str, share: f64) -> String {
 fn rpo(service: &ServiceSummary) -> Entry {
     let censored = service.rpo_censored;
     match service.rpo.max {
+        None if ServiceRecord::writes_without_audit(&service.name) => {
+            Entry { value: "?".into(), beneath: "not measured".into(), ink: Some(Ink::Doubt) }
+        }
         None => plain(NO_VALUE),
         Some(Rpo::Lost(_) | Rpo::NotAudited) if 0 < censored => Entry {
             value: "?".into(),

@@ -18,11 +18,14 @@ pub fn run(record: &Record) -> Value {
 
 /// Like [`run`], with the warnings of the run's scenario.
 pub(crate) fn run_with_warnings(record: &Record, warnings: &[Warning]) -> Value {
-    let service = |one| service_level::add_to(service(one), &record.service_level(one));
+    let service = |one| service_level::add_to(service(record, one), &record.service_level(one));
     let services: Map<_, _> =
         record.services.iter().map(|one| (one.name.clone(), service(one))).collect();
-    let split_brain: Map<_, _> =
-        record.split_brain.iter().map(|one| (one.resource.clone(), resource(one))).collect();
+    let split_brain: Map<_, _> = record
+        .split_brain
+        .iter()
+        .map(|one| (one.resource.clone(), resource(record, one)))
+        .collect();
     let mut value = json!({
         "schema": "hadr.run/1",
         "scenario": record.scenario,
@@ -102,7 +105,7 @@ fn maybe_moment(at: Option<SimTime>) -> Value {
     at.map_or(Value::Null, moment)
 }
 
-fn service(service: &ServiceRecord) -> Value {
+fn service(record: &Record, service: &ServiceRecord) -> Value {
     let measure = &service.measure;
     let loss = measure.loss.as_ref();
     json!({
@@ -133,6 +136,7 @@ fn service(service: &ServiceRecord) -> Value {
         "lost_acked": loss.map_or(0, |loss| loss.lost_ops),
         "lost_bytes": loss.map_or(0, |loss| loss.lost_bytes),
         "half_there": loss.map_or(0, |loss| loss.halves),
+        "not_measured": record.unmeasured_fields(service),
         "phases": service.phases.iter().map(|phase| json!({
             "name": phase.name,
             "s": seconds(phase.span),
@@ -144,7 +148,7 @@ fn service(service: &ServiceRecord) -> Value {
     })
 }
 
-fn resource(resource: &ResourceRecord) -> Value {
+fn resource(record: &Record, resource: &ResourceRecord) -> Value {
     let found = &resource.found;
     let first = |moment: &Option<Occurrence>| {
         moment.as_ref().map(|moment| {
@@ -160,6 +164,8 @@ fn resource(resource: &ResourceRecord) -> Value {
         "dual_belief_censored": found.dual_is_open,
         "stale_reads": found.stale_reads,
         "conflicting_writes": found.conflicting_writes,
+        "stale_reads_measured": record.measures_stale_reads_of(resource),
+        "conflicting_writes_measured": record.measures_divergence(),
         "first_at_s": maybe_moment(found.first_at()),
         "first": {
             "dual_belief": first(&found.first[0]),

@@ -1,5 +1,6 @@
 //! Output of `hadr run`.
 
+mod harms;
 pub mod json;
 pub(crate) mod metrics;
 pub mod page;

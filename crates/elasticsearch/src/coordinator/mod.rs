@@ -96,6 +96,10 @@ impl Coordinator {
         }
     }
 
+    pub(crate) fn voters(&self) -> impl Iterator<Item = ProcessId> {
+        self.consensus.accepted.committed_config.iter().map(|node| node.process)
+    }
+
     pub(crate) fn master_service(&mut self) -> Option<&mut MasterService> {
         if let Mode::Leader(leader) = &mut self.mode { Some(&mut leader.service) } else { None }
     }

@@ -6,6 +6,7 @@ pub(crate) mod store;
 use hadr_core::engine::id::FlowId;
 use hadr_core::engine::{DiskOutcome, FlowProgress, SimDuration, Tag};
 use hadr_core::history::{HistoryEvent, Position, Role, Term};
+use hadr_status::{Access, Condition, Report, ShardSet};
 use primary::Primary;
 use store::Store;
 
@@ -75,6 +76,22 @@ impl Shard {
 
     pub(crate) fn stored_copy(&self) -> Option<(usize, AllocationId)> {
         Some((self.store.shard, self.store.id?))
+    }
+
+    /// Returns `None` unless this node has an in-sync copy.
+    pub(crate) fn report(&self) -> Option<Report> {
+        let id = self.store.id.filter(|id| self.routing.in_sync.contains(id))?;
+        let mut conditions =
+            Vec::from([Access::Single, Access::Replicated].map(Condition::eligible));
+        if self.stage == Stage::Recovered && self.routing.started().any(|copy| copy == id) {
+            conditions.push(Condition::serving(Access::Single));
+        }
+        if self.primary.is_some() {
+            // A write waits for an unreachable replica until the master has removed it.
+            let copies = self.routing.started().map(|copy| copy.node);
+            conditions.push(Condition::serving(Access::Replicated).with_all(copies));
+        }
+        Some(Report::Shards { shards: ShardSet::of([self.store.shard]), conditions })
     }
 
     pub(crate) fn apply(&mut self, state: &ClusterState, io: &mut Io<'_, '_>) {

@@ -8,6 +8,7 @@
 
 use hadr_core::engine::control::DiskImage;
 use hadr_core::engine::id::ProcessId;
+use hadr_core::model::Population;
 use hadr_core::model::existing_data::{DataAudit, Disks, Tally};
 
 use super::loss_probability::loss_probability;
@@ -19,7 +20,7 @@ use crate::protocol::namenode::blocks::placement::Site;
 use crate::protocol::namenode::blocks::stored::{BlockId, base_groups};
 
 /// The replication factor of the simulated groups.
-const SIMULATED_REPLICATION: u64 = 3;
+pub(crate) const SIMULATED_REPLICATION: u64 = 3;
 /// With fewer groups at risk, their count has a sampling error above 20 %.
 const SAMPLE_MIN: usize = 25;
 
@@ -31,39 +32,25 @@ struct Group {
 }
 
 /// The block pool of a nameservice.
-struct Pool {
+pub(super) struct Pool {
     id: u32,
-    datanodes: Vec<ProcessId>,
-    sites: Vec<Site>,
+    pub(super) datanodes: Vec<ProcessId>,
+    pub(super) sites: Vec<Site>,
     groups: Vec<Group>,
-    replication: u64,
+    pub(super) replication: u64,
 }
 
 /// Returns `None` if the nameservice has no DataNodes.
 pub(super) fn tally(audit: &DataAudit<'_>, group: Option<&str>) -> Option<Tally> {
-    let config = &audit.population.of_group(NAMENODE, group).next()?.config;
-    let (datanodes, sites): (Vec<_>, Vec<_>) =
-        sites(audit.population, group, config).into_iter().unzip();
-    let total = *audit.sizes.get(BLOCKS).filter(|_| !datanodes.is_empty())?;
-    let spread = Spread::over(&sites);
-    let groups =
-        base_groups(total).map(|(id, blocks)| Group { id, blocks, placed_on: spread.of(id.0) });
-    let pool = Pool {
-        id: pool_of(audit.population, group),
-        datanodes,
-        sites,
-        groups: groups.collect(),
-        replication: config.get(DFS_REPLICATION),
-    };
-    let groups = pool.groups.iter().zip(pool.holders(&audit.end.images));
-    let lost = groups.filter(|(_, holders)| holders.is_empty());
-    let counted: u64 = lost.map(|(group, _)| u64::from(group.blocks)).sum();
+    let total = *audit.sizes.get(BLOCKS)?;
+    let pool = Pool::of(audit.population, group, total)?;
+    let counted = pool.blocks_without(&pool.holders(&audit.end.images), |_| true);
     let (share, is_sampled) = pool.expected_share(audit.changes);
     #[expect(clippy::cast_possible_truncation, reason = "rounds to whole blocks")]
     let expected = (share.clamp(0.0, 1.0) * total as f64 + 0.5) as u64;
     let is_simulated = pool.replication == SIMULATED_REPLICATION;
     let lost = match () {
-        () if is_simulated && pool.groups.len() as u64 == total => counted,
+        () if is_simulated && pool.has_single_blocks() => counted,
         () if is_sampled || is_simulated && expected == 0 => counted.max(expected),
         () => expected,
     };
@@ -73,11 +60,48 @@ pub(super) fn tally(audit: &DataAudit<'_>, group: Option<&str>) -> Option<Tally>
 }
 
 impl Pool {
-    /// Returns, for each group, the indices of the DataNodes that store it.
+    /// Returns `None` if the nameservice has no DataNodes.
+    pub(super) fn of(population: &Population, group: Option<&str>, total: u64) -> Option<Pool> {
+        let config = &population.of_group(NAMENODE, group).next()?.config;
+        let (datanodes, sites): (Vec<_>, Vec<_>) =
+            sites(population, group, config).into_iter().unzip();
+        let spread = Spread::over(&sites);
+        let groups =
+            base_groups(total).map(|(id, blocks)| Group { id, blocks, placed_on: spread.of(id.0) });
+        (!datanodes.is_empty()).then(|| Pool {
+            id: pool_of(population, group),
+            datanodes,
+            sites,
+            groups: groups.collect(),
+            replication: config.get(DFS_REPLICATION),
+        })
+    }
+
+    /// Whether the groups are all the blocks rather than a sample.
+    pub(super) fn has_single_blocks(&self) -> bool {
+        self.groups.iter().all(|group| group.blocks == 1)
+    }
+
+    /// Counts the blocks of the groups that have no usable holder.
+    pub(super) fn blocks_without(
+        &self,
+        holders: &[Vec<usize>],
+        is_usable: impl Fn(usize) -> bool,
+    ) -> u64 {
+        let groups = self.groups.iter().zip(holders);
+        let lost = groups.filter(|(_, holders)| !holders.iter().any(|node| is_usable(*node)));
+        lost.map(|(group, _)| u64::from(group.blocks)).sum()
+    }
+
     fn holders(&self, images: &[DiskImage]) -> Vec<Vec<usize>> {
+        self.holders_on(|process| images[process.index()].clone())
+    }
+
+    /// Returns, for each group, the indices of the DataNodes that store it.
+    pub(super) fn holders_on(&self, disk_of: impl Fn(ProcessId) -> DiskImage) -> Vec<Vec<usize>> {
         let mut holders = vec![Vec::new(); self.groups.len()];
         for (node, process) in self.datanodes.iter().enumerate() {
-            let stored = finalized_on(&images[process.index()]);
+            let stored = finalized_on(&disk_of(*process));
             for block in stored.iter().filter(|block| block.pool == self.id) {
                 if let Ok(at) = self.groups.binary_search_by_key(&block.block, |group| group.id) {
                     holders[at].push(node);
@@ -125,7 +149,7 @@ impl Pool {
     }
 
     /// Returns the share of the groups on some wiped DataNodes that still lack a replica.
-    fn unrepaired_share(&self, wipe: &[usize], holders: &[Vec<usize>]) -> f64 {
+    pub(super) fn unrepaired_share(&self, wipe: &[usize], holders: &[Vec<usize>]) -> f64 {
         let (mut affected, mut unrepaired) = (0_u32, 0_u32);
         for (group, holders) in self.groups.iter().zip(holders) {
             if group.placed_on.iter().any(|node| wipe.binary_search(node).is_ok()) {

@@ -2,8 +2,11 @@
 
 mod blocks;
 mod loss_probability;
+mod reachable;
 
+pub(crate) use blocks::SIMULATED_REPLICATION;
 use hadr_core::model::existing_data::{Cluster, DataAudit, Tally};
+pub use reachable::probe;
 
 use crate::datanode_roles::{DATANODE, NAMENODE};
 use crate::distcp::HADR_DISTCP_SOURCE;

@@ -2,6 +2,7 @@
 
 use hadr_core::engine::meters::{MeterKey, Meters};
 use hadr_core::engine::metrics::{Metric, Scrape};
+use hadr_status::Report;
 
 use super::NameNode;
 use super::shared_journal::SharedJournal;
@@ -64,8 +65,14 @@ impl<S: SharedJournal + Clone + Send + 'static> NameNode<S> {
         }
         // Upstream registers the other beans once the image is loaded.
         if self.state == HaState::Initializing {
-            return;
+            return Report::Starting.export(scrape);
         }
+        let low_on_space = self.low_on_space.then_some(Report::LowOnSpace);
+        let unreported = self.blocks.iter().flat_map(|blocks| blocks.unreported_datanodes());
+        low_on_space
+            .or(self.safe_mode.report(unreported))
+            .iter()
+            .for_each(|report| report.export(scrape));
         self.scrape_namesystem(scrape);
         self.scrape_activity(scrape);
         if let Some(blocks) = &self.blocks {

@@ -106,6 +106,11 @@ impl TxnManager {
         }
     }
 
+    /// Whether the Metastore last answered that another transaction holds the lock.
+    pub(crate) const fn awaits_lock(&self) -> bool {
+        matches!(self.phase, Phase::Sleeping(..) | Phase::CheckingLock(..))
+    }
+
     /// Pops the next notification.
     pub fn next_event(&mut self) -> Option<TxnEvent> {
         self.events.pop_front()

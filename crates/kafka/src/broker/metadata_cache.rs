@@ -1,15 +1,16 @@
 //! A broker's copy of the metadata, and the updates that it has yet to apply.
 
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
 use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::metrics::Scrape;
 use hadr_core::engine::{Ctx, Tag};
+use hadr_status::{Access, Condition, Report, ShardSet};
 
 use crate::cluster::Cluster;
 use crate::protocol::metadata::{Image, MetadataRecord};
-use crate::protocol::partition::PartitionState;
+use crate::protocol::partition::{Election, PartitionState, ReplicaSet};
 use crate::wire::{ClusterView, LeaderAndIsr};
 use crate::{metrics, tags};
 
@@ -112,5 +113,43 @@ impl MetadataCache {
         scrape.add(metrics::LEADERS, self.led().count());
         scrape.add(metrics::UNDER_REPLICATED, below(self.cluster.all_replicas.count()));
         scrape.add(metrics::UNDER_MIN_ISR, below(self.cluster.min_isr));
+        self.export_status(scrape);
+    }
+
+    /// Reports the partitions that this broker leads or could be elected to lead.
+    fn export_status(&self, scrape: &mut Scrape) {
+        if self.image.partitions.is_empty() {
+            return;
+        }
+        let cluster = &self.cluster;
+        Report::Loaded { shards: cluster.partitions as u64 }.export(scrape);
+
+        let mut alike = BTreeMap::<_, ShardSet>::new();
+        for (partition, state) in self.image.states() {
+            let Some(slot) = cluster.assignment.slot(partition, self.me) else { continue };
+            if state.isr.has(slot) || cluster.election == Election::Unclean {
+                let led_isr = (state.leader == Some(slot)).then_some(state.isr.0);
+                alike
+                    .entry((cluster.assignment.replicas(partition), led_isr))
+                    .or_default()
+                    .insert(partition);
+            }
+        }
+
+        let min_isr = usize::try_from(cluster.min_isr).unwrap_or(usize::MAX);
+        for ((replicas, led_isr), shards) in alike {
+            let mut conditions = vec![
+                Condition::eligible(Access::Single),
+                Condition::eligible(Access::Replicated).with(min_isr, replicas.iter().copied()),
+            ];
+            if let Some(isr) = led_isr.map(ReplicaSet) {
+                // With acks=all, a write waits for a dead follower until it leaves the ISR.
+                let members = isr.slots().map(|slot| replicas[usize::from(slot)]);
+                let needed = min_isr.max(isr.slots().count());
+                conditions.push(Condition::serving(Access::Single));
+                conditions.push(Condition::serving(Access::Replicated).with(needed, members));
+            }
+            Report::Shards { shards, conditions }.export(scrape);
+        }
     }
 }

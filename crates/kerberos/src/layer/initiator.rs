@@ -54,7 +54,7 @@ pub(super) struct Initiator {
     attempts: OrdMap<u64, Attempt>,
     last_id: u64,
     /// The timeline shows only the first of a series of like failures with one server.
-    failing: OrdMap<ProcessId, AuthError>,
+    pub(super) failing: OrdMap<ProcessId, AuthError>,
     pub(super) failures: VecDeque<Failure>,
 }
 

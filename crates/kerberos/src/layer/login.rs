@@ -35,7 +35,7 @@ pub(super) struct Login {
     tickets: OrdMap<ProcessId, Ticket>,
     last_attempt: Option<Monotonic>,
     is_in_progress: bool,
-    has_failed: bool,
+    pub(super) has_failed: bool,
     successes: u64,
     failures: u64,
 }

@@ -17,6 +17,7 @@ use std::sync::Arc;
 use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::metrics::Scrape;
 use hadr_core::engine::{Conn, ConnEvent, Ctx, Input, Process, SimDuration, Tag, Wall};
+use hadr_status::Report;
 
 use self::acceptor::Acceptor;
 use self::initiator::{Failure, Initiator};
@@ -227,6 +228,13 @@ impl Process for Secured {
         }
         if self.policy.is_namenode && self.policy.uses_kerberos() {
             self.login.export_metrics(scrape);
+        }
+        if self.login.has_failed {
+            Report::LoginFailed.export(scrape);
+        }
+        for (server, error) in self.initiator.failing.iter() {
+            Report::HandshakeFailed { server: server.0, error: error.message().to_owned() }
+                .export(scrape);
         }
     }
 }

@@ -18,7 +18,7 @@ const BOOT_TIME: SimDuration = SimDuration::from_secs(60);
 
 /// The state in which a fault keeps its target.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Hold {
+pub(super) enum Hold {
     Dead,
     Stopped,
     Frozen,
@@ -317,7 +317,7 @@ impl FaultInjector {
     }
 
     /// Whether an active fault whose victims satisfy `affects` imposes `hold`.
-    fn holds(&self, hold: Hold, affects: impl Fn(SimTime, &Victims) -> bool) -> bool {
+    pub(super) fn holds(&self, hold: Hold, affects: impl Fn(SimTime, &Victims) -> bool) -> bool {
         self.states.iter().any(|state| {
             state.until.is_none()
                 && hold_of(&state.fault.kind) == Some(hold)

@@ -4,6 +4,7 @@
 
 mod actions;
 mod commands;
+mod effects;
 mod lasting;
 mod misconfiguration;
 mod multi_step;
@@ -18,7 +19,6 @@ pub(crate) use actions::needs_duration;
 use hadr_core::collections::OrdMap;
 use hadr_core::engine::control::DiskImage;
 use hadr_core::engine::id::{HostId, ProcessId};
-use hadr_core::engine::network::net::PartitionId;
 use hadr_core::engine::random::rng::{Address, Purpose, below, entity, environment_word};
 use hadr_core::engine::time::{SimDuration, SimTime};
 use hadr_core::engine::world::World;
@@ -84,7 +84,7 @@ struct FaultState {
     injected: Option<(SimTime, Victims)>,
     /// For a network fault: the hosts that matched `from` but not `except` at injection.
     peer_hosts: Vec<HostId>,
-    cuts: Vec<PartitionId>,
+    cuts: Vec<effects::Cut>,
     /// For a partition with a shape: the arrangement that was drawn.
     sides: Vec<network::Sides>,
     /// The process that a rolling restart currently has stopped.

@@ -26,7 +26,9 @@ impl FaultInjector {
         }
         let address = Address { seed, lineage: 0, entity: entity(&state.fault.name) };
         let next = below(environment_word(address, HEALED_NEXT, left), left);
-        world.heal(state.cuts.swap_remove(usize::try_from(next).expect("the index fits in usize")));
+        world.heal(
+            state.cuts.swap_remove(usize::try_from(next).expect("the index fits in usize")).id,
+        );
         self.enqueue(world.now() + pause, Action::Heal(index));
         true
     }

@@ -3,11 +3,13 @@
 //! The partition shapes are Jepsen's: a random node, random halves, `bridge` and `majorities-ring`.
 
 use hadr_core::engine::id::{HostId, ProcessId};
+use hadr_core::engine::network::impair::Impairment;
 use hadr_core::engine::network::intercept::Interception;
 use hadr_core::engine::network::net::Between;
 use hadr_core::engine::world::World;
 use hadr_faults::{Direction, End, Fault, Group, Kind, Part, Shape, SkipReason};
 
+use super::effects::Cut;
 use super::{Action, FaultInjector, FaultState, InjectorReport};
 use crate::targets::{TargetResolver, Victims};
 
@@ -34,9 +36,11 @@ impl FaultInjector {
         let (from, to, both) = sides(reach.direction, hosts, &peers);
         let cut = if let Kind::Impair { by, .. } = kind {
             let until = self.ends_by(&self.states[index].fault, world.now());
-            world.impair(Between::new(from, to, both), *by, until)
+            let id = world.impair(Between::new(from, to, both), *by, until);
+            let drops_all = matches!(by, Impairment::Loss { ppm: 1_000_000.. });
+            if drops_all { Cut::new(id, from, to) } else { Cut::new(id, &[], &[]) }
         } else {
-            world.partition(from, to, both)
+            Cut::new(world.partition(from, to, both), from, to)
         };
         self.states[index].cuts.push(cut);
         true
@@ -56,14 +60,16 @@ impl FaultInjector {
         if partitions.iter().all(|(one, other)| one.is_empty() || other.is_empty()) {
             return Err(SkipReason::TooFew);
         }
-        state.cuts.extend(partitions.iter().map(|(one, other)| world.partition(one, other, true)));
+        for (one, other) in &partitions {
+            state.cuts.push(Cut::new(world.partition(one, other, true), one, other));
+        }
         state.sides = partitions;
         Ok(())
     }
 
     pub(super) fn heal_cuts(&mut self, index: usize, world: &mut World) {
         for cut in std::mem::take(&mut self.states[index].cuts) {
-            world.heal(cut);
+            world.heal(cut.id);
         }
     }
 

@@ -42,6 +42,7 @@ impl Session {
         let Some(event) = &HistoryEvent::read(&entry.note) else { return };
         self.measures.observe(entry, event);
         self.oracle.observe(entry, event);
+        self.observe_servers(entry, event);
         self.sometimes.observe(entry.by, event);
         if let Some(coverage) = &mut self.coverage {
             coverage.observe(entry.at, entry.by, event);

@@ -27,6 +27,7 @@ use super::history_log::HistoryLog;
 use super::injector::FaultInjector;
 use super::lineage::Lineage;
 use super::record::Weight;
+use super::server_state::{PartialOutages, ServerState};
 use super::timeline::Timeline;
 
 mod dispatch;
@@ -68,6 +69,8 @@ pub struct Session {
     /// The process that waited for a failed replica, and the start and end of the wait.
     pub(super) bypasses: Vec<(ProcessId, SimTime, SimTime)>,
     pub(super) disks: DiskChanges,
+    pub(super) servers: ServerState,
+    pub(super) partial_outages: PartialOutages,
     pub(super) event_times: EventTimes,
     pub(super) history: HistoryLog,
     /// Reusable buffer for the world's new history entries.
@@ -178,6 +181,8 @@ impl Session {
             transitions: Vec::new(),
             bypasses: Vec::new(),
             disks: DiskChanges::default(),
+            servers: ServerState::default(),
+            partial_outages: PartialOutages::default(),
             event_times: EventTimes::default(),
             history: HistoryLog::default(),
             event_buffer: Vec::new(),
@@ -256,6 +261,9 @@ impl Session {
             return true;
         }
         if !self.injector.all_over() || self.world.longest_lease() == SimDuration::MAX {
+            return false;
+        }
+        if self.awaits_repair_of_data() {
             return false;
         }
         let run = &self.scenario.run;
@@ -359,12 +367,19 @@ impl Session {
             if self.world.next_due().is_none_or(|due| stop < due) {
                 self.world.advance(stop.max(self.world.now()));
             }
+            if self.world.now() == check_at {
+                self.probe_stores_if_due();
+            }
             if self.review_at <= self.world.now() {
                 self.review_steady_period();
             }
             while self.injector.next_due().is_some_and(|due| due <= self.world.now()) {
-                self.run_due_faults();
+                let has_acted = self.run_due_faults();
                 self.process_output();
+                if has_acted {
+                    self.partial_outages.on_change(self.world.now());
+                    self.probe_stores();
+                }
             }
             if until <= self.world.now() {
                 return;
@@ -372,8 +387,9 @@ impl Session {
         }
     }
 
-    /// Executes the fault actions that are due.
-    fn run_due_faults(&mut self) {
+    /// Executes the fault actions that are due. Returns whether any changed the world.
+    fn run_due_faults(&mut self) -> bool {
+        let cuts = self.injector.cut_count();
         self.consequences_due.take();
         let disks = self.disks_before_faults();
         let Session { injector, world, population, registry, claims, .. } = self;
@@ -381,6 +397,9 @@ impl Session {
         if let Some(before) = disks {
             self.record_disk_changes(before);
         }
+        let has_acted = !report.injected.is_empty()
+            || !report.healed.is_empty()
+            || cuts != self.injector.cut_count();
         // Commands before time zero are cluster setup.
         let zero = SimTime::START + self.scenario.run.warm_up;
         for (at, line) in report.lines {
@@ -416,6 +435,7 @@ impl Session {
             self.heal_recorded = true;
             self.world.record(ProcessId::NONE, HistoryEvent::Healed);
         }
+        has_acted
     }
 
     /// Passes the world's pending output to all observers.
@@ -462,6 +482,7 @@ impl Session {
     fn on_transition(&mut self, transition: LifecycleEvent) {
         let LifecycleEvent { at, process, life } = transition;
         self.transitions.push(transition);
+        self.observe_lifecycle(transition);
         self.consequences_due.take();
         self.timeline.on_transition(
             at,

@@ -13,6 +13,7 @@ use serde_json::{Value, json};
 
 use crate::report::format::decimal::moment;
 use crate::report::format::labels::display_label;
+use crate::report::run::harms;
 use crate::report::run::{json as run_json, text as run_text};
 use crate::report::service_level;
 
@@ -46,7 +47,10 @@ pub(super) fn data(record: &Record, trace: &Trace) -> Value {
         "levels": BTreeMap::from_iter(record.services.iter().map(|service| {
             let level = record.service_level(service);
             let rto = service_level::rto_text(&level).unwrap_or_else(|| "no outage".to_owned());
-            (&service.name, json!({ "rto": rto, "notes": service_level::notes(&level) }))
+            let mut notes = service_level::notes(&level);
+            notes.extend(harms::waiting_for(record, service));
+            notes.extend(harms::unmeasured(service));
+            (&service.name, json!({ "rto": rto, "notes": notes }))
         })),
         "service_level": ServiceLevel::DEFINITION,
         "story": timeline_json(&record.timeline),
@@ -94,8 +98,12 @@ fn fault_kinds(record: &Record) -> BTreeMap<&str, &str> {
 fn impact_notes(service: &ServiceRecord) -> Vec<String> {
     let loss = service.measure.loss.filter(|loss| 0 < loss.lost_ops || loss.rpo_at_least);
     let rpo = loss.map(|loss| format!("RPO: {}", run_text::loss_text(&loss).1));
-    let notes =
-        [run_text::merged_outage_note(service), rpo, run_text::missing_phases_note(service)];
+    let notes = [
+        run_text::merged_outage_note(service),
+        rpo,
+        harms::stale_reads(service),
+        run_text::missing_phases_note(service),
+    ];
     notes.into_iter().flatten().collect()
 }
 

@@ -97,7 +97,10 @@ function measures() {
           'div',
           `began at ${seconds(found.first_at_s)}; dual active for ` +
             `${found.dual_belief_censored ? '> ' : ''}${seconds(found.dual_belief_s)}, ` +
-            `${found.stale_reads} stale reads, ${found.conflicting_writes} conflicting writes`,
+            (found.stale_reads_measured ? `${found.stale_reads} stale reads, ` : 'stale reads not measured, ') +
+            (found.conflicting_writes_measured
+              ? `${found.conflicting_writes} conflicting writes`
+              : 'conflicting writes not measured'),
           'faint',
         ),
       ]),

@@ -10,8 +10,8 @@ use std::collections::BTreeMap;
 
 use hadr_core::engine::time::{SimDuration, SimTime};
 use hadr_runner::record::{
-    Loss, MessageCountRow, Record, ResourceRecord, Rto, ServiceRecord, SplitBrain, TimelineLine,
-    Verdict, Weight,
+    Loss, MessageCountRow, Record, ResourceRecord, Rto, ServiceRecord, TimelineLine, Verdict,
+    Weight,
 };
 
 use super::json::hex;
@@ -19,6 +19,7 @@ use crate::report::compare::table::duration_text;
 use crate::report::format::decimal::{rounded, thousandths};
 use crate::report::format::labels::display_label;
 use crate::report::format::paint::{Ink, Paint, bar};
+use crate::report::run::harms;
 use crate::warnings::Warning;
 
 /// Long messages wrap at this column.
@@ -74,7 +75,7 @@ pub(crate) fn run_with(
     line(&mut page, &format!("reproduce: {}\n", record.reproduce));
     results::write(&mut page, record, paint);
     page.push_str(computed_phases);
-    split_brain(&mut page, &record.split_brain, options);
+    split_brain(&mut page, record, options);
     for warning in warnings {
         line(&mut page, &paint.with(Ink::Doubt, &hanging("warning  ", &warning.message)));
     }
@@ -253,6 +254,8 @@ fn measures(page: &mut String, service: &ServiceRecord, paint: Paint) {
     }
     if let Some(age) = measure.staleness {
         row("staleness", &format!("reads were up to {} s out of date", rounded(age)));
+    } else if service.has_unmeasured_staleness() {
+        row("staleness", harms::NOT_MEASURED);
     }
     let unavailable = match measure.outages.len() {
         0 => "none".to_owned(),
@@ -263,6 +266,8 @@ fn measures(page: &mut String, service: &ServiceRecord, paint: Paint) {
     if let Some(loss) = &measure.loss {
         let (ink, text) = loss_text(loss);
         row("RPO", &paint.with(ink, &text));
+    } else if service.has_unaudited_writes() {
+        row("RPO", &paint.with(Ink::Doubt, harms::UNAUDITED));
     }
     phases(page, service, TextOptions { paint, details: true });
 }
@@ -342,21 +347,18 @@ fn phases(page: &mut String, service: &ServiceRecord, TextOptions { paint, detai
     }
 }
 
-fn split_brain(
-    page: &mut String,
-    resources: &[ResourceRecord],
-    TextOptions { paint, details }: TextOptions,
-) {
+fn split_brain(page: &mut String, record: &Record, TextOptions { paint, details }: TextOptions) {
     let title = paint.with(Ink::Strong, "split brain");
     let (unaffected, split): (Vec<_>, Vec<_>) =
-        resources.iter().partition(|resource| resource.found.grade() == 0);
+        record.split_brain.iter().partition(|resource| resource.found.grade() == 0);
     match (split.is_empty(), unaffected.is_empty()) {
         (true, true) => return,
         (true, false) => line(page, &format!("{title}  {}", paint.with(Ink::Good, "none"))),
         (false, _) => line(page, &title),
     }
     for resource in split {
-        let (ink, rows) = split_brain_text(&resource.found);
+        let (ink, mut rows) = split_brain_text(record, resource);
+        rows.extend(harms::unmeasured_grades(record, resource));
         let text = rows.join(&format!("\n{}", " ".repeat(resource.resource.chars().count() + 4)));
         line(page, &format!("  {}  {}", resource.resource, paint.with(ink, &text)));
     }
@@ -366,13 +368,15 @@ fn split_brain(
     }
 }
 
-fn split_brain_text(found: &SplitBrain) -> (Ink, Vec<String>) {
+fn split_brain_text(record: &Record, resource: &ResourceRecord) -> (Ink, Vec<String>) {
+    let (found, has_reads) = (&resource.found, record.measures_stale_reads_of(resource));
     let (writes, reads) = (found.conflicting_writes, found.stale_reads);
     let (ink, service) = match found.grade() {
         0 | 1 => (Ink::Doubt, None),
         2 => (Ink::Bad, Some(format!("stale reads: {reads}"))),
         3.. => {
-            let counts = format!("{writes} conflicting writes, {reads} stale reads");
+            let reads = harms::count(reads, "stale reads", has_reads);
+            let counts = format!("{writes} conflicting writes, {reads}");
             (Ink::Bad, Some(format!("divergence: {counts}")))
         }
     };

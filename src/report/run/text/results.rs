@@ -8,6 +8,7 @@ use super::{hanging, line, loss_text, merged_outage_note, missing_phases_note, p
 use crate::report::compare::table::duration_text;
 use crate::report::format::columns;
 use crate::report::format::paint::{Ink, Paint};
+use crate::report::run::harms;
 use crate::report::service_level;
 
 /// Writes the table, then a note for each result that its cell cannot fully describe.
@@ -35,7 +36,8 @@ fn write_table(page: &mut String, record: &Record, no_loss: &str, paint: Paint) 
         vec![["service", "RTO", "RPO", "downtime", "full recovery"].map(String::from).to_vec()];
     for service @ ServiceRecord { name, measure, .. } in services {
         let level = record.service_level(service);
-        let rpo = measure.loss.as_ref().map_or("-".to_owned(), |loss| rpo(loss, no_loss));
+        let no_audit = if service.has_unaudited_writes() { harms::NOT_MEASURED } else { "-" };
+        let rpo = measure.loss.as_ref().map_or(no_audit.to_owned(), |loss| rpo(loss, no_loss));
         rows.push(vec![
             name.clone(),
             rto(measure, &level),
@@ -100,10 +102,11 @@ fn notes(service: &ServiceRecord, level: &ServiceLevel) -> Vec<String> {
     let mut notes = service_level::notes(level);
     notes.extend(merged_outage_note(service));
     notes.extend(missing_phases_note(service));
+    notes.extend(harms::stale_reads(service).or(harms::unmeasured_staleness(service)));
     if level.is_down() && measure.rto.censored() && measure.served_at_end {
         let has_ended =
             measure.worst.is_some_and(|worst| measure.outages[worst].ended_by.is_some());
-        notes.push(String::from(if has_ended {
+        notes.push(String::from(if has_ended && level.waiting_for.is_empty() {
             "the last requests succeeded; increase run.horizon to confirm recovery"
         } else {
             "some requests succeeded near the end of the run"

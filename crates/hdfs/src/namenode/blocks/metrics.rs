@@ -1,8 +1,12 @@
 //! The NameNode's metrics of DataNodes and blocks.
 
+use std::collections::BTreeMap;
+
 use hadr_core::engine::metrics::{Metric, Scrape};
+use hadr_status::Report;
 
 use super::Blocks;
+use crate::existing_data::SIMULATED_REPLICATION;
 use crate::namenode::metrics::FS;
 use crate::protocol::namenode::blocks::stored::StoredBlocks;
 
@@ -52,5 +56,30 @@ impl Blocks {
             ),
         ];
         scrape.add_all(None, &samples);
+        self.export_locations(stored, scrape);
+    }
+
+    /// The process IDs of the DataNodes that have sent no block report.
+    pub(in crate::namenode) fn unreported_datanodes(&self) -> impl Iterator<Item = u32> {
+        let nodes = &self.manager.datanodes;
+        nodes
+            .all()
+            .filter(|id| !nodes.has_reported(*id))
+            .map(|id| self.setup.datanodes[id.index()].0.0)
+    }
+
+    /// Reports the blocks that can become unreachable while all those from before the run are not.
+    fn export_locations(&self, stored: &StoredBlocks, scrape: &mut Scrape) {
+        let mut counts = BTreeMap::<Vec<u32>, u64>::new();
+        for (id, block) in stored.all() {
+            if block.complete && u64::from(block.replication) < SIMULATED_REPLICATION {
+                let holders =
+                    self.manager.live(id).map(|node| self.setup.datanodes[node.index()].0.0);
+                *counts.entry(holders.collect()).or_default() += u64::from(block.blocks);
+            }
+        }
+        for (holders, count) in counts {
+            Report::Blocks { count, holders }.export(scrape);
+        }
     }
 }

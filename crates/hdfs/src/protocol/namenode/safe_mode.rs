@@ -5,6 +5,7 @@
 
 use hadr_core::engine::time::{Monotonic, SimDuration};
 use hadr_core::mutation;
+use hadr_status::Report;
 
 #[derive(Clone, Copy, Debug)]
 pub struct SafeModeOptions {
@@ -98,10 +99,24 @@ impl SafeMode {
         }
     }
 
-    fn thresholds_met(&self) -> bool {
+    /// What safe mode is waiting for, if it is on.
+    pub(crate) fn report(&self, unreported: impl Iterator<Item = u32>) -> Option<Report> {
+        self.is_on().then(|| Report::SafeMode {
+            blocks: self.blocks_needed().saturating_sub(self.blocks_safe),
+            blocks_total: self.blocks_total,
+            datanodes: self.options.datanodes_min.saturating_sub(self.datanodes_live),
+            unreported: unreported.collect(),
+        })
+    }
+
+    fn blocks_needed(&self) -> u64 {
         let share = u128::from(self.options.threshold_millionths);
-        let needed = u128::from(self.blocks_total) * share / 1_000_000;
-        needed <= u128::from(self.blocks_safe) && self.options.datanodes_min <= self.datanodes_live
+        u64::try_from(u128::from(self.blocks_total) * share / 1_000_000).unwrap_or(u64::MAX)
+    }
+
+    fn thresholds_met(&self) -> bool {
+        self.blocks_needed() <= self.blocks_safe
+            && self.options.datanodes_min <= self.datanodes_live
     }
 }
 

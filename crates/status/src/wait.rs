@@ -1,0 +1,26 @@
+//! One thing that a service is waiting for.
+
+/// Whether time alone can end a wait. The greatest among a service's waits applies to the service.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[non_exhaustive]
+pub enum Outlook {
+    MayEnd,
+    /// It lasts until a fault ends or an operator acts.
+    NeedsRepair,
+    /// It may end, and then makes the other waits irrelevant, as a site failover does.
+    Remedy,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Wait {
+    /// Completes the sentence "The service was waiting for …".
+    pub what: String,
+    pub outlook: Outlook,
+}
+
+impl Wait {
+    pub fn new(outlook: Outlook, what: impl Into<String>) -> Wait {
+        Wait { what: what.into(), outlook }
+    }
+}

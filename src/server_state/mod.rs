@@ -1,0 +1,37 @@
+//! Knows which stores and servers each built-in service depends on.
+
+mod dependencies;
+mod hdfs;
+mod servers;
+mod stores;
+
+use hadr_core::model::Placed;
+use hadr_status::{Inspector, Probe, Shortfall, Store, View, Wait};
+
+pub(crate) struct Builtin;
+
+impl Inspector for Builtin {
+    fn stores<'a>(&self, view: &'a dyn View, client: &'a Placed) -> Vec<(Store, Vec<&'a Placed>)> {
+        stores::used_by(view, client)
+    }
+
+    fn probe(&self, view: &dyn View, store: &Store) -> Option<Box<dyn Probe>> {
+        stores::probe(view, store)
+    }
+
+    fn waits(
+        &self,
+        view: &dyn View,
+        client: &Placed,
+        shortfalls: &[(Store, Shortfall)],
+    ) -> Vec<Wait> {
+        let mut waits = dependencies::site_failover(view, client);
+        waits.extend(shortfalls.iter().filter_map(|(store, found)| stores::wait(store, *found)));
+        waits.extend(dependencies::waits(view, client, shortfalls));
+        waits
+    }
+}
+
+fn service_of(client: &Placed) -> &str {
+    client.load.as_ref().map_or("", |load| &load.service)
+}

@@ -1,0 +1,212 @@
+//! The servers of one role as their user sees them, and the waits that all systems share.
+
+use hadr_core::history::{EventName, Role};
+use hadr_core::model::Placed;
+use hadr_status::{Outlook, ProcessState, Report, View, Wait};
+
+/// The servers that a message names one by one.
+const NAMED_MAX: usize = 3;
+
+/// The first unmet need on the path of a request. Later ones may not matter, so they are not named.
+pub(super) type Check<T = ()> = Result<T, Wait>;
+
+pub(super) fn needs_repair<T>(what: impl Into<String>) -> Check<T> {
+    Err(Wait::new(Outlook::NeedsRepair, what))
+}
+
+pub(super) fn may_end<T>(what: impl Into<String>) -> Check<T> {
+    Err(Wait::new(Outlook::MayEnd, what))
+}
+
+pub(super) struct Servers<'a> {
+    view: &'a dyn View,
+    user: &'a Placed,
+    role: &'static str,
+    pub(super) all: Vec<&'a Placed>,
+}
+
+impl<'a> Servers<'a> {
+    /// The servers that `user` is configured with, or to which its DNS names now point.
+    pub(super) fn of(view: &'a dyn View, user: &'a Placed, role: &'static str) -> Servers<'a> {
+        let (population, own) = (view.population(), user.group.as_deref());
+        let names = match (role, user.role.as_str()) {
+            ("namenode", "metastore") if population.of_group(role, own).next().is_none() => {
+                population.of_role("namenode-name").collect()
+            }
+            ("namenode", _) => population.of_group("namenode-name", own).collect(),
+            _ if user.load.is_none() => Vec::new(),
+            ("kudu-master" | "kudu-tserver", _) => population.serving("kudu-master-name", own),
+            ("impalad" | "impala-proxy", _) => population.serving("impala-name", own),
+            _ => Vec::new(),
+        };
+        let group = names.first().and_then(|name| view.site_of(name.group.as_deref())).or(own);
+
+        let serving = population.serving(role, group);
+        let all = match role {
+            "metastore" | "metastore-proxy" | "metastore-lvs" | "kdc" => {
+                population.of_role(role).collect()
+            }
+            "impalad" if serving.is_empty() => population.of_role(role).collect(),
+            "datanode" => {
+                let serves = |one: &&Placed| one.group.is_none() || one.group.as_deref() == group;
+                population.of_role(role).filter(serves).collect()
+            }
+            "namenode" | "zookeeper" | "resourcemanager" | "hiveserver2" | "etcd"
+            | "elasticsearch" | "kafka-broker" | "hbase-master" | "hbase-regionserver" => {
+                population.serving_or_first(role, group)
+            }
+            _ => serving,
+        };
+        Servers { view, user, role, all }
+    }
+
+    pub(super) fn reachable(&self) -> impl Iterator<Item = &'a Placed> {
+        self.all.iter().copied().filter(|one| self.view.reaches(self.user.process, one.process))
+    }
+
+    pub(super) fn running(&self) -> impl Iterator<Item = &'a Placed> {
+        self.all.iter().copied().filter(|one| self.view.state(one.process) == ProcessState::Running)
+    }
+
+    /// A reachable server that claims the role.
+    pub(super) fn holder(&self, role: Role) -> Option<&'a Placed> {
+        self.reachable().find(|one| self.view.holds(one.process, role))
+    }
+
+    /// Fails if the scenario has such servers and none is reachable.
+    pub(super) fn any(&self) -> Check {
+        if self.all.is_empty() || self.reachable().next().is_some() {
+            return Ok(());
+        }
+        let state = if self.running().next().is_some() { "reachable" } else { "running" };
+        self.missing(format!("a {state} {} ({})", self.role, self.absences()))
+    }
+
+    /// Passes if a request could succeed through any reachable server.
+    pub(super) fn through(&self, check: impl Fn(&'a Placed) -> Check) -> Check {
+        self.any()?;
+        let results = self.reachable().map(|server| {
+            check(server)?;
+            authentication(self.view, server)
+        });
+        results.reduce(|first, next| next.or(first)).unwrap_or(Ok(()))
+    }
+
+    /// Fails unless the user reaches a majority, as the writer of a quorum journal must.
+    pub(super) fn majority(&self) -> Check {
+        self.require_majority(self.reachable().count())?;
+        self.disks()
+    }
+
+    /// Fails if stalled or full disks leave no majority that can write.
+    pub(super) fn disks(&self) -> Check {
+        let disks = || self.running().map(|server| disk(self.view, server));
+        if self.all.len() / 2 < disks().flatten().count() { Ok(()) } else { disks().collect() }
+    }
+
+    /// Fails unless some server reaches a majority of them.
+    pub(super) fn quorum(&self) -> Check {
+        let reached = |from: &Placed| {
+            self.all.iter().filter(|to| self.view.reaches(from.process, to.process)).count()
+        };
+        self.require_majority(self.running().map(reached).max().unwrap_or(0))
+    }
+
+    fn require_majority(&self, connected: usize) -> Check {
+        let (total, needed) = (self.all.len(), self.all.len() / 2 + 1);
+        if total == 0 || needed <= connected {
+            return Ok(());
+        }
+        let role = self.role;
+        self.missing(format!(
+            "the {role} quorum ({connected} of {total} running and connected, {needed} needed)"
+        ))
+    }
+
+    /// Fails unless a reachable server claims the role. Returns `None` if there are no such servers.
+    pub(super) fn leader(&self, role: Role) -> Check<Option<&'a Placed>> {
+        self.any()?;
+        if self.all.is_empty() || self.holder(role).is_some() {
+            return Ok(self.holder(role));
+        }
+        let title = if role == Role::Active { "an active" } else { "a leading" };
+        match self.absences().as_str() {
+            "" => may_end(format!("{title} {} (all are running, none has the role)", self.role)),
+            absences => may_end(format!("{title} {} ({absences})", self.role)),
+        }
+    }
+
+    /// Fails if the holder of the role is running where the user cannot reach it.
+    pub(super) fn no_holder_cut_off(&self, role: Role) -> Check {
+        let holder = self.running().find(|one| self.view.holds(one.process, role));
+        holder.filter(|_| self.holder(role).is_none()).map_or(Ok(()), |holder| {
+            may_end(format!("a connection to {}, which is still {}", holder.name, role.name()))
+        })
+    }
+
+    /// Kubernetes may replace a server without an operator.
+    fn missing(&self, what: String) -> Check {
+        let mut nodes = self.view.population().of_role("kubelet");
+        let may_be_pod = nodes.any(|node| self.all.iter().any(|one| one.host == node.host));
+        if may_be_pod { may_end(what) } else { needs_repair(what) }
+    }
+
+    /// Says why each unreachable server is so.
+    pub(super) fn absences(&self) -> String {
+        let absent =
+            self.all.iter().filter(|one| !self.view.reaches(self.user.process, one.process));
+        let mut absent =
+            absent.map(|Placed { name, process, .. }| match self.view.state(*process) {
+                ProcessState::Running => format!("{name} is cut off"),
+                ProcessState::Paused => format!("{name} is paused"),
+                ProcessState::Exited(reason) => format!("{name} exited: {reason}"),
+                ProcessState::Down => format!("{name} is down"),
+            });
+        let mut named = Vec::from_iter(absent.by_ref().take(NAMED_MAX));
+        named.extend(
+            Some(absent.count()).filter(|more| 0 < *more).map(|more| format!("{more} more")),
+        );
+        named.join("; ")
+    }
+}
+
+/// Whether the process has recorded `event`, and none of `ends` since.
+pub(super) fn is_latest(view: &dyn View, process: &Placed, event: &str, ends: &[&str]) -> bool {
+    let at = |name| view.last_event(process.process, EventName::named(name));
+    at(event).is_some() && ends.iter().all(|end| at(end) < at(event))
+}
+
+pub(super) fn disk(view: &dyn View, server: &Placed) -> Check {
+    if view.is_disk_stalled(server.process) {
+        return may_end(format!("the stalled disk of {}", server.name));
+    }
+    if view.is_disk_full(server.process) {
+        return may_end(format!("space on the full disk of {}", server.name));
+    }
+    Ok(())
+}
+
+pub(super) fn started(view: &dyn View, server: &Placed) -> Check {
+    if view.reports(server.process).contains(&Report::Starting) {
+        return may_end(format!("{} to finish starting", server.name));
+    }
+    Ok(())
+}
+
+/// Fails if the process's last login, or its last handshake with a reachable server, failed.
+pub(super) fn authentication(view: &dyn View, process: &Placed) -> Check {
+    for report in view.reports(process.process) {
+        if report == Report::LoginFailed {
+            Servers::of(view, process, "kdc").any()?;
+            return may_end(format!("a Kerberos login of {} (its last one failed)", process.name));
+        }
+        if let Report::HandshakeFailed { server, error } = report
+            && let Some(server) = view.population().all().get(server as usize)
+            && view.reaches(process.process, server.process)
+        {
+            Servers::of(view, process, "kdc").any()?;
+            return may_end(format!("authentication with {} ({error})", server.name));
+        }
+    }
+    Ok(())
+}
