@@ -34,6 +34,8 @@ fn can_log_edits(now: &Situation<'_>, namenode: &Placed) -> bool {
         let members = now.population.serving(role, namenode.group.as_deref());
         let usable = members.iter().filter(|one| now.reaches(namenode, one) && now.can_write(one));
         let too_few = match role {
+            // Any member may be the master, which exits at its next write.
+            "redis" if !members.iter().all(|one| now.can_write(one)) => return false,
             "redis" => 0,
             "pbft-replica" => members.len() * 2 / 3,
             _ => members.len() / 2,

@@ -57,6 +57,10 @@ const STARTS_WITHOUT_ETCD: Condition = Condition {
         plan.restarts(fault, process) && plan.hits_many("etcd", majority, is_outage)
     },
 };
+const NEW_CLIENTS: Condition = Condition {
+    text: "if each call comes from a new client",
+    holds: |plan, _, _| plan.scenario.loads.iter().any(|load| load.fresh),
+};
 const CORRUPTED: Condition = Condition {
     text: "if corrupted",
     holds: |_, fault, _| matches!(fault.kind, Kind::DiskCorrupt { .. }),
@@ -104,6 +108,7 @@ pub(super) const SYSTEMS: &[Declaration] = &[
         system: "hdfs",
         defaults: &[BASIC, (DISK, Modelled), (&[Dns, Load, Clock], Modelled)],
         exceptions: &[
+            except(&["namenode", "router"], &[Dns], RESOLVED_AGAIN).only(NEW_CLIENTS),
             except(&["datanode", "router", "filer"], &[Load], NO_CPU),
             except(
                 &["zkfc", "sshd", "haadmin", "router", "namenode-name", "snapshot-policy"],
@@ -292,6 +297,7 @@ pub(super) const SYSTEMS: &[Declaration] = &[
                 ),
             )
             .only(RESTARTS),
+            except(&["resourcemanager"], &[Dns], RESOLVED_AGAIN).only(NEW_CLIENTS),
             except(&["rmadmin"], &[Clock], MONOTONIC),
         ],
     },

@@ -10,7 +10,7 @@ use hadr_faults::{End, Fault, Group, Kind, Pick};
 use hadr_scenario::model::{ProcessSpec, Restart, Scenario};
 
 pub(crate) struct Plan<'a> {
-    pub(super) scenario: &'a Scenario,
+    pub(crate) scenario: &'a Scenario,
     pub(crate) registry: Registry,
 }
 

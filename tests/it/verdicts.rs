@@ -99,3 +99,18 @@ fn ignored_settings_survive_an_import() {
     let message = warning["message"].as_str().unwrap();
     assert!(message.ends_with(": multiAddress.enabled, quorumCnxnTimeoutMs"), "{message}");
 }
+
+#[test]
+fn brief_comparison_names_each_fault_that_is_not_modelled() {
+    let folder = Folder::new();
+    folder.file(
+        "ignored.toml",
+        "fault = [{ kind = 'disk-stall', target = 'kafka-broker', at = '1s', for = '5s' },
+                  { kind = 'clock-jump', target = 'kafka-broker', at = '1s', by = '1m' }]",
+    );
+    let (_, text) =
+        folder.run("compare builtin/architectures/kafka/kafka-kraft.toml ignored.toml --runs 1");
+    for kind in ["disk-stall", "clock-jump"] {
+        assert!(text.contains(&format!("not modelled for {kind}")), "{text}");
+    }
+}
