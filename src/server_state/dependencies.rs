@@ -72,7 +72,13 @@ pub(super) fn site_failover(view: &dyn View, client: &Placed) -> Vec<Wait> {
                 .then_some("an operator's decision to fail the site over")
         }
     };
-    let controllers = Servers::of(view, client, "site-failover");
+    let mut controllers = Servers::of(view, client, "site-failover");
+    // Any group's runbook promotes the database that all Metastores share.
+    if controllers.all.is_empty()
+        && matches!(&*client.role, "hms-client" | "jdbc-client" | "sql-ddl-client")
+    {
+        controllers.all = view.population().of_role("site-failover").collect();
+    }
     controllers.running().filter_map(stage).map(|what| Wait::new(Outlook::Remedy, what)).collect()
 }
 
@@ -195,15 +201,17 @@ fn hive(view: &dyn View, client: &Placed, creates_tables: bool) -> Check {
 fn impala(view: &dyn View, client: &Placed) -> Check {
     let service = service_of(client);
     Servers::of(view, client, "impala-proxy").any()?;
-    Servers::of(view, client, "impalad").through(|daemon| {
+    let daemons = Servers::of(view, client, "impalad");
+    // A failed query is not retried on another coordinator.
+    if !matches!(service, "sql-describe" | "sql-ddl") {
+        daemons.reachable().try_for_each(|daemon| executors(view, daemon))?;
+    }
+    daemons.through(|daemon| {
         if let Err(wait) = started(view, daemon) {
             // A daemon accepts clients once it has the catalog.
             Servers::of(view, daemon, "statestored").any()?;
             Servers::of(view, daemon, "catalogd").leader(Role::Active)?;
             return Err(wait);
-        }
-        if !matches!(service, "sql-describe" | "sql-ddl") {
-            executors(view, daemon)?;
         }
         if service != "sql-query" {
             Servers::of(view, daemon, "statestored").any()?;
@@ -251,12 +259,19 @@ fn yarn(view: &dyn View, client: &Placed) -> Check {
     let managers = Servers::of(view, client, "resourcemanager");
     if managers.holder(Role::Active).is_none() && 1 < managers.all.len() {
         managers.through(|manager| {
-            if manager.config.written(AUTOMATIC).is_some_and(|value| value.eq_ignore_ascii_case("false")) {
-                return needs_repair("an operator's failover (no reachable ResourceManager is active, and automatic failover is off)");
+            if manager
+                .config
+                .written(AUTOMATIC)
+                .is_some_and(|value| value.eq_ignore_ascii_case("false"))
+            {
+                return needs_repair("an operator's failover (YARN's automatic failover is off)");
             }
             zookeeper(view, manager)?;
             if is_latest(view, manager, "rm/promotion-failed", &["rm/active"]) {
-                return may_end(format!("{} to become active (its last attempt failed)", manager.name));
+                return may_end(format!(
+                    "{} to become active (its last attempt failed)",
+                    manager.name
+                ));
             }
             Ok(())
         })?;

@@ -123,7 +123,7 @@ impl<'a> Servers<'a> {
         ))
     }
 
-    /// Fails unless a reachable server claims the role. Returns `None` if there are no such servers.
+    /// Fails unless a reachable server claims the role. Returns `None` without such servers.
     pub(super) fn leader(&self, role: Role) -> Check<Option<&'a Placed>> {
         self.any()?;
         if self.all.is_empty() || self.holder(role).is_some() {

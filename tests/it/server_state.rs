@@ -193,7 +193,8 @@ fn observer_that_stops_tailing_serves_stale_reads() {
         let folder = Folder::new();
         let scenario = format!(
             "{RUN}include = 'builtin/architectures/hdfs/routers.toml'
-             topology.roles = {{ namenode = {{ count = 3, on = ['rack:a', 'rack:b', 'rack:c'] }}, zkfc = 3 }}
+             topology.roles.namenode = {{ count = 3, on = ['rack:a', 'rack:b', 'rack:c'] }}
+             topology.roles.zkfc = 3
              override.nn3.dfs.namenode.observer.enabled = true
              override.client2.hadr.client.uses-routers = false
              workload = [
