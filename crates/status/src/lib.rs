@@ -1,9 +1,9 @@
 //! What the state of the servers shows and the clients' requests do not: which data is
 //! unavailable, and what a service is waiting for.
 //!
-//! Models export [`Report`]s. The runner provides a [`View`] of a run, and the `hadr` crate supplies
-//! the [`Inspector`] that knows how the built-in systems depend on each other. Reading the state
-//! dispatches no event, so it does not change a run.
+//! Models export [`Report`]s. The runner provides a [`View`] of a run, and the `hadr` crate
+//! supplies the [`Inspector`] that knows how the built-in systems depend on each other. Reading the
+//! state dispatches no event, so it does not change a run.
 
 mod report;
 mod shards;
@@ -26,7 +26,7 @@ pub trait Inspector: Sync {
     /// Returns `None` for a store whose data cannot be partly unavailable.
     fn probe(&self, view: &dyn View, store: &Store) -> Option<Box<dyn Probe>>;
 
-    /// What keeps the client from being served. `shortfalls` has the unavailable data of its stores.
+    /// What keeps the client from being served. `shortfalls` has its unavailable data.
     fn waits(
         &self,
         view: &dyn View,
