@@ -111,6 +111,10 @@ impl Volumes {
         self.transfer(self.copy_gbit_s)
     }
 
+    pub(crate) fn deleted_ppm(&self) -> u64 {
+        whole(self.deleted_share * 1e6)
+    }
+
     fn transfer(&self, gbit_s: f64) -> SimDuration {
         span(1e9 * self.stored_tb * GBIT_PER_TB / gbit_s)
     }

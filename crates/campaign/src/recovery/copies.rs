@@ -7,9 +7,9 @@ use hadr_faults::Kind;
 use hadr_runner::record::{FaultRecord, Record, ServiceRecord};
 use hadr_scenario::model::ProcessSpec;
 
-use super::RecoveryModel;
 use super::failure::Failure;
 use super::stores::{Cluster, DATABASE, Finder, HDFS, Schedule, Store};
+use super::{Figure, RecoveryModel};
 
 /// What protects the data of one service.
 #[derive(Clone, Debug, Default)]
@@ -38,6 +38,7 @@ pub(super) enum Survival {
     Destroyed { ppm: u64 },
 }
 
+pub(super) const FILE_READ: &str = "hdfs-read";
 pub(super) const ALL_PPM: u64 = 1_000_000;
 
 impl Survival {
@@ -126,6 +127,18 @@ impl Copies {
 
 impl RecoveryModel {
     pub(super) fn survival(&self, record: &Record, service: &ServiceRecord) -> Survival {
+        // Readers audit nothing, so only the writers show that deleted files had no copy.
+        let is_permanent = |writer: &ServiceRecord| {
+            writer.name == "hdfs-write"
+                && self.rpo(record, writer, Survival::Home).0 == Figure::PERMANENT
+        };
+        if self.failure.deletion.is_some()
+            && service.name == FILE_READ
+            && record.services.iter().any(is_permanent)
+        {
+            return Survival::Destroyed { ppm: self.volumes.deleted_ppm() };
+        }
+
         let wiped = self.wiped_together(record);
         let has_lost_power = lasting_power_loss(record).is_some();
         // A NameNode is restored from a checkpoint elsewhere, not from the disks of its failed host.

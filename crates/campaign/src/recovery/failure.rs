@@ -74,6 +74,8 @@ pub(crate) struct Failure {
     /// The hosts of the destroyed sites.
     pub(super) lost_with_site: BTreeSet<usize>,
     pub(super) deletion: Option<Deletion>,
+    /// Whether an operator restores files from the trash and from snapshots.
+    pub(super) restores_files: bool,
     pub(super) has_endless_partition: bool,
     /// The hosts of the failed locations.
     affected: BTreeSet<usize>,
@@ -247,6 +249,7 @@ impl Failure {
             extent: extent(design, &failing),
             lost_with_site,
             deletion,
+            restores_files: has(|fault| runs_command(fault, &["hdfs-restore-written"])),
             has_endless_partition: others.into_iter().any(cuts_off),
             affected: hosts(design, &failing),
             destroyed,

@@ -17,9 +17,8 @@ use super::{FailureClass, RecoveryModel, elapsed, switched_at};
 pub(super) const AUTOMATIC: SimDuration = SimDuration::from_secs(20 * 60);
 /// The time that operators get to fail over a site.
 const MANUAL: SimDuration = SimDuration::from_secs(24 * 3_600);
-/// The horizons, after the last fault, that a run with a pending consequence gets in turn.
-const PENDING: [SimDuration; 3] =
-    [AUTOMATIC, SimDuration::from_secs(2 * 3_600), SimDuration::from_secs(25 * 3_600)];
+/// One delayed consequence can cause another. A run is repeated for this many in a row.
+const CONSEQUENCES_MAX: usize = 3;
 /// A run is not repeated if that is expected to take more events.
 const EVENTS_MAX: u64 = 50_000_000;
 
@@ -147,15 +146,15 @@ impl RecoveryModel {
             !record.evidence().pending.is_empty() && self.surviving(record).next().is_some()
         };
         for record in records {
-            for horizon in PENDING.map(|wait| self.failure.schedule_end + wait) {
-                if is_pending(record)
-                    && record.ended_at.since_start() < self.warm_up + horizon
-                    && is_affordable(record, horizon)
-                    && let Some(repeated) = repeat(record, horizon)
-                {
-                    *record = repeated;
-                }
+            for _ in 0..CONSEQUENCES_MAX {
+                // The service must also have time to recover from the consequence.
+                let horizon =
+                    record.evidence().horizon_needed.map(|it| it.saturating_add(AUTOMATIC));
+                let horizon = horizon.filter(|it| is_pending(record) && is_affordable(record, *it));
+                let Some(repeated) = horizon.and_then(|it| repeat(record, it)) else { break };
+                *record = repeated;
             }
+
             // The other runs would stay unknown too, at the same cost each.
             if is_pending(record) {
                 break;

@@ -4,7 +4,7 @@ use hadr_core::engine::time::{SimDuration, SimTime};
 use hadr_measure::repair::Trial;
 use hadr_runner::record::{Record, ServiceRecord};
 
-use super::copies::{ALL_PPM, Survival};
+use super::copies::{ALL_PPM, FILE_READ, Survival};
 use super::figure::{summed, total};
 use super::{
     FailureClass, Figure, FigureKind, LabelledPhase, OPERATOR_PHASES, RecoveryModel, SIMULATED,
@@ -124,15 +124,20 @@ impl RecoveryModel {
     fn undeletion(&self, service: &ServiceRecord, rpo: Figure) -> Option<LabelledPhase> {
         let (measure, copies) = (&service.measure, self.copies_of(service));
         let has_lost = measure.loss.is_some_and(|loss| 0 < loss.lost_ops);
-        let is_affected = service.name.starts_with("hdfs-") && (measure.damaged || has_lost);
+        let has_missed_files = service.name == FILE_READ && 0 < measure.failed;
+        let is_affected =
+            service.name.starts_with("hdfs-") && (measure.damaged || has_lost || has_missed_files);
         let deletion = self.failure.deletion.filter(|_| is_affected)?;
 
-        let (name, all) = match copies.snapshot {
+        // DistCp keeps a snapshot in the source cluster, to find the next changes.
+        let has_snapshot =
+            copies.snapshot.is_some() || copies.remote.is_some() && self.failure.restores_files;
+        let (name, all) = match has_snapshot {
             // Moving files out of the trash is a rename.
             _ if deletion.uses_trash(copies.has_trash) && !has_lost => return None,
             _ if rpo == Figure::PERMANENT => (RELOAD, self.volumes.restore()),
-            Some(_) => ("copy-back", self.volumes.copy_in_cluster()),
-            None => (RESTORE, self.volumes.restore_from_mirror()),
+            true => ("copy-back", self.volumes.copy_in_cluster()),
+            false => (RESTORE, self.volumes.restore_from_mirror()),
         };
         Some(LabelledPhase::computed(name, times(all, self.volumes.deleted_share)))
     }
