@@ -3,6 +3,7 @@
 mod action_checks;
 mod allocations;
 mod annual_cost;
+mod answer_rules;
 mod assess;
 mod assessment;
 mod browser;
