@@ -105,3 +105,10 @@ fn run_is_repeated_until_a_pending_consequence_has_come() {
     let case = Case::new([design.to_owned(), fault("kill", "zookeeper", NEVER)], 0);
     assert_eq!(computed(&case.assess(|it| it).cells[0]), ["manual-restart"]);
 }
+
+#[test]
+fn unreadable_blocks_need_a_repair_at_both_levels() {
+    let design = design(HDFS, Layout::SingleSite) + "config.hdfs.dfs.replication = 1\n";
+    let cells = Case::new([design, fault("kill", "host:dn1", NEVER)], 0).assess(|it| it).cells;
+    assert_eq!([cells[0].rto, cells[0].service_rto].map(seconds), [1_800; 2]);
+}

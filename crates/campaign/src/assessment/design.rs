@@ -194,7 +194,7 @@ impl DesignAssessment {
 
         let classes = by_class(own.iter().copied(), confidence);
         let is_unknown = |rto: fn(&ClassFigures) -> Figure| {
-            classes.iter().any(|figures| rto(figures) == Figure::UNKNOWN)
+            classes.iter().any(|figures| rto(figures).s.is_none())
         };
         let headline_downtime = annual(|cell| cell.headline_downtime);
         let headline = DesignHeadline {
@@ -216,7 +216,8 @@ impl DesignAssessment {
             classes,
             annual_downtime_s: downtime.map(Seconds),
             availability_ppm,
-            downtime_at_least: rated().any(|(cell, ..)| cell.rto == Some(Figure::UNKNOWN)),
+            downtime_at_least: rated()
+                .any(|(cell, ..)| cell.rto.is_some_and(|rto| rto.s.is_none())),
             permanent_loss_probability: is_loss_rated.then(|| at_least_once(losses)),
             permanent_loss_disasters: permanent.iter().map(|cell| cell.disaster.clone()).collect(),
             annual_cost: cost.a_year,

@@ -13,7 +13,8 @@ use hadr_scenario::Scenario;
 use super::figure::{COMPUTED_MAX, total};
 use super::rpo::REPLICATION_LAG;
 use super::{
-    Estimate, Figure, FigureKind, RecoveryModel, elapsed, first_fault_at, other_interruptions,
+    Estimate, Figure, FigureKind, RecoveryModel, elapsed, first_fault_at, is_unrecovered,
+    other_interruptions,
 };
 use crate::downtime::any_service_down;
 
@@ -120,8 +121,7 @@ impl RecoveryModel {
         // A reload of lost data is a repair, which objectives do not assume.
         let recovered = |run: &Record| {
             Vec::from_iter(run.services.iter().map(|service| {
-                let estimate =
-                    (!service.measure.rto.censored()).then(|| self.estimate(run, service));
+                let estimate = (!is_unrecovered(run, service)).then(|| self.estimate(run, service));
                 estimate.filter(|estimate| estimate.rpo != Figure::PERMANENT)
             }))
         };

@@ -11,7 +11,7 @@ use hadr_runner::{Record, Watch};
 use hadr_scenario::Scenario;
 
 use super::trials::Trials;
-use super::{FailureClass, RecoveryModel, elapsed, switched_at};
+use super::{FailureClass, RecoveryModel, elapsed, is_unrecovered, switched_at};
 
 /// The time that automatic recovery gets after the last fault or site failover.
 pub(super) const AUTOMATIC: SimDuration = SimDuration::from_secs(20 * 60);
@@ -35,9 +35,7 @@ impl RecoveryModel {
     }
 
     fn is_unrecovered(&self, record: &Record) -> bool {
-        self.surviving(record).any(|service| {
-            service.measure.rto.censored() || record.service_level(service).is_down()
-        })
+        self.surviving(record).any(|service| is_unrecovered(record, service))
     }
 
     /// The horizon that would show whether the design recovers unaided, if `record` does not.

@@ -22,6 +22,7 @@ use hadr_core::engine::time::{SimDuration, SimTime};
 use hadr_core::model::Registry;
 use hadr_faults::Fault;
 use hadr_measure::repair::Repairs;
+use hadr_measure::service_level::ServiceLevel;
 use hadr_runner::record::{Outage, Record, ServiceMeasure, ServiceRecord};
 use hadr_runner::run_cache::RunCache;
 use hadr_scenario::Scenario;
@@ -117,6 +118,12 @@ fn first_fault_at(record: &Record) -> SimTime {
     let failures = record.faults.iter().filter(|fault| fault.kind != "admin");
     let command = || record.faults.iter().filter_map(|fault| fault.at).max();
     failures.filter_map(|fault| fault.at).min().or_else(command).unwrap_or(record.ended_at)
+}
+
+/// Whether the run ended in an outage. Servers can report one that no request has met.
+fn is_unrecovered(record: &Record, service: &ServiceRecord) -> bool {
+    let level = record.evidence().services.get(&service.name);
+    service.measure.rto.censored() || level.is_some_and(ServiceLevel::is_down)
 }
 
 /// Whether `service` is stated as [`Record::at_service_level`] states it.

@@ -8,8 +8,8 @@ use super::copies::{ALL_PPM, FILE_READ, Survival};
 use super::figure::{summed, total};
 use super::{
     FailureClass, Figure, FigureKind, LabelledPhase, OPERATOR_PHASES, RecoveryModel, SIMULATED,
-    Seconds, elapsed, first_fault_at, healed_at, is_at_service_level, other_interruptions,
-    resolution, switched_at, worst_outage,
+    Seconds, elapsed, first_fault_at, healed_at, is_at_service_level, is_unrecovered,
+    other_interruptions, resolution, switched_at, worst_outage,
 };
 use crate::volumes::times;
 
@@ -53,7 +53,7 @@ impl RecoveryModel {
             self.rebuild(record, onset, restore)
         };
 
-        let mut phases = if measure.rto.censored() {
+        let mut phases = if is_unrecovered(record, service) {
             let mut phases = match self.trial(record, service) {
                 _ if self.is_cut_short => return Err(self.not_repaired(record, service)),
                 Some(&Trial { recovered_after: Some(after), replaces_hardware, .. }) => {

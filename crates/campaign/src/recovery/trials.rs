@@ -17,7 +17,7 @@ use super::copies::Survival;
 use super::failure::is_lasting;
 use super::horizon::{AUTOMATIC, is_affordable};
 use super::remedy::{Remedy, ends_with_restart};
-use super::{RecoveryModel, elapsed, switched_at, worst_outage};
+use super::{RecoveryModel, elapsed, is_unrecovered, switched_at, worst_outage};
 
 /// A result that this many runs share, without exception, is not simulated again.
 const CONFIRMATIONS: usize = 2;
@@ -163,7 +163,7 @@ impl<'a> Trials<'a> {
             let symptom =
                 |is_down| Symptom { service: service.name.clone(), is_down, needs_restore };
             symptoms.extend(record.service_level(service).is_down().then(|| symptom(true)));
-            symptoms.extend(service.measure.rto.censored().then(|| symptom(false)));
+            symptoms.extend(is_unrecovered(record, service).then(|| symptom(false)));
         }
         symptoms
     }
