@@ -177,7 +177,7 @@ fn page_and_command_line_recommend_the_same() {
         ["1m", "", ""],
         ["1s", "", ""],
         ["4m,host=1h", "", ""],
-        ["host=1h", "", ""],
+        ["host=4m", "", ""],
         ["1h", "site=0s", ""],
     ];
     const SCRIPT: &str = "
@@ -214,7 +214,7 @@ fn page_and_command_line_recommend_the_same() {
     };
     let cases = TARGETS.map(|values| (values, recommendation(values)));
     let picks = cases.each_ref().map(|(_, answer)| &answer["design"]);
-    assert_eq!(json!(picks), json!(["single", "pair", "pair", null, null, "pair", "single", null]));
+    assert_eq!(json!(picks), json!(["single", "pair", "pair", null, null, "single", "pair", null]));
 
     assert_eq!(recommendation([""; 3]), Value::Null);
     let script = format!("const cases = {}; {ENTER} {DIGEST} {SCRIPT}", json!(cases));

@@ -51,7 +51,11 @@ fn adds_runs_only_to_the_deciding_cells() {
     for shard in ["1/2", "2/2"] {
         folder.expect(&format!("compare {files} {flags} --shard {shard} --out shards"), 0, "");
     }
-    folder.expect("merge shards --out merged", 0, "Firm: ");
+    folder.expect(
+        "merge shards/shard-1-of-2.jsonl shards/shard-2-of-2.jsonl --out merged",
+        0,
+        "Firm: ",
+    );
     assert_eq!(folder.read("merged/summary.json"), folder.read("out/summary.json"));
 }
 

@@ -1,6 +1,6 @@
 //! States the recommendation and how sure it is.
 
-use hadr_campaign::assessment::{Answer, Assessment, DesignVerdict, TargetVerdict};
+use hadr_campaign::assessment::{Answer, Assessment, DesignVerdict, TargetVerdict, Targets};
 use hadr_campaign::recovery::FailureClass;
 
 use super::figures::{self, figure, grouped_by_text};
@@ -89,11 +89,12 @@ fn fallback(assessment: &Assessment, answer: &Answer) -> Vec<String> {
 
 /// Whether the choice of `design`, or of none, is firm.
 fn confidence(
-    Assessment { targets, .. }: &Assessment,
+    assessment: &Assessment,
     answer: &Answer,
     design: Option<&String>,
     contenders: &[String],
 ) -> Vec<String> {
+    let targets = &assessment.targets;
     if !targets.are_set() {
         return Vec::new();
     }
@@ -114,6 +115,7 @@ fn confidence(
             None => format!("For it, {rule}."),
         }
     }));
+    sentences.extend(design.and_then(|design| outliers(assessment, answer, design)));
 
     let contenders = contenders.iter().filter_map(|name| verdict_of(answer, name));
     let doubts = grouped_by_text(contenders.map(|one| (&*one.architecture, doubt(answer, one))));
@@ -126,6 +128,25 @@ fn confidence(
     sentences
 }
 
+/// The disaster in which a design that meets the targets most often exceeds one.
+fn outliers(assessment: &Assessment, answer: &Answer, design: &str) -> Option<String> {
+    let targets = &assessment.targets;
+    let checks = assessment.cells_of(design).flat_map(|cell| {
+        let class = cell.class.filter(|class| counts(answer, *class));
+        let [rto, rpo] = [Targets::rto, Targets::rpo].map(|target| target(targets, class?));
+        [("RTO", &cell.samples.rto, rto), ("RPO", &cell.samples.rpo, rpo)].map(
+            |(name, sample, target)| {
+                Some((sample.runs_over(target?), name, sample, &cell.disaster))
+            },
+        )
+    });
+    let exceeded = checks.flatten().filter(|(over, ..)| 0 < *over);
+    let (over, name, sample, disaster) = exceeded.max_by_key(|(over, ..)| *over)?;
+    let (runs, worst) = (sample.runs(), figure(sample.worst()));
+    Some(format!("Under {disaster}, {over} of {runs} runs exceeded the {name} (worst: {worst})."))
+}
+
+/// Whether the choice that the answer names is made for `class`.
 fn counts(answer: &Answer, class: FailureClass) -> bool {
     answer.for_other_classes.is_none() || !answer.beyond_restore.contains(&class)
 }

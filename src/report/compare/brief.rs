@@ -36,7 +36,10 @@ pub(super) fn render(assessment: &Assessment, summary: &Summary, options: TextOp
     }
     if !assessment.no_fault_injected {
         page.push_str(&reasons(assessment, options));
-        page.push_str(&format!("\n{}", paragraph("", &legend(assessment, summary))));
+        if options.details || assessment.sensitivity.is_empty() {
+            page.push('\n');
+        }
+        page.push_str(&paragraph("", &legend(assessment, summary)));
     }
     page
 }
@@ -59,7 +62,11 @@ fn table(assessment: &Assessment, columns: &[Column<'_>], paint: Paint) -> Strin
         |texts: &Vec<String>| texts.iter().map(|one| one.chars().count()).fold(0, Ord::max);
     let widths = Vec::from_iter(columns.iter().map(widest));
     let room = WIDTH.saturating_sub(widths.iter().map(|width| width + 2).sum());
-    let wrap = |name: &String| wrap_heading(name, room);
+    let wrap = |name: &String| {
+        let mut lines = wrap_heading(name, room);
+        lines.iter_mut().skip(1).for_each(|line| line.insert_str(0, "  "));
+        lines
+    };
     let width = widest(&names.iter().flat_map(wrap).collect());
 
     let mut page = "\n".to_owned();
@@ -98,9 +105,9 @@ pub(super) fn designs(
             let ppm = design.headline.availability_ppm?.min(999_999);
             Some(format!("{}.{:04}", ppm / 10_000, ppm % 10_000))
         }),
-        (["write ms", "p50/p99"], &|design| {
+        (["write", "ms"], &|design| {
             let latency = design.write_latency.first().filter(|_| !has_request_table)?;
-            Some([latency.p50_s, latency.p99_s].map(super::figures::short_ms).join("/"))
+            Some(super::figures::short_ms(latency.p50_s))
         }),
         ([&assessment.currency, "a year"], &|design| Some(grouped(design.annual_cost))),
         (["DR", "tier"], &|design| {
@@ -120,13 +127,17 @@ fn notes(assessment: &Assessment) -> String {
         return String::new();
     }
     let mut notes = paragraph("", &level(&assessment.targets));
-    if assessment.designs.iter().any(|design| design.headline.availability_ppm.is_some()) {
+    let known = assessment.designs.iter().filter(|one| one.headline.availability_ppm.is_some());
+    if let Some(best) = known.max_by_key(|design| design.headline.availability_ppm) {
         let rated = assessment.cells.iter().filter(|cell| cell.per_year.and(cell.rto).is_some());
         let count = BTreeSet::from_iter(rated.map(|cell| &cell.disaster)).len();
-        notes.push_str(&format!(
-            "* Counts only the {} tested with a frequency; `hadr years` adds routine failures.\n",
-            plural(count, "disaster")
-        ));
+        let cause = best.main_downtime_cause.as_ref().filter(|_| 1 < count);
+        let text = format!(
+            "Counts only the {} tested{}.",
+            plural(count, "disaster"),
+            cause.map(|name| format!("; the best figure is limited by {name}")).unwrap_or_default()
+        );
+        notes.push_str(&paragraph("* ", &text));
     }
     notes
 }
@@ -157,7 +168,7 @@ fn legend(assessment: &Assessment, summary: &Summary) -> String {
     let runs = summary.fewest_runs();
     let limit = assessment.recommendation.as_ref().and_then(|answer| answer.max_runs);
     let mut text = format!(
-        "{} per case{}. {}RPO is the worst run. Restore and repair times are computed for {volumes}.",
+        "{} per case{}. {}RPO is the worst run. Restores assume {volumes}.",
         super::text::run_range(runs, summary.runs),
         match limit {
             Some(limit) => format!(" (--max-runs {limit})"),
@@ -174,7 +185,7 @@ fn legend(assessment: &Assessment, summary: &Summary) -> String {
         Vec::from_iter(times.first().into_iter().chain(times.last()).copied().map(figure));
     range.dedup();
     if !range.is_empty() {
-        text.push_str(&format!(" Time until the data is protected again: {}.", range.join(" to ")));
+        text.push_str(&format!(" Data is protected again after {}.", range.join(" to ")));
     }
 
     let cells = &assessment.cells;
@@ -190,13 +201,10 @@ fn legend(assessment: &Assessment, summary: &Summary) -> String {
         text.push_str(" The write latencies are of different services.");
     }
     if designs().any(|design| design.split_brain.first().is_some_and(|risk| risk.grade == 1)) {
-        text.push_str(" Dual active: the old active served no client.");
+        text.push_str(" Dual active: no harm to the clients tested.");
     }
     if designs().any(|design| design.headline.tier.is_some()) {
-        text.push_str(
-            " Tiers are numbered as in GB/T 20988-2007 (replaced by GB/T 20988-2025), with hadr's \
-             own thresholds.",
-        );
+        text.push_str(" Tiers: GB/T 20988-2007 (superseded), with hadr's own thresholds.");
     }
     text
 }

@@ -2,7 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use hadr_campaign::assessment::{Answer, Assessment, Change, Headline, Mitigation, Sensitivity};
+use hadr_campaign::assessment::{
+    Answer, Assessment, Change, Headline, Miss, Mitigation, Sensitivity,
+};
 use hadr_campaign::recovery::Figure;
 
 use super::decision::grouped;
@@ -12,8 +14,6 @@ use crate::report::format::paint::{Ink, Paint};
 use crate::report::run::text::TextOptions;
 
 pub(super) const GRADES: [&str; 4] = ["none seen", "dual active", "stale reads", "divergence"];
-/// Without `--details`, the number of assumptions that get a line of their own.
-const SENSITIVITIES_MAX: usize = 2;
 
 /// The answer in a sentence or two.
 pub(crate) fn headline(assessment: &Assessment, paint: Paint) -> String {
@@ -45,7 +45,11 @@ pub(super) fn section(title: &str, rows: &[(&str, String)], paint: Paint) -> Str
     format!("\n{}\n{}", paint.with(Ink::Strong, title), String::from_iter(rows))
 }
 
-fn verdicts(answer: &Answer, has_targets: bool, paint: Paint) -> String {
+fn verdicts(
+    answer: &Answer,
+    has_targets: bool,
+    TextOptions { paint, details }: TextOptions,
+) -> String {
     let picks = answer.by_class.iter().map(|pick| {
         let design = match (&pick.design, answer.is_met(Some(pick.class))) {
             (Some(design), _) if has_targets && !pick.firm => format!("{design} (not firm)"),
@@ -59,7 +63,24 @@ fn verdicts(answer: &Answer, has_targets: bool, paint: Paint) -> String {
     let is_chosen = |name: &String| Some(name) == answer.design.as_ref();
     let (chosen, others): (Vec<_>, Vec<_>) =
         answer.designs.iter().partition(|design| is_chosen(&design.architecture));
-    let misses = others.into_iter().map(|design| {
+
+    // The headline has said that every design misses these.
+    let is_stated = |miss: &Miss| {
+        let is_beyond =
+            answer.for_other_classes.is_some() && answer.beyond_restore.contains(&miss.class);
+        !details
+            && is_beyond
+            && miss.measure == "rto"
+            && miss.by_s.is_some()
+            && !miss.permanent_loss
+    };
+    let others = others.into_iter().cloned().filter_map(|mut design| {
+        let stated = design.misses.extract_if(.., |miss| is_stated(miss)).count();
+        (stated == 0 || !figures::shortfalls(&design).is_empty()).then_some(design)
+    });
+    let others = Vec::from_iter(others);
+
+    let misses = others.iter().map(|design| {
         let none = if design.unconfirmed.is_empty() { "none" } else { "none so far" };
         let extra =
             chosen.first().and_then(|chosen| design.total_cost.checked_sub(chosen.total_cost));
@@ -71,8 +92,13 @@ fn verdicts(answer: &Answer, has_targets: bool, paint: Paint) -> String {
         };
         (design.architecture.as_str(), text)
     });
-    let misses = section("Misses", &Vec::from_iter(misses), paint);
-    format!("{misses}\n{}", paragraph("Cheapest for ", &grouped_by_text(picks)))
+    let title =
+        if details || answer.for_other_classes.is_none() { "Misses" } else { "Other misses" };
+    let mut text = section(title, &Vec::from_iter(misses), paint);
+    if 1 < answer.by_class.len() {
+        text.push_str(&paragraph("Cheapest for ", &grouped_by_text(picks)));
+    }
+    text
 }
 
 /// The reasons for unknown results.
@@ -204,8 +230,6 @@ fn sensitivity(assessment: &Assessment, TextOptions { paint, details }: TextOpti
     if all.is_empty() && 1 < assessment.trade_off.len() {
         return "\nNo single assumption changes the answer within a factor of 10.\n".to_owned();
     }
-    let (shown, rest) =
-        all.split_at(all.len().min(if details { usize::MAX } else { SENSITIVITIES_MAX }));
     let row = |Sensitivity { assumption, factor, class, from, to, .. }: &Sensitivity| {
         let scope = class.map(|class| format!(" ({})", class.name())).unwrap_or_default();
         let effect = match (assessment.recommendation.is_some(), from, to) {
@@ -217,19 +241,25 @@ fn sensitivity(assessment: &Assessment, TextOptions { paint, details }: TextOpti
         };
         (*assumption, format!("× {factor}: {effect}"))
     };
-    let mut rows = Vec::from_iter(shown.iter().map(row));
-    let rest =
-        Vec::from_iter(rest.iter().map(|one| format!("{} × {}", one.assumption, one.factor)));
-    rows.extend((!rest.is_empty()).then(|| ("also", rest.join(", "))));
-    section("Assumptions that would change the answer", &rows, paint)
+    let rows = Vec::from_iter(all.iter().map(row));
+    match &rows[..] {
+        [(assumption, effect), rest @ ..] if !details => {
+            let more =
+                if rest.is_empty() { String::new() } else { format!(" (and {} more)", rest.len()) };
+            format!("\n{}", paragraph("", &format!("Sensitive to {assumption} {effect}{more}.")))
+        }
+        _ => section("Assumptions that would change the answer", &rows, paint),
+    }
 }
 
 /// The sections that follow the table of designs.
 pub(super) fn reasons(assessment: &Assessment, options: TextOptions) -> String {
     let choice = match &assessment.recommendation {
-        Some(answer) => verdicts(answer, assessment.targets.are_set(), options.paint),
+        Some(answer) => verdicts(answer, assessment.targets.are_set(), options),
         None => trade_off(assessment, options.paint),
     };
-    let sections = [unknown, risks, impact::render, sensitivity];
-    choice + &sections.map(|section| section(assessment, options)).concat()
+    let sections = [unknown, risks, sensitivity];
+    impact::render(assessment, options)
+        + &choice
+        + &sections.map(|section| section(assessment, options)).concat()
 }

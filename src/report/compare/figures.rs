@@ -103,14 +103,14 @@ fn miss(miss: &Miss) -> String {
         return miss.text.clone().unwrap_or_else(|| "not tested".to_owned());
     };
     let result = format!("{} {}", miss.measure.to_uppercase(), figure(value));
-    let is_over_anyway = value == Figure::UNKNOWN && miss.verdict == TargetVerdict::Missed;
+    let is_over_anyway = value == Figure::UNKNOWN && TargetVerdict::Unknown < miss.verdict;
     if miss.permanent_loss {
         "permanent loss".to_owned()
     } else if value == Figure::NO_WRITES {
         "RPO not measured".to_owned()
     } else if miss.lasts_whole_fault {
         "down until the fault ends".to_owned()
-    } else if miss.verdict.is_provisional() || is_over_anyway {
+    } else if miss.verdict.is_provisional() && miss.runs_over < miss.runs || is_over_anyway {
         format!("{result} ({}/{} runs over)", miss.runs_over, miss.runs)
     } else {
         result

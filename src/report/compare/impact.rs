@@ -4,13 +4,14 @@ use hadr_campaign::assessment::{Assessment, Impact, ServiceFigures};
 
 use super::answer::named_design;
 use super::conclusion::section;
-use super::figures::{figure, time};
+use super::figures::{figure, paragraph, time};
 use super::overview::Flag;
 use crate::report::format::paint::Ink;
 use crate::report::run::text::TextOptions;
 use crate::report::service_level::degradation_text;
 
 const NAMES: [&str; 3] = ["degraded", "partial outage", "intermittent"];
+const LABELS: [&str; 3] = ["Worst degradation", "Longest partial outage", "Worst relapse"];
 
 /// The number of runs with each of [`NAMES`].
 const fn counts(impact: &Impact) -> [usize; 3] {
@@ -39,7 +40,10 @@ fn findings(service: &ServiceFigures) -> [Option<(u64, String)>; 3] {
     });
     let longest = |runs: usize| service.service_rto.filter(|_| 0 < runs);
     let partial = longest(impact.partial_outage_runs).map(|rto| {
-        (rto.s.map_or(u64::MAX, |rto| rto.0.as_millis()), "the outage is partial".to_owned())
+        (
+            rto.s.map_or(u64::MAX, |rto| rto.0.as_millis()),
+            format!("partly down, RTO {}", figure(rto)),
+        )
     });
     let further = longest(impact.further_interruption_runs).map(|rto| {
         let more = impact.further_interruptions_s;
@@ -72,17 +76,18 @@ pub(super) fn render(
         }
     }
 
-    let mut rows = Vec::new();
-    for found in by_kind.map(Vec::into_iter) {
-        if details {
-            rows.extend(found.map(|(_, row)| row));
-        } else {
-            rows.extend(found.max_by_key(|(size, _)| *size).map(|(_, row)| row));
-        }
+    if details {
+        let mut rows = Vec::from_iter(by_kind.into_iter().flatten().map(|(_, row)| row));
+        let designs = || assessment.designs.iter();
+        rows.sort_by_key(|(name, _)| designs().position(|design| design.architecture == *name));
+        return section("Degradation and interruptions", &rows, paint);
     }
-    rows.sort_by_key(|(name, _)| {
-        assessment.designs.iter().position(|one| one.architecture == *name)
+
+    // A long table leaves room only for degradation. The RTO includes the other two.
+    let kinds = if assessment.designs.len() < 5 { NAMES.len() } else { 1 };
+    let lines = LABELS.iter().zip(by_kind).take(kinds).filter_map(|(label, found)| {
+        let (_, (design, text)) = found.into_iter().max_by_key(|(size, _)| *size)?;
+        Some(paragraph("", &format!("{label}: {design}, {text}.")))
     });
-    let scope = if details { "" } else { " (the largest of each kind)" };
-    section(&format!("Degradation and interruptions{scope}"), &rows, paint)
+    lines.collect()
 }

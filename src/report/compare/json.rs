@@ -49,6 +49,19 @@ pub(crate) fn of_evaluation(evaluation: &Evaluation) -> Value {
         }
     }
     document["service_years"] = evaluation.service_summary.years.iter().map(year).collect();
+
+    for design in &evaluation.assessment.designs {
+        for (key, ppm) in [
+            ("years", design.availability_ppm),
+            ("service_years", design.headline.availability_ppm),
+        ] {
+            let years =
+                document[key].as_array_mut().filter(|_| ppm.is_none()).into_iter().flatten();
+            for year in years.filter(|year| year["architecture"] == design.architecture) {
+                year["available_ppm"] = Value::Null;
+            }
+        }
+    }
     document
 }
 

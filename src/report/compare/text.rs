@@ -61,7 +61,7 @@ pub(crate) fn one_screen(
     if assessment.recommendation.is_none() {
         objectives(&mut page, summary, options);
     }
-    format!("{page}\nreproduce: {reproduce}\n")
+    format!("{page}reproduce: {reproduce}\n")
 }
 
 /// Renders several systems as one table, with conclusions if there is a choice to make.

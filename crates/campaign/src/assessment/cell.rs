@@ -86,7 +86,6 @@ pub struct ServiceFigures {
     pub service_rto: Option<Figure>,
     pub service_downtime: Option<Figure>,
     pub headline: Option<Headline>,
-    #[serde(flatten)]
     pub impact: Impact,
 }
 

@@ -90,6 +90,8 @@ pub struct DesignAssessment {
     pub tier: Option<u8>,
     pub objectives: Vec<UnmetObjective>,
     pub headline: DesignHeadline,
+    /// The disaster that adds most to the headline downtime.
+    pub main_downtime_cause: Option<String>,
     /// The systems that it runs without a workload, and the services that only the other designs
     /// are tested on.
     pub untested_services: Vec<String>,
@@ -206,11 +208,14 @@ impl DesignAssessment {
             tier: tier::of(&classes, |figures| figures.rto_tail),
         };
         let availability_ppm = downtime.filter(|_| !is_unknown(|one| one.rto)).map(available_ppm);
+        let causes = rated().filter(|(cell, _)| !cell.headline_downtime.0.is_zero());
+        let main_cause = causes.max_by_key(|(cell, rate)| times(cell.headline_downtime.0, *rate));
         let protected_again = own.iter().filter_map(|cell| cell.protected_again).max();
         DesignAssessment {
             site_loss: classes.iter().find(|figures| figures.class.is_site_level()).cloned(),
             tier: tier::of(&classes, |figures| figures.rto),
             headline,
+            main_downtime_cause: main_cause.map(|(cell, _)| cell.disaster.clone()),
             protected_again,
             is_slow_to_protect: protected_again.is_some_and(|time| !time.meets(UNPROTECTED_MAX)),
             classes,

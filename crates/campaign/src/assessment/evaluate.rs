@@ -189,7 +189,7 @@ impl Study<'_> {
         };
         let described = self.cells(&inputs, &runs, cell::describe);
         let mut assessment = self.assess(&inputs, described, &observed, max_runs);
-        assessment.sensitivity = sensitivity::analyse(&vary(&inputs), &inputs, vary);
+        assessment.sensitivity = sensitivity::analyse(&assessment, &inputs, vary);
         assessment.assumptions = assumptions::list(self, &inputs, &assessment);
         Ok(self.summarise(assessment, simulated, runs, &inputs, &latencies))
     }

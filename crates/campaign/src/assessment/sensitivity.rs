@@ -118,13 +118,17 @@ pub(super) fn analyse(
     let rank = |found: &Sensitivity| {
         (found.class.is_some(), FACTORS.iter().position(|factor| *factor == found.factor))
     };
+
+    // With provisional verdicts, a contender may be the pick even if no assumption changes.
+    let before = Vec::from_iter(picks(base).into_iter().zip(picks(&assess(inputs))));
     let mut found = Vec::new();
     for (assumption, scale) in ASSUMPTIONS {
         let change = |factor| {
             let mut inputs = inputs.clone();
             scale(&mut inputs, factor);
-            let mut pairs = picks(base).into_iter().zip(picks(&assess(&inputs)));
-            let ((class, from), (_, to)) = pairs.find(|(before, after)| before != after)?;
+            let mut pairs = before.iter().cloned().zip(picks(&assess(&inputs)));
+            let (((class, from), _), (_, to)) = pairs
+                .find(|((given, provisional), after)| after != given && after != provisional)?;
             Some(Sensitivity { assumption, factor, class, from, to })
         };
         // Most assumptions change nothing even at the extremes.

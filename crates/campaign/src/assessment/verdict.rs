@@ -210,13 +210,22 @@ impl Samples {
             let missing = record.missing_evidence(service);
             let missing = missing.or_else(|| is_idle.then(|| format!("{name} served no request")));
 
-            for (sample, figure, otherwise) in [
-                (&mut self.rto, estimate.rto, "had not recovered when the run ended"),
-                (&mut self.rpo, estimate.rpo, "has writes that could not be verified"),
+            let [mut rto, rpo] = [estimate.rto, estimate.rpo]
+                .map(|figure| Observation::new(figure, missing.is_none()));
+            if estimate.rto == Figure::UNKNOWN {
+                // Whatever follows, the service was down for as long as its clients saw.
+                let level = record.evidence().services.get(name);
+                let unobserved = level.map(|level| level.unobserved).unwrap_or_default();
+                rto.at_least = Figure::value(measure.rto.span().saturating_sub(unobserved));
+            }
+
+            for (sample, observation, otherwise) in [
+                (&mut self.rto, rto, "had not recovered when the run ended"),
+                (&mut self.rpo, rpo, "has writes that could not be verified"),
             ] {
                 sample.runs.extend((index == 0).then_some(Observation::NONE));
                 sample.is_data_destroyed |= estimate.rpo == Figure::PERMANENT;
-                sample.observe(Observation::new(figure, missing.is_none()), || {
+                sample.observe(observation, || {
                     let reason = missing.as_ref().or(estimate.unknown_because.as_ref());
                     reason.cloned().unwrap_or_else(|| format!("{name} {otherwise}"))
                 });
@@ -277,6 +286,25 @@ mod tests {
             let verdict = sample(parts).verdict(seconds(10), Confidence::default());
             assert_eq!(verdict, expected, "{parts:?}");
         }
+    }
+
+    #[test]
+    fn unknown_rto_misses_a_target_that_the_outage_outlasted() {
+        let mut record = hadr_runner::sample::record();
+        record.services[0].measure.rto = hadr_runner::record::Rto::LongerThan(seconds(600).0);
+        let estimate = Estimate {
+            service: record.services[0].name.clone(),
+            rto: Figure::UNKNOWN,
+            rto_phases: Vec::new(),
+            rpo: Figure::UNKNOWN,
+            rpo_phases: Vec::new(),
+            unknown_because: None,
+        };
+        let mut samples = Samples::default();
+        samples.add(&record, record.services.iter().zip([&estimate]));
+
+        let verdict = |target| samples.rto.verdict(seconds(target), Confidence::default());
+        assert_eq!([90, 900].map(verdict), [ProvisionallyMissed, Unknown]);
     }
 
     #[test]

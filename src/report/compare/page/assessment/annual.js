@@ -53,8 +53,8 @@ function availabilitySection() {
     ...names.map(name => {
       const own = years.filter(year => year.architecture === design.architecture);
       const year = own.find(({ service }) => service === name);
-      const isKnown = year && design.headline.availability_ppm !== null;
-      return isKnown ? formatAvailability(year.available_ppm, year.at_least) : '–';
+      if (!year || year.available_ppm === null) return '–';
+      return formatAvailability(year.available_ppm, year.at_least);
     }),
   ]);
   const headings = [say('design'), say('all-services'), ...names.map(n => named('service.', n))];

@@ -35,6 +35,10 @@ interface ServiceFigures extends Outcome {
   resolution_s: number | null;
   service_rto: Figure | null;
   headline: Headline | null;
+  impact: Impact;
+}
+
+interface Impact {
   further_interruption_runs: number;
   further_interruptions_s: number;
   partial_outage_runs: number;
@@ -107,6 +111,7 @@ interface Design {
   };
   untested_services: string[];
   protected_again: Figure | null;
+  main_downtime_cause: string | null;
   is_slow_to_protect: boolean;
   link_nearly_full_percent: number | null;
   permanent_loss_probability: number | null;
@@ -255,7 +260,7 @@ interface ServiceStatistics {
 interface Year {
   architecture: string;
   service: string;
-  available_ppm: number;
+  available_ppm: number | null;
   at_least: boolean;
 }
 

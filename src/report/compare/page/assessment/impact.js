@@ -6,7 +6,8 @@ const tailName = `p${assessment.targets.confidence.share_percent}`;
 
 /** @param {ServiceFigures} service */
 function impactTexts(service) {
-  const { degradation, waiting_for: waits } = service;
+  const { impact } = service;
+  const { degradation, waiting_for: waits } = impact;
   const of = service.headline?.rto.runs ?? 0;
   const lines = [];
   if (degradation) {
@@ -15,13 +16,13 @@ function impactTexts(service) {
       delay: span(degradation.added_delay_s),
       time: (degradation.censored ? '≥\u00a0' : '') + span(degradation.duration_s),
     };
-    lines.push(say('impact-degraded', { ...values, runs: service.degraded_runs, of }));
+    lines.push(say('impact-degraded', { ...values, runs: impact.degraded_runs, of }));
   }
-  if (service.partial_outage_runs)
-    lines.push(say('impact-partial', { runs: service.partial_outage_runs, of }));
-  if (service.further_interruption_runs && service.service_rto) {
-    const [rto, time] = [formatFigure(service.service_rto), span(service.further_interruptions_s)];
-    lines.push(say('impact-further', { rto, time, runs: service.further_interruption_runs, of }));
+  if (impact.partial_outage_runs)
+    lines.push(say('impact-partial', { runs: impact.partial_outage_runs, of }));
+  if (impact.further_interruption_runs && service.service_rto) {
+    const [rto, time] = [formatFigure(service.service_rto), span(impact.further_interruptions_s)];
+    lines.push(say('impact-further', { rto, time, runs: impact.further_interruption_runs, of }));
   }
   if (waits.length) lines.push(say('impact-waiting', { what: waits.join(say('semicolon')) }));
   return lines;

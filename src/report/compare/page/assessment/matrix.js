@@ -58,7 +58,7 @@ function matrixCell(candidates, { design, service, label }, isCheapest) {
   const missesObjective = indexes.some(index => cells[index].objectives_missed.length);
   const isDegraded = own
     .flatMap(cell => Object.entries(cell.services))
-    .some(([name, figures]) => (service ?? name) === name && figures.degraded_runs);
+    .some(([name, figures]) => (service ?? name) === name && figures.impact.degraded_runs);
   const content = [
     MEASURES.map(key =>
       make('span', [make('abbr', key.toUpperCase()), ' ', judgedFigure(outcome, key)]),

@@ -146,9 +146,17 @@ function overviewRow(design, index, recommendation) {
     [
       make('b', design.annual_cost ? formatEstimate(design.annual_cost) : '–'),
       currentTargets.downtime_cost ? make('small', say('with-downtime', { total })) : null,
+      hasTiers ? make('small', [say('tier'), say('colon'), tierLabel(design)]) : null,
     ],
-    ...(hasTiers ? [tierLabel(design)] : []),
   ];
+}
+
+/** Names the disaster that limits the best availability. */
+function mainCauseText() {
+  const best = Math.max(...designsByCost.map(design => design.headline.availability_ppm ?? 0));
+  const design = designsByCost.find(entry => entry.headline.availability_ppm === best);
+  const cause = design?.main_downtime_cause;
+  return cause ? say('basis-availability', { disaster: named('disaster.', cause) }) + ' ' : '';
 }
 
 /** @param {Recommendation | null} recommendation */
@@ -162,7 +170,6 @@ function renderOverview(recommendation) {
     say(count ? 'availability-tested' : 'availability', { count }),
     say('latency'),
     say('cost-a-year', { currency: assessment.currency }),
-    ...(hasTiers ? [say('tier')] : []),
   ];
   const rows = designsByCost.map((design, index) => overviewRow(design, index, recommendation));
   fill('overview', [dataTable(headings, rows, 'overview'), recoveryChart(recommendation)]);
@@ -180,7 +187,7 @@ function renderOverview(recommendation) {
     ]),
     say('basis-runs', { runs, tail: tailName }),
     ' ',
-    count ? say('basis-availability') + ' ' : '',
+    count > 1 ? mainCauseText() : '',
     timed.length ? say('basis-latency', { services: unique(timed).join(' / ') }) + ' ' : '',
     designsByCost.some(design => design.stored_tb)
       ? say('basis-data', { stored: volume('stored_tb'), changed: volume('changed_tb_per_day') })

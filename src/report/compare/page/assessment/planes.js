@@ -9,8 +9,8 @@ const atHeadlineLevel = (strict, figures) =>
         rto: strict.service_downtime,
         censored: strict.service_censored,
         noticed: strict.service_noticed,
-        partial: figures.partial_outage_runs,
-        fitful: figures.further_interruption_runs,
+        partial: figures.impact.partial_outage_runs,
+        fitful: figures.impact.further_interruption_runs,
       };
 
 /** @param {PlaneRow} row @param {string} disaster */
@@ -30,7 +30,7 @@ function planeCell({ architecture, service }, disaster) {
   const isUnknown = figures.headline?.rto.tail.kind === 'unknown';
   const known = bound + reached(s, censored, figures.resolution_s);
   const value = make(s === 0 ? 'span' : 'b', isUnknown ? say('figure.unknown') : known);
-  const degraded = flag(figures.degraded_runs, statistics.runs, say('degraded'), '');
+  const degraded = flag(figures.impact.degraded_runs, statistics.runs, say('degraded'), '');
   const href = `#c${index}-${service}`;
   const shade = s === 0 ? 'fast' : s !== null && s <= 60 ? 'medium' : 'slow';
   const link = make('a', [value, flags(statistics), degraded, splitBrain], '', { href });
