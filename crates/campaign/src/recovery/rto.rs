@@ -205,7 +205,7 @@ impl RecoveryModel {
         let causes = trial.map(|trial| trial.waiting_for.clone()).filter(|all| !all.is_empty());
         match &*causes.unwrap_or_else(|| record.service_level(service).waiting_for) {
             [] => format!("{} {state}", service.name),
-            causes => format!("{} {state}: {}", service.name, causes.join("; ")),
+            causes => format!("{} {state}; it waits for {}", service.name, causes.join(" and ")),
         }
     }
 }
