@@ -226,6 +226,15 @@ key_table! {
         sweep: (s(0), s(30)),
         mechanism: "rdbms/replica",
     }
+    /// Whether only replicas in other regions, if there are any, acknowledge semi-synchronous
+    /// commits. Models turning off `rpl_semi_sync_slave_enabled` near the primary.
+    HADR_REMOTE_SEMI_SYNC: bool {
+        name: "hadr.database.remote-semi-sync",
+        unit: Plain,
+        default: &[(MARIADB_10_11, false)],
+        sweep: (false, true),
+        mechanism: "rdbms/semi-sync",
+    }
     /// Whether only one process at a time may open the database, as with embedded Derby.
     HADR_SINGLE_PROCESS: bool {
         name: "hadr.database.single-process",

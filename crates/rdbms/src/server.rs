@@ -53,6 +53,7 @@ pub(super) const WRITER: u32 = 14;
 pub(super) const STANDBY_TIMEOUT: u32 = 15;
 pub(super) const RESTORED: u32 = 16;
 pub(super) const FORCED: u32 = 17;
+pub(super) const PROMOTE: u32 = 18;
 
 const DISK_FULL_NAME: &str = "pause before a full disk";
 const LOCK_WAIT_NAME: &str = "database lock wait time-out";
@@ -93,6 +94,8 @@ pub(super) struct Options {
     pub(super) address_follows: bool,
     pub(super) address_move: SimDuration,
     pub(super) semi_sync: (bool, SimDuration),
+    /// Replicas whose acknowledgements do not satisfy semi-sync.
+    pub(super) asynchronous_replicas: Vec<ProcessId>,
     pub(super) waits_before_commit: bool,
     pub(super) lock_wait: SimDuration,
     pub(super) net_timeout: SimDuration,
@@ -135,6 +138,7 @@ impl Options {
             address_follows: true,
             address_move: config.get(keys::HADR_ADDRESS_MOVE),
             semi_sync: (is_on, config.get(keys::SEMI_SYNC_TIMEOUT)),
+            asynchronous_replicas: Vec::new(),
             waits_before_commit: config.get(keys::SEMI_SYNC_WAIT_POINT) == "AFTER_SYNC",
             lock_wait: config.get(keys::LOCK_WAIT_TIMEOUT),
             net_timeout: config.get(keys::SLAVE_NET_TIMEOUT),
@@ -209,6 +213,9 @@ impl Database {
     /// Handles input during restore and start-up.
     fn prepare(&mut self, input: Input, ctx: &mut Ctx<'_>) {
         match (input, &mut self.recovery) {
+            (Input::Timer(tag @ Tag { kind: PROMOTE, .. }), _) => {
+                ctx.arm(SimDuration::from_secs(1), tag);
+            }
             (input, Some(recovery)) => {
                 if recovery.step(input, &self.options, ctx) {
                     self.recovery = None;
@@ -254,7 +261,7 @@ impl Process for Database {
 
     fn tag_name(&self, tag: Tag) -> &'static str {
         match tag.kind {
-            START => "database start",
+            START | PROMOTE => "database start",
             FLUSHED => "database log",
             DISK_FULL_RETRY => DISK_FULL_NAME,
             LOCK_WAIT => LOCK_WAIT_NAME,
@@ -358,6 +365,7 @@ impl Node {
                 DISK_FULL_RETRY => self.retry_write(ctx),
                 GROUP_TICK => self.on_group_tick(ctx),
                 GROUP_JOIN => self.try_join(ctx),
+                PROMOTE => self.promote(ctx),
                 FORCED => self.bootstrap_group(ctx),
                 WRITER => self.flush(ctx),
                 STANDBY_TIMEOUT => self.on_standby_timeout(tag.arg, ctx),
@@ -423,6 +431,7 @@ impl Node {
                     self.execute(conn, statement, ctx);
                 }
                 Packet::Dump { after, term } => self.on_dump(conn, (after, term), ctx),
+                Packet::Ack(_) if self.options.asynchronous_replicas.contains(&ctx.peer(conn)) => {}
                 Packet::Ack(position) => self.on_ack(position, ctx),
                 Packet::Standing(standby, reached) => {
                     if let (Some(retention), [_, flushed, _]) = (&mut self.wal_retention, reached) {

@@ -519,6 +519,13 @@ fn database(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, 
     let mut masterha = build.population.of_role(MASTERHA);
     options.address_follows = masterha.all(|placed| masterha::moves_address(&placed.config));
     options.group = group;
+    if placed.config.get(keys::HADR_REMOTE_SEMI_SYNC) {
+        let servers = || build.population.of_group(DATABASE, placed.group.as_deref());
+        if servers().any(|server| server.region != placed.region) {
+            let local = servers().filter(|server| server.region == placed.region);
+            options.asynchronous_replicas = local.map(|server| server.process).collect();
+        }
+    }
     options.connection_limit =
         ConnectionLimit::read(&placed.config, keys::MAX_CONNECTIONS, build.population);
     options.base_backup = (!build.population.serving(BACKUP, placed.group.as_deref()).is_empty())

@@ -38,7 +38,7 @@ pub(super) fn firewalls(
 }
 
 /// The group's clients, and the Metastores that reach HDFS through the group's names.
-fn applications(population: &Population, group: Option<&str>) -> Vec<ProcessId> {
+pub(super) fn applications(population: &Population, group: Option<&str>) -> Vec<ProcessId> {
     let is_in_group = |placed: &Placed| placed.group.as_deref() == group;
     let is_default = population.of_role(NAMENODE_NAME).next().is_some_and(is_in_group);
     let metastores = population.of_role("metastore").filter(|metastore| {

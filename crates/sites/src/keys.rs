@@ -56,6 +56,15 @@ key_table! {
         sweep: (false, true),
         mechanism: "sites/watch",
     }
+    /// Duration of the leases without which NameNodes, Kudu servers and databases reject
+    /// applications (seconds). A failover waits for the old lease to end. 0 disables leases.
+    LEASE: SimDuration {
+        name: "hadr.site-failover.lease",
+        unit: Secs,
+        default: &[(PLAIN, s(0))],
+        sweep: (s(10), s(300)),
+        mechanism: "sites/failover",
+    }
     /// Whether operators respond, decide and run the failover. If false, failover is automatic,
     /// and a step takes only its own `duration`.
     PEOPLE: bool {

@@ -11,6 +11,7 @@ mod firewall_placement;
 mod gslb;
 mod impala_operations;
 pub mod keys;
+mod lease;
 mod monitor;
 mod operator;
 mod runbook;
@@ -22,3 +23,5 @@ mod systemctl;
 
 #[doc(hidden)]
 pub use firewall_placement::add_firewall;
+#[doc(hidden)]
+pub use lease::placement::add_lease_holder;

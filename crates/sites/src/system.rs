@@ -1,7 +1,10 @@
 //! The registry entry and process builders for site failover.
 
+use std::ops::RangeInclusive;
+
 use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::process::{Interface, Process};
+use hadr_core::engine::time::SimDuration;
 use hadr_core::model::{
     Build, CommandSpec, Companion, EventSpec, InterfaceSpec, KeySection, Placed, RoleSpec, System,
     TracepointSpec,
@@ -18,6 +21,8 @@ use super::firewall_placement::firewalls;
 use super::gslb::Gslb;
 use super::impala_operations::{self, ImpalaOperations};
 use super::keys::{self, PLAIN};
+use super::lease::arbiter::Arbiter;
+use super::lease::placement::{Leases, default_arbiters};
 use super::operator::OperatorModel;
 use super::runbook::Runbook;
 use super::switch::{Site, Switch};
@@ -26,7 +31,8 @@ use super::systemctl::Systemctl;
 pub(super) const ROLE: &str = "site-failover";
 const GSLB: &str = "gslb";
 pub(super) const NAMENODE: &str = "namenode";
-const DATABASE: &str = "database";
+pub(super) const DATABASE: &str = "database";
+pub(super) const ARBITER: &str = "lease-arbiter";
 
 /// Roles of the names that applications use, each with its possible target roles. The first role
 /// present at a site is used.
@@ -37,11 +43,14 @@ const NAMES: [(&str, &[&str]); 3] = [
 ];
 const BALANCER: &str = "impala-proxy";
 
+const LEASE_RANGE: RangeInclusive<SimDuration> =
+    SimDuration::from_secs(1)..=SimDuration::from_secs(86_400);
+
 const IMPALA_OPERATIONS: &str = "impala-operations";
 const SYSTEMCTL: &str = "systemctl";
 const CATALOGD: &str = "catalogd";
 
-const ROLES: [RoleSpec; 4] = [
+const ROLES: [RoleSpec; 5] = [
     RoleSpec {
         name: ROLE,
         short: "operations",
@@ -83,10 +92,24 @@ const ROLES: [RoleSpec; 4] = [
         meaning: "service manager that operators use to restart a catalogd; added automatically",
         build: systemctl,
     },
+    RoleSpec {
+        name: ARBITER,
+        short: "arbiter",
+        beside: None,
+        family: "sites",
+        client: None,
+        grouped: false,
+        meaning: "witness that grants the leases of sites and databases; three are added by default",
+        build: |build, _| Ok(Box::new(Arbiter::new(Leases::of(build.population)))),
+    },
 ];
 
-/// Places a `systemctl` agent with each catalogd if the scenario has an Impala operator.
 fn companions(placed: &[Placed]) -> Vec<Companion> {
+    shells(placed).into_iter().chain(default_arbiters(placed)).collect()
+}
+
+/// Places a `systemctl` agent with each catalogd if the scenario has an Impala operator.
+fn shells(placed: &[Placed]) -> Vec<Companion> {
     if placed.iter().all(|placed| placed.role != IMPALA_OPERATIONS) {
         return Vec::new();
     }
@@ -202,6 +225,25 @@ pub(super) const STEP_FAILED: EventSpec =
 pub(super) const RUNBOOK_ABORTED: EventSpec =
     EventSpec { name: "sites/aborted", phrase: "aborted the runbook at step {0}", headline: true };
 
+/// A majority of the arbiters granted a server a lease.
+pub(super) const LEASE_ACQUIRED: EventSpec = EventSpec {
+    name: "sites/lease-acquired",
+    phrase: "acquired its lease and accepts applications",
+    headline: false,
+};
+/// A server's lease expired or was recalled.
+pub(super) const LEASE_LOST: EventSpec = EventSpec {
+    name: "sites/lease-lost",
+    phrase: "lost its lease and rejects applications",
+    headline: true,
+};
+/// A runbook asked the arbiters to move a lease.
+pub(super) const LEASE_REQUESTED: EventSpec = EventSpec {
+    name: "sites/lease-requested",
+    phrase: "began waiting for a majority of arbiters to give the lease to site {0}",
+    headline: true,
+};
+
 /// Admin interface of the site failover process. Its only command starts failback.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct SitesAdmin;
@@ -236,7 +278,7 @@ const FAILBACK: CommandSpec = CommandSpec {
 /// The registry entry for site failover.
 pub const SYSTEM: System = System {
     name: "sites",
-    model_version: 7,
+    model_version: 8,
     roles: &[&ROLES],
     interfaces: &[&[
         InterfaceSpec {
@@ -258,6 +300,11 @@ pub const SYSTEM: System = System {
             name: "FirewallAdmin",
             kinds: &["rule"],
             meaning: "between a site failover process and a server's firewall",
+        },
+        InterfaceSpec {
+            name: "SiteLease",
+            kinds: &["renew", "grant", "recall", "release", "transfer", "settled"],
+            meaning: "between a lease arbiter and a server or site failover process",
         },
     ]],
     sections: &[KeySection {
@@ -284,6 +331,9 @@ pub const SYSTEM: System = System {
         DEMOTED,
         STEP_FAILED,
         RUNBOOK_ABORTED,
+        LEASE_ACQUIRED,
+        LEASE_LOST,
+        LEASE_REQUESTED,
     ]],
     milestones: &[],
     waits: &[],
@@ -392,6 +442,10 @@ fn gslb(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, Stri
 fn failover(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, String> {
     let (population, config) = (build.population, &placed.config);
     let (switch, sites) = routing(build, placed)?;
+    let lease = config.get(keys::LEASE);
+    if !lease.is_zero() && !LEASE_RANGE.contains(&lease) {
+        return Err(format!("{}: expected 0, or 1 s to one day", keys::LEASE.name));
+    }
     let database = |name: &String| -> Result<ProcessId, String> {
         let found = population.named(name).filter(|placed| placed.role == DATABASE);
         let found = found.map(|placed| placed.process);
@@ -422,5 +476,6 @@ fn failover(build: &mut Build<'_>, placed: &Placed) -> Result<Box<dyn Process>, 
         runbook: Runbook::read(config),
         policy: policy(build)?,
     };
-    Ok(Box::new(SiteFailover::new(plan, OperatorModel::read(config))))
+    let transfer = Leases::of(population).transfer_by(placed.process);
+    Ok(Box::new(SiteFailover::new(plan, OperatorModel::read(config), transfer)))
 }

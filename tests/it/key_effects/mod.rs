@@ -217,6 +217,7 @@ const KEYS_BY_CASE: &[(&str, &[&str])] = &[
             "hadr.site-failover.check-interval",
             "hadr.site-failover.databases",
             "hadr.site-failover.decision",
+            "hadr.site-failover.lease",
             "hadr.site-failover.moves-addresses",
             "hadr.site-failover.name-ttl",
             "hadr.site-failover.nameservices",
@@ -479,6 +480,7 @@ const KEYS_BY_CASE: &[(&str, &[&str])] = &[
             "javax.jdo.option.ConnectionURL",
         ],
     ),
+    ("remote-replica", &["hadr.database.remote-semi-sync"]),
     (
         "replica-silent",
         &[

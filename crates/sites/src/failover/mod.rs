@@ -19,6 +19,7 @@ use steps::{Direction, Execution};
 
 use super::failback::DatabaseFailback;
 use super::fencer::{Change, FENCE_RETRY, Fencer};
+use super::lease::transfer::{Progress, Transfer};
 use super::monitor::SiteMonitor;
 use super::operator::{OperatorModel, Task};
 use super::runbook::Runbook;
@@ -113,10 +114,16 @@ pub(super) struct SiteFailover {
     /// A site whose fence failed and is still being retried.
     unfenced_site: Option<usize>,
     mirror_timer: Timer,
+    /// `None` without leases.
+    transfer: Option<Transfer>,
 }
 
 impl SiteFailover {
-    pub(super) fn new(plan: Plan, operator: Option<OperatorModel>) -> SiteFailover {
+    pub(super) fn new(
+        plan: Plan,
+        operator: Option<OperatorModel>,
+        transfer: Option<Transfer>,
+    ) -> SiteFailover {
         SiteFailover {
             monitor: SiteMonitor::new(plan.policy, 0),
             opinions: Opinions::of(plan.others.clone()),
@@ -142,6 +149,7 @@ impl SiteFailover {
             fencer: Fencer::new(),
             unfenced_site: None,
             mirror_timer: Timer::NONE,
+            transfer,
         }
     }
 
@@ -197,7 +205,10 @@ impl SiteFailover {
     /// Whether the failure threshold is reached and there is a failover target.
     fn needs_failover(&self) -> bool {
         let has_another = self.site + 1 < self.plan.sites.len() || self.to_promote().is_some();
-        self.stage == Stage::Watching && self.plan.threshold <= self.failed_checks && has_another
+        self.stage == Stage::Watching
+            && self.plan.threshold <= self.failed_checks
+            && has_another
+            && self.awaited_site().is_none()
     }
 
     /// Returns how many sites at the front of the list this monitor considers down.
@@ -242,6 +253,8 @@ impl SiteFailover {
                 self.stage = Stage::Deciding;
                 self.await_operator(Task::Decide, ctx);
             }
+            // A failback that is moving the lease can no longer be aborted.
+            Stage::Deciding if self.awaited_site().is_some() => self.stage = Stage::Watching,
             Stage::Deciding => {
                 ctx.tracepoint(const { DECIDED.tracepoint() });
                 Self::record(SWITCH_STARTED, self.site as u64 + 2, ctx);
@@ -299,10 +312,13 @@ impl SiteFailover {
             Some(ActiveSite(site, _)) => self.site = site,
             None => self.redirect_names(0, ctx),
         }
+        self.resume_transfer(ctx);
         if 1 < ctx.starts() {
             // An interrupted runbook may have closed the site to which the names lead.
             let change = if stored.is_some() { Change::Withdraw } else { Change::Open };
-            self.change_firewalls(self.site, change, ctx);
+            if self.execution.is_none() {
+                self.change_firewalls(self.site, change, ctx);
+            }
             self.schedule_mirrors(ctx);
         } else if self.plan.runbook.uses_firewalls() {
             self.save(ctx); // A restart must not undo another controller's failover.
@@ -376,6 +392,12 @@ impl SiteFailover {
 
 impl Process for SiteFailover {
     fn step(&mut self, input: Input, ctx: &mut Ctx<'_>) {
+        match self.transfer.as_mut().map(|transfer| transfer.step(input, ctx)) {
+            Some(Progress::Completed) => return self.on_lease_transferred(ctx),
+            Some(Progress::Handled) => return,
+            Some(Progress::Unrelated) | None => {}
+        }
+
         match input {
             Input::Started => self.on_started(ctx),
             Input::Timer(Tag { kind: STARTUP_POLL, arg }) => self.wait_for_service(arg, ctx),
@@ -417,6 +439,7 @@ impl Process for SiteFailover {
             FENCE_RETRY => "fence retry",
             REOPEN_MIRRORS => "DNS cache expiry",
             _ => DatabaseFailback::tag_name(tag)
+                .or_else(|| Transfer::tag_name(tag))
                 .or_else(|| self.monitor.tag_name(tag))
                 .or_else(|| self.probes.iter().find_map(|probe| probe.tag_name(tag)))
                 .unwrap_or("timer"),

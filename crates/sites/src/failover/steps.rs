@@ -14,8 +14,8 @@ use hadr_routing::proxy::api::StatsCommand;
 use super::{RUNBOOK_STEP, STEP_TIMEOUT, SiteFailover, Stage};
 use crate::fencer::Change;
 use crate::system::{
-    FAILBACK_COMPLETED, FAILOVER_CANCELLED, FENCE_FAILED, FENCED, MOVED, RUNBOOK_ABORTED,
-    STEP_FAILED, SWITCHED,
+    FAILBACK_COMPLETED, FAILOVER_CANCELLED, FENCE_FAILED, FENCED, LEASE_REQUESTED, MOVED,
+    RUNBOOK_ABORTED, STEP_FAILED, SWITCHED,
 };
 
 /// Time allowed for the responses to a health check within a step.
@@ -40,6 +40,8 @@ enum Wait {
     /// Holds whether a job has failed in this pass.
     Copies(bool),
     Retry,
+    /// The transfer of the lease to this site.
+    Lease(usize),
 }
 
 /// A runbook in progress.
@@ -173,7 +175,7 @@ impl SiteFailover {
                 self.cancel_failover(ctx);
             }
             Wait::Probes => self.complete(step.action, ctx),
-            Wait::Firewalls | Wait::Database | Wait::Copies(_) => {}
+            Wait::Firewalls | Wait::Database | Wait::Copies(_) | Wait::Lease(_) => {}
         }
     }
 
@@ -263,6 +265,7 @@ impl SiteFailover {
                     self.promote(server, ctx);
                 }
             }
+            Action::Redirect if self.transfer.is_some() => return self.transfer_lease(to, ctx),
             Action::Redirect => self.redirect(to, ctx),
             Action::Prepare
             | Action::Fence
@@ -271,6 +274,48 @@ impl SiteFailover {
             | Action::Verify => {}
         }
         self.end_step(ctx);
+    }
+
+    /// Starts moving the lease. From here on the step cannot be cancelled or time out, because the
+    /// names would then lead to a site that may have lost the lease.
+    fn transfer_lease(&mut self, to: usize, ctx: &mut Ctx<'_>) {
+        ctx.cancel(self.step_deadline);
+        self.progress().wait = Wait::Lease(to);
+        self.progress().is_committed = true;
+
+        Self::record(LEASE_REQUESTED, to as u64 + 1, ctx);
+        let owner = self.plan.sites[to].namenodes[0].process;
+        self.transfer.as_mut().expect("leases are on").begin(owner, ctx);
+    }
+
+    /// The site to which the lease is being transferred.
+    pub(super) fn awaited_site(&self) -> Option<usize> {
+        let owner = self.transfer.as_ref()?.pending_owner()?;
+        self.plan.sites.iter().position(|site| site.namenodes[0].process == owner)
+    }
+
+    /// Returns to the `redirect` step if a restart interrupted its transfer.
+    pub(super) fn resume_transfer(&mut self, ctx: &mut Ctx<'_>) {
+        self.transfer.iter_mut().for_each(|transfer| transfer.resume(ctx));
+        let Some(to) = self.awaited_site() else { return };
+
+        let (direction, steps) = if to == 0 {
+            (Direction::Failback, &self.plan.runbook.failback)
+        } else {
+            self.stage = Stage::Executing;
+            (Direction::Failover, &self.plan.runbook.failover)
+        };
+        let step = steps.iter().position(|step| step.action == Action::Redirect);
+        let step = step.expect("every runbook has a redirect step");
+        let (from, wait) = (self.site, Wait::Lease(to));
+        self.execution = Some(Execution { direction, from, step, wait, is_committed: true });
+    }
+
+    pub(super) fn on_lease_transferred(&mut self, ctx: &mut Ctx<'_>) {
+        if let Some(Execution { wait: Wait::Lease(to), .. }) = self.execution {
+            self.redirect(to, ctx);
+            self.end_step(ctx);
+        }
     }
 
     fn redirect(&mut self, to: usize, ctx: &mut Ctx<'_>) {

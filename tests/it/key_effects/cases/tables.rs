@@ -137,6 +137,19 @@ for = "80s"
 "#,
     },
     SmallCase {
+        name: "remote-replica",
+        horizon: "30s",
+        roles: r#"database = { count = 3, on = ["site:dc1", "site:dc1", "site:far"] }
+metastore = { count = 1, on = "site:dc1" }
+[[topology.site]]
+name = "far"
+region = "away"
+"#,
+        config: &[("mysql", "rpl_semi_sync_master_enabled", "ON")],
+        load: DDL,
+        faults: "",
+    },
+    SmallCase {
         name: "group-torn",
         horizon: "3m",
         roles: "database = 3\ndatabase-address = 1\nmetastore = 1\n",
