@@ -172,7 +172,12 @@ impl<S: Service> Process for Workload<S> {
             Input::Timer(_) => self.audit(ctx),
             Input::Admin(slot) => match ctx.take::<Command>(slot) {
                 Command::StopLoad => self.operations.stop(),
-                Command::Audit => self.audit(ctx),
+                Command::Audit => {
+                    // The runner lists the writes from before this client's last start.
+                    self.acknowledged
+                        .extend(ctx.files("earlier-write").iter().map(|file| OpId(file.1)));
+                    self.audit(ctx);
+                }
             },
             Input::Connection(..) | Input::Disk(..) | Input::Granted(_) | Input::Flow(..) => {}
         }

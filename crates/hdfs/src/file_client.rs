@@ -366,13 +366,25 @@ impl FileClient {
         self.restore = Some(Restore::start(wanted, &mut self.hdfs, ctx));
     }
 
+    /// Takes over the writes from before this client's last start, which the runner lists. A shared
+    /// name cannot be derived from a write's ID, so such a write stays unaudited.
+    fn adopt_earlier_writes(&mut self, ctx: &Ctx<'_>) {
+        if !self.dual.as_ref().is_some_and(DualIngest::uses_shared_names) {
+            self.unconfirmed.extend(ctx.files("earlier-write").iter().map(|file| OpId(file.1)));
+        }
+    }
+
     fn on_command(&mut self, command: ClientCommand, ctx: &mut Ctx<'_>) {
         match command {
             ClientCommand::StopLoad => self.operations.stop(),
-            ClientCommand::Audit if self.audits_both_sites() => {
-                ctx.arm(AUDIT_DELAY, Tag::new(AUDIT));
+            ClientCommand::Audit => {
+                self.adopt_earlier_writes(ctx);
+                if self.audits_both_sites() {
+                    ctx.arm(AUDIT_DELAY, Tag::new(AUDIT));
+                } else {
+                    self.begin_audit(ctx);
+                }
             }
-            ClientCommand::Audit => self.begin_audit(ctx),
             ClientCommand::DeleteWritten => {
                 self.track_deletion(ctx);
                 // `FileSystem.delete` bypasses the trash.

@@ -253,6 +253,20 @@ impl<C: TableCalls> TableClient<C> {
         }
     }
 
+    fn begin_audit(&mut self, ctx: &mut Ctx<'_>) {
+        // The runner lists the writes from before this client's last start.
+        self.acknowledged
+            .extend(ctx.files("earlier-write").iter().map(|file| name_of(OpId(file.1)).table));
+
+        if self.acknowledged.is_empty() {
+            self.end_audit(ctx);
+        } else if self.threads.iter().all(|thread| thread.state.is_some()) {
+            self.audit = Some(ctx.arm(AUDIT_START_TIMEOUT, Tag::new(AUDIT)));
+        } else {
+            self.read_page(0, ctx);
+        }
+    }
+
     fn is_auditing(&self) -> bool {
         self.threads.iter().any(|thread| {
             matches!(thread.state, Some(ThreadState::Audit | ThreadState::CreateSentinel(_)))
@@ -416,13 +430,7 @@ impl<C: TableCalls> Process for TableClient<C> {
                         was_missing: false,
                     });
                 }
-                HmsClientCommand::Audit if self.acknowledged.is_empty() => self.end_audit(ctx),
-                HmsClientCommand::Audit
-                    if self.threads.iter().all(|thread| thread.state.is_some()) =>
-                {
-                    self.audit = Some(ctx.arm(AUDIT_START_TIMEOUT, Tag::new(AUDIT)));
-                }
-                HmsClientCommand::Audit => self.read_page(0, ctx),
+                HmsClientCommand::Audit => self.begin_audit(ctx),
             },
             Input::Disk(..) | Input::Granted(_) | Input::Flow(..) => {}
         }

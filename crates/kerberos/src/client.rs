@@ -108,10 +108,16 @@ impl Process for Client {
             }
             Input::Admin(slot) => match ctx.take::<Command>(slot) {
                 Command::StopLoad => self.operations.stop(),
-                Command::Audit if self.acknowledged.is_empty() => self.end_audit(None, ctx),
                 Command::Audit => {
-                    self.auditing = std::mem::take(&mut self.acknowledged);
-                    self.kdcs.send(AUDIT, Kerberos::ListPrincipals, ctx);
+                    // The runner lists the writes from before this client's last start.
+                    self.acknowledged
+                        .extend(ctx.files("earlier-write").iter().map(|file| OpId(file.1)));
+                    if self.acknowledged.is_empty() {
+                        self.end_audit(None, ctx);
+                    } else {
+                        self.auditing = std::mem::take(&mut self.acknowledged);
+                        self.kdcs.send(AUDIT, Kerberos::ListPrincipals, ctx);
+                    }
                 }
                 Command::SetPrimary(_) | Command::InstallCertificate(_) => {}
             },

@@ -97,6 +97,17 @@ impl UpsertClient {
         }
     }
 
+    fn begin_audit(&mut self, ctx: &mut Ctx<'_>) {
+        // The runner lists the writes from before this client's last start.
+        self.acknowledged.extend(ctx.files("earlier-write").iter().map(|file| OpId(file.1)));
+
+        if self.acknowledged.is_empty() {
+            self.end_audit(ctx);
+        } else {
+            self.read_page(1, u64::from(ctx.me().0) << COUNT_BITS, ctx);
+        }
+    }
+
     /// Scans the next page of `tablet`, starting at key `from`.
     fn read_page(&mut self, tablet: Tablet, from: u64, ctx: &mut Ctx<'_>) {
         if tablet <= self.tablets {
@@ -181,10 +192,7 @@ impl Process for UpsertClient {
             Input::Timer(tag) => self.kudu.on_timer(tag, ctx),
             Input::Admin(slot) => match ctx.take::<KuduClientAdmin>(slot) {
                 KuduClientCommand::StopLoad => self.operations.stop(),
-                KuduClientCommand::Audit if self.acknowledged.is_empty() => self.end_audit(ctx),
-                KuduClientCommand::Audit => {
-                    self.read_page(1, u64::from(ctx.me().0) << COUNT_BITS, ctx);
-                }
+                KuduClientCommand::Audit => self.begin_audit(ctx),
             },
             Input::Disk(..) | Input::Granted(_) | Input::Flow(..) => {}
         }

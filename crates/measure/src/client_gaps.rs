@@ -47,6 +47,10 @@ impl Tracker {
         }
     }
 
+    pub(super) fn forget(&mut self, client: ProcessId) {
+        self.clients.retain(|(process, _), _| *process != client);
+    }
+
     pub(super) fn on_fault(&mut self) {
         if !self.fault_seen {
             self.clients.values_mut().for_each(|client| client.longest = SimDuration::ZERO);

@@ -19,6 +19,7 @@ pub mod repair;
 pub mod service_level;
 pub mod split_brain;
 mod staleness;
+mod stranded;
 pub mod survival;
 
 pub use failover::Failover;
@@ -78,6 +79,7 @@ pub struct Measures {
     losses: Vec<loss::Tracker>,
     silences: Vec<client_gaps::Tracker>,
     staleness: staleness::Tracker,
+    stranded: stranded::Stranded,
     resources: Vec<split_brain::Tracker>,
     failovers: failover::Tracker,
 }
@@ -168,6 +170,7 @@ impl Measures {
             losses: (0..services).map(|_| loss::Tracker::default()).collect(),
             silences: (0..services).map(|_| client_gaps::Tracker::default()).collect(),
             staleness: staleness::Tracker::new(setup.since),
+            stranded: stranded::Stranded::default(),
             resources: (0..resources).map(|_| split_brain::Tracker::default()).collect(),
             failovers: failover::Tracker::default(),
         }
@@ -181,6 +184,9 @@ impl Measures {
     }
 
     fn on_invoked(&mut self, at: SimTime, by: ProcessId, service: ServiceName, op: OpId) {
+        if self.stranded.on_invoked(at, by, op) {
+            return;
+        }
         let service = service.0 as usize;
         if let Some(tracker) = self.services.get_mut(service) {
             tracker.on_invoked(at, by, op);
@@ -214,6 +220,7 @@ impl Measures {
             }
             if let (true, Some(loss)) = (write, self.losses.get_mut(service.0 as usize)) {
                 loss.on_invoked(op, bytes);
+                loss.set_writer(op, entry.by);
             }
         } else if let HistoryEvent::Ended { service, op, outcome } = *decoded {
             let (warmup_request, thread) =
@@ -223,6 +230,7 @@ impl Measures {
                     tracker.on_warmup_served(invoked, entry.at);
                 }
                 tracker.on_ended(entry, op, outcome);
+                self.stranded.on_ended(entry.at, entry.by, (op, outcome), tracker.threshold());
                 if let Outcome::Served | Outcome::Refused = outcome {
                     self.silences[service.0 as usize].on_served(entry.at, (entry.by, thread));
                 }
@@ -331,6 +339,38 @@ impl Measures {
     /// Reinstates the pending requests of a resumed process.
     pub fn process_resumed(&mut self, process: ProcessId, at: SimTime) {
         self.services.iter_mut().for_each(|tracker| tracker.on_client_resumed(process, at));
+    }
+
+    /// Leaves a client in a lost or isolated site out of the outages. Its writes still count for
+    /// data loss and split brain.
+    #[doc(hidden)]
+    pub fn client_stranded(&mut self, client: ProcessId, at: SimTime) {
+        self.stranded.insert(client);
+        self.process_ended(client, at);
+        self.silences.iter_mut().for_each(|tracker| tracker.forget(client));
+    }
+
+    /// Counts a stranded client again after its next good request.
+    #[doc(hidden)]
+    pub fn client_reconnected(&mut self, client: ProcessId) {
+        self.stranded.on_reconnected(client);
+    }
+
+    /// Counts a stranded client again at once, because no client outside its site is left.
+    #[doc(hidden)]
+    pub fn client_needed(&mut self, client: ProcessId) {
+        self.stranded.remove(client);
+    }
+
+    #[doc(hidden)]
+    pub fn is_stranded(&self, client: ProcessId) -> bool {
+        self.stranded.contains(client)
+    }
+
+    /// Returns the client's unaudited writes that were acknowledged up to `until`.
+    #[doc(hidden)]
+    pub fn unaudited_writes(&self, client: ProcessId, until: SimTime) -> Vec<OpId> {
+        self.losses.iter().flat_map(|loss| loss.unaudited(client, until)).collect()
     }
 
     /// Records the end of a fault. This is not an onset, but it restarts the stability window.

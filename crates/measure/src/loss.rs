@@ -15,6 +15,7 @@
 
 use hadr_core::collections::packed::{PackedLog, Row};
 use hadr_core::collections::{OrdMap, OrdSet};
+use hadr_core::engine::id::ProcessId;
 use hadr_core::engine::time::{SimDuration, SimTime};
 use hadr_core::history::{OpId, Outcome};
 
@@ -146,6 +147,8 @@ pub(super) struct Tracker {
     acknowledged: PackedLog<Write>,
     audit_began: Option<SimTime>,
     present: AuditResults,
+    /// Clients by the upper half of their writes' IDs, which no two of them share.
+    writers: OrdMap<u64, ProcessId>,
     partial_writes: OrdSet<OpId>,
 }
 
@@ -169,6 +172,22 @@ impl Tracker {
 
     pub(super) fn on_audited(&mut self, op: OpId, present: bool) {
         self.present.insert(op, present);
+    }
+
+    pub(super) fn set_writer(&mut self, op: OpId, client: ProcessId) {
+        self.writers.insert(op.0 >> 32, client);
+    }
+
+    /// The client's writes acknowledged up to `until` that no audit has covered.
+    pub(super) fn unaudited(
+        &self,
+        client: ProcessId,
+        until: SimTime,
+    ) -> impl Iterator<Item = OpId> {
+        let writes = self.acknowledged.iter().take_while(move |write| write.at <= until);
+        writes.map(|write| write.op).filter(move |op| {
+            self.writers.get(&(op.0 >> 32)) == Some(&client) && self.present.get(*op).is_none()
+        })
     }
 
     /// Records how many parts of a write the audit found.

@@ -22,6 +22,8 @@ pub(super) struct FaultFreeRun {
     /// The start of each open request, and whether it writes.
     pending: BTreeMap<OpId, (SimTime, bool)>,
     pub(super) writes: Latencies,
+    /// Those of `writes` whose clients run inside a data centre.
+    pub(super) local_writes: Latencies,
     pub(super) reads: Latencies,
 }
 
@@ -29,12 +31,12 @@ impl FaultFreeRun {
     pub(super) fn of(warm: &Session) -> FaultFreeRun {
         let mut session = warm.clone();
         session.history = HistoryLog::default();
-        let (pending, writes, reads) = Default::default();
-        FaultFreeRun { session, pending, writes, reads }
+        let (pending, writes, local_writes, reads) = Default::default();
+        FaultFreeRun { session, pending, writes, local_writes, reads }
     }
 
     pub(super) fn advance_one_second(&mut self) {
-        let FaultFreeRun { session, pending, writes, reads } = self;
+        let FaultFreeRun { session, pending, writes, local_writes, reads } = self;
         session.advance(session.now() + SimDuration::from_secs(1));
         for entry in std::mem::take(&mut session.history).iter() {
             let event = HistoryEvent::read(&entry.note);
@@ -44,6 +46,9 @@ impl FaultFreeRun {
                 && let (Some((invoked, is_write)), Outcome::Served) = (pending.remove(&op), outcome)
             {
                 let name = session.names.services[service.0 as usize].clone();
+                if is_write && session.site_clients.is_in_data_centre(entry.by) {
+                    local_writes.entry(name.clone()).or_default().push(entry.at.since(invoked));
+                }
                 let samples = if is_write { &mut *writes } else { &mut *reads };
                 samples.entry(name).or_default().push(entry.at.since(invoked));
             }

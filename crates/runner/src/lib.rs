@@ -37,6 +37,7 @@ mod service_level;
 mod service_view;
 pub mod session;
 mod shared_prefix;
+mod site_clients;
 mod targets;
 mod timeline;
 pub mod trace;

@@ -62,6 +62,9 @@ impl WriteLatencies {
                 break;
             }
         }
+        // The distance to remote users would hide the cost of replicating between sites.
+        run.writes.append(&mut run.local_writes);
+
         // The history does not tell reads from unaudited requests, such as jobs.
         run.reads.retain(|service, _| READ_SUFFIXES.iter().any(|end| service.ends_with(end)));
         let [writes, reads] = [run.writes, run.reads].map(|mut samples: Latencies| {

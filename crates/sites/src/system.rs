@@ -99,7 +99,7 @@ const ROLES: [RoleSpec; 5] = [
         family: "sites",
         client: None,
         grouped: false,
-        meaning: "witness that grants the leases of sites and databases; three are added by default",
+        meaning: "witness that grants site and database leases; three are added if leases are on",
         build: |build, _| Ok(Box::new(Arbiter::new(Leases::of(build.population)))),
     },
 ];

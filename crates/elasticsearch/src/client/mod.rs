@@ -129,6 +129,11 @@ impl Client {
     }
 
     fn start_audit(&mut self, ctx: &mut Ctx<'_>) {
+        // The runner lists the writes from before this client's last start.
+        for op in ctx.files("earlier-write").iter().map(|file| OpId(file.1)) {
+            self.unaudited.entry(self.kind.shard_of(op)).or_default().writes.push(op);
+        }
+
         self.audit.get_or_insert_default();
         for shard in Vec::from_iter(self.unaudited.keys().copied()) {
             self.probe(shard, ctx);

@@ -96,6 +96,8 @@ impl Workload {
     }
 
     fn start_audit(&mut self, ctx: &mut Ctx<'_>) {
+        // The runner lists the writes from before this client's last start.
+        self.acknowledged.extend(ctx.files("earlier-write").iter().map(|file| OpId(file.1)));
         self.expected = std::mem::take(&mut self.acknowledged);
         let rows = self.expected.iter().copied().map(row_of);
         let Some((first, last)) = rows.clone().min().zip(rows.max()) else {

@@ -336,6 +336,10 @@ impl HdfsClient {
             | ClientCommand::Restore => {}
             ClientCommand::Audit if self.load.shared => self.write_barrier(ctx),
             ClientCommand::Audit => {
+                // The runner lists the writes from before this client's last start.
+                for file in ctx.files("earlier-write") {
+                    self.acknowledged.insert(OpId(file.1));
+                }
                 let open = self.acknowledged.clone();
                 self.read_page(Audit { unchecked: open, ..Audit::default() }, ctx);
             }

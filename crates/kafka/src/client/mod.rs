@@ -24,7 +24,6 @@ pub(crate) struct Client {
     operations: Operations,
     /// The number of partitions. `None` for an admin client.
     partitions: Option<usize>,
-    sent: usize,
     sender: Sender,
     /// Operations and their threads, by ID.
     in_flight: OrdMap<u64, (usize, Operation)>,
@@ -49,17 +48,21 @@ impl Client {
             service,
             operations: operations.once_settled(load).with_bytes(bytes),
             partitions: is_producer.then_some(written_partitions(build)?),
-            sent: placed.process.index(),
             sender: Sender::new(brokers, is_producer, &placed.config),
             in_flight: OrdMap::new(),
             audit: Audit::default(),
         })
     }
 
+    /// Records go to the partitions in turn, and each client starts at a different one.
+    fn call_of(&self, id: u64, ctx: &Ctx<'_>) -> Call {
+        let since_start = (id & 0xff_ffff) as usize;
+        let turn = ctx.me().index() + since_start + 1;
+        self.partitions.map_or(Call::CreateTopic, |count| Call::Send { partition: turn % count })
+    }
+
     fn begin(&mut self, thread: usize, operation: Operation, ctx: &mut Ctx<'_>) {
-        self.sent += 1;
-        let send = |partitions| Call::Send { partition: self.sent % partitions };
-        self.sender.begin(operation.op.0, self.partitions.map_or(Call::CreateTopic, send), ctx);
+        self.sender.begin(operation.op.0, self.call_of(operation.op.0, ctx), ctx);
         self.in_flight.insert(operation.op.0, (thread, operation));
     }
 
@@ -89,7 +92,13 @@ impl Process for Client {
             Input::Timer(tag) => self.sender.on_timer(tag, ctx),
             Input::Admin(slot) => match ctx.take::<Command>(slot) {
                 Command::Stop => self.operations.stop(),
-                Command::Audit => self.audit.start(&mut self.sender, ctx),
+                Command::Audit => {
+                    // The runner lists the writes from before this client's last start.
+                    for file in ctx.files("earlier-write") {
+                        self.audit.on_acknowledged(file.1, self.call_of(file.1, ctx));
+                    }
+                    self.audit.start(&mut self.sender, ctx);
+                }
                 Command::Elect(_) => {}
             },
             Input::Disk(..) | Input::Granted(_) | Input::Flow(..) => {}

@@ -5,6 +5,7 @@
 mod actions;
 mod commands;
 mod effects;
+mod isolation;
 mod lasting;
 mod misconfiguration;
 mod multi_step;

@@ -61,7 +61,8 @@ impl<'a> Situation<'a> {
     /// What happens to any other process, such as one in an isolated site, disturbs no request.
     pub fn is_exposed(&self, placed: &Placed) -> bool {
         let mut clients = self.population.all().iter().filter(|client| client.load.is_some());
-        clients.any(|client| self.reaches(client, placed))
+        let counts = |client: &Placed| !self.session.measures.is_stranded(client.process);
+        clients.any(|client| counts(client) && self.reaches(client, placed))
     }
 
     /// The processes of a role for which [`Self::is_exposed`] holds.

@@ -28,6 +28,7 @@ use super::injector::FaultInjector;
 use super::lineage::Lineage;
 use super::record::Weight;
 use super::server_state::{PartialOutages, ServerState};
+use super::site_clients::SiteClients;
 use super::timeline::Timeline;
 
 mod dispatch;
@@ -59,6 +60,7 @@ pub struct Session {
     pub(super) world: World,
     pub(super) population: Arc<Population>,
     pub(super) names: Arc<Names>,
+    pub(super) site_clients: Arc<SiteClients>,
     pub(super) measures: Measures,
     pub(super) oracle: Oracle,
     pub(super) sometimes: Sometimes,
@@ -162,7 +164,9 @@ impl Session {
         let injector = FaultInjector::plan(&scenario, names.clone(), seed);
         let audit_names: Vec<EventName> =
             registry.roles().filter_map(|role| role.client).map(|spec| spec.audit_ended).collect();
+        let site_clients = SiteClients::set_up(&scenario, &population, &registry, &mut world);
         Ok(Session {
+            site_clients: Arc::new(site_clients),
             review_at: sparse::start(&scenario, &mut world),
             measures: Measures::new(&setup),
             timeline: Timeline::new(watch.story, &registry),
@@ -392,6 +396,7 @@ impl Session {
         let cuts = self.injector.cut_count();
         self.consequences_due.take();
         let disks = self.disks_before_faults();
+        let receipts = self.copy_receipts();
         let Session { injector, world, population, registry, claims, .. } = self;
         let report = injector.run_due(world, &(&**population, &**registry, &*claims));
         if let Some(before) = disks {
@@ -406,6 +411,7 @@ impl Session {
             let weight = if zero <= at { Weight::Fault } else { Weight::Step };
             self.timeline.fault(at, EventId(self.world.events()), line, weight);
         }
+        let has_changed = !(report.injected.is_empty() && report.healed.is_empty());
         for at in report.injected {
             self.measures.fault_injected(at);
             self.note_disk_usage();
@@ -426,6 +432,10 @@ impl Session {
             if let Some(watchdog) = &mut self.watchdog {
                 watchdog.fault_healed(at);
             }
+        }
+        if has_changed {
+            self.restore_receipts(&receipts);
+            self.review_site_clients();
         }
         for process in report.permanently_paused {
             // A permanently paused process's roles no longer matter.
@@ -574,6 +584,7 @@ impl Session {
     /// Stops the load, then waits while clients read back their acknowledged writes.
     pub(super) fn audit(&mut self) {
         self.measures.load_stopped(self.now());
+        self.prepare_site_clients_for_audit();
         self.for_clients(|spec| spec.stop_load);
         self.advance(self.now() + SimDuration::from_secs(1));
         self.measures.audit_began(self.now());

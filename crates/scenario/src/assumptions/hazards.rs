@@ -103,7 +103,8 @@ impl Hazard {
         }
     }
 
-    /// The failure domains in this hazard's scope that run daemons and no clients.
+    /// The failure domains in this hazard's scope that run daemons, and no clients other than
+    /// those whose service and group also have a client at the users' site.
     pub fn places(&self, design: &Scenario) -> Vec<Place> {
         let topology = &design.topology;
         let groups: Vec<Group> = match self.of {
@@ -127,13 +128,21 @@ impl Hazard {
                 .iter()
                 .position(|other| other.role == process.role && other.group == process.group)
         };
+        let service = |client: &ProcessSpec| client.load.map(|load| &design.loads[load].service);
+        let is_only_observer = |client: &ProcessSpec| {
+            let mut remote = topology.processes.iter().filter(|other| users.contains(&other.host));
+            client.load.is_some()
+                && !remote
+                    .any(|other| service(other) == service(client) && other.group == client.group)
+        };
         let place = |group: Group| {
             let hosts = design.hosts_in(&group);
             let processes =
                 || topology.processes.iter().filter(|process| hosts.contains(&process.host));
-            let has_clients =
-                processes().any(|process| process.load.is_some() || users.contains(&process.host));
-            let roles: BTreeSet<usize> = processes().filter_map(role_index).collect();
+            let has_clients = processes()
+                .any(|process| is_only_observer(process) || users.contains(&process.host));
+            let daemons = processes().filter(|process| process.load.is_none());
+            let roles: BTreeSet<usize> = daemons.filter_map(role_index).collect();
             (!has_clients && !roles.is_empty()).then_some(Place { group, roles })
         };
         groups.into_iter().filter_map(place).collect()

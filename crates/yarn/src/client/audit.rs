@@ -7,6 +7,7 @@
 use std::collections::VecDeque;
 
 use hadr_core::collections::OrdMap;
+use hadr_core::engine::storage::volume::{FileName, Record};
 use hadr_core::engine::{Ctx, SimDuration, Tag};
 use hadr_core::history::{HistoryEvent, OpId, ServiceName};
 use hadr_core::rpc::retry::Failure;
@@ -20,6 +21,21 @@ use crate::records::AppId;
 pub(super) const USER: u32 = u32::MAX;
 const LIFETIME: SimDuration = SimDuration::from_secs(30);
 
+const RECEIPTS: FileName = FileName("receipts", 0);
+
+/// Kept on the client's disk if the runner asks for it, so that the audit survives a restart.
+#[derive(Clone, Copy, Debug)]
+enum Receipt {
+    Accepted(AppId, OpId),
+    Confirmed(AppId),
+}
+
+impl Record for Receipt {
+    fn bytes(&self) -> u32 {
+        16
+    }
+}
+
 #[derive(Clone, Default)]
 pub(super) struct Audit {
     service: ServiceName,
@@ -28,12 +44,34 @@ pub(super) struct Audit {
     /// The call for the first is in progress.
     queue: VecDeque<AppId>,
     is_final: bool,
+    keeps_receipts: bool,
     missing: u64,
 }
 
 impl Audit {
     pub(super) fn new(service: ServiceName) -> Audit {
         Audit { service, ..Audit::default() }
+    }
+
+    pub(super) fn on_started(&mut self, ctx: &Ctx<'_>) {
+        self.keeps_receipts = !ctx.files("keep-receipts").is_empty();
+        for receipt in ctx.records::<Receipt>(RECEIPTS).iter().flat_map(|file| file.iter()) {
+            self.apply(*receipt);
+        }
+    }
+
+    fn apply(&mut self, receipt: Receipt) {
+        match receipt {
+            Receipt::Accepted(app, op) => _ = self.unconfirmed.insert(app, op),
+            Receipt::Confirmed(app) => self.confirmed.extend(self.unconfirmed.remove(&app)),
+        }
+    }
+
+    fn record(&mut self, receipt: Receipt, ctx: &mut Ctx<'_>) {
+        self.apply(receipt);
+        if self.keeps_receipts {
+            ctx.append(RECEIPTS, receipt);
+        }
     }
 
     pub(super) fn on_accepted(
@@ -43,14 +81,14 @@ impl Audit {
         is_managed: bool,
         ctx: &mut Ctx<'_>,
     ) {
-        self.unconfirmed.insert(app, op);
+        self.record(Receipt::Accepted(app, op), ctx);
         if !is_managed {
             ctx.arm(LIFETIME, Tag::with(KILL_DUE, app.0));
         }
     }
 
-    pub(super) fn confirm(&mut self, app: AppId) {
-        self.confirmed.extend(self.unconfirmed.remove(&app));
+    pub(super) fn confirm(&mut self, app: AppId, ctx: &mut Ctx<'_>) {
+        self.record(Receipt::Confirmed(app), ctx);
     }
 
     pub(super) fn on_kill_due(&mut self, app: AppId, calls: &mut Calls, ctx: &mut Ctx<'_>) {
@@ -95,7 +133,7 @@ impl Audit {
     ) {
         let Some(app) = self.queue.pop_front() else { return };
         match result {
-            Ok(_) => self.confirm(app),
+            Ok(_) => self.confirm(app, ctx),
             // A deposed ResourceManager may have answered, so the final audit asks again.
             Err(_) if !self.is_final => {}
             Err(Failure::Remote(APP_NOT_FOUND)) => {

@@ -161,7 +161,7 @@ impl Client {
             ctx.arm(JOB_POLL, poll);
             return;
         }
-        self.audit.confirm(app);
+        self.audit.confirm(app, ctx);
         ctx.record(app_event(events::JOB_ENDED, app, (!has_failed).into()));
         if has_failed {
             ctx.log_error("YarnException: the application failed");
@@ -221,6 +221,7 @@ impl Process for Client {
     fn step(&mut self, input: Input, ctx: &mut Ctx<'_>) {
         match input {
             Input::Started => {
+                self.audit.on_started(ctx);
                 self.calls.on_process_started(ctx);
                 self.operations.start(ctx);
                 if self.options.runs_jobs {

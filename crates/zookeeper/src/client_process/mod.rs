@@ -4,6 +4,7 @@
 //! retry failed operations.
 
 mod multi;
+mod receipts;
 mod shared;
 mod short_session;
 
@@ -493,6 +494,7 @@ impl ZkWorkloadClient {
         ctx.record(HistoryEvent::Ended { service, op, outcome });
         if let Ok(ZkAnswer::Stat(stat)) = result {
             session.acknowledged.push((op, stat.version));
+            receipts::Receipt { session: n, op, version: stat.version }.keep(ctx);
         }
         session.think(n, started_at, ctx);
     }
@@ -579,7 +581,12 @@ fn log_failure(result: &ZkResult, ctx: &mut Ctx<'_>) {
 impl Process for ZkWorkloadClient {
     fn step(&mut self, input: Input, ctx: &mut Ctx<'_>) {
         match input {
-            Input::Started => self.on_started(ctx),
+            Input::Started => {
+                self.on_started(ctx);
+                for receipt in receipts::Receipt::load_all(ctx) {
+                    self.sessions[receipt.session].acknowledged.push((receipt.op, receipt.version));
+                }
+            }
             Input::Connection(conn, event) => {
                 self.sessions.iter_mut().any(|session| session.zk.on_connection(conn, event, ctx));
             }
