@@ -4,13 +4,13 @@
 pub(super) type Files = &'static [&'static str];
 
 pub(super) const OVERVIEW: Files = &[
-    "architectures/sites/single-site-ha.toml",
-    "architectures/sites/cold-standby.toml",
-    "architectures/sites/warm-standby.toml",
-    "architectures/sites/active-active.toml",
-    "architectures/sites/metro-active-active-remote-warm.toml",
-    "architectures/sites/three-city-five-centre.toml",
-    "architectures/sites/three-city-five-cluster.toml",
+    "architectures/overview/single-site-ha.toml",
+    "architectures/overview/cold-standby.toml",
+    "architectures/overview/warm-standby.toml",
+    "architectures/overview/active-active.toml",
+    "architectures/overview/metro-active-active-remote-warm.toml",
+    "architectures/overview/three-city-five-centre.toml",
+    "architectures/overview/three-city-five-cluster.toml",
     "disasters/sites/namenode-host.toml",
     "disasters/sites/rack-loss.toml",
     "disasters/sites/site-loss.toml",
@@ -238,6 +238,19 @@ pub(super) const RUNBOOKS: Files = &[
     "disasters/sites/site-outage.toml",
     "disasters/sites/site-returns.toml",
     "disasters/sites/main-isolated.toml",
+];
+
+pub(super) const LEASES: Files = &[
+    "architectures/sites/active-active.toml",
+    "architectures/unprotected/active-active-unprotected.toml",
+    "architectures/sites/metro-active-active-remote-warm.toml",
+    "architectures/unprotected/metro-unprotected.toml",
+    "architectures/sites/three-city-five-cluster.toml",
+    "architectures/unprotected/three-city-five-cluster-unprotected.toml",
+    "disasters/sites/main-isolated.toml",
+    "disasters/sites/wan-cut.toml",
+    "disasters/sites/site-loss.toml",
+    "disasters/sites/witness-outage.toml",
 ];
 
 pub(super) const SWITCHING: Files = &[

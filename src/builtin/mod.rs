@@ -57,6 +57,12 @@ pub(crate) const FAMILIES: &[Family] = &[
         runs: None,
     },
     Family {
+        name: "leases",
+        description: "Automatic site failover with and without leases that stop an isolated site",
+        files: &[members::LEASES],
+        runs: Some("10"),
+    },
+    Family {
         name: "ingest",
         description: "Active-active with DistCp replication or with dual ingest",
         files: &[members::INGEST],

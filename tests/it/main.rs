@@ -85,6 +85,8 @@ mod service_level;
 mod sharding;
 mod shared_edits;
 mod silent_failures;
+mod site_clients;
+mod site_leases;
 mod sites;
 mod sparse_mode;
 mod stateless;

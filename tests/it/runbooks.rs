@@ -10,6 +10,12 @@ const ISOLATION: &str = "{kind='network-partition',target='site:main',at='0s',fo
 const CONTROLLER_CUT: &str =
     "{kind='network-partition',target='site:main',from='operations1',at='0s',for='6m'}";
 const FAILBACK: &str = "{kind='admin',command='site-failback',at='8m'}";
+/// Stops the jobs in an isolated site, which would otherwise diverge before any failback.
+const LEASES: [&str; 3] = [
+    "config.sites.hadr.site-failover.lease=30",
+    "config.mysql.hadr.database.remote-semi-sync=true",
+    "config.mysql.rpl_semi_sync_master_timeout=40000",
+];
 const WARM: &str = "sites/warm-standby";
 const CARELESS: &str = "careless/warm-standby-careless";
 const FIVE: &str = "sites/three-city-five-cluster";
@@ -81,10 +87,16 @@ fn step_and_preparations_keys_apply_to_builtin_runbooks() {
 
 #[test]
 fn careful_failback_loses_no_write() {
-    let careful = run(WARM, &[ISOLATION, FAILBACK], &[]);
+    let careful = run(WARM, &[ISOLATION, FAILBACK], &LEASES);
     assert!(time_s(&careful, "returned").is_some() && is_active(&careful, "db1"));
     assert_eq!((lost_writes(&careful), conflicts(&careful)), (0, 0));
-    let careless = run(CARELESS, &[ISOLATION, FAILBACK], &[]);
+
+    // With all writers outside the site, only the failback can cause harm.
+    let outside =
+        ["workload.3.on=site:users", "workload.4.on=site:users", "workload.5.on=site:users"];
+    let careful = run(WARM, &[ISOLATION, FAILBACK], &outside);
+    assert_eq!((lost_writes(&careful), conflicts(&careful)), (0, 0));
+    let careless = run(CARELESS, &[ISOLATION, FAILBACK], &outside);
     assert!(0 < lost_writes(&careless) && 0 < conflicts(&careless));
 }
 
@@ -127,7 +139,7 @@ fn failed_final_copy_aborts_failback_and_resumes_writers() {
 fn restarted_controller_completes_failback() {
     let kill = "{kind='kill',target='operations1',on={event='sites/fenced',nth=2},for='1s'}";
     let again = "{kind='admin',command='site-failback',at='15m'}"; // Only extends the run.
-    let record = run(WARM, &[ISOLATION, FAILBACK, kill, again], &[]);
+    let record = run(WARM, &[ISOLATION, FAILBACK, kill, again], &LEASES);
     assert!(time_s(&record, "returned").is_some());
     assert_eq!((lost_writes(&record), conflicts(&record)), (0, 0));
 }

@@ -90,6 +90,8 @@ fn medians_agree_with_exact_mode() {
         "builtin/disasters/sites/main-isolated.toml",
     ];
     let compare = Compare::of(files).set("run.warm_up=6m").set("fault.0.for=6m").runs(5);
+    // A lookup just before or after the switch changes the RTO by up to one TTL in either mode.
+    let compare = compare.set("config.sites.hadr.site-failover.name-ttl=1");
     let [exact, sparse] =
         assert_agreement(&compare, |exact, sparse, slack| is_close(exact[2], sparse[2], slack));
     let seen = Vec::from_iter(sparse.records[0].iter().flat_map(figures));
