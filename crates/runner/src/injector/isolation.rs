@@ -52,7 +52,7 @@ impl FaultInjector {
                 let replaced = std::mem::take(&mut state.cuts);
                 state.peer_hosts.extend(moved);
                 self.apply_link_fault(index, &rest, world);
-                replaced.into_iter().for_each(|cut| world.heal(cut));
+                replaced.into_iter().for_each(|cut| world.heal(cut.id));
             }
         }
     }

@@ -56,13 +56,14 @@ impl PartialOutages {
     }
 
     /// Returns the unavailable data by service.
-    fn find(&mut self, view: &dyn View) -> BTreeMap<String, Vec<(Store, Shortfall)>> {
+    fn find(&mut self, view: &SessionView<'_>) -> BTreeMap<String, Vec<(Store, Shortfall)>> {
         let mut found = BTreeMap::<_, Vec<_>>::new();
         let Some(inspector) = inspector() else { return found };
 
         let is_running = |process: &ProcessId| view.state(*process) == ProcessState::Running;
         let mut users = BTreeMap::<_, BTreeSet<_>>::new();
-        for client in view.population().all() {
+        let all = view.population().all().iter();
+        for client in all.filter(|it| !view.0.measures.is_stranded(it.process)) {
             let Some(load) = client.load.as_ref().filter(|_| is_running(&client.process)) else {
                 continue;
             };
@@ -86,7 +87,7 @@ impl PartialOutages {
         found
     }
 
-    fn probe(&mut self, view: &dyn View) {
+    fn probe(&mut self, view: &SessionView<'_>) {
         let now = view.world().now();
         let (began, ended) = match self.first_change.take() {
             _ if self.next_probe.is_none() => (SimTime::START, now),

@@ -53,6 +53,7 @@ impl Session {
         for client in self.population.all() {
             if client.load.as_ref().is_some_and(|load| load.service == service)
                 && view.state(client.process) == ProcessState::Running
+                && !self.measures.is_stranded(client.process)
             {
                 for wait in inspector.waits(&view, client, &periods.shortfalls) {
                     if !waits.contains(&wait) {
