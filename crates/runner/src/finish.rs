@@ -14,7 +14,7 @@ use super::critical_path::PathAnalyser;
 use super::objectives::Objectives;
 use super::record::{
     COMMAND_FAILED, CUT_SHORT, ExitRecord, FailoverRecord, FaultRecord, MessageCountRow,
-    NOT_YET_UP, Phase, Record, ResourceRecord, ServiceRecord, TOO_LATE, TimelineLine, Weight,
+    NOT_YET_UP, Phase, Record, ResourceRecord, ServiceRecord, TOO_LATE,
 };
 use super::session::Session;
 use super::trace::{KindCounts, Step, Trace};
@@ -90,6 +90,7 @@ impl Session {
         record.active_at_end = active_at_end;
         self.measure_service_levels(&mut record);
         self.add_final_state(&servers, &mut record);
+        super::outage_lines::add_to(&mut record);
         for (data, roles) in &destroyed {
             self.report_destroyed(data, roles, &mut record);
         }
@@ -234,12 +235,6 @@ impl Session {
             .collect();
         // The sort is stable, so ties stay ordered by process pair.
         message_counts.sort_by_key(|row| std::cmp::Reverse(row.count));
-        let mut timeline = self.timeline.clone().into_lines();
-        for service in &services {
-            timeline.extend(service_lines(service, &faults));
-        }
-        timeline.retain(|line| line.at <= end); // Exclude the audit.
-        timeline.sort_by_key(|line| line.at);
         Record {
             scenario: self.scenario.name.clone(),
             seed: self.seed,
@@ -260,7 +255,7 @@ impl Session {
             gaps,
             // Set by the caller, which knows the scenario's path.
             reproduce: String::new(),
-            timeline,
+            timeline: self.timeline.clone().into_lines(),
             led_to: Vec::new(), // Set from the trace.
             census: message_counts,
             reached: self.sometimes.reached.clone(),
@@ -334,43 +329,4 @@ impl Session {
 
 fn never_served(service: &str) -> Gap {
     Gap::Unseen { what: format!("{service} never served a request") }
-}
-
-fn service_lines(service: &ServiceRecord, faults: &[FaultRecord]) -> Vec<TimelineLine> {
-    let mut lines = Vec::new();
-    let mut continues = false;
-    for outage in &service.measure.outages {
-        let mut line = |at, what: String| {
-            let event = outage.ended_by.unwrap_or_default();
-            let (who, weight) = (service.name.clone(), Weight::Alarm);
-            lines.push(TimelineLine { at, event, who, what, weight });
-        };
-        if !continues {
-            line(outage.from, "outage started: requests fail or hang".to_string());
-        }
-        // Nothing was served afterwards, so the next outage continues this one.
-        continues = outage.ended_by.is_none();
-        if !outage.rto.censored() && !continues {
-            // Round to the nearest millisecond.
-            let after = outage.rto.span() + SimDuration::from_micros(500);
-            let minutes = (after.as_millis() + 30_000) / 60_000;
-            let after = match after.as_millis() / 1_000 {
-                0..600 => format!("{} s", SimDuration::from_millis(after.as_millis())),
-                600..7_200 => format!("{minutes} min"),
-                7_200.. => format!("{} h {} min", minutes / 60, minutes % 60),
-            };
-            let first_fault = faults.iter().filter_map(|fault| fault.at).min();
-            let what = match first_fault {
-                Some(at) if at <= outage.onset => "the fault",
-                Some(_) | None if outage.onset < outage.from => "run.measure_from",
-                Some(_) | None => "the outage started (no fault)",
-            };
-            let text = match outage.failed_by {
-                Some(_) => format!("outage ended {after} after {what} (last failed request)"),
-                None => format!("recovered {after} after {what}"),
-            };
-            line(outage.to, text);
-        }
-    }
-    lines
 }

@@ -23,6 +23,7 @@ pub mod lineage;
 pub mod livelock;
 pub mod monitor;
 pub mod objectives;
+mod outage_lines;
 #[doc(hidden)]
 pub mod pending;
 pub mod piped;

@@ -40,7 +40,10 @@ impl Session {
             for (from, to) in self.periods_without_clients(name, record.ended_at) {
                 // Clients that return to a service that is down show that it was down meanwhile.
                 let down = level.downtime_between(from, to);
-                service.measure.unavailable += down;
+                // After a further fault, they may have returned to another outage.
+                if !record.faults.iter().any(|fault| Some(from) < fault.at && fault.at < Some(to)) {
+                    service.measure.unavailable += down;
+                }
                 let unknown = to.since(from) - down;
                 if to == record.ended_at {
                     level.unobserved += to.since(from);
