@@ -30,8 +30,8 @@ pub(crate) struct RecoveryTimes {
 
 #[derive(Clone, Serialize)]
 pub(crate) struct Outcome {
-    /// At the 95th percentile.
-    #[serde(flatten)]
+    /// At the 95th percentile. In JSON, its fields stand beside the others.
+    #[serde(skip)]
     pub(crate) full_recovery: RecoveryTimes,
     /// The longest interruption and the sum of all, at the percentile of the targets.
     pub(super) service_rto: Figure,

@@ -40,7 +40,7 @@ fn commands_label_their_results() {
         }
     }
     assert!(folder.read("f.xml").contains("(hypothetical)"));
-    assert!(folder.read("s/runs.csv").contains(",hypothetical\n"));
+    assert!(folder.read("s/runs.csv").contains(",history_digest,hypothetical,"));
     assert!(!folder.run("run real.toml --under kill.toml").1.contains("hypothetical"));
 }
 

@@ -175,9 +175,6 @@ impl EventFormatter<'_> {
             HistoryEvent::Died { by_itself: true } => "exited".to_string(),
             HistoryEvent::Died { by_itself: false } => "killed".to_string(),
             HistoryEvent::Healed => "all temporary faults have ended".to_string(),
-            HistoryEvent::Noted { name: crate::service_level::BYPASSED_REPLICA, fields } => {
-                format!("gave up on a replica after {} ms", fields[0] / 1_000_000)
-            }
             HistoryEvent::Noted { name, fields } => {
                 let process = |id: u64| {
                     self.process_name(ProcessId(u32::try_from(id).unwrap_or(u32::MAX))).to_string()

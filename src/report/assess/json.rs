@@ -17,6 +17,7 @@ pub(crate) fn document(assessment: &ClusterAssessment<'_>, title: &str) -> Value
         let [before, after] = [&assessment.outcomes, &advice.after].map(|outcomes| {
             let outcome = outcomes.get(at)?;
             let mut value = json!(outcome);
+            value.as_object_mut()?.append(json!(outcome.full_recovery).as_object_mut()?);
             value["verdict"] =
                 json!(targets.cover(outcome.class).then(|| outcome.verdict(targets)));
             value["unknown_because"] = json!(outcome.unknown_because(targets));

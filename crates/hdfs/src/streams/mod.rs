@@ -18,7 +18,7 @@ use hadr_core::history::ContentHash;
 use hadr_core::rpc::hadoop_ipc::CallId;
 use hadr_core::rpc::retry::{ProxyId, RetryInvocationHandler};
 
-pub(crate) use self::bypass::record_bypass;
+pub(crate) use self::bypass::{BYPASSED_REPLICA, record_bypass};
 pub use self::dfs_client::{DfsClient, Ended};
 pub use self::input::Found;
 pub use self::options::StreamOptions;

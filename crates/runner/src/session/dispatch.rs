@@ -78,7 +78,7 @@ impl Session {
         }
         if let HistoryEvent::Noted { name, fields } = *event {
             if name == crate::service_level::BYPASSED_REPLICA {
-                return self.on_bypass(entry, fields[0]);
+                self.on_bypass(entry, fields[0]);
             }
             self.event_times.on_event(entry.at, name);
             if self.registry.ends_a_command(name) {
