@@ -231,7 +231,6 @@ pub const EVENTS: [EventSpec; 10] = [
     distcp::SKIPPED,
     DELETED,
     REMOVED,
-    super::streams::BYPASSED_REPLICA,
     RESTORED,
     dual_ingest::OVERWRITES,
     dual_ingest::DISCARDED,

@@ -53,6 +53,7 @@ pub const SYSTEM: System = System {
         &router::roles::TRACEPOINTS,
     ],
     notes: &[
+        &[crate::streams::BYPASSED_REPLICA],
         &namenode_roles::EVENTS,
         namenode::resources::EVENTS,
         quorum_journal::tracepoints::EVENTS,
