@@ -3,7 +3,7 @@
 use hadr_core::collections::OrdMap;
 use hadr_core::engine::core::Lifecycle;
 use hadr_core::engine::encoded_event::Stamped;
-use hadr_core::engine::time::{SimDuration, SimTime};
+use hadr_core::engine::time::SimTime;
 use hadr_core::history::ServiceName;
 use hadr_core::model::Arrival;
 use hadr_faults::{End, InjectionOutcome, Kind, SkipReason, When};
