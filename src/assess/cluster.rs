@@ -43,6 +43,8 @@ const PROBES: &[(&str, &str)] = &[
 ];
 /// Outlasts a TCP timeout, the slowest way in which a service recovers unaided.
 const HORIZON: SimDuration = SimDuration::from_secs(22 * 60);
+/// Long enough for the first job to finish, without which YARN counts as not yet up.
+const JOB_WARM_UP: SimDuration = SimDuration::from_secs(90);
 const WORKER_ROLES: [(&str, &str); 3] =
     [("nodemanager", "NodeManagers"), ("datanode", "DataNodes"), ("impalad", "Impala daemons")];
 /// The workers of one role, group and site that are simulated.
@@ -100,6 +102,9 @@ impl<'a> Cluster<'a> {
         scenario.faults.retain(Fault::is_setup);
         scenario.objectives.clear();
         scenario.run.horizon = scenario.run.horizon.max(HORIZON);
+        if scenario.loads.iter().any(|load| load.service == "yarn-job") {
+            scenario.run.warm_up = scenario.run.warm_up.max(JOB_WARM_UP);
+        }
         scenario.run.measure_from = None;
         separate_clients(&mut scenario.topology);
         Ok(scenario)

@@ -37,8 +37,8 @@ fn drift_ppm(kind: &Kind) -> i64 {
     if let Kind::ClockDrift { ppm } = kind { i64::from(*ppm) } else { 0 }
 }
 
-/// Cached tickets hide the loss of every KDC. A token that was renewed with the last ticket hides it
-/// for another renewal interval.
+/// Cached tickets hide the loss of every KDC. A token that was renewed with the last ticket hides
+/// it for another renewal interval.
 pub(super) fn ticket_expiry(now: &Situation<'_>) -> Option<Consequence> {
     let delays = principals(now).into_iter().filter_map(|user| {
         let (kdcs, lifetime) = realm_of(user, now.population)?;

@@ -12,6 +12,8 @@ pub(crate) struct RunRecovery {
     stored_tb: f64,
     changed_tb_per_day: f64,
     services: Vec<Estimate>,
+    /// The same at the service level.
+    service_level: Vec<Estimate>,
     resynchronisation_s: Option<Seconds>,
     protected_again: Option<Figure>,
     /// The verdict already explains a run that was too short or had no client.
@@ -28,6 +30,7 @@ impl RunRecovery {
         let protected_again = model.protected_again(record);
         RunRecovery {
             stored_tb,
+            service_level: model.estimates(&record.at_service_level()),
             changed_tb_per_day,
             services,
             resynchronisation_s,
@@ -38,7 +41,7 @@ impl RunRecovery {
 
     /// The figures of the worst service. Empty if nothing is computed.
     pub(crate) fn text(&self) -> String {
-        let slowest = self.services.iter().max_by_key(|estimate| estimate.rto);
+        let slowest = self.service_level.iter().max_by_key(|estimate| estimate.rto);
         let rto = slowest.and_then(|estimate| match estimate.rto {
             Figure::UNKNOWN if self.explains_unknown => {
                 estimate.unknown_because.as_ref().map(|why| format!("unknown: {why}"))

@@ -49,7 +49,10 @@ fn rejects_writer_after_lease_recovery() {
     let case = Case::load("data/writer-outlasts-its-lease", &[]).expect("a committed scenario");
     let history =
         case.open(0, Watch { history: true, ..Watch::default() }).finish_watched().history;
-    let late = history.iter().filter(|stamped| 115_000_000_000 < stamped.at.as_nanos());
+    let is_request = |note| matches!(HistoryEvent::read(note), Some(HistoryEvent::Invoked { .. }));
+    let writer =
+        history.iter().filter(|one| is_request(&one.note)).map(|one| one.by).min().unwrap();
+    let late = history.iter().filter(|one| one.by == writer && 115_000_000_000 < one.at.as_nanos());
     let mut served = late.filter_map(|stamped| {
         let Some(HistoryEvent::Ended { outcome, .. }) = HistoryEvent::read(&stamped.note) else {
             return None;

@@ -120,3 +120,24 @@ fn time_without_clients_is_not_uptime() {
         assert!(is_counted || is_unknown, "{fault}: {level:?}");
     }
 }
+
+#[test]
+fn objective_needs_enough_requests_and_an_end_to_the_interruptions() {
+    for (load, fault, reason) in [
+        ("clients=1,pace='5m'", "kind='kill',target='namenode',for='200s'", "between two requests"),
+        ("rate='2/s'", "kind='delay',target='journalnode',until='never',by='1s'", "keeps being"),
+    ] {
+        let load = format!("workload=[{{service='hdfs-meta-write',{load}}}]");
+        let sets = [&load, "objectives=['service_rto < 2m']"];
+        let verdict = run(STOCK, &format!("{{{fault},at='30s'}}"), &sets, 731).verdict();
+        assert!(verdict.exit_status() == 3 && verdict.brief().contains(reason), "{verdict:?}");
+    }
+}
+
+#[test]
+fn full_recovery_waits_for_unavailable_data() {
+    let sets = [FILES[1], "config.hdfs.dfs.replication=1", "objectives=['rto < 2m']"];
+    let fault = "{kind='kill',target='dn1',at='30s',for='5m'}";
+    let record = run("builtin/architectures/hdfs/streaming-writers.toml", fault, &sets, 0);
+    assert!(record.violations[0].claim.starts_with("rto < 2m: measured 30"), "{record:?}");
+}

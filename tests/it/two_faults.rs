@@ -65,7 +65,7 @@ fn longest_ack_gap_is_independent_of_rto() {
     let stops = [(10, 40), (150, 3), (175, 3), (200, 3)]
         .map(|(at, s)| format!("kind = 'stop', target = 'namenode', at = '{at}s', for = '{s}s'"));
     let (text, _) = run_details(&stops.each_ref().map(String::as_str), &[]);
-    assert!(text.contains("RTO 53.") && text.contains("ack gap up to 40."), "{text}");
+    assert!(text.contains("full recovery 53.") && text.contains("ack gap up to 40."), "{text}");
 }
 
 #[test]

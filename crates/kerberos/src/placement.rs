@@ -50,7 +50,8 @@ pub fn realm_of<'a>(
     policy.uses_kerberos().then(|| (kdcs.collect(), krb5.lifetime))
 }
 
-/// The servers that a process calls on a timer: for log rolls, journal syncs, checkpoints and copies.
+/// The servers that a process calls on a timer: for log rolls, journal syncs, checkpoints and
+/// copies.
 fn periodic_peers(placed: &Placed, population: &Population) -> Vec<ProcessId> {
     let roles: &[&str] = match placed.role.as_str() {
         "namenode" => &["namenode", "journalnode", "secondary-namenode"],

@@ -58,6 +58,9 @@ impl Record {
                 time.as_millis().div_ceil(1_000)
             )
         });
-        unobserved.or_else(|| self.evidence().pending.first().cloned())
+        let recurring = level.filter(|level| level.recurs).map(|_| {
+            format!("{} keeps being interrupted, so a longer run would add downtime", service.name)
+        });
+        unobserved.or(recurring).or_else(|| self.evidence().pending.first().cloned())
     }
 }

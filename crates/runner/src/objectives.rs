@@ -13,6 +13,7 @@ use std::cmp::Ordering;
 use hadr_core::engine::time::{SimDuration, SimTime};
 use hadr_measure::mean::Mean;
 use hadr_measure::quantile::{Level, is_beyond, quantile};
+use hadr_measure::service_level::ServiceLevel;
 use hadr_measure::{Loss, Rto};
 use hadr_scenario::Scenario;
 use hadr_scenario::model::{Bound, Measure, Objective, Statistic};
@@ -177,6 +178,13 @@ fn evaluate(
             && service.name == objective.service.as_deref().unwrap_or(default_service)
             && service.measure.merged_rto().is_some_and(|span| !bound.holds(Some(span.as_nanos())))
     };
+    let is_too_sparse = |ServiceRecord { name, measure, .. }: &ServiceRecord| {
+        let hides_miss =
+            |gap: SimDuration| measure.noticeable < gap && bound.high < Some(gap.as_nanos());
+        objective.is_at_service_level()
+            && name == objective.service.as_deref().unwrap_or(default_service)
+            && measure.resolution.is_none_or(hides_miss)
+    };
     let lacks_evidence = |record: &Record| {
         let name = objective.service.as_deref().unwrap_or(default_service);
         let service = record.services.iter().find(|service| service.name == name);
@@ -200,6 +208,9 @@ fn evaluate(
         true if may_exceed(objective, is_cut_short, &runs, scope) => Evaluation::Inconclusive(
             "the value is only a lower bound; a longer run would measure more",
         ),
+        true if may_exceed(objective, is_too_sparse, &runs, scope) => Evaluation::Inconclusive(
+            "a longer outage would fit between two requests; increase the request rate",
+        ),
         true if may_exceed(objective, is_split, &runs, scope) => Evaluation::Inconclusive(
             "no request succeeded between two outages; increase the request rate or run.stability",
         ),
@@ -219,7 +230,7 @@ fn evaluate(
             && counts_outages(measure)
             && records.iter().any(lacks_evidence) =>
         {
-            Evaluation::Inconclusive("no client was running, or a consequence was still pending")
+            Evaluation::Inconclusive("the service may have been down for longer than the run shows")
         }
         true => unmeasured
             .filter(|_| bound.high.is_some())
@@ -327,6 +338,8 @@ fn value(record: &Record, objective: &Objective, first: &str) -> Option<Option<u
     if is_missed_by_old_data(objective, record) {
         return Some(None);
     }
+    let level = record.evidence().services.get(objective.service.as_deref().unwrap_or(first));
+    let unnoticed = level.and_then(ServiceLevel::unnoticed_outage);
     let about = record.services.iter().filter(|service| applies_to(objective, service));
     let losses = about.filter_map(|service| service.measure.loss);
     let lost = |of: fn(Loss) -> u64| losses.clone().map(of).reduce(u64::saturating_add).map(Some);
@@ -334,7 +347,8 @@ fn value(record: &Record, objective: &Objective, first: &str) -> Option<Option<u
     let span = |span: Option<SimDuration>| Some(span.map(|duration| duration.as_nanos()));
     let sum = |values: &mut dyn Iterator<Item = u64>| Some(Some(values.sum()));
     match objective.measure {
-        Measure::Rto => match service?.rto {
+        // Data that is unavailable has not fully recovered, whether or not a request needed it.
+        Measure::Rto => match unnoticed.into_iter().fold(service?.rto, Ord::max) {
             Rto::Lasted(lasted) => span(Some(lasted)),
             Rto::LongerThan(_) => Some(None),
         },

@@ -21,6 +21,15 @@ pub(crate) const BYPASSED_REPLICA: EventName = EventName::named("request/bypasse
 /// a replica holds up everything that it serves, which is an outage.
 const WORKER_ROLES: [&str; 2] = ["impalad", "nodemanager"];
 
+/// Whether the service was interrupted twice without a new cause, and the run ended before it had
+/// stayed up for twice the interval between those.
+fn recurs(level: &ServiceLevel, last_change: Option<SimTime>, end: SimTime) -> bool {
+    let [.., before, last] = &level.interruptions[..] else { return false };
+    !last.is_open
+        && last_change < Some(before.from)
+        && end < last.to + last.to.since(before.to).times(2)
+}
+
 impl Session {
     pub(crate) fn on_bypass(&mut self, entry: &Stamped, waited_ns: u64) {
         let from = SimTime::from_nanos(entry.at.as_nanos().saturating_sub(waited_ns));
@@ -54,10 +63,14 @@ impl Session {
             let phases = self.interruption_phases(service, &level).into_iter();
             level.phases = phases.map(|phase| (phase.name, phase.span, phase.parts)).collect();
 
-            let is_unobserved = !level.unobserved.is_zero();
+            let changes = record.faults.iter().flat_map(|fault| [fault.at, fault.until]);
+            level.recurs = service.measure.rto.censored()
+                && recurs(&level, changes.flatten().max(), record.ended_at);
+
+            let lacks_evidence = level.recurs || !level.unobserved.is_zero();
             record.evidence_mut().services.insert(name.clone(), level);
             // A finding tests one property, whatever the fuzzer did to the clients.
-            if is_unobserved && self.scenario.finding.is_none() {
+            if lacks_evidence && self.scenario.finding.is_none() {
                 let reason = record.missing_evidence(&record.services[index]);
                 record.gaps.extend(reason.map(|what| Gap::Unseen { what }));
             }

@@ -111,6 +111,7 @@ fn failures(assessment: &ClusterAssessment<'_>) -> Value {
         let phases = phases.map(|one| format!("{} {}", display_label(&one.name), time(one.s)));
         let services = outcome.headline.rto_by_service.iter();
         let services = services.map(|(name, rto)| format!("{name} {}", figure(*rto)));
+        let has_outage = outcome.headline.rto.kind == FigureKind::Value;
         json!({
             "figures": wording::figures(outcome),
             "percent": (ms(outcome) * 100 / scale).min(100),
@@ -125,7 +126,7 @@ fn failures(assessment: &ClusterAssessment<'_>) -> Value {
             "partial": outcome.partial_outage,
             "degraded": outcome.degradation.as_ref().map(wording::degraded),
             "waiting_for": some(&Vec::from_iter(&outcome.waiting_for), 2),
-            "service": (outcome.headline.rto.kind == FigureKind::Value).then_some(&outcome.headline.rto_service),
+            "service": has_outage.then_some(&outcome.headline.rto_service),
             "phases": Vec::from_iter(phases).join(" + "),
             "services": Vec::from_iter(services).join(", "),
             "violated": some(&Vec::from_iter(&outcome.violated), 10),

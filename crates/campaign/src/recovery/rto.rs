@@ -69,7 +69,16 @@ impl RecoveryModel {
             phases.push(LabelledPhase::simulated(Record::OTHER_INTERRUPTIONS, others));
             phases
         } else {
-            self.simulated_phases(service)
+            // Full recovery also waits for data that no request needed.
+            let unnoticed = record
+                .evidence()
+                .services
+                .get(&service.name)
+                .and_then(|level| level.unnoticed_outage());
+            let longer = unnoticed.map(|outage| outage.span().saturating_sub(measure.rto.span()));
+            let mut phases = self.simulated_phases(service);
+            phases.extend(longer.map(|span| LabelledPhase::simulated(SIMULATED, span)));
+            phases
         };
         if survival == Survival::Mirror && switched.is_none() && self.failure.erases {
             return Ok(summed(restore()));

@@ -117,8 +117,8 @@ impl Sorter<'_> {
         request
     }
 
-    /// Whether a repair or the end of the run cut short a wait like the one that had just ended in a
-    /// bypass.
+    /// Whether a repair or the end of the run cut short a wait like the one that had just ended in
+    /// a bypass.
     fn was_about_to_bypass(&self, request: &SlowRequest) -> bool {
         let is_cut_short =
             request.response.is_none() || !during(&self.run.heals, request).is_empty();

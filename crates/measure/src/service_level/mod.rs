@@ -90,6 +90,8 @@ pub struct ServiceLevel {
     pub degradation: Option<Degradation>,
     /// The time after the warm-up in which the service had no running client.
     pub unobserved: SimDuration,
+    /// Whether interruptions were still recurring when the run ended, so that their sum is open.
+    pub recurs: bool,
     /// What the service was waiting for when the run ended, if it was down.
     pub waiting_for: Vec<String>,
     /// Of the longest interruption, if they differ from those of full recovery.
@@ -130,10 +132,9 @@ impl ServiceLevel {
         let merged = self.interruptions.drain(first..after).fold(new, |one, other| Interruption {
             from: one.from.min(other.from),
             to: one.to.max(other.to),
-            ended_by: other.ended_by.or(one.ended_by),
             is_open: one.is_open || other.is_open,
-            is_partial: if other.length() < one.length().scaled(1, 2) { one } else { other }
-                .is_partial,
+            // What the clients saw describes the whole, unless it is the smaller part.
+            ..if other.length() < one.length().scaled(1, 2) { one } else { other }
         });
         self.interruptions.insert(first, merged);
     }
@@ -158,6 +159,15 @@ impl ServiceLevel {
     pub fn downtime(&self) -> Rto {
         let lengths = self.interruptions.iter().map(Interruption::length);
         self.censored(lengths.fold(SimDuration::ZERO, SimDuration::saturating_add))
+    }
+
+    /// The longest partial outage that only the servers showed.
+    pub fn unnoticed_outage(&self) -> Option<Rto> {
+        let unnoticed =
+            self.interruptions.iter().filter(|one| one.is_partial && one.ended_by.is_none());
+        unnoticed
+            .map(|one| if one.is_open { Rto::LongerThan } else { Rto::Lasted }(one.length()))
+            .max()
     }
 
     /// The part of a period that interruptions cover.

@@ -66,7 +66,7 @@ fn rto(measure: &ServiceMeasure, level: &ServiceLevel) -> String {
 
 /// The time until no request is slow any more.
 fn full_recovery(measure: &ServiceMeasure, level: &ServiceLevel) -> String {
-    match (measure.worst, measure.rto) {
+    match (measure.worst.or(level.worst()), measure.rto.max(level.rto())) {
         _ if !level.unobserved.is_zero() => "unknown".to_owned(),
         _ if level.is_down() => "not reached".to_owned(),
         (None, _) => "-".to_owned(),
